@@ -1,6 +1,6 @@
 //! The fixture of every end-to-end test: a real browser on the built page.
 //!
-//! [`Lab::start`] serves the page on a free port and opens a tab with no stored data in a headless
+//! [`LabPage::start`] serves the page on a free port and opens a tab with no stored data in a headless
 //! Chromium. The methods block, and panic on failure. Only one tab is open at a time, even across
 //! test programs, so that tests do not compete for the CPU.
 
@@ -14,7 +14,7 @@ use site::Server;
 use xtask::check::DIST_VARIABLE;
 use xtask::suite::STOP_VARIABLE;
 
-use crate::driver::{Bounds, Motion, geckodriver};
+use crate::driver::{BoundsChecks, Motion, geckodriver_path};
 use crate::tab::Tab;
 use crate::webdriver::Session;
 pub use crate::webdriver::{Key, TypingData};
@@ -25,30 +25,30 @@ pub const TIMEOUT: Duration = Duration::from_secs(60);
 /// Longer than [`TIMEOUT`], so that a hanging promise fails with our error, which names it.
 const SCRIPT_TIMEOUT: Duration = Duration::from_secs(120);
 
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
+static BROWSER_MUTEX: Mutex<()> = Mutex::new(());
 
 /// The lock that allows one browser at a time, within this process and across test processes.
-struct Turn {
-    _here: MutexGuard<'static, ()>,
+struct BrowserLock {
+    _mutex_guard: MutexGuard<'static, ()>,
     /// A file lock, released when the file is closed.
-    _everywhere: fs::File,
+    _file_lock: fs::File,
 }
 
-impl Turn {
-    fn take() -> Turn {
+impl BrowserLock {
+    fn acquire() -> BrowserLock {
         let stop = std::env::var_os(STOP_VARIABLE).is_some_and(|path| Path::new(&path).exists());
         assert!(!stop, "not begun: another part of this run has failed");
-        let here = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
+        let here = BROWSER_MUTEX.lock().unwrap_or_else(PoisonError::into_inner);
         let path = std::env::temp_dir().join("etcd-lab-browser.lock");
         let everywhere = fs::File::create(&path).expect("a file in the folder for such");
         everywhere.lock().expect("a lock on it");
-        Turn { _here: here, _everywhere: everywhere }
+        BrowserLock { _mutex_guard: here, _file_lock: everywhere }
     }
 }
 
 /// Returns the directory of the built page. Outside `cargo xtask test`, returns `None` and reports
 /// the test as skipped.
-pub fn dist() -> Option<PathBuf> {
+pub fn dist_dir() -> Option<PathBuf> {
     let dir = std::env::var_os(DIST_VARIABLE).map(PathBuf::from);
     match dir {
         Some(dir) if dir.join("index.html").is_file() => Some(dir),
@@ -63,96 +63,120 @@ pub fn dist() -> Option<PathBuf> {
 }
 
 /// The server of the page.
-enum Page {
-    Here(Server),
+enum PageServer {
+    InProcess(Server),
     /// An external program at this URL.
-    There(String),
+    External(String),
 }
 
-impl Page {
-    fn here(dist: PathBuf) -> Page {
-        Page::Here(Server::ephemeral(dist).expect("a free port"))
+impl PageServer {
+    fn serve(dist: PathBuf) -> PageServer {
+        PageServer::InProcess(Server::ephemeral(dist).expect("a free port"))
     }
 }
 
 /// Polling back-off. Each poll costs the page milliseconds, and latency matters less in a long
 /// wait.
 #[derive(Default)]
-struct Looks(u64);
+struct Backoff(u64);
 
-impl Looks {
-    fn next(&mut self) -> Duration {
+impl Backoff {
+    fn next_delay(&mut self) -> Duration {
         self.0 = (self.0 + 10).min(100);
         Duration::from_millis(self.0)
     }
 }
 
 /// A browser, the page's server, and the resources that are released with them.
-pub struct Lab {
+pub struct LabPage {
     tab: Tab,
-    page: Page,
-    _turn: Turn,
+    server: PageServer,
+    _lock: BrowserLock,
 }
 
-impl Lab {
+impl LabPage {
     /// Starts the server, driver and browser. Returns `None` if there is no built page.
     ///
     /// The browser prefers reduced motion, because animating the diagram takes half of a small
     /// machine's CPU time.
-    pub fn start() -> Option<Lab> {
-        Some(Lab::on(dist()?))
+    pub fn start() -> Option<LabPage> {
+        Some(LabPage::from_dist(dist_dir()?))
     }
 
-    /// Like [`Lab::start`], but with the diagram animated, as most visitors see it.
-    pub fn start_in_motion() -> Option<Lab> {
-        let dist = dist()?;
-        Some(Lab::with(|| Page::here(dist), Motion::Full, Bounds::Compared))
+    /// Like [`LabPage::start`], but with the diagram animated, as most visitors see it.
+    pub fn start_animated() -> Option<LabPage> {
+        let dist = dist_dir()?;
+        Some(LabPage::without_service_worker(
+            || PageServer::serve(dist),
+            Motion::Full,
+            BoundsChecks::Explicit,
+        ))
     }
 
-    /// Like [`Lab::start_in_motion`], but with a visitor's faster, signal-based wasm bounds checks.
+    /// Like [`LabPage::start_animated`], but with a visitor's faster, signal-based wasm bounds checks.
     /// No module may trap.
-    pub fn start_as_visitor() -> Option<Lab> {
-        let dist = dist()?;
-        Some(Lab::with(|| Page::here(dist), Motion::Full, Bounds::Trapped))
+    pub fn start_as_visitor() -> Option<LabPage> {
+        let dist = dist_dir()?;
+        Some(LabPage::without_service_worker(
+            || PageServer::serve(dist),
+            Motion::Full,
+            BoundsChecks::SignalHandler,
+        ))
     }
 
-    /// Like [`Lab::start`], for the page in this directory.
-    pub fn on(dist: PathBuf) -> Lab {
-        Lab::with(|| Page::here(dist), Motion::Reduced, Bounds::Compared)
+    /// Like [`LabPage::start`], for the page in this directory.
+    pub fn from_dist(dist: PathBuf) -> LabPage {
+        LabPage::without_service_worker(
+            || PageServer::serve(dist),
+            Motion::Reduced,
+            BoundsChecks::Explicit,
+        )
     }
 
     /// A browser on a page that another program serves.
-    pub fn at(url: &str) -> Lab {
-        Lab::with(|| Page::There(url.to_owned()), Motion::Full, Bounds::Compared)
+    pub fn from_url(url: &str) -> LabPage {
+        LabPage::without_service_worker(
+            || PageServer::External(url.to_owned()),
+            Motion::Full,
+            BoundsChecks::Explicit,
+        )
     }
 
-    /// Like [`Lab::at`], but the page may register its service worker.
-    pub fn with_service_worker(url: &str) -> Lab {
-        Lab::launch(|| Page::There(url.to_owned()), Motion::Reduced, Bounds::Compared)
+    /// Like [`LabPage::from_url`], but the page may register its service worker.
+    pub fn with_service_worker(url: &str) -> LabPage {
+        LabPage::launch(
+            || PageServer::External(url.to_owned()),
+            Motion::Reduced,
+            BoundsChecks::Explicit,
+        )
     }
 
     /// Hides service workers from the page. One would copy the build into each test's fresh profile,
     /// and answer the requests that tests count or make fail.
-    fn with(page: impl FnOnce() -> Page, motion: Motion, bounds: Bounds) -> Lab {
-        let lab = Lab::launch(page, motion, bounds);
-        if geckodriver().is_none() {
+    fn without_service_worker(
+        page: impl FnOnce() -> PageServer,
+        motion: Motion,
+        bounds: BoundsChecks,
+    ) -> LabPage {
+        let lab = LabPage::launch(page, motion, bounds);
+        if geckodriver_path().is_none() {
             let source = "delete Navigator.prototype.serviceWorker";
-            lab.cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": source}));
+            lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": source}));
         }
         lab
     }
 
-    fn launch(page: impl FnOnce() -> Page, motion: Motion, bounds: Bounds) -> Lab {
-        let turn = Turn::take();
-        let lab = Lab { tab: Tab::open(motion, bounds), page: page(), _turn: turn };
+    fn launch(page: impl FnOnce() -> PageServer, motion: Motion, bounds: BoundsChecks) -> LabPage {
+        let turn = BrowserLock::acquire();
+        let lab = LabPage { tab: Tab::open(motion, bounds), server: page(), _lock: turn };
         let timeouts =
             json!({"script": SCRIPT_TIMEOUT.as_millis(), "pageLoad": TIMEOUT.as_millis()});
-        or_fail(lab.web().post("/timeouts", timeouts), "set timeouts");
+        or_fail(lab.webdriver().post("/timeouts", timeouts), "set timeouts");
         lab
     }
 
-    fn web(&self) -> &Session {
-        &self.tab.browser.web
+    fn webdriver(&self) -> &Session {
+        &self.tab.browser.webdriver
     }
 
     /// Lets the page download files, into this directory.
@@ -160,14 +184,14 @@ impl Lab {
         let context = self.tab.context_id();
         let behaviour =
             json!({"behavior": "allow", "downloadPath": dir, "browserContextId": context});
-        self.cdp("Browser.setDownloadBehavior", behaviour);
+        self.call_cdp("Browser.setDownloadBehavior", behaviour);
     }
 
     /// The address of the page, with a trailing slash.
     pub fn url(&self) -> String {
-        match &self.page {
-            Page::Here(server) => server.url(),
-            Page::There(url) => url.clone(),
+        match &self.server {
+            PageServer::InProcess(server) => server.url(),
+            PageServer::External(url) => url.clone(),
         }
     }
 
@@ -177,47 +201,48 @@ impl Lab {
     }
 
     /// Names of the files that the browser has requested from the server, in order.
-    pub fn asked(&self) -> Vec<String> {
-        let asked = match &self.page {
-            Page::Here(server) => server.asked(),
-            Page::There(url) => panic!("what {url} was asked for is not known here"),
+    pub fn requested_files(&self) -> Vec<String> {
+        let requested = match &self.server {
+            PageServer::InProcess(server) => server.requested_paths(),
+            PageServer::External(url) => panic!("what {url} was asked for is not known here"),
         };
-        asked.into_iter().map(|path| path.trim_start_matches('/').to_owned()).collect()
+        requested.into_iter().map(|path| path.trim_start_matches('/').to_owned()).collect()
     }
 
     /// Opens the page with a query such as `?seed=7` and waits until its cluster runs.
     pub fn open(&self, query: &str) {
         self.goto(query);
-        self.until("window.etcdlab", || self.eval("return !!window.etcdlab") == json!(true));
-        self.promise("window.etcdlab.ready.then(() => true)", vec![]);
+        self.wait_until("window.etcdlab", || self.eval("return !!window.etcdlab") == json!(true));
+        self.await_promise("window.etcdlab.ready.then(() => true)", vec![]);
     }
 
     /// Reloads the page and waits until its session is back.
     pub fn reload(&self) {
         self.eval("window.isOld = true; location.reload()");
-        self.until("the new page", || {
+        self.wait_until("the new page", || {
             self.eval("return !window.isOld && !!window.etcdlab") == true
         });
-        self.promise("etcdlab.ready.then(() => true)", vec![]);
+        self.await_promise("etcdlab.ready.then(() => true)", vec![]);
     }
 
     /// Opens the page without waiting for a cluster.
     pub fn goto(&self, query: &str) {
         or_fail(
-            self.web().post("/url", json!({"url": format!("{}{query}", self.url())})),
+            self.webdriver().post("/url", json!({"url": format!("{}{query}", self.url())})),
             "open the page",
         );
     }
 
     /// Directs all further commands to the frame with this index.
     pub fn enter_frame(&self, index: u16) {
-        or_fail(self.web().post("/frame", json!({"id": index})), "enter a frame");
+        or_fail(self.webdriver().post("/frame", json!({"id": index})), "enter a frame");
     }
 
     /// Runs a console line on the visible host through the page API. Returns the exit code and
     /// merged output.
     pub fn exec_api(&self, line: &str) -> (i64, String) {
-        let done = self.promise(&then_drawn("window.etcdlab.exec(args[0])"), vec![json!(line)]);
+        let done = self
+            .await_promise(&resolve_after_draw("window.etcdlab.exec(args[0])"), vec![json!(line)]);
         let code = done["code"].as_i64().unwrap_or_else(|| panic!("no code in {done}"));
         let output = done["output"].as_str().unwrap_or_else(|| panic!("no output in {done}"));
         (code, output.to_owned())
@@ -230,53 +255,63 @@ impl Lab {
 
     /// `window.etcdlab.act(action)`; panics when the page refuses it.
     pub fn act(&self, action: Value) -> Value {
-        self.promise(&then_drawn("window.etcdlab.act(args[0])"), vec![action])
+        self.await_promise(&resolve_after_draw("window.etcdlab.act(args[0])"), vec![action])
     }
 
     /// `window.etcdlab.traceHash()`.
     pub fn trace_hash(&self) -> String {
-        let hash = self.promise("window.etcdlab.traceHash()", vec![]);
+        let hash = self.await_promise("window.etcdlab.traceHash()", vec![]);
         hash.as_str().unwrap_or_else(|| panic!("not a hash: {hash}")).to_owned()
     }
 
     /// Polls the state until `predicate` holds and returns that state; panics after [`TIMEOUT`].
-    pub fn wait_for(&self, what: &str, predicate: impl Fn(&Value) -> bool) -> Value {
-        let (start, mut looks) = (Instant::now(), Looks::default());
+    pub fn wait_for(&self, description: &str, predicate: impl Fn(&Value) -> bool) -> Value {
+        let (start, mut looks) = (Instant::now(), Backoff::default());
         loop {
             let state = self.state();
             if predicate(&state) {
                 return state;
             }
-            assert!(start.elapsed() < TIMEOUT, "timed out waiting for {what}; now {state:#}");
-            std::thread::sleep(looks.next());
+            assert!(
+                start.elapsed() < TIMEOUT,
+                "timed out waiting for {description}; now {state:#}"
+            );
+            std::thread::sleep(looks.next_delay());
         }
     }
 
     /// Polls until `condition` holds; panics after [`TIMEOUT`].
-    pub fn until(&self, what: &str, condition: impl Fn() -> bool) {
-        let (start, mut looks) = (Instant::now(), Looks::default());
+    pub fn wait_until(&self, description: &str, condition: impl Fn() -> bool) {
+        let (start, mut looks) = (Instant::now(), Backoff::default());
         while !condition() {
-            let log = || self.log().join("\n");
-            assert!(start.elapsed() < TIMEOUT, "timed out waiting for {what}; the log:\n{}", log());
-            std::thread::sleep(looks.next());
+            let log = || self.take_console_log().join("\n");
+            assert!(
+                start.elapsed() < TIMEOUT,
+                "timed out waiting for {description}; the log:\n{}",
+                log()
+            );
+            std::thread::sleep(looks.next_delay());
         }
     }
 
     /// Runs statements in the page; `return` gives the value.
     pub fn eval(&self, script: &str) -> Value {
-        or_fail(self.web().post("/execute/sync", json!({"script": script, "args": []})), script)
+        or_fail(
+            self.webdriver().post("/execute/sync", json!({"script": script, "args": []})),
+            script,
+        )
     }
 
     /// Awaits an expression in the page, with `args`; panics when it rejects or takes too long.
-    pub fn promise(&self, expression: &str, args: Vec<Value>) -> Value {
-        match self.try_promise(expression, args) {
+    pub fn await_promise(&self, expression: &str, args: Vec<Value>) -> Value {
+        match self.try_await_promise(expression, args) {
             Ok(value) => value,
             Err(error) => panic!("{expression} was rejected: {error}"),
         }
     }
 
     /// Awaits an expression in the page and returns its value or the text of its rejection.
-    pub fn try_promise(&self, expression: &str, args: Vec<Value>) -> Result<Value, String> {
+    pub fn try_await_promise(&self, expression: &str, args: Vec<Value>) -> Result<Value, String> {
         let script = format!(
             "const args = [...arguments], done = args.pop();
              const late = setTimeout(() => done({{error: 'took too long'}}), {});
@@ -286,7 +321,7 @@ impl Lab {
             TIMEOUT.as_millis()
         );
         let answer = or_fail(
-            self.web().post("/execute/async", json!({"script": script, "args": args})),
+            self.webdriver().post("/execute/async", json!({"script": script, "args": args})),
             expression,
         );
         match answer["error"].as_str() {
@@ -297,53 +332,54 @@ impl Lab {
 
     /// Sends key presses to the focused element. [`Key`]s can be appended with `+`.
     pub fn type_keys(&self, keys: impl Into<TypingData>) {
-        or_fail(self.web().press(None, &keys.into()), "type");
+        or_fail(self.webdriver().press_keys(None, &keys.into()), "type");
     }
 
     /// Types a line and Enter into a text field. Every key press costs a frame, so only the first and
     /// last characters are pressed. The others arrive at once, as from an input method.
     pub fn type_line(&self, line: &str) {
         let is_plain = line.bytes().all(|byte| byte == b' ' || byte.is_ascii_graphic());
-        if !is_plain || line.len() < 8 || geckodriver().is_some() {
+        if !is_plain || line.len() < 8 || geckodriver_path().is_some() {
             return self.type_keys(line + Key::Enter);
         }
         let last = line.len() - 1;
         self.type_keys(&line[..1]);
-        self.cdp("Input.insertText", json!({"text": line[1..last]}));
+        self.call_cdp("Input.insertText", json!({"text": line[1..last]}));
         self.type_keys(&line[last..] + Key::Enter);
     }
 
     /// Presses a key while a modifier is held down.
-    pub fn chord(&self, modifier: Key, key: &str) {
-        or_fail(self.web().press(Some(modifier), &key.into()), "type a chord");
+    pub fn press_chord(&self, modifier: Key, key: &str) {
+        or_fail(self.webdriver().press_keys(Some(modifier), &key.into()), "type a chord");
     }
 
     /// Clicks the first element that the CSS selector finds.
     pub fn click(&self, css: &str) {
         // geckodriver refuses to click an SVG group, so press the mouse button on its centre.
-        self.on_element(css, |element| match geckodriver() {
-            Some(_) => self.web().click_centre(element),
-            None => self.web().post(&format!("{element}/click"), json!({})),
+        self.with_element(css, |element| match geckodriver_path() {
+            Some(_) => self.webdriver().click_centre(element),
+            None => self.webdriver().post(&format!("{element}/click"), json!({})),
         });
     }
 
     /// Replaces the text of a field with WebDriver's commands "clear" and "send keys".
     pub fn clear_and_type(&self, css: &str, text: &str) {
-        let element = self.element(css);
-        or_fail(self.web().post(&format!("{element}/clear"), json!({})), css);
-        or_fail(self.web().post(&format!("{element}/value"), json!({"text": text})), css);
+        let element = self.find_element(css);
+        or_fail(self.webdriver().post(&format!("{element}/clear"), json!({})), css);
+        or_fail(self.webdriver().post(&format!("{element}/value"), json!({"text": text})), css);
     }
 
     /// The visible text of the first element that the CSS selector finds.
     pub fn text(&self, css: &str) -> String {
-        let text = self.on_element(css, |element| self.web().get(&format!("{element}/text")));
+        let text =
+            self.with_element(css, |element| self.webdriver().get(&format!("{element}/text")));
         text.as_str().expect("a string").to_owned()
     }
 
     /// An attribute of the first element that the CSS selector finds.
     pub fn attribute(&self, css: &str, name: &str) -> Option<String> {
-        let get = |element: &str| self.web().get(&format!("{element}/attribute/{name}"));
-        self.on_element(css, get).as_str().map(str::to_owned)
+        let get = |element: &str| self.webdriver().get(&format!("{element}/attribute/{name}"));
+        self.with_element(css, get).as_str().map(str::to_owned)
     }
 
     /// How many elements the CSS selector finds.
@@ -356,32 +392,33 @@ impl Lab {
     pub fn resize(&self, width: u32, height: u32) {
         let metrics =
             json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false});
-        self.cdp("Emulation.setDeviceMetricsOverride", metrics);
+        self.call_cdp("Emulation.setDeviceMetricsOverride", metrics);
     }
 
     /// Calls a Chrome DevTools Protocol method.
-    pub fn cdp(&self, method: &str, parameters: Value) -> Value {
+    pub fn call_cdp(&self, method: &str, parameters: Value) -> Value {
         or_fail(
-            self.web().post("/goog/cdp/execute", json!({"cmd": method, "params": parameters})),
+            self.webdriver()
+                .post("/goog/cdp/execute", json!({"cmd": method, "params": parameters})),
             method,
         )
     }
 
     /// Writes a PNG of the viewport.
     pub fn screenshot(&self, path: &Path) {
-        let base64 = or_fail(self.web().get("/screenshot"), "screenshot");
+        let base64 = or_fail(self.webdriver().get("/screenshot"), "screenshot");
         let png = base64.as_str().and_then(golang::base64::decode_padded);
         fs::write(path, png.expect("a PNG in base64")).expect("a writable path");
     }
 
     /// Returns the browser console's messages since the last call, including errors and CSP
     /// violations. Firefox's driver has no such log, so there the list is empty.
-    pub fn log(&self) -> Vec<String> {
-        if geckodriver().is_some() {
+    pub fn take_console_log(&self) -> Vec<String> {
+        if geckodriver_path().is_some() {
             return Vec::new();
         }
         let entries =
-            or_fail(self.web().post("/se/log", json!({"type": "browser"})), "browser log");
+            or_fail(self.webdriver().post("/se/log", json!({"type": "browser"})), "browser log");
         let line = |entry: &Value| {
             [&entry["level"], &entry["message"]]
                 .map(|field| field.as_str().expect("a string"))
@@ -391,7 +428,7 @@ impl Lab {
     }
 
     /// URLs that the page has fetched from other origins.
-    pub fn foreign_requests(&self) -> Vec<String> {
+    pub fn cross_origin_requests(&self) -> Vec<String> {
         let names = self.eval("return performance.getEntries().map((entry) => entry.name)");
         let names: Vec<String> = serde_json::from_value(names).expect("a list of names");
         let own = self.url();
@@ -404,34 +441,34 @@ impl Lab {
     /// Panics if the console has an error or a CSP violation, or the page contacted another origin.
     pub fn assert_clean(&self) {
         let bad: Vec<String> = self
-            .log()
+            .take_console_log()
             .into_iter()
             .filter(|line| line.starts_with("SEVERE") || line.contains("Content Security Policy"))
             .collect();
         assert!(bad.is_empty(), "errors in the console:\n{}", bad.join("\n"));
-        let foreign = self.foreign_requests();
+        let foreign = self.cross_origin_requests();
         assert!(foreign.is_empty(), "foreign requests: {foreign:?}");
     }
 
     /// Sends a command to an element. If the page replaces the element after it was found, the
     /// command has had no effect, so it is sent to the new one.
-    fn on_element(&self, css: &str, command: impl Fn(&str) -> Result<Value, String>) -> Value {
+    fn with_element(&self, css: &str, command: impl Fn(&str) -> Result<Value, String>) -> Value {
         let start = Instant::now();
         loop {
-            match command(&self.element(css)) {
+            match command(&self.find_element(css)) {
                 Err(error) if error.contains("stale") && start.elapsed() < TIMEOUT => {}
                 result => return or_fail(result, css),
             }
         }
     }
 
-    fn element(&self, css: &str) -> String {
-        if let Ok(element) = self.web().find(css) {
+    fn find_element(&self, css: &str) -> String {
+        if let Ok(element) = self.webdriver().find_element(css) {
             return element;
         }
         // An element opened by an earlier click may take a moment to appear.
-        self.until(&format!("`{css}`"), || self.count(css) > 0);
-        or_fail(self.web().find(css), css)
+        self.wait_until(&format!("`{css}`"), || self.count(css) > 0);
+        or_fail(self.webdriver().find_element(css), css)
     }
 }
 
@@ -441,7 +478,7 @@ fn or_fail<T>(result: Result<T, String>, action: &str) -> T {
 
 /// Delays a promise's result until the page has drawn it. The page API resolves first and draws with
 /// the next animation frame, which never comes in a hidden tab.
-fn then_drawn(promise: &str) -> String {
+fn resolve_after_draw(promise: &str) -> String {
     format!(
         "{promise}.then(result => new Promise(resolve => {{
             const done = () => setTimeout(() => resolve(result));

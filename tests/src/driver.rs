@@ -30,12 +30,12 @@ const ATTEMPTS: usize = 10;
 
 /// How the browser detects an out-of-bounds memory access by a wasm module.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Bounds {
+pub(crate) enum BoundsChecks {
     /// With a signal handler, as desktop browsers do. On a trap, the headless shell kills the whole
     /// tab instead of just the module.
-    Trapped,
+    SignalHandler,
     /// With an explicit check before each access, which is slower.
-    Compared,
+    Explicit,
 }
 
 /// The user's `prefers-reduced-motion` setting.
@@ -46,7 +46,7 @@ pub(crate) enum Motion {
 }
 
 /// The path of geckodriver, if the tests run in Firefox.
-pub(crate) fn geckodriver() -> Option<PathBuf> {
+pub(crate) fn geckodriver_path() -> Option<PathBuf> {
     std::env::var_os(browser::GECKODRIVER_VARIABLE).map(PathBuf::from)
 }
 
@@ -59,7 +59,7 @@ pub(crate) struct Driver {
 impl Driver {
     /// Starts the driver on an ephemeral port. It creates the browser profile under `folder`.
     pub(crate) fn start(folder: &Path) -> Driver {
-        let program = geckodriver().unwrap_or_else(browser::driver);
+        let program = geckodriver_path().unwrap_or_else(browser::driver_path);
         let started = Driver::launch(Command::new(&program).arg("--port=0").env("TMPDIR", folder));
         started.unwrap_or_else(|why| {
             panic!("cannot start {} (cargo xtask test installs it): {why}", program.display())
@@ -70,28 +70,28 @@ impl Driver {
     /// IPv4.
     fn launch(command: &mut Command) -> Result<Driver, String> {
         for _ in 1..ATTEMPTS {
-            match Driver::attempt(command) {
-                Err(said) if said.contains("port not available") => {}
+            match Driver::launch_once(command) {
+                Err(output) if output.contains("port not available") => {}
                 outcome => return outcome,
             }
         }
-        Driver::attempt(command)
+        Driver::launch_once(command)
     }
 
     /// On failure, returns the driver's output and exit status.
-    fn attempt(command: &mut Command) -> Result<Driver, String> {
+    fn launch_once(command: &mut Command) -> Result<Driver, String> {
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
         let mut child = command.spawn().map_err(|error| error.to_string())?;
         let mut lines = BufReader::new(child.stdout.take().expect("piped")).lines();
-        let mut said = String::new();
+        let mut output = String::new();
         let port = lines.by_ref().map_while(Result::ok).find_map(|line| {
-            said.extend([&line, "\n"]);
+            output.extend([&line, "\n"]);
             let port = PORT_PREFIXES.iter().find_map(|prefix| line.split_once(prefix))?.1;
             port.trim_end_matches('.').parse().ok()
         });
         let Some(port) = port else {
             let end = child.wait().map_err(|error| error.to_string())?;
-            return Err(format!("{said}{end}"));
+            return Err(format!("{output}{end}"));
         };
         // Drain the output, because a full pipe would block the driver.
         std::thread::spawn(move || lines.map_while(Result::ok).for_each(drop));
@@ -103,7 +103,7 @@ impl Driver {
     }
 
     /// Kills a browser that did not quit on request.
-    pub(crate) fn kill(&self, pid: u64) {
+    pub(crate) fn kill_browser(&self, pid: u64) {
         let _ = Command::new("kill").args(["-9", &pid.to_string()]).status();
     }
 }
@@ -119,8 +119,8 @@ impl Drop for Driver {
 ///
 /// No profile directory is given. The driver creates one, and hangs waiting for a headless shell
 /// that uses a different one.
-pub(crate) fn capabilities(motion: Motion, bounds: Bounds) -> Value {
-    if geckodriver().is_some() {
+pub(crate) fn capabilities(motion: Motion, bounds: BoundsChecks) -> Value {
+    if geckodriver_path().is_some() {
         return json!({
             "browserName": "firefox",
             "moz:firefoxOptions": {
@@ -138,7 +138,7 @@ pub(crate) fn capabilities(motion: Motion, bounds: Bounds) -> Value {
     if xtask::process::is_root() {
         args.push("--no-sandbox".into());
     }
-    if bounds == Bounds::Compared {
+    if bounds == BoundsChecks::Explicit {
         args.push("--disable-features=WebAssemblyTrapHandler".into());
     }
     if motion == Motion::Reduced {
@@ -151,7 +151,7 @@ pub(crate) fn capabilities(motion: Motion, bounds: Bounds) -> Value {
     json!({
         "browserName": "chrome",
         "goog:loggingPrefs": {"browser": "ALL"},
-        "goog:chromeOptions": {"binary": browser::browser(), "args": args},
+        "goog:chromeOptions": {"binary": browser::browser_path(), "args": args},
     })
 }
 
@@ -160,7 +160,7 @@ mod tests {
     use super::*;
 
     /// Launches a fake driver whose first `failures` starts fail with `words`, and returns its URL.
-    fn after(failures: usize, words: &str) -> Result<String, String> {
+    fn launch_after_failures(failures: usize, words: &str) -> Result<String, String> {
         let starts = std::env::temp_dir().join(format!("etcd-lab-starts-{}", std::process::id()));
         std::fs::write(&starts, "").unwrap();
         let script = format!(
@@ -175,8 +175,11 @@ mod tests {
     #[test]
     fn a_driver_is_started_again_only_if_its_port_was_taken() {
         let taken = "IPv4 port not available. Exiting...";
-        assert_eq!(after(2, taken), Ok("http://127.0.0.1:4444".into()));
-        assert_eq!(after(ATTEMPTS, taken), Err(format!("{taken}\nexit status: 1")));
-        assert_eq!(after(1, "Invalid port."), Err("Invalid port.\nexit status: 1".into()));
+        assert_eq!(launch_after_failures(2, taken), Ok("http://127.0.0.1:4444".into()));
+        assert_eq!(launch_after_failures(ATTEMPTS, taken), Err(format!("{taken}\nexit status: 1")));
+        assert_eq!(
+            launch_after_failures(1, "Invalid port."),
+            Err("Invalid port.\nexit status: 1".into())
+        );
     }
 }

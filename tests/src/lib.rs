@@ -2,12 +2,12 @@
 
 pub mod browser;
 mod driver;
-pub mod lacking;
+pub mod incomplete_copy;
 pub mod long_session;
 pub mod mock_host;
-pub mod part;
-pub mod person;
 pub mod plan;
 pub mod recordings;
+pub mod sampling;
 mod tab;
+pub mod user;
 mod webdriver;

@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use crate::browser::Lab;
+use crate::browser::LabPage;
 
 /// A kind of session.
 pub struct Workload {
@@ -57,12 +57,12 @@ pub struct Sample {
 }
 
 /// The mean time between two commands.
-const LINE_APART_S: u64 = 10;
+const COMMAND_INTERVAL_S: u64 = 10;
 
 impl Workload {
     /// Opens the page, runs the session and leaves it paused at its end. Returns `count` samples in
     /// random order.
-    pub fn run(&self, lab: &Lab, duration_s: u64, count: usize) -> Vec<Sample> {
+    pub fn run(&self, lab: &LabPage, duration_s: u64, count: usize) -> Vec<Sample> {
         lab.open(self.query);
         assert_eq!(lab.exec_api(self.start).0, 0, "{}", self.start);
         lab.act(json!({"kind": "hold"}));
@@ -75,7 +75,7 @@ impl Workload {
         // Each stop is a sample with its place in the result, or else a command.
         let mut stops: Vec<(u64, Option<usize>)> =
             (0..count).map(|place| (random_ms(), Some(place))).collect();
-        stops.extend((0..duration_s / LINE_APART_S).map(|_| (random_ms(), None)));
+        stops.extend((0..duration_s / COMMAND_INTERVAL_S).map(|_| (random_ms(), None)));
         stops.sort_unstable();
         let mut lines = self.lines.iter().cycle().enumerate();
         let mut samples = Vec::new();
@@ -99,7 +99,7 @@ impl Sample {
     ///
     /// # Panics
     /// If the hash there is not the straight run's.
-    pub fn seek(&self, lab: &Lab) -> f64 {
+    pub fn seek(&self, lab: &LabPage) -> f64 {
         let script = format!(
             "(async () => {{
                 const start = performance.now();
@@ -109,7 +109,7 @@ impl Sample {
             }})()",
             self.time_ms
         );
-        let found: Value = lab.promise(&script, vec![]);
+        let found: Value = lab.await_promise(&script, vec![]);
         assert_eq!((&found[0], &found[1]), (&json!(self.time_ms), &json!(self.hash)));
         found[2].as_f64().expect("a duration")
     }

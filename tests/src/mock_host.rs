@@ -32,7 +32,7 @@ impl Site {
     ///
     /// # Panics
     /// If there is none.
-    pub fn name(&self, start: &str, end: &str) -> String {
+    pub fn find_file_name(&self, start: &str, end: &str) -> String {
         let mut names = self.files.keys();
         names.find(|name| name.starts_with(start) && name.ends_with(end)).expect(start).clone()
     }

@@ -3,7 +3,7 @@
 //! Both must produce the same run. Tests compare the trace hash, the event count and the console
 //! output.
 
-use lab::{Action, InProcess, Kind, Lab, LabEvent, SessionOptions};
+use lab::{Action, InProcess, Lab, LabEvent, ProcessAction, SessionOptions};
 use serde_json::{Value, json};
 
 use crate::browser;
@@ -28,26 +28,26 @@ pub struct Outcome {
     pub events: u64,
     pub victim: String,
     /// Exit code and merged output of each line, in order.
-    pub answers: Vec<(i64, String)>,
+    pub results: Vec<(i64, String)>,
     pub violations: Vec<String>,
 }
 
 /// How a native run is divided into time windows. The choice must not affect the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Windows {
+pub enum WindowPolicy {
     /// As wide as the lookahead allows.
     Widest,
     /// At most this many virtual microseconds; 1 runs event by event.
-    Of(u64),
+    AtMost(u64),
     /// Of random widths, with stops at random times between them.
-    Ragged,
+    Random,
 }
 
 /// Runs the plan in this process.
-pub fn run_native(seed: u64, members: u32, plan: &[Step], windows: Windows) -> Outcome {
+pub fn run_native(seed: u64, members: u32, plan: &[Step], windows: WindowPolicy) -> Outcome {
     let options = SessionOptions { seed, members, ..SessionOptions::default() };
     let mut run = InProcess::new(Lab::new(options).expect("these options are good"));
-    let mut widths = Widths::of(windows);
+    let mut widths = WindowGenerator::new(windows);
     let (mut victim, mut lines) = (String::new(), Vec::new());
     let act = |run: &mut InProcess, kind, member: &str| {
         let action = Action::Member { kind, member: member.to_owned() };
@@ -58,7 +58,7 @@ pub fn run_native(seed: u64, members: u32, plan: &[Step], windows: Windows) -> O
             Step::Run(until_ms) => {
                 let until = until_ms * 1000;
                 while run.lab().now() < until {
-                    let (width_us, stop) = widths.next(run.lab().now(), until);
+                    let (width_us, stop) = widths.next_window(run.lab().now(), until);
                     run.set_width_us(width_us);
                     if !run.run_window(stop) {
                         run.run_until(stop);
@@ -69,9 +69,9 @@ pub fn run_native(seed: u64, members: u32, plan: &[Step], windows: Windows) -> O
             Step::KillLeader => {
                 let leader = run.lab().world().leader().expect("somebody leads by now");
                 victim = format!("m{}", leader + 1);
-                act(&mut run, Kind::Kill, &victim);
+                act(&mut run, ProcessAction::Kill, &victim);
             }
-            Step::StartVictim => act(&mut run, Kind::Start, &victim),
+            Step::StartVictim => act(&mut run, ProcessAction::Start, &victim),
             Step::Exec(line) => lines.push(run.lab_mut().exec("client", line).expect("a host")),
         }
     }
@@ -90,36 +90,36 @@ pub fn run_native(seed: u64, members: u32, plan: &[Step], windows: Windows) -> O
         trace_hash: run.lab().trace_hash(),
         events: run.lab().world().events(),
         victim,
-        answers: lines.iter().map(answer).collect(),
+        results: lines.iter().map(answer).collect(),
         violations: run.lab().world().violations().to_vec(),
     }
 }
 
 /// Generates window widths and the stop times between windows.
-struct Widths {
-    windows: Windows,
+struct WindowGenerator {
+    windows: WindowPolicy,
     state: u64,
 }
 
-impl Widths {
-    fn of(windows: Windows) -> Widths {
-        Widths { windows, state: 0x9e37_79b9_7f4a_7c15 }
+impl WindowGenerator {
+    fn new(windows: WindowPolicy) -> WindowGenerator {
+        WindowGenerator { windows, state: 0x9e37_79b9_7f4a_7c15 }
     }
 
     /// Returns the maximum width of the next window and the time to stop at.
-    fn next(&mut self, now: u64, until: u64) -> (u64, u64) {
+    fn next_window(&mut self, now: u64, until: u64) -> (u64, u64) {
         match self.windows {
-            Windows::Widest => (u64::MAX, until),
-            Windows::Of(width_us) => (width_us, until),
-            Windows::Ragged => {
-                let width_us = 1 + self.draw() % 7_000;
-                (width_us, until.min(now + 1 + self.draw() % 33_333))
+            WindowPolicy::Widest => (u64::MAX, until),
+            WindowPolicy::AtMost(width_us) => (width_us, until),
+            WindowPolicy::Random => {
+                let width_us = 1 + self.random_u64() % 7_000;
+                (width_us, until.min(now + 1 + self.random_u64() % 33_333))
             }
         }
     }
 
     /// xorshift64. The quality of the distribution does not matter here.
-    fn draw(&mut self) -> u64 {
+    fn random_u64(&mut self) -> u64 {
         self.state ^= self.state << 13;
         self.state ^= self.state >> 7;
         self.state ^= self.state << 17;
@@ -174,7 +174,7 @@ const RUNNER: &str = r#"(async ([plan, pauses]) => {
 
 /// Runs the plan on the open page. Also returns the virtual time of the last pause before each
 /// [`Step::Run`].
-pub fn run_on_page(lab: &browser::Lab, plan: &[Step], pauses: bool) -> (Outcome, Vec<u64>) {
+pub fn run_on_page(lab: &browser::LabPage, plan: &[Step], pauses: bool) -> (Outcome, Vec<u64>) {
     let steps: Vec<Value> = plan
         .iter()
         .map(|step| match step {
@@ -184,14 +184,14 @@ pub fn run_on_page(lab: &browser::Lab, plan: &[Step], pauses: bool) -> (Outcome,
             Step::Exec(line) => json!({"exec": line}),
         })
         .collect();
-    let answer = lab.promise(RUNNER, vec![json!(steps), json!(pauses)]);
+    let answer = lab.await_promise(RUNNER, vec![json!(steps), json!(pauses)]);
     let text = |value: &Value| value.as_str().expect("a text").to_owned();
     let answers = answer["answers"].as_array().expect("a list of answers").iter();
     let outcome = Outcome {
         trace_hash: text(&answer["hash"]),
         events: answer["events"].as_u64().expect("a count"),
         victim: text(&answer["victim"]),
-        answers: answers
+        results: answers
             .map(|a| (a["code"].as_i64().expect("a code"), text(&a["output"])))
             .collect(),
         violations: serde_json::from_value(answer["violations"].clone()).expect("a list of texts"),

@@ -12,26 +12,26 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use serde_json::{Value, json};
 use tungstenite::WebSocket;
 
-use crate::driver::{Bounds, Driver, Motion, capabilities, geckodriver};
+use crate::driver::{BoundsChecks, Driver, Motion, capabilities, geckodriver_path};
 use crate::webdriver::Session;
 
 /// Browsers whose last tab was closed without an error.
 static IDLE: Mutex<Vec<Arc<Browser>>> = Mutex::new(Vec::new());
 
-fn idle() -> MutexGuard<'static, Vec<Arc<Browser>>> {
+fn idle_browsers() -> MutexGuard<'static, Vec<Arc<Browser>>> {
     IDLE.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// A browser and its driver. Dropping it ends both.
 pub(crate) struct Browser {
-    pub(crate) web: Session,
+    pub(crate) webdriver: Session,
     motion: Motion,
     driver: Driver,
     profile: PathBuf,
 }
 
 impl Browser {
-    fn start(motion: Motion, bounds: Bounds) -> Arc<Browser> {
+    fn start(motion: Motion, bounds: BoundsChecks) -> Arc<Browser> {
         static NEXT: AtomicU32 = AtomicU32::new(0);
         let number = NEXT.fetch_add(1, Ordering::Relaxed);
         if number == 0 {
@@ -42,20 +42,20 @@ impl Browser {
         fs::create_dir_all(&profile).expect("a directory for the profile");
         let driver = Driver::start(&profile);
         let web = Session::start(&driver.url(), &capabilities(motion, bounds));
-        Arc::new(Browser { web: web.expect("a browser session"), motion, driver, profile })
+        Arc::new(Browser { webdriver: web.expect("a browser session"), motion, driver, profile })
     }
 
     /// The id of the browser's root process.
     pub(crate) fn process_id(&self) -> Option<u64> {
-        let id = |name: &str| self.web.capabilities[name].as_u64();
+        let id = |name: &str| self.webdriver.capabilities[name].as_u64();
         id("goog:processID").or_else(|| id("moz:processID"))
     }
 }
 
 impl Drop for Browser {
     fn drop(&mut self) {
-        if let (Err(_), Some(pid)) = (self.web.quit(), self.process_id()) {
-            self.driver.kill(pid);
+        if let (Err(_), Some(pid)) = (self.webdriver.quit(), self.process_id()) {
+            self.driver.kill_browser(pid);
         }
         let _ = fs::remove_dir_all(&self.profile);
     }
@@ -65,7 +65,7 @@ impl Drop for Browser {
 fn close_idle_at_exit() {
     extern "C" fn close() {
         // The main thread's thread-local variables are already gone.
-        let _ = std::thread::spawn(|| idle().clear()).join();
+        let _ = std::thread::spawn(|| idle_browsers().clear()).join();
         xtask::cpu::reap_orphans();
     }
     xtask::cpu::adopt_orphans();
@@ -77,18 +77,18 @@ fn close_idle_at_exit() {
 pub(crate) struct Tab {
     pub(crate) browser: Arc<Browser>,
     /// `None` if the browser is not shared.
-    context: Option<Context>,
+    context: Option<BrowserContext>,
 }
 
 impl Tab {
     /// Benchmarks, which use a visitor's bounds checks, and Firefox get a browser of their own.
-    pub(crate) fn open(motion: Motion, bounds: Bounds) -> Tab {
-        if bounds == Bounds::Trapped || geckodriver().is_some() {
+    pub(crate) fn open(motion: Motion, bounds: BoundsChecks) -> Tab {
+        if bounds == BoundsChecks::SignalHandler || geckodriver_path().is_some() {
             return Tab { browser: Browser::start(motion, bounds), context: None };
         }
-        let reused = idle().extract_if(.., |browser| browser.motion == motion).next();
+        let reused = idle_browsers().extract_if(.., |browser| browser.motion == motion).next();
         let browser = reused.unwrap_or_else(|| Browser::start(motion, bounds));
-        let context = Context::open(&browser.web).expect("a browser context");
+        let context = BrowserContext::open(&browser.webdriver).expect("a browser context");
         Tab { browser, context: Some(context) }
     }
 
@@ -100,23 +100,23 @@ impl Tab {
 impl Drop for Tab {
     fn drop(&mut self) {
         let context = self.context.take().filter(|_| !std::thread::panicking());
-        if context.is_some_and(|context| context.close(&self.browser.web).is_ok()) {
-            idle().push(self.browser.clone());
+        if context.is_some_and(|context| context.close(&self.browser.webdriver).is_ok()) {
+            idle_browsers().push(self.browser.clone());
         }
     }
 }
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
-struct Context {
+struct BrowserContext {
     devtools: WebSocket<TcpStream>,
     id: Value,
     /// The blank window that keeps the session alive between tests.
     first_window: Value,
 }
 
-impl Context {
-    fn open(web: &Session) -> Result<Context> {
+impl BrowserContext {
+    fn open(web: &Session) -> Result<BrowserContext> {
         let address = web.capabilities["goog:chromeOptions"]["debuggerAddress"].as_str();
         let address = address.ok_or("the driver names no DevTools address")?;
         let version = web.agent.get(format!("http://{address}/json/version")).call()?;
@@ -125,24 +125,25 @@ impl Context {
         let stream = TcpStream::connect(address)?;
         stream.set_read_timeout(Some(crate::browser::TIMEOUT))?;
         let (devtools, _) = tungstenite::client(url, stream)?;
-        let mut context = Context { devtools, id: Value::Null, first_window: web.get("/window")? };
+        let mut context =
+            BrowserContext { devtools, id: Value::Null, first_window: web.get("/window")? };
         context.id =
-            context.call("Target.createBrowserContext", json!({}))?["browserContextId"].take();
+            context.call_cdp("Target.createBrowserContext", json!({}))?["browserContextId"].take();
         let blank = json!({"url": "about:blank", "browserContextId": context.id});
-        let target = context.call("Target.createTarget", blank)?;
+        let target = context.call_cdp("Target.createTarget", blank)?;
         web.post("/window", json!({"handle": target["targetId"]}))?;
         Ok(context)
     }
 
     fn close(mut self, web: &Session) -> Result<()> {
         web.post("/window", json!({"handle": self.first_window}))?;
-        self.call("Target.disposeBrowserContext", json!({"browserContextId": self.id}))?;
+        self.call_cdp("Target.disposeBrowserContext", json!({"browserContextId": self.id}))?;
         // The driver keeps one log for all windows.
         web.post("/se/log", json!({"type": "browser"}))?;
         Ok(())
     }
 
-    fn call(&mut self, method: &str, params: Value) -> Result<Value> {
+    fn call_cdp(&mut self, method: &str, params: Value) -> Result<Value> {
         let request = json!({"id": 1, "method": method, "params": params});
         self.devtools.send(request.to_string().into())?;
         // No events are enabled, so the next message is the reply.

@@ -42,21 +42,25 @@ impl Session {
     /// Sends a command to a path below the session's URL and returns its value.
     pub(crate) fn post(&self, path: &str, body: Value) -> Result<Value, String> {
         let request = self.agent.post(format!("{}{path}", self.url));
-        value(request.content_type("application/json").send(body.to_string()))
+        parse_response(request.content_type("application/json").send(body.to_string()))
     }
 
     pub(crate) fn get(&self, path: &str) -> Result<Value, String> {
-        value(self.agent.get(format!("{}{path}", self.url)).call())
+        parse_response(self.agent.get(format!("{}{path}", self.url)).call())
     }
 
     /// The command path of the first element that matches a CSS selector.
-    pub(crate) fn find(&self, css: &str) -> Result<String, String> {
+    pub(crate) fn find_element(&self, css: &str) -> Result<String, String> {
         let found = self.post("/element", json!({"using": "css selector", "value": css}))?;
         Ok(format!("/element/{}", found[ELEMENT].as_str().ok_or("the driver returned no element")?))
     }
 
     /// Presses and releases each key in turn, while the modifier is held down.
-    pub(crate) fn press(&self, modifier: Option<Key>, keys: &TypingData) -> Result<Value, String> {
+    pub(crate) fn press_keys(
+        &self,
+        modifier: Option<Key>,
+        keys: &TypingData,
+    ) -> Result<Value, String> {
         let action = |kind: &str, key: char| json!({"type": kind, "value": key.to_string()});
         let held = |kind| modifier.map(|key| action(kind, key.code()));
         let typed = keys.0.chars().flat_map(|key| [action("keyDown", key), action("keyUp", key)]);
@@ -85,11 +89,11 @@ impl Session {
 
     /// Closes the browser.
     pub(crate) fn quit(&self) -> Result<Value, String> {
-        value(self.agent.delete(&self.url).call())
+        parse_response(self.agent.delete(&self.url).call())
     }
 }
 
-fn value(response: Result<Response<ureq::Body>, ureq::Error>) -> Result<Value, String> {
+fn parse_response(response: Result<Response<ureq::Body>, ureq::Error>) -> Result<Value, String> {
     let mut response = response.map_err(|error| error.to_string())?;
     let reader = std::io::BufReader::new(response.body_mut().as_reader());
     let mut body: Value = serde_json::from_reader(reader).map_err(|error| error.to_string())?;

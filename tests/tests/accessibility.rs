@@ -1,9 +1,9 @@
 //! axe-core finds no serious violation on the page: freshly loaded, in use, with each dialog open,
 //! on a phone, and in light and dark mode. An injected violation verifies that the check works.
 
-use etcd_lab_tests::browser::{Key, Lab, TypingData};
-use etcd_lab_tests::part::one_of;
-use etcd_lab_tests::person;
+use etcd_lab_tests::browser::{Key, LabPage, TypingData};
+use etcd_lab_tests::sampling::sampling_step;
+use etcd_lab_tests::user;
 use serde_json::{Value, json};
 
 /// The impact levels that fail the test.
@@ -11,7 +11,7 @@ const IMPACTS: [&str; 2] = ["serious", "critical"];
 
 /// Returns the axe-core script. Outside `cargo xtask test`, returns `None` and reports the test as
 /// skipped.
-fn axe() -> Option<String> {
+fn axe_script() -> Option<String> {
     let Some(path) = std::env::var_os(xtask::axe::VARIABLE) else {
         test_support::skip(format_args!("{} does not name axe-core", xtask::axe::VARIABLE));
         return None;
@@ -20,11 +20,11 @@ fn axe() -> Option<String> {
 }
 
 /// The rules that depend on the colour scheme.
-const OF_COLOURS: [&str; 2] = ["color-contrast", "link-in-text-block"];
+const COLOUR_RULES: [&str; 2] = ["color-contrast", "link-in-text-block"];
 
 /// Returns the page's serious violations of all rules, or only of `rules`. Each has the rule, its
 /// help text and the first elements.
-fn violations(lab: &Lab, axe: &str, rules: Option<&[&str]>) -> Vec<String> {
+fn violations(lab: &LabPage, axe: &str, rules: Option<&[&str]>) -> Vec<String> {
     if lab.eval("return typeof window.axe") != json!("object") {
         lab.eval(axe);
     }
@@ -32,16 +32,16 @@ fn violations(lab: &Lab, axe: &str, rules: Option<&[&str]>) -> Vec<String> {
     if let Some(rules) = rules {
         options["runOnly"] = json!(rules);
     }
-    let found = lab.promise("axe.run(document, args[0])", vec![options]);
+    let found = lab.await_promise("axe.run(document, args[0])", vec![options]);
     let found = found["violations"].as_array().expect("a list").iter();
     let serious = found.filter(|violation| {
         let text = |name: &str| violation[name].as_str().unwrap_or_default();
         IMPACTS.contains(&text("impact"))
     });
-    serious.map(describe).collect()
+    serious.map(format_violation).collect()
 }
 
-fn describe(violation: &Value) -> String {
+fn format_violation(violation: &Value) -> String {
     let nodes = violation["nodes"].as_array().expect("nodes").iter();
     let nodes: Vec<String> = nodes
         .take(4)
@@ -51,14 +51,14 @@ fn describe(violation: &Value) -> String {
 }
 
 /// Collects the violations in light and dark mode, labelled with `when` and the scheme.
-fn look(lab: &Lab, axe: &str, when: &str) -> Vec<String> {
+fn audit_both_schemes(lab: &LabPage, axe: &str, when: &str) -> Vec<String> {
     let mut found = Vec::new();
-    for (scheme, rules) in [("dark", Some(&OF_COLOURS[..])), ("light", None)] {
+    for (scheme, rules) in [("dark", Some(&COLOUR_RULES[..])), ("light", None)] {
         let features = json!({"features": [{"name": "prefers-color-scheme", "value": scheme}]});
-        lab.cdp("Emulation.setEmulatedMedia", features);
+        lab.call_cdp("Emulation.setEmulatedMedia", features);
         // Pressing a button or switching the scheme starts a short colour transition.
         let moves = "return document.getAnimations().length";
-        lab.until("the page to stand still", || lab.eval(moves) == json!(0));
+        lab.wait_until("the page to stand still", || lab.eval(moves) == json!(0));
         let violations = violations(lab, axe, rules).into_iter();
         found.extend(violations.map(|text| format!("{when}, {scheme}: {text}")));
     }
@@ -67,50 +67,50 @@ fn look(lab: &Lab, axe: &str, when: &str) -> Vec<String> {
 
 #[test]
 fn the_page_has_no_serious_violation_in_any_of_its_states() {
-    let Some(axe) = axe() else { return };
-    let Some(lab) = Lab::start() else { return };
+    let Some(axe) = axe_script() else { return };
+    let Some(lab) = LabPage::start() else { return };
     let mut found = Vec::new();
-    for (width, height) in [(1366, 768), (390, 844)].into_iter().step_by(one_of(2)) {
+    for (width, height) in [(1366, 768), (390, 844)].into_iter().step_by(sampling_step(2)) {
         lab.resize(width, height);
-        let at = |what: &str| format!("{what}, {width} wide");
+        let at = |label: &str| format!("{label}, {width} wide");
         lab.open("?lesson=v1&step=again");
-        lab.until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);
+        lab.wait_until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);
         lab.click("[data-testid=lesson-hint]");
         lab.click("[data-testid=predict-option]");
-        found.extend(look(&lab, &axe, &at("lesson")));
+        found.extend(audit_both_schemes(&lab, &axe, &at("lesson")));
         lab.click("[data-testid=lesson-leave]");
-        lab.until("the lessons", || lab.count("[data-testid=catalogue] li") > 0);
-        found.extend(look(&lab, &axe, &at("catalogue")));
+        lab.wait_until("the lessons", || lab.count("[data-testid=catalogue] li") > 0);
+        found.extend(audit_both_schemes(&lab, &axe, &at("catalogue")));
         lab.open("?drill=put-value&seed=77");
-        lab.until("the drill", || lab.count("[data-testid=drill-goals] li") > 0);
-        found.extend(look(&lab, &axe, &at("drill")));
+        lab.wait_until("the drill", || lab.count("[data-testid=drill-goals] li") > 0);
+        found.extend(audit_both_schemes(&lab, &axe, &at("drill")));
         lab.open("?scene=lost-quorum");
-        lab.until("what it is about", || lab.count("[data-testid=scene]") > 0);
-        found.extend(look(&lab, &axe, &at("scene")));
+        lab.wait_until("what it is about", || lab.count("[data-testid=scene]") > 0);
+        found.extend(audit_both_schemes(&lab, &axe, &at("scene")));
         lab.open("?seed=1");
-        found.extend(look(&lab, &axe, &at("fresh")));
+        found.extend(audit_both_schemes(&lab, &axe, &at("fresh")));
         lab.exec_api("etcdctl put name Alice; etcdctl get nothing --oops");
         lab.act(json!({"kind": "kill", "member": "m2"}));
-        lab.click(&person::member("m2"));
-        found.extend(look(&lab, &axe, &at("in use")));
+        lab.click(&user::member_selector("m2"));
+        found.extend(audit_both_schemes(&lab, &axe, &at("in use")));
         lab.type_keys("y");
         for (name, open) in [
             ("keys", "[data-testid=keys-grid] [data-key=name]"),
             ("keys in order", "[data-testid=keys-sorted]"),
             ("one key", "[data-testid=keys-grid] [data-key=name]"),
         ] {
-            lab.until(name, || lab.count(open) > 0);
+            lab.wait_until(name, || lab.count(open) > 0);
             if name != "keys" {
                 lab.click(open);
             }
-            found.extend(look(&lab, &axe, &at(name)));
+            found.extend(audit_both_schemes(&lab, &axe, &at(name)));
         }
-        lab.until("one key", || lab.count("[data-testid=key-value]") > 0);
+        lab.wait_until("one key", || lab.count("[data-testid=key-value]") > 0);
         if width < 1000 {
             continue;
         }
         lab.click("[data-testid=present]");
-        found.extend(look(&lab, &axe, &at("presenting")));
+        found.extend(audit_both_schemes(&lab, &axe, &at("presenting")));
         lab.type_keys(Key::Escape);
         for (name, open, close) in [
             ("new cluster", "door-button", "[data-testid=scene-lost-quorum]"),
@@ -118,27 +118,27 @@ fn the_page_has_no_serious_violation_in_any_of_its_states() {
             ("what is real", "honest-button", "[data-testid=measure]"),
         ] {
             lab.click(&format!("[data-testid={open}]"));
-            lab.until(name, || lab.count(close) > 0);
-            found.extend(look(&lab, &axe, &at(name)));
+            lab.wait_until(name, || lab.count(close) > 0);
+            found.extend(audit_both_schemes(&lab, &axe, &at(name)));
             lab.type_keys(Key::Escape);
         }
         lab.click("[data-testid=console-input]");
         lab.type_keys(TypingData::from("vi notes.txt") + Key::Enter);
-        lab.until("the editor", || lab.count("[data-testid=editor][open]") > 0);
-        found.extend(look(&lab, &axe, &at("editor")));
+        lab.wait_until("the editor", || lab.count("[data-testid=editor][open]") > 0);
+        found.extend(audit_both_schemes(&lab, &axe, &at("editor")));
         lab.click("[data-testid=editor-close]");
         lab.click("[data-testid=console-input]");
         lab.type_keys(TypingData::from("etcdctl member ") + Key::Tab + Key::Tab);
-        lab.until("completions", || lab.count("[data-testid=completions] [role=option]") > 1);
-        found.extend(look(&lab, &axe, &at("completions")));
+        lab.wait_until("completions", || lab.count("[data-testid=completions] [role=option]") > 1);
+        found.extend(audit_both_schemes(&lab, &axe, &at("completions")));
     }
     assert!(found.is_empty(), "{}", found.join("\n"));
 }
 
 #[test]
 fn an_injected_violation_is_found() {
-    let Some(axe) = axe() else { return };
-    let Some(lab) = Lab::start() else { return };
+    let Some(axe) = axe_script() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
     lab.eval(
         "const pale = document.createElement('p');
@@ -147,7 +147,7 @@ fn an_injected_violation_is_found() {
          document.querySelector('main').append(document.createElement('button'), pale)",
     );
     let found = |rules| violations(&lab, &axe, rules).join("\n");
-    let (all, of_colours) = (found(None), found(Some(&OF_COLOURS[..])));
+    let (all, of_colours) = (found(None), found(Some(&COLOUR_RULES[..])));
     assert!(all.contains("button-name") && all.contains("color-contrast"), "{all}");
     assert!(!of_colours.contains("button-name") && of_colours.contains("contrast"), "{of_colours}");
 }

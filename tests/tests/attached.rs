@@ -4,21 +4,21 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::sync::{Arc, mpsc};
 
-use etcd_lab_tests::browser::{Lab, TIMEOUT, dist};
-use etcd_lab_tests::person::{enter, enter_ok, leader, leader_other_than};
-use live::ctl::{Target, words};
+use etcd_lab_tests::browser::{LabPage, TIMEOUT, dist_dir};
+use etcd_lab_tests::user::{enter_line, enter_ok, wait_for_leader, wait_for_new_leader};
+use live::ctl::{Target, command_words};
 
 /// Runs a lab until the test program ends. Returns the first member's address and the page's URL.
-fn start(dist: std::path::PathBuf) -> (String, String) {
+fn start_lab(dist: std::path::PathBuf) -> (String, String) {
     let (sender, receiver) = mpsc::channel();
     std::thread::spawn(move || {
         let options = live::Options {
             session: lab::SessionOptions { profile: "3.7".into(), ..Default::default() },
             client_port: 0,
             page_port: Some(0),
-            pages: Some(Arc::new(site::Folder::new(dist))),
+            pages: Some(Arc::new(site::DirPages::new(dist))),
         };
-        let on_ready = |ready: &live::Ready| {
+        let on_ready = |ready: &live::ReadyInfo| {
             let _ = sender.send((ready.endpoints[0].replace("http://", ""), ready.url.clone()));
         };
         live::serve_until(options, on_ready, std::future::pending()).expect("the lab starts");
@@ -27,7 +27,7 @@ fn start(dist: std::path::PathBuf) -> (String, String) {
 }
 
 /// Sends a put through the HTTP gateway, as the client `shop`.
-fn put(address: &str) -> TcpStream {
+fn send_put(address: &str) -> TcpStream {
     // The key `/registry/pods/default/web` and the value `real`.
     let body = r#"{"key":"L3JlZ2lzdHJ5L3BvZHMvZGVmYXVsdC93ZWI=","value":"cmVhbA=="}"#;
     let mut stream = TcpStream::connect(address).expect("the port is open");
@@ -45,40 +45,41 @@ fn assert_succeeds(mut stream: TcpStream) {
 
 #[test]
 fn the_attached_page_shows_real_clients_and_injects_faults() {
-    let Some(dist) = dist() else { return };
-    let (address, url) = start(dist);
-    let ctl =
-        |line: &str| Target::of_url(&url).unwrap().run(&words(vec![line.into()])).unwrap().unwrap();
+    let Some(dist) = dist_dir() else { return };
+    let (address, url) = start_lab(dist);
+    let ctl = |line: &str| {
+        Target::from_url(&url).unwrap().run(&command_words(vec![line.into()])).unwrap().unwrap()
+    };
     let (base, fragment) = url.split_at(url.find('#').unwrap());
-    let lab = Lab::at(base);
+    let lab = LabPage::from_url(base);
     lab.open(fragment);
     let has = |css: &str, text: &str| lab.count(css) > 0 && lab.text(css).contains(text);
-    lab.until("the endpoints", || has("[data-testid=endpoints]", &address));
+    lab.wait_until("the endpoints", || has("[data-testid=endpoints]", &address));
 
-    assert_succeeds(put(&address));
-    lab.until("the client in the diagram", || has(".picture svg", "shop"));
+    assert_succeeds(send_put(&address));
+    lab.wait_until("the client in the diagram", || has(".picture svg", "shop"));
     assert_eq!(enter_ok(&lab, "etcdctl get --prefix /registry --print-value-only"), "real\n");
-    assert_eq!(enter(&lab, "lab hold").0, 1);
+    assert_eq!(enter_line(&lab, "lab hold").0, 1);
 
     lab.click("[data-testid=blackhole]");
     lab.click("[data-testid=blackhole-switch][data-client=shop][data-member=m1]");
-    lab.until("the blackhole", || ctl("status").contains("shop>m1"));
-    let held = put(&address);
-    lab.until("Heal", || lab.count("[data-testid=heal-all]:enabled") == 1);
+    lab.wait_until("the blackhole", || ctl("status").contains("shop>m1"));
+    let held = send_put(&address);
+    lab.wait_until("Heal", || lab.count("[data-testid=heal-all]:enabled") == 1);
     lab.click("[data-testid=heal-all]");
     assert_succeeds(held);
 
-    let before = leader(&lab);
+    let before = wait_for_leader(&lab);
     ctl("kill leader");
-    leader_other_than(&lab, &before);
+    wait_for_new_leader(&lab, &before);
     lab.click("[data-testid=registry-map]");
-    lab.until("the key under /registry", || has("[data-testid=registry]", "pods"));
+    lab.wait_until("the key under /registry", || has("[data-testid=registry]", "pods"));
     lab.assert_clean();
 
     lab.eval(&format!("window.open('{url}')"));
-    lab.until("the notice", || lab.eval("return !!etcdlabBoot.failure") == true);
+    lab.wait_until("the notice", || lab.eval("return !!etcdlabBoot.failure") == true);
     lab.eval("location.hash = '#token=0'");
-    lab.until("the refusal", || {
+    lab.wait_until("the refusal", || {
         lab.eval("return String(globalThis.etcdlabBoot?.failure).includes('token')") == true
     });
 }

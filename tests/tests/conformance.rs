@@ -5,15 +5,15 @@
 //! `known-differences.txt` lists the cases that are expected to differ, with the reason. `etcd-lab
 //! conform` runs the same code on any other recordings.
 
-use etcd_lab_tests::recordings::{folder, list, recordings};
+use etcd_lab_tests::recordings::{known_differences, recordings, root_dir};
 use lab::{CaseOutcome, known_difference, run_case};
 
 /// Asserts that each recording in a directory passes under `profile`, except that known differences
 /// must fail.
-fn check(folder: &str, profile: &str, recordings_min: usize, commands_min: usize) {
+fn check_recordings(folder: &str, profile: &str, recordings_min: usize, commands_min: usize) {
     let recordings = recordings(folder);
     assert!(recordings.len() >= recordings_min, "only {} recordings", recordings.len());
-    let list = list();
+    let list = known_differences();
     let (mut commands, mut listed) = (0, 0);
     let mut wrong = Vec::new();
     for (name, text) in &recordings {
@@ -39,39 +39,41 @@ fn check(folder: &str, profile: &str, recordings_min: usize, commands_min: usize
 
 #[test]
 fn recorded_commands_answer_as_etcd_3_4_did() {
-    check("3.4", "3.4", 93, 1900);
+    check_recordings("3.4", "3.4", 93, 1900);
 }
 
 #[test]
 fn recorded_commands_answer_as_etcd_3_5_did() {
-    check("3.5", "3.5", 90, 1850);
+    check_recordings("3.5", "3.5", 90, 1850);
 }
 
 #[test]
 fn recorded_commands_answer_as_etcd_3_6_did() {
-    check("3.6", "3.6", 73, 1300);
+    check_recordings("3.6", "3.6", 73, 1300);
 }
 
 #[test]
 fn recorded_commands_answer_as_etcd_3_7_did() {
-    check("3.7", "3.7", 73, 1300);
+    check_recordings("3.7", "3.7", 73, 1300);
 }
 
 #[test]
 fn recorded_commands_answer_as_kubectl_1_37_did() {
-    check("kube", "3.7", 27, 400);
+    check_recordings("kube", "3.7", 27, 400);
 }
 
 #[test]
 fn known_differences_name_existing_recordings() {
-    for line in list().lines().filter(|line| !line.starts_with('#') && !line.is_empty()) {
+    for line in
+        known_differences().lines().filter(|line| !line.starts_with('#') && !line.is_empty())
+    {
         let (case, _) = line.split_once(": ").expect("CASE: REASON");
         let (profiles, case) = match case.split_once(' ') {
             Some((profile, case)) => (vec![profile], case),
             None => (vec!["3.4", "3.5"], case),
         };
         for profile in profiles {
-            let path = folder().join(profile).join(format!("{case}.trycmd"));
+            let path = root_dir().join(profile).join(format!("{case}.trycmd"));
             assert!(path.exists(), "{line}");
         }
     }
@@ -80,7 +82,7 @@ fn known_differences_name_existing_recordings() {
 #[test]
 fn an_altered_recording_fails() {
     let (name, text) = recordings("3.4").swap_remove(0);
-    for (what, changed) in [
+    for (label, changed) in [
         ("an output", text.replacen("OK\n", "KO\n", 1)),
         ("a status", text.replacen("? ", "? 1", 1)),
     ] {
@@ -90,7 +92,7 @@ fn an_altered_recording_fails() {
         let outcome = run_case(&changed, "3.4");
         assert!(
             matches!(outcome, CaseOutcome::Failed(_)),
-            "{name} with {what} changed: {outcome:?}"
+            "{name} with {label} changed: {outcome:?}"
         );
         return;
     }

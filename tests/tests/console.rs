@@ -3,23 +3,25 @@
 
 use std::time::Duration;
 
-use etcd_lab_tests::browser::{Key, Lab, TypingData};
-use etcd_lab_tests::person::{self, answer, blocks, enter, enter_ok, has_focus, leader, tab_to};
+use etcd_lab_tests::browser::{Key, LabPage, TypingData};
+use etcd_lab_tests::user::{
+    self, console_blocks, enter_line, enter_ok, has_focus, tab_to, wait_for_leader, wait_for_result,
+};
 use serde_json::json;
 
 const INPUT: &str = "[data-testid=console-input]";
 
-fn typed(lab: &Lab) -> String {
+fn input_text(lab: &LabPage) -> String {
     let value = lab.eval("return document.querySelector('[data-testid=console-input]').value");
     value.as_str().expect("a text").to_owned()
 }
 
 /// Types each space-separated part. `C-x` and `A-x` mean Ctrl-x and Alt-x.
-fn press(lab: &Lab, keys: &str) {
+fn press_keys(lab: &LabPage, keys: &str) {
     for part in keys.split(' ') {
         match part.split_at_checked(2) {
-            Some(("C-", letter)) => lab.chord(Key::Control, letter),
-            Some(("A-", letter)) => lab.chord(Key::Alt, letter),
+            Some(("C-", letter)) => lab.press_chord(Key::Control, letter),
+            Some(("A-", letter)) => lab.press_chord(Key::Alt, letter),
             _ => lab.type_keys(part),
         }
     }
@@ -27,13 +29,13 @@ fn press(lab: &Lab, keys: &str) {
 
 #[test]
 fn background_output_appears_below_the_last_finished_command() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     enter_ok(&lab, "etcdctl watch name &");
     enter_ok(&lab, "(sleep 1; etcdctl put name Alice > put.txt) &");
-    lab.until("the event", || {
-        blocks(&lab).last().is_some_and(|block| block.output.contains("PUT\nname\nAlice\n"))
+    lab.wait_until("the event", || {
+        console_blocks(&lab).last().is_some_and(|block| block.output.contains("PUT\nname\nAlice\n"))
     });
     enter_ok(&lab, "kill %1");
     lab.assert_clean();
@@ -41,24 +43,28 @@ fn background_output_appears_below_the_last_finished_command() {
 
 #[test]
 fn a_put_without_a_value_shows_that_it_waits_for_stdin() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     lab.click(INPUT);
     lab.type_keys(TypingData::from("etcdctl put name") + Key::Enter);
-    lab.until("the teacher", || lab.text("[data-testid=console-log]").contains("press Ctrl-D"));
-    lab.until("an empty prompt, as no shell reads now", || lab.text("label.prompt").trim() == "");
+    lab.wait_until("the teacher", || {
+        lab.text("[data-testid=console-log]").contains("press Ctrl-D")
+    });
+    lab.wait_until("an empty prompt, as no shell reads now", || {
+        lab.text("label.prompt").trim() == ""
+    });
     lab.type_keys(TypingData::from("Alice") + Key::Enter);
-    lab.chord(Key::Control, "d");
-    lab.until("its end", || blocks(&lab).iter().all(|block| block.status.is_some()));
+    lab.press_chord(Key::Control, "d");
+    lab.wait_until("its end", || console_blocks(&lab).iter().all(|block| block.status.is_some()));
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n\n");
 }
 
 #[test]
 fn the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     enter_ok(&lab, "etcdctl put name 'Alice B'");
     enter_ok(&lab, "echo two words");
     lab.click(INPUT);
@@ -73,43 +79,43 @@ fn the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r() {
         ("A-.", "'Alice B'"),
         ("C-c", ""),
     ] {
-        press(&lab, keys);
-        assert_eq!(typed(&lab), expected, "after {keys}");
+        press_keys(&lab, keys);
+        assert_eq!(input_text(&lab), expected, "after {keys}");
     }
-    lab.until("an echo of ^C", || {
-        blocks(&lab).last().is_some_and(|block| block.line == "'Alice B'^C")
+    lab.wait_until("an echo of ^C", || {
+        console_blocks(&lab).last().is_some_and(|block| block.line == "'Alice B'^C")
     });
 
-    let before = blocks(&lab).len();
-    press(&lab, "C-r put");
-    assert_eq!(typed(&lab), "etcdctl put name 'Alice B'");
+    let before = console_blocks(&lab).len();
+    press_keys(&lab, "C-r put");
+    assert_eq!(input_text(&lab), "etcdctl put name 'Alice B'");
     let prompt = lab.text("label.prompt");
     assert!(prompt.starts_with("(reverse-i-search)`put'"), "{prompt}");
     lab.type_keys(Key::Enter);
-    assert_eq!(answer(&lab, before, "etcdctl put name 'Alice B'"), (0, "OK\n".to_owned()));
+    assert_eq!(wait_for_result(&lab, before, "etcdctl put name 'Alice B'"), (0, "OK\n".to_owned()));
 
     // Right accepts the grey suggestion from history, which never runs by itself.
     lab.type_keys("echo tw");
-    lab.until("a ghost", || lab.text("[data-testid=console-ghost]").ends_with("o words"));
+    lab.wait_until("a ghost", || lab.text("[data-testid=console-ghost]").ends_with("o words"));
     lab.type_keys(Key::Right);
-    assert_eq!(typed(&lab), "echo two words");
-    press(&lab, "C-l");
-    lab.until("an empty log", || blocks(&lab).is_empty());
+    assert_eq!(input_text(&lab), "echo two words");
+    press_keys(&lab, "C-l");
+    lab.wait_until("an empty log", || console_blocks(&lab).is_empty());
     lab.assert_clean();
 }
 
 #[test]
 fn history_and_settings_survive_reload_and_the_url_disables_completion() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     enter_ok(&lab, "echo kept");
     lab.click("[data-testid=switch-teacher]");
     let stored = |name: &str| lab.eval(&format!("return localStorage.getItem('etcd-lab.{name}')"));
-    lab.until("a stored history", || stored("history") == json!("echo kept"));
+    lab.wait_until("a stored history", || stored("history") == json!("echo kept"));
     assert_eq!(stored("settings"), json!("completion=1 teacher=0"));
     lab.open("?completion=0");
-    leader(&lab);
+    wait_for_leader(&lab);
     let checked = |name: &str| {
         lab.eval(&format!(
             "const s = document.querySelector('[data-testid=switch-{name}]');
@@ -122,13 +128,13 @@ fn history_and_settings_survive_reload_and_the_url_disables_completion() {
     lab.type_keys("echo k");
     assert_eq!(lab.text("[data-testid=console-ghost]"), "", "no ghost where completion is off");
     lab.type_keys(Key::Tab);
-    assert_eq!(typed(&lab), "echo k");
+    assert_eq!(input_text(&lab), "echo k");
     assert!(has_focus(&lab, INPUT));
     lab.type_keys(Key::Up);
-    assert_eq!(typed(&lab), "echo kept");
+    assert_eq!(input_text(&lab), "echo kept");
     // Merely opening the page must not overwrite history that another tab has stored since.
     lab.goto("");
-    lab.until("the page", || lab.eval("return !!window.etcdlab") == json!(true));
+    lab.wait_until("the page", || lab.eval("return !!window.etcdlab") == json!(true));
     lab.eval("localStorage.setItem('etcd-lab.history', 'echo elsewhere')");
     std::thread::sleep(Duration::from_millis(1300));
     assert_eq!(stored("history"), json!("echo elsewhere"));
@@ -137,25 +143,25 @@ fn history_and_settings_survive_reload_and_the_url_disables_completion() {
 
 #[test]
 fn the_console_works_without_local_storage() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     let script =
         "Object.defineProperty(window, 'localStorage', {get() { throw new Error('no'); }});";
-    lab.cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": script}));
+    lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": script}));
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     enter_ok(&lab, "echo one");
     lab.click("[data-testid=switch-completion]");
     lab.click(INPUT);
     lab.type_keys(Key::Up);
-    assert_eq!(typed(&lab), "echo one");
+    assert_eq!(input_text(&lab), "echo one");
     lab.assert_clean();
 }
 
 #[test]
 fn the_console_does_not_trap_keyboard_focus() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     tab_to(&lab, INPUT);
     lab.type_keys(Key::Tab);
     assert!(!has_focus(&lab, INPUT), "Tab on an empty line leads on");
@@ -169,9 +175,9 @@ fn the_console_does_not_trap_keyboard_focus() {
 
 #[test]
 fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     let strip = || lab.text("[data-testid=console-log] li:last-child [data-testid=strip]");
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
     assert_eq!(strip(), "", "a success needs no status line");
@@ -183,7 +189,7 @@ fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output()
     for part in ["exit 0", "revision 2", "127.0.0.1:2379", "leader m", "at ", "took "] {
         assert!(put.contains(part), "{part} is not in: {put}");
     }
-    enter(&lab, "nosuch");
+    enter_line(&lab, "nosuch");
     assert!(strip().starts_with("exit 127"), "{}", strip());
     assert!(!strip().contains("2379"), "it made no call: {}", strip());
     let colour = "return getComputedStyle(document.querySelector('.block .stderr')).color";
@@ -198,7 +204,9 @@ fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output()
     let copied = copied.as_str().expect("a text");
     assert!(copied.contains("OK") && !copied.contains("revision"), "{copied}");
     lab.click("[data-testid=hold-play]");
-    lab.until("an echo", || blocks(&lab).last().is_some_and(|b| b.echo && b.status == Some(0)));
+    lab.wait_until("an echo", || {
+        console_blocks(&lab).last().is_some_and(|b| b.echo && b.status == Some(0))
+    });
     let hidden =
         lab.count("[data-testid=console-log] li:last-child [data-testid=strip]:not([hidden])");
     assert_eq!(hidden, 0, "a click's echo has no strip");
@@ -207,9 +215,9 @@ fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output()
 
 #[test]
 fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     let fetched = || {
         let names = lab.eval("return performance.getEntriesByType('resource').map((e) => e.name)");
         names.to_string().contains("/cheats-")
@@ -217,37 +225,37 @@ fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line() {
     assert!(!fetched(), "it weighs on every start");
     // Letter shortcuts only work outside the console, so leave it first.
     lab.type_keys(Key::Escape + "e");
-    lab.until("the sheet", || lab.count("[data-testid=cheats] tbody button") > 80);
+    lab.wait_until("the sheet", || lab.count("[data-testid=cheats] tbody button") > 80);
     assert!(fetched());
     assert!(has_focus(&lab, "[data-testid=cheats-search]"));
     let top =
         "return document.querySelector('[data-testid=cheats-search]').getBoundingClientRect().top";
     let before = lab.eval(top);
     lab.type_keys("set /name alice");
-    lab.until("one task", || lab.count("[data-testid=cheats] tbody button") == 2);
+    lab.wait_until("one task", || lab.count("[data-testid=cheats] tbody button") == 2);
     assert_eq!(lab.eval(top), before, "the search jumps as it finds less");
     lab.click("[data-testid=cheats] tbody td:nth-child(2) button");
-    lab.until("a closed dialog", || lab.count("dialog[open]") == 0);
-    lab.until("the focus in the line", || has_focus(&lab, INPUT));
-    assert_eq!(typed(&lab), "ETCDCTL_API=2 etcdctl set /name Alice");
+    lab.wait_until("a closed dialog", || lab.count("dialog[open]") == 0);
+    lab.wait_until("the focus in the line", || has_focus(&lab, INPUT));
+    assert_eq!(input_text(&lab), "ETCDCTL_API=2 etcdctl set /name Alice");
     lab.assert_clean();
 }
 
 #[test]
 fn long_output_is_complete_and_a_large_paste_runs() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     let expected: String = (1..=10_000).map(|n| format!("{n}\n")).collect();
     assert_eq!(enter_ok(&lab, "seq 1 10000"), expected);
-    lab.until("an offer to copy", || {
+    lab.wait_until("an offer to copy", || {
         lab.text("[data-testid=console-log] li:last-child [data-testid=copy-output]")
             == "Copy all 10000 lines"
     });
     let text = "\u{e9}\u{20ac}\u{1f600} \n".repeat(10_000);
     lab.click(INPUT);
-    let before = blocks(&lab).len();
-    lab.promise(
+    let before = console_blocks(&lab).len();
+    lab.await_promise(
         "(async (text) => {
             const data = new DataTransfer();
             data.setData('text', `cat <<'EOF' | wc -c\\n${text}EOF\\n`);
@@ -257,11 +265,11 @@ fn long_output_is_complete_and_a_large_paste_runs() {
         })(args[0])",
         vec![json!(text)],
     );
-    lab.until("its end", || {
-        let seen = blocks(&lab);
+    lab.wait_until("its end", || {
+        let seen = console_blocks(&lab);
         seen.len() > before && seen.last().is_some_and(|block| block.status.is_some())
     });
-    let last = blocks(&lab).pop().expect("a block");
+    let last = console_blocks(&lab).pop().expect("a block");
     assert_eq!((last.status, last.output.trim()), (Some(0), text.len().to_string().as_str()));
     assert!(last.line.len() < 10_000, "the pasted text pushes everything else away");
     lab.assert_clean();
@@ -269,9 +277,9 @@ fn long_output_is_complete_and_a_large_paste_runs() {
 
 #[test]
 fn the_console_follows_output_until_the_user_scrolls_up() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     let list = "const list = document.querySelector('[data-testid=terminal-screen]');";
     let below = || {
         let below = "return Math.round(list.scrollHeight - list.clientHeight - list.scrollTop)";
@@ -279,26 +287,26 @@ fn the_console_follows_output_until_the_user_scrolls_up() {
     };
     for line in ["etcdctl gte", "etcdctl nope", "etcdctl put --help", "etcdctl nope"] {
         lab.exec_api(line);
-        lab.until("the console's end", || below() == 0);
+        lab.wait_until("the console's end", || below() == 0);
     }
     lab.eval(&format!("{list} list.scrollTop -= 300"));
-    lab.promise("new Promise(seen => requestAnimationFrame(() => setTimeout(seen)))", vec![]);
+    lab.await_promise("new Promise(seen => requestAnimationFrame(() => setTimeout(seen)))", vec![]);
     lab.exec_api("etcdctl nope");
-    lab.until("more below, for new output leaves the reader there", || below() > 400);
+    lab.wait_until("more below, for new output leaves the reader there", || below() > 400);
     lab.type_keys("e");
-    lab.until("the prompt, since a key returns to it", || below() == 0);
+    lab.wait_until("the prompt, since a key returns to it", || below() == 0);
     lab.assert_clean();
 }
 
 #[test]
 fn input_and_output_wrap_at_the_left_edge_and_only_tables_scroll_sideways() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     lab.click("[data-testid=try-command]");
-    lab.until("the suggestion in the line", || typed(&lab) == "etcdctl put name Alice");
-    lab.until("the focus in the line", || has_focus(&lab, INPUT));
-    press(&lab, "C-u");
+    lab.wait_until("the suggestion in the line", || input_text(&lab) == "etcdctl put name Alice");
+    lab.wait_until("the focus in the line", || has_focus(&lab, INPUT));
+    press_keys(&lab, "C-u");
     lab.resize(390, 800);
     let measure = |script: &str| {
         lab.eval(&format!("const find = (css) => document.querySelector(css); {script}"))
@@ -311,7 +319,7 @@ fn input_and_output_wrap_at_the_left_edge_and_only_tables_scroll_sideways() {
         "const field = find('#console-input'); return [field.clientHeight, field.scrollHeight]";
     assert_eq!(measure(rows), json!([3 * 18, 3 * 18]));
     lab.type_keys(Key::Enter);
-    answer(&lab, 0, line);
+    wait_for_result(&lab, 0, line);
     let lefts = "const edge = find('.block .prompt').getBoundingClientRect().left;
         return [...find('.block .typed').getClientRects()].map((row) => row.left === edge)";
     assert_eq!(measure(lefts), json!([false, true, true]));
@@ -330,19 +338,19 @@ fn input_and_output_wrap_at_the_left_edge_and_only_tables_scroll_sideways() {
 
 #[test]
 fn beside_a_kubernetes_lesson_the_terminal_has_100_columns_and_20_lines() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     lab.open("?lesson=d2");
-    lab.until("the lesson's goals or question", || {
+    lab.wait_until("the lesson's goals or question", || {
         lab.count("[data-testid=predict-option], [data-testid=lesson-goals] [data-met]") > 0
     });
     assert_eq!(lab.count("[data-testid=try-command]"), 0, "the lesson says what to type");
     assert_eq!(lab.exec_api(r"printf '%0100d\n' $(seq 30)").0, 0);
-    lab.until("the output", || {
+    lab.wait_until("the output", || {
         lab.count("[data-testid=terminal-screen] .block:last-child pre .piece") > 0
     });
     // The scrollbar is subtracted whether or not this browser draws one.
-    let size = lab.promise(
+    let size = lab.await_promise(
         "document.fonts.ready.then(() => {
             const screen = document.querySelector('[data-testid=terminal-screen]');
             const pre = screen.querySelector('.block:last-child pre'), row = pre.offsetHeight / 30;
@@ -356,19 +364,19 @@ fn beside_a_kubernetes_lesson_the_terminal_has_100_columns_and_20_lines() {
     assert!(columns >= 100.0 && lines >= 20.0, "{columns} columns, {lines} lines");
     lab.click(INPUT);
     lab.type_keys(TypingData::from("k ge") + Key::Tab);
-    lab.until("a completed verb", || typed(&lab) == "k get ");
+    lab.wait_until("a completed verb", || input_text(&lab) == "k get ");
     lab.assert_clean();
 }
 
 /// Most tests insert the middle of a line at once, so they would miss a shortcut that takes a key.
 #[test]
 fn every_printable_key_reaches_the_line() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?lesson=v1");
-    lab.until("the goals", || lab.count("[data-testid=lesson-goals] li") > 0);
-    person::focus_console(&lab);
+    lab.wait_until("the goals", || lab.count("[data-testid=lesson-goals] li") > 0);
+    user::focus_console(&lab);
     let line: String = ": #".chars().chain(' '..='~').collect();
-    let before = person::blocks(&lab).len();
+    let before = user::console_blocks(&lab).len();
     lab.type_keys(line.as_str() + Key::Enter);
-    assert_eq!(person::answer(&lab, before, &line), (0, String::new()));
+    assert_eq!(user::wait_for_result(&lab, before, &line), (0, String::new()));
 }

@@ -1,21 +1,21 @@
 //! Browser tests of drills: the panel, switching sessions, and saved progress. The drills' own
 //! goals are tested natively.
 
-use etcd_lab_tests::browser::{Key, Lab, TypingData};
-use etcd_lab_tests::person::{blocks, enter, enter_ok, tab_to};
+use etcd_lab_tests::browser::{Key, LabPage, TypingData};
+use etcd_lab_tests::user::{console_blocks, enter_line, enter_ok, tab_to};
 use serde_json::{Value, json};
 
 /// Waits until a drill's goals are shown.
-fn under_way(lab: &Lab) {
-    lab.until("a drill under way", || lab.count("[data-testid=drill-goals] li") > 0);
+fn wait_for_goals(lab: &LabPage) {
+    lab.wait_until("a drill under way", || lab.count("[data-testid=drill-goals] li") > 0);
 }
 
-fn passed(lab: &Lab) -> bool {
+fn has_passed(lab: &LabPage) -> bool {
     lab.attribute("[data-drill]", "data-passed").as_deref() == Some("true")
 }
 
 /// The text of the `code` elements under the selector.
-fn codes(lab: &Lab, css: &str) -> Vec<String> {
+fn code_texts(lab: &LabPage, css: &str) -> Vec<String> {
     let script = format!(
         "return [...document.querySelectorAll({})].map((code) => code.textContent)",
         json!(format!("{css} code"))
@@ -26,44 +26,44 @@ fn codes(lab: &Lab, css: &str) -> Vec<String> {
 
 #[test]
 fn a_drill_has_its_own_cluster_and_leaving_restores_the_session() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=4");
     enter_ok(&lab, "etcdctl put mine kept; export MINE=1");
-    let before = blocks(&lab).len();
+    let before = console_blocks(&lab).len();
     lab.click("[data-testid=drills-button]");
     lab.click("[data-testid=drill-next]");
-    under_way(&lab);
-    assert_eq!(blocks(&lab).len(), 0, "what ran before is not shown");
+    wait_for_goals(&lab);
+    assert_eq!(console_blocks(&lab).len(), 0, "what ran before is not shown");
     assert!(lab.text("[data-testid=drill-goals]").to_lowercase().contains("not yet: "));
     // The drill is chosen at random. It may use the v2 API or a degraded cluster.
-    let (_, output) = enter(&lab, "ETCDCTL_API=3 etcdctl get mine");
+    let (_, output) = enter_line(&lab, "ETCDCTL_API=3 etcdctl get mine");
     assert!(!output.contains("kept"), "the drill's cluster is its own: {output}");
     lab.click("[data-testid=drill-leave]");
-    lab.until("the first session", || blocks(&lab).len() == before);
+    lab.wait_until("the first session", || console_blocks(&lab).len() == before);
     assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only; echo $MINE"), "kept\n1\n");
     lab.assert_clean();
 }
 
 #[test]
 fn a_named_drill_explains_unmet_goals_and_can_be_passed() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?drill=put-value&seed=77");
-    under_way(&lab);
-    let task = codes(&lab, "[data-testid=drill-task]");
+    wait_for_goals(&lab);
+    let task = code_texts(&lab, "[data-testid=drill-task]");
     let [value, key] = &task[..] else { panic!("{task:?}") };
     enter_ok(&lab, &format!("etcdctl put {key} wrong"));
-    lab.until("a reason", || {
+    lab.wait_until("a reason", || {
         lab.text("[data-testid=drill-goals]").contains(&format!("{key} is wrong, not {value}"))
     });
-    assert!(!passed(&lab));
+    assert!(!has_passed(&lab));
     enter_ok(&lab, &format!("etcdctl put {key} {value}"));
-    lab.until("the pass", || passed(&lab));
+    lab.wait_until("the pass", || has_passed(&lab));
     assert!(lab.text("[data-testid=drill-counts]").contains("today 1"));
     let link = lab.eval("return etcdlab.link()");
     assert!(link.as_str().expect("a link").contains("?drill=put-value&seed=77"), "{link}");
 
     lab.goto("?drill=no-such-drill");
-    lab.until("a refusal", || {
+    lab.wait_until("a refusal", || {
         lab.count("[data-testid=drill] [role=alert]") > 0
             && lab.text("[data-testid=drill] [role=alert]").contains("there is no drill")
     });
@@ -72,16 +72,18 @@ fn a_named_drill_explains_unmet_goals_and_can_be_passed() {
 
 #[test]
 fn hint_and_solution_work_by_keyboard_and_a_failed_drill_is_remembered() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?drill=txn-both&seed=5");
-    under_way(&lab);
+    wait_for_goals(&lab);
     tab_to(&lab, "[data-testid=drill-hint]");
     lab.type_keys(Key::Enter);
-    lab.until("the hint", || lab.count("[data-testid=drill] .hints:not([hidden])") == 1);
+    lab.wait_until("the hint", || lab.count("[data-testid=drill] .hints:not([hidden])") == 1);
     tab_to(&lab, "[data-testid=drill-solution]");
     lab.type_keys(Key::Enter);
-    lab.until("the solution", || lab.text("[data-testid=drill]").contains("etcdctl txn <<END"));
-    let keys = codes(&lab, "[data-testid=drill-task]");
+    lab.wait_until("the solution", || {
+        lab.text("[data-testid=drill]").contains("etcdctl txn <<END")
+    });
+    let keys = code_texts(&lab, "[data-testid=drill-task]");
     let [k, v, k2, v2] = &keys[..] else { panic!("{keys:?}") };
     tab_to(&lab, "[data-testid=console-input]");
     // Enter the transaction line by line, as a user would.
@@ -89,44 +91,46 @@ fn hint_and_solution_work_by_keyboard_and_a_failed_drill_is_remembered() {
     for line in ["etcdctl txn", "", &puts[0], &puts[1], "", "", ""] {
         lab.type_keys(TypingData::from(line) + Key::Enter);
     }
-    lab.until("the pass", || passed(&lab));
+    lab.wait_until("the pass", || has_passed(&lab));
     assert!(lab.text("[data-testid=drill]").contains("will come back soon"));
-    lab.until("what to repeat", || lab.text("[data-testid=drill-counts]").contains("to repeat 1"));
+    lab.wait_until("what to repeat", || {
+        lab.text("[data-testid=drill-counts]").contains("to repeat 1")
+    });
     lab.open("");
     lab.type_keys(Key::Escape + "d");
     lab.click("[data-testid=drill-repeat] button");
-    lab.until("the same drill", || lab.count("[data-drill=txn-both]") == 1);
+    lab.wait_until("the same drill", || lab.count("[data-drill=txn-both]") == 1);
     lab.assert_clean();
 }
 
 #[test]
 fn a_drill_fits_a_phone_screen() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(390, 844);
     lab.open("?drill=format-table&seed=3");
-    under_way(&lab);
+    wait_for_goals(&lab);
     let width = lab.eval("return document.documentElement.scrollWidth");
     assert!(width.as_u64().is_some_and(|width| width <= 390), "{width}");
     enter_ok(&lab, "etcdctl endpoint status --cluster -w table > status.txt");
-    lab.until("the pass", || passed(&lab));
+    lab.wait_until("the pass", || has_passed(&lab));
     lab.assert_clean();
 }
 
 #[test]
 fn a_drill_survives_a_reload_and_reset_undoes_its_commands() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?drill=put-value&seed=9");
-    under_way(&lab);
-    let task = codes(&lab, "[data-testid=drill-task]");
+    wait_for_goals(&lab);
+    let task = code_texts(&lab, "[data-testid=drill-task]");
     enter_ok(&lab, "etcdctl put mine kept");
     lab.reload();
-    under_way(&lab);
-    assert_eq!(codes(&lab, "[data-testid=drill-task]"), task);
+    wait_for_goals(&lab);
+    assert_eq!(code_texts(&lab, "[data-testid=drill-task]"), task);
     assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only"), "kept\n");
     lab.click("[data-testid=drill-reset]");
-    lab.until("an empty terminal", || blocks(&lab).is_empty());
+    lab.wait_until("an empty terminal", || console_blocks(&lab).is_empty());
     assert_eq!(enter_ok(&lab, "etcdctl get mine"), "");
     enter_ok(&lab, &format!("etcdctl put {} '{}'", task[1], task[0]));
-    lab.until("the pass", || passed(&lab));
+    lab.wait_until("the pass", || has_passed(&lab));
     lab.assert_clean();
 }

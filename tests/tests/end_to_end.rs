@@ -1,28 +1,28 @@
 //! End-to-end tests of the page: a put, a leader failure and a partition, by mouse and by keyboard.
 //! Also covers invalid input, invalid URL parameters, small screens and old browsers.
 
-use etcd_lab_tests::browser::{Key, Lab, TypingData};
-use etcd_lab_tests::person::{
-    answer, blocks, endpoint, enter, enter_ok, leader, leader_other_than, member, member_table,
-    tab_to, wait_for_echo, wait_for_status,
+use etcd_lab_tests::browser::{Key, LabPage, TypingData};
+use etcd_lab_tests::user::{
+    console_blocks, endpoint, enter_line, enter_ok, member_selector, member_table, tab_to,
+    wait_for_echo, wait_for_leader, wait_for_new_leader, wait_for_result, wait_for_status,
 };
 use serde_json::{Value, json};
 
 const MEMBERS: [&str; 3] = ["m1", "m2", "m3"];
 
 /// The `lab cut` command that the page echoes when it isolates one member.
-fn isolation_of(name: &str) -> String {
+fn isolate_command(name: &str) -> String {
     let others: Vec<&str> = MEMBERS.into_iter().filter(|other| *other != name).collect();
     format!("lab cut '{name}|{}'", others.join(","))
 }
 
-fn equal_commits(state: &Value) -> bool {
+fn has_equal_commits(state: &Value) -> bool {
     let members = state["members"].as_array().expect("a list of members");
     members.iter().all(|m| m["status"] == "running" && m["commit"] == members[0]["commit"])
 }
 
 /// Asserts through the console that each of these members returns the value.
-fn assert_value(lab: &Lab, names: &[&str], key: &str, value: &str) {
+fn assert_value(lab: &LabPage, names: &[&str], key: &str, value: &str) {
     for name in names {
         let get = format!("etcdctl --endpoints={} get {key}", endpoint(name));
         assert_eq!(enter_ok(lab, &get), format!("{key}\n{value}\n"), "{get}");
@@ -31,20 +31,20 @@ fn assert_value(lab: &Lab, names: &[&str], key: &str, value: &str) {
 
 /// Asserts that a put through the isolated leader times out and one through the new leader
 /// succeeds.
-fn assert_only_the_majority_writes(lab: &Lab, cut_off: &str, new_leader: &str) {
+fn assert_only_the_majority_writes(lab: &LabPage, cut_off: &str, new_leader: &str) {
     let put = format!("etcdctl --endpoints={} put name Bob", endpoint(cut_off));
-    let (status, output) = enter(lab, &put);
+    let (status, output) = enter_line(lab, &put);
     assert_eq!(status, 1, "{put}: {output}");
     assert!(output.ends_with("Error: context deadline exceeded\n"), "{put}: {output}");
     let put = format!("etcdctl --endpoints={} put name Carol", endpoint(new_leader));
     assert_eq!(enter_ok(lab, &put), "OK\n");
 }
 
-fn assert_healed(lab: &Lab) {
+fn assert_healed(lab: &LabPage) {
     enter_ok(lab, "lab settle");
-    lab.wait_for("equal commit indexes", equal_commits);
+    lab.wait_for("equal commit indexes", has_equal_commits);
     assert_value(lab, &MEMBERS, "name", "Carol");
-    lab.until("equal rows in the table of members", || {
+    lab.wait_until("equal rows in the table of members", || {
         let rows = member_table(lab);
         rows.len() == 3 && rows.iter().all(|row| row[3..7] == rows[0][3..7])
     });
@@ -55,34 +55,34 @@ fn assert_healed(lab: &Lab) {
 
 #[test]
 fn leader_failure_restart_and_partition_work_by_mouse() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.open("");
-    let first = leader(&lab);
+    let first = wait_for_leader(&lab);
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
     assert_eq!(enter_ok(&lab, "etcdctl get name"), "name\nAlice\n");
 
-    lab.click(&member(&first));
+    lab.click(&member_selector(&first));
     lab.click("[data-testid=act-kill]");
     wait_for_echo(&lab, &format!("lab kill {first}"));
     wait_for_status(&lab, &first, "stopped");
-    let second = leader_other_than(&lab, &first);
+    let second = wait_for_new_leader(&lab, &first);
     enter_ok(&lab, "lab speed max");
     let others: Vec<&str> = MEMBERS.into_iter().filter(|name| *name != first).collect();
     assert_value(&lab, &others, "name", "Alice");
     let get = format!("etcdctl --endpoints={} get name", endpoint(&first));
-    let (status, output) = enter(&lab, &get);
+    let (status, output) = enter_line(&lab, &get);
     assert!(status == 1 && output.contains("Error: "), "a dead member answered: {output}");
 
     lab.click("[data-testid=act-start]");
     wait_for_echo(&lab, &format!("lab start {first}"));
     enter_ok(&lab, "lab settle");
-    lab.wait_for("equal commit indexes", equal_commits);
+    lab.wait_for("equal commit indexes", has_equal_commits);
     assert_value(&lab, &[&first], "name", "Alice");
 
-    lab.click(&member(&second));
+    lab.click(&member_selector(&second));
     lab.click("[data-testid=act-isolate]");
-    wait_for_echo(&lab, &isolation_of(&second));
-    let third = leader_other_than(&lab, &second);
+    wait_for_echo(&lab, &isolate_command(&second));
+    let third = wait_for_new_leader(&lab, &second);
     assert_only_the_majority_writes(&lab, &second, &third);
     lab.click("[data-testid=heal-all]");
     wait_for_echo(&lab, "lab heal");
@@ -91,55 +91,55 @@ fn leader_failure_restart_and_partition_work_by_mouse() {
 }
 
 /// Enters a line using only the keyboard: `/` focuses the console and Escape leaves it.
-fn enter_by_keys(lab: &Lab, line: &str) -> (i64, String) {
-    let before = blocks(lab).len();
+fn enter_by_keys(lab: &LabPage, line: &str) -> (i64, String) {
+    let before = console_blocks(lab).len();
     lab.type_keys("/");
     lab.type_keys(TypingData::from(line) + Key::Enter);
-    let answer = answer(lab, before, line);
+    let answer = wait_for_result(lab, before, line);
     lab.type_keys(Key::Escape);
     answer
 }
 
 /// The key that selects a member.
-fn number(name: &str) -> String {
+fn member_shortcut(name: &str) -> String {
     name.trim_start_matches('m').to_owned()
 }
 
 #[test]
 fn leader_failure_restart_and_partition_work_by_keyboard() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.open("?seed=3");
-    let first = leader(&lab);
+    let first = wait_for_leader(&lab);
     assert_eq!(enter_by_keys(&lab, "lab speed max"), (0, String::new()));
     let all = "--endpoints=127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379";
     let put = format!("etcdctl {all} put name Alice");
     assert_eq!(enter_by_keys(&lab, &put), (0, "OK\n".to_owned()));
 
     // Using the tab order: focus the member, Enter, focus its action, Enter.
-    tab_to(&lab, &member(&first));
+    tab_to(&lab, &member_selector(&first));
     lab.type_keys(Key::Enter);
     tab_to(&lab, "[data-testid=act-kill]");
     lab.type_keys(Key::Enter);
     wait_for_echo(&lab, &format!("lab kill {first}"));
     wait_for_status(&lab, &first, "stopped");
-    let second = leader_other_than(&lab, &first);
+    let second = wait_for_new_leader(&lab, &first);
     let get = format!("etcdctl --endpoints={} get name", endpoint(&second));
     assert_eq!(enter_by_keys(&lab, &get), (0, "name\nAlice\n".to_owned()));
 
     // Using shortcuts: a digit selects the member and a letter runs the action.
     lab.type_keys(Key::Escape);
-    lab.type_keys(number(&first));
+    lab.type_keys(member_shortcut(&first));
     lab.type_keys("s");
     wait_for_echo(&lab, &format!("lab start {first}"));
     assert_eq!(enter_by_keys(&lab, "lab settle"), (0, String::new()));
-    lab.wait_for("equal commit indexes", equal_commits);
+    lab.wait_for("equal commit indexes", has_equal_commits);
     let get = format!("etcdctl --endpoints={} get name", endpoint(&first));
     assert_eq!(enter_by_keys(&lab, &get), (0, "name\nAlice\n".to_owned()));
 
-    lab.type_keys(number(&second));
+    lab.type_keys(member_shortcut(&second));
     lab.type_keys("i");
-    wait_for_echo(&lab, &isolation_of(&second));
-    let third = leader_other_than(&lab, &second);
+    wait_for_echo(&lab, &isolate_command(&second));
+    let third = wait_for_new_leader(&lab, &second);
     let put = format!("etcdctl --endpoints={} put name Bob", endpoint(&second));
     let (status, output) = enter_by_keys(&lab, &put);
     assert_eq!(status, 1, "{output}");
@@ -154,9 +154,9 @@ fn leader_failure_restart_and_partition_work_by_keyboard() {
 
 #[test]
 fn keys_pause_step_and_play_and_arrows_recall_history() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     let time = || lab.state()["time_ms"].as_u64().expect("a time");
     lab.type_keys(" ");
     lab.wait_for("a hold", |state| state["held"] == true);
@@ -173,18 +173,18 @@ fn keys_pause_step_and_play_and_arrows_recall_history() {
 
     assert_eq!(enter_by_keys(&lab, "echo one"), (0, "one\n".to_owned()));
     assert_eq!(enter_by_keys(&lab, "echo two"), (0, "two\n".to_owned()));
-    let before = blocks(&lab).len();
+    let before = console_blocks(&lab).len();
     lab.type_keys("/");
     lab.type_keys(Key::Up + Key::Up + Key::Enter);
-    assert_eq!(answer(&lab, before, "echo one"), (0, "one\n".to_owned()));
+    assert_eq!(wait_for_result(&lab, before, "echo one"), (0, "one\n".to_owned()));
     lab.assert_clean();
 }
 
 #[test]
 fn animated_messages_do_not_steal_the_focus() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     for css in ["[data-testid=link][data-from=m1][data-to=m2]", "[data-testid=member]"] {
         tab_to(&lab, css);
         lab.eval("window.focused = document.activeElement");
@@ -198,31 +198,31 @@ fn animated_messages_do_not_steal_the_focus() {
 
 #[test]
 fn pressing_a_link_partitions_it_and_pressing_again_heals_it() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     tab_to(&lab, "[data-testid=link][data-from=m1][data-to=m2]");
     lab.type_keys(Key::Enter);
     wait_for_echo(&lab, "lab cut 'm1|m2'");
     let cut = "[data-testid=link][data-cut=true]";
-    lab.until("both directions cut", || lab.count(cut) == 2);
+    lab.wait_until("both directions cut", || lab.count(cut) == 2);
     lab.type_keys(Key::Enter);
     wait_for_echo(&lab, "lab heal");
-    lab.until("no direction cut", || lab.count(cut) == 0);
+    lab.wait_until("no direction cut", || lab.count(cut) == 0);
     lab.click("[data-testid=link][data-from=m1][data-to=m3]");
     wait_for_echo(&lab, "lab cut 'm1|m3'");
-    lab.until("both directions cut", || lab.count(cut) == 2);
+    lab.wait_until("both directions cut", || lab.count(cut) == 2);
     lab.click("[data-testid=heal-all]");
     wait_for_echo(&lab, "lab heal");
-    lab.until("no direction cut", || lab.count(cut) == 0);
+    lab.wait_until("no direction cut", || lab.count(cut) == 0);
     lab.assert_clean();
 }
 
 #[test]
 fn invalid_input_prints_the_tools_error_and_the_console_still_works() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     enter_ok(&lab, "lab speed max");
     for (line, status, message) in [
         ("nosuch", 127, "bash: nosuch: command not found\n"),
@@ -246,96 +246,98 @@ fn invalid_input_prints_the_tools_error_and_the_console_still_works() {
         ("lab kill", 1, "lab: kill needs a member\n"),
         ("cat nosuch", 1, "cat: nosuch: No such file or directory\n"),
     ] {
-        let (code, output) = enter(&lab, line);
+        let (code, output) = enter_line(&lab, line);
         assert_eq!(code, status, "{line}: {output}");
         assert!(output.contains(message), "{line}: {output}");
         assert_eq!(enter_ok(&lab, "echo alive"), "alive\n");
     }
     assert_eq!(lab.exec_api("false").0, 1);
-    let refused = lab.try_promise("window.etcdlab.act({kind: 'kill', member: 'm9'})", vec![]);
+    let refused = lab.try_await_promise("window.etcdlab.act({kind: 'kill', member: 'm9'})", vec![]);
     assert_eq!(refused, Err("Error: no member named 'm9'".to_owned()));
     lab.assert_clean();
 }
 
 #[test]
 fn invalid_url_parameters_are_reported_and_the_lab_still_runs() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?members=99&seed=x&profile=9&workers=many");
-    leader(&lab);
+    wait_for_leader(&lab);
     let banner = lab.text(".banner");
-    for complaint in [
+    for error_text in [
         "members=99 is not a number from 1 to 7; using 3.",
         "seed=x is not a whole number; using seed 1.",
         "profile=9 is not known (3.3, 3.4, 3.5, 3.6, 3.7); using 3.4.",
         "workers=many is neither 0 nor 1; using 1.",
     ] {
-        assert!(banner.contains(complaint), "{complaint} is not in: {banner}");
+        assert!(banner.contains(error_text), "{error_text} is not in: {banner}");
     }
     let state = lab.state();
     assert_eq!(state["seed"], 1);
     assert_eq!(state["members"].as_array().map(Vec::len), Some(3));
     lab.click(".banner .notice button");
-    lab.until("one complaint less", || lab.count(".banner .notice") == 3);
+    lab.wait_until("one complaint less", || lab.count(".banner .notice") == 3);
     lab.assert_clean();
 }
 
 #[test]
 fn state_lists_the_members_as_soon_as_ready_resolves() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.goto("?members=5");
-    lab.until("window.etcdlab", || lab.eval("return !!window.etcdlab") == json!(true));
+    lab.wait_until("window.etcdlab", || lab.eval("return !!window.etcdlab") == json!(true));
     let names = "etcdlab.ready.then(() => etcdlab.state().members.map((member) => member.name))";
-    assert_eq!(lab.promise(names, vec![]), json!(["m1", "m2", "m3", "m4", "m5"]));
+    assert_eq!(lab.await_promise(names, vec![]), json!(["m1", "m2", "m3", "m4", "m5"]));
 }
 
 /// Opens the page after running a script that removes a browser feature.
-fn open_without(lab: &Lab, script: &str) {
-    lab.cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": script}));
+fn open_without_feature(lab: &LabPage, script: &str) {
+    lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": script}));
     lab.goto("");
 }
 
 #[test]
 fn a_browser_without_webassembly_or_workers_gets_a_readable_page() {
     for missing in ["WebAssembly", "Worker"] {
-        let Some(lab) = Lab::start() else { return };
-        open_without(&lab, &format!("delete globalThis.{missing};"));
-        lab.until("the message", || lab.text("#failure").contains("The lab cannot start here"));
+        let Some(lab) = LabPage::start() else { return };
+        open_without_feature(&lab, &format!("delete globalThis.{missing};"));
+        lab.wait_until("the message", || {
+            lab.text("#failure").contains("The lab cannot start here")
+        });
         let text = lab.text("#failure");
         assert!(text.contains("WebAssembly") && text.contains("workers"), "{missing}: {text}");
         assert!(text.contains("Firefox") && text.contains("Safari"), "{missing}: {text}");
-        assert!(lab.foreign_requests().is_empty());
+        assert!(lab.cross_origin_requests().is_empty());
     }
 }
 
 #[test]
 fn a_browser_without_module_workers_gets_a_readable_page() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     // Imitate browsers that support only classic workers: they never read the `type` option.
-    open_without(
+    open_without_feature(
         &lab,
         "const Real = Worker;
          globalThis.Worker = function (url, options) { return new Real(url, {name: options.name}); };",
     );
-    let said = || lab.eval("return document.body.innerText").to_string();
-    lab.until("the message", || said().contains("no module workers"));
+    let page_text = || lab.eval("return document.body.innerText").to_string();
+    lab.wait_until("the message", || page_text().contains("no module workers"));
 }
 
 #[test]
 fn on_a_phone_nothing_is_wider_than_the_screen_and_the_console_can_be_used() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.resize(390, 844);
     lab.open("");
-    let first = leader(&lab);
+    let first = wait_for_leader(&lab);
     let fits = || {
         let widths = lab.eval("return [document.scrollingElement.scrollWidth, innerWidth]");
         assert!(widths[0].as_u64() <= widths[1].as_u64(), "wider than the screen: {widths}");
         assert_eq!(widths[1], 390);
     };
     fits();
-    lab.click(&member(&first));
+    lab.click(&member_selector(&first));
     for tab in ["side-log", "side-keys", "side-members", "side-events", "view-cluster"] {
         lab.click(&format!("[data-testid={tab}]"));
-        lab.until(tab, || lab.count(&format!("[data-testid={tab}][aria-pressed=true]")) == 1);
+        lab.wait_until(tab, || lab.count(&format!("[data-testid={tab}][aria-pressed=true]")) == 1);
         fits();
     }
     for pane in ["Cluster", "Terminal"] {
@@ -347,7 +349,7 @@ fn on_a_phone_nothing_is_wider_than_the_screen_and_the_console_can_be_used() {
         let at = tab.as_i64().filter(|at| *at >= 0).unwrap_or_else(|| panic!("no tab {pane}")) + 1;
         lab.click(&format!(".tabs button:nth-child({at})"));
         let current = format!(".tabs button:nth-child({at})[aria-current=page]");
-        lab.until(pane, || lab.count(&current) == 1);
+        lab.wait_until(pane, || lab.count(&current) == 1);
         fits();
     }
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
@@ -362,21 +364,21 @@ fn on_a_phone_nothing_is_wider_than_the_screen_and_the_console_can_be_used() {
 
 #[test]
 fn measuring_throughput_in_the_tab_does_not_affect_the_session() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.open("");
     lab.act(json!({"kind": "run", "until_ms": 3000}));
     let before = (lab.state()["events"].clone(), lab.trace_hash());
     lab.click("[data-testid=honest-button]");
     let figure = || lab.text("[data-testid=puts-per-second]");
-    lab.until("a panel that has not measured yet", || figure() == "not measured yet");
+    lab.wait_until("a panel that has not measured yet", || figure() == "not measured yet");
     lab.click("[data-testid=measure]");
-    lab.until("a figure", || figure().ends_with(" puts/s"));
+    lab.wait_until("a figure", || figure().ends_with(" puts/s"));
     let figure = figure();
     let digits: String = figure.chars().filter(char::is_ascii_digit).collect();
     assert!(digits.parse::<u64>().expect("a number") > 100, "{figure}");
     println!("the honest panel says: {figure}");
     lab.type_keys(Key::Escape);
-    lab.until("a closed panel", || lab.count("dialog[open]") == 0);
+    lab.wait_until("a closed panel", || lab.count("dialog[open]") == 0);
     assert_eq!((lab.state()["events"].clone(), lab.trace_hash()), before);
     lab.assert_clean();
 }

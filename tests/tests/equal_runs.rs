@@ -3,14 +3,14 @@
 
 use std::time::Instant;
 
-use etcd_lab_tests::browser::Lab;
-use etcd_lab_tests::part::one_of;
+use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::plan::Step::{Exec, KillLeader, Run, StartVictim};
-use etcd_lab_tests::plan::{Outcome, Step, Windows, run_native, run_on_page};
+use etcd_lab_tests::plan::{Outcome, Step, WindowPolicy, run_native, run_on_page};
+use etcd_lab_tests::sampling::sampling_step;
 
 const SEEDS: std::ops::Range<u64> = 1..21;
 /// Only one in this many seeds runs on the page.
-const ONE_OF: usize = 7;
+const SAMPLING_STEP: usize = 7;
 
 /// Kills the leader during a put and restarts it, with console commands at each stage.
 const PLAN: [Step; 9] = [
@@ -25,21 +25,21 @@ const PLAN: [Step; 9] = [
     Run(9000),
 ];
 
-fn assert_is_a_run(outcome: &Outcome, who: &str) {
-    assert_eq!(outcome.trace_hash.len(), 16, "{who}: {outcome:?}");
-    assert!(outcome.events > 500, "{who}: {outcome:?}");
-    assert_eq!(outcome.violations, Vec::<String>::new(), "{who}");
-    assert!(!outcome.victim.is_empty(), "{who}: nobody was killed");
+fn assert_valid_outcome(outcome: &Outcome, label: &str) {
+    assert_eq!(outcome.trace_hash.len(), 16, "{label}: {outcome:?}");
+    assert!(outcome.events > 500, "{label}: {outcome:?}");
+    assert_eq!(outcome.violations, Vec::<String>::new(), "{label}");
+    assert!(!outcome.victim.is_empty(), "{label}: nobody was killed");
 }
 
-fn same_on_every_page(members: u32) {
-    let Some(lab) = Lab::start() else { return };
+fn assert_pages_match_native(members: u32) {
+    let Some(lab) = LabPage::start() else { return };
     let start = Instant::now();
-    let seeds = SEEDS.step_by(one_of(ONE_OF));
+    let seeds = SEEDS.step_by(sampling_step(SAMPLING_STEP));
     let pages = 2 * seeds.clone().count();
     for seed in seeds {
-        let native = run_native(seed, members, &PLAN, Windows::Widest);
-        assert_is_a_run(&native, &format!("seed {seed} natively"));
+        let native = run_native(seed, members, &PLAN, WindowPolicy::Widest);
+        assert_valid_outcome(&native, &format!("seed {seed} natively"));
         for workers in ["", "&workers=0"] {
             let query = format!("?seed={seed}&members={members}{workers}");
             lab.open(&query);
@@ -53,12 +53,12 @@ fn same_on_every_page(members: u32) {
 
 #[test]
 fn seeds_of_three_members_run_alike_natively_in_one_worker_and_in_three() {
-    same_on_every_page(3);
+    assert_pages_match_native(3);
 }
 
 #[test]
 fn seeds_of_five_members_run_alike_natively_in_one_worker_and_in_five() {
-    same_on_every_page(5);
+    assert_pages_match_native(5);
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn different_seeds_and_sizes_are_different_runs() {
     let mut hashes: Vec<String> = Vec::new();
     for members in [3, 5] {
         for seed in SEEDS {
-            hashes.push(run_native(seed, members, &PLAN, Windows::Widest).trace_hash);
+            hashes.push(run_native(seed, members, &PLAN, WindowPolicy::Widest).trace_hash);
         }
     }
     hashes.sort();
@@ -77,9 +77,14 @@ fn different_seeds_and_sizes_are_different_runs() {
 #[test]
 fn windows_of_any_width_make_the_same_run() {
     for (seed, members) in [(7, 3), (7, 5)] {
-        let widest = run_native(seed, members, &PLAN, Windows::Widest);
-        assert_is_a_run(&widest, "widest windows");
-        for windows in [Windows::Of(1), Windows::Of(1_333), Windows::Of(4_999), Windows::Ragged] {
+        let widest = run_native(seed, members, &PLAN, WindowPolicy::Widest);
+        assert_valid_outcome(&widest, "widest windows");
+        for windows in [
+            WindowPolicy::AtMost(1),
+            WindowPolicy::AtMost(1_333),
+            WindowPolicy::AtMost(4_999),
+            WindowPolicy::Random,
+        ] {
             let other = run_native(seed, members, &PLAN, windows);
             assert_eq!(other, widest, "seed {seed}, {members} members, {windows:?}");
         }
@@ -88,9 +93,9 @@ fn windows_of_any_width_make_the_same_run() {
 
 #[test]
 fn pauses_speeds_and_steps_on_the_page_do_not_change_the_run() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     for (members, workers) in [(3, ""), (5, ""), (3, "&workers=0")] {
-        let native = run_native(7, members, &PLAN, Windows::Widest);
+        let native = run_native(7, members, &PLAN, WindowPolicy::Widest);
         let query = format!("?seed=7&members={members}{workers}");
         lab.open(&query);
         let (page, paused) = run_on_page(&lab, &PLAN, true);

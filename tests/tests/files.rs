@@ -1,13 +1,13 @@
 //! Browser tests of files that enter and leave the page. `transfers.rs` tests the machine's side.
 
-use etcd_lab_tests::browser::Lab;
-use etcd_lab_tests::person::{blocks, choose_file, leader};
+use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::user::{choose_file, console_blocks, wait_for_leader};
 use serde_json::{Value, json};
 
 const INPUT: &str = "[data-testid=upload-file]";
 
 /// Drags files from this computer to the middle of an element.
-fn drag(lab: &Lab, css: &str, files: &Value, steps: &[&str]) {
+fn drag_files(lab: &LabPage, css: &str, files: &Value, steps: &[&str]) {
     let middle = lab.eval(&format!(
         "const box = document.querySelector('{css}').getBoundingClientRect();
          return [box.x + box.width / 2, box.y + box.height / 2]"
@@ -15,33 +15,33 @@ fn drag(lab: &Lab, css: &str, files: &Value, steps: &[&str]) {
     for step in steps {
         let data = json!({"items": [], "files": files, "dragOperationsMask": 1});
         let event = json!({"type": step, "x": middle[0], "y": middle[1], "data": data});
-        lab.cdp("Input.dispatchDragEvent", event);
+        lab.call_cdp("Input.dispatchDragEvent", event);
     }
 }
 
-fn wait_for_output(lab: &Lab, text: &str) {
-    lab.until(text, || blocks(lab).iter().any(|block| block.output.contains(text)));
+fn wait_for_output(lab: &LabPage, text: &str) {
+    lab.wait_until(text, || console_blocks(lab).iter().any(|block| block.output.contains(text)));
 }
 
 #[test]
 fn files_are_dropped_chosen_downloaded_and_replayed() {
-    let Some(lab) = Lab::start() else { return };
-    let dir = real_etcd::scratch_dir().unwrap();
+    let Some(lab) = LabPage::start() else { return };
+    let dir = real_etcd::create_scratch_dir().unwrap();
     let (file, large, saved) = (dir.join("a b"), dir.join("large"), dir.join("saved"));
     let bytes: Vec<u8> = (0..=255).collect();
     std::fs::write(&file, &bytes).unwrap();
     std::fs::File::create(&large).unwrap().set_len(1 << 30).unwrap();
     std::fs::create_dir(&saved).unwrap();
     lab.open("");
-    leader(&lab);
-    lab.until(INPUT, || lab.count(INPUT) == 1);
+    wait_for_leader(&lab);
+    lab.wait_until(INPUT, || lab.count(INPUT) == 1);
     lab.download_to(&saved);
     lab.exec_api("cd /tmp");
 
     let (terminal, files) = ("[data-testid=terminal]", json!([large, saved, file]));
-    drag(&lab, terminal, &files, &["dragEnter", "dragOver"]);
+    drag_files(&lab, terminal, &files, &["dragEnter", "dragOver"]);
     assert_eq!(lab.attribute(terminal, "data-drop").unwrap(), "Drop to upload to client:/tmp");
-    drag(&lab, terminal, &files, &["drop"]);
+    drag_files(&lab, terminal, &files, &["drop"]);
     wait_for_output(&lab, "large is too large (1024 MiB). A machine holds at most 64 MiB");
     wait_for_output(&lab, "saved is a directory");
     wait_for_output(&lab, "Saved client:/tmp/a b (256 bytes)");
@@ -50,12 +50,14 @@ fn files_are_dropped_chosen_downloaded_and_replayed() {
     choose_file(&lab, INPUT, "chosen");
     wait_for_output(&lab, "Saved client:/tmp/file.txt");
     assert_eq!(lab.exec_api("lab download 'a b'").0, 0);
-    lab.until("the download", || std::fs::read(saved.join("a b")).is_ok_and(|it| it == bytes));
+    lab.wait_until("the download", || std::fs::read(saved.join("a b")).is_ok_and(|it| it == bytes));
 
     // A replay shows the uploads again, and saves nothing.
     lab.act(json!({"kind": "seek", "time_ms": lab.state()["time_ms"].as_f64().unwrap() + 1000.0}));
     let lines = ["cd /tmp", "# upload a b", "# upload file.txt", "lab download 'a b'"];
-    lab.until("the replayed blocks", || blocks(&lab).iter().map(|block| &block.line).eq(lines));
+    lab.wait_until("the replayed blocks", || {
+        console_blocks(&lab).iter().map(|block| &block.line).eq(lines)
+    });
 
     let opens_the_file = lab.eval(
         "const dataTransfer = new DataTransfer();

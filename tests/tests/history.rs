@@ -1,24 +1,24 @@
 //! Browser tests of the History tab, and of the tab bar that holds it.
 
-use etcd_lab_tests::browser::{Key, Lab};
-use etcd_lab_tests::person::leader;
+use etcd_lab_tests::browser::{Key, LabPage};
+use etcd_lab_tests::user::wait_for_leader;
 use serde_json::json;
 
-fn version(key: &str, revision: u32) -> String {
+fn version_selector(key: &str, revision: u32) -> String {
     format!("[data-testid=history-key][data-key='{key}'] [data-revision='{revision}']")
 }
 
-fn wait_for_text(lab: &Lab, testid: &str, text: &str) {
+fn wait_for_text(lab: &LabPage, testid: &str, text: &str) {
     let css = format!("[data-testid={testid}]");
-    lab.until(text, || lab.count(&css) == 1 && lab.text(&css).contains(text));
+    lab.wait_until(text, || lab.count(&css) == 1 && lab.text(&css).contains(text));
 }
 
 #[test]
 fn it_shows_versions_and_watchers_and_follows_a_seek_into_a_new_branch() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     lab.click("[data-testid=side-history]");
     wait_for_text(&lab, "history-notes", "No key has been written");
     lab.exec_api("etcdctl put a first; sleep 1");
@@ -28,9 +28,9 @@ fn it_shows_versions_and_watchers_and_follows_a_seek_into_a_new_branch() {
         lab.exec_api(&format!("etcdctl --endpoints=127.0.0.1:{port} watch a &"));
     }
     let watchers = "[data-testid=history-watcher][data-reached='4']";
-    lab.until("both members' watchers", || lab.count(watchers) == 2);
+    lab.wait_until("both members' watchers", || lab.count(watchers) == 2);
 
-    lab.click(&version("a", 3));
+    lab.click(&version_selector("a", 3));
     wait_for_text(&lab, "history-value", "second");
     let command = lab.text("[data-testid=history-command]");
     assert_eq!(lab.exec_api(&command), (0, "a\nsecond\n".to_owned()));
@@ -38,27 +38,30 @@ fn it_shows_versions_and_watchers_and_follows_a_seek_into_a_new_branch() {
     wait_for_text(&lab, "history-details", "Tombstone");
 
     lab.act(json!({"kind": "seek", "time_ms": before_ms}));
-    lab.until("the past", || lab.count("[data-testid=history][data-revision='2']") == 1);
-    assert_eq!(lab.count(&version("a", 3)) + lab.count("[data-testid=history-watcher]"), 0);
+    lab.wait_until("the past", || lab.count("[data-testid=history][data-revision='2']") == 1);
+    assert_eq!(
+        lab.count(&version_selector("a", 3)) + lab.count("[data-testid=history-watcher]"),
+        0
+    );
     // Branch before playing, which would enter the recorded commands again.
     let branch = "Promise.all([etcdlab.exec('etcdctl put b other'), etcdlab.act({kind: 'play'})])";
-    lab.promise(branch, vec![]);
-    lab.until("the new branch", || lab.count(&version("b", 3)) == 1);
+    lab.await_promise(branch, vec![]);
+    lab.wait_until("the new branch", || lab.count(&version_selector("b", 3)) == 1);
     lab.assert_clean();
 }
 
 #[test]
 fn a_lesson_opens_it_with_a_prefix_and_every_tab_stays_in_sight() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     lab.open("?lesson=w5");
-    lab.until("the tombstone", || lab.count(&version("/stock/kiwis", 5)) == 1);
+    lab.wait_until("the tombstone", || lab.count(&version_selector("/stock/kiwis", 5)) == 1);
     let prefix = lab.eval("return document.querySelector('[data-testid=history-prefix]').value");
     assert_eq!(prefix, json!("/stock/"));
     lab.open("?seed=1");
     for (width, height) in [(1366, 768), (390, 844), (320, 568)] {
         lab.resize(width, height);
-        lab.until(&format!("all tabs at a width of {width}"), || {
+        lab.wait_until(&format!("all tabs at a width of {width}"), || {
             json!(true)
                 == lab.eval(
                     "return [...document.querySelectorAll('.tab-list button')].every((tab) => {

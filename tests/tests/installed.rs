@@ -7,26 +7,26 @@ use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 
-use etcd_lab_tests::browser::Lab;
-use etcd_lab_tests::person::{enter, enter_ok, leader};
+use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::user::{enter_line, enter_ok, wait_for_leader};
 
 const VARIABLE: &str = "ETCD_LAB_INSTALLED";
 
 /// One installation of `etcd-lab`.
-struct Installed {
+struct Installation {
     dir: PathBuf,
     /// The program's path in `dir`, or `None` to run it with npx.
     program: Option<&'static str>,
 }
 
-impl Installed {
+impl Installation {
     /// Outside the soak test, reports the test as skipped.
-    fn find(name: &str, program: Option<&'static str>) -> Option<Installed> {
+    fn find(name: &str, program: Option<&'static str>) -> Option<Installation> {
         let Some(root) = std::env::var_os(VARIABLE) else {
             test_support::skip("nothing is installed (cargo xtask soak install does that)");
             return None;
         };
-        Some(Installed { dir: PathBuf::from(root).join(name), program })
+        Some(Installation { dir: PathBuf::from(root).join(name), program })
     }
 
     fn command(&self, words: &[&str]) -> Command {
@@ -49,14 +49,14 @@ impl Installed {
 
 /// A process that serves the page. Dropping it kills the whole process group, because npx starts
 /// the server through a shell.
-struct Serving {
+struct ServerProcess {
     child: Child,
     lines: Vec<String>,
     url: String,
 }
 
-impl Serving {
-    fn start(command: &mut Command) -> Serving {
+impl ServerProcess {
+    fn start(command: &mut Command) -> ServerProcess {
         command.process_group(0).stdin(Stdio::null()).stdout(Stdio::piped());
         let child = command.spawn();
         let mut child = child.unwrap_or_else(|error| panic!("{command:?}: {error}"));
@@ -72,27 +72,27 @@ impl Serving {
             }
         }
         let url = url.unwrap_or_else(|| panic!("{command:?} names no address: {lines:?}"));
-        Serving { child, lines, url }
+        ServerProcess { child, lines, url }
     }
 }
 
-impl Drop for Serving {
+impl Drop for ServerProcess {
     fn drop(&mut self) {
         let _ = Command::new("kill").args(["-9", "--", &format!("-{}", self.child.id())]).status();
         let _ = self.child.wait();
     }
 }
 
-fn a_cluster_runs_at(url: &str) {
-    let lab = Lab::at(url);
+fn assert_cluster_runs(url: &str) {
+    let lab = LabPage::from_url(url);
     lab.open("?seed=3");
-    leader(&lab);
+    wait_for_leader(&lab);
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
     assert_eq!(enter_ok(&lab, "etcdctl get name"), "name\nAlice\n");
-    assert_eq!(enter(&lab, "echo '{\"a\":7}' | jq .a"), (0, "7\n".to_owned()));
+    assert_eq!(enter_line(&lab, "echo '{\"a\":7}' | jq .a"), (0, "7\n".to_owned()));
     lab.click("[data-testid=honest-button]");
     let version = format!("etcd-lab {}", env!("CARGO_PKG_VERSION"));
-    lab.until("the version", || lab.text("[data-testid=version]") == version);
+    lab.wait_until("the version", || lab.text("[data-testid=version]") == version);
     lab.open("?scene=kubeadm");
     let (_, nodes) = lab.exec_api("kubectl get nodes");
     assert_eq!(nodes.matches(" Ready ").count(), 3, "{nodes}");
@@ -100,7 +100,7 @@ fn a_cluster_runs_at(url: &str) {
 }
 
 /// Checks the program's `--version`, and that a cluster runs in the page it serves.
-fn serves(installed: &Installed) {
+fn assert_serves_page(installed: &Installation) {
     let version = format!("etcd-lab {}\n", env!("CARGO_PKG_VERSION"));
     assert_eq!(installed.run(&["--version"]), (0, version));
     assert_eq!(installed.run(&["serve", "--port", "x"]).0, 2);
@@ -114,51 +114,51 @@ fn serves(installed: &Installed) {
         serve = Command::new("npx");
         serve.args(["--no", "etcd-lab"]).current_dir(&installed.dir);
     }
-    let serving = Serving::start(serve.args(["--port", &port, "--no-open"]));
+    let serving = ServerProcess::start(serve.args(["--port", &port, "--no-open"]));
     assert!(serving.lines[0].starts_with(&format!("Port {port} ")), "{:?}", serving.lines);
-    a_cluster_runs_at(&serving.url);
+    assert_cluster_runs(&serving.url);
 }
 
-fn runs_sh_up_and_the_page(name: &str, program: Option<&'static str>) {
-    let Some(installed) = Installed::find(name, program) else { return };
-    serves(&installed);
+fn check_sh_up_and_page(name: &str, program: Option<&'static str>) {
+    let Some(installed) = Installation::find(name, program) else { return };
+    assert_serves_page(&installed);
     assert_eq!(installed.run(&["sh", "-c", "etcdctl put a 'b c'; exit 7"]), (7, "OK\n".into()));
 
-    let up = Serving::start(&mut installed.command(&["up", "--client-port=0", "--port=0"]));
+    let up = ServerProcess::start(&mut installed.command(&["up", "--client-port=0", "--port=0"]));
     let endpoints = up.lines.iter().find_map(|line| line.strip_prefix("Endpoints: "));
     let put = ["etcdctl", "--endpoints", endpoints.expect("endpoints"), "put", "from", "outside"];
     assert_eq!(installed.run(&put), (0, "OK\n".into()));
     assert_eq!(installed.run(&["ctl", "status"]).0, 0);
     let (base, fragment) = up.url.split_at(up.url.find('#').expect("a token"));
-    let lab = Lab::at(base);
+    let lab = LabPage::from_url(base);
     lab.open(fragment);
     assert_eq!(enter_ok(&lab, "etcdctl get from"), "from\noutside\n");
 }
 
 #[test]
 fn the_program_that_cargo_installed_runs() {
-    runs_sh_up_and_the_page("cargo", Some("bin/etcd-lab"));
+    check_sh_up_and_page("cargo", Some("bin/etcd-lab"));
 }
 
 #[test]
 fn the_archive_runs() {
-    runs_sh_up_and_the_page("archive", Some("etcd-lab"));
+    check_sh_up_and_page("archive", Some("etcd-lab"));
 }
 
 #[test]
 fn the_wheel_runs() {
-    runs_sh_up_and_the_page("wheel", Some("bin/etcd-lab"));
+    check_sh_up_and_page("wheel", Some("bin/etcd-lab"));
 }
 
 #[test]
 fn the_npm_packages_run() {
-    runs_sh_up_and_the_page("npm", None);
+    check_sh_up_and_page("npm", None);
 }
 
 #[test]
 fn the_npm_package_without_a_program_serves_the_page() {
-    let Some(installed) = Installed::find("npm-page", None) else { return };
-    serves(&installed);
+    let Some(installed) = Installation::find("npm-page", None) else { return };
+    assert_serves_page(&installed);
     let (status, text) = installed.run(&["up"]);
     assert!(status == 2 && text.contains("need the package etcd-lab-"), "{text}");
 }

@@ -1,45 +1,45 @@
 //! Browser tests of `jq`, a separate wasm module that is fetched on first use.
 
-use etcd_lab_tests::browser::{Key, Lab, dist};
-use etcd_lab_tests::lacking::Lacking;
-use etcd_lab_tests::person::{enter, enter_ok, leader};
+use etcd_lab_tests::browser::{Key, LabPage, dist_dir};
+use etcd_lab_tests::incomplete_copy::IncompleteCopy;
+use etcd_lab_tests::user::{enter_line, enter_ok, wait_for_leader};
 use serde_json::json;
 
-fn is_jq(name: &str) -> bool {
+fn is_jq_module(name: &str) -> bool {
     name.starts_with("jq-")
 }
 
 /// Enters each line and checks its exit status and output.
-fn entered(lab: &Lab, lines: &[(&str, i64, &str)]) {
+fn assert_outputs(lab: &LabPage, lines: &[(&str, i64, &str)]) {
     for (line, status, output) in lines {
-        assert_eq!(enter(lab, line), (*status, (*output).to_owned()), "{line}");
+        assert_eq!(enter_line(lab, line), (*status, (*output).to_owned()), "{line}");
     }
 }
 
 #[test]
 fn the_first_use_fetches_one_more_file_and_the_next_ones_none() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     assert_eq!(enter_ok(&lab, "which jq"), "/usr/bin/jq\n");
     enter_ok(&lab, "etcdctl put name Alice");
     // Completing the command name does not need the module.
     lab.type_keys("jq");
     lab.type_keys(Key::Tab);
     let typed = "return document.querySelector('[data-testid=console-input]').value";
-    lab.until("a completed name", || lab.eval(typed) == json!("jq "));
-    lab.chord(Key::Control, "u");
-    let before = lab.asked();
-    assert!(!before.iter().any(|name| is_jq(name)), "it weighs on every start: {before:?}");
+    lab.wait_until("a completed name", || lab.eval(typed) == json!("jq "));
+    lab.press_chord(Key::Control, "u");
+    let before = lab.requested_files();
+    assert!(!before.iter().any(|name| is_jq_module(name)), "it weighs on every start: {before:?}");
 
     let value = "etcdctl get name -w json | jq -r '.kvs[0].value' | base64 -d";
     assert_eq!(enter_ok(&lab, value), "Alice");
-    let after = lab.asked();
+    let after = lab.requested_files();
     let more = &after[before.len()..];
-    assert!(more.len() == 1 && is_jq(&more[0]) && more[0].ends_with(".wasm"), "{more:?}");
+    assert!(more.len() == 1 && is_jq_module(&more[0]) && more[0].ends_with(".wasm"), "{more:?}");
 
     enter_ok(&lab, "echo '{\"b\":[1,{\"c\":\"x y\"}],\"a\":null}' > o");
-    entered(
+    assert_outputs(
         &lab,
         &[
             ("jq -c '{a, n: (.b | length)}' o", 0, "{\"a\":null,\"n\":2}\n"),
@@ -62,17 +62,17 @@ fn the_first_use_fetches_one_more_file_and_the_next_ones_none() {
             ("echo nope | jq .", 2, "jq: error (at <stdin>:1): byte offset 0: value expected\n"),
         ],
     );
-    assert_eq!(lab.asked().len(), after.len(), "it is fetched once");
+    assert_eq!(lab.requested_files().len(), after.len(), "it is fetched once");
     lab.assert_clean();
 }
 
 #[test]
 fn a_jq_program_that_exceeds_its_limits_does_not_affect_the_lab() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     let trapped = "jq: error: the program needs more memory than it can have\n";
-    entered(
+    assert_outputs(
         &lab,
         &[
             ("jq -n '[repeat(1)]'", 5, "jq: error: the program takes too many steps\n"),
@@ -88,23 +88,23 @@ fn a_jq_program_that_exceeds_its_limits_does_not_affect_the_lab() {
             ("etcdctl put name Alice", 0, "OK\n"),
         ],
     );
-    let (status, output) = enter(&lab, "jq -n 'def f: 1 + f; f'");
+    let (status, output) = enter_line(&lab, "jq -n 'def f: 1 + f; f'");
     assert!(status != 0 && output.starts_with("jq: error: the program n"), "{status} {output}");
     assert_eq!(enter_ok(&lab, "jq -n '\"x\" * 100 | length'"), "100\n");
-    assert_eq!(lab.asked().iter().filter(|name| is_jq(name)).count(), 1);
+    assert_eq!(lab.requested_files().iter().filter(|name| is_jq_module(name)).count(), 1);
     lab.assert_clean();
 }
 
 #[test]
 fn a_failed_module_fetch_is_reported_and_retried() {
-    let Some(dist) = dist() else { return };
-    let page = Lacking::of(&dist, "jq-");
-    assert_eq!(page.names.len(), 3, "{:?}", page.names);
-    let lab = Lab::on(page.dir.clone());
+    let Some(dist) = dist_dir() else { return };
+    let page = IncompleteCopy::without_prefix(&dist, "jq-");
+    assert_eq!(page.missing_names.len(), 3, "{:?}", page.missing_names);
+    let lab = LabPage::from_dist(page.dir.clone());
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     let missing = "jq: its module could not be fetched: HTTP status 404\n";
-    entered(
+    assert_outputs(
         &lab,
         &[
             ("echo '{\"a\":1}' > o; jq .a o", 1, missing),
@@ -112,9 +112,9 @@ fn a_failed_module_fetch_is_reported_and_retried() {
             ("etcdctl put name Alice", 0, "OK\n"),
         ],
     );
-    let log = lab.log();
+    let log = lab.take_console_log();
     assert!(log.iter().all(|line| line.contains("/jq-")), "{log:?}");
-    page.give_back();
-    entered(&lab, &[("jq .a o", 0, "1\n")]);
+    page.restore_missing();
+    assert_outputs(&lab, &[("jq .a o", 0, "1\n")]);
     lab.assert_clean();
 }

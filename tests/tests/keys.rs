@@ -1,15 +1,15 @@
 //! Browser tests of the key panel: the tree and sorted views, revisions, and responsiveness with
 //! many keys.
 
-use etcd_lab_tests::browser::{Key, Lab, TypingData};
-use etcd_lab_tests::person;
+use etcd_lab_tests::browser::{Key, LabPage, TypingData};
+use etcd_lab_tests::user;
 use serde_json::{Value, json};
 
 /// The number of keys that the panel must handle.
-const MANY: usize = 20_000;
+const KEY_COUNT: usize = 20_000;
 
 /// The rendered rows, each as its key and the text of its cells.
-fn rows(lab: &Lab) -> Vec<(String, Vec<String>)> {
+fn rows(lab: &LabPage) -> Vec<(String, Vec<String>)> {
     let rows = lab.eval(
         "return [...document.querySelectorAll('[data-testid=keys-grid] [data-key]')].map((row) =>
              [row.dataset.key, [...row.children].map((cell) => cell.textContent)])",
@@ -18,23 +18,23 @@ fn rows(lab: &Lab) -> Vec<(String, Vec<String>)> {
 }
 
 /// Waits until the cells of a key's row satisfy the predicate, and returns them.
-fn wait_for_row(lab: &Lab, key: &str, is_so: impl Fn(&[String]) -> bool) -> Vec<String> {
+fn wait_for_row(lab: &LabPage, key: &str, is_so: impl Fn(&[String]) -> bool) -> Vec<String> {
     let find = || rows(lab).into_iter().find(|row| row.0 == key && is_so(&row.1));
-    lab.until(&format!("the row of {key}"), || find().is_some());
+    lab.wait_until(&format!("the row of {key}"), || find().is_some());
     find().expect("it was there just now").1
 }
 
-fn row(key: &str) -> String {
+fn row_selector(key: &str) -> String {
     format!("[data-testid=keys-grid] [data-key='{key}']")
 }
 
-fn status(lab: &Lab) -> String {
-    lab.until("the panel", || lab.count("[data-testid=keys-status]") == 1);
+fn status_text(lab: &LabPage) -> String {
+    lab.wait_until("the panel", || lab.count("[data-testid=keys-status]") == 1);
     lab.text("[data-testid=keys-status]")
 }
 
 /// Stores sample keys, at revisions 2, 3 and so on.
-fn store(lab: &Lab) {
+fn put_sample_keys(lab: &LabPage) {
     for line in [
         "etcdctl put name Alice",
         "etcdctl put /registry/minions/node01 n",
@@ -51,32 +51,34 @@ fn store(lab: &Lab) {
 
 #[test]
 fn stored_keys_appear_as_a_tree_as_a_sorted_list_and_in_detail() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
-    store(&lab);
+    put_sample_keys(&lab);
     lab.click("[data-testid=side-keys]");
 
     let name = wait_for_row(&lab, "name", |_| true);
     assert_eq!(name, ["name", "2", "5", "2", "\u{2013}", "Bob"]);
     let tooltip = lab.attribute("[data-testid=keys-tree]", "title").unwrap_or_default();
     assert!(tooltip.contains("Keys are flat"), "{tooltip}");
-    assert!(status(&lab).contains("6 keys in m"), "{}", status(&lab));
-    assert!(status(&lab).contains(" (leader), revision 8"), "{}", status(&lab));
+    assert!(status_text(&lab).contains("6 keys in m"), "{}", status_text(&lab));
+    assert!(status_text(&lab).contains(" (leader), revision 8"), "{}", status_text(&lab));
 
     let registry = wait_for_row(&lab, "/registry/", |_| true);
     assert!(registry[0].ends_with("/registry/") && registry[1] == "5 keys", "{registry:?}");
-    lab.click(&row("/registry/"));
+    lab.click(&row_selector("/registry/"));
     let nodes = wait_for_row(&lab, "/registry/minions/", |_| true);
     assert_eq!((nodes[0].as_str(), nodes[1].as_str()), ("\u{25b8} minions/", "1 key"));
     assert!(nodes[2].contains("nodes"), "{nodes:?}");
-    lab.click(&row("/registry/masterleases/"));
+    lab.click(&row_selector("/registry/masterleases/"));
     let leased = wait_for_row(&lab, "/registry/masterleases/10.0.0.1", |_| true);
     assert!(leased[4].starts_with("600 s \u{2026}"), "{leased:?}");
     assert_eq!(leased[1..4], ["7", "7", "1"]);
 
-    lab.click(&row("/registry/masterleases/10.0.0.1"));
-    lab.until("the details", || lab.text("[data-testid=key-detail]").contains("granted for 600 s"));
+    lab.click(&row_selector("/registry/masterleases/10.0.0.1"));
+    lab.wait_until("the details", || {
+        lab.text("[data-testid=key-detail]").contains("granted for 600 s")
+    });
     let (_, leases) = lab.exec_api("etcdctl lease list | tail -1");
     let detail = lab.text("[data-testid=key-detail]");
     assert!(detail.contains(leases.trim()), "{leases} is not in {detail}");
@@ -92,7 +94,7 @@ fn stored_keys_appear_as_a_tree_as_a_sorted_list_and_in_detail() {
     lab.click("[data-testid=keys-prefix]");
     lab.type_keys("/registry/pods/");
     wait_for_row(&lab, "/registry/pods/default/nginx", |cells| cells[0] == "\u{2026}default/nginx");
-    lab.until("only those", || rows(&lab).len() == 1);
+    lab.wait_until("only those", || rows(&lab).len() == 1);
     // The tree omits the prefix too, and opens the only directory.
     lab.click("[data-testid=keys-tree]");
     wait_for_row(&lab, "/registry/pods/default/", |cells| cells[0] == "\u{25be} default/");
@@ -103,7 +105,7 @@ fn stored_keys_appear_as_a_tree_as_a_sorted_list_and_in_detail() {
 
 #[test]
 fn a_write_appears_automatically_and_flashes_once() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
     lab.exec_api("etcdctl put a 1; etcdctl put b 2");
@@ -116,32 +118,34 @@ fn a_write_appears_automatically_and_flashes_once() {
     lab.exec_api("etcdctl put b 3");
     wait_for_row(&lab, "b", |cells| cells[5] == "3" && cells[3] == "2");
     assert_eq!((marked("written"), marked("rewritten")), (1, 0));
-    assert_eq!(lab.attribute(&row("a"), "class").as_deref(), Some("key-row active"));
+    assert_eq!(lab.attribute(&row_selector("a"), "class").as_deref(), Some("key-row active"));
     lab.exec_api("etcdctl put b 4");
     wait_for_row(&lab, "b", |cells| cells[5] == "4");
     assert_eq!((marked("written"), marked("rewritten")), (0, 1));
     // Delete a key while its details are open.
-    lab.click(&row("b"));
-    lab.until("the value", || lab.text("[data-testid=key-value]") == "4");
+    lab.click(&row_selector("b"));
+    lab.wait_until("the value", || lab.text("[data-testid=key-value]") == "4");
     lab.exec_api("etcdctl del b");
-    lab.until("it is told", || lab.text("[data-testid=key-detail]").contains("has been deleted"));
+    lab.wait_until("it is told", || {
+        lab.text("[data-testid=key-detail]").contains("has been deleted")
+    });
     lab.click("[data-testid=key-back]");
-    lab.until("it is gone", || rows(&lab).len() == 1);
+    lab.wait_until("it is gone", || rows(&lab).len() == 1);
     // Selecting a member switches to the member panel.
-    lab.click(&person::member("m2"));
-    lab.until("the member", || lab.count("[data-testid=act-stop]") == 1);
+    lab.click(&user::member_selector("m2"));
+    lab.wait_until("the member", || lab.count("[data-testid=act-stop]") == 1);
 }
 
 #[test]
 fn the_tree_is_navigable_by_keyboard() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(390, 844);
     lab.open("?seed=1");
-    store(&lab);
+    put_sample_keys(&lab);
     lab.type_keys(Key::Escape);
     lab.type_keys("y");
     wait_for_row(&lab, "/registry/", |_| true);
-    person::tab_to(&lab, "[data-testid=keys-grid]");
+    user::tab_to(&lab, "[data-testid=keys-grid]");
     let active = || {
         let script = "const id = document.activeElement.getAttribute('aria-activedescendant');
             return document.getElementById(id)?.dataset.key";
@@ -151,22 +155,24 @@ fn the_tree_is_navigable_by_keyboard() {
     lab.type_keys(Key::Right);
     wait_for_row(&lab, "/registry/pods/", |_| true);
     lab.type_keys(TypingData::from(Key::Down) + Key::Down + Key::Right);
-    lab.until("minions", || active() == "/registry/minions/");
+    lab.wait_until("minions", || active() == "/registry/minions/");
     wait_for_row(&lab, "/registry/minions/node01", |_| true);
     lab.type_keys(TypingData::from(Key::Down) + Key::Enter);
-    lab.until("the details", || lab.text("[data-testid=key-detail]").contains("create revision"));
+    lab.wait_until("the details", || {
+        lab.text("[data-testid=key-detail]").contains("create revision")
+    });
     assert_eq!(lab.text("[data-testid=key-name]"), "/registry/minions/node01");
     lab.type_keys(Key::Escape);
-    lab.until("the grid has the focus", || active() == "/registry/minions/node01");
+    lab.wait_until("the grid has the focus", || active() == "/registry/minions/node01");
     lab.type_keys(Key::Left);
-    lab.until("the row above", || active() == "/registry/minions/");
+    lab.wait_until("the row above", || active() == "/registry/minions/");
     lab.type_keys(TypingData::from(Key::Left) + Key::End);
-    lab.until("the last row", || active() == "name");
+    lab.wait_until("the last row", || active() == "name");
     assert_eq!(lab.eval("return document.documentElement.scrollWidth"), json!(390));
 }
 
 /// Stores that many keys in transactions of 128.
-const FILL: &str = "async (count) => {
+const FILL_KEYS_SCRIPT: &str = "async (count) => {
     for (let at = 0; at < count; at += 128 * 16) {
         const lines = [];
         for (let from = at; from < Math.min(at + 128 * 16, count); from += 128) {
@@ -197,26 +203,26 @@ const SCROLL: &str = "async (steps) => {
 
 #[test]
 fn with_20_000_keys_it_scrolls_and_renders_only_visible_rows() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
     lab.act(json!({"kind": "speed", "value": "max"}));
-    lab.promise(&format!("({FILL})({MANY})"), vec![]);
+    lab.await_promise(&format!("({FILL_KEYS_SCRIPT})({KEY_COUNT})"), vec![]);
     lab.act(json!({"kind": "speed", "value": 1}));
     lab.click("[data-testid=side-keys]");
-    lab.until("all are counted", || status(&lab).starts_with("20000 keys"));
+    lab.wait_until("all are counted", || status_text(&lab).starts_with("20000 keys"));
     // The only directory opens automatically.
-    lab.until("a part of the tree", || {
+    lab.wait_until("a part of the tree", || {
         lab.eval("return document.querySelector('[data-testid=keys-grid]').ariaRowCount")
             == json!("203")
     });
     lab.click("[data-testid=keys-sorted]");
     wait_for_row(&lab, "/k/00000", |_| true);
     for steps in [40, 400] {
-        let measured = lab.promise(&format!("({SCROLL})({steps})"), vec![]);
+        let measured = lab.await_promise(&format!("({SCROLL})({steps})"), vec![]);
         let at = |index: usize| measured[index].as_f64().unwrap_or(f64::NAN);
         println!(
-            "{MANY} keys scrolled in {steps} frames: longest {:.0} ms, {:.0} longer than 100 ms, {:.0} rows drawn",
+            "{KEY_COUNT} keys scrolled in {steps} frames: longest {:.0} ms, {:.0} longer than 100 ms, {:.0} rows drawn",
             at(0),
             at(1),
             at(2)
@@ -228,8 +234,8 @@ fn with_20_000_keys_it_scrolls_and_renders_only_visible_rows() {
     // The visible rows update live.
     lab.exec_api("etcdctl put /k/19998 new");
     wait_for_row(&lab, "/k/19998", |cells| cells[5] == "new");
-    let looked: Value =
+    let element_count: Value =
         lab.eval("return document.querySelectorAll('[data-testid=keys-grid] *').length");
-    assert!(looked.as_u64().is_some_and(|count| count < 600), "{looked} elements");
+    assert!(element_count.as_u64().is_some_and(|count| count < 600), "{element_count} elements");
     lab.assert_clean();
 }

@@ -2,7 +2,7 @@
 //! repairs the API server, and restores deleted objects from a backup. The diagram and the headline
 //! must follow each step.
 
-use etcd_lab_tests::browser::Lab;
+use etcd_lab_tests::browser::LabPage;
 use serde_json::json;
 
 const ETCDCTL: &str = "kubectl exec etcd-controlplane -n kube-system -- etcdctl \
@@ -11,7 +11,7 @@ const ETCDCTL: &str = "kubectl exec etcd-controlplane -n kube-system -- etcdctl 
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
 
 /// Runs each line and checks its exit code and that its output contains the text.
-fn says(lab: &Lab, lines: &[(&str, i64, &str)]) {
+fn assert_outputs(lab: &LabPage, lines: &[(&str, i64, &str)]) {
     for (line, code, text) in lines {
         let line = line.replace("ETCDCTL", ETCDCTL).replace("MANIFESTS", MANIFESTS);
         let (ended, output) = lab.exec_api(&line);
@@ -20,32 +20,32 @@ fn says(lab: &Lab, lines: &[(&str, i64, &str)]) {
     }
 }
 
-fn headline_starts_with(lab: &Lab, text: &str) {
-    lab.until(text, || lab.text("[data-testid=headline] .headline-text").starts_with(text));
+fn wait_for_headline(lab: &LabPage, text: &str) {
+    lab.wait_until(text, || lab.text("[data-testid=headline] .headline-text").starts_with(text));
 }
 
 /// Waits until a tile of the diagram, with its tooltip, contains the text.
-fn tile_shows(lab: &Lab, component: &str, text: &str) {
+fn wait_for_tile_text(lab: &LabPage, component: &str, text: &str) {
     let script =
         format!("return document.querySelector('[data-component={component}]')?.textContent");
-    lab.until(text, || lab.eval(&script).as_str().is_some_and(|shown| shown.contains(text)));
+    lab.wait_until(text, || lab.eval(&script).as_str().is_some_and(|shown| shown.contains(text)));
 }
 
 #[test]
 fn course_notes_api_server_repair_and_backup_restore_work() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     lab.open("?scene=kubeadm");
-    headline_starts_with(&lab, "The control plane is healthy");
-    tile_shows(&lab, "kube-apiserver", "/etc/kubernetes/manifests/kube-apiserver.yaml");
-    tile_shows(&lab, "data-dir", "/var/lib/etcd");
+    wait_for_headline(&lab, "The control plane is healthy");
+    wait_for_tile_text(&lab, "kube-apiserver", "/etc/kubernetes/manifests/kube-apiserver.yaml");
+    wait_for_tile_text(&lab, "data-dir", "/var/lib/etcd");
     assert_eq!(lab.count("[data-testid=kube-node][data-tone=good]"), 2);
     assert_eq!(
         lab.eval("return document.querySelector('[data-testid=kill-leader]').offsetWidth"),
         0
     );
     lab.act(json!({"kind": "speed", "value": "max"}));
-    says(
+    assert_outputs(
         &lab,
         &[
             ("kubectl get pods -n kube-system", 0, "etcd-controlplane "),
@@ -73,7 +73,7 @@ fn course_notes_api_server_repair_and_backup_restore_work() {
             ("ls /etc/kubernetes/pki/etcd", 0, "ca.crt"),
         ],
     );
-    says(
+    assert_outputs(
         &lab,
         &[
             (
@@ -94,10 +94,10 @@ fn course_notes_api_server_repair_and_backup_restore_work() {
     // The API server cycles through starting, waiting for etcd and CrashLoopBackOff. Starting is only
     // a warning, so the text and the tone must be read together.
     let failure = "return document.querySelector('[data-testid=headline][data-tone=bad] .headline-text')?.textContent";
-    lab.until("the headline to report the API server's failure", || {
+    lab.wait_until("the headline to report the API server's failure", || {
         lab.eval(failure).as_str().is_some_and(|text| text.starts_with("The API server"))
     });
-    says(
+    assert_outputs(
         &lab,
         &[
             (
@@ -108,7 +108,7 @@ fn course_notes_api_server_repair_and_backup_restore_work() {
             ("kubectl wait --for=condition=Ready nodes --all", 0, "node/node02 condition met"),
         ],
     );
-    says(
+    assert_outputs(
         &lab,
         &[
             (
@@ -128,10 +128,10 @@ fn course_notes_api_server_repair_and_backup_restore_work() {
             ("sed -i '/--data-dir/s/$/-restored/' MANIFESTS/etcd.yaml; sleep 20", 0, ""),
         ],
     );
-    headline_starts_with(&lab, "etcd restarted empty: ");
-    tile_shows(&lab, "data-dir", "inside the container");
-    tile_shows(&lab, "unused-dir", "not mounted");
-    says(
+    wait_for_headline(&lab, "etcd restarted empty: ");
+    wait_for_tile_text(&lab, "data-dir", "inside the container");
+    wait_for_tile_text(&lab, "unused-dir", "not mounted");
+    assert_outputs(
         &lab,
         &[
             ("sed -i '/--data-dir/s/-restored//' MANIFESTS/etcd.yaml", 0, ""),
@@ -147,9 +147,11 @@ fn course_notes_api_server_repair_and_backup_restore_work() {
             ),
         ],
     );
-    headline_starts_with(&lab, "The control plane is healthy");
-    tile_shows(&lab, "data-dir", "/var/lib/etcd-restored");
+    wait_for_headline(&lab, "The control plane is healthy");
+    wait_for_tile_text(&lab, "data-dir", "/var/lib/etcd-restored");
     lab.click("[data-testid=kube-node][data-machine=node02]");
-    lab.until("node02's terminal", || lab.text("[data-testid=terminal]").contains("node02:~$"));
+    lab.wait_until("node02's terminal", || {
+        lab.text("[data-testid=terminal]").contains("node02:~$")
+    });
     lab.assert_clean();
 }

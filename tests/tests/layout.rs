@@ -1,16 +1,16 @@
 //! Browser tests of the page's frame: the first screen, the two layouts, detail tabs, maximising
 //! and menus.
 
-use etcd_lab_tests::browser::{Key, Lab};
-use etcd_lab_tests::person::{enter_ok, has_focus, leader, wait_for_echo};
+use etcd_lab_tests::browser::{Key, LabPage};
+use etcd_lab_tests::user::{enter_ok, has_focus, wait_for_echo, wait_for_leader};
 use serde_json::json;
 
-fn id(testid: &str) -> String {
+fn testid_selector(testid: &str) -> String {
     format!("[data-testid={testid}]")
 }
 
 /// An element's left, top, right and bottom edges. All are 0 if it is hidden.
-fn edges(lab: &Lab, css: &str) -> [f64; 4] {
+fn element_edges(lab: &LabPage, css: &str) -> [f64; 4] {
     let script = format!(
         "const box = document.querySelector({}).getBoundingClientRect();
          return [box.left, box.top, box.right, box.bottom]",
@@ -19,98 +19,112 @@ fn edges(lab: &Lab, css: &str) -> [f64; 4] {
     serde_json::from_value(lab.eval(&script)).expect("four numbers")
 }
 
-fn width(lab: &Lab, css: &str) -> f64 {
-    let [left, _, right, _] = edges(lab, css);
+fn width(lab: &LabPage, css: &str) -> f64 {
+    let [left, _, right, _] = element_edges(lab, css);
     right - left
 }
 
 /// Whether a click on the middle of the element would reach it.
-fn is_reachable(lab: &Lab, testid: &str) -> bool {
-    let [left, top, right, bottom] = edges(lab, &id(testid));
+fn is_clickable(lab: &LabPage, testid: &str) -> bool {
+    let [left, top, right, bottom] = element_edges(lab, &testid_selector(testid));
     let script = format!(
         "return !!document.elementFromPoint({}, {})?.closest({})",
         (left + right) / 2.0,
         (top + bottom) / 2.0,
-        json!(id(testid))
+        json!(testid_selector(testid))
     );
     lab.eval(&script) == json!(true)
 }
 
 #[test]
 fn the_first_screen_says_what_this_is_and_keeps_its_old_controls_clickable() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     lab.open("");
-    leader(&lab);
-    let welcome = lab.text(&id("welcome"));
+    wait_for_leader(&lab);
+    let welcome = lab.text(&testid_selector("welcome"));
     assert!(welcome.contains("etcd cluster in your browser") && welcome.contains("Kubernetes"));
-    lab.until("the first lesson", || lab.count(&id("invite")) == 1);
+    lab.wait_until("the first lesson", || lab.count(&testid_selector("invite")) == 1);
     let controls = "lessons-button drills-button cheats-button honest-button door-button profile \
                     language switch-completion switch-teacher kill-leader split heal-all again \
                     hold-play present side-members side-log side-keys side-events invite \
                     invite-close offer-take offer-close";
     for control in controls.split_whitespace() {
-        assert!(is_reachable(&lab, control), "{control}");
+        assert!(is_clickable(&lab, control), "{control}");
     }
     let image = lab.attribute("meta[property='og:image']", "content").expect("a preview image");
-    assert_eq!(lab.promise("fetch(args[0]).then((r) => r.ok)", vec![json!(image)]), json!(true));
+    assert_eq!(
+        lab.await_promise("fetch(args[0]).then((r) => r.ok)", vec![json!(image)]),
+        json!(true)
+    );
 
-    lab.click(&id("invite-close"));
-    lab.until("no welcome strip", || lab.count(&id("welcome")) == 0);
+    lab.click(&testid_selector("invite-close"));
+    lab.wait_until("no welcome strip", || lab.count(&testid_selector("welcome")) == 0);
     lab.open("");
-    assert_eq!(lab.count(&id("welcome")), 0, "it stays closed on the next visit");
+    assert_eq!(lab.count(&testid_selector("welcome")), 0, "it stays closed on the next visit");
     lab.assert_clean();
 }
 
 #[test]
 fn panes_can_be_rearranged_and_a_detail_tab_never_hides_the_diagram() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
-    leader(&lab);
-    let (stage, terminal) = (id("stage"), id("terminal"));
-    assert!(edges(&lab, &stage)[2] <= edges(&lab, &terminal)[0], "side by side");
-    lab.click(&id("side-log"));
-    lab.until("the log", || width(&lab, ".details") > 0.0);
-    assert!(edges(&lab, ".picture")[3] <= edges(&lab, ".details")[1], "the log is below");
-    assert!(is_reachable(&lab, "member"));
+    wait_for_leader(&lab);
+    let (stage, terminal) = (testid_selector("stage"), testid_selector("terminal"));
+    assert!(element_edges(&lab, &stage)[2] <= element_edges(&lab, &terminal)[0], "side by side");
+    lab.click(&testid_selector("side-log"));
+    lab.wait_until("the log", || width(&lab, ".details") > 0.0);
+    assert!(
+        element_edges(&lab, ".picture")[3] <= element_edges(&lab, ".details")[1],
+        "the log is below"
+    );
+    assert!(is_clickable(&lab, "member"));
 
-    lab.click(&id("layout"));
-    lab.until("a wide terminal", || width(&lab, &terminal) > 1300.0);
-    assert!(edges(&lab, &stage)[3] <= edges(&lab, &terminal)[1], "one above the other");
-    assert!(edges(&lab, ".picture")[2] <= edges(&lab, ".details")[0], "the log is beside");
-    lab.click(&id("view-cluster"));
-    lab.until("no detail tab", || width(&lab, ".details") == 0.0);
+    lab.click(&testid_selector("layout"));
+    lab.wait_until("a wide terminal", || width(&lab, &terminal) > 1300.0);
+    assert!(
+        element_edges(&lab, &stage)[3] <= element_edges(&lab, &terminal)[1],
+        "one above the other"
+    );
+    assert!(
+        element_edges(&lab, ".picture")[2] <= element_edges(&lab, ".details")[0],
+        "the log is beside"
+    );
+    lab.click(&testid_selector("view-cluster"));
+    lab.wait_until("no detail tab", || width(&lab, ".details") == 0.0);
 
-    lab.click(&id("maximise-terminal"));
-    lab.until("only the terminal", || width(&lab, &stage) == 0.0);
+    lab.click(&testid_selector("maximise-terminal"));
+    lab.wait_until("only the terminal", || width(&lab, &stage) == 0.0);
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
-    lab.click(&id("maximise-terminal"));
-    lab.until("both panes", || width(&lab, &stage) > 0.0);
-    lab.click(&id("maximise-stage"));
-    lab.until("only the diagram", || width(&lab, &terminal) == 0.0);
+    lab.click(&testid_selector("maximise-terminal"));
+    lab.wait_until("both panes", || width(&lab, &stage) > 0.0);
+    lab.click(&testid_selector("maximise-stage"));
+    lab.wait_until("only the diagram", || width(&lab, &terminal) == 0.0);
     lab.type_keys("/");
-    lab.until("the terminal, to type in", || has_focus(&lab, &id("console-input")));
+    lab.wait_until("the terminal, to type in", || {
+        has_focus(&lab, &testid_selector("console-input"))
+    });
     lab.assert_clean();
 }
 
 #[test]
 fn a_menu_closes_after_a_choice_on_escape_and_on_a_click_elsewhere() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
     let open = || lab.count("details.menu[open]");
-    lab.click(&id("speed"));
+    lab.click(&testid_selector("speed"));
     lab.click("details.menu[open] button:nth-child(4)");
     wait_for_echo(&lab, "lab speed 5");
     assert_eq!(open(), 0);
-    lab.until("the new speed", || lab.text(&id("speed")) == "5\u{d7}");
+    lab.wait_until("the new speed", || lab.text(&testid_selector("speed")) == "5\u{d7}");
 
-    lab.click(&id("step"));
-    lab.click(&id("more"));
+    lab.click(&testid_selector("step"));
+    lab.click(&testid_selector("more"));
     assert_eq!(open(), 1, "opening one menu closes the other");
     lab.type_keys(Key::Escape);
-    assert_eq!((open(), has_focus(&lab, &id("more"))), (0, true));
-    lab.click(&id("step"));
+    assert_eq!((open(), has_focus(&lab, &testid_selector("more"))), (0, true));
+    lab.click(&testid_selector("step"));
     lab.click("header h1");
     assert_eq!(open(), 0);
     lab.assert_clean();
@@ -118,9 +132,9 @@ fn a_menu_closes_after_a_choice_on_escape_and_on_a_click_elsewhere() {
 
 #[test]
 fn a_hidden_tab_keeps_time_and_answers_commands() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.open("?seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     // A hidden tab gets no animation frames, so the conductor runs in occasional batches.
     lab.eval("window.requestAnimationFrame = () => 0");
     let before_ms = lab.state()["time_ms"].as_u64().expect("a time");

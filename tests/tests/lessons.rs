@@ -5,16 +5,17 @@
 use std::path::Path;
 use std::time::Duration;
 
-use etcd_lab_tests::browser::{Key, Lab, TypingData};
-use etcd_lab_tests::part::one_of;
-use etcd_lab_tests::person::{
-    blocks, choose_file, enter, enter_ok, focus_console, leader, member, tab_to, wait_for_status,
+use etcd_lab_tests::browser::{Key, LabPage, TypingData};
+use etcd_lab_tests::sampling::sampling_step;
+use etcd_lab_tests::user::{
+    choose_file, console_blocks, enter_line, enter_ok, focus_console, member_selector, tab_to,
+    wait_for_leader, wait_for_status,
 };
 use frame::{CTRL_C, CTRL_D, Lesson, LessonStep};
 use serde_json::{Value, json};
 
 /// Only one in this many lessons is solved.
-const ONE_OF: usize = 5;
+const SAMPLING_STEP: usize = 5;
 const INPUT: &str = "[data-testid=console-input]";
 const GOALS: &str = "[data-testid=lesson-goals] li";
 const NEXT: &str = "[data-testid=lesson-next]";
@@ -23,7 +24,7 @@ pub(crate) fn course() -> &'static lesson::Course {
     static COURSE: std::sync::OnceLock<lesson::Course> = std::sync::OnceLock::new();
     COURSE.get_or_init(|| {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../lessons");
-        let texts = xtask::workspace::texts_below(&root).expect("the lessons are there");
+        let texts = xtask::workspace::read_files_below(&root).expect("the lessons are there");
         let course = lesson::compile(&texts);
         assert!(course.problems.is_empty(), "{:?}", course.problems);
         course
@@ -41,24 +42,25 @@ fn lesson(id: &str) -> Lesson {
 }
 
 /// Waits until the step and its goals are shown.
-fn begun(lab: &Lab, step: &str) {
+fn wait_for_step(lab: &LabPage, step: &str) {
     let css = format!("[data-step={}]", json!(step));
-    lab.until(&format!("step {step}"), || lab.count(&css) == 1);
+    lab.wait_until(&format!("step {step}"), || lab.count(&css) == 1);
     if step != "end" {
-        lab.until(&format!("goals of {step}"), || lab.count(GOALS) > 0);
+        lab.wait_until(&format!("goals of {step}"), || lab.count(GOALS) > 0);
     }
 }
 
-fn passed(lab: &Lab) -> bool {
+fn has_passed(lab: &LabPage) -> bool {
     lab.attribute("[data-lesson]", "data-passed").as_deref() == Some("true")
 }
 
 /// Types a solution as a user would: waits for each command to finish, and feeds lines to commands
 /// that read input.
-pub(crate) fn type_lines(lab: &Lab, lines: &[String]) {
+pub(crate) fn type_lines(lab: &LabPage, lines: &[String]) {
     for (at, line) in lines.iter().enumerate() {
         focus_console(lab);
-        let (before, has_more) = (blocks(lab).len(), || lab.text("label.prompt").trim() == ">");
+        let (before, has_more) =
+            (console_blocks(lab).len(), || lab.text("label.prompt").trim() == ">");
         // The last line of a here-document extends the existing block.
         let goes_on = has_more();
         let key = match line.as_str() {
@@ -67,17 +69,17 @@ pub(crate) fn type_lines(lab: &Lab, lines: &[String]) {
             _ => None,
         };
         match key {
-            Some(key) => lab.chord(Key::Control, key),
+            Some(key) => lab.press_chord(Key::Control, key),
             None => lab.type_line(line),
         }
         if lines.get(at + 1).is_some_and(|next| next == CTRL_C || next == CTRL_D) {
             std::thread::sleep(Duration::from_millis(300));
             continue;
         }
-        lab.until(line, || {
+        lab.wait_until(line, || {
             let state = lab.state();
             let ended = || {
-                let all = blocks(lab);
+                let all = console_blocks(lab);
                 let is_new = key.is_some() || goes_on || all.len() > before;
                 is_new && all.iter().all(|block| block.status.is_some() || block.line.is_empty())
             };
@@ -89,52 +91,52 @@ pub(crate) fn type_lines(lab: &Lab, lines: &[String]) {
 }
 
 /// Works through a lesson, from its first step to its debrief.
-fn work_through(lab: &Lab, lesson: &Lesson) {
+fn solve_lesson(lab: &LabPage, lesson: &Lesson) {
     for (at, step) in lesson.steps.iter().enumerate() {
-        begun(lab, &step.id);
-        assert!(!passed(lab), "{} {} is passed as it begins", lesson.id, step.id);
-        predict(lab, step);
+        wait_for_step(lab, &step.id);
+        assert!(!has_passed(lab), "{} {} is passed as it begins", lesson.id, step.id);
+        answer_prediction(lab, step);
         type_lines(lab, &step.solution);
-        let what = format!("{} step {} ({}) to pass", lesson.id, at + 1, step.id);
-        lab.until(&what, || passed(lab));
+        let description = format!("{} step {} ({}) to pass", lesson.id, at + 1, step.id);
+        lab.wait_until(&description, || has_passed(lab));
         assert!(!lab.text("[data-testid=lesson-after]").is_empty());
         lab.click(NEXT);
     }
-    begun(lab, "end");
+    wait_for_step(lab, "end");
     answer_quiz(lab, lesson);
 }
 
 /// Answers the step's prediction question, if any, wrongly and waits for the explanation.
-fn predict(lab: &Lab, step: &LessonStep) {
+fn answer_prediction(lab: &LabPage, step: &LessonStep) {
     if let Some(question) = &step.prediction {
-        let wrong = usize::from(question.right == 0);
+        let wrong = usize::from(question.correct_option == 0);
         lab.click(&format!("[data-testid=predict-option][data-option='{wrong}']"));
-        lab.until("why", || !lab.text("[data-testid=predict-why]").is_empty());
+        lab.wait_until("why", || !lab.text("[data-testid=predict-why]").is_empty());
     }
 }
 
-fn answer_quiz(lab: &Lab, lesson: &Lesson) {
-    lab.until("the questions", || lab.count(".predict") == lesson.quiz.len());
+fn answer_quiz(lab: &LabPage, lesson: &Lesson) {
+    lab.wait_until("the questions", || lab.count(".predict") == lesson.quiz.len());
     for (at, question) in lesson.quiz.iter().enumerate() {
         let script = format!(
             "document.querySelectorAll('.predict')[{at}].querySelector('[data-option=\"{}\"]').click()",
-            question.right
+            question.correct_option
         );
         lab.eval(&script);
     }
     let all = format!("{0} of {0} right", lesson.quiz.len());
-    lab.until("the quiz", || lab.text("[data-testid=quiz-result]").contains(&all));
+    lab.wait_until("the quiz", || lab.text("[data-testid=quiz-result]").contains(&all));
     assert!(!lab.text("[data-testid=lesson-debrief]").is_empty());
 }
 
 /// Emulates `prefers-reduced-motion` from here on.
-fn reduce_motion(lab: &Lab) {
+fn reduce_motion(lab: &LabPage) {
     let reduced = json!({"features": [{"name": "prefers-reduced-motion", "value": "reduce"}]});
-    lab.cdp("Emulation.setEmulatedMedia", reduced);
+    lab.call_cdp("Emulation.setEmulatedMedia", reduced);
 }
 
 /// Whether the first line of this part of the lesson can be seen, above the input line.
-fn is_above_the_prompt(lab: &Lab, testid: &str) -> bool {
+fn is_above_the_prompt(lab: &LabPage, testid: &str) -> bool {
     let script = format!(
         "const part = document.querySelector('[data-testid={testid}]');
          const {{ left, top, height }} = part.getBoundingClientRect();
@@ -145,22 +147,22 @@ fn is_above_the_prompt(lab: &Lab, testid: &str) -> bool {
     lab.eval(&script) == json!(true)
 }
 
-fn progress(lab: &Lab) -> String {
+fn stored_progress(lab: &LabPage) -> String {
     let text = lab.eval("return localStorage.getItem('etcd-lab.lessons') || ''");
     text.as_str().expect("a text").to_owned()
 }
 
 #[test]
 fn a_lesson_is_solved_by_typing() {
-    let Some(lab) = Lab::start() else { return };
-    for lesson in lessons().into_iter().step_by(one_of(ONE_OF)) {
+    let Some(lab) = LabPage::start() else { return };
+    for lesson in lessons().into_iter().step_by(sampling_step(SAMPLING_STEP)) {
         let started = std::time::Instant::now();
         lab.open(&format!("?lesson={}", lesson.id));
-        begun(&lab, &lesson.steps[0].id);
+        wait_for_step(&lab, &lesson.steps[0].id);
         // Speed up, because some steps wait for leases to expire.
         lab.act(json!({"kind": "speed", "value": 10}));
-        work_through(&lab, &lesson);
-        let kept = progress(&lab);
+        solve_lesson(&lab, &lesson);
+        let kept = stored_progress(&lab);
         for step in &lesson.steps {
             assert!(kept.contains(&format!("step {} {} alone", lesson.id, step.id)), "{kept}");
         }
@@ -176,30 +178,30 @@ fn a_lesson_is_solved_by_typing() {
 
 #[test]
 fn the_first_visit_offers_a_lesson_and_a_later_visit_resumes_it() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    lab.until("an invitation", || lab.count("[data-testid=invite]") == 1);
+    lab.wait_until("an invitation", || lab.count("[data-testid=invite]") == 1);
     lab.click("[data-testid=invite]");
-    begun(&lab, "put");
+    wait_for_step(&lab, "put");
     enter_ok(&lab, "etcdctl put name alice");
-    lab.until("a reason", || lab.text(GOALS).contains("key name is alice, not Alice"));
+    lab.wait_until("a reason", || lab.text(GOALS).contains("key name is alice, not Alice"));
     enter_ok(&lab, "etcdctl put name Alice");
-    lab.until("the pass", || passed(&lab));
+    lab.wait_until("the pass", || has_passed(&lab));
     lab.click(NEXT);
-    begun(&lab, "get");
+    wait_for_step(&lab, "get");
     // A new visit without URL parameters.
     lab.open("");
-    begun(&lab, "get");
+    wait_for_step(&lab, "get");
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n");
     lab.click("[data-testid=lesson-leave]");
-    lab.until("all lessons", || lab.count("[data-testid=catalogue] li") > 0);
+    lab.wait_until("all lessons", || lab.count("[data-testid=catalogue] li") > 0);
     assert!(lab.text("[data-testid=catalogue]").contains("of 5 steps"));
     lab.click("[data-testid=lessons-close]");
-    lab.until("the invitation to go on", || lab.count("[data-testid=invite]") == 1);
+    lab.wait_until("the invitation to go on", || lab.count("[data-testid=invite]") == 1);
     lab.click("[data-testid=invite-close]");
-    lab.until("nothing", || lab.count("[data-testid=invite]") == 0);
+    lab.wait_until("nothing", || lab.count("[data-testid=invite]") == 0);
     lab.open("");
-    lab.until("the lessons' index", || {
+    lab.wait_until("the lessons' index", || {
         lab.eval("return etcdlab.state().time_ms > 1500") == json!(true)
     });
     assert_eq!(lab.count("[data-testid=invite]"), 0, "it was put away");
@@ -208,108 +210,117 @@ fn the_first_visit_offers_a_lesson_and_a_later_visit_resumes_it() {
 
 #[test]
 fn show_solution_runs_in_a_copy_and_skip_and_reset_work() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?lesson=v1&step=again");
-    begun(&lab, "again");
+    wait_for_step(&lab, "again");
     enter_ok(&lab, "etcdctl put mine kept");
     lab.click("[data-testid=lesson-show]");
-    lab.until("the solution in the copy", || {
-        blocks(&lab).iter().any(|b| b.line == "etcdctl put name Bob" && b.status == Some(0))
+    lab.wait_until("the solution in the copy", || {
+        console_blocks(&lab).iter().any(|b| b.line == "etcdctl put name Bob" && b.status == Some(0))
     });
-    lab.until("the copy's pass", || passed(&lab));
+    lab.wait_until("the copy's pass", || has_passed(&lab));
     lab.click("[data-testid=lesson-back]");
-    lab.until("the learner's session", || blocks(&lab).iter().any(|b| b.line.contains("mine")));
-    assert!(!passed(&lab), "what was shown is not done");
+    lab.wait_until("the learner's session", || {
+        console_blocks(&lab).iter().any(|b| b.line.contains("mine"))
+    });
+    assert!(!has_passed(&lab), "what was shown is not done");
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n");
     assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only"), "kept\n");
     // A double click skips only one step.
     lab.eval("for (const _ of [1, 2]) document.querySelector('[data-testid=lesson-skip]').click()");
-    begun(&lab, "value");
-    assert!(progress(&lab).contains("step v1 again skipped"));
+    wait_for_step(&lab, "value");
+    assert!(stored_progress(&lab).contains("step v1 again skipped"));
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Bob\n");
     assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only"), "kept\n");
     lab.click("[data-testid=lesson-reset-step]");
-    lab.until("a fresh console", || blocks(&lab).is_empty());
-    begun(&lab, "value");
+    lab.wait_until("a fresh console", || console_blocks(&lab).is_empty());
+    wait_for_step(&lab, "value");
     assert_eq!(enter_ok(&lab, "etcdctl get mine"), "", "a fresh cluster");
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Bob\n");
     lab.click(".more summary");
     lab.click("[data-testid=lesson-reset]");
-    begun(&lab, "put");
+    wait_for_step(&lab, "put");
     assert_eq!(enter_ok(&lab, "etcdctl get name"), "", "from the first step");
     lab.goto("?lesson=nothing");
-    let told = "[data-testid=lesson] [role=alert]";
-    lab.until("a refusal", || lab.count(told) > 0 && lab.text(told).contains("no lesson nothing"));
+    let alert = "[data-testid=lesson] [role=alert]";
+    lab.wait_until("a refusal", || {
+        lab.count(alert) > 0 && lab.text(alert).contains("no lesson nothing")
+    });
     lab.assert_clean();
 }
 
 #[test]
 fn the_playground_survives_a_lesson_and_a_lesson_survives_a_drill() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=9");
     enter_ok(&lab, "etcdctl put toy here");
     lab.click("[data-testid=lessons-button]");
-    lab.until("the lessons", || lab.count("[data-testid=lesson-v1]") == 1);
+    lab.wait_until("the lessons", || lab.count("[data-testid=lesson-v1]") == 1);
     lab.click("[data-testid=lesson-v1]");
-    begun(&lab, "put");
-    assert_eq!(enter(&lab, "etcdctl get toy"), (0, String::new()));
+    wait_for_step(&lab, "put");
+    assert_eq!(enter_line(&lab, "etcdctl get toy"), (0, String::new()));
     enter_ok(&lab, "etcdctl put name Alice");
-    lab.until("the pass", || passed(&lab));
+    lab.wait_until("the pass", || has_passed(&lab));
     lab.click("[data-testid=drills-button]");
     lab.click("[data-testid=drill-next]");
-    lab.until("a drill", || lab.count("[data-testid=drill-goals] li") > 0);
+    lab.wait_until("a drill", || lab.count("[data-testid=drill-goals] li") > 0);
     assert_eq!(lab.count("[data-lesson]"), 0, "the drill takes the lesson's place");
     lab.type_keys(Key::Escape);
     lab.type_keys("n");
     let link = lab.eval("return etcdlab.link()");
     assert!(link.as_str().is_some_and(|link| link.contains("?drill=")), "{link}");
     lab.click("[data-testid=drill-leave]");
-    begun(&lab, "put");
-    assert!(passed(&lab), "a key that was pressed in the drill was not for the lesson");
+    wait_for_step(&lab, "put");
+    assert!(has_passed(&lab), "a key that was pressed in the drill was not for the lesson");
     lab.click("[data-testid=lesson-leave]");
     lab.click("[data-testid=lessons-close]");
-    lab.until("the playground", || blocks(&lab).iter().any(|b| b.line.contains("toy here")));
+    lab.wait_until("the playground", || {
+        console_blocks(&lab).iter().any(|b| b.line.contains("toy here"))
+    });
     assert_eq!(enter_ok(&lab, "etcdctl get toy --print-value-only"), "here\n");
     lab.assert_clean();
 }
 
 #[test]
 fn a_lesson_by_keyboard_alone() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     let lesson = lesson("v1");
     lab.open("?seed=1");
     lab.type_keys(Key::Escape + "l");
-    lab.until("the lessons", || lab.count("[data-testid=lesson-v1]") == 1);
+    lab.wait_until("the lessons", || lab.count("[data-testid=lesson-v1]") == 1);
     tab_to(&lab, "[data-testid=lesson-v1]");
     lab.type_keys(Key::Enter);
     for step in &lesson.steps {
-        begun(&lab, &step.id);
+        wait_for_step(&lab, &step.id);
         if step.prediction.is_some() {
             tab_to(&lab, "[data-testid=predict-option]");
             lab.type_keys(Key::Enter);
-            lab.until("why", || !lab.text("[data-testid=predict-why]").is_empty());
+            lab.wait_until("why", || !lab.text("[data-testid=predict-why]").is_empty());
         }
         tab_to(&lab, INPUT);
         for line in &step.solution {
             lab.type_keys(TypingData::from(line.as_str()) + Key::Enter);
         }
-        lab.until("the pass", || passed(&lab));
+        lab.wait_until("the pass", || has_passed(&lab));
         lab.type_keys(Key::Escape);
         lab.type_keys("n");
     }
-    begun(&lab, "end");
+    wait_for_step(&lab, "end");
     for (at, question) in lesson.quiz.iter().enumerate() {
-        tab_to(&lab, &format!("[data-testid=quiz-option][data-option='{}']", question.right));
+        tab_to(
+            &lab,
+            &format!("[data-testid=quiz-option][data-option='{}']", question.correct_option),
+        );
         lab.type_keys(Key::Enter);
-        lab.until("why", || lab.count("[data-testid=quiz-why]:not([hidden])") == at + 1);
+        lab.wait_until("why", || lab.count("[data-testid=quiz-why]:not([hidden])") == at + 1);
     }
-    lab.until("the quiz", || lab.text("[data-testid=quiz-result]").contains("3 of 3 right"));
+    lab.wait_until("the quiz", || lab.text("[data-testid=quiz-result]").contains("3 of 3 right"));
     lab.assert_clean();
 }
 
 #[test]
 fn a_lesson_on_a_phone_and_one_with_reduced_motion() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.resize(390, 844);
     lab.open("?lesson=v1");
     let tab = |name: &str, pane: &str| {
@@ -320,22 +331,22 @@ fn a_lesson_on_a_phone_and_one_with_reduced_motion() {
         lab.eval(&script);
         let shown =
             format!("return document.querySelector('.page').dataset.pane === {}", json!(pane));
-        lab.until(name, || lab.eval(&shown) == json!(true));
+        lab.wait_until(name, || lab.eval(&shown) == json!(true));
     };
     let lesson = lesson("v1");
     for step in &lesson.steps {
-        begun(&lab, &step.id);
+        wait_for_step(&lab, &step.id);
         let width: Value = lab.eval("return document.documentElement.scrollWidth");
         assert!(width.as_u64().is_some_and(|width| width <= 390), "{width}");
         tab("Terminal", "console");
         assert!(is_above_the_prompt(&lab, "lesson-text"), "the task of {}", step.id);
         type_lines(&lab, &step.solution);
-        lab.until("the pass", || passed(&lab));
-        lab.until("the Next button", || lab.count("[data-testid=onward-next]") == 1);
+        lab.wait_until("the pass", || has_passed(&lab));
+        lab.wait_until("the Next button", || lab.count("[data-testid=onward-next]") == 1);
         assert!(is_above_the_prompt(&lab, "lesson-after"), "the explanation of {}", step.id);
         lab.click("[data-testid=onward-next]");
     }
-    begun(&lab, "end");
+    wait_for_step(&lab, "end");
     let height = "return document.querySelector('[data-testid=quiz-option]').offsetHeight";
     assert!(lab.eval(height).as_u64() >= Some(44));
     answer_quiz(&lab, &lesson);
@@ -345,87 +356,89 @@ fn a_lesson_on_a_phone_and_one_with_reduced_motion() {
     reduce_motion(&lab);
     let lesson = self::lesson("v2");
     lab.open("?lesson=v2");
-    work_through(&lab, &lesson);
+    solve_lesson(&lab, &lesson);
     lab.assert_clean();
 }
 
 #[test]
 fn lessons_work_without_local_storage_and_show_a_warning() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     let forbid = "Object.defineProperty(window, 'localStorage', {
         get() { throw new DOMException('no', 'SecurityError'); },
     });";
-    lab.cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": forbid}));
+    lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": forbid}));
     lab.open("?lesson=v1");
-    begun(&lab, "put");
+    wait_for_step(&lab, "put");
     enter_ok(&lab, "etcdctl put name Alice");
-    lab.until("the pass", || passed(&lab));
+    lab.wait_until("the pass", || has_passed(&lab));
     lab.click("[data-testid=lesson-leave]");
-    lab.until("the catalogue", || lab.text("[data-testid=catalogue]").contains("1 of 5 steps"));
+    lab.wait_until("the catalogue", || {
+        lab.text("[data-testid=catalogue]").contains("1 of 5 steps")
+    });
     assert!(lab.text(".keeping").contains("does not store data"));
     lab.assert_clean();
 }
 
 #[test]
 fn a_lesson_in_another_language() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
-    lab.until("the languages", || lab.count("[data-testid=language] option") == 2);
+    lab.wait_until("the languages", || lab.count("[data-testid=language] option") == 2);
     lab.eval(
         "const select = document.querySelector('[data-testid=language]');
          select.value = 'de';
          select.dispatchEvent(new Event('change', {bubbles: true}));",
     );
-    lab.until("German", || lab.count("html[lang=de]") == 1);
+    lab.wait_until("German", || lab.count("html[lang=de]") == 1);
     lab.open("?lesson=v1");
-    begun(&lab, "put");
+    wait_for_step(&lab, "put");
     assert_eq!(lab.attribute(".lesson-name", "lang").as_deref(), Some("de"));
     assert_eq!(lab.text(".lesson-name"), "Dein erster Key");
     enter_ok(&lab, "etcdctl put name Alice");
-    lab.until("the pass", || passed(&lab));
+    lab.wait_until("the pass", || has_passed(&lab));
     // Lessons have no translation into the pseudo-locale, so they fall back to English.
     lab.open("?language=en-XA&lesson=v3");
-    begun(&lab, &lesson("v3").steps[0].id);
+    wait_for_step(&lab, &lesson("v3").steps[0].id);
     assert_eq!(lab.attribute(".lesson-name", "lang").as_deref(), Some("en"));
     lab.assert_clean();
 }
 
 #[test]
 fn progress_is_transferred_as_a_file() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?lesson=v1&step=end");
-    begun(&lab, "end");
+    wait_for_step(&lab, "end");
     lab.click("[data-testid=lesson-leave]");
-    lab.until("the catalogue", || lab.count("[data-testid=progress-load]") == 1);
+    lab.wait_until("the catalogue", || lab.count("[data-testid=progress-load]") == 1);
     let choose = |text: &str| choose_file(&lab, "[data-testid=progress-load]", text);
     choose("a shopping list");
-    lab.until("a refusal", || {
+    lab.wait_until("a refusal", || {
         lab.text("[data-testid=lesson]").contains("not an etcd-lab progress file")
     });
     choose("etcd-lab progress 1\nstep v1 put alone\nstep v1 get helped\nquiz v1 2 3\n");
-    lab.until("the progress", || lab.text("[data-testid=catalogue]").contains("2 of 5 steps"));
-    assert!(progress(&lab).contains("step v1 get helped"));
+    lab.wait_until("the progress", || lab.text("[data-testid=catalogue]").contains("2 of 5 steps"));
+    assert!(stored_progress(&lab).contains("step v1 get helped"));
     lab.assert_clean();
 }
 
 #[test]
 fn a_prediction_precedes_the_goal_and_browser_back_returns_to_the_step() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?lesson=v1&step=get");
-    begun(&lab, "get");
+    wait_for_step(&lab, "get");
     let example = lab.attribute("[data-testid=console-input]", "placeholder");
     assert_eq!(example.unwrap_or_default(), "", "an example of another step");
     assert_eq!(lab.text(GOALS), "", "the goal would give the answer away");
     lab.click("[data-testid=predict-option]");
-    lab.until("the goal", || !lab.text(GOALS).is_empty());
+    lab.wait_until("the goal", || !lab.text(GOALS).is_empty());
     let has_focus = "return document.activeElement !== document.body";
-    lab.until("what is to be read has the focus", || lab.eval(has_focus) == json!(true));
+    lab.wait_until("what is to be read has the focus", || lab.eval(has_focus) == json!(true));
     lab.click("[data-testid=lesson-skip]");
-    begun(&lab, "missing");
+    wait_for_step(&lab, "missing");
     lab.eval("history.back()");
-    begun(&lab, "get");
+    wait_for_step(&lab, "get");
     lab.click("[data-testid=lesson-leave]");
-    lab.until("all lessons", || lab.count("[data-testid=catalogue] .cards button") > 10);
+    lab.wait_until("all lessons", || lab.count("[data-testid=catalogue] .cards button") > 10);
     // Exactly one lesson is highlighted as next, and no button overflows the pane.
     let starts =
         "const edge = document.querySelector('.library-pane').getBoundingClientRect().right;
@@ -439,7 +452,7 @@ fn a_prediction_precedes_the_goal_and_browser_back_returns_to_the_step() {
 
 #[test]
 fn input_waits_for_the_set_up_and_reset_step_always_works() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     // Sent as soon as the page API exists. Run at once, `del` would undo the earlier steps.
     let early = "const poll = setInterval(() => {
         if (!window.etcdlab) return;
@@ -449,10 +462,10 @@ fn input_waits_for_the_set_up_and_reset_step_always_works() {
             etcdlab.act({ kind: 'kill', member: 'm3' }),
         ]);
     }, 1)";
-    lab.cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": early}));
+    lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": early}));
     lab.goto("?lesson=v1&step=value");
-    begun(&lab, "value");
-    assert_eq!(lab.promise("window.early", vec![])[0]["output"], json!("Bob\n1\n"));
+    wait_for_step(&lab, "value");
+    assert_eq!(lab.await_promise("window.early", vec![])[0]["output"], json!("Bob\n1\n"));
     wait_for_status(&lab, "m3", "stopped");
 
     // A conductor that never answers stalls the set-up. Short timers bring its limit forward.
@@ -462,73 +475,75 @@ fn input_waits_for_the_set_up_and_reset_step_always_works() {
          history.pushState(null, '', '?lesson=v1&step=again');
          dispatchEvent(new PopStateEvent('popstate'))",
     );
-    lab.until("the progress", || lab.count("[data-testid=setup] progress") == 1);
+    lab.wait_until("the progress", || lab.count("[data-testid=setup] progress") == 1);
     assert!(lab.text("[data-testid=setup]").contains("step 1 of 4"));
     focus_console(&lab);
     lab.type_keys(TypingData::from("etcdctl get name") + Key::Enter);
-    lab.until("the queue", || lab.count("[data-testid=setup-queue] li") == 1);
-    assert!(blocks(&lab).is_empty());
+    lab.wait_until("the queue", || lab.count("[data-testid=setup-queue] li") == 1);
+    assert!(console_blocks(&lab).is_empty());
     lab.eval(
         "window.timer = setTimeout;
          window.setTimeout = (run, ms) => timer.call(window, run, ms === 1000 ? 1 : ms)",
     );
     let alert = "[data-testid=lesson] [role=alert]";
-    lab.until("the error", || lab.text(alert).contains("no progress"));
+    lab.wait_until("the error", || lab.text(alert).contains("no progress"));
     lab.eval("window.setTimeout = timer; etcdlabBoot.spawnConductor = spawn");
-    lab.until("the waiting line", || blocks(&lab).len() == 1);
+    lab.wait_until("the waiting line", || console_blocks(&lab).len() == 1);
     lab.click("[data-testid=lesson-reset-step]");
-    lab.until("a fresh terminal", || blocks(&lab).is_empty());
+    lab.wait_until("a fresh terminal", || console_blocks(&lab).is_empty());
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n");
-    begun(&lab, "again");
+    wait_for_step(&lab, "again");
     lab.assert_clean();
 }
 
 #[test]
 fn the_explanation_waits_for_the_replay_and_the_next_step_starts_clean() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.open("?lesson=v1");
-    begun(&lab, "put");
-    leader(&lab);
+    wait_for_step(&lab, "put");
+    wait_for_leader(&lab);
     assert_eq!(lab.count(".page[data-spots~=console]:not([data-spots~=keys])"), 1);
     let at_the_pass = "new Promise((resolve) => {
         new MutationObserver(() => resolve(document.querySelectorAll('.after, .goals .met').length))
             .observe(document.querySelector('[data-lesson]'), { attributeFilter: ['data-passed'] });
         etcdlab.exec('etcdctl put name Alice');
     })";
-    assert_eq!(lab.promise(at_the_pass, vec![]), json!(0));
-    lab.until("the explanation", || lab.count(".after, .goals .met") == 2);
-    lab.click(&member("m2"));
-    lab.until("the selection", || lab.count("[data-testid=act-kill]") == 1);
+    assert_eq!(lab.await_promise(at_the_pass, vec![]), json!(0));
+    lab.wait_until("the explanation", || lab.count(".after, .goals .met") == 2);
+    lab.click(&member_selector("m2"));
+    lab.wait_until("the selection", || lab.count("[data-testid=act-kill]") == 1);
     lab.click(NEXT);
-    begun(&lab, "get");
+    wait_for_step(&lab, "get");
     assert_eq!(lab.count("[data-testid=act-kill]"), 0, "the selection is cleared");
     lab.assert_clean();
 }
 
 #[test]
 fn a_reload_in_the_middle_of_d2_loses_nothing_and_the_step_follows_the_timeline() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     let steps = lesson("d2").steps;
     lab.open("?lesson=d2&step=mistake");
-    begun(&lab, "mistake");
+    wait_for_step(&lab, "mistake");
     enter_ok(&lab, "mine=kept; echo note > note.txt");
     let before_ms = lab.state()["time_ms"].clone();
     enter_ok(&lab, &steps[1].solution[0]);
-    lab.until("the pass", || passed(&lab));
+    lab.wait_until("the pass", || has_passed(&lab));
     lab.click(NEXT);
-    begun(&lab, "restore");
+    wait_for_step(&lab, "restore");
     lab.act(json!({"kind": "hold"}));
     let hash = lab.trace_hash();
     lab.reload();
-    begun(&lab, "restore");
+    wait_for_step(&lab, "restore");
     assert_eq!(lab.trace_hash(), hash);
-    lab.until("the terminal", || blocks(&lab).iter().any(|it| it.output.contains("deleted")));
+    lab.wait_until("the terminal", || {
+        console_blocks(&lab).iter().any(|it| it.output.contains("deleted"))
+    });
     lab.act(json!({"kind": "play"}));
     assert_eq!(enter_ok(&lab, "echo $mine; cat note.txt"), "kept\nnote\n");
     enter_ok(&lab, &steps[2].solution[0]);
-    lab.until("the pass after the reload", || passed(&lab));
+    lab.wait_until("the pass after the reload", || has_passed(&lab));
     lab.act(json!({"kind": "seek", "time_ms": before_ms}));
-    begun(&lab, "mistake");
-    assert!(!passed(&lab));
+    wait_for_step(&lab, "mistake");
+    assert!(!has_passed(&lab));
     lab.assert_clean();
 }

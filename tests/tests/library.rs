@@ -1,30 +1,34 @@
 //! Browser tests of the library: filters, search, and starting lessons, drills and scenes from it.
 
-use etcd_lab_tests::browser::{Key, Lab};
-use etcd_lab_tests::person::enter_ok;
+use etcd_lab_tests::browser::{Key, LabPage};
+use etcd_lab_tests::user::enter_ok;
 use serde_json::json;
 
-fn shows(lab: &Lab, testid: &str) -> bool {
+fn is_shown(lab: &LabPage, testid: &str) -> bool {
     lab.count(&format!("[data-testid={testid}]")) == 1
 }
 
-fn click(lab: &Lab, testid: &str) {
+fn click(lab: &LabPage, testid: &str) {
     lab.click(&format!("[data-testid={testid}]"));
 }
 
-fn text_of(lab: &Lab, expression: &str) -> String {
+fn eval_text(lab: &LabPage, expression: &str) -> String {
     lab.eval(&format!("return {expression}")).as_str().expect("a text").to_owned()
 }
 
 #[test]
 fn filters_and_search_find_lessons_drills_and_scenes() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
     click(&lab, "welcome-kubernetes");
-    lab.until("the CKA lessons", || shows(&lab, "lesson-k1") && !shows(&lab, "lesson-r1"));
+    lab.wait_until("the CKA lessons", || {
+        is_shown(&lab, "lesson-k1") && !is_shown(&lab, "lesson-r1")
+    });
     assert_eq!(lab.attribute(".card", "data-testid").as_deref(), Some("lesson-k1"));
     click(&lab, "teach-button");
-    lab.until("the demonstrations", || shows(&lab, "lesson-c1") && !shows(&lab, "lesson-k1"));
+    lab.wait_until("the demonstrations", || {
+        is_shown(&lab, "lesson-c1") && !is_shown(&lab, "lesson-k1")
+    });
     click(&lab, "library-search");
     for (query, found) in [
         ("kubectl", ["lesson-k2", "lesson-d2", "library-scene-kubeadm"]),
@@ -32,15 +36,17 @@ fn filters_and_search_find_lessons_drills_and_scenes() {
         ("context deadline exceeded", ["lesson-r2", "lesson-t2", "library-drill-no-quorum"]),
         ("Quorum", ["lesson-h3", "library-drill-no-quorum", "library-scene-lost-quorum"]),
     ] {
-        lab.chord(Key::Control, "a");
+        lab.press_chord(Key::Control, "a");
         lab.type_keys(query);
-        lab.until(query, || found.iter().all(|id| shows(&lab, id)) && !shows(&lab, "lesson-v2"));
+        lab.wait_until(query, || {
+            found.iter().all(|id| is_shown(&lab, id)) && !is_shown(&lab, "lesson-v2")
+        });
     }
     lab.type_keys(" xyzzy");
-    lab.until("no results", || lab.count(".card") == 0);
+    lab.wait_until("no results", || lab.count(".card") == 0);
     lab.resize(390, 844);
     click(&lab, "library-lessons");
-    lab.until("all lessons", || shows(&lab, "lesson-v1"));
+    lab.wait_until("all lessons", || is_shown(&lab, "lesson-v1"));
     let overflow = "const pane = document.querySelector('.library-pane');
         return pane.scrollWidth - pane.clientWidth";
     assert_eq!(lab.eval(overflow), json!(0));
@@ -49,29 +55,31 @@ fn filters_and_search_find_lessons_drills_and_scenes() {
 
 #[test]
 fn the_library_keeps_the_running_lesson_and_the_address_and_title_follow() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
     click(&lab, "lessons-button");
     click(&lab, "library-path-basics");
-    lab.until("the lesson", || lab.count("[data-lesson=v1] [data-testid=lesson-goals] li") > 0);
+    lab.wait_until("the lesson", || {
+        lab.count("[data-lesson=v1] [data-testid=lesson-goals] li") > 0
+    });
     let name = lab.text(".lesson-name");
-    lab.until("its title", || text_of(&lab, "document.title").starts_with(&name));
+    lab.wait_until("its title", || eval_text(&lab, "document.title").starts_with(&name));
     enter_ok(&lab, "etcdctl put mine kept");
     click(&lab, "lessons-button");
     click(&lab, "library-drills");
     click(&lab, "library-drill-put-value");
-    lab.until("the drill", || lab.count("[data-drill=put-value]") == 1);
-    assert!(text_of(&lab, "location.search").starts_with("?drill=put-value&seed="));
+    lab.wait_until("the drill", || lab.count("[data-drill=put-value]") == 1);
+    assert!(eval_text(&lab, "location.search").starts_with("?drill=put-value&seed="));
     click(&lab, "drill-all");
     click(&lab, "library-resume");
-    lab.until("the lesson again", || lab.count("[data-lesson=v1]") == 1);
-    assert_eq!(text_of(&lab, "location.search"), "?lesson=v1&step=put");
+    lab.wait_until("the lesson again", || lab.count("[data-lesson=v1]") == 1);
+    assert_eq!(eval_text(&lab, "location.search"), "?lesson=v1&step=put");
     assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only"), "kept\n");
     lab.eval("window.confirm = () => true");
     click(&lab, "lessons-button");
     click(&lab, "library-scenes");
     click(&lab, "library-scene-split-vote");
-    lab.until("the scene", || shows(&lab, "scene") && !shows(&lab, "library"));
-    assert_eq!(text_of(&lab, "location.search"), "?scene=split-vote");
+    lab.wait_until("the scene", || is_shown(&lab, "scene") && !is_shown(&lab, "library"));
+    assert_eq!(eval_text(&lab, "location.search"), "?scene=split-vote");
     lab.assert_clean();
 }

@@ -1,12 +1,12 @@
 //! Browser tests of machines: building a three-member cluster from empty machines by typing and
 //! pasting.
 
-use etcd_lab_tests::browser::{Key, Lab};
-use etcd_lab_tests::person::{self, Block, blocks, enter, leader};
+use etcd_lab_tests::browser::{Key, LabPage};
+use etcd_lab_tests::user::{self, ConsoleBlock, console_blocks, enter_line, wait_for_leader};
 use serde_json::json;
 
 /// The script to paste on each machine. It installs a release, writes a systemd unit and starts it.
-fn installation(at: u32) -> String {
+fn install_script(at: u32) -> String {
     let name = "etcd-v3.4.23-linux-amd64";
     format!(
         "wget -q https://github.com/etcd-io/etcd/releases/download/v3.4.23/{name}.tar.gz
@@ -31,10 +31,10 @@ sudo systemctl start --no-block etcd"
 }
 
 /// Pastes text into the console, presses Enter, and waits for the last command to finish.
-fn paste(lab: &Lab, text: &str) {
-    let before = blocks(lab).len();
+fn paste(lab: &LabPage, text: &str) {
+    let before = console_blocks(lab).len();
     lab.click("[data-testid=console-input]");
-    lab.promise(
+    lab.await_promise(
         "(async (text) => {
             const data = new DataTransfer();
             data.setData('text', text);
@@ -44,40 +44,40 @@ fn paste(lab: &Lab, text: &str) {
         vec![json!(text)],
     );
     lab.type_keys(Key::Enter);
-    lab.until(text, || {
-        let ended = |block: &Block| text.ends_with(&block.line) && block.status.is_some();
-        let seen = blocks(lab);
+    lab.wait_until(text, || {
+        let ended = |block: &ConsoleBlock| text.ends_with(&block.line) && block.status.is_some();
+        let seen = console_blocks(lab);
         seen.len() > before && seen.last().is_some_and(ended)
     });
 }
 
 /// Switches to another machine's console and waits until it is shown.
-fn sit_at(lab: &Lab, host: &str) {
+fn switch_console(lab: &LabPage, host: &str) {
     let button = format!("[data-testid=console-host][data-host={host}]");
     lab.click(&button);
-    lab.until(host, || lab.count(&format!("{button}[aria-pressed=true]")) == 1);
+    lab.wait_until(host, || lab.count(&format!("{button}[aria-pressed=true]")) == 1);
 }
 
 #[test]
 fn three_empty_machines_become_a_cluster_by_pasting() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?scene=scratch");
-    lab.until("the machines", || lab.count("[data-testid=machine]") == 4);
+    lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
     assert_eq!(lab.text("[data-testid=headline] .headline-text"), "etcd is not running yet");
     assert_eq!(lab.eval("return etcdlab.state().members.length"), json!(0));
     // Reach the first machine by ssh, and the others through their own consoles.
-    enter(&lab, "ssh controller-0");
-    lab.until("its prompt", || lab.text(".console-box").contains("controller-0:~$"));
-    paste(&lab, &installation(0));
+    enter_line(&lab, "ssh controller-0");
+    lab.wait_until("its prompt", || lab.text(".console-box").contains("controller-0:~$"));
+    paste(&lab, &install_script(0));
     for at in [1, 2] {
-        sit_at(&lab, &format!("controller-{at}"));
-        paste(&lab, &installation(at));
+        switch_console(&lab, &format!("controller-{at}"));
+        paste(&lab, &install_script(at));
     }
-    let leads = leader(&lab);
+    let leads = wait_for_leader(&lab);
     assert!(leads.starts_with("controller-"), "{leads}");
-    assert_eq!(enter(&lab, "etcdctl put name Alice"), (0, "OK\n".into()));
-    sit_at(&lab, "client");
-    let (_, back) = enter(&lab, "exit");
+    assert_eq!(enter_line(&lab, "etcdctl put name Alice"), (0, "OK\n".into()));
+    switch_console(&lab, "client");
+    let (_, back) = enter_line(&lab, "exit");
     assert_eq!(back, "logout\nConnection to controller-0 closed.\n");
     let member = lab.eval("return etcdlab.state().members[0]");
     assert_eq!(
@@ -89,57 +89,63 @@ fn three_empty_machines_become_a_cluster_by_pasting() {
 
 #[test]
 fn a_machine_has_more_than_one_console() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?scene=scratch");
-    lab.until("the machines", || lab.count("[data-testid=machine]") == 4);
+    lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
     lab.click("[data-testid=machine][data-name=controller-1]");
-    enter(&lab, "echo here > where");
+    enter_line(&lab, "echo here > where");
     lab.click("[data-testid=console-more]");
-    lab.until("a new one", || blocks(&lab).is_empty());
+    lab.wait_until("a new one", || console_blocks(&lab).is_empty());
     lab.type_keys("cat where; hostname" + Key::Enter);
     let text = "here\ncontroller-1\n";
-    lab.until("the same files", || blocks(&lab).last().is_some_and(|block| block.output == text));
-    let answer = lab
-        .promise("etcdlab.exec('cat where; pwd', {host: 'controller-1', console: 1})", Vec::new());
+    lab.wait_until("the same files", || {
+        console_blocks(&lab).last().is_some_and(|block| block.output == text)
+    });
+    let answer = lab.await_promise(
+        "etcdlab.exec('cat where; pwd', {host: 'controller-1', console: 1})",
+        Vec::new(),
+    );
     assert_eq!(answer, json!({"code": 0, "output": "here\n/root\n"}));
     lab.assert_clean();
 }
 
 #[test]
 fn a_scenes_long_script_is_folded_and_can_be_read() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?scene=certificates");
     let height = "return document.querySelector('.block .command').offsetHeight";
     assert!(lab.eval(height).as_u64() < Some(50), "{} pixels", lab.eval(height));
     assert!(lab.text("[data-testid=scene]").starts_with("TLS client certificates"));
     lab.click("[data-testid=script] summary");
-    lab.until("the script", || lab.text(".block .typed").contains("cfssl gencert -initca ca.json"));
+    lab.wait_until("the script", || {
+        lab.text(".block .typed").contains("cfssl gencert -initca ca.json")
+    });
     lab.assert_clean();
 }
 
 #[test]
 fn a_member_is_drawn_inside_its_machine_and_both_show_details() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?scene=certificates");
-    let leads = leader(&lab);
+    let leads = wait_for_leader(&lab);
     assert_eq!(lab.count("[data-testid=machine][data-name=controller-0]"), 1);
     lab.click("[data-testid=side-members]");
-    let said = || lab.text("[data-testid=machine-table]");
-    lab.until("all machines", || said().contains("10.240.0.5"));
-    person::press(&lab, &person::member(&leads));
-    lab.until("its own alone", || !said().contains("10.240.0.5"));
-    lab.until("its service", || said().contains("etcd.service active (running)"));
-    assert!(said().contains("10.240.0.10:2379"), "{}", said());
+    let table_text = || lab.text("[data-testid=machine-table]");
+    lab.wait_until("all machines", || table_text().contains("10.240.0.5"));
+    user::dispatch_click(&lab, &user::member_selector(&leads));
+    lab.wait_until("its own alone", || !table_text().contains("10.240.0.5"));
+    lab.wait_until("its service", || table_text().contains("etcd.service active (running)"));
+    assert!(table_text().contains("10.240.0.10:2379"), "{}", table_text());
     assert!(lab.text(".inspector").contains("https://10.240.0.10:2379"));
     // Clicking the machine outside its member opens the machine's console.
-    person::press(&lab, "[data-testid=machine][data-name=controller-0]");
-    let there = "[data-testid=console-host][data-host=controller-0][aria-pressed=true]";
-    lab.until("its console", || lab.count(there) == 1);
+    user::dispatch_click(&lab, "[data-testid=machine][data-name=controller-0]");
+    let selected_host = "[data-testid=console-host][data-host=controller-0][aria-pressed=true]";
+    lab.wait_until("its console", || lab.count(selected_host) == 1);
     lab.assert_clean();
 }
 
 /// The commands of a transcript, up to and including the one that contains `last`.
-fn commands(transcript: &str, last: &str) -> Vec<String> {
+fn transcript_commands(transcript: &str, last: &str) -> Vec<String> {
     let mut all: Vec<String> = Vec::new();
     for line in transcript.lines() {
         if let Some(first) = line.strip_prefix("$ ") {
@@ -157,42 +163,42 @@ fn commands(transcript: &str, last: &str) -> Vec<String> {
 
 #[test]
 fn certificates_made_by_hand_secure_a_cluster_of_three() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?scene=scratch");
-    lab.until("the machines", || lab.count("[data-testid=machine]") == 4);
+    lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
     let notes = include_str!("../../crates/lab/lab/tests/course_notes/secure.trycmd");
     let mut list = String::new();
-    for command in commands(notes, "ssh controller-0 sh members.sh") {
+    for command in transcript_commands(notes, "ssh controller-0 sh members.sh") {
         if !command.contains('\n') {
-            list = enter(&lab, &command).1;
+            list = enter_line(&lab, &command).1;
             continue;
         }
         paste(&lab, &command);
     }
     assert_eq!(list.matches("started").count(), 3, "{list}");
-    leader(&lab);
+    wait_for_leader(&lab);
     let versions = "return etcdlab.state().members.map((member) => member.version)";
     assert_eq!(lab.eval(versions), json!(["3.3.9", "3.3.9", "3.3.9"]));
-    lab.until("padlocks", || lab.count("[data-testid=stage] .lock.body") == 3);
+    lab.wait_until("padlocks", || lab.count("[data-testid=stage] .lock.body") == 3);
     assert_eq!(lab.count("[data-testid=stage] .lock.broken"), 0);
 }
 
 #[test]
 fn three_upgrades_under_load_lose_neither_writes_nor_quorum() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?scene=scratch");
-    lab.until("the machines", || lab.count("[data-testid=machine]") == 4);
-    lab.promise("etcdlab.act({kind: 'speed', value: 'max'})", Vec::new());
+    lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
+    lab.await_promise("etcdlab.act({kind: 'speed', value: 'max'})", Vec::new());
     let notes = include_str!("../../crates/lab/lab/tests/course_notes/upgrade.trycmd");
-    let mut said = Vec::new();
-    for command in commands(notes, "awk 'last") {
+    let mut table_text = Vec::new();
+    for command in transcript_commands(notes, "awk 'last") {
         match command.contains('\n') {
             true => paste(&lab, &command),
-            false => said.push(enter(&lab, &command).1),
+            false => table_text.push(enter_line(&lab, &command).1),
         }
     }
     // There were enough writes, none was lost, and every second had at least one.
-    assert_eq!(said[said.len() - 3..], ["many\n", "0\n", ""]);
+    assert_eq!(table_text[table_text.len() - 3..], ["many\n", "0\n", ""]);
     let versions = lab.eval("return etcdlab.state().members.map((member) => member.version)");
     assert_eq!(versions, json!(["3.7.4", "3.7.4", "3.7.4"]));
     lab.assert_clean();
@@ -200,18 +206,22 @@ fn three_upgrades_under_load_lose_neither_writes_nor_quorum() {
 
 #[test]
 fn a_button_starts_a_member_as_its_machine_s_service() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?scene=certificates");
-    leader(&lab);
+    wait_for_leader(&lab);
     lab.click("[data-testid=kill-leader]");
     let start = ".verbs:not(.always) button.primary";
-    lab.until("a way to start it again", || lab.count(start) == 1);
+    lab.wait_until("a way to start it again", || lab.count(start) == 1);
     lab.click(start);
-    leader(&lab);
+    wait_for_leader(&lab);
     let line = "ssh controller-0 systemctl start --no-block etcd";
-    lab.until("its command", || blocks(&lab).last().is_some_and(|block| block.line == line));
-    let unit =
-        lab.promise("etcdlab.exec('systemctl is-active etcd', {host: 'controller-0'})", Vec::new());
+    lab.wait_until("its command", || {
+        console_blocks(&lab).last().is_some_and(|block| block.line == line)
+    });
+    let unit = lab.await_promise(
+        "etcdlab.exec('systemctl is-active etcd', {host: 'controller-0'})",
+        Vec::new(),
+    );
     assert_eq!(unit["output"], json!("active\n"));
     lab.assert_clean();
 }

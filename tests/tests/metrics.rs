@@ -1,26 +1,28 @@
 //! Browser test of the Metrics tab.
 
-use etcd_lab_tests::browser::Lab;
-use etcd_lab_tests::person::leader;
+use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::user::wait_for_leader;
 use serde_json::json;
 
-fn value(lab: &Lab, chart: &str, member: &str) -> Option<String> {
+fn chart_value(lab: &LabPage, chart: &str, member: &str) -> Option<String> {
     lab.attribute(&format!("[data-chart={chart}] [data-member={member}]"), "data-value")
 }
 
 /// Seeks to the middle of a second and waits until the tab shows it.
-fn go_to(lab: &Lab, second: u64) {
+fn seek_to_second(lab: &LabPage, second: u64) {
     lab.act(json!({"kind": "seek", "time_ms": second * 1000 + 500}));
     let shown = format!("[data-testid=metrics][data-end-s='{second}']");
-    lab.until("the scrape", || lab.count(&shown) == 1 && lab.count("[data-testid=chart]") == 6);
+    lab.wait_until("the scrape", || {
+        lab.count(&shown) == 1 && lab.count("[data-testid=chart]") == 6
+    });
 }
 
 #[test]
 fn the_tab_shows_the_members_own_metrics_and_alerts_and_is_rewound() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     let (code, printed) =
         lab.exec_api("etcdctl put a 1; sleep 2; curl -s http://127.0.0.1:2379/metrics; sleep 1");
     assert_eq!(code, 0);
@@ -31,16 +33,16 @@ fn the_tab_shows_the_members_own_metrics_and_alerts_and_is_rewound() {
     lab.click("[data-testid=side-metrics]");
 
     let no_leader = "[data-testid=alert][data-name=etcdNoLeader][data-members=m1]";
-    go_to(&lab, healthy_s + 30);
+    seek_to_second(&lab, healthy_s + 30);
     assert_eq!(lab.attribute(no_leader, "data-state").unwrap(), "pending");
     assert_eq!(
-        (value(&lab, "has-leader", "m1").unwrap(), value(&lab, "has-leader", "m2")),
+        (chart_value(&lab, "has-leader", "m1").unwrap(), chart_value(&lab, "has-leader", "m2")),
         ("0".into(), None)
     );
-    go_to(&lab, healthy_s + 70);
+    seek_to_second(&lab, healthy_s + 70);
     assert_eq!(lab.attribute(no_leader, "data-state").unwrap(), "firing");
 
-    go_to(&lab, healthy_s);
+    seek_to_second(&lab, healthy_s);
     assert_eq!(lab.count("[data-testid=alert]"), 0);
     for (chart, metric) in [
         ("has-leader", "etcd_server_has_leader"),
@@ -48,10 +50,10 @@ fn the_tab_shows_the_members_own_metrics_and_alerts_and_is_rewound() {
         ("database", "etcd_mvcc_db_total_size_in_bytes"),
         ("proposals", "etcd_server_proposals_failed_total"),
     ] {
-        let line = format!("{metric} {}", value(&lab, chart, "m1").unwrap());
+        let line = format!("{metric} {}", chart_value(&lab, chart, "m1").unwrap());
         assert!(printed.lines().any(|printed| printed == line), "{line}");
     }
     lab.click("[data-testid=alerts-all]");
-    lab.until("all rules", || lab.count("[data-testid=alert]") == 15);
+    lab.wait_until("all rules", || lab.count("[data-testid=alert]") == 15);
     lab.assert_clean();
 }

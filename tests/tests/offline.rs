@@ -1,36 +1,36 @@
 //! Browser tests of offline use, upgrades and misconfigured hosts.
 
-use etcd_lab_tests::browser::{Lab, dist};
+use etcd_lab_tests::browser::{LabPage, dist_dir};
 use etcd_lab_tests::mock_host::{MockHost, PATH};
-use etcd_lab_tests::person::{enter, enter_ok, leader};
+use etcd_lab_tests::user::{enter_line, enter_ok, wait_for_leader};
 use serde_json::{Value, json};
 
 const UPDATE_NOTICE: &str = "[data-testid=update-notice]";
 const DOWNLOAD: &str = "[data-testid=offline-download]";
 
-fn until_controlled(lab: &Lab) {
+fn wait_for_service_worker(lab: &LabPage) {
     let script = "return navigator.serviceWorker.controller?.state";
-    lab.until("a service worker", || lab.eval(script) == json!("activated"));
+    lab.wait_until("a service worker", || lab.eval(script) == json!("activated"));
 }
 
-fn until_offline_state(lab: &Lab, state: &str) {
-    lab.until(state, || lab.count(&format!("[data-testid=offline][data-state={state}]")) == 1);
+fn until_offline_state(lab: &LabPage, state: &str) {
+    lab.wait_until(state, || lab.count(&format!("[data-testid=offline][data-state={state}]")) == 1);
 }
 
-fn is_stored(lab: &Lab, name: &str) -> bool {
-    lab.promise("caches.match(args[0]).then(Boolean)", vec![json!(name)]) == json!(true)
+fn is_cached(lab: &LabPage, name: &str) -> bool {
+    lab.await_promise("caches.match(args[0]).then(Boolean)", vec![json!(name)]) == json!(true)
 }
 
-fn return_to_tab(lab: &Lab) {
+fn return_to_tab(lab: &LabPage) {
     lab.eval("document.dispatchEvent(new Event('visibilitychange'))");
 }
 
-fn boot_script(lab: &Lab) -> Value {
+fn boot_script_name(lab: &LabPage) -> Value {
     lab.eval("return document.querySelector('script[src]').src.split('/').pop()")
 }
 
 /// Restarts a member, which needs a new worker, and reads through that member.
-fn restart_m2(lab: &Lab) {
+fn restart_m2(lab: &LabPage) {
     enter_ok(lab, "lab kill m2; lab start m2; sleep 3; etcdctl put restarted yes");
     let get = "etcdctl --endpoints=127.0.0.1:22379 get restarted --print-value-only";
     assert_eq!(enter_ok(lab, get), "yes\n");
@@ -38,45 +38,45 @@ fn restart_m2(lab: &Lab) {
 
 #[test]
 fn after_one_visit_the_lab_works_offline_and_no_file_was_downloaded_twice() {
-    let Some(dist) = dist() else { return };
+    let Some(dist) = dist_dir() else { return };
     let host = MockHost::start(&dist);
     host.site().cache_control = "max-age=600";
-    let lab = Lab::with_service_worker(&host.url());
+    let lab = LabPage::with_service_worker(&host.url());
     lab.open("?language=de");
-    until_controlled(&lab);
+    wait_for_service_worker(&lab);
     let mut sent = host.site().sent.clone();
     sent.retain(|name| name != "index.html");
     sent.sort();
     assert!(sent.windows(2).all(|pair| pair[0] != pair[1]), "{sent:?}");
     assert!(!sent.iter().any(|name| name.starts_with("kube") || name.starts_with("jq")));
-    let manifest = lab.cdp("Page.getAppManifest", json!({}));
+    let manifest = lab.call_cdp("Page.getAppManifest", json!({}));
     assert_eq!(manifest["errors"], json!([]));
     assert_eq!(manifest["manifest"]["startUrl"], json!(host.url()));
     lab.assert_clean();
 
     host.site().is_down = true;
-    lab.cdp("Network.clearBrowserCache", json!({}));
+    lab.call_cdp("Network.clearBrowserCache", json!({}));
     restart_m2(&lab);
     lab.open("index.html?seed=5&language=de#anything");
-    leader(&lab);
+    wait_for_leader(&lab);
     assert_eq!(lab.attribute("html", "lang").as_deref(), Some("de"));
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
-    let (status, output) = enter(&lab, "jq -n 1");
+    let (status, output) = enter_line(&lab, "jq -n 1");
     assert!(status == 1 && output.contains("not stored for offline use"), "{output}");
     lab.goto("?scene=kubeadm");
-    lab.until("an explanation", || lab.text(".banner").contains("not stored for offline use"));
+    lab.wait_until("an explanation", || lab.text(".banner").contains("not stored for offline use"));
 }
 
 #[test]
 fn everything_is_downloaded_on_request_and_stays_available_across_an_upgrade() {
-    let Some(dist) = dist() else { return };
+    let Some(dist) = dist_dir() else { return };
     let host = MockHost::start(&dist);
-    let lab = Lab::with_service_worker(&host.url());
+    let lab = LabPage::with_service_worker(&host.url());
     lab.open("");
-    until_controlled(&lab);
+    wait_for_service_worker(&lab);
     lab.click("[data-testid=help-button]");
     until_offline_state(&lab, "partial");
-    let jq = host.site().name("jq-", ".wasm");
+    let jq = host.site().find_file_name("jq-", ".wasm");
     let whole = host.site().files.insert(jq.clone(), b"\0asm".to_vec().into()).unwrap();
     lab.click(DOWNLOAD);
     until_offline_state(&lab, "failed");
@@ -86,65 +86,65 @@ fn everything_is_downloaded_on_request_and_stays_available_across_an_upgrade() {
     until_offline_state(&lab, "complete");
 
     // A partly uploaded release does not replace the stored one.
-    let old_boot = boot_script(&lab);
+    let old_boot = boot_script_name(&lab);
     host.site().upgrade();
-    let kube = host.site().name("kube-", ".wasm");
+    let kube = host.site().find_file_name("kube-", ".wasm");
     let module = host.site().files.remove(&kube).unwrap();
     lab.open("?seed=2");
-    assert_eq!(boot_script(&lab), old_boot);
+    assert_eq!(boot_script_name(&lab), old_boot);
     assert_eq!(lab.count(UPDATE_NOTICE), 0);
 
     // The open tab keeps its files while the new release is stored.
     host.site().files.insert(kube.clone(), module);
-    let new_boot = host.site().name("boot-", ".js");
-    lab.until("the new release to be stored", || {
+    let new_boot = host.site().find_file_name("boot-", ".js");
+    lab.wait_until("the new release to be stored", || {
         return_to_tab(&lab);
-        let page = lab.promise("caches.match('./').then((page) => page.text())", vec![]);
+        let page = lab.await_promise("caches.match('./').then((page) => page.text())", vec![]);
         page.as_str().is_some_and(|html| html.contains(&new_boot))
     });
-    lab.until("the offer to reload", || lab.count(UPDATE_NOTICE) == 1);
-    assert!(is_stored(&lab, &kube));
+    lab.wait_until("the offer to reload", || lab.count(UPDATE_NOTICE) == 1);
+    assert!(is_cached(&lab, &kube));
     host.site().is_down = true;
-    leader(&lab);
+    wait_for_leader(&lab);
     restart_m2(&lab);
     assert_eq!(enter_ok(&lab, "jq -n 1"), "1\n");
 
     lab.click("[data-testid=update-reload]");
-    lab.until("the new release", || boot_script(&lab) == json!(new_boot));
-    lab.until("the old files to be deleted", || !is_stored(&lab, &jq));
+    lab.wait_until("the new release", || boot_script_name(&lab) == json!(new_boot));
+    lab.wait_until("the old files to be deleted", || !is_cached(&lab, &jq));
     lab.open("?lesson=v1");
-    lab.until("the lesson", || lab.count("[data-lesson=v1]") > 0);
+    lab.wait_until("the lesson", || lab.count("[data-lesson=v1]") > 0);
     lab.open("?scene=kubeadm");
     assert!(lab.exec_api("kubectl version --client").1.starts_with("Client Version"));
 }
 
 #[test]
 fn without_a_service_worker_an_open_tab_survives_an_upgrade_and_says_so() {
-    let Some(dist) = dist() else { return };
+    let Some(dist) = dist_dir() else { return };
     let host = MockHost::start(&dist);
     host.site().wasm_type = "application/wasm; charset=utf-8";
-    let lab = Lab::at(&host.url());
+    let lab = LabPage::from_url(&host.url());
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
     lab.click("[data-testid=help-button]");
     until_offline_state(&lab, "failed");
     lab.click("dialog[open] .title-row button");
     host.site().upgrade();
     restart_m2(&lab);
-    lab.until("the offer to reload", || lab.count(UPDATE_NOTICE) == 1);
+    lab.wait_until("the offer to reload", || lab.count(UPDATE_NOTICE) == 1);
     let expected = "jq: its module could not be fetched: the site was updated; reload the page\n";
-    assert_eq!(enter(&lab, "jq -n 1"), (1, expected.to_owned()));
+    assert_eq!(enter_line(&lab, "jq -n 1"), (1, expected.to_owned()));
 }
 
 #[test]
 fn a_missing_slash_and_a_stale_page_are_repaired_and_a_sandbox_is_explained() {
-    let Some(dist) = dist() else { return };
+    let Some(dist) = dist_dir() else { return };
     let host = MockHost::start(&dist);
-    let lab = Lab::at(&host.origin);
+    let lab = LabPage::from_url(&host.origin);
     let until_failure = |id: &str| {
         let shown = format!("#failure:not([hidden]) #{id}:not([hidden])");
-        lab.until(id, || lab.count(&shown) == 1);
+        lab.wait_until(id, || lab.count(&shown) == 1);
     };
     // The browser caches index.html, but none of its files.
     let files = std::mem::take(&mut host.site().files);
@@ -156,7 +156,7 @@ fn a_missing_slash_and_a_stale_page_are_repaired_and_a_sandbox_is_explained() {
     host.site().upgrade();
     lab.open(&format!("{}?seed=4", PATH.trim_end_matches('/')));
     assert_eq!(lab.eval("return location.pathname"), json!(PATH));
-    assert_eq!(boot_script(&lab), json!(host.site().name("boot-", ".js")));
+    assert_eq!(boot_script_name(&lab), json!(host.site().find_file_name("boot-", ".js")));
 
     let frame = b"<iframe src='./' sandbox='allow-scripts'></iframe>".to_vec();
     host.site().files.insert("embed.html".into(), frame.into());

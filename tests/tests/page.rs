@@ -6,16 +6,16 @@ use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 
-use etcd_lab_tests::browser::{Key, Lab, TIMEOUT, dist};
-use etcd_lab_tests::lacking::Lacking;
-use etcd_lab_tests::person::{enter_ok, leader};
+use etcd_lab_tests::browser::{Key, LabPage, TIMEOUT, dist_dir};
+use etcd_lab_tests::incomplete_copy::IncompleteCopy;
+use etcd_lab_tests::user::{enter_ok, wait_for_leader};
 use serde_json::json;
-use site::{CSP, Folder, Server};
+use site::{CSP, DirPages, Server};
 use xtask::workspace::files_below;
 
 #[test]
 fn every_file_of_the_build_is_served_with_type_policy_and_encoding() {
-    let Some(dist) = dist() else { return };
+    let Some(dist) = dist_dir() else { return };
     let server = Server::ephemeral(dist.clone()).unwrap();
     let mut checked = 0;
     for path in files_below(&dist).unwrap() {
@@ -37,7 +37,7 @@ fn every_file_of_the_build_is_served_with_type_policy_and_encoding() {
             other => panic!("{name}: nobody expects a .{other} here"),
         };
         for (accept, encoding) in [("br", "br"), ("gzip", "gzip")] {
-            let head = head(&server, &name, accept);
+            let head = head_request(&server, &name, accept);
             assert!(head.starts_with("HTTP/1.1 200 OK\r\n"), "{name}: {head}");
             for (header, value) in [
                 ("Content-Type", expected),
@@ -58,7 +58,7 @@ fn every_file_of_the_build_is_served_with_type_policy_and_encoding() {
 
 #[test]
 fn the_wasm_modules_import_no_source_of_randomness() {
-    let Some(dist) = dist() else { return };
+    let Some(dist) = dist_dir() else { return };
     let names = std::fs::read_dir(&dist).unwrap().map(|e| e.unwrap().file_name());
     let names: Vec<String> = names.map(|name| name.into_string().unwrap()).collect();
     for (module, answers_by_calls) in [("lab-", true), ("console-", true), ("jq-", false)] {
@@ -74,9 +74,9 @@ fn the_wasm_modules_import_no_source_of_randomness() {
 
 #[test]
 fn only_the_kubernetes_module_contains_kubernetes() {
-    let Some(dist) = dist() else { return };
+    let Some(dist) = dist_dir() else { return };
     let has_controllers = |name| {
-        let wasm = fs::read(dist.join(module(&dist, name))).unwrap();
+        let wasm = fs::read(dist.join(module_file_name(&dist, name))).unwrap();
         String::from_utf8_lossy(&wasm).contains("ScalingReplicaSet")
     };
     assert_eq!(["console-", "kube-"].map(has_controllers), [false, true]);
@@ -84,10 +84,10 @@ fn only_the_kubernetes_module_contains_kubernetes() {
 
 #[test]
 fn a_test_sees_nothing_of_the_previous_one_in_the_same_browser() {
-    let Some(dist) = dist() else { return };
+    let Some(dist) = dist_dir() else { return };
     let server = Server::ephemeral(dist).unwrap();
     let browsers = [(); 2].map(|()| {
-        let lab = Lab::at(&server.url());
+        let lab = LabPage::from_url(&server.url());
         lab.open("");
         assert_eq!(lab.eval("return localStorage.getItem('mark')"), json!(null));
         lab.assert_clean();
@@ -98,22 +98,22 @@ fn a_test_sees_nothing_of_the_previous_one_in_the_same_browser() {
 }
 
 /// The hashed file name of a wasm module in the build.
-fn module(dist: &Path, name: &str) -> String {
+fn module_file_name(dist: &Path, name: &str) -> String {
     let names = fs::read_dir(dist).expect("a folder").map(|entry| entry.expect("one").file_name());
     let mut names = names.map(|name| name.into_string().expect("a plain name"));
     let module = names.find(|file| file.starts_with(name) && file.ends_with(".wasm"));
     module.expect("a module of that name")
 }
 
-/// Serves the page, but holds requests for one file until [`Folder::arrived`] names it.
-fn serve_withholding(dist: &Path, file: &str) -> (Server, Folder) {
-    let pages = Folder::new(dist.to_owned());
-    pages.later(file, TIMEOUT);
+/// Serves the page, but holds requests for one file until [`DirPages::mark_finished`] names it.
+fn serve_withholding(dist: &Path, file: &str) -> (Server, DirPages) {
+    let pages = DirPages::new(dist.to_owned());
+    pages.mark_pending(file, TIMEOUT);
     let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
     (Server::start(listener, pages.clone()).expect("a server"), pages)
 }
 
-fn head(server: &Server, name: &str, accept: &str) -> String {
+fn head_request(server: &Server, name: &str, accept: &str) -> String {
     let mut stream = TcpStream::connect(server.addr()).expect("the server runs");
     let request = format!(
         "HEAD /{name} HTTP/1.1\r\nHost: lab\r\nAccept-Encoding: {accept}\r\nConnection: close\r\n\r\n"
@@ -126,15 +126,15 @@ fn head(server: &Server, name: &str, accept: &str) -> String {
 
 #[test]
 fn the_page_loads_without_errors_or_third_party_requests() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.goto("");
-    lab.until("a complete document", || {
+    lab.wait_until("a complete document", || {
         lab.eval("return document.readyState") == json!("complete")
     });
     let meta = lab.attribute("meta[http-equiv=Content-Security-Policy]", "content");
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(words(&meta.expect("a policy in the page")), words(CSP));
-    lab.until("ui.wasm", || {
+    lab.wait_until("ui.wasm", || {
         let names = lab.eval("return performance.getEntriesByType('resource').map((e) => e.name)");
         names.to_string().contains("/ui-")
     });
@@ -143,138 +143,146 @@ fn the_page_loads_without_errors_or_third_party_requests() {
 
 #[test]
 fn the_browser_enforces_the_csp_and_the_harness_detects_violations() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.goto("");
-    assert!(lab.try_promise("fetch('https://example.org/')", vec![]).is_err());
+    assert!(lab.try_await_promise("fetch('https://example.org/')", vec![]).is_err());
     // Use a timer, because scripts that WebDriver runs directly are allowed to call `eval`.
     let text_as_code = "new Promise((ok, no) => setTimeout(() => {
         try { ok(new Function('return 1')()); } catch (error) { no(error); } }))";
-    let refused = lab.try_promise(text_as_code, vec![]).expect_err("the policy forbids it");
+    let refused = lab.try_await_promise(text_as_code, vec![]).expect_err("the policy forbids it");
     assert!(refused.contains("EvalError"), "{refused}");
-    let log = lab.log().join("\n");
+    let log = lab.take_console_log().join("\n");
     assert!(log.contains("Content Security Policy"), "no violation in the log:\n{log}");
     assert!(log.contains("https://example.org/"), "{log}");
 }
 
 #[test]
 fn an_idle_page_stops_animating_until_the_next_input() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.open("?seed=1");
     // When the page is idle, each link's heartbeats are drawn at one fixed position. Four links
     // carry heartbeats.
     let dots = "return document.querySelector('.beat')?.getAttribute('d').match(/M/g).length";
     let flights = || lab.eval(dots).as_u64().unwrap_or(0);
-    lab.until("heartbeats that run", || flights() > 4);
+    lab.wait_until("heartbeats that run", || flights() > 4);
     lab.eval("const now = Date.now; Date.now = () => now() + 600000");
-    lab.until("heartbeats that stand", || (1..=4).contains(&flights()));
+    lab.wait_until("heartbeats that stand", || (1..=4).contains(&flights()));
     lab.eval("document.dispatchEvent(new PointerEvent('pointermove'))");
-    lab.until("heartbeats that run again", || flights() > 4);
+    lab.wait_until("heartbeats that run again", || flights() > 4);
     lab.assert_clean();
 }
 
 #[test]
 fn a_line_entered_while_paused_is_shown_as_waiting() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
     lab.act(json!({"kind": "hold"}));
     lab.click("[data-testid=console-input]");
     lab.type_keys("etcdctl get name" + Key::Enter);
     let state = || lab.text("[data-testid=console-state]");
-    lab.until("a word about it", || state().starts_with("Time is paused"));
+    lab.wait_until("a word about it", || state().starts_with("Time is paused"));
     lab.click("[data-testid=console-play]");
-    lab.until("its end", || state().is_empty());
+    lab.wait_until("its end", || state().is_empty());
     lab.assert_clean();
 }
 
 #[test]
 fn a_line_entered_before_the_console_loads_is_shown_as_waiting() {
-    let Some(dist) = dist() else { return };
-    let module = module(&dist, "console");
+    let Some(dist) = dist_dir() else { return };
+    let module = module_file_name(&dist, "console");
     let (server, pages) = serve_withholding(&dist, &module);
-    let lab = Lab::at(&server.url());
+    let lab = LabPage::from_url(&server.url());
     lab.open("?seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     lab.act(json!({"kind": "hold"}));
     lab.click("[data-testid=console-input]");
     lab.type_keys("etcdctl put name Alice" + Key::Enter);
     let state = || lab.text("[data-testid=console-state]");
-    lab.until("a word about it", || state().starts_with("Loading"));
-    pages.arrived(&module);
-    lab.until("what it waits for now", || state().starts_with("Time is paused"));
+    lab.wait_until("a word about it", || state().starts_with("Loading"));
+    pages.mark_finished(&module);
+    lab.wait_until("what it waits for now", || state().starts_with("Time is paused"));
     lab.act(json!({"kind": "play"}));
-    lab.until("its end", || state().is_empty());
+    lab.wait_until("its end", || state().is_empty());
     assert_eq!(enter_ok(&lab, "etcdctl get name"), "name\nAlice\n");
     lab.assert_clean();
 }
 
 #[test]
 fn a_scene_shows_a_setup_notice_until_its_commands_finish() {
-    let Some(dist) = dist() else { return };
-    let module = module(&dist, "kube");
+    let Some(dist) = dist_dir() else { return };
+    let module = module_file_name(&dist, "kube");
     let (server, pages) = serve_withholding(&dist, &module);
-    let lab = Lab::at(&server.url());
+    let lab = LabPage::from_url(&server.url());
     lab.goto("?scene=kubeadm");
     let headline = || lab.text("[data-testid=headline] .headline-text");
-    lab.until("a word about it", || headline().starts_with("Setting up"));
-    pages.arrived(&module);
-    lab.until("a running cluster", || headline() == "The control plane is healthy");
+    lab.wait_until("a word about it", || headline().starts_with("Setting up"));
+    pages.mark_finished(&module);
+    lab.wait_until("a running cluster", || headline() == "The control plane is healthy");
     lab.assert_clean();
 }
 
 #[test]
 fn the_page_runs_on_a_host_that_does_not_know_the_type_of_wasm() {
-    let Some(dist) = dist() else { return };
+    let Some(dist) = dist_dir() else { return };
     let server = Server::ephemeral(dist).unwrap();
-    let lab = Lab::at(&retyped(server.addr()));
+    let lab = LabPage::from_url(&proxy_wrong_wasm_type(server.addr()));
     lab.open("?seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     enter_ok(&lab, "etcdctl put name Alice");
     assert_eq!(enter_ok(&lab, "etcdctl get name -w json | jq .count"), "1\n");
     // The page's module logs the fallback, and the lab's module logs it once for all workers.
     let known = ["without streaming", "instantiateStreaming` failed"];
-    let strange =
-        lab.log().into_iter().filter(|line| !known.iter().any(|words| line.contains(words)));
+    let strange = lab
+        .take_console_log()
+        .into_iter()
+        .filter(|line| !known.iter().any(|words| line.contains(words)));
     assert_eq!(strange.collect::<Vec<_>>(), Vec::<String>::new());
 }
 
 #[test]
 fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
-    let Some(dist) = dist() else { return };
-    let page = Lacking::of(&dist, "later-");
-    assert!(page.names.iter().any(|name| name.ends_with(".wasm")), "{:?}", page.names);
-    let lab = Lab::on(page.dir.clone());
+    let Some(dist) = dist_dir() else { return };
+    let page = IncompleteCopy::without_prefix(&dist, "later-");
+    assert!(
+        page.missing_names.iter().any(|name| name.ends_with(".wasm")),
+        "{:?}",
+        page.missing_names
+    );
+    let lab = LabPage::from_dist(page.dir.clone());
     lab.open("");
-    leader(&lab);
+    wait_for_leader(&lab);
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
     lab.click("[data-testid=cheats-button]");
-    let told = "Parts of the page could not be loaded";
-    lab.until("a word about it", || lab.text("body").contains(told));
+    let message = "Parts of the page could not be loaded";
+    lab.wait_until("a word about it", || lab.text("body").contains(message));
     assert_eq!(lab.count("[data-testid=cheats-search]"), 0);
-    page.give_back();
+    page.restore_missing();
     // The dialog that was requested earlier opens once the module has loaded.
-    lab.until("the cheat sheet", || lab.count("dialog[open] [data-testid=cheats-search]") == 1);
+    lab.wait_until("the cheat sheet", || {
+        lab.count("dialog[open] [data-testid=cheats-search]") == 1
+    });
     lab.open("");
-    lab.until("all of it", || lab.count("[data-testid=event-log]") == 1);
-    assert!(!lab.text("body").contains(told));
+    lab.wait_until("all of it", || lab.count("[data-testid=event-log]") == 1);
+    assert!(!lab.text("body").contains(message));
 }
 
 #[test]
 fn a_command_that_ends_before_the_second_module_has_loaded_survives_a_reload() {
-    let Some(dist) = dist() else { return };
-    let module = module(&dist, "later");
+    let Some(dist) = dist_dir() else { return };
+    let module = module_file_name(&dist, "later");
     let (server, pages) = serve_withholding(&dist, &module);
-    let lab = Lab::at(&server.url());
+    let lab = LabPage::from_url(&server.url());
     lab.open("?seed=1");
     lab.exec_api("X=kept");
     lab.eval("window.isOld = true; location.reload()");
-    lab.until("the new page", || lab.eval("return !window.isOld && !!window.etcdlab") == true);
-    pages.arrived(&module);
-    lab.promise("etcdlab.ready.then(() => true)", vec![]);
+    lab.wait_until("the new page", || lab.eval("return !window.isOld && !!window.etcdlab") == true);
+    pages.mark_finished(&module);
+    lab.await_promise("etcdlab.ready.then(() => true)", vec![]);
     assert_eq!(lab.exec_api("echo $X").1, "kept\n");
 }
 
 /// Proxies another server, replacing the wasm content type with an unknown one.
-fn retyped(from: std::net::SocketAddr) -> String {
+fn proxy_wrong_wasm_type(from: std::net::SocketAddr) -> String {
     let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
     let url = format!("http://{}/", listener.local_addr().expect("an address"));
     let answer = move |mut browser: TcpStream| -> std::io::Result<()> {

@@ -6,53 +6,53 @@
 //! commands (almost none did in the recording). Single-line commands are typed and longer ones
 //! pasted. The simulation then resumes and the blocks are read from the DOM.
 //!
-//! [`chosen`] takes every twelfth case of each directory, with a different offset for each profile.
+//! [`sample_cases`] takes every twelfth case of each directory, with a different offset for each profile.
 //! It skips cases whose members listen on `https`, which no URL parameter can request
-//! ([`left_out`]). `conformance.rs` runs all cases natively.
+//! ([`skip_reason`]). `conformance.rs` runs all cases natively.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use etcd_lab_tests::browser::Lab;
-use etcd_lab_tests::part::one_of;
-use etcd_lab_tests::person::{Block, blocks};
-use etcd_lab_tests::recordings::{list, recordings};
+use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::recordings::{known_differences, recordings};
+use etcd_lab_tests::sampling::sampling_step;
+use etcd_lab_tests::user::{ConsoleBlock, console_blocks};
 use host::transcript::{self, Case};
 use lab::{CasePlan, SessionOptions, known_difference};
 use serde_json::json;
 
 /// Only one in this many cases of each directory runs.
-const ONE_OF: usize = 12;
+const SAMPLING_STEP: usize = 12;
 /// The page's console is a terminal, but the recordings were made with an empty stdin.
-const NOTHING_TO_READ: &str = "exec < /dev/null";
+const EMPTY_STDIN: &str = "exec < /dev/null";
 const FASTEST: &str = "lab speed max";
 /// Pauses the simulation after the last command.
 const STOP: &str = "lab hold";
 
 /// A recording whose setup can be expressed as URL parameters.
-struct Asked {
+struct PageCase {
     name: String,
     case: Case,
     plan: CasePlan,
 }
 
 /// Returns the reason for skipping a case, if any.
-fn left_out(case: &Case) -> Option<&str> {
+fn skip_reason(case: &Case) -> Option<&str> {
     let tls = case.header.get("tls").is_some_and(|value| value == "true");
     tls.then_some("its members listen at https")
 }
 
 /// Every twelfth case starting at `offset`, and at least one from each directory.
-fn chosen(profile: &str, offset: usize) -> Vec<Asked> {
-    let one_of = one_of(ONE_OF);
+fn sample_cases(profile: &str, offset: usize) -> Vec<PageCase> {
+    let one_of = sampling_step(SAMPLING_STEP);
     let offset = offset % one_of;
     let mut folders: BTreeMap<String, Vec<(String, Case)>> = BTreeMap::new();
-    let list = list();
+    let list = known_differences();
     for (name, text) in recordings(profile) {
         let case = transcript::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
         let folder = name.split('/').next().unwrap_or_default().to_owned();
         let cases = folders.entry(folder).or_default();
-        match left_out(&case).or(known_difference(&list, profile, &name)) {
+        match skip_reason(&case).or(known_difference(&list, profile, &name)) {
             Some(why) => println!("{profile} {name} is left out: {why}"),
             None => cases.push((name, case)),
         }
@@ -65,7 +65,7 @@ fn chosen(profile: &str, offset: usize) -> Vec<Asked> {
         let first = skipped.min(count.saturating_sub(1));
         for (name, case) in cases.into_iter().skip(first).step_by(one_of) {
             let plan = CasePlan::read(&case, profile).unwrap_or_else(|why| panic!("{name}: {why}"));
-            found.push(Asked { name, case, plan });
+            found.push(PageCase { name, case, plan });
         }
         assert!(found.len() > before, "{profile}/{folder} is not represented");
         skipped = first + (found.len() - before) * one_of - count;
@@ -74,16 +74,16 @@ fn chosen(profile: &str, offset: usize) -> Vec<Asked> {
 }
 
 /// The query string that starts a session with these options.
-fn address(options: &SessionOptions) -> String {
+fn query_string(options: &SessionOptions) -> String {
     let SessionOptions { seed, members, profile, v2, quota_backend_bytes, .. } = options;
     let v2 = u8::from(*v2);
     format!("?seed={seed}&members={members}&profile={profile}&v2={v2}&quota={quota_backend_bytes}")
 }
 
 /// Types or pastes the lines one after another, without waiting for them to finish.
-fn enter_all(lab: &Lab, lines: &[String]) {
+fn enter_all(lab: &LabPage, lines: &[String]) {
     lab.click("[data-testid=console-input]");
-    lab.promise(
+    lab.await_promise(
         "(async (lines) => {
             const field = document.querySelector('[data-testid=console-input]');
             for (const line of lines) {
@@ -104,14 +104,14 @@ fn enter_all(lab: &Lab, lines: &[String]) {
 }
 
 /// Opens a page for a case, enters its lines and returns the block of each command.
-fn replay(lab: &Lab, asked: &Asked) -> Result<Vec<Block>, String> {
-    let CasePlan { options, preparation, .. } = &asked.plan;
-    lab.open(&address(options));
+fn replay(lab: &LabPage, page_case: &PageCase) -> Result<Vec<ConsoleBlock>, String> {
+    let CasePlan { options, preparation, .. } = &page_case.plan;
+    lab.open(&query_string(options));
     let mut lines = vec![FASTEST.to_owned()];
     lines.extend(preparation.iter().cloned());
-    lines.extend([NOTHING_TO_READ.to_owned(), "pwd".to_owned()]);
+    lines.extend([EMPTY_STDIN.to_owned(), "pwd".to_owned()]);
     let before = lines.len();
-    lines.extend(asked.case.steps.iter().map(|step| step.command.clone()));
+    lines.extend(page_case.case.steps.iter().map(|step| step.command.clone()));
     lines.push(STOP.to_owned());
     lab.act(json!({"kind": "hold"}));
     enter_all(lab, &lines);
@@ -120,8 +120,9 @@ fn replay(lab: &Lab, asked: &Asked) -> Result<Vec<Block>, String> {
     let drawn_and_ended = "return [
         document.querySelectorAll('li.block:not(.echo) .typed').length,
         document.querySelectorAll('li.block[data-code=\"\"]').length]";
-    lab.until(&asked.name, || lab.eval(drawn_and_ended) == json!([lines.len(), 0]));
-    let mut seen: Vec<Block> = blocks(lab).into_iter().filter(|block| !block.echo).collect();
+    lab.wait_until(&page_case.name, || lab.eval(drawn_and_ended) == json!([lines.len(), 0]));
+    let mut seen: Vec<ConsoleBlock> =
+        console_blocks(lab).into_iter().filter(|block| !block.echo).collect();
     if let Some(other) = seen.iter().zip(&lines).find(|(block, line)| block.line != **line) {
         return Err(format!("the block of {:?} is {:?}", other.1, other.0.line));
     }
@@ -146,32 +147,32 @@ struct Verdict {
     compared: usize,
 }
 
-fn judge(asked: &Asked, seen: &[Block]) -> Verdict {
+fn compare_output(page_case: &PageCase, seen: &[ConsoleBlock]) -> Verdict {
     let mut verdict = Verdict::default();
     let (pwd, seen) = seen.split_first().expect("the directory is asked for");
-    for (step, block) in asked.case.steps.iter().zip(seen) {
+    for (step, block) in page_case.case.steps.iter().zip(seen) {
         let status = block.status.expect("all of it has ended") as i32;
         verdict.compared += 1;
-        let diff = transcript::compare(step, status, &block.output, pwd.output.trim_end());
+        let diff = transcript::diff_step(step, status, &block.output, pwd.output.trim_end());
         verdict.diffs.extend(diff);
     }
     verdict
 }
 
 /// Asserts that the chosen cases of a profile produce the recorded output on the page.
-fn check(profile: &str, offset: usize, commands_min: usize) {
-    let Some(lab) = Lab::start() else { return };
+fn check_profile(profile: &str, offset: usize, commands_min: usize) {
+    let Some(lab) = LabPage::start() else { return };
     let start = Instant::now();
     let (mut wrong, mut compared) = (Vec::new(), 0);
-    let chosen = chosen(profile, offset);
-    for asked in &chosen {
-        match replay(&lab, asked) {
-            Err(why) => wrong.push(format!("{}: {why}", asked.name)),
+    let chosen = sample_cases(profile, offset);
+    for page_case in &chosen {
+        match replay(&lab, page_case) {
+            Err(why) => wrong.push(format!("{}: {why}", page_case.name)),
             Ok(seen) => {
-                let verdict = judge(asked, &seen);
+                let verdict = compare_output(page_case, &seen);
                 compared += verdict.compared;
                 if !verdict.diffs.is_empty() {
-                    wrong.push(format!("{}:\n{}", asked.name, verdict.diffs.join("")));
+                    wrong.push(format!("{}:\n{}", page_case.name, verdict.diffs.join("")));
                 }
             }
         }
@@ -184,41 +185,41 @@ fn check(profile: &str, offset: usize, commands_min: usize) {
         chosen.len()
     );
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    assert!(chosen.len() * ONE_OF >= all, "only {} of {all}", chosen.len());
+    assert!(chosen.len() * SAMPLING_STEP >= all, "only {} of {all}", chosen.len());
     assert!(compared >= commands_min, "only {compared} commands");
 }
 
 #[test]
 fn recorded_commands_answer_on_the_page_as_etcd_3_4_did() {
-    check("3.4", 0, 170);
+    check_profile("3.4", 0, 170);
 }
 
 #[test]
 fn recorded_commands_answer_on_the_page_as_etcd_3_5_did() {
-    check("3.5", 1, 170);
+    check_profile("3.5", 1, 170);
 }
 
 #[test]
 fn an_altered_recording_fails_on_the_page() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     let mut all = recordings("3.4").into_iter();
     let (name, text) =
         all.find(|(name, _)| name == "v3-kv/put-get-basic").expect("the first steps");
     let case = transcript::parse(&text).expect("it is replayed natively too");
     let plan = CasePlan::read(&case, "3.4").expect("it asks for nothing special");
-    let asked = &mut Asked { name, case, plan };
-    let seen = replay(&lab, asked).expect("it runs");
-    assert_eq!(judge(asked, &seen).diffs, Vec::<String>::new());
+    let page_case = &mut PageCase { name, case, plan };
+    let seen = replay(&lab, page_case).expect("it runs");
+    assert_eq!(compare_output(page_case, &seen).diffs, Vec::<String>::new());
 
     // Alter an output line, add a line, change a status, and change a command.
-    let steps = &mut asked.case.steps;
+    let steps = &mut page_case.case.steps;
     assert_eq!(steps[0].output, ["OK"]);
     steps[0].output = vec!["KO".into()];
     steps[1].output.push(String::new());
     steps[2].status += 1;
     steps[3].command.push_str(" && echo more");
-    let seen = replay(&lab, asked).expect("it runs");
-    let diffs = judge(asked, &seen).diffs;
+    let seen = replay(&lab, page_case).expect("it runs");
+    let diffs = compare_output(page_case, &seen).diffs;
     let found = ["-KO\n+OK\n", "\n-\n", "\n-? 1\n+? 0\n", "\n+more\n"];
     assert_eq!(diffs.len(), found.len(), "{diffs:#?}");
     for (diff, part) in diffs.iter().zip(found) {

@@ -4,11 +4,11 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use etcd_lab_tests::browser::{Key, Lab};
-use etcd_lab_tests::person::choose_file;
+use etcd_lab_tests::browser::{Key, LabPage};
+use etcd_lab_tests::user::choose_file;
 use serde_json::json;
 
-fn versions() -> Vec<PathBuf> {
+fn version_dirs() -> Vec<PathBuf> {
     versions_with("page.js")
 }
 
@@ -22,29 +22,29 @@ fn versions_with(file: &str) -> Vec<PathBuf> {
     dirs
 }
 
-fn text(version: &Path, name: &str) -> String {
+fn read_fixture(version: &Path, name: &str) -> String {
     fs::read_to_string(version.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
 #[test]
 fn a_program_that_embeds_the_page_runs_to_its_end() {
-    let Some(lab) = Lab::start() else { return };
-    for version in versions() {
+    let Some(lab) = LabPage::start() else { return };
+    for version in version_dirs() {
         lab.open("?seed=11");
-        let program = format!("(async () => {{ {}\n }})()", text(&version, "page.js"));
-        assert_eq!(lab.promise(&program, vec![]), json!("kept"), "{}", version.display());
+        let program = format!("(async () => {{ {}\n }})()", read_fixture(&version, "page.js"));
+        assert_eq!(lab.await_promise(&program, vec![]), json!("kept"), "{}", version.display());
         lab.assert_clean();
     }
 }
 
 #[test]
 fn old_links_open_the_same_views() {
-    let Some(lab) = Lab::start() else { return };
-    for version in versions() {
-        for line in text(&version, "addresses.txt").lines() {
+    let Some(lab) = LabPage::start() else { return };
+    for version in version_dirs() {
+        for line in read_fixture(&version, "addresses.txt").lines() {
             let (address, selector) = line.split_once("  ").expect("an address and a selector");
             lab.open(address);
-            lab.until(line, || lab.count(selector) > 0);
+            lab.wait_until(line, || lab.count(selector) > 0);
             assert_eq!(lab.count(".banner .notice"), 0, "{line}");
         }
         lab.assert_clean();
@@ -53,17 +53,20 @@ fn old_links_open_the_same_views() {
 
 #[test]
 fn a_saved_progress_file_is_read_whole() {
-    let Some(lab) = Lab::start() else { return };
-    for version in versions() {
-        let saved = text(&version, "progress.txt");
+    let Some(lab) = LabPage::start() else { return };
+    for version in version_dirs() {
+        let saved = read_fixture(&version, "progress.txt");
         lab.open("?lesson=v1&step=end");
-        lab.until("a lesson", || lab.count("[data-lesson=v1]") == 1);
+        lab.wait_until("a lesson", || lab.count("[data-lesson=v1]") == 1);
         lab.click("[data-testid=lesson-leave]");
         choose_file(&lab, "[data-testid=progress-load]", &saved);
-        let is_kept = |line: &str| kept(&lab, "etcd-lab.lessons").lines().any(|now| now == line);
+        let is_kept = |line: &str| {
+            local_storage_item(&lab, "etcd-lab.lessons").lines().any(|now| now == line)
+        };
         // The learner's current position is specific to a browser and is not imported.
-        let lines = || saved.lines().filter(|line| !["place", "settled"].contains(&word(line)));
-        lab.until("all lines", || lines().all(is_kept));
+        let lines =
+            || saved.lines().filter(|line| !["place", "settled"].contains(&first_word(line)));
+        lab.wait_until("all lines", || lines().all(is_kept));
         assert!(lines().count() > 3);
         lab.assert_clean();
     }
@@ -71,45 +74,47 @@ fn a_saved_progress_file_is_read_whole() {
 
 #[test]
 fn old_local_storage_is_restored() {
-    let Some(lab) = Lab::start() else { return };
-    for version in versions() {
+    let Some(lab) = LabPage::start() else { return };
+    for version in version_dirs() {
         let storage: serde_json::Value =
-            serde_json::from_str(&text(&version, "storage.json")).expect("an object");
+            serde_json::from_str(&read_fixture(&version, "storage.json")).expect("an object");
         lab.open("?seed=1");
         lab.eval(&format!("Object.assign(localStorage, {storage})"));
         // The visit resumes where the last one ended.
         lab.open("");
-        lab.until("the step that was open", || lab.count("[data-lesson=v1][data-step=again]") == 1);
+        lab.wait_until("the step that was open", || {
+            lab.count("[data-lesson=v1][data-step=again]") == 1
+        });
         assert_eq!(lab.count("html[lang=de]"), 1, "the language");
         for switch in ["switch-completion", "switch-teacher"] {
             assert_eq!(lab.count(&format!("[data-testid={switch}]:checked")), 0, "{switch}");
         }
-        let settings = kept(&lab, "etcd-lab.settings");
+        let settings = local_storage_item(&lab, "etcd-lab.settings");
         for word in storage["etcd-lab.settings"].as_str().expect("a text").split(' ') {
             assert!(settings.split(' ').any(|other| other == word), "{word} is lost: {settings}");
         }
         lab.click("[data-testid=console-input]");
         lab.type_keys(Key::Up);
         let line = "return document.querySelector('[data-testid=console-input]').value";
-        lab.until("the last line", || lab.eval(line) == json!("etcdctl get second"));
+        lab.wait_until("the last line", || lab.eval(line) == json!("etcdctl get second"));
         for name in ["etcd-lab.lessons", "etcd-lab.drills"] {
-            let now = kept(&lab, name);
+            let now = local_storage_item(&lab, name);
             for line in storage[name].as_str().expect("a text").lines() {
                 assert!(now.lines().any(|other| other == line), "{line} is lost: {now}");
             }
         }
         lab.click("[data-testid=drills-button]");
-        lab.until("what to repeat", || lab.count("[data-testid=drill-repeat] li") == 1);
+        lab.wait_until("what to repeat", || lab.count("[data-testid=drill-repeat] li") == 1);
         lab.assert_clean();
     }
 }
 
 #[test]
 fn old_links_session_files_and_stored_sessions_open() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     for version in versions_with("sessions.txt") {
         lab.open("?seed=99");
-        for line in text(&version, "sessions.txt").lines() {
+        for line in read_fixture(&version, "sessions.txt").lines() {
             let [source, time_ms, command, output] = line.split("  ").collect::<Vec<_>>()[..]
             else {
                 panic!("four fields are expected: {line}");
@@ -118,12 +123,12 @@ fn old_links_session_files_and_stored_sessions_open() {
                 lab.open(source);
             } else if source.ends_with(".json") {
                 lab.open("?seed=98");
-                let storage = text(&version, source);
+                let storage = read_fixture(&version, source);
                 lab.eval(&format!("localStorage.clear(); Object.assign(localStorage, {storage})"));
                 lab.open("?seed=99");
                 lab.click("[data-testid=resume]");
             } else {
-                lab.act(json!({"kind": "load", "text": text(&version, source)}));
+                lab.act(json!({"kind": "load", "text": read_fixture(&version, source)}));
             }
             let time_ms: u64 = time_ms.parse().unwrap();
             lab.wait_for(line, |state| state["time_ms"] == time_ms && state["held"] == true);
@@ -134,11 +139,11 @@ fn old_links_session_files_and_stored_sessions_open() {
     }
 }
 
-fn kept(lab: &Lab, name: &str) -> String {
+fn local_storage_item(lab: &LabPage, name: &str) -> String {
     let text = lab.eval(&format!("return localStorage.getItem({}) ?? ''", json!(name)));
     text.as_str().expect("a text").to_owned()
 }
 
-fn word(line: &str) -> &str {
+fn first_word(line: &str) -> &str {
     line.split(' ').next().unwrap_or_default()
 }

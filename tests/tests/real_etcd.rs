@@ -15,10 +15,10 @@ mod sequence;
 
 use std::collections::BTreeMap;
 
-use answer::{Answer, Seen, differ, told};
+use answer::{NormalisedResponse, WatchLog, differ, normalise_response};
 use bytes::Bytes;
 use model::Model;
-use ours::Ours;
+use ours::LabMember;
 use prost::Message;
 use proto::etcdserverpb::watch_create_request::FilterType;
 use proto::etcdserverpb::watch_request::RequestUnion;
@@ -35,7 +35,7 @@ use sequence::{Sequence, Step};
 const SEEDS: std::ops::Range<u64> = 1..4;
 const REQUESTS: usize = 1_500;
 /// The number of differences after which a run stops.
-const SHOWN: usize = 12;
+const DIFFERENCES_MAX: usize = 12;
 
 /// The seeds to run. Set `ETCD_LAB_REAL_SEEDS=1..50` for a longer run.
 fn seeds() -> std::ops::Range<u64> {
@@ -51,18 +51,18 @@ fn seeds() -> std::ops::Range<u64> {
 trait Server {
     fn call(&mut self, method: &str, metadata: &Metadata, request: &[u8]) -> Result<Bytes, Status>;
 
-    /// Opens a watch, whose responses [`Server::watched`] returns.
+    /// Opens a watch, whose responses [`Server::next_watch_response`] returns.
     fn watch(&mut self, create: &WatchCreateRequest);
 
     /// The next response of the watch that was opened last.
-    fn watched(&mut self) -> WatchResponse;
+    fn next_watch_response(&mut self) -> WatchResponse;
 
     /// Closes that watch.
     fn close_watch(&mut self);
 }
 
 /// A real etcd, called one request at a time.
-struct Real {
+struct RealEtcd {
     runtime: tokio::runtime::Runtime,
     connection: Connection,
     /// The profile that matches its release.
@@ -71,9 +71,9 @@ struct Real {
     _cluster: RealCluster,
 }
 
-impl Real {
+impl RealEtcd {
     /// Returns `None` and reports the test as skipped if no supported etcd is installed.
-    fn start() -> Option<Real> {
+    fn start() -> Option<RealEtcd> {
         let Some(program) = find_etcd() else {
             test_support::skip("no etcd is installed (Debian: etcd-server)");
             return None;
@@ -94,11 +94,11 @@ impl Real {
         let connection = runtime
             .block_on(Connection::open(&cluster.endpoints()[0]))
             .expect("a member that answered a moment ago");
-        Some(Real { runtime, connection, profile, watch: None, _cluster: cluster })
+        Some(RealEtcd { runtime, connection, profile, watch: None, _cluster: cluster })
     }
 }
 
-impl Server for Real {
+impl Server for RealEtcd {
     fn call(&mut self, method: &str, metadata: &Metadata, request: &[u8]) -> Result<Bytes, Status> {
         self.runtime.block_on(self.connection.call(method, metadata, request))
     }
@@ -107,14 +107,14 @@ impl Server for Real {
         let opened = async {
             let plain = Metadata::default();
             let (mut sender, receiver) =
-                self.connection.stream(method::watch::WATCH, &plain).await?;
-            sender.send(&creating(create))?;
+                self.connection.open_stream(method::watch::WATCH, &plain).await?;
+            sender.send(&encode_watch_create(create))?;
             Ok::<_, Status>((sender, receiver))
         };
         self.watch = Some(self.runtime.block_on(opened).expect("a stream"));
     }
 
-    fn watched(&mut self) -> WatchResponse {
+    fn next_watch_response(&mut self) -> WatchResponse {
         let (_, receiver) = self.watch.as_mut().expect("a watch was opened");
         let next = async { tokio::time::timeout(TIMEOUT, receiver.next()).await };
         let message = self.runtime.block_on(next);
@@ -134,7 +134,7 @@ impl Server for Real {
 const TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// The message that creates a watch.
-fn creating(create: &WatchCreateRequest) -> Vec<u8> {
+fn encode_watch_create(create: &WatchCreateRequest) -> Vec<u8> {
     let request_union = Some(RequestUnion::CreateRequest(create.clone()));
     WatchRequest { request_union }.encode_to_vec()
 }
@@ -150,7 +150,7 @@ impl<S: Server> Client<S> {
         Client { server, tokens: BTreeMap::new() }
     }
 
-    fn run(&mut self, step: &Step) -> Answer {
+    fn run(&mut self, step: &Step) -> NormalisedResponse {
         if step.method == method::watch::WATCH {
             let create = WatchCreateRequest::decode(&step.request[..]).expect("our own request");
             return self.watch(&create);
@@ -168,16 +168,16 @@ impl<S: Server> Client<S> {
             self.tokens.insert(user.clone(), response.token);
         }
         if step.method == method::lease::LEASE_GRANT {
-            self.drop_unnamed(step, &metadata, &result);
+            self.revoke_auto_id_lease(step, &metadata, &result);
         }
-        told(step.method, &step.request, result)
+        normalise_response(step.method, &step.request, result)
     }
 
     /// Opens a watch, puts and deletes its key, and collects the responses up to those two changes.
-    fn watch(&mut self, create: &WatchCreateRequest) -> Answer {
+    fn watch(&mut self, create: &WatchCreateRequest) -> NormalisedResponse {
         self.server.watch(create);
-        let mut seen = Seen::default();
-        seen.add(self.server.watched());
+        let mut seen = WatchLog::default();
+        seen.add(self.server.next_watch_response());
         let key = create.key.clone();
         let put = PutRequest { key: key.clone(), ..PutRequest::default() }.encode_to_vec();
         let delete = DeleteRangeRequest { key, ..DeleteRangeRequest::default() }.encode_to_vec();
@@ -188,17 +188,22 @@ impl<S: Server> Client<S> {
         let revision = deleted.expect("a delete's answer").header.expect("it has one").revision;
         let nodelete = create.filters.contains(&(FilterType::Nodelete as i32));
         let last = if nodelete { revision - 1 } else { revision };
-        while !seen.is_over(last) {
-            seen.add(self.server.watched());
+        while !seen.is_complete(last) {
+            seen.add(self.server.next_watch_response());
         }
         self.server.close_watch();
-        seen.answer(revision)
+        seen.into_response(revision)
     }
 
     /// Revokes a lease whose id the server chose, because the two servers choose different ids.
-    fn drop_unnamed(&mut self, step: &Step, metadata: &Metadata, result: &Result<Bytes, Status>) {
-        let asked = LeaseGrantRequest::decode(&step.request[..]).map_or(0, |grant| grant.id);
-        let (0, Ok(body)) = (asked, result) else { return };
+    fn revoke_auto_id_lease(
+        &mut self,
+        step: &Step,
+        metadata: &Metadata,
+        result: &Result<Bytes, Status>,
+    ) {
+        let requested_id = LeaseGrantRequest::decode(&step.request[..]).map_or(0, |grant| grant.id);
+        let (0, Ok(body)) = (requested_id, result) else { return };
         let granted = LeaseGrantResponse::decode(body.clone()).expect("a grant's answer");
         let revoke = LeaseRevokeRequest { id: granted.id }.encode_to_vec();
         self.server
@@ -211,19 +216,19 @@ impl<S: Server> Client<S> {
 fn real_etcd_and_our_member_return_the_same_responses() {
     let (mut requests, mut errors) = (0, 0);
     for seed in seeds() {
-        let Some(real) = Real::start() else { return };
+        let Some(real) = RealEtcd::start() else { return };
         let sorts = real.profile == Profile::V3_4;
         let (mut real, mut ours) = {
-            let ours = Ours::start(real.profile);
+            let ours = LabMember::start(real.profile);
             (Client::new(real), Client::new(ours))
         };
         let sequence = Sequence::new(seed);
-        let mut sequence = if sorts { sequence } else { sequence.unsorted() };
+        let mut sequence = if sorts { sequence } else { sequence.sort_by_key_only() };
         let mut found = Vec::new();
         for number in 0..REQUESTS {
             let step = sequence.next();
             let (theirs, ours) = (real.run(&step), ours.run(&step));
-            sequence.learn(&theirs);
+            sequence.observe_response(&theirs);
             requests += 1;
             errors += usize::from(theirs.is_error());
             if differ(&theirs, &ours) {
@@ -231,7 +236,7 @@ fn real_etcd_and_our_member_return_the_same_responses() {
                     "seed {seed}, request {number}: {step:?}\n  real: {theirs:?}\n  ours: {ours:?}"
                 ));
                 // A crashed server answers no further requests.
-                if found.len() == SHOWN || theirs.text.contains("broken pipe") {
+                if found.len() == DIFFERENCES_MAX || theirs.text.contains("broken pipe") {
                     break;
                 }
             }
@@ -243,24 +248,24 @@ fn real_etcd_and_our_member_return_the_same_responses() {
 
 #[test]
 fn the_naive_model_and_our_member_return_the_same_responses() {
-    let (mut requests, mut judged) = (0, 0);
+    let (mut requests, mut compared) = (0, 0);
     for seed in seeds() {
-        let (mut ours, mut model) = (Client::new(Ours::start(Profile::V3_4)), Model::new());
-        let mut sequence = Sequence::of_keys(seed);
+        let (mut ours, mut model) = (Client::new(LabMember::start(Profile::V3_4)), Model::new());
+        let mut sequence = Sequence::kv_only(seed);
         for number in 0..REQUESTS {
             let step = sequence.next();
             let ours = ours.run(&step);
-            sequence.learn(&ours);
+            sequence.observe_response(&ours);
             requests += 1;
             let Some(expected) = model.call(step.method, &step.request) else { continue };
-            let expected = told(step.method, &step.request, expected);
-            judged += 1;
+            let expected = normalise_response(step.method, &step.request, expected);
+            compared += 1;
             assert!(
                 !differ(&expected, &ours),
                 "seed {seed}, request {number}: {step:?}\n model: {expected:?}\n  ours: {ours:?}"
             );
         }
     }
-    println!("{requests} requests, {judged} of them judged by the model, no difference");
-    assert!(judged * 10 > requests * 8, "the model judges too few");
+    println!("{requests} requests, {compared} of them judged by the model, no difference");
+    assert!(compared * 10 > requests * 8, "the model judges too few");
 }

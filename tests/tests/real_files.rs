@@ -13,27 +13,37 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use bytes::Bytes;
-use contents::{churn, contents, populate, size};
+use contents::{churn, db_size, dump_contents, populate};
 use etcdctl::Files as _;
-use etcdctl::memory::Memory;
+use etcdctl::memory::MemorySystem;
 use member::MemberConfig;
 use proto::{Metadata, Profile, Status};
-use real_etcd::{Connection, Files, RealMember, Solo, find_etcd, scratch_dir};
+use real_etcd::{Connection, Files, RealMember, SingleMember, create_scratch_dir, find_etcd};
 use tokio::runtime::Runtime;
 
 /// A server under test: our member or real etcd.
 trait Server {
-    fn ask(&mut self, method: &str, metadata: &Metadata, request: &[u8]) -> Result<Bytes, Status>;
+    fn send_request(
+        &mut self,
+        method: &str,
+        metadata: &Metadata,
+        request: &[u8],
+    ) -> Result<Bytes, Status>;
 }
 
-impl Server for Solo {
-    fn ask(&mut self, method: &str, metadata: &Metadata, request: &[u8]) -> Result<Bytes, Status> {
+impl Server for SingleMember {
+    fn send_request(
+        &mut self,
+        method: &str,
+        metadata: &Metadata,
+        request: &[u8],
+    ) -> Result<Bytes, Status> {
         self.call(method, metadata, request)
     }
 }
 
 /// The database page size in bytes.
-const PAGE: u64 = 4096;
+const PAGE_BYTES: u64 = 4096;
 
 /// etcd 3.5 is the last release with the v2 API.
 fn has_v2(profile: Profile) -> bool {
@@ -42,32 +52,37 @@ fn has_v2(profile: Profile) -> bool {
 
 /// Our member's configuration.
 fn config(profile: Profile) -> MemberConfig {
-    MemberConfig { enable_v2: has_v2(profile), ..Solo::config(profile) }
+    MemberConfig { enable_v2: has_v2(profile), ..SingleMember::config(profile) }
 }
 
 /// The installed etcd and a scratch directory.
-struct Bench {
+struct Fixture {
     program: PathBuf,
     dir: PathBuf,
     profile: Profile,
     runtime: Runtime,
 }
 
-struct Real<'a> {
-    bench: &'a Bench,
+struct RealEtcd<'a> {
+    fixture: &'a Fixture,
     member: RealMember,
     connection: Connection,
 }
 
-impl Server for Real<'_> {
-    fn ask(&mut self, method: &str, metadata: &Metadata, request: &[u8]) -> Result<Bytes, Status> {
-        self.bench.runtime.block_on(self.connection.call(method, metadata, request))
+impl Server for RealEtcd<'_> {
+    fn send_request(
+        &mut self,
+        method: &str,
+        metadata: &Metadata,
+        request: &[u8],
+    ) -> Result<Bytes, Status> {
+        self.fixture.runtime.block_on(self.connection.call(method, metadata, request))
     }
 }
 
-impl Bench {
+impl Fixture {
     /// Returns `None` and reports the test as skipped if no supported etcd is installed.
-    fn new() -> Option<Bench> {
+    fn new() -> Option<Fixture> {
         let Some(program) = find_etcd() else {
             test_support::skip("no etcd is installed (Debian: etcd-server)");
             return None;
@@ -82,10 +97,10 @@ impl Bench {
         };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         let runtime = runtime.expect("a runtime without threads");
-        Some(Bench { program, dir: scratch_dir().expect("a folder"), profile, runtime })
+        Some(Fixture { program, dir: create_scratch_dir().expect("a folder"), profile, runtime })
     }
 
-    fn real(&self, dir: &Path, flags: &[&str]) -> Real<'_> {
+    fn start_etcd(&self, dir: &Path, flags: &[&str]) -> RealEtcd<'_> {
         let mut all = vec!["--bcrypt-cost", "4"];
         if has_v2(self.profile) {
             all.push("--enable-v2");
@@ -94,7 +109,11 @@ impl Bench {
         let member = self.runtime.block_on(RealMember::start(&self.program, "m1", dir, &all));
         let member = member.expect("etcd starts");
         let connection = self.runtime.block_on(Connection::open(member.endpoint()));
-        Real { bench: self, member, connection: connection.expect("a member that just answered") }
+        RealEtcd {
+            fixture: self,
+            member,
+            connection: connection.expect("a member that just answered"),
+        }
     }
 
     /// Runs etcdctl, or etcdutl for file operations from 3.6 on, and returns its stdout.
@@ -111,8 +130,8 @@ impl Bench {
 }
 
 /// Runs our etcdctl or etcdutl with `file` as `a.db`, and returns the resulting system.
-fn ours_of_files(bench: &Bench, file: &[u8], command: &str) -> Memory<'static> {
-    let mut system = Memory::serving(|_| panic!("nobody is called"));
+fn run_our_tool(bench: &Fixture, file: &[u8], command: &str) -> MemorySystem<'static> {
+    let mut system = MemorySystem::with_server(|_| panic!("nobody is called"));
     system.profile = bench.profile;
     system.files.write_file("a.db", file).expect("a file");
     let words: Vec<_> = command.split_whitespace().collect();
@@ -120,18 +139,18 @@ fn ours_of_files(bench: &Bench, file: &[u8], command: &str) -> Memory<'static> {
         true => system.run(&words),
         false => system.run_etcdutl(&words),
     };
-    let said = String::from_utf8_lossy(&system.stderr.borrow()).into_owned();
-    assert_eq!(status, Some(0), "{said}");
+    let stderr = String::from_utf8_lossy(&system.stderr.borrow()).into_owned();
+    assert_eq!(status, Some(0), "{stderr}");
     system
 }
 
-impl Drop for Bench {
+impl Drop for Fixture {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.dir);
     }
 }
 
-fn write(dir: &Path, files: &Files) {
+fn write_files(dir: &Path, files: &Files) {
     for (path, bytes) in files {
         let path = dir.join(path);
         fs::create_dir_all(path.parent().expect("a folder")).expect("a folder is made");
@@ -142,7 +161,7 @@ fn write(dir: &Path, files: &Files) {
     assert!(command.arg("700").arg(dir).status().expect("chmod").success());
 }
 
-fn read(dir: &Path) -> Files {
+fn read_files(dir: &Path) -> Files {
     let mut files = Files::new();
     for folder in ["member/wal", "member/snap"] {
         for entry in fs::read_dir(dir.join(folder)).expect("a folder") {
@@ -158,66 +177,66 @@ fn read(dir: &Path) -> Files {
 
 #[test]
 fn real_etcd_starts_from_our_data_directory() {
-    let Some(bench) = Bench::new() else { return };
+    let Some(bench) = Fixture::new() else { return };
     for (number, (snapshot_count, good_end)) in
         [(100_000, true), (100_000, false), (10, true), (10, false)].into_iter().enumerate()
     {
         let mut flags = config(bench.profile);
         (flags.snapshot_count, flags.snapshot_catchup_entries) = (snapshot_count, 5);
-        let mut ours = Solo::start(flags, Files::new());
+        let mut ours = SingleMember::start(flags, Files::new());
         // Our WAL stores the hashed password, a field that etcd 3.4 does not read.
         let with_users = good_end || bench.profile >= Profile::V3_5;
         let root = populate(&mut ours, with_users);
-        let want = contents(&mut ours, &root);
+        let want = dump_contents(&mut ours, &root);
         let files = if good_end { ours.stop() } else { ours.kill() };
         let dir = bench.dir.join(format!("of-ours-{number}"));
-        write(&dir, &files);
-        let mut real = bench.real(&dir, &[]);
-        assert_eq!(contents(&mut real, &root), want, "{snapshot_count} {good_end}");
+        write_files(&dir, &files);
+        let mut real = bench.start_etcd(&dir, &[]);
+        assert_eq!(dump_contents(&mut real, &root), want, "{snapshot_count} {good_end}");
     }
 }
 
 #[test]
 fn our_member_starts_from_a_real_data_directory() {
-    let Some(bench) = Bench::new() else { return };
+    let Some(bench) = Fixture::new() else { return };
     for (number, (snapshot_count, good_end)) in
         [("100000", true), ("100000", false), ("10", true), ("10", false)].into_iter().enumerate()
     {
         let dir = bench.dir.join(format!("of-real-{number}"));
-        let mut real = bench.real(&dir, &["--snapshot-count", snapshot_count]);
+        let mut real = bench.start_etcd(&dir, &["--snapshot-count", snapshot_count]);
         let root = populate(&mut real, true);
-        let want = contents(&mut real, &root);
+        let want = dump_contents(&mut real, &root);
         if good_end {
             real.member.stop().expect("it ends")
         } else {
             real.member.kill()
         }
-        let mut ours = Solo::start(config(bench.profile), read(&dir));
-        assert_eq!(contents(&mut ours, &root), want, "{snapshot_count} {good_end}");
+        let mut ours = SingleMember::start(config(bench.profile), read_files(&dir));
+        assert_eq!(dump_contents(&mut ours, &root), want, "{snapshot_count} {good_end}");
         // Real etcd also starts from the directory after our member has used it.
-        write(&dir, &ours.stop());
-        let mut real = bench.real(&dir, &[]);
-        assert_eq!(contents(&mut real, &root), want, "back: {snapshot_count} {good_end}");
+        write_files(&dir, &ours.stop());
+        let mut real = bench.start_etcd(&dir, &[]);
+        assert_eq!(dump_contents(&mut real, &root), want, "back: {snapshot_count} {good_end}");
     }
 }
 
 #[test]
 fn real_etcdctl_and_etcd_restore_our_snapshot() {
-    let Some(bench) = Bench::new() else { return };
+    let Some(bench) = Fixture::new() else { return };
     if !bench.program.with_file_name("etcdctl").is_file() {
         test_support::skip("no etcdctl lies beside etcd (Debian: etcd-client)");
         return;
     }
-    let mut ours = Solo::start(config(bench.profile), Files::new());
+    let mut ours = SingleMember::start(config(bench.profile), Files::new());
     let root = populate(&mut ours, true);
-    let want = contents(&mut ours, &root);
+    let want = dump_contents(&mut ours, &root);
     let metadata = contents::login(&mut ours, &root);
     let file = ours.snapshot(&metadata);
     let path = bench.dir.join("ours.db");
     fs::write(&path, &file).expect("a file is written");
     let path = path.to_str().expect("text");
     let status = bench.etcdctl(&["snapshot", "status", path, "-w", "json"]);
-    let system = ours_of_files(&bench, &file, "snapshot status a.db -w json");
+    let system = run_our_tool(&bench, &file, "snapshot status a.db -w json");
     assert_eq!(status, String::from_utf8_lossy(&system.stdout.take()));
     let dir = bench.dir.join("restored");
     let to = dir.to_str().expect("text");
@@ -235,24 +254,24 @@ fn real_etcdctl_and_etcd_restore_our_snapshot() {
         "--initial-advertise-peer-urls",
         peer,
     ]);
-    let mut real = bench.real(&dir, &[]);
-    assert_eq!(contents(&mut real, &root), want);
+    let mut real = bench.start_etcd(&dir, &[]);
+    assert_eq!(dump_contents(&mut real, &root), want);
     drop(real);
     // Our member also starts from the directory that real etcdctl restored.
-    let mut ours = Solo::start(config(bench.profile), read(&dir));
-    assert_eq!(contents(&mut ours, &root), want);
+    let mut ours = SingleMember::start(config(bench.profile), read_files(&dir));
+    assert_eq!(dump_contents(&mut ours, &root), want);
 }
 
 #[test]
 fn our_etcdctl_and_member_restore_a_real_snapshot() {
-    let Some(bench) = Bench::new() else { return };
+    let Some(bench) = Fixture::new() else { return };
     if !bench.program.with_file_name("etcdctl").is_file() {
         test_support::skip("no etcdctl lies beside etcd (Debian: etcd-client)");
         return;
     }
-    let mut real = bench.real(&bench.dir.join("real"), &[]);
+    let mut real = bench.start_etcd(&bench.dir.join("real"), &[]);
     let root = populate(&mut real, true);
-    let want = contents(&mut real, &root);
+    let want = dump_contents(&mut real, &root);
     let path = bench.dir.join("real.db");
     let saved = path.to_str().expect("text");
     let endpoint = real.member.endpoint().to_string();
@@ -261,7 +280,7 @@ fn our_etcdctl_and_member_restore_a_real_snapshot() {
     let restore = "snapshot restore a.db --data-dir d --name m1 \
                    --initial-cluster m1=http://127.0.0.1:2380 \
                    --initial-advertise-peer-urls http://127.0.0.1:2380";
-    let system = ours_of_files(&bench, &file, restore);
+    let system = run_our_tool(&bench, &file, restore);
     let mut files = Files::new();
     for folder in ["member/wal", "member/snap"] {
         for name in system.files.list_dir(&format!("d/{folder}")).expect("a folder") {
@@ -269,43 +288,43 @@ fn our_etcdctl_and_member_restore_a_real_snapshot() {
             files.insert(format!("{folder}/{name}"), bytes);
         }
     }
-    let mut ours = Solo::start(config(bench.profile), files.clone());
-    assert_eq!(contents(&mut ours, &root), want);
+    let mut ours = SingleMember::start(config(bench.profile), files.clone());
+    assert_eq!(dump_contents(&mut ours, &root), want);
     // Real etcd also starts from the directory that our etcdctl restored.
     let dir = bench.dir.join("restored");
-    write(&dir, &files);
-    assert_eq!(contents(&mut bench.real(&dir, &[]), &root), want);
+    write_files(&dir, &files);
+    assert_eq!(dump_contents(&mut bench.start_etcd(&dir, &[]), &root), want);
 }
 
 #[test]
 fn free_pages_stay_in_the_file_until_it_is_defragmented() {
-    let Some(bench) = Bench::new() else { return };
-    let nobody = Metadata::default();
-    let mut ours = Solo::start(config(bench.profile), Files::new());
+    let Some(bench) = Fixture::new() else { return };
+    let anonymous = Metadata::default();
+    let mut ours = SingleMember::start(config(bench.profile), Files::new());
     churn(&mut ours);
-    let full = size(&mut ours);
+    let full = db_size(&mut ours);
     assert!(full.in_use_bytes * 4 < full.bytes, "hardly anything is free: {full:?}");
-    assert_eq!(ours.snapshot(&nobody).len() as u64, full.bytes + 32);
-    let mut ours = Solo::start(config(bench.profile), ours.stop());
-    assert_eq!(size(&mut ours), full, "after a restart");
+    assert_eq!(ours.snapshot(&anonymous).len() as u64, full.bytes + 32);
+    let mut ours = SingleMember::start(config(bench.profile), ours.stop());
+    assert_eq!(db_size(&mut ours), full, "after a restart");
     // Real etcd reuses our free pages before it grows the file.
     let dir = bench.dir.join("sizes");
-    write(&dir, &ours.stop());
-    let mut real = bench.real(&dir, &[]);
-    assert_eq!(size(&mut real).bytes, full.bytes);
+    write_files(&dir, &ours.stop());
+    let mut real = bench.start_etcd(&dir, &[]);
+    assert_eq!(db_size(&mut real).bytes, full.bytes);
     churn(&mut real);
-    let real_full = size(&mut real);
+    let real_full = db_size(&mut real);
     assert!(real_full.bytes < full.bytes * 5 / 4, "{real_full:?} after {full:?}");
     // Our member opens real etcd's file with its free pages.
     real.member.stop().expect("it ends");
-    let mut ours = Solo::start(config(bench.profile), read(&dir));
+    let mut ours = SingleMember::start(config(bench.profile), read_files(&dir));
     // etcd commits once more on shutdown, which may need contiguous pages for the freelist.
-    let opened = size(&mut ours).bytes;
-    let ended = real_full.bytes..=real_full.bytes + 2 * PAGE;
+    let opened = db_size(&mut ours).bytes;
+    let ended = real_full.bytes..=real_full.bytes + 2 * PAGE_BYTES;
     assert!(ended.contains(&opened), "{opened} after {real_full:?}");
     contents::defragment(&mut ours);
-    let small = size(&mut ours);
+    let small = db_size(&mut ours);
     assert!(small.bytes * 4 < full.bytes, "{small:?} after {full:?}");
-    let mut ours = Solo::start(config(bench.profile), ours.stop());
-    assert_eq!(size(&mut ours), small, "after another restart");
+    let mut ours = SingleMember::start(config(bench.profile), ours.stop());
+    assert_eq!(db_size(&mut ours), small, "after another restart");
 }

@@ -1,28 +1,30 @@
 //! Browser tests of the views of Kubernetes' data in etcd: the write log, the treemap, the API
 //! clients and the value inspector.
 
-use etcd_lab_tests::browser::{Key, Lab, TypingData};
+use etcd_lab_tests::browser::{Key, LabPage, TypingData};
 use serde_json::json;
 
-fn row(key: &str) -> String {
+fn row_selector(key: &str) -> String {
     format!("[data-testid=ledger] [data-key^='/registry/{key}']")
 }
 
 /// The component that made the newest write to a key with this prefix.
-fn writer(lab: &Lab, key: &str) -> String {
-    let script =
-        format!("return [...document.querySelectorAll(\"{}\")].at(-1)?.dataset.by", row(key));
+fn last_writer(lab: &LabPage, key: &str) -> String {
+    let script = format!(
+        "return [...document.querySelectorAll(\"{}\")].at(-1)?.dataset.by",
+        row_selector(key)
+    );
     lab.eval(&script).as_str().unwrap_or_default().to_owned()
 }
 
-fn open_write_log(lab: &Lab, scene: &str) {
+fn open_write_log(lab: &LabPage, scene: &str) {
     lab.open(&format!("?scene={scene}"));
     lab.click("[data-testid=registry-ledger]");
 }
 
 #[test]
 fn a_full_write_log_follows_the_newest_command_on_a_slow_cpu_until_scrolled_up() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     open_write_log(&lab, "kubeadm");
     let rows = |script: &str| {
@@ -31,19 +33,19 @@ fn a_full_write_log_follows_the_newest_command_on_a_slow_cpu_until_scrolled_up()
     let deploy = |name: &str| {
         lab.exec_api(&format!("kubectl create deployment {name} --image=nginx --replicas=2"));
         let pods = format!("pods/default/{name}-");
-        lab.until("a pod runs", || writer(&lab, &pods).starts_with("kubelet"));
+        lab.wait_until("a pod runs", || last_writer(&lab, &pods).starts_with("kubelet"));
     };
-    lab.until("as many writes as are kept", || {
-        lab.count(&row("")) == frame::kubernetes::WRITES_MAX
+    lab.wait_until("as many writes as are kept", || {
+        lab.count(&row_selector("")) == frame::kubernetes::WRITES_MAX
     });
     // With a throttled CPU, the browser lays out new rows before the page has scrolled to them.
-    lab.cdp("Emulation.setCPUThrottlingRate", json!({"rate": 4}));
+    lab.call_cdp("Emulation.setCPUThrottlingRate", json!({"rate": 4}));
     deploy("first");
-    lab.cdp("Emulation.setCPUThrottlingRate", json!({"rate": 1}));
+    lab.call_cdp("Emulation.setCPUThrottlingRate", json!({"rate": 1}));
     let is_at_top = "return Math.abs(rows.querySelector('[data-command*=first]').offsetTop - rows.scrollTop) < 2";
-    lab.until("the command's first row in sight", || rows(is_at_top) == true);
+    lab.wait_until("the command's first row in sight", || rows(is_at_top) == true);
 
-    lab.until("it has noticed the reader", || {
+    lab.wait_until("it has noticed the reader", || {
         rows("rows.scrollTop = 2000; return !rows.classList.contains('following')") == true
     });
     let read = "const box = rows.getBoundingClientRect();
@@ -56,18 +58,20 @@ fn a_full_write_log_follows_the_newest_command_on_a_slow_cpu_until_scrolled_up()
 
 #[test]
 fn a_deployment_appears_as_writes_by_several_components() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     open_write_log(&lab, "kubeadm");
     let (code, output) = lab.exec_api("kubectl create deployment web --image=nginx --replicas=2");
     assert_eq!((code, output.as_str()), (0, "deployment.apps/web created\n"));
-    lab.until("a pod runs", || writer(&lab, "pods/default/web-").starts_with("kubelet node0"));
+    lab.wait_until("a pod runs", || {
+        last_writer(&lab, "pods/default/web-").starts_with("kubelet node0")
+    });
     assert_eq!(
-        lab.attribute(&row("deployments/default/web"), "data-by").as_deref(),
+        lab.attribute(&row_selector("deployments/default/web"), "data-by").as_deref(),
         Some("kubectl")
     );
-    lab.until("its replica set", || {
-        writer(&lab, "replicasets/default/web-") == "replicaset-controller"
+    lab.wait_until("its replica set", || {
+        last_writer(&lab, "replicasets/default/web-") == "replicaset-controller"
     });
     let group = "[data-testid=write-group][data-command^='kubectl create deployment web']";
     let own = |key: &str| lab.count(&format!("{group} [data-key*='{key}']"));
@@ -80,65 +84,65 @@ fn a_deployment_appears_as_writes_by_several_components() {
     let event = format!("{group} [data-key^='/registry/events/']");
     assert_eq!(lab.text(&event), "", "events are folded");
     lab.eval(&format!("document.querySelector(\"{group} [data-testid=write-events]\").click()"));
-    lab.until("the events", || !lab.text(&event).is_empty());
-    assert_eq!(lab.count(&row("leases/")), 0);
+    lab.wait_until("the events", || !lab.text(&event).is_empty());
+    assert_eq!(lab.count(&row_selector("leases/")), 0);
     lab.click("[data-testid=registry-leases]");
-    lab.until("leases", || lab.count(&row("leases/")) > 0);
+    lab.wait_until("leases", || lab.count(&row_selector("leases/")) > 0);
     // Writes that bypass the API server have a writer of their own.
     let etcdctl = "etcdctl --endpoints https://127.0.0.1:2379 --cacert /etc/kubernetes/pki/etcd/ca.crt \
                    --cert /etc/kubernetes/pki/etcd/server.crt --key /etc/kubernetes/pki/etcd/server.key";
     lab.exec_api(&format!("{etcdctl} put /registry/configmaps/default/odd hello"));
-    lab.until("the strange write", || {
-        writer(&lab, "configmaps/default/odd") == "past the API server"
+    lab.wait_until("the strange write", || {
+        last_writer(&lab, "configmaps/default/odd") == "past the API server"
     });
     lab.exec_api(&format!("{etcdctl} del /registry/configmaps/default/odd"));
 
     lab.click("[data-testid=registry-map]");
-    lab.until("an area for pods", || lab.count("[data-testid=treemap] [data-name=pods]") == 1);
+    lab.wait_until("an area for pods", || lab.count("[data-testid=treemap] [data-name=pods]") == 1);
     // Pods are few but large, so their area grows when it shows bytes.
-    let room = || {
+    let pods_area = || {
         let script = "const box = document.querySelector('[data-testid=treemap] [data-name=pods]').getBBox();
                       return box.width * box.height";
         lab.eval(script).as_f64().unwrap_or_default()
     };
-    let by_keys = room();
+    let by_keys = pods_area();
     lab.click("[data-testid=registry-bytes]");
-    lab.until("more room by bytes", || room() > 2.0 * by_keys);
+    lab.wait_until("more room by bytes", || pods_area() > 2.0 * by_keys);
     // A tile opens its directory in the tree, where the keyboard continues.
     lab.click("[data-testid=treemap] [data-name=minions]");
     let selected = || lab.attribute("[data-testid=registry-tree] [aria-selected=true]", "data-key");
-    lab.until("a tile for each node", || lab.count("[data-name='minions/node01']") == 1);
+    lab.wait_until("a tile for each node", || lab.count("[data-name='minions/node01']") == 1);
     assert_eq!(selected().as_deref(), Some("/registry/minions/"));
     lab.eval("document.querySelector('[data-testid=registry-tree]').focus()");
     lab.type_keys(TypingData::from(Key::Down) + Key::Down + Key::Enter);
-    lab.until("its tile", || lab.count("[data-name='minions/node01'][aria-current]") == 1);
-    lab.until("its value", || lab.text("[data-testid=letter-yaml]").contains("kind: Node"));
+    lab.wait_until("its tile", || lab.count("[data-name='minions/node01'][aria-current]") == 1);
+    lab.wait_until("its value", || lab.text("[data-testid=letter-yaml]").contains("kind: Node"));
     lab.click("[data-testid=treemap-path] [data-key='/registry/']");
-    lab.until("all resources", || lab.count("[data-testid=treemap] [data-name=pods]") == 1);
+    lab.wait_until("all resources", || lab.count("[data-testid=treemap] [data-name=pods]") == 1);
 
     lab.click("[data-testid=registry-callers]");
-    lab.until("the callers", || lab.count("[data-testid=caller]") >= 7);
+    lab.wait_until("the callers", || lab.count("[data-testid=caller]") >= 7);
     assert_eq!(lab.count("[data-testid=caller][data-name=unknown]"), 0);
     lab.click("[data-testid=caller][data-name=kube-scheduler]");
-    lab.until("why not", || {
+    lab.wait_until("why not", || {
         lab.text("[data-testid=caller-why]").starts_with("kube-scheduler does not connect to etcd.")
     });
     lab.click("[data-testid=registry-cluster]");
-    lab.until("the picture", || lab.count("[data-testid=member]") == 1);
+    lab.wait_until("the picture", || lab.count("[data-testid=member]") == 1);
     lab.assert_clean();
 }
 
 #[test]
 fn an_unencrypted_value_can_be_read_and_edited() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(390, 844);
     open_write_log(&lab, "kubeadm");
     lab.exec_api("kubectl create secret generic db --from-literal=password=s3cr3t");
-    let secret = row("secrets/default/db");
-    lab.until("its write", || lab.count(&secret) == 1);
+    let secret = row_selector("secrets/default/db");
+    lab.wait_until("its write", || lab.count(&secret) == 1);
     lab.click(&format!("{secret} button"));
-    lab.until("the inspector", || lab.count("[data-testid=letter-raw]") == 1);
-    lab.until("its bytes", || lab.text("[data-testid=letter-raw] .secret") == "s3cr3t");
+    lab.wait_until("the inspector", || lab.count("[data-testid=letter-raw]") == 1);
+    lab.wait_until("its bytes", || lab.text("[data-testid=letter-raw] .secret") == "s3cr3t");
     lab.click("[data-testid=letter-tab-history]");
     let way = lab.text("[data-testid=way]");
     assert!(way.contains("kubectl calls the API server as kubernetes-admin: POST "), "{way}");
@@ -152,7 +156,9 @@ fn an_unencrypted_value_can_be_read_and_edited() {
          field.value = field.value.replace('czNjcjN0', 'bmV3');",
     );
     lab.click("[data-testid=letter-put]");
-    lab.until("the new value", || lab.text("[data-testid=letter-yaml]").contains("password: bmV3"));
+    lab.wait_until("the new value", || {
+        lab.text("[data-testid=letter-yaml]").contains("password: bmV3")
+    });
     lab.click("[data-testid=letter-tab-history]");
     assert!(lab.text("[data-testid=way]").contains("POST"), "it is still the path of that write");
     let (_, output) =
@@ -164,7 +170,7 @@ fn an_unencrypted_value_can_be_read_and_edited() {
 
 #[test]
 fn an_encrypted_value_is_unreadable_in_etcd() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     open_write_log(&lab, "api-server");
     lab.exec_api(
         "cat > encryption.yaml <<END
@@ -182,12 +188,12 @@ until kubectl get --raw /readyz > /dev/null 2>&1; do sleep 0.2; done",
     let (code, output) =
         lab.exec_api("kubectl create secret generic db --from-literal=password=s3cr3t");
     assert_eq!((code, output.as_str()), (0, "secret/db created\n"));
-    let secret = row("secrets/default/db");
-    lab.until("its write", || lab.count(&secret) == 1);
+    let secret = row_selector("secrets/default/db");
+    lab.wait_until("its write", || lab.count(&secret) == 1);
     lab.click(&format!("{secret} button"));
-    lab.until("the inspector", || lab.count("[data-testid=letter-raw]") == 1);
+    lab.wait_until("the inspector", || lab.count("[data-testid=letter-raw]") == 1);
     let value = || lab.text("[data-testid=letter-raw]");
-    lab.until("its bytes", || value().starts_with("k8s:enc:aescbc:v1:key1:"));
+    lab.wait_until("its bytes", || value().starts_with("k8s:enc:aescbc:v1:key1:"));
     assert!(!value().contains("s3cr3t"));
     assert!(lab.text("[data-testid=letter]").contains("Encrypted with aescbc"));
     lab.assert_clean();

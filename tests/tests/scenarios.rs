@@ -1,8 +1,8 @@
 //! Browser tests of incidents and exams. They solve one incident and the exam tasks that need no
 //! Kubernetes, and `cargo xtask soak page` solves all of them.
 
-use etcd_lab_tests::browser::Lab;
-use etcd_lab_tests::part::one_of;
+use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::sampling::sampling_step;
 use frame::Lesson;
 use lesson::Course;
 use serde_json::json;
@@ -18,24 +18,24 @@ fn variant<'c>(course: &'c Course, dir: &str) -> &'c Lesson {
     &scenario.variants[VARIANT].lessons[0]
 }
 
-fn until_shown(lab: &Lab, css: &str) {
-    lab.until(css, || lab.count(css) > 0);
+fn until_shown(lab: &LabPage, css: &str) {
+    lab.wait_until(css, || lab.count(css) > 0);
 }
 
 /// Commands sent through the page API wait for a set-up or a replay to finish.
-fn solve(lab: &Lab, lesson: &Lesson) {
+fn solve(lab: &LabPage, lesson: &Lesson) {
     lab.act(json!({"kind": "speed", "value": 10}));
     type_lines(lab, &lesson.steps[0].solution);
 }
 
 #[test]
 fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     let course = course();
     assert!(course.catalogue.incidents.len() >= 10);
     let mut incidents: Vec<_> = course.catalogue.incidents.iter().collect();
     incidents.sort_by_key(|incident| incident.scenario.id != "quota");
-    for incident in incidents.into_iter().step_by(one_of(100)) {
+    for incident in incidents.into_iter().step_by(sampling_step(100)) {
         let id = &incident.scenario.id;
         let lesson = variant(course, &format!("incidents/{id}"));
         lab.open(&format!("?incident={id}&seed={SEED}"));
@@ -47,7 +47,7 @@ fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
             if is_reloaded {
                 lab.reload();
             }
-            lab.until(&format!("the timeline of {id}"), || {
+            lab.wait_until(&format!("the timeline of {id}"), || {
                 lab.count("[data-testid=incident-timeline]") == 1
                     && lab
                         .text("[data-testid=incident-timeline]")
@@ -63,7 +63,7 @@ fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
     }
 }
 
-fn open_task(lab: &Lab, exam: &str, at: usize, id: &str) {
+fn open_task(lab: &LabPage, exam: &str, at: usize, id: &str) {
     let button = format!("[data-testid=exam-task-{}]:enabled", at + 1);
     until_shown(lab, &button);
     lab.click(&button);
@@ -72,10 +72,10 @@ fn open_task(lab: &Lab, exam: &str, at: usize, id: &str) {
 
 #[test]
 fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     let course = course();
-    let solves_all = one_of(2) == 1;
-    for exam in course.catalogue.exams.iter().step_by(one_of(100)) {
+    let solves_all = sampling_step(2) == 1;
+    for exam in course.catalogue.exams.iter().step_by(sampling_step(100)) {
         lab.open(&format!("?exam={}&seed={SEED}", exam.id));
         until_shown(&lab, "[data-testid=exam-start]");
         assert_eq!(lab.count("[data-testid=lesson-text]"), 0, "the clock has not started");
@@ -118,7 +118,7 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
         for (at, lesson) in missed {
             let row = format!("[data-testid=exam-result-{}][data-points='0']", at + 1);
             let goals = lesson.steps[0].goals.len();
-            lab.until(&row, || lab.count(&format!("{row} [data-met=false]")) == goals);
+            lab.wait_until(&row, || lab.count(&format!("{row} [data-met=false]")) == goals);
         }
         lab.assert_clean();
     }
@@ -127,7 +127,7 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
 /// The attempt has solved and flagged `quota`, and has begun `replace-member`.
 #[test]
 fn an_exam_attempt_stored_by_aee4e1aa_continues_and_keeps_its_points() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     let storage = include_str!("../promises/aee4e1aa/exam.json");
     let open_attempt_started_at = |time_ms: &str| {
         lab.open("?seed=1");
@@ -151,7 +151,7 @@ fn an_exam_attempt_stored_by_aee4e1aa_continues_and_keeps_its_points() {
 
 #[test]
 fn the_library_names_an_unknown_incident_and_keeps_drills_to_a_topic() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?incident=nothing");
     until_shown(&lab, "[data-testid=library-incident-quota]");
     assert!(

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use etcd_lab_tests::browser::Lab;
-use etcd_lab_tests::part::one_of;
+use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::sampling::sampling_step;
 use lab::InProcess;
 use serde_json::json;
 
@@ -19,7 +19,11 @@ fn scenes() -> Vec<frame::Scene> {
         let name = path.file_name().expect("a name").to_string_lossy();
         files.insert(format!("scenes/{name}"), std::fs::read_to_string(&path).expect("a text"));
     }
-    lesson::scenes(&files).expect("good scenes").into_iter().map(|scene| scene.scene).collect()
+    lesson::compile_scenes(&files)
+        .expect("good scenes")
+        .into_iter()
+        .map(|scene| scene.scene)
+        .collect()
 }
 
 fn native_hash(scene: &frame::Scene) -> String {
@@ -33,12 +37,12 @@ fn native_hash(scene: &frame::Scene) -> String {
 
 #[test]
 fn a_scene_is_the_same_run_on_the_page_as_natively() {
-    let Some(page) = Lab::start() else { return };
+    let Some(page) = LabPage::start() else { return };
     // A scene without a script has no run to compare.
     let mut all = scenes();
     all.retain(|scene| !scene.script.is_empty());
     assert!(!all.is_empty(), "no scene has a script");
-    for scene in all.into_iter().step_by(one_of(7)) {
+    for scene in all.into_iter().step_by(sampling_step(7)) {
         page.open(&format!("?scene={}", scene.name));
         assert_eq!(page.count("[data-testid=console-log] li.block"), 1, "{}", scene.name);
         page.act(json!({"kind": "run", "until_ms": UNTIL_MS}));
@@ -49,7 +53,7 @@ fn a_scene_is_the_same_run_on_the_page_as_natively() {
 
 #[test]
 fn the_scene_picker_opens_other_clusters_and_restarts_them() {
-    let Some(page) = Lab::start() else { return };
+    let Some(page) = LabPage::start() else { return };
     let address = || page.eval("return location.search").as_str().unwrap_or_default().to_owned();
     let members = |count: usize| {
         page.wait_for("its members", |state| {
@@ -58,7 +62,7 @@ fn the_scene_picker_opens_other_clusters_and_restarts_them() {
         })
     };
     page.open("?scene=moon");
-    page.until("the list", || {
+    page.wait_until("the list", || {
         page.text(".banner")
             .contains("no scene moon. The scenes are: api-server, certificates, hard-way, ")
     });
@@ -70,14 +74,14 @@ fn the_scene_picker_opens_other_clusters_and_restarts_them() {
     assert_eq!(address(), "?seed=1&members=5&profile=3.4");
     page.click("[data-testid=door-button]");
     page.click("[data-testid=scene-lost-quorum]");
-    page.until("what it is about", || page.count("[data-testid=scene]") == 1);
+    page.wait_until("what it is about", || page.count("[data-testid=scene]") == 1);
     members(3);
     assert_eq!(address(), "?scene=lost-quorum");
     let down = || page.count("[data-testid=member][data-status=stopped]");
-    page.until("the scene", || down() == 2);
+    page.wait_until("the scene", || down() == 2);
     page.exec_api("lab start m2");
-    page.until("somebody back", || down() == 1);
+    page.wait_until("somebody back", || down() == 1);
     page.click("[data-testid=scene-again]");
-    page.until("the scene again", || down() == 2);
+    page.wait_until("the scene again", || down() == 2);
     page.assert_clean();
 }

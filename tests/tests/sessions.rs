@@ -2,32 +2,32 @@
 
 use std::process::Command;
 
-use etcd_lab_tests::browser::Lab;
-use etcd_lab_tests::person::{blocks, choose_file};
+use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::user::{choose_file, console_blocks};
 use serde_json::json;
 
 const NOTICE: &str = ".banner .notice";
 
 /// The link to this moment, from its `?`.
-fn link(lab: &Lab) -> String {
+fn share_link(lab: &LabPage) -> String {
     let link = lab.eval("return etcdlab.link({moment: true})");
     let link = link.as_str().expect("a string");
     link[link.find('?').expect("a query")..].to_owned()
 }
 
-fn lines(lab: &Lab) -> Vec<String> {
-    blocks(lab).into_iter().map(|block| block.line).collect()
+fn console_lines(lab: &LabPage) -> Vec<String> {
+    console_blocks(lab).into_iter().map(|block| block.line).collect()
 }
 
-fn wait_for_notice(lab: &Lab, words: &str) {
-    lab.until(words, || lab.count(NOTICE) == 1 && lab.text(NOTICE).contains(words));
+fn wait_for_notice(lab: &LabPage, words: &str) {
+    lab.wait_until(words, || lab.count(NOTICE) == 1 && lab.text(NOTICE).contains(words));
 }
 
 /// Clicks a download button of the Share dialog and returns the file's text.
-fn download(lab: &Lab, testid: &str) -> String {
+fn download(lab: &LabPage, testid: &str) -> String {
     lab.eval("URL.createObjectURL = (blob) => { window.saved = blob; throw new Error(); }");
     lab.click(&format!("[data-testid={testid}]"));
-    lab.promise("window.saved.text()", vec![]).as_str().expect("a text").to_owned()
+    lab.await_promise("window.saved.text()", vec![]).as_str().expect("a text").to_owned()
 }
 
 /// The output of `etcd-lab trace --link`, if the program has been built beside the tests.
@@ -46,14 +46,14 @@ fn trace_natively(link: &str) -> Option<String> {
 
 #[test]
 fn a_link_gives_the_same_hash_natively_with_workers_and_without() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=5&profile=3.6");
     lab.exec_api("etcdctl put name '<b>Alice</b>'; X=7");
     lab.act(json!({"kind": "kill", "member": "m2"}));
     lab.eval("etcdlab.exec('etcdctl watch name', {console: 1})");
     lab.exec_api("etcdctl put name Bob");
     lab.act(json!({"kind": "hold"}));
-    let (hash, link) = (lab.trace_hash(), link(&lab));
+    let (hash, link) = (lab.trace_hash(), share_link(&lab));
     if let Some(output) = trace_natively(&link) {
         assert!(output.ends_with(&format!("trace-hash: {hash}\n")), "{output}");
     }
@@ -69,13 +69,15 @@ fn a_link_gives_the_same_hash_natively_with_workers_and_without() {
     lab.exec_api("X=$((X + 1))");
     lab.reload();
     assert_eq!(lab.exec_api("echo $X"), (0, "8\n".into()));
-    lab.until("markup as text", || lines(&lab).first().is_some_and(|it| it.contains("<b>Alice")));
+    lab.wait_until("markup as text", || {
+        console_lines(&lab).first().is_some_and(|it| it.contains("<b>Alice"))
+    });
     lab.assert_clean();
 }
 
 #[test]
 fn a_reload_restores_branches_and_settings_and_a_new_visit_offers_them() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=3");
     lab.reload();
     assert_eq!(lab.count("[data-testid=resume]"), 0, "an unused session is not offered");
@@ -91,12 +93,14 @@ fn a_reload_restores_branches_and_settings_and_a_new_visit_offers_them() {
     assert_eq!(before["branches"], json!(["main", "B"]));
     lab.reload();
     assert_eq!((lab.trace_hash(), lab.state()), (hash.clone(), before.clone()));
-    lab.until("the tab", || lab.count("[data-testid=keys]") == 1);
-    lab.until("the speed", || lab.text("[data-testid=speed]").contains('5'));
-    lab.until("the output", || blocks(&lab).first().is_some_and(|it| it.output.trim() == "OK"));
+    lab.wait_until("the tab", || lab.count("[data-testid=keys]") == 1);
+    lab.wait_until("the speed", || lab.text("[data-testid=speed]").contains('5'));
+    lab.wait_until("the output", || {
+        console_blocks(&lab).first().is_some_and(|it| it.output.trim() == "OK")
+    });
 
     lab.open("?seed=3");
-    assert_eq!((lines(&lab).len(), &lab.state()["branches"]), (0, &json!(["main"])));
+    assert_eq!((console_lines(&lab).len(), &lab.state()["branches"]), (0, &json!(["main"])));
     lab.click("[data-testid=resume]");
     lab.wait_for("the last session", |state| *state == before);
     lab.click("[data-testid=share-button]");
@@ -107,7 +111,7 @@ fn a_reload_restores_branches_and_settings_and_a_new_visit_offers_them() {
     // A file whose recorded result is wrong stands in for one from another build.
     let (start, rest) = file.split_once("Alice\t0:").unwrap();
     choose_file(&lab, "[data-testid=session-load]", &format!("{start}Alice\t1:{rest}"));
-    lab.until("both notices", || lab.count(NOTICE) == 2);
+    lab.wait_until("both notices", || lab.count(NOTICE) == 2);
     let notices = lab.text(".banner");
     assert!(
         notices.contains("altered") && notices.contains("‘etcdctl put name Alice’"),
@@ -115,45 +119,45 @@ fn a_reload_restores_branches_and_settings_and_a_new_visit_offers_them() {
     );
     lab.act(json!({"kind": "load", "text": file}));
     assert_eq!((lab.trace_hash(), lab.state()), (hash, before));
-    lab.until("no notice", || lab.count(NOTICE) == 0);
+    lab.wait_until("no notice", || lab.count(NOTICE) == 0);
     lab.assert_clean();
 }
 
 #[test]
 fn bad_links_name_the_cause_and_a_long_replay_can_be_cancelled() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=4");
     for number in 0..12 {
         lab.exec_api(&format!("echo {}", number * 7_919));
     }
-    let link = link(&lab);
+    let link = share_link(&lab);
     let (truncated, altered) = (&link[..link.len() - 20], link.replace("End", "Enx"));
     for (text, cause) in [(truncated, "truncated"), (&altered, "altered"), ("hello", "neither")] {
-        let load =
-            lab.try_promise(&format!("etcdlab.act({{kind: 'load', text: '{text}'}})"), vec![]);
+        let load = lab
+            .try_await_promise(&format!("etcdlab.act({{kind: 'load', text: '{text}'}})"), vec![]);
         assert!(load.as_ref().is_err_and(|error| error.contains(cause)), "{load:?}");
     }
-    lab.until("the untouched session", || lines(&lab).len() == 12);
+    lab.wait_until("the untouched session", || console_lines(&lab).len() == 12);
     lab.open(&altered);
     wait_for_notice(&lab, "altered");
     assert_eq!((lab.exec_api("echo new").0, &lab.state()["seed"]), (0, &json!(4)));
     // Only the fragment differs, so the page is not loaded again.
     lab.open(truncated);
     wait_for_notice(&lab, "truncated");
-    lab.until("the complete commands", || (6..12).contains(&lines(&lab).len()));
+    lab.wait_until("the complete commands", || (6..12).contains(&console_lines(&lab).len()));
 
     let hours = "etcd-lab session 1\nplace\t\noptions\t1\t3\t3.4\t0\t0\t0\n\
                  $\techo late\t\t36000000000\nend\t0\n";
     lab.click("[data-testid=share-button]");
     choose_file(&lab, "[data-testid=session-load]", hours);
-    lab.until("the progress", || lab.count("[data-testid=seek-progress]") == 1);
+    lab.wait_until("the progress", || lab.count("[data-testid=seek-progress]") == 1);
     lab.eval("window.isOld = true; location.reload()");
-    lab.until("the new page", || lab.eval("return !window.isOld") == true);
-    lab.until("the progress again", || {
+    lab.wait_until("the new page", || lab.eval("return !window.isOld") == true);
+    lab.wait_until("the progress again", || {
         lab.eval("return !!document.querySelector('[data-testid=seek-cancel]')?.checkVisibility({visibilityProperty: true})") == true
     });
     lab.click("[data-testid=seek-cancel]");
-    lab.promise("etcdlab.ready.then(() => true)", vec![]);
+    lab.await_promise("etcdlab.ready.then(() => true)", vec![]);
     let state = lab.state();
     assert_eq!((&state["held"], &state["end_ms"]), (&json!(true), &json!(36_000_000)));
     lab.assert_clean();
@@ -161,11 +165,11 @@ fn bad_links_name_the_cause_and_a_long_replay_can_be_cancelled() {
 
 #[test]
 fn two_tabs_keep_their_own_sessions_and_full_storage_is_reported_once() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=6&workers=0");
     lab.exec_api("X=first");
     // A window that a page opens starts with a copy of its `sessionStorage`, like a duplicated tab.
-    let in_other_tab = lab.promise(
+    let in_other_tab = lab.await_promise(
         "(async () => {
            const tab = window.open(location.href);
            const ready = async () => {

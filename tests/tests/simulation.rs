@@ -8,8 +8,8 @@ use std::sync::mpsc;
 use std::time::Instant;
 
 use lab::{
-    Action, Frame, InProcess, Kind, Lab, LabEvent, Planted, PlantedBug, SessionOptions, SimOptions,
-    SimReport, WorldOptions, simulate,
+    Action, Frame, InProcess, InjectedBug, Lab, LabEvent, MemberBug, ProcessAction, SessionOptions,
+    SimOptions, SimReport, WorldOptions, simulate,
 };
 
 const SECOND_US: u64 = 1_000_000;
@@ -39,7 +39,7 @@ fn simulate_all(runs: Vec<SimOptions>) -> Vec<SimReport> {
 }
 
 /// One run of `duration_us` per seed.
-fn seeds(seeds: RangeInclusive<u64>, duration_us: u64) -> Vec<SimOptions> {
+fn options_for_seeds(seeds: RangeInclusive<u64>, duration_us: u64) -> Vec<SimOptions> {
     seeds.map(|seed| SimOptions::new(seed, duration_us)).collect()
 }
 
@@ -52,7 +52,7 @@ fn failures(reports: &[SimReport]) -> Vec<String> {
 #[test]
 fn eighty_seeds_of_clients_faults_and_membership_changes_break_nothing() {
     let start = Instant::now();
-    let reports = simulate_all(seeds(1..=80, 30 * SECOND_US));
+    let reports = simulate_all(options_for_seeds(1..=80, 30 * SECOND_US));
     assert_eq!(reports.len(), 80);
     let failed = failures(&reports);
     let sum = |of: fn(&SimReport) -> u64| reports.iter().map(of).sum::<u64>();
@@ -74,8 +74,8 @@ fn eighty_seeds_of_clients_faults_and_membership_changes_break_nothing() {
         start.elapsed().as_secs_f64()
     );
     assert!(failed.is_empty(), "{}", failed.join("\n"));
-    for (what, times) in happened {
-        assert!(times > 20, "hardly any {what}: {times}");
+    for (label, times) in happened {
+        assert!(times > 20, "hardly any {label}: {times}");
     }
     // Every kind of client operation succeeds in at least one run.
     let names: BTreeSet<&str> = reports.iter().flat_map(|r| r.ops.keys().copied()).collect();
@@ -126,58 +126,59 @@ fn checker_of(failure: &str) -> &str {
 fn injected_faults_are_caught() {
     let (linearizable, leases, watches) =
         ("linearizable history", "lease rules", "watch guarantees");
-    let plants: [(Planted, &[&str]); 10] = [
+    let plants: [(InjectedBug, &[&str]); 10] = [
         (
-            Planted::LyingDisk { bytes: 400 },
+            InjectedBug::LyingDisk { bytes: 400 },
             &["acknowledged writes survive", "leader completeness"],
         ),
         (
-            Planted::TamperedEntry { every: 50 },
+            InjectedBug::TamperedEntry { every: 50 },
             &["log matching", "state machine safety", "equal states", linearizable],
         ),
-        (Planted::StaleRead { every: 50 }, &["revision order", linearizable]),
-        (Planted::WrongValue { every: 20 }, &["serializable reads"]),
-        (Planted::DroppedEvent { every: 20 }, &[watches]),
-        (Planted::DoubledEvent { every: 20 }, &[watches]),
-        (Planted::LeaseTtl { percent: 50 }, &[leases]),
-        (Planted::LeaseTtl { percent: 1000 }, &[leases]),
-        (Planted::NoCompares, &[linearizable]),
-        (Planted::NoHealing, &["liveness"]),
+        (InjectedBug::StaleRead { every: 50 }, &["revision order", linearizable]),
+        (InjectedBug::WrongValue { every: 20 }, &["serializable reads"]),
+        (InjectedBug::DroppedEvent { every: 20 }, &[watches]),
+        (InjectedBug::DoubledEvent { every: 20 }, &[watches]),
+        (InjectedBug::LeaseTtl { percent: 50 }, &[leases]),
+        (InjectedBug::LeaseTtl { percent: 1000 }, &[leases]),
+        (InjectedBug::NoCompares, &[linearizable]),
+        (InjectedBug::NoHealing, &["liveness"]),
     ];
-    for (planted, expected) in plants {
+    for (injected, expected) in plants {
         let mut fired = BTreeMap::new();
-        for options in seeds(1..=12, 20 * SECOND_US) {
-            let report = simulate(SimOptions { planted: Some(planted), ..options });
+        for options in options_for_seeds(1..=12, 20 * SECOND_US) {
+            let report = simulate(SimOptions { planted: Some(injected), ..options });
             fired.extend(failures_by_checker(&[report]));
             if expected.iter().all(|name| fired.contains_key(*name)) {
                 break;
             }
         }
         for name in expected {
-            assert!(fired.contains_key(*name), "{planted:?}: '{name}' found nothing: {fired:?}");
+            assert!(fired.contains_key(*name), "{injected:?}: '{name}' found nothing: {fired:?}");
         }
     }
 }
 
 /// Each injected bug, a seed that exposes it, and a checker that must report it (empty for any).
-const PLANTED_BUGS: [(PlantedBug, u64, &str); 10] = [
-    (PlantedBug::AckBeforeSync, 3, ""),
-    (PlantedBug::VoteBeforeSync, 340, "one leader per term"),
-    (PlantedBug::SnapshotWithoutMembers, 1, ""),
-    (PlantedBug::BackendWithoutIndex, 1, ""),
-    (PlantedBug::BackendIndexTooHigh, 1, ""),
-    (PlantedBug::TornTailKept, 11, "nobody crashes"),
-    (PlantedBug::PurgedTooEarly, 286, "nobody crashes"),
-    (PlantedBug::BackendWithoutLeases, 1, ""),
-    (PlantedBug::BackendWithoutCompaction, 1, ""),
-    (PlantedBug::RotNotLookedFor, 74, "equal states"),
+const INJECTED_BUGS: [(MemberBug, u64, &str); 10] = [
+    (MemberBug::AckBeforeSync, 3, ""),
+    (MemberBug::VoteBeforeSync, 340, "one leader per term"),
+    (MemberBug::SnapshotWithoutMembers, 1, ""),
+    (MemberBug::BackendWithoutIndex, 1, ""),
+    (MemberBug::BackendIndexTooHigh, 1, ""),
+    (MemberBug::TornTailKept, 11, "nobody crashes"),
+    (MemberBug::PurgedTooEarly, 286, "nobody crashes"),
+    (MemberBug::BackendWithoutLeases, 1, ""),
+    (MemberBug::BackendWithoutCompaction, 1, ""),
+    (MemberBug::RotNotLookedFor, 74, "equal states"),
 ];
 
 #[test]
 fn injected_member_bugs_are_found() {
-    for (bug, seed, expected) in PLANTED_BUGS {
-        let planted = Some(Planted::Member(bug));
-        let report = simulate(SimOptions { planted, ..SimOptions::new(seed, 30 * SECOND_US) });
+    for (bug, seed, expected) in INJECTED_BUGS {
+        let injected = Some(InjectedBug::Member(bug));
+        let report =
+            simulate(SimOptions { planted: injected, ..SimOptions::new(seed, 30 * SECOND_US) });
         let fired = failures_by_checker(std::slice::from_ref(&report));
         println!("{}: seed {seed}: {fired:?}", bug.name());
         assert!(!report.failures.is_empty(), "{} is not found by seed {seed}", bug.name());
@@ -190,8 +191,8 @@ fn injected_member_bugs_are_found() {
 
 #[test]
 fn members_on_machines_survive_operator_actions() {
-    let mut runs: Vec<SimOptions> = seeds(1..=24, 30 * SECOND_US);
-    runs.extend(seeds(25..=36, 40 * SECOND_US));
+    let mut runs: Vec<SimOptions> = options_for_seeds(1..=24, 30 * SECOND_US);
+    runs.extend(options_for_seeds(25..=36, 40 * SECOND_US));
     for options in &mut runs {
         (options.machines, options.upgrades) = (true, options.seed > 24);
     }
@@ -208,7 +209,7 @@ fn members_on_machines_survive_operator_actions() {
 }
 
 /// Each injected bug and the first seed that exposes it on machines.
-const FOUND_BY: [(&str, u64); 27] = [
+const EXPOSING_SEEDS: [(&str, u64); 27] = [
     ("lying-disk", 2),
     ("tampered-entry", 1),
     ("stale-read", 9),
@@ -240,18 +241,18 @@ const FOUND_BY: [(&str, u64); 27] = [
 
 #[test]
 fn every_injected_bug_is_found_on_machines() {
-    let all = Planted::all();
+    let all = InjectedBug::all();
     let known: Vec<&str> = all.iter().map(|(name, _)| name.as_str()).collect();
-    assert_eq!(FOUND_BY.map(|(name, _)| name).to_vec(), known);
+    assert_eq!(EXPOSING_SEEDS.map(|(name, _)| name).to_vec(), known);
     let run = |seed| SimOptions { machines: true, ..SimOptions::new(seed, 30 * SECOND_US) };
-    let planted = all.iter().zip(FOUND_BY);
-    let planted = planted
-        .map(|((_, planted), (_, seed))| SimOptions { planted: Some(*planted), ..run(seed) });
-    for ((name, seed), report) in FOUND_BY.iter().zip(simulate_all(planted.collect())) {
+    let injected = all.iter().zip(EXPOSING_SEEDS);
+    let injected = injected
+        .map(|((_, injected), (_, seed))| SimOptions { planted: Some(*injected), ..run(seed) });
+    for ((name, seed), report) in EXPOSING_SEEDS.iter().zip(simulate_all(injected.collect())) {
         assert!(!report.failures.is_empty(), "{name} is not found by seed {seed}");
     }
     // The same runs pass without the bugs.
-    let mut seeds = FOUND_BY.map(|(_, seed)| seed).to_vec();
+    let mut seeds = EXPOSING_SEEDS.map(|(_, seed)| seed).to_vec();
     seeds.sort_unstable();
     seeds.dedup();
     let failed = failures(&simulate_all(seeds.into_iter().map(run).collect()));
@@ -259,7 +260,7 @@ fn every_injected_bug_is_found_on_machines() {
 }
 
 /// A settled three-member cluster. With `torn`, a crash may leave a torn write.
-fn settled(seed: u64, torn: bool) -> InProcess {
+fn settled_cluster(seed: u64, torn: bool) -> InProcess {
     let options = SessionOptions { seed, ..SessionOptions::default() };
     let world = WorldOptions { crash_keeps_torn_tail: torn, ..WorldOptions::new(seed) };
     let mut run = InProcess::new(Lab::with_world(options, world).expect("good options"));
@@ -268,7 +269,7 @@ fn settled(seed: u64, torn: bool) -> InProcess {
     run
 }
 
-fn all_members(run: &mut InProcess, kind: Kind) {
+fn act_on_all_members(run: &mut InProcess, kind: ProcessAction) {
     for number in 1..=3 {
         let action = Action::Member { kind, member: format!("m{number}") };
         run.lab_mut().act(&action).expect("it applies to every member");
@@ -277,15 +278,15 @@ fn all_members(run: &mut InProcess, kind: Kind) {
 
 /// Kills all members at the same instant, restarts them, and lets the cluster settle.
 fn crash_and_start(run: &mut InProcess) {
-    all_members(run, Kind::Kill);
-    all_members(run, Kind::Start);
+    act_on_all_members(run, ProcessAction::Kill);
+    act_on_all_members(run, ProcessAction::Start);
     let now = run.lab().now();
     run.run_until(now + 10 * SECOND_US);
     assert!(run.lab().world().is_settled(None), "not settled 10 s after all had crashed");
 }
 
 /// The output of `etcdctl get` through the member on this port.
-fn get(run: &mut InProcess, port: u16, key: &str) -> String {
+fn get_key(run: &mut InProcess, port: u16, key: &str) -> String {
     let until = run.lab().now() + 10 * SECOND_US;
     let line = format!("etcdctl --endpoints=127.0.0.1:{port} get {key}");
     let (code, output) = run.exec(&line, until).expect("a get ends within 10 s");
@@ -310,7 +311,7 @@ fn unsynced_bytes(run: &InProcess) -> u64 {
 fn an_acknowledged_put_outlives_kill_9_of_all_members() {
     for seed in 1..=10 {
         for torn in [false, true] {
-            let mut run = settled(seed, torn);
+            let mut run = settled_cluster(seed, torn);
             let until = run.lab().now() + 10 * SECOND_US;
             let put = run.exec("etcdctl put name Alice", until);
             assert_eq!(put, Some((0, "OK\n".to_owned())), "seed {seed}");
@@ -320,7 +321,7 @@ fn an_acknowledged_put_outlives_kill_9_of_all_members() {
             let after = frame(&run).members.iter().map(|m| m.term).max();
             assert!(after > before, "seed {seed}: no election, so nothing was started anew");
             for port in [2379, 22379, 32379] {
-                assert_eq!(get(&mut run, port, "name"), "name\nAlice\n", "seed {seed}, {port}");
+                assert_eq!(get_key(&mut run, port, "name"), "name\nAlice\n", "seed {seed}, {port}");
             }
             let commits: Vec<u64> = frame(&run).members.iter().map(|m| m.commit).collect();
             assert!(commits.iter().all(|commit| *commit == commits[0]), "{commits:?}");
@@ -331,11 +332,11 @@ fn an_acknowledged_put_outlives_kill_9_of_all_members() {
 
 /// The outcome of a put that was in flight when all members were killed.
 #[derive(Debug)]
-struct Fate {
+struct PutOutcome {
     /// It had been acknowledged before the crash.
     acknowledged: bool,
     /// The client received OK at some point, possibly because the put arrived after the restart.
-    heard_ok: bool,
+    received_ok: bool,
     /// Some member synced more bytes after the put was entered, not necessarily the put's.
     durable: bool,
     /// Bytes written since the put was entered that the crash may lose.
@@ -344,15 +345,15 @@ struct Fate {
 }
 
 /// The period in which crash points are tried. A put takes about 30 ms.
-const WATCHED_US: u64 = 60_000;
+const CRASH_WINDOW_US: u64 = 60_000;
 
 /// Enters a put, advances `events` instants, kills and restarts all members, and reads the key.
-/// Returns `None` if the crash would come after [`WATCHED_US`].
-fn crash_during_put(seed: u64, torn: bool, events: usize) -> Option<Fate> {
-    let mut run = settled(seed, torn);
+/// Returns `None` if the crash would come after [`CRASH_WINDOW_US`].
+fn crash_during_put(seed: u64, torn: bool, events: usize) -> Option<PutOutcome> {
+    let mut run = settled_cluster(seed, torn);
     let (durable_before, unsynced_before) = (durable_bytes(&run), unsynced_bytes(&run));
     let exec = run.lab_mut().exec("client", "etcdctl put name Alice").expect("a host");
-    let until = run.lab().now() + WATCHED_US;
+    let until = run.lab().now() + CRASH_WINDOW_US;
     run.set_width_us(1);
     for _ in 0..events {
         if !run.run_window(until) {
@@ -360,20 +361,20 @@ fn crash_during_put(seed: u64, torn: bool, events: usize) -> Option<Fate> {
         }
     }
     run.set_width_us(u64::MAX);
-    let acknowledged = heard_ok(&mut run, exec);
+    let acknowledged = has_received_ok(&mut run, exec);
     let durable = durable_bytes(&run) != durable_before;
     let unsynced_bytes = unsynced_bytes(&run).saturating_sub(unsynced_before);
     crash_and_start(&mut run);
-    let heard_ok = acknowledged || heard_ok(&mut run, exec);
-    let value = get(&mut run, 22379, "name");
+    let received_ok = acknowledged || has_received_ok(&mut run, exec);
+    let value = get_key(&mut run, 22379, "name");
     for port in [2379, 32379] {
-        assert_eq!(get(&mut run, port, "name"), value, "members disagree: seed {seed}");
+        assert_eq!(get_key(&mut run, port, "name"), value, "members disagree: seed {seed}");
     }
     assert_eq!(run.lab_mut().world_mut().finish_checks(), &[] as &[String]);
-    Some(Fate { acknowledged, heard_ok, durable, unsynced_bytes, value })
+    Some(PutOutcome { acknowledged, received_ok, durable, unsynced_bytes, value })
 }
 
-fn heard_ok(run: &mut InProcess, exec: u64) -> bool {
+fn has_received_ok(run: &mut InProcess, exec: u64) -> bool {
     run.take_events()
         .iter()
         .any(|event| matches!(event, LabEvent::Done { exec: ended, code: 0, .. } if *ended == exec))
@@ -383,20 +384,31 @@ fn heard_ok(run: &mut InProcess, exec: u64) -> bool {
 fn a_put_killed_at_any_instant_is_lost_while_unsynced_and_kept_once_acknowledged() {
     let mut lost_to_tears = 0;
     for (seed, torn) in [(1, false), (2, false), (3, true), (4, true)] {
-        let fates: Vec<Fate> =
+        let fates: Vec<PutOutcome> =
             (0..500).map_while(|events| crash_during_put(seed, torn, events)).collect();
-        for (events, fate) in fates.iter().enumerate() {
-            let there = fate.value == "name\nAlice\n";
-            assert!(there || fate.value.is_empty(), "seed {seed}, {events} events: {fate:?}");
-            assert!(there || !fate.heard_ok, "seed {seed}: lost after {events}: {fate:?}");
+        for (events, outcome) in fates.iter().enumerate() {
+            let is_stored = outcome.value == "name\nAlice\n";
+            assert!(
+                is_stored || outcome.value.is_empty(),
+                "seed {seed}, {events} events: {outcome:?}"
+            );
+            assert!(
+                is_stored || !outcome.received_ok,
+                "seed {seed}: lost after {events}: {outcome:?}"
+            );
             // An unsynced, unacknowledged put may survive only in a torn tail that holds its whole
             // record.
-            let explained = fate.heard_ok || fate.durable || (torn && fate.unsynced_bytes > 0);
-            assert!(explained || !there, "seed {seed}: from nowhere after {events}: {fate:?}");
+            let explained =
+                outcome.received_ok || outcome.durable || (torn && outcome.unsynced_bytes > 0);
+            assert!(
+                explained || !is_stored,
+                "seed {seed}: from nowhere after {events}: {outcome:?}"
+            );
         }
-        let count = |of: &dyn Fn(&Fate) -> bool| fates.iter().filter(|fate| of(fate)).count();
-        let lost = count(&|fate| fate.value.is_empty() && fate.unsynced_bytes > 0);
-        let kept = count(&|fate| fate.acknowledged);
+        let count =
+            |of: &dyn Fn(&PutOutcome) -> bool| fates.iter().filter(|outcome| of(outcome)).count();
+        let lost = count(&|outcome| outcome.value.is_empty() && outcome.unsynced_bytes > 0);
+        let kept = count(&|outcome| outcome.acknowledged);
         println!(
             "seed {seed}, torn writes {torn}: killed at {} instants; \
              {lost} lost the unsynced put, {kept} came after its acknowledgement",

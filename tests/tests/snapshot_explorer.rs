@@ -1,18 +1,18 @@
 //! Browser test of the snapshot explorer, on a small database with a Secret.
 
-use etcd_lab_tests::browser::Lab;
+use etcd_lab_tests::browser::LabPage;
 use serde_json::{Value, json};
 
 const SECRET_KEY: &str = "/registry/secrets/shop/db";
 const PASSWORD: &str = "hunter2";
 const PASSWORD_BASE64: &str = "aHVudGVyMg==";
 
-fn id(testid: &str) -> String {
+fn testid_selector(testid: &str) -> String {
     format!("[data-testid={testid}]")
 }
 
 /// A database with two revisions of a Secret, which `kubectl apply` has annotated.
-fn database() -> Vec<u8> {
+fn sample_database() -> Vec<u8> {
     let applied = json!({"stringData": {"password": PASSWORD}}).to_string();
     let annotations = json!({"kubectl.kubernetes.io/last-applied-configuration": applied});
     let secret = json!({
@@ -33,7 +33,7 @@ fn database() -> Vec<u8> {
     bolt::write([("key", revisions.zip(puts.map(entry)))], 0).expect("a valid file")
 }
 
-fn open(lab: &Lab, file: &[u8], state: &str) {
+fn open_snapshot(lab: &LabPage, file: &[u8], state: &str) {
     let script = "{
         const input = document.querySelector('[data-testid=open-snapshot]'), data = new DataTransfer();
         data.items.add(new File([new Uint8Array(BYTES)], 'backup.db'));
@@ -41,36 +41,40 @@ fn open(lab: &Lab, file: &[u8], state: &str) {
         input.dispatchEvent(new Event('change', { bubbles: true }));
     }";
     lab.eval(&script.replace("BYTES", &Value::from(file).to_string()));
-    lab.until(state, || lab.count(&format!("{}[data-state={state}]", id("snapshot"))) == 1);
+    lab.wait_until(state, || {
+        lab.count(&format!("{}[data-state={state}]", testid_selector("snapshot"))) == 1
+    });
 }
 
 #[test]
 fn a_snapshot_opens_with_its_secrets_masked_and_leaves_the_session_alone() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("");
-    assert!(!lab.asked().iter().any(|path| path.contains("inspect")));
+    assert!(!lab.requested_files().iter().any(|path| path.contains("inspect")));
     let link = lab.eval("return etcdlab.link()");
-    open(&lab, b"\x1f\x8b\x08\0", "failed");
-    assert!(lab.text(&id("snapshot-error")).contains("gzip"));
+    open_snapshot(&lab, b"\x1f\x8b\x08\0", "failed");
+    assert!(lab.text(&testid_selector("snapshot-error")).contains("gzip"));
 
-    open(&lab, &database(), "open");
-    assert!(lab.text(&id("snapshot-headline")).contains("2 keys"));
-    assert!(lab.text(&id("snapshot-compact")).contains("etcdctl compact 4"));
-    assert!(lab.text(&id("snapshot-list-largest")).contains("<b>plain</b>"));
+    open_snapshot(&lab, &sample_database(), "open");
+    assert!(lab.text(&testid_selector("snapshot-headline")).contains("2 keys"));
+    assert!(lab.text(&testid_selector("snapshot-compact")).contains("etcdctl compact 4"));
+    assert!(lab.text(&testid_selector("snapshot-list-largest")).contains("<b>plain</b>"));
     lab.eval("document.querySelector('[data-testid=snapshot-list-rewritten] button').click()");
     let page = || lab.eval("return document.body.innerHTML").to_string();
     let exposes = || [PASSWORD, PASSWORD_BASE64].map(|secret| page().contains(secret));
-    lab.until("the Secret", || page().contains("kind: Secret"));
-    lab.until("its revisions", || lab.count(&format!("{} li", id("snapshot-revisions"))) == 2);
+    lab.wait_until("the Secret", || page().contains("kind: Secret"));
+    lab.wait_until("its revisions", || {
+        lab.count(&format!("{} li", testid_selector("snapshot-revisions"))) == 2
+    });
     assert_eq!(exposes(), [false; 2]);
-    lab.click(&id("snapshot-reveal"));
-    lab.until("the revealed Secret", || exposes() == [true; 2]);
-    lab.click(&id("snapshot-reveal"));
-    lab.until("the masked Secret", || exposes() == [false; 2]);
+    lab.click(&testid_selector("snapshot-reveal"));
+    lab.wait_until("the revealed Secret", || exposes() == [true; 2]);
+    lab.click(&testid_selector("snapshot-reveal"));
+    lab.wait_until("the masked Secret", || exposes() == [false; 2]);
 
-    let file = database();
-    open(&lab, &file[..file.len() - 100], "open");
-    lab.until("the problem", || page().contains("The file is truncated"));
+    let file = sample_database();
+    open_snapshot(&lab, &file[..file.len() - 100], "open");
+    lab.wait_until("the problem", || page().contains("The file is truncated"));
     assert_eq!(lab.eval("return etcdlab.link()"), link);
     assert!(
         !lab.eval("return JSON.stringify([localStorage, sessionStorage])")
@@ -82,7 +86,7 @@ fn a_snapshot_opens_with_its_secrets_masked_and_leaves_the_session_alone() {
 
 #[test]
 fn a_downloaded_snapshot_starts_as_a_cluster() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?profile=3.7");
     lab.eval(
         "window.confirm = () => true;
@@ -91,12 +95,12 @@ fn a_downloaded_snapshot_starts_as_a_cluster() {
     );
     let line = "etcdctl put a saved; etcdctl snapshot save a.db; etcdctl del a; lab download a.db";
     assert_eq!(lab.exec_api(line).0, 0);
-    let bytes =
-        lab.promise("window.saved.arrayBuffer().then((it) => [...new Uint8Array(it)])", vec![]);
-    open(&lab, &serde_json::from_value::<Vec<u8>>(bytes).unwrap(), "open");
-    lab.click(&id("snapshot-start"));
-    let keys_tab = format!("{}[aria-pressed=true]", id("side-keys"));
-    lab.until("the restored cluster's keys", || lab.count(&keys_tab) == 1);
+    let bytes = lab
+        .await_promise("window.saved.arrayBuffer().then((it) => [...new Uint8Array(it)])", vec![]);
+    open_snapshot(&lab, &serde_json::from_value::<Vec<u8>>(bytes).unwrap(), "open");
+    lab.click(&testid_selector("snapshot-start"));
+    let keys_tab = format!("{}[aria-pressed=true]", testid_selector("side-keys"));
+    lab.wait_until("the restored cluster's keys", || lab.count(&keys_tab) == 1);
     assert_eq!(lab.exec_api("etcdctl get a --print-value-only"), (0, "saved\n".into()));
     lab.assert_clean();
 }

@@ -3,23 +3,23 @@
 
 use std::time::Duration;
 
-use etcd_lab_tests::browser::{Key, Lab, TypingData};
-use etcd_lab_tests::part::one_of;
-use etcd_lab_tests::person::{self, enter_ok, has_focus, leader, tab_to};
+use etcd_lab_tests::browser::{Key, LabPage, TypingData};
+use etcd_lab_tests::sampling::sampling_step;
+use etcd_lab_tests::user::{self, enter_ok, has_focus, tab_to, wait_for_leader};
 use serde_json::{Value, json};
 
 const INPUT: &str = "[data-testid=console-input]";
 const HEADLINE: &str = "[data-testid=headline]";
 
-fn typed(lab: &Lab) -> Value {
+fn input_text(lab: &LabPage) -> Value {
     lab.eval("return document.querySelector('[data-testid=console-input]').value")
 }
 
 #[test]
 fn a_command_typed_after_any_press_goes_to_the_console() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     for (press, command) in [
         ("", "etcdctl get nobody"),
         ("[data-testid=side-log]", "lab status"),
@@ -32,26 +32,26 @@ fn a_command_typed_after_any_press_goes_to_the_console() {
             lab.click(press);
         }
         lab.type_keys(command);
-        lab.until(press, || typed(&lab) == json!(command));
+        lab.wait_until(press, || input_text(&lab) == json!(command));
         assert_eq!(lab.count("dialog[open]"), 0, "after {press}");
-        lab.chord(Key::Control, "u");
+        lab.press_chord(Key::Control, "u");
     }
     // Outside the console, the same letters are shortcuts.
     lab.type_keys(Key::Escape + "e");
-    lab.until("the cheat sheet", || lab.count("dialog[open]") == 1);
+    lab.wait_until("the cheat sheet", || lab.count("dialog[open]") == 1);
     lab.assert_clean();
 }
 
 #[test]
 fn lesson_buttons_leave_keyboard_input_to_the_console() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?lesson=v1&step=again");
-    lab.until("the question", || {
+    lab.wait_until("the question", || {
         lab.count(".predict:not([hidden]) [data-testid=predict-option]") > 0
     });
     lab.click("[data-testid=predict-option]");
     lab.type_keys("lab status");
-    lab.until("the line", || typed(&lab) == json!("lab status"));
+    lab.wait_until("the line", || input_text(&lab) == json!("lab status"));
     assert_eq!(lab.count("[data-testid=lesson][hidden]"), 0);
     lab.type_keys(Key::Enter);
     lab.assert_clean();
@@ -59,14 +59,14 @@ fn lesson_buttons_leave_keyboard_input_to_the_console() {
 
 #[test]
 fn a_laptop_shows_a_member_in_full_and_eight_lines_of_the_log() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?members=5&seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     lab.resize(1366, 768);
-    person::press(&lab, "[data-testid=member][data-name=m2]");
-    lab.until("its indexes in the diagram", || lab.text(".picture svg").contains("applied "));
+    user::dispatch_click(&lab, "[data-testid=member][data-name=m2]");
+    lab.wait_until("its indexes in the diagram", || lab.text(".picture svg").contains("applied "));
     lab.click("[data-testid=side-members]");
-    lab.until("the member", || lab.count(".inspector .facts-list") == 1);
+    lab.wait_until("the member", || lab.count(".inspector .facts-list") == 1);
     let below = "const facts = document.querySelector('.inspector .facts-list');
         const pane = facts.closest('.pane').getBoundingClientRect();
         return Math.max(0, Math.round(facts.getBoundingClientRect().bottom - pane.bottom))";
@@ -75,23 +75,23 @@ fn a_laptop_shows_a_member_in_full_and_eight_lines_of_the_log() {
     lab.eval("document.querySelector('[data-testid=side-events]')?.click()");
     let lines = "const line = document.querySelector('[data-testid=event-log] li');
         return Math.floor(line.parentNode.clientHeight / line.clientHeight)";
-    lab.until("the log", || lab.count("[data-testid=event-log] li") > 0);
-    lab.until("a log of eight lines", || lab.eval(lines).as_u64() >= Some(8));
+    lab.wait_until("the log", || lab.count("[data-testid=event-log] li") > 0);
+    lab.wait_until("a log of eight lines", || lab.eval(lines).as_u64() >= Some(8));
 }
 
 #[test]
 fn the_headline_shows_the_quorums_leader_during_a_partition() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?members=5&seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     enter_ok(&lab, "lab cut 'm1,m2|m3,m4,m5'");
     let leads = || lab.text(HEADLINE).contains(" is the leader (term ");
-    lab.until("a leader of three", || {
+    lab.wait_until("a leader of three", || {
         ["m3", "m4", "m5"].iter().any(|name| lab.text(HEADLINE).starts_with(name)) && leads()
     });
     let words =
         || lab.eval("return document.querySelector('.region').parentNode.textContent").to_string();
-    lab.until("both sides", || {
+    lab.wait_until("both sides", || {
         words().contains("3 of 5: writes work") && words().contains("2 of 5: no writes")
     });
     // The minority keeps campaigning in ever higher terms.
@@ -103,7 +103,7 @@ fn the_headline_shows_the_quorums_leader_during_a_partition() {
     assert_eq!(lab.text("[data-testid=quorum] .long"), "Quorum: 3 of 5 connected, 3 needed");
     assert_eq!(lab.count("[data-testid=link][data-cut=true]"), 12);
     lab.click("[data-testid=heal-all]");
-    lab.until("one side", || {
+    lab.wait_until("one side", || {
         lab.count("[data-testid=link][data-cut=true]") == 0 && lab.count(".region") == 0
     });
     lab.assert_clean();
@@ -111,7 +111,7 @@ fn the_headline_shows_the_quorums_leader_during_a_partition() {
 
 /// The heights of the diagram and the console in CSS pixels, and the number of visible console
 /// lines.
-fn sizes(lab: &Lab) -> [u64; 3] {
+fn pane_sizes(lab: &LabPage) -> [u64; 3] {
     let sizes = lab.eval(
         "const high = (css) => Math.round(document.querySelector(css).getBoundingClientRect().height);
          const log = document.querySelector('[data-testid=terminal-screen]');
@@ -123,9 +123,9 @@ fn sizes(lab: &Lab) -> [u64; 3] {
 
 #[test]
 fn the_diagram_and_console_have_enough_space_at_any_size_and_zoom() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     lab.click("[data-testid=invite-close]");
     // Phones, tablets, laptops and projectors, in portrait and landscape. 683 x 384 is a laptop at
     // 200% zoom.
@@ -150,16 +150,18 @@ fn the_diagram_and_console_have_enough_space_at_any_size_and_zoom() {
         (2560, 1440),
     ]
     .into_iter()
-    .step_by(one_of(3))
+    .step_by(sampling_step(3))
     {
         lab.resize(width, height);
         let least_lines = if height >= 600 { 8 } else { 1 };
         let fits = || {
-            let [picture, console, lines] = sizes(&lab);
-            picture >= 120 && console >= 120 && lines >= least_lines
+            let [diagram, console, lines] = pane_sizes(&lab);
+            diagram >= 120 && console >= 120 && lines >= least_lines
         };
         let seen = format!("{width} x {height}");
-        lab.until(&seen, || fits() || lab.eval("return document.readyState") != json!("complete"));
+        lab.wait_until(&seen, || {
+            fits() || lab.eval("return document.readyState") != json!("complete")
+        });
         let wide = lab.eval("return document.scrollingElement.scrollWidth").as_u64();
         assert!(wide <= Some(u64::from(width)), "{seen}: {wide:?} wide");
     }
@@ -167,21 +169,21 @@ fn the_diagram_and_console_have_enough_space_at_any_size_and_zoom() {
     lab.resize(1366, 768);
     lab.click("[data-testid=present]");
     lab.resize(683, 384);
-    lab.until("a picture to present", || sizes(&lab)[0] >= 120);
+    lab.wait_until("a picture to present", || pane_sizes(&lab)[0] >= 120);
     lab.click("[data-testid=present]");
-    lab.until("the page", || lab.count("[data-presenting=false]") == 1);
+    lab.wait_until("the page", || lab.count("[data-presenting=false]") == 1);
     lab.assert_clean();
 }
 
 #[test]
 fn a_phone_with_its_keyboard_open_still_shows_every_member() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(390, 844);
     lab.open("?seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     lab.click(INPUT);
     lab.resize(390, 420);
-    lab.until("three members in sight", || {
+    lab.wait_until("three members in sight", || {
         let seen = lab.eval(
             "return [...document.querySelectorAll('[data-testid=member] .disc')].filter((disc) => {
                  const { top, bottom, height } = disc.getBoundingClientRect();
@@ -196,18 +198,18 @@ fn a_phone_with_its_keyboard_open_still_shows_every_member() {
 
 #[test]
 fn tapping_a_member_on_a_phone_shows_its_actions() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(390, 844);
     lab.open("?lesson=r1");
-    lab.until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);
+    lab.wait_until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);
     lab.eval("[...document.querySelectorAll('.tabs button')].find((b) => b.textContent === 'Cluster').click()");
-    let first = leader(&lab);
-    lab.click(&person::member(&first));
+    let first = wait_for_leader(&lab);
+    lab.click(&user::member_selector(&first));
     lab.click("[data-testid=act-kill]");
-    person::wait_for_status(&lab, &first, "stopped");
+    user::wait_for_status(&lab, &first, "stopped");
     // The Next button is available in the current tab.
     lab.click("[data-testid=onward-next]");
-    lab.until("the next step", || {
+    lab.wait_until("the next step", || {
         lab.attribute("[data-testid=lesson] .lesson-body", "data-step").as_deref() != Some("kill")
     });
     lab.assert_clean();
@@ -215,61 +217,61 @@ fn tapping_a_member_on_a_phone_shows_its_actions() {
 
 #[test]
 fn a_lessons_key_filter_is_cleared_when_its_step_is_left() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     enter_ok(&lab, "for k in name a b c d e; do etcdctl put $k 1 >/dev/null; done");
     lab.click("[data-testid=side-keys]");
     lab.click("[data-testid=keys-prefix]");
     lab.type_keys("name");
     let status = || lab.text("[data-testid=keys-status]");
-    lab.until("the matching keys", || status().starts_with("1 of 6 keys in m"));
+    lab.wait_until("the matching keys", || status().starts_with("1 of 6 keys in m"));
     let prefix = || lab.eval("return document.querySelector('[data-testid=keys-prefix]').value");
     // Either leave the lesson or switch to the lesson list.
     for way in ["lesson-leave", "lessons-button"] {
         lab.open("?lesson=v1");
-        lab.until("the lesson's keys", || lab.count("[data-testid=keys-prefix]") == 1);
-        lab.until("its filter", || prefix() != json!(""));
+        lab.wait_until("the lesson's keys", || lab.count("[data-testid=keys-prefix]") == 1);
+        lab.wait_until("its filter", || prefix() != json!(""));
         lab.click(&format!("[data-testid={way}]"));
-        lab.until("no filter", || prefix() == json!(""));
+        lab.wait_until("no filter", || prefix() == json!(""));
     }
     lab.assert_clean();
 }
 
 #[test]
 fn the_log_stays_at_its_end_when_its_pane_changes() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     lab.click("[data-testid=side-log]");
     enter_ok(&lab, "for k in a b c d e f; do etcdctl put $k 1 >/dev/null; done");
     let newest = "const log = document.querySelector('[data-testid=logs]');
         const last = [...log.querySelectorAll('td.entry')].pop().getBoundingClientRect();
         return last.right <= log.getBoundingClientRect().right + 1 && last.width > 0";
-    lab.until("the newest entry in sight", || lab.eval(newest) == json!(true));
+    lab.wait_until("the newest entry in sight", || lab.eval(newest) == json!(true));
     let unfold = "const log = document.querySelector('[data-testid=logs]').getBoundingClientRect();
         const button = document.querySelector('[data-testid=logs] button')?.getBoundingClientRect();
         return button?.left >= log.left && button.right <= log.right";
-    lab.until("what unfolds the start in sight", || lab.eval(unfold) == json!(true));
+    lab.wait_until("what unfolds the start in sight", || lab.eval(unfold) == json!(true));
     enter_ok(&lab, "for k in g h i j k l m; do etcdctl put $k 1 >/dev/null; done");
     for (width, height) in [(1366, 768), (900, 700), (1500, 800)] {
         lab.resize(width, height);
-        lab.until("the newest entry in sight", || lab.eval(newest) == json!(true));
+        lab.wait_until("the newest entry in sight", || lab.eval(newest) == json!(true));
     }
     // Switch to another tab and back.
     lab.click("[data-testid=side-members]");
     enter_ok(&lab, "etcdctl put z 1");
     lab.click("[data-testid=side-log]");
-    lab.until("the newest entry in sight", || lab.eval(newest) == json!(true));
+    lab.wait_until("the newest entry in sight", || lab.eval(newest) == json!(true));
     lab.assert_clean();
 }
 
 #[test]
 fn a_write_is_replayed_in_order_without_blocking_the_console() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     lab.open("?seed=1");
-    leader(&lab);
+    wait_for_leader(&lab);
     // Let the bootstrap entries commit, so that the put is the only uncommitted entry.
     enter_ok(&lab, "sleep 1");
     // On each change, record the step, the client's state and the number of uncommitted entries.
@@ -285,9 +287,9 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
     let top = "return document.querySelector('.picture').getBoundingClientRect().toJSON()";
     let before = lab.eval(top);
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
-    lab.until("the entry on its way", || lab.text(".picture svg").contains("name=Alice"));
+    lab.wait_until("the entry on its way", || lab.text(".picture svg").contains("name=Alice"));
     assert_eq!(lab.eval(top), before, "the caption does not move the diagram");
-    lab.until("the replay's end", || lab.count("[data-testid=caption][hidden]") == 1);
+    lab.wait_until("the replay's end", || lab.count("[data-testid=caption][hidden]") == 1);
     let moments: Vec<String> = serde_json::from_value(lab.eval("return moments")).expect("texts");
     let at = |moment: &str| moments.iter().position(|seen| seen == moment);
     let order =
@@ -297,9 +299,11 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
     assert!(moments.iter().all(|seen| !seen.contains("ok") || seen.contains("4/4")), "{moments:?}");
     // The next command ends the replay at once, and has no replay of its own to repeat.
     lab.click("[data-testid=again]");
-    lab.until("the replay again", || lab.count(".picture .call.open") == 1);
+    lab.wait_until("the replay again", || lab.count(".picture .call.open") == 1);
     assert_eq!(enter_ok(&lab, "echo now"), "now\n");
-    lab.until("the present", || lab.count(".picture .call.ok, [data-testid=again]:disabled") == 2);
+    lab.wait_until("the present", || {
+        lab.count(".picture .call.ok, [data-testid=again]:disabled") == 2
+    });
     // A membership change is replayed too, and then its effect on quorum stays.
     // A step is too short to poll for on a busy machine, so record the gauge during the first.
     lab.eval(
@@ -310,7 +314,7 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
     );
     enter_ok(&lab, "etcdctl member add m4 --peer-urls=http://127.0.0.1:42380");
     let caption = || lab.text("[data-testid=caption]");
-    lab.until("its effect", || caption().contains("4 voters: quorum 2 \u{2192} 3"));
+    lab.wait_until("its effect", || caption().contains("4 voters: quorum 2 \u{2192} 3"));
     assert_eq!(lab.text("[data-testid=quorum] .long"), "Quorum: 3 of 4 up, 3 needed");
     assert_eq!(lab.eval("return window.early"), json!("Quorum: 3 of 3 up, 2 needed"));
     lab.assert_clean();
@@ -318,7 +322,7 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
 
 #[test]
 fn pane_sizes_can_be_changed_and_survive_a_reload() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(1366, 768);
     lab.open("?seed=1");
     let width = || {
@@ -329,11 +333,11 @@ fn pane_sizes_can_be_changed_and_survive_a_reload() {
     lab.type_keys(TypingData::from("") + Key::Right + Key::Right + Key::Right);
     // Three steps of 2% each. Rendering may lag behind them.
     let percent = || lab.attribute(".splitter.of-stage", "aria-valuenow");
-    lab.until("all three steps", || percent().as_deref() == Some("62"));
-    lab.until("a wider stage", || width() > before);
+    lab.wait_until("all three steps", || percent().as_deref() == Some("62"));
+    lab.wait_until("a wider stage", || width() > before);
     let after = width();
     lab.open("?seed=1");
-    lab.until("the same width", || width() == after);
+    lab.wait_until("the same width", || width() == after);
     assert_eq!(percent().as_deref(), Some("62"));
     lab.assert_clean();
 }
@@ -341,41 +345,43 @@ fn pane_sizes_can_be_changed_and_survive_a_reload() {
 /// A presenter uses only the two keys of a remote and types nothing.
 #[test]
 fn a_demonstration_is_shown_with_a_remote() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?lesson=c1");
     let at = |step: &str| lab.count(&format!("[data-lesson=c1][data-step={step}]")) == 1;
-    lab.until("the question", || lab.count(".predict:not([hidden])") == 1);
+    lab.wait_until("the question", || lab.count(".predict:not([hidden])") == 1);
     let size =
         "return parseFloat(getComputedStyle(document.querySelector('.headline-text')).fontSize)";
     let before = lab.eval(size).as_f64().expect("a size");
     lab.click("[data-testid=present]");
-    lab.until("large words", || lab.eval(size).as_f64().is_some_and(|now| now > 1.25 * before));
+    lab.wait_until("large words", || {
+        lab.eval(size).as_f64().is_some_and(|now| now > 1.25 * before)
+    });
     assert_eq!(lab.eval("return document.querySelector('header').offsetHeight"), json!(0));
-    let leads = leader(&lab);
+    let leads = wait_for_leader(&lab);
     lab.type_keys(Key::Right);
-    lab.until("the run", || lab.count("[data-step=who][data-passed=true]") == 1);
-    assert_ne!(leader(&lab), leads);
-    assert_ne!(leader(&lab), "m2", "the wrong answer must not come true");
+    lab.wait_until("the run", || lab.count("[data-step=who][data-passed=true]") == 1);
+    assert_ne!(wait_for_leader(&lab), leads);
+    assert_ne!(wait_for_leader(&lab), "m2", "the wrong answer must not come true");
     assert_eq!(lab.count(".predict:not([hidden])"), 1, "the question stays");
     assert_eq!(lab.count(".predict .right"), 0, "its answer waits for the next key");
-    lab.until("its replay", || {
+    lab.wait_until("its replay", || {
         lab.eval("return document.querySelector('[data-testid=again]').disabled") == json!(false)
     });
     lab.type_keys(Key::Right);
-    lab.until("the answer", || lab.count(".predict:not([hidden]) .right") == 1);
+    lab.wait_until("the answer", || lab.count(".predict:not([hidden]) .right") == 1);
     assert!(at("who"), "it is told again first");
     lab.type_keys(Key::PageDown);
-    lab.until("the next step", || at("back"));
+    lab.wait_until("the next step", || at("back"));
     assert!(lab.text("[data-testid=present-bar]").contains("Step 2 of 3"));
     assert_eq!(lab.count("[data-testid=again]:disabled"), 1, "the election is not replayed again");
     lab.type_keys(Key::Escape);
-    lab.until("the page", || lab.count("[data-presenting=false]") == 1);
+    lab.wait_until("the page", || lab.count("[data-presenting=false]") == 1);
     lab.assert_clean();
 }
 
 #[test]
 fn the_layout_does_not_shift_and_no_message_is_drawn_twice() {
-    let Some(lab) = Lab::start_in_motion() else { return };
+    let Some(lab) = LabPage::start_animated() else { return };
     // Record every position of the diagram, from the first frame on.
     let source = "window.tops = [];
         const look = () => {
@@ -385,11 +391,11 @@ fn the_layout_does_not_shift_and_no_message_is_drawn_twice() {
             requestAnimationFrame(look);
         };
         look();";
-    lab.cdp("Page.enable", json!({}));
-    lab.cdp("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source }));
+    lab.call_cdp("Page.enable", json!({}));
+    lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source }));
     lab.open("");
-    leader(&lab);
-    lab.until("both invitations", || {
+    wait_for_leader(&lab);
+    lab.wait_until("both invitations", || {
         lab.count("[data-testid=invite]") + lab.count("[data-testid=offer]") == 2
     });
     assert_eq!(lab.eval("return window.tops.length"), json!(1));
@@ -404,14 +410,16 @@ fn the_layout_does_not_shift_and_no_message_is_drawn_twice() {
          }).observe(document.querySelector('.picture'), {subtree: true, childList: true})",
     );
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
-    lab.until("the response", || lab.count(".picture .call.ok") == 1);
-    let flown: Vec<String> = serde_json::from_value(lab.eval("return flown")).expect("titles");
-    let flown: Vec<String> = flown.into_iter().filter(|now| !now.is_empty()).collect();
-    assert_eq!(flown, ["client to m1: client request", "m1 to client: client reply"]);
+    lab.wait_until("the response", || lab.count(".picture .call.ok") == 1);
+    let message_titles: Vec<String> =
+        serde_json::from_value(lab.eval("return flown")).expect("titles");
+    let message_titles: Vec<String> =
+        message_titles.into_iter().filter(|now| !now.is_empty()).collect();
+    assert_eq!(message_titles, ["client to m1: client request", "m1 to client: client reply"]);
     // The leader's heartbeats can be hidden.
     lab.click(".more-actions summary");
     lab.click("[data-testid=show-heartbeats]");
-    lab.until("a quiet picture", || lab.count(".flight") == 0);
+    lab.wait_until("a quiet picture", || lab.count(".flight") == 0);
     lab.eval("window.seen = 0; setInterval(() => { seen += document.querySelectorAll('.flight').length; }, 20)");
     std::thread::sleep(Duration::from_millis(600));
     assert_eq!(lab.eval("return seen"), json!(0));

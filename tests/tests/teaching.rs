@@ -1,98 +1,102 @@
 //! Browser tests of assignments, their results and the presenter window.
 
-use etcd_lab_tests::browser::{Key, Lab};
-use etcd_lab_tests::person::enter_ok;
+use etcd_lab_tests::browser::{Key, LabPage};
+use etcd_lab_tests::user::enter_ok;
 use serde_json::{Value, json};
 
 /// A sample of the first version of the result format.
-fn sample(name: &str) -> Value {
+fn sample_result(name: &str) -> Value {
     let root = std::env::var("CARGO_MANIFEST_DIR").expect("cargo sets it");
     json!(std::fs::read_to_string(format!("{root}/promises/1583e09f/{name}")).expect("a sample"))
 }
 
-fn id(testid: &str) -> String {
+fn testid_selector(testid: &str) -> String {
     format!("[data-testid={testid}]")
 }
 
-fn wait(lab: &Lab, css: &str) {
-    lab.until(css, || lab.count(css) > 0);
+fn wait_for_element(lab: &LabPage, css: &str) {
+    lab.wait_until(css, || lab.count(css) > 0);
 }
 
-fn click(lab: &Lab, testid: &str) {
-    wait(lab, &id(testid));
-    lab.click(&id(testid));
+fn click(lab: &LabPage, testid: &str) {
+    wait_for_element(lab, &testid_selector(testid));
+    lab.click(&testid_selector(testid));
 }
 
-fn field(lab: &Lab, testid: &str) -> String {
-    wait(lab, &id(testid));
-    let value = lab.eval(&format!("return document.querySelector('{}').value", id(testid)));
+fn field_value(lab: &LabPage, testid: &str) -> String {
+    wait_for_element(lab, &testid_selector(testid));
+    let value =
+        lab.eval(&format!("return document.querySelector('{}').value", testid_selector(testid)));
     value.as_str().expect("a value").into()
 }
 
 /// The value of an attribute for each matching element.
-fn attributes(lab: &Lab, css: &str, name: &str) -> Value {
+fn attributes(lab: &LabPage, css: &str, name: &str) -> Value {
     lab.eval(&format!(
         "return [...document.querySelectorAll('{css}')].map(it => it.getAttribute('{name}'))"
     ))
 }
 
 /// Assigns the first matching item with a limit of 7 minutes and no hints, and opens the link.
-fn assign_and_join(lab: &Lab, item: &str) {
+fn assign_and_join(lab: &LabPage, item: &str) {
     click(lab, "teach-button");
     click(lab, "assign-button");
-    wait(lab, item);
+    wait_for_element(lab, item);
     click(lab, "assign-limit");
     lab.type_keys("7");
     click(lab, "assign-hints");
     lab.click(item);
-    let link = field(lab, "assign-link");
+    let link = field_value(lab, "assign-link");
     lab.open(&link[link.find('?').expect("a query")..]);
-    wait(lab, "dialog[open] [data-testid=assignment-open-1]");
+    wait_for_element(lab, "dialog[open] [data-testid=assignment-open-1]");
     assert_eq!(lab.text("dialog[open] [role=timer]"), "7:00 left");
 }
 
 #[test]
 fn an_assignment_counts_only_unaided_work_within_its_time() {
-    let Some(lab) = Lab::start() else { return };
-    let open_step = |step: &str| wait(&lab, &format!("[data-step={step}] [data-met=false]"));
+    let Some(lab) = LabPage::start() else { return };
+    let open_step =
+        |step: &str| wait_for_element(&lab, &format!("[data-step={step}] [data-met=false]"));
     lab.open("?lesson=v1&step=get");
     open_step("get");
     enter_ok(&lab, "etcdctl get name");
-    wait(&lab, "[data-passed=true]");
-    assign_and_join(&lab, &id("assign-v1"));
+    wait_for_element(&lab, "[data-passed=true]");
+    assign_and_join(&lab, &testid_selector("assign-v1"));
     click(&lab, "assignment-open-1");
     open_step("put");
     lab.reload();
     open_step("put");
-    let help = ["lesson-hint", "lesson-show", "lesson-skip", "lesson-print"].map(id).join(", ");
+    let help = ["lesson-hint", "lesson-show", "lesson-skip", "lesson-print"]
+        .map(testid_selector)
+        .join(", ");
     assert_eq!(lab.count(&format!("{help}, .handout .solutions")), 0);
     click(&lab, "present");
-    wait(&lab, &id("present-bar"));
+    wait_for_element(&lab, &testid_selector("present-bar"));
     lab.type_keys(Key::Right);
     lab.type_keys(Key::Escape);
-    wait(&lab, "[data-presenting=false]");
+    wait_for_element(&lab, "[data-presenting=false]");
     // The presenter's key would have made this a step with help.
     enter_ok(&lab, "etcdctl put name Alice");
     click(&lab, "lesson-next");
     open_step("get");
     lab.eval("const now = Date.now; Date.now = () => now() + 8 * 60000");
-    wait(&lab, "dialog[open] [data-testid=assignment-name]");
+    wait_for_element(&lab, "dialog[open] [data-testid=assignment-name]");
     lab.exec_api("etcdctl get name");
-    wait(&lab, "[data-step=get][data-passed=true]");
+    wait_for_element(&lab, "[data-step=get][data-passed=true]");
     click(&lab, "assignment-name");
     lab.type_keys("A");
-    let code = field(&lab, "assignment-code");
+    let code = field_value(&lab, "assignment-code");
     click(&lab, "assignment-leave");
-    lab.until("no assignment", || lab.count(&id("assignment-bar")) == 0);
+    lab.wait_until("no assignment", || lab.count(&testid_selector("assignment-bar")) == 0);
     click(&lab, "teach-button");
     click(&lab, "results-button");
-    wait(&lab, &id("results-paste"));
+    wait_for_element(&lab, &testid_selector("results-paste"));
     lab.clear_and_type(
-        &id("results-paste"),
+        &testid_selector("results-paste"),
         &format!("Hi,\n> {}\n> {} Bye", &code[..40], &code[40..]),
     );
     click(&lab, "results-add");
-    wait(&lab, "[data-testid=results-row][data-name=A]");
+    wait_for_element(&lab, "[data-testid=results-row][data-name=A]");
     let outcomes = attributes(&lab, "[data-name=A] [data-outcome]", "data-outcome");
     assert_eq!([&outcomes[0], &outcomes[1]], [&json!("alone"), &json!("not-done")]);
     assert!(lab.text("[data-name=A]").contains("7:00"));
@@ -101,27 +105,27 @@ fn an_assignment_counts_only_unaided_work_within_its_time() {
 
 #[test]
 fn an_assigned_exam_runs_with_the_assignments_limit() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
     assign_and_join(&lab, "[data-testid^=assign-exam-]");
     click(&lab, "assignment-open-1");
-    wait(&lab, "[data-testid=exam][data-phase=ready]");
-    assert_eq!(lab.text(&id("exam-clock")), "7:00");
+    wait_for_element(&lab, "[data-testid=exam][data-phase=ready]");
+    assert_eq!(lab.text(&testid_selector("exam-clock")), "7:00");
     click(&lab, "exam-start");
-    wait(&lab, "[data-testid=exam][data-phase=running]");
+    wait_for_element(&lab, "[data-testid=exam][data-phase=running]");
     lab.eval("const now = Date.now; Date.now = () => now() + 8 * 60000");
-    wait(&lab, "[data-testid=exam][data-phase=ended]");
-    wait(&lab, "dialog[open] [data-testid=assignment-name]");
-    assert!(lab.text(&id("assignment-item-1")).contains("0 of 100 points"));
-    assert_eq!(lab.count(&id("exam-retake")), 0);
+    wait_for_element(&lab, "[data-testid=exam][data-phase=ended]");
+    wait_for_element(&lab, "dialog[open] [data-testid=assignment-name]");
+    assert!(lab.text(&testid_selector("assignment-item-1")).contains("0 of 100 points"));
+    assert_eq!(lab.count(&testid_selector("exam-retake")), 0);
 }
 
 #[test]
 fn a_hundred_dropped_files_make_a_table_and_bad_ones_are_named() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
     click(&lab, "teach-button");
-    wait(&lab, &id("results-button"));
+    wait_for_element(&lab, &testid_selector("results-button"));
     let script = "(async () => {
         const [codes, mail] = [args[0].trim().split('\\n'), args[1]];
         const altered = codes[1].replace(/(.{50})(.)/, (_, head, it) => head + (it == 'A' ? 'B' : 'A'));
@@ -134,46 +138,48 @@ fn a_hundred_dropped_files_make_a_table_and_bad_ones_are_named() {
         URL.createObjectURL = blob => create(window.saved = blob);
         HTMLAnchorElement.prototype.click = () => {};
     })()";
-    lab.promise(script, vec![sample("class.txt"), sample("mail.txt")]);
-    lab.until("the rows", || lab.count(&id("results-row")) == 101);
+    lab.await_promise(script, vec![sample_result("class.txt"), sample_result("mail.txt")]);
+    lab.wait_until("the rows", || lab.count(&testid_selector("results-row")) == 101);
     let reasons =
         ["duplicate", "altered", "truncated", "not-a-result", "too-large", "other-assignment"];
     assert_eq!(attributes(&lab, "[data-reason]", "data-reason"), json!(reasons));
     assert_eq!(lab.text("[data-reason=duplicate]"), "100.txt is a duplicate of 0.txt.");
     click(&lab, "results-csv");
-    let csv = lab.promise("saved.text()", vec![]);
+    let csv = lab.await_promise("saved.text()", vec![]);
     let lines: Vec<&str> = csv.as_str().expect("a text").lines().collect();
     assert!(lines.len() == 102 && lines[1].starts_with("\"'=1+1\","), "{:?}", &lines[..2]);
     lab.reload();
     click(&lab, "teach-button");
     click(&lab, "results-button");
-    lab.until("the rows again", || lab.count(&id("results-row")) == 101);
+    lab.wait_until("the rows again", || lab.count(&testid_selector("results-row")) == 101);
     lab.assert_clean();
 }
 
 #[test]
 fn the_presenter_window_drives_the_lesson_and_a_blocked_one_is_reported() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?lesson=v1");
-    wait(&lab, "[data-step=put] [data-met=false]");
+    wait_for_element(&lab, "[data-step=put] [data-met=false]");
     click(&lab, "present");
     lab.eval("window.realOpen = window.open; window.open = () => null");
     click(&lab, "presenter-button");
-    wait(&lab, ".banner .notice");
+    wait_for_element(&lab, ".banner .notice");
     assert!(lab.text(".banner .notice").contains("pop-ups"));
     lab.eval("window.open = (...args) => window.second = realOpen(...args)");
     click(&lab, "presenter-button");
-    let find = |testid: &str| format!("window.second?.document.querySelector('{}')", id(testid));
-    let shows = |testid: &str, text: &str| {
-        lab.until(text, || lab.eval(&format!("return {}?.textContent", find(testid))) == text);
+    let find = |testid: &str| {
+        format!("window.second?.document.querySelector('{}')", testid_selector(testid))
     };
-    shows("presenter-solution", "etcdctl put name Alice");
+    let wait_for_text = |testid: &str, text: &str| {
+        lab.wait_until(text, || lab.eval(&format!("return {}?.textContent", find(testid))) == text);
+    };
+    wait_for_text("presenter-solution", "etcdctl put name Alice");
     for effect in ["run the solution", "reveal and replay", "go to the next step"] {
-        shows("presenter-next", &format!("Next: {effect}"));
+        wait_for_text("presenter-next", &format!("Next: {effect}"));
         lab.eval(&format!("{}.click()", find("presenter-next")));
     }
-    wait(&lab, "[data-lesson=v1][data-step=get]");
-    shows("presenter-solution", "etcdctl get name");
+    wait_for_element(&lab, "[data-lesson=v1][data-step=get]");
+    wait_for_text("presenter-solution", "etcdctl get name");
     assert_eq!(lab.eval("return typeof second.etcdlab"), "undefined");
     lab.assert_clean();
 }

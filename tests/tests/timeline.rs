@@ -1,29 +1,29 @@
 //! Browser tests of the timeline: rewinding, stepping backwards, branches and their comparison.
 
-use etcd_lab_tests::browser::{Key, Lab};
-use etcd_lab_tests::person::{self, leader, leader_other_than, tab_to};
+use etcd_lab_tests::browser::{Key, LabPage};
+use etcd_lab_tests::user::{self, tab_to, wait_for_leader, wait_for_new_leader};
 use serde_json::{Value, json};
 
 const SLIDER: &str = "[data-testid=timeline-slider]";
 
 /// A paused session whose first leader was killed halfway.
-struct Killed {
-    first: String,
+struct LeaderKillSession {
+    first_leader: String,
     kill_ms: u64,
     end_ms: u64,
     /// The trace hash at the end.
     hash: String,
 }
 
-fn id(testid: &str) -> String {
+fn testid_selector(testid: &str) -> String {
     format!("[data-testid={testid}]")
 }
 
-fn time_ms(lab: &Lab) -> u64 {
+fn time_ms(lab: &LabPage) -> u64 {
     lab.state()["time_ms"].as_u64().expect("a time")
 }
 
-fn kill_the_leader(lab: &Lab) -> Killed {
+fn kill_the_leader(lab: &LabPage) -> LeaderKillSession {
     lab.open("?seed=1");
     // Slow enough that a busy machine does not run past the times that the test pauses at.
     lab.act(json!({"kind": "speed", "value": 0.05}));
@@ -31,18 +31,18 @@ fn kill_the_leader(lab: &Lab) -> Killed {
     let kill_ms = (time_ms(lab) / 1000 + 5) * 1000;
     let end_ms = 2 * kill_ms;
     lab.act(json!({"kind": "seek", "time_ms": kill_ms}));
-    let first = leader(lab);
-    lab.click(&id("kill-leader"));
+    let first_leader = wait_for_leader(lab);
+    lab.click(&testid_selector("kill-leader"));
     lab.wait_for("the click to resume time", |state| state["held"] == false);
     lab.act(json!({"kind": "run", "until_ms": end_ms}));
-    leader_other_than(lab, &first);
+    wait_for_new_leader(lab, &first_leader);
     let is_drawn = format!("{SLIDER}[aria-valuemax='{end_ms}'] [data-kind=fault]");
-    lab.until("the fault's marker", || lab.count(&is_drawn) == 1);
-    Killed { first, kill_ms, end_ms, hash: lab.trace_hash() }
+    lab.wait_until("the fault's marker", || lab.count(&is_drawn) == 1);
+    LeaderKillSession { first_leader, kill_ms, end_ms, hash: lab.trace_hash() }
 }
 
 /// A point on an element, as shares of its width and height.
-fn point(lab: &Lab, css: &str, across: f64, down: f64) -> Value {
+fn point_on_element(lab: &LabPage, css: &str, across: f64, down: f64) -> Value {
     lab.eval(&format!(
         "const box = document.querySelector({css:?}).getBoundingClientRect();
          return {{x: box.left + box.width * {across}, y: box.top + box.height * {down}}}"
@@ -50,13 +50,13 @@ fn point(lab: &Lab, css: &str, across: f64, down: f64) -> Value {
 }
 
 /// Presses at the first point, moves through the others and releases.
-fn drag(lab: &Lab, is_touch: bool, points: &[Value]) {
+fn drag(lab: &LabPage, is_touch: bool, points: &[Value]) {
     let send = |touch: &str, mouse: &str, at: &Value| match is_touch {
         true => {
             let points = if touch == "touchEnd" { json!([]) } else { json!([at]) };
-            lab.cdp("Input.dispatchTouchEvent", json!({"type": touch, "touchPoints": points}))
+            lab.call_cdp("Input.dispatchTouchEvent", json!({"type": touch, "touchPoints": points}))
         }
-        false => lab.cdp(
+        false => lab.call_cdp(
             "Input.dispatchMouseEvent",
             json!({"type": mouse, "x": at["x"], "y": at["y"], "button": "left", "clickCount": 1}),
         ),
@@ -67,16 +67,16 @@ fn drag(lab: &Lab, is_touch: bool, points: &[Value]) {
 }
 
 /// Waits until both sides of the comparison show the session's time.
-fn wait_for_one_clock(lab: &Lab) {
-    lab.until("both sides at the same time", || {
+fn wait_for_equal_clocks(lab: &LabPage) {
+    lab.wait_until("both sides at the same time", || {
         lab.count(&format!("[data-testid=comparison-side][data-time-ms='{}']", time_ms(lab))) == 2
     });
 }
 
 /// Checks the comparison of the two outcomes at the end, and that the first branch is unchanged.
-fn check_outcomes(lab: &Lab, first: &str, end_ms: u64, hash: &str) {
+fn check_outcomes(lab: &LabPage, first: &str, end_ms: u64, hash: &str) {
     lab.act(json!({"kind": "run", "until_ms": end_ms + 500}));
-    wait_for_one_clock(lab);
+    wait_for_equal_clocks(lab);
     let side = |name: &str| lab.text(&format!("[data-testid=comparison-side][data-name={name}]"));
     assert!(side("A").contains(&format!("A: kill {first}")), "{}", side("A"));
     assert!(side("B").contains(&format!("B: partition {first}")), "{}", side("B"));
@@ -85,40 +85,40 @@ fn check_outcomes(lab: &Lab, first: &str, end_ms: u64, hash: &str) {
     lab.act(json!({"kind": "seek", "time_ms": end_ms, "branch": "A"}));
     assert_eq!(lab.trace_hash(), hash, "the branch changed its parent");
     assert_eq!(lab.state()["end_ms"], end_ms, "the comparison extended the other branch");
-    wait_for_one_clock(lab);
+    wait_for_equal_clocks(lab);
     assert_eq!((down("A"), down("B")), (1, 0));
     lab.assert_clean();
 }
 
 fn rewind_and_compare_with_a_pointer(is_touch: bool) {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     if is_touch {
         lab.resize(390, 844);
-        lab.cdp("Emulation.setTouchEmulationEnabled", json!({"enabled": true}));
+        lab.call_cdp("Emulation.setTouchEmulationEnabled", json!({"enabled": true}));
     }
-    let Killed { first, kill_ms, end_ms, hash } = kill_the_leader(&lab);
-    let press = |css: &str| drag(&lab, is_touch, &[point(&lab, css, 0.5, 0.5)]);
+    let LeaderKillSession { first_leader, kill_ms, end_ms, hash } = kill_the_leader(&lab);
+    let press = |css: &str| drag(&lab, is_touch, &[point_on_element(&lab, css, 0.5, 0.5)]);
     // The pointer leaves the timeline on the way.
     let path = [(0.9, 0.8), (0.6, 0.8), (0.5, -3.0), (0.4, -3.0)];
-    drag(&lab, is_touch, &path.map(|(across, down)| point(&lab, SLIDER, across, down)));
+    drag(&lab, is_touch, &path.map(|(across, down)| point_on_element(&lab, SLIDER, across, down)));
     lab.wait_for("the time under the pointer", |state| {
         state["time_ms"]
             .as_u64()
             .is_some_and(|time_ms| time_ms.abs_diff(end_ms * 4 / 10) < end_ms / 100)
     });
-    lab.until("the way back", || lab.count("[data-testid=back-to-now]:not([hidden])") == 1);
+    lab.wait_until("the way back", || lab.count("[data-testid=back-to-now]:not([hidden])") == 1);
     assert_eq!(lab.count("[data-kind=fault]"), 1, "the future stays on the timeline");
 
     press("[data-kind=fault]");
-    lab.until("the moment before the kill", || time_ms(&lab) == kill_ms);
-    person::wait_for_status(&lab, &first, "running");
-    press(&id("split"));
+    lab.wait_until("the moment before the kill", || time_ms(&lab) == kill_ms);
+    user::wait_for_status(&lab, &first_leader, "running");
+    press(&testid_selector("split"));
     lab.wait_for("time to run in a new branch", |it| it["branch"] == "B" && it["held"] == false);
-    lab.until("the divider", || lab.count(&id("fork-divider")) == 1);
+    lab.wait_until("the divider", || lab.count(&testid_selector("fork-divider")) == 1);
     let divider = lab.eval("return document.querySelector('.fork-divider').textContent");
     assert_eq!(divider, format!("rewound to {}.000 s, new branch B", kill_ms / 1000));
-    press(&id("compare"));
-    check_outcomes(&lab, &first, end_ms, &hash);
+    press(&testid_selector("compare"));
+    check_outcomes(&lab, &first_leader, end_ms, &hash);
 }
 
 #[test]
@@ -133,51 +133,54 @@ fn a_finger_rewinds_branches_and_compares() {
 
 #[test]
 fn the_keyboard_rewinds_branches_and_compares() {
-    let Some(lab) = Lab::start() else { return };
-    let Killed { first, kill_ms, end_ms, hash } = kill_the_leader(&lab);
+    let Some(lab) = LabPage::start() else { return };
+    let LeaderKillSession { first_leader, kill_ms, end_ms, hash } = kill_the_leader(&lab);
     tab_to(&lab, SLIDER);
     for (key, expected_ms) in
         [(Key::Left, end_ms - 100), (Key::Home, 0), (Key::End, end_ms), (Key::Left, end_ms - 100)]
     {
         lab.type_keys(key);
-        lab.until(&format!("{expected_ms} ms"), || time_ms(&lab) == expected_ms);
+        lab.wait_until(&format!("{expected_ms} ms"), || time_ms(&lab) == expected_ms);
     }
     // The markers before the end: the election, the fault, and the command that caused it.
-    (0..3).for_each(|_| lab.chord(Key::Shift, "\u{e012}"));
-    lab.until("the moment before the kill", || time_ms(&lab) == kill_ms);
-    person::wait_for_status(&lab, &first, "running");
-    let others: Vec<&str> = ["m1", "m2", "m3"].into_iter().filter(|it| *it != first).collect();
+    (0..3).for_each(|_| lab.press_chord(Key::Shift, "\u{e012}"));
+    lab.wait_until("the moment before the kill", || time_ms(&lab) == kill_ms);
+    user::wait_for_status(&lab, &first_leader, "running");
+    let others: Vec<&str> =
+        ["m1", "m2", "m3"].into_iter().filter(|it| *it != first_leader).collect();
     lab.type_keys("/");
-    person::enter_ok(&lab, &format!("lab cut '{first}|{}'", others.join(",")));
-    assert_eq!(lab.text(&id("terminal-branch")), "branch B");
+    user::enter_ok(&lab, &format!("lab cut '{first_leader}|{}'", others.join(",")));
+    assert_eq!(lab.text(&testid_selector("terminal-branch")), "branch B");
     tab_to(&lab, SLIDER);
     lab.type_keys("B");
-    check_outcomes(&lab, &first, end_ms, &hash);
+    check_outcomes(&lab, &first_leader, end_ms, &hash);
     lab.type_keys("b");
     lab.wait_for("the next branch", |state| state["branch"] == "B");
     let next = "return document.querySelector('.fork-divider')?.nextElementSibling.textContent";
-    lab.until("the divider to survive the seek", || lab.eval(next).to_string().contains("lab cut"));
+    lab.wait_until("the divider to survive the seek", || {
+        lab.eval(next).to_string().contains("lab cut")
+    });
 }
 
 #[test]
 fn a_step_back_and_a_step_forward_return_to_the_same_hash() {
-    let Some(lab) = Lab::start() else { return };
-    let Killed { end_ms, .. } = kill_the_leader(&lab);
-    for what in ["event", "message", "commit", "election"] {
+    let Some(lab) = LabPage::start() else { return };
+    let LeaderKillSession { end_ms, .. } = kill_the_leader(&lab);
+    for unit in ["event", "message", "commit", "election"] {
         let step = |back: bool| {
-            lab.act(json!({"kind": "step", "what": what, "back": back}));
+            lab.act(json!({"kind": "step", "what": unit, "back": back}));
             (time_ms(&lab), lab.trace_hash())
         };
         lab.act(json!({"kind": "seek", "time_ms": end_ms}));
         let backwards = [step(true), step(true), step(true), step(true)];
-        assert!(backwards.windows(2).all(|pair| pair[1].0 < pair[0].0), "{what}: {backwards:?}");
+        assert!(backwards.windows(2).all(|pair| pair[1].0 < pair[0].0), "{unit}: {backwards:?}");
         for expected in backwards[..3].iter().rev() {
-            assert_eq!(&step(false), expected, "{what}");
+            assert_eq!(&step(false), expected, "{unit}");
         }
     }
     lab.act(json!({"kind": "seek", "time_ms": 0}));
     let refusal =
-        lab.try_promise("etcdlab.act({kind: 'step', what: 'commit', back: true})", vec![]);
+        lab.try_await_promise("etcdlab.act({kind: 'step', what: 'commit', back: true})", vec![]);
     assert_eq!(refusal, Err("Error: There is no earlier commit.".into()));
 
     // Unlike a click, the page API leaves time paused.

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use frame::MachineOptions;
-use frame::session::What;
+use frame::session::SessionInput;
 use lab::{Applied, InProcess, Lab, LabEvent, SessionOptions};
 
 const MINUTE_US: u64 = 60_000_000;
@@ -29,23 +29,23 @@ impl Terminal {
         };
         let machines = vec![machine("client", "10.240.0.2"), machine("node", "10.240.0.3")];
         let mut terminal = Terminal::new(SessionOptions { machines, ..SessionOptions::default() });
-        terminal.ok("ssh node useradd -m -s /bin/bash ann");
+        terminal.run_ok("ssh node useradd -m -s /bin/bash ann");
         terminal
     }
 
-    fn start(&mut self, what: What) -> u64 {
-        match self.session.lab_mut().apply(what) {
+    fn submit_input(&mut self, input: SessionInput) -> u64 {
+        match self.session.lab_mut().apply(input) {
             Ok(Applied::Started(exec)) => exec,
             other => panic!("not started: {other:?}"),
         }
     }
 
-    fn enter(&mut self, line: &str) -> u64 {
-        self.start(What::Exec { host: "client".into(), line: line.into() })
+    fn enter_line(&mut self, line: &str) -> u64 {
+        self.submit_input(SessionInput::Exec { host: "client".into(), line: line.into() })
     }
 
     /// The exit status and output of a line.
-    fn finish(&mut self, line: u64) -> (i32, String) {
+    fn wait_for_result(&mut self, line: u64) -> (i32, String) {
         let until_us = self.session.lab().now() + MINUTE_US;
         loop {
             assert!(self.session.run_window(until_us), "line {line} does not end");
@@ -64,11 +64,11 @@ impl Terminal {
     }
 
     fn run(&mut self, line: &str) -> (i32, String) {
-        let exec = self.enter(line);
-        self.finish(exec)
+        let exec = self.enter_line(line);
+        self.wait_for_result(exec)
     }
 
-    pub(crate) fn ok(&mut self, line: &str) -> String {
+    pub(crate) fn run_ok(&mut self, line: &str) -> String {
         let (code, output) = self.run(line);
         assert_eq!(code, 0, "{line}: {output}");
         output
@@ -76,8 +76,12 @@ impl Terminal {
 
     pub(crate) fn upload(&mut self, name: &str, content: &[u8]) -> (i32, String) {
         let content = Some(Bytes::copy_from_slice(content));
-        let exec = self.start(What::Upload { host: "client".into(), name: name.into(), content });
-        self.finish(exec)
+        let exec = self.submit_input(SessionInput::Upload {
+            host: "client".into(),
+            name: name.into(),
+            content,
+        });
+        self.wait_for_result(exec)
     }
 
     fn assert_refused(&mut self, name: &str, content: &[u8], error: &str) {
@@ -89,14 +93,14 @@ impl Terminal {
 fn an_upload_has_the_prompts_machine_directory_user_and_umask() {
     let mut terminal = Terminal::with_machines();
     for line in ["ssh node", "su - ann", "mkdir d; cd d; umask 077"] {
-        terminal.ok(line);
+        terminal.run_ok(line);
     }
     assert_eq!(terminal.upload("f", b"12"), (0, "Saved node:/home/ann/d/f (2 bytes)\n".into()));
-    assert_eq!(terminal.ok("stat -c '%U %a' f; cat f"), "ann 600\n12");
-    terminal.ok("chmod 400 f; mkdir sub");
+    assert_eq!(terminal.run_ok("stat -c '%U %a' f; cat f"), "ann 600\n12");
+    terminal.run_ok("chmod 400 f; mkdir sub");
     terminal.assert_refused("f", b"3", "Permission denied");
     terminal.assert_refused("sub", b"3", "Is a directory");
-    terminal.ok("cd /etc");
+    terminal.run_ok("cd /etc");
     terminal.assert_refused("f", b"3", "Permission denied");
 }
 
@@ -112,7 +116,7 @@ fn a_name_is_only_text_and_every_byte_comes_back() {
         terminal.assert_refused(name, b"x", "not a valid file name");
     }
     terminal.assert_refused(&"n".repeat(256), b"x", "File name too long");
-    terminal.ok("lab download *");
+    terminal.run_ok("lab download *");
     assert!(terminal.downloads == names.map(|name| (name.to_string(), bytes.clone().into())));
     assert!(!terminal.upload("\x1b[H\x1b[2J", b"").1.contains('\x1b'));
 }
@@ -120,35 +124,38 @@ fn a_name_is_only_text_and_every_byte_comes_back() {
 #[test]
 fn a_replaced_file_is_kept_and_a_failed_upload_changes_nothing() {
     let mut terminal = Terminal::with_machines();
-    terminal.ok("mkdir d; cd d; printf 1 > f; chown daemon f; chmod 640 f");
+    terminal.run_ok("mkdir d; cd d; printf 1 > f; chown daemon f; chmod 640 f");
     assert!(terminal.upload("f", b"2").1.ends_with("The previous file is now /root/d/.f.~1~\n"));
     terminal.upload("f", b"3");
     assert_eq!(terminal.upload("f", b"3").1, "client:/root/d/f already has this content\n");
-    terminal.ok("truncate -s 63M /tmp/ballast");
+    terminal.run_ok("truncate -s 63M /tmp/ballast");
     for name in ["f", "new"] {
         terminal.assert_refused(name, &vec![0; 2 << 20], "No space left on device");
     }
-    let left_out =
-        terminal.start(What::Upload { host: "client".into(), name: "f".into(), content: None });
-    let (code, output) = terminal.finish(left_out);
+    let left_out = terminal.submit_input(SessionInput::Upload {
+        host: "client".into(),
+        name: "f".into(),
+        content: None,
+    });
+    let (code, output) = terminal.wait_for_result(left_out);
     assert!(code == 1 && output.contains("not part of this link"), "{output}");
-    let files = terminal.ok("ls -A; stat -c '%U %a' f; cat .f.~1~ .f.~2~ f");
+    let files = terminal.run_ok("ls -A; stat -c '%U %a' f; cat .f.~1~ .f.~2~ f");
     assert_eq!(files, ".f.~1~\n.f.~2~\nf\ndaemon 640\n123");
 }
 
 #[test]
 fn an_upload_leaves_the_running_command_and_its_input_alone() {
     let mut terminal = Terminal::with_machines();
-    let reader = terminal.enter("read -r name; cat $name");
+    let reader = terminal.enter_line("read -r name; cat $name");
     assert_eq!(terminal.upload("f", b"content").0, 0);
-    terminal.enter("f");
-    assert_eq!(terminal.finish(reader), (0, "content".into()));
+    terminal.enter_line("f");
+    assert_eq!(terminal.wait_for_result(reader), (0, "content".into()));
 }
 
 #[test]
 fn an_upload_into_a_data_directory_reaches_the_member() {
     let mut terminal = Terminal::new(SessionOptions { members: 1, ..SessionOptions::default() });
-    terminal.ok("lab stop m1; cd /var/lib/etcd/m1.data/member/snap");
+    terminal.run_ok("lab stop m1; cd /var/lib/etcd/m1.data/member/snap");
     assert_eq!(terminal.upload("db", b"no database").0, 0);
     assert_ne!(terminal.run("cd; lab start m1; sleep 5; etcdctl get a").0, 0);
 }
@@ -156,7 +163,7 @@ fn an_upload_into_a_data_directory_reaches_the_member() {
 #[test]
 fn a_download_needs_permission_and_a_foreground_command() {
     let mut terminal = Terminal::with_machines();
-    terminal.ok("ssh node 'printf secret > key; lab download key'");
+    terminal.run_ok("ssh node 'printf secret > key; lab download key'");
     assert_eq!(terminal.downloads, [("key".to_string(), Bytes::from("secret"))]);
     for (line, error) in [
         ("ssh ann@node lab download /root/key", "/root/key: Permission denied"),

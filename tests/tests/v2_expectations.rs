@@ -6,7 +6,7 @@ use serde_json::Value;
 
 const COMMAND_US_MAX: u64 = 60_000_000;
 
-fn session() -> InProcess {
+fn start_session() -> InProcess {
     let options = SessionOptions { seed: 1, v2: true, ..SessionOptions::default() };
     let mut session = InProcess::new(Lab::new(options).expect("a session"));
     session.run_to_first_leader(60_000_000).expect("a leader");
@@ -20,14 +20,14 @@ fn exec(session: &mut InProcess, line: &str) -> (i32, String) {
     session.exec(line, until).unwrap_or_else(|| panic!("{line} does not end"))
 }
 
-fn command(argv: &Value) -> String {
+fn command_line(argv: &Value) -> String {
     let words = argv.as_array().expect("words").iter();
     let quoted = words.map(|word| format!("'{}'", word.as_str().expect("a word")));
     format!("ETCDCTL_API=2 etcdctl {}", quoted.collect::<Vec<_>>().join(" "))
 }
 
 /// Returns the mismatch, if any. Each expected text must be on a later line than the previous one.
-fn judge(step: &Value, code: i32, output: &str) -> Option<String> {
+fn find_mismatch(step: &Value, code: i32, output: &str) -> Option<String> {
     let mut lines = output.lines();
     let texts = step["expect_lines_in_order"].as_array().into_iter().flatten();
     for text in texts.chain(step.get("expect_substring")).chain(step.get("line_contains")) {
@@ -41,8 +41,8 @@ fn judge(step: &Value, code: i32, output: &str) -> Option<String> {
 }
 
 /// Runs one case and returns the number of steps and the mismatches.
-fn play(case: &Value) -> (usize, Vec<String>) {
-    let mut session = session();
+fn run_case(case: &Value) -> (usize, Vec<String>) {
+    let mut session = start_session();
     let mut wrong = Vec::new();
     let steps = case["steps"].as_array().expect("steps");
     for step in steps {
@@ -51,7 +51,7 @@ fn play(case: &Value) -> (usize, Vec<String>) {
             let ended = exec(&mut session, &line);
             (line, ended)
         } else if let Some(name) = step["as"].as_str() {
-            let line = format!("{} > {name} 2>&1 &", command(&step["spawn"]));
+            let line = format!("{} > {name} 2>&1 &", command_line(&step["spawn"]));
             exec(&mut session, &line);
             exec(&mut session, "sleep 0.5");
             continue;
@@ -60,11 +60,11 @@ fn play(case: &Value) -> (usize, Vec<String>) {
             let ended = exec(&mut session, &line);
             (line, ended)
         } else {
-            let line = command(&step["argv"]);
+            let line = command_line(&step["argv"]);
             let ended = exec(&mut session, &line);
             (line, ended)
         };
-        if let Some(why) = judge(step, code, &output) {
+        if let Some(why) = find_mismatch(step, code, &output) {
             wrong.push(format!("{}: {line}: {why} in\n{output}", case["src"]));
         }
     }
@@ -73,11 +73,13 @@ fn play(case: &Value) -> (usize, Vec<String>) {
 
 #[test]
 fn etcdctl_v2_meets_the_expectations_of_upstream_tests() {
-    let Some(text) = test_support::external("etcdctl/ctl_v2_expectations.jsonl") else { return };
+    let Some(text) = test_support::read_external("etcdctl/ctl_v2_expectations.jsonl") else {
+        return;
+    };
     let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let (mut cases, mut steps, mut wrong) = (0, 0, Vec::new());
     for case in rows.filter(|row| row.get("steps").is_some()) {
-        let (played, errors) = play(&case);
+        let (played, errors) = run_case(&case);
         cases += 1;
         steps += played;
         wrong.extend(errors);

@@ -10,9 +10,9 @@ use serde_json::Value;
 const COMMAND_US_MAX: u64 = 60_000_000;
 const PAGE_BYTES: i64 = 4_096;
 
-struct Play {
+struct CaseRunner {
     session: InProcess,
-    bound: BTreeMap<String, String>,
+    bindings: BTreeMap<String, String>,
     /// All members' endpoints for multi-member cases. Empty for etcdctl's default.
     endpoints: String,
 }
@@ -21,12 +21,12 @@ fn quote(word: &str) -> String {
     format!("'{}'", word.replace('\'', "'\\''"))
 }
 
-fn texts<'v>(value: &'v Value, key: &str) -> impl Iterator<Item = &'v str> {
+fn string_array<'v>(value: &'v Value, key: &str) -> impl Iterator<Item = &'v str> {
     value[key].as_array().into_iter().flatten().map(|text| text.as_str().expect("a text"))
 }
 
-impl Play {
-    fn new(case: &Value, profile: &str) -> Play {
+impl CaseRunner {
+    fn new(case: &Value, profile: &str) -> CaseRunner {
         let pages =
             case["cluster"]["quota_backend_bytes"].as_str().and_then(|t| t.split(' ').next());
         let options = SessionOptions {
@@ -42,7 +42,7 @@ impl Play {
         session.run_to_first_leader(60_000_000).expect("a leader");
         // etcd allows membership changes only after peers have been connected for five seconds.
         session.run_until(session.lab().now() + 7_000_000);
-        let mut play = Play { session, bound: BTreeMap::new(), endpoints: String::new() };
+        let mut play = CaseRunner { session, bindings: BTreeMap::new(), endpoints: String::new() };
         if asks_all {
             play.endpoints = "127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379".into();
         }
@@ -51,12 +51,12 @@ impl Play {
         let m1 = list.lines().find(|line| line.contains(" m1,")).map(id_of).expect("m1 is there");
         let (_, hash) = play.exec("etcdctl endpoint hashkv");
         let hash = hash.trim().rsplit(", ").next().unwrap_or_default().to_string();
-        play.bound.insert("HASH".into(), hash);
+        play.bindings.insert("HASH".into(), hash);
         let decimal = u64::from_str_radix(&m1, 16).expect("an id").to_string();
-        play.bound.insert("FIRST_MEMBER_HEX".into(), id_of(&list));
-        play.bound.insert("MEMBER_DECIMAL".into(), decimal);
+        play.bindings.insert("FIRST_MEMBER_HEX".into(), id_of(&list));
+        play.bindings.insert("MEMBER_DECIMAL".into(), decimal);
         for (name, port) in [("EP1", "2379"), ("EP2", "22379"), ("EP3", "32379")] {
-            play.bound.insert(name.into(), format!("127.0.0.1:{port}"));
+            play.bindings.insert(name.into(), format!("127.0.0.1:{port}"));
         }
         play
     }
@@ -66,27 +66,29 @@ impl Play {
         self.session.exec(line, until).unwrap_or_else(|| panic!("{line} does not end"))
     }
 
-    fn fill(&self, text: &str) -> String {
+    fn substitute_bindings(&self, text: &str) -> String {
         // Longer names first, because one may be a prefix of another.
-        self.bound
+        self.bindings
             .iter()
             .rev()
             .fold(text.to_string(), |text, (name, value)| text.replace(&format!("${name}"), value))
     }
 
-    fn command(&self, step: &Value, argv: &Value) -> String {
+    fn command_line(&self, step: &Value, argv: &Value) -> String {
         let mut words = vec!["etcdctl".to_string()];
         if let (Some(user), Some(password)) = (step["user"].as_str(), step["password"].as_str()) {
             words.push(quote(&format!("--user={user}:{password}")));
         }
         if let Some(endpoint) = step["endpoints"].as_str() {
             let name = if endpoint == "leader" { "LEADER" } else { "FOLLOWER" };
-            words.push(format!("--endpoints={}", self.bound[&format!("{name}_ENDPOINT")]));
+            words.push(format!("--endpoints={}", self.bindings[&format!("{name}_ENDPOINT")]));
         } else if !self.endpoints.is_empty() {
             words.push(format!("--endpoints={}", self.endpoints));
         }
         let args = argv.as_array().expect("words").iter();
-        words.extend(args.map(|word| quote(&self.fill(word.as_str().expect("a word")))));
+        words.extend(
+            args.map(|word| quote(&self.substitute_bindings(word.as_str().expect("a word")))),
+        );
         let mut line = words.join(" ");
         if step["interrupt_after_match"].as_bool() == Some(true) {
             line = format!("timeout 2 {line}");
@@ -94,8 +96,9 @@ impl Play {
         for (name, value) in step["env"].as_object().into_iter().flatten() {
             line = format!("{name}={} {line}", quote(value.as_str().expect("a text")));
         }
-        let typed: Vec<String> =
-            texts(step, "stdin_lines").map(|line| quote(&self.fill(line))).collect();
+        let typed: Vec<String> = string_array(step, "stdin_lines")
+            .map(|line| quote(&self.substitute_bindings(line)))
+            .collect();
         match typed.is_empty() {
             true => line,
             false => format!("printf '%s\\n' {} | {line}", typed.join(" ")),
@@ -103,7 +106,7 @@ impl Play {
     }
 
     /// Binds the endpoints and ids of the leader and of one follower.
-    fn look_for_leader(&mut self) {
+    fn bind_leader(&mut self) {
         let (_, out) = self.exec("etcdctl endpoint status --cluster");
         for line in out.lines() {
             let cells: Vec<&str> = line.split(", ").collect();
@@ -111,14 +114,14 @@ impl Play {
             let (id, name) =
                 (cells[1].to_string(), if cells[4] == "true" { "LEADER" } else { "FOLLOWER" });
             if name == "FOLLOWER" {
-                self.bound.insert("TRANSFEREE_HEX".into(), id.clone());
+                self.bindings.insert("TRANSFEREE_HEX".into(), id.clone());
             }
-            self.bound.insert(format!("{name}_ENDPOINT"), endpoint);
-            self.bound.insert(format!("{name}_HEX"), id);
+            self.bindings.insert(format!("{name}_ENDPOINT"), endpoint);
+            self.bindings.insert(format!("{name}_HEX"), id);
         }
     }
 
-    fn bind(&mut self, step: &Value, output: &str) {
+    fn bind_from_output(&mut self, step: &Value, output: &str) {
         for (name, pattern) in step["bind_regex"].as_object().into_iter().flatten() {
             // Every pattern captures a hexadecimal number between two literals.
             let pattern = pattern.as_str().expect("a pattern").trim_start_matches('^');
@@ -129,21 +132,23 @@ impl Play {
                 let end = rest.find(|c: char| !c.is_ascii_hexdigit()).unwrap_or(rest.len());
                 rest[end..].starts_with(after).then(|| rest[..end].to_string())
             });
-            self.bound.insert(name.clone(), found.expect("something to bind"));
+            self.bindings.insert(name.clone(), found.expect("something to bind"));
         }
     }
 
     /// Returns the mismatch, if any. Each expected text must be on a later line than the previous
     /// one.
-    fn judge(&self, step: &Value, code: i32, output: &str) -> Option<String> {
+    fn find_mismatch(&self, step: &Value, code: i32, output: &str) -> Option<String> {
         let mut lines = output.lines();
-        for text in texts(step, "expect_lines_in_order").chain(step["expect_substring"].as_str()) {
-            let text = self.fill(text);
+        for text in
+            string_array(step, "expect_lines_in_order").chain(step["expect_substring"].as_str())
+        {
+            let text = self.substitute_bindings(text);
             if !lines.any(|line| line.contains(&text)) {
                 return Some(format!("no line with {text:?}"));
             }
         }
-        for text in texts(step, "also_contains").map(|text| self.fill(text)) {
+        for text in string_array(step, "also_contains").map(|text| self.substitute_bindings(text)) {
             if !output.contains(&text) {
                 return Some(format!("no {text:?}"));
             }
@@ -162,14 +167,15 @@ impl Play {
         }
         let fails = step["exit_nonzero"].as_bool().unwrap_or(false);
         // etcd's tests check the error message but not the exit status.
-        if !fails && texts(step, "expect_lines_in_order").any(|text| text.contains("Error")) {
+        if !fails && string_array(step, "expect_lines_in_order").any(|text| text.contains("Error"))
+        {
             return None;
         }
         (fails != (code != 0)).then(|| format!("status {code}"))
     }
 
     /// Runs one step. The error describes the mismatch.
-    fn step(&mut self, step: &Value) -> Result<(), String> {
+    fn run_step(&mut self, step: &Value) -> Result<(), String> {
         if let Some(s) = step["advance_seconds"].as_u64() {
             self.exec(&format!("sleep {s}"));
             return Ok(());
@@ -198,23 +204,23 @@ impl Play {
             return if code == 0 { Ok(()) } else { Err(format!("{line}: {out}")) };
         }
         if let Some(name) = step["as"].as_str() {
-            let line = self.command(step, &step["spawn"]);
+            let line = self.command_line(step, &step["spawn"]);
             self.exec(&format!("{line} > {name} 2>&1 & {name}=$!"));
-            return self.look_at(step, name);
+            return self.check_background_output(step, name);
         }
         if let Some(name) = step["expect"].as_str() {
-            return self.look_at(step, name);
+            return self.check_background_output(step, name);
         }
         if step["endpoints"].is_string() {
-            self.look_for_leader();
+            self.bind_leader();
         }
         if step["argv"].to_string().contains("$CURRENT_REV") {
             let (_, json) = self.exec("etcdctl get x -w json | jq .header.revision");
-            self.bound.insert("CURRENT_REV".into(), json.trim().to_string());
+            self.bindings.insert("CURRENT_REV".into(), json.trim().to_string());
         }
-        let line = self.command(step, &step["argv"]);
+        let line = self.command_line(step, &step["argv"]);
         let (code, output) = self.exec(&line);
-        self.bind(step, &output);
+        self.bind_from_output(step, &output);
         let wrong = match step["expect_json"]["revision"].as_i64() {
             Some(revision) => {
                 let json: Value = {
@@ -225,34 +231,36 @@ impl Play {
                 let right = json["revision"] == revision && json["totalKey"].as_u64() >= keys;
                 (!right).then(|| "other figures".to_string())
             }
-            None => self.judge(step, code, &output),
+            None => self.find_mismatch(step, code, &output),
         };
         wrong.map_or(Ok(()), |why| Err(format!("{line}: {why} in\n{output}")))
     }
 
     /// Checks the current output of a background command.
-    fn look_at(&mut self, step: &Value, name: &str) -> Result<(), String> {
-        let (_, said) = self.exec(&format!("sleep 1; cat {name}"));
-        let first = said.lines().next().unwrap_or_default().to_string();
+    fn check_background_output(&mut self, step: &Value, name: &str) -> Result<(), String> {
+        let (_, output) = self.exec(&format!("sleep 1; cat {name}"));
+        let first = output.lines().next().unwrap_or_default().to_string();
         let prefix = step["first_line_prefix"].as_str().unwrap_or_default();
         let other =
             step["different_from"].as_str().map(|other| self.exec(&format!("head -1 {other}")).1);
         let blocks = step["blocks"].as_bool() == Some(true);
         let right = match blocks {
-            true => said.is_empty(),
+            true => output.is_empty(),
             false => {
                 first.starts_with(prefix)
                     && !first.is_empty()
                     && other.is_none_or(|o| o.trim() != first)
             }
         };
-        if right { Ok(()) } else { Err(format!("{name} has said {said:?}")) }
+        if right { Ok(()) } else { Err(format!("{name} has said {output:?}")) }
     }
 }
 
 #[test]
 fn etcdctl_v3_meets_the_expectations_of_upstream_tests() {
-    let Some(text) = test_support::external("etcdctl/ctl_v3_expectations.jsonl") else { return };
+    let Some(text) = test_support::read_external("etcdctl/ctl_v3_expectations.jsonl") else {
+        return;
+    };
     let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let rows: Vec<Value> = rows.filter(|row| row.get("steps").is_some()).collect();
     let mut wrong = Vec::new();
@@ -265,15 +273,15 @@ fn etcdctl_v3_meets_the_expectations_of_upstream_tests() {
                 continue;
             }
             cases += 1;
-            let mut play = Play::new(case, profile);
+            let mut play = CaseRunner::new(case, profile);
             for step in case["steps"].as_array().expect("steps") {
                 steps += 1;
                 // This row combines three etcd tests that use the same peer URL, so each needs a
                 // fresh cluster.
                 if case["name"] == "member list/add/update/remove" {
-                    play = Play::new(case, profile);
+                    play = CaseRunner::new(case, profile);
                 }
-                if let Err(why) = play.step(step) {
+                if let Err(why) = play.run_step(step) {
                     wrong.push(format!("{profile} {}: {why}", case["name"]));
                     // The remaining steps depend on this one.
                     break;

@@ -4,13 +4,15 @@
 
 use std::collections::BTreeSet;
 
-use etcd_lab_tests::browser::{Key, Lab, TypingData};
-use etcd_lab_tests::person::{blocks, enter, enter_ok, leader, member, wait_for_status};
+use etcd_lab_tests::browser::{Key, LabPage, TypingData};
+use etcd_lab_tests::user::{
+    console_blocks, enter_line, enter_ok, member_selector, wait_for_leader, wait_for_status,
+};
 use serde_json::{Value, json};
 
 /// Lists visible or accessible text outside the pseudo-locale's brackets. Ignores elements marked
 /// with `translate="no"` or `lang`: commands, names, values, lessons, drills and the lab's output.
-const ENGLISH: &str = r#"
+const UNTRANSLATED_SCRIPT: &str = r#"
     const outside = (text) => {
         for (let before = ''; before !== text;) {
             before = text;
@@ -54,7 +56,7 @@ const ENGLISH: &str = r#"
 "#;
 
 /// Lists text that overflows the page or a non-scrolling container, and overlapping controls.
-const CUT_OFF: &str = r#"
+const OVERFLOW_SCRIPT: &str = r#"
     const found = [];
     if (document.documentElement.scrollWidth > innerWidth) found.push('the page scrolls sideways');
     const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
@@ -105,19 +107,19 @@ const CUT_OFF: &str = r#"
 "#;
 
 /// Collects the problems on the page, each labelled with the state in which it was found.
-struct Looking<'l> {
-    lab: &'l Lab,
-    found: BTreeSet<String>,
+struct PageAudit<'l> {
+    lab: &'l LabPage,
+    problems: BTreeSet<String>,
     is_phone: bool,
 }
 
-impl Looking<'_> {
-    fn list(&self, script: &str) -> Vec<String> {
+impl PageAudit<'_> {
+    fn eval_list(&self, script: &str) -> Vec<String> {
         serde_json::from_value(self.lab.eval(script)).expect("a list of texts")
     }
 
     /// Checks the current state of the page. On a phone, checks every pane.
-    fn look(&mut self, when: &str) {
+    fn check_page(&mut self, when: &str) {
         let tabs = if self.is_phone { self.lab.count("nav.tabs button") } else { 1 };
         for tab in 1..=tabs {
             if self.is_phone {
@@ -125,168 +127,168 @@ impl Looking<'_> {
                     format!("document.querySelectorAll('nav.tabs button')[{}].click()", tab - 1);
                 self.lab.eval(&press);
                 let is_shown = format!("nav.tabs button:nth-child({tab})[aria-current]");
-                self.lab.until("the pane", || self.lab.count(&is_shown) == 1);
+                self.lab.wait_until("the pane", || self.lab.count(&is_shown) == 1);
             }
-            self.look_here(when);
+            self.check_pane(when);
         }
     }
 
-    fn look_here(&mut self, when: &str) {
-        let mut found = self.list(ENGLISH);
+    fn check_pane(&mut self, when: &str) {
+        let mut found = self.eval_list(UNTRANSLATED_SCRIPT);
         if self.is_phone {
-            found.extend(self.list(CUT_OFF));
+            found.extend(self.eval_list(OVERFLOW_SCRIPT));
         }
-        self.found.extend(found.into_iter().map(|text| format!("{when}: {text}")));
+        self.problems.extend(found.into_iter().map(|text| format!("{when}: {text}")));
     }
 
     fn click(&self, testid: &str) {
         self.lab.eval(&format!("document.querySelector('[data-testid={testid}]').click()"));
     }
 
-    fn wait(&self, css: &str) {
-        self.lab.until(css, || self.lab.count(css) > 0);
+    fn wait_for_element(&self, css: &str) {
+        self.lab.wait_until(css, || self.lab.count(css) > 0);
     }
 }
 
 /// Visits every state of the page.
-fn walk(looking: &mut Looking) {
-    let lab = looking.lab;
+fn audit_all_states(audit: &mut PageAudit) {
+    let lab = audit.lab;
     lab.open("?seed=1&members=nine&v2=yes&language=en-XA");
-    looking.look("fresh");
-    in_use(looking);
-    keys(looking);
-    dialogs(looking);
+    audit.check_page("fresh");
+    audit_in_use(audit);
+    audit_key_panel(audit);
+    audit_dialogs(audit);
     lab.open("?lesson=v1&language=en-XA");
-    looking.wait("[data-testid=lesson-goals] li");
+    audit.wait_for_element("[data-testid=lesson-goals] li");
     for _ in 0..2 {
-        looking.click("lesson-hint");
+        audit.click("lesson-hint");
     }
-    looking.look("lesson");
-    looking.click("predict-option");
+    audit.check_page("lesson");
+    audit.click("predict-option");
     lab.exec_api("etcdctl put name Alice");
-    looking.wait("[data-passed=true] [data-testid=lesson-next]");
-    looking.look("step passed");
+    audit.wait_for_element("[data-passed=true] [data-testid=lesson-next]");
+    audit.check_page("step passed");
     lab.open("?lesson=v1&step=end&language=en-XA");
-    looking.wait("[data-testid=quiz-option]");
+    audit.wait_for_element("[data-testid=quiz-option]");
     lab.eval(
         "document.querySelectorAll('.options li:first-child button').forEach((b) => b.click())",
     );
-    looking.wait("[data-testid=quiz-result]:not([hidden])");
-    looking.look("quiz");
-    looking.click("lesson-leave");
-    looking.wait("[data-testid=catalogue] li");
-    looking.look("catalogue");
+    audit.wait_for_element("[data-testid=quiz-result]:not([hidden])");
+    audit.check_page("quiz");
+    audit.click("lesson-leave");
+    audit.wait_for_element("[data-testid=catalogue] li");
+    audit.check_page("catalogue");
     lab.open("?drill=put-value&seed=77&language=en-XA");
-    looking.wait("[data-testid=drill-goals] li");
-    looking.click("drill-hint");
-    looking.wait("[data-testid=drill-solution]:not(:disabled)");
-    looking.click("drill-solution");
-    looking.look("drill");
+    audit.wait_for_element("[data-testid=drill-goals] li");
+    audit.click("drill-hint");
+    audit.wait_for_element("[data-testid=drill-solution]:not(:disabled)");
+    audit.click("drill-solution");
+    audit.check_page("drill");
     lab.open("?seed=1&language=en-XA");
-    looking.click("drills-button");
-    looking.wait("[data-testid=drill-next]");
-    looking.look("drills");
+    audit.click("drills-button");
+    audit.wait_for_element("[data-testid=drill-next]");
+    audit.check_page("drills");
     lab.eval("etcdlabBoot.onfailure('\u{27e6}told\u{27e7}')");
-    looking.wait("[data-testid=fatal]");
-    looking.look("the end");
+    audit.wait_for_element("[data-testid=fatal]");
+    audit.check_page("the end");
 }
 
-fn in_use(looking: &mut Looking) {
-    let lab = looking.lab;
+fn audit_in_use(audit: &mut PageAudit) {
+    let lab = audit.lab;
     lab.exec_api("etcdctl put name Alice");
     lab.exec_api("etcdctl gte name");
     lab.exec_api("for n in $(seq 40); do echo $n; done");
-    let first = leader(lab);
+    let first = wait_for_leader(lab);
     lab.act(json!({"kind": "cut", "groups": [["m1"], ["m2"]]}));
     lab.act(json!({"kind": "kill", "member": first}));
     wait_for_status(lab, &first, "stopped");
-    looking.look("in use");
+    audit.check_page("in use");
     lab.act(json!({"kind": "hold"}));
     lab.eval(&format!(
         "document.querySelector({}).dispatchEvent(new MouseEvent('click', {{bubbles: true}}))",
-        json!(member(&first))
+        json!(member_selector(&first))
     ));
-    looking.wait(".inspector .one");
-    looking.look("a member");
+    audit.wait_for_element(".inspector .one");
+    audit.check_page("a member");
     lab.act(json!({"kind": "play"}));
     lab.act(json!({"kind": "start", "member": first}));
     lab.act(json!({"kind": "heal"}));
-    leader(lab);
+    wait_for_leader(lab);
 }
 
-fn keys(looking: &mut Looking) {
-    let lab = looking.lab;
+fn audit_key_panel(audit: &mut PageAudit) {
+    let lab = audit.lab;
     lab.exec_api("etcdctl put /registry/minions/n1 x; etcdctl put /registry/leases/a/b y");
-    looking.click("side-keys");
-    looking.wait("[data-testid=keys-grid] [data-key=name]");
-    looking.look_here("keys");
-    looking.click("keys-sorted");
+    audit.click("side-keys");
+    audit.wait_for_element("[data-testid=keys-grid] [data-key=name]");
+    audit.check_pane("keys");
+    audit.click("keys-sorted");
     lab.eval("document.querySelector('[data-testid=keys-grid] [data-key=name]').click()");
-    looking.wait("[data-testid=key-value]");
-    looking.look_here("one key");
+    audit.wait_for_element("[data-testid=key-value]");
+    audit.check_pane("one key");
     lab.type_keys(Key::Escape);
-    looking.click("side-metrics");
-    looking.wait("[data-testid=chart] svg text");
-    looking.click("alerts-all");
-    looking.wait("[data-testid=alert][data-state=not-evaluated]");
-    looking.look_here("metrics");
-    looking.click("side-members");
+    audit.click("side-metrics");
+    audit.wait_for_element("[data-testid=chart] svg text");
+    audit.click("alerts-all");
+    audit.wait_for_element("[data-testid=alert][data-state=not-evaluated]");
+    audit.check_pane("metrics");
+    audit.click("side-members");
 }
 
-fn dialogs(looking: &mut Looking) {
-    let lab = looking.lab;
+fn audit_dialogs(audit: &mut PageAudit) {
+    let lab = audit.lab;
     let close = "document.querySelector('dialog[open] .title-row button').click()";
-    for (name, open, there) in [
+    for (name, open, selector) in [
         ("help", "[data-testid=help-button]", "dialog[open] .legend li"),
         ("cheat sheet", "[data-testid=cheats-button]", "[data-testid=cheats] tr"),
         ("what is real", "[data-testid=honest-button]", "dialog[open] [data-testid=measure]"),
     ] {
         lab.eval(&format!("document.querySelector({}).click()", json!(open)));
-        looking.wait(there);
-        looking.look_here(name);
+        audit.wait_for_element(selector);
+        audit.check_pane(name);
         lab.eval(close);
-        lab.until("the dialog to close", || lab.count("dialog[open]") == 0);
+        lab.wait_until("the dialog to close", || lab.count("dialog[open]") == 0);
     }
     // On a phone, the console pane appears with the next render and can only then take the focus.
-    looking.click("console-input");
+    audit.click("console-input");
     lab.eval("document.querySelector('[data-testid=console-input]').focus()");
-    looking.wait("[data-testid=console-input]:focus");
+    audit.wait_for_element("[data-testid=console-input]:focus");
     lab.type_keys(TypingData::from("etcdctl member ") + Key::Tab + Key::Tab);
-    looking.wait("[data-testid=completions] [role=option]");
-    looking.look_here("completions");
+    audit.wait_for_element("[data-testid=completions] [role=option]");
+    audit.check_pane("completions");
     lab.type_keys(Key::Escape);
-    lab.chord(Key::Control, "u");
+    lab.press_chord(Key::Control, "u");
     lab.type_keys(TypingData::from("vi notes.txt") + Key::Enter);
-    looking.wait("[data-testid=editor][open]");
-    looking.look_here("vi");
-    looking.click("editor-plain");
+    audit.wait_for_element("[data-testid=editor][open]");
+    audit.check_pane("vi");
+    audit.click("editor-plain");
     lab.type_keys("x");
     lab.type_keys(Key::Escape);
-    looking.wait(".ask:not(:empty)");
-    looking.look_here("editor");
-    looking.click("editor-close");
+    audit.wait_for_element(".ask:not(:empty)");
+    audit.check_pane("editor");
+    audit.click("editor-close");
 }
 
 #[test]
 fn every_text_is_translated_and_fits_on_a_phone() {
-    let Some(lab) = Lab::start() else { return };
-    let mut looking = Looking { lab: &lab, found: BTreeSet::new(), is_phone: false };
-    walk(&mut looking);
+    let Some(lab) = LabPage::start() else { return };
+    let mut audit = PageAudit { lab: &lab, problems: BTreeSet::new(), is_phone: false };
+    audit_all_states(&mut audit);
     lab.resize(390, 844);
-    looking.is_phone = true;
-    walk(&mut looking);
-    let found: Vec<String> = looking.found.into_iter().collect();
+    audit.is_phone = true;
+    audit_all_states(&mut audit);
+    let found: Vec<String> = audit.problems.into_iter().collect();
     assert!(found.is_empty(), "{} texts:\n{}", found.len(), found.join("\n"));
 }
 
 #[test]
 fn an_injected_untranslated_text_is_found() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.resize(390, 844);
     lab.open("?seed=1&language=en-XA");
-    let mut looking = Looking { lab: &lab, found: BTreeSet::new(), is_phone: true };
-    looking.look_here("before");
-    assert_eq!(looking.found, BTreeSet::new());
+    let mut audit = PageAudit { lab: &lab, problems: BTreeSet::new(), is_phone: true };
+    audit.check_pane("before");
+    assert_eq!(audit.problems, BTreeSet::new());
     lab.eval(
         "const planted = document.createElement('p');
          planted.textContent = 'Planted words';
@@ -296,64 +298,71 @@ fn an_injected_untranslated_text_is_found() {
          wide.textContent = '\u{27e6}' + 'õ'.repeat(90) + '\u{27e7}';
          document.querySelector('.banner').append(wide);",
     );
-    looking.look_here("after");
-    let found: Vec<&str> = looking.found.iter().map(String::as_str).collect();
+    audit.check_pane("after");
+    let found: Vec<&str> = audit.problems.iter().map(String::as_str).collect();
     assert!(found.contains(&"after: Planted words"), "{found:?}");
     assert!(found.contains(&"after: title: Planted title"), "{found:?}");
     assert!(found.iter().any(|text| text.starts_with("after: cut off: \u{27e6}õ")), "{found:?}");
 }
 
 /// Selects a language in the header.
-fn choose(lab: &Lab, code: &str) {
+fn select_language(lab: &LabPage, code: &str) {
     lab.eval(&format!(
         "const list = document.querySelector('[data-testid=language]');
          list.value = {};
          list.dispatchEvent(new Event('change', {{bubbles: true}}));",
         json!(code)
     ));
-    lab.until(code, || spoken(lab) == json!(code));
+    lab.wait_until(code, || page_language(lab) == json!(code));
 }
 
-fn spoken(lab: &Lab) -> Value {
+fn page_language(lab: &LabPage) -> Value {
     lab.eval("return document.documentElement.lang")
 }
 
 #[test]
 fn the_chosen_language_applies_to_page_and_lessons_and_keeps_the_state() {
-    let Some(lab) = Lab::start() else { return };
+    let Some(lab) = LabPage::start() else { return };
     lab.open("?seed=1");
-    assert_eq!(spoken(&lab), json!("en"));
-    assert!(!lab.asked().iter().any(|file| file.starts_with("words/")), "English is there already");
+    assert_eq!(page_language(&lab), json!("en"));
+    assert!(
+        !lab.requested_files().iter().any(|file| file.starts_with("words/")),
+        "English is there already"
+    );
     enter_ok(&lab, "etcdctl put name Alice");
-    choose(&lab, "de");
+    select_language(&lab, "de");
     let button = "[data-testid=lessons-button]";
-    lab.until("German", || lab.text(button) == "Lektionen");
+    lab.wait_until("German", || lab.text(button) == "Lektionen");
     lab.click("[data-testid=side-members]");
-    lab.until("a German table", || lab.text("[data-testid=member-table]").contains("Rolle"));
+    lab.wait_until("a German table", || lab.text("[data-testid=member-table]").contains("Rolle"));
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n");
     assert_eq!(lab.state()["members"][0]["status"], json!("running"), "the API stays as it is");
     // The choice persists on the next visit and applies to a translated lesson.
     lab.open("?lesson=v1&step=get");
     let title = "[data-testid=lesson-title]";
-    lab.until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);
+    lab.wait_until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);
     assert_eq!(
         (lab.text(button).as_str(), lab.text(title).as_str()),
         ("Lektionen", "Den Wert lesen")
     );
     enter_ok(&lab, "etcdctl get name");
-    lab.until("the pass", || lab.count("[data-passed=true]") == 1);
-    let before = blocks(&lab);
-    choose(&lab, "en");
-    lab.until("English", || lab.text(title) == "Read it back");
-    assert_eq!((blocks(&lab), lab.count("[data-passed=true]")), (before, 1), "the step goes on");
+    lab.wait_until("the pass", || lab.count("[data-passed=true]") == 1);
+    let before = console_blocks(&lab);
+    select_language(&lab, "en");
+    lab.wait_until("English", || lab.text(title) == "Read it back");
+    assert_eq!(
+        (console_blocks(&lab), lab.count("[data-passed=true]")),
+        (before, 1),
+        "the step goes on"
+    );
     // A language in the URL applies until the user selects another.
     lab.open("?seed=2&language=de");
-    lab.until("German", || lab.text(button) == "Lektionen");
+    lab.wait_until("German", || lab.text(button) == "Lektionen");
     let link = lab.eval("return etcdlab.link()");
     assert!(link.as_str().is_some_and(|link| link.ends_with("&language=de")), "{link}");
-    choose(&lab, "en");
+    select_language(&lab, "en");
     let link = lab.eval("return etcdlab.link()");
     assert!(link.as_str().is_some_and(|link| !link.contains("language")), "{link}");
-    assert_eq!(enter(&lab, "etcdctl get name").0, 0);
+    assert_eq!(enter_line(&lab, "etcdctl get name").0, 0);
     lab.assert_clean();
 }

@@ -1,15 +1,15 @@
 //! `window.etcdlab`: the page API, as `docs/page-api.md` documents it.
 
-use crate::branches::label;
-use crate::lab::Lab;
-use crate::measure::Load;
-use crate::promise::{Deferred, refused};
+use crate::benchmark::Load;
+use crate::branches::branch_label;
+use crate::controller::Controller;
+use crate::promise::{Deferred, rejected_promise};
 use crate::setup::Input;
 use crate::state::{HOST, State};
 use frame::session::CheckpointReport;
 use frame::{
-    Action, Kind, LoadKind, Measurement, MemberView, SPEED_PPM_MAX, SPEED_PPM_MIN, Speed, StepWhat,
-    WorkerReport,
+    Action, LoadKind, Measurement, MemberView, ProcessAction, SPEED_PPM_MAX, SPEED_PPM_MIN, Speed,
+    StepTarget, WorkerReport,
 };
 use js_sys::{Array, Object, Promise, Reflect};
 use std::rc::Rc;
@@ -20,18 +20,18 @@ use wasm_bindgen::closure::{Closure, WasmClosure};
 const VERSION: u32 = 1;
 
 /// Installs the API as `window.etcdlab`.
-pub(crate) fn install(lab: &Rc<Lab>) {
+pub(crate) fn install(lab: &Rc<Controller>) {
     let api = Object::new();
-    set(&api, "version", VERSION);
-    set(&api, "ready", &lab.ready.promise);
+    set_property(&api, "version", VERSION);
+    set_property(&api, "ready", &lab.ready.promise);
     let this = Rc::clone(lab);
-    method::<dyn Fn(JsValue, JsValue) -> Promise>(
+    define_method::<dyn Fn(JsValue, JsValue) -> Promise>(
         &api,
         "exec",
         Closure::new(move |line: JsValue, options: JsValue| exec(&this, &line, &options)),
     );
     let this = Rc::clone(lab);
-    method::<dyn Fn(JsValue)>(
+    define_method::<dyn Fn(JsValue)>(
         &api,
         "interrupt",
         Closure::new(move |host: JsValue| {
@@ -39,60 +39,70 @@ pub(crate) fn install(lab: &Rc<Lab>) {
         }),
     );
     let this = Rc::clone(lab);
-    method::<dyn Fn() -> JsValue>(&api, "state", Closure::new(move || state(&this.state())));
+    define_method::<dyn Fn() -> JsValue>(
+        &api,
+        "state",
+        Closure::new(move || state_to_js(&this.state())),
+    );
     let this = Rc::clone(lab);
-    method::<dyn Fn(JsValue) -> Promise>(
+    define_method::<dyn Fn(JsValue) -> Promise>(
         &api,
         "act",
         Closure::new(move |action: JsValue| {
-            act(&this, &action).map_or_else(|text| refused(&text), |deferred| deferred.promise)
+            perform_action(&this, &action)
+                .map_or_else(|text| rejected_promise(&text), |deferred| deferred.promise)
         }),
     );
     let this = Rc::clone(lab);
-    let link = move |options: JsValue| match get(&options, "moment").is_truthy() {
+    let link = move |options: JsValue| match get_property(&options, "moment").is_truthy() {
         true => this.link_to_moment(),
-        false => this.link(),
+        false => this.session_url(),
     };
-    method::<dyn Fn(JsValue) -> String>(&api, "link", Closure::new(link));
+    define_method::<dyn Fn(JsValue) -> String>(&api, "link", Closure::new(link));
     let this = Rc::clone(lab);
-    method::<dyn Fn() -> Promise>(
+    define_method::<dyn Fn() -> Promise>(
         &api,
         "traceHash",
         Closure::new(move || this.trace_hash().promise),
     );
     let this = Rc::clone(lab);
-    method::<dyn Fn() -> Promise>(&api, "workers", Closure::new(move || this.workers().promise));
+    define_method::<dyn Fn() -> Promise>(
+        &api,
+        "workers",
+        Closure::new(move || this.request_worker_reports().promise),
+    );
     let this = Rc::clone(lab);
-    let checkpoints = Closure::new(move || this.checkpoints().promise);
-    method::<dyn Fn() -> Promise>(&api, "checkpoints", checkpoints);
+    let checkpoints = Closure::new(move || this.request_checkpoints().promise);
+    define_method::<dyn Fn() -> Promise>(&api, "checkpoints", checkpoints);
     let this = Rc::clone(lab);
-    method::<dyn Fn(JsValue) -> Promise>(
+    define_method::<dyn Fn(JsValue) -> Promise>(
         &api,
         "measure",
         Closure::new(move |options: JsValue| {
-            let given = |name: &str, default: u32, least: u32, most: u32| {
-                number(&options, name).map_or(default, |number| number as u32).clamp(least, most)
+            let given = |name: &str, default: u32, min: u32, max: u32| {
+                get_number(&options, name).map_or(default, |number| number as u32).clamp(min, max)
             };
-            let usual = Load::default();
-            let word = word(&options, "load").unwrap_or_else(|| usual.kind.as_str().into());
+            let defaults = Load::default();
+            let word =
+                get_string(&options, "load").unwrap_or_else(|| defaults.kind.as_str().into());
             let Some(kind) = LoadKind::parse(&word) else {
-                return refused(&format!("unknown load '{word}'"));
+                return rejected_promise(&format!("unknown load '{word}'"));
             };
             let load = Load {
                 kind,
-                warm_ms: given("warmMs", usual.warm_ms, 0, 60_000),
-                wall_ms: given("wallMs", usual.wall_ms, 1, 60_000),
-                in_flight: given("inFlight", usual.in_flight, 1, 65_536),
+                warm_ms: given("warmMs", defaults.warm_ms, 0, 60_000),
+                wall_ms: given("wallMs", defaults.wall_ms, 1, 60_000),
+                in_flight: given("inFlight", defaults.in_flight, 1, 65_536),
             };
-            this.measure(load).promise
+            this.run_benchmark(load).promise
         }),
     );
     let this = Rc::clone(lab);
-    method::<dyn Fn(JsValue) -> Promise>(
+    define_method::<dyn Fn(JsValue) -> Promise>(
         &api,
         "measureBarrier",
         Closure::new(move |options: JsValue| {
-            let rounds = number(&options, "rounds").unwrap_or(1000.0).clamp(1.0, 100_000.0);
+            let rounds = get_number(&options, "rounds").unwrap_or(1000.0).clamp(1.0, 100_000.0);
             this.measure_barrier(rounds as u32).promise
         }),
     );
@@ -101,134 +111,138 @@ pub(crate) fn install(lab: &Rc<Lab>) {
 
 /// Makes `ready` wait for a session that replaces the first one.
 pub(crate) fn set_ready(promise: &Promise) {
-    set(&get(&js_sys::global(), "etcdlab").into(), "ready", promise);
+    set_property(&get_property(&js_sys::global(), "etcdlab").into(), "ready", promise);
 }
 
-fn method<T: WasmClosure + ?Sized>(api: &Object, name: &str, closure: Closure<T>) {
+fn define_method<T: WasmClosure + ?Sized>(api: &Object, name: &str, closure: Closure<T>) {
     // The API lives as long as the page.
-    set(api, name, closure.into_js_value());
+    set_property(api, name, closure.into_js_value());
 }
 
-fn set(object: &Object, name: &str, value: impl Into<JsValue>) {
+fn set_property(object: &Object, name: &str, value: impl Into<JsValue>) {
     // Setting a property of a plain object does not fail.
     let _ = Reflect::set(object, &name.into(), &value.into());
 }
 
-fn exec(lab: &Rc<Lab>, line: &JsValue, options: &JsValue) -> Promise {
+fn exec(lab: &Rc<Controller>, line: &JsValue, options: &JsValue) -> Promise {
     let Some(line) = line.as_string() else {
-        return refused("exec needs a line as its first argument");
+        return rejected_promise("exec needs a line as its first argument");
     };
-    let host = word(options, "host").unwrap_or_else(|| HOST.into());
+    let host = get_string(options, "host").unwrap_or_else(|| HOST.into());
     // A machine's first console is named after the machine, without a number.
-    let console = options_number(options, "console").filter(|console| *console > 0);
+    let console = number_option(options, "console").filter(|console| *console > 0);
     let host = console.map_or(host.clone(), |console| format!("{host}:{console}"));
-    lab.submit(Input::Line { host, line }).promise
+    lab.submit_input(Input::Line { host, line }).promise
 }
 
-fn act(lab: &Rc<Lab>, action: &JsValue) -> Result<Deferred, String> {
-    match word(action, "kind").as_deref() {
+fn perform_action(lab: &Rc<Controller>, action: &JsValue) -> Result<Deferred, String> {
+    match get_string(action, "kind").as_deref() {
         Some("seek") => seek(lab, action),
         Some("load") => {
-            let text = word(action, "text").ok_or("load needs text: a link or a session file")?;
+            let text =
+                get_string(action, "text").ok_or("load needs text: a link or a session file")?;
             Ok(lab.open_session(crate::share::Source::Api(text), None))
         }
-        Some("step") if get(action, "back").is_truthy() => {
-            let what = step(word(action, "what").as_deref())?;
-            Ok(lab.submit(Input::StepBack { what, is_by_user: false }))
+        Some("step") if get_property(action, "back").is_truthy() => {
+            let step_kind = parse_step_kind(get_string(action, "what").as_deref())?;
+            Ok(lab.submit_input(Input::StepBack { step_kind, is_by_user: false }))
         }
-        _ => Ok(lab.submit(Input::Action(read_action(action)?))),
+        _ => Ok(lab.submit_input(Input::Action(parse_action(action)?))),
     }
 }
 
-fn seek(lab: &Rc<Lab>, action: &JsValue) -> Result<Deferred, String> {
-    let time_ms = number(action, "time_ms").filter(|time_ms| *time_ms >= 0.0);
+fn seek(lab: &Rc<Controller>, action: &JsValue) -> Result<Deferred, String> {
+    let time_ms = get_number(action, "time_ms").filter(|time_ms| *time_ms >= 0.0);
     let time_ms = time_ms.ok_or("seek needs time_ms, a number of milliseconds")?;
     let count = lab.state().branches.all.len();
     let named = |name: String| {
         let found =
-            (0..count).find(|branch| [branch_name(*branch), label(*branch)].contains(&name));
+            (0..count).find(|branch| [branch_name(*branch), branch_label(*branch)].contains(&name));
         found.ok_or(format!("no branch named '{name}'"))
     };
-    let branch = word(action, "branch").map(named).transpose()?;
-    Ok(lab.submit(Input::Seek { branch, time_us: (time_ms.ceil() as u64).saturating_mul(1000) }))
+    let branch = get_string(action, "branch").map(named).transpose()?;
+    Ok(lab.submit_input(Input::Seek {
+        branch,
+        time_us: (time_ms.ceil() as u64).saturating_mul(1000),
+    }))
 }
 
 /// The first branch is `main`, as it was before sessions had branches.
 fn branch_name(branch: usize) -> String {
-    if branch == 0 { "main".into() } else { label(branch) }
+    if branch == 0 { "main".into() } else { branch_label(branch) }
 }
 
 /// The result of `checkpoints`.
-pub(crate) fn checkpoints(report: &CheckpointReport) -> JsValue {
+pub(crate) fn checkpoints_to_js(report: &CheckpointReport) -> JsValue {
     let object = Object::new();
-    set(&object, "count", report.count);
-    set(&object, "bytes", report.bytes as f64);
+    set_property(&object, "count", report.count);
+    set_property(&object, "bytes", report.bytes as f64);
     object.into()
 }
 
-fn options_number(options: &JsValue, name: &str) -> Option<u32> {
+fn number_option(options: &JsValue, name: &str) -> Option<u32> {
     let value = Reflect::get(options, &name.into()).ok()?.as_f64()?;
     (value.fract() == 0.0 && value >= 0.0).then_some(value as u32)
 }
 
 /// The result of `exec`: `{code, output}`.
-pub(crate) fn finished(code: i32, output: &str) -> JsValue {
+pub(crate) fn exec_result_to_js(code: i32, output: &str) -> JsValue {
     let object = Object::new();
-    set(&object, "code", code);
-    set(&object, "output", output);
+    set_property(&object, "code", code);
+    set_property(&object, "output", output);
     object.into()
 }
 
 /// The result of `workers`.
-pub(crate) fn workers(reports: &[WorkerReport]) -> JsValue {
+pub(crate) fn workers_to_js(reports: &[WorkerReport]) -> JsValue {
     let list = Array::new();
     for report in reports {
         let object = Object::new();
-        set(&object, "name", &report.name);
-        set(&object, "member", &report.member);
-        set(&object, "instance", format!("{:x}", report.instance));
-        set(&object, "batches_handled", report.batches_handled as f64);
-        set(&object, "batches_sent", report.batches_sent as f64);
-        set(&object, "memory_bytes", report.memory_bytes as f64);
+        set_property(&object, "name", &report.name);
+        set_property(&object, "member", &report.member);
+        set_property(&object, "instance", format!("{:x}", report.instance));
+        set_property(&object, "batches_handled", report.batches_handled as f64);
+        set_property(&object, "batches_sent", report.batches_sent as f64);
+        set_property(&object, "memory_bytes", report.memory_bytes as f64);
         list.push(&object);
     }
     list.into()
 }
 
 /// The result of `measure`.
-pub(crate) fn measured(result: &Measurement) -> JsValue {
+pub(crate) fn measurement_to_js(result: &Measurement) -> JsValue {
     let object = Object::new();
-    set(&object, "done", result.done as f64);
-    set(&object, "failed", result.failed as f64);
-    set(&object, "wall_us", result.wall_us as f64);
-    set(&object, "virtual_us", result.virtual_us as f64);
-    set(&object, "events", result.events as f64);
-    set(&object, "in_flight", result.in_flight);
-    set(&object, "value_bytes", result.value_bytes);
-    set(&object, "memory_bytes", result.memory_bytes as f64);
-    set(&object, "per_second", per_second(result) as f64);
+    set_property(&object, "done", result.done as f64);
+    set_property(&object, "failed", result.failed as f64);
+    set_property(&object, "wall_us", result.wall_us as f64);
+    set_property(&object, "virtual_us", result.virtual_us as f64);
+    set_property(&object, "events", result.events as f64);
+    set_property(&object, "in_flight", result.in_flight);
+    set_property(&object, "value_bytes", result.value_bytes);
+    set_property(&object, "memory_bytes", result.memory_bytes as f64);
+    set_property(&object, "per_second", ops_per_second(result) as f64);
     object.into()
 }
 
 /// Completed operations per second of wall time.
-pub(crate) fn per_second(result: &Measurement) -> u64 {
+pub(crate) fn ops_per_second(result: &Measurement) -> u64 {
     result.done.saturating_mul(1_000_000).checked_div(result.wall_us).unwrap_or(0)
 }
 
-fn state(state: &State) -> JsValue {
+fn state_to_js(state: &State) -> JsValue {
     let frame = &state.frame;
     let object = Object::new();
-    set(&object, "time_ms", (frame.time_us / 1000) as f64);
-    set(&object, "seed", seed(frame.seed));
-    set(&object, "profile", &frame.profile);
-    set(&object, "branch", branch_name(state.branches.current));
+    set_property(&object, "time_ms", (frame.time_us / 1000) as f64);
+    set_property(&object, "seed", seed_to_js(frame.seed));
+    set_property(&object, "profile", &frame.profile);
+    set_property(&object, "branch", branch_name(state.branches.current));
     let names: Vec<String> = (0..state.branches.all.len()).map(branch_name).collect();
-    set(&object, "branches", texts(&names));
-    set(&object, "end_ms", (state.end_us(state.branches.current) / 1000) as f64);
-    set(&object, "held", frame.held);
-    set(&object, "events", frame.events as f64);
-    set(&object, "violations", texts(&frame.violations));
-    set(
+    set_property(&object, "branches", strings_to_js(&names));
+    set_property(&object, "end_ms", (state.end_us(state.branches.current) / 1000) as f64);
+    set_property(&object, "held", frame.held);
+    set_property(&object, "events", frame.events as f64);
+    set_property(&object, "violations", strings_to_js(&frame.violations));
+    set_property(
         &object,
         "losses",
         frame.losses.iter().map(|loss| JsValue::from(loss.text())).collect::<Array>(),
@@ -236,90 +250,98 @@ fn state(state: &State) -> JsValue {
     let members = Array::new();
     // Before the first frame nothing is known of any member.
     for view in frame.members.iter().filter(|_| state.started) {
-        members.push(&member(view));
+        members.push(&member_to_js(view));
     }
-    set(&object, "members", members);
+    set_property(&object, "members", members);
     let host = frame.hosts.first();
-    set(&object, "busy", host.is_some_and(|host| host.busy));
-    set(&object, "reading", host.is_some_and(|host| host.reading));
+    set_property(&object, "busy", host.is_some_and(|host| host.busy));
+    set_property(&object, "reading", host.is_some_and(|host| host.reading));
     object.into()
 }
 
 /// The seed as a number if JavaScript can represent it exactly, otherwise as a decimal string.
-fn seed(seed: u64) -> JsValue {
-    const SAFE: u64 = (1 << 53) - 1;
-    if seed <= SAFE { (seed as f64).into() } else { seed.to_string().into() }
+fn seed_to_js(seed: u64) -> JsValue {
+    const SAFE_INTEGER_MAX: u64 = (1 << 53) - 1;
+    if seed <= SAFE_INTEGER_MAX { (seed as f64).into() } else { seed.to_string().into() }
 }
 
-fn member(view: &MemberView) -> JsValue {
+fn member_to_js(view: &MemberView) -> JsValue {
     let object = Object::new();
-    set(&object, "name", &view.name);
-    set(&object, "id", format!("{:x}", view.id));
+    set_property(&object, "name", &view.name);
+    set_property(&object, "id", format!("{:x}", view.id));
     let cluster =
         if view.cluster_id == 0 { String::new() } else { format!("{:x}", view.cluster_id) };
-    set(&object, "cluster_id", cluster);
-    set(&object, "role", view.role.as_str());
-    set(&object, "status", view.status.as_str());
-    set(&object, "reason", &view.reason);
-    set(&object, "term", view.term as f64);
-    set(&object, "commit", view.commit as f64);
-    set(&object, "applied", view.applied as f64);
-    set(&object, "endpoint", &view.client_endpoint);
-    set(&object, "version", &view.version);
-    set(&object, "machine", &view.machine);
+    set_property(&object, "cluster_id", cluster);
+    set_property(&object, "role", view.role.as_str());
+    set_property(&object, "status", view.status.as_str());
+    set_property(&object, "reason", &view.reason);
+    set_property(&object, "term", view.term as f64);
+    set_property(&object, "commit", view.commit as f64);
+    set_property(&object, "applied", view.applied as f64);
+    set_property(&object, "endpoint", &view.client_endpoint);
+    set_property(&object, "version", &view.version);
+    set_property(&object, "machine", &view.machine);
     object.into()
 }
 
-fn texts(list: &[String]) -> Array {
+fn strings_to_js(list: &[String]) -> Array {
     list.iter().map(JsValue::from).collect()
 }
 
 /// Parses an action. The error describes why it is invalid.
-fn read_action(value: &JsValue) -> Result<Action, String> {
-    let kind = word(value, "kind").ok_or("an action needs a kind, such as {kind: \"heal\"}")?;
-    if let Some(kind) = Kind::ALL.into_iter().find(|k| k.as_str() == kind) {
-        let member = word(value, "member").ok_or("this action needs a member")?;
+fn parse_action(value: &JsValue) -> Result<Action, String> {
+    let kind =
+        get_string(value, "kind").ok_or("an action needs a kind, such as {kind: \"heal\"}")?;
+    if let Some(kind) = ProcessAction::ALL.into_iter().find(|k| k.as_str() == kind) {
+        let member = get_string(value, "member").ok_or("this action needs a member")?;
         return Ok(Action::Member { kind, member });
     }
     match kind.as_str() {
         "cut" => {
-            let groups = list(value, "groups").ok_or("cut needs groups: [[\"m1\"], [\"m2\"]]")?;
-            let groups: Vec<Vec<String>> = groups.iter().map(|group| words(&group)).collect();
+            let groups =
+                get_array(value, "groups").ok_or("cut needs groups: [[\"m1\"], [\"m2\"]]")?;
+            let groups: Vec<Vec<String>> =
+                groups.iter().map(|group| strings_from_js(&group)).collect();
             if groups.len() < 2 || groups.iter().any(Vec::is_empty) {
                 return Err("cut needs at least two groups with members in each".into());
             }
             Ok(Action::Cut { groups })
         }
         "cut-one-way" => {
-            let (from, to) = (words(&get(value, "from")), words(&get(value, "to")));
+            let (from, to) = (
+                strings_from_js(&get_property(value, "from")),
+                strings_from_js(&get_property(value, "to")),
+            );
             if from.is_empty() || to.is_empty() {
                 return Err("cut-one-way needs from: [...] and to: [...]".into());
             }
             Ok(Action::CutOneWay { from, to })
         }
         "heal" => Ok(Action::Heal),
-        "upgrade" => match (word(value, "member"), word(value, "release")) {
+        "upgrade" => match (get_string(value, "member"), get_string(value, "release")) {
             (Some(member), Some(release)) => Ok(Action::Upgrade { member, release }),
             _ => Err("upgrade needs a member and a release such as \"3.7\"".into()),
         },
-        "clock" => match (word(value, "machine"), number(value, "by_s")) {
+        "clock" => match (get_string(value, "machine"), get_number(value, "by_s")) {
             (Some(machine), Some(by_s)) => Ok(Action::Clock { machine, by_s: by_s.round() as i64 }),
             _ => Err("clock needs a machine and by_s, a number of seconds".into()),
         },
-        "lose" => match word(value, "machine") {
+        "lose" => match get_string(value, "machine") {
             Some(machine) => Ok(Action::Lose { machine }),
             None => Err("lose needs a machine".into()),
         },
         "play" => Ok(Action::Play),
         "hold" => Ok(Action::Hold),
-        "run" => match number(value, "until_ms") {
+        "run" => match get_number(value, "until_ms") {
             Some(until) if until >= 0.0 => Ok(Action::Run { until_ms: until.ceil() as u64 }),
             _ => Err("run needs until_ms, a number of milliseconds".into()),
         },
-        "speed" => speed(&get(value, "value")).map(|value| Action::Speed { value }),
-        "step" => step(word(value, "what").as_deref()).map(|what| Action::Step { what }),
+        "speed" => parse_speed(&get_property(value, "value")).map(|value| Action::Speed { value }),
+        "step" => {
+            parse_step_kind(get_string(value, "what").as_deref()).map(|what| Action::Step { what })
+        }
         "wait" => {
-            let target = word(value, "target").ok_or("wait needs a target")?;
+            let target = get_string(value, "target").ok_or("wait needs a target")?;
             Ok(Action::Wait { target })
         }
         "settle" => Ok(Action::Settle),
@@ -328,7 +350,7 @@ fn read_action(value: &JsValue) -> Result<Action, String> {
     }
 }
 
-fn speed(value: &JsValue) -> Result<Speed, String> {
+fn parse_speed(value: &JsValue) -> Result<Speed, String> {
     match value.as_string().as_deref() {
         Some("max") => return Ok(Speed::Max),
         Some("auto") => return Ok(Speed::Auto),
@@ -341,19 +363,19 @@ fn speed(value: &JsValue) -> Result<Speed, String> {
     Ok(Speed::Ppm(ppm as u64))
 }
 
-fn step(what: Option<&str>) -> Result<StepWhat, String> {
-    match what {
-        None | Some("event") => Ok(StepWhat::Event),
-        Some("message") => Ok(StepWhat::Message),
-        Some("commit") => Ok(StepWhat::Commit),
-        Some("role" | "election") => Ok(StepWhat::Role),
+fn parse_step_kind(name: Option<&str>) -> Result<StepTarget, String> {
+    match name {
+        None | Some("event") => Ok(StepTarget::Event),
+        Some("message") => Ok(StepTarget::Message),
+        Some("commit") => Ok(StepTarget::Commit),
+        Some("role" | "election") => Ok(StepTarget::Role),
         Some(other) => {
             Err(format!("unknown step '{other}': event, message, commit, election or role"))
         }
     }
 }
 
-fn get(object: &JsValue, name: &str) -> JsValue {
+fn get_property(object: &JsValue, name: &str) -> JsValue {
     if object.is_object() {
         Reflect::get(object, &name.into()).unwrap_or(JsValue::UNDEFINED)
     } else {
@@ -361,20 +383,20 @@ fn get(object: &JsValue, name: &str) -> JsValue {
     }
 }
 
-fn word(object: &JsValue, name: &str) -> Option<String> {
-    get(object, name).as_string().filter(|text| !text.is_empty())
+fn get_string(object: &JsValue, name: &str) -> Option<String> {
+    get_property(object, name).as_string().filter(|text| !text.is_empty())
 }
 
-fn number(object: &JsValue, name: &str) -> Option<f64> {
-    get(object, name).as_f64().filter(|n| n.is_finite())
+fn get_number(object: &JsValue, name: &str) -> Option<f64> {
+    get_property(object, name).as_f64().filter(|n| n.is_finite())
 }
 
-fn list(object: &JsValue, name: &str) -> Option<Array> {
-    let value = get(object, name);
+fn get_array(object: &JsValue, name: &str) -> Option<Array> {
+    let value = get_property(object, name);
     Array::is_array(&value).then(|| Array::from(&value))
 }
 
-fn words(value: &JsValue) -> Vec<String> {
+fn strings_from_js(value: &JsValue) -> Vec<String> {
     if !Array::is_array(value) {
         return Vec::new();
     }

@@ -2,16 +2,16 @@
 //!
 //! The assignment stays active across pages and tabs until the learner leaves it, so its code is
 //! kept in the browser's storage and not in the URL. Only the second wasm module calls this code,
-//! except for [`Learning::allows_help`].
+//! except for [`LearningState::allows_help`].
 
 use crate::components::ByIdentity;
-use crate::lab::Lab;
+use crate::controller::Controller;
 use crate::language::{fill, say};
-use crate::lesson::{Done, Learning};
+use crate::lesson::{LearningState, StepOutcome};
 use crate::scenario::now_ms;
 use crate::settings;
 use crate::state::{Dialog, Event};
-use classroom::{Assignment, Item, ItemResult, Outcome, Problem, Score, Submission, Work};
+use classroom::{Assignment, DecodeError, Item, ItemResult, Outcome, Score, Submission, Work};
 use practice::{Attempt, Exam, Reference, Task, TaskAttempt};
 use std::rc::Rc;
 
@@ -20,8 +20,8 @@ const ACTIVE_KEY: &str = "etcd-lab.assignment";
 const INCIDENT_STEP: &str = "resolve";
 
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Class {
-    pub(crate) active: Option<ByIdentity<Active>>,
+pub(crate) struct ClassroomState {
+    pub(crate) active: Option<ByIdentity<ActiveAssignment>>,
     /// The [`Item::name`] of each item that must be done without help.
     unaided: Rc<[String]>,
     pub(crate) presenter_window: Option<ByIdentity<web_sys::Window>>,
@@ -29,16 +29,16 @@ pub(crate) struct Class {
 
 /// The assignment that the learner is working on.
 #[derive(Clone, Debug)]
-pub(crate) struct Active {
+pub(crate) struct ActiveAssignment {
     pub(crate) assignment: Assignment,
     pub(crate) work: Work,
     /// It is stored apart from the learner's own attempts at the same exam.
     attempt: Option<Attempt>,
 }
 
-impl Active {
-    fn new(assignment: Assignment) -> Active {
-        Active { work: Work::new(assignment.limit_minutes), attempt: None, assignment }
+impl ActiveAssignment {
+    fn new(assignment: Assignment) -> ActiveAssignment {
+        ActiveAssignment { work: Work::new(assignment.limit_minutes), attempt: None, assignment }
     }
 
     fn storage_keys(&self) -> (String, String) {
@@ -47,11 +47,15 @@ impl Active {
     }
 
     /// Takes over the stored work, which another tab may have changed.
-    fn reloaded(self) -> Active {
+    fn with_stored_work(self) -> ActiveAssignment {
         let (exam_key, key) = self.storage_keys();
         let work = settings::read(&key).and_then(|text| Work::parse(&text));
         let attempt = settings::read(&exam_key).and_then(|text| Attempt::parse(&text));
-        Active { work: work.unwrap_or(self.work), attempt: attempt.or(self.attempt), ..self }
+        ActiveAssignment {
+            work: work.unwrap_or(self.work),
+            attempt: attempt.or(self.attempt),
+            ..self
+        }
     }
 
     fn store(&self) {
@@ -61,7 +65,7 @@ impl Active {
     }
 
     /// The index of the item that a lesson id names. Another seed is not the assigned item.
-    pub(crate) fn item_of(&self, lesson: &str) -> Option<usize> {
+    pub(crate) fn item_index(&self, lesson: &str) -> Option<usize> {
         let item = match Reference::parse(lesson) {
             None => Item::Lesson(lesson.into()),
             Some(Reference::Incident { id, seed }) if seed == self.assignment.seed => {
@@ -86,7 +90,7 @@ impl Active {
     }
 
     /// The result so far. `None` until the lesson index and the catalogue have loaded.
-    pub(crate) fn submission(&self, learning: &Learning) -> Option<Submission> {
+    pub(crate) fn submission(&self, learning: &LearningState) -> Option<Submission> {
         let (catalogue, work) = (learning.practice.catalogue()?, &self.work);
         let cards = Some(learning.cards()).filter(|cards| !cards.is_empty())?;
         let result = |(at, item): (usize, &Item)| {
@@ -122,39 +126,39 @@ impl Active {
     }
 }
 
-impl Learning {
+impl LearningState {
     /// Whether hints and solutions may be shown for the open lesson, whatever its seed.
     pub(crate) fn allows_help(&self) -> bool {
         let id = self.lesson.as_ref().map_or("", |lesson| &lesson.id);
         let names_it = |name: &String| {
             id.strip_prefix(name.as_str()).is_some_and(|it| it.is_empty() || it.starts_with('.'))
         };
-        !self.class.unaided.iter().any(names_it)
+        !self.classroom.unaided.iter().any(names_it)
     }
 
     /// The index of the assigned item that is open.
     pub(crate) fn assigned_item(&self) -> Option<usize> {
-        self.class.active.as_ref()?.item_of(&self.lesson.as_ref()?.id)
+        self.classroom.active.as_ref()?.item_index(&self.lesson.as_ref()?.id)
     }
 
     /// How a step of the open lesson was done. In an assignment, earlier progress does not show.
-    pub(crate) fn step_done(&self, step: &str) -> Option<Done> {
-        let Some((active, item)) = self.class.active.as_ref().zip(self.assigned_item()) else {
-            return self.progress.step(&self.lesson.as_ref()?.id, step);
+    pub(crate) fn step_outcome(&self, step: &str) -> Option<StepOutcome> {
+        let Some((active, item)) = self.classroom.active.as_ref().zip(self.assigned_item()) else {
+            return self.progress.step_outcome(&self.lesson.as_ref()?.id, step);
         };
         match active.work.outcome(item, step) {
             Outcome::NotDone => None,
-            Outcome::Skipped => Some(Done::Skipped),
-            Outcome::Helped => Some(Done::Helped),
-            Outcome::Alone => Some(Done::Alone),
+            Outcome::Skipped => Some(StepOutcome::Skipped),
+            Outcome::Helped => Some(StepOutcome::Helped),
+            Outcome::Alone => Some(StepOutcome::Unaided),
         }
     }
 }
 
-impl Lab {
+impl Controller {
     /// Joins the assignment in the URL, or continues the one that was active.
     pub(crate) fn restore_assignment(self: &Rc<Self>) {
-        if self.state().has_all {
+        if self.state().has_second_module {
             return;
         }
         let linked = self.state().params.assignment.clone();
@@ -165,16 +169,16 @@ impl Lab {
                 Some(assignment)
             }
             Some(Err(problem)) => {
-                self.dispatch(Event::Notice(explain_link(problem)));
+                self.dispatch(Event::Notice(link_error(problem)));
                 None
             }
             None => None,
         };
         let stored = || Assignment::from_code(&settings::read(ACTIVE_KEY)?).ok();
         if let Some(assignment) = assignment.or_else(stored) {
-            self.set_active(Some(Active::new(assignment).reloaded()));
-            self.fetch_index();
-            self.read_catalogue(drop);
+            self.set_active_assignment(Some(ActiveAssignment::new(assignment).with_stored_work()));
+            self.fetch_lesson_index();
+            self.with_catalogue(drop);
         }
     }
 
@@ -182,19 +186,19 @@ impl Lab {
     pub(crate) fn leave_assignment(self: &Rc<Self>) {
         self.dispatch(Event::Open(Dialog::None));
         if self.state().learning.assigned_item().is_some() {
-            self.lesson_leave();
+            self.leave_lesson();
         }
         if self.has_assigned_attempt() {
-            self.learning(|learning| learning.practice.attempt = None);
+            self.update_learning(|learning| learning.practice.attempt = None);
         }
         settings::write(ACTIVE_KEY, "");
-        self.set_active(None);
-        self.tell_place();
+        self.set_active_assignment(None);
+        self.update_url();
     }
 
     /// Opens an item. A lesson opens at its first step that the assignment has no outcome for.
     pub(crate) fn open_assigned_item(self: &Rc<Self>, at: usize) {
-        let Some(active) = self.active() else { return };
+        let Some(active) = self.active_assignment() else { return };
         let (seed, learning) = (active.assignment.seed, Rc::clone(&self.state().learning));
         self.dispatch(Event::Open(Dialog::None));
         match active.assignment.items.get(at).cloned() {
@@ -203,14 +207,15 @@ impl Lab {
                 let mut steps = cards.flat_map(|card| &card.steps).enumerate();
                 let next =
                     steps.find(|(_, step)| active.work.outcome(at, step) == Outcome::NotDone);
-                let is_ahead = next.is_some_and(|(next, _)| learning.view().at > next);
+                let is_ahead =
+                    next.is_some_and(|(next, _)| learning.run_to_render().step_index > next);
                 if learning.assigned_item() == Some(at) && !is_ahead {
-                    return self.lesson_begin(id);
+                    return self.begin_lesson(id);
                 }
-                self.lesson_begin_at(id, next.map_or("end", |(_, step)| step).into());
+                self.begin_lesson_at(id, next.map_or("end", |(_, step)| step).into());
             }
             Some(Item::Incident(id)) => {
-                self.lesson_begin(Reference::Incident { id, seed }.to_string())
+                self.begin_lesson(Reference::Incident { id, seed }.to_string())
             }
             Some(Item::Exam(id)) => self.open_exam(id, Some(seed)),
             None => {}
@@ -231,11 +236,11 @@ impl Lab {
         is_allowed
     }
 
-    pub(crate) fn record_assigned_step(self: &Rc<Self>, done: Done) {
+    pub(crate) fn record_assigned_step(self: &Rc<Self>, done: StepOutcome) {
         let outcome = match done {
-            Done::Skipped => Outcome::Skipped,
-            Done::Helped => Outcome::Helped,
-            Done::Alone => Outcome::Alone,
+            StepOutcome::Skipped => Outcome::Skipped,
+            StepOutcome::Helped => Outcome::Helped,
+            StepOutcome::Unaided => Outcome::Alone,
         };
         self.record_work(|work, item, step| work.record_step(item, step, outcome, now_ms()));
     }
@@ -244,7 +249,8 @@ impl Lab {
         let learning = Rc::clone(&self.state().learning);
         let questions = learning.lesson.iter().flat_map(|lesson| &lesson.quiz);
         let answers = questions.zip(&learning.answers);
-        let answers: Vec<_> = answers.map(|(it, answer)| Some((*answer)? == it.right)).collect();
+        let answers: Vec<_> =
+            answers.map(|(it, answer)| Some((*answer)? == it.correct_option)).collect();
         self.record_work(|work, item, _| work.record_answers(item, &answers, now_ms()));
     }
 
@@ -252,9 +258,9 @@ impl Lab {
     fn record_work(self: &Rc<Self>, change: impl FnOnce(&mut Work, usize, &str)) {
         let learning = Rc::clone(&self.state().learning);
         let Some(at) = learning.assigned_item() else { return };
-        self.change_active(|active| match active.assignment.items[at] {
+        self.update_assignment(|active| match active.assignment.items[at] {
             Item::Lesson(_) => {
-                change(&mut active.work, at, learning.step().map_or("end", |it| &it.id))
+                change(&mut active.work, at, learning.current_step().map_or("end", |it| &it.id))
             }
             Item::Incident(_) => change(&mut active.work, at, INCIDENT_STEP),
             Item::Exam(_) => {}
@@ -263,15 +269,15 @@ impl Lab {
 
     /// The attempt with the assignment's time limit, if this exam and seed are assigned.
     pub(crate) fn assigned_attempt(&self, exam: &Exam, seed: u64) -> Option<Attempt> {
-        Some(self.active().filter(|it| it.assigns_exam(&exam.id, seed))?.attempt(exam))
+        Some(self.active_assignment().filter(|it| it.assigns_exam(&exam.id, seed))?.attempt(exam))
     }
 
     /// Stores an attempt with the assignment. Returns false if it is not the assigned one.
     pub(crate) fn record_assigned_attempt(self: &Rc<Self>, attempt: &Attempt) -> bool {
         let is_assigned =
-            self.active().is_some_and(|it| it.assigns_exam(&attempt.exam, attempt.seed));
+            self.active_assignment().is_some_and(|it| it.assigns_exam(&attempt.exam, attempt.seed));
         if is_assigned {
-            self.change_active(|active| {
+            self.update_assignment(|active| {
                 // Another tab may have handed it in.
                 if active.work.ended_ms.is_some() {
                     return;
@@ -288,7 +294,7 @@ impl Lab {
     /// Whether the exam that was opened last is the assigned one.
     pub(crate) fn has_assigned_attempt(&self) -> bool {
         let attempt = self.state().learning.practice.attempt.clone();
-        self.active()
+        self.active_assignment()
             .zip(attempt)
             .is_some_and(|(active, it)| active.assigns_exam(&it.exam, it.seed))
     }
@@ -298,50 +304,50 @@ impl Lab {
         if self.has_assigned_attempt() {
             return self.hand_in_exam();
         }
-        self.change_active(|active| {
+        self.update_assignment(|active| {
             active.work.hand_in(now_ms());
             active.attempt.iter_mut().for_each(|it| it.ended_ms = active.work.ended_ms);
         });
         self.dispatch(Event::Open(Dialog::Assignment));
     }
 
-    pub(crate) fn change_active(self: &Rc<Self>, change: impl FnOnce(&mut Active)) {
-        let Some(active) = self.active() else { return };
-        let mut active = (*active).clone().reloaded();
+    pub(crate) fn update_assignment(self: &Rc<Self>, change: impl FnOnce(&mut ActiveAssignment)) {
+        let Some(active) = self.active_assignment() else { return };
+        let mut active = (*active).clone().with_stored_work();
         change(&mut active);
         active.store();
-        self.set_active(Some(active));
+        self.set_active_assignment(Some(active));
     }
 
-    pub(crate) fn active(&self) -> Option<ByIdentity<Active>> {
-        self.state().learning.class.active.clone()
+    pub(crate) fn active_assignment(&self) -> Option<ByIdentity<ActiveAssignment>> {
+        self.state().learning.classroom.active.clone()
     }
 
-    fn set_active(self: &Rc<Self>, active: Option<Active>) {
+    fn set_active_assignment(self: &Rc<Self>, active: Option<ActiveAssignment>) {
         let unaided = active.iter().filter(|it| !it.assignment.allows_hints);
         let unaided = unaided.flat_map(|it| &it.assignment.items).map(Item::name).collect();
         let active = active.map(|active| ByIdentity(Rc::new(active)));
-        self.learning(|learning| {
-            (learning.class.active, learning.class.unaided) = (active, unaided)
+        self.update_learning(|learning| {
+            (learning.classroom.active, learning.classroom.unaided) = (active, unaided)
         });
     }
 }
 
 /// An assignment's title for display.
-pub(crate) fn title(assignment: &Assignment) -> String {
+pub(crate) fn display_title(assignment: &Assignment) -> String {
     match assignment.title.trim() {
         "" => say("Assignment").to_string(),
         title => title.into(),
     }
 }
 
-fn explain_link(problem: Problem) -> String {
+fn link_error(problem: DecodeError) -> String {
     match problem {
-        Problem::Newer => fill(
+        DecodeError::NewerVersion => fill(
             "This assignment was made by a newer version of etcd-lab. Reload the page to get the latest version.",
             &[],
         ),
-        Problem::Truncated => {
+        DecodeError::Truncated => {
             fill("This assignment link is truncated. Ask your teacher for the whole link.", &[])
         }
         _ => {

@@ -4,14 +4,16 @@
 //! to one branch cannot affect another.
 
 use crate::state::{Event, State};
-use frame::session::{self, Arrival, Log, Moment, REPLAYED_CALL_MIN, Recorded, What};
+use frame::session::{
+    self, Moment, REPLAYED_CALL_MIN, RecordedInput, SeekResult, SessionInput, SessionLog,
+};
 use frame::{HostView, Micros, SessionOptions};
 use std::rc::Rc;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Branch {
     /// The current branch's `end_us` can lag behind the frame; see [`State::end_us`].
-    pub(crate) log: Rc<Log>,
+    pub(crate) log: Rc<SessionLog>,
     /// The branch that this one left, and where. The first branch has none.
     pub(crate) origin: Option<(usize, Moment)>,
 }
@@ -24,14 +26,14 @@ pub(crate) struct Branches {
     /// The number of its inputs that have been applied.
     pub(crate) applied: u32,
     /// The first command whose replay did not give the recorded result, by index.
-    pub(crate) diverged: Option<u32>,
+    pub(crate) diverged_at: Option<u32>,
 }
 
 /// A seek that the conductor is working on.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Seeking {
+pub(crate) struct PendingSeek {
     pub(crate) call: u64,
-    pub(crate) target: Target,
+    pub(crate) target: SeekTarget,
     /// The number of inputs that were sent with it.
     pub(crate) inputs_sent: usize,
     /// Where the replay began and where it is now, once it is taking a while.
@@ -40,7 +42,7 @@ pub(crate) struct Seeking {
 
 /// The destination of a seek.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Target {
+pub(crate) struct SeekTarget {
     pub(crate) branch: usize,
     pub(crate) moment: Moment,
     /// Time runs on after the arrival.
@@ -49,7 +51,7 @@ pub(crate) struct Target {
 
 #[derive(Clone, Debug)]
 pub(crate) enum BranchEvent {
-    Seeks(Seeking),
+    SeekStarted(PendingSeek),
     Add(Branch),
     /// Removes the newest branch, unless it is the current one.
     DropNewest,
@@ -57,24 +59,24 @@ pub(crate) enum BranchEvent {
 
 impl Branches {
     pub(crate) fn new(options: &SessionOptions) -> Branches {
-        Branches::of(Log { options: options.clone(), ..Log::default() })
+        Branches::from_log(SessionLog { options: options.clone(), ..SessionLog::default() })
     }
 
-    pub(crate) fn of(log: Log) -> Branches {
+    pub(crate) fn from_log(log: SessionLog) -> Branches {
         let all = vec![Branch { log: Rc::new(log), origin: None }];
-        Branches { all, current: 0, applied: 0, diverged: None }
+        Branches { all, current: 0, applied: 0, diverged_at: None }
     }
 
-    pub(crate) fn log(&self) -> &Log {
+    pub(crate) fn log(&self) -> &SessionLog {
         &self.all[self.current].log
     }
 
-    fn log_mut(&mut self) -> &mut Log {
+    fn log_mut(&mut self) -> &mut SessionLog {
         Rc::make_mut(&mut self.all[self.current].log)
     }
 
     /// The inputs of the current branch that have been applied.
-    pub(crate) fn past(&self) -> &[Recorded] {
+    pub(crate) fn applied_inputs(&self) -> &[RecordedInput] {
         let inputs = &self.log().inputs;
         &inputs[..inputs.len().min(self.applied as usize)]
     }
@@ -91,17 +93,17 @@ impl Branches {
     }
 
     /// The id of the step that the applied inputs are in, and whether it has been passed.
-    pub(crate) fn step(&self) -> Option<(&str, bool)> {
+    pub(crate) fn current_step(&self) -> Option<(&str, bool)> {
         let mut is_passed = false;
-        self.past().iter().rev().find_map(|input| {
-            is_passed |= input.what == What::StepPassed;
-            let What::StepBegins { id } = &input.what else { return None };
+        self.applied_inputs().iter().rev().find_map(|input| {
+            is_passed |= input.what == SessionInput::StepPassed;
+            let SessionInput::StepBegins { id } = &input.what else { return None };
             Some((id.as_str(), is_passed))
         })
     }
 
     /// Adds a new input. One in the past starts a branch.
-    fn record(&mut self, index: u32, input: Recorded) {
+    fn record_input(&mut self, index: u32, input: RecordedInput) {
         let moment = Moment { time_us: input.time_us, inputs: index };
         if moment < self.log().end() {
             self.all.push(self.fork(self.current, moment));
@@ -112,9 +114,9 @@ impl Branches {
         self.applied = index + 1;
     }
 
-    fn finish(&mut self, index: u32, result: session::LineResult) {
+    fn record_result(&mut self, index: u32, result: session::LineResult) {
         if self.log().contradicts(index, &result) {
-            self.diverged = Some(self.diverged.map_or(index, |first| first.min(index)));
+            self.diverged_at = Some(self.diverged_at.map_or(index, |first| first.min(index)));
         }
         if self.log().results.get(&index) != Some(&result) {
             self.log_mut().results.insert(index, result);
@@ -124,7 +126,7 @@ impl Branches {
 }
 
 /// A branch's label: `A`, `B`, …, `Z`, `A2`, ….
-pub(crate) fn label(branch: usize) -> String {
+pub(crate) fn branch_label(branch: usize) -> String {
     let letter = char::from(b'A' + (branch % 26) as u8);
     match branch / 26 {
         0 => letter.to_string(),
@@ -141,13 +143,13 @@ impl State {
     }
 
     /// A branch's log, up to its newest time.
-    pub(crate) fn log(&self, branch: usize) -> Log {
-        Log { end_us: self.end_us(branch), ..(*self.branches.all[branch].log).clone() }
+    pub(crate) fn branch_log(&self, branch: usize) -> SessionLog {
+        SessionLog { end_us: self.end_us(branch), ..(*self.branches.all[branch].log).clone() }
     }
 
     /// The moment that the page shows.
     pub(crate) fn moment(&self) -> Moment {
-        let last_input_us = self.branches.past().last().map_or(0, |input| input.time_us);
+        let last_input_us = self.branches.applied_inputs().last().map_or(0, |input| input.time_us);
         Moment { time_us: self.frame.time_us.max(last_input_us), inputs: self.branches.applied }
     }
 
@@ -156,40 +158,40 @@ impl State {
         self.moment() < self.branches.log().end()
     }
 
-    pub(crate) fn change_branches(&mut self, event: BranchEvent) {
+    pub(crate) fn reduce_branches(&mut self, event: BranchEvent) {
         let end_us = self.end_us(self.branches.current);
         let branches = Rc::make_mut(&mut self.branches);
         branches.extend_to(end_us);
         match event {
-            BranchEvent::Seeks(seeking) => self.seeking = Some(seeking),
+            BranchEvent::SeekStarted(seeking) => self.seeking = Some(seeking),
             BranchEvent::Add(branch) => branches.all.push(branch),
             BranchEvent::DropNewest if branches.current + 1 < branches.all.len() => {
                 branches.all.pop();
             }
             BranchEvent::DropNewest => {}
         }
-        self.follow_branches();
+        self.sync_timeline_branches();
     }
 
     pub(crate) fn receive_session_event(&mut self, event: session::Event) {
         match event {
             session::Event::Recorded { index, input } => {
-                Rc::make_mut(&mut self.branches).record(index, input);
-                self.follow_branches();
+                Rc::make_mut(&mut self.branches).record_input(index, input);
+                self.sync_timeline_branches();
             }
             session::Event::Replayed { index, what, terminal } => {
                 Rc::make_mut(&mut self.branches).applied = index + 1;
-                self.show_replayed(REPLAYED_CALL_MIN + u64::from(index), what, &terminal);
+                self.show_replayed_input(REPLAYED_CALL_MIN + u64::from(index), what, &terminal);
             }
             session::Event::Finished { index, result } => {
-                Rc::make_mut(&mut self.branches).finish(index, result);
+                Rc::make_mut(&mut self.branches).record_result(index, result);
             }
             session::Event::Progress { call, from_us, now_us } => {
                 if let Some(seeking) = self.seeking.as_mut().filter(|it| it.call == call) {
                     seeking.progress = Some((from_us, now_us));
                 }
             }
-            session::Event::Arrived(arrival) => self.arrive(*arrival),
+            session::Event::Arrived(arrival) => self.finish_seek(*arrival),
             // The conductor has abandoned any seek.
             session::Event::Trapped { .. } => {
                 if let Some(seeking) = self.seeking.take() {
@@ -200,53 +202,63 @@ impl State {
     }
 
     /// Rebuilds the terminals, and forgets everything that was derived from earlier frames.
-    fn arrive(&mut self, arrival: Arrival) {
+    fn finish_seek(&mut self, arrival: SeekResult) {
         let Some(seeking) = self.seeking.take() else { return };
-        let shown = (self.desks.host.clone(), self.pane, self.maximised, self.library.clone());
-        let said = std::mem::take(&mut self.said);
+        let shown = (self.consoles.host.clone(), self.pane, self.maximised, self.library.clone());
+        let announcement = std::mem::take(&mut self.console_announcement);
         self.clear_terminals();
-        self.edits = Rc::default();
+        self.open_files = Rc::default();
         for message in arrival.transcript {
             self.reduce(Event::FromLab(message));
         }
         let host;
         (host, self.pane, self.maximised, self.library) = shown;
-        self.sit_at(&host);
-        self.said = said;
+        self.switch_console(&host);
+        self.console_announcement = announcement;
         let branches = Rc::make_mut(&mut self.branches);
         (branches.current, branches.applied) = (seeking.target.branch, arrival.moment.inputs);
         for (index, result) in arrival.results {
-            branches.finish(index, result);
+            branches.record_result(index, result);
         }
-        self.follow_branches();
-        self.seeks += 1;
+        self.sync_timeline_branches();
+        self.seek_count += 1;
         self.replays = Default::default();
-        self.keyspace = Rc::new(self.keyspace.anew());
-        self.shown = Rc::clone(&self.frame);
-        self.facts = Rc::clone(&self.frame);
+        self.keyspace = Rc::new(self.keyspace.without_results());
+        self.shown_frame = Rc::clone(&self.frame);
+        self.stable_frame = Rc::clone(&self.frame);
     }
 
     /// Shows a replayed input in its terminal, as if the user had just entered it.
-    fn show_replayed(&mut self, call: u64, what: What, terminal: &HostView) {
-        let prompt = crate::desks::prompt_of(terminal);
+    fn show_replayed_input(&mut self, call: u64, input: SessionInput, terminal: &HostView) {
+        let prompt = crate::consoles::terminal_prompt(terminal);
         let host = terminal.name.as_str();
-        match what {
-            What::Exec { line, .. } => self.console_at(host).open(call, prompt, line),
-            What::Act(action) => self.console_at(host).echo(call, prompt, action.as_command()),
-            What::Opening { script } => {
+        match input {
+            SessionInput::Exec { line, .. } => {
+                self.console_for_host(host).add_line(call, prompt, line)
+            }
+            SessionInput::Act(action) => {
+                self.console_for_host(host).echo_action(call, prompt, action.as_command())
+            }
+            SessionInput::Opening { script } => {
                 let script = script.strip_prefix(frame::Scene::PREAMBLE).unwrap_or(&script);
-                self.console_at(host).echo(call, prompt, script.into());
+                self.console_for_host(host).echo_action(call, prompt, script.into());
             }
-            What::Interrupt { .. } => self.console_at(host).interrupted(prompt, ""),
-            What::Edited { edit, .. } => Rc::make_mut(&mut self.edits).close(host, edit),
-            What::Editor { edit, request, .. } => {
-                Rc::make_mut(&mut self.edits).replay(host, edit, request);
+            SessionInput::Interrupt { .. } => {
+                self.console_for_host(host).show_interrupt(prompt, "")
             }
-            What::Upload { name, .. } => self.console_at(host).upload(call, prompt, &name),
-            What::EndOfInput { .. }
-            | What::HiddenExec { .. }
-            | What::StepBegins { .. }
-            | What::StepPassed => {}
+            SessionInput::Edited { edit, .. } => {
+                Rc::make_mut(&mut self.open_files).close(host, edit)
+            }
+            SessionInput::Editor { edit, request, .. } => {
+                Rc::make_mut(&mut self.open_files).replay_request(host, edit, request);
+            }
+            SessionInput::Upload { name, .. } => {
+                self.console_for_host(host).add_upload(call, prompt, &name)
+            }
+            SessionInput::EndOfInput { .. }
+            | SessionInput::HiddenExec { .. }
+            | SessionInput::StepBegins { .. }
+            | SessionInput::StepPassed => {}
         }
     }
 }
@@ -255,20 +267,23 @@ impl State {
 mod tests {
     use super::*;
 
-    fn line(time_us: Micros, line: &str) -> Recorded {
-        Recorded { time_us, what: What::Exec { host: "client".into(), line: line.into() } }
+    fn recorded_line(time_us: Micros, line: &str) -> RecordedInput {
+        RecordedInput {
+            time_us,
+            what: SessionInput::Exec { host: "client".into(), line: line.into() },
+        }
     }
 
     #[test]
     fn an_input_in_the_past_starts_a_branch_and_leaves_its_parent_unchanged() {
         let mut branches = Branches::new(&SessionOptions::default());
-        branches.record(0, line(10, "a"));
-        branches.record(1, line(20, "b"));
+        branches.record_input(0, recorded_line(10, "a"));
+        branches.record_input(1, recorded_line(20, "b"));
         let parent = branches.all.clone();
         assert_eq!(parent.len(), 1);
-        branches.record(1, line(15, "c"));
+        branches.record_input(1, recorded_line(15, "c"));
         assert_eq!((branches.current, &branches.all[..1]), (1, &parent[..]));
-        assert_eq!(branches.log().inputs, [line(10, "a"), line(15, "c")]);
+        assert_eq!(branches.log().inputs, [recorded_line(10, "a"), recorded_line(15, "c")]);
         assert_eq!(branches.all[1].origin, Some((0, Moment { time_us: 15, inputs: 1 })));
     }
 
@@ -276,11 +291,11 @@ mod tests {
     fn the_first_command_with_another_result_is_named() {
         let mut branches = Branches::new(&SessionOptions::default());
         let result = |code| session::LineResult { code, ..Default::default() };
-        (0..3).for_each(|index| branches.finish(index, result(0)));
-        branches.finish(0, result(0));
-        assert_eq!(branches.diverged, None);
-        branches.finish(2, result(1));
-        branches.finish(1, result(1));
-        assert_eq!(branches.diverged, Some(1));
+        (0..3).for_each(|index| branches.record_result(index, result(0)));
+        branches.record_result(0, result(0));
+        assert_eq!(branches.diverged_at, None);
+        branches.record_result(2, result(1));
+        branches.record_result(1, result(1));
+        assert_eq!(branches.diverged_at, Some(1));
     }
 }

@@ -74,8 +74,8 @@ impl Drop for Conductor {
 }
 
 /// The worker that `boot.js` has started already.
-pub(crate) fn booted() -> Result<Worker, String> {
-    let worker = boot()
+pub(crate) fn boot_worker() -> Result<Worker, String> {
+    let worker = boot_object()
         .and_then(|boot| Reflect::get(&boot, &"conductor".into()).ok())
         .and_then(|worker| worker.dyn_into::<Worker>().ok());
     worker.ok_or_else(|| "boot.js has not started a worker".into())
@@ -83,10 +83,10 @@ pub(crate) fn booted() -> Result<Worker, String> {
 
 /// Starts an extra conductor for a benchmark. It gets the compiled module from `boot.js`.
 pub(crate) fn spawn(name: &str) -> Result<Worker, String> {
-    if attached().is_some() {
+    if attached_options().is_some() {
         return Err(fill(NOT_WHEN_ATTACHED, &[]));
     }
-    let spawn = boot()
+    let spawn = boot_object()
         .and_then(|boot| Reflect::get(&boot, &"spawnConductor".into()).ok())
         .and_then(|spawn| spawn.dyn_into::<Function>().ok())
         .ok_or("boot.js offers no spawnConductor")?;
@@ -98,28 +98,28 @@ pub(crate) fn spawn(name: &str) -> Result<Worker, String> {
 }
 
 /// The cluster's options as a query string, if the cluster runs in `etcd-lab up`.
-pub(crate) fn attached() -> Option<String> {
-    Reflect::get(&boot()?, &"attached".into()).ok()?.as_string()
+pub(crate) fn attached_options() -> Option<String> {
+    Reflect::get(&boot_object()?, &"attached".into()).ok()?.as_string()
 }
 
 /// Any failure that `boot.js` recorded before this module started listening.
 pub(crate) fn early_failure() -> Option<String> {
-    Reflect::get(&boot()?, &"failure".into()).ok()?.as_string()
+    Reflect::get(&boot_object()?, &"failure".into()).ok()?.as_string()
 }
 
 /// The translations that `boot.js` has fetched; none for English.
-pub(crate) fn first_words() -> Option<JsValue> {
-    Reflect::get(&boot()?, &"words".into()).ok()
+pub(crate) fn initial_translations() -> Option<JsValue> {
+    Reflect::get(&boot_object()?, &"words".into()).ok()
 }
 
 /// Registers the function through which `boot.js` reports its later failures.
-pub(crate) fn on_failure(tell: &Function) {
-    if let Some(boot) = boot() {
-        let _ = Reflect::set(&boot, &"onfailure".into(), tell);
+pub(crate) fn on_failure(callback: &Function) {
+    if let Some(boot) = boot_object() {
+        let _ = Reflect::set(&boot, &"onfailure".into(), callback);
     }
 }
 
-fn boot() -> Option<JsValue> {
+fn boot_object() -> Option<JsValue> {
     let boot = Reflect::get(&js_sys::global(), &"etcdlabBoot".into()).ok()?;
     boot.is_object().then_some(boot)
 }

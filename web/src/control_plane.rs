@@ -2,10 +2,10 @@
 //!
 //! The state holds the replies as bytes, so that the first wasm module needs no code to decode them.
 
-use crate::lab::Lab;
-use crate::language::present;
+use crate::controller::Controller;
+use crate::language::current_language;
 use draw::kubernetes::{Model, Reports};
-use frame::kubernetes::KubeAsk;
+use frame::kubernetes::KubeQuery;
 use frame::{Frame, ToLab};
 use gloo::timers::callback::Interval;
 use std::rc::Rc;
@@ -21,16 +21,16 @@ pub(crate) type Replies = Rc<Vec<Vec<u8>>>;
 
 /// Queries the session now, and then whenever its time has advanced while the page is visible.
 #[hook]
-pub(crate) fn use_polling(lab: &Rc<Lab>, session: u64) {
+pub(crate) fn use_polling(lab: &Rc<Controller>, session: u64) {
     let lab = Rc::clone(lab);
     use_effect_with(session, move |_| {
-        let mut asked_at = None;
+        let mut queried_at = None;
         let mut poll = move || {
             let now = Some((lab.state().frame.time_us, lab.state().frame.console_loads));
             let document = web_sys::window().and_then(|window| window.document());
-            if now != asked_at && !document.is_some_and(|document| document.hidden()) {
-                asked_at = now;
-                let question = frame::encode(&KubeAsk::ControlPlane);
+            if now != queried_at && !document.is_some_and(|document| document.hidden()) {
+                queried_at = now;
+                let question = frame::encode(&KubeQuery::ControlPlane);
                 lab.send(&ToLab::Kubernetes { call: CALL, question });
             }
         };
@@ -44,5 +44,5 @@ pub(crate) fn use_polling(lab: &Rc<Lab>, session: u64) {
 #[hook]
 pub(crate) fn use_model(replies: &Replies, frame: &Frame) -> Option<Rc<Model>> {
     let reports = use_memo(Rc::clone(replies), |replies| Reports::decode(replies));
-    Option::as_ref(&reports).map(|reports| Rc::new(Model::new(reports, frame, present())))
+    Option::as_ref(&reports).map(|reports| Rc::new(Model::new(reports, frame, current_language())))
 }

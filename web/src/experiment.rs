@@ -1,14 +1,14 @@
 //! The election experiment: replays one moment with many seeds in a scratch conductor, kills the
 //! leader in each run, and measures the time until the next one is elected.
 
-use crate::branches::{Branch, BranchEvent, Target};
+use crate::branches::{Branch, BranchEvent, SeekTarget};
 use crate::conductor::{self, Conductor};
-use crate::lab::Lab;
-use crate::sequence::question;
+use crate::controller::Controller;
+use crate::sequence::build_query;
 use crate::state::{Event, State};
 use draw::sequence::elections::{Election, election_after};
-use frame::session::{self, Log, Moment, Recorded, Seek, What};
-use frame::{Action, FromLab, Kind, Micros, ToLab};
+use frame::session::{self, Moment, RecordedInput, Seek, SessionInput, SessionLog};
+use frame::{Action, FromLab, Micros, ProcessAction, ToLab};
 use gloo::timers::callback::Timeout;
 use js_sys::Date;
 use std::cell::RefCell;
@@ -38,7 +38,7 @@ pub(crate) struct Experiment {
     pub(crate) branch: usize,
     pub(crate) moment: Moment,
     /// The branch up to that moment.
-    log: Rc<Log>,
+    log: Rc<SessionLog>,
     /// The leader at that moment, which every run kills.
     pub(crate) leader: Option<String>,
     pub(crate) limit_us: Micros,
@@ -77,24 +77,28 @@ impl Experiment {
     }
 
     /// The inputs that distinguish a run from the session.
-    fn inputs(&self, run: usize) -> Vec<Recorded> {
-        let kill = self.leader.clone().map(|member| Action::Member { kind: Kind::Kill, member });
+    fn inputs_for_run(&self, run: usize) -> Vec<RecordedInput> {
+        let kill =
+            self.leader.clone().map(|member| Action::Member { kind: ProcessAction::Kill, member });
         let actions = [Action::Reseed { seed: run as u64 + 1 }].into_iter().chain(kill);
-        actions.map(|it| Recorded { time_us: self.moment.time_us, what: What::Act(it) }).collect()
+        actions
+            .map(|it| RecordedInput { time_us: self.moment.time_us, what: SessionInput::Act(it) })
+            .collect()
     }
 
     /// Adds a run to the page's session as a branch, and goes to just after its election.
-    pub(crate) fn open(&self, lab: &Rc<Lab>, run: usize) {
-        let took_us = self.runs[run].as_ref().map_or(self.limit_us, |it| it.took_us + AFTERMATH_US);
-        let mut log = Log { end_us: self.moment.time_us + took_us, ..(*self.log).clone() };
-        log.inputs.extend(self.inputs(run));
+    pub(crate) fn open_run(&self, lab: &Rc<Controller>, run: usize) {
+        let took_us =
+            self.runs[run].as_ref().map_or(self.limit_us, |it| it.duration_us + AFTERMATH_US);
+        let mut log = SessionLog { end_us: self.moment.time_us + took_us, ..(*self.log).clone() };
+        log.inputs.extend(self.inputs_for_run(run));
         // The starting branch may have been removed since.
         let parent = self.branch.min(lab.state().branches.all.len() - 1);
         let added = Branch { log: Rc::new(log), origin: Some((parent, self.moment)) };
         lab.dispatch(Event::Branches(BranchEvent::Add(added)));
         let branch = lab.state().branches.all.len() - 1;
         let moment = lab.state().branches.all[branch].log.end();
-        lab.seek(Target { branch, moment, plays: false });
+        lab.seek(SeekTarget { branch, moment, plays: false });
     }
 }
 
@@ -102,7 +106,7 @@ impl Experiment {
 pub(crate) struct Runner {
     experiment: Experiment,
     /// The session's inputs up to the moment, and one that forces a checkpoint there.
-    prefix: Vec<Recorded>,
+    prefix: Vec<RecordedInput>,
     /// The time that the current run has reached.
     until_us: Micros,
     conductor: Option<Conductor>,
@@ -112,11 +116,14 @@ pub(crate) struct Runner {
 
 impl Runner {
     /// Starts at the moment that the page shows. `report` receives the results so far.
-    pub(crate) fn start(lab: &Lab, report: Callback<Experiment>) -> Rc<RefCell<Runner>> {
-        let experiment = Experiment::new(lab.number(), &lab.state());
+    pub(crate) fn start(lab: &Controller, report: Callback<Experiment>) -> Rc<RefCell<Runner>> {
+        let experiment = Experiment::new(lab.session_number(), &lab.state());
         let until_us = experiment.moment.time_us;
         let mut prefix = experiment.log.inputs.clone();
-        prefix.push(Recorded { time_us: until_us, what: What::StepBegins { id: String::new() } });
+        prefix.push(RecordedInput {
+            time_us: until_us,
+            what: SessionInput::StepBegins { id: String::new() },
+        });
         let runner =
             Runner { experiment, prefix, until_us, conductor: None, report, reported_ms: 0.0 };
         let shared = Rc::new(RefCell::new(runner));
@@ -129,7 +136,7 @@ impl Runner {
             Ok(worker) => {
                 runner.conductor = Some(Conductor::new(worker, receive));
                 let options = runner.experiment.log.options.clone();
-                let seek = runner.seek(Vec::new());
+                let seek = runner.build_seek(Vec::new());
                 runner.set_phase(Phase::Preparing);
                 runner.send(&ToLab::Resume { options, workers: false, seek });
             }
@@ -163,7 +170,7 @@ impl Runner {
         }
     }
 
-    fn seek(&self, inputs: Vec<Recorded>) -> Box<Seek> {
+    fn build_seek(&self, inputs: Vec<RecordedInput>) -> Box<Seek> {
         let inputs = [self.prefix.clone(), inputs].concat();
         let to = Moment { time_us: self.until_us, inputs: inputs.len() as u32 };
         Box::new(Seek { call: 1, inputs, to, steps: Vec::new() })
@@ -172,7 +179,7 @@ impl Runner {
     fn receive(&mut self, message: Result<FromLab, String>) {
         match message {
             _ if !self.experiment.is_active() => {}
-            Ok(FromLab::Ready) => self.send(&question(1, self.until_us, true)),
+            Ok(FromLab::Ready) => self.send(&build_query(1, self.until_us, true)),
             Ok(FromLab::Timeline { answer, .. }) => match frame::decode(&answer) {
                 Ok(sequence) => self.advance(&sequence),
                 Err(text) => self.set_phase(Phase::Failed(text)),
@@ -201,8 +208,8 @@ impl Runner {
             }
         }
         self.until_us += limit_us / STEPS;
-        let inputs = self.experiment.inputs(self.experiment.runs.len());
-        self.send(&ToLab::Seek(self.seek(inputs)));
-        self.send(&question(1, self.until_us, true));
+        let inputs = self.experiment.inputs_for_run(self.experiment.runs.len());
+        self.send(&ToLab::Seek(self.build_seek(inputs)));
+        self.send(&build_query(1, self.until_us, true));
     }
 }

@@ -6,37 +6,37 @@ use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
-/// Calls `etcdlabBoot.FUNCTION(argument)` and passes its result or error message to `tell`.
+/// Calls `etcdlabBoot.FUNCTION(argument)` and passes its result or error message to `callback`.
 pub(crate) fn fetch(
     function: &str,
     argument: Option<&str>,
-    tell: impl Fn(Result<JsValue, String>) + Clone + 'static,
+    callback: impl Fn(Result<JsValue, String>) + Clone + 'static,
 ) {
-    call_boot(function, &argument.map_or(JsValue::UNDEFINED, JsValue::from), tell);
+    call_boot(function, &argument.map_or(JsValue::UNDEFINED, JsValue::from), callback);
 }
 
 /// Like [`fetch`], with any argument.
 pub(crate) fn call_boot(
     function: &str,
     argument: &JsValue,
-    tell: impl Fn(Result<JsValue, String>) + Clone + 'static,
+    callback: impl Fn(Result<JsValue, String>) + Clone + 'static,
 ) {
-    match promised(function, argument) {
-        Some(promise) => when_settled(&promise, tell),
-        None => tell(Err("boot.js does not offer it".into())),
+    match boot_promise(function, argument) {
+        Some(promise) => when_settled(&promise, callback),
+        None => callback(Err("boot.js does not offer it".into())),
     }
 }
 
-/// Passes a promise's value or error message to `tell`.
+/// Passes a promise's value or error message to `callback`.
 pub(crate) fn when_settled(
     promise: &Promise,
-    tell: impl Fn(Result<JsValue, String>) + Clone + 'static,
+    callback: impl Fn(Result<JsValue, String>) + Clone + 'static,
 ) {
-    let told = tell.clone();
-    let read = Closure::once_into_js(move |value: JsValue| told(Ok(value)));
+    let callback_clone = callback.clone();
+    let read = Closure::once_into_js(move |value: JsValue| callback_clone(Ok(value)));
     let failed = Closure::once_into_js(move |error: JsValue| {
         let text = Reflect::get(&error, &"message".into()).ok().and_then(|text| text.as_string());
-        tell(Err(text.unwrap_or_else(|| fill("it could not be fetched", &[]))));
+        callback(Err(text.unwrap_or_else(|| fill("it could not be fetched", &[]))));
     });
     let then = Reflect::get(promise, &"then".into()).ok().and_then(|t| t.dyn_into().ok());
     let then: Option<Function> = then;
@@ -46,7 +46,7 @@ pub(crate) fn when_settled(
 }
 
 /// Passes the `detail` of each such event that the page's scripts dispatch on the window.
-pub(crate) fn listen(
+pub(crate) fn listen_on_window(
     event: &'static str,
     receive: impl Fn(JsValue) + 'static,
 ) -> Option<EventListener> {
@@ -56,7 +56,7 @@ pub(crate) fn listen(
     Some(EventListener::new(&*web_sys::window()?, event, listener))
 }
 
-fn promised(function: &str, argument: &JsValue) -> Option<Promise> {
+fn boot_promise(function: &str, argument: &JsValue) -> Option<Promise> {
     let boot = Reflect::get(&js_sys::global(), &"etcdlabBoot".into()).ok()?;
     let fetch: Function = Reflect::get(&boot, &function.into()).ok()?.dyn_into().ok()?;
     fetch.call1(&JsValue::UNDEFINED, argument).ok()?.dyn_into().ok()

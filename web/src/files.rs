@@ -1,12 +1,12 @@
 //! Moves files between the user's computer and the session. This is the part that the first download
 //! needs; `components::upload` reads the files.
 
-use crate::lab::Lab;
+use crate::controller::Controller;
 use crate::promise::Deferred;
 use crate::state::Event;
 use bytes::Bytes;
 use frame::ToLab;
-use frame::session::What;
+use frame::session::SessionInput;
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Timeout;
 use js_sys::{Array, Uint8Array};
@@ -15,11 +15,11 @@ use wasm_bindgen::JsCast;
 use web_sys::{Blob, DataTransfer, DragEvent, Element, HtmlAnchorElement, Url};
 
 /// An upload as the terminal shows it. It is a comment, so that a copied transcript still runs.
-pub(crate) fn upload_line(name: &str) -> String {
+pub(crate) fn format_upload_line(name: &str) -> String {
     format!("# upload {}", name.replace(char::is_control, "?"))
 }
 
-impl Lab {
+impl Controller {
     /// Sends a file to the working directory of a terminal, even during a set-up.
     pub(crate) fn upload_now(
         self: &Rc<Self>,
@@ -27,12 +27,12 @@ impl Lab {
         name: String,
         content: Bytes,
     ) -> Deferred {
-        self.touch();
-        let (call, deferred) = self.open();
+        self.record_activity();
+        let (call, deferred) = self.register_call();
         self.dispatch(Event::Uploading { call, host: host.clone(), name: name.clone() });
         self.send(&ToLab::Input {
             call,
-            what: What::Upload { host, name, content: Some(content) },
+            input: SessionInput::Upload { host, name, content: Some(content) },
         });
         deferred
     }
@@ -56,7 +56,7 @@ pub(crate) fn download(name: &str, content: &[u8]) -> Option<()> {
 }
 
 /// The data of a drag, if it has this type.
-pub(crate) fn dragged(event: &web_sys::Event, kind: &str) -> Option<DataTransfer> {
+pub(crate) fn drag_data(event: &web_sys::Event, kind: &str) -> Option<DataTransfer> {
     let data = event.dyn_ref::<DragEvent>()?.data_transfer()?;
     data.types().includes(&kind.into(), 0).then_some(data)
 }
@@ -65,9 +65,9 @@ pub(crate) fn dragged(event: &web_sys::Event, kind: &str) -> Option<DataTransfer
 /// of the session.
 pub(crate) fn refuse_stray_drops(window: &web_sys::Window) {
     let refuse = |event: &web_sys::Event| {
-        let (data, takers) = match dragged(event, "Files") {
+        let (data, takers) = match drag_data(event, "Files") {
             Some(data) => (Some(data), "input[type=file]"),
-            None => (dragged(event, "text/uri-list"), "input, textarea"),
+            None => (drag_data(event, "text/uri-list"), "input, textarea"),
         };
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let is_taken = event.default_prevented()

@@ -7,8 +7,8 @@
 //! Other content is marked for machine translation and screen readers: `translate="no"` on
 //! commands, names and values, and `lang` on texts that may be in a different language.
 
+use crate::controller::Controller;
 use crate::fetch::fetch;
-use crate::lab::Lab;
 use crate::settings;
 use crate::state::Event;
 use draw::Language;
@@ -20,28 +20,28 @@ use yew::AttrValue;
 
 /// The languages, by code and native name. All but English have a file under `web/words/`.
 pub(crate) const LANGUAGES: [(&str, &str); 2] = [("en", "English"), ("de", "Deutsch")];
-const CHOICE: &str = "etcd-lab.language";
+const STORAGE_KEY: &str = "etcd-lab.language";
 
 thread_local! {
     static SPOKEN: Cell<Language> = const { Cell::new(Language::ENGLISH) };
 }
 
-pub(crate) fn present() -> Language {
+pub(crate) fn current_language() -> Language {
     SPOKEN.get()
 }
 
 /// A text in the page's language.
 pub(crate) fn say(english: &'static str) -> AttrValue {
-    AttrValue::Static(present().say(english))
+    AttrValue::Static(current_language().say(english))
 }
 
 /// A text in the page's language, with the placeholders `{0}`, `{1}` and so on filled in.
 pub(crate) fn fill(english: &'static str, values: &[&dyn Display]) -> String {
-    present().fill(english, values)
+    current_language().fill(english, values)
 }
 
 /// The code of the language, such as `de`.
-pub(crate) fn code() -> String {
+pub(crate) fn current_code() -> String {
     let document = web_sys::window().and_then(|window| window.document());
     let html = document.and_then(|document| document.document_element());
     html.and_then(|html| html.get_attribute("lang")).unwrap_or_default()
@@ -49,21 +49,21 @@ pub(crate) fn code() -> String {
 
 /// Uses these translations from the next render on. They are leaked, since users rarely switch
 /// language.
-pub(crate) fn take(words: &JsValue) {
+pub(crate) fn install_translations(words: &JsValue) {
     let words = words.as_string().unwrap_or_default();
-    SPOKEN.set(Language::read(words.leak()));
+    SPOKEN.set(Language::parse(words.leak()));
 }
 
-impl Lab {
+impl Controller {
     /// Switches the language and saves the choice. Sessions keep running.
-    pub(crate) fn speak(self: &Rc<Self>, code: String) {
+    pub(crate) fn switch_language(self: &Rc<Self>, code: String) {
         let lab = Rc::clone(self);
         fetch("fetchWords", Some(code.clone().as_str()), move |words| match words {
             Ok(words) => {
-                take(&words);
-                settings::write(CHOICE, &code);
-                lab.forget_asked_language();
-                lab.lesson_in_other_words();
+                install_translations(&words);
+                settings::write(STORAGE_KEY, &code);
+                lab.clear_url_language();
+                lab.switch_lesson_language();
             }
             Err(text) => {
                 let text = fill("The language could not be loaded: {0}", &[&text]);
@@ -73,12 +73,12 @@ impl Lab {
     }
 
     /// Drops the language parameter from the URL. Always triggers a redraw.
-    fn forget_asked_language(self: &Rc<Self>) {
+    fn clear_url_language(self: &Rc<Self>) {
         let mut params = (*self.state().params).clone();
-        let was_asked = !std::mem::take(&mut params.language).is_empty();
+        let was_in_url = !std::mem::take(&mut params.language).is_empty();
         self.dispatch(Event::Params(params));
-        if was_asked {
-            self.tell_place();
+        if was_in_url {
+            self.update_url();
         }
     }
 }

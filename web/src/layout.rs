@@ -3,7 +3,7 @@
 
 use crate::language::say;
 use crate::state::State;
-use frame::Spot;
+use frame::HighlightTarget;
 use yew::AttrValue;
 
 /// How the main pane and the terminal share a large screen.
@@ -103,22 +103,29 @@ impl View {
     }
 
     /// Whether the view shows Kubernetes' data. Those views need more height than a diagram.
-    pub(crate) fn is_data(self) -> bool {
+    pub(crate) fn shows_kubernetes_data(self) -> bool {
         matches!(self, View::Registry | View::Writes | View::Clients)
     }
 
     /// The view that shows what a lesson step or a scene highlights.
-    pub(crate) fn of_spots(spots: &[Spot]) -> View {
+    pub(crate) fn for_highlights(spots: &[HighlightTarget]) -> View {
         match spots {
-            _ if spots.contains(&Spot::Registry) => View::Writes,
+            _ if spots.contains(&HighlightTarget::Registry) => View::Writes,
             _ if spots.iter().any(is_about_raft) => View::Members,
             _ => View::Kubernetes,
         }
     }
 }
 
-fn is_about_raft(spot: &Spot) -> bool {
-    matches!(spot, Spot::Leader | Spot::Member(_) | Spot::Link(..) | Spot::Quorum | Spot::Timers)
+fn is_about_raft(spot: &HighlightTarget) -> bool {
+    matches!(
+        spot,
+        HighlightTarget::Leader
+            | HighlightTarget::Member(_)
+            | HighlightTarget::Link(..)
+            | HighlightTarget::Quorum
+            | HighlightTarget::Timers
+    )
 }
 
 /// A detail tab. It opens beside or below a smaller diagram.
@@ -170,8 +177,8 @@ impl State {
         let lesson = self.learning.lesson.as_ref().filter(|_| self.learning.open);
         // The first step of a lesson about Raft already shows messages or members.
         let is_about_commands = lesson.is_some_and(|lesson| {
-            let spots = || lesson.steps.iter().flat_map(|step| &step.picture);
-            let starts_with_messages = spots().next() == Some(&Spot::Messages);
+            let spots = || lesson.steps.iter().flat_map(|step| &step.highlights);
+            let starts_with_messages = spots().next() == Some(&HighlightTarget::Messages);
             !starts_with_messages && !spots().any(is_about_raft)
         });
         match self.chosen_layout {
@@ -179,7 +186,7 @@ impl State {
             _ if self.timeline.comparison.is_some() => Layout::Diagram,
             Some(layout) => layout,
             None if has_machines
-                || self.view().is_data()
+                || self.view().shows_kubernetes_data()
                 || is_about_commands
                 || self.drill.open =>
             {
@@ -191,12 +198,16 @@ impl State {
 
     /// The view that the main pane shows.
     pub(crate) fn view(&self) -> View {
-        if self.views().contains(&self.chosen_view) { self.chosen_view } else { View::Members }
+        if self.available_views().contains(&self.chosen_view) {
+            self.chosen_view
+        } else {
+            View::Members
+        }
     }
 
     /// The views to choose from; none if there is only the Raft diagram. Of a real API server, the
     /// page knows only the keys.
-    pub(crate) fn views(&self) -> &'static [View] {
+    pub(crate) fn available_views(&self) -> &'static [View] {
         match (self.params.options.kubernetes, self.params.is_attached) {
             (true, _) => &View::ALL,
             (false, true) => &[View::Members, View::Registry],
@@ -208,26 +219,35 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lesson::Learning;
+    use crate::lesson::LearningState;
     use crate::state::Event;
     use frame::{Lesson, LessonStep, MachineOptions};
     use std::rc::Rc;
 
-    fn in_lesson(spots: &[Spot]) -> State {
-        let step = LessonStep { picture: spots.to_vec(), ..LessonStep::default() };
+    fn state_in_lesson(spots: &[HighlightTarget]) -> State {
+        let step = LessonStep { highlights: spots.to_vec(), ..LessonStep::default() };
         let lesson = Rc::new(Lesson { steps: vec![step], ..Lesson::default() });
         let mut state = State::new(crate::params::parse(""));
         state.learning =
-            Rc::new(Learning { open: true, lesson: Some(lesson), ..Learning::default() });
+            Rc::new(LearningState { open: true, lesson: Some(lesson), ..LearningState::default() });
         state
     }
 
     #[test]
     fn raft_gets_the_diagram_first_and_commands_get_the_terminal() {
         assert_eq!(State::new(crate::params::parse("")).layout(), Layout::Diagram);
-        assert_eq!(in_lesson(&[Spot::Console, Spot::Leader]).layout(), Layout::Diagram);
-        assert_eq!(in_lesson(&[Spot::Messages, Spot::Log]).layout(), Layout::Diagram);
-        assert_eq!(in_lesson(&[Spot::Console, Spot::Log]).layout(), Layout::Terminal);
+        assert_eq!(
+            state_in_lesson(&[HighlightTarget::Console, HighlightTarget::Leader]).layout(),
+            Layout::Diagram
+        );
+        assert_eq!(
+            state_in_lesson(&[HighlightTarget::Messages, HighlightTarget::Log]).layout(),
+            Layout::Diagram
+        );
+        assert_eq!(
+            state_in_lesson(&[HighlightTarget::Console, HighlightTarget::Log]).layout(),
+            Layout::Terminal
+        );
         let mut params = crate::params::parse("");
         params.options.machines.push(MachineOptions::default());
         assert_eq!(State::new(params).layout(), Layout::Terminal);
@@ -238,7 +258,7 @@ mod tests {
         let mut state = State::new(crate::params::parse(""));
         state.reduce(Event::Layout(Layout::Terminal));
         assert_eq!(state.layout(), Layout::Terminal);
-        let next = State::new(crate::params::parse("?members=5")).on_the_page_of(&state);
+        let next = State::new(crate::params::parse("?members=5")).with_page_state(&state);
         assert_eq!(next.layout(), Layout::Diagram);
     }
 

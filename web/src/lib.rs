@@ -6,58 +6,58 @@
 //! frame is fetched per animation frame.
 //!
 //! Visitors wait for this module, and it is close to its size budget. It therefore avoids float
-//! formatting and non-ASCII case conversion: [`draw`] formats coordinates by hand, and searches
+//! formatting and non-ASCII case conversion: [`render_component`] formats coordinates by hand, and searches
 //! ignore case only for ASCII.
 
 #![deny(clippy::unwrap_used)]
 
-mod answer;
 mod api;
 mod assignment;
+mod benchmark;
 mod branches;
-mod cheats;
+mod cheat_sheet;
 mod completion;
 mod components;
 mod conductor;
 mod console;
+mod consoles;
 mod control_plane;
-mod desks;
-mod door;
+mod controller;
 mod drill;
-mod edits;
 mod experiment;
-mod facts;
 mod fetch;
 mod files;
-mod heard;
+mod idle;
 mod key_history;
-mod keys;
+mod keyboard;
 mod keyspace;
-mod lab;
 mod language;
 mod layout;
 mod lesson;
+mod lesson_event;
 mod library;
-mod line;
-mod measure;
+mod line_editor;
 mod menus;
-mod pace;
+mod new_session;
+mod open_files;
 mod params;
-mod present;
+mod presenter_mode;
 mod promise;
 mod registry;
 mod replay;
-mod rest;
 mod restore;
 mod scenario;
 mod seek;
 mod sequence;
 mod settings;
+mod settlement;
 mod setup;
 mod share;
 mod snapshot;
+mod stable_frame;
 mod state;
-mod swap;
+mod suspend;
+mod throttle;
 mod timeline;
 
 use gloo::events::EventListener;
@@ -68,41 +68,41 @@ use wasm_bindgen::prelude::*;
 #[wasm_bindgen(start)]
 pub fn start() {
     let Some(window) = web_sys::window() else { return };
-    conductor::first_words().iter().for_each(language::take);
-    let attached = conductor::attached();
+    conductor::initial_translations().iter().for_each(language::install_translations);
+    let attached = conductor::attached_options();
     let is_attached = attached.is_some();
-    let search = attached.unwrap_or_else(|| share::address_query(&window));
+    let search = attached.unwrap_or_else(|| share::url_query(&window));
     let params = params::Params { is_attached, ..params::parse(&search) };
     let remembered = (settings::Settings::load(), settings::load_history());
-    let lab = lab::Lab::new(params.with_profile(remembered.0.profile));
-    lab.dispatch(state::Event::Remembered(remembered.0, remembered.1));
+    let lab = controller::Controller::new(params.with_profile(remembered.0.profile));
+    lab.dispatch(state::Event::SettingsLoaded(remembered.0, remembered.1));
     api::install(&lab);
     menus::install();
     files::refuse_stray_drops(&window);
-    keys::install(&lab);
-    keys::follow_history(&lab);
-    rest::install(&lab);
+    keyboard::install(&lab);
+    keyboard::follow_browser_history(&lab);
+    idle::install(&lab);
     replay::install(&lab);
     share::install(&lab);
-    watch_motion(&window, &lab);
+    watch_reduced_motion(&window, &lab);
     lab.connect();
-    lab.drill_from_address();
-    lab.lesson_from_address();
+    lab.start_drill_from_url();
+    lab.open_lesson_from_url();
     let root = window.document().and_then(|d| d.get_element_by_id("app"));
     if let Some(root) = root {
-        let props = components::app::AppProps { lab: components::LabHandle::new(&lab) };
+        let props = components::app::AppProps { lab: components::ControllerHandle::new(&lab) };
         yew::Renderer::<components::app::App>::with_root_and_props(root, props).render();
     }
 }
 
 /// Tracks the `prefers-reduced-motion` setting.
-fn watch_motion(window: &web_sys::Window, lab: &Rc<lab::Lab>) {
-    let wish = window.match_media("(prefers-reduced-motion: reduce)").ok().flatten();
-    let Some(wish) = wish else { return };
-    lab.dispatch(state::Event::ReducedMotion(wish.matches()));
-    let (target, lab) = (wish.clone(), Rc::clone(lab));
+fn watch_reduced_motion(window: &web_sys::Window, lab: &Rc<controller::Controller>) {
+    let media_query = window.match_media("(prefers-reduced-motion: reduce)").ok().flatten();
+    let Some(media_query) = media_query else { return };
+    lab.dispatch(state::Event::ReducedMotion(media_query.matches()));
+    let (target, lab) = (media_query.clone(), Rc::clone(lab));
     EventListener::new(&target, "change", move |_| {
-        lab.dispatch(state::Event::ReducedMotion(wish.matches()));
+        lab.dispatch(state::Event::ReducedMotion(media_query.matches()));
     })
     .forget();
 }

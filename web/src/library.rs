@@ -3,9 +3,9 @@
 //! The library only covers the panes. The session behind it keeps running until the user starts
 //! something else.
 
+use crate::controller::Controller;
 use crate::fetch::fetch;
 use crate::keyspace::KeysEvent;
-use crate::lab::Lab;
 use crate::state::Event;
 use draw::library::{Category, Contents};
 use js_sys::Uint8Array;
@@ -23,7 +23,7 @@ pub(crate) struct Library {
 }
 
 impl Library {
-    pub(crate) fn closed(&self) -> Library {
+    pub(crate) fn to_closed(&self) -> Library {
         Library { open: false, ..self.clone() }
     }
 
@@ -32,40 +32,40 @@ impl Library {
     }
 
     /// Whether it is open on the lessons for this audience.
-    pub(crate) fn shows(&self, audience: Option<&str>) -> bool {
+    pub(crate) fn shows_lessons_for(&self, audience: Option<&str>) -> bool {
         self.open && self.category == Category::Lessons && self.audience == audience
     }
 }
 
-impl Lab {
-    pub(crate) fn library_open(
+impl Controller {
+    pub(crate) fn open_library(
         self: &Rc<Self>,
         category: Category,
         audience: Option<&'static str>,
     ) {
-        if self.refuses_when_attached() {
+        if self.refuse_if_attached() {
             return;
         }
-        self.change_library(|library| {
+        self.update_library(|library| {
             (library.open, library.category, library.audience) = (true, category, audience);
             library.query.clear();
         });
-        self.dispatch(Event::Keys(KeysEvent::Lent(None)));
+        self.dispatch(Event::Keys(KeysEvent::LessonPrefix(None)));
         self.dispatch(Event::Present(false));
-        self.fetch_index();
+        self.fetch_lesson_index();
     }
 
-    pub(crate) fn library_close(self: &Rc<Self>) {
-        self.change_library(|library| library.open = false);
+    pub(crate) fn close_library(self: &Rc<Self>) {
+        self.update_library(|library| library.open = false);
         self.restore_key_filter();
     }
 
     /// Opens the list of all lessons, or closes it if it is shown.
-    pub(crate) fn lessons_toggle(self: &Rc<Self>) {
-        if self.state().library.shows(None) {
-            self.library_close();
+    pub(crate) fn toggle_lesson_list(self: &Rc<Self>) {
+        if self.state().library.shows_lessons_for(None) {
+            self.close_library();
         } else {
-            self.library_open(Category::Lessons, None);
+            self.open_library(Category::Lessons, None);
         }
     }
 
@@ -78,11 +78,11 @@ impl Lab {
         let lab = Rc::clone(self);
         fetch("fetchLibrary", None, move |bytes| {
             let contents = bytes.and_then(|bytes| frame::decode(&Uint8Array::new(&bytes).to_vec()));
-            lab.change_library(|library| library.contents = Some(contents.map(Rc::new)));
+            lab.update_library(|library| library.contents = Some(contents.map(Rc::new)));
         });
     }
 
-    pub(crate) fn change_library(self: &Rc<Self>, change: impl FnOnce(&mut Library)) {
+    pub(crate) fn update_library(self: &Rc<Self>, change: impl FnOnce(&mut Library)) {
         let mut library = (*self.state().library).clone();
         change(&mut library);
         self.dispatch(Event::Library(library));

@@ -10,7 +10,7 @@ pub(crate) fn install() {
     let Some(document) = web_sys::window().and_then(|w| w.document()) else { return };
     let page = document.clone();
     EventListener::new(&document, "click", move |event| {
-        let Some(menu) = open_menu(&page) else { return };
+        let Some(menu) = find_open_menu(&page) else { return };
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let summary = target.as_ref().and_then(|target| target.closest("summary").ok()?);
         // The browser toggles a menu whose own button was clicked.
@@ -23,7 +23,7 @@ pub(crate) fn install() {
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::new_with_options(&document, "keydown", options, move |event| {
         let is_escape = event.dyn_ref::<KeyboardEvent>().is_some_and(|key| key.key() == "Escape");
-        if let Some(menu) = open_menu(&page).filter(|_| is_escape) {
+        if let Some(menu) = find_open_menu(&page).filter(|_| is_escape) {
             close(&menu, true);
             event.prevent_default();
         }
@@ -31,7 +31,7 @@ pub(crate) fn install() {
     .forget();
 }
 
-fn open_menu(document: &Document) -> Option<Element> {
+fn find_open_menu(document: &Document) -> Option<Element> {
     document.query_selector("details.menu[open]").ok()?
 }
 

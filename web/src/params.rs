@@ -7,7 +7,7 @@ use frame::{MEMBERS_MAX, PROFILES, Scene, SessionOptions};
 use std::rc::Rc;
 
 /// A pseudo-locale for tests, not offered in the selector. See `draw::pseudo`.
-const PSEUDO: &str = "en-XA";
+const PSEUDO_LOCALE: &str = "en-XA";
 
 /// The parsed URL parameters, and messages for the invalid ones.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -32,7 +32,7 @@ pub(crate) struct Params {
     /// The cluster runs in `etcd-lab up`, in real time. The page cannot seek, save or replace it.
     pub(crate) is_attached: bool,
     /// One sentence for each bad value; the default is used instead.
-    pub(crate) complaints: Vec<String>,
+    pub(crate) warnings: Vec<String>,
 }
 
 /// A lesson, and where in it.
@@ -67,8 +67,8 @@ pub(crate) fn parse(search: &str) -> Params {
         task = pair.strip_prefix("task=").filter(|id| is_id(id)).or(task);
         let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
         params.is_bare &= name == "language";
-        if let Err(complaint) = take(&mut params, name, value) {
-            params.complaints.push(complaint);
+        if let Err(warning) = apply_param(&mut params, name, value) {
+            params.warnings.push(warning);
         }
     }
     if let Some(lesson) = &mut params.lesson {
@@ -86,10 +86,10 @@ pub(crate) fn parse(search: &str) -> Params {
     params
 }
 
-fn take(params: &mut Params, name: &str, value: &str) -> Result<(), String> {
+fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), String> {
     let options = &mut params.options;
     // The value is repeated in the message, so a long one is cut.
-    let shown = draw::words::clip(value, 24);
+    let shown = draw::wording::ellipsise(value, 24);
     let not_known = |all: &[&str], used: &str| {
         fill("{0}={1} is not known ({2}); using {3}.", &[&name, &shown, &all.join(", "), &used])
     };
@@ -107,7 +107,7 @@ fn take(params: &mut Params, name: &str, value: &str) -> Result<(), String> {
         }
         "profile" if PROFILES.contains(&value) => options.profile = value.into(),
         "profile" => return Err(not_known(&PROFILES, &options.profile)),
-        "language" if languages.contains(&value) || value == PSEUDO => {
+        "language" if languages.contains(&value) || value == PSEUDO_LOCALE => {
             params.language = value.into();
         }
         "language" => return Err(not_known(&languages, languages[0])),
@@ -164,7 +164,7 @@ fn is_id(value: &str) -> bool {
 }
 
 /// The query that starts the same session.
-pub(crate) fn query(params: &Params) -> String {
+pub(crate) fn to_query_string(params: &Params) -> String {
     let SessionOptions { seed, members, profile, v2, quota_backend_bytes, .. } = &params.options;
     let v2 = if *v2 { "&v2=1" } else { "" };
     let quota = match quota_backend_bytes {
@@ -221,9 +221,9 @@ mod tests {
             "?lesson=v1&language=en-XA",
         ] {
             let params = parse(search);
-            assert_eq!(params.complaints, Vec::<String>::new(), "{search}");
+            assert_eq!(params.warnings, Vec::<String>::new(), "{search}");
             let params = Params { is_bare: false, ..params };
-            assert_eq!(parse(&query(&params)), params, "{search}");
+            assert_eq!(parse(&to_query_string(&params)), params, "{search}");
         }
     }
 
@@ -251,7 +251,7 @@ mod tests {
 
     #[test]
     fn bad_values_are_named_and_replaced() {
-        for (search, complaint) in [
+        for (search, warning) in [
             ("?seed=abc", "seed=abc is not a whole number; using seed 1."),
             ("?seed=-1", "seed=-1 is not a whole number; using seed 1."),
             ("?members=0", "members=0 is not a number from 1 to 7; using 3."),
@@ -264,7 +264,7 @@ mod tests {
             ("?language=xx", "language=xx is not known (en, de); using en."),
         ] {
             let params = parse(search);
-            assert_eq!(params.complaints, vec![complaint.to_string()], "{search}");
+            assert_eq!(params.warnings, vec![warning.to_string()], "{search}");
             assert_eq!(params.options, SessionOptions::default(), "{search}");
         }
     }

@@ -24,7 +24,7 @@ impl Deferred {
         });
         // Nothing awaits a click's promise, so prevent an unhandled rejection. The page shows the
         // error.
-        ignore(&promise);
+        mark_handled(&promise);
         Deferred { promise, resolve, reject }
     }
 
@@ -50,11 +50,11 @@ impl Deferred {
 }
 
 /// Marks a promise as handled, so that its rejection is not reported.
-pub(crate) fn ignore(promise: &Promise) {
+pub(crate) fn mark_handled(promise: &Promise) {
     READ.with(|read| drop(promise.catch(read)));
 }
 
 /// A promise rejected with this error message.
-pub(crate) fn refused(text: &str) -> Promise {
+pub(crate) fn rejected_promise(text: &str) -> Promise {
     Promise::reject(&Error::new(text))
 }

@@ -1,6 +1,6 @@
 //! Starts a new cluster from an etcd snapshot, with commands that the user can read and repeat.
 
-use crate::lab::Lab;
+use crate::controller::Controller;
 use crate::language::fill;
 use crate::layout::Tab;
 use crate::params::Params;
@@ -79,7 +79,7 @@ impl Plan {
     }
 }
 
-impl Lab {
+impl Controller {
     /// Replaces the session with a cluster that is restored from a snapshot or a `member/snap/db`.
     /// It asks first if work would be lost. `release` is a version such as `3.5` or `3.5.1`; any other
     /// text means the newest.
@@ -96,9 +96,9 @@ impl Lab {
             )));
         }
         let Plan { options, file, commands } = Plan::new(&name, content.len(), release);
-        let (params, before) = ((*self.state().params).clone(), self.number());
-        self.begin_other(Params { options, scene: None, ..params });
-        if self.number() == before {
+        let (params, before) = ((*self.state().params).clone(), self.session_number());
+        self.confirm_and_replace_cluster(Params { options, scene: None, ..params });
+        if self.session_number() == before {
             return;
         }
         let (lab, epoch) = (Rc::clone(self), self.epoch());
@@ -106,11 +106,11 @@ impl Lab {
         let lines = commands.into_iter().map(|line| Input::Line { host: HOST.into(), line });
         spawn_local(async move {
             for input in std::iter::once(upload).chain(lines) {
-                let result = finished(lab.submit(input)).await;
+                let result = await_command(lab.submit_input(input)).await;
                 // The user may have rewound or left the session.
                 let Some((code, output)) = result.filter(|_| lab.epoch() == epoch) else { return };
                 if code != 0 {
-                    return lab.restore_stopped(&name, &output);
+                    return lab.report_restore_failure(&name, &output);
                 }
             }
             lab.dispatch(Event::Tab(Some(Tab::Keys)));
@@ -118,7 +118,7 @@ impl Lab {
     }
 
     /// Explains why a command failed, given its output.
-    fn restore_stopped(self: &Rc<Self>, name: &str, output: &str) {
+    fn report_restore_failure(self: &Rc<Self>, name: &str, output: &str) {
         let text = if output.contains(NEEDS_USER) {
             self.dispatch(Event::Tab(Some(Tab::Keys)));
             fill(
@@ -137,7 +137,7 @@ impl Lab {
 }
 
 /// The exit status and output of a command, unless its session ended first.
-async fn finished(command: Deferred) -> Option<(i32, String)> {
+async fn await_command(command: Deferred) -> Option<(i32, String)> {
     let result = command.promise.await.ok()?;
     let field = |name: &str| Reflect::get(&result, &name.into()).ok();
     Some((field("code")?.as_f64()? as i32, field("output")?.as_string()?))
@@ -147,18 +147,21 @@ async fn finished(command: Deferred) -> Option<(i32, String)> {
 mod tests {
     use super::*;
 
-    fn restores(plan: &Plan) -> Vec<&String> {
+    fn restore_commands(plan: &Plan) -> Vec<&String> {
         plan.commands.iter().filter(|line| line.contains("snapshot restore")).collect()
     }
 
     #[test]
     fn the_plan_fits_the_release_the_size_and_the_kind_of_file() {
         let old = Plan::new("a.db", 20_480 + 32, "3.4.23");
-        assert_eq!((old.options.profile.as_str(), restores(&old).len()), ("3.4", 3));
-        assert!(restores(&old)[0].starts_with("etcdctl snapshot restore a.db --name m1 "));
+        assert_eq!((old.options.profile.as_str(), restore_commands(&old).len()), ("3.4", 3));
+        assert!(restore_commands(&old)[0].starts_with("etcdctl snapshot restore a.db --name m1 "));
         let large = Plan::new("db", SNAPSHOT_MAX_BYTES, "");
-        assert_eq!((large.options.members, restores(&large).len()), (1, 1));
-        assert!(restores(&large)[0].starts_with("etcdutl snapshot restore db --skip-hash-check "));
+        assert_eq!((large.options.members, restore_commands(&large).len()), (1, 1));
+        assert!(
+            restore_commands(&large)[0]
+                .starts_with("etcdutl snapshot restore db --skip-hash-check ")
+        );
     }
 
     #[test]

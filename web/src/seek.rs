@@ -1,13 +1,13 @@
 //! Moves the session to another moment or branch, and opens a recorded session.
 
-use crate::branches::{BranchEvent, Branches, Seeking, Target};
-use crate::lab::Lab;
+use crate::branches::{BranchEvent, Branches, PendingSeek, SeekTarget};
+use crate::controller::Controller;
 use crate::language::fill;
 use crate::params::Params;
 use crate::promise::Deferred;
 use crate::state::{Event, State};
-use crate::swap::Before;
-use frame::session::{Moment, Seek, What};
+use crate::suspend::OutgoingPolicy;
+use frame::session::{Moment, Seek, SessionInput};
 use frame::{Action, Micros, ToLab};
 use std::rc::Rc;
 
@@ -17,12 +17,12 @@ pub(crate) struct Recording {
     /// Names its scene, lesson or drill. The session's options come from the log.
     pub(crate) params: Params,
     pub(crate) branches: Branches,
-    pub(crate) target: Target,
+    pub(crate) target: SeekTarget,
 }
 
 impl State {
     /// The goals of the session's drill or of its lesson's steps, by id.
-    pub(crate) fn steps(&self) -> Vec<(String, frame::Step)> {
+    pub(crate) fn step_goals(&self) -> Vec<(String, frame::Step)> {
         if let Some(drill) = self.drill.drill.as_ref().filter(|_| self.drill.has_session) {
             return vec![(drill.id.clone(), drill.step.clone())];
         }
@@ -31,21 +31,21 @@ impl State {
     }
 }
 
-impl Lab {
+impl Controller {
     /// Goes to a time of a branch, by default the current one, and pauses. A time after the branch's end
     /// extends it.
     pub(crate) fn seek_time(self: &Rc<Self>, branch: Option<usize>, time_us: Micros) -> Deferred {
         let branch = branch.unwrap_or(self.state().branches.current);
-        let log = self.state().log(branch);
+        let log = self.state().branch_log(branch);
         let moment = log.moment_at(time_us);
-        self.seek(Target { branch, moment, plays: false })
+        self.seek(SeekTarget { branch, moment, plays: false })
     }
 
     /// Goes to a moment. While another seek is running, only the newest request is kept, so a drag
     /// can call this for every movement. The promise resolves when the page has stopped seeking.
-    pub(crate) fn seek(self: &Rc<Self>, target: Target) -> Deferred {
-        let is_refused = self.state().is_scripted() || self.state().learning.copy.is_some();
-        if is_refused || !(self.state().ready || self.state().seeks > 0) {
+    pub(crate) fn seek(self: &Rc<Self>, target: SeekTarget) -> Deferred {
+        let is_refused = self.state().is_scripted() || self.state().learning.demo_run.is_some();
+        if is_refused || !(self.state().ready || self.state().seek_count > 0) {
             let text = "the timeline is locked while a set-up or a solution is running";
             return Deferred::rejected(text);
         }
@@ -53,13 +53,13 @@ impl Lab {
     }
 
     /// Like `seek`, but also while a lesson is in control of the session.
-    pub(crate) fn seek_now(self: &Rc<Self>, target: Target) -> Deferred {
+    pub(crate) fn seek_now(self: &Rc<Self>, target: SeekTarget) -> Deferred {
         if self.state().params.is_attached {
             return Deferred::rejected(crate::conductor::NOT_WHEN_ATTACHED);
         }
         let Some(seeking) = self.state().seeking.clone() else {
             self.refresh_overview();
-            let (call, deferred) = self.open();
+            let (call, deferred) = self.register_call();
             self.send(&ToLab::Seek(self.begin_seek(call, target)));
             return deferred;
         };
@@ -77,14 +77,14 @@ impl Lab {
         let fork = self.state().branches.fork(branch, moment);
         self.dispatch(Event::Branches(BranchEvent::Add(fork)));
         let branch = self.state().branches.all.len() - 1;
-        self.seek_now(Target { branch, moment, plays: true })
+        self.seek_now(SeekTarget { branch, moment, plays: true })
     }
 
     /// Records that the step's goals were met, since they may not hold any more after a reload. In
     /// the past it is recorded already, and an input would start a branch.
-    pub(crate) fn record_pass(&self) {
+    pub(crate) fn record_step_passed(&self) {
         if !self.state().is_in_the_past() {
-            self.send(&ToLab::Input { call: 0, what: What::StepPassed });
+            self.send(&ToLab::Input { call: 0, input: SessionInput::StepPassed });
         }
     }
 
@@ -93,12 +93,12 @@ impl Lab {
         self.send(&ToLab::CancelSeek);
     }
 
-    fn begin_seek(self: &Rc<Self>, call: u64, target: Target) -> Box<Seek> {
-        self.touch();
+    fn begin_seek(self: &Rc<Self>, call: u64, target: SeekTarget) -> Box<Seek> {
+        self.record_activity();
         let inputs = self.state().branches.all[target.branch].log.inputs.clone();
-        let seeking = Seeking { call, target, inputs_sent: inputs.len(), progress: None };
-        self.dispatch(Event::Branches(BranchEvent::Seeks(seeking)));
-        Box::new(Seek { call, inputs, to: target.moment, steps: self.state().steps() })
+        let seeking = PendingSeek { call, target, inputs_sent: inputs.len(), progress: None };
+        self.dispatch(Event::Branches(BranchEvent::SeekStarted(seeking)));
+        Box::new(Seek { call, inputs, to: target.moment, steps: self.state().step_goals() })
     }
 
     /// Replaces the page's session with a recorded one. `worker` is the unused conductor at start-up.
@@ -108,7 +108,7 @@ impl Lab {
         recording: Recording,
         worker: Option<web_sys::Worker>,
     ) -> Deferred {
-        self.leave_tasks();
+        self.leave_drill_and_lesson();
         let (lab, deferred) = (Rc::clone(self), Deferred::new());
         let (scene, lesson) = (recording.params.scene.clone(), recording.params.lesson.clone());
         let result = deferred.clone();
@@ -120,7 +120,7 @@ impl Lab {
         };
         match (lesson, scene) {
             (Some(link), _) => self.fetch_lesson(link.lesson, move |it| open(None, it.ok())),
-            (None, Some(scene)) => self.read_index(move |index| {
+            (None, Some(scene)) => self.with_lesson_index(move |index| {
                 let mut scenes = index.iter().flat_map(|index| &index.scenes);
                 open(scenes.find(|it| it.name == scene.name).cloned().map(Rc::new), None);
             }),
@@ -140,16 +140,16 @@ impl Lab {
         let options = branches.log().options.clone();
         let params = Params { options, is_bare: false, ..params };
         let state = State { branches: Rc::new(branches), ..State::new(params) };
-        let started = self.replace_session(state, Before::Ends, worker);
-        let (call, deferred) = self.open();
+        let started = self.replace_session(state, OutgoingPolicy::End, worker);
+        let (call, deferred) = self.register_call();
         match started {
             Ok(_) => {
                 if let Some(lesson) = lesson {
-                    self.lesson_adopt_session(lesson, step.as_deref());
+                    self.adopt_lesson_session(lesson, step.as_deref());
                 } else if let Some(id) = drill {
                     // A machine generates the drill's goals, and the replay needs them.
-                    self.drill_adopt_session(id, target);
-                    target = Target { moment: Moment::default(), plays: false, ..target };
+                    self.adopt_drill_session(id, target);
+                    target = SeekTarget { moment: Moment::default(), plays: false, ..target };
                 }
                 let seek = self.begin_seek(call, target);
                 let Params { options, workers, .. } = (*self.state().params).clone();
@@ -161,8 +161,8 @@ impl Lab {
     }
 
     /// Continues after the reducer has handled an arrival.
-    pub(crate) fn arrived(self: &Rc<Self>, seeking: &Seeking) {
-        self.refuse_before(seeking.call, "the session was rewound");
+    pub(crate) fn on_seek_finished(self: &Rc<Self>, seeking: &PendingSeek) {
+        self.reject_calls_before(seeking.call, "the session was rewound");
         // An input may have been on its way when the seek was sent.
         let is_stale = self.state().branches.log().inputs.len() != seeking.inputs_sent;
         let next = self.next_seek.take();
@@ -173,7 +173,7 @@ impl Lab {
             return drop(self.seek_now(seeking.target));
         }
         if seeking.target.plays {
-            self.quietly(Action::Play);
+            self.act_without_echo(Action::Play);
         }
         if self.state().ready {
             self.ready.resolve(&wasm_bindgen::JsValue::UNDEFINED);
@@ -184,18 +184,18 @@ impl Lab {
     pub(crate) fn recover_from_trap(self: &Rc<Self>, text: &str) {
         let (branch, log) = {
             let state = self.state();
-            (state.branches.current, state.log(state.branches.current))
+            (state.branches.current, state.branch_log(state.branches.current))
         };
         let applied = (0..self.state().branches.applied).zip(&log.inputs);
         let commands: Vec<_> =
             applied.filter(|(_, input)| input.what.command().is_some()).collect();
-        let is_running = |(index, input): &&(u32, &frame::session::Recorded)| {
-            !matches!(input.what, What::Act(_)) && !log.results.contains_key(index)
+        let is_running = |(index, input): &&(u32, &frame::session::RecordedInput)| {
+            !matches!(input.what, SessionInput::Act(_)) && !log.results.contains_key(index)
         };
         let Some((index, input)) = commands.iter().rfind(is_running).or(commands.last()) else {
             return self.dispatch(Event::Fatal(fill("The simulation crashed: {0}", &[&text])));
         };
-        let command = draw::words::clip(&input.what.command().unwrap_or_default(), 60);
+        let command = draw::wording::ellipsise(&input.what.command().unwrap_or_default(), 60);
         self.dispatch(Event::Notice(fill(
             "A bug in the lab crashed the command \u{2018}{0}\u{2019} ({1}). The session is back at the moment before it.",
             &[&command, &text],

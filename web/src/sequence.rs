@@ -2,7 +2,7 @@
 //!
 //! The state holds the answer as bytes, so that the first wasm module needs no code to decode it.
 
-use crate::lab::Lab;
+use crate::controller::Controller;
 use frame::{Micros, ToLab};
 use gloo::timers::callback::Interval;
 use std::rc::Rc;
@@ -13,21 +13,21 @@ use yew::prelude::*;
 pub(crate) const CALL: u64 = 1 << 61;
 const POLL_MS: u32 = 200;
 /// An idle page queries at every this many polls.
-const POLLS_AT_REST: u32 = 10;
+const IDLE_POLL_STRIDE: u32 = 10;
 
 /// The message that asks a conductor for a sequence.
-pub(crate) fn question(call: u64, end_us: Micros, elections_only: bool) -> ToLab {
+pub(crate) fn build_query(call: u64, end_us: Micros, elections_only: bool) -> ToLab {
     let query = timeline::Query::Sequence(Query { end_us, elections_only });
     ToLab::Timeline { call, question: frame::encode(&query) }
 }
 
 /// While `is_shown`, queries the session after every seek and whenever its moment has changed.
 #[hook]
-pub(crate) fn use_polling(lab: &Rc<Lab>, epoch: u64, is_shown: bool, elections_only: bool) {
+pub(crate) fn use_polling(lab: &Rc<Controller>, epoch: u64, is_shown: bool, elections_only: bool) {
     let lab = Rc::clone(lab);
     use_effect_with((epoch, is_shown, elections_only), move |_| {
         let interval = is_shown.then(|| {
-            poll(lab, POLLS_AT_REST, move |now_us| question(CALL, now_us, elections_only))
+            poll(lab, IDLE_POLL_STRIDE, move |now_us| build_query(CALL, now_us, elections_only))
         });
         move || drop(interval)
     });
@@ -36,20 +36,20 @@ pub(crate) fn use_polling(lab: &Rc<Lab>, epoch: u64, is_shown: bool, elections_o
 /// Sends a question now, and again whenever the session's moment has changed, until the result is
 /// dropped. An idle page asks only at every `polls_at_rest` polls, and a hidden one never.
 pub(crate) fn poll(
-    lab: Rc<Lab>,
+    lab: Rc<Controller>,
     polls_at_rest: u32,
     question: impl Fn(Micros) -> ToLab + 'static,
 ) -> Interval {
-    let (mut asked_at, mut polls) = (None, 0);
+    let (mut queried_at, mut polls) = (None, 0);
     let mut poll = move || {
         let state = lab.state();
-        let now = (state.shown.time_us, state.branches.applied);
+        let now = (state.shown_frame.time_us, state.branches.applied);
         let document = web_sys::window().and_then(|window| window.document());
         let is_hidden = document.is_some_and(|document| document.hidden());
-        let is_due = !state.at_rest || polls % polls_at_rest == 0;
+        let is_due = !state.is_idle || polls % polls_at_rest == 0;
         polls += 1;
-        if is_due && !is_hidden && state.seeking.is_none() && asked_at != Some(now) {
-            asked_at = Some(now);
+        if is_due && !is_hidden && state.seeking.is_none() && queried_at != Some(now) {
+            queried_at = Some(now);
             lab.send(&question(now.0));
         }
     };

@@ -3,38 +3,38 @@
 //!
 //! If storage is missing, full or blocked, they apply to this visit only.
 
-use crate::lesson::Keeping;
-use crate::line::History;
+use crate::lesson::StorageRetention;
+use crate::line_editor::History;
 use frame::PROFILES;
 
-const SETTINGS: &str = "etcd-lab.settings";
-const HISTORY: &str = "etcd-lab.history";
-const PROBE: &str = "etcd-lab.probe";
+const SETTINGS_KEY: &str = "etcd-lab.settings";
+const HISTORY_KEY: &str = "etcd-lab.history";
+const PROBE_KEY: &str = "etcd-lab.probe";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Settings {
     /// Enables Tab completion and history suggestions.
     pub(crate) completion: bool,
     /// Shows tips.
-    pub(crate) teacher: bool,
+    pub(crate) shows_tips: bool,
     /// The chosen etcd release, one of [`PROFILES`]. `None` until the user chooses.
     pub(crate) profile: Option<&'static str>,
-    pub(crate) panes: Panes,
+    pub(crate) panes: PaneSizes,
 }
 
 impl Default for Settings {
     fn default() -> Self {
-        Settings { completion: true, teacher: true, profile: None, panes: Panes::default() }
+        Settings { completion: true, shows_tips: true, profile: None, panes: PaneSizes::default() }
     }
 }
 
 /// The pane sizes on a large screen, in percent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Panes {
+pub(crate) struct PaneSizes {
     /// The lesson's share of the width.
     pub(crate) lesson: u8,
     /// The main pane's share of the remaining width.
-    pub(crate) stage: u8,
+    pub(crate) main_pane: u8,
     /// The diagram's share of the height while a detail tab is open below it.
     pub(crate) tabs: u8,
     /// The main pane's share of the height above the terminal.
@@ -43,14 +43,14 @@ pub(crate) struct Panes {
     pub(crate) tall_strip: u8,
 }
 
-impl Default for Panes {
+impl Default for PaneSizes {
     fn default() -> Self {
-        Panes { lesson: 27, stage: 56, tabs: 54, strip: 39, tall_strip: 72 }
+        PaneSizes { lesson: 27, main_pane: 56, tabs: 54, strip: 39, tall_strip: 72 }
     }
 }
 
 /// Parses a list such as `28,56,38`. `None` if it is malformed or a pane would be too small.
-fn percentages<const N: usize>(text: &str) -> Option<[u8; N]> {
+fn parse_percentages<const N: usize>(text: &str) -> Option<[u8; N]> {
     let percent = |part: &str| part.parse().ok().filter(|part| (10..=90).contains(part));
     text.split(',').map(percent).collect::<Option<Vec<u8>>>()?.try_into().ok()
 }
@@ -62,15 +62,17 @@ impl Settings {
         for word in text.split(' ') {
             match word {
                 "completion=0" => settings.completion = false,
-                "teacher=0" => settings.teacher = false,
+                "teacher=0" => settings.shows_tips = false,
                 _ if word.starts_with("panes=") => {
-                    if let Some([lesson, stage, tabs]) = percentages(&word["panes=".len()..]) {
-                        settings.panes = Panes { lesson, stage, tabs, ..settings.panes };
+                    if let Some([lesson, main_pane, tabs]) =
+                        parse_percentages(&word["panes=".len()..])
+                    {
+                        settings.panes = PaneSizes { lesson, main_pane, tabs, ..settings.panes };
                     }
                 }
                 _ if word.starts_with("strips=") => {
-                    if let Some([strip, tall_strip]) = percentages(&word["strips=".len()..]) {
-                        settings.panes = Panes { strip, tall_strip, ..settings.panes };
+                    if let Some([strip, tall_strip]) = parse_percentages(&word["strips=".len()..]) {
+                        settings.panes = PaneSizes { strip, tall_strip, ..settings.panes };
                     }
                 }
                 _ => {
@@ -84,14 +86,17 @@ impl Settings {
     }
 
     fn to_text(self) -> String {
-        let mut text =
-            format!("completion={} teacher={}", u8::from(self.completion), u8::from(self.teacher));
+        let mut text = format!(
+            "completion={} teacher={}",
+            u8::from(self.completion),
+            u8::from(self.shows_tips)
+        );
         if let Some(profile) = self.profile {
             text += &format!(" profile={profile}");
         }
-        if self.panes != Panes::default() {
-            let Panes { lesson, stage, tabs, strip, tall_strip } = self.panes;
-            text += &format!(" panes={lesson},{stage},{tabs} strips={strip},{tall_strip}");
+        if self.panes != PaneSizes::default() {
+            let PaneSizes { lesson, main_pane, tabs, strip, tall_strip } = self.panes;
+            text += &format!(" panes={lesson},{main_pane},{tabs} strips={strip},{tall_strip}");
         }
         text
     }
@@ -101,20 +106,20 @@ impl Settings {
     }
 
     pub(crate) fn load() -> Settings {
-        read(SETTINGS).map_or_else(Settings::default, |text| Settings::parse(&text))
+        read(SETTINGS_KEY).map_or_else(Settings::default, |text| Settings::parse(&text))
     }
 
     pub(crate) fn save(self) {
-        write(SETTINGS, &self.to_text());
+        write(SETTINGS_KEY, &self.to_text());
     }
 }
 
 pub(crate) fn load_history() -> History {
-    read(HISTORY).map_or_else(History::default, |text| History::from_storage(&text))
+    read(HISTORY_KEY).map_or_else(History::default, |text| History::from_storage(&text))
 }
 
 pub(crate) fn save_history(history: &History) {
-    write(HISTORY, &history.to_storage());
+    write(HISTORY_KEY, &history.to_storage());
 }
 
 fn storage() -> Option<web_sys::Storage> {
@@ -123,18 +128,20 @@ fn storage() -> Option<web_sys::Storage> {
 }
 
 /// Detects whether stored data survives until the next visit.
-pub(crate) fn keeping() -> Keeping {
-    let works = |storage: &web_sys::Storage| {
-        storage.set_item(PROBE, "1").is_ok() && storage.remove_item(PROBE).is_ok()
+pub(crate) fn detect_retention() -> StorageRetention {
+    let is_writable = |storage: &web_sys::Storage| {
+        storage.set_item(PROBE_KEY, "1").is_ok() && storage.remove_item(PROBE_KEY).is_ok()
     };
     let is_apples = || {
         let navigator = web_sys::window()?.navigator();
         js_sys::Reflect::get(&navigator, &"vendor".into()).ok()?.as_string()
     };
-    match storage().is_some_and(|storage| works(&storage)) {
-        false => Keeping::Nothing,
-        true if is_apples().is_some_and(|vendor| vendor.starts_with("Apple")) => Keeping::SevenDays,
-        true => Keeping::All,
+    match storage().is_some_and(|storage| is_writable(&storage)) {
+        false => StorageRetention::Unavailable,
+        true if is_apples().is_some_and(|vendor| vendor.starts_with("Apple")) => {
+            StorageRetention::SevenDays
+        }
+        true => StorageRetention::Permanent,
     }
 }
 
@@ -156,12 +163,17 @@ mod tests {
     #[test]
     fn settings_round_trip() {
         for completion in [true, false] {
-            for teacher in [true, false] {
+            for shows_tips in [true, false] {
                 for profile in [None, Some("3.3"), Some("3.7")] {
-                    let moved =
-                        Panes { lesson: 10, stage: 90, tabs: 33, strip: 20, tall_strip: 80 };
-                    for panes in [Panes::default(), moved] {
-                        let settings = Settings { completion, teacher, profile, panes };
+                    let moved = PaneSizes {
+                        lesson: 10,
+                        main_pane: 90,
+                        tabs: 33,
+                        strip: 20,
+                        tall_strip: 80,
+                    };
+                    for panes in [PaneSizes::default(), moved] {
+                        let settings = Settings { completion, shows_tips, profile, panes };
                         assert_eq!(Settings::parse(&settings.to_text()), settings);
                     }
                 }

@@ -3,8 +3,8 @@
 //! Set-up runs commands in the learner's own terminal and waits for their results, so a command in
 //! between could keep it from ever finishing. Input is queued instead and runs afterwards, in order.
 
+use crate::controller::Controller;
 use crate::drill;
-use crate::lab::Lab;
 use crate::language::fill;
 use crate::lesson::Phase;
 use crate::promise::Deferred;
@@ -44,7 +44,7 @@ pub(crate) enum Input {
         time_us: u64,
     },
     StepBack {
-        what: frame::StepWhat,
+        step_kind: frame::StepTarget,
         is_by_user: bool,
     },
     /// Resumes time if a seek has paused it.
@@ -83,7 +83,7 @@ impl State {
     }
 
     /// Whether input must wait.
-    pub(crate) fn holds_input(&self) -> bool {
+    pub(crate) fn should_queue_input(&self) -> bool {
         let is_moving = self.is_opening || self.seeking.is_some() || self.timeline.is_stepping_back;
         self.is_scripted() || (is_moving && self.fatal.is_none())
     }
@@ -92,24 +92,24 @@ impl State {
     /// of each step and the solution that "Show me" plays.
     pub(crate) fn is_scripted(&self) -> bool {
         let learning = &self.learning;
-        let run = learning.shown();
+        let run = learning.active_run();
         let is_playing =
-            run.phase == Phase::Preparing || (learning.copy.is_some() && run.is_playing());
+            run.phase == Phase::Preparing || (learning.demo_run.is_some() && run.is_playing());
         let is_active = learning.lesson.is_some() && !self.drill.has_session;
         self.setup_progress().is_some() || (is_active && is_playing && self.fatal.is_none())
     }
 }
 
-impl Lab {
+impl Controller {
     /// Performs an input now, or queues it until set-up has finished.
-    pub(crate) fn submit(self: &Rc<Self>, input: Input) -> Deferred {
-        self.follow_setup();
-        if !self.state().holds_input() {
-            return self.perform(input);
+    pub(crate) fn submit_input(self: &Rc<Self>, input: Input) -> Deferred {
+        self.poll_setup();
+        if !self.state().should_queue_input() {
+            return self.perform_input(input);
         }
         let deferred = Deferred::new();
         self.queue.inputs.borrow_mut().push_back((input, deferred.clone()));
-        self.draw_anew();
+        self.redraw_after_switch();
         deferred
     }
 
@@ -119,7 +119,7 @@ impl Lab {
             Some(match input {
                 Input::Line { line, .. } => line.clone(),
                 Input::Action(action) => action.as_command(),
-                Input::Upload { name, .. } => crate::files::upload_line(name),
+                Input::Upload { name, .. } => crate::files::format_upload_line(name),
                 Input::Interrupt { .. } => frame::CTRL_C.into(),
                 Input::EndOfFile { .. } => frame::CTRL_D.into(),
                 Input::Seek { .. } | Input::StepBack { .. } | Input::ResumeAfterSeek => {
@@ -139,45 +139,46 @@ impl Lab {
 
     /// Watches a running set-up, or runs the queued input once it is over. Called after every
     /// message.
-    pub(crate) fn follow_setup(self: &Rc<Self>) {
-        if self.state().holds_input() {
-            return self.limit_setup();
+    pub(crate) fn poll_setup(self: &Rc<Self>) {
+        if self.state().should_queue_input() {
+            return self.start_setup_watchdog();
         }
         // A queued seek holds back the inputs after it.
-        while !self.state().holds_input() {
+        while !self.state().should_queue_input() {
             let Some((input, deferred)) = self.queue.inputs.borrow_mut().pop_front() else { break };
             // Resolving with a promise adopts its result, including a rejection.
-            deferred.resolve(&self.perform(input).promise);
+            deferred.resolve(&self.perform_input(input).promise);
         }
     }
 
     /// Starts the timer that gives up on a stalled set-up, unless it is running. A new session needs
     /// it before its first message, which may never come.
-    pub(crate) fn limit_setup(self: &Rc<Self>) {
+    pub(crate) fn start_setup_watchdog(self: &Rc<Self>) {
         if !self.queue.is_watched.replace(true) {
-            self.watch_setup(None, 0);
+            self.tick_setup_watchdog(None, 0);
         }
     }
 
     /// Counts the seconds for which a session's progress has stayed at `before`.
-    fn watch_setup(self: &Rc<Self>, before: Option<(u64, SetupProgress)>, stalled_s: u32) {
+    fn tick_setup_watchdog(self: &Rc<Self>, before: Option<(u64, SetupProgress)>, stalled_s: u32) {
         let lab = Rc::clone(self);
         Timeout::new(1000, move || {
-            let now = Some((lab.number(), lab.state().setup_progress().unwrap_or_default()));
+            let now =
+                Some((lab.session_number(), lab.state().setup_progress().unwrap_or_default()));
             // A hidden tab gets no frames, and set-up only advances with them.
             let document = web_sys::window().and_then(|window| window.document());
             let is_seeking = lab.state().seeking.is_some();
             let is_stalled =
                 now == before && !is_seeking && !document.is_some_and(|document| document.hidden());
             let stalled_s = if is_stalled { stalled_s + 1 } else { 0 };
-            if lab.state().holds_input() {
+            if lab.state().should_queue_input() {
                 if stalled_s < STALLED_MAX_S {
-                    return lab.watch_setup(now, stalled_s);
+                    return lab.tick_setup_watchdog(now, stalled_s);
                 }
                 lab.abandon_setup();
             }
             lab.queue.is_watched.set(false);
-            lab.follow_setup();
+            lab.poll_setup();
         })
         .forget();
     }
@@ -186,9 +187,9 @@ impl Lab {
         let text =
             fill("Set-up stopped because it made no progress for {0} seconds.", &[&STALLED_MAX_S]);
         if self.state().drill.phase == drill::Phase::Preparing {
-            self.drill_fail(text);
+            self.fail_drill(text);
         } else {
-            self.lesson_fail(text);
+            self.fail_lesson(text);
         }
     }
 }

@@ -6,8 +6,8 @@
 use draw::registry::ROOT;
 use draw::registry::explorer::{Action, Explorer, Metric, Node};
 use draw::registry::index::Entry;
-use inspect_report::messages::{Object, Request, Response, Revision, ValueRequest};
-use inspect_report::{Failure, Summary};
+use inspect_report::messages::{DecodedObject, Request, Response, Revision, ValueRequest};
+use inspect_report::{OpenError, Summary};
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -19,7 +19,7 @@ pub(crate) enum Phase {
         percent: u8,
     },
     Open(Rc<Summary>),
-    Failed(Failure),
+    Failed(OpenError),
     /// The worker could not be started, or has trapped.
     Crashed(String),
 }
@@ -29,7 +29,7 @@ pub(crate) enum Phase {
 pub(crate) struct Selection {
     pub(crate) request: ValueRequest,
     /// `None` while it is loading. The inner `None` means that the key has only a tombstone.
-    pub(crate) object: Option<Option<Rc<Object>>>,
+    pub(crate) object: Option<Option<Rc<DecodedObject>>>,
     /// Newest first.
     pub(crate) revisions: Vec<Revision>,
     pub(crate) has_more: bool,
@@ -37,7 +37,7 @@ pub(crate) struct Selection {
 
 impl Selection {
     /// The revision below which the next ones are requested.
-    fn before(&self) -> i64 {
+    fn next_page_before(&self) -> i64 {
         self.revisions.last().map_or(i64::MAX, |oldest| oldest.revision)
     }
 }
@@ -91,7 +91,8 @@ impl Snapshot {
                 self.request_keys();
             }
             Response::Revisions { key, before, revisions, has_more } => {
-                let own = |it: &&mut Selection| it.request.key == key && it.before() == before;
+                let own =
+                    |it: &&mut Selection| it.request.key == key && it.next_page_before() == before;
                 if let Some(selection) = self.selection.as_mut().filter(own) {
                     selection.revisions.extend(revisions);
                     selection.has_more = has_more;
@@ -116,12 +117,12 @@ impl Snapshot {
     }
 
     /// Goes to a key or directory from the overview.
-    pub(crate) fn go_to(&mut self, node: Node, with_history: bool) {
+    pub(crate) fn go_to_node(&mut self, node: Node, with_history: bool) {
         self.show_keys(with_history);
-        self.act(Action::Filter(String::new()));
+        self.apply_action(Action::Filter(String::new()));
         let action = if node.is_directory { Action::Zoom(node) } else { Action::Select(node) };
         self.pending = self.is_listing().then(|| action.clone());
-        self.act(action);
+        self.apply_action(action);
     }
 
     fn request_keys(&mut self) {
@@ -139,8 +140,8 @@ impl Snapshot {
         explorer.load_all(entries);
         if is_first {
             // Start in `/registry`, or else in the deepest directory that has all keys.
-            let start = match explorer.all().under(ROOT.as_bytes()) {
-                [] => explorer.all().common_directory().to_vec(),
+            let start = match explorer.all_keys().entries_with_prefix(ROOT.as_bytes()) {
+                [] => explorer.all_keys().common_directory().to_vec(),
                 _ => ROOT.into(),
             };
             explorer.reduce(Action::SizeBy(Metric::Bytes));
@@ -148,11 +149,11 @@ impl Snapshot {
         }
         drop(explorer);
         if let Some(action) = self.pending.take() {
-            self.act(action);
+            self.apply_action(action);
         }
     }
 
-    pub(crate) fn act(&mut self, action: Action) {
+    pub(crate) fn apply_action(&mut self, action: Action) {
         self.explorer.borrow_mut().reduce(action);
         let selected = self.explorer.borrow().selected.clone();
         let key = selected.filter(|node| !node.is_directory).map(|node| node.path);
@@ -168,7 +169,7 @@ impl Snapshot {
         self.request_value(|request| request.revision = Some(revision));
     }
 
-    pub(crate) fn reveal(&mut self, reveals: bool) {
+    pub(crate) fn set_secret_revealed(&mut self, reveals: bool) {
         if let Some(selection) = self.selection.as_mut().filter(|it| it.request.reveals != reveals)
         {
             self.outbox.push(Request::Value(ValueRequest { reveals, ..selection.request.clone() }));
@@ -185,7 +186,7 @@ impl Snapshot {
 
     pub(crate) fn request_revisions(&mut self) {
         if let Some(selection) = &self.selection {
-            let (key, before) = (selection.request.key.clone(), selection.before());
+            let (key, before) = (selection.request.key.clone(), selection.next_page_before());
             self.outbox.push(Request::Revisions { key, before });
         }
     }
@@ -196,7 +197,7 @@ mod tests {
     use super::*;
     use inspect_report::messages::ListedKey;
 
-    fn keys(with_history: bool, from: u32, total: u32, key: &str) -> Response {
+    fn keys_response(with_history: bool, from: u32, total: u32, key: &str) -> Response {
         let keys = vec![ListedKey { key: key.into(), bytes: 1, writes: 1, mod_revision: 2 }];
         Response::Keys { with_history, from, total, keys }
     }
@@ -205,12 +206,12 @@ mod tests {
     fn switching_the_listing_while_it_loads_starts_it_again() {
         let mut snapshot = Snapshot::default();
         snapshot.show_keys(false);
-        snapshot.receive(keys(false, 0, 2, "a"));
-        snapshot.go_to(Node::key(b"dir/gone"), true);
+        snapshot.receive(keys_response(false, 0, 2, "a"));
+        snapshot.go_to_node(Node::key(b"dir/gone"), true);
         snapshot.outbox.clear();
-        snapshot.receive(keys(false, 1, 2, "b"));
+        snapshot.receive(keys_response(false, 1, 2, "b"));
         assert_eq!(snapshot.outbox, [Request::Keys { with_history: true, from: 0 }]);
-        snapshot.receive(keys(true, 0, 1, "dir/gone"));
+        snapshot.receive(keys_response(true, 0, 1, "dir/gone"));
         assert_eq!(snapshot.listed, Some(1));
         assert_eq!(snapshot.explorer.borrow().selected, Some(Node::key(b"dir/gone")));
     }
@@ -218,11 +219,11 @@ mod tests {
     #[test]
     fn revealing_applies_to_one_key_and_late_answers_are_dropped() {
         let mut snapshot = Snapshot::default();
-        snapshot.act(Action::Select(Node::key(b"a")));
-        snapshot.reveal(true);
+        snapshot.apply_action(Action::Select(Node::key(b"a")));
+        snapshot.set_secret_revealed(true);
         let revealed = snapshot.selection.clone().unwrap().request;
-        snapshot.act(Action::Select(Node::key(b"b")));
-        snapshot.act(Action::Select(Node::key(b"a")));
+        snapshot.apply_action(Action::Select(Node::key(b"b")));
+        snapshot.apply_action(Action::Select(Node::key(b"a")));
         snapshot.receive(Response::Value(revealed, Some(Box::default())));
         let selection = snapshot.selection.unwrap();
         assert!(!selection.request.reveals && selection.object.is_none());

@@ -2,23 +2,23 @@
 
 mod messages;
 
-use crate::branches::{BranchEvent, Branches, Seeking};
-use crate::cheats::Cheats;
+use crate::branches::{BranchEvent, Branches, PendingSeek};
+use crate::cheat_sheet::CheatSheetState;
 use crate::console::Console;
-use crate::desks::Desks;
-use crate::drill::Drilling;
-use crate::edits::Edits;
+use crate::consoles::Consoles;
+use crate::drill::DrillState;
 use crate::keyspace::{KeysEvent, Keyspace};
 use crate::layout::{Layout, Pane, Tab, View};
-use crate::lesson::Learning;
+use crate::lesson::LearningState;
 use crate::library::Library;
-use crate::line::History;
+use crate::line_editor::History;
+use crate::open_files::OpenFiles;
 use crate::params::Params;
-use crate::replay::{ReplayEvent, Replays};
+use crate::replay::{ReplayEvent, ReplayState};
 use crate::settings::Settings;
 use crate::timeline::{Timeline, TimelineEvent};
 use draw::texts;
-use frame::{Completion, Frame, FromLab, LookRange, Measurement, PROFILE_OF_TODAY, Speed};
+use frame::{Completion, Frame, FromLab, KeyQueryRange, Measurement, RECOMMENDED_PROFILE, Speed};
 use std::rc::Rc;
 
 /// Everything that components read. Cloning is cheap: the parts are shared.
@@ -27,37 +27,37 @@ pub(crate) struct State {
     pub(crate) params: Rc<Params>,
     pub(crate) frame: Rc<Frame>,
     /// The frame to draw. With reduced motion it is only updated in steps.
-    pub(crate) shown: Rc<Frame>,
-    /// Like `shown`, but only updated when more than the timing has changed.
-    pub(crate) facts: Rc<Frame>,
+    pub(crate) shown_frame: Rc<Frame>,
+    /// Like `shown_frame`, but only updated when more than the timing has changed.
+    pub(crate) stable_frame: Rc<Frame>,
     pub(crate) reduced_motion: bool,
     /// The page is idle: there has been no user input for a while.
-    pub(crate) at_rest: bool,
+    pub(crate) is_idle: bool,
     /// False until the first frame.
     pub(crate) started: bool,
     /// The cluster is running.
     pub(crate) ready: bool,
     pub(crate) console: Rc<Console>,
-    pub(crate) desks: Desks,
+    pub(crate) consoles: Consoles,
     pub(crate) history: Rc<History>,
     /// Lines kept out of the history for now, since a command may read them, as with a password.
-    pub(crate) unsure: Vec<(u64, String)>,
+    pub(crate) pending_history: Vec<(u64, String)>,
     pub(crate) settings: Settings,
     /// The latest completion response, with its call id.
-    pub(crate) completed: Option<Rc<(u64, Completion)>>,
+    pub(crate) completion_reply: Option<Rc<(u64, Completion)>>,
     /// The last text inserted into the input line from elsewhere, with a sequence number.
     pub(crate) insert: Option<Rc<(u64, String)>>,
     /// Files that programs have opened in the editor.
-    pub(crate) edits: Rc<Edits>,
-    pub(crate) cheats: Rc<Cheats>,
+    pub(crate) open_files: Rc<OpenFiles>,
+    pub(crate) cheat_sheet: Rc<CheatSheetState>,
     pub(crate) timeline: Timeline,
     pub(crate) branches: Rc<Branches>,
-    pub(crate) seeking: Option<Seeking>,
+    pub(crate) seeking: Option<PendingSeek>,
     /// A recorded session is about to replace this one.
     pub(crate) is_opening: bool,
     /// The number of seeks that have arrived. Anything derived from earlier frames is then stale.
-    pub(crate) seeks: u32,
-    pub(crate) replays: Replays,
+    pub(crate) seek_count: u32,
+    pub(crate) replays: ReplayState,
     pub(crate) selected: Option<String>,
     /// The pane that a small screen shows.
     pub(crate) pane: Pane,
@@ -72,18 +72,18 @@ pub(crate) struct State {
     pub(crate) keepalives: bool,
     pub(crate) hides_heartbeats: bool,
     /// Presenter mode is on.
-    pub(crate) presents: bool,
+    pub(crate) is_presenting: bool,
     pub(crate) dialog: Dialog,
-    pub(crate) measure: Measure,
+    pub(crate) benchmark: BenchmarkState,
     /// Dismissible warnings for the banner.
     pub(crate) notices: Rc<Vec<String>>,
     pub(crate) fatal: Option<String>,
     /// The text of the diagram's live region.
-    pub(crate) news: String,
+    pub(crate) diagram_announcement: String,
     /// For the live region of the console.
-    pub(crate) said: String,
-    pub(crate) drill: Rc<Drilling>,
-    pub(crate) learning: Rc<Learning>,
+    pub(crate) console_announcement: String,
+    pub(crate) drill: Rc<DrillState>,
+    pub(crate) learning: Rc<LearningState>,
     pub(crate) library: Rc<Library>,
     pub(crate) keyspace: Rc<Keyspace>,
     pub(crate) control_plane: crate::control_plane::Replies,
@@ -93,7 +93,7 @@ pub(crate) struct State {
     /// The newest encoded data of the sequence diagram.
     pub(crate) sequence: Rc<Vec<u8>>,
     /// The second wasm module has loaded.
-    pub(crate) has_all: bool,
+    pub(crate) has_second_module: bool,
     /// The size of the diagram's pane, in pixels.
     pub(crate) size: (f64, f64),
 }
@@ -102,12 +102,12 @@ pub(crate) struct State {
 pub(crate) enum Dialog {
     #[default]
     None,
-    Honest,
+    WhatIsReal,
     Elections,
     Help,
-    Cheats,
+    CheatSheet,
     Snapshot,
-    Door,
+    Start,
     Share,
     ExamResult,
     Assign,
@@ -115,9 +115,9 @@ pub(crate) enum Dialog {
     Results,
 }
 
-/// The state of the benchmark in the `Honest` dialog.
+/// The state of the benchmark in the `WhatIsReal` dialog.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) enum Measure {
+pub(crate) enum BenchmarkState {
     #[default]
     Idle,
     Running,
@@ -130,7 +130,7 @@ pub(crate) enum Measure {
 pub(crate) enum Event {
     FromLab(FromLab),
     /// A line went to the conductor.
-    Sent {
+    LineSent {
         call: u64,
         host: String,
         line: String,
@@ -142,7 +142,7 @@ pub(crate) enum Event {
         name: String,
     },
     /// A click's action went to the conductor.
-    Echoed {
+    ActionSent {
         call: u64,
         line: String,
     },
@@ -150,31 +150,31 @@ pub(crate) enum Event {
         typed: String,
     },
     /// The settings and history saved by earlier visits.
-    Remembered(Settings, History),
+    SettingsLoaded(Settings, History),
     Settings(Settings),
     /// Puts a text into the console's line.
     Insert(String),
     /// The editor with this id was closed in that terminal.
-    Edited(String, u64),
+    EditorClosed(String, u64),
     Branches(BranchEvent),
     Opening(bool),
     Timeline(TimelineEvent),
-    Cheats(Cheats),
-    Drill(Drilling),
-    Learning(Box<Learning>),
+    CheatSheet(CheatSheetState),
+    Drill(DrillState),
+    Learning(Box<LearningState>),
     /// A lesson step begins, without the selection and the replay of the previous one.
     StepChanged,
     Library(Library),
     Keys(KeysEvent),
     /// A key query was sent: its call id, its ranges and the wall time in milliseconds.
-    KeysAsked(u64, Vec<LookRange>, f64),
+    KeyQuerySent(u64, Vec<KeyQueryRange>, f64),
     Params(Params),
     /// For the live region of the console.
-    Say(String),
+    Announce(String),
     ClearConsole,
     ClearTerminals,
     /// Switches to the console of this host.
-    Desk(String),
+    SwitchConsole(String),
     Select(Option<String>),
     Show(Pane),
     Maximise(Option<Pane>),
@@ -187,16 +187,16 @@ pub(crate) enum Event {
     Heartbeats(bool),
     Present(bool),
     Open(Dialog),
-    Measure(Measure),
+    Benchmark(BenchmarkState),
     Replay(ReplayEvent),
     Dismiss(usize),
     Notice(String),
     Fatal(String),
-    Sized(f64, f64),
+    Resized(f64, f64),
     ReducedMotion(bool),
-    Rest(bool),
+    Idle(bool),
     /// The second wasm module has loaded.
-    HasAll,
+    SecondModuleLoaded,
 }
 
 /// The host whose console the page shows.
@@ -207,7 +207,7 @@ impl State {
         let mut frame = Frame {
             seed: params.options.seed,
             profile: params.options.profile.clone(),
-            ..draw::placeholder(params.options.members)
+            ..draw::placeholder_frame(params.options.members)
         };
         // A scene's script is echoed on this host before the first frame arrives.
         if let (Some(host), Some(machine)) =
@@ -217,30 +217,30 @@ impl State {
         }
         let frame = Rc::new(frame);
         State {
-            shown: Rc::clone(&frame),
-            facts: Rc::clone(&frame),
+            shown_frame: Rc::clone(&frame),
+            stable_frame: Rc::clone(&frame),
             frame,
             reduced_motion: false,
-            at_rest: false,
-            notices: Rc::new(params.complaints.clone()),
+            is_idle: false,
+            notices: Rc::new(params.warnings.clone()),
             branches: Rc::new(Branches::new(&params.options)),
             seeking: None,
             is_opening: false,
-            seeks: 0,
+            seek_count: 0,
             params: Rc::new(params),
             started: false,
             ready: false,
             console: Rc::default(),
-            desks: Desks::default(),
+            consoles: Consoles::default(),
             history: Rc::default(),
-            unsure: Vec::new(),
+            pending_history: Vec::new(),
             settings: Settings::default(),
-            completed: None,
+            completion_reply: None,
             insert: None,
-            edits: Rc::default(),
-            cheats: Rc::default(),
+            open_files: Rc::default(),
+            cheat_sheet: Rc::default(),
             timeline: Timeline::default(),
-            replays: Replays::default(),
+            replays: ReplayState::default(),
             selected: None,
             pane: Pane::default(),
             maximised: None,
@@ -249,12 +249,12 @@ impl State {
             chosen_view: View::default(),
             keepalives: false,
             hides_heartbeats: false,
-            presents: false,
+            is_presenting: false,
             dialog: Dialog::None,
-            measure: Measure::Idle,
+            benchmark: BenchmarkState::Idle,
             fatal: None,
-            news: String::new(),
-            said: String::new(),
+            diagram_announcement: String::new(),
+            console_announcement: String::new(),
             drill: Rc::default(),
             learning: Rc::default(),
             library: Rc::default(),
@@ -263,33 +263,33 @@ impl State {
             key_history: Default::default(),
             metrics: Rc::default(),
             sequence: Rc::default(),
-            has_all: false,
+            has_second_module: false,
             size: (740.0, 400.0),
         }
     }
 
     /// This session's state, with the page-wide fields taken from `other`.
-    pub(crate) fn on_the_page_of(self, other: &State) -> State {
+    pub(crate) fn with_page_state(self, other: &State) -> State {
         State {
             reduced_motion: other.reduced_motion,
-            at_rest: other.at_rest,
+            is_idle: other.is_idle,
             history: Rc::clone(&other.history),
             settings: other.settings,
             insert: other.insert.clone(),
-            cheats: Rc::clone(&other.cheats),
+            cheat_sheet: Rc::clone(&other.cheat_sheet),
             pane: other.pane,
             tab: other.tab,
             keepalives: other.keepalives,
             hides_heartbeats: other.hides_heartbeats,
             chosen_view: other.chosen_view,
-            presents: other.presents,
+            is_presenting: other.is_presenting,
             dialog: other.dialog,
             notices: Rc::clone(&other.notices),
             drill: Rc::clone(&other.drill),
             learning: Rc::clone(&other.learning),
-            library: Rc::new(other.library.closed()),
-            keyspace: Rc::new(other.keyspace.anew()),
-            has_all: other.has_all,
+            library: Rc::new(other.library.to_closed()),
+            keyspace: Rc::new(other.keyspace.without_results()),
+            has_second_module: other.has_second_module,
             size: other.size,
             ..self
         }
@@ -297,16 +297,16 @@ impl State {
 
     /// Whether to offer the newest release: none was chosen here or in the URL, and no lesson or
     /// drill is open.
-    pub(crate) fn offers_release(&self) -> bool {
+    pub(crate) fn should_offer_release(&self) -> bool {
         let is_busy = self.drill.open || self.learning.open;
-        let is_newest = self.params.options.profile == PROFILE_OF_TODAY;
+        let is_newest = self.params.options.profile == RECOMMENDED_PROFILE;
         self.params.is_bare && self.settings.profile.is_none() && !is_busy && !is_newest
     }
 
     /// Whether to load the second module: start-up is over, or the user opened something that needs
     /// it.
-    pub(crate) fn wants_all(&self) -> bool {
-        let has_opened = self.is_modal() || self.drill.open || self.learning.open;
+    pub(crate) fn needs_second_module(&self) -> bool {
+        let has_opened = self.has_open_dialog() || self.drill.open || self.learning.open;
         self.ready
             || has_opened
             || self.library.open
@@ -320,25 +320,25 @@ impl State {
     pub(crate) fn reduce(&mut self, event: Event) {
         match event {
             Event::FromLab(message) => self.receive(message),
-            Event::Sent { call, host, line } => {
-                let prompt = self.prompt(&host);
-                self.remember(call, &line);
-                self.replays.freeze(&self.shown);
-                self.console_at(&host).open(call, prompt, line);
+            Event::LineSent { call, host, line } => {
+                let prompt = self.shell_prompt(&host);
+                self.add_to_history(call, &line);
+                self.replays.freeze(&self.shown_frame);
+                self.console_for_host(&host).add_line(call, prompt, line);
             }
             Event::Uploading { call, host, name } => {
-                let prompt = self.prompt(&host);
-                self.console_at(&host).upload(call, prompt, &name);
+                let prompt = self.shell_prompt(&host);
+                self.console_for_host(&host).add_upload(call, prompt, &name);
             }
-            Event::Echoed { call, line } => {
-                let prompt = self.prompt(&self.desks.host);
-                Rc::make_mut(&mut self.console).echo(call, prompt, line);
+            Event::ActionSent { call, line } => {
+                let prompt = self.shell_prompt(&self.consoles.host);
+                Rc::make_mut(&mut self.console).echo_action(call, prompt, line);
             }
             Event::Interrupted { typed } => {
-                let prompt = self.line_prompt(&self.desks.host);
-                Rc::make_mut(&mut self.console).interrupted(prompt, &typed);
+                let prompt = self.line_prompt(&self.consoles.host);
+                Rc::make_mut(&mut self.console).show_interrupt(prompt, &typed);
             }
-            Event::Remembered(settings, history) => {
+            Event::SettingsLoaded(settings, history) => {
                 self.settings = settings;
                 self.history = Rc::new(history);
             }
@@ -349,40 +349,42 @@ impl State {
                 self.dialog = Dialog::None;
                 self.reduce(Event::Show(Pane::Console));
             }
-            Event::Edited(host, edit) => Rc::make_mut(&mut self.edits).close(&host, edit),
-            Event::Branches(event) => self.change_branches(event),
+            Event::EditorClosed(host, edit) => {
+                Rc::make_mut(&mut self.open_files).close(&host, edit)
+            }
+            Event::Branches(event) => self.reduce_branches(event),
             Event::Opening(on) => self.is_opening = on,
-            Event::Timeline(event) => self.change_timeline(event),
-            Event::Cheats(cheats) => self.cheats = Rc::new(cheats),
+            Event::Timeline(event) => self.reduce_timeline(event),
+            Event::CheatSheet(cheats) => self.cheat_sheet = Rc::new(cheats),
             Event::Drill(drill) => self.drill = Rc::new(drill),
             Event::Learning(learning) => self.learning = Rc::new(*learning),
             Event::StepChanged => (self.selected, self.replays) = Default::default(),
             Event::Library(library) => self.library = Rc::new(library),
             Event::Keys(event) => Rc::make_mut(&mut self.keyspace).reduce(event),
-            Event::KeysAsked(call, question, now_ms) => {
-                Rc::make_mut(&mut self.keyspace).asks(call, question, &self.frame, now_ms);
+            Event::KeyQuerySent(call, question, now_ms) => {
+                Rc::make_mut(&mut self.keyspace).record_query(call, question, &self.frame, now_ms);
             }
             Event::Params(params) => self.params = Rc::new(params),
-            Event::Say(text) => self.said = text,
+            Event::Announce(text) => self.console_announcement = text,
             Event::ClearConsole => Rc::make_mut(&mut self.console).clear(),
             Event::ClearTerminals => self.clear_terminals(),
-            Event::Desk(host) => self.sit_at(&host),
+            Event::SwitchConsole(host) => self.switch_console(&host),
             Event::Select(name) => self.selected = name,
             Event::Show(pane) => {
                 self.pane = pane;
-                self.library = Rc::new(self.library.closed());
+                self.library = Rc::new(self.library.to_closed());
                 self.maximised = self.maximised.filter(|maximised| *maximised == pane);
             }
             Event::Maximise(pane) => self.maximised = pane,
             Event::Layout(layout) => (self.chosen_layout, self.maximised) = (Some(layout), None),
             Event::View(view) => self.chosen_view = view,
             Event::HistoryPrefix(prefix) => self.key_history.prefix = prefix.into(),
-            Event::Tab(tab) => self.turn_to(tab),
+            Event::Tab(tab) => self.switch_tab(tab),
             Event::Keepalives(on) => self.keepalives = on,
             Event::Heartbeats(on) => self.hides_heartbeats = !on,
-            Event::Present(on) => self.presents = on,
+            Event::Present(on) => self.is_presenting = on,
             Event::Open(dialog) => self.dialog = dialog,
-            Event::Measure(measure) => self.measure = measure,
+            Event::Benchmark(measure) => self.benchmark = measure,
             Event::Replay(event) => {
                 self.replays.reduce(event, &self.frame, self.reduced_motion);
             }
@@ -392,18 +394,18 @@ impl State {
             Event::Dismiss(_) => {}
             Event::Notice(text) => Rc::make_mut(&mut self.notices).push(text),
             Event::Fatal(text) => self.fatal = Some(text),
-            Event::Sized(width, height) => {
+            Event::Resized(width, height) => {
                 self.size = (width, height);
                 // A new `Rc` makes the key panel re-render and measure its rows again.
                 self.keyspace = Rc::new((*self.keyspace).clone());
             }
             Event::ReducedMotion(on) => self.reduced_motion = on,
-            Event::Rest(on) => self.at_rest = on,
-            Event::HasAll => self.has_all = true,
+            Event::Idle(on) => self.is_idle = on,
+            Event::SecondModuleLoaded => self.has_second_module = true,
         }
     }
 
-    fn turn_to(&mut self, tab: Option<Tab>) {
+    fn switch_tab(&mut self, tab: Option<Tab>) {
         self.tab = tab;
         let shows_keys = tab == Some(Tab::Keys);
         if self.keyspace.is_shown != shows_keys {
@@ -412,23 +414,23 @@ impl State {
     }
 
     /// Whether completion is enabled in the settings and allowed by the URL.
-    pub(crate) fn completes(&self) -> bool {
+    pub(crate) fn is_completion_enabled(&self) -> bool {
         self.settings.completion && self.params.completion
     }
 
     /// A dialog is open, and owns the keys.
-    pub(crate) fn is_modal(&self) -> bool {
+    pub(crate) fn has_open_dialog(&self) -> bool {
         self.dialog != Dialog::None
     }
 
     /// Whether a scene's setup commands are still running.
-    pub(crate) fn sets_up(&self) -> bool {
+    pub(crate) fn is_setting_up_scene(&self) -> bool {
         !self.ready && self.params.scene.as_ref().is_some_and(|scene| !scene.script.is_empty())
     }
 
     /// Whether heartbeats should not be animated.
-    pub(crate) fn is_still(&self) -> bool {
-        self.reduced_motion || self.at_rest
+    pub(crate) fn should_skip_animation(&self) -> bool {
+        self.reduced_motion || self.is_idle
     }
 }
 
@@ -445,7 +447,7 @@ pub(crate) const SPEEDS: [(&str, Speed); 6] = texts([
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frame::{After, MemberView, Role, Status};
+    use frame::{CommandEnd, MemberView, Role, Status};
 
     fn state() -> State {
         State::new(crate::params::parse("?members=3"))
@@ -465,7 +467,7 @@ mod tests {
     #[test]
     fn a_command_shows_its_output_and_its_status() {
         let mut state = state();
-        let sent = Event::Sent { call: 7, host: HOST.into(), line: "etcdctl get".into() };
+        let sent = Event::LineSent { call: 7, host: HOST.into(), line: "etcdctl get".into() };
         state.reduce(sent);
         let output = FromLab::Output { call: 7, stderr: true, text: "Error: ...\n".into() };
         state.reduce(Event::FromLab(output));
@@ -473,20 +475,20 @@ mod tests {
             call: 7,
             code: 128,
             output: String::new(),
-            after: After::default(),
+            after: CommandEnd::default(),
         }));
         let block = &state.console.blocks[0];
         assert_eq!(block.prompt, "client:~$ ");
-        assert_eq!((block.output.text().as_str(), block.code), ("Error: ...\n", Some(128)));
-        assert_eq!(state.said, "Error: ...\n exit 128");
+        assert_eq!((block.output.text().as_str(), block.exit_code), ("Error: ...\n", Some(128)));
+        assert_eq!(state.console_announcement, "Error: ...\n exit 128");
     }
 
     fn send(state: &mut State, call: u64, line: &str) {
-        state.reduce(Event::Sent { call, host: HOST.into(), line: line.into() });
+        state.reduce(Event::LineSent { call, host: HOST.into(), line: line.into() });
     }
 
-    fn done(call: u64) -> Event {
-        let after = After { took_us: 14_000, leader: "m1".into(), ..After::default() };
+    fn done_event(call: u64) -> Event {
+        let after = CommandEnd { took_us: 14_000, leader: "m1".into(), ..CommandEnd::default() };
         Event::FromLab(FromLab::Done { call, code: 0, output: String::new(), after })
     }
 
@@ -499,12 +501,12 @@ mod tests {
         assert_eq!(state.line_prompt(HOST), "> ");
         send(&mut state, 2, "two'");
         assert_eq!(state.line_prompt(HOST), "");
-        state.reduce(done(2));
+        state.reduce(done_event(2));
         assert_eq!(state.line_prompt(HOST), "client:~$ ");
         let block = &state.console.blocks[0];
         assert_eq!(block.after.as_ref().map(|a| a.leader.as_str()), Some("m1"));
         assert_eq!(
-            (state.history.back(2), state.history.back(1)),
+            (state.history.nth_newest(2), state.history.nth_newest(1)),
             (Some("echo 'one"), Some("two'"))
         );
     }
@@ -516,9 +518,9 @@ mod tests {
         send(&mut state, 2, "secret");
         send(&mut state, 3, "echo next");
         state.reduce(Event::FromLab(FromLab::Taken { call: 2, by: 1 }));
-        state.reduce(done(1));
-        state.reduce(done(3));
-        let history = [state.history.back(2), state.history.back(1)];
+        state.reduce(done_event(1));
+        state.reduce(done_event(3));
+        let history = [state.history.nth_newest(2), state.history.nth_newest(1)];
         assert_eq!(history, [Some("etcdctl user add root"), Some("echo next")]);
         assert_eq!(state.history.len(), 2);
     }
@@ -532,33 +534,38 @@ mod tests {
             (Event::Select(Some("m1".into())), false),
         ] {
             let mut state = state();
-            assert!(!state.wants_all());
+            assert!(!state.needs_second_module());
             state.reduce(event.clone());
-            assert_eq!(state.wants_all(), wanted, "{event:?}");
+            assert_eq!(state.needs_second_module(), wanted, "{event:?}");
         }
     }
 
     #[test]
     fn the_newest_release_is_offered_when_an_older_one_runs() {
-        for (profile, offered) in [("3.4", true), (PROFILE_OF_TODAY, false)] {
+        for (profile, offered) in [("3.4", true), (RECOMMENDED_PROFILE, false)] {
             let mut params = crate::params::parse("");
             params.options.profile = profile.into();
             // Offered from the start, so that the layout does not shift once the cluster runs.
-            assert_eq!(State::new(params).offers_release(), offered, "{profile}");
+            assert_eq!(State::new(params).should_offer_release(), offered, "{profile}");
         }
     }
 
     #[test]
     fn tips_are_announced_only_when_enabled() {
-        for (teacher, heard) in [(true, true), (false, false)] {
+        for (shows_tips, is_announced) in [(true, true), (false, false)] {
             let mut state = state();
-            state.reduce(Event::Settings(Settings { teacher, ..Settings::default() }));
+            state.reduce(Event::Settings(Settings { shows_tips, ..Settings::default() }));
             send(&mut state, 1, "etcdctl gte a");
             let text = "Did you mean get?".to_string();
             state.reduce(Event::FromLab(FromLab::Hint { call: 1, text }));
-            state.reduce(done(1));
-            assert_eq!(state.said.contains("Tip: Did you mean"), heard, "{}", state.said);
-            assert_eq!(state.console.blocks[0].hints, ["Did you mean get?"]);
+            state.reduce(done_event(1));
+            assert_eq!(
+                state.console_announcement.contains("Tip: Did you mean"),
+                is_announced,
+                "{}",
+                state.console_announcement
+            );
+            assert_eq!(state.console.blocks[0].tips, ["Did you mean get?"]);
         }
     }
 
@@ -569,31 +576,38 @@ mod tests {
         {
             let mut state = State::new(crate::params::parse(search));
             let settings = Settings { completion: remembered, ..Settings::default() };
-            state.reduce(Event::Remembered(settings, History::default()));
-            assert_eq!(state.completes(), on, "{search} {remembered}");
+            state.reduce(Event::SettingsLoaded(settings, History::default()));
+            assert_eq!(state.is_completion_enabled(), on, "{search} {remembered}");
         }
     }
 
     #[test]
     fn a_rejected_action_prints_its_error() {
         let mut state = state();
-        state.reduce(Event::Echoed { call: 1, line: "lab wipe m1".into() });
+        state.reduce(Event::ActionSent { call: 1, line: "lab wipe m1".into() });
         let refused = FromLab::Acted { call: 1, result: Err("m1 is running".into()) };
         state.reduce(Event::FromLab(refused));
         let block = &state.console.blocks[0];
-        assert_eq!((block.output.text().as_str(), block.code), ("lab: m1 is running\n", Some(1)));
+        assert_eq!(
+            (block.output.text().as_str(), block.exit_code),
+            ("lab: m1 is running\n", Some(1))
+        );
     }
 
     #[test]
     fn a_new_leader_is_announced_once() {
         let mut state = state();
         state.reduce(Event::FromLab(frame("m1", false)));
-        assert_eq!(state.news, "The cluster is running.");
+        assert_eq!(state.diagram_announcement, "The cluster is running.");
         state.reduce(Event::FromLab(frame("m2", false)));
-        assert!(state.news.contains("m2 is the leader (term 2)"), "{}", state.news);
-        let news = std::mem::take(&mut state.news);
+        assert!(
+            state.diagram_announcement.contains("m2 is the leader (term 2)"),
+            "{}",
+            state.diagram_announcement
+        );
+        let announcement = std::mem::take(&mut state.diagram_announcement);
         state.reduce(Event::FromLab(frame("m2", false)));
-        assert_eq!(state.news, "", "{news}");
+        assert_eq!(state.diagram_announcement, "", "{announcement}");
     }
 
     #[test]
@@ -616,7 +630,7 @@ mod tests {
         ] {
             state.reduce(at(time_us, leader));
             assert_eq!(state.frame.time_us, time_us);
-            assert_eq!(state.shown.time_us, shown_us, "at {time_us}");
+            assert_eq!(state.shown_frame.time_us, shown_us, "at {time_us}");
         }
     }
 

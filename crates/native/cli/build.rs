@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Overrides whether the page is embedded.
-const VARIABLE: &str = "ETCD_LAB_PAGE";
+const EMBED_VARIABLE: &str = "ETCD_LAB_PAGE";
 
 /// The path of a page that `cargo xtask package` has already built and packed.
 const PACKED_VARIABLE: &str = "ETCD_LAB_PACKED_PAGE";
@@ -37,13 +37,13 @@ const BUILD_SCRIPT_ENV_NAMES: [&str; 6] =
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    println!("cargo::rerun-if-env-changed={VARIABLE}");
+    println!("cargo::rerun-if-env-changed={EMBED_VARIABLE}");
     println!("cargo::rerun-if-env-changed={CHECKOUT_VARIABLE}");
     enlarge_windows_stack();
     let folder = |name: &str| PathBuf::from(std::env::var_os(name).expect("cargo sets it"));
     let (out, manifest) = (folder("OUT_DIR"), folder("CARGO_MANIFEST_DIR"));
     let root = manifest.ancestors().nth(3).expect("crates/native/cli is in the checkout");
-    let is_cargos_own = is_cargos_own(&manifest);
+    let is_cargos_own = is_cargo_git_checkout(&manifest);
     if let Err(why) = check_target_dir(root, &out.join("checkout"), is_cargos_own) {
         println!("cargo::error={why}");
         std::process::exit(1);
@@ -58,7 +58,7 @@ fn main() {
         }
         return;
     }
-    let wanted = match std::env::var(VARIABLE) {
+    let wanted = match std::env::var(EMBED_VARIABLE) {
         Ok(value) => !["", "0"].contains(&value.as_str()),
         Err(_) => is_cargos_own,
     };
@@ -66,7 +66,7 @@ fn main() {
         std::fs::write(&page, []).expect("OUT_DIR can be written to");
         return;
     }
-    if let Err(why) = build(root, &out, &page) {
+    if let Err(why) = build_page(root, &out, &page) {
         println!("cargo::error=the page could not be built: {why}");
         std::process::exit(1);
     }
@@ -116,12 +116,12 @@ fn embed_scenes_and_fixtures(lessons: &Path, out: &Path) -> std::io::Result<()> 
 }
 
 /// Whether this is a checkout that cargo created for `cargo install --git`.
-fn is_cargos_own(manifest: &Path) -> bool {
+fn is_cargo_git_checkout(manifest: &Path) -> bool {
     let parts: Vec<_> = manifest.components().map(|part| part.as_os_str()).collect();
     parts.windows(2).any(|two| two[0] == "git" && two[1] == "checkouts")
 }
 
-fn build(root: &Path, out: &Path, page: &Path) -> Result<(), String> {
+fn build_page(root: &Path, out: &Path, page: &Path) -> Result<(), String> {
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     command.current_dir(root).args(["run", "--locked", "--package", "xtask", "--", "pack"]);
     command.arg(page);

@@ -1,13 +1,13 @@
 //! A small seeded random number generator, so that a failing sequence can be reproduced.
 
-pub(crate) struct Draw(u64);
+pub(crate) struct Rng(u64);
 
-impl Draw {
-    pub(crate) fn new(seed: u64) -> Draw {
-        Draw(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1)
+impl Rng {
+    pub(crate) fn new(seed: u64) -> Rng {
+        Rng(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1)
     }
 
-    fn bits(&mut self) -> u64 {
+    fn next_u64(&mut self) -> u64 {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
         self.0 ^= self.0 << 17;
@@ -16,11 +16,11 @@ impl Draw {
 
     /// Returns a number in `0..end`.
     pub(crate) fn below(&mut self, end: u64) -> u64 {
-        self.bits() % end
+        self.next_u64() % end
     }
 
     /// Returns true with probability `1 / many`.
-    pub(crate) fn once_in(&mut self, many: u64) -> bool {
+    pub(crate) fn one_in(&mut self, many: u64) -> bool {
         self.below(many) == 0
     }
 

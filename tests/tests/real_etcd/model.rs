@@ -33,21 +33,21 @@ pub(crate) struct Model {
 }
 
 /// A write in progress.
-struct Draft {
+struct WriteTxn {
     pairs: Pairs,
     /// The revision before the write.
-    before: i64,
+    base_revision: i64,
     changed: bool,
 }
 
 /// The branch that a transaction takes, and those nested in it.
-struct Path<'a> {
+struct TxnPath<'a> {
     succeeded: bool,
     ops: &'a [RequestOp],
-    nested: Vec<Path<'a>>,
+    nested: Vec<TxnPath<'a>>,
 }
 
-fn inside(key: &[u8], first: &[u8], end: &[u8]) -> bool {
+fn is_in_range(key: &[u8], first: &[u8], end: &[u8]) -> bool {
     match end {
         [] => key == first,
         [0] => key >= first,
@@ -59,7 +59,7 @@ fn header(revision: i64) -> Option<ResponseHeader> {
     Some(ResponseHeader { revision, ..ResponseHeader::default() })
 }
 
-fn decoded<M: Message + Default>(request: &[u8]) -> M {
+fn decode_request<M: Message + Default>(request: &[u8]) -> M {
     M::decode(request).expect("a request of our own")
 }
 
@@ -76,27 +76,29 @@ impl Model {
         }
         let bytes = |message: Vec<u8>| Bytes::from(message);
         Some(match method {
-            method::kv::RANGE => self.range(&decoded(request)).map(|r| bytes(r.encode_to_vec())),
-            method::kv::PUT => self.put(&decoded(request)).map(|r| bytes(r.encode_to_vec())),
-            method::kv::DELETE_RANGE => {
-                self.delete(&decoded(request)).map(|r| bytes(r.encode_to_vec()))
+            method::kv::RANGE => {
+                self.range(&decode_request(request)).map(|r| bytes(r.encode_to_vec()))
             }
-            method::kv::TXN => self.txn(&decoded(request)).map(|r| bytes(r.encode_to_vec())),
+            method::kv::PUT => self.put(&decode_request(request)).map(|r| bytes(r.encode_to_vec())),
+            method::kv::DELETE_RANGE => {
+                self.delete(&decode_request(request)).map(|r| bytes(r.encode_to_vec()))
+            }
+            method::kv::TXN => self.txn(&decode_request(request)).map(|r| bytes(r.encode_to_vec())),
             method::kv::COMPACT => {
-                self.compact(&decoded(request)).map(|r| bytes(r.encode_to_vec()))
+                self.compact(&decode_request(request)).map(|r| bytes(r.encode_to_vec()))
             }
             method::lease::LEASE_GRANT => {
-                self.grant(&decoded(request)).map(|r| bytes(r.encode_to_vec()))
+                self.grant(&decode_request(request)).map(|r| bytes(r.encode_to_vec()))
             }
             method::lease::LEASE_REVOKE => {
-                self.revoke(&decoded(request)).map(|r| bytes(r.encode_to_vec()))
+                self.revoke(&decode_request(request)).map(|r| bytes(r.encode_to_vec()))
             }
             method::lease::LEASE_TIME_TO_LIVE => {
-                Ok(bytes(self.time_to_live(&decoded(request)).encode_to_vec()))
+                Ok(bytes(self.time_to_live(&decode_request(request)).encode_to_vec()))
             }
             method::watch::WATCH => {
                 // The client ends each watch with a put and a delete.
-                let create: WatchCreateRequest = decoded(request);
+                let create: WatchCreateRequest = decode_request(request);
                 let put = PutRequest { key: create.key.clone(), ..PutRequest::default() };
                 let delete =
                     DeleteRangeRequest { key: create.key, ..DeleteRangeRequest::default() };
@@ -115,24 +117,24 @@ impl Model {
         &self.states[self.states.len() - 1]
     }
 
-    fn draft(&self) -> Draft {
-        Draft { pairs: self.pairs().clone(), before: self.rev(), changed: false }
+    fn begin_write(&self) -> WriteTxn {
+        WriteTxn { pairs: self.pairs().clone(), base_revision: self.rev(), changed: false }
     }
 
-    fn end(&mut self, draft: Draft) {
+    fn commit_write(&mut self, draft: WriteTxn) {
         if draft.changed {
             self.states.push(draft.pairs);
         }
     }
 
-    fn range(&self, ask: &RangeRequest) -> Result<RangeResponse, Status> {
-        if ask.key.is_empty() {
+    fn range(&self, request: &RangeRequest) -> Result<RangeResponse, Status> {
+        if request.key.is_empty() {
             return Err(error::empty_key());
         }
-        if ask.revision > 0 {
-            self.check_revision(ask.revision)?;
+        if request.revision > 0 {
+            self.check_revision(request.revision)?;
         }
-        Ok(read(self.at(ask.revision), ask, self.rev()))
+        Ok(eval_range(self.pairs_at(request.revision), request, self.rev()))
     }
 
     /// Rejects future and compacted revisions.
@@ -146,7 +148,7 @@ impl Model {
         }
     }
 
-    fn at(&self, revision: i64) -> &Pairs {
+    fn pairs_at(&self, revision: i64) -> &Pairs {
         if revision > 0 { &self.states[revision as usize] } else { self.pairs() }
     }
 
@@ -155,9 +157,9 @@ impl Model {
         if put.lease != 0 && !self.leases.contains_key(&put.lease) {
             return Err(error::lease_not_found());
         }
-        let mut draft = self.draft();
+        let mut draft = self.begin_write();
         let response = draft.put(put)?;
-        self.end(draft);
+        self.commit_write(draft);
         Ok(response)
     }
 
@@ -165,89 +167,95 @@ impl Model {
         if delete.key.is_empty() {
             return Err(error::empty_key());
         }
-        let mut draft = self.draft();
+        let mut draft = self.begin_write();
         let response = draft.delete(delete);
-        self.end(draft);
+        self.commit_write(draft);
         Ok(response)
     }
 
-    fn compact(&mut self, ask: &CompactionRequest) -> Result<CompactionResponse, Status> {
-        if ask.revision <= self.compacted {
+    fn compact(&mut self, request: &CompactionRequest) -> Result<CompactionResponse, Status> {
+        if request.revision <= self.compacted {
             return Err(error::compacted());
         }
-        if ask.revision > self.rev() {
+        if request.revision > self.rev() {
             return Err(error::future_rev());
         }
-        self.compacted = ask.revision;
+        self.compacted = request.revision;
         Ok(CompactionResponse { header: header(self.rev()) })
     }
 
-    fn grant(&mut self, ask: &LeaseGrantRequest) -> Result<LeaseGrantResponse, Status> {
-        if ask.ttl > TTL_S_MAX {
+    fn grant(&mut self, request: &LeaseGrantRequest) -> Result<LeaseGrantResponse, Status> {
+        if request.ttl > TTL_S_MAX {
             return Err(error::lease_ttl_too_large());
         }
-        if self.leases.contains_key(&ask.id) {
+        if self.leases.contains_key(&request.id) {
             return Err(error::lease_exists());
         }
-        let ttl = ask.ttl.max(TTL_S_MIN);
+        let ttl = request.ttl.max(TTL_S_MIN);
         // The client immediately revokes a lease whose id the server chose.
-        if ask.id != 0 {
-            self.leases.insert(ask.id, ttl);
+        if request.id != 0 {
+            self.leases.insert(request.id, ttl);
         }
-        Ok(LeaseGrantResponse { header: header(self.rev()), id: ask.id, ttl, ..Default::default() })
+        Ok(LeaseGrantResponse {
+            header: header(self.rev()),
+            id: request.id,
+            ttl,
+            ..Default::default()
+        })
     }
 
-    fn revoke(&mut self, ask: &LeaseRevokeRequest) -> Result<LeaseRevokeResponse, Status> {
-        if self.leases.remove(&ask.id).is_none() {
+    fn revoke(&mut self, request: &LeaseRevokeRequest) -> Result<LeaseRevokeResponse, Status> {
+        if self.leases.remove(&request.id).is_none() {
             return Err(error::lease_not_found());
         }
-        let mut draft = self.draft();
+        let mut draft = self.begin_write();
         let size = draft.pairs.len();
-        draft.pairs.retain(|_, kv| kv.lease != ask.id);
+        draft.pairs.retain(|_, kv| kv.lease != request.id);
         draft.changed = draft.pairs.len() < size;
-        self.end(draft);
+        self.commit_write(draft);
         Ok(LeaseRevokeResponse { header: header(self.rev()) })
     }
 
-    fn time_to_live(&self, ask: &LeaseTimeToLiveRequest) -> LeaseTimeToLiveResponse {
-        let granted = self.leases.get(&ask.id).copied();
-        let keys = self.pairs().values().filter(|kv| kv.lease == ask.id).map(|kv| kv.key.clone());
+    fn time_to_live(&self, request: &LeaseTimeToLiveRequest) -> LeaseTimeToLiveResponse {
+        let granted = self.leases.get(&request.id).copied();
+        let keys =
+            self.pairs().values().filter(|kv| kv.lease == request.id).map(|kv| kv.key.clone());
         LeaseTimeToLiveResponse {
             header: header(self.rev()),
-            id: ask.id,
+            id: request.id,
             ttl: granted.unwrap_or(-1),
             granted_ttl: granted.unwrap_or(0),
-            keys: if ask.keys && granted.is_some() { keys.collect() } else { vec![] },
+            keys: if request.keys && granted.is_some() { keys.collect() } else { vec![] },
         }
     }
 
     fn txn(&mut self, txn: &TxnRequest) -> Result<TxnResponse, Status> {
         check_txn(txn, OPS_MAX)?;
-        written(&txn.success)
-            .and_then(|_| written(&txn.failure))
+        collect_writes(&txn.success)
+            .and_then(|_| collect_writes(&txn.failure))
             .ok_or_else(error::duplicate_key)?;
-        let path = self.path(txn);
+        let path = self.choose_path(txn);
         // etcd 3.4 and 3.5 check all puts first, then all ranges.
         self.check_path(&path, true)?;
         self.check_path(&path, false)?;
-        let mut draft = self.draft();
-        let response = self.run(&mut draft, &path);
-        self.end(draft);
+        let mut draft = self.begin_write();
+        let response = self.apply_txn(&mut draft, &path);
+        self.commit_write(draft);
         Ok(response)
     }
 
-    fn path<'a>(&self, txn: &'a TxnRequest) -> Path<'a> {
-        let succeeded = txn.compare.iter().all(|compare| self.holds(compare));
+    fn choose_path<'a>(&self, txn: &'a TxnRequest) -> TxnPath<'a> {
+        let succeeded = txn.compare.iter().all(|compare| self.eval_compare(compare));
         let ops = if succeeded { &txn.success } else { &txn.failure };
         let nested = ops.iter().filter_map(|op| match &op.request {
-            Some(Request::RequestTxn(txn)) => Some(self.path(txn)),
+            Some(Request::RequestTxn(txn)) => Some(self.choose_path(txn)),
             _ => None,
         });
-        Path { succeeded, ops, nested: nested.collect() }
+        TxnPath { succeeded, ops, nested: nested.collect() }
     }
 
     /// Evaluates a comparison, which must hold for every key in its range.
-    fn holds(&self, compare: &Compare) -> bool {
+    fn eval_compare(&self, compare: &Compare) -> bool {
         let number = |kv: &KeyValue, target| match target {
             CompareTarget::Version => kv.version,
             CompareTarget::Create => kv.create_revision,
@@ -284,7 +292,7 @@ impl Model {
         };
         let all = self.pairs().values();
         let mut found =
-            all.filter(|kv| inside(&kv.key, &compare.key, &compare.range_end)).peekable();
+            all.filter(|kv| is_in_range(&kv.key, &compare.key, &compare.range_end)).peekable();
         if found.peek().is_none() {
             return target != Some(CompareTarget::Value) && holds(&KeyValue::default());
         }
@@ -292,13 +300,13 @@ impl Model {
     }
 
     /// Checks the puts or the ranges of the chosen branches before anything is applied.
-    fn check_path(&self, path: &Path<'_>, puts: bool) -> Result<(), Status> {
+    fn check_path(&self, path: &TxnPath<'_>, puts: bool) -> Result<(), Status> {
         let mut nested = path.nested.iter();
         for op in path.ops {
             match &op.request {
                 Some(Request::RequestPut(put)) if puts => {
-                    let keeps = put.ignore_value || put.ignore_lease;
-                    if keeps && !self.pairs().contains_key(&put.key) {
+                    let needs_existing_key = put.ignore_value || put.ignore_lease;
+                    if needs_existing_key && !self.pairs().contains_key(&put.key) {
                         return Err(error::key_not_found());
                     }
                     if put.lease != 0 && !self.leases.contains_key(&put.lease) {
@@ -317,7 +325,7 @@ impl Model {
         Ok(())
     }
 
-    fn run(&self, draft: &mut Draft, path: &Path<'_>) -> TxnResponse {
+    fn apply_txn(&self, draft: &mut WriteTxn, path: &TxnPath<'_>) -> TxnResponse {
         let mut nested = path.nested.iter();
         let ops = path.ops.iter().map(|op| match op.request.as_ref().expect("checked before") {
             Request::RequestPut(put) => {
@@ -327,26 +335,27 @@ impl Model {
                 Response::ResponseDeleteRange(draft.delete(delete))
             }
             Request::RequestRange(range) => {
-                let pairs = if range.revision > 0 { self.at(range.revision) } else { &draft.pairs };
-                Response::ResponseRange(read(pairs, range, draft.now()))
+                let pairs =
+                    if range.revision > 0 { self.pairs_at(range.revision) } else { &draft.pairs };
+                Response::ResponseRange(eval_range(pairs, range, draft.revision()))
             }
             Request::RequestTxn(_) => {
                 let path = nested.next().expect("one for each");
-                let mut inner = self.run(draft, path);
+                let mut inner = self.apply_txn(draft, path);
                 // Only the outermost transaction's header has a revision.
                 inner.header = Some(ResponseHeader::default());
                 Response::ResponseTxn(inner)
             }
         });
         let responses: Vec<_> = ops.map(|r| ResponseOp { response: Some(r) }).collect();
-        TxnResponse { header: header(draft.now()), succeeded: path.succeeded, responses }
+        TxnResponse { header: header(draft.revision()), succeeded: path.succeeded, responses }
     }
 }
 
-impl Draft {
+impl WriteTxn {
     /// The current revision, which advances by one at the first change.
-    fn now(&self) -> i64 {
-        self.before + i64::from(self.changed)
+    fn revision(&self) -> i64 {
+        self.base_revision + i64::from(self.changed)
     }
 
     fn put(&mut self, put: &PutRequest) -> Result<PutResponse, Status> {
@@ -355,7 +364,7 @@ impl Draft {
             return Err(error::key_not_found());
         }
         self.changed = true;
-        let rev = self.now();
+        let rev = self.revision();
         let was = old.clone().unwrap_or_default();
         let kv = KeyValue {
             key: put.key.clone(),
@@ -372,7 +381,7 @@ impl Draft {
     fn delete(&mut self, delete: &DeleteRangeRequest) -> DeleteRangeResponse {
         let mut gone = Vec::new();
         self.pairs.retain(|key, kv| {
-            let dies = inside(key, &delete.key, &delete.range_end);
+            let dies = is_in_range(key, &delete.key, &delete.range_end);
             if dies {
                 gone.push(kv.clone());
             }
@@ -380,7 +389,7 @@ impl Draft {
         });
         self.changed |= !gone.is_empty();
         DeleteRangeResponse {
-            header: header(self.now()),
+            header: header(self.revision()),
             deleted: gone.len() as i64,
             prev_kvs: if delete.prev_kv { gone } else { vec![] },
         }
@@ -388,45 +397,49 @@ impl Draft {
 }
 
 /// Evaluates a range request, with its count, revision filters, sorting and limit.
-fn read(pairs: &Pairs, ask: &RangeRequest, rev: i64) -> RangeResponse {
-    let found: Vec<&KeyValue> =
-        pairs.values().filter(|kv| inside(&kv.key, &ask.key, &ask.range_end)).collect();
+fn eval_range(pairs: &Pairs, request: &RangeRequest, rev: i64) -> RangeResponse {
+    let found: Vec<&KeyValue> = pairs
+        .values()
+        .filter(|kv| is_in_range(&kv.key, &request.key, &request.range_end))
+        .collect();
     let count = found.len() as i64;
-    if ask.count_only {
+    if request.count_only {
         return RangeResponse { header: header(rev), kvs: vec![], more: false, count };
     }
-    let limit = usize::try_from(ask.limit).ok().filter(|limit| *limit > 0);
+    let limit = usize::try_from(request.limit).ok().filter(|limit| *limit > 0);
     let bounds = [
-        ask.min_mod_revision,
-        ask.max_mod_revision,
-        ask.min_create_revision,
-        ask.max_create_revision,
+        request.min_mod_revision,
+        request.max_mod_revision,
+        request.min_create_revision,
+        request.max_create_revision,
     ];
-    let pushed = limit.filter(|_| ask.sort_order == 0 && bounds == [0; 4]);
+    let pushed = limit.filter(|_| request.sort_order == 0 && bounds == [0; 4]);
     let few = pushed.map_or(usize::MAX, |limit| limit.saturating_add(1));
     let within = |rev: i64, min: i64, max: i64| !(min != 0 && rev < min || max != 0 && rev > max);
     let mut kvs: Vec<KeyValue> = found
         .into_iter()
         .take(few)
-        .filter(|kv| within(kv.mod_revision, ask.min_mod_revision, ask.max_mod_revision))
-        .filter(|kv| within(kv.create_revision, ask.min_create_revision, ask.max_create_revision))
+        .filter(|kv| within(kv.mod_revision, request.min_mod_revision, request.max_mod_revision))
+        .filter(|kv| {
+            within(kv.create_revision, request.min_create_revision, request.max_create_revision)
+        })
         .cloned()
         .collect();
-    let compare = |a: &KeyValue, b: &KeyValue| match ask.sort_target {
+    let compare = |a: &KeyValue, b: &KeyValue| match request.sort_target {
         1 => a.version.cmp(&b.version),
         2 => a.create_revision.cmp(&b.create_revision),
         3 => a.mod_revision.cmp(&b.mod_revision),
         4 => a.value.cmp(&b.value),
         _ => a.key.cmp(&b.key),
     };
-    match ask.sort_order {
+    match request.sort_order {
         0 | 1 => kvs.sort_by(compare),
         2 => kvs.sort_by(|a, b| compare(b, a)),
         _ => {}
     }
     let more = limit.is_some_and(|limit| kvs.len() > limit);
     kvs.truncate(limit.unwrap_or(usize::MAX));
-    if ask.keys_only {
+    if request.keys_only {
         kvs.iter_mut().for_each(|kv| kv.value = Bytes::new());
     }
     RangeResponse { header: header(rev), kvs, more, count }
@@ -448,8 +461,8 @@ fn check_put(put: &PutRequest) -> Result<(), Status> {
 
 /// Validates a transaction's operation count and each of its operations, recursively.
 fn check_txn(txn: &TxnRequest, left: usize) -> Result<(), Status> {
-    let most = txn.compare.len().max(txn.success.len()).max(txn.failure.len());
-    let left = left.checked_sub(most).ok_or_else(error::too_many_ops)?;
+    let op_count = txn.compare.len().max(txn.success.len()).max(txn.failure.len());
+    let left = left.checked_sub(op_count).ok_or_else(error::too_many_ops)?;
     if txn.compare.iter().any(|compare| compare.key.is_empty()) {
         return Err(error::empty_key());
     }
@@ -469,11 +482,11 @@ fn check_txn(txn: &TxnRequest, left: usize) -> Result<(), Status> {
 }
 
 /// Keys that a branch puts, and ranges that it deletes.
-type Written = (Vec<Bytes>, Vec<(Bytes, Bytes)>);
+type WriteSet = (Vec<Bytes>, Vec<(Bytes, Bytes)>);
 
 /// Collects a branch's writes. Returns `None` if a key is written twice.
-fn written(ops: &[RequestOp]) -> Option<Written> {
-    let (mut puts, mut deletes): Written = (vec![], vec![]);
+fn collect_writes(ops: &[RequestOp]) -> Option<WriteSet> {
+    let (mut puts, mut deletes): WriteSet = (vec![], vec![]);
     for op in ops {
         if let Some(Request::RequestDeleteRange(r)) = &op.request {
             deletes.push((r.key.clone(), r.range_end.clone()));
@@ -481,12 +494,13 @@ fn written(ops: &[RequestOp]) -> Option<Written> {
     }
     let clashes = |puts: &[Bytes], deletes: &[(Bytes, Bytes)], key: &Bytes| {
         // The `\0` end of an open-ended delete is compared literally, so the range matches no key.
-        let dies = |(first, end): &(Bytes, Bytes)| &end[..] != b"\0" && inside(key, first, end);
+        let dies =
+            |(first, end): &(Bytes, Bytes)| &end[..] != b"\0" && is_in_range(key, first, end);
         puts.contains(key) || deletes.iter().any(dies)
     };
     for op in ops {
         let Some(Request::RequestTxn(txn)) = &op.request else { continue };
-        let (then, otherwise) = (written(&txn.success)?, written(&txn.failure)?);
+        let (then, otherwise) = (collect_writes(&txn.success)?, collect_writes(&txn.failure)?);
         let mut both = then.0;
         both.extend(otherwise.0);
         both.sort();

@@ -5,8 +5,8 @@ use prost::Message;
 use proto::etcdserverpb::AuthDisableRequest;
 use proto::method;
 
-use super::answer::Answer;
-use super::draw::Draw;
+use super::answer::NormalisedResponse;
+use super::draw::Rng;
 use super::draw_auth;
 use super::draw_kv;
 
@@ -20,27 +20,27 @@ pub(crate) struct Step {
     pub(crate) logs_in: Option<String>,
     pub(crate) request: Vec<u8>,
     /// The request as text, for failure messages.
-    pub(crate) shown: String,
+    pub(crate) description: String,
 }
 
 impl Step {
     pub(crate) fn new(method: &'static str, request: &(impl Message + std::fmt::Debug)) -> Step {
-        let (request, shown) = (request.encode_to_vec(), format!("{request:?}"));
-        Step { method, user: None, logs_in: None, request, shown }
+        let (request, description) = (request.encode_to_vec(), format!("{request:?}"));
+        Step { method, user: None, logs_in: None, request, description }
     }
 }
 
 impl std::fmt::Debug for Step {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let user = self.user.as_deref().unwrap_or("-");
-        let shown: String = self.shown.chars().take(1500).collect();
+        let shown: String = self.description.chars().take(1500).collect();
         write!(f, "{} as {user}: {shown}", self.method)
     }
 }
 
 /// Known server state, used to generate requests that refer to existing revisions.
 #[derive(Default)]
-pub(crate) struct Known {
+pub(crate) struct KnownState {
     pub(crate) revision: i64,
     pub(crate) compacted: i64,
     /// Whether alarms may be raised.
@@ -51,38 +51,38 @@ pub(crate) struct Known {
 }
 
 pub(crate) struct Sequence {
-    draw: Draw,
-    known: Known,
+    rng: Rng,
+    known: KnownState,
     /// Queued requests, in reverse order.
-    due: Vec<Step>,
+    queued: Vec<Step>,
     number: u64,
     with_auth: bool,
     auth_is_on: bool,
 }
 
 /// Number of requests per phase.
-const STRETCH: u64 = 120;
+const PHASE_REQUESTS: u64 = 120;
 
 impl Sequence {
     pub(crate) fn new(seed: u64) -> Sequence {
-        let (draw, known) =
-            (Draw::new(seed), Known { revision: 1, sorts: true, ..Known::default() });
-        Sequence { draw, known, due: vec![], number: 0, with_auth: true, auth_is_on: false }
+        let (rng, known) =
+            (Rng::new(seed), KnownState { revision: 1, sorts: true, ..KnownState::default() });
+        Sequence { rng, known, queued: vec![], number: 0, with_auth: true, auth_is_on: false }
     }
 
     /// Sorts only by key, for releases that are built with an older Go and order ties differently.
-    pub(crate) fn unsorted(mut self) -> Sequence {
+    pub(crate) fn sort_by_key_only(mut self) -> Sequence {
         self.known.sorts = false;
         self
     }
 
     /// Without users, roles and alarms.
-    pub(crate) fn of_keys(seed: u64) -> Sequence {
+    pub(crate) fn kv_only(seed: u64) -> Sequence {
         Sequence { with_auth: false, ..Sequence::new(seed) }
     }
 
     /// Updates the known state from a response.
-    pub(crate) fn learn(&mut self, answer: &Answer) {
+    pub(crate) fn observe_response(&mut self, answer: &NormalisedResponse) {
         if answer.revision > self.known.revision {
             self.known.revision = answer.revision;
         }
@@ -92,52 +92,52 @@ impl Sequence {
     }
 
     pub(crate) fn next(&mut self) -> Step {
-        if let Some(step) = self.due.pop() {
+        if let Some(step) = self.queued.pop() {
             return step;
         }
         self.number += 1;
-        if self.with_auth && self.number.is_multiple_of(STRETCH) {
-            self.turn_auth();
-            if let Some(step) = self.due.pop() {
+        if self.with_auth && self.number.is_multiple_of(PHASE_REQUESTS) {
+            self.toggle_auth();
+            if let Some(step) = self.queued.pop() {
                 return step;
             }
         }
-        let users = self.with_auth && !(self.number / STRETCH).is_multiple_of(3);
-        if users && self.draw.once_in(4) {
-            return draw_auth::step(&mut self.draw, self.auth_is_on);
+        let users = self.with_auth && !(self.number / PHASE_REQUESTS).is_multiple_of(3);
+        if users && self.rng.one_in(4) {
+            return draw_auth::random_step(&mut self.rng, self.auth_is_on);
         }
-        if !self.auth_is_on && self.draw.once_in(25) {
-            let watch = draw_kv::watch(&mut self.draw, &self.known);
+        if !self.auth_is_on && self.rng.one_in(25) {
+            let watch = draw_kv::random_watch(&mut self.rng, &self.known);
             return Step::new(method::watch::WATCH, &watch);
         }
         // During an alarm etcd 3.4.23 skips permission checks, but our member does not.
         self.known.alarms = self.with_auth && !self.auth_is_on;
-        let mut steps = draw_kv::steps(&mut self.draw, &self.known);
+        let mut steps = draw_kv::random_steps(&mut self.rng, &self.known);
         if self.auth_is_on {
             for step in &mut steps {
-                draw_auth::assign_user(&mut self.draw, step);
+                draw_auth::assign_user(&mut self.rng, step);
             }
         }
-        if self.with_auth && !self.auth_is_on && self.draw.once_in(40) {
+        if self.with_auth && !self.auth_is_on && self.rng.one_in(40) {
             steps.truncate(1);
             steps[0].user = Some("alice".to_owned());
         }
         steps.reverse();
         let step = steps.pop();
-        self.due = steps;
+        self.queued = steps;
         step.unwrap_or_else(|| self.next())
     }
 
     /// Enables auth for every third phase.
-    fn turn_auth(&mut self) {
+    fn toggle_auth(&mut self) {
         if self.auth_is_on {
             let mut off = Step::new(method::auth::AUTH_DISABLE, &AuthDisableRequest {});
             off.user = Some("root".to_owned());
-            self.due = vec![off];
+            self.queued = vec![off];
             self.auth_is_on = false;
-        } else if (self.number / STRETCH) % 3 == 2 {
-            self.due = draw_auth::switching_on();
-            self.due.reverse();
+        } else if (self.number / PHASE_REQUESTS) % 3 == 2 {
+            self.queued = draw_auth::enable_auth_steps();
+            self.queued.reverse();
             self.auth_is_on = true;
         }
     }

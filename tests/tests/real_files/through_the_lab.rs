@@ -6,8 +6,8 @@ use std::fs;
 use lab::SessionOptions;
 use proto::Profile;
 
-use super::Bench;
-use super::contents::{contents, fill_and_raise_alarm, populate};
+use super::Fixture;
+use super::contents::{dump_contents, fill_and_raise_alarm, populate};
 use crate::transfers::Terminal;
 
 const ROOT: &str = "--user root:root";
@@ -25,11 +25,11 @@ const QUERIES: [&str; 6] = [
 ];
 
 /// Compares real etcdctl's output for a real server with that of the lab's terminal.
-fn assert_same_answers(bench: &Bench, endpoint: &str, terminal: &mut Terminal) {
+fn assert_same_answers(bench: &Fixture, endpoint: &str, terminal: &mut Terminal) {
     for query in QUERIES {
         let line = format!("--endpoints {endpoint} {ROOT} {query}");
         let real = bench.etcdctl(&line.split(' ').collect::<Vec<_>>());
-        let ours = terminal.ok(&format!("etcdctl {ROOT} {query}"));
+        let ours = terminal.run_ok(&format!("etcdctl {ROOT} {query}"));
         // Go's protobuf text format prints one space or two, depending on the build.
         let [real, ours] = [real, ours].map(|text| text.replace("  alarm:", " alarm:"));
         assert!(real == ours, "{query}:\n{real:.300}\n{ours:.300}");
@@ -38,12 +38,12 @@ fn assert_same_answers(bench: &Bench, endpoint: &str, terminal: &mut Terminal) {
 
 #[test]
 fn a_real_snapshot_is_uploaded_and_restored_and_the_labs_own_restores_in_real_etcd() {
-    let Some(bench) = Bench::new() else { return };
+    let Some(bench) = Fixture::new() else { return };
     if !bench.program.with_file_name("etcdctl").is_file() {
         return test_support::skip("there is no etcdctl beside etcd (Debian: etcd-client)");
     }
     let path = |name: &str| bench.dir.join(name).to_str().unwrap().to_string();
-    let mut real = bench.real(&bench.dir.join("real"), &[]);
+    let mut real = bench.start_etcd(&bench.dir.join("real"), &[]);
     let root = populate(&mut real, true);
     fill_and_raise_alarm(&mut real, &root);
     let endpoint = real.member.endpoint().to_string();
@@ -54,24 +54,25 @@ fn a_real_snapshot_is_uploaded_and_restored_and_the_labs_own_restores_in_real_et
     let mut terminal = Terminal::new(SessionOptions { members: 1, profile, ..Default::default() });
     assert_eq!(terminal.upload("real.db", &fs::read(saved).unwrap()).0, 0);
     let tool = if bench.profile < Profile::V3_5 { "etcdctl" } else { "etcdutl" };
-    terminal.ok("lab stop m1 && rm -r /var/lib/etcd/m1.data");
-    terminal
-        .ok(&format!("{tool} snapshot restore real.db --data-dir /var/lib/etcd/m1.data {PEER}"));
-    terminal.ok("lab start m1 && lab settle");
+    terminal.run_ok("lab stop m1 && rm -r /var/lib/etcd/m1.data");
+    terminal.run_ok(&format!(
+        "{tool} snapshot restore real.db --data-dir /var/lib/etcd/m1.data {PEER}"
+    ));
+    terminal.run_ok("lab start m1 && lab settle");
     assert_same_answers(&bench, &endpoint, &mut terminal);
 
     // The same writes on both sides must lead to the same store.
     for write in ["alarm disarm", "put k-new 1 --lease 7", "del k1", "compact 21 --physical"] {
         let line = format!("--endpoints {endpoint} {ROOT} {write}");
         bench.etcdctl(&line.split(' ').collect::<Vec<_>>());
-        terminal.ok(&format!("etcdctl {ROOT} {write}"));
+        terminal.run_ok(&format!("etcdctl {ROOT} {write}"));
     }
-    terminal.ok(&format!("etcdctl {ROOT} snapshot save lab.db && lab download lab.db"));
+    terminal.run_ok(&format!("etcdctl {ROOT} snapshot save lab.db && lab download lab.db"));
     let (downloaded, restored) = (path("lab.db"), path("restored"));
     fs::write(&downloaded, &terminal.downloads[0].1).unwrap();
     let restore = ["snapshot", "restore", &downloaded, "--data-dir", &restored];
     bench.etcdctl(&restore.into_iter().chain(PEER.split(' ')).collect::<Vec<_>>());
-    let mut from_the_lab = bench.real(restored.as_ref(), &[]);
+    let mut from_the_lab = bench.start_etcd(restored.as_ref(), &[]);
     assert_same_answers(&bench, from_the_lab.member.endpoint(), &mut terminal);
-    assert_eq!(contents(&mut from_the_lab, &root), contents(&mut real, &root));
+    assert_eq!(dump_contents(&mut from_the_lab, &root), dump_contents(&mut real, &root));
 }

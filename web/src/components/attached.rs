@@ -1,12 +1,12 @@
 //! The parts of a page that is attached to `etcd-lab up`: the bar with the endpoints or the reason
 //! for a lost connection, and the menu of blackholes, which takes the place of the time controls.
 
-use super::LabHandle;
-use super::menu::menu;
-use super::picture::link_actions;
+use super::ControllerHandle;
+use super::cluster_diagram::link_actions;
+use super::menu::render_menu;
 use crate::language::{fill, say};
 use crate::state::State;
-use draw::outside::{self, ALL_CLIENTS};
+use draw::external_clients::{self, ALL_CLIENTS};
 use draw::texts;
 use frame::{Frame, MemberView};
 use std::rc::Rc;
@@ -20,9 +20,9 @@ const REASONS: [&str; 3] = texts([
 ]);
 
 /// Where `etcd-lab up` serves the ordinary page.
-const STANDALONE: &str = "standalone/";
+const STANDALONE_URL: &str = "standalone/";
 
-pub(super) fn bar(state: &State) -> Html {
+pub(super) fn render_bar(state: &State) -> Html {
     if let Some(text) = &state.fatal {
         let reason = REASONS.into_iter().find(|reason| reason == text);
         let reload = |_| drop(web_sys::window().map(|window| window.location().reload()));
@@ -38,17 +38,18 @@ pub(super) fn bar(state: &State) -> Html {
             </p>
         };
     }
-    let members = state.facts.members.iter().filter(|member| !member.client_endpoint.is_empty());
+    let members =
+        state.stable_frame.members.iter().filter(|member| !member.client_endpoint.is_empty());
     let endpoints: Vec<&str> = members.map(|member| member.client_endpoint.as_str()).collect();
     html! {
         <section class="attached" aria-label={say("Real clients")} data-testid="attached">
             <p>
-                <b>{ fill("etcd {0} is live at", &[&state.facts.profile]) }</b>{ " " }
+                <b>{ fill("etcd {0} is live at", &[&state.stable_frame.profile]) }</b>{ " " }
                 <code translate="no" data-testid="endpoints">{ endpoints.join(",") }</code>
             </p>
             <p class="attached-note">
                 { say("Real clients keep wall time, so there is no pause, rewind or sharing.") }{ " " }
-                <a href={STANDALONE} target="_blank" data-testid="standalone">{ say("Lessons open in a separate lab") }</a>
+                <a href={STANDALONE_URL} target="_blank" data-testid="standalone">{ say("Lessons open in a separate lab") }</a>
             </p>
         </section>
     }
@@ -56,7 +57,7 @@ pub(super) fn bar(state: &State) -> Html {
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) lab: LabHandle,
+    pub(super) lab: ControllerHandle,
     pub(super) frame: Rc<Frame>,
 }
 
@@ -67,14 +68,14 @@ pub(super) fn Blackholes(Props { lab, frame }: &Props) -> Html {
         let (lab, from, to) = (lab.clone(), client.to_string(), member.name.clone());
         let onclick = move |_| {
             let actions = link_actions(&lab.0.state().frame, &from, &to, false);
-            actions.into_iter().for_each(|action| drop(lab.0.act(action)));
+            actions.into_iter().for_each(|action| drop(lab.0.submit_action(action)));
         };
         html! {
             <button
                 key={member.name.clone()}
                 translate="no"
                 aria-label={fill("{0} and {1}", &[&label, &member.name])}
-                aria-pressed={outside::is_cut(frame, client, &member.name).to_string()}
+                aria-pressed={external_clients::is_cut(frame, client, &member.name).to_string()}
                 data-testid="blackhole-switch"
                 data-client={client.to_string()}
                 data-member={member.name.clone()}
@@ -99,8 +100,8 @@ pub(super) fn Blackholes(Props { lab, frame }: &Props) -> Html {
         <>
             <p>{ about.clone() }</p>
             { row(ALL_CLIENTS, say("All clients")) }
-            { for outside::clients(frame).map(|host| row(&host.name, host.name.clone().into())) }
+            { for external_clients::clients(frame).map(|host| row(&host.name, host.name.clone().into())) }
         </>
     };
-    html! { <div class="transport blackholes">{ menu("blackhole", say("Blackhole"), about, items) }</div> }
+    html! { <div class="transport blackholes">{ render_menu("blackhole", say("Blackhole"), about, items) }</div> }
 }

@@ -1,8 +1,8 @@
 //! The banner: notices, such as invalid URL parameters, the error that ended the session, and the
 //! offer to reload after an upgrade of the site.
 
-use super::LabHandle;
-use crate::fetch::{fetch, listen};
+use super::ControllerHandle;
+use crate::fetch::{fetch, listen_on_window};
 use crate::language::{fill, say};
 use crate::state::Event;
 use draw::texts;
@@ -13,7 +13,7 @@ const ENDED: &str = texts("{0}. The session has ended, and the page shows its la
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) notices: Rc<Vec<String>>,
     pub(crate) fatal: Option<String>,
 }
@@ -25,7 +25,7 @@ pub(crate) fn Banner(props: &Props) -> Html {
         let (is_outdated, lab) = (is_outdated.setter(), props.lab.clone());
         move |()| {
             fetch("whenUpdated", None, move |result| is_outdated.set(result.is_ok()));
-            let listener = listen("etcdlab-notice", move |text| {
+            let listener = listen_on_window("etcdlab-notice", move |text| {
                 lab.0.dispatch(Event::Notice(text.as_string().unwrap_or_default()));
             });
             move || drop(listener)
@@ -45,7 +45,7 @@ pub(crate) fn Banner(props: &Props) -> Html {
         html! {
             <p key={format!("{index} {text}")} class="notice">
                 <span>{ text }</span>
-                <button class="quiet" onclick={props.lab.on(Event::Dismiss(index))}>
+                <button class="quiet" onclick={props.lab.event_callback(Event::Dismiss(index))}>
                     { say("Dismiss") }
                 </button>
             </p>
@@ -55,7 +55,7 @@ pub(crate) fn Banner(props: &Props) -> Html {
         html! {
             <p key="fatal" class="notice fatal" data-testid="fatal">
                 <span>{ fill(ENDED, &[text]) }</span>
-                <a href={props.lab.0.link()}>{ say("Restart the session") }</a>
+                <a href={props.lab.0.session_url()}>{ say("Restart the session") }</a>
             </p>
         }
     });

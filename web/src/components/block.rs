@@ -1,7 +1,7 @@
 //! One command in the terminal: its line, its output and its exit status.
 
-use super::LabHandle;
-use crate::console::{Block, Kind, Piece, binary, has_failed, strip};
+use super::ControllerHandle;
+use crate::console::{Block, Kind, Piece, binary, has_failed, status_items};
 use crate::language::{fill, say};
 use crate::state::Event;
 use js_sys::{Function, Reflect};
@@ -13,17 +13,17 @@ use yew::prelude::*;
 /// Output with more lines than this gets a copy button.
 const COPY_LINES: usize = 30;
 /// A script run by a click or a scene is collapsed if it has more lines than this.
-const FOLDED: usize = 3;
+const UNFOLDED_LINES_MAX: usize = 3;
 /// A command line is truncated to this many characters for display.
-const LINE_SHOWN: usize = 2000;
+const LINE_CHARS_MAX: usize = 2000;
 /// In larger output, binary characters are not marked one run at a time, which needs many elements.
 const MARKED_BYTES_MAX: usize = 64 * 1024;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) block: Rc<Block>,
-    pub(crate) teacher: bool,
+    pub(crate) shows_tips: bool,
     pub(crate) is_newest: bool,
     /// The number of bytes at the end of the output that the input line shows as its prompt.
     pub(crate) prompt_bytes: usize,
@@ -33,23 +33,23 @@ pub(crate) struct Props {
 pub(crate) fn BlockView(props: &Props) -> Html {
     let block = &props.block;
     let class =
-        classes!("block", block.echo.then_some("echo"), has_failed(block).then_some("failed"));
-    let code = block.code.map_or_else(String::new, |code| code.to_string());
+        classes!("block", block.is_echo.then_some("echo"), has_failed(block).then_some("failed"));
+    let code = block.exit_code.map_or_else(String::new, |code| code.to_string());
     let dropped = block.output.dropped_lines;
     let output = block.output.is_table().then_some("table");
     let last_piece = block.output.pieces.last().map(|piece| piece.id);
     let pre = use_node_ref();
     use_effect_with(block.output.bytes, {
         let pre = pre.clone();
-        move |_| reach_by_keyboard(&pre)
+        move |_| make_focusable(&pre)
     });
     html! {
         <li {class} data-code={code}>
-            { command(block) }
-            { for block.more.iter().enumerate().map(|(index, line)| html! {
+            { render_command(block) }
+            { for block.continuation_lines.iter().enumerate().map(|(index, line)| html! {
                 <div key={index} class="command" hidden={block.is_cleared}>
                     <span class="prompt">{ "> " }</span>
-                    <span class="typed" translate="no">{ shown(line) }</span>
+                    <span class="typed" translate="no">{ truncate_line(line) }</span>
                 </div>
             }) }
             <p class="dropped" hidden={dropped == 0}>
@@ -65,15 +65,15 @@ pub(crate) fn BlockView(props: &Props) -> Html {
                     />
                 }) }
             </pre>
-            { status(props) }
-            { tips(block, props.teacher) }
-            { copy_button(props, pre) }
+            { render_status(props) }
+            { render_tips(block, props.shows_tips) }
+            { render_copy_button(props, pre) }
         </li>
     }
 }
 
 /// Makes a wide table focusable, so that it can be scrolled with the keyboard.
-fn reach_by_keyboard(pre: &NodeRef) {
+fn make_focusable(pre: &NodeRef) {
     let Some(pre) = pre.cast::<Element>() else { return };
     if pre.class_name().is_empty() || pre.scroll_width() <= pre.client_width() {
         return pre.remove_attribute("tabindex").unwrap_or_default();
@@ -85,14 +85,18 @@ fn reach_by_keyboard(pre: &NodeRef) {
     }
 }
 
-fn command(block: &Block) -> Html {
-    let times = if block.times > 1 { format!(" \u{d7}{}", block.times) } else { String::new() };
-    let typed = html! { <span class="typed" translate="no">{ shown(&block.line) }</span> };
+fn render_command(block: &Block) -> Html {
+    let times = if block.repeat_count > 1 {
+        format!(" \u{d7}{}", block.repeat_count)
+    } else {
+        String::new()
+    };
+    let typed = html! { <span class="typed" translate="no">{ truncate_line(&block.line) }</span> };
     let lines = block.line.lines().count();
     html! {
         <div class="command" hidden={block.is_cleared}>
             <span class="prompt" translate="no">{ &block.prompt }</span>
-            if block.echo && lines > FOLDED {
+            if block.is_echo && lines > UNFOLDED_LINES_MAX {
                 <details data-testid="script">
                     <summary>{ fill("Show script ({0} lines)", &[&lines]) }</summary>
                     { typed }
@@ -106,8 +110,8 @@ fn command(block: &Block) -> Html {
 }
 
 /// Truncates a very long line, which would otherwise fill the terminal.
-fn shown(line: &str) -> String {
-    match line.char_indices().nth(LINE_SHOWN) {
+fn truncate_line(line: &str) -> String {
+    match line.char_indices().nth(LINE_CHARS_MAX) {
         None => line.to_owned(),
         Some((at, _)) => fill("{0}\u{2026} ({1} bytes)", &[&&line[..at], &line.len()]),
     }
@@ -124,32 +128,36 @@ struct PieceProps {
 fn PieceView(props: &PieceProps) -> Html {
     let piece = &props.piece;
     let is_stderr = piece.kind == Kind::Stderr;
-    let class = classes!("piece", piece.is_even().then_some("even"), is_stderr.then_some("stderr"));
+    let class = classes!(
+        "piece",
+        piece.has_predictable_height().then_some("even"),
+        is_stderr.then_some("stderr")
+    );
     let (text, hidden) = piece.text.split_at(piece.text.len() - props.hidden_bytes);
     let runs: Html = match props.marks_binary {
-        true => binary::runs(text).map(|text| run(text, "binary")).collect(),
-        false => run(text, ""),
+        true => binary::split_runs(text).map(|text| render_text_run(text, "binary")).collect(),
+        false => render_text_run(text, ""),
     };
     html! { <span {class}>{ runs }<span hidden=true>{ hidden }</span></span> }
 }
 
 /// Text with binary characters is drawn with dots, and stays unchanged in the document.
-fn run(text: &str, class: &'static str) -> Html {
+fn render_text_run(text: &str, class: &'static str) -> Html {
     match binary::has_binary(text) {
         true => html! {
-            <span {class} data-dots={binary::with_dots(text)}><span hidden=true>{ text }</span></span>
+            <span {class} data-dots={binary::replace_with_dots(text)}><span hidden=true>{ text }</span></span>
         },
         false => html! { text },
     }
 }
 
-fn tips(block: &Block, on: bool) -> Html {
-    let shown = on && !block.hints.is_empty();
+fn render_tips(block: &Block, on: bool) -> Html {
+    let shown = on && !block.tips.is_empty();
     html! {
         <div class="teacher" data-testid="teacher" hidden={!shown}>
             <b>{ say("Tip") }</b>
             <span lang="en">
-                { for block.hints.iter().enumerate().map(|(index, text)| html! {
+                { for block.tips.iter().enumerate().map(|(index, text)| html! {
                     <span key={index} class="said">{ text }</span>
                 }) }
             </span>
@@ -159,8 +167,8 @@ fn tips(block: &Block, on: bool) -> Html {
 
 /// The status line. Unless the command failed, it appears only while its marker is hovered or
 /// focused. Only the newest marker is a tab stop, so that Tab does not visit hundreds of them.
-fn status(props: &Props) -> Html {
-    let facts = strip(&props.block);
+fn render_status(props: &Props) -> Html {
+    let facts = status_items(&props.block);
     let on_request = !facts.is_empty() && !has_failed(&props.block);
     html! {
         <div
@@ -178,14 +186,14 @@ fn status(props: &Props) -> Html {
     }
 }
 
-fn copy_button(props: &Props, pre: NodeRef) -> Html {
+fn render_copy_button(props: &Props, pre: NodeRef) -> Html {
     let lines = props.block.output.line_count();
     html! {
         <button
             class="link-like"
             data-testid="copy-output"
             hidden={lines < COPY_LINES}
-            onclick={copies(props, pre)}
+            onclick={copy_callback(props, pre)}
         >
             { fill("Copy all {0} lines", &[&lines]) }
         </button>
@@ -193,11 +201,11 @@ fn copy_button(props: &Props, pre: NodeRef) -> Html {
 }
 
 /// Copies the output, or selects it if the clipboard is unavailable.
-fn copies(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {
+fn copy_callback(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {
     let (lab, block) = (props.lab.clone(), props.block.clone());
     Callback::from(move |event: MouseEvent| {
         event.stop_propagation();
-        let said = if write_clipboard(&block.output.text()) {
+        let message = if write_clipboard(&block.output.text()) {
             fill("{0} lines copied", &[&block.output.line_count()])
         } else {
             let selection = web_sys::window().and_then(|w| w.get_selection().ok().flatten());
@@ -208,9 +216,9 @@ fn copies(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {
             fill("The output is selected. Press Ctrl-C to copy it.", &[])
         };
         if let Some(button) = event.target().and_then(|t| t.dyn_into::<Element>().ok()) {
-            button.set_attribute("title", &said).unwrap_or_default();
+            button.set_attribute("title", &message).unwrap_or_default();
         }
-        lab.0.dispatch(Event::Say(said));
+        lab.0.dispatch(Event::Announce(message));
     })
 }
 
@@ -223,7 +231,7 @@ pub(super) fn write_clipboard(text: &str) -> bool {
             Reflect::get(&clipboard, &"writeText".into()).ok()?.dyn_into().ok()?;
         let promise = write.call1(&clipboard, &JsValue::from_str(text)).ok()?;
         // Ignore a rejected write.
-        crate::promise::ignore(&promise.dyn_into().ok()?);
+        crate::promise::mark_handled(&promise.dyn_into().ok()?);
         Some(())
     };
     write().is_some()

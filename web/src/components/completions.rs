@@ -1,6 +1,6 @@
 //! The list of completions below the terminal's input line.
 
-use crate::completion::Tab;
+use crate::completion::TabCompletion;
 use crate::language::{fill, say};
 use draw::texts;
 use frame::Candidate;
@@ -9,29 +9,29 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) tab: Tab,
+    pub(crate) tab: TabCompletion,
     pub(crate) pick: Callback<usize>,
 }
 
 #[component]
 pub(crate) fn Completions(props: &Props) -> Html {
     let list = use_node_ref();
-    let listed = props.tab.listed();
+    let listed = props.tab.candidate_list();
     let chosen = listed.and_then(|listed| listed.chosen);
     use_effect_with(chosen, {
         let list = list.clone();
-        move |_| show_chosen(&list)
+        move |_| scroll_to_selected(&list)
     });
     let completion = listed.map(|listed| &listed.completion);
     let hint = match &props.tab {
-        Tab::Several { completion, .. } => {
+        TabCompletion::Ambiguous { completion, .. } => {
             let text = texts(match completion.more {
                 true => "More than {0} matches. Press Tab again to list them.",
                 false => "{0} matches. Press Tab again to list them.",
             });
             fill(text, &[&completion.candidates.len()])
         }
-        Tab::Listed(listed) if listed.completion.more => {
+        TabCompletion::Listed(listed) if listed.completion.more => {
             fill("Showing the first {0} matches.", &[&listed.completion.candidates.len()])
         }
         _ => String::new(),
@@ -51,7 +51,7 @@ pub(crate) fn Completions(props: &Props) -> Html {
                 hidden={listed.is_none()}
             >
                 { for candidates.iter().enumerate().map(|(index, candidate)| {
-                    option(props, index, candidate, chosen == Some(index))
+                    render_option(props, index, candidate, chosen == Some(index))
                 }) }
             </ul>
             <p class="hint" hidden={hint.is_empty()}>{ hint }</p>
@@ -59,7 +59,7 @@ pub(crate) fn Completions(props: &Props) -> Html {
     }
 }
 
-fn option(props: &Props, index: usize, candidate: &Candidate, chosen: bool) -> Html {
+fn render_option(props: &Props, index: usize, candidate: &Candidate, chosen: bool) -> Html {
     let onclick = {
         let pick = props.pick.clone();
         Callback::from(move |_: MouseEvent| pick.emit(index))
@@ -79,7 +79,7 @@ fn option(props: &Props, index: usize, candidate: &Candidate, chosen: bool) -> H
 }
 
 /// Scrolls the selected candidate into view without scrolling the page.
-fn show_chosen(list: &NodeRef) {
+fn scroll_to_selected(list: &NodeRef) {
     let Some(list) = list.cast::<HtmlElement>() else { return };
     let chosen = list.query_selector("[aria-selected=true]").ok().flatten();
     let chosen = chosen.and_then(|c| wasm_bindgen::JsCast::dyn_into::<HtmlElement>(c).ok());

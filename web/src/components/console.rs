@@ -1,17 +1,17 @@
 //! The terminal: a title bar, the list of commands with their output, and the input line.
 
-use super::LabHandle;
+use super::ControllerHandle;
+use super::auto_scroll::{AutoScroll, GrowthDirection, follow_on_resize, scroll_handler};
 use super::block::BlockView;
-use super::goals::does;
-use super::icons::{Icon, icon};
+use super::goals::click_callback;
+use super::icons::{Icon, render_icon};
 use super::input::{InputLine, selected_text};
-use super::later::{Part, later};
-use super::tail::{End, Grows, stay_at_end_of, watch_end};
+use super::lazy::{LazyComponent, render_lazy};
 use crate::console::{Console, suggestions};
-use crate::keys::focus_console;
+use crate::keyboard::focus_console;
 use crate::language::{fill, say};
 use crate::layout::Pane;
-use crate::line::History;
+use crate::line_editor::History;
 use crate::settings::Settings;
 use crate::state::{Event, State};
 use crate::timeline::Divider;
@@ -23,14 +23,14 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) console: Rc<Console>,
     pub(crate) history: Rc<History>,
     pub(crate) settings: Settings,
-    pub(crate) completes: bool,
+    pub(crate) completion_enabled: bool,
     /// A URL parameter disables completion.
-    pub(crate) forbidden: bool,
-    pub(crate) completed: Option<Rc<(u64, Completion)>>,
+    pub(crate) completion_forbidden: bool,
+    pub(crate) completion_reply: Option<Rc<(u64, Completion)>>,
     pub(crate) insert: Option<Rc<(u64, String)>>,
     pub(crate) prompt: AttrValue,
     /// The console that is shown; `hosts` lists all of them.
@@ -40,9 +40,9 @@ pub(crate) struct Props {
     pub(crate) shown: bool,
     pub(crate) is_maximised: bool,
     /// The simulation is paused, and so are running commands.
-    pub(crate) held: bool,
+    pub(crate) is_paused: bool,
     /// The console's wasm module is still loading.
-    pub(crate) loads: bool,
+    pub(crate) is_loading: bool,
     /// Commands to try.
     pub(crate) suggestions: Vec<String>,
     /// The number of bytes at the end of the newest block that `prompt` repeats.
@@ -55,26 +55,26 @@ pub(crate) struct Props {
 }
 
 impl Props {
-    pub(crate) fn of(lab: &LabHandle, state: &State, shown: bool) -> Props {
+    pub(crate) fn from_state(lab: &ControllerHandle, state: &State, shown: bool) -> Props {
         Props {
             lab: lab.clone(),
             console: state.console.clone(),
             history: state.history.clone(),
             settings: state.settings,
-            completes: state.completes(),
-            forbidden: !state.params.completion,
-            completed: state.completed.clone(),
+            completion_enabled: state.is_completion_enabled(),
+            completion_forbidden: !state.params.completion,
+            completion_reply: state.completion_reply.clone(),
             insert: state.insert.clone(),
-            prompt: AttrValue::from(state.line_prompt(&state.desks.host)),
-            host: state.desks.host.clone(),
-            hosts: state.desk_names(),
+            prompt: AttrValue::from(state.line_prompt(&state.consoles.host)),
+            host: state.consoles.host.clone(),
+            hosts: state.console_names(),
             shown,
             is_maximised: state.maximised == Some(Pane::Console),
-            held: state.shown.held,
-            loads: state.shown.console_loads,
+            is_paused: state.shown_frame.held,
+            is_loading: state.shown_frame.console_loads,
             suggestions: suggestions(state),
-            prompt_bytes: state.program_prompt(&state.desks.host).len(),
-            upload: later(lab, state, Part::Upload),
+            prompt_bytes: state.program_prompt(&state.consoles.host).len(),
+            upload: render_lazy(lab, state, LazyComponent::Upload),
             dividers: state.dividers(),
             branch: (state.branches.all.len() > 1).then_some(state.branches.current),
         }
@@ -84,32 +84,32 @@ impl Props {
 #[component]
 pub(crate) fn ConsolePane(props: &Props) -> Html {
     let list = use_node_ref();
-    let end = use_mut_ref(|| End::new(Grows::Down));
-    use_effect_with((props.console.clone(), props.held, props.loads), {
+    let end = use_mut_ref(|| AutoScroll::new(GrowthDirection::Down));
+    use_effect_with((props.console.clone(), props.is_paused, props.is_loading), {
         let (list, end) = (list.clone(), end.clone());
-        move |_| end.borrow_mut().show(&list)
+        move |_| end.borrow_mut().scroll_to_end(&list)
     });
     use_effect_with((), {
         let (list, end) = (list.clone(), end.clone());
-        move |()| stay_at_end_of(list, end)
+        move |()| follow_on_resize(list, end)
     });
     let onclick = {
         let (lab, list) = (props.lab.clone(), list.clone());
         Callback::from(move |event: MouseEvent| focus_unless_selecting(&lab, &list, &event))
     };
-    let onscroll = watch_end(&list, &end);
+    let onscroll = scroll_handler(&list, &end);
     // The notice about waiting takes up its space only when its delay ends.
     let onanimationend = {
         let list = list.clone();
-        Callback::from(move |_| end.borrow_mut().show(&list))
+        Callback::from(move |_| end.borrow_mut().scroll_to_end(&list))
     };
     let input = html! {
             <InputLine
                 lab={props.lab.clone()}
                 history={props.history.clone()}
-                completes={props.completes}
-                secret={props.console.asks_for_secret()}
-                completed={props.completed.clone()}
+                completion_enabled={props.completion_enabled}
+                is_secret={props.console.asks_for_secret()}
+                completion_reply={props.completion_reply.clone()}
                 insert={props.insert.clone()}
                 prompt={props.prompt.clone()}
                 shown={props.shown}
@@ -117,32 +117,32 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
     };
     html! {
         <div class="console-box" {onclick}>
-            { title(props) }
+            { render_title(props) }
             <div class="terminal-screen" ref={list} {onscroll} {onanimationend} data-testid="terminal-screen">
-                { log(props) }
-                { waiting(props) }
+                { render_blocks(props) }
+                { render_wait_reason(props) }
                 { input }
             </div>
-            { commands_to_try(props) }
+            { render_suggestions(props) }
         </div>
     }
 }
 
-fn title(props: &Props) -> Html {
+fn render_title(props: &Props) -> Html {
     let settings = props.settings;
-    let completion = say(match props.forbidden {
+    let completion = say(match props.completion_forbidden {
         true => "Completion is disabled by this page's URL",
         false => "Complete with Tab, and suggest commands from the history",
     });
-    let interrupt = does(&props.lab, |lab| {
-        lab.interrupt(&lab.host(), Some(String::new()));
+    let interrupt = click_callback(&props.lab, |lab| {
+        lab.interrupt(&lab.active_host(), Some(String::new()));
         focus_console(lab);
     });
     html! {
         <div class={if props.hosts.len() > 1 { "title-row several" } else { "title-row" }}>
-            { tabs(props) }
+            { render_tabs(props) }
             <span class="terminal-branch" hidden={props.branch.is_none()} data-testid="terminal-branch">
-                { for props.branch.map(|branch| fill("branch {0}", &[&crate::branches::label(branch)])) }
+                { for props.branch.map(|branch| fill("branch {0}", &[&crate::branches::branch_label(branch)])) }
             </span>
             <div class="terminal-tools">
                 <button
@@ -154,54 +154,54 @@ fn title(props: &Props) -> Html {
                     { say("Stop (Ctrl-C)") }
                 </button>
                 { props.upload.clone() }
-                { switch(
+                { render_switch(
                     props,
                     "switch-completion",
                     SwitchView {
                         name: say("Completion"),
                         title: completion,
-                        on: props.completes,
-                        disabled: props.forbidden,
+                        on: props.completion_enabled,
+                        disabled: props.completion_forbidden,
                     },
                     |on| Settings { completion: on, ..settings },
                 ) }
-                { switch(
+                { render_switch(
                     props,
                     "switch-teacher",
                     SwitchView {
                         name: say("Tips"),
                         title: say("Explain common mistakes below the command"),
-                        on: settings.teacher,
+                        on: settings.shows_tips,
                         disabled: false,
                     },
-                    |on| Settings { teacher: on, ..settings },
+                    |on| Settings { shows_tips: on, ..settings },
                 ) }
                 <button
                     class="quiet"
                     hidden={props.console.blocks.is_empty()}
                     title={say("Clear the terminal (Ctrl-L)")}
-                    onclick={props.lab.on(Event::ClearConsole)}
+                    onclick={props.lab.event_callback(Event::ClearConsole)}
                 >
                     { say("Clear") }
                 </button>
-                { super::tabs::maximise(&props.lab, Pane::Console, props.is_maximised, "maximise-terminal") }
+                { super::tabs::render_maximise_button(&props.lab, Pane::Console, props.is_maximised, "maximise-terminal") }
             </div>
         </div>
     }
 }
 
 /// Explains why a command is not making progress.
-fn waiting(props: &Props) -> Html {
+fn render_wait_reason(props: &Props) -> Html {
     let is_running = props.console.foreground().is_some() && !props.console.is_continuing();
     let is_running = is_running || props.console.is_uploading();
-    let is_paused = is_running && props.held && !props.loads;
+    let is_paused = is_running && props.is_paused && !props.is_loading;
     let reason = match is_running {
-        true if props.loads => say("Loading the shell\u{2026}"),
+        true if props.is_loading => say("Loading the shell\u{2026}"),
         true if is_paused => say("Time is paused, so this command is waiting."),
         _ => AttrValue::default(),
     };
-    let play = does(&props.lab, |lab| {
-        lab.act(Action::Play);
+    let play = click_callback(&props.lab, |lab| {
+        lab.submit_action(Action::Play);
         focus_console(lab);
     });
     html! {
@@ -209,14 +209,14 @@ fn waiting(props: &Props) -> Html {
             <p class="waiting" hidden={reason.is_empty()}>
                 <span data-testid="console-state">{ &reason }</span>
                 <button class="primary" data-testid="console-play" hidden={!is_paused} onclick={play}>
-                    { icon(Icon::Play) }<span>{ say("Play") }</span>
+                    { render_icon(Icon::Play) }<span>{ say("Play") }</span>
                 </button>
             </p>
         </div>
     }
 }
 
-fn commands_to_try(props: &Props) -> Html {
+fn render_suggestions(props: &Props) -> Html {
     html! {
         <div class="suggestions" hidden={props.suggestions.is_empty()}>
             <span>{ say("Try") }</span>
@@ -225,7 +225,7 @@ fn commands_to_try(props: &Props) -> Html {
                     key={command.clone()}
                     data-testid="try-command"
                     translate="no"
-                    onclick={props.lab.on(Event::Insert(command.clone()))}
+                    onclick={props.lab.event_callback(Event::Insert(command.clone()))}
                 >
                     { command }
                 </button>
@@ -235,11 +235,11 @@ fn commands_to_try(props: &Props) -> Html {
 }
 
 /// Buttons that switch between terminals or open another on the current machine.
-fn tabs(props: &Props) -> Html {
+fn render_tabs(props: &Props) -> Html {
     let go = |host: String| {
         let lab = props.lab.clone();
         Callback::from(move |_: MouseEvent| {
-            lab.0.dispatch(Event::Desk(host.clone()));
+            lab.0.dispatch(Event::SwitchConsole(host.clone()));
             focus_console(&lab.0);
         })
     };
@@ -286,7 +286,7 @@ struct SwitchView {
     disabled: bool,
 }
 
-fn switch(
+fn render_switch(
     props: &Props,
     testid: &'static str,
     view: SwitchView,
@@ -309,7 +309,7 @@ fn switch(
     }
 }
 
-fn log(props: &Props) -> Html {
+fn render_blocks(props: &Props) -> Html {
     let newest = props.console.blocks.last().map(|block| block.id);
     let dropped = props.console.dropped;
     let dividers = |before: Option<u64>| {
@@ -329,7 +329,7 @@ fn log(props: &Props) -> Html {
                     key={b.id}
                     lab={props.lab.clone()}
                     block={b.clone()}
-                    teacher={props.settings.teacher}
+                    shows_tips={props.settings.shows_tips}
                     is_newest={newest == Some(b.id)}
                     prompt_bytes={if newest == Some(b.id) { props.prompt_bytes } else { 0 }}
                 />
@@ -339,7 +339,7 @@ fn log(props: &Props) -> Html {
 }
 
 /// A click on the terminal's text or background focuses the input line, unless text is selected.
-fn focus_unless_selecting(lab: &LabHandle, screen: &NodeRef, event: &MouseEvent) {
+fn focus_unless_selecting(lab: &ControllerHandle, screen: &NodeRef, event: &MouseEvent) {
     let target = event.target().and_then(|t| t.dyn_into::<Element>().ok());
     let controls = "button, label, input, summary, .on-request";
     let on_control = target.is_some_and(|t| t.closest(controls).is_ok_and(|it| it.is_some()));

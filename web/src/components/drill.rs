@@ -1,12 +1,12 @@
 //! The drill panel: the task, its goals and its buttons. It takes the lesson pane's place.
 
-use super::LabHandle;
-use super::goals::{self, button, does, keep_focus, with_code};
-use super::icons::{Icon, icon_button};
+use super::ControllerHandle;
+use super::goals::{self, click_callback, keep_focus, render_button, render_code_spans};
+use super::icons::{Icon, render_icon_button};
 use super::reveal::use_reveal;
-use super::setup::progress_bar;
-use crate::drill::{Drilling, Phase, today};
-use crate::lab::Lab;
+use super::setup::render_progress_bar;
+use crate::controller::Controller;
+use crate::drill::{DrillState, Phase, today};
 use crate::language::{fill, say};
 use crate::setup::SetupProgress;
 use draw::library::Category;
@@ -17,46 +17,51 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
-    pub(crate) drill: Rc<Drilling>,
+    pub(crate) lab: ControllerHandle,
+    pub(crate) drill: Rc<DrillState>,
     pub(crate) setup: Option<SetupProgress>,
 }
 
 #[component]
 pub(crate) fn DrillPanel(props: &Props) -> Html {
-    let Props { lab, drill: drilling, .. } = props;
-    let is_running = matches!(drilling.phase, Phase::Open | Phase::Passed);
-    let running = drilling.drill.as_ref().filter(|_| is_running);
-    let newest = match (drilling.solved, drilling.hinted) {
-        _ if drilling.phase == Phase::Passed => Some(".after"),
+    let Props { lab, drill: drill_state, .. } = props;
+    let is_running = matches!(drill_state.phase, Phase::Open | Phase::Passed);
+    let running = drill_state.drill.as_ref().filter(|_| is_running);
+    let newest = match (drill_state.shows_solution, drill_state.shows_hint) {
+        _ if drill_state.phase == Phase::Passed => Some(".after"),
         (true, _) => Some(".model-solution"),
         (_, true) => Some(".hints"),
-        _ => (drilling.tries > 0).then_some(".goal-box"),
+        _ => (drill_state.tries > 0).then_some(".goal-box"),
     };
     let scroller = use_reveal(newest, [0; 3]);
-    let next = |text| button(lab, text, "primary wide", "drill-next", Lab::drill_next);
-    let (content, actions) = match (running, &drilling.phase) {
-        _ if !drilling.open => Default::default(),
-        (Some(drill), Phase::Passed) => {
-            (task(props, drill), html! { <>{ next(say("Next drill")) }{ reset(lab) }</> })
-        }
-        (Some(drill), _) => (task(props, drill), task_actions(props)),
+    let next =
+        |text| render_button(lab, text, "primary wide", "drill-next", Controller::start_next_drill);
+    let (content, actions) = match (running, &drill_state.phase) {
+        _ if !drill_state.open => Default::default(),
+        (Some(drill), Phase::Passed) => (
+            render_task(props, drill),
+            html! { <>{ next(say("Next drill")) }{ render_reset_button(lab) }</> },
+        ),
+        (Some(drill), _) => (render_task(props, drill), render_task_actions(props)),
         (_, Phase::Failed(text)) => (
             html! { <p class="callout bad" role="alert">{ text }</p> },
             next(say("Try another drill")),
         ),
-        (_, Phase::Idle) => (introduction(props), next(say("Start a drill"))),
-        _ => (progress_bar(props.setup), drilling.drill.iter().map(|_| reset(lab)).collect()),
+        (_, Phase::Idle) => (render_introduction(props), next(say("Start a drill"))),
+        _ => (
+            render_progress_bar(props.setup),
+            drill_state.drill.iter().map(|_| render_reset_button(lab)).collect(),
+        ),
     };
     html! {
-        <section class="pane lesson drill" aria-label={say("Drill")} data-testid="drill" hidden={!drilling.open}>
+        <section class="pane lesson drill" aria-label={say("Drill")} data-testid="drill" hidden={!drill_state.open}>
             <div
                 class="lesson-body"
                 data-drill={running.map(|drill| drill.id.clone())}
-                data-passed={running.map(|_| (drilling.phase == Phase::Passed).to_string())}
+                data-passed={running.map(|_| (drill_state.phase == Phase::Passed).to_string())}
             >
-                if drilling.open {
-                    { head(props) }
+                if drill_state.open {
+                    { render_header(props) }
                     <div class="lesson-page"><div class="lesson-step" ref={scroller} tabindex="0">{ content }</div></div>
                     <div class="lesson-actions" onmousedown={keep_focus}>{ actions }</div>
                 }
@@ -66,37 +71,37 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
 }
 
 /// The link to all drills, the learner's score and the button that leaves.
-fn head(props: &Props) -> Html {
-    let Props { lab, drill: drilling, .. } = props;
-    let (progress, repeat) = (&drilling.progress, drilling.repeat.len());
+fn render_header(props: &Props) -> Html {
+    let Props { lab, drill: drill_state, .. } = props;
+    let (progress, repeat) = (&drill_state.progress, drill_state.to_repeat.len());
     let text = texts(match repeat {
         0 => "today {0} \u{b7} streak {1}",
         _ => "today {0} \u{b7} streak {1} \u{b7} to repeat {2}",
     });
-    let leave = say(if drilling.drill.is_some() { "Leave the drill" } else { "Close" });
+    let leave = say(if drill_state.drill.is_some() { "Leave the drill" } else { "Close" });
     html! {
         <div class="lesson-head">
             <div class="breadcrumb">
-                { button(lab, say("All drills"), "quiet back", "drill-all", |lab| lab.library_open(Category::Drills, None)) }
+                { render_button(lab, say("All drills"), "quiet back", "drill-all", |lab| lab.open_library(Category::Drills, None)) }
                 <span class="place" title={say("Drills passed today, and passed in a row without help")} data-testid="drill-counts">
-                    { fill(text, &[&progress.passed_on(today()), &progress.streak(), &repeat]) }
+                    { fill(text, &[&progress.passed_count_on(today()), &progress.streak(), &repeat]) }
                 </span>
-                { icon_button(Icon::Close, leave, "drill-leave", does(lab, Lab::drill_leave)) }
+                { render_icon_button(Icon::Close, leave, "drill-leave", click_callback(lab, Controller::leave_drill)) }
             </div>
         </div>
     }
 }
 
 /// The panel's content before the first drill.
-fn introduction(props: &Props) -> Html {
-    let drilling = &props.drill;
+fn render_introduction(props: &Props) -> Html {
+    let drill_state = &props.drill;
     let api = |(api, name): (u8, &'static str)| {
-        let onclick = does(&props.lab, move |lab| lab.drill_api(api));
-        html! { <button key={name} aria-pressed={(drilling.api == api).to_string()} {onclick}>{ say(name) }</button> }
+        let onclick = click_callback(&props.lab, move |lab| lab.set_drill_api(api));
+        html! { <button key={name} aria-pressed={(drill_state.api == api).to_string()} {onclick}>{ say(name) }</button> }
     };
     let repeat = |(id, title): &(String, String)| {
         let again = id.clone();
-        let onclick = does(&props.lab, move |lab| lab.drill_start(again.clone(), None));
+        let onclick = click_callback(&props.lab, move |lab| lab.start_drill(again.clone(), None));
         html! { <li key={id.clone()} lang="en"><button class="link-like" {onclick}>{ title }</button></li> }
     };
     html! {
@@ -109,21 +114,21 @@ fn introduction(props: &Props) -> Html {
             <div class="group" role="group" aria-label={say("API")}>
                 { for texts([(0, "Both APIs"), (2, "v2 only"), (3, "v3 only")]).map(api) }
             </div>
-            <p>{ button(&props.lab, say("Choose a drill by topic"), "link-like", "drill-choose", |lab| lab.library_open(Category::Drills, None)) }</p>
-            <p>{ button(&props.lab, say("Take a timed mock exam"), "link-like", "drill-exams", |lab| lab.library_open(Category::Exams, None)) }</p>
-            <div class="repeat" hidden={drilling.repeat.is_empty()}>
+            <p>{ render_button(&props.lab, say("Choose a drill by topic"), "link-like", "drill-choose", |lab| lab.open_library(Category::Drills, None)) }</p>
+            <p>{ render_button(&props.lab, say("Take a timed mock exam"), "link-like", "drill-exams", |lab| lab.open_library(Category::Exams, None)) }</p>
+            <div class="repeat" hidden={drill_state.to_repeat.is_empty()}>
                 <h3>{ say("To repeat") }</h3>
-                <ul data-testid="drill-repeat">{ for drilling.repeat.iter().take(12).map(repeat) }</ul>
+                <ul data-testid="drill-repeat">{ for drill_state.to_repeat.iter().take(12).map(repeat) }</ul>
             </div>
         </>
     }
 }
 
-fn task(props: &Props, drill: &Drill) -> Html {
-    let drilling = &props.drill;
-    let goals = drilling.goals.iter().enumerate();
-    let goals = goals.map(|(at, goal)| goals::line(at, goal, None, "en", false));
-    let outcome = say(match (drilling.solved, drilling.hinted) {
+fn render_task(props: &Props, drill: &Drill) -> Html {
+    let drill_state = &props.drill;
+    let goals = drill_state.goals.iter().enumerate();
+    let goals = goals.map(|(at, goal)| goals::render_goal(at, goal, None, "en", false));
+    let outcome = say(match (drill_state.shows_solution, drill_state.shows_hint) {
         (true, _) => "You used the solution, so this drill will come back soon.",
         (_, true) => "You used the hint.",
         _ => "You solved it without help.",
@@ -136,16 +141,16 @@ fn task(props: &Props, drill: &Drill) -> Html {
                 <span class="chip" hidden={drill.api == 0}>{ fill("API v{0}", &[&drill.api]) }</span>
                 <span class="chip">{ fill("{0} min", &[&drill.minutes]) }</span>
             </p>
-            <p class="prose" data-testid="drill-task" lang="en">{ with_code(&drill.task) }</p>
-            { goals::list("drill-goals", false, goals.collect()) }
-            <div class="hints" hidden={!drilling.hinted}>
-                <div><h3>{ say("Hint") }</h3><p class="prose" lang="en">{ with_code(&drill.hint) }</p></div>
+            <p class="prose" data-testid="drill-task" lang="en">{ render_code_spans(&drill.task) }</p>
+            { goals::render_list("drill-goals", false, goals.collect()) }
+            <div class="hints" hidden={!drill_state.shows_hint}>
+                <div><h3>{ say("Hint") }</h3><p class="prose" lang="en">{ render_code_spans(&drill.hint) }</p></div>
             </div>
-            <div class="model-solution" hidden={!drilling.solved}>
+            <div class="model-solution" hidden={!drill_state.shows_solution}>
                 <h3>{ say("One solution") }</h3>
                 <pre translate="no">{ &drill.solution }</pre>
             </div>
-            <div class="after" hidden={drilling.phase != Phase::Passed}>
+            <div class="after" hidden={drill_state.phase != Phase::Passed}>
                 <h3>{ say("\u{2713} Drill passed") }</h3>
                 <p>{ outcome }</p>
             </div>
@@ -153,28 +158,28 @@ fn task(props: &Props, drill: &Drill) -> Html {
     }
 }
 
-fn task_actions(props: &Props) -> Html {
-    let Props { lab, drill: drilling, .. } = props;
+fn render_task_actions(props: &Props) -> Html {
+    let Props { lab, drill: drill_state, .. } = props;
     html! {
         <>
-            <button key="hint" data-testid="drill-hint" disabled={drilling.hinted} onclick={does(lab, Lab::drill_hint)}>
+            <button key="hint" data-testid="drill-hint" disabled={drill_state.shows_hint} onclick={click_callback(lab, Controller::show_drill_hint)}>
                 { say("Hint") }
             </button>
             <button
                 key="solution"
                 data-testid="drill-solution"
-                disabled={!drilling.may_see_solution()}
+                disabled={!drill_state.can_show_solution()}
                 title={say("Available after one attempt or the hint")}
-                onclick={does(lab, Lab::drill_solution)}
+                onclick={click_callback(lab, Controller::show_drill_solution)}
             >
                 { say("Solution") }
             </button>
-            { reset(lab) }
-            { button(lab, say(if drilling.solved { "Next" } else { "Skip" }), "", "drill-skip", Lab::drill_skip) }
+            { render_reset_button(lab) }
+            { render_button(lab, say(if drill_state.shows_solution { "Next" } else { "Skip" }), "", "drill-skip", Controller::skip_drill) }
         </>
     }
 }
 
-fn reset(lab: &LabHandle) -> Html {
-    button(lab, say("Reset"), "", "drill-reset", Lab::drill_reset)
+fn render_reset_button(lab: &ControllerHandle) -> Html {
+    render_button(lab, say("Reset"), "", "drill-reset", Controller::reset_drill)
 }

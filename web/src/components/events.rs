@@ -1,8 +1,8 @@
 //! The most recent lines of the event log, oldest first.
 
-use super::LabHandle;
-use super::goals::with_code;
-use super::tail::{End, Grows, stay_at_end_of, watch_end};
+use super::ControllerHandle;
+use super::auto_scroll::{AutoScroll, GrowthDirection, follow_on_resize, scroll_handler};
+use super::goals::render_code_spans;
 use crate::language::say;
 use draw::texts;
 use frame::{Frame, LogKind, LogLine};
@@ -12,27 +12,27 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     /// Only used to re-render when the language changes.
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) frame: Rc<Frame>,
     /// Whether the tab is visible. Scrolling a hidden tab would force a needless layout.
-    pub(crate) seen: bool,
+    pub(crate) is_visible: bool,
 }
 
 #[component]
 pub(crate) fn Events(props: &Props) -> Html {
     let list = use_node_ref();
-    let end = use_mut_ref(|| End::new(Grows::Down));
-    let onscroll = watch_end(&list, &end);
+    let end = use_mut_ref(|| AutoScroll::new(GrowthDirection::Down));
+    let onscroll = scroll_handler(&list, &end);
     use_effect_with((), {
         let (list, end) = (list.clone(), end.clone());
-        move |()| stay_at_end_of(list, end)
+        move |()| follow_on_resize(list, end)
     });
     let newest = props.frame.log.last().map(|line| line.seq);
-    use_effect_with((newest, props.seen), {
+    use_effect_with((newest, props.is_visible), {
         let list = list.clone();
         move |(_, seen)| {
             if *seen {
-                end.borrow_mut().show(&list);
+                end.borrow_mut().scroll_to_end(&list);
             }
         }
     });
@@ -40,16 +40,16 @@ pub(crate) fn Events(props: &Props) -> Html {
     html! {
         <div class="events">
             <p class="empty" hidden={!empty}>
-                { with_code(&say("Elections, commits and faults appear here. Try: `lab kill m1`")) }
+                { render_code_spans(&say("Elections, commits and faults appear here. Try: `lab kill m1`")) }
             </p>
             <ol ref={list} {onscroll} tabindex="0" aria-label={say("Event log")} data-testid="event-log">
-                { for props.frame.log.iter().map(line) }
+                { for props.frame.log.iter().map(render_line) }
             </ol>
         </div>
     }
 }
 
-fn line(line: &LogLine) -> Html {
+fn render_line(line: &LogLine) -> Html {
     let (label, class) = match line.kind {
         LogKind::Act => (texts("Action"), "accent"),
         LogKind::Role => (texts("Role"), "leader"),
@@ -60,7 +60,7 @@ fn line(line: &LogLine) -> Html {
     };
     html! {
         <li key={line.seq} class={classes!("event", (line.kind == LogKind::Violation).then_some("bad"))}>
-            <time>{ draw::words::time(line.time_us) }</time>
+            <time>{ draw::wording::format_time(line.time_us) }</time>
             <span class={classes!("chip", class)}>{ say(label) }</span>
             <b translate="no">{ &line.actor }</b>
             <span class="event-text" lang="en">{ &line.text }</span>

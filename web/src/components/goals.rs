@@ -1,14 +1,14 @@
 //! Parts shared by drills and lessons: the list of goals, and buttons.
 
-use super::LabHandle;
-use crate::lab::Lab;
+use super::ControllerHandle;
+use crate::controller::Controller;
 use crate::language::say;
 use frame::GoalView;
 use std::rc::Rc;
 use yew::prelude::*;
 
 /// The box that lists a step's or a drill's goals.
-pub(crate) fn list(testid: &'static str, hidden: bool, goals: Html) -> Html {
+pub(crate) fn render_list(testid: &'static str, hidden: bool, goals: Html) -> Html {
     html! {
         <div class="goal-box" {hidden}>
             <h3>{ say("Goals") }</h3>
@@ -19,18 +19,18 @@ pub(crate) fn list(testid: &'static str, hidden: bool, goals: Html) -> Html {
 
 /// Renders a goal, with the reason if it is not met. `text` replaces the goal's plain text. `lang`
 /// is the language of the goal and the reason. A met goal has no tick while `tick_waits`.
-pub(crate) fn line(
+pub(crate) fn render_goal(
     at: usize,
     goal: &GoalView,
     text: Option<Html>,
     lang: &str,
     tick_waits: bool,
 ) -> Html {
-    line_with(at, goal, text, lang, tick_waits, Html::default())
+    render_goal_with_fields(at, goal, text, lang, tick_waits, Html::default())
 }
 
-/// Like [`line`], with `fields` between the goal's text and its reason.
-pub(crate) fn line_with(
+/// Like [`render_goal`], with `fields` between the goal's text and its reason.
+pub(crate) fn render_goal_with_fields(
     at: usize,
     goal: &GoalView,
     text: Option<Html>,
@@ -48,10 +48,10 @@ pub(crate) fn line_with(
             <span class="sign" aria-hidden="true">{ sign }</span>
             <div>
                 <span class="unseen">{ word }{ " " }</span>
-                <span {lang}>{ text.unwrap_or_else(|| with_code(&goal.text)) }</span>
+                <span {lang}>{ text.unwrap_or_else(|| render_code_spans(&goal.text)) }</span>
                 { fields }
                 <span class="reason" hidden={goal.met || goal.reason.is_empty()}>
-                    { say("not yet:") }{ " " }<span {lang}>{ with_code(&goal.reason) }</span>
+                    { say("not yet:") }{ " " }<span {lang}>{ render_code_spans(&goal.reason) }</span>
                 </span>
             </div>
         </li>
@@ -59,7 +59,7 @@ pub(crate) fn line_with(
 }
 
 /// Renders a text, with backquoted spans as code.
-pub(crate) fn with_code(text: &str) -> Html {
+pub(crate) fn render_code_spans(text: &str) -> Html {
     let part = |(at, part): (usize, &str)| {
         let part = part.to_string();
         if at % 2 == 1 {
@@ -71,14 +71,14 @@ pub(crate) fn with_code(text: &str) -> Html {
     html! { <span>{ for text.split('`').enumerate().map(part) }</span> }
 }
 
-pub(crate) fn button(
-    lab: &LabHandle,
+pub(crate) fn render_button(
+    lab: &ControllerHandle,
     text: AttrValue,
     class: &'static str,
     testid: &'static str,
-    action: fn(&Rc<Lab>),
+    action: fn(&Rc<Controller>),
 ) -> Html {
-    html! { <button key={testid} {class} data-testid={testid} onclick={does(lab, action)}>{ text }</button> }
+    html! { <button key={testid} {class} data-testid={testid} onclick={click_callback(lab, action)}>{ text }</button> }
 }
 
 /// A `mousedown` handler that leaves the focus in the terminal. On a phone with its keyboard open,
@@ -87,7 +87,10 @@ pub(crate) fn keep_focus(event: MouseEvent) {
     event.prevent_default();
 }
 
-pub(crate) fn does(lab: &LabHandle, action: impl Fn(&Rc<Lab>) + 'static) -> Callback<MouseEvent> {
+pub(crate) fn click_callback(
+    lab: &ControllerHandle,
+    action: impl Fn(&Rc<Controller>) + 'static,
+) -> Callback<MouseEvent> {
     let lab = Rc::clone(&lab.0);
     Callback::from(move |_| action(&lab))
 }

@@ -1,9 +1,9 @@
 //! The parts of a step that react to the learner: answer fields, state hints and dead ends.
 
-use super::LabHandle;
-use super::goals::button;
-use super::prose::blocks;
-use crate::lab::Lab;
+use super::ControllerHandle;
+use super::goals::render_button;
+use super::prose::render_blocks;
+use crate::controller::Controller;
 use crate::language::say;
 use crate::state::HOST;
 use practice::Condition;
@@ -11,15 +11,19 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// The shown conditions. The container always exists, so that screen readers announce new ones.
-pub(super) fn conditions(lab: &LabHandle, lang: &AttrValue, shown: &[&Condition]) -> Html {
+pub(super) fn render_conditions(
+    lab: &ControllerHandle,
+    lang: &AttrValue,
+    shown: &[&Condition],
+) -> Html {
     let view = |condition: &&Condition| {
-        let (key, text) = (condition.name.clone(), blocks(lab, lang, &condition.text));
+        let (key, text) = (condition.name.clone(), render_blocks(lab, lang, &condition.text));
         match condition.is_dead_end {
             true => html! {
                 <div {key} class="dead-end" data-testid="lesson-dead-end">
                     <h3>{ say("This step can no longer be finished") }</h3>
                     { text }
-                    { button(lab, say("Reset step"), "primary", "dead-end-reset", Lab::lesson_reset_step) }
+                    { render_button(lab, say("Reset step"), "primary", "dead-end-reset", Controller::reset_step) }
                 </div>
             },
             false => html! {
@@ -32,7 +36,7 @@ pub(super) fn conditions(lab: &LabHandle, lang: &AttrValue, shown: &[&Condition]
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) lab: LabHandle,
+    pub(super) lab: ControllerHandle,
     /// The argument of `answer` in the goal's check.
     pub(super) name: AttrValue,
     /// The goal has several fields, so each shows its name.
@@ -50,7 +54,9 @@ pub(super) fn AnswerField(props: &Props) -> Html {
         move |event: SubmitEvent| {
             event.prevent_default();
             let Some(input) = input.cast::<HtmlInputElement>() else { return };
-            let Some(line) = command(&name, &input.value()) else { return drop(input.focus()) };
+            let Some(line) = answer_command(&name, &input.value()) else {
+                return drop(input.focus());
+            };
             // A running program would read the line as its input.
             let is_busy = lab.state().frame.hosts.first().is_some_and(|host| host.busy);
             is_refused.set(is_busy);
@@ -83,7 +89,7 @@ pub(super) fn AnswerField(props: &Props) -> Html {
 }
 
 /// The command that gives an answer; `None` for a blank one.
-fn command(name: &str, value: &str) -> Option<String> {
+fn answer_command(name: &str, value: &str) -> Option<String> {
     let word = |text: &str| {
         let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:".contains(c);
         let text = text.replace(char::is_control, " ");
@@ -100,15 +106,15 @@ fn command(name: &str, value: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::command;
+    use super::answer_command;
 
     #[test]
     fn an_answer_is_one_shell_word() {
-        assert_eq!(command("n", " 4 ").as_deref(), Some("lab answer n 4"));
+        assert_eq!(answer_command("n", " 4 ").as_deref(), Some("lab answer n 4"));
         assert_eq!(
-            command("a b", "it's\n$(ls)").as_deref(),
+            answer_command("a b", "it's\n$(ls)").as_deref(),
             Some(r"lab answer 'a b' 'it'\''s $(ls)'")
         );
-        assert_eq!(command("n", " \t"), None);
+        assert_eq!(answer_command("n", " \t"), None);
     }
 }

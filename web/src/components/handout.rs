@@ -1,7 +1,7 @@
 //! The print version of a lesson: all steps with space for notes, then the solutions.
 
-use super::LabHandle;
-use super::prose::{blocks, inlines};
+use super::ControllerHandle;
+use super::prose::{render_blocks, render_inlines};
 use crate::language::say;
 use draw::library::option_order;
 use frame::{Lesson, LessonStep, Question};
@@ -10,32 +10,32 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) lesson: Option<Rc<Lesson>>,
 }
 
 #[component]
 pub(crate) fn Handout(props: &Props) -> Html {
     let body = match &props.lesson {
-        Some(lesson) => sheet(&props.lab, lesson),
+        Some(lesson) => render_sheet(&props.lab, lesson),
         None => html! { <div key="none"></div> },
     };
     html! { <div class="handout" aria-hidden="true">{ body }</div> }
 }
 
-fn sheet(lab: &LabHandle, lesson: &Lesson) -> Html {
+fn render_sheet(lab: &ControllerHandle, lesson: &Lesson) -> Html {
     let lang = &AttrValue::from(lesson.language.clone());
     let step = |(at, step): (usize, &LessonStep)| {
         html! {
             <section key={at}>
                 <h2 {lang}>{ format!("{}. {}", at + 1, step.title) }</h2>
-                { blocks(lab, lang, &step.text) }
+                { render_blocks(lab, lang, &step.text) }
                 <ul>
                     { for step.goals.iter().enumerate().map(|(at, goal)| html! {
-                        <li key={at}>{ "\u{2610} " }{ inlines(lang, goal) }</li>
+                        <li key={at}>{ "\u{2610} " }{ render_inlines(lang, goal) }</li>
                     }) }
                 </ul>
-                { for step.prediction.iter().map(|question| asked(lab, lang, &lesson.id, &step.id, 0, question)) }
+                { for step.prediction.iter().map(|question| render_question(lab, lang, &lesson.id, &step.id, 0, question)) }
             </section>
         }
     };
@@ -47,7 +47,7 @@ fn sheet(lab: &LabHandle, lesson: &Lesson) -> Html {
             <h1 {lang}>{ format!("etcd-lab: {}", lesson.title) }</h1>
             <p {lang}>{ &lesson.summary }</p>
             { for lesson.steps.iter().enumerate().map(step) }
-            <section><h2>{ say("Questions") }</h2>{ for lesson.quiz.iter().enumerate().map(|(at, question)| asked(lab, lang, &lesson.id, "quiz", at, question)) }</section>
+            <section><h2>{ say("Questions") }</h2>{ for lesson.quiz.iter().enumerate().map(|(at, question)| render_question(lab, lang, &lesson.id, "quiz", at, question)) }</section>
             <section class="solutions">
                 <h2>{ say("Solutions") }</h2>
                 { for lesson.steps.iter().enumerate().map(solution) }
@@ -56,8 +56,8 @@ fn sheet(lab: &LabHandle, lesson: &Lesson) -> Html {
     }
 }
 
-fn asked(
-    lab: &LabHandle,
+fn render_question(
+    lab: &ControllerHandle,
     lang: &AttrValue,
     lesson: &str,
     place: &str,
@@ -68,10 +68,10 @@ fn asked(
         option_order(question, lesson, place, at).into_iter().map(|at| &question.options[at]);
     html! {
         <div key={at}>
-            { blocks(lab, lang, &question.text) }
+            { render_blocks(lab, lang, &question.text) }
             <ul>
                 { for options.enumerate().map(|(at, option)| html! {
-                    <li key={at}>{ "\u{25cb} " }{ inlines(lang, option) }</li>
+                    <li key={at}>{ "\u{25cb} " }{ render_inlines(lang, option) }</li>
                 }) }
             </ul>
         </div>

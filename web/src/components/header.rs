@@ -1,12 +1,12 @@
 //! The page header: the navigation, the reference dialogs, and the cluster's release and menu.
 
-use super::LabHandle;
-use super::goals::does;
-use super::icons::logo;
-use super::nav::{Section, nav};
-use super::offer::offer;
-use super::resume::resume_chip;
-use crate::lab::Lab;
+use super::ControllerHandle;
+use super::goals::click_callback;
+use super::icons::render_logo;
+use super::nav::{Section, render_nav};
+use super::release_offer::render_release_offer;
+use super::resume::render_resume_chip;
+use crate::controller::Controller;
 use crate::language::{self, LANGUAGES, fill, say};
 use crate::share::save::Summary;
 use crate::state::{Dialog, Event as Change};
@@ -16,11 +16,11 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 /// The same in every language.
-const NAME: &str = "etcd-lab";
+const PRODUCT_NAME: &str = "etcd-lab";
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) frame: Rc<Frame>,
     pub(crate) section: Section,
     /// The title of the session's scene, if it has one.
@@ -39,14 +39,14 @@ pub(crate) fn Header(props: &Props) -> Html {
     };
     html! {
            <header>
-               <h1 translate="no">{ logo() }{ NAME }</h1>
+               <h1 translate="no">{ render_logo() }{ PRODUCT_NAME }</h1>
                <div class="header-links">
-                   { nav(lab, props.section) }
+                   { render_nav(lab, props.section) }
                    <button
                        class="quiet"
                        title={say("etcdctl v2, v3 and etcdutl side by side (e)")}
                        data-testid="cheats-button"
-                       onclick={does(lab, Lab::open_cheats)}
+                       onclick={click_callback(lab, Controller::open_cheat_sheet)}
                    >
                        { say("Cheat sheet") }
                    </button>
@@ -54,24 +54,24 @@ pub(crate) fn Header(props: &Props) -> Html {
                        class="quiet"
                        title={say("Which parts are real and which are simulated")}
                        data-testid="honest-button"
-                       onclick={lab.on(Change::Open(Dialog::Honest))}
+                       onclick={lab.event_callback(Change::Open(Dialog::WhatIsReal))}
                    >
                        { say("What is real") }
                    </button>
-                   { language(props) }
+                   { render_language_select(props) }
                </div>
-               { resume_chip(lab, props.resumable.as_ref()) }
+               { render_resume_chip(lab, props.resumable.as_ref()) }
                <div class="header-cluster">
                    if props.offers_release {
-                       { offer(lab, &frame.profile) }
+                       { render_release_offer(lab, &frame.profile) }
                    }
                    <span class="group">
-                       { release(props) }
+                       { render_release_select(props) }
                        <button
                            class="opens"
                            title={say("This cluster's seed and checks; start a new cluster or a scene")}
                            data-testid="door-button"
-                           onclick={lab.on(Change::Open(Dialog::Door))}
+                           onclick={lab.event_callback(Change::Open(Dialog::Start))}
                        >
                            <span>{ props.scene.clone().unwrap_or_else(members) }</span>
                        </button>
@@ -79,7 +79,7 @@ pub(crate) fn Header(props: &Props) -> Html {
                    <button
                        title={say("Copy a link to this moment, or save the session")}
                        data-testid="share-button"
-                       onclick={does(lab, Lab::open_share)}
+                       onclick={click_callback(lab, Controller::open_share)}
                    >
                        { say("Share") }
                    </button>
@@ -88,7 +88,7 @@ pub(crate) fn Header(props: &Props) -> Html {
                        title={say("Help and shortcuts (?)")}
                        aria-label={say("Help")}
     data-testid="help-button"
-                       onclick={lab.on(Change::Open(Dialog::Help))}
+                       onclick={lab.event_callback(Change::Open(Dialog::Help))}
                    >
                        { "?" }
                    </button>
@@ -98,7 +98,7 @@ pub(crate) fn Header(props: &Props) -> Html {
 }
 
 /// The etcd release selector. Changing it starts a new session with the same seed.
-fn release(props: &Props) -> Html {
+fn render_release_select(props: &Props) -> Html {
     let present = &props.frame.profile;
     let onchange = {
         let lab = props.lab.clone();
@@ -128,13 +128,13 @@ fn release(props: &Props) -> Html {
 }
 
 /// The language selector, for the page and for lessons that are translated.
-fn language(props: &Props) -> Html {
-    let present = language::code();
+fn render_language_select(props: &Props) -> Html {
+    let present = language::current_code();
     let onchange = {
         let lab = props.lab.clone();
         Callback::from(move |event: Event| {
             if let Some(select) = event.target_dyn_into::<web_sys::HtmlSelectElement>() {
-                lab.0.speak(select.value());
+                lab.0.switch_language(select.value());
             }
         })
     };
@@ -151,20 +151,20 @@ fn language(props: &Props) -> Html {
 }
 
 /// The checkers' result. It is visible only after a violation; the cluster menu always has it.
-pub(super) fn violations(frame: &Frame) -> Html {
+pub(super) fn render_violations(frame: &Frame) -> Html {
     let class = if frame.violations.is_empty() { "unseen" } else { "notice fatal" };
     let title = frame.violations.join("\n");
-    html! { <p {class} {title} data-testid="invariants">{ checks(frame) }</p> }
+    html! { <p {class} {title} data-testid="invariants">{ format_check_summary(frame) }</p> }
 }
 
-pub(super) fn checks(frame: &Frame) -> String {
+pub(super) fn format_check_summary(frame: &Frame) -> String {
     let count = frame.violations.len();
     let text = plural(count as u64, "{0} violation in {1} events", "{0} violations in {1} events");
-    fill(text, &[&count, &grouped(frame.events)])
+    fill(text, &[&count, &group_digits(frame.events)])
 }
 
 /// `48 212`, with thin spaces.
-pub(crate) fn grouped(number: u64) -> String {
+pub(crate) fn group_digits(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
     for (index, digit) in digits.chars().enumerate() {

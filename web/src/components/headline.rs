@@ -1,8 +1,8 @@
 //! The headline above the diagram: a one-sentence status, a line of detail and the quorum gauge.
 //! Also the caption bar of a replay.
 
-use super::LabHandle;
-use crate::language::{fill, present};
+use super::ControllerHandle;
+use crate::language::{current_language, fill};
 use crate::replay::Caption;
 use draw::{Gauge, Headline as Summary};
 use frame::Frame;
@@ -12,12 +12,12 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     /// Only used to re-render when the language changes.
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     /// The frame that the diagram shows.
     pub(crate) frame: Rc<Frame>,
     pub(crate) started: bool,
     /// A scene's setup commands are still running.
-    pub(crate) sets_up: bool,
+    pub(crate) is_setting_up: bool,
     /// Shown here when there is no space for it beside the actions.
     #[prop_or_default]
     pub(crate) caption: Option<Caption>,
@@ -26,16 +26,16 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Headline(props: &Props) -> Html {
     let summary = match props.started {
-        true if props.sets_up => Summary {
+        true if props.is_setting_up => Summary {
             text: fill("Setting up the cluster\u{2026}", &[]),
             detail: fill("The terminal shows the commands.", &[]),
             ..Summary::default()
         },
-        true => draw::headline(&props.frame, &present()),
+        true => draw::headline(&props.frame, &current_language()),
         false => Summary { text: fill("Starting\u{2026}", &[]), ..Summary::default() },
     };
-    let is_ready = props.started && !props.sets_up;
-    let quorum = is_ready.then(|| draw::gauge(&props.frame, &present())).flatten();
+    let is_ready = props.started && !props.is_setting_up;
+    let quorum = is_ready.then(|| draw::gauge(&props.frame, &current_language())).flatten();
     html! {
         <div class={classes!("summary", (summary.text.len() > 28).then_some("long-text"))}>
             <div class={classes!("headline", summary.is_bad.then_some("bad"))} data-testid="headline">
@@ -45,14 +45,14 @@ pub(crate) fn Headline(props: &Props) -> Html {
                 </p>
             </div>
             <div class="beside-headline">
-                { caption_bar(props.caption.as_ref(), None) }
-                { for quorum.map(gauge) }
+                { render_caption_bar(props.caption.as_ref(), None) }
+                { for quorum.map(render_gauge) }
             </div>
         </div>
     }
 }
 
-fn gauge(gauge: Gauge) -> Html {
+fn render_gauge(gauge: Gauge) -> Html {
     let segment = |(index, state): (usize, &&'static str)| {
         html! { <i class={classes!(*state, (index + 1 == gauge.needed).then_some("threshold"))} /> }
     };
@@ -66,7 +66,7 @@ fn gauge(gauge: Gauge) -> Html {
 }
 
 /// The caption bar. It is rendered in two places, and the style sheet shows the one that fits.
-pub(super) fn caption_bar(caption: Option<&Caption>, testid: Option<&'static str>) -> Html {
+pub(super) fn render_caption_bar(caption: Option<&Caption>, testid: Option<&'static str>) -> Html {
     let (label, text) = caption.map_or(("", ""), |caption| (&caption.label, &caption.text));
     html! {
         <p class="caption-bar" hidden={caption.is_none()} data-testid={testid}>

@@ -1,21 +1,21 @@
 //! The help dialog: commands to try, keyboard shortcuts and the diagram's legend.
 
-use super::LabHandle;
+use super::ControllerHandle;
 use super::modal::Modal;
 use super::offline::Offline;
-use super::shapes::shapes;
-use crate::keys::{LINE_KEYS, PICTURE_KEYS, SHORTCUTS, TIMELINE_KEYS};
-use crate::language::{present, say};
-use draw::{Legend, texts};
+use super::shapes::render_shapes;
+use crate::keyboard::{DIAGRAM_KEYS, LINE_KEYS, SHORTCUTS, TIMELINE_KEYS};
+use crate::language::{current_language, say};
+use draw::{LegendEntry, texts};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) open: bool,
 }
 
-const TRY: [&str; 6] = [
+const SUGGESTED_COMMANDS: [&str; 6] = [
     "etcdctl put name Alice",
     "etcdctl --endpoints=127.0.0.1:22379 get name",
     "etcdctl endpoint status --cluster -w table",
@@ -34,10 +34,11 @@ const NOTES: [&str; 2] = texts([
 #[component]
 pub(crate) fn Help(props: &Props) -> Html {
     // The legend is drawn once for each language: it does not depend on the session.
-    let legend =
-        use_memo(present(), |language| draw::legend(language).iter().map(line).collect::<Html>());
-    let keys = |(key, what): &(&'static str, &'static str)| {
-        html! { <div key={*key}><dt><kbd>{ say(key) }</kbd></dt><dd>{ say(what) }</dd></div> }
+    let legend = use_memo(current_language(), |language| {
+        draw::legend(language).iter().map(render_legend_entry).collect::<Html>()
+    });
+    let keys = |(key, description): &(&'static str, &'static str)| {
+        html! { <div key={*key}><dt><kbd>{ say(key) }</kbd></dt><dd>{ say(description) }</dd></div> }
     };
     html! {
         <Modal lab={props.lab.clone()} open={props.open} title={say("Help")}>
@@ -46,12 +47,12 @@ pub(crate) fn Help(props: &Props) -> Html {
                 <section>
                     <h3>{ say("Commands to try") }</h3>
                     <ol class="try">
-                        { for TRY.iter().map(|line| html! { <li key={*line}><code translate="no">{ *line }</code></li> }) }
+                        { for SUGGESTED_COMMANDS.iter().map(|line| html! { <li key={*line}><code translate="no">{ *line }</code></li> }) }
                     </ol>
                     <h3>{ say("Keyboard") }</h3>
                     <dl class="keys">{ for SHORTCUTS.iter().map(keys) }</dl>
                     <h3>{ say("Keyboard, in the diagram") }</h3>
-                    <dl class="keys">{ for PICTURE_KEYS.iter().map(keys) }</dl>
+                    <dl class="keys">{ for DIAGRAM_KEYS.iter().map(keys) }</dl>
                     <h3>{ say("Keyboard, on the timeline") }</h3>
                     <dl class="keys line-keys">{ for TIMELINE_KEYS.iter().map(keys) }</dl>
                     <h3>{ say("Keyboard, in the terminal") }</h3>
@@ -67,11 +68,11 @@ pub(crate) fn Help(props: &Props) -> Html {
     }
 }
 
-fn line(legend: &Legend) -> Html {
+fn render_legend_entry(legend: &LegendEntry) -> Html {
     html! {
-        <li key={legend.words}>
-            <svg viewBox="-44 -22 88 44" aria-hidden="true">{ shapes(&legend.items) }</svg>
-            <span>{ legend.words }</span>
+        <li key={legend.meaning}>
+            <svg viewBox="-44 -22 88 44" aria-hidden="true">{ render_shapes(&legend.items) }</svg>
+            <span>{ legend.meaning }</span>
         </li>
     }
 }

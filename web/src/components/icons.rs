@@ -20,7 +20,7 @@ pub(crate) enum Icon {
 }
 
 /// An icon is decoration: its button needs a label of its own.
-pub(crate) fn icon(icon: Icon) -> Html {
+pub(crate) fn render_icon(icon: Icon) -> Html {
     let d = match icon {
         Icon::Close => "M6 6l12 12M18 6L6 18",
         Icon::Maximise => "M14 4h6v6M20 4l-7 7M10 20H4v-6M4 20l7-7",
@@ -38,7 +38,7 @@ pub(crate) fn icon(icon: Icon) -> Html {
 }
 
 /// A button that shows only an icon.
-pub(crate) fn icon_button(
+pub(crate) fn render_icon_button(
     shown: Icon,
     label: AttrValue,
     testid: &'static str,
@@ -46,13 +46,13 @@ pub(crate) fn icon_button(
 ) -> Html {
     html! {
         <button class="quiet square" title={label.clone()} aria-label={label} data-testid={testid} {onclick}>
-            { icon(shown) }
+            { render_icon(shown) }
         </button>
     }
 }
 
 /// The logo: a leader and two followers.
-pub(crate) fn logo() -> Html {
+pub(crate) fn render_logo() -> Html {
     html! {
         <svg class="mark" viewBox="0 0 24 24" aria-hidden="true">
             <path d="M12 5l8 14H4z" />

@@ -5,12 +5,12 @@
 //! afterwards, so the browser still handles typing, input methods, dictation, screen readers and
 //! the clipboard.
 
-use super::LabHandle;
+use super::ControllerHandle;
 use super::completions::Completions;
-use crate::completion::{Line, Pressed, Tab};
-use crate::keys::focus_picture;
+use crate::completion::{Line, TabCompletion, TabOutcome};
+use crate::keyboard::focus_diagram;
 use crate::language::{fill, say};
-use crate::line::{Effect, History, Key, LineEditor};
+use crate::line_editor::{Effect, History, Key, LineEditor};
 use crate::state::Event;
 use frame::Completion;
 use gloo::timers::callback::Timeout;
@@ -20,51 +20,51 @@ use web_sys::{ClipboardEvent, Event as DomEvent, HtmlElement, HtmlTextAreaElemen
 use yew::prelude::*;
 
 /// Longer lines get no history suggestion.
-const GHOST_MAX: usize = 400;
+const SUGGESTED_LINE_MAX: usize = 400;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) history: Rc<History>,
-    pub(crate) completes: bool,
+    pub(crate) completion_enabled: bool,
     /// A command asks for a password.
-    pub(crate) secret: bool,
-    pub(crate) completed: Option<Rc<(u64, Completion)>>,
+    pub(crate) is_secret: bool,
+    pub(crate) completion_reply: Option<Rc<(u64, Completion)>>,
     pub(crate) insert: Option<Rc<(u64, String)>>,
     pub(crate) prompt: AttrValue,
     pub(crate) shown: bool,
 }
 
 /// Applies an edit to the text field.
-type Change = Rc<dyn Fn(&dyn Fn(&mut Typing))>;
+type ApplyEdit = Rc<dyn Fn(&dyn Fn(&mut InputState))>;
 
 /// The input state between keystrokes.
 #[derive(Default)]
-pub(crate) struct Typing {
+pub(crate) struct InputState {
     pub(crate) editor: LineEditor,
-    pub(crate) tab: Tab,
+    pub(crate) tab: TabCompletion,
 }
 
-impl Typing {
+impl InputState {
     fn line(&self) -> Line {
         (self.editor.text().to_owned(), self.editor.cursor())
     }
 
-    fn set(&mut self, (text, cursor): Line) {
-        self.editor.set(text, cursor);
+    fn set_line(&mut self, (text, cursor): Line) {
+        self.editor.set_line(text, cursor);
     }
 
-    fn read(&mut self, field: &HtmlTextAreaElement) {
+    fn read_from_field(&mut self, field: &HtmlTextAreaElement) {
         let text = field.value();
         let at = field.selection_end().ok().flatten().unwrap_or(0);
-        self.editor.sync(&text, from_utf16(&text, at));
+        self.editor.sync_from_field(&text, utf16_to_byte_offset(&text, at));
     }
 
-    fn write(&self, field: &HtmlTextAreaElement) {
+    fn write_to_field(&self, field: &HtmlTextAreaElement) {
         if field.value() != self.editor.text() {
             field.set_value(self.editor.text());
         }
-        let at = to_utf16(self.editor.text(), self.editor.cursor());
+        let at = byte_to_utf16_offset(self.editor.text(), self.editor.cursor());
         let _ = field.set_selection_range(at, at);
     }
 }
@@ -72,7 +72,7 @@ impl Typing {
 #[component]
 pub(crate) fn InputLine(props: &Props) -> Html {
     let field = use_node_ref();
-    let typing = use_mut_ref(Typing::default);
+    let typing = use_mut_ref(InputState::default);
     let redraw = use_force_update();
     use_effect_with(props.shown, {
         let field = field.clone();
@@ -83,21 +83,21 @@ pub(crate) fn InputLine(props: &Props) -> Html {
         }
     });
     // Also re-renders the parts that depend on the line.
-    let change: Change = {
+    let change: ApplyEdit = {
         let (field, typing, redraw) = (field.clone(), typing.clone(), redraw.clone());
         Rc::new(move |act| {
             let Some(field) = field.cast::<HtmlTextAreaElement>() else { return };
-            typing.borrow_mut().read(&field);
+            typing.borrow_mut().read_from_field(&field);
             act(&mut typing.borrow_mut());
-            typing.borrow().write(&field);
+            typing.borrow().write_to_field(&field);
             redraw.force_update();
         })
     };
-    use_effect_with(props.completed.clone(), {
+    use_effect_with(props.completion_reply.clone(), {
         let (change, lab) = (change.clone(), props.lab.clone());
         move |completed: &Option<Rc<(u64, Completion)>>| {
             if let Some(completed) = completed {
-                change(&|typing| answer(&lab, typing, completed));
+                change(&|typing| apply_completion(&lab, typing, completed));
             }
         }
     });
@@ -105,7 +105,7 @@ pub(crate) fn InputLine(props: &Props) -> Html {
         let (change, field) = (change.clone(), field.clone());
         move |insert: &Option<Rc<(u64, String)>>| {
             if let (Some(insert), Some(field)) = (insert, field.cast::<HtmlElement>()) {
-                change(&|typing| typing.editor.set(insert.1.clone(), insert.1.len()));
+                change(&|typing| typing.editor.set_line(insert.1.clone(), insert.1.len()));
                 // Deferred, because a closing dialog first restores the previous focus.
                 Timeout::new(0, move || drop(field.focus())).forget();
             }
@@ -115,8 +115,8 @@ pub(crate) fn InputLine(props: &Props) -> Html {
         let change = change.clone();
         Callback::from(move |index: usize| {
             change(&|typing| {
-                if let Some(line) = typing.tab.pick(index) {
-                    typing.set(line);
+                if let Some(line) = typing.tab.pick_candidate(index) {
+                    typing.set_line(line);
                 }
             });
         })
@@ -127,61 +127,61 @@ pub(crate) fn InputLine(props: &Props) -> Html {
     let entry = use_node_ref();
     use_effect_with(prompt.chars().count(), {
         let entry = entry.clone();
-        move |length| indent(&entry, *length)
+        move |length| indent_for_prompt(&entry, *length)
     });
     use_effect_with((typing.line(), typing.tab.clone()), {
         let entry = entry.clone();
-        move |_| scroll_to(&entry)
+        move |_| scroll_into_view(&entry)
     });
     html! {
         <div class="input-line" ref={entry}>
-            { text_field(props, &typing, prompt, field, handlers) }
+            { render_text_field(props, &typing, prompt, field, handlers) }
             <Completions tab={typing.tab.clone()} {pick} />
         </div>
     }
 }
 
 /// Makes room for the prompt in the field's first row. Later rows begin at the left edge.
-fn indent(entry: &NodeRef, prompt_length: usize) {
+fn indent_for_prompt(entry: &NodeRef, prompt_length: usize) {
     if let Some(entry) = entry.cast::<HtmlElement>() {
         let _ = entry.style().set_property("--prompt", &prompt_length.to_string());
     }
 }
 
 /// Brings the input line back into view, as a terminal does when a key is pressed.
-fn scroll_to(entry: &NodeRef) {
+fn scroll_into_view(entry: &NodeRef) {
     if let Some(screen) = entry.cast::<HtmlElement>().and_then(|entry| entry.parent_element()) {
         screen.set_scroll_top(screen.scroll_height());
     }
 }
 
-fn text_field(
+fn render_text_field(
     props: &Props,
-    typing: &Typing,
+    typing: &InputState,
     prompt: AttrValue,
     field: NodeRef,
     on: Handlers,
 ) -> Html {
     let text = typing.editor.text();
-    let ghost = match offers_ghost(props, typing) {
-        true => typing.editor.ghost(&props.history).unwrap_or_default(),
+    let suggestion = match should_suggest(props, typing) {
+        true => typing.editor.suggestion(&props.history).unwrap_or_default(),
         false => "",
     };
-    let chosen = typing.tab.listed().and_then(|listed| listed.chosen);
+    let chosen = typing.tab.candidate_list().and_then(|listed| listed.chosen);
     // A hidden copy of the text gives the field its height. A password must not be copied.
-    let copy = if props.secret { "" } else { text };
-    let (typed, sizing) = if ghost.is_empty() { ("", copy) } else { (text, "") };
+    let copy = if props.is_secret { "" } else { text };
+    let (typed, sizing) = if suggestion.is_empty() { ("", copy) } else { (text, "") };
     html! {
         <div class={if text.is_empty() { "field empty" } else { "field" }}>
             <label class="prompt" for="console-input" translate="no">{ prompt }</label>
             <div class="ghost" aria-hidden="true" translate="no" data-testid="console-ghost" data-typed={sizing.to_owned()}>
                 <span class="ghost-typed">{ typed.to_owned() }</span>
-                <span class="ghost-rest">{ ghost.to_owned() }</span>
+                <span class="ghost-rest">{ suggestion.to_owned() }</span>
             </div>
             <textarea
                 ref={field}
                 id="console-input"
-                class={props.secret.then_some("secret")}
+                class={props.is_secret.then_some("secret")}
                 data-testid="console-input"
                 rows="1"
                 autocomplete="off"
@@ -189,7 +189,7 @@ fn text_field(
                 autocorrect="off"
                 spellcheck="false"
                 enterkeyhint="go"
-                aria-autocomplete={if props.completes { "list" } else { "none" }}
+                aria-autocomplete={if props.completion_enabled { "list" } else { "none" }}
                 aria-controls="completions"
                 aria-activedescendant={chosen.map(|index| format!("completion-{index}"))}
                 aria-label={say("Command line. Esc leaves it.")}
@@ -201,11 +201,11 @@ fn text_field(
     }
 }
 
-fn offers_ghost(props: &Props, typing: &Typing) -> bool {
-    props.completes
-        && !props.secret
-        && typing.tab.listed().is_none()
-        && typing.editor.text().len() <= GHOST_MAX
+fn should_suggest(props: &Props, typing: &InputState) -> bool {
+    props.completion_enabled
+        && !props.is_secret
+        && typing.tab.candidate_list().is_none()
+        && typing.editor.text().len() <= SUGGESTED_LINE_MAX
 }
 
 struct Handlers {
@@ -217,34 +217,35 @@ struct Handlers {
 impl Handlers {
     fn new(
         props: &Props,
-        typing: &Rc<std::cell::RefCell<Typing>>,
+        typing: &Rc<std::cell::RefCell<InputState>>,
         redraw: UseForceUpdateHandle,
     ) -> Handlers {
         let (lab, history) = (props.lab.clone(), props.history.clone());
-        let (completes, secret) = (props.completes, props.secret);
+        let (completion_enabled, is_secret) = (props.completion_enabled, props.is_secret);
         let (on_key, key_redraw) = (typing.clone(), redraw.clone());
         let keydown = Callback::from(move |event: KeyboardEvent| {
-            let Some(field) = field_of(&event) else { return };
+            let Some(field) = target_field(&event) else { return };
             let mut typing = on_key.borrow_mut();
-            let pressed = Pressing { lab: &lab, history: &history, completes, secret };
-            pressed.key(&event, &field, &mut typing);
+            let pressed =
+                KeyHandler { lab: &lab, history: &history, completion_enabled, is_secret };
+            pressed.handle_key(&event, &field, &mut typing);
             key_redraw.force_update();
         });
         let (on_input, input_redraw) = (typing.clone(), redraw.clone());
         let input = Callback::from(move |event: InputEvent| {
-            let Some(field) = field_of(&event) else { return };
+            let Some(field) = target_field(&event) else { return };
             let mut typing = on_input.borrow_mut();
-            typing.read(&field);
-            typing.tab = Tab::Idle;
+            typing.read_from_field(&field);
+            typing.tab = TabCompletion::Idle;
             input_redraw.force_update();
         });
         let lab = props.lab.clone();
         let (on_paste, paste_redraw) = (typing.clone(), redraw);
         let paste = Callback::from(move |event: DomEvent| {
-            paste(&lab, &event);
+            handle_paste(&lab, &event);
             // A paste that runs at once empties the field without an input event.
-            if let Some(field) = field_of(&event) {
-                on_paste.borrow_mut().read(&field);
+            if let Some(field) = target_field(&event) {
+                on_paste.borrow_mut().read_from_field(&field);
                 paste_redraw.force_update();
             }
         });
@@ -252,60 +253,68 @@ impl Handlers {
     }
 }
 
-fn field_of(event: &DomEvent) -> Option<HtmlTextAreaElement> {
+fn target_field(event: &DomEvent) -> Option<HtmlTextAreaElement> {
     event.target().and_then(|t| t.dyn_into().ok())
 }
 
 /// The context for handling a key press.
-struct Pressing<'a> {
-    lab: &'a LabHandle,
+struct KeyHandler<'a> {
+    lab: &'a ControllerHandle,
     history: &'a History,
-    completes: bool,
-    secret: bool,
+    completion_enabled: bool,
+    is_secret: bool,
 }
 
-impl Pressing<'_> {
-    fn key(&self, event: &KeyboardEvent, field: &HtmlTextAreaElement, typing: &mut Typing) {
+impl KeyHandler<'_> {
+    fn handle_key(
+        &self,
+        event: &KeyboardEvent,
+        field: &HtmlTextAreaElement,
+        typing: &mut InputState,
+    ) {
         // An input method that is composing a character owns Enter and the arrows.
         if event.is_composing() || event.meta_key() {
             return;
         }
-        typing.read(field);
-        let handled = self.key_in_list(event, typing) || self.key_in_line(event, field, typing);
+        typing.read_from_field(field);
+        let handled =
+            self.handle_list_key(event, typing) || self.handle_line_key(event, field, typing);
         if handled {
-            typing.write(field);
+            typing.write_to_field(field);
             event.prevent_default();
             event.stop_propagation();
         }
     }
 
     /// Arrows, Enter and Esc in the list of completions.
-    fn key_in_list(&self, event: &KeyboardEvent, typing: &mut Typing) -> bool {
-        if typing.tab.listed().is_none() || event.ctrl_key() || event.alt_key() {
+    fn handle_list_key(&self, event: &KeyboardEvent, typing: &mut InputState) -> bool {
+        if typing.tab.candidate_list().is_none() || event.ctrl_key() || event.alt_key() {
             return false;
         }
         let line = match event.key().as_str() {
-            "ArrowDown" | "ArrowRight" => typing.tab.go(1),
-            "ArrowUp" | "ArrowLeft" => typing.tab.go(-1),
-            "Escape" => typing.tab.leave(),
+            "ArrowDown" | "ArrowRight" => typing.tab.move_selection(1),
+            "ArrowUp" | "ArrowLeft" => typing.tab.move_selection(-1),
+            "Escape" => typing.tab.cancel(),
             // The line already contains the selected candidate.
-            "Enter" if typing.tab.listed().is_some_and(|listed| listed.chosen.is_some()) => {
-                typing.tab = Tab::Idle;
+            "Enter"
+                if typing.tab.candidate_list().is_some_and(|listed| listed.chosen.is_some()) =>
+            {
+                typing.tab = TabCompletion::Idle;
                 return true;
             }
             _ => return false,
         };
         if let Some(line) = line {
-            typing.set(line);
+            typing.set_line(line);
         }
         true
     }
 
-    fn key_in_line(
+    fn handle_line_key(
         &self,
         event: &KeyboardEvent,
         field: &HtmlTextAreaElement,
-        typing: &mut Typing,
+        typing: &mut InputState,
     ) -> bool {
         let name = key_name(event);
         let key = Key {
@@ -313,72 +322,78 @@ impl Pressing<'_> {
             ctrl: event.ctrl_key(),
             alt: event.alt_key(),
             shift: event.shift_key(),
-            selected: is_selected(field),
+            has_selection: has_selection(field),
         };
-        let ghost = self.completes && !self.secret && typing.tab.listed().is_none();
-        match typing.editor.press(&key, self.history, ghost) {
-            Effect::Browser => return false,
-            Effect::Edited => typing.tab = Tab::Idle,
+        let shows_suggestion =
+            self.completion_enabled && !self.is_secret && typing.tab.candidate_list().is_none();
+        match typing.editor.handle_key(&key, self.history, shows_suggestion) {
+            Effect::Unbound => return false,
+            Effect::Edited => typing.tab = TabCompletion::Idle,
             Effect::Run(line) => {
-                typing.tab = Tab::Idle;
-                self.lab.0.exec(&self.lab.0.host(), line);
+                typing.tab = TabCompletion::Idle;
+                self.lab.0.exec(&self.lab.0.active_host(), line);
             }
             Effect::Interrupt(typed) => {
-                typing.tab = Tab::Idle;
-                let typed = if self.secret { String::new() } else { typed };
-                self.lab.0.interrupt(&self.lab.0.host(), Some(typed));
+                typing.tab = TabCompletion::Idle;
+                let typed = if self.is_secret { String::new() } else { typed };
+                self.lab.0.interrupt(&self.lab.0.active_host(), Some(typed));
             }
-            Effect::EndOfInput => self.lab.0.end_of_input(&self.lab.0.host()),
+            Effect::EndOfInput => self.lab.0.send_eof(&self.lab.0.active_host()),
             Effect::Clear => self.lab.0.dispatch(Event::ClearConsole),
             Effect::Leave => {
                 // On a phone this also hides the on-screen keyboard.
                 let _ = field.blur();
-                focus_picture(None);
+                focus_diagram(None);
             }
             Effect::Complete { back } => return self.complete(typing, back),
         }
         true
     }
 
-    fn complete(&self, typing: &mut Typing, back: bool) -> bool {
-        let listed = typing.tab.listed().is_some();
+    fn complete(&self, typing: &mut InputState, back: bool) -> bool {
+        let listed = typing.tab.candidate_list().is_some();
         // Shift-Tab leaves the field unless there is a list to go back in.
-        if self.secret || (back && !listed) {
+        if self.is_secret || (back && !listed) {
             return false;
         }
         // Swallow Tab: it neither inserts text nor moves the focus. Esc leaves the field.
-        if !self.completes {
-            self.lab.0.dispatch(Event::Say(fill(
+        if !self.completion_enabled {
+            self.lab.0.dispatch(Event::Announce(fill(
                 "Completion is off. Press Esc to leave the terminal.",
                 &[],
             )));
             return true;
         }
         let line = typing.line();
-        match typing.tab.press(line.clone(), back) {
-            Pressed::Ask => {
-                let call = self.lab.0.complete(&self.lab.0.host(), &line.0, line.1);
-                typing.tab = Tab::Asked { call, line, again: false };
+        match typing.tab.press_tab(line.clone(), back) {
+            TabOutcome::Request => {
+                let call =
+                    self.lab.0.request_completions(&self.lab.0.active_host(), &line.0, line.1);
+                typing.tab = TabCompletion::Pending { call, line, pressed_again: false };
             }
-            Pressed::Shown(Some(line)) => typing.set(line),
-            Pressed::Shown(None) => {}
+            TabOutcome::Shown(Some(line)) => typing.set_line(line),
+            TabOutcome::Shown(None) => {}
         }
         true
     }
 }
 
 /// Applies a completion response to the line.
-fn answer(lab: &LabHandle, typing: &mut Typing, completed: &(u64, Completion)) {
+fn apply_completion(
+    lab: &ControllerHandle,
+    typing: &mut InputState,
+    completed: &(u64, Completion),
+) {
     let (call, completion) = completed;
     let line = typing.line();
-    if !matches!(typing.tab, Tab::Asked { call: asked, .. } if asked == *call) {
+    if !matches!(typing.tab, TabCompletion::Pending { call: asked, .. } if asked == *call) {
         return;
     }
-    if let Some(line) = typing.tab.answer(*call, completion, line) {
-        typing.set(line);
+    if let Some(line) = typing.tab.receive_reply(*call, completion, line) {
+        typing.set_line(line);
     }
     let count = completion.candidates.len();
-    lab.0.dispatch(Event::Say(match count {
+    lab.0.dispatch(Event::Announce(match count {
         0 => fill("No completions", &[]),
         1 => fill("Completed: {0}", &[&completion.candidates[0].shown]),
         _ if completion.more => fill("{0} or more completions. Press Tab to list them.", &[&count]),
@@ -404,7 +419,7 @@ fn key_name(event: &KeyboardEvent) -> String {
 }
 
 /// Whether any text is selected, in which case Ctrl-C copies.
-fn is_selected(field: &HtmlTextAreaElement) -> bool {
+fn has_selection(field: &HtmlTextAreaElement) -> bool {
     let in_field = field.selection_start().ok().flatten() != field.selection_end().ok().flatten();
     in_field || !selected_text().is_empty()
 }
@@ -418,26 +433,26 @@ pub(crate) fn selected_text() -> String {
 }
 
 /// Several pasted lines run as one entry; one line is pasted as usual.
-fn paste(lab: &LabHandle, event: &DomEvent) {
+fn handle_paste(lab: &ControllerHandle, event: &DomEvent) {
     let Some(event) = event.dyn_ref::<ClipboardEvent>() else { return };
     let pasted = event.clipboard_data().and_then(|data| data.get_data("text").ok());
     let pasted = pasted.unwrap_or_default().replace("\r\n", "\n");
     let pasted = pasted.trim_end_matches('\n');
-    let Some(field) = field_of(event) else { return };
+    let Some(field) = target_field(event) else { return };
     if pasted.contains('\n') {
         event.prevent_default();
         let text = field.value();
-        let place = |at: Option<u32>| from_utf16(&text, at.unwrap_or(u32::MAX));
+        let place = |at: Option<u32>| utf16_to_byte_offset(&text, at.unwrap_or(u32::MAX));
         let start = place(field.selection_start().ok().flatten());
         let end = place(field.selection_end().ok().flatten());
         let line = format!("{}{pasted}{}", &text[..start], &text[end.max(start)..]);
         field.set_value("");
-        lab.0.exec(&lab.0.host(), line);
+        lab.0.exec(&lab.0.active_host(), line);
     }
 }
 
 /// Converts the browser's UTF-16 offset to the editor's byte offset.
-fn from_utf16(text: &str, at: u32) -> usize {
+fn utf16_to_byte_offset(text: &str, at: u32) -> usize {
     let mut left = at as usize;
     for (index, c) in text.char_indices() {
         if left < c.len_utf16() {
@@ -448,7 +463,7 @@ fn from_utf16(text: &str, at: u32) -> usize {
     text.len()
 }
 
-fn to_utf16(text: &str, at: usize) -> u32 {
+fn byte_to_utf16_offset(text: &str, at: usize) -> u32 {
     text[..at].encode_utf16().count() as u32
 }
 
@@ -460,10 +475,10 @@ mod tests {
     fn offsets_convert_between_bytes_and_utf16() {
         let text = "a\u{e9}\u{20ac}\u{1f600}z";
         for (bytes, units) in [(0, 0), (1, 1), (3, 2), (6, 3), (10, 5), (11, 6)] {
-            assert_eq!(to_utf16(text, bytes), units);
-            assert_eq!(from_utf16(text, units), bytes);
+            assert_eq!(byte_to_utf16_offset(text, bytes), units);
+            assert_eq!(utf16_to_byte_offset(text, units), bytes);
         }
-        assert_eq!(from_utf16(text, 4), 6, "within a pair");
-        assert_eq!(from_utf16(text, 99), text.len());
+        assert_eq!(utf16_to_byte_offset(text, 4), 6, "within a pair");
+        assert_eq!(utf16_to_byte_offset(text, 99), text.len());
     }
 }

@@ -1,8 +1,8 @@
 //! The member table, and the details and links of the selected member.
 
-use super::LabHandle;
-use super::picture::link_actions;
-use crate::language::{fill, present, say};
+use super::ControllerHandle;
+use super::cluster_diagram::link_actions;
+use crate::language::{current_language, fill, say};
 use crate::state::Event;
 use draw::texts;
 use frame::{Frame, MemberView, Role, Status};
@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) frame: Rc<Frame>,
     pub(crate) started: bool,
     pub(crate) selected: Option<String>,
@@ -24,18 +24,18 @@ pub(crate) fn Inspector(props: &Props) -> Html {
     html! {
         <div class="inspector">
             if let Some(member) = member {
-                <div key="one" class="one">{ detail(member, props) }</div>
+                <div key="one" class="one">{ render_detail(member, props) }</div>
             } else {
                 // There may be machines but no members yet.
                 <div key="all" class="all" hidden={props.started && props.frame.members.is_empty()}>
-                    { table(props) }
+                    { render_table(props) }
                 </div>
             }
         </div>
     }
 }
 
-fn table(props: &Props) -> Html {
+fn render_table(props: &Props) -> Html {
     let several = draw::clusters(&props.frame).len() > 1;
     let row = |member: &MemberView| {
         let name = &member.name;
@@ -57,7 +57,7 @@ fn table(props: &Props) -> Html {
                     <button
                         class="link-like"
                         title={fill("Select {0}", &[name])}
-                        onclick={props.lab.on(Event::Select(Some(name.clone())))}
+                        onclick={props.lab.event_callback(Event::Select(Some(name.clone())))}
                     >
                         { name }
                     </button>
@@ -70,7 +70,7 @@ fn table(props: &Props) -> Html {
                 <td class="number">{ member.keys }</td>
                 <td class="machine" translate="no">{ endpoint(member) }</td>
                 if several {
-                    <td class="machine" translate="no">{ cluster(member) }</td>
+                    <td class="machine" translate="no">{ format_cluster_id(member) }</td>
                 }
             </tr>
         }
@@ -109,11 +109,11 @@ fn endpoint(member: &MemberView) -> &str {
 }
 
 /// The cluster's id in hex, as etcd's log has it; empty until it is known.
-fn cluster(member: &MemberView) -> String {
+fn format_cluster_id(member: &MemberView) -> String {
     if member.cluster_id == 0 { String::new() } else { format!("{:x}", member.cluster_id) }
 }
 
-fn detail(member: &MemberView, props: &Props) -> Html {
+fn render_detail(member: &MemberView, props: &Props) -> Html {
     html! {
         <>
             <div class="title-row">
@@ -121,19 +121,19 @@ fn detail(member: &MemberView, props: &Props) -> Html {
                 <button
                     class="quiet"
                     title={say("Back to all members (Esc)")}
-                    onclick={props.lab.on(Event::Select(None))}
+                    onclick={props.lab.event_callback(Event::Select(None))}
                 >
                     { say("All members") }
                 </button>
             </div>
-            <p class="sentence">{ draw::words::member(member, &props.frame, &present()) + "." }</p>
-            { links(member, props) }
-            { facts(member) }
+            <p class="sentence">{ draw::wording::describe_member(member, &props.frame, &current_language()) + "." }</p>
+            { render_links(member, props) }
+            { render_facts(member) }
         </>
     }
 }
 
-fn links(member: &MemberView, props: &Props) -> Html {
+fn render_links(member: &MemberView, props: &Props) -> Html {
     let (frame, lab, name) = (&props.frame, &props.lab, &member.name);
     let is_cut = |a: &str, b: &str| frame.links.iter().any(|l| l.cut && l.from == a && l.to == b);
     let others = frame.members.iter().map(|m| &m.name).filter(|n| *n != name);
@@ -145,7 +145,7 @@ fn links(member: &MemberView, props: &Props) -> Html {
             let lab = lab.clone();
             Callback::from(move |_: MouseEvent| {
                 for action in &actions {
-                    lab.0.act(action.clone());
+                    lab.0.submit_action(action.clone());
                 }
             })
         };
@@ -163,7 +163,7 @@ fn links(member: &MemberView, props: &Props) -> Html {
     }
 }
 
-fn facts(member: &MemberView) -> Html {
+fn render_facts(member: &MemberView) -> Html {
     let dash = |text: &str| if text.is_empty() { "\u{2013}".to_string() } else { text.to_string() };
     let MemberView { election_elapsed_ticks, election_timeout_ticks, .. } = member;
     let timer = fill("{0} of {1} ticks", &[election_elapsed_ticks, election_timeout_ticks]);
@@ -180,7 +180,7 @@ fn facts(member: &MemberView) -> Html {
     // The sentence above already gives the member's leader and vote.
     let facts = texts([
         ("Version", dash(&member.version)),
-        ("Cluster ID", dash(&cluster(member))),
+        ("Cluster ID", dash(&format_cluster_id(member))),
         ("Client URL", dash(&client)),
         ("Peer URL", dash(&member.peer_url)),
         (timer_name, timer),
@@ -188,12 +188,12 @@ fn facts(member: &MemberView) -> Html {
         ("Revision", member.revision.to_string()),
         ("Keys", member.keys.to_string()),
         ("Match indexes", dash(&matches.join(", "))),
-        ("Disk", bytes(member)),
+        ("Disk", format_disk_usage(member)),
     ]);
-    facts_list(&facts)
+    render_facts_list(&facts)
 }
 
-pub(super) fn facts_list(facts: &[(&'static str, String)]) -> Html {
+pub(super) fn render_facts_list(facts: &[(&'static str, String)]) -> Html {
     html! {
         <dl class="facts-list">
             { for facts.iter().map(|(name, value)| html! {
@@ -203,11 +203,11 @@ pub(super) fn facts_list(facts: &[(&'static str, String)]) -> Html {
     }
 }
 
-fn bytes(member: &MemberView) -> String {
+fn format_disk_usage(member: &MemberView) -> String {
     let synced = match member.disk_unsynced_bytes {
         0 => fill("all synced", &[]),
         n => fill("{0} B not synced", &[&n]),
     };
-    let size = draw::words::bytes(member.disk_bytes);
+    let size = draw::wording::format_bytes(member.disk_bytes);
     format!("{size}, {synced}")
 }

@@ -1,11 +1,11 @@
 //! The key panel: stored keys as a tree or a sorted list, in a virtualised grid. The focus stays on
 //! the grid; the row that the keyboard acts on is its active descendant.
 
-use super::LabHandle;
-use super::goals::with_code;
-use super::key_row::{detail, head, row_view};
-use crate::keys;
-use crate::keyspace::{KeysEvent, Keyspace, Kind, Row, Seen, Sight};
+use super::ControllerHandle;
+use super::goals::render_code_spans;
+use super::key_row::{render_detail, render_header, render_row};
+use crate::keyboard;
+use crate::keyspace::{KeyResults, KeysEvent, Keyspace, Kind, Row, Viewport};
 use crate::language::{fill, say};
 use crate::state::Event;
 use draw::{plural, texts};
@@ -15,13 +15,13 @@ use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 /// Extra rows rendered above and below the visible ones.
-const BEYOND: usize = 10;
+const OVERSCAN: usize = 10;
 /// A name with more characters than this, including its indent, takes the space of other columns.
-const LONG_NAME: usize = 18;
+const LONG_NAME_CHARS: usize = 18;
 
 #[derive(Properties)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) keys: Rc<Keyspace>,
 }
 
@@ -39,22 +39,23 @@ pub(crate) fn KeyPanel(props: &Props) -> Html {
     use_effect({
         let (grid, lab, keys) = (grid.clone(), lab.clone(), Rc::clone(keys));
         move || {
-            let now = (keys.detail.is_some(), keys.seen.as_ref().map(|seen| seen.of.clone()));
+            let now =
+                (keys.detail.is_some(), keys.results.as_ref().map(|seen| seen.fetched_for.clone()));
             let was = before.replace(now.clone());
             let Some(grid) = grid.cast::<HtmlElement>() else { return };
             if was.1 != now.1 {
                 grid.set_scroll_top(0);
             }
             if was.0 != now.0 {
-                keep_focus(now.0, &grid);
+                move_focus(now.0, &grid);
             }
-            measure(&grid, &lab);
+            report_viewport(&grid, &lab);
         }
     });
     let onkeydown = {
         let (lab, grid) = (lab.clone(), grid.clone());
         Callback::from(move |event: KeyboardEvent| {
-            let is_taken = grid.cast().is_some_and(|grid| press(&lab, &grid, &event));
+            let is_taken = grid.cast().is_some_and(|grid| handle_key(&lab, &grid, &event));
             if is_taken {
                 event.prevent_default();
             }
@@ -64,35 +65,35 @@ pub(crate) fn KeyPanel(props: &Props) -> Html {
     html! {
         <div class="keys-panel" data-testid="keys" {onkeydown}>
             <div class="keys-head">
-                <div class="keys-tools" hidden={is_open}>{ tools(lab, keys) }</div>
+                <div class="keys-tools" hidden={is_open}>{ render_toolbar(lab, keys) }</div>
                 <div class="keys-tools" hidden={!is_open}>
-                    { button(lab, BACK, "key-back", None, KeysEvent::Detail(None)) }
+                    { render_button(lab, BACK, "key-back", None, KeysEvent::Detail(None)) }
                 </div>
-                <p class="hint" hidden={is_open} data-testid="keys-status">{ status(keys) }</p>
+                <p class="hint" hidden={is_open} data-testid="keys-status">{ format_status(keys) }</p>
             </div>
-            { rows(lab, keys, grid) }
+            { render_rows(lab, keys, grid) }
             <div class="key-detail" hidden={!is_open} data-testid="key-detail">
-                { for keys.detail.iter().map(|key| detail(key, keys)) }
+                { for keys.detail.iter().map(|key| render_detail(key, keys)) }
             </div>
         </div>
     }
 }
 
 /// A button's label and tooltip.
-type Words = (&'static str, &'static str);
-const TREE: Words =
+type ButtonText = (&'static str, &'static str);
+const TREE: ButtonText =
     texts(("Tree", "Group keys by prefix. Keys are flat; the tree is just a view."));
-const SORTED: Words = texts(("Sorted", "List all keys in byte order, as get --prefix does"));
-const BACK: Words = texts(("\u{2039} All keys", "Back to all keys (Esc)"));
+const SORTED: ButtonText = texts(("Sorted", "List all keys in byte order, as get --prefix does"));
+const BACK: ButtonText = texts(("\u{2039} All keys", "Back to all keys (Esc)"));
 
-fn button(
-    lab: &LabHandle,
-    (text, title): Words,
+fn render_button(
+    lab: &ControllerHandle,
+    (text, title): ButtonText,
     testid: &'static str,
     pressed: Option<bool>,
     event: KeysEvent,
 ) -> Html {
-    let onclick = lab.on::<MouseEvent>(Event::Keys(event));
+    let onclick = lab.event_callback::<MouseEvent>(Event::Keys(event));
     let pressed = pressed.map(|pressed| pressed.to_string());
     html! {
         <button
@@ -107,7 +108,7 @@ fn button(
     }
 }
 
-fn tools(lab: &LabHandle, keys: &Keyspace) -> Html {
+fn render_toolbar(lab: &ControllerHandle, keys: &Keyspace) -> Html {
     let oninput = {
         let lab = lab.clone();
         Callback::from(move |event: InputEvent| {
@@ -131,25 +132,25 @@ fn tools(lab: &LabHandle, keys: &Keyspace) -> Html {
                 {oninput}
             />
             <div class="group" role="group" aria-label={say("Key list view")}>
-                { button(lab, TREE, "keys-tree", Some(!sorted), KeysEvent::Sorted(false)) }
-                { button(lab, SORTED, "keys-sorted", Some(sorted), KeysEvent::Sorted(true)) }
+                { render_button(lab, TREE, "keys-tree", Some(!sorted), KeysEvent::Sorted(false)) }
+                { render_button(lab, SORTED, "keys-sorted", Some(sorted), KeysEvent::Sorted(true)) }
             </div>
         </>
     }
 }
 
 /// The status line: the key count, and the member and revision that were read.
-fn status(keys: &Keyspace) -> String {
-    let seen = match &keys.seen {
-        _ if keys.nobody => return fill("No etcd member is running.", &[]),
+fn format_status(keys: &Keyspace) -> String {
+    let seen = match &keys.results {
+        _ if keys.all_members_down => return fill("No etcd member is running.", &[]),
         None => return String::new(),
         Some(seen) => seen,
     };
-    let count = match seen.of.0.is_empty() {
+    let count = match seen.fetched_for.0.is_empty() {
         true => fill(plural(seen.key_count, "{0} key", "{0} keys"), &[&seen.key_count]),
         false => fill(
-            plural(seen.all_count, "{0} of {1} key", "{0} of {1} keys"),
-            &[&seen.key_count, &seen.all_count],
+            plural(seen.unfiltered_count, "{0} of {1} key", "{0} of {1} keys"),
+            &[&seen.key_count, &seen.unfiltered_count],
         ),
     };
     let text = texts(match seen.is_leader {
@@ -159,30 +160,31 @@ fn status(keys: &Keyspace) -> String {
     fill(text, &[&count, &seen.member, &seen.revision])
 }
 
-fn rows(lab: &LabHandle, keys: &Keyspace, node: NodeRef) -> Html {
-    let nothing = Seen::default();
-    let seen = keys.seen.as_deref().unwrap_or(&nothing);
-    let (count, sight) = (seen.row_count, keys.sight);
-    let first = sight.first.saturating_sub(BEYOND).min(count);
-    let last = (sight.first + sight.count + BEYOND).clamp(first, count);
-    let active = (first..last).contains(&keys.active).then(|| format!("key-row-{}", keys.active));
+fn render_rows(lab: &ControllerHandle, keys: &Keyspace, node: NodeRef) -> Html {
+    let nothing = KeyResults::default();
+    let seen = keys.results.as_deref().unwrap_or(&nothing);
+    let (count, viewport) = (seen.row_count, keys.viewport);
+    let first = viewport.first.saturating_sub(OVERSCAN).min(count);
+    let last = (viewport.first + viewport.count + OVERSCAN).clamp(first, count);
+    let active =
+        (first..last).contains(&keys.active_row).then(|| format!("key-row-{}", keys.active_row));
     let role = if keys.is_sorted { "grid" } else { "treegrid" };
     // The CSP forbids inline styles, so an empty SVG with a height serves as the spacer.
     let space = |rows: usize| {
-        let px = rows as u64 * u64::from(sight.row_px.unsigned_abs());
+        let px = rows as u64 * u64::from(viewport.row_px.unsigned_abs());
         html! { <svg class="space" width="1" height={px.to_string()} aria-hidden="true" /> }
     };
     let onscroll = {
         let (lab, node) = (lab.clone(), node.clone());
         Callback::from(move |_: yew::Event| {
             if let Some(grid) = node.cast() {
-                measure(&grid, &lab);
+                report_viewport(&grid, &lab);
             }
         })
     };
     let onclick = {
         let lab = lab.clone();
-        Callback::from(move |event: MouseEvent| click(&lab, &event))
+        Callback::from(move |event: MouseEvent| handle_click(&lab, &event))
     };
     let is_empty = count == 0;
     let is_open = keys.detail.is_some();
@@ -192,10 +194,10 @@ fn rows(lab: &LabHandle, keys: &Keyspace, node: NodeRef) -> Html {
     });
     html! {
         <>
-            <p class="hint" role="status" hidden={!is_empty || is_open || keys.is_behind()}>{ with_code(&empty) }</p>
+            <p class="hint" role="status" hidden={!is_empty || is_open || keys.is_stale()}>{ render_code_spans(&empty) }</p>
             <div
                 ref={node}
-                class={columns(seen)}
+                class={column_classes(seen)}
                 {role}
                 tabindex="0"
                 hidden={is_empty || is_open}
@@ -206,9 +208,9 @@ fn rows(lab: &LabHandle, keys: &Keyspace, node: NodeRef) -> Html {
                 {onscroll}
                 {onclick}
             >
-                { head() }
+                { render_header() }
                 <div key="above" role="presentation">{ space(first) }</div>
-                { for (first..last).map(|place| row_view(keys, place, seen.row(place))) }
+                { for (first..last).map(|place| render_row(keys, place, seen.row(place))) }
                 <div key="below" role="presentation">{ space(count - last) }</div>
             </div>
         </>
@@ -216,10 +218,11 @@ fn rows(lab: &LabHandle, keys: &Keyspace, node: NodeRef) -> Html {
 }
 
 /// The grid's classes, which hide the columns that would be empty and widen that of long names.
-fn columns(seen: &Seen) -> Classes {
+fn column_classes(seen: &KeyResults) -> Classes {
     let keys = || seen.rows.iter().filter(|row| row.kind == Kind::Key);
-    let is_long =
-        |row: &Row| row.pair.key.len().saturating_sub(row.named_from) + 2 * row.level > LONG_NAME;
+    let is_long = |row: &Row| {
+        row.pair.key.len().saturating_sub(row.label_offset) + 2 * row.level > LONG_NAME_CHARS
+    };
     classes!(
         "keys-grid",
         keys().next().is_none().then_some("no-keys"),
@@ -228,21 +231,21 @@ fn columns(seen: &Seen) -> Classes {
     )
 }
 
-fn click(lab: &LabHandle, event: &MouseEvent) {
+fn handle_click(lab: &ControllerHandle, event: &MouseEvent) {
     let target = event.target().and_then(|t| t.dyn_into::<Element>().ok());
     let row = target.and_then(|target| target.closest("[id^=key-row-]").ok().flatten());
     let place = row.and_then(|row| row.id().rsplit('-').next()?.parse().ok());
     if let Some(place) = place {
         lab.0.dispatch(Event::Keys(KeysEvent::Active(place)));
-        let seen = lab.0.state().keyspace.seen.clone();
+        let seen = lab.0.state().keyspace.results.clone();
         if let Some(row) = seen.as_deref().and_then(|seen| seen.row(place)) {
-            press_row(lab, row);
+            activate_row(lab, row);
         }
     }
 }
 
 /// Handles a click or Enter on a row.
-fn press_row(lab: &LabHandle, row: &Row) {
+fn activate_row(lab: &ControllerHandle, row: &Row) {
     let key = row.pair.key.clone();
     lab.0.dispatch(Event::Keys(match row.kind {
         Kind::Key => KeysEvent::Detail(Some(key)),
@@ -258,7 +261,7 @@ fn press_row(lab: &LabHandle, row: &Row) {
 }
 
 /// Handles a key press on the panel. Returns whether it was consumed.
-fn press(lab: &LabHandle, grid: &HtmlElement, event: &KeyboardEvent) -> bool {
+fn handle_key(lab: &ControllerHandle, grid: &HtmlElement, event: &KeyboardEvent) -> bool {
     if event.ctrl_key() || event.meta_key() || event.alt_key() {
         return false;
     }
@@ -269,10 +272,10 @@ fn press(lab: &LabHandle, grid: &HtmlElement, event: &KeyboardEvent) -> bool {
     }
     let target = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
     let is_on_grid = target.as_ref() == Some(grid);
-    let Some(seen) = keys.seen.as_deref().filter(|_| is_on_grid) else { return false };
-    let active = keys.active;
+    let Some(seen) = keys.results.as_deref().filter(|_| is_on_grid) else { return false };
+    let active = keys.active_row;
     let row = seen.row(active);
-    let page = keys.sight.count.max(3) - 2;
+    let page = keys.viewport.count.max(3) - 2;
     let is_open = row.is_some_and(|row| keys.is_open(&row.pair.key));
     let to = match key.as_str() {
         "ArrowDown" => active + 1,
@@ -282,11 +285,11 @@ fn press(lab: &LabHandle, grid: &HtmlElement, event: &KeyboardEvent) -> bool {
         "Home" => 0,
         "End" => seen.row_count,
         "ArrowRight" if is_open => active + 1,
-        "ArrowLeft" if !is_open => above(seen, active),
+        "ArrowLeft" if !is_open => parent_row(seen, active),
         "ArrowLeft" | "ArrowRight" | "Enter" => {
             let is_for = |row: &&Row| key == "Enter" || row.kind == Kind::Prefix;
             if let Some(row) = row.filter(is_for) {
-                press_row(lab, row);
+                activate_row(lab, row);
             }
             return true;
         }
@@ -294,20 +297,20 @@ fn press(lab: &LabHandle, grid: &HtmlElement, event: &KeyboardEvent) -> bool {
     };
     let to = to.min(seen.row_count.max(1) - 1);
     lab.0.dispatch(Event::Keys(KeysEvent::Active(to)));
-    bring(grid, to as i32, keys.sight.row_px);
+    scroll_to_row(grid, to as i32, keys.viewport.row_px);
     true
 }
 
 /// The parent of the row at `place`, or `place` itself if it has none.
-fn above(seen: &Seen, place: usize) -> usize {
+fn parent_row(seen: &KeyResults, place: usize) -> usize {
     let level = |place| seen.row(place).map_or(0, |row| row.level);
     (0..place).rev().find(|other| level(*other) < level(place)).unwrap_or(place)
 }
 
 /// Moves the focus to the details when they open, and back to the grid when they close.
-fn keep_focus(is_open: bool, grid: &HtmlElement) {
+fn move_focus(is_open: bool, grid: &HtmlElement) {
     let Some(document) = grid.owner_document() else { return };
-    let back = keys::element("key-back");
+    let back = keyboard::element_by_testid("key-back");
     // Do not steal the focus from elsewhere on the page.
     let is_here = document.active_element().is_none_or(|active| {
         active.tag_name() == "BODY" || active.closest(".keys-panel").is_ok_and(|at| at.is_some())
@@ -320,21 +323,21 @@ fn keep_focus(is_open: bool, grid: &HtmlElement) {
 }
 
 /// Reports the range of visible rows if it has changed.
-fn measure(grid: &HtmlElement, lab: &LabHandle) {
+fn report_viewport(grid: &HtmlElement, lab: &ControllerHandle) {
     let keys = Rc::clone(&lab.0.state().keyspace);
     let row = grid.query_selector("[id^=key-row-]").ok().flatten();
     let row_px = row.map_or(0, |row| row.client_height());
     let (height, row_px) = (grid.client_height(), if row_px > 0 { row_px } else { 24 });
     let first = (grid.scroll_top() / row_px) as usize;
-    let sight = Sight { first, count: (height / row_px + 1) as usize, row_px };
+    let viewport = Viewport { first, count: (height / row_px + 1) as usize, row_px };
     // A hidden grid has no height.
-    if height > 0 && sight != keys.sight {
-        lab.0.dispatch(Event::Keys(KeysEvent::Sight(sight)));
+    if height > 0 && viewport != keys.viewport {
+        lab.0.dispatch(Event::Keys(KeysEvent::Viewport(viewport)));
     }
 }
 
 /// Scrolls a row into view below the header.
-fn bring(grid: &HtmlElement, row: i32, px: i32) {
+fn scroll_to_row(grid: &HtmlElement, row: i32, px: i32) {
     let top = row.saturating_mul(px);
     let head_px = grid.first_element_child().map_or(0, |head| head.client_height());
     let room_px = grid.client_height() - head_px;

@@ -1,9 +1,9 @@
 //! The Kubernetes diagram as SVG, with a text alternative for screen readers.
 
-use super::LabHandle;
+use super::ControllerHandle;
 use super::size::use_size;
 use crate::control_plane::{Replies, use_model};
-use crate::keys::focus_console;
+use crate::keyboard::focus_console;
 use crate::language::say;
 use crate::state::Event;
 use draw::kubernetes::{Anchor, Group, GroupKind, Model, Rect, Shape, layout};
@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) replies: Replies,
     pub(crate) frame: Rc<Frame>,
 }
@@ -35,7 +35,7 @@ pub(crate) fn KubernetesView(props: &Props) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct DrawingProps {
-    lab: LabHandle,
+    lab: ControllerHandle,
     model: Rc<Model>,
     size: (i32, i32),
 }
@@ -48,7 +48,7 @@ fn Drawing(props: &DrawingProps) -> Html {
     html! {
         <>
             <svg viewBox={view_box} role="group" aria-label={say("Kubernetes cluster")} aria-describedby="kube-text">
-                { for diagram.groups.iter().map(|it| group(&props.lab, it)) }
+                { for diagram.groups.iter().map(|it| render_group(&props.lab, it)) }
             </svg>
             <ul id="kube-text" class="unseen" data-testid="kubernetes-text">
                 { for props.model.descriptions().into_iter().map(|text| html! { <li>{ text }</li> }) }
@@ -57,7 +57,7 @@ fn Drawing(props: &DrawingProps) -> Html {
     }
 }
 
-fn group(lab: &LabHandle, group: &Group) -> Html {
+fn render_group(lab: &ControllerHandle, group: &Group) -> Html {
     let (class, component) = match group.kind {
         GroupKind::Machine => ("kube-machine", None),
         GroupKind::Node => ("kube-node", None),
@@ -68,7 +68,7 @@ fn group(lab: &LabHandle, group: &Group) -> Html {
     let open = machine.clone().map(|machine| {
         let lab = lab.clone();
         Callback::from(move |()| {
-            lab.0.dispatch(Event::Desk(machine.clone()));
+            lab.0.dispatch(Event::SwitchConsole(machine.clone()));
             focus_console(&lab.0);
         })
     });
@@ -100,46 +100,47 @@ fn group(lab: &LabHandle, group: &Group) -> Html {
             {onkeydown}
         >
             <title>{ tooltip }</title>
-            { for group.shapes.iter().map(shape) }
+            { for group.shapes.iter().map(render_shape) }
         </g>
     }
 }
 
-fn pixels(length: f64) -> String {
+fn format_pixels(length: f64) -> String {
     (length.round() as i32).to_string()
 }
 
-fn points(points: &[(f64, f64)]) -> String {
-    points.iter().map(|(x, y)| format!("{},{} ", pixels(*x), pixels(*y))).collect()
+fn format_points(points: &[(f64, f64)]) -> String {
+    points.iter().map(|(x, y)| format!("{},{} ", format_pixels(*x), format_pixels(*y))).collect()
 }
 
-fn rect(
+fn render_rect(
     class: &'static str,
     rect: &Rect,
     radius: f64,
     tone: Option<&'static str>,
     title: Html,
 ) -> Html {
-    let [x, y, width, height, rx] = [rect.x, rect.y, rect.width, rect.height, radius].map(pixels);
+    let [x, y, width, height, rx] =
+        [rect.x, rect.y, rect.width, rect.height, radius].map(format_pixels);
     html! { <rect {class} {x} {y} {width} {height} {rx} data-tone={tone}>{ title }</rect> }
 }
 
-fn shape(shape: &Shape) -> Html {
+fn render_shape(shape: &Shape) -> Html {
     match shape {
-        Shape::Outline(it) => rect("kube-outline", it, 8.0, None, Html::default()),
+        Shape::Outline(it) => render_rect("kube-outline", it, 8.0, None, Html::default()),
         Shape::Pod(it, tone, tooltip) => {
             let title = html! { <title translate="no">{ tooltip }</title> };
-            rect("kube-pod", it, it.width / 4.0, Some(tone.as_str()), title)
+            render_rect("kube-pod", it, it.width / 4.0, Some(tone.as_str()), title)
         }
-        Shape::Line(all) => html! { <polyline points={points(all)} /> },
-        Shape::Arrowhead(all) => html! { <polygon points={points(all)} /> },
+        Shape::Line(all) => html! { <polyline points={format_points(all)} /> },
+        Shape::Arrowhead(all) => html! { <polygon points={format_points(all)} /> },
         Shape::Text(text, is_toned) => {
             let anchor = match text.anchor {
                 Anchor::Start => "kube-start",
                 Anchor::Middle => "kube-middle",
                 Anchor::End => "kube-end",
             };
-            let size = format!("kube-{}", pixels(text.size));
+            let size = format!("kube-{}", format_pixels(text.size));
             let class = classes!(
                 anchor,
                 size,
@@ -147,7 +148,7 @@ fn shape(shape: &Shape) -> Html {
                 is_toned.then_some("kube-state")
             );
             html! {
-                <text {class} x={pixels(text.x)} y={pixels(text.y)} translate={text.is_data.then_some("no")}>
+                <text {class} x={format_pixels(text.x)} y={format_pixels(text.y)} translate={text.is_data.then_some("no")}>
                     { &text.text }
                 </text>
             }

@@ -1,7 +1,7 @@
 //! The headline of a Kubernetes session. It is shown above every view that needs the control
 //! plane's state, so it also polls for that state.
 
-use super::LabHandle;
+use super::ControllerHandle;
 use crate::control_plane::{Replies, use_model, use_polling};
 use crate::language::fill;
 use draw::kubernetes::{Headline, Tone};
@@ -11,19 +11,19 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) session: u64,
     pub(crate) replies: Replies,
     pub(crate) frame: Rc<Frame>,
     /// A scene's setup commands are still running.
-    pub(crate) sets_up: bool,
+    pub(crate) is_setting_up: bool,
 }
 
 #[component]
 pub(crate) fn KubernetesHeadline(props: &Props) -> Html {
     use_polling(&props.lab.0, props.session);
     let headline = match use_model(&props.replies, &props.frame) {
-        Some(model) if !props.sets_up => model.headline.clone(),
+        Some(model) if !props.is_setting_up => model.headline.clone(),
         _ => Headline { text: fill("Setting up the cluster\u{2026}", &[]), ..Headline::default() },
     };
     let class = classes!("headline", (headline.tone == Tone::Bad).then_some("bad"));

@@ -1,20 +1,20 @@
 //! The lesson pane: the position in the lesson, the current step and its buttons. While the library
 //! is open, the pane shows it instead and covers the other panes.
 
-use super::goals::{self, button, does};
-use super::guidance::{AnswerField, conditions};
+use super::goals::{self, click_callback, render_button};
+use super::guidance::{AnswerField, render_conditions};
 use super::library::LibraryPage;
-use super::prose::{blocks, inlines};
-use super::question::Asked;
+use super::prose::{render_blocks, render_inlines};
+use super::question::QuestionView;
 use super::reveal::use_reveal;
-use super::setup::progress_bar;
-use super::{ByIdentity, LabHandle, exam, incident, lesson_end};
+use super::setup::render_progress_bar;
+use super::{ByIdentity, ControllerHandle, exam, incident, lesson_end};
 use crate::branches::Branches;
-use crate::drill::Drilling;
-use crate::lab::Lab;
+use crate::controller::Controller;
+use crate::drill::DrillState;
 use crate::language::{fill, say};
 use crate::layout::Pane;
-use crate::lesson::{Done, Learning, Phase, Run};
+use crate::lesson::{LearningState, Phase, Run, StepOutcome};
 use crate::library::Library;
 use crate::setup::SetupProgress;
 use crate::state::{Dialog, State};
@@ -28,32 +28,32 @@ const ATTEMPTS_UNTIL_ADVICE: usize = 4;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
-    pub(crate) learning: Rc<Learning>,
+    pub(crate) lab: ControllerHandle,
+    pub(crate) learning: Rc<LearningState>,
     pub(crate) library: Rc<Library>,
-    drill: Rc<Drilling>,
+    drill: Rc<DrillState>,
     pub(super) setup: Option<SetupProgress>,
     /// The session's inputs and its encoded overview, once an incident's debrief needs them.
     pub(super) history: Option<(ByIdentity<Branches>, ByIdentity<Vec<u8>>)>,
     pub(super) shows_exam_result: bool,
     /// A command cannot finish because time is paused.
     is_blocked: bool,
-    presents: bool,
+    is_presenting: bool,
     pane: Pane,
 }
 
 impl Props {
-    pub(crate) fn of(lab: LabHandle, state: &State) -> Props {
+    pub(crate) fn from_state(lab: ControllerHandle, state: &State) -> Props {
         Props {
             lab,
             learning: Rc::clone(&state.learning),
             library: Rc::clone(&state.library),
             drill: Rc::clone(&state.drill),
             setup: state.setup_progress(),
-            history: incident::history(state),
+            history: incident::debrief_history(state),
             shows_exam_result: state.dialog == Dialog::ExamResult,
             is_blocked: state.frame.held && state.frame.hosts.iter().any(|host| host.busy),
-            presents: state.presents,
+            is_presenting: state.is_presenting,
             pane: state.pane,
         }
     }
@@ -62,10 +62,10 @@ impl Props {
 #[component]
 pub(crate) fn LessonPane(props: &Props) -> Html {
     let Props { lab, learning, library, drill, .. } = props;
-    let run = learning.view();
+    let run = learning.run_to_render();
     let lesson = learning.lesson.as_ref().filter(|_| !learning.is_loading());
     // The last page needs the paths, to choose the next lesson.
-    use_effect_with(lesson.is_some_and(|lesson| run.at + 1 >= lesson.steps.len()), {
+    use_effect_with(lesson.is_some_and(|lesson| run.step_index + 1 >= lesson.steps.len()), {
         let lab = lab.clone();
         move |is_near_end| {
             if *is_near_end {
@@ -74,7 +74,7 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
         }
     });
     let trigger = [run.hints, run.attempts.len(), props.pane as usize];
-    let scroller = use_reveal(newest_part(props, &run), trigger);
+    let scroller = use_reveal(newest_part_selector(props, &run), trigger);
     let is_hidden = !library.open && (!learning.open || drill.open);
     let body = match lesson {
         _ if library.open => {
@@ -82,12 +82,12 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
         }
         _ if is_hidden => html! { <div key="closed"></div> },
         Some(lesson) => match learning.category() {
-            Category::Incidents => incident::view(props, lesson, &run, &scroller),
-            Category::Exams => exam::view(props, lesson, &run),
-            _ => lesson_view(props, lesson, &run, &scroller),
+            Category::Incidents => incident::render_incident(props, lesson, &run, &scroller),
+            Category::Exams => exam::render_exam(props, lesson, &run),
+            _ => render_lesson(props, lesson, &run, &scroller),
         },
         None => {
-            html! { <div key="loading" class="lesson-head">{ progress_bar(props.setup) }</div> }
+            html! { <div key="loading" class="lesson-head">{ render_progress_bar(props.setup) }</div> }
         }
     };
     let (class, label) = match library.open {
@@ -98,43 +98,52 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
 }
 
 /// The selector of the part that the learner should read now, if it is not the step's beginning.
-fn newest_part(props: &Props, run: &Run) -> Option<&'static str> {
+fn newest_part_selector(props: &Props, run: &Run) -> Option<&'static str> {
     match run.phase {
-        _ if !run.is_hint_new && !props.learning.conditions(run).is_empty() => Some(".conditions"),
+        _ if !run.is_hint_new && !props.learning.visible_conditions(run).is_empty() => {
+            Some(".conditions")
+        }
         _ if props.learning.category() != Category::Lessons => {
             run.is_hint_new.then_some(".hints > :last-child")
         }
-        _ if props.learning.lesson.as_ref().is_some_and(|lesson| run.at >= lesson.steps.len()) => {
+        _ if props
+            .learning
+            .lesson
+            .as_ref()
+            .is_some_and(|lesson| run.step_index >= lesson.steps.len()) =>
+        {
             props.learning.is_quiz_answered().then_some(".finish")
         }
-        Phase::Passed if props.presents => None,
+        Phase::Passed if props.is_presenting => None,
         Phase::Passed if run.is_explained => Some(".after"),
         Phase::Open if props.is_blocked => Some(".callout.warn"),
         Phase::Open if run.is_hint_new => Some(".hints > :last-child"),
-        _ if props.presents => None,
+        _ if props.is_presenting => None,
         _ if run.attempts.is_empty() => run.predicted.map(|_| ".goal-box"),
         _ => Some(".goal-box"),
     }
 }
 
 /// `Step 2 of 5`, or the name of the last page.
-pub(super) fn place(lesson: &Lesson, at: usize) -> String {
+pub(super) fn format_step_position(lesson: &Lesson, at: usize) -> String {
     match at < lesson.steps.len() {
         true => fill("Step {0} of {1}", &[&(at + 1), &lesson.steps.len()]),
         false => fill("Quiz", &[]),
     }
 }
 
-fn lesson_view(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) -> Html {
-    let step = lesson.steps.get(run.at);
+fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) -> Html {
+    let step = lesson.steps.get(run.step_index);
     let id = step.map_or("end", |step| step.id.as_str());
     let (content, actions) = match step {
-        Some(step) => (step_view(props, lesson, step, run), step_actions(props, lesson, step, run)),
+        Some(step) => {
+            (render_step(props, lesson, step, run), render_step_actions(props, lesson, step, run))
+        }
         None => {
             let is_unready = matches!(run.phase, Phase::Preparing | Phase::Failed(_));
-            let reset = is_unready.then(|| reset_step(&props.lab, say("Reset step")));
-            let actions = [lesson_end::actions(props, lesson)].into_iter().chain(reset);
-            (lesson_end::content(props, lesson), actions.collect())
+            let reset = is_unready.then(|| render_reset_button(&props.lab, say("Reset step")));
+            let actions = [lesson_end::render_actions(props, lesson)].into_iter().chain(reset);
+            (lesson_end::render_content(props, lesson), actions.collect())
         }
     };
     html! {
@@ -145,8 +154,8 @@ fn lesson_view(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) ->
             data-step={id.to_string()}
             data-passed={(run.phase == Phase::Passed).to_string()}
         >
-            { head(props, lesson, run) }
-            { status(props, run) }
+            { render_header(props, lesson, run) }
+            { render_status(props, run) }
             <div class="lesson-page">
                 <div class="lesson-step" key={format!("{}/{id}", lesson.id)} ref={scroller} tabindex="0">{ content }</div>
             </div>
@@ -156,14 +165,14 @@ fn lesson_view(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) ->
 }
 
 /// The set-up's progress, and notices about the session.
-pub(super) fn status(props: &Props, run: &Run) -> Html {
+pub(super) fn render_status(props: &Props, run: &Run) -> Html {
     let error = if let Phase::Failed(text) = &run.phase { Some(text.clone()) } else { None };
     html! {
         <div class="lesson-status">
-            { progress_bar(props.setup) }
-            <p class="callout" role="status" hidden={props.learning.copy.is_none()}>
+            { render_progress_bar(props.setup) }
+            <p class="callout" role="status" hidden={props.learning.demo_run.is_none()}>
                 <span>{ say("The solution runs on a copy of the cluster.") }</span>
-                { button(&props.lab, say("Back to my cluster"), "primary", "lesson-back", Lab::lesson_show_ends) }
+                { render_button(&props.lab, say("Back to my cluster"), "primary", "lesson-back", Controller::end_solution_demo) }
             </p>
             <p class="callout bad" role="alert" hidden={error.is_none()}>
                 { error.clone() }{ " " }{ say("Press Reset step to try again.") }
@@ -173,13 +182,13 @@ pub(super) fn status(props: &Props, run: &Run) -> Html {
 }
 
 /// The button that leaves the lesson for the library.
-pub(super) fn back(lab: &LabHandle, lang: &str, name: &str) -> Html {
+pub(super) fn render_back_button(lab: &ControllerHandle, lang: &str, name: &str) -> Html {
     html! {
         <button
             class="quiet back"
             title={say("Leave the lesson and show the library")}
             data-testid="lesson-leave"
-            onclick={does(lab, Lab::lesson_to_library)}
+            onclick={click_callback(lab, Controller::exit_to_library)}
         >
             <span class="lesson-name" lang={lang.to_string()}>{ name }</span>
         </button>
@@ -187,20 +196,20 @@ pub(super) fn back(lab: &LabHandle, lang: &str, name: &str) -> Html {
 }
 
 /// The breadcrumb, the menu and one mark for each step.
-fn head(props: &Props, lesson: &Lesson, run: &Run) -> Html {
+fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     let lab = &props.lab;
     let mark = |(at, step): (usize, &LessonStep)| {
         let name = fill("Step {0}: {1}", &[&(at + 1), &step.title]);
-        let (class, label) = match props.learning.step_done(&step.id) {
-            Some(Done::Alone) => ("alone", fill("{0}, done", &[&name])),
-            Some(Done::Helped) => ("helped", fill("{0}, done with help", &[&name])),
-            Some(Done::Skipped) => ("helped", fill("{0}, skipped", &[&name])),
-            None if at < run.at => ("behind", name),
+        let (class, label) = match props.learning.step_outcome(&step.id) {
+            Some(StepOutcome::Unaided) => ("alone", fill("{0}, done", &[&name])),
+            Some(StepOutcome::Helped) => ("helped", fill("{0}, done with help", &[&name])),
+            Some(StepOutcome::Skipped) => ("helped", fill("{0}, skipped", &[&name])),
+            None if at < run.step_index => ("behind", name),
             None => ("", name),
         };
-        let class = if at == run.at && !run.is_explained { "here" } else { class };
+        let class = if at == run.step_index && !run.is_explained { "here" } else { class };
         html! {
-            <li key={at} {class} aria-current={(at == run.at).then_some("step")} title={label.clone()}>
+            <li key={at} {class} aria-current={(at == run.step_index).then_some("step")} title={label.clone()}>
                 <span class="unseen">{ label }</span>
             </li>
         }
@@ -208,13 +217,13 @@ fn head(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     html! {
         <div class="lesson-head">
             <div class="breadcrumb">
-                { back(lab, &lesson.language, &lesson.title) }
-                <span class="place" data-testid="lesson-place">{ place(lesson, run.at) }</span>
+                { render_back_button(lab, &lesson.language, &lesson.title) }
+                <span class="place" data-testid="lesson-place">{ format_step_position(lesson, run.step_index) }</span>
                 <details class="menu more">
                     <summary class="quiet" title={say("More")} aria-label={say("More")}></summary>
                     <div class="menu-items">
-                        { button(lab, say("Restart lesson"), "", "lesson-reset", Lab::lesson_reset) }
-                        { for props.learning.allows_help().then(|| button(lab, say("Print handout"), "", "lesson-print", |_| print())) }
+                        { render_button(lab, say("Restart lesson"), "", "lesson-reset", Controller::reset_lesson) }
+                        { for props.learning.allows_help().then(|| render_button(lab, say("Print handout"), "", "lesson-print", |_| print_page())) }
                     </div>
                 </details>
             </div>
@@ -223,62 +232,63 @@ fn head(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     }
 }
 
-fn step_view(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
+fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
     let (lab, lang) = (&props.lab, &AttrValue::from(lesson.language.clone()));
     let is_passed = run.phase == Phase::Passed;
     let is_open = run.phase == Phase::Open && !run.is_skipped;
     // A learner who has seen the outcome is no longer asked to predict it. A class is, until the
     // presenter reveals the answer.
-    let asks = step.prediction.is_some()
-        && (is_open || (is_passed && (props.presents || run.predicted.is_some())));
+    let asks_prediction = step.prediction.is_some()
+        && (is_open || (is_passed && (props.is_presenting || run.predicted.is_some())));
     // The goals would give the answer away.
-    let hides_goals = asks && is_open && run.predicted.is_none() && run.attempts.is_empty();
+    let hides_goals =
+        asks_prediction && is_open && run.predicted.is_none() && run.attempts.is_empty();
     let prediction = step.prediction.as_ref().map(|question| {
         let chooser = lab.clone();
-        let asked = Asked {
+        let question_view = QuestionView {
             question,
             title: say("Predict"),
             order: option_order(question, &lesson.id, &step.id, 0),
             chosen: run.predicted,
-            choose: Callback::from(move |option| chooser.0.lesson_predict(option)),
+            choose: Callback::from(move |option| chooser.0.record_prediction(option)),
             testid: "predict",
         };
-        asked.html(lab, lang)
+        question_view.render(lab, lang)
     });
     let allows_help = props.learning.allows_help();
     let notes = if allows_help { &step.notes[..] } else { &[] };
     let is_stuck = is_open
-        && props.learning.conditions(run).is_empty()
+        && props.learning.visible_conditions(run).is_empty()
         && allows_help
         && !run.is_playing()
         && run.attempts.len() >= step.solution.len() + ATTEMPTS_UNTIL_ADVICE;
     html! {
         <>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &step.title }</h2>
-            <div class="task" data-testid="lesson-text">{ blocks(lab, lang, &step.text) }</div>
-            <div class="predict" hidden={!asks}>{ prediction }</div>
+            <div class="task" data-testid="lesson-text">{ render_blocks(lab, lang, &step.text) }</div>
+            <div class="predict" hidden={!asks_prediction}>{ prediction }</div>
             <p class="hint" hidden={!hides_goals}>{ say("Pick an answer to see the goal, or just start typing.") }</p>
-            { goal_list(props, lang, step, run, hides_goals) }
+            { render_goal_list(props, lang, step, run, hides_goals) }
             <p class="hint" role="status" hidden={!run.is_skipped}>{ say("Running the solution\u{2026}") }</p>
             <p class="callout warn" role="status" hidden={!(is_open && props.is_blocked)}>
                 <span>{ say("Time is paused, so your command cannot finish.") }</span>
-                <button onclick={lab.acts(Action::Play)}>{ say("Resume") }</button>
+                <button onclick={lab.action_callback(Action::Play)}>{ say("Resume") }</button>
             </p>
             <p class="hint" hidden={!is_stuck}>
                 { say("Stuck, or already past this step? Reset step restores the cluster to the start of the step, and Skip moves on.") }
             </p>
-            { hints(lab, lang, step, run) }
-            { explanation(props, lang, step, run) }
+            { render_hints(lab, lang, step, run) }
+            { render_explanation(props, lang, step, run) }
             <details class="notes" hidden={notes.is_empty()}>
                 <summary>{ say("Notes for the teacher") }</summary>
-                { blocks(lab, lang, notes) }
+                { render_blocks(lab, lang, notes) }
             </details>
         </>
     }
 }
 
 /// The goals with their answer fields, followed by any state hints or dead end.
-pub(super) fn goal_list(
+pub(super) fn render_goal_list(
     props: &Props,
     lang: &AttrValue,
     step: &LessonStep,
@@ -286,12 +296,12 @@ pub(super) fn goal_list(
     is_hidden: bool,
 ) -> Html {
     let answers = props.learning.guidance(run).map_or(&[][..], |guidance| &guidance.answers);
-    let shown = props.learning.conditions(run);
+    let shown = props.learning.visible_conditions(run);
     // In a dead end, a reason would give advice that can no longer help.
     let hides_reasons = run.attempts.is_empty() || shown.iter().any(|it| it.is_dead_end);
     let disabled = run.phase != Phase::Open || run.is_playing();
     let goal = |(at, goal): (usize, &GoalView)| {
-        let text = step.goals.get(at).map(|words| inlines(lang, words));
+        let text = step.goals.get(at).map(|words| render_inlines(lang, words));
         let reason = if hides_reasons { String::new() } else { goal.reason.clone() };
         let goal = GoalView { reason, ..goal.clone() };
         let names = answers.iter().filter(|(goal, _)| *goal == at).map(|(_, name)| name);
@@ -300,21 +310,26 @@ pub(super) fn goal_list(
             html! { <AnswerField lab={props.lab.clone()} name={name.clone()} {shows_name} {disabled} /> }
         });
         let tick_waits = run.phase == Phase::Passed && !run.is_explained;
-        goals::line_with(at, &goal, text, lang, tick_waits, fields.collect())
+        goals::render_goal_with_fields(at, &goal, text, lang, tick_waits, fields.collect())
     };
     let lines = run.goals.iter().enumerate().map(goal).collect();
     html! {
         <>
-            { goals::list("lesson-goals", is_hidden || run.goals.is_empty(), lines) }
-            { conditions(&props.lab, lang, &shown) }
+            { goals::render_list("lesson-goals", is_hidden || run.goals.is_empty(), lines) }
+            { render_conditions(&props.lab, lang, &shown) }
         </>
     }
 }
 
 /// The hints that the learner has asked for.
-pub(super) fn hints(lab: &LabHandle, lang: &AttrValue, step: &LessonStep, run: &Run) -> Html {
+pub(super) fn render_hints(
+    lab: &ControllerHandle,
+    lang: &AttrValue,
+    step: &LessonStep,
+    run: &Run,
+) -> Html {
     let hint = |(at, hint): (usize, &Vec<frame::Block>)| {
-        html! { <div key={at}><h3>{ fill("Hint {0}", &[&(at + 1)]) }</h3>{ blocks(lab, lang, hint) }</div> }
+        html! { <div key={at}><h3>{ fill("Hint {0}", &[&(at + 1)]) }</h3>{ render_blocks(lab, lang, hint) }</div> }
     };
     html! {
         <div class="hints" hidden={run.hints == 0 || run.is_explained}>
@@ -323,9 +338,9 @@ pub(super) fn hints(lab: &LabHandle, lang: &AttrValue, step: &LessonStep, run: &
     }
 }
 
-fn explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &Run) -> Html {
+fn render_explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &Run) -> Html {
     let is_passed = run.phase == Phase::Passed;
-    let keeps_answer = props.presents && step.prediction.is_some() && run.predicted.is_none();
+    let keeps_answer = props.is_presenting && step.prediction.is_some() && run.predicted.is_none();
     // Screen readers and programs do not watch the replay, so they get the text at once.
     let class = if run.is_explained && !keeps_answer { "after" } else { "unseen" };
     // The explanation may refer to the model solution, so show it to a learner who took another way.
@@ -336,7 +351,7 @@ fn explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &Run) ->
     html! {
         <div {class} hidden={!is_passed} data-testid="lesson-after">
             <h3>{ say("\u{2713} Step complete") }</h3>
-            { blocks(&props.lab, lang, &step.after) }
+            { render_blocks(&props.lab, lang, &step.after) }
             <div class="model-solution" hidden={!differs}>
                 <h3>{ say("Model solution") }</h3>
                 <pre translate="no">{ differs.then(|| step.solution.join("\n")) }</pre>
@@ -345,22 +360,27 @@ fn explanation(props: &Props, lang: &AttrValue, step: &LessonStep, run: &Run) ->
     }
 }
 
-fn step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
-    let is_copy = props.learning.copy.is_some();
+fn render_step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
+    let is_copy = props.learning.demo_run.is_some();
     let action = |text: AttrValue,
                   title: AttrValue,
                   testid: &'static str,
                   disabled: bool,
-                  act: fn(&Rc<Lab>)| {
+                  act: fn(&Rc<Controller>)| {
         html! {
-            <button key={testid} {title} {disabled} data-testid={testid} onclick={does(&props.lab, act)}>{ text }</button>
+            <button key={testid} {title} {disabled} data-testid={testid} onclick={click_callback(&props.lab, act)}>{ text }</button>
         }
     };
-    let reset = reset_step(&props.lab, say("Reset step"));
+    let reset = render_reset_button(&props.lab, say("Reset step"));
     if run.phase == Phase::Passed && !is_copy {
         let class = if run.is_explained { "primary wide" } else { "wide" };
-        let next =
-            button(&props.lab, next_label(lesson, run), class, "lesson-next", Lab::lesson_next);
+        let next = render_button(
+            &props.lab,
+            next_label(lesson, run),
+            class,
+            "lesson-next",
+            Controller::go_to_next_step,
+        );
         return [next, reset].into_iter().collect();
     }
     if !props.learning.allows_help() {
@@ -374,14 +394,14 @@ fn step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) ->
             say("Show the next hint"),
             "lesson-hint",
             hints == 0 || run.phase != Phase::Open,
-            Lab::lesson_hint,
+            Controller::show_lesson_hint,
         ),
         action(
             say("Show me"),
             say("Watch the solution on a copy of the cluster"),
             "lesson-show",
             is_busy,
-            Lab::lesson_show,
+            Controller::start_solution_demo,
         ),
         reset,
         action(
@@ -389,7 +409,7 @@ fn step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) ->
             say("Run the solution and go to the next step"),
             "lesson-skip",
             is_busy,
-            Lab::lesson_skip,
+            Controller::skip_step,
         ),
     ]
     .into_iter()
@@ -397,13 +417,13 @@ fn step_actions(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) ->
 }
 
 /// Never disabled, because it is the way out of every state.
-pub(super) fn reset_step(lab: &LabHandle, label: AttrValue) -> Html {
+pub(super) fn render_reset_button(lab: &ControllerHandle, label: AttrValue) -> Html {
     html! {
         <button
             key="lesson-reset-step"
             title={say("Start this step again on a fresh cluster")}
             data-testid="lesson-reset-step"
-            onclick={does(lab, Lab::lesson_reset_step)}
+            onclick={click_callback(lab, Controller::reset_step)}
         >
             { label }
         </button>
@@ -411,10 +431,10 @@ pub(super) fn reset_step(lab: &LabHandle, label: AttrValue) -> Html {
 }
 
 pub(super) fn next_label(lesson: &Lesson, run: &Run) -> AttrValue {
-    say(if run.at + 1 < lesson.steps.len() { "Next step" } else { "Next: quiz" })
+    say(if run.step_index + 1 < lesson.steps.len() { "Next step" } else { "Next: quiz" })
 }
 
-pub(super) fn print() {
+pub(super) fn print_page() {
     if let Some(window) = web_sys::window() {
         // The browser reports printing problems itself.
         let _ = window.print();

@@ -1,36 +1,37 @@
 //! The end of a lesson: its quiz, then a card that marks the finish and leads to the next lesson.
 
-use super::goals::{button, does};
+use super::goals::{click_callback, render_button};
 use super::lesson::Props;
-use super::prose::blocks;
-use super::question::Asked;
-use crate::lab::Lab;
+use super::prose::render_blocks;
+use super::question::QuestionView;
+use crate::controller::Controller;
 use crate::language::{self, fill, say};
-use crate::lesson::{Done, Index, text_in};
+use crate::lesson::{IndexState, StepOutcome, localised_card_text};
 use crate::state::{Dialog, Event};
 use draw::library::{Contents, option_order};
 use frame::{Lesson, Question};
 use yew::prelude::*;
 
-pub(super) fn content(props: &Props, lesson: &Lesson) -> Html {
+pub(super) fn render_content(props: &Props, lesson: &Lesson) -> Html {
     let lang = &AttrValue::from(lesson.language.clone());
     let learning = &props.learning;
     let question = |(at, question): (usize, &Question)| {
         let lab = props.lab.clone();
-        let asked = Asked {
+        let question_view = QuestionView {
             question,
             title: fill("Question {0} of {1}", &[&(at + 1), &lesson.quiz.len()]).into(),
             order: option_order(question, &lesson.id, "quiz", at),
             chosen: learning.answers.get(at).copied().flatten(),
-            choose: Callback::from(move |option| lab.0.lesson_answer(at, option)),
+            choose: Callback::from(move |option| lab.0.record_quiz_answer(at, option)),
             testid: "quiz",
         };
-        html! { <div key={at} class="predict">{ asked.html(&props.lab, lang) }</div> }
+        html! { <div key={at} class="predict">{ question_view.render(&props.lab, lang) }</div> }
     };
     let pairs = lesson.quiz.iter().zip(&learning.answers);
-    let right = pairs.filter(|(question, answer)| Some(question.right) == **answer).count();
-    let outcomes = lesson.steps.iter().map(|step| learning.step_done(&step.id));
-    let unaided = outcomes.filter(|outcome| *outcome == Some(Done::Alone)).count();
+    let right =
+        pairs.filter(|(question, answer)| Some(question.correct_option) == **answer).count();
+    let outcomes = lesson.steps.iter().map(|step| learning.step_outcome(&step.id));
+    let unaided = outcomes.filter(|outcome| *outcome == Some(StepOutcome::Unaided)).count();
     html! {
         <>
             <h2 tabindex="-1" data-testid="lesson-title">{ say("Check your understanding") }</h2>
@@ -43,38 +44,48 @@ pub(super) fn content(props: &Props, lesson: &Lesson) -> Html {
                     <p role="status" data-testid="quiz-result">{ fill("{0} of {1} right", &[&right, &lesson.quiz.len()]) }</p>
                     <p>{ fill("{0} of {1} steps unaided", &[&unaided, &lesson.steps.len()]) }</p>
                 </div>
-                <div class="debrief" data-testid="lesson-debrief">{ blocks(&props.lab, lang, &lesson.debrief) }</div>
+                <div class="debrief" data-testid="lesson-debrief">{ render_blocks(&props.lab, lang, &lesson.debrief) }</div>
             </section>
         </>
     }
 }
 
 /// The button to the next lesson, or to the library if there is none.
-pub(super) fn actions(props: &Props, lesson: &Lesson) -> Html {
+pub(super) fn render_actions(props: &Props, lesson: &Lesson) -> Html {
     let learning = &props.learning;
     let class = if learning.is_quiz_answered() { "primary wide" } else { "wide" };
     if learning.assigned_item().is_some() {
-        let show = |lab: &std::rc::Rc<Lab>| lab.dispatch(Event::Open(Dialog::Assignment));
-        return button(&props.lab, say("Back to the assignment"), class, "lesson-following", show);
+        let show = |lab: &std::rc::Rc<Controller>| lab.dispatch(Event::Open(Dialog::Assignment));
+        return render_button(
+            &props.lab,
+            say("Back to the assignment"),
+            class,
+            "lesson-following",
+            show,
+        );
     }
     let no_contents = Contents::default();
     let contents = props.library.contents().unwrap_or(&no_contents);
     let following = match &learning.index {
-        Index::Read(index) => contents.following(index, &lesson.id, learning.path.as_deref()),
+        IndexState::Loaded(index) => {
+            contents.next_lesson(index, &lesson.id, learning.path.as_deref())
+        }
         _ => None,
     };
     let Some(card) = following else {
-        return button(
+        return render_button(
             &props.lab,
             say("All lessons"),
             class,
             "lesson-following",
-            Lab::lesson_to_library,
+            Controller::exit_to_library,
         );
     };
-    let title = text_in(card, &language::code()).map(|text| text.title.clone()).unwrap_or_default();
+    let title = localised_card_text(card, &language::current_code())
+        .map(|text| text.title.clone())
+        .unwrap_or_default();
     let id = card.id.clone();
-    let onclick = does(&props.lab, move |lab| lab.lesson_begin(id.clone()));
+    let onclick = click_callback(&props.lab, move |lab| lab.begin_lesson(id.clone()));
     html! {
         <button key="lesson-following" {class} data-testid="lesson-following" {onclick}>
             { fill("Next lesson: {0}", &[&title]) }

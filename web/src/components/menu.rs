@@ -3,7 +3,12 @@
 use yew::prelude::*;
 
 /// The items stay in the document while the menu is closed.
-pub(crate) fn menu(testid: &'static str, text: AttrValue, title: AttrValue, items: Html) -> Html {
+pub(crate) fn render_menu(
+    testid: &'static str,
+    text: AttrValue,
+    title: AttrValue,
+    items: Html,
+) -> Html {
     html! {
         <details class="menu">
             <summary {title} data-testid={testid}>{ text }</summary>

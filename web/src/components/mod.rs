@@ -3,15 +3,17 @@
 //! To work around yew#4092, every conditional child is wrapped in an element, lists are keyed, and
 //! no component renders zero nodes.
 
+mod action_bar;
 pub(crate) mod app;
 mod attached;
+mod auto_scroll;
 mod banner;
 mod block;
-mod cheats;
+mod cheat_sheet;
+mod cluster_diagram;
 mod comparison;
 mod completions;
 mod console;
-mod door;
 mod drill;
 mod editor;
 mod events;
@@ -23,7 +25,6 @@ mod header;
 mod headline;
 mod help;
 mod history;
-mod honest;
 mod icons;
 mod incident;
 mod input;
@@ -32,29 +33,28 @@ mod key_panel;
 mod key_row;
 mod kubernetes;
 mod kubernetes_headline;
-pub(crate) mod later;
+pub(crate) mod lazy;
 mod lesson;
 mod lesson_end;
 mod library;
 mod machines;
-mod matrix;
+mod main_pane;
 mod menu;
 pub(crate) mod metrics;
 mod modal;
 mod nav;
-mod offer;
 mod offline;
-mod onward;
-mod picture;
 mod present_bar;
 mod prose;
 mod question;
+mod raft_log;
 mod registry;
+mod release_offer;
 mod resume;
 mod reveal;
+mod scene_intro;
 mod seek_progress;
 mod sequence;
-mod setting;
 mod setup;
 mod shapes;
 mod share;
@@ -62,19 +62,19 @@ mod size;
 mod snapshot;
 mod snapshot_input;
 mod splitter;
-mod stage;
+mod start_dialog;
+mod step_bar;
 mod tabs;
-mod tail;
 mod teaching;
+mod time_controls;
 mod timeline;
 mod title;
-mod transport;
 mod upload;
-mod verbs;
 mod welcome;
+mod what_is_real;
 
-use crate::lab::Lab;
-use crate::language::present;
+use crate::controller::Controller;
+use crate::language::current_language;
 use crate::state::Event;
 use draw::Language;
 use frame::Action;
@@ -84,31 +84,31 @@ use yew::{Callback, Html, html};
 /// The session as a prop. Handles are equal if session and language match, so a component that
 /// holds one re-renders when the language changes.
 #[derive(Clone)]
-pub(crate) struct LabHandle(pub Rc<Lab>, Language);
+pub(crate) struct ControllerHandle(pub Rc<Controller>, Language);
 
-impl PartialEq for LabHandle {
+impl PartialEq for ControllerHandle {
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0) && self.1 == other.1
     }
 }
 
-impl LabHandle {
+impl ControllerHandle {
     /// A handle with the current language.
-    pub(crate) fn new(lab: &Rc<Lab>) -> LabHandle {
-        LabHandle(Rc::clone(lab), present())
+    pub(crate) fn new(lab: &Rc<Controller>) -> ControllerHandle {
+        ControllerHandle(Rc::clone(lab), current_language())
     }
 
     /// A callback that changes the page's state.
-    pub(crate) fn on<E>(&self, event: Event) -> Callback<E> {
+    pub(crate) fn event_callback<E>(&self, event: Event) -> Callback<E> {
         let lab = Rc::clone(&self.0);
         Callback::from(move |_| lab.dispatch(event.clone()))
     }
 
     /// A callback that acts on the cluster and echoes the command.
-    pub(crate) fn acts<E>(&self, action: Action) -> Callback<E> {
+    pub(crate) fn action_callback<E>(&self, action: Action) -> Callback<E> {
         let lab = Rc::clone(&self.0);
         Callback::from(move |_| {
-            lab.press(action.clone());
+            lab.submit_button_action(action.clone());
         })
     }
 }
@@ -138,7 +138,7 @@ impl<T> std::ops::Deref for ByIdentity<T> {
 }
 
 /// Renders a command line without line breaks at the hyphens of flags, since users retype it.
-pub(crate) fn words(line: &str) -> Html {
+pub(crate) fn render_command_line(line: &str) -> Html {
     if !line.contains('-') || line.contains('\n') {
         return html! { line.to_owned() };
     }

@@ -1,6 +1,6 @@
 //! A dialog over the page, with the browser's own focus trap and Escape.
 
-use super::LabHandle;
+use super::ControllerHandle;
 use crate::language::say;
 use crate::state::{Dialog, Event};
 use web_sys::HtmlDialogElement;
@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) open: bool,
     pub(crate) title: AttrValue,
     pub(crate) children: Children,
@@ -37,11 +37,11 @@ pub(crate) fn Modal(props: &Props) -> Html {
             aria-label={props.title.clone()}
             // `close` fires late, when another dialog may be open, so listen only while this one
             // is.
-            onclose={props.open.then(|| props.lab.on(close.clone()))}
+            onclose={props.open.then(|| props.lab.event_callback(close.clone()))}
         >
             <div class="title-row">
                 <h2>{ &props.title }</h2>
-                <button class="quiet" onclick={props.lab.on(close)}>{ say("Close") }</button>
+                <button class="quiet" onclick={props.lab.event_callback(close)}>{ say("Close") }</button>
             </div>
             <div class="dialog-body">{ props.children.clone() }</div>
         </dialog>

@@ -1,11 +1,11 @@
 //! The main navigation in the header.
 
-use super::LabHandle;
-use super::goals::does;
-use crate::lab::Lab;
+use super::ControllerHandle;
+use super::goals::click_callback;
+use crate::controller::Controller;
 use crate::language::say;
 use crate::state::{Dialog, Event, State};
-use draw::library::{Category, TEACHER};
+use draw::library::{Category, TEACHER_AUDIENCE};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -20,9 +20,9 @@ pub(crate) enum Section {
 }
 
 impl Section {
-    pub(crate) fn of(state: &State) -> Section {
+    pub(crate) fn from_state(state: &State) -> Section {
         let category = match (state.drill.open, state.learning.open) {
-            _ if state.library.shows(Some(TEACHER)) => return Section::Teach,
+            _ if state.library.shows_lessons_for(Some(TEACHER_AUDIENCE)) => return Section::Teach,
             _ if state.library.open => state.library.category,
             (true, _) => Category::Drills,
             (false, true) => state.learning.category(),
@@ -36,35 +36,38 @@ impl Section {
     }
 }
 
-pub(super) fn nav(lab: &LabHandle, current: Section) -> Html {
-    let entry = |section: Section, text: AttrValue, testid: &'static str, go: fn(&Rc<Lab>)| {
+pub(super) fn render_nav(lab: &ControllerHandle, current: Section) -> Html {
+    let entry = |section: Section,
+                 text: AttrValue,
+                 testid: &'static str,
+                 go: fn(&Rc<Controller>)| {
         let current = (section == current).then_some("page");
-        html! { <button aria-current={current} data-testid={testid} onclick={does(lab, go)}>{ text }</button> }
+        html! { <button aria-current={current} data-testid={testid} onclick={click_callback(lab, go)}>{ text }</button> }
     };
     html! {
         <nav aria-label={say("Main")}>
-            { entry(Section::Playground, say("Playground"), "playground-button", playground) }
-            { entry(Section::Lessons, say("Lessons"), "lessons-button", Lab::lessons_toggle) }
-            { entry(Section::Practice, say("Practice"), "drills-button", Lab::drill_open) }
-            { entry(Section::Incidents, say("Incidents"), "incidents-button", |lab| lab.library_open(Category::Incidents, None)) }
-            { entry(Section::Teach, say("Teach"), "teach-button", teach) }
-            <button title={say("See what fills a real etcd snapshot")} data-testid="snapshot-button" onclick={lab.on(Event::Open(Dialog::Snapshot))}>
+            { entry(Section::Playground, say("Playground"), "playground-button", open_playground) }
+            { entry(Section::Lessons, say("Lessons"), "lessons-button", Controller::toggle_lesson_list) }
+            { entry(Section::Practice, say("Practice"), "drills-button", Controller::open_drill_panel) }
+            { entry(Section::Incidents, say("Incidents"), "incidents-button", |lab| lab.open_library(Category::Incidents, None)) }
+            { entry(Section::Teach, say("Teach"), "teach-button", open_teach_page) }
+            <button title={say("See what fills a real etcd snapshot")} data-testid="snapshot-button" onclick={lab.event_callback(Event::Open(Dialog::Snapshot))}>
                 { say("Snapshots") }
             </button>
         </nav>
     }
 }
 
-fn teach(lab: &Rc<Lab>) {
-    lab.library_open(Category::Lessons, Some(TEACHER));
+fn open_teach_page(lab: &Rc<Controller>) {
+    lab.open_library(Category::Lessons, Some(TEACHER_AUDIENCE));
 }
 
-fn playground(lab: &Rc<Lab>) {
-    lab.library_close();
+fn open_playground(lab: &Rc<Controller>) {
+    lab.close_library();
     if lab.state().drill.open {
-        lab.drill_leave();
+        lab.leave_drill();
     }
     if lab.state().learning.open {
-        lab.lesson_hide();
+        lab.hide_lesson();
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! `offline.js` does the work and publishes its status as an event on the window.
 
-use crate::fetch::{fetch, listen};
+use crate::fetch::{fetch, listen_on_window};
 use crate::language::{fill, say};
 use draw::texts;
 use js_sys::Reflect;
@@ -33,7 +33,7 @@ const EVICTION: &str = texts(
 );
 
 impl Status {
-    fn read(detail: &JsValue) -> Status {
+    fn from_js(detail: &JsValue) -> Status {
         let field = |name: &str| Reflect::get(detail, &name.into()).unwrap_or_default();
         let count = |name| field(name).as_f64().unwrap_or_default() as u64;
         Status {
@@ -47,7 +47,7 @@ impl Status {
     }
 
     /// The value of `data-state`.
-    fn state(&self) -> &'static str {
+    fn state_attribute(&self) -> &'static str {
         match self.problem.as_str() {
             "insecure" | "development" => "unavailable",
             _ if self.is_downloading => "downloading",
@@ -59,7 +59,7 @@ impl Status {
     }
 
     fn text(&self) -> AttrValue {
-        let case = match self.state() {
+        let case = match self.state_attribute() {
             "failed" | "unavailable" => self.problem.as_str(),
             state => state,
         };
@@ -90,7 +90,7 @@ impl Status {
     }
 }
 
-fn megabytes(bytes: u64) -> u64 {
+fn to_megabytes(bytes: u64) -> u64 {
     bytes.div_ceil(1_000_000)
 }
 
@@ -100,7 +100,8 @@ pub(crate) fn Offline(props: &Props) -> Html {
     use_effect_with((), {
         let status = status.setter();
         move |()| {
-            let listener = listen("etcdlab-offline", move |it| status.set(Status::read(&it)));
+            let listener =
+                listen_on_window("etcdlab-offline", move |it| status.set(Status::from_js(&it)));
             move || drop(listener)
         }
     });
@@ -124,17 +125,18 @@ pub(crate) fn Offline(props: &Props) -> Html {
             }
         }
     });
-    let state = status.state();
+    let state = status.state_attribute();
     let (stored, total) = (status.stored_bytes, status.total_bytes);
     let label = match state {
         "failed" => say("Retry"),
         "partial" => {
-            fill("Download everything ({0} MB)", &[&megabytes(total.saturating_sub(stored))]).into()
+            fill("Download everything ({0} MB)", &[&to_megabytes(total.saturating_sub(stored))])
+                .into()
         }
         "downloading" if total > 0 => {
-            fill("{0} of {1} MB", &[&megabytes(stored), &megabytes(total)]).into()
+            fill("{0} of {1} MB", &[&to_megabytes(stored), &to_megabytes(total)]).into()
         }
-        "complete" => fill("{0} MB stored", &[&megabytes(total)]).into(),
+        "complete" => fill("{0} MB stored", &[&to_megabytes(total)]).into(),
         _ => say("Download everything"),
     };
     // The button is never disabled or removed while in use, because it would lose the focus.

@@ -1,14 +1,14 @@
 //! The bar at the bottom of presentation mode: the current step and the keys.
 
-use super::LabHandle;
-use super::lesson::place;
+use super::ControllerHandle;
+use super::lesson::format_step_position;
 use super::teaching::presenter_button;
 use crate::language::say;
 use crate::state::State;
 use yew::prelude::*;
 
-pub(super) fn present_bar(lab: &LabHandle, state: &State) -> Html {
-    if !state.presents {
+pub(super) fn render_present_bar(lab: &ControllerHandle, state: &State) -> Html {
+    if !state.is_presenting {
         return html! { <div class="present-bar" hidden=true></div> };
     }
     let learning = &state.learning;
@@ -16,7 +16,7 @@ pub(super) fn present_bar(lab: &LabHandle, state: &State) -> Html {
     let position = lesson.map(|lesson| {
         html! {
             <>
-                <b>{ place(lesson, learning.view().at) }</b>
+                <b>{ format_step_position(lesson, learning.run_to_render().step_index) }</b>
                 <span lang={lesson.language.clone()}>{ &lesson.title }</span>
             </>
         }

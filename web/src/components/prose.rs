@@ -1,6 +1,6 @@
 //! Renders lesson text: paragraphs, lists, tables, images, and commands that can be copied or run.
 
-use super::{LabHandle, words as whole_words};
+use super::{ControllerHandle, render_command_line as whole_words};
 use crate::language::say;
 use frame::{Alignment, Block, Inline};
 use js_sys::{Function, Reflect};
@@ -9,44 +9,51 @@ use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 /// Blocks one below the other, in the language `lang`.
-pub(crate) fn blocks(lab: &LabHandle, lang: &AttrValue, blocks: &[Block]) -> Html {
-    let blocks = blocks.iter().enumerate().map(|(at, b)| block(lab, lang, at, b));
+pub(crate) fn render_blocks(lab: &ControllerHandle, lang: &AttrValue, blocks: &[Block]) -> Html {
+    let blocks = blocks.iter().enumerate().map(|(at, b)| render_block(lab, lang, at, b));
     html! { <div class="prose">{ for blocks }</div> }
 }
 
-fn block(lab: &LabHandle, lang: &AttrValue, at: usize, block: &Block) -> Html {
+fn render_block(lab: &ControllerHandle, lang: &AttrValue, at: usize, block: &Block) -> Html {
     match block {
-        Block::Paragraph(words) => html! { <p key={at}>{ inlines(lang, words) }</p> },
+        Block::Paragraph(words) => html! { <p key={at}>{ render_inlines(lang, words) }</p> },
         Block::List { is_ordered, items } => {
             let items = items.iter().enumerate();
-            let items = items.map(|(at, item)| html! { <li key={at}>{ inlines(lang, item) }</li> });
+            let items =
+                items.map(|(at, item)| html! { <li key={at}>{ render_inlines(lang, item) }</li> });
             match is_ordered {
                 true => html! { <ol key={at}>{ for items }</ol> },
                 false => html! { <ul key={at} class="dots">{ for items }</ul> },
             }
         }
-        Block::Command(lines) => command(lab, at, lines),
+        Block::Command(lines) => render_command(lab, at, lines),
         Block::Verbatim(text) => html! { <pre key={at} tabindex="0" translate="no">{ text }</pre> },
         // It may directly follow the step's title, which has level 2.
         Block::Heading(words) => {
-            html! { <h4 key={at} aria-level="3">{ inlines(lang, words) }</h4> }
+            html! { <h4 key={at} aria-level="3">{ render_inlines(lang, words) }</h4> }
         }
         Block::NestedList { start, items } => {
-            let items = items.iter().map(|item| html! { <li>{ blocks(lab, lang, item) }</li> });
+            let items =
+                items.iter().map(|item| html! { <li>{ render_blocks(lab, lang, item) }</li> });
             match start {
                 Some(start) => html! { <ol key={at} start={start.to_string()}>{ for items }</ol> },
                 None => html! { <ul key={at} class="dots">{ for items }</ul> },
             }
         }
         Block::Quote(inner) => {
-            html! { <blockquote key={at}>{ blocks(lab, lang, inner) }</blockquote> }
+            html! { <blockquote key={at}>{ render_blocks(lab, lang, inner) }</blockquote> }
         }
-        Block::Table { alignments, rows } => table(lang, at, alignments, rows),
+        Block::Table { alignments, rows } => render_table(lang, at, alignments, rows),
         Block::Rule => html! { <hr key={at} /> },
     }
 }
 
-fn table(lang: &AttrValue, at: usize, alignments: &[Alignment], rows: &[Vec<Vec<Inline>>]) -> Html {
+fn render_table(
+    lang: &AttrValue,
+    at: usize,
+    alignments: &[Alignment],
+    rows: &[Vec<Vec<Inline>>],
+) -> Html {
     let row = |tag: &'static str, cells: &Vec<Vec<Inline>>| {
         let cell = |(cell, alignment): (&Vec<Inline>, &Alignment)| {
             let class = match alignment {
@@ -54,7 +61,7 @@ fn table(lang: &AttrValue, at: usize, alignments: &[Alignment], rows: &[Vec<Vec<
                 Alignment::Center => "center",
                 Alignment::Right => "right",
             };
-            html! { <@{tag} {class}>{ inlines(lang, cell) }</@> }
+            html! { <@{tag} {class}>{ render_inlines(lang, cell) }</@> }
         };
         html! { <tr>{ for cells.iter().zip(alignments).map(cell) }</tr> }
     };
@@ -69,16 +76,16 @@ fn table(lang: &AttrValue, at: usize, alignments: &[Alignment], rows: &[Vec<Vec<
 }
 
 /// A box with lines that can be run or copied.
-fn command(lab: &LabHandle, at: usize, lines: &[String]) -> Html {
+fn render_command(lab: &ControllerHandle, at: usize, lines: &[String]) -> Html {
     let text = lines.join("\n");
     let run = {
         let (lab, lines) = (Rc::clone(&lab.0), lines.to_vec());
-        Callback::from(move |_: MouseEvent| lab.lesson_run(&lines))
+        Callback::from(move |_: MouseEvent| lab.run_lesson_lines(&lines))
     };
     let copy = {
         let text = text.clone();
         Callback::from(move |_: MouseEvent| {
-            let _ = copy(&text);
+            let _ = copy_to_clipboard(&text);
         })
     };
     html! {
@@ -94,23 +101,23 @@ fn command(lab: &LabHandle, at: usize, lines: &[String]) -> Html {
 }
 
 /// An insecure context has no clipboard API; the text can still be selected.
-fn copy(text: &str) -> Option<()> {
+fn copy_to_clipboard(text: &str) -> Option<()> {
     let navigator = web_sys::window()?.navigator();
     let clipboard = Reflect::get(&navigator, &"clipboard".into()).ok()?;
     let write: Function = Reflect::get(&clipboard, &"writeText".into()).ok()?.dyn_into().ok()?;
     write.call1(&clipboard, &text.into()).ok().map(drop)
 }
 
-pub(crate) fn inlines(lang: &AttrValue, words: &[Inline]) -> Html {
+pub(crate) fn render_inlines(lang: &AttrValue, words: &[Inline]) -> Html {
     let inline = |(at, inline): (usize, &Inline)| match inline {
         Inline::Text(text) => html! { <span key={at}>{ text }</span> },
         Inline::Code(text) => html! { <code key={at} translate="no">{ whole_words(text) }</code> },
         Inline::Strong(text) => html! { <b key={at}>{ text }</b> },
-        Inline::StrongMarkup(text) => html! { <b key={at}>{ inlines(lang, text) }</b> },
-        Inline::Emphasis(text) => html! { <em key={at}>{ inlines(lang, text) }</em> },
-        Inline::Strikethrough(text) => html! { <s key={at}>{ inlines(lang, text) }</s> },
+        Inline::StrongMarkup(text) => html! { <b key={at}>{ render_inlines(lang, text) }</b> },
+        Inline::Emphasis(text) => html! { <em key={at}>{ render_inlines(lang, text) }</em> },
+        Inline::Strikethrough(text) => html! { <s key={at}>{ render_inlines(lang, text) }</s> },
         Inline::Link { url, text } => html! {
-            <a key={at} href={url.clone()} target="_blank" rel="noopener noreferrer">{ inlines(lang, text) }</a>
+            <a key={at} href={url.clone()} target="_blank" rel="noopener noreferrer">{ render_inlines(lang, text) }</a>
         },
         Inline::Image { file, alt } => {
             html! { <img key={at} src={file.clone()} alt={alt.clone()} /> }

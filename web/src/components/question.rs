@@ -1,12 +1,12 @@
 //! A multiple-choice question: a step's prediction, or one question of the quiz.
 
-use super::LabHandle;
-use super::prose::{blocks, inlines};
+use super::ControllerHandle;
+use super::prose::{render_blocks, render_inlines};
 use crate::language::say;
 use frame::Question;
 use yew::prelude::*;
 
-pub(super) struct Asked<'a> {
+pub(super) struct QuestionView<'a> {
     pub(super) question: &'a Question,
     pub(super) title: AttrValue,
     /// The indices of the options, in display order.
@@ -18,29 +18,31 @@ pub(super) struct Asked<'a> {
     pub(super) testid: &'static str,
 }
 
-impl Asked<'_> {
+impl QuestionView<'_> {
     /// Renders the question and, once it is answered, the correct option and the reason.
-    pub(super) fn html(&self, lab: &LabHandle, lang: &AttrValue) -> Html {
-        let Asked { question, title, chosen, testid, .. } = self;
+    pub(super) fn render(&self, lab: &ControllerHandle, lang: &AttrValue) -> Html {
+        let QuestionView { question, title, chosen, testid, .. } = self;
         html! {
             <>
                 <h3>{ title }</h3>
-                { blocks(lab, lang, &question.text) }
+                { render_blocks(lab, lang, &question.text) }
                 <ul class="options" aria-label={title}>
-                    { for self.order.iter().map(|at| self.option(*at, lang)) }
+                    { for self.order.iter().map(|at| self.render_option(*at, lang)) }
                 </ul>
                 <div class="why" role="status" tabindex="-1" data-testid={format!("{testid}-why")} hidden={chosen.is_none()}>
-                    { if chosen.is_some() { blocks(lab, lang, &question.why) } else { Html::default() } }
+                    { if chosen.is_some() { render_blocks(lab, lang, &question.explanation) } else { Html::default() } }
                 </div>
             </>
         }
     }
 
-    fn option(&self, at: usize, lang: &AttrValue) -> Html {
+    fn render_option(&self, at: usize, lang: &AttrValue) -> Html {
         let number = at as u8;
         let (class, sign, verdict) = match self.chosen {
             None => ("", "", AttrValue::default()),
-            Some(_) if number == self.question.right => ("right", "\u{2713}", say("Correct:")),
+            Some(_) if number == self.question.correct_option => {
+                ("right", "\u{2713}", say("Correct:"))
+            }
             Some(chosen) if chosen == number => {
                 ("wrong", "\u{2715}", say("Your answer, incorrect:"))
             }
@@ -57,7 +59,7 @@ impl Asked<'_> {
                 >
                     <span class="sign" aria-hidden="true">{ sign }</span>
                     <span class="unseen">{ verdict }{ " " }</span>
-                    { inlines(lang, &self.question.options[at]) }
+                    { render_inlines(lang, &self.question.options[at]) }
                 </button>
             </li>
         }

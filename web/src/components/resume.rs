@@ -1,14 +1,14 @@
 //! A chip in the header that offers to resume the last session.
 
-use super::LabHandle;
-use super::goals::does;
-use super::icons::{Icon, icon_button};
-use crate::lab::Lab;
+use super::ControllerHandle;
+use super::goals::click_callback;
+use super::icons::{Icon, render_icon_button};
+use crate::controller::Controller;
 use crate::language::{fill, say};
 use crate::share::save::Summary;
 use yew::prelude::*;
 
-pub(super) fn resume_chip(lab: &LabHandle, offer: Option<&Summary>) -> Html {
+pub(super) fn render_resume_chip(lab: &ControllerHandle, offer: Option<&Summary>) -> Html {
     let Some(Summary { key, last_command, .. }) = offer.cloned() else {
         return html! { <span hidden=true></span> };
     };
@@ -17,12 +17,12 @@ pub(super) fn resume_chip(lab: &LabHandle, offer: Option<&Summary>) -> Html {
             <button
                 title={fill("Its last command was: {0}", &[&last_command])}
                 data-testid="resume"
-                onclick={does(lab, move |lab| lab.resume(&key))}
+                onclick={click_callback(lab, move |lab| lab.resume_stored_session(&key))}
             >
                 <span class="long">{ say("Resume last session") }</span>
                 <span class="short">{ say("Resume") }</span>
             </button>
-            { icon_button(Icon::Close, say("Keep this new session"), "resume-close", does(lab, Lab::withdraw_resume_offer)) }
+            { render_icon_button(Icon::Close, say("Keep this new session"), "resume-close", click_callback(lab, Controller::withdraw_resume_offer)) }
         </span>
     }
 }

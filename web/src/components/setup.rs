@@ -1,6 +1,6 @@
 //! The progress of a lesson's or a drill's set-up, and the commands that wait for it.
 
-use super::LabHandle;
+use super::ControllerHandle;
 use crate::language::{fill, say};
 use crate::setup::SetupProgress;
 use crate::state::State;
@@ -10,7 +10,7 @@ use yew::prelude::*;
 const QUEUED_SHOWN: usize = 3;
 
 /// The progress bar with its label. It is hidden while nothing is being set up.
-pub(super) fn progress_bar(progress: Option<SetupProgress>) -> Html {
+pub(super) fn render_progress_bar(progress: Option<SetupProgress>) -> Html {
     let SetupProgress { stage, stages, done, total } = progress.unwrap_or_default();
     let text = match stages {
         0 | 1 => fill("Setting up the cluster\u{2026}", &[]),
@@ -26,15 +26,15 @@ pub(super) fn progress_bar(progress: Option<SetupProgress>) -> Html {
 }
 
 /// The notice that floats over the terminal while input has to wait.
-pub(super) fn terminal_notice(lab: &LabHandle, state: &State) -> Html {
+pub(super) fn render_terminal_notice(lab: &ControllerHandle, state: &State) -> Html {
     let (progress, queued) = (state.setup_progress(), lab.0.queued_commands());
-    if progress.is_none() && (queued.is_empty() || state.learning.copy.is_none()) {
+    if progress.is_none() && (queued.is_empty() || state.learning.demo_run.is_none()) {
         return html! { <div class="setup-notice" hidden=true></div> };
     }
     let shown = queued.iter().skip(queued.len().saturating_sub(QUEUED_SHOWN));
     html! {
         <div class="setup-notice" role="status" data-testid="setup">
-            { progress_bar(progress) }
+            { render_progress_bar(progress) }
             <p>{ say(if queued.is_empty() { "You can already type. Your commands run when it is ready." } else { "Waiting to run:" }) }</p>
             <ul translate="no" data-testid="setup-queue">{ for shown.map(|line| html! { <li>{ line }</li> }) }</ul>
         </div>

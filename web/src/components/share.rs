@@ -1,24 +1,24 @@
 //! The Share dialog: links, the session file, the script export and the stored sessions.
 
-use super::LabHandle;
+use super::ControllerHandle;
 use super::block::write_clipboard;
-use super::goals::does;
-use super::header::grouped;
+use super::goals::click_callback;
+use super::header::group_digits;
 use super::modal::Modal;
+use crate::controller::Controller;
 use crate::fetch::when_settled;
 use crate::files::download;
-use crate::lab::Lab;
 use crate::language::{self, fill, say};
-use crate::lesson::Index;
+use crate::lesson::IndexState;
 use crate::share::Source;
-use crate::share::open::explain;
+use crate::share::open::explain_problem;
 use crate::share::save::Summary;
 use crate::state::{Dialog, Event as Change};
 use draw::plural;
-use frame::session::What;
-use session_format::file::{self, Uploads};
+use frame::session::SessionInput;
+use session_format::file::{self, UploadPolicy};
 use session_format::link::SAFE_LENGTH;
-use session_format::{Limit, Problem, script};
+use session_format::{DecodeProblem, Limit, script};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
 use web_sys::HtmlInputElement;
@@ -26,7 +26,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) open: bool,
 }
 
@@ -45,7 +45,7 @@ pub(crate) fn Share(props: &Props) -> Html {
 }
 
 /// The session as it was when the dialog opened. Time may run on behind it.
-struct Snapshot {
+struct ShareSnapshot {
     link: String,
     time_us: frame::Micros,
     /// The names of the uploaded files in the link, and whether any branch has one.
@@ -54,20 +54,20 @@ struct Snapshot {
     earlier: Vec<Summary>,
 }
 
-impl Snapshot {
-    fn of(lab: &Lab) -> Snapshot {
-        let past = lab.session_until_now().past();
-        let name = |what: &What| match what {
-            What::Upload { name, .. } => Some(name.clone()),
+impl ShareSnapshot {
+    fn capture(lab: &Controller) -> ShareSnapshot {
+        let past = lab.session_until_now().log_until_moment();
+        let name = |session_input: &SessionInput| match session_input {
+            SessionInput::Upload { name, .. } => Some(name.clone()),
             _ => None,
         };
         let names: Vec<String> = past.inputs.iter().filter_map(|it| name(&it.what)).collect();
         let branches = Rc::clone(&lab.state().branches);
         let mut inputs = branches.all.iter().flat_map(|branch| &branch.log.inputs);
-        Snapshot {
+        ShareSnapshot {
             link: lab.link_to_moment(),
             time_us: past.end_us,
-            linked_uploads: draw::words::clip(&names.join(", "), 80),
+            linked_uploads: draw::wording::ellipsise(&names.join(", "), 80),
             has_uploads: inputs.any(|input| name(&input.what).is_some()),
             earlier: lab.earlier_sessions(),
         }
@@ -77,16 +77,16 @@ impl Snapshot {
 #[component]
 fn Sections(props: &Props) -> Html {
     let lab = &props.lab;
-    let snapshot = use_memo((), |()| Snapshot::of(&lab.0));
+    let snapshot = use_memo((), |()| ShareSnapshot::capture(&lab.0));
     let includes_uploads = use_node_ref();
     let length = snapshot.link.len();
-    let time = draw::words::time(snapshot.time_us).replace(' ', "\u{a0}");
+    let time = draw::wording::format_time(snapshot.time_us).replace(' ', "\u{a0}");
     let is_long = length > SAFE_LENGTH;
     let download_file = {
         let checkbox = includes_uploads.clone();
-        does(lab, move |lab| {
+        click_callback(lab, move |lab| {
             let includes = checkbox.cast::<HtmlInputElement>().is_some_and(|it| it.checked());
-            let uploads = if includes { Uploads::Include } else { Uploads::Omit };
+            let uploads = if includes { UploadPolicy::Include } else { UploadPolicy::Omit };
             download(
                 "etcd-lab-session.txt",
                 file::encode(&lab.whole_session(), uploads).text.as_bytes(),
@@ -100,10 +100,10 @@ fn Sections(props: &Props) -> Html {
     let warnings = [
         is_long.then(|| {
             let text = "Chat and mail programs may cut a link of more than {0} characters. Send the session file instead.";
-            fill(draw::texts(text), &[&grouped(SAFE_LENGTH as u64)])
+            fill(draw::texts(text), &[&group_digits(SAFE_LENGTH as u64)])
         }),
         (snapshot.time_us > session_format::TIME_MAX_US)
-            .then(|| explain(Problem::TooLarge(Limit::Time), false)),
+            .then(|| explain_problem(DecodeProblem::TooLarge(Limit::Time), false)),
         (!snapshot.linked_uploads.is_empty()).then(|| {
             fill("The link does not include the files that you uploaded ({0}).", &[&snapshot.linked_uploads])
         }),
@@ -114,7 +114,7 @@ fn Sections(props: &Props) -> Html {
                 <div class="title-row">
                     <h3>{ say("Link to this moment") }</h3>
                     <span class={classes!("chip", is_long.then_some("warn"))} data-testid="share-length">
-                        { fill("{0} characters", &[&grouped(length as u64)]) }
+                        { fill("{0} characters", &[&group_digits(length as u64)]) }
                     </span>
                 </div>
                 <p class="hint">
@@ -128,7 +128,7 @@ fn Sections(props: &Props) -> Html {
             <section>
                 <h3>{ say("Link to the start") }</h3>
                 <p class="hint">{ say("Starts the same cluster, scene or lesson step without your commands.") }</p>
-                <LinkField lab={lab.clone()} label={say("Link to the start")} link={lab.0.link()} testid="share-plain" is_primary=false />
+                <LinkField lab={lab.clone()} label={say("Link to the start")} link={lab.0.session_url()} testid="share-plain" is_primary=false />
             </section>
             <section>
                 <h3>{ say("Files") }</h3>
@@ -145,13 +145,13 @@ fn Sections(props: &Props) -> Html {
                         { say("Open session file") }
                         <input type="file" data-testid="session-load" onchange={open_file} />
                     </label>
-                    <button data-testid="script-save" onclick={does(lab, export_script)}>{ say("Export as script") }</button>
+                    <button data-testid="script-save" onclick={click_callback(lab, export_script)}>{ say("Export as script") }</button>
                 </div>
             </section>
             <section hidden={snapshot.earlier.is_empty()}>
                 <h3>{ say("Other sessions in this browser") }</h3>
                 <ul class="share-sessions" data-testid="stored-sessions">
-                    { for snapshot.earlier.iter().map(|summary| earlier_session(lab, summary)) }
+                    { for snapshot.earlier.iter().map(|summary| render_earlier_session(lab, summary)) }
                 </ul>
             </section>
         </>
@@ -160,7 +160,7 @@ fn Sections(props: &Props) -> Html {
 
 #[derive(Properties, PartialEq)]
 pub(super) struct LinkProps {
-    pub(super) lab: LabHandle,
+    pub(super) lab: ControllerHandle,
     pub(super) label: AttrValue,
     pub(super) link: AttrValue,
     pub(super) testid: &'static str,
@@ -202,7 +202,7 @@ pub(super) fn LinkField(props: &LinkProps) -> Html {
     }
 }
 
-fn earlier_session(lab: &LabHandle, summary: &Summary) -> Html {
+fn render_earlier_session(lab: &ControllerHandle, summary: &Summary) -> Html {
     let params = crate::params::parse(&summary.query);
     let subject = match (&params.lesson, &params.drill, &params.scene) {
         (Some(link), ..) => fill("Lesson {0}", &[&link.lesson]),
@@ -216,7 +216,7 @@ fn earlier_session(lab: &LabHandle, summary: &Summary) -> Html {
         let _ = js_sys::Reflect::set(&format, &name.into(), &style.into());
     }
     let saved = js_sys::Date::new(&JsValue::from(summary.saved_ms as f64));
-    let saved = String::from(saved.to_locale_string(&language::code(), &format));
+    let saved = String::from(saved.to_locale_string(&language::current_code(), &format));
     let key = summary.key.clone();
     html! {
         <li key={summary.key.clone()}>
@@ -225,26 +225,29 @@ fn earlier_session(lab: &LabHandle, summary: &Summary) -> Html {
                 <span class="hint">{ format!(" \u{b7} {} \u{b7} {}", fill(commands, &[&summary.commands]), saved.replace(' ', "\u{a0}")) }</span>
             </span>
             <code translate="no">{ &summary.last_command }</code>
-            <button data-testid="stored-resume" onclick={does(lab, move |lab| lab.resume(&key))}>{ say("Resume") }</button>
+            <button data-testid="stored-resume" onclick={click_callback(lab, move |lab| lab.resume_stored_session(&key))}>{ say("Resume") }</button>
         </li>
     }
 }
 
-fn export_script(lab: &Rc<Lab>) {
-    let log = lab.session_until_now().past();
+fn export_script(lab: &Rc<Controller>) {
+    let log = lab.session_until_now().log_until_moment();
     let scenes = match &lab.state().learning.index {
-        Index::Read(index) => index.scenes.clone(),
+        IndexState::Loaded(index) => index.scenes.clone(),
         _ => Vec::new(),
     };
     download(script::FILE_NAME, script::export(&log, &scenes).as_bytes());
 }
 
-fn open_file(lab: &Rc<Lab>, event: &Event) {
+fn open_file(lab: &Rc<Controller>, event: &Event) {
     let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
     let Some(chosen) = input.files().and_then(|files| files.get(0)) else { return };
     lab.dispatch(Change::Open(Dialog::None));
     if chosen.size() > file::BYTES_MAX as f64 {
-        return lab.dispatch(Change::Notice(explain(Problem::TooLarge(Limit::Bytes), true)));
+        return lab.dispatch(Change::Notice(explain_problem(
+            DecodeProblem::TooLarge(Limit::Bytes),
+            true,
+        )));
     }
     let lab = Rc::clone(lab);
     when_settled(&chosen.text(), move |text| match text {

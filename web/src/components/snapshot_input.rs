@@ -1,7 +1,7 @@
 //! The snapshot explorer's file input. Unlike the explorer, it is in the document from the first
 //! screen on.
 
-use super::LabHandle;
+use super::ControllerHandle;
 use crate::state::{Dialog, Event as Change};
 use std::cell::RefCell;
 use web_sys::{File, HtmlInputElement};
@@ -13,32 +13,32 @@ thread_local! {
 }
 
 /// The file that the explorer is to show.
-pub(super) fn chosen() -> Option<File> {
+pub(super) fn chosen_file() -> Option<File> {
     CHOSEN.with_borrow(Clone::clone)
 }
 
 /// Opens the explorer with this file, or with none.
-pub(super) fn choose(lab: &LabHandle, file: Option<File>) {
+pub(super) fn open_explorer(lab: &ControllerHandle, file: Option<File>) {
     CHOSEN.set(file);
     lab.0.dispatch(Change::Open(Dialog::Snapshot));
 }
 
 /// The `change` handler of a file input.
-pub(super) fn on_chosen(lab: &LabHandle) -> Callback<Event> {
+pub(super) fn file_change_handler(lab: &ControllerHandle) -> Callback<Event> {
     let lab = lab.clone();
     Callback::from(move |event: Event| {
         let input: HtmlInputElement = event.target_unchecked_into();
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
             // Reset the input so that the same file can be chosen again.
             input.set_value("");
-            choose(&lab, Some(file));
+            open_explorer(&lab, Some(file));
         }
     })
 }
 
 /// The input for programs. People use the one in the explorer.
-pub(super) fn snapshot_input(lab: &LabHandle) -> Html {
+pub(super) fn render_snapshot_input(lab: &ControllerHandle) -> Html {
     html! {
-        <input type="file" class="unseen" tabindex="-1" aria-hidden="true" data-testid="open-snapshot" onchange={on_chosen(lab)} />
+        <input type="file" class="unseen" tabindex="-1" aria-hidden="true" data-testid="open-snapshot" onchange={file_change_handler(lab)} />
     }
 }

@@ -1,24 +1,24 @@
 //! The tab bar of the main pane, and the bottom navigation on small screens.
 
-use super::LabHandle;
-use super::goals::does;
-use super::icons::{Icon, icon, icon_button};
+use super::ControllerHandle;
+use super::goals::click_callback;
+use super::icons::{Icon, render_icon, render_icon_button};
 use crate::language::say;
 use crate::layout::{Layout, Pane, Tab, View};
-use crate::lesson::{Learning, Phase};
+use crate::lesson::{LearningState, Phase};
 use crate::state::Event;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     /// The views to choose from, and the current one.
     pub(crate) views: &'static [View],
     pub(crate) view: View,
     pub(crate) tab: Option<Tab>,
     pub(crate) layout: Layout,
     pub(crate) is_maximised: bool,
-    pub(crate) presents: bool,
+    pub(crate) is_presenting: bool,
 }
 
 #[component]
@@ -26,28 +26,28 @@ pub(crate) fn Tabs(props: &Props) -> Html {
     let lab = &props.lab;
     // A view's tab also closes the detail tab, so that the view has the whole pane.
     let view = |view: View, text: AttrValue, testid: &'static str, is_shown: bool| {
-        let show = does(lab, move |lab| {
+        let show = click_callback(lab, move |lab| {
             lab.dispatch(Event::View(view));
             lab.dispatch(Event::Tab(None));
         });
-        tab(text, testid, is_shown, show)
+        render_tab(text, testid, is_shown, show)
     };
     let views: Html = match props.views {
         [] => view(View::Members, say("Cluster"), "view-cluster", props.tab.is_none()),
         all => all.iter().map(|it| view(*it, it.title(), it.testid(), *it == props.view)).collect(),
     };
     let detail = |it: Tab| {
-        let show = does(lab, move |lab| {
+        let show = click_callback(lab, move |lab| {
             lab.dispatch(Event::Tab(Some(it)));
             lab.dispatch(Event::Show(Pane::Cluster));
         });
-        tab(it.title(), it.testid(), props.tab == Some(it), show)
+        render_tab(it.title(), it.testid(), props.tab == Some(it), show)
     };
     let (layout_icon, layout_label) = match props.layout {
         Layout::Diagram => (Icon::Rows, say("Put the terminal below the diagram")),
         Layout::Terminal => (Icon::Columns, say("Put the terminal beside the diagram")),
     };
-    let presents = props.presents;
+    let presents = props.is_presenting;
     html! {
         <div class="tab-bar" data-views={(!props.views.is_empty()).to_string()}>
             <div class="tab-list" role="group" aria-label={say("Views")}>
@@ -60,18 +60,18 @@ pub(crate) fn Tabs(props: &Props) -> Html {
                     aria-pressed={presents.to_string()}
                     title={say("Larger text and fewer controls, for a projector")}
                     data-testid="present"
-                    onclick={does(lab, move |lab| lab.present(!presents))}
+                    onclick={click_callback(lab, move |lab| lab.set_presenting(!presents))}
                 >
-                    { icon(Icon::Present) }<span>{ say(if presents { "Exit" } else { "Present" }) }</span>
+                    { render_icon(Icon::Present) }<span>{ say(if presents { "Exit" } else { "Present" }) }</span>
                 </button>
-                { icon_button(layout_icon, layout_label, "layout", lab.on(Event::Layout(props.layout.other()))) }
-                { maximise(lab, Pane::Cluster, props.is_maximised, "maximise-stage") }
+                { render_icon_button(layout_icon, layout_label, "layout", lab.event_callback(Event::Layout(props.layout.other()))) }
+                { render_maximise_button(lab, Pane::Cluster, props.is_maximised, "maximise-stage") }
             </div>
         </div>
     }
 }
 
-fn tab(
+fn render_tab(
     text: AttrValue,
     testid: &'static str,
     is_shown: bool,
@@ -83,28 +83,35 @@ fn tab(
 }
 
 /// The button that maximises a pane or restores its size.
-pub(super) fn maximise(
-    lab: &LabHandle,
+pub(super) fn render_maximise_button(
+    lab: &ControllerHandle,
     pane: Pane,
     is_maximised: bool,
     testid: &'static str,
 ) -> Html {
     match is_maximised {
-        true => {
-            icon_button(Icon::Restore, say("Restore size"), testid, lab.on(Event::Maximise(None)))
-        }
-        false => icon_button(
+        true => render_icon_button(
+            Icon::Restore,
+            say("Restore size"),
+            testid,
+            lab.event_callback(Event::Maximise(None)),
+        ),
+        false => render_icon_button(
             Icon::Maximise,
             say("Maximise"),
             testid,
-            lab.on(Event::Maximise(Some(pane))),
+            lab.event_callback(Event::Maximise(Some(pane))),
         ),
     }
 }
 
 /// The bottom navigation that selects the pane on a small screen.
-pub(super) fn edge(lab: &LabHandle, shown: Pane, learning: &Learning) -> Html {
-    let is_passed = learning.lesson.is_some() && learning.shown().phase == Phase::Passed;
+pub(super) fn render_bottom_nav(
+    lab: &ControllerHandle,
+    shown: Pane,
+    learning: &LearningState,
+) -> Html {
+    let is_passed = learning.lesson.is_some() && learning.active_run().phase == Phase::Passed;
     let button = |pane: Pane| {
         let current = (pane == shown).then_some("page");
         let done = (is_passed && pane == Pane::Lesson).then_some("done");
@@ -113,7 +120,7 @@ pub(super) fn edge(lab: &LabHandle, shown: Pane, learning: &Learning) -> Html {
                 key={pane.as_str()}
                 class={done}
                 aria-current={current}
-                onclick={lab.on::<MouseEvent>(Event::Show(pane))}
+                onclick={lab.event_callback::<MouseEvent>(Event::Show(pane))}
             >
                 { pane.title() }
             </button>

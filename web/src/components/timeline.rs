@@ -1,17 +1,17 @@
 //! The timeline: a slider over the session's time, with its branches and markers.
 
-use super::goals::does;
-use super::menu::menu;
-use super::shapes::shapes;
+use super::goals::click_callback;
+use super::menu::render_menu;
+use super::shapes::render_shapes;
 use super::size::use_size;
-use super::{ByIdentity, LabHandle};
-use crate::branches::{Branches, label};
-use crate::lab::Lab;
-use crate::language::{fill, present, say};
+use super::{ByIdentity, ControllerHandle};
+use crate::branches::{Branches, branch_label};
+use crate::controller::Controller;
+use crate::language::{current_language, fill, say};
 use crate::state::{Event, State};
 use crate::timeline::TimelineEvent;
-use draw::num;
-use draw::timeline::{Branch, LANE_HEIGHT, Layout, Part, events, title};
+use draw::format_coordinate;
+use draw::timeline::{Branch, LANE_HEIGHT, Layout, TooltipGroup, branch_events, title};
 use frame::Micros;
 use frame::session::Moment;
 use std::rc::Rc;
@@ -27,8 +27,8 @@ const PAGE_US_MIN: Micros = 1_000_000;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    lab: LabHandle,
-    source: Source,
+    lab: ControllerHandle,
+    source: LayoutInput,
     /// The encoded overview of each branch.
     overviews: Vec<Rc<Vec<u8>>>,
     /// The playhead's time, and the end of its branch.
@@ -38,7 +38,7 @@ pub(crate) struct Props {
 
 /// Everything but the overviews that the layout depends on.
 #[derive(Clone, PartialEq)]
-struct Source {
+struct LayoutInput {
     branches: ByIdentity<Branches>,
     current: usize,
     compared: Option<usize>,
@@ -47,8 +47,8 @@ struct Source {
 }
 
 impl Props {
-    pub(crate) fn of(lab: LabHandle, state: &State) -> Props {
-        let (current, moment) = lab.0.destination();
+    pub(crate) fn from_state(lab: ControllerHandle, state: &State) -> Props {
+        let (current, moment) = lab.0.seek_destination();
         let comparison = state.timeline.comparison.as_ref();
         let compared = comparison.map(|it| if it.other == current { it.current } else { it.other });
         let is_playing = !state.frame.held && state.seeking.is_none();
@@ -58,23 +58,32 @@ impl Props {
             let (mut end_us, known_us) = (state.end_us(branch), known(branch).until.time_us);
             if is_playing && branch == current {
                 // With reduced motion, the time that is shown lags behind.
-                end_us = state.branches.log().end_us.max(state.shown.time_us);
+                end_us = state.branches.log().end_us.max(state.shown_frame.time_us);
             }
             // A comparison runs the other branch past its end without extending it.
             if compared == Some(branch) {
                 end_us = end_us.max(state.end_us(current).min(known_us));
             }
             match is_playing && known_us >= end_us {
-                true => (coarse(end_us), coarse(end_us)),
+                true => (round_up_time(end_us), round_up_time(end_us)),
                 false => (end_us, known_us.min(end_us)),
             }
         };
         let all = 0..state.branches.all.len();
         let branches = ByIdentity(Rc::clone(&state.branches));
         Props {
-            source: Source { branches, current, compared, ends: all.clone().map(ends).collect() },
+            source: LayoutInput {
+                branches,
+                current,
+                compared,
+                ends: all.clone().map(ends).collect(),
+            },
             overviews: all.map(|branch| known(branch).encoded).collect(),
-            time_us: if is_playing { coarse(state.shown.time_us) } else { moment.time_us },
+            time_us: if is_playing {
+                round_up_time(state.shown_frame.time_us)
+            } else {
+                moment.time_us
+            },
             end_us: ends(current).0,
             lab,
         }
@@ -82,15 +91,15 @@ impl Props {
 }
 
 /// Rounds up by less than a pixel's worth, so that a running session is not laid out for every frame.
-fn coarse(time_us: Micros) -> Micros {
+fn round_up_time(time_us: Micros) -> Micros {
     time_us.next_multiple_of(((time_us >> 10) + 1).next_power_of_two())
 }
 
-impl Source {
+impl LayoutInput {
     fn branches<'a>(&'a self, overviews: &'a [Overview]) -> Vec<Branch<'a>> {
         let all = self.branches.all.iter().zip(overviews).zip(&self.ends).enumerate();
         all.map(|(index, ((branch, overview), &(end_us, known_us)))| Branch {
-            name: label(index),
+            name: branch_label(index),
             log: &branch.log,
             origin: branch.origin,
             end_us,
@@ -118,11 +127,11 @@ pub(crate) fn Timeline(props: &Props) -> Html {
     let overviews = use_memo(props.overviews.clone(), |all| {
         all.iter().map(|it| frame::decode(it).unwrap_or_default()).collect::<Vec<Overview>>()
     });
-    let drawn = use_memo((source.clone(), overviews.clone(), width, present()), |key| {
+    let drawn = use_memo((source.clone(), overviews.clone(), width, current_language()), |key| {
         let (source, overviews, width, language) = key;
         let branches = source.branches(overviews);
         let layout = Layout::new(&branches, source.current, source.compared, *width, language);
-        let html = draw_layout(&layout, source.current);
+        let html = render_layout(&layout, source.current);
         (layout, html)
     });
     let drag = use_mut_ref(|| None::<Drag>);
@@ -134,7 +143,7 @@ pub(crate) fn Timeline(props: &Props) -> Html {
             };
             // Without the capture, a drag would end where the pointer leaves the timeline.
             let _ = element.set_pointer_capture(event.pointer_id());
-            *drag.borrow_mut() = Some(press(&lab, &drawn.0, &element, &event));
+            *drag.borrow_mut() = Some(handle_pointer_down(&lab, &drawn.0, &element, &event));
         })
     };
     let onpointermove = {
@@ -143,7 +152,7 @@ pub(crate) fn Timeline(props: &Props) -> Html {
             let mut drag = drag.borrow_mut();
             let drag = drag.as_mut().filter(|drag| drag.pointer == event.pointer_id());
             let (Some(drag), Some(element)) = (drag, node.cast::<Element>()) else { return };
-            let (x, _) = position(&element, &event);
+            let (x, _) = pointer_position(&element, &event);
             drag.start_x.take_if(|start_x| (x - *start_x).abs() >= DRAG_MIN);
             if drag.start_x.is_none() && drag.branch < lab.state().branches.all.len() {
                 lab.go_to_time(drag.branch, drawn.0.axis.time_at(x));
@@ -155,18 +164,19 @@ pub(crate) fn Timeline(props: &Props) -> Html {
         let (lab, source) = (lab.0.clone(), source.clone());
         Callback::from(move |event: KeyboardEvent| {
             let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key());
-            if is_plain && press_key(&lab, &source.branches(&overviews), &event) {
+            if is_plain && handle_key(&lab, &source.branches(&overviews), &event) {
                 event.prevent_default();
             }
         })
     };
-    let (time, end) = (draw::words::time(*time_us), draw::words::time(*end_us));
+    let (time, end) = (draw::wording::format_time(*time_us), draw::wording::format_time(*end_us));
     let value = match source.ends.len() {
         1 => fill("{0} of {1}", &[&time, &end]),
-        _ => fill("{0} of {1}, branch {2}", &[&time, &end, &label(source.current)]),
+        _ => fill("{0} of {1}, branch {2}", &[&time, &end, &branch_label(source.current)]),
     };
     let height = drawn.0.lanes.len() as f64 * LANE_HEIGHT;
-    let playhead = format!("M{} 2V{}", num(drawn.0.axis.x(*time_us)), num(height));
+    let playhead =
+        format!("M{} 2V{}", format_coordinate(drawn.0.axis.x(*time_us)), format_coordinate(height));
     html! {
         <div
             ref={node}
@@ -193,8 +203,8 @@ pub(crate) fn Timeline(props: &Props) -> Html {
     }
 }
 
-fn draw_layout(layout: &Layout, current: usize) -> Html {
-    let part = |part: &Part| html! { <><title>{ &part.tooltip }</title>{ shapes(&part.items) }</> };
+fn render_layout(layout: &Layout, current: usize) -> Html {
+    let part = |part: &TooltipGroup| html! { <><title>{ &part.tooltip }</title>{ render_shapes(&part.items) }</> };
     let labels: Vec<_> = layout.markers.iter().filter_map(|marker| marker.label.clone()).collect();
     html! {
         <g>
@@ -204,19 +214,19 @@ fn draw_layout(layout: &Layout, current: usize) -> Html {
                     <g
                         class="branch-lane"
                         data-testid="timeline-branch"
-                        data-name={label(lane.branch)}
+                        data-name={branch_label(lane.branch)}
                         data-current={(lane.branch == current).to_string()}
                     >
-                        { shapes(&lane.items) }
+                        { render_shapes(&lane.items) }
                     </g>
                 }) }
             </g>
-            <g translate="no">{ shapes(&labels) }</g>
+            <g translate="no">{ render_shapes(&labels) }</g>
             <g translate="no" lang="en">
                 { for layout.markers.iter().map(|marker| html! {
                     <g class="timeline-marker" data-testid="timeline-marker" data-kind={marker.kind()}>
                         { part(&marker.part) }
-                        <circle class="marker-target" cx={num(marker.x)} cy={num(marker.y)} r="7" />
+                        <circle class="marker-target" cx={format_coordinate(marker.x)} cy={format_coordinate(marker.y)} r="7" />
                     </g>
                 }) }
             </g>
@@ -224,28 +234,33 @@ fn draw_layout(layout: &Layout, current: usize) -> Html {
     }
 }
 
-fn position(element: &Element, event: &PointerEvent) -> (f64, f64) {
+fn pointer_position(element: &Element, event: &PointerEvent) -> (f64, f64) {
     let bounds = element.get_bounding_client_rect();
     (f64::from(event.client_x()) - bounds.left(), f64::from(event.client_y()) - bounds.top())
 }
 
 /// Goes to the marker or the time under the pointer, in the branch of that lane.
-fn press(lab: &Rc<Lab>, layout: &Layout, element: &Element, event: &PointerEvent) -> Drag {
-    let (x, y) = position(element, event);
-    let (current, shown) = lab.destination();
+fn handle_pointer_down(
+    lab: &Rc<Controller>,
+    layout: &Layout,
+    element: &Element,
+    event: &PointerEvent,
+) -> Drag {
+    let (x, y) = pointer_position(element, event);
+    let (current, shown) = lab.seek_destination();
     let marker = layout.marker_at(x, y, if event.pointer_type() == "touch" { 14.0 } else { 7.0 });
     let branch = marker.map_or_else(|| layout.branch_at(x, y), |marker| marker.branch);
     let branch = branch.filter(|it| *it < lab.state().branches.all.len()).unwrap_or(current);
     match marker {
-        Some(marker) => lab.go_to(branch, marker.target(shown)),
+        Some(marker) => lab.go_to_moment(branch, marker.seek_target(shown)),
         None => lab.go_to_time(branch, layout.axis.time_at(x)),
     }
     Drag { pointer: event.pointer_id(), branch, start_x: Some(x) }
 }
 
 /// Handles the keys of a slider. Returns false for any other key.
-fn press_key(lab: &Rc<Lab>, branches: &[Branch], event: &KeyboardEvent) -> bool {
-    let (branch, shown) = lab.destination();
+fn handle_key(lab: &Rc<Controller>, branches: &[Branch], event: &KeyboardEvent) -> bool {
+    let (branch, shown) = lab.seek_destination();
     let now_us = shown.time_us / 1000 * 1000;
     let page_us = (lab.state().end_us(branch) / 10_000 * 1000).max(PAGE_US_MIN);
     let (is_back, by_us) = match event.key().as_str() {
@@ -258,13 +273,13 @@ fn press_key(lab: &Rc<Lab>, branches: &[Branch], event: &KeyboardEvent) -> bool 
         _ => return false,
     };
     if event.shift_key() && by_us == ARROW_US {
-        let all = branches.get(branch).map(|it| events(it, Moment::default(), None));
+        let all = branches.get(branch).map(|it| branch_events(it, Moment::default(), None));
         let mut moments = all.iter().flatten().map(|event| event.moment);
         let next = match is_back {
             true => moments.rfind(|moment| *moment < shown),
             false => moments.find(|moment| *moment > shown),
         };
-        next.into_iter().for_each(|moment| lab.go_to(branch, moment));
+        next.into_iter().for_each(|moment| lab.go_to_moment(branch, moment));
     } else if is_back {
         lab.go_to_time(branch, now_us.saturating_sub(by_us));
     } else {
@@ -275,7 +290,7 @@ fn press_key(lab: &Rc<Lab>, branches: &[Branch], event: &KeyboardEvent) -> bool 
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct BranchProps {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) branches: ByIdentity<Branches>,
     pub(crate) compared: Option<usize>,
 }
@@ -287,7 +302,7 @@ pub(crate) fn BranchControls(props: &BranchProps) -> Html {
     let first_fork = branches.all.iter().filter_map(|it| it.origin).map(|(_, at)| at).min();
     let row = |(index, branch): (usize, &crate::branches::Branch)| {
         let from = branch.origin.map(|(_, moment)| moment).or(first_fork).unwrap_or_default();
-        let (name, is_current) = (label(index), index == branches.current);
+        let (name, is_current) = (branch_label(index), index == branches.current);
         html! {
             <div key={index} class="branch-row">
                 <button
@@ -295,7 +310,7 @@ pub(crate) fn BranchControls(props: &BranchProps) -> Html {
                     aria-pressed={is_current.to_string()}
                     data-testid="branch"
                     data-name={name.clone()}
-                    onclick={does(lab, move |lab| lab.switch_branch(index))}
+                    onclick={click_callback(lab, move |lab| lab.switch_branch(index))}
                 >
                     { title(&name, &branch.log, from.inputs) }
                 </button>
@@ -305,7 +320,7 @@ pub(crate) fn BranchControls(props: &BranchProps) -> Html {
                     aria-label={fill("Compare with {0}", &[&name])}
                     data-testid="compare-with"
                     data-name={name}
-                    onclick={lab.on(Event::Timeline(TimelineEvent::Compare(Some(index))))}
+                    onclick={lab.event_callback(Event::Timeline(TimelineEvent::Compare(Some(index))))}
                 >
                     { say("Compare") }
                 </button>
@@ -313,15 +328,15 @@ pub(crate) fn BranchControls(props: &BranchProps) -> Html {
         }
     };
     let rows = branches.all.iter().enumerate().map(row).collect();
-    let current = fill("Branch {0}", &[&label(branches.current)]);
+    let current = fill("Branch {0}", &[&branch_label(branches.current)]);
     html! {
         <div class="branch-controls" hidden={branches.all.len() < 2}>
-            { menu("branches", current.into(), say("Switch to another branch"), rows) }
+            { render_menu("branches", current.into(), say("Switch to another branch"), rows) }
             <button
                 aria-pressed={compared.is_some().to_string()}
                 title={say("Show two branches side by side")}
                 data-testid="compare"
-                onclick={does(lab, Lab::toggle_comparison)}
+                onclick={click_callback(lab, Controller::toggle_comparison)}
             >
                 { say("Compare") }
             </button>

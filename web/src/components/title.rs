@@ -1,10 +1,10 @@
 //! Keeps the document's title on the open lesson, drill or scene, for tabs, history and bookmarks.
 
-use super::LabHandle;
-use super::door::words;
-use crate::drill::Drilling;
+use super::ControllerHandle;
+use super::start_dialog::scene_text;
+use crate::drill::DrillState;
 use crate::language::fill;
-use crate::lesson::Learning;
+use crate::lesson::LearningState;
 use crate::params::Params;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -12,21 +12,21 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     /// Makes the title follow the language.
-    pub(crate) lab: LabHandle,
-    pub(crate) learning: Rc<Learning>,
-    pub(crate) drill: Rc<Drilling>,
+    pub(crate) lab: ControllerHandle,
+    pub(crate) learning: Rc<LearningState>,
+    pub(crate) drill: Rc<DrillState>,
     pub(crate) params: Rc<Params>,
     pub(crate) in_library: bool,
 }
 
 #[component]
-pub(crate) fn Title(props: &Props) -> Html {
+pub(crate) fn DocumentTitle(props: &Props) -> Html {
     let lesson = props.learning.lesson.as_ref().filter(|_| props.learning.open);
     let subject = match (&props.drill.drill, lesson, &props.params.scene) {
         _ if props.in_library => Some(fill("Library", &[])),
         (Some(drill), ..) => Some(drill.title.clone()),
         (_, Some(lesson), _) => Some(lesson.title.clone()),
-        (.., scene) => scene.as_deref().and_then(words).map(|text| text.title.clone()),
+        (.., scene) => scene.as_deref().and_then(scene_text).map(|text| text.title.clone()),
     };
     let title = match subject {
         Some(subject) => format!("{subject} \u{b7} etcd-lab"),

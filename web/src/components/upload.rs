@@ -1,10 +1,10 @@
 //! Uploads files to the active terminal: those dropped on it, and those chosen with its button.
 
-use super::LabHandle;
-use super::icons::{Icon, icon};
-use crate::files::dragged;
-use crate::keys::{element, focus_console};
-use crate::lab::Lab;
+use super::ControllerHandle;
+use super::icons::{Icon, render_icon};
+use crate::controller::Controller;
+use crate::files::drag_data;
+use crate::keyboard::{element_by_testid, focus_console};
 use crate::language::{fill, say};
 use crate::setup::Input;
 use crate::state::Event;
@@ -25,25 +25,25 @@ const HIGHLIGHT: &str = "data-drop";
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
 }
 
 #[component]
 pub(crate) fn Upload(props: &Props) -> Html {
     use_effect_with(props.lab.clone(), |lab| {
-        let listeners = element("terminal").map(|pane| accept_drops(&lab.0, &pane));
+        let listeners = element_by_testid("terminal").map(|pane| accept_drops(&lab.0, &pane));
         move || drop(listeners)
     });
     let lab = Rc::clone(&props.lab.0);
     let onchange = Callback::from(move |event: web_sys::Event| {
         let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
-        upload(&lab, list(input.files()).into_iter().map(|file| (file, false)).collect());
+        upload(&lab, collect_files(input.files()).into_iter().map(|file| (file, false)).collect());
         // Reset the input so that the same file can be chosen again.
         input.set_value("");
     });
     html! {
         <label class="upload">
-            { icon(Icon::Upload) }
+            { render_icon(Icon::Upload) }
             <input
                 type="file"
                 multiple=true
@@ -56,12 +56,12 @@ pub(crate) fn Upload(props: &Props) -> Html {
     }
 }
 
-fn accept_drops(lab: &Rc<Lab>, pane: &HtmlElement) -> [EventListener; 4] {
+fn accept_drops(lab: &Rc<Controller>, pane: &HtmlElement) -> [EventListener; 4] {
     ["dragenter", "dragover", "dragleave", "drop"].map(|name| {
         let (lab, target) = (Rc::clone(lab), pane.clone());
         let options = EventListenerOptions::enable_prevent_default();
         EventListener::new_with_options(pane, name, options, move |event| {
-            let Some(data) = dragged(event, "Files") else { return };
+            let Some(data) = drag_data(event, "Files") else { return };
             event.prevent_default();
             let entered = event.unchecked_ref::<DragEvent>().related_target();
             let is_over = match name {
@@ -74,28 +74,28 @@ fn accept_drops(lab: &Rc<Lab>, pane: &HtmlElement) -> [EventListener; 4] {
             data.set_drop_effect("copy");
             // The attribute's name is valid, so neither call can fail.
             let _ = match is_over {
-                true => target.set_attribute(HIGHLIGHT, &invitation(&lab)),
+                true => target.set_attribute(HIGHLIGHT, &drop_hint(&lab)),
                 false => target.remove_attribute(HIGHLIGHT),
             };
             if name == "drop" {
-                upload(&lab, dropped(&data));
+                upload(&lab, dropped_files(&data));
                 focus_console(&lab);
             }
         })
     })
 }
 
-fn invitation(lab: &Lab) -> String {
-    let prompt = lab.state().prompt(&lab.host());
+fn drop_hint(lab: &Controller) -> String {
+    let prompt = lab.state().shell_prompt(&lab.active_host());
     fill("Drop to upload to {0}", &[&prompt.strip_suffix("$ ").unwrap_or(&prompt)])
 }
 
-pub(super) fn list(files: Option<FileList>) -> Vec<File> {
+pub(super) fn collect_files(files: Option<FileList>) -> Vec<File> {
     files.iter().flat_map(|files| (0..files.length()).filter_map(|at| files.get(at))).collect()
 }
 
 /// The dropped files, each with whether it is a directory.
-fn dropped(data: &DataTransfer) -> Vec<(File, bool)> {
+fn dropped_files(data: &DataTransfer) -> Vec<(File, bool)> {
     let get = |object: &JsValue, name: &str| Reflect::get(object, &name.into()).ok();
     let directory_name = |item: JsValue| {
         let entry =
@@ -108,23 +108,23 @@ fn dropped(data: &DataTransfer) -> Vec<(File, bool)> {
         let is_directory = directories.contains(&file.name());
         (file, is_directory)
     };
-    list(data.files()).into_iter().map(marked).collect()
+    collect_files(data.files()).into_iter().map(marked).collect()
 }
 
 /// Reads the files one after the other, which keeps them in order.
-fn upload(lab: &Rc<Lab>, files: Vec<(File, bool)>) {
-    let (lab, host) = (Rc::clone(lab), lab.host());
+fn upload(lab: &Rc<Controller>, files: Vec<(File, bool)>) {
+    let (lab, host) = (Rc::clone(lab), lab.active_host());
     spawn_local(async move {
         for (file, is_directory) in files {
             let (host, name) = (host.to_string(), file.name());
-            match read(&file, is_directory).await {
+            match read_file(&file, is_directory).await {
                 Ok(content) => {
-                    lab.submit(Input::Upload { host, name, content });
-                    lab.submit(Input::ResumeAfterSeek);
+                    lab.submit_input(Input::Upload { host, name, content });
+                    lab.submit_input(Input::ResumeAfterSeek);
                 }
                 // A refused file never reaches the session, so it is not recorded as an input.
                 Err(text) => {
-                    let call = lab.next_call();
+                    let call = lab.next_call_id();
                     lab.dispatch(Event::Uploading { call, host, name });
                     lab.dispatch(Event::FromLab(FromLab::Acted { call, result: Err(text) }));
                 }
@@ -133,7 +133,7 @@ fn upload(lab: &Rc<Lab>, files: Vec<(File, bool)>) {
     });
 }
 
-async fn read(file: &File, is_directory: bool) -> Result<Bytes, String> {
+async fn read_file(file: &File, is_directory: bool) -> Result<Bytes, String> {
     let name = file.name().replace(char::is_control, "?");
     if is_directory {
         return Err(fill(

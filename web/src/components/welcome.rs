@@ -1,19 +1,19 @@
 //! The welcome strip: what etcd-lab is, and three ways to start.
 
-use super::LabHandle;
-use super::goals::does;
-use super::icons::{Icon, icon, icon_button, logo};
-use crate::lab::Lab;
+use super::ControllerHandle;
+use super::goals::click_callback;
+use super::icons::{Icon, render_icon, render_icon_button, render_logo};
+use crate::controller::Controller;
 use crate::language::{self, fill, say};
-use crate::lesson::{Index, Learning, text_in};
-use draw::library::{Category, TEACHER};
+use crate::lesson::{IndexState, LearningState, localised_card_text};
+use draw::library::{Category, TEACHER_AUDIENCE};
 use std::rc::Rc;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
-    pub(crate) learning: Rc<Learning>,
+    pub(crate) lab: ControllerHandle,
+    pub(crate) learning: Rc<LearningState>,
     /// Hidden while the user is busy with something else.
     pub(crate) hidden: bool,
 }
@@ -21,7 +21,7 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Welcome(props: &Props) -> Html {
     let Props { lab, learning, .. } = props;
-    if props.hidden || learning.open || learning.progress.is_settled {
+    if props.hidden || learning.open || learning.progress.is_welcome_dismissed {
         return html! { <section class="welcome" hidden=true></section> };
     }
     html! {
@@ -31,60 +31,60 @@ pub(crate) fn Welcome(props: &Props) -> Html {
                 <p>{ say("etcd is the database behind Kubernetes. Break it, fix it, and see why.") }</p>
             </div>
             <div class="welcome-cards">
-                { learn(props) }
-                { card(
+                { render_lesson_card(props) }
+                { render_card(
                     Some("welcome-kubernetes"),
-                    icon(Icon::Terminal),
+                    render_icon(Icon::Terminal),
                     say("etcd in Kubernetes"),
                     say("Backup, restore, CKA").into(),
-                    does(lab, |lab| lab.library_open(Category::Lessons, Some("cka"))),
+                    click_callback(lab, |lab| lab.open_library(Category::Lessons, Some("cka"))),
                 ) }
-                { card(
+                { render_card(
                     Some("welcome-teach"),
-                    icon(Icon::Present),
+                    render_icon(Icon::Present),
                     say("Teach a class"),
                     say("Live demonstrations").into(),
-                    does(lab, |lab| lab.library_open(Category::Lessons, Some(TEACHER))),
+                    click_callback(lab, |lab| lab.open_library(Category::Lessons, Some(TEACHER_AUDIENCE))),
                 ) }
             </div>
-            { icon_button(Icon::Close, say("Close the welcome message"), "invite-close", does(lab, Lab::settle_in)) }
+            { render_icon_button(Icon::Close, say("Close the welcome message"), "invite-close", click_callback(lab, Controller::dismiss_welcome)) }
         </section>
     }
 }
 
 /// Starts the first lesson, or the next one for a returning learner.
-fn learn(props: &Props) -> Html {
+fn render_lesson_card(props: &Props) -> Html {
     let Props { lab, learning, .. } = props;
     let next = match &learning.index {
-        Index::Read(index) => learning.progress.next(index),
+        IndexState::Loaded(index) => learning.progress.next_lesson(index),
         _ => None,
     };
     let title = say("Learn etcd and Raft");
     // The index is still loading, or every lesson is done.
     let Some(lesson) = next else {
-        return card(
+        return render_card(
             None,
-            logo(),
+            render_logo(),
             title,
             say("All lessons").into(),
-            does(lab, Lab::lessons_toggle),
+            click_callback(lab, Controller::toggle_lesson_list),
         );
     };
-    let about = match text_in(lesson, &language::code()) {
+    let about = match localised_card_text(lesson, &language::current_code()) {
         Some(text) if !learning.progress.is_empty() => fill("Next: {0}", &[&text.title]),
         _ => fill("First lesson: {0} minutes", &[&lesson.minutes]),
     };
     let id = lesson.id.clone();
-    card(
+    render_card(
         Some("invite"),
-        logo(),
+        render_logo(),
         title,
         about.into(),
-        does(lab, move |lab| lab.lesson_begin(id.clone())),
+        click_callback(lab, move |lab| lab.begin_lesson(id.clone())),
     )
 }
 
-fn card(
+fn render_card(
     testid: Option<&'static str>,
     icon: Html,
     title: AttrValue,

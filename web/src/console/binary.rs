@@ -11,7 +11,7 @@ pub(crate) fn has_binary(text: &str) -> bool {
 }
 
 /// Splits text into runs that are either all binary or all printable.
-pub(crate) fn runs(mut text: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn split_runs(mut text: &str) -> impl Iterator<Item = &str> {
     std::iter::from_fn(move || {
         let binary = is_binary(text.chars().next()?);
         let end = text.char_indices().find(|(_, c)| is_binary(*c) != binary);
@@ -21,7 +21,7 @@ pub(crate) fn runs(mut text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-pub(crate) fn with_dots(text: &str) -> String {
+pub(crate) fn replace_with_dots(text: &str) -> String {
     text.chars().map(|c| if is_binary(c) { '\u{b7}' } else { c }).collect()
 }
 
@@ -32,9 +32,9 @@ mod tests {
     #[test]
     fn only_characters_without_a_glyph_become_dots() {
         let text = "k8s\0\n\u{c}\u{2}v1\t\u{e9}\u{fffd}";
-        assert_eq!(with_dots(text), "k8s\u{b7}\n\u{b7}\u{b7}v1\t\u{e9}\u{b7}");
+        assert_eq!(replace_with_dots(text), "k8s\u{b7}\n\u{b7}\u{b7}v1\t\u{e9}\u{b7}");
         let expected = ["k8s", "\0", "\n", "\u{c}\u{2}", "v1\t\u{e9}", "\u{fffd}"];
-        assert_eq!(runs(text).collect::<Vec<_>>(), expected);
+        assert_eq!(split_runs(text).collect::<Vec<_>>(), expected);
         assert!(!has_binary("a\tb\n"));
     }
 }

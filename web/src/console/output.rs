@@ -19,7 +19,7 @@ const PROMPT_BYTES_MAX: usize = 50;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Kind {
     #[default]
-    Printed,
+    Stdout,
     Stderr,
     /// Typed while the command ran: its input, or `^C`.
     Typed,
@@ -32,27 +32,27 @@ pub(crate) struct Piece {
     pub(crate) kind: Kind,
     pub(crate) text: String,
     /// Line breaks in it.
-    pub(crate) breaks: usize,
+    pub(crate) line_breaks: usize,
     /// The piece starts at the beginning of a line.
-    pub(crate) at_start: bool,
+    pub(crate) starts_line: bool,
 }
 
 impl Piece {
     /// Whether this is a full piece of whole lines, whose height can be estimated without layout.
-    pub(crate) fn is_even(&self) -> bool {
-        self.at_start && self.breaks == PIECE_LINES && self.text.ends_with('\n')
+    pub(crate) fn has_predictable_height(&self) -> bool {
+        self.starts_line && self.line_breaks == PIECE_LINES && self.text.ends_with('\n')
     }
 
     /// How many bytes of `text` still fit into this piece.
-    fn room_for(&self, text: &str) -> usize {
-        let lines = PIECE_LINES.saturating_sub(self.breaks);
+    fn bytes_that_fit(&self, text: &str) -> usize {
+        let lines = PIECE_LINES.saturating_sub(self.line_breaks);
         let bytes = PIECE_BYTES.saturating_sub(self.text.len());
         let by_lines = match lines {
             0 => 0,
             _ => text.match_indices('\n').nth(lines - 1).map_or(text.len(), |(at, _)| at + 1),
         };
-        let most = by_lines.min(bytes);
-        (0..=most).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0)
+        let bytes_max = by_lines.min(bytes);
+        (0..=bytes_max).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0)
     }
 }
 
@@ -61,11 +61,11 @@ pub(crate) struct Output {
     pub(crate) pieces: Vec<Rc<Piece>>,
     /// Bytes and line breaks that are kept.
     pub(crate) bytes: usize,
-    pub(crate) breaks: usize,
+    pub(crate) line_breaks: usize,
     /// Lines that were dropped from the beginning.
     pub(crate) dropped_lines: usize,
     /// The last character was a carriage return.
-    returned: bool,
+    after_carriage_return: bool,
     next_id: u64,
 }
 
@@ -78,18 +78,18 @@ impl Output {
     /// replaces the current line, as progress bars expect.
     pub(crate) fn push(&mut self, kind: Kind, text: &str, bytes_max: usize) {
         if kind == Kind::Typed {
-            return self.add(kind, text, bytes_max);
+            return self.append_text(kind, text, bytes_max);
         }
-        let kind = if self.pieces.len() > STDERR_PIECES_MAX { Kind::Printed } else { kind };
+        let kind = if self.pieces.len() > STDERR_PIECES_MAX { Kind::Stdout } else { kind };
         for (number, part) in text.split('\r').enumerate() {
-            self.returned |= number > 0;
+            self.after_carriage_return |= number > 0;
             if part.is_empty() {
                 continue;
             }
-            if std::mem::take(&mut self.returned) && !part.starts_with('\n') {
+            if std::mem::take(&mut self.after_carriage_return) && !part.starts_with('\n') {
                 self.erase_line();
             }
-            self.add(kind, part, bytes_max);
+            self.append_text(kind, part, bytes_max);
         }
     }
 
@@ -102,36 +102,36 @@ impl Output {
         Rc::make_mut(piece).text.truncate(keep);
     }
 
-    fn add(&mut self, kind: Kind, mut text: &str, bytes_max: usize) {
+    fn append_text(&mut self, kind: Kind, mut text: &str, bytes_max: usize) {
         while !text.is_empty() {
             let newest = self.pieces.last_mut().filter(|piece| piece.kind == kind);
-            let taken = newest.as_ref().map_or(0, |piece| piece.room_for(text));
+            let taken = newest.as_ref().map_or(0, |piece| piece.bytes_that_fit(text));
             match newest {
                 Some(piece) if taken > 0 => {
                     let (head, rest) = text.split_at(taken);
                     let breaks = head.matches('\n').count();
                     let piece = Rc::make_mut(piece);
                     piece.text.push_str(head);
-                    piece.breaks += breaks;
-                    self.breaks += breaks;
+                    piece.line_breaks += breaks;
+                    self.line_breaks += breaks;
                     self.bytes += taken;
                     text = rest;
                 }
-                _ => self.open(kind),
+                _ => self.start_piece(kind),
             }
         }
         while self.bytes > bytes_max && self.pieces.len() > 1 {
             let gone = self.pieces.remove(0);
             self.bytes -= gone.text.len();
-            self.breaks -= gone.breaks;
-            self.dropped_lines += gone.breaks;
+            self.line_breaks -= gone.line_breaks;
+            self.dropped_lines += gone.line_breaks;
         }
     }
 
-    fn open(&mut self, kind: Kind) {
+    fn start_piece(&mut self, kind: Kind) {
         self.next_id += 1;
-        let at_start = self.pieces.last().is_none_or(|piece| piece.text.ends_with('\n'));
-        let piece = Piece { id: self.next_id, kind, at_start, ..Piece::default() };
+        let starts_line = self.pieces.last().is_none_or(|piece| piece.text.ends_with('\n'));
+        let piece = Piece { id: self.next_id, kind, starts_line, ..Piece::default() };
         self.pieces.push(Rc::new(piece));
     }
 
@@ -157,38 +157,38 @@ impl Output {
                 && !line.contains(|c: char| c.is_lowercase() || c.is_control());
             is_headings || line.starts_with("+--") || line.starts_with('\u{250c}')
         };
-        let stdout = self.pieces.iter().filter(|piece| piece.kind == Kind::Printed);
+        let stdout = self.pieces.iter().filter(|piece| piece.kind == Kind::Stdout);
         stdout.flat_map(|piece| piece.text.lines()).take(TABLE_START_LINES).any(begins_table)
     }
 
     /// The first `count` lines, each clipped to 200 bytes.
     pub(crate) fn first_lines(&self, count: usize) -> String {
         let lines = self.pieces.iter().flat_map(|piece| piece.text.lines()).take(count);
-        lines.map(|line| format!("{}\n", draw::words::clip(line, 200))).collect()
+        lines.map(|line| format!("{}\n", draw::wording::ellipsise(line, 200))).collect()
     }
 
     /// The number of lines, including an unterminated last one.
     pub(crate) fn line_count(&self) -> usize {
         let open = self.pieces.last().is_some_and(|piece| !piece.text.ends_with('\n'));
-        self.breaks + usize::from(open)
+        self.line_breaks + usize::from(open)
     }
 
     /// The last line that the program printed, if it is unterminated.
-    fn open_line(&self) -> &str {
+    fn unterminated_line(&self) -> &str {
         let last = self.pieces.last().filter(|piece| piece.kind != Kind::Typed);
         last.and_then(|piece| piece.text.rsplit('\n').next()).unwrap_or_default()
     }
 
     /// The unterminated last line, if it can stand in front of the input line as its prompt.
     pub(crate) fn prompt(&self) -> &str {
-        let line = self.open_line();
+        let line = self.unterminated_line();
         let is_plain = line.bytes().all(|byte| matches!(byte, b' '..=b'~'));
         if line.len() <= PROMPT_BYTES_MAX && is_plain { line } else { "" }
     }
 
     /// Whether the last line is a password prompt.
     pub(crate) fn asks_for_secret(&self) -> bool {
-        let line = self.open_line().trim_end();
+        let line = self.unterminated_line().trim_end();
         line.ends_with(':') && line.to_ascii_lowercase().contains("password")
     }
 }
@@ -208,28 +208,31 @@ mod tests {
     #[test]
     fn whole_lines_make_even_pieces_however_they_arrive() {
         let lines: String = (0..1000).map(|n| format!("line {n}\n")).collect();
-        let whole = output(&[(Kind::Printed, &lines)]);
+        let whole = output(&[(Kind::Stdout, &lines)]);
         let parts: Vec<(Kind, &str)> = lines
             .as_bytes()
             .chunks(7)
-            .map(|b| (Kind::Printed, std::str::from_utf8(b).unwrap()))
+            .map(|b| (Kind::Stdout, std::str::from_utf8(b).unwrap()))
             .collect();
         let in_parts = output(&parts);
         assert_eq!(whole, in_parts);
         assert_eq!(whole.pieces.len(), 5);
-        assert!(whole.pieces.iter().all(|piece| piece.is_even()));
+        assert!(whole.pieces.iter().all(|piece| piece.has_predictable_height()));
         assert_eq!((whole.text(), whole.line_count()), (lines, 1000));
     }
 
     #[test]
     fn one_endless_line_is_cut_into_pieces_that_join() {
         let long = "\u{20ac}".repeat(PIECE_BYTES);
-        let output = output(&[(Kind::Printed, &long)]);
+        let output = output(&[(Kind::Stdout, &long)]);
         assert!(output.pieces.len() >= 3);
         assert!(
-            output.pieces.iter().all(|piece| piece.text.len() <= PIECE_BYTES && !piece.is_even())
+            output
+                .pieces
+                .iter()
+                .all(|piece| piece.text.len() <= PIECE_BYTES && !piece.has_predictable_height())
         );
-        assert_eq!(output.pieces.iter().filter(|piece| piece.at_start).count(), 1);
+        assert_eq!(output.pieces.iter().filter(|piece| piece.starts_line).count(), 1);
         assert_eq!((output.text(), output.line_count()), (long, 1));
     }
 
@@ -237,10 +240,10 @@ mod tests {
     fn the_oldest_lines_are_dropped_and_counted() {
         let mut output = Output::default();
         for n in 0..1000 {
-            output.push(Kind::Printed, &format!("{n:0>99}\n"), 60_000);
+            output.push(Kind::Stdout, &format!("{n:0>99}\n"), 60_000);
         }
         assert!(output.bytes <= 60_000 && output.bytes > 30_000);
-        assert_eq!(output.dropped_lines + output.breaks, 1000);
+        assert_eq!(output.dropped_lines + output.line_breaks, 1000);
         assert!(output.text().ends_with("999\n"));
         let ids: Vec<u64> = output.pieces.iter().map(|piece| piece.id).collect();
         assert!(ids.is_sorted());
@@ -249,12 +252,12 @@ mod tests {
     #[test]
     fn input_is_interleaved_with_output() {
         let output = output(&[
-            (Kind::Printed, "Name: "),
+            (Kind::Stdout, "Name: "),
             (Kind::Typed, "alice\n"),
-            (Kind::Printed, "hello\n"),
+            (Kind::Stdout, "hello\n"),
         ]);
-        let kinds: Vec<_> = output.pieces.iter().map(|p| (p.kind, p.at_start)).collect();
-        assert_eq!(kinds, [(Kind::Printed, true), (Kind::Typed, false), (Kind::Printed, true)]);
+        let kinds: Vec<_> = output.pieces.iter().map(|p| (p.kind, p.starts_line)).collect();
+        assert_eq!(kinds, [(Kind::Stdout, true), (Kind::Typed, false), (Kind::Stdout, true)]);
         assert_eq!(output.text(), "Name: alice\nhello\n");
     }
 
@@ -265,9 +268,9 @@ mod tests {
             ("one\r\ntwo\r\n", "one\ntwo\n"),
             ("kept\r", "kept"),
         ] {
-            assert_eq!(output(&[(Kind::Printed, text)]).text(), shown);
+            assert_eq!(output(&[(Kind::Stdout, text)]).text(), shown);
             let parts: Vec<String> = text.chars().map(String::from).collect();
-            let parts: Vec<_> = parts.iter().map(|part| (Kind::Printed, part.as_str())).collect();
+            let parts: Vec<_> = parts.iter().map(|part| (Kind::Stdout, part.as_str())).collect();
             let in_parts = output(&parts);
             assert_eq!((in_parts.text().as_str(), in_parts.bytes), (shown, shown.len()));
         }
@@ -283,13 +286,13 @@ mod tests {
             ("+---+\n| a |\n+---+\n", true),
             ("PUT\nname\n", false),
         ] {
-            assert_eq!(output(&[(Kind::Printed, text)]).is_table(), is_table, "{text}");
+            assert_eq!(output(&[(Kind::Stdout, text)]).is_table(), is_table, "{text}");
         }
     }
 
     #[test]
     fn stderr_has_its_own_pieces_up_to_a_limit() {
-        let pair = [(Kind::Printed, "out\n"), (Kind::Stderr, "error\n")];
+        let pair = [(Kind::Stdout, "out\n"), (Kind::Stderr, "error\n")];
         let short = output(&pair);
         assert_eq!((short.pieces[1].kind, &*short.first_lines(8)), (Kind::Stderr, "out\nerror\n"));
         let long = output(&pair.repeat(5000));
@@ -307,7 +310,7 @@ mod tests {
             ("Name: ", false),
             ("", false),
         ] {
-            assert_eq!(output(&[(Kind::Printed, text)]).asks_for_secret(), secret, "{text}");
+            assert_eq!(output(&[(Kind::Stdout, text)]).asks_for_secret(), secret, "{text}");
         }
     }
 }

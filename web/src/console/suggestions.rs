@@ -10,7 +10,8 @@ const ROW_CHARS: usize = 60;
 
 /// Commands that suit the session and the current machine, and that have not been run yet.
 pub(crate) fn suggestions(state: &State) -> Vec<String> {
-    let is_reading = state.facts.hosts.iter().any(|it| it.name == *state.desks.host && it.reading);
+    let is_reading =
+        state.stable_frame.hosts.iter().any(|it| it.name == *state.consoles.host && it.reading);
     if state.learning.open || state.drill.open || is_reading || !is_nearly_empty(&state.console) {
         return Vec::new();
     }
@@ -31,8 +32,8 @@ fn is_nearly_empty(console: &Console) -> bool {
 }
 
 fn candidates(state: &State) -> Vec<String> {
-    let (options, hosts) = (&state.params.options, &state.facts.hosts);
-    let tab = hosts.iter().find(|host| host.name == *state.desks.host);
+    let (options, hosts) = (&state.params.options, &state.stable_frame.hosts);
+    let tab = hosts.iter().find(|host| host.name == *state.consoles.host);
     let machine = tab.and_then(|tab| hosts.iter().find(|host| host.name == tab.at));
     let has = |unit: &str| machine.is_some_and(|it| it.services.iter().any(|own| own.0 == unit));
     let is_first = machine.zip(hosts.first()).is_some_and(|(own, first)| own.name == first.name);
@@ -73,10 +74,10 @@ mod tests {
         let mut state = State::new(crate::params::parse(""));
         assert_eq!(suggestions(&state), ["etcdctl put name Alice", "etcdctl get name", "lab help"]);
         let line = "etcdctl put name Alice".into();
-        state.reduce(Event::Sent { call: 1, host: "client".into(), line });
+        state.reduce(Event::LineSent { call: 1, host: "client".into(), line });
         let next = ["etcdctl get name", "etcdctl endpoint status --cluster -w table"];
         assert_eq!(suggestions(&state), next);
-        state.console_of(1).output(1, &"line\n".repeat(LINES_MAX));
+        state.console_for_call(1).print_stdout(1, &"line\n".repeat(LINES_MAX));
         assert!(suggestions(&state).is_empty());
     }
 
@@ -102,7 +103,7 @@ mod tests {
         assert_eq!(suggestions(&state)[0], "ssh node01");
         Rc::make_mut(&mut state.params).options.kubernetes = true;
         assert_eq!(suggestions(&state)[0], "k get pods -A");
-        state.reduce(Event::Desk("node01".into()));
+        state.reduce(Event::SwitchConsole("node01".into()));
         assert_eq!(suggestions(&state)[0], "crictl ps");
         Rc::make_mut(&mut state.learning).open = true;
         assert!(suggestions(&state).is_empty());

@@ -5,25 +5,25 @@ mod run;
 use frame::{Drill, DrillOutcome, DrillResult, GoalView};
 use std::rc::Rc;
 
-pub(crate) use run::{seed, today};
+pub(crate) use run::{random_seed, today};
 
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Drilling {
+pub(crate) struct DrillState {
     /// The panel is shown.
     pub(crate) open: bool,
     pub(crate) phase: Phase,
     pub(crate) drill: Option<Rc<Drill>>,
     pub(crate) goals: Vec<GoalView>,
     /// The hint is shown.
-    pub(crate) hinted: bool,
+    pub(crate) shows_hint: bool,
     /// The solution is shown.
-    pub(crate) solved: bool,
+    pub(crate) shows_solution: bool,
     /// The number of commands that have finished since the drill began.
     pub(crate) tries: u32,
     /// The active session belongs to the drill.
     pub(crate) has_session: bool,
     /// The moment to replay to once the drill of a recorded session is known.
-    pub(crate) resumes: Option<crate::branches::Target>,
+    pub(crate) resume_target: Option<crate::branches::SeekTarget>,
     /// The outcome has been recorded.
     recorded: bool,
     /// The etcd API version to practise: 2 or 3, or 0 for both.
@@ -34,13 +34,13 @@ pub(crate) struct Drilling {
     /// The release for the drill that was requested, if the session's release cannot run it.
     profile: Option<String>,
     /// The id and title of each drill to repeat.
-    pub(crate) repeat: Vec<(String, String)>,
+    pub(crate) to_repeat: Vec<(String, String)>,
     /// Ids of the pending calls for a drill, its setup and a goal check. 0 means none.
-    asked: u64,
-    setup: u64,
-    judging: u64,
+    request_call: u64,
+    setup_call: u64,
+    evaluation_call: u64,
     /// The virtual time of the last goal check.
-    judged_us: u64,
+    evaluated_us: u64,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -62,10 +62,10 @@ pub(crate) enum Phase {
     Failed(String),
 }
 
-impl Drilling {
+impl DrillState {
     /// The state for a drill whose session is starting.
-    fn begin(&self, drill: Drill) -> Drilling {
-        Drilling {
+    fn with_new_drill(&self, drill: Drill) -> DrillState {
+        DrillState {
             open: true,
             phase: Phase::Preparing,
             drill: Some(Rc::new(drill)),
@@ -73,24 +73,24 @@ impl Drilling {
             topic: self.topic.clone(),
             api: self.api,
             progress: self.progress.clone(),
-            repeat: self.repeat.clone(),
-            ..Drilling::default()
+            to_repeat: self.to_repeat.clone(),
+            ..DrillState::default()
         }
     }
 
     /// The state after leaving the drill.
-    fn left(&self) -> Drilling {
-        Drilling {
+    fn without_drill(&self) -> DrillState {
+        DrillState {
             open: self.open,
             api: self.api,
             progress: self.progress.clone(),
-            repeat: self.repeat.clone(),
-            ..Drilling::default()
+            to_repeat: self.to_repeat.clone(),
+            ..DrillState::default()
         }
     }
 
     /// Applies the result of a goal check. Returns true if this check passes the drill.
-    fn judged(&mut self, goals: Vec<GoalView>) -> bool {
+    fn apply_evaluation(&mut self, goals: Vec<GoalView>) -> bool {
         let passes = !goals.is_empty() && goals.iter().all(|goal| goal.met);
         self.goals = goals;
         let is_new = passes && self.phase == Phase::Open;
@@ -101,7 +101,7 @@ impl Drilling {
     }
 
     /// Records the outcome, at most once.
-    fn record(&mut self, outcome: DrillOutcome, day: u32) -> bool {
+    fn record_outcome(&mut self, outcome: DrillOutcome, day: u32) -> bool {
         let Some(drill) = self.drill.as_ref().filter(|_| !self.recorded) else { return false };
         self.recorded = true;
         self.progress.add(day, DrillResult { drill: drill.id.clone(), outcome });
@@ -109,8 +109,8 @@ impl Drilling {
     }
 
     /// The solution is available after one attempt or the hint.
-    pub(crate) fn may_see_solution(&self) -> bool {
-        self.phase == Phase::Open && (self.tries > 0 || self.hinted) && !self.solved
+    pub(crate) fn can_show_solution(&self) -> bool {
+        self.phase == Phase::Open && (self.tries > 0 || self.shows_hint) && !self.shows_solution
     }
 }
 
@@ -135,7 +135,7 @@ impl Progress {
     }
 
     /// How many were passed on that day, with or without the hint.
-    pub(crate) fn passed_on(&self, day: u32) -> usize {
+    pub(crate) fn passed_count_on(&self, day: u32) -> usize {
         let passed = |(of, result): &&(u32, DrillResult)| {
             *of == day && result.outcome != DrillOutcome::Failed
         };
@@ -195,35 +195,41 @@ mod tests {
         GoalView { met, ..GoalView::default() }
     }
 
-    fn opened() -> Drilling {
+    fn open_drill() -> DrillState {
         let drill = Drill { id: "put".into(), ..Drill::default() };
-        Drilling { phase: Phase::Open, ..Drilling::default().begin(drill) }
+        DrillState { phase: Phase::Open, ..DrillState::default().with_new_drill(drill) }
     }
 
     #[test]
     fn a_drill_passes_once_and_is_recorded_once() {
-        let mut drilling = opened();
-        assert!(!drilling.judged(vec![goal(true), goal(false)]));
-        assert!(!drilling.judged(Vec::new()));
-        assert!(drilling.judged(vec![goal(true)]));
-        assert!(!drilling.judged(vec![goal(true)]));
-        assert!(drilling.record(DrillOutcome::Clean, 5));
-        assert!(!drilling.record(DrillOutcome::Failed, 5));
-        assert_eq!((drilling.progress.passed_on(5), drilling.progress.streak()), (1, 1));
-        let mut next = drilling.begin(Drill::default());
-        assert_eq!(next.progress, drilling.progress);
-        assert!(next.record(DrillOutcome::Failed, 6), "a new drill has an outcome of its own");
-        assert_eq!((next.progress.passed_on(6), next.progress.streak()), (0, 0));
+        let mut drill_state = open_drill();
+        assert!(!drill_state.apply_evaluation(vec![goal(true), goal(false)]));
+        assert!(!drill_state.apply_evaluation(Vec::new()));
+        assert!(drill_state.apply_evaluation(vec![goal(true)]));
+        assert!(!drill_state.apply_evaluation(vec![goal(true)]));
+        assert!(drill_state.record_outcome(DrillOutcome::Clean, 5));
+        assert!(!drill_state.record_outcome(DrillOutcome::Failed, 5));
+        assert_eq!(
+            (drill_state.progress.passed_count_on(5), drill_state.progress.streak()),
+            (1, 1)
+        );
+        let mut next = drill_state.with_new_drill(Drill::default());
+        assert_eq!(next.progress, drill_state.progress);
+        assert!(
+            next.record_outcome(DrillOutcome::Failed, 6),
+            "a new drill has an outcome of its own"
+        );
+        assert_eq!((next.progress.passed_count_on(6), next.progress.streak()), (0, 0));
     }
 
     #[test]
     fn the_solution_comes_after_a_try() {
-        let mut drilling = opened();
-        assert!(!drilling.may_see_solution());
-        drilling.tries = 1;
-        assert!(drilling.may_see_solution());
-        drilling.solved = true;
-        assert!(!drilling.may_see_solution());
+        let mut drill_state = open_drill();
+        assert!(!drill_state.can_show_solution());
+        drill_state.tries = 1;
+        assert!(drill_state.can_show_solution());
+        drill_state.shows_solution = true;
+        assert!(!drill_state.can_show_solution());
     }
 
     #[test]

@@ -9,47 +9,49 @@ mod progress;
 mod rewind;
 mod run;
 
-use crate::branches::{Branch, Target};
+use crate::branches::{Branch, SeekTarget};
 use crate::components::ByIdentity;
 use crate::params::is_scenario;
 use crate::scenario::Practice;
 use crate::setup::SetupProgress;
-use frame::{CardText, GoalView, Lesson, LessonCard, LessonIndex, LessonStep, Spot, Value};
+use frame::{
+    CardText, GoalView, HighlightTarget, Lesson, LessonCard, LessonIndex, LessonStep, Value,
+};
 use practice::{Condition, Guidance};
 use std::rc::Rc;
 
-pub(crate) use play::PLAYED_PPM;
-pub(crate) use player::{Moment, Player};
-pub(crate) use progress::{Done, Progress};
-pub(crate) use run::category;
+pub(crate) use play::FAST_FORWARD_PPM;
+pub(crate) use player::{ConsoleStatus, Player};
+pub(crate) use progress::{Progress, StepOutcome};
+pub(crate) use run::library_category;
 
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Learning {
+pub(crate) struct LearningState {
     /// The pane is shown.
     pub(crate) open: bool,
-    pub(crate) index: Index,
+    pub(crate) index: IndexState,
     pub(crate) lesson: Option<Rc<Lesson>>,
     /// The guidance of the lessons that were fetched.
     pub(crate) guidance: Vec<ByIdentity<LessonGuidance>>,
     /// The id of the path from which the learner started, which decides the next lesson.
     pub(crate) path: Option<String>,
     /// Id of a lesson that is being fetched.
-    pub(crate) awaited: Option<String>,
+    pub(crate) loading_id: Option<String>,
     /// The error if a lesson could not be loaded.
-    pub(crate) failed: Option<String>,
+    pub(crate) load_error: Option<String>,
     pub(crate) run: Run,
     /// The "show me" run, shown in place of `run` on a temporary branch.
-    pub(crate) copy: Option<Run>,
+    pub(crate) demo_run: Option<Run>,
     /// The learner's moment, to which "show me" returns.
-    pub(crate) back: Option<Target>,
+    pub(crate) return_target: Option<SeekTarget>,
     /// The clean start of a step that "show me" has reached, kept for the next time.
-    pub(crate) spare: Option<Branch>,
+    pub(crate) spare_branch: Option<Branch>,
     /// The chosen quiz answers, by question.
     pub(crate) answers: Vec<Option<u8>>,
     pub(crate) progress: Progress,
-    pub(crate) keeping: Keeping,
+    pub(crate) retention: StorageRetention,
     pub(crate) practice: Practice,
-    pub(crate) class: crate::assignment::Class,
+    pub(crate) classroom: crate::assignment::ClassroomState,
 }
 
 #[derive(Debug)]
@@ -61,21 +63,21 @@ pub(crate) struct LessonGuidance {
 
 /// How long the browser keeps this page's stored data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Keeping {
+pub(crate) enum StorageRetention {
     #[default]
-    All,
+    Permanent,
     /// Safari deletes script-written storage after seven days of use without a visit.
     SevenDays,
-    Nothing,
+    Unavailable,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) enum Index {
+pub(crate) enum IndexState {
     #[default]
-    Unread,
+    NotLoaded,
     Loading,
     Failed(String),
-    Read(Rc<LessonIndex>),
+    Loaded(Rc<LessonIndex>),
 }
 
 /// A lesson in a session.
@@ -84,7 +86,7 @@ pub(crate) struct Run {
     /// Number of the session.
     session: u64,
     /// The index of the step. The quiz and debrief follow the last one.
-    pub(crate) at: usize,
+    pub(crate) step_index: usize,
     pub(crate) phase: Phase,
     pub(crate) goals: Vec<GoalView>,
     /// The current values of the step's saved expressions.
@@ -108,8 +110,8 @@ pub(crate) struct Run {
     /// The step to start at. Earlier steps are played invisibly.
     target: usize,
     /// Also play the solution of the `target` step, visibly.
-    shows: bool,
-    /// A seek to the clean start of step `at` is under way.
+    shows_solution: bool,
+    /// A seek to the clean start of step `step_index` is under way.
     is_rewinding: bool,
     /// A seek back from "show me" is under way.
     is_returning: bool,
@@ -119,8 +121,8 @@ pub(crate) struct Run {
     /// The simulation is sped up while steps are played invisibly.
     is_fast: bool,
     /// The id of the pending goal check; 0 for none.
-    judging: u64,
-    judged_us: u64,
+    evaluation_call: u64,
+    evaluated_us: u64,
     /// The time at which the last played line finished; 0 until then.
     played_us: u64,
 }
@@ -135,19 +137,21 @@ pub(crate) enum Phase {
     Failed(String),
 }
 
-impl Learning {
+impl LearningState {
     /// The run that is on the page.
-    pub(crate) fn shown(&self) -> &Run {
-        self.copy.as_ref().unwrap_or(&self.run)
+    pub(crate) fn active_run(&self) -> &Run {
+        self.demo_run.as_ref().unwrap_or(&self.run)
     }
 
     /// The run to render. Earlier steps are hidden while they are played.
-    pub(crate) fn view(&self) -> Run {
-        let run = self.shown();
+    pub(crate) fn run_to_render(&self) -> Run {
+        let run = self.active_run();
         match run.phase {
-            _ if run.at >= run.target => run.clone(),
-            Phase::Failed(_) => Run { at: run.target, phase: run.phase.clone(), ..Run::default() },
-            _ => Run { at: run.target, ..Run::default() },
+            _ if run.step_index >= run.target => run.clone(),
+            Phase::Failed(_) => {
+                Run { step_index: run.target, phase: run.phase.clone(), ..Run::default() }
+            }
+            _ => Run { step_index: run.target, ..Run::default() },
         }
     }
 
@@ -157,16 +161,16 @@ impl Learning {
         if self.is_loading() {
             return Some(SetupProgress { stage: 1, stages: 1, done: 0, total: 1 });
         }
-        let (lesson, run) = (self.lesson.as_ref()?, self.shown());
+        let (lesson, run) = (self.lesson.as_ref()?, self.active_run());
         let is_starting = run.phase == Phase::Preparing && (run.is_fast || !is_ready);
-        if matches!(run.phase, Phase::Failed(_)) || !(is_starting || run.at < run.target) {
+        if matches!(run.phase, Phase::Failed(_)) || !(is_starting || run.step_index < run.target) {
             return None;
         }
         // A stage has one unit for each of its lines, and one for the wait that ends it.
         let steps = lesson.steps.iter().take(run.target).map(|step| step.solution.len() + 1);
         let units: Vec<usize> = std::iter::once(lesson.start.len() + 2).chain(steps).collect();
         // A step's own stage begins once its goals are known.
-        let stage = (run.at + usize::from(run.phase != Phase::Preparing)).min(run.target);
+        let stage = (run.step_index + usize::from(run.phase != Phase::Preparing)).min(run.target);
         let finished: usize = units.iter().take(stage + 1).sum();
         let done = if is_ready { finished.saturating_sub(run.player.remaining() + 1) } else { 0 };
         let total = units.iter().sum();
@@ -176,16 +180,16 @@ impl Learning {
     /// Whether another lesson is being fetched, as opposed to a translation of the open one.
     pub(crate) fn is_loading(&self) -> bool {
         let open = self.lesson.as_ref().map(|lesson| &lesson.id);
-        self.awaited.is_some() && self.awaited.as_ref() != open
+        self.loading_id.is_some() && self.loading_id.as_ref() != open
     }
 
-    fn shown_mut(&mut self) -> &mut Run {
-        self.copy.as_mut().unwrap_or(&mut self.run)
+    fn active_run_mut(&mut self) -> &mut Run {
+        self.demo_run.as_mut().unwrap_or(&mut self.run)
     }
 
     /// The step that is on the page; none at the lesson's end, or without a lesson.
-    pub(crate) fn step(&self) -> Option<&LessonStep> {
-        self.lesson.as_ref()?.steps.get(self.shown().at)
+    pub(crate) fn current_step(&self) -> Option<&LessonStep> {
+        self.lesson.as_ref()?.steps.get(self.active_run().step_index)
     }
 
     /// Keeps a fetched lesson's guidance until the lesson is opened.
@@ -198,21 +202,24 @@ impl Learning {
     pub(crate) fn guidance(&self, run: &Run) -> Option<&Guidance> {
         let lesson = self.lesson.as_ref()?;
         let mut all = self.guidance.iter();
-        all.find(|it| it.id == lesson.id && it.language == lesson.language)?.steps.get(run.at)
+        all.find(|it| it.id == lesson.id && it.language == lesson.language)?
+            .steps
+            .get(run.step_index)
     }
 
     /// The state hints or the dead end that the learner should see now.
-    pub(crate) fn conditions(&self, run: &Run) -> Vec<&Condition> {
+    pub(crate) fn visible_conditions(&self, run: &Run) -> Vec<&Condition> {
         let is_open = run.phase == Phase::Open && !run.is_playing() && !run.goals.is_empty();
         let guidance = self.guidance(run).filter(|_| is_open);
-        let mut shown = guidance.map(|guidance| guidance.shown(&run.observed)).unwrap_or_default();
+        let mut shown =
+            guidance.map(|guidance| guidance.visible_conditions(&run.observed)).unwrap_or_default();
         shown.retain(|condition| condition.is_dead_end || self.allows_help());
         shown
     }
 
     /// Whether the open lesson is an ordinary one, an incident or an exam's task.
     pub(crate) fn category(&self) -> draw::library::Category {
-        category(self.lesson.as_ref().map(|lesson| lesson.id.as_str()))
+        library_category(self.lesson.as_ref().map(|lesson| lesson.id.as_str()))
     }
 
     pub(crate) fn is_quiz_answered(&self) -> bool {
@@ -221,34 +228,44 @@ impl Learning {
 
     pub(crate) fn cards(&self) -> &[LessonCard] {
         match &self.index {
-            Index::Read(index) => &index.lessons,
+            IndexState::Loaded(index) => &index.lessons,
             _ => &[],
         }
     }
 
     /// The parts of the page that the step highlights, as tokens for the style sheet.
-    pub(crate) fn spots(&self) -> Option<String> {
-        let run = self.shown();
-        let step = self.step().filter(|_| self.open && run.at >= run.target)?;
+    pub(crate) fn highlight_tokens(&self) -> Option<String> {
+        let run = self.active_run();
+        let step = self.current_step().filter(|_| self.open && run.step_index >= run.target)?;
         // Only one pane is outlined: first the terminal, then the pane that shows the result.
         let is_typed = step.solution.iter().any(|line| !line.starts_with("lab "))
-            || step.picture.contains(&Spot::Console);
+            || step.highlights.contains(&HighlightTarget::Console);
         let awaits_typing = is_typed && run.phase != Phase::Passed;
-        let word = |spot: &Spot| match spot {
-            Spot::Console => String::new(),
-            Spot::Log | Spot::Revision | Spot::Keys(_) | Spot::History(_) if awaits_typing => {
+        let word = |spot: &HighlightTarget| match spot {
+            HighlightTarget::Console => String::new(),
+            HighlightTarget::Log
+            | HighlightTarget::Revision
+            | HighlightTarget::Keys(_)
+            | HighlightTarget::History(_)
+                if awaits_typing =>
+            {
                 String::new()
             }
-            Spot::Metrics => String::new(),
-            Spot::Leader => "leader".into(),
-            Spot::Member(name) => format!("member-{name}"),
-            Spot::Link(from, to) => format!("member-{from} member-{to}"),
-            Spot::Messages | Spot::Timers | Spot::Quorum | Spot::Registry => "picture".into(),
-            Spot::Log => "log".into(),
-            Spot::Revision | Spot::Keys(_) | Spot::History(_) => "keys".into(),
-            Spot::Clock => "clock".into(),
+            HighlightTarget::Metrics => String::new(),
+            HighlightTarget::Leader => "leader".into(),
+            HighlightTarget::Member(name) => format!("member-{name}"),
+            HighlightTarget::Link(from, to) => format!("member-{from} member-{to}"),
+            HighlightTarget::Messages
+            | HighlightTarget::Timers
+            | HighlightTarget::Quorum
+            | HighlightTarget::Registry => "picture".into(),
+            HighlightTarget::Log => "log".into(),
+            HighlightTarget::Revision | HighlightTarget::Keys(_) | HighlightTarget::History(_) => {
+                "keys".into()
+            }
+            HighlightTarget::Clock => "clock".into(),
         };
-        let mut words: Vec<String> = step.picture.iter().map(word).collect();
+        let mut words: Vec<String> = step.highlights.iter().map(word).collect();
         if awaits_typing && run.phase == Phase::Open && run.attempts.is_empty() {
             words.push("console".into());
         }
@@ -256,29 +273,29 @@ impl Learning {
     }
 
     /// Lesson and step, as a link names them.
-    pub(crate) fn place(&self) -> Option<(String, String)> {
+    pub(crate) fn lesson_and_step(&self) -> Option<(String, String)> {
         let lesson = self.lesson.as_ref().filter(|_| self.open)?;
         if is_scenario(&lesson.id) {
             return Some((lesson.id.clone(), String::new()));
         }
         let step = lesson
             .steps
-            .get(self.run.at.max(self.run.target))
+            .get(self.run.step_index.max(self.run.target))
             .map_or("end", |step| step.id.as_str());
         Some((lesson.id.clone(), step.into()))
     }
 
     fn leave(&mut self) {
         self.open = false;
-        (self.lesson, self.copy, self.awaited, self.failed) = (None, None, None, None);
-        (self.run, self.back, self.spare) = Default::default();
-        self.progress.place = None;
+        (self.lesson, self.demo_run, self.loading_id, self.load_error) = (None, None, None, None);
+        (self.run, self.return_target, self.spare_branch) = Default::default();
+        self.progress.last_position = None;
     }
 }
 
 impl Run {
-    fn new(session: u64, target: usize, shows: bool) -> Run {
-        Run { session, target, shows, is_helped: shows, ..Run::default() }
+    fn new(session: u64, target: usize, shows_solution: bool) -> Run {
+        Run { session, target, shows_solution, is_helped: shows_solution, ..Run::default() }
     }
 
     /// Whether lines are being entered automatically, so the user should not type.
@@ -287,16 +304,24 @@ impl Run {
     }
 
     /// Moves to a step and resets the per-step state.
-    fn go_to(&mut self, at: usize) {
-        let Run { session, target, shows, is_fast, .. } = *self;
+    fn go_to_step(&mut self, step_index: usize) {
+        let Run { session, target, shows_solution, is_fast, .. } = *self;
         // An incident's debrief still needs the figures of its step.
         let observed = Rc::clone(&self.observed);
-        *self = Run { session, target, shows, is_fast, at, observed, ..Run::default() };
-        self.is_helped = shows;
+        *self = Run {
+            session,
+            target,
+            shows_solution,
+            is_fast,
+            step_index,
+            observed,
+            ..Run::default()
+        };
+        self.is_helped = shows_solution;
     }
 
     /// Applies the result of a goal check. Returns true if this check passes the step.
-    fn judged(&mut self, goals: Vec<GoalView>) -> bool {
+    fn apply_evaluation(&mut self, goals: Vec<GoalView>) -> bool {
         let passes = !goals.is_empty() && goals.iter().all(|goal| goal.met);
         // A passed step stays passed, even if the next step undoes its goals.
         if self.phase == Phase::Passed {
@@ -315,10 +340,10 @@ impl Run {
     }
 
     /// Whether the step was done with or without help.
-    fn done(&self, step: &LessonStep) -> Done {
+    fn step_outcome(&self, step: &LessonStep) -> StepOutcome {
         match self.is_helped || self.hints >= step.hints.len() {
-            true => Done::Helped,
-            false => Done::Alone,
+            true => StepOutcome::Helped,
+            false => StepOutcome::Unaided,
         }
     }
 }
@@ -329,8 +354,11 @@ pub(crate) fn progress_id(id: &str) -> &str {
 }
 
 /// The text of a card in a language, else in English.
-pub(crate) fn text_in<'c>(card: &'c LessonCard, language: &str) -> Option<&'c CardText> {
-    practice::text_in(&card.texts, language)
+pub(crate) fn localised_card_text<'c>(
+    card: &'c LessonCard,
+    language: &str,
+) -> Option<&'c CardText> {
+    practice::text_in_language(&card.texts, language)
 }
 
 #[cfg(test)]
@@ -344,23 +372,24 @@ mod tests {
     #[test]
     fn a_step_is_passed_once_and_stays_passed() {
         let mut run = Run { phase: Phase::Open, ..Run::default() };
-        assert!(!run.judged(vec![goal(true), goal(false)]));
-        assert!(!run.judged(Vec::new()));
-        assert!(run.judged(vec![goal(true), goal(true)]));
-        assert!(!run.judged(vec![goal(false), goal(true)]));
+        assert!(!run.apply_evaluation(vec![goal(true), goal(false)]));
+        assert!(!run.apply_evaluation(Vec::new()));
+        assert!(run.apply_evaluation(vec![goal(true), goal(true)]));
+        assert!(!run.apply_evaluation(vec![goal(false), goal(true)]));
         assert_eq!(run.phase, Phase::Passed);
         assert!(run.goals[0].met, "what was met is not taken back");
-        run.go_to(3);
-        assert_eq!((run.at, run.phase, run.goals.len()), (3, Phase::Preparing, 0));
+        run.go_to_step(3);
+        assert_eq!((run.step_index, run.phase, run.goals.len()), (3, Phase::Preparing, 0));
     }
 
     #[test]
     fn set_up_progress_counts_the_earlier_steps_and_ends_at_the_learners_step() {
         let step = LessonStep { solution: vec!["ls".into()], ..LessonStep::default() };
         let lesson = Some(Rc::new(Lesson { steps: vec![step; 3], ..Lesson::default() }));
-        let progress = |at, phase, is_ready| {
-            let run = Run { at, phase, is_fast: is_ready, ..Run::new(1, 2, false) };
-            let learning = Learning { lesson: lesson.clone(), run, ..Learning::default() };
+        let progress = |step_index, phase, is_ready| {
+            let run = Run { step_index, phase, is_fast: is_ready, ..Run::new(1, 2, false) };
+            let learning =
+                LearningState { lesson: lesson.clone(), run, ..LearningState::default() };
             learning.setup_progress(is_ready).map(|it| (it.stage, it.stages, it.done, it.total))
         };
         assert_eq!(progress(0, Phase::Preparing, false), Some((1, 3, 0, 6)));
@@ -375,11 +404,11 @@ mod tests {
     fn all_hints_or_the_solution_count_as_help() {
         let step = LessonStep { hints: vec![Vec::new(); 3], ..LessonStep::default() };
         let mut run = Run { hints: 2, ..Run::default() };
-        assert_eq!(run.done(&step), Done::Alone);
+        assert_eq!(run.step_outcome(&step), StepOutcome::Unaided);
         run.hints = 3;
-        assert_eq!(run.done(&step), Done::Helped);
+        assert_eq!(run.step_outcome(&step), StepOutcome::Helped);
         let helped = Run { is_helped: true, ..Run::default() };
-        assert_eq!(helped.done(&step), Done::Helped);
+        assert_eq!(helped.step_outcome(&step), StepOutcome::Helped);
     }
 
     #[test]
@@ -388,16 +417,16 @@ mod tests {
         let steps = vec![step("a"), step("b")];
         let lesson = Lesson { id: "v1".into(), steps, ..Lesson::default() };
         let mut learning =
-            Learning { open: true, lesson: Some(Rc::new(lesson)), ..Learning::default() };
-        let place = |learning: &Learning| learning.place().map(|(_, step)| step);
+            LearningState { open: true, lesson: Some(Rc::new(lesson)), ..LearningState::default() };
+        let place = |learning: &LearningState| learning.lesson_and_step().map(|(_, step)| step);
         assert_eq!(place(&learning).as_deref(), Some("a"));
-        learning.copy = Some(Run { at: 1, ..Run::default() });
+        learning.demo_run = Some(Run { step_index: 1, ..Run::default() });
         assert_eq!(place(&learning).as_deref(), Some("a"));
-        assert_eq!(learning.step().map(|step| step.id.as_str()), Some("b"));
-        learning.copy = None;
-        learning.run.at = 2;
+        assert_eq!(learning.current_step().map(|step| step.id.as_str()), Some("b"));
+        learning.demo_run = None;
+        learning.run.step_index = 2;
         assert_eq!(place(&learning).as_deref(), Some("end"));
         learning.leave();
-        assert_eq!(learning.place(), None);
+        assert_eq!(learning.lesson_and_step(), None);
     }
 }

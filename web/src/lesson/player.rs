@@ -1,32 +1,32 @@
 //! Enters console lines as a user would: each once the previous one has finished, needs a
 //! continuation, or reads input. Lesson tests use the native equivalent, `lab::typing`. Pure.
 
-use frame::{CTRL_C, CTRL_D, KEY_US};
+use frame::{CONTROL_KEY_DELAY_US, CTRL_C, CTRL_D};
 use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Player {
     lines: VecDeque<String>,
     /// The entered line that has not finished yet.
-    entered: Option<Entered>,
+    entered: Option<PendingLine>,
     /// Do not show the lines in the console.
     pub(crate) is_quiet: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
-struct Entered {
+struct PendingLine {
     /// 0 for Ctrl-C or Ctrl-D.
     call: u64,
     at_us: u64,
     /// A reading program must have consumed this line before it gets the next.
-    is_taken: bool,
+    is_consumed: bool,
     has_ended: bool,
     is_unfinished: bool,
 }
 
 /// A snapshot of the console's status.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Moment {
+pub(crate) struct ConsoleStatus {
     pub(crate) now_us: u64,
     pub(crate) is_busy: bool,
     pub(crate) is_reading: bool,
@@ -47,50 +47,52 @@ impl Player {
     }
 
     /// The line to enter now, if any. Call [`Player::entered`] after entering it.
-    pub(crate) fn next(&mut self, moment: Moment) -> Option<String> {
+    pub(crate) fn next_line(&mut self, moment: ConsoleStatus) -> Option<String> {
         let is_key = self.lines.front().is_some_and(|line| line == CTRL_C || line == CTRL_D);
-        if self.entered.as_ref().is_some_and(|entered| entered.is_over(moment, is_key)) {
+        if self.entered.as_ref().is_some_and(|entered| entered.is_finished(moment, is_key)) {
             self.entered = None;
         }
         if self.entered.is_some() { None } else { self.lines.pop_front() }
     }
 
-    pub(crate) fn entered(&mut self, call: u64, moment: Moment) {
-        let is_taken = !moment.is_reading;
-        self.entered = Some(Entered { call, at_us: moment.now_us, is_taken, ..Entered::default() });
+    pub(crate) fn mark_entered(&mut self, call: u64, moment: ConsoleStatus) {
+        let is_consumed = !moment.is_reading;
+        self.entered =
+            Some(PendingLine { call, at_us: moment.now_us, is_consumed, ..PendingLine::default() });
     }
 
     /// Marks a line as about to be entered, so that it does not count as finished.
-    pub(crate) fn announced(&mut self) {
-        self.entered = Some(Entered { at_us: u64::MAX - KEY_US, ..Entered::default() });
+    pub(crate) fn mark_scheduled(&mut self) {
+        self.entered =
+            Some(PendingLine { at_us: u64::MAX - CONTROL_KEY_DELAY_US, ..PendingLine::default() });
     }
 
     /// Records that a command has finished.
-    pub(crate) fn ended(&mut self) {
+    pub(crate) fn mark_ended(&mut self) {
         if let Some(entered) = &mut self.entered {
             entered.has_ended = true;
         }
     }
 
-    pub(crate) fn unfinished(&mut self) {
+    pub(crate) fn mark_unfinished(&mut self) {
         if let Some(entered) = &mut self.entered {
             entered.is_unfinished = true;
         }
     }
 
-    pub(crate) fn taken(&mut self, call: u64) {
+    pub(crate) fn mark_consumed(&mut self, call: u64) {
         if let Some(entered) = &mut self.entered {
-            entered.is_taken |= entered.call == call;
+            entered.is_consumed |= entered.call == call;
         }
     }
 }
 
-impl Entered {
-    fn is_over(&self, moment: Moment, key_is_next: bool) -> bool {
+impl PendingLine {
+    fn is_finished(&self, moment: ConsoleStatus, key_is_next: bool) -> bool {
         self.is_unfinished
             || (self.has_ended && !moment.is_busy)
-            || (self.is_taken && moment.is_reading)
-            || (key_is_next && moment.now_us >= self.at_us + KEY_US)
+            || (self.is_consumed && moment.is_reading)
+            || (key_is_next && moment.now_us >= self.at_us + CONTROL_KEY_DELAY_US)
     }
 }
 
@@ -103,50 +105,53 @@ mod tests {
         Player::new(&lines, true)
     }
 
-    const IDLE: Moment = Moment { now_us: 0, is_busy: false, is_reading: false };
-    const BUSY: Moment = Moment { is_busy: true, ..IDLE };
-    const READING: Moment = Moment { is_busy: true, is_reading: true, ..IDLE };
+    const IDLE: ConsoleStatus = ConsoleStatus { now_us: 0, is_busy: false, is_reading: false };
+    const BUSY: ConsoleStatus = ConsoleStatus { is_busy: true, ..IDLE };
+    const READING: ConsoleStatus = ConsoleStatus { is_busy: true, is_reading: true, ..IDLE };
 
     #[test]
     fn a_line_waits_for_the_end_of_the_one_before() {
         let mut player = player(&["a", "b"]);
-        assert_eq!(player.next(IDLE).as_deref(), Some("a"));
-        player.entered(1, IDLE);
-        assert_eq!(player.next(IDLE), None, "nothing has been heard of it");
-        player.ended();
-        assert_eq!(player.next(BUSY), None);
-        assert_eq!(player.next(IDLE).as_deref(), Some("b"));
-        player.entered(2, IDLE);
+        assert_eq!(player.next_line(IDLE).as_deref(), Some("a"));
+        player.mark_entered(1, IDLE);
+        assert_eq!(player.next_line(IDLE), None, "nothing has been heard of it");
+        player.mark_ended();
+        assert_eq!(player.next_line(BUSY), None);
+        assert_eq!(player.next_line(IDLE).as_deref(), Some("b"));
+        player.mark_entered(2, IDLE);
         assert!(!player.is_done());
-        player.ended();
-        assert_eq!(player.next(IDLE), None);
+        player.mark_ended();
+        assert_eq!(player.next_line(IDLE), None);
         assert!(player.is_done());
     }
 
     #[test]
     fn a_reading_program_gets_each_line_after_consuming_the_last() {
         let mut player = player(&["txn -i", "x", "y"]);
-        player.next(IDLE);
-        player.entered(1, IDLE);
-        assert_eq!(player.next(READING).as_deref(), Some("x"));
-        player.entered(2, READING);
-        assert_eq!(player.next(READING), None, "it may not have read it yet");
-        player.taken(2);
-        assert_eq!(player.next(READING).as_deref(), Some("y"));
+        player.next_line(IDLE);
+        player.mark_entered(1, IDLE);
+        assert_eq!(player.next_line(READING).as_deref(), Some("x"));
+        player.mark_entered(2, READING);
+        assert_eq!(player.next_line(READING), None, "it may not have read it yet");
+        player.mark_consumed(2);
+        assert_eq!(player.next_line(READING).as_deref(), Some("y"));
     }
 
     #[test]
     fn ctrl_c_ends_endless_commands_and_continuations_follow_at_once() {
         let mut player = player(&["watch", CTRL_C, "for x in 1", "do"]);
-        player.next(IDLE);
-        player.entered(1, BUSY);
-        assert_eq!(player.next(Moment { now_us: 999_999, ..BUSY }), None);
-        assert_eq!(player.next(Moment { now_us: 1_000_000, ..BUSY }).as_deref(), Some(CTRL_C));
-        player.entered(0, BUSY);
-        player.ended();
-        assert_eq!(player.next(IDLE).as_deref(), Some("for x in 1"));
-        player.entered(2, IDLE);
-        player.unfinished();
-        assert_eq!(player.next(IDLE).as_deref(), Some("do"));
+        player.next_line(IDLE);
+        player.mark_entered(1, BUSY);
+        assert_eq!(player.next_line(ConsoleStatus { now_us: 999_999, ..BUSY }), None);
+        assert_eq!(
+            player.next_line(ConsoleStatus { now_us: 1_000_000, ..BUSY }).as_deref(),
+            Some(CTRL_C)
+        );
+        player.mark_entered(0, BUSY);
+        player.mark_ended();
+        assert_eq!(player.next_line(IDLE).as_deref(), Some("for x in 1"));
+        player.mark_entered(2, IDLE);
+        player.mark_unfinished();
+        assert_eq!(player.next_line(IDLE).as_deref(), Some("do"));
     }
 }

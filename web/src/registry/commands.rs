@@ -4,7 +4,7 @@
 use crate::console::Block;
 use crate::state::State;
 use draw::registry::causes::Command;
-use frame::{After, FromLab};
+use frame::{CommandEnd, FromLab};
 
 /// The maximum number of commands that are remembered.
 const COMMANDS_MAX: usize = 1_000;
@@ -19,18 +19,19 @@ pub(super) fn collect(commands: &mut Vec<Command>, state: &State, message: Optio
     for console in state.consoles() {
         // A running command's start is not reported, but it is after the previous one's end.
         let mut previous_us = 0;
-        for block in console.blocks.iter().filter(|block| !block.echo) {
+        for block in console.blocks.iter().filter(|block| !block.is_echo) {
             let (start_us, end_us) = match block.after.as_ref().or(ending(block)) {
-                Some(After { time_us, took_us, .. }) => {
+                Some(CommandEnd { time_us, took_us, .. }) => {
                     (time_us.saturating_sub(*took_us), Some(*time_us))
                 }
-                None if block.code.is_none() => (previous_us, None),
+                None if block.exit_code.is_none() => (previous_us, None),
                 None => continue,
             };
             let id = block.calls.first().copied().unwrap_or_default();
             if let Err(at) = commands.binary_search_by_key(&id, |command| command.id) {
                 let line = block.line.lines().next().unwrap_or_default().trim();
-                let has_more = !block.more.is_empty() || block.line.trim().contains('\n');
+                let has_more =
+                    !block.continuation_lines.is_empty() || block.line.trim().contains('\n');
                 let line = format!("{line}{}", if has_more { " \u{2026}" } else { "" });
                 commands.insert(at, Command { id, line, start_us, end_us });
             }

@@ -1,16 +1,16 @@
 //! Keeps an [`Explorer`] up to date with the keys in a running member.
 //!
 //! A round first reads the key count and newest revision of each directory, then reads only the
-//! directories in which one of the two has changed. No reply has values or more than [`PAGE`] keys.
+//! directories in which one of the two has changed. No reply has values or more than [`PAGE_KEYS`] keys.
 //! The replies of a round may be of different revisions; the next round corrects that.
 
 use draw::registry::ROOT;
 use draw::registry::explorer::Explorer;
 use draw::registry::index::Entry;
-use frame::{LookRange, PairView, PairsView};
+use frame::{KeyQueryRange, PairView, PairsView};
 
 /// The maximum number of keys in one reply, which bounds the time to decode it.
-pub(super) const PAGE: u32 = 1_000;
+pub(super) const PAGE_KEYS: u32 = 1_000;
 /// The pause after a round, as a multiple of its duration and at most in milliseconds.
 const PAUSE_FACTOR: f64 = 8.0;
 const PAUSE_MAX_MS: f64 = 3_000.0;
@@ -18,8 +18,8 @@ const PAUSE_MAX_MS: f64 = 3_000.0;
 #[derive(Debug, Default)]
 pub(super) struct Listing {
     /// The ranges that this round has yet to read, with their expected number of pairs.
-    queue: Vec<(LookRange, u32)>,
-    pending: Vec<LookRange>,
+    queue: Vec<(KeyQueryRange, u32)>,
+    pending: Vec<KeyQueryRange>,
     started_ms: f64,
     ended_ms: f64,
     /// A round has ended.
@@ -28,21 +28,23 @@ pub(super) struct Listing {
 
 impl Listing {
     /// Starts a round, unless one runs or the pause after the last one has not passed.
-    pub(super) fn start(&mut self, now_ms: f64) -> bool {
+    pub(super) fn start_round(&mut self, now_ms: f64) -> bool {
         let pause_ms = ((self.ended_ms - self.started_ms) * PAUSE_FACTOR).min(PAUSE_MAX_MS);
         let is_pausing = (self.ended_ms..self.ended_ms + pause_ms).contains(&now_ms);
         if is_pausing || !self.queue.is_empty() || !self.pending.is_empty() {
             return false;
         }
         self.started_ms = now_ms;
-        self.queue
-            .push((LookRange { as_tree: true, ..LookRange::prefix(ROOT.as_bytes(), PAGE) }, PAGE));
+        self.queue.push((
+            KeyQueryRange { as_tree: true, ..KeyQueryRange::prefix(ROOT.as_bytes(), PAGE_KEYS) },
+            PAGE_KEYS,
+        ));
         true
     }
 
     /// The ranges of the next query; empty if there is nothing to read.
-    pub(super) fn next_ranges(&mut self) -> Vec<LookRange> {
-        let mut left = PAGE;
+    pub(super) fn next_ranges(&mut self) -> Vec<KeyQueryRange> {
+        let mut left = PAGE_KEYS;
         while let Some((range, pairs)) = self.queue.pop_if(|(_, pairs)| *pairs <= left) {
             left -= pairs;
             self.pending.push(range);
@@ -62,14 +64,18 @@ impl Listing {
             match last {
                 // A directory with too many children for a summary is read in full.
                 Some(_) if range.as_tree => {
-                    self.queue.push((LookRange { as_tree: false, ..range }, PAGE))
+                    self.queue.push((KeyQueryRange { as_tree: false, ..range }, PAGE_KEYS))
                 }
                 Some(last) => {
                     let next = [&last.key[..], &[0]].concat();
-                    explorer.replace(&range.key, &next, view.pairs.iter().map(entry).collect());
-                    self.queue.push((LookRange { key: next, ..range }, PAGE));
+                    explorer.replace_range(
+                        &range.key,
+                        &next,
+                        view.pairs.iter().map(entry_from_pair).collect(),
+                    );
+                    self.queue.push((KeyQueryRange { key: next, ..range }, PAGE_KEYS));
                 }
-                None => self.compare(range, &view.pairs, explorer),
+                None => self.reconcile_range(range, &view.pairs, explorer),
             }
         }
         explorer.refresh();
@@ -79,29 +85,34 @@ impl Listing {
     }
 
     /// Takes the keys of a complete range, and queues the directories in it that have changed.
-    fn compare(&mut self, range: LookRange, pairs: &[PairView], explorer: &mut Explorer) {
+    fn reconcile_range(
+        &mut self,
+        range: KeyQueryRange,
+        pairs: &[PairView],
+        explorer: &mut Explorer,
+    ) {
         let (mut from, mut keys) = (range.key, Vec::new());
         for pair in pairs {
             if pair.below == 0 {
-                keys.push(entry(pair));
+                keys.push(entry_from_pair(pair));
                 continue;
             }
-            explorer.replace(&from, &pair.key, std::mem::take(&mut keys));
-            let directory = LookRange::prefix(&pair.key, PAGE);
+            explorer.replace_range(&from, &pair.key, std::mem::take(&mut keys));
+            let directory = KeyQueryRange::prefix(&pair.key, PAGE_KEYS);
             from = directory.range_end.clone();
-            let known = explorer.all().under(&pair.key);
+            let known = explorer.all_keys().entries_with_prefix(&pair.key);
             let newest = known.iter().map(|entry| entry.mod_revision).max();
             if (known.len() as u64, newest) != (pair.below, Some(pair.mod_revision)) {
-                let as_tree = pair.below > u64::from(PAGE);
-                let pairs = pair.below.min(PAGE.into()) as u32;
-                self.queue.push((LookRange { as_tree, ..directory }, pairs));
+                let as_tree = pair.below > u64::from(PAGE_KEYS);
+                let pairs = pair.below.min(PAGE_KEYS.into()) as u32;
+                self.queue.push((KeyQueryRange { as_tree, ..directory }, pairs));
             }
         }
-        explorer.replace(&from, &range.range_end, keys);
+        explorer.replace_range(&from, &range.range_end, keys);
     }
 }
 
-fn entry(pair: &PairView) -> Entry {
+fn entry_from_pair(pair: &PairView) -> Entry {
     Entry::new(&pair.key, pair.value_bytes, pair.version.unsigned_abs(), pair.mod_revision)
 }
 
@@ -114,7 +125,7 @@ mod tests {
     type Store = BTreeMap<Vec<u8>, i64>;
 
     /// Answers a range as a member does.
-    fn look(store: &Store, range: &LookRange) -> PairsView {
+    fn answer_range(store: &Store, range: &KeyQueryRange) -> PairsView {
         assert!(range.keys_only);
         let mut pairs: Vec<PairView> = Vec::new();
         for (key, revision) in store.range(range.key.clone()..range.range_end.clone()) {
@@ -136,18 +147,22 @@ mod tests {
     }
 
     /// Runs a round, checks the result and returns the number of pairs that were sent.
-    fn round(store: &Store, explorer: &mut Explorer) -> usize {
+    fn run_round(store: &Store, explorer: &mut Explorer) -> usize {
         let (mut listing, mut sent) = (Listing::default(), 0);
-        assert!(listing.start(0.0));
+        assert!(listing.start_round(0.0));
         while !listing.is_complete {
             let views: Vec<PairsView> =
-                listing.next_ranges().iter().map(|it| look(store, it)).collect();
+                listing.next_ranges().iter().map(|it| answer_range(store, it)).collect();
             let pairs: usize = views.iter().map(|view| view.pairs.len()).sum();
-            assert!(pairs <= PAGE as usize);
+            assert!(pairs <= PAGE_KEYS as usize);
             sent += pairs;
             listing.receive(&views, explorer, 0.0);
         }
-        let known = explorer.all().under(b"").iter().map(|it| (&*it.key, it.mod_revision));
+        let known = explorer
+            .all_keys()
+            .entries_with_prefix(b"")
+            .iter()
+            .map(|it| (&*it.key, it.mod_revision));
         assert!(known.eq(store.iter().map(|(key, revision)| (key.as_slice(), *revision))));
         sent
     }
@@ -160,24 +175,24 @@ mod tests {
         store.extend((0..3_000).map(|at| (key(&format!("pods/n{}/{at}", at % 100)), 1)));
         store.extend([(key("leases/a/b"), 1), (key("loose"), 1), (key("secrets/a/b"), 1)]);
         let mut explorer = Explorer::default();
-        round(&store, &mut explorer);
+        run_round(&store, &mut explorer);
         store.insert(key("leases/a/b"), 2);
-        assert_eq!(round(&store, &mut explorer), 5 + 1);
+        assert_eq!(run_round(&store, &mut explorer), 5 + 1);
         store.remove(&key("pods/n7/7"));
         store.remove(&key("secrets/a/b"));
         store.remove(&key("loose"));
-        assert_eq!(round(&store, &mut explorer), 3 + 100 + 29);
+        assert_eq!(run_round(&store, &mut explorer), 3 + 100 + 29);
         store.clear();
-        round(&store, &mut explorer);
+        run_round(&store, &mut explorer);
     }
 
     #[test]
     fn a_slow_round_is_followed_by_a_longer_pause() {
         let mut listing = Listing::default();
-        listing.start(1_000.0);
+        listing.start_round(1_000.0);
         listing.next_ranges();
         listing.receive(&[PairsView::default()], &mut Explorer::default(), 1_100.0);
-        assert!(!listing.start(1_800.0));
-        assert!(listing.start(1_900.0));
+        assert!(!listing.start_round(1_800.0));
+        assert!(listing.start_round(1_900.0));
     }
 }

@@ -9,22 +9,22 @@ mod put;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use put::{connection_flags, line as put_line};
+pub(crate) use put::{build_command as put_line, connection_flags};
 
 use crate::layout::View;
 use crate::state::State;
-use draw::registry::causes::{Command, Group, groups};
+use draw::registry::causes::{Command, WriteGroup, group_writes};
 use draw::registry::explorer::{Action, Explorer, Node};
-use draw::registry::writes::{is_lease, joined};
-use frame::kubernetes::{DecodedValue, KubeAsk, KubeTold, ServerView, WriteView};
-use frame::{Frame, FromLab, Look, LookRange, PairView, Status, ToLab};
+use draw::registry::writes::{is_lease, merge_views};
+use frame::kubernetes::{DecodedValue, KubeQuery, KubeReply, ServerView, WriteView};
+use frame::{Frame, FromLab, KeyQuery, KeyQueryRange, PairView, Status, ToLab};
 use listing::Listing;
 use std::cell::RefCell;
 use std::rc::Rc;
 
 /// The value of the selected key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Value {
+pub(crate) enum SelectedValue {
     #[default]
     Loading,
     Deleted,
@@ -35,7 +35,7 @@ pub(crate) enum Value {
 
 /// The newest revision among the running members, if there are any. While it is unchanged, so is
 /// the store.
-pub(crate) fn revision(frame: &Frame) -> Option<i64> {
+pub(crate) fn newest_revision(frame: &Frame) -> Option<i64> {
     frame.members.iter().filter(|it| it.status == Status::Running).map(|it| it.revision).max()
 }
 
@@ -45,18 +45,18 @@ pub(crate) struct Registry {
     /// Include lease renewals in the write log.
     pub(crate) has_leases: bool,
     pub(crate) server: ServerView,
-    pub(crate) groups: Rc<Vec<Rc<Group>>>,
+    pub(crate) groups: Rc<Vec<Rc<WriteGroup>>>,
     pub(crate) explorer: Rc<RefCell<Explorer>>,
     /// The write whose path the inspector shows, if the user has chosen one.
     pub(crate) write: Option<WriteView>,
-    pub(crate) value: Value,
+    pub(crate) value: SelectedValue,
     /// The program selected in the API clients view.
     pub(crate) client: Option<String>,
     commands: Vec<Command>,
     listing: Listing,
     /// The store's revision at the last [`Registry::tick`]; `None` before the first.
     revision: Option<Option<i64>>,
-    stale: Stale,
+    stale: StaleFlags,
     pending: Option<(u64, Query)>,
     /// A fetched value that has not been decoded yet.
     undecoded: Option<PairView>,
@@ -64,7 +64,7 @@ pub(crate) struct Registry {
 
 /// The results that are out of date.
 #[derive(Clone, Copy, Debug, Default)]
-struct Stale {
+struct StaleFlags {
     value: bool,
     keys: bool,
     server: bool,
@@ -81,13 +81,13 @@ enum Query {
 }
 
 impl Registry {
-    pub(crate) fn show(&mut self, view: View) {
+    pub(crate) fn set_view(&mut self, view: View) {
         self.view = view;
         // On a small screen the inspector would cover the list that the user has asked for.
         if view != View::Registry {
-            self.act(Action::Deselect);
+            self.apply_action(Action::Deselect);
         }
-        self.regroup();
+        self.regroup_writes();
     }
 
     /// Whether the keys have been read once.
@@ -101,11 +101,11 @@ impl Registry {
     }
 
     /// Applies an action of the tree or the treemap.
-    pub(crate) fn act(&mut self, action: Action) {
+    pub(crate) fn apply_action(&mut self, action: Action) {
         let before = self.selected_key();
         self.explorer.borrow_mut().reduce(action);
         if self.selected_key() != before {
-            (self.write, self.value, self.undecoded) = (None, Value::Loading, None);
+            (self.write, self.value, self.undecoded) = (None, SelectedValue::Loading, None);
             self.stale.value = true;
             // Any pending value is that of another key.
             self.pending.take_if(|(_, query)| matches!(query, Query::Value | Query::Decode));
@@ -113,51 +113,52 @@ impl Registry {
     }
 
     pub(crate) fn select_write(&mut self, write: WriteView) {
-        self.act(Action::Select(Node::key(write.key.as_bytes())));
+        self.apply_action(Action::Select(Node::key(write.key.as_bytes())));
         self.write = Some(write);
     }
 
     pub(crate) fn toggle_leases(&mut self) {
         self.has_leases = !self.has_leases;
-        self.regroup();
+        self.regroup_writes();
     }
 
     /// Whether [`Registry::tick`] has anything to do.
     pub(crate) fn wants_tick(&self, revision: Option<i64>) -> bool {
         let wants_keys = self.stale.keys && self.view == View::Registry;
-        self.view.is_data()
+        self.view.shows_kubernetes_data()
             && (self.revision != Some(revision) || self.stale.server_again || wants_keys)
     }
 
     /// Notes which results are out of date. The caller limits how often that happens.
     pub(crate) fn tick(&mut self, revision: Option<i64>, now_ms: f64) {
         if self.revision.replace(revision) != Some(revision) {
-            self.stale = Stale { value: true, keys: true, server: true, server_again: true };
+            self.stale = StaleFlags { value: true, keys: true, server: true, server_again: true };
         } else {
             self.stale.server |= std::mem::take(&mut self.stale.server_again);
         }
         if self.stale.keys && self.view == View::Registry {
-            self.stale.keys = !self.listing.start(now_ms);
+            self.stale.keys = !self.listing.start_round(now_ms);
         }
     }
 
     /// The next query, with id `call`, if one is due.
-    pub(crate) fn query(&mut self, call: u64) -> Option<ToLab> {
-        if self.pending.is_some() || !self.view.is_data() {
+    pub(crate) fn next_query(&mut self, call: u64) -> Option<ToLab> {
+        if self.pending.is_some() || !self.view.shows_kubernetes_data() {
             return None;
         }
-        let look = |ranges| ToLab::Look { call, look: Look { ranges, ..Look::default() } };
-        let ask = |ask| ToLab::Kubernetes { call, question: frame::encode(&ask) };
+        let look =
+            |ranges| ToLab::KeyQuery { call, query: KeyQuery { ranges, ..KeyQuery::default() } };
+        let request = |request| ToLab::Kubernetes { call, question: frame::encode(&request) };
         let key = self.selected_key();
         let needs_server = self.view != View::Registry || key.is_some();
         let (query, message) = if let Some(pair) = &self.undecoded {
-            (Query::Decode, ask(KubeAsk::Open { value: pair.value.clone() }))
+            (Query::Decode, request(KubeQuery::Decode { value: pair.value.clone() }))
         } else if let Some(key) = key.filter(|_| self.stale.value) {
             self.stale.value = false;
-            (Query::Value, look(vec![LookRange { key, ..LookRange::default() }]))
+            (Query::Value, look(vec![KeyQueryRange { key, ..KeyQueryRange::default() }]))
         } else if self.stale.server && needs_server {
             self.stale.server = false;
-            (Query::Server, ask(KubeAsk::Server))
+            (Query::Server, request(KubeQuery::Server))
         } else {
             let ranges = Some(self.listing.next_ranges()).filter(|ranges| !ranges.is_empty())?;
             (Query::Keys, look(ranges))
@@ -180,14 +181,14 @@ impl Registry {
             return false;
         };
         match (query, message) {
-            (Query::Server, FromLab::Kubernetes { told, .. }) => {
-                let view = |told: &Vec<u8>| match frame::decode(told) {
-                    Ok(KubeTold::Server(view)) => Some(view),
+            (Query::Server, FromLab::Kubernetes { told: reply, .. }) => {
+                let view = |reply: &Vec<u8>| match frame::decode(reply) {
+                    Ok(KubeReply::Server(view)) => Some(view),
                     _ => None,
                 };
                 let before = std::mem::replace(
                     &mut self.server,
-                    joined(told.iter().filter_map(view).collect()),
+                    merge_views(reply.iter().filter_map(view).collect()),
                 );
                 let is_shown = |write: &&WriteView| self.has_leases || !is_lease(&write.key);
                 if before.writes.iter().filter(is_shown).ne(self
@@ -196,41 +197,44 @@ impl Registry {
                     .iter()
                     .filter(is_shown))
                 {
-                    self.regroup();
+                    self.regroup_writes();
                 }
             }
-            (Query::Decode, FromLab::Kubernetes { told, .. }) => {
-                let decoded = told.iter().find_map(|told| match frame::decode(told) {
-                    Ok(KubeTold::Letter(decoded)) => Some(decoded),
+            (Query::Decode, FromLab::Kubernetes { told: reply, .. }) => {
+                let decoded = reply.iter().find_map(|reply| match frame::decode(reply) {
+                    Ok(KubeReply::Value(decoded)) => Some(decoded),
                     _ => None,
                 });
                 if let Some(pair) = self.undecoded.take() {
-                    self.value = Value::Loaded(Rc::new((pair, decoded.unwrap_or_default())));
+                    self.value =
+                        SelectedValue::Loaded(Rc::new((pair, decoded.unwrap_or_default())));
                 }
             }
-            (Query::Keys, FromLab::Looked { looked: Some(looked), .. }) => {
-                self.listing.receive(&looked.ranges, &mut self.explorer.borrow_mut(), now_ms);
+            (Query::Keys, FromLab::Looked { looked: Some(key_reply), .. }) => {
+                self.listing.receive(&key_reply.ranges, &mut self.explorer.borrow_mut(), now_ms);
             }
-            (Query::Value, FromLab::Looked { looked: Some(looked), .. }) => {
-                match (looked.ranges.first().and_then(|view| view.pairs.first()), &self.value) {
-                    (None, _) => self.value = Value::Deleted,
-                    (Some(pair), Value::Loaded(shown)) if shown.0 == *pair => {}
+            (Query::Value, FromLab::Looked { looked: Some(key_reply), .. }) => {
+                match (key_reply.ranges.first().and_then(|view| view.pairs.first()), &self.value) {
+                    (None, _) => self.value = SelectedValue::Deleted,
+                    (Some(pair), SelectedValue::Loaded(shown)) if shown.0 == *pair => {}
                     (Some(pair), _) => self.undecoded = Some(pair.clone()),
                 }
             }
             // No member has answered, so the previous results stay.
             (Query::Keys, _) => self.listing.abort(),
-            (Query::Value, _) if self.value == Value::Loading => self.value = Value::Unavailable,
+            (Query::Value, _) if self.value == SelectedValue::Loading => {
+                self.value = SelectedValue::Unavailable
+            }
             _ => {}
         }
         true
     }
 
-    fn regroup(&mut self) {
+    fn regroup_writes(&mut self) {
         if self.view == View::Writes {
-            let groups = groups(&self.server.writes, &self.commands, self.has_leases);
+            let groups = group_writes(&self.server.writes, &self.commands, self.has_leases);
             // Keeping an unchanged group saves rendering it.
-            let keep = |group: Group| {
+            let keep = |group: WriteGroup| {
                 self.groups
                     .iter()
                     .find(|old| ***old == group)

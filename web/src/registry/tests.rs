@@ -2,12 +2,12 @@
 
 use super::*;
 use crate::state::Event;
-use frame::kubernetes::Piece;
-use frame::{After, Looked, MemberView, PairsView};
+use frame::kubernetes::ValueSegment;
+use frame::{CommandEnd, KeyReply, MemberView, PairsView};
 
-fn showing(view: View) -> Registry {
+fn registry_with_view(view: View) -> Registry {
     let mut registry = Registry::default();
-    registry.show(view);
+    registry.set_view(view);
     registry
 }
 
@@ -16,19 +16,24 @@ fn write(revision: i64, key: &str) -> WriteView {
     WriteView { revision, key: key.into(), program, ..WriteView::default() }
 }
 
-fn told(call: u64, told: &KubeTold) -> FromLab {
+fn kube_reply(call: u64, reply: &KubeReply) -> FromLab {
     // Another machine has no API server.
-    FromLab::Kubernetes { call, told: vec![frame::encode(&KubeTold::Nothing), frame::encode(told)] }
+    FromLab::Kubernetes {
+        call,
+        told: vec![frame::encode(&KubeReply::NoApiServer), frame::encode(reply)],
+    }
 }
 
-fn looked(call: u64, pairs: Vec<PairView>) -> FromLab {
-    let looked =
-        Looked { ranges: vec![PairsView { pairs, ..PairsView::default() }], ..Looked::default() };
-    FromLab::Looked { call, looked: Some(Box::new(looked)) }
+fn key_reply(call: u64, pairs: Vec<PairView>) -> FromLab {
+    let key_reply = KeyReply {
+        ranges: vec![PairsView { pairs, ..PairsView::default() }],
+        ..KeyReply::default()
+    };
+    FromLab::Looked { call, looked: Some(Box::new(key_reply)) }
 }
 
-fn server(writes: &[WriteView]) -> KubeTold {
-    KubeTold::Server(ServerView { writes: writes.into(), ..ServerView::default() })
+fn server_reply(writes: &[WriteView]) -> KubeReply {
+    KubeReply::Server(ServerView { writes: writes.into(), ..ServerView::default() })
 }
 
 fn shown_writes(registry: &Registry) -> usize {
@@ -37,29 +42,35 @@ fn shown_writes(registry: &Registry) -> usize {
 
 #[test]
 fn the_server_is_queried_twice_per_revision_and_only_while_shown() {
-    let mut registry = showing(View::Writes);
+    let mut registry = registry_with_view(View::Writes);
     for call in [1, 2] {
         assert!(registry.wants_tick(Some(5)));
         registry.tick(Some(5), 0.0);
-        assert!(matches!(registry.query(call), Some(ToLab::Kubernetes { .. })));
-        assert_eq!(registry.query(9), None, "one query at a time");
-        assert!(!registry.receive(&told(9, &server(&[])), 0.0), "a response to another call");
-        assert!(registry.receive(&told(call, &server(&[write(5, "/registry/pods/a/b")])), 0.0));
+        assert!(matches!(registry.next_query(call), Some(ToLab::Kubernetes { .. })));
+        assert_eq!(registry.next_query(9), None, "one query at a time");
+        assert!(
+            !registry.receive(&kube_reply(9, &server_reply(&[])), 0.0),
+            "a response to another call"
+        );
+        assert!(
+            registry
+                .receive(&kube_reply(call, &server_reply(&[write(5, "/registry/pods/a/b")])), 0.0)
+        );
     }
-    assert_eq!((registry.wants_tick(Some(5)), registry.query(3)), (false, None));
+    assert_eq!((registry.wants_tick(Some(5)), registry.next_query(3)), (false, None));
     assert!(registry.wants_tick(Some(6)));
     assert_eq!(shown_writes(&registry), 1);
-    registry.show(View::Members);
+    registry.set_view(View::Members);
     assert!(!registry.wants_tick(Some(6)));
 }
 
 #[test]
 fn lease_writes_are_hidden_unless_enabled() {
-    let mut registry = showing(View::Writes);
+    let mut registry = registry_with_view(View::Writes);
     registry.tick(Some(5), 0.0);
-    registry.query(1);
+    registry.next_query(1);
     let writes = [write(4, "/registry/leases/kube-node-lease/a"), write(5, "/registry/pods/a/b")];
-    registry.receive(&told(1, &server(&writes)), 0.0);
+    registry.receive(&kube_reply(1, &server_reply(&writes)), 0.0);
     assert_eq!(shown_writes(&registry), 1);
     registry.toggle_leases();
     assert_eq!(shown_writes(&registry), 2);
@@ -67,43 +78,44 @@ fn lease_writes_are_hidden_unless_enabled() {
 
 #[test]
 fn a_value_is_fetched_decoded_and_refetched_after_a_write() {
-    let mut registry = showing(View::Writes);
+    let mut registry = registry_with_view(View::Writes);
     let key = "/registry/secrets/a/b";
     registry.select_write(write(5, key));
     for revision in [5, 6] {
         registry.tick(Some(revision), 0.0);
-        assert!(matches!(registry.query(1), Some(ToLab::Look { .. })));
+        assert!(matches!(registry.next_query(1), Some(ToLab::KeyQuery { .. })));
         let (value, mod_revision) = (b"k8s\0".to_vec(), revision);
         let pair = PairView { key: key.into(), value, mod_revision, ..PairView::default() };
-        assert!(registry.receive(&looked(1, vec![pair.clone()]), 0.0));
-        assert!(matches!(registry.query(2), Some(ToLab::Kubernetes { .. })));
-        let decoded = DecodedValue { pieces: vec![(Piece::Magic, 4)], ..DecodedValue::default() };
-        assert!(registry.receive(&told(2, &KubeTold::Letter(decoded.clone())), 0.0));
-        assert_eq!(registry.value, Value::Loaded(Rc::new((pair, decoded))));
+        assert!(registry.receive(&key_reply(1, vec![pair.clone()]), 0.0));
+        assert!(matches!(registry.next_query(2), Some(ToLab::Kubernetes { .. })));
+        let decoded =
+            DecodedValue { segments: vec![(ValueSegment::Magic, 4)], ..DecodedValue::default() };
+        assert!(registry.receive(&kube_reply(2, &KubeReply::Value(decoded.clone())), 0.0));
+        assert_eq!(registry.value, SelectedValue::Loaded(Rc::new((pair, decoded))));
     }
     registry.tick(Some(7), 0.0);
-    registry.query(3);
-    registry.receive(&looked(3, vec![]), 0.0);
-    assert_eq!(registry.value, Value::Deleted);
+    registry.next_query(3);
+    registry.receive(&key_reply(3, vec![]), 0.0);
+    assert_eq!(registry.value, SelectedValue::Deleted);
 }
 
 #[test]
 fn a_late_value_is_not_shown_for_another_key() {
-    let mut registry = showing(View::Writes);
+    let mut registry = registry_with_view(View::Writes);
     registry.select_write(write(5, "/registry/pods/a/b"));
-    registry.query(1);
+    registry.next_query(1);
     registry.select_write(write(6, "/registry/pods/a/c"));
     let late = PairView { key: b"/registry/pods/a/b".into(), ..PairView::default() };
-    assert!(!registry.receive(&looked(1, vec![late]), 0.0));
+    assert!(!registry.receive(&key_reply(1, vec![late]), 0.0));
 }
 
 #[test]
 fn a_command_is_remembered_after_its_terminal_is_cleared() {
     let (mut registry, mut state) = (Registry::default(), State::new(crate::params::parse("")));
-    state.reduce(Event::Sent { call: 1, host: "client".into(), line: "kubectl run a".into() });
+    state.reduce(Event::LineSent { call: 1, host: "client".into(), line: "kubectl run a".into() });
     registry.collect_commands(&state, None);
     assert_eq!(registry.commands[0].end_us, None);
-    let after = After { time_us: 9, took_us: 2, ..After::default() };
+    let after = CommandEnd { time_us: 9, took_us: 2, ..CommandEnd::default() };
     let done = FromLab::Done { call: 1, code: 0, output: String::new(), after };
     registry.collect_commands(&state, Some(&done));
     state.reduce(Event::FromLab(done));

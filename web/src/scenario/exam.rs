@@ -4,13 +4,13 @@
 //! recorded sessions in the [`Attempt`] and are replayed when the candidate returns to them.
 
 use crate::components::ByIdentity;
+use crate::controller::Controller;
 use crate::fetch::when_settled;
-use crate::lab::Lab;
-use crate::lesson::{PLAYED_PPM, Phase};
+use crate::lesson::{FAST_FORWARD_PPM, Phase};
 use crate::settings;
 use crate::share::Source;
 use crate::state::{Dialog, Event};
-use frame::session::What;
+use frame::session::SessionInput;
 use frame::{Action, GoalView, Lesson, Micros, Speed};
 use practice::{Attempt, Exam, Reference};
 use session_format::link;
@@ -36,7 +36,7 @@ pub(crate) fn stored_attempt(exam: &Exam) -> Option<Attempt> {
     Some(Attempt::parse(&settings::read(&storage_key(&exam.id))?)?.with_tasks_of(exam))
 }
 
-impl Lab {
+impl Controller {
     /// Loads the attempt with this seed or prepares a new one, and returns the index of its open task.
     pub(super) fn select_exam_task(
         self: &Rc<Self>,
@@ -50,15 +50,15 @@ impl Lab {
         let known = self.assigned_attempt(exam, seed).or(known);
         let attempt = known.unwrap_or_else(|| Attempt::new(exam, seed));
         let named = attempt.tasks.iter().position(|it| Some(it.id.as_str()) == task);
-        let open = named.unwrap_or(attempt.open);
-        self.set_attempt(Attempt { open, ..attempt });
-        open
+        let open_task = named.unwrap_or(attempt.open_task);
+        self.set_attempt(Attempt { open_task, ..attempt });
+        open_task
     }
 
     /// Replays the task's recorded session, if it has one and is not open already.
     pub(crate) fn resume_exam_task(self: &Rc<Self>, lesson: &Lesson) -> bool {
         let is_open = self.state().learning.lesson.as_ref().is_some_and(|it| it.id == lesson.id);
-        let task = self.attempt_at(&lesson.id).filter(|_| !is_open);
+        let task = self.attempt_for_lesson(&lesson.id).filter(|_| !is_open);
         let session = task.and_then(|(attempt, at)| attempt.tasks[at].session.clone());
         // A damaged recording must not lock the candidate out of the task.
         let is_readable = |text: &String| session_format::decode(text).problem.is_none();
@@ -66,28 +66,28 @@ impl Lab {
         let lab = Rc::clone(self);
         when_settled(&self.open_session(Source::Api(session), None).promise, move |result| {
             if result.is_ok() {
-                lab.quietly(Action::Play);
+                lab.act_without_echo(Action::Play);
             }
         });
         true
     }
 
     /// The attempt, and the index of the task with this lesson id.
-    fn attempt_at(&self, lesson: &str) -> Option<(ByIdentity<Attempt>, usize)> {
+    fn attempt_for_lesson(&self, lesson: &str) -> Option<(ByIdentity<Attempt>, usize)> {
         let Reference::Exam { id, seed, task } = Reference::parse(lesson)? else { return None };
         let attempt = self.state().learning.practice.attempt.clone()?;
         let at = attempt.tasks.iter().position(|it| Some(&it.id) == task.as_ref())?;
         (attempt.exam == id && attempt.seed == seed).then_some((attempt, at))
     }
 
-    fn open_task(&self) -> Option<(ByIdentity<Attempt>, usize)> {
+    fn current_exam_task(&self) -> Option<(ByIdentity<Attempt>, usize)> {
         let lesson = self.state().learning.lesson.clone()?;
-        self.attempt_at(&lesson.id)
+        self.attempt_for_lesson(&lesson.id)
     }
 
     /// Stores the result of a goal check with the session. Returns false outside an exam.
     pub(crate) fn record_exam_goals(self: &Rc<Self>, goals: &[GoalView]) -> bool {
-        let Some((before, at)) = self.open_task() else { return false };
+        let Some((before, at)) = self.current_exam_task() else { return false };
         let is_late =
             before.remaining_s(now_ms()) == 0 && !self.state().learning.practice.is_grading;
         if before.ended_ms.is_some() || is_late {
@@ -118,14 +118,15 @@ impl Lab {
     fn last_input_us(&self) -> Option<Micros> {
         let state = self.state();
         let applied = state.branches.log().inputs.iter().take(state.moment().inputs as usize);
-        let own =
-            applied.skip_while(|input| !matches!(input.what, What::StepBegins { .. })).skip(1);
+        let own = applied
+            .skip_while(|input| !matches!(input.what, SessionInput::StepBegins { .. }))
+            .skip(1);
         own.last().map(|input| input.time_us)
     }
 
     /// The virtual time that the open task's cluster may need to react to a correct solution.
     fn settle_us(&self) -> Micros {
-        let settle_s = self.open_task().and_then(|(attempt, at)| {
+        let settle_s = self.current_exam_task().and_then(|(attempt, at)| {
             let state = self.state();
             let exam = state.learning.practice.catalogue()?.exam(&attempt.exam)?;
             Some(exam.tasks.get(at)?.scenario.settle_s)
@@ -136,42 +137,44 @@ impl Lab {
 
     /// Opens an exam with new details, or the attempt that is running.
     pub(crate) fn open_exam(self: &Rc<Self>, id: String, seed: Option<u64>) {
-        let seed = seed.unwrap_or_else(crate::drill::seed);
-        self.lesson_begin(Reference::Exam { id, seed, task: None }.to_string());
+        let seed = seed.unwrap_or_else(crate::drill::random_seed);
+        self.begin_lesson(Reference::Exam { id, seed, task: None }.to_string());
     }
 
     pub(crate) fn start_exam(self: &Rc<Self>) {
-        self.change_attempt(|attempt| attempt.started_ms = Some(now_ms()));
-        crate::keys::focus_console(self);
+        self.update_attempt(|attempt| attempt.started_ms = Some(now_ms()));
+        crate::keyboard::focus_console(self);
     }
 
     /// Discards the attempt and opens the same tasks again.
     pub(crate) fn retake_exam(self: &Rc<Self>) {
-        let Some((attempt, _)) = self.open_task() else { return };
+        let Some((attempt, _)) = self.current_exam_task() else { return };
         self.dispatch(Event::Open(Dialog::None));
-        self.lesson_leave();
+        self.leave_lesson();
         settings::write(&storage_key(&attempt.exam), "");
-        self.learning(|learning| learning.practice.attempt = None);
+        self.update_learning(|learning| learning.practice.attempt = None);
         self.open_exam(attempt.exam.clone(), Some(attempt.seed));
     }
 
     pub(crate) fn toggle_exam_flag(self: &Rc<Self>) {
-        if let Some((_, at)) = self.open_task() {
-            self.change_attempt(|attempt| attempt.tasks[at].is_flagged ^= true);
+        if let Some((_, at)) = self.current_exam_task() {
+            self.update_attempt(|attempt| attempt.tasks[at].is_flagged ^= true);
         }
     }
 
     pub(crate) fn switch_exam_task(self: &Rc<Self>, to: usize) {
-        let Some((attempt, _)) = self.open_task().filter(|(_, at)| *at != to) else { return };
+        let Some((attempt, _)) = self.current_exam_task().filter(|(_, at)| *at != to) else {
+            return;
+        };
         let task = attempt.tasks.get(to).map(|task| task.id.clone());
         let reference = Reference::Exam { id: attempt.exam.clone(), seed: attempt.seed, task };
-        self.grade_then(move |lab| lab.lesson_begin(reference.to_string()));
+        self.grade_then(move |lab| lab.begin_lesson(reference.to_string()));
     }
 
     pub(crate) fn hand_in_exam(self: &Rc<Self>) {
         let ended_ms = now_ms();
         self.grade_then(move |lab| {
-            lab.change_attempt(|attempt| attempt.ended_ms = attempt.ended_ms.or(Some(ended_ms)));
+            lab.update_attempt(|attempt| attempt.ended_ms = attempt.ended_ms.or(Some(ended_ms)));
             let is_assigned = lab.has_assigned_attempt();
             lab.dispatch(Event::Open(if is_assigned {
                 Dialog::Assignment
@@ -182,37 +185,41 @@ impl Lab {
     }
 
     /// Lets the cluster settle first, so that a correct solution also counts if it needs time.
-    fn grade_then(self: &Rc<Self>, then: impl FnOnce(&Rc<Lab>) + 'static) {
+    fn grade_then(self: &Rc<Self>, then: impl FnOnce(&Rc<Controller>) + 'static) {
         if self.state().learning.practice.is_grading {
             return;
         }
-        let is_running = self.open_task().is_some_and(|(attempt, _)| attempt.is_running());
+        let is_running = self.current_exam_task().is_some_and(|(attempt, _)| attempt.is_running());
         let is_open = is_running && self.state().learning.run.phase == Phase::Open;
         let Some(last_input_us) = self.last_input_us().filter(|_| is_open) else {
             return then(self);
         };
         let (lab, session, until_us) =
-            (Rc::clone(self), self.number(), last_input_us + self.settle_us());
-        self.learning(|learning| learning.practice.is_grading = true);
-        self.quietly(Action::Speed { value: Speed::Ppm(PLAYED_PPM) });
-        self.quietly(Action::Play);
+            (Rc::clone(self), self.session_number(), last_input_us + self.settle_us());
+        self.update_learning(|learning| learning.practice.is_grading = true);
+        self.act_without_echo(Action::Speed { value: Speed::Ppm(FAST_FORWARD_PPM) });
+        self.act_without_echo(Action::Play);
         spawn_local(async move {
             for _ in 0..GRADING_POLLS_MAX {
                 sleep(GRADING_POLL).await;
-                let is_solved = lab.open_task().is_none_or(|(it, at)| it.tasks[at].is_solved());
-                if is_solved || lab.number() != session || lab.state().frame.time_us >= until_us {
+                let is_solved =
+                    lab.current_exam_task().is_none_or(|(it, at)| it.tasks[at].is_solved());
+                if is_solved
+                    || lab.session_number() != session
+                    || lab.state().frame.time_us >= until_us
+                {
                     break;
                 }
             }
-            lab.learning(|learning| learning.practice.is_grading = false);
-            if lab.number() == session {
-                lab.quietly(Action::Speed { value: Speed::default() });
+            lab.update_learning(|learning| learning.practice.is_grading = false);
+            if lab.session_number() == session {
+                lab.act_without_echo(Action::Speed { value: Speed::default() });
                 then(&lab);
             }
         });
     }
 
-    fn change_attempt(self: &Rc<Self>, change: impl FnOnce(&mut Attempt)) {
+    fn update_attempt(self: &Rc<Self>, change: impl FnOnce(&mut Attempt)) {
         let attempt = self.state().learning.practice.attempt.as_deref().cloned();
         if let Some(mut attempt) = attempt {
             change(&mut attempt);
@@ -225,6 +232,8 @@ impl Lab {
         if !self.record_assigned_attempt(&attempt) && attempt.started_ms.is_some() {
             settings::write(&storage_key(&attempt.exam), &attempt.to_text());
         }
-        self.learning(|learning| learning.practice.attempt = Some(ByIdentity(Rc::new(attempt))));
+        self.update_learning(|learning| {
+            learning.practice.attempt = Some(ByIdentity(Rc::new(attempt)))
+        });
     }
 }

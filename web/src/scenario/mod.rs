@@ -8,8 +8,8 @@ mod exam;
 pub(crate) use exam::{now_ms, stored_attempt};
 
 use crate::components::ByIdentity;
+use crate::controller::Controller;
 use crate::fetch::fetch;
-use crate::lab::Lab;
 use crate::language::{self, fill};
 use frame::Lesson;
 use js_sys::Uint8Array;
@@ -34,9 +34,9 @@ impl Practice {
     }
 }
 
-impl Lab {
+impl Controller {
     /// Calls `then` with the catalogue once it has loaded, or with the error.
-    pub(crate) fn read_catalogue(
+    pub(crate) fn with_catalogue(
         self: &Rc<Self>,
         then: impl Fn(Result<ByIdentity<Catalogue>, String>) + Clone + 'static,
     ) {
@@ -46,9 +46,9 @@ impl Lab {
         }
         let lab = Rc::clone(self);
         fetch("fetchPractice", None, move |bytes| {
-            let catalogue = bytes.and_then(|bytes| frame::decode(&to_vec(&bytes)));
+            let catalogue = bytes.and_then(|bytes| frame::decode(&bytes_from_js(&bytes)));
             let catalogue = catalogue.map(|catalogue| ByIdentity(Rc::new(catalogue)));
-            lab.learning(|learning| learning.practice.catalogue = Some(catalogue.clone()));
+            lab.update_learning(|learning| learning.practice.catalogue = Some(catalogue.clone()));
             then(catalogue);
         });
     }
@@ -60,8 +60,9 @@ impl Lab {
         then: impl Fn(Result<Lesson, String>) + Clone + 'static,
     ) {
         let lab = Rc::clone(self);
-        self.read_catalogue(move |catalogue| {
-            let found = catalogue.map_err(not_loaded).and_then(|it| lab.locate(&it, &reference));
+        self.with_catalogue(move |catalogue| {
+            let found =
+                catalogue.map_err(load_error).and_then(|it| lab.resolve_scenario(&it, &reference));
             let (reference, scenario, variant) = match found {
                 Ok(found) => found,
                 Err(text) => return then(Err(text)),
@@ -69,13 +70,15 @@ impl Lab {
             let (lab, then) = (Rc::clone(&lab), then.clone());
             fetch_variant(&scenario, variant, move |file| {
                 let id = reference.to_string();
-                then(file.map(|(lesson, steps)| lab.keep_guidance(Lesson { id, ..lesson }, steps)));
+                then(
+                    file.map(|(lesson, steps)| lab.store_guidance(Lesson { id, ..lesson }, steps)),
+                );
             });
         });
     }
 
     /// The complete reference, its scenario and the index of its variant.
-    fn locate(
+    fn resolve_scenario(
         self: &Rc<Self>,
         catalogue: &Catalogue,
         reference: &Reference,
@@ -84,7 +87,7 @@ impl Lab {
             Reference::Incident { id, seed } => {
                 let unknown = || fill("There is no incident {0}. Choose one below.", &[id]);
                 let scenario = &catalogue.incident(id).ok_or_else(unknown)?.scenario;
-                let variant = practice::variant(*seed, 0, scenario.variants);
+                let variant = practice::select_variant(*seed, 0, scenario.variants);
                 Ok((reference.clone(), scenario.clone(), variant))
             }
             Reference::Exam { id, seed, task } => {
@@ -94,14 +97,20 @@ impl Lab {
                 let scenario = &exam.tasks.get(at).ok_or_else(unknown)?.scenario;
                 let task = Some(scenario.id.clone());
                 let reference = Reference::Exam { id: id.clone(), seed: *seed, task };
-                Ok((reference, scenario.clone(), practice::variant(*seed, at, scenario.variants)))
+                Ok((
+                    reference,
+                    scenario.clone(),
+                    practice::select_variant(*seed, at, scenario.variants),
+                ))
             }
         }
     }
 
     /// Opens an incident with new details.
     pub(crate) fn start_incident(self: &Rc<Self>, id: String) {
-        self.lesson_begin(Reference::Incident { id, seed: crate::drill::seed() }.to_string());
+        self.begin_lesson(
+            Reference::Incident { id, seed: crate::drill::random_seed() }.to_string(),
+        );
     }
 }
 
@@ -111,19 +120,19 @@ pub(crate) fn fetch_variant(
     variant: usize,
     then: impl Fn(Result<(Lesson, Vec<Guidance>), String>) + Clone + 'static,
 ) {
-    let file = scenario.text(&language::code()).map_or("", |text| &text.file);
+    let file = scenario.text(&language::current_code()).map_or("", |text| &text.file);
     fetch("fetchLessons", Some(file), move |bytes| {
-        let variants = bytes.and_then(|bytes| frame::decode::<Vec<_>>(&to_vec(&bytes)));
+        let variants = bytes.and_then(|bytes| frame::decode::<Vec<_>>(&bytes_from_js(&bytes)));
         let missing = || "the file is from another version".to_string();
         let lesson = variants.and_then(|it| it.into_iter().nth(variant).ok_or_else(missing));
-        then(lesson.map_err(not_loaded));
+        then(lesson.map_err(load_error));
     });
 }
 
-fn to_vec(bytes: &JsValue) -> Vec<u8> {
+fn bytes_from_js(bytes: &JsValue) -> Vec<u8> {
     Uint8Array::new(bytes).to_vec()
 }
 
-fn not_loaded(error: String) -> String {
+fn load_error(error: String) -> String {
     fill("The exercise could not be loaded: {0}", &[&error])
 }

@@ -2,16 +2,16 @@
 //!
 //! Crate `session-format` has the formats. This module converts the page's state to them, [`save`]
 //! writes to the browser's storage, and [`open`] reads. [`open`] and the compressor are in the second
-//! wasm module, behind [`Deferrable`]. Writing is not, because a command can end before that has loaded.
+//! wasm module, behind [`LazyFunctions`]. Writing is not, because a command can end before that has loaded.
 
 pub(crate) mod open;
 pub(crate) mod save;
 
-use crate::branches::Target;
-use crate::components::later;
-use crate::heard::Heard;
-use crate::lab::Lab;
+use crate::branches::SeekTarget;
+use crate::components::lazy;
+use crate::controller::Controller;
 use crate::language::fill;
+use crate::lesson_event::LessonEvent;
 use crate::promise::Deferred;
 use crate::state::{Event, State};
 use frame::{FromLab, session};
@@ -24,42 +24,42 @@ use yew::platform::spawn_local;
 /// The origin of a session that is about to be opened.
 pub(crate) enum Source {
     /// The link in the address bar.
-    Address(String),
+    Url(String),
     /// The text of a file that the user chose.
     File(String),
     /// The text of `act({kind: "load"})`. It is opened completely or not at all.
     Api(String),
-    Stored(save::Stored),
+    Stored(save::StoredSession),
 }
 
 /// The functions in the second wasm module.
 #[derive(Clone, Copy)]
-pub(crate) struct Deferrable {
-    open: fn(&Rc<Lab>, Source, Option<Worker>) -> Deferred,
+pub(crate) struct LazyFunctions {
+    open: fn(&Rc<Controller>, Source, Option<Worker>) -> Deferred,
     encode_link: fn(&Session) -> String,
-    pub(crate) fetch_awaited_lesson: fn(&Rc<Lab>, Option<String>),
-    pub(crate) advance_lesson: fn(&Rc<Lab>, &Heard),
-    pub(crate) restore_assignment: fn(&Rc<Lab>),
-    pub(crate) draw_attached: fn(&frame::Frame, &draw::View) -> draw::Scene,
+    pub(crate) fetch_awaited_lesson: fn(&Rc<Controller>, Option<String>),
+    pub(crate) advance_lesson: fn(&Rc<Controller>, &LessonEvent),
+    pub(crate) restore_assignment: fn(&Rc<Controller>),
+    pub(crate) draw_attached: fn(&frame::Frame, &draw::View) -> draw::Drawing,
 }
 
-impl Deferrable {
+impl LazyFunctions {
     /// Only the second module may call this, or the functions move into the first.
-    pub(crate) fn new() -> Deferrable {
-        Deferrable {
+    pub(crate) fn new() -> LazyFunctions {
+        LazyFunctions {
             open: open::open,
             encode_link: link::encode,
-            fetch_awaited_lesson: Lab::fetch_awaited_lesson,
-            advance_lesson: Lab::advance_lesson,
-            restore_assignment: Lab::restore_assignment,
-            draw_attached: draw::outside::draw,
+            fetch_awaited_lesson: Controller::fetch_awaited_lesson,
+            advance_lesson: Controller::advance_lesson,
+            restore_assignment: Controller::restore_assignment,
+            draw_attached: draw::external_clients::draw,
         }
     }
 }
 
 #[derive(Default)]
-pub(crate) struct Sharing {
-    pub(crate) code: Cell<Option<Deferrable>>,
+pub(crate) struct ShareState {
+    pub(crate) lazy_functions: Cell<Option<LazyFunctions>>,
     pub(crate) saver: save::Saver,
     /// The number of the last session whose divergence was reported.
     reported_divergence: Cell<u64>,
@@ -77,7 +77,7 @@ pub(crate) enum LogChange {
 }
 
 impl LogChange {
-    pub(crate) fn of(message: &FromLab) -> LogChange {
+    pub(crate) fn from_message(message: &FromLab) -> LogChange {
         use session::Event::{Arrived, Finished, Recorded};
         match message {
             FromLab::Session(Recorded { .. }) => LogChange::Input,
@@ -88,14 +88,14 @@ impl LogChange {
 }
 
 /// The URL's query string, plus any parameters that were appended after a link's fragment.
-pub(crate) fn address_query(window: &web_sys::Window) -> String {
+pub(crate) fn url_query(window: &web_sys::Window) -> String {
     let hash = linked_fragment(window).unwrap_or_default();
     let appended = hash.find('&').map_or("", |at| &hash[at..]);
     window.location().search().unwrap_or_default() + appended
 }
 
 /// The parameters that name a scene, lesson, drill or scenario, without the sender's own settings.
-fn place(query: &str) -> String {
+fn content_params(query: &str) -> String {
     // A scenario's seed selects its variant, and is not the session's seed.
     let is_scenario = query.starts_with("incident=") || query.starts_with("exam=");
     let is_kept = |pair: &&str| {
@@ -107,11 +107,11 @@ fn place(query: &str) -> String {
 }
 
 fn linked_fragment(window: &web_sys::Window) -> Option<String> {
-    window.location().hash().ok().filter(|hash| link::is_fragment(hash))
+    window.location().hash().ok().filter(|hash| link::is_session_fragment(hash))
 }
 
 /// Saves the session before the page goes away, and follows links that differ only in the fragment.
-pub(crate) fn install(lab: &Rc<Lab>) {
+pub(crate) fn install(lab: &Rc<Controller>) {
     let Some(window) = web_sys::window() else { return };
     for name in ["pagehide", "visibilitychange"] {
         let lab = Rc::clone(lab);
@@ -120,7 +120,7 @@ pub(crate) fn install(lab: &Rc<Lab>) {
     let (lab, target) = (Rc::clone(lab), window.clone());
     gloo::events::EventListener::new(&target, "hashchange", move |_| {
         if let Some(fragment) = linked_fragment(&window) {
-            lab.open_session(Source::Address(fragment), None);
+            lab.open_session(Source::Url(fragment), None);
         }
     })
     .forget();
@@ -128,8 +128,8 @@ pub(crate) fn install(lab: &Rc<Lab>) {
 
 impl State {
     /// The moment that the page shows, or the one that it is on its way to.
-    fn target(&self) -> Target {
-        let shown = Target {
+    fn current_target(&self) -> SeekTarget {
+        let shown = SeekTarget {
             branch: self.branches.current,
             moment: self.moment(),
             plays: !self.frame.held,
@@ -138,12 +138,12 @@ impl State {
     }
 }
 
-impl Lab {
+impl Controller {
     /// The session that the page should start with, if it is not a new one.
     pub(crate) fn session_to_open(&self) -> Option<Source> {
         let window = web_sys::window()?;
-        let stored = save::of_this_tab(&window).map(Source::Stored);
-        stored.or_else(|| linked_fragment(&window).map(Source::Address))
+        let stored = save::load_tab_session(&window).map(Source::Stored);
+        stored.or_else(|| linked_fragment(&window).map(Source::Url))
     }
 
     /// Replaces the page's session. `worker` is the unused conductor at start-up. The promise resolves
@@ -153,22 +153,22 @@ impl Lab {
         source: Source,
         worker: Option<Worker>,
     ) -> Deferred {
-        if self.refuses_when_attached() {
+        if self.refuse_if_attached() {
             return Deferred::rejected(crate::conductor::NOT_WHEN_ATTACHED);
         }
         if worker.is_some() {
             self.dispatch(Event::Opening(true));
         }
         // A first session that is still loading its scene would replace this one.
-        let is_early = worker.is_none() && self.number() == 0;
-        if let Some(code) = self.sharing.code.get().filter(|_| !is_early) {
+        let is_early = worker.is_none() && self.session_number() == 0;
+        if let Some(code) = self.sharing.lazy_functions.get().filter(|_| !is_early) {
             return (code.open)(self, source, worker);
         }
         let (lab, deferred) = (Rc::clone(self), Deferred::new());
         let result = deferred.clone();
         spawn_local(async move {
-            let code = later::load(&lab).await;
-            while is_early && lab.number() == 0 && lab.state().fatal.is_none() {
+            let code = lazy::load_second_module(&lab).await;
+            while is_early && lab.session_number() == 0 && lab.state().fatal.is_none() {
                 yew::platform::time::sleep(std::time::Duration::from_millis(20)).await;
             }
             result.resolve(&(code.open)(&lab, source, worker).promise);
@@ -179,37 +179,40 @@ impl Lab {
     /// Calls `then` once the second module has loaded.
     pub(crate) fn with_second_module(
         self: &Rc<Self>,
-        then: impl FnOnce(&Rc<Lab>, Deferrable) + 'static,
+        then: impl FnOnce(&Rc<Controller>, LazyFunctions) + 'static,
     ) {
-        if let Some(code) = self.sharing.code.get() {
+        if let Some(code) = self.sharing.lazy_functions.get() {
             return then(self, code);
         }
         let lab = Rc::clone(self);
-        spawn_local(async move { then(&lab, later::load(&lab).await) });
+        spawn_local(async move { then(&lab, lazy::load_second_module(&lab).await) });
     }
 
     /// The query string of the plain link, without its `?`.
-    fn query(&self) -> String {
-        self.link().split_once('?').map_or("", |(_, query)| query).into()
+    fn query_string(&self) -> String {
+        self.session_url().split_once('?').map_or("", |(_, query)| query).into()
     }
 
     /// The current branch up to the moment shown.
     pub(crate) fn session_until_now(&self) -> Session {
         let state = self.state();
-        let Target { branch, moment, .. } = state.target();
-        Session::of(place(&self.query()), state.branches.all[branch].log.until(moment))
+        let SeekTarget { branch, moment, .. } = state.current_target();
+        Session::from_log(
+            content_params(&self.query_string()),
+            state.branches.all[branch].log.until(moment),
+        )
     }
 
     /// All branches, opening at the moment shown.
     pub(crate) fn whole_session(&self) -> Session {
         let state = self.state();
         let branch = |index: usize| Branch {
-            log: state.log(index),
+            log: state.branch_log(index),
             origin: state.branches.all[index].origin,
         };
-        let target = state.target();
+        let target = state.current_target();
         Session {
-            place: place(&self.query()),
+            url_query: content_params(&self.query_string()),
             branches: (0..state.branches.all.len()).map(branch).collect(),
             current: target.branch,
             moment: target.moment,
@@ -219,9 +222,9 @@ impl Lab {
 
     /// The URL that replays the session up to the moment shown.
     pub(crate) fn link_to_moment(&self) -> String {
-        let compress = self.sharing.code.get().map(|code| code.encode_link);
+        let compress = self.sharing.lazy_functions.get().map(|code| code.encode_link);
         let encode = compress.unwrap_or(link::encode_uncompressed);
-        format!("{}#{}", self.link(), encode(&self.session_until_now()))
+        format!("{}#{}", self.session_url(), encode(&self.session_until_now()))
     }
 
     /// Opens the Share dialog.
@@ -230,41 +233,43 @@ impl Lab {
     }
 
     /// Called after the reducer has handled a message.
-    pub(crate) fn follow_log(self: &Rc<Self>, change: LogChange) {
+    pub(crate) fn handle_log_change(self: &Rc<Self>, change: LogChange) {
         if change == LogChange::None {
             return;
         }
         let has_link = || web_sys::window().and_then(|window| linked_fragment(&window)).is_some();
         if change == LogChange::Input && has_link() {
             // The address no longer describes this session.
-            self.tell_place();
+            self.update_url();
         }
         self.save_session_soon();
         self.report_divergence();
     }
 
     fn report_divergence(self: &Rc<Self>) {
-        let Some(index) = self.state().branches.diverged else { return };
-        if self.sharing.reported_divergence.replace(self.number()) == self.number() {
+        let Some(index) = self.state().branches.diverged_at else { return };
+        if self.sharing.reported_divergence.replace(self.session_number()) == self.session_number()
+        {
             return;
         }
         let Some(input) = self.state().branches.log().inputs.get(index as usize).cloned() else {
             return;
         };
         let command = input.what.command().unwrap_or_default();
-        let command = draw::words::clip(command.trim_start_matches(frame::Scene::PREAMBLE), 60);
-        self.notice_about_opening(fill(
+        let command =
+            draw::wording::ellipsise(command.trim_start_matches(frame::Scene::PREAMBLE), 60);
+        self.show_load_notice(fill(
             "The command \u{2018}{0}\u{2019} at {1} now answers differently than when it was recorded. The session comes from another version of the lab, or lacks an uploaded file.",
-            &[&command, &draw::words::time(input.time_us)],
+            &[&command, &draw::wording::format_time(input.time_us)],
         ));
     }
 
-    fn notice_about_opening(self: &Rc<Self>, text: String) {
+    fn show_load_notice(self: &Rc<Self>, text: String) {
         self.sharing.notices.borrow_mut().push(text.clone());
         self.dispatch(Event::Notice(text));
     }
 
-    fn dismiss_notices_about_opening(self: &Rc<Self>) {
+    fn dismiss_load_notices(self: &Rc<Self>) {
         for text in self.sharing.notices.take() {
             let index = self.state().notices.iter().position(|notice| *notice == text);
             index.into_iter().for_each(|index| self.dispatch(Event::Dismiss(index)));

@@ -1,10 +1,10 @@
 //! Opens a link, a session file or a stored session, and explains why one cannot be opened.
 
 use super::Source;
-use super::save::{Restoring, Stored};
-use crate::branches::{Branch, Branches, Target};
+use super::save::{PendingRestore, StoredSession};
+use crate::branches::{Branch, Branches, SeekTarget};
+use crate::controller::Controller;
 use crate::fetch::{fetch, when_settled};
-use crate::lab::Lab;
 use crate::language::fill;
 use crate::layout::{Layout, Pane, Tab, View};
 use crate::params::{self, Params};
@@ -13,40 +13,46 @@ use crate::seek::Recording;
 use crate::state::Event;
 use draw::texts;
 use js_sys::{Reflect, Uint8Array};
-use session_format::{Decoded, INPUTS_MAX, Limit, MACHINES_MAX, Problem, Session, file};
+use session_format::{
+    DecodeOutcome, DecodeProblem, INPUTS_MAX, Limit, MACHINES_MAX, Session, file,
+};
 use std::rc::Rc;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Worker;
 
-pub(super) fn open(lab: &Rc<Lab>, source: Source, worker: Option<Worker>) -> Deferred {
-    let (is_address, is_api) =
-        (matches!(source, Source::Address(_)), matches!(source, Source::Api(_)));
+pub(super) fn open(lab: &Rc<Controller>, source: Source, worker: Option<Worker>) -> Deferred {
+    let (is_from_url, is_api) =
+        (matches!(source, Source::Url(_)), matches!(source, Source::Api(_)));
     let (mut decoded, is_file) = match source {
         Source::Stored(stored) => return open_stored(lab, stored, worker),
         // A text file may also hold a link.
         Source::File(text) if !text.contains("#s=") => (file::decode(&text), true),
-        Source::Address(text) | Source::File(text) | Source::Api(text) => {
-            (session_format::decode(&text), file::is_file(&text))
+        Source::Url(text) | Source::File(text) | Source::Api(text) => {
+            (session_format::decode(&text), file::is_session_file(&text))
         }
     };
     if let Some(problem) = decoded.problem.filter(|_| is_api) {
-        return Deferred::rejected(&explain(problem, is_file));
+        return Deferred::rejected(&explain_problem(problem, is_file));
     }
     // Only this browser's own sessions start playing or change the layout.
     decoded.session.iter_mut().for_each(|session| session.view.clear());
-    open_decoded(lab, decoded, Opening { is_file, is_address, replaces: None, worker })
+    open_decoded(lab, decoded, OpenOptions { is_file, is_from_url, replaces: None, worker })
 }
 
-struct Opening {
+struct OpenOptions {
     is_file: bool,
     /// The address bar already shows the session's URL.
-    is_address: bool,
+    is_from_url: bool,
     /// The key of a stored session.
     replaces: Option<String>,
     worker: Option<Worker>,
 }
 
-fn open_stored(lab: &Rc<Lab>, Stored { key, text }: Stored, worker: Option<Worker>) -> Deferred {
+fn open_stored(
+    lab: &Rc<Controller>,
+    StoredSession { key, text }: StoredSession,
+    worker: Option<Worker>,
+) -> Deferred {
     let (lab, deferred) = (Rc::clone(lab), Deferred::new());
     let (result, text) = (deferred.clone(), Rc::<str>::from(text));
     let stored = Rc::clone(&text);
@@ -56,7 +62,8 @@ fn open_stored(lab: &Rc<Lab>, Stored { key, text }: Stored, worker: Option<Worke
             Some(content.dyn_into::<Uint8Array>().ok()?.to_vec().into())
         };
         let (replaces, worker) = (Some(key.clone()), worker.clone());
-        let opening = Opening { is_file: true, is_address: worker.is_some(), replaces, worker };
+        let opening =
+            OpenOptions { is_file: true, is_from_url: worker.is_some(), replaces, worker };
         result.resolve(&open_decoded(&lab, file::decode_stored(&stored, &lookup), opening).promise);
     };
     match text.contains("\nupload\t") {
@@ -66,58 +73,64 @@ fn open_stored(lab: &Rc<Lab>, Stored { key, text }: Stored, worker: Option<Worke
     deferred
 }
 
-fn open_decoded(lab: &Rc<Lab>, decoded: Decoded, opening: Opening) -> Deferred {
-    let Decoded { session, problem } = decoded;
-    let Opening { is_file, is_address, replaces, worker } = opening;
-    lab.dismiss_notices_about_opening();
+fn open_decoded(lab: &Rc<Controller>, decoded: DecodeOutcome, opening: OpenOptions) -> Deferred {
+    let DecodeOutcome { session, problem } = decoded;
+    let OpenOptions { is_file, is_from_url, replaces, worker } = opening;
+    lab.dismiss_load_notices();
     // An empty remainder is no reason to end the user's session.
     let session = session.filter(|it| problem.is_none() || it.moment.inputs > 0);
     if let Some(problem) = problem {
         let cause = match replaces {
-            Some(_) if problem != Problem::Newer => fill("The saved session is damaged.", &[]),
-            _ => explain(problem, is_file),
+            Some(_) if problem != DecodeProblem::Newer => {
+                fill("The saved session is damaged.", &[])
+            }
+            _ => explain_problem(problem, is_file),
         };
         let outcome = match (&session, &worker) {
             (Some(session), _) => {
-                let time = draw::words::time(session.moment.time_us);
+                let time = draw::wording::format_time(session.moment.time_us);
                 fill("The part that could be read is shown, up to {0}.", &[&time])
             }
             (None, Some(_)) => fill("A new cluster was started instead.", &[]),
             (None, None) => fill("Your session is unchanged.", &[]),
         };
-        lab.notice_about_opening(format!("{cause} {outcome}"));
+        lab.show_load_notice(format!("{cause} {outcome}"));
     }
     let Some(session) = session else {
         if let Some(worker) = worker {
             lab.dispatch(Event::Opening(false));
-            lab.start_from_address(worker);
-            lab.drill_from_address();
-            lab.lesson_from_address();
+            lab.start_from_url(worker);
+            lab.start_drill_from_url();
+            lab.open_lesson_from_url();
         }
-        return Deferred::rejected(&explain(problem.unwrap_or(Problem::Unrecognised), is_file));
+        return Deferred::rejected(&explain_problem(
+            problem.unwrap_or(DecodeProblem::Unrecognised),
+            is_file,
+        ));
     };
     let missing = session.missing_uploads();
     if !missing.is_empty() {
-        lab.notice_about_opening(fill(
+        lab.show_load_notice(fill(
             "This session lacks the contents of its uploaded files ({0}). Commands that read them answer differently.",
-            &[&draw::words::clip(&missing.join(", "), 80)],
+            &[&draw::wording::ellipsise(&missing.join(", "), 80)],
         ));
     }
     let view = session.view.clone();
-    let mut recording = recording(session, &lab.state().params);
-    if is_address && let Some(window) = web_sys::window() {
-        let Params { workers, completion, .. } = params::parse(&super::address_query(&window));
+    let mut recording = build_recording(session, &lab.state().params);
+    if is_from_url && let Some(window) = web_sys::window() {
+        let Params { workers, completion, .. } = params::parse(&super::url_query(&window));
         (recording.params.workers, recording.params.completion) = (workers, completion);
     }
-    let query = params::query(&recording.params);
+    let query = params::to_query_string(&recording.params);
     // Opening leaves any lesson or drill, which ends its session without saving it.
     lab.save_session();
     lab.dispatch(Event::Opening(true));
-    if !is_address && let Some(history) = web_sys::window().and_then(|it| it.history().ok()) {
+    if !is_from_url && let Some(history) = web_sys::window().and_then(|it| it.history().ok()) {
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&query));
     }
-    let (after, key) = (lab.number(), replaces.filter(|_| problem.is_none()));
-    *lab.sharing.saver.restoring.borrow_mut() = Some(Restoring { after, key, view: view.clone() });
+    let (replaced_session, key) = (lab.session_number(), replaces.filter(|_| problem.is_none()));
+    *lab.sharing.saver.restoring.borrow_mut() =
+        Some(PendingRestore { replaced_session, key, view: view.clone() });
     lab.withdraw_resume_offer();
     let is_first = worker.is_some();
     let deferred = lab.open_recording(recording, worker);
@@ -127,11 +140,15 @@ fn open_decoded(lab: &Rc<Lab>, decoded: Decoded, opening: Opening) -> Deferred {
     let lab = Rc::clone(lab);
     when_settled(&deferred.promise, move |result| {
         // Yet another session may be opening by now.
-        lab.sharing.saver.restoring.borrow_mut().take_if(|it| it.after == after);
+        lab.sharing
+            .saver
+            .restoring
+            .borrow_mut()
+            .take_if(|it| it.replaced_session == replaced_session);
         if result.is_ok() {
             // Leaving the previous lesson has overwritten the address.
-            if !is_address {
-                lab.tell_place();
+            if !is_from_url {
+                lab.update_url();
             }
             view.iter().for_each(|(name, value)| restore_setting(&lab, name, value));
         }
@@ -140,29 +157,29 @@ fn open_decoded(lab: &Rc<Lab>, decoded: Decoded, opening: Opening) -> Deferred {
 }
 
 /// `page` has the reader's own settings, such as the language.
-fn recording(session: Session, page: &Params) -> Recording {
+fn build_recording(session: Session, page: &Params) -> Recording {
     let plays = session.view.iter().any(|(name, value)| name == "plays" && value == "1");
-    let Params { scene, drill, lesson, .. } = params::parse(&session.place);
+    let Params { scene, drill, lesson, .. } = params::parse(&session.url_query);
     let options = session.branches[0].log.options.clone();
-    let params = Params { options, scene, drill, lesson, complaints: Vec::new(), ..page.clone() };
+    let params = Params { options, scene, drill, lesson, warnings: Vec::new(), ..page.clone() };
     let mut branches = Branches::new(&params.options);
     let branch = |it: session_format::Branch| Branch { log: Rc::new(it.log), origin: it.origin };
     branches.all = session.branches.into_iter().map(branch).collect();
     branches.current = session.current;
-    let target = Target { branch: session.current, moment: session.moment, plays };
+    let target = SeekTarget { branch: session.current, moment: session.moment, plays };
     Recording { params, branches, target }
 }
 
-fn restore_setting(lab: &Rc<Lab>, name: &str, value: &str) {
+fn restore_setting(lab: &Rc<Controller>, name: &str, value: &str) {
     let event = match name {
         "speed" => {
             let words: Vec<String> = value.split(' ').skip(1).map(String::from).collect();
             if let Ok(action @ frame::Action::Speed { .. }) = frame::parse_lab_words(&words) {
-                lab.quietly(action);
+                lab.act_without_echo(action);
             }
             None
         }
-        "terminal" => Some(Event::Desk(value.into())),
+        "terminal" => Some(Event::SwitchConsole(value.into())),
         "pane" => Pane::ALL.into_iter().find(|it| it.as_str() == value).map(Event::Show),
         "tab" => Some(Event::Tab(Tab::ALL.into_iter().find(|it| it.testid() == value))),
         "layout" => {
@@ -175,35 +192,37 @@ fn restore_setting(lab: &Rc<Lab>, name: &str, value: &str) {
     event.into_iter().for_each(|event| lab.dispatch(event));
 }
 
-pub(crate) fn explain(problem: Problem, is_file: bool) -> String {
+pub(crate) fn explain_problem(problem: DecodeProblem, is_file: bool) -> String {
     let text = match (problem, is_file) {
-        (Problem::Unrecognised, true) => texts("This file is not an etcd-lab session file."),
-        (Problem::Unrecognised, false) => {
+        (DecodeProblem::Unrecognised, true) => texts("This file is not an etcd-lab session file."),
+        (DecodeProblem::Unrecognised, false) => {
             texts("This text is neither a link to a moment nor a session file.")
         }
-        (Problem::Truncated, true) => texts("This session file is truncated: its end is missing."),
-        (Problem::Truncated, false) => {
+        (DecodeProblem::Truncated, true) => {
+            texts("This session file is truncated: its end is missing.")
+        }
+        (DecodeProblem::Truncated, false) => {
             texts("This link is truncated. Ask for the whole link, or for a session file.")
         }
-        (Problem::Altered, true) => {
+        (DecodeProblem::Altered, true) => {
             texts("This session file was altered or damaged: it does not match its checksum.")
         }
-        (Problem::Altered, false) => texts(
+        (DecodeProblem::Altered, false) => texts(
             "This link was altered or damaged: it does not match its checksum. Ask for it again.",
         ),
-        (Problem::Newer, _) => texts(
+        (DecodeProblem::Newer, _) => texts(
             "This session was made by a newer version of etcd-lab. Reload the page to get the latest version.",
         ),
-        (Problem::TooLarge(Limit::Bytes), _) => {
+        (DecodeProblem::TooLarge(Limit::Bytes), _) => {
             texts("This session is too large: it holds more data than the lab can open.")
         }
-        (Problem::TooLarge(Limit::Inputs), _) => {
+        (DecodeProblem::TooLarge(Limit::Inputs), _) => {
             texts("This session is too large: it has more than {0} inputs.")
         }
-        (Problem::TooLarge(Limit::Cluster), _) => {
+        (DecodeProblem::TooLarge(Limit::Cluster), _) => {
             texts("This session is too large: it asks for more than {1} members or {2} machines.")
         }
-        (Problem::TooLarge(Limit::Time), _) => {
+        (DecodeProblem::TooLarge(Limit::Time), _) => {
             texts("This session is too long: it asks for more than {3} hours of virtual time.")
         }
     };

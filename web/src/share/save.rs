@@ -4,16 +4,16 @@
 //! The one in `localStorage` can be resumed by a later visit. Its key is unique to this page load, so
 //! two tabs never write to the same key. Large uploads go to IndexedDB (`web/uploads.js`).
 
+use crate::controller::Controller;
 use crate::fetch::call_boot;
-use crate::lab::Lab;
 use crate::language::fill;
 use crate::state::{Event, State};
 use frame::Micros;
-use frame::session::{Log, What};
+use frame::session::{SessionInput, SessionLog};
 use gloo::timers::callback::Timeout;
 use js_sys::{Date, Function, Reflect, Uint8Array};
 use session_format::Session;
-use session_format::file::{self, Uploads};
+use session_format::file::{self, UploadPolicy};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
@@ -38,7 +38,7 @@ const PAUSED_TAIL_US: Micros = 60 * 60_000_000;
 const SAVE_COST_FACTOR: f64 = 20.0;
 
 /// A stored session and its key in `localStorage`.
-pub(crate) struct Stored {
+pub(crate) struct StoredSession {
     pub(super) key: String,
     pub(super) text: String,
 }
@@ -57,9 +57,9 @@ pub(crate) struct Summary {
 
 /// A recorded session whose replay has not arrived yet.
 #[derive(Clone)]
-pub(super) struct Restoring {
+pub(super) struct PendingRestore {
     /// The number of the session that it replaces on the page. Its own is higher.
-    pub(super) after: u64,
+    pub(super) replaced_session: u64,
     /// The key that it was read from, which is deleted once this page has its own copy.
     pub(super) key: Option<String>,
     /// The settings to apply on arrival.
@@ -70,7 +70,7 @@ pub(crate) struct Saver {
     page_id: u64,
     /// The session that the header offers to resume.
     offer: RefCell<Option<Summary>>,
-    pub(super) restoring: RefCell<Option<Restoring>>,
+    pub(super) restoring: RefCell<Option<PendingRestore>>,
     /// The number and the query string of the session that was saved last.
     last_saved: RefCell<Option<(u64, String)>>,
     stored_uploads: RefCell<Vec<String>>,
@@ -95,17 +95,17 @@ impl Default for Saver {
 }
 
 // Even accessing storage throws if the browser blocks it.
-fn local() -> Option<Storage> {
+fn local_storage() -> Option<Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }
 
-fn of_tab() -> Option<Storage> {
+fn session_storage() -> Option<Storage> {
     web_sys::window()?.session_storage().ok().flatten()
 }
 
 /// The resumable sessions, newest first.
 fn summaries() -> Vec<Summary> {
-    let Some(storage) = local() else { return Vec::new() };
+    let Some(storage) = local_storage() else { return Vec::new() };
     let summary = |index: u32| {
         let key = storage.key(index).ok()?.filter(|key| key.starts_with(KEY_PREFIX))?;
         let text = storage.get_item(&key).ok()??;
@@ -122,18 +122,18 @@ fn summaries() -> Vec<Summary> {
     sorted
 }
 
-fn resumable(key: &str) -> Option<Stored> {
-    let text = local()?.get_item(key).ok()??;
-    Some(Stored { key: key.into(), text: text.split_once('\n')?.1.into() })
+fn load_resumable(key: &str) -> Option<StoredSession> {
+    let text = local_storage()?.get_item(key).ok()??;
+    Some(StoredSession { key: key.into(), text: text.split_once('\n')?.1.into() })
 }
 
 /// The tab's session, if this page load is a reload or a return through the history.
-pub(super) fn of_this_tab(window: &Window) -> Option<Stored> {
+pub(super) fn load_tab_session(window: &Window) -> Option<StoredSession> {
     let performance = window.performance()?;
     let entries: Function = Reflect::get(&performance, &"getEntriesByType".into()).ok()?.into();
     let entries: js_sys::Array = entries.call1(&performance, &"navigation".into()).ok()?.into();
     let kind = Reflect::get(&entries.get(0), &"type".into()).ok()?.as_string()?;
-    let storage = of_tab()?;
+    let storage = session_storage()?;
     let tab = storage.get_item(TAB_KEY).ok()??;
     let (key, url) = tab.split_once('\n')?;
     // A duplicated tab also counts as `back_forward`.
@@ -141,12 +141,12 @@ pub(super) fn of_this_tab(window: &Window) -> Option<Stored> {
         return None;
     }
     let text = storage.get_item(TAB_TEXT).ok()?;
-    text.map(|text| Stored { key: key.into(), text }).or_else(|| resumable(key))
+    text.map(|text| StoredSession { key: key.into(), text }).or_else(|| load_resumable(key))
 }
 
 /// Writes the tab's copy. If that fails, a reload falls back to the resumable one.
-fn write_tab(key: &str, text: &str) -> Option<()> {
-    let (storage, url) = (of_tab()?, web_sys::window()?.location().href().ok()?);
+fn write_tab_session(key: &str, text: &str) -> Option<()> {
+    let (storage, url) = (session_storage()?, web_sys::window()?.location().href().ok()?);
     storage.remove_item(TAB_TEXT).ok()?;
     storage.set_item(TAB_KEY, &format!("{key}\n{url}")).ok()?;
     let _ = storage.set_item(TAB_TEXT, text);
@@ -155,13 +155,13 @@ fn write_tab(key: &str, text: &str) -> Option<()> {
 
 /// Writes the resumable copy, after deleting the oldest sessions beyond the limits.
 fn write_resumable(key: &str, value: &str, replaces: Option<&str>) -> Option<()> {
-    let storage = local()?;
+    let storage = local_storage()?;
     if value.len() > TOTAL_CHARS_MAX {
         return None;
     }
     let is_other = |it: &Summary| it.key != key && Some(it.key.as_str()) != replaces;
     let others = summaries().into_iter().filter(is_other).collect();
-    for old in beyond_limits(others, value.len()) {
+    for old in sessions_to_evict(others, value.len()) {
         storage.remove_item(&old.key).ok()?;
     }
     storage.set_item(key, value).ok()?;
@@ -169,7 +169,7 @@ fn write_resumable(key: &str, value: &str, replaces: Option<&str>) -> Option<()>
 }
 
 /// The sessions to delete, given the others (newest first) and the size of the one being written.
-fn beyond_limits(mut others: Vec<Summary>, mut chars: usize) -> Vec<Summary> {
+fn sessions_to_evict(mut others: Vec<Summary>, mut chars: usize) -> Vec<Summary> {
     let (mut sessions, mut tasks) = (1, 0);
     others.retain(|other| {
         let is_task = other.query.starts_with("lesson=") || other.query.starts_with("drill=");
@@ -186,14 +186,14 @@ fn beyond_limits(mut others: Vec<Summary>, mut chars: usize) -> Vec<Summary> {
 }
 
 /// Whether the input came from the user, and not from a scene, a lesson or a drill.
-fn is_work(what: &What) -> bool {
-    matches!(what, What::Exec { .. } | What::Act(_) | What::Upload { .. })
+fn is_user_input(input: &SessionInput) -> bool {
+    matches!(input, SessionInput::Exec { .. } | SessionInput::Act(_) | SessionInput::Upload { .. })
 }
 
 /// Ends a session that opens at its end at most `tail_us` after its last command, so that a tab that
 /// idled for days does not replay days.
 fn cut_idle_tail(session: &mut Session, tail_us: Micros) {
-    let log: &mut Log = &mut session.branches[session.current].log;
+    let log: &mut SessionLog = &mut session.branches[session.current].log;
     if session.moment == log.end() {
         let ends = log.results.values().map(|result| result.ended_us);
         let active_us = ends.chain(log.inputs.last().map(|input| input.time_us)).max();
@@ -205,22 +205,22 @@ fn cut_idle_tail(session: &mut Session, tail_us: Micros) {
 impl State {
     fn is_used(&self) -> bool {
         let mut inputs = self.branches.all.iter().flat_map(|branch| &branch.log.inputs);
-        inputs.any(|input| is_work(&input.what))
+        inputs.any(|input| is_user_input(&input.what))
     }
 
     fn summary_line(&self, query: &str) -> String {
-        let work = || self.branches.log().inputs.iter().filter(|input| is_work(&input.what));
+        let work = || self.branches.log().inputs.iter().filter(|input| is_user_input(&input.what));
         let last = work().rev().find_map(|input| input.what.command()).unwrap_or_default();
-        let last = draw::words::clip(last.lines().next().unwrap_or_default(), 80);
+        let last = draw::wording::ellipsise(last.lines().next().unwrap_or_default(), 80);
         format!("{}\t{}\t{query}\t{last}", Date::now() as u64, work().count())
     }
 
     /// The settings that [`super::open`] restores.
     fn view_settings(&self) -> Vec<(String, String)> {
         let settings = [
-            ("plays", if self.target().plays { "1" } else { "0" }),
+            ("plays", if self.current_target().plays { "1" } else { "0" }),
             ("speed", &frame::Action::Speed { value: self.frame.speed }.as_command()),
-            ("terminal", &self.desks.host),
+            ("terminal", &self.consoles.host),
             ("pane", self.pane.as_str()),
             ("tab", self.tab.map_or("", |tab| tab.testid())),
             ("layout", self.chosen_layout.map_or("", |layout| layout.as_str())),
@@ -230,9 +230,9 @@ impl State {
     }
 }
 
-impl Lab {
+impl Controller {
     fn storage_key(&self) -> String {
-        format!("{KEY_PREFIX}{:x}-{}", self.sharing.saver.page_id, self.number())
+        format!("{KEY_PREFIX}{:x}-{}", self.sharing.saver.page_id, self.session_number())
     }
 
     /// Saves now, or a little later if saving has become expensive.
@@ -254,17 +254,19 @@ impl Lab {
     /// Stores the active session synchronously.
     pub(crate) fn save_session(self: &Rc<Self>) {
         let state = self.state().clone();
-        if state.is_opening || state.learning.copy.is_some() || state.params.is_attached {
+        if state.is_opening || state.learning.demo_run.is_some() || state.params.is_attached {
             return;
         }
-        let is_replaying = state.seeking.is_some() || self.restoring().is_some();
+        let is_replaying = state.seeking.is_some() || self.pending_restore().is_some();
         let is_settled = state.ready && state.setup_progress().is_none();
         if is_replaying || (is_settled && (state.is_used() || state.frame.held)) {
-            *self.sharing.saver.last_saved.borrow_mut() = Some((self.number(), self.query()));
-            self.write_session(&state, &self.query());
+            *self.sharing.saver.last_saved.borrow_mut() =
+                Some((self.session_number(), self.query_string()));
+            self.write_session(&state, &self.query_string());
         } else {
             // The address alone starts the same session.
-            let _ = of_tab().map(|tab| (tab.remove_item(TAB_KEY), tab.remove_item(TAB_TEXT)));
+            let _ =
+                session_storage().map(|tab| (tab.remove_item(TAB_KEY), tab.remove_item(TAB_TEXT)));
         }
     }
 
@@ -272,29 +274,37 @@ impl Lab {
     /// lesson or drill that takes its place, so it keeps the address of its last save.
     pub(crate) fn save_outgoing_session(self: &Rc<Self>) {
         let last_saved = self.sharing.saver.last_saved.borrow().clone();
-        if let Some((_, query)) = last_saved.filter(|(number, _)| *number == self.number()) {
+        if let Some((_, query)) = last_saved.filter(|(number, _)| *number == self.session_number())
+        {
             let state = self.state().clone();
             self.write_session(&state, &query);
         }
     }
 
-    fn restoring(&self) -> Option<Restoring> {
-        self.sharing.saver.restoring.borrow().clone().filter(|it| it.after < self.number())
+    fn pending_restore(&self) -> Option<PendingRestore> {
+        self.sharing
+            .saver
+            .restoring
+            .borrow()
+            .clone()
+            .filter(|it| it.replaced_session < self.session_number())
     }
 
     fn write_session(self: &Rc<Self>, state: &State, query: &str) {
-        let (start_ms, restoring) = (Date::now(), self.restoring());
+        let (start_ms, restoring) = (Date::now(), self.pending_restore());
         let is_replaying = state.seeking.is_some() || restoring.is_some();
         let (view, replaces) =
             restoring.map_or_else(|| (state.view_settings(), None), |it| (it.view, it.key));
-        let mut session = Session { place: super::place(query), view, ..self.whole_session() };
+        let mut session =
+            Session { url_query: super::content_params(query), view, ..self.whole_session() };
         if !is_replaying {
             let tail_us = if state.frame.held { PAUSED_TAIL_US } else { IDLE_TAIL_US };
             cut_idle_tail(&mut session, tail_us);
         }
-        let file::Encoded { text, referenced } = file::encode(&session, Uploads::Reference);
+        let file::EncodedFile { text, referenced } =
+            file::encode(&session, UploadPolicy::Reference);
         let key = self.storage_key();
-        let is_in_tab = write_tab(&key, &text).is_some();
+        let is_in_tab = write_tab_session(&key, &text).is_some();
         if state.is_used() {
             let value = format!("{}\n{text}", state.summary_line(query));
             if write_resumable(&key, &value, replaces.as_deref()).is_none() || !is_in_tab {
@@ -345,7 +355,7 @@ impl Lab {
 
     pub(crate) fn withdraw_resume_offer(self: &Rc<Self>) {
         self.sharing.saver.offer.take();
-        self.draw_anew();
+        self.redraw_after_switch();
     }
 
     /// The session to offer. The offer ends when the user starts working.
@@ -354,10 +364,10 @@ impl Lab {
         self.sharing.saver.offer.borrow().clone().filter(|_| !is_busy && !state.is_used())
     }
 
-    pub(crate) fn resume(self: &Rc<Self>, key: &str) {
+    pub(crate) fn resume_stored_session(self: &Rc<Self>, key: &str) {
         self.withdraw_resume_offer();
         self.dispatch(Event::Open(crate::state::Dialog::None));
-        match resumable(key) {
+        match load_resumable(key) {
             Some(stored) => drop(self.open_session(super::Source::Stored(stored), None)),
             None => self.dispatch(Event::Notice(fill(
                 "That session is no longer stored. It may have been resumed in another tab.",
@@ -370,7 +380,7 @@ impl Lab {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frame::session::{LineResult, Moment, Recorded};
+    use frame::session::{LineResult, Moment, RecordedInput};
 
     #[test]
     fn the_oldest_sessions_are_deleted_but_drills_do_not_push_out_a_playground() {
@@ -384,7 +394,7 @@ mod tests {
                 chars,
             };
             let others = queries.iter().enumerate().map(summary).collect();
-            beyond_limits(others, chars).into_iter().map(|it| it.key).collect::<String>()
+            sessions_to_evict(others, chars).into_iter().map(|it| it.key).collect::<String>()
         };
         assert_eq!(deleted(&["seed=1"; 9], 100), "78");
         assert_eq!(deleted(&["seed=1"; 3], TOTAL_CHARS_MAX / 2), "12");
@@ -394,13 +404,16 @@ mod tests {
     #[test]
     fn days_of_idling_are_cut_but_a_moment_in_the_past_is_kept() {
         let (hour_us, days_us) = (3_600_000_000, 300_000_000_000);
-        let log = Log {
-            inputs: vec![Recorded { time_us: 5, what: What::Act(frame::Action::Heal) }],
+        let log = SessionLog {
+            inputs: vec![RecordedInput {
+                time_us: 5,
+                what: SessionInput::Act(frame::Action::Heal),
+            }],
             results: [(0, LineResult { ended_us: hour_us, ..LineResult::default() })].into(),
             end_us: days_us,
-            ..Log::default()
+            ..SessionLog::default()
         };
-        let mut idle = Session::of(String::new(), log);
+        let mut idle = Session::from_log(String::new(), log);
         let mut rewound = Session { moment: Moment { time_us: 9, inputs: 1 }, ..idle.clone() };
         cut_idle_tail(&mut idle, IDLE_TAIL_US);
         assert_eq!(idle.moment, Moment { time_us: hour_us + IDLE_TAIL_US, inputs: 1 });

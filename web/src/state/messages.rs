@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use frame::{After, Frame, FromLab};
+use frame::{CommandEnd, Frame, FromLab};
 
 use super::State;
-use crate::console::spoken;
-use crate::facts;
-use crate::language::{fill, present};
+use crate::console::screen_reader_text;
+use crate::language::{current_language, fill};
+use crate::stable_frame;
 
 impl State {
     pub(super) fn receive(&mut self, message: FromLab) {
@@ -17,7 +17,7 @@ impl State {
                 self.ready = true;
                 // kubeadm's joins during set-up are not the user's membership changes.
                 if self.params.options.kubernetes {
-                    self.replays.forget_change();
+                    self.replays.clear_membership_change();
                 }
             }
             FromLab::Frame(frame) => self.receive_frame(*frame),
@@ -27,41 +27,41 @@ impl State {
                     Err(text) => (format!("lab: {text}"), 1),
                 };
                 if !text.is_empty() {
-                    self.console_of(call).print(call, code != 0, &format!("{}\n", text.trim_end()));
+                    self.console_for_call(call).print(call, code != 0, &format!("{}\n", text.trim_end()));
                 }
-                self.end(call, code, None);
+                self.finish_command(call, code, None);
             }
             FromLab::Output { call, stderr, text } => {
-                self.console_of(call).print(call, stderr, &text);
+                self.console_for_call(call).print(call, stderr, &text);
             }
             FromLab::Done { call, code, after, .. } => {
                 // Do not replay a scene's setup commands.
                 if self.ready {
                     self.replays.command_finished(&after, &self.frame);
                 }
-                Rc::make_mut(&mut self.edits).end_call(call);
-                self.end(call, code, Some(after));
+                Rc::make_mut(&mut self.open_files).close_for_call(call);
+                self.finish_command(call, code, Some(after));
             }
             FromLab::Fatal(text) => self.fatal = Some(text),
             FromLab::Unfinished { call } => {
-                self.console_of(call).unfinished(call);
+                self.console_for_call(call).mark_unfinished(call);
                 self.confirm_history(call);
             }
             FromLab::Taken { call, by } => {
-                self.console_of(call).taken(call, by);
-                self.unsure.retain(|(of, _)| *of != call);
+                self.console_for_call(call).mark_read_as_input(call, by);
+                self.pending_history.retain(|(of, _)| *of != call);
             }
             FromLab::Edit { call, edit, path, text } => self.open_editor(call, edit, path, text),
             FromLab::Editor { call, edit, event } => {
-                Rc::make_mut(&mut self.edits).receive(call, edit, event);
+                Rc::make_mut(&mut self.open_files).receive(call, edit, event);
             }
-            FromLab::Hint { call, text } => self.console_of(call).hint(call, &text),
+            FromLab::Hint { call, text } => self.console_for_call(call).add_tip(call, &text),
             FromLab::Completed { call, completion } => {
-                self.completed = Some(Rc::new((call, completion)));
+                self.completion_reply = Some(Rc::new((call, completion)));
             }
             FromLab::Looked { call, looked } => {
                 let keyspace = Rc::make_mut(&mut self.keyspace);
-                keyspace.hear(call, looked.as_deref(), &self.frame);
+                keyspace.receive_reply(call, looked.as_deref(), &self.frame);
             }
             FromLab::Kubernetes { call: crate::control_plane::CALL, told } => {
                 if *self.control_plane != told {
@@ -87,63 +87,66 @@ impl State {
         }
     }
 
-    fn end(&mut self, call: u64, code: i32, after: Option<After>) {
-        let teaches = self.settings.teacher;
-        let console = self.console_of(call);
-        console.done(call, code, after);
+    fn finish_command(&mut self, call: u64, code: i32, after: Option<CommandEnd>) {
+        let teaches = self.settings.shows_tips;
+        let console = self.console_for_call(call);
+        console.finish_command(call, code, after);
         if let Some(block) = console.block(call) {
-            let mut said = spoken(block);
-            if teaches && !block.hints.is_empty() {
-                said = fill("{0} Tip: {1}", &[&said, &block.hints.join(" ")]);
+            let mut announcement = screen_reader_text(block);
+            if teaches && !block.tips.is_empty() {
+                announcement = fill("{0} Tip: {1}", &[&announcement, &block.tips.join(" ")]);
             }
-            self.said = said;
+            self.console_announcement = announcement;
         }
         self.confirm_history(call);
     }
 
     /// Adds a line to the history, or defers that if a running command may read it as input.
-    pub(super) fn remember(&mut self, call: u64, line: &str) {
-        if self.console.running() == 0 || self.console.is_continuing() {
+    pub(super) fn add_to_history(&mut self, call: u64, line: &str) {
+        if self.console.running_count() == 0 || self.console.is_continuing() {
             Rc::make_mut(&mut self.history).push(line);
         } else {
-            self.unsure.push((call, line.to_owned()));
+            self.pending_history.push((call, line.to_owned()));
         }
     }
 
     fn confirm_history(&mut self, call: u64) {
-        if let Some(at) = self.unsure.iter().position(|(of, _)| *of == call) {
-            let (_, line) = self.unsure.remove(at);
+        if let Some(at) = self.pending_history.iter().position(|(of, _)| *of == call) {
+            let (_, line) = self.pending_history.remove(at);
             Rc::make_mut(&mut self.history).push(&line);
         }
     }
 
     fn receive_frame(&mut self, frame: Frame) {
-        let news = if self.started {
-            draw::words::news(&self.frame, &frame, &present())
+        let announcement = if self.started {
+            draw::wording::announcements(&self.frame, &frame, &current_language())
         } else {
             vec![fill("The cluster is running.", &[])]
         };
-        let step = !news.is_empty() || self.is_step(&frame);
-        if !news.is_empty() {
-            self.news = news.join(" ");
+        let step = !announcement.is_empty() || self.is_diagram_update_due(&frame);
+        if !announcement.is_empty() {
+            self.diagram_announcement = announcement.join(" ");
         }
         if !frame.members.iter().any(|m| Some(&m.name) == self.selected.as_ref()) {
             self.selected = None;
         }
         self.replays.receive_frame(&self.frame, &frame);
         self.frame = Rc::new(frame);
-        self.find_desk();
+        self.ensure_valid_console();
         self.started = true;
         if step {
-            self.shown = Rc::clone(&self.frame);
-            facts::learn(&mut self.facts, &self.shown);
+            self.shown_frame = Rc::clone(&self.frame);
+            stable_frame::update_if_changed(&mut self.stable_frame, &self.shown_frame);
         }
     }
 
     /// With reduced motion the diagram updates only twice a second, when paused, and for
     /// announcements.
-    fn is_step(&self, frame: &Frame) -> bool {
-        let passed_us = frame.time_us.abs_diff(self.shown.time_us);
-        !self.reduced_motion || frame.held || self.shown.held || passed_us >= frame.rate_us / 2
+    fn is_diagram_update_due(&self, frame: &Frame) -> bool {
+        let passed_us = frame.time_us.abs_diff(self.shown_frame.time_us);
+        !self.reduced_motion
+            || frame.held
+            || self.shown_frame.held
+            || passed_us >= frame.rate_us / 2
     }
 }

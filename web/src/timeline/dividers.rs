@@ -1,6 +1,6 @@
 //! The lines in a terminal that show where the current branch and its ancestors began.
 
-use crate::branches::label;
+use crate::branches::branch_label;
 use crate::console::Block;
 use crate::language::fill;
 use crate::state::State;
@@ -22,10 +22,12 @@ impl State {
         let (mut branch, mut reached) = (self.branches.current, self.moment());
         while let Some((parent, origin)) = self.branches.all[branch].origin {
             if origin <= reached {
-                let time = draw::words::time(origin.time_us);
-                let text = fill("rewound to {0}, new branch {1}", &[&time, &label(branch)]);
-                dividers
-                    .splice(..0, self.divider_place(origin).map(|before| Divider { before, text }));
+                let time = draw::wording::format_time(origin.time_us);
+                let text = fill("rewound to {0}, new branch {1}", &[&time, &branch_label(branch)]);
+                dividers.splice(
+                    ..0,
+                    self.divider_position(origin).map(|before| Divider { before, text }),
+                );
             }
             (branch, reached) = (parent, reached.min(origin));
         }
@@ -34,8 +36,8 @@ impl State {
 
     /// The block before which the inputs after `origin` begin. `None` if this terminal does not show
     /// the first of them, because it was cleared or the command went to another.
-    fn divider_place(&self, origin: Moment) -> Option<Option<u64>> {
-        let mut own = self.branches.past().iter().skip(origin.inputs as usize);
+    fn divider_position(&self, origin: Moment) -> Option<Option<u64>> {
+        let mut own = self.branches.applied_inputs().iter().skip(origin.inputs as usize);
         let first_command = own.find_map(|input| visible_command(&input.what));
         let is_after = |block: &&Rc<Block>| {
             match block.calls.first().and_then(|call| call.checked_sub(REPLAYED_CALL_MIN)) {

@@ -6,7 +6,7 @@ mod dividers;
 mod run;
 
 pub(crate) use dividers::Divider;
-pub(crate) use run::{StepBack, query};
+pub(crate) use run::{StepBack, overview_query};
 
 use crate::state::State;
 use frame::session::Moment;
@@ -59,8 +59,8 @@ pub(crate) struct Comparison {
 
 #[derive(Clone, Debug)]
 pub(crate) enum TimelineEvent {
-    OverviewAsked,
-    StepBackAsked,
+    OverviewRequested,
+    StepBackRequested,
     /// The user is about to leave the present.
     LeavesPresent,
     /// Compares the current branch with this one, or ends the comparison.
@@ -75,7 +75,7 @@ pub(crate) enum TimelineEvent {
 
 impl Timeline {
     /// Notes that a branch has run to `moment`, with its overview there if that has changed.
-    fn learn(&mut self, branch: usize, moment: Moment, encoded: Option<Vec<u8>>) {
+    fn record_overview(&mut self, branch: usize, moment: Moment, encoded: Option<Vec<u8>>) {
         if self.overviews.len() <= branch {
             self.overviews.resize_with(branch + 1, KnownOverview::default);
         }
@@ -88,7 +88,7 @@ impl Timeline {
 }
 
 /// Whether the overview may have changed between two frames of one run.
-pub(crate) fn has_news(before: &Frame, after: &Frame) -> bool {
+pub(crate) fn has_overview_changes(before: &Frame, after: &Frame) -> bool {
     let seen = before.log.last().map_or(0, |line| line.seq);
     let has_gap = after.log.first().is_some_and(|line| line.seq > seen + 1);
     let findings = |frame: &Frame| frame.violations.len() + frame.losses.len();
@@ -98,12 +98,12 @@ pub(crate) fn has_news(before: &Frame, after: &Frame) -> bool {
 }
 
 impl State {
-    pub(crate) fn change_timeline(&mut self, event: TimelineEvent) {
+    pub(crate) fn reduce_timeline(&mut self, event: TimelineEvent) {
         let (current, count) = (self.branches.current, self.branches.all.len());
         let timeline = &mut self.timeline;
         match (event, &mut timeline.comparison) {
-            (TimelineEvent::OverviewAsked, _) => timeline.is_stale = false,
-            (TimelineEvent::StepBackAsked, _) => timeline.is_stepping_back = true,
+            (TimelineEvent::OverviewRequested, _) => timeline.is_stale = false,
+            (TimelineEvent::StepBackRequested, _) => timeline.is_stepping_back = true,
             (TimelineEvent::LeavesPresent, _) => timeline.was_playing = !self.frame.held,
             (TimelineEvent::Compare(other), comparison) => {
                 let other = other.filter(|other| *other != current && *other < count);
@@ -116,7 +116,7 @@ impl State {
                 it.frame = Some(frame);
             }
             (TimelineEvent::OtherOverview(branch, moment, encoded), _) if branch < count => {
-                timeline.learn(branch, moment, encoded);
+                timeline.record_overview(branch, moment, encoded);
             }
             (TimelineEvent::OtherReply(reply), Some(it)) => it.other_reply = Some(reply),
             (TimelineEvent::OtherFailed(text), Some(it)) => it.failure = Some(text),
@@ -130,12 +130,12 @@ impl State {
         let timeline = &mut self.timeline;
         match message {
             FromLab::Frame(frame) if self.seeking.is_none() => {
-                timeline.is_stale |= has_news(&self.frame, frame);
-                timeline.learn(branch, Moment { time_us: frame.time_us, ..moment }, None);
+                timeline.is_stale |= has_overview_changes(&self.frame, frame);
+                timeline.record_overview(branch, Moment { time_us: frame.time_us, ..moment }, None);
             }
             // No query is sent during a seek, so this is about the branch from before it.
             FromLab::Timeline { call: OVERVIEW_CALL, answer } => {
-                timeline.learn(branch, moment, Some(answer.clone()));
+                timeline.record_overview(branch, moment, Some(answer.clone()));
             }
             FromLab::Timeline { call: STEP_BACK_CALL, .. } => timeline.is_stepping_back = false,
             FromLab::Timeline { call: COMPARISON_CALL, .. }
@@ -152,7 +152,7 @@ impl State {
     }
 
     /// Adjusts to a branch that was added, removed, switched to or given an input.
-    pub(crate) fn follow_branches(&mut self) {
+    pub(crate) fn sync_timeline_branches(&mut self) {
         let (current, count) = (self.branches.current, self.branches.all.len());
         let timeline = &mut self.timeline;
         timeline.overviews.truncate(count);
@@ -199,18 +199,24 @@ mod tests {
     #[test]
     fn commits_alone_do_not_ask_for_an_overview_unless_lines_were_missed() {
         let before = frame(0, &[(1, LogKind::Role)]);
-        assert!(!has_news(&before, &frame(1, &[(1, LogKind::Role), (2, LogKind::Commit)])));
-        assert!(has_news(&before, &frame(1, &[(1, LogKind::Role), (2, LogKind::Fault)])));
-        assert!(has_news(&before, &frame(1, &[(3, LogKind::Commit)])));
+        assert!(!has_overview_changes(
+            &before,
+            &frame(1, &[(1, LogKind::Role), (2, LogKind::Commit)])
+        ));
+        assert!(has_overview_changes(
+            &before,
+            &frame(1, &[(1, LogKind::Role), (2, LogKind::Fault)])
+        ));
+        assert!(has_overview_changes(&before, &frame(1, &[(3, LogKind::Commit)])));
     }
 
     #[test]
     fn an_input_replaces_what_a_comparison_saw_after_the_end_of_its_branch() {
-        use frame::session::{Event::Recorded, Recorded as Input, What};
+        use frame::session::{Event::Recorded, RecordedInput as Input, SessionInput};
         let mut state = State::new(crate::params::parse(""));
         let later = Moment { time_us: 9_000, inputs: 0 };
-        state.change_timeline(TimelineEvent::OtherOverview(0, later, Some(vec![1])));
-        let input = Input { time_us: 2_000, what: What::Act(frame::Action::Heal) };
+        state.reduce_timeline(TimelineEvent::OtherOverview(0, later, Some(vec![1])));
+        let input = Input { time_us: 2_000, what: SessionInput::Act(frame::Action::Heal) };
         state.reduce(Event::FromLab(FromLab::Session(Recorded { index: 0, input })));
         assert!(state.timeline.is_stale);
         state.reduce(Event::FromLab(FromLab::Timeline { call: OVERVIEW_CALL, answer: vec![2] }));

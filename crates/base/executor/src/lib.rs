@@ -36,7 +36,7 @@ pub struct Executor {
 #[derive(Default)]
 struct Inner {
     tasks: RefCell<BTreeMap<TaskId, Task>>,
-    next: Cell<u64>,
+    next_id: Cell<u64>,
     ready: Arc<Mutex<VecDeque<TaskId>>>,
 }
 
@@ -68,7 +68,7 @@ impl Executor {
 
     /// Adds a task behind everything that is ready now.
     pub fn spawn(&self, future: impl Future<Output = ()> + 'static) -> TaskId {
-        let id = TaskId(self.inner.next.replace(self.inner.next.get() + 1));
+        let id = TaskId(self.inner.next_id.replace(self.inner.next_id.get() + 1));
         let ready = self.inner.ready.clone();
         let waker = Arc::new(TaskWaker { id, queued: AtomicBool::new(false), ready });
         let task = Task { future: Some(Box::pin(future)), waker: waker.clone() };
@@ -151,7 +151,7 @@ pub struct Clock {
 #[derive(Debug, Default)]
 struct ClockInner {
     now_us: Micros,
-    next: u64,
+    next_timer_id: u64,
     /// By (time, order of registration).
     timers: BTreeMap<(Micros, u64), Waker>,
 }
@@ -205,8 +205,8 @@ impl Future for Sleep {
             return Poll::Ready(());
         }
         let key = *this.key.get_or_insert_with(|| {
-            inner.next += 1;
-            (this.until_us, inner.next)
+            inner.next_timer_id += 1;
+            (this.until_us, inner.next_timer_id)
         });
         inner.timers.insert(key, cx.waker().clone());
         Poll::Pending
@@ -334,12 +334,12 @@ impl PipeWriter {
                 if state.readers == 0 {
                     return Poll::Ready(Err(BrokenPipe));
                 }
-                let room = state.capacity_bytes - state.bytes.len();
-                if room == 0 {
+                let free_bytes = state.capacity_bytes - state.bytes.len();
+                if free_bytes == 0 {
                     state.waiting.push(cx.waker().clone());
                     return Poll::Pending;
                 }
-                let count = room.min(bytes.len());
+                let count = free_bytes.min(bytes.len());
                 state.bytes.extend(&bytes[..count]);
                 Poll::Ready(Ok(count))
             })
@@ -403,7 +403,7 @@ mod tests {
 
     type Log = Rc<RefCell<Vec<String>>>;
 
-    fn note(log: &Log, text: impl Into<String>) {
+    fn append_log(log: &Log, text: impl Into<String>) {
         log.borrow_mut().push(text.into());
     }
 
@@ -414,7 +414,7 @@ mod tests {
             let (clock, log) = (clock.clone(), log.clone());
             executor.spawn(async move {
                 clock.sleep_until_us(due_us).await;
-                note(&log, name);
+                append_log(&log, name);
             });
         }
         executor.run_until_stalled();
@@ -430,12 +430,12 @@ mod tests {
         let (executor, log) = (Executor::new(), Log::default());
         let (inner_executor, inner_log) = (executor.clone(), log.clone());
         executor.spawn(async move {
-            note(&inner_log, "first");
+            append_log(&inner_log, "first");
             let log = inner_log.clone();
-            inner_executor.spawn(async move { note(&log, "third") });
+            inner_executor.spawn(async move { append_log(&log, "third") });
         });
         let second = log.clone();
-        let id = executor.spawn(async move { note(&second, "second") });
+        let id = executor.spawn(async move { append_log(&second, "second") });
         assert!(!executor.is_done(id));
         executor.run_until_stalled();
         assert!(executor.is_done(id));
@@ -468,7 +468,7 @@ mod tests {
         let (own_id, handle, task_log) = (own.clone(), executor.clone(), log.clone());
         let id = executor.spawn(async move {
             handle.kill(own_id.get().expect("set before the first poll"));
-            note(&task_log, "before");
+            append_log(&task_log, "before");
             std::future::pending::<()>().await;
         });
         own.set(Some(id));
@@ -483,13 +483,13 @@ mod tests {
         let (writer, reader) = pipe(4);
         let write_log = log.clone();
         executor.spawn(async move {
-            note(&write_log, format!("{:?}", writer.write(b"abcdefgh").await));
+            append_log(&write_log, format!("{:?}", writer.write(b"abcdefgh").await));
         });
         let read_log = log.clone();
         executor.spawn(async move {
             loop {
                 let bytes = reader.read(3).await;
-                note(&read_log, String::from_utf8_lossy(&bytes));
+                append_log(&read_log, String::from_utf8_lossy(&bytes));
                 if bytes.is_empty() {
                     break;
                 }

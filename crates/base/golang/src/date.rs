@@ -1,7 +1,7 @@
 //! Days and dates of the Gregorian calendar, for every text that shows a time. The zone is UTC.
 
 /// Year, month and day of a number of days since 1970.
-pub fn civil(days: i64) -> (i64, i64, i64) {
+pub fn civil_from_days(days: i64) -> (i64, i64, i64) {
     // Days are counted in eras of 400 years that begin in March, so that the leap day is a year's last.
     let days = days + EPOCH_DAYS;
     let (era, day_of_era) = (days.div_euclid(ERA_DAYS), days.rem_euclid(ERA_DAYS));
@@ -15,7 +15,7 @@ pub fn civil(days: i64) -> (i64, i64, i64) {
 }
 
 /// Days from 1970 to a date. Days beyond the end of a month overflow into the next.
-pub fn days(year: i64, month: i64, day: i64) -> i64 {
+pub fn days_from_civil(year: i64, month: i64, day: i64) -> i64 {
     let year = if month <= 2 { year - 1 } else { year };
     let (era, year_of_era) = (year.div_euclid(400), year.rem_euclid(400));
     let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
@@ -44,15 +44,15 @@ mod tests {
             (47_540, (2100, 2, 28)),
             (47_541, (2100, 3, 1)),
         ] {
-            assert_eq!(civil(day), date);
+            assert_eq!(civil_from_days(day), date);
         }
     }
 
     proptest! {
         #[test]
         fn dates_round_trip(day in -1_000_000i64..4_000_000) {
-            let (year, month, date) = civil(day);
-            prop_assert_eq!(days(year, month, date), day);
+            let (year, month, date) = civil_from_days(day);
+            prop_assert_eq!(days_from_civil(year, month, date), day);
         }
     }
 }

@@ -33,9 +33,9 @@ pub fn parse_ns(text: &str) -> Result<i64, String> {
     }
     let mut total: u64 = 0;
     while !rest.is_empty() {
-        let (whole, after) = digits(rest);
+        let (whole, after) = split_digits(rest);
         let (fraction, after) = match after.strip_prefix('.') {
-            Some(after) => digits(after),
+            Some(after) => split_digits(after),
             None => ("", after),
         };
         if whole.is_empty() && fraction.is_empty() {
@@ -50,7 +50,7 @@ pub fn parse_ns(text: &str) -> Result<i64, String> {
             let unit = quote(unit.as_bytes());
             return Err(format!("time: unknown unit {unit} in duration {quoted}"));
         };
-        total = add(total, whole, fraction, *unit_ns).ok_or_else(invalid)?;
+        total = add_units(total, whole, fraction, *unit_ns).ok_or_else(invalid)?;
         rest = after;
     }
     match (negative, i64::try_from(total)) {
@@ -61,12 +61,12 @@ pub fn parse_ns(text: &str) -> Result<i64, String> {
     }
 }
 
-fn digits(text: &str) -> (&str, &str) {
+fn split_digits(text: &str) -> (&str, &str) {
     text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()))
 }
 
 /// `total` plus `whole.fraction` units, unless that leaves 63 bits.
-fn add(total: u64, whole: &str, fraction: &str, unit_ns: u64) -> Option<u64> {
+fn add_units(total: u64, whole: &str, fraction: &str, unit_ns: u64) -> Option<u64> {
     let whole: u64 = if whole.is_empty() { 0 } else { whole.parse().ok()? };
     let mut ns = whole.checked_mul(unit_ns)?;
     // Digits beyond a nanosecond's reach are dropped; 18 of them fit the wider integer.
@@ -87,11 +87,11 @@ pub fn format_ns(ns: i64) -> String {
     let text = match magnitude {
         0 => "0s".to_string(),
         1..1_000 => format!("{magnitude}ns"),
-        1_000..1_000_000 => decimal(magnitude, 1_000, "µs"),
-        1_000_000..1_000_000_000 => decimal(magnitude, 1_000_000, "ms"),
+        1_000..1_000_000 => format_decimal(magnitude, 1_000, "µs"),
+        1_000_000..1_000_000_000 => format_decimal(magnitude, 1_000_000, "ms"),
         _ => {
             let minutes = magnitude / 60_000_000_000;
-            let seconds = decimal(magnitude % 60_000_000_000, 1_000_000_000, "s");
+            let seconds = format_decimal(magnitude % 60_000_000_000, 1_000_000_000, "s");
             match (minutes / 60, minutes % 60) {
                 (0, 0) => seconds,
                 (0, minutes) => format!("{minutes}m{seconds}"),
@@ -103,7 +103,7 @@ pub fn format_ns(ns: i64) -> String {
 }
 
 /// `value / unit` with as many decimals as it has.
-fn decimal(value: u64, unit: u64, name: &str) -> String {
+fn format_decimal(value: u64, unit: u64, name: &str) -> String {
     let width = unit.ilog10() as usize;
     let fraction = format!("{:0width$}", value % unit);
     match fraction.trim_end_matches('0') {

@@ -3,7 +3,7 @@
 const UNITS: [&str; 7] = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
 
 /// A size in bytes as people read it: `20 kB`, `1.0 MB`, `9 B`.
-pub fn bytes(size_bytes: u64) -> String {
+pub fn format_bytes(size_bytes: u64) -> String {
     let mut power = 0;
     let mut unit: u64 = 1;
     while power + 1 < UNITS.len() && size_bytes / unit >= 1000 {
@@ -42,7 +42,7 @@ mod tests {
             (2_147_483_648, "2.1 GB"),
             (82_854_982, "83 MB"),
         ] {
-            assert_eq!(bytes(size), expected);
+            assert_eq!(format_bytes(size), expected);
         }
     }
 }

@@ -22,11 +22,11 @@ impl Object {
         if self.text.len() > 1 {
             self.text.push(',');
         }
-        write!(self.text, "{}:{value}", string(name)).expect("a String takes every write");
+        write!(self.text, "{}:{value}", encode_string(name)).expect("a String takes every write");
         self
     }
 
-    pub fn raw_or_none(self, name: &str, value: Option<String>) -> Self {
+    pub fn raw_omit_empty(self, name: &str, value: Option<String>) -> Self {
         match value {
             Some(value) => self.raw(name, value),
             None => self,
@@ -34,22 +34,22 @@ impl Object {
     }
 
     pub fn string(self, name: &str, value: &str) -> Self {
-        self.raw(name, string(value))
+        self.raw(name, encode_string(value))
     }
 
-    pub fn string_or_none(self, name: &str, value: &str) -> Self {
+    pub fn string_omit_empty(self, name: &str, value: &str) -> Self {
         if value.is_empty() { self } else { self.string(name, value) }
     }
 
-    pub fn number_or_none<N: Display + Default + PartialEq>(self, name: &str, value: N) -> Self {
+    pub fn number_omit_empty<N: Display + Default + PartialEq>(self, name: &str, value: N) -> Self {
         if value == N::default() { self } else { self.raw(name, value) }
     }
 
-    pub fn bool_or_none(self, name: &str, value: bool) -> Self {
+    pub fn bool_omit_empty(self, name: &str, value: bool) -> Self {
         if value { self.raw(name, true) } else { self }
     }
 
-    pub fn bytes_or_none(self, name: &str, value: &[u8]) -> Self {
+    pub fn bytes_omit_empty(self, name: &str, value: &[u8]) -> Self {
         if value.is_empty() {
             self
         } else {
@@ -57,22 +57,22 @@ impl Object {
         }
     }
 
-    pub fn array_or_none(self, name: &str, values: Vec<String>) -> Self {
-        if values.is_empty() { self } else { self.raw(name, array(values)) }
+    pub fn array_omit_empty(self, name: &str, values: Vec<String>) -> Self {
+        if values.is_empty() { self } else { self.raw(name, encode_array(values)) }
     }
 
-    pub fn end(self) -> String {
+    pub fn finish(self) -> String {
         self.text + "}"
     }
 }
 
 /// An array of values that are JSON already.
-pub fn array(values: Vec<String>) -> String {
+pub fn encode_array(values: Vec<String>) -> String {
     format!("[{}]", values.join(","))
 }
 
 /// A string literal with Go's escapes, HTML included.
-pub fn string(text: &str) -> String {
+pub fn encode_string(text: &str) -> String {
     let mut quoted = String::with_capacity(text.len() + 2);
     push_string(&mut quoted, text);
     quoted
@@ -118,17 +118,17 @@ mod tests {
     #[test]
     fn strings_escape_html() {
         assert_eq!(
-            string("a<b>&\"\\\u{1}\u{2028}é"),
+            encode_string("a<b>&\"\\\u{1}\u{2028}é"),
             "\"a\\u003cb\\u003e\\u0026\\\"\\\\\\u0001\\u2028é\""
         );
-        assert_eq!(string("\u{2027}\u{2029}–\t\u{7f}"), "\"\u{2027}\\u2029–\\t\u{7f}\"");
-        assert_eq!(string(""), "\"\"");
+        assert_eq!(encode_string("\u{2027}\u{2029}–\t\u{7f}"), "\"\u{2027}\\u2029–\\t\u{7f}\"");
+        assert_eq!(encode_string(""), "\"\"");
     }
 
     #[test]
     fn objects_omit_empty_fields() {
         let object =
-            Object::new().number_or_none("a", 0u64).string("b", "").bool_or_none("c", true);
-        assert_eq!(object.end(), r#"{"b":"","c":true}"#);
+            Object::new().number_omit_empty("a", 0u64).string("b", "").bool_omit_empty("c", true);
+        assert_eq!(object.finish(), r#"{"b":"","c":true}"#);
     }
 }

@@ -12,8 +12,11 @@ pub fn parse_int(text: &str, base: u32) -> Result<i64, String> {
         Some(b'+') => (false, &text[1..]),
         _ => (false, text),
     };
-    let (base, digits) =
-        if base == 0 { prefix(digits).ok_or_else(syntax)? } else { (base, digits.to_string()) };
+    let (base, digits) = if base == 0 {
+        split_base_prefix(digits).ok_or_else(syntax)?
+    } else {
+        (base, digits.to_string())
+    };
     if digits.is_empty() || !digits.chars().all(|digit| digit.is_digit(base)) {
         return Err(syntax());
     }
@@ -32,7 +35,7 @@ pub fn parse_uint(text: &str, base: u32) -> Result<u64, String> {
 }
 
 /// Base and bare digits of a literal with Go's prefixes.
-fn prefix(digits: &str) -> Option<(u32, String)> {
+fn split_base_prefix(digits: &str) -> Option<(u32, String)> {
     let lower = digits.to_ascii_lowercase();
     let (base, rest, prefixed) = if let Some(rest) = lower.strip_prefix("0x") {
         (16, rest, true)

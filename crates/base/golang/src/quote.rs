@@ -79,7 +79,7 @@ pub fn unquote(literal: &str) -> Option<Vec<u8>> {
 
 /// Decodes the escape after a backslash and returns the rest.
 fn unescape<'t>(text: &'t str, bytes: &mut Vec<u8>) -> Option<&'t str> {
-    const SINGLE: [(&str, u8); 9] = [
+    const SIMPLE_ESCAPES: [(&str, u8); 9] = [
         ("a", 7),
         ("b", 8),
         ("f", 12),
@@ -90,7 +90,7 @@ fn unescape<'t>(text: &'t str, bytes: &mut Vec<u8>) -> Option<&'t str> {
         ("\\", b'\\'),
         ("\"", b'"'),
     ];
-    if let Some((name, byte)) = SINGLE.iter().find(|(name, _)| text.starts_with(name)) {
+    if let Some((name, byte)) = SIMPLE_ESCAPES.iter().find(|(name, _)| text.starts_with(name)) {
         bytes.push(*byte);
         return Some(&text[name.len()..]);
     }
@@ -115,7 +115,7 @@ fn unescape<'t>(text: &'t str, bytes: &mut Vec<u8>) -> Option<&'t str> {
 }
 
 /// A `-w json` or log string without HTML escapes, as zap writes it.
-pub fn log_string(text: &str) -> String {
+pub fn quote_for_log(text: &str) -> String {
     let mut quoted = String::from("\"");
     for character in text.chars() {
         match character {

@@ -1,31 +1,31 @@
 //! Go's strings, which hold any bytes, as Rust strings. The shell's variables and words use the same
 //! encoding.
 
-/// Encodes bytes losslessly as a string; [`uncarry`] is the inverse. Each invalid UTF-8 byte maps
+/// Encodes bytes losslessly as a string; [`decode_lossless`] is the inverse. Each invalid UTF-8 byte maps
 /// to a character at the end of the last private use plane.
-pub fn carry(bytes: &[u8]) -> String {
+pub fn encode_lossless(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len());
     for chunk in bytes.utf8_chunks() {
         for c in chunk.valid().chars() {
-            match is_carrier(c) {
+            match is_byte_escape(c) {
                 // This character would decode as a raw byte, so escape its own bytes.
-                true => text.extend(c.encode_utf8(&mut [0; 4]).bytes().map(carrier)),
+                true => text.extend(c.encode_utf8(&mut [0; 4]).bytes().map(escape_byte)),
                 false => text.push(c),
             }
         }
-        text.extend(chunk.invalid().iter().copied().map(carrier));
+        text.extend(chunk.invalid().iter().copied().map(escape_byte));
     }
     text
 }
 
-/// Decodes a string produced by [`carry`].
-pub fn uncarry(text: &str) -> Vec<u8> {
-    if !text.contains(is_carrier) {
+/// Decodes a string produced by [`encode_lossless`].
+pub fn decode_lossless(text: &str) -> Vec<u8> {
+    if !text.contains(is_byte_escape) {
         return text.into();
     }
     let mut bytes = Vec::with_capacity(text.len());
     for c in text.chars() {
-        match is_carrier(c) {
+        match is_byte_escape(c) {
             true => bytes.push(u32::from(c) as u8),
             false => bytes.extend(c.encode_utf8(&mut [0; 4]).as_bytes()),
         }
@@ -33,11 +33,11 @@ pub fn uncarry(text: &str) -> Vec<u8> {
     bytes
 }
 
-fn is_carrier(c: char) -> bool {
+fn is_byte_escape(c: char) -> bool {
     u32::from(c) >= 0x10_ff80
 }
 
-fn carrier(byte: u8) -> char {
+fn escape_byte(byte: u8) -> char {
     char::from_u32(0x10_ff00 + u32::from(byte)).unwrap_or(char::REPLACEMENT_CHARACTER)
 }
 
@@ -50,8 +50,8 @@ mod tests {
         let all: Vec<u8> = (0..=255).collect();
         let private = "a\u{10ff80}\u{10ffff}\u{10ff7f}é";
         for bytes in [&all[..], b"plain", b"\xff\xc3\xa9\xc3", private.as_bytes()] {
-            assert_eq!(uncarry(&carry(bytes)), bytes);
+            assert_eq!(decode_lossless(&encode_lossless(bytes)), bytes);
         }
-        assert_eq!(carry("é".as_bytes()), "é");
+        assert_eq!(encode_lossless("é".as_bytes()), "é");
     }
 }

@@ -43,17 +43,17 @@ pub struct Columns {
     min_width: usize,
     padding: usize,
     /// Whether a later table has columns at least as wide as an earlier one.
-    remembers: bool,
+    remembers_widths: bool,
     widths: Vec<usize>,
 }
 
 impl Columns {
     pub fn new(min_width: usize, padding: usize) -> Columns {
-        Columns { min_width, padding, remembers: false, widths: Vec::new() }
+        Columns { min_width, padding, remembers_widths: false, widths: Vec::new() }
     }
 
-    pub fn remembering(self) -> Columns {
-        Columns { remembers: true, ..self }
+    pub fn remember_widths(self) -> Columns {
+        Columns { remembers_widths: true, ..self }
     }
 
     /// Aligns every run of lines that share a tab-terminated column. Text after the last tab is not
@@ -78,7 +78,7 @@ impl Columns {
                 let cells = (row..end).map(|row| lines[row][column].chars().count() + self.padding);
                 let before = self.widths.get(column).copied().unwrap_or(0);
                 let width = cells.max().unwrap_or(0).max(self.min_width).max(before);
-                if self.remembers {
+                if self.remembers_widths {
                     self.widths.resize(self.widths.len().max(column + 1), 0);
                     self.widths[column] = width;
                 }
@@ -111,7 +111,7 @@ mod tests {
 
     #[test]
     fn columns_of_blanks_remember_their_widths() {
-        let mut columns = Columns::new(6, 3).remembering();
+        let mut columns = Columns::new(6, 3).remember_widths();
         assert_eq!(columns.align("NAME\tAGE\na\t1s\n"), "NAME   AGE\na      1s\n");
         assert_eq!(columns.align("longer\t1s\n"), "longer   1s\n");
         assert_eq!(columns.align("b\t1s\n"), "b        1s\n");

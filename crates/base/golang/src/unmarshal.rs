@@ -54,34 +54,34 @@ impl Value {
 /// `json.Unmarshal`; bytes that are not UTF-8 become U+FFFD.
 pub fn unmarshal(bytes: &[u8]) -> Result<Value, String> {
     let text = String::from_utf8_lossy(bytes);
-    let mut reader = Reader { bytes: text.as_bytes(), at: 0, depth: 0 };
-    let value = reader.value()?;
-    reader.blanks();
+    let mut reader = Parser { bytes: text.as_bytes(), at: 0, depth: 0 };
+    let value = reader.parse_value()?;
+    reader.skip_whitespace();
     match reader.peek() {
         None => Ok(value),
-        Some(_) => Err(reader.unexpected("after top-level value")),
+        Some(_) => Err(reader.syntax_error("after top-level value")),
     }
 }
 
-struct Reader<'t> {
+struct Parser<'t> {
     bytes: &'t [u8],
     at: usize,
     depth: u32,
 }
 
-impl Reader<'_> {
+impl Parser<'_> {
     fn peek(&self) -> Option<u8> {
         self.bytes.get(self.at).copied()
     }
 
-    fn blanks(&mut self) {
+    fn skip_whitespace(&mut self) {
         while matches!(self.peek(), Some(b' ' | b'\t' | b'\r' | b'\n')) {
             self.at += 1;
         }
     }
 
     /// The scanner's complaint about the next byte, or about the end.
-    fn unexpected(&self, context: impl Display) -> String {
+    fn syntax_error(&self, context: impl Display) -> String {
         match self.peek() {
             None => "unexpected end of JSON input".to_string(),
             Some(b'\'') => format!("invalid character '\\'' {context}"),
@@ -96,28 +96,31 @@ impl Reader<'_> {
     }
 
     /// Takes `byte` after blanks, if it is next.
-    fn takes(&mut self, byte: u8) -> bool {
-        self.blanks();
+    fn eat(&mut self, byte: u8) -> bool {
+        self.skip_whitespace();
         let is_next = self.peek() == Some(byte);
         self.at += usize::from(is_next);
         is_next
     }
 
-    fn value(&mut self) -> Result<Value, String> {
-        self.blanks();
+    fn parse_value(&mut self) -> Result<Value, String> {
+        self.skip_whitespace();
         match self.peek() {
-            Some(b'{') => self.nested(Reader::object),
-            Some(b'[') => self.nested(Reader::array),
-            Some(b'"') => self.string().map(Value::Text),
-            Some(b'-' | b'0'..=b'9') => self.number(),
-            Some(b't') => self.literal("true", Value::Bool(true)),
-            Some(b'f') => self.literal("false", Value::Bool(false)),
-            Some(b'n') => self.literal("null", Value::Null),
-            _ => Err(self.unexpected("looking for beginning of value")),
+            Some(b'{') => self.parse_nested(Parser::parse_object),
+            Some(b'[') => self.parse_nested(Parser::parse_array),
+            Some(b'"') => self.parse_string().map(Value::Text),
+            Some(b'-' | b'0'..=b'9') => self.parse_number(),
+            Some(b't') => self.parse_literal("true", Value::Bool(true)),
+            Some(b'f') => self.parse_literal("false", Value::Bool(false)),
+            Some(b'n') => self.parse_literal("null", Value::Null),
+            _ => Err(self.syntax_error("looking for beginning of value")),
         }
     }
 
-    fn nested(&mut self, read: fn(&mut Self) -> Result<Value, String>) -> Result<Value, String> {
+    fn parse_nested(
+        &mut self,
+        read: fn(&mut Self) -> Result<Value, String>,
+    ) -> Result<Value, String> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
             return Err("exceeded max depth".to_string());
@@ -128,88 +131,90 @@ impl Reader<'_> {
         value
     }
 
-    fn object(&mut self) -> Result<Value, String> {
+    fn parse_object(&mut self) -> Result<Value, String> {
         let mut fields = Vec::new();
-        if self.takes(b'}') {
+        if self.eat(b'}') {
             return Ok(Value::Object(fields));
         }
         loop {
-            self.blanks();
+            self.skip_whitespace();
             if self.peek() != Some(b'"') {
-                return Err(self.unexpected("looking for beginning of object key string"));
+                return Err(self.syntax_error("looking for beginning of object key string"));
             }
-            let name = self.string()?;
-            if !self.takes(b':') {
-                return Err(self.unexpected("after object key"));
+            let name = self.parse_string()?;
+            if !self.eat(b':') {
+                return Err(self.syntax_error("after object key"));
             }
-            fields.push((name, self.value()?));
-            if self.takes(b'}') {
+            fields.push((name, self.parse_value()?));
+            if self.eat(b'}') {
                 return Ok(Value::Object(fields));
             }
-            if !self.takes(b',') {
-                return Err(self.unexpected("after object key:value pair"));
+            if !self.eat(b',') {
+                return Err(self.syntax_error("after object key:value pair"));
             }
         }
     }
 
-    fn array(&mut self) -> Result<Value, String> {
+    fn parse_array(&mut self) -> Result<Value, String> {
         let mut items = Vec::new();
-        if self.takes(b']') {
+        if self.eat(b']') {
             return Ok(Value::Array(items));
         }
         loop {
-            items.push(self.value()?);
-            if self.takes(b']') {
+            items.push(self.parse_value()?);
+            if self.eat(b']') {
                 return Ok(Value::Array(items));
             }
-            if !self.takes(b',') {
-                return Err(self.unexpected("after array element"));
+            if !self.eat(b',') {
+                return Err(self.syntax_error("after array element"));
             }
         }
     }
 
-    fn literal(&mut self, name: &str, value: Value) -> Result<Value, String> {
+    fn parse_literal(&mut self, name: &str, value: Value) -> Result<Value, String> {
         for expected in name.bytes() {
             if self.peek() != Some(expected) {
                 let expected = char::from(expected);
-                return Err(self.unexpected(format!("in literal {name} (expecting '{expected}')")));
+                return Err(
+                    self.syntax_error(format!("in literal {name} (expecting '{expected}')"))
+                );
             }
             self.at += 1;
         }
         Ok(value)
     }
 
-    fn number(&mut self) -> Result<Value, String> {
+    fn parse_number(&mut self) -> Result<Value, String> {
         let start = self.at;
         self.at += usize::from(self.peek() == Some(b'-'));
         if self.peek() == Some(b'0') {
             self.at += 1;
         } else {
-            self.digits("in numeric literal")?;
+            self.expect_digits("in numeric literal")?;
         }
         if self.peek() == Some(b'.') {
             self.at += 1;
-            self.digits("after decimal point in numeric literal")?;
+            self.expect_digits("after decimal point in numeric literal")?;
         }
         if matches!(self.peek(), Some(b'e' | b'E')) {
             self.at += 1;
             self.at += usize::from(matches!(self.peek(), Some(b'+' | b'-')));
-            self.digits("in exponent of numeric literal")?;
+            self.expect_digits("in exponent of numeric literal")?;
         }
         Ok(Value::Number(String::from_utf8_lossy(&self.bytes[start..self.at]).into_owned()))
     }
 
     /// At least one digit.
-    fn digits(&mut self, context: &str) -> Result<(), String> {
+    fn expect_digits(&mut self, context: &str) -> Result<(), String> {
         let start = self.at;
         while self.peek().is_some_and(|byte| byte.is_ascii_digit()) {
             self.at += 1;
         }
-        if self.at > start { Ok(()) } else { Err(self.unexpected(context)) }
+        if self.at > start { Ok(()) } else { Err(self.syntax_error(context)) }
     }
 
     /// A string, from its opening quote.
-    fn string(&mut self) -> Result<String, String> {
+    fn parse_string(&mut self) -> Result<String, String> {
         self.at += 1;
         let mut text = Vec::new();
         loop {
@@ -220,21 +225,21 @@ impl Reader<'_> {
                 }
                 Some(b'\\') => {
                     self.at += 1;
-                    let character = self.escape()?;
+                    let character = self.parse_escape()?;
                     text.extend_from_slice(character.encode_utf8(&mut [0; 4]).as_bytes());
                 }
                 Some(byte) if byte >= b' ' => {
                     text.push(byte);
                     self.at += 1;
                 }
-                _ => return Err(self.unexpected("in string literal")),
+                _ => return Err(self.syntax_error("in string literal")),
             }
         }
     }
 
     /// Decodes the escape after a backslash. An unpaired surrogate becomes U+FFFD.
-    fn escape(&mut self) -> Result<char, String> {
-        const PLAIN: [(u8, char); 8] = [
+    fn parse_escape(&mut self) -> Result<char, String> {
+        const SIMPLE_ESCAPES: [(u8, char); 8] = [
             (b'"', '"'),
             (b'\\', '\\'),
             (b'/', '/'),
@@ -247,23 +252,23 @@ impl Reader<'_> {
         let byte = self.peek();
         if byte == Some(b'u') {
             self.at += 1;
-            return self.unicode();
+            return self.parse_unicode_escape();
         }
-        match PLAIN.iter().find(|(escape, _)| Some(*escape) == byte) {
+        match SIMPLE_ESCAPES.iter().find(|(escape, _)| Some(*escape) == byte) {
             Some((_, character)) => {
                 self.at += 1;
                 Ok(*character)
             }
-            None => Err(self.unexpected("in string escape code")),
+            None => Err(self.syntax_error("in string escape code")),
         }
     }
 
-    fn unicode(&mut self) -> Result<char, String> {
-        let unit = self.hex()?;
+    fn parse_unicode_escape(&mut self) -> Result<char, String> {
+        let unit = self.parse_hex()?;
         if (0xd800..0xdc00).contains(&unit) && self.bytes[self.at..].starts_with(b"\\u") {
             let after_first = self.at;
             self.at += 2;
-            let low = self.hex()?;
+            let low = self.parse_hex()?;
             if (0xdc00..0xe000).contains(&low) {
                 let code = 0x1_0000 + ((unit - 0xd800) << 10) + (low - 0xdc00);
                 return Ok(char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER));
@@ -273,12 +278,12 @@ impl Reader<'_> {
         Ok(char::from_u32(unit).unwrap_or(char::REPLACEMENT_CHARACTER))
     }
 
-    fn hex(&mut self) -> Result<u32, String> {
+    fn parse_hex(&mut self) -> Result<u32, String> {
         let mut unit = 0;
         for _ in 0..4 {
             let digit = self.peek().and_then(|byte| char::from(byte).to_digit(16));
             let context = "in \\u hexadecimal character escape";
-            unit = unit << 4 | digit.ok_or_else(|| self.unexpected(context))?;
+            unit = unit << 4 | digit.ok_or_else(|| self.syntax_error(context))?;
             self.at += 1;
         }
         Ok(unit)

@@ -26,7 +26,7 @@ impl Url {
         if url.starts_with(':') {
             return bad("missing protocol scheme");
         }
-        let scheme = scheme(url);
+        let scheme = parse_scheme(url);
         let rest = scheme.map_or(url, |scheme| &url[scheme.len() + 1..]);
         if scheme.is_none() && rest.split('/').next().is_some_and(|segment| segment.contains(':')) {
             return bad("first path segment in URL cannot contain colon");
@@ -42,18 +42,18 @@ impl Url {
         if host.starts_with('[') && !host.contains(']') {
             return bad("missing ']' in host");
         }
-        let port = port(host).unwrap_or_default();
+        let port = parse_port(host).unwrap_or_default();
         if !port.bytes().all(|byte| byte.is_ascii_digit()) {
             let port = quote(format!(":{port}").as_bytes());
             return bad(&format!("invalid port {port} after host"));
         }
         let in_host =
-            |c: char| !c.is_ascii() || c.is_ascii_alphanumeric() || HOST_SIGNS.contains(c);
+            |c: char| !c.is_ascii() || c.is_ascii_alphanumeric() || HOST_PUNCTUATION.contains(c);
         if let Some(other) = host.chars().find(|c| !in_host(*c)) {
             let other = quote(other.to_string().as_bytes());
             return bad(&format!("invalid character {other} in host name"));
         }
-        if let Some(escape) = [host, path].into_iter().find_map(invalid_escape) {
+        if let Some(escape) = [host, path].into_iter().find_map(find_invalid_escape) {
             return bad(&format!("invalid URL escape {}", quote(escape)));
         }
         let scheme = scheme.unwrap_or_default().to_ascii_lowercase();
@@ -68,19 +68,19 @@ impl Url {
 }
 
 /// The first `%` that two hexadecimal digits do not follow, with up to two more bytes.
-fn invalid_escape(text: &str) -> Option<&[u8]> {
+fn find_invalid_escape(text: &str) -> Option<&[u8]> {
     let bytes = text.as_bytes();
     let mut escapes = text.match_indices('%').map(|(at, _)| &bytes[at..bytes.len().min(at + 3)]);
     escapes.find(|escape| escape.len() < 3 || !escape[1..].iter().all(u8::is_ascii_hexdigit))
 }
 
-const HOST_SIGNS: &str = "-_.~!$&'()*+,;=:[]<>\"%";
+const HOST_PUNCTUATION: &str = "-_.~!$&'()*+,;=:[]<>\"%";
 
-fn port(host: &str) -> Option<&str> {
+fn parse_port(host: &str) -> Option<&str> {
     host.rsplit_once(':').map(|(_, port)| port).filter(|port| !port.contains(']'))
 }
 
-fn scheme(url: &str) -> Option<&str> {
+fn parse_scheme(url: &str) -> Option<&str> {
     let (scheme, _) = url.split_once(':')?;
     let starts = scheme.starts_with(|c: char| c.is_ascii_alphabetic());
     let fits = scheme.chars().all(|c| c.is_ascii_alphanumeric() || "+-.".contains(c));
@@ -89,15 +89,15 @@ fn scheme(url: &str) -> Option<&str> {
 
 /// Validates peer URLs and returns the first error, with net/url's or etcd's message.
 pub fn check_urls(urls: &[String]) -> Result<(), String> {
-    urls.iter().try_for_each(|url| check(url.trim()))
+    urls.iter().try_for_each(|url| check_url(url.trim()))
 }
 
-fn check(text: &str) -> Result<(), String> {
+fn check_url(text: &str) -> Result<(), String> {
     let url = Url::parse(text)?;
     match url.scheme.as_str() {
         "unix" | "unixs" => Ok(()),
         "http" | "https" => {
-            let port = port(&url.host);
+            let port = parse_port(&url.host);
             let name = port.map_or("", |port| &url.host[..url.host.len() - port.len() - 1]);
             if port.is_none() || (name.contains(':') && !name.starts_with('[')) {
                 return Err(format!("URL address does not have the form \"host:port\": {text}"));
@@ -112,7 +112,7 @@ fn check(text: &str) -> Result<(), String> {
 }
 
 /// Decodes percent escapes and `+` in a query component.
-pub fn unescaped(text: &str) -> String {
+pub fn query_unescape_lossy(text: &str) -> String {
     percent_decode_str(&text.replace('+', " ")).decode_utf8_lossy().into_owned()
 }
 
@@ -121,13 +121,13 @@ pub fn path_unescape(text: &str) -> Result<String, String> {
     check_escapes(text).map(|()| percent_decode_str(text).decode_utf8_lossy().into_owned())
 }
 
-/// `url.QueryUnescape`: like [`unescaped`], but an invalid escape is an error.
+/// `url.QueryUnescape`: like [`query_unescape_lossy`], but an invalid escape is an error.
 pub fn query_unescape(text: &str) -> Result<String, String> {
-    check_escapes(text).map(|()| unescaped(text))
+    check_escapes(text).map(|()| query_unescape_lossy(text))
 }
 
 fn check_escapes(text: &str) -> Result<(), String> {
-    let invalid = invalid_escape(text).map(String::from_utf8_lossy);
+    let invalid = find_invalid_escape(text).map(String::from_utf8_lossy);
     invalid.map_or(Ok(()), |escape| Err(format!("invalid URL escape {escape:?}")))
 }
 

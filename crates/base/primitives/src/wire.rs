@@ -15,12 +15,13 @@ const KEPT_BYTES_MAX: usize = 1024 * 1024;
 pub fn encode_into<T: Serialize>(message: &T, buffer: &mut Vec<u8>) {
     buffer.clear();
     buffer.shrink_to(KEPT_BYTES_MAX);
-    postcard::serialize_with_flavor(message, Append(buffer)).expect("plain data always encodes");
+    postcard::serialize_with_flavor(message, AppendSink(buffer))
+        .expect("plain data always encodes");
 }
 
-struct Append<'a>(&'a mut Vec<u8>);
+struct AppendSink<'a>(&'a mut Vec<u8>);
 
-impl Flavor for Append<'_> {
+impl Flavor for AppendSink<'_> {
     type Output = ();
 
     fn try_push(&mut self, data: u8) -> postcard::Result<()> {

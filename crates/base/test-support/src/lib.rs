@@ -22,12 +22,12 @@ const SKIP_PREFIX: &str = "SKIPPED ";
 ///
 /// Call it on the test's own thread, which the harness names after the test.
 pub fn skip(reason: impl Display) {
-    let line = skip_line(std::thread::current().name().unwrap_or("unnamed test"), &reason);
+    let line = format_skip_line(std::thread::current().name().unwrap_or("unnamed test"), &reason);
     // `eprintln!` would be captured. One write keeps the lines of parallel tests apart.
     let _ = std::io::stderr().write_all(line.as_bytes());
 }
 
-fn skip_line(test: &str, reason: &dyn Display) -> String {
+fn format_skip_line(test: &str, reason: &dyn Display) -> String {
     format!("{SKIP_PREFIX}{test}: {}\n", reason.to_string().trim().replace('\n', " "))
 }
 
@@ -45,7 +45,7 @@ pub fn workspace_path(path: &str) -> PathBuf {
 ///
 /// # Panics
 /// If the file cannot be read: recordings are part of the repository.
-pub fn recording(name: &str) -> String {
+pub fn read_recording(name: &str) -> String {
     std::fs::read_to_string(workspace_path("tests").join(name))
         .unwrap_or_else(|error| panic!("cannot read tests/{name}: {error}"))
 }
@@ -66,7 +66,7 @@ pub fn external_path(name: &str) -> Option<PathBuf> {
 ///
 /// # Panics
 /// If the file exists but cannot be read.
-pub fn external(name: &str) -> Option<String> {
+pub fn read_external(name: &str) -> Option<String> {
     let path = external_path(name)?;
     let text = std::fs::read_to_string(&path);
     Some(text.unwrap_or_else(|error| panic!("cannot read {}: {error}", path.display())))
@@ -78,7 +78,7 @@ mod tests {
 
     #[test]
     fn a_skip_is_one_line_with_the_test_and_the_reason() {
-        let line = skip_line("real::put", &"no etcd: install it\nfirst\n");
+        let line = format_skip_line("real::put", &"no etcd: install it\nfirst\n");
         assert_eq!(line, "SKIPPED real::put: no etcd: install it first\n");
         assert_eq!(parse_skip(line.trim_end()), Some(("real::put", "no etcd: install it first")));
         assert_eq!(parse_skip("test real::put ... ok"), None);

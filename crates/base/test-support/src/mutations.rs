@@ -60,13 +60,13 @@ fn mutate(bytes: &mut Vec<u8>, random: &mut SplitMix) {
         }
         12 | 13 => (at..bytes.len().min(at + 1), vec![random.below(256) as u8]),
         14 => (at..bytes.len().min(at + 8), vec![0xff; 8]),
-        _ => (0..bytes.len(), re_encoded(bytes, random.below(4))),
+        _ => (0..bytes.len(), re_encode(bytes, random.below(4))),
     };
     bytes.splice(range, with);
 }
 
 /// The file with CRLF, with CR, with a byte order mark, or in UTF-16.
-fn re_encoded(bytes: &[u8], way: usize) -> Vec<u8> {
+fn re_encode(bytes: &[u8], way: usize) -> Vec<u8> {
     let lines: Vec<&[u8]> = bytes.split(|byte| *byte == b'\n').collect();
     match way {
         0 => lines.join(&b"\r\n"[..]),

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Problem, envelope, is_id};
+use crate::{DecodeError, envelope, is_id};
 
 pub const TITLE_CHARS_MAX: usize = 80;
 pub const ITEMS_MAX: usize = 100;
@@ -53,9 +53,9 @@ impl Assignment {
 
     /// # Errors
     /// The code is incomplete, altered or from a newer version.
-    pub fn from_code(code: &str) -> Result<Assignment, Problem> {
-        let assignment: Assignment = envelope::decode(&envelope::significant(code.as_bytes()))?;
-        assignment.is_valid().then_some(assignment).ok_or(Problem::Altered)
+    pub fn from_code(code: &str) -> Result<Assignment, DecodeError> {
+        let assignment: Assignment = envelope::decode(&envelope::normalise_code(code.as_bytes()))?;
+        assignment.is_valid().then_some(assignment).ok_or(DecodeError::Altered)
     }
 
     /// The id of its exam, if it is one.

@@ -16,26 +16,26 @@ pub fn export(table: &Table<'_>) -> String {
     let heading = |column: &Column<'_>| {
         let item = assignment.items[column.item].name();
         let maximum = table.summary(*column).maximum;
-        text(&match column.part {
+        quote_field(&match column.part {
             Part::Step(id) => format!("{item}: {id}"),
             Part::Quiz => format!("{item}: quiz (of {maximum})"),
             Part::Task(id) => format!("{item}: {id} (of {maximum})"),
         })
     };
     let total = if assignment.exam().is_some() { "points" } else { "steps solved" };
-    let mut fields = Vec::from(["name", total, "out of", "seconds used"].map(text));
-    fields.extend(table.columns.iter().map(heading).chain([text("source")]));
+    let mut fields = Vec::from(["name", total, "out of", "seconds used"].map(quote_field));
+    fields.extend(table.columns.iter().map(heading).chain([quote_field("source")]));
     let mut csv = format!("{BYTE_ORDER_MARK}{}\r\n", fields.join(","));
     for row in &table.rows {
         let (earned, possible) = row.total();
         let cell = |column: &Column<'_>| match row.cell(*column) {
-            Cell::Step(outcome) => text(outcome.as_str()),
+            Cell::Step(outcome) => quote_field(outcome.as_str()),
             Cell::Score(score) => score.points.to_string(),
             Cell::Empty => String::new(),
         };
         let numbers = format!("{earned},{possible},{}", row.submission.time_used_s);
-        let mut fields = vec![text(&row.submission.name), numbers];
-        fields.extend(table.columns.iter().map(cell).chain([text(row.source)]));
+        let mut fields = vec![quote_field(&row.submission.name), numbers];
+        fields.extend(table.columns.iter().map(cell).chain([quote_field(row.source)]));
         csv = csv + &fields.join(",") + "\r\n";
     }
     csv
@@ -43,7 +43,7 @@ pub fn export(table: &Table<'_>) -> String {
 
 /// A quoted field. An apostrophe comes first if a spreadsheet would otherwise read it as a formula,
 /// or as a number or date such as `007` or `1/2`.
-fn text(value: &str) -> String {
+fn quote_field(value: &str) -> String {
     let is_formula =
         value.starts_with(['\t', '\r', '\n']) || value.trim_start().starts_with(FORMULA_STARTS);
     let is_numeric = |byte: u8| byte.is_ascii_digit() || b" .,:/-+%$()eE".contains(&byte);
@@ -61,13 +61,13 @@ mod tests {
         for name in
             ["=1+1", "+1", "-Al", "@SUM(A1)", "\tAl", "\rAl", " =A1", "\u{ff1d}1", "007", "1/2"]
         {
-            assert_eq!(text(name), format!("\"'{name}\""));
+            assert_eq!(quote_field(name), format!("\"'{name}\""));
         }
         for name in
             ["Zo\u{eb}", "\u{674e}\u{96f7}", "Lee, Al", "a\nb", "Ann-Kathrin", "3rd Al", "Ee"]
         {
-            assert_eq!(text(name), format!("\"{name}\""));
+            assert_eq!(quote_field(name), format!("\"{name}\""));
         }
-        assert_eq!(text("Al \"X\",=1"), "\"Al \"\"X\"\",=1\"");
+        assert_eq!(quote_field("Al \"X\",=1"), "\"Al \"\"X\"\",=1\"");
     }
 }

@@ -9,7 +9,7 @@ use data_encoding::BASE32_NOPAD;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::Problem;
+use crate::DecodeError;
 
 const VERSION: u8 = 1;
 /// Base32 writes a group of five bytes as eight characters. Whole groups leave no unused bits.
@@ -34,31 +34,31 @@ fn wrap(version: u8, mut body: Vec<u8>) -> String {
 }
 
 /// The ASCII letters and digits of a text, in upper case. This also reads UTF-16.
-pub(crate) fn significant(text: &[u8]) -> String {
+pub(crate) fn normalise_code(text: &[u8]) -> String {
     let kept = text.iter().filter(|byte| byte.is_ascii_alphanumeric());
     kept.map(|byte| char::from(byte.to_ascii_uppercase())).collect()
 }
 
-/// Reads the envelope at the start of a [`significant`] text, and ignores the rest.
-pub(crate) fn decode<T: DeserializeOwned>(text: &str) -> Result<T, Problem> {
+/// Reads the envelope at the start of a [`normalise_code`] text, and ignores the rest.
+pub(crate) fn decode<T: DeserializeOwned>(text: &str) -> Result<T, DecodeError> {
     let groups = |from: usize, count: usize| {
         let text = text.get(from * GROUP_CHARS..(from + count) * GROUP_CHARS);
-        let text = text.ok_or(Problem::Truncated)?;
-        BASE32_NOPAD.decode(text.as_bytes()).map_err(|_| Problem::Altered)
+        let text = text.ok_or(DecodeError::Truncated)?;
+        BASE32_NOPAD.decode(text.as_bytes()).map_err(|_| DecodeError::Altered)
     };
-    let [version, high, low, c0, c1] = groups(0, 1)?[..] else { return Err(Problem::Altered) };
+    let [version, high, low, c0, c1] = groups(0, 1)?[..] else { return Err(DecodeError::Altered) };
     if version == 0 || [c0, c1] != (crc32c(&[version, high, low]) as u16).to_be_bytes() {
-        return Err(Problem::Altered);
+        return Err(DecodeError::Altered);
     }
     if version > VERSION {
-        return Err(Problem::Newer);
+        return Err(DecodeError::NewerVersion);
     }
     let bytes = groups(1, u16::from_be_bytes([high, low]).into())?;
     match bytes.split_last_chunk::<CHECKSUM_BYTES>() {
         Some((body, checksum)) if crc32c(body).to_be_bytes() == *checksum => {
-            postcard::from_bytes(body).map_err(|_| Problem::Altered)
+            postcard::from_bytes(body).map_err(|_| DecodeError::Altered)
         }
-        _ => Err(Problem::Altered),
+        _ => Err(DecodeError::Altered),
     }
 }
 
@@ -69,6 +69,6 @@ mod tests {
     #[test]
     fn a_newer_version_is_not_reported_as_damage() {
         assert_eq!(decode::<u8>(&wrap(VERSION, vec![7])), Ok(7));
-        assert_eq!(decode::<u8>(&wrap(VERSION + 1, vec![7])), Err(Problem::Newer));
+        assert_eq!(decode::<u8>(&wrap(VERSION + 1, vec![7])), Err(DecodeError::NewerVersion));
     }
 }

@@ -21,11 +21,11 @@ pub use work::Work;
 
 /// The reason why a link, a file or a code cannot be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Problem {
+pub enum DecodeError {
     NotAResult,
     Truncated,
     Altered,
-    Newer,
+    NewerVersion,
     TooLarge,
     /// The host could not read the file.
     Unreadable,

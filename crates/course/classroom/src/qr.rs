@@ -6,7 +6,7 @@ use qrcodegen::{QrCode, QrCodeEcc};
 const QUIET_ZONE: i32 = 4;
 
 /// The side length and the SVG path of the dark modules. `None` if the text is too long.
-pub fn path(text: &str) -> Option<(i32, String)> {
+pub fn svg_path(text: &str) -> Option<(i32, String)> {
     // A screen is never scratched, and the lowest level gives the largest modules.
     let code = QrCode::encode_binary(text.as_bytes(), QrCodeEcc::Low).ok()?;
     let modules = (0..code.size()).flat_map(|y| (0..code.size()).map(move |x| (x, y)));

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Assignment, Problem, envelope, is_id};
+use crate::{Assignment, DecodeError, envelope, is_id};
 
 pub const NAME_CHARS_MAX: usize = 80;
 /// A larger file or pasted text is refused unread.
@@ -97,18 +97,19 @@ impl Submission {
     }
 
     /// Reads every code in a file or a pasted text. The list is never empty.
-    pub fn read_all(text: &[u8]) -> Vec<Result<Submission, Problem>> {
+    pub fn read_all(text: &[u8]) -> Vec<Result<Submission, DecodeError>> {
         if text.len() > FILE_BYTES_MAX {
-            return vec![Err(Problem::TooLarge)];
+            return vec![Err(DecodeError::TooLarge)];
         }
         let read = |code: &str| {
             let submission: Submission = envelope::decode(code)?;
-            submission.is_valid().then_some(submission).ok_or(Problem::Altered)
+            submission.is_valid().then_some(submission).ok_or(DecodeError::Altered)
         };
-        let found: Vec<_> = envelope::significant(text).split(MARKER).skip(1).map(read).collect();
+        let found: Vec<_> =
+            envelope::normalise_code(text).split(MARKER).skip(1).map(read).collect();
         match found.is_empty() {
-            true if text.starts_with(FILE_HEADER.as_bytes()) => vec![Err(Problem::Altered)],
-            true => vec![Err(Problem::NotAResult)],
+            true if text.starts_with(FILE_HEADER.as_bytes()) => vec![Err(DecodeError::Altered)],
+            true => vec![Err(DecodeError::NotAResult)],
             false => found,
         }
     }

@@ -1,17 +1,17 @@
 //! The teacher's collection of results, and its table by learner and step.
 
-use crate::{Assignment, ItemResult, Outcome, Problem, Score, Submission};
+use crate::{Assignment, DecodeError, ItemResult, Outcome, Score, Submission};
 
 /// Everything that the teacher has added, in order, each with the name of its source.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Collection {
-    pub entries: Vec<(String, Result<Submission, Problem>)>,
+    pub entries: Vec<(String, Result<Submission, DecodeError>)>,
 }
 
 /// The reason why an entry has no row in the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rejection<'c> {
-    Invalid(Problem),
+    Invalid(DecodeError),
     /// It equals the result from this source.
     DuplicateOf(&'c str),
     OtherAssignment(&'c Submission),
@@ -108,7 +108,7 @@ impl Collection {
                 Ok(submission) => match table.rows.iter().find(|it| it.submission == submission) {
                     Some(first) => Rejection::DuplicateOf(first.source),
                     None => {
-                        table.add(source, submission);
+                        table.add_row(source, submission);
                         continue;
                     }
                 },
@@ -120,7 +120,7 @@ impl Collection {
 }
 
 impl<'c> Table<'c> {
-    fn add(&mut self, source: &'c str, submission: &'c Submission) {
+    fn add_row(&mut self, source: &'c str, submission: &'c Submission) {
         let mut shares_name = false;
         let is_namesake = |row: &&mut Row<'_>| {
             row.submission.name.trim().eq_ignore_ascii_case(submission.name.trim())

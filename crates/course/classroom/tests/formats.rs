@@ -1,15 +1,15 @@
 //! Properties of the stored formats, the teacher's table, and the samples that every version must read.
 
 use classroom::{
-    Assignment, Collection, FILE_BYTES_MAX, Item, ItemResult, Outcome, Problem, Rejection, Score,
-    Submission, csv,
+    Assignment, Collection, DecodeError, FILE_BYTES_MAX, Item, ItemResult, Outcome, Rejection,
+    Score, Submission, csv,
 };
 use proptest::collection::{btree_set, vec};
 use proptest::prelude::*;
 
 const ID: &str = "[a-z][a-z0-9-]{0,11}";
 
-fn assignment() -> impl Strategy<Value = Assignment> {
+fn assignment_strategy() -> impl Strategy<Value = Assignment> {
     let item = |id: String| if id.len() < 6 { Item::Lesson(id) } else { Item::Incident(id) };
     let items = prop_oneof![
         btree_set(ID, 1..5).prop_map(move |ids| ids.into_iter().map(item).collect()),
@@ -26,13 +26,13 @@ fn assignment() -> impl Strategy<Value = Assignment> {
     )
 }
 
-fn submission() -> impl Strategy<Value = Submission> {
+fn submission_strategy() -> impl Strategy<Value = Submission> {
     let score =
         || (0..20u8, 0..20u8).prop_map(|(points, more)| Score { points, maximum: points + more });
     let outcome = proptest::sample::select(Outcome::ALL.to_vec());
     let item = (vec((ID, outcome), 0..6), proptest::option::of(score()), vec((ID, score()), 0..3))
         .prop_map(|(steps, quiz, tasks)| ItemResult { steps, quiz, tasks });
-    (assignment(), "(?s).{1,30}", any::<u64>(), any::<u32>(), vec(item, 4)).prop_map(
+    (assignment_strategy(), "(?s).{1,30}", any::<u64>(), any::<u32>(), vec(item, 4)).prop_map(
         |(assignment, name, started_s, time_used_s, mut items)| {
             items.truncate(assignment.items.len());
             Submission { assignment, name, started_s, time_used_s, items }
@@ -40,7 +40,7 @@ fn submission() -> impl Strategy<Value = Submission> {
     )
 }
 
-fn read(text: &str) -> Vec<Result<Submission, Problem>> {
+fn read_submissions(text: &str) -> Vec<Result<Submission, DecodeError>> {
     Submission::read_all(text.as_bytes())
 }
 
@@ -48,18 +48,18 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 128, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn a_link_round_trips_and_every_truncation_is_reported(assignment in assignment()) {
+    fn a_link_round_trips_and_every_truncation_is_reported(assignment in assignment_strategy()) {
         let code = assignment.to_code();
         prop_assert_eq!(Assignment::from_code(&format!("{code}).")), Ok(assignment));
         for end in 0..code.len() {
-            prop_assert_eq!(Assignment::from_code(&code[..end]), Err(Problem::Truncated));
+            prop_assert_eq!(Assignment::from_code(&code[..end]), Err(DecodeError::Truncated));
         }
     }
 
     #[test]
     fn codes_survive_mail_and_chat(
-        first in submission(),
-        second in submission(),
+        first in submission_strategy(),
+        second in submission_strategy(),
         width in 1..90usize,
         line_break in "(\r\n|\n|=\r\n|\u{200b}|\u{ad})(> |>> |\t| )?",
         around in vec("(?s).{0,60}", 3),
@@ -70,12 +70,12 @@ proptest! {
         let mail = format!("\u{feff}My etcd-lab result: {}{wrapped}{}`{file}`{}", around[0], around[1], around[2]);
         let utf16: Vec<u8> = second.to_file().encode_utf16().flat_map(u16::to_le_bytes).collect();
         prop_assert_eq!(Submission::read_all(&utf16), [Ok(second.clone())]);
-        prop_assert_eq!(read(&mail), [Ok(first), Ok(second)]);
+        prop_assert_eq!(read_submissions(&mail), [Ok(first), Ok(second)]);
     }
 
     #[test]
     fn a_changed_character_is_reported_and_the_next_code_is_still_read(
-        submission in submission(),
+        submission in submission_strategy(),
         at in any::<prop::sample::Index>(),
         other in "[A-Z0-9]",
     ) {
@@ -84,20 +84,20 @@ proptest! {
         let at = start + at.index(code.len() - start);
         prop_assume!(code[at..=at] != other);
         let changed = format!("{}{other}{}\n{code}", &code[..at], &code[at + 1..]);
-        prop_assert_eq!(read(&changed), [Err(Problem::Altered), Ok(submission.clone())]);
+        prop_assert_eq!(read_submissions(&changed), [Err(DecodeError::Altered), Ok(submission.clone())]);
         let truncated = format!("{}\n{code}", &code[..at]);
-        prop_assert_eq!(read(&truncated), [Err(Problem::Truncated), Ok(submission)]);
+        prop_assert_eq!(read_submissions(&truncated), [Err(DecodeError::Truncated), Ok(submission)]);
     }
 
     #[test]
     fn other_bytes_are_not_a_result(bytes in vec(any::<u8>(), 0..300)) {
-        prop_assert_eq!(Submission::read_all(&bytes), [Err(Problem::NotAResult)]);
+        prop_assert_eq!(Submission::read_all(&bytes), [Err(DecodeError::NotAResult)]);
         let marked = [b"ETCDLABXR-", &bytes[..]].concat();
         prop_assert!(Submission::read_all(&marked).iter().all(Result::is_err));
     }
 
     #[test]
-    fn no_name_adds_a_field_or_a_row_to_the_csv(submission in submission()) {
+    fn no_name_adds_a_field_or_a_row_to_the_csv(submission in submission_strategy()) {
         let mut collection = Collection::default();
         collection.add(&submission.name, submission.to_file().as_bytes());
         let table = collection.table(None);
@@ -107,7 +107,7 @@ proptest! {
     }
 }
 
-fn example(title: &str, name: &str, outcome: Outcome) -> Submission {
+fn example_submission(title: &str, name: &str, outcome: Outcome) -> Submission {
     let items = vec![Item::Lesson("v1".into())];
     let steps = vec![("put".into(), outcome), ("get".into(), Outcome::Alone)];
     Submission {
@@ -120,17 +120,17 @@ fn example(title: &str, name: &str, outcome: Outcome) -> Submission {
 
 #[test]
 fn bad_files_are_named_and_different_results_with_one_name_are_kept() {
-    let other = example("Week 2", "Cy", Outcome::Alone);
-    let mut impossible = example("Week 1", "Di", Outcome::Alone);
+    let other = example_submission("Week 2", "Cy", Outcome::Alone);
+    let mut impossible = example_submission("Week 1", "Di", Outcome::Alone);
     impossible.items[0].quiz = Some(Score { points: 4, maximum: 3 });
     let mut collection = Collection::default();
     for (source, text) in [
         ("other", other.to_file()),
         ("other again", other.to_file()),
-        ("bo", example("Week 1", "Bo", Outcome::Helped).to_file()),
-        ("copy", example("Week 1", "Bo", Outcome::Helped).to_code()),
-        ("bo 2", example("Week 1", "Bo", Outcome::Skipped).to_file()),
-        ("al", example("Week 1", "al", Outcome::Alone).to_file()),
+        ("bo", example_submission("Week 1", "Bo", Outcome::Helped).to_file()),
+        ("copy", example_submission("Week 1", "Bo", Outcome::Helped).to_code()),
+        ("bo 2", example_submission("Week 1", "Bo", Outcome::Skipped).to_file()),
+        ("al", example_submission("Week 1", "al", Outcome::Alone).to_file()),
         ("impossible", impossible.to_file()),
         ("no marker", other.to_file().replace("ETCD", "ETCE")),
         ("empty", String::new()),
@@ -146,10 +146,10 @@ fn bad_files_are_named_and_different_results_with_one_name_are_kept() {
         ("other", Rejection::OtherAssignment(&other)),
         ("other again", Rejection::OtherAssignment(&other)),
         ("copy", Rejection::DuplicateOf("bo")),
-        ("impossible", Rejection::Invalid(Problem::Altered)),
-        ("no marker", Rejection::Invalid(Problem::Altered)),
-        ("empty", Rejection::Invalid(Problem::NotAResult)),
-        ("huge", Rejection::Invalid(Problem::TooLarge)),
+        ("impossible", Rejection::Invalid(DecodeError::Altered)),
+        ("no marker", Rejection::Invalid(DecodeError::Altered)),
+        ("empty", Rejection::Invalid(DecodeError::NotAResult)),
+        ("huge", Rejection::Invalid(DecodeError::TooLarge)),
     ];
     assert_eq!(table.rejected, expected);
     let summary = table.summary(table.columns[0]);
@@ -166,7 +166,7 @@ fn an_exam_is_never_combined_with_other_items() {
     assignment.toggle(lesson.clone());
     assert_eq!(assignment.items, [lesson]);
     assignment.items.push(exam);
-    assert_eq!(Assignment::from_code(&assignment.to_code()), Err(Problem::Altered));
+    assert_eq!(Assignment::from_code(&assignment.to_code()), Err(DecodeError::Altered));
 }
 
 macro_rules! promised {

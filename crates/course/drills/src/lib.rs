@@ -13,7 +13,7 @@ mod choose;
 mod table;
 mod values;
 
-use host_query::{Drill, DrillAsk, DrillReply, DrillWish, Goal, Step};
+use host_query::{Drill, DrillPreferences, DrillQuery, DrillReply, Goal, Step};
 use session_input::PROFILES;
 
 use values::Values;
@@ -47,7 +47,7 @@ pub enum Topic {
     V2Admin,
     Formats,
     Endpoints,
-    Trouble,
+    Troubleshooting,
 }
 
 impl Topic {
@@ -72,7 +72,7 @@ impl Topic {
             Topic::V2Admin => "v2 administration",
             Topic::Formats => "output formats",
             Topic::Endpoints => "environment and endpoints",
-            Topic::Trouble => "troubleshooting",
+            Topic::Troubleshooting => "troubleshooting",
         }
     }
 }
@@ -95,7 +95,7 @@ pub struct Pattern {
     pub hint: &'static str,
     pub solution: &'static str,
     /// Wrong attempts, each with a substring of the expected failure reason.
-    pub wrong: &'static [(&'static str, &'static str)],
+    pub wrong_attempts: &'static [(&'static str, &'static str)],
     /// `--quota-backend-bytes` of the members; 0 is etcd's default.
     pub quota_backend_bytes: i64,
     /// The profiles in which it can be done.
@@ -115,7 +115,7 @@ const BASE: Pattern = Pattern {
     goals: &[],
     hint: "",
     solution: "",
-    wrong: &[],
+    wrong_attempts: &[],
     quota_backend_bytes: 0,
     profiles: &PROFILES,
 };
@@ -126,15 +126,15 @@ pub fn patterns() -> impl Iterator<Item = &'static Pattern> {
 }
 
 /// The pattern of that id.
-pub fn pattern(id: &str) -> Option<&'static Pattern> {
+pub fn find_pattern(id: &str) -> Option<&'static Pattern> {
     patterns().find(|pattern| pattern.id == id)
 }
 
 impl Pattern {
     /// The drill with the values of a seed.
-    pub fn drill(&self, seed: u64) -> Drill {
+    pub fn instantiate(&self, seed: u64) -> Drill {
         let values = Values::new(self.id, seed);
-        let fill = |text: &str| values.fill(text);
+        let fill = |text: &str| values.fill_placeholders(text);
         let pairs = |list: &[(&str, &str)]| -> Vec<(String, String)> {
             list.iter().map(|(a, b)| (fill(a), fill(b))).collect()
         };
@@ -172,9 +172,12 @@ impl Pattern {
     }
 
     /// Wrong attempts, each with a substring of the expected failure reason.
-    pub fn wrong_ways(&self, seed: u64) -> Vec<(String, String)> {
+    pub fn wrong_attempts(&self, seed: u64) -> Vec<(String, String)> {
         let values = Values::new(self.id, seed);
-        self.wrong.iter().map(|(way, why)| (values.fill(way), values.fill(why))).collect()
+        self.wrong_attempts
+            .iter()
+            .map(|(way, why)| (values.fill_placeholders(way), values.fill_placeholders(why)))
+            .collect()
     }
 }
 
@@ -182,23 +185,28 @@ impl Pattern {
 ///
 /// # Errors
 /// The drill does not exist, or is not available in the profile.
-pub fn answer(ask: &DrillAsk) -> Result<DrillReply, String> {
-    match ask {
-        DrillAsk::Named { id, seed, profile } => {
-            let found = pattern(id).ok_or_else(|| format!("there is no drill '{id}'"))?;
+pub fn handle_request(request: &DrillQuery) -> Result<DrillReply, String> {
+    match request {
+        DrillQuery::Named { id, seed, profile } => {
+            let found = find_pattern(id).ok_or_else(|| format!("there is no drill '{id}'"))?;
             if !found.profiles.contains(&profile.as_str()) {
                 return Err(format!("drill '{id}' cannot be done in profile {profile}"));
             }
-            Ok(DrillReply { drill: Some(found.drill(*seed)), ..DrillReply::default() })
+            Ok(DrillReply { drill: Some(found.instantiate(*seed)), ..DrillReply::default() })
         }
-        DrillAsk::Next { wish, seed } => Ok(reply(wish, *seed, choose::next(wish, *seed))),
-        DrillAsk::NextOfTopic { wish, seed, topic } => {
-            Ok(reply(wish, *seed, choose::next_of_topic(wish, *seed, topic)))
+        DrillQuery::Next { wish, seed } => {
+            Ok(build_reply(wish, *seed, choose::next_drill(wish, *seed)))
         }
-        DrillAsk::Repeat { wish } => Ok(choose::repeat(wish)),
+        DrillQuery::NextOfTopic { wish, seed, topic } => {
+            Ok(build_reply(wish, *seed, choose::next_of_topic(wish, *seed, topic)))
+        }
+        DrillQuery::Repeat { wish } => Ok(choose::drills_to_repeat(wish)),
     }
 }
 
-fn reply(wish: &DrillWish, seed: u64, next: Option<&Pattern>) -> DrillReply {
-    DrillReply { drill: next.map(|pattern| pattern.drill(seed)), ..choose::repeat(wish) }
+fn build_reply(query: &DrillPreferences, seed: u64, next: Option<&Pattern>) -> DrillReply {
+    DrillReply {
+        drill: next.map(|pattern| pattern.instantiate(seed)),
+        ..choose::drills_to_repeat(query)
+    }
 }

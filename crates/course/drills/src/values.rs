@@ -44,13 +44,13 @@ pub(crate) struct Values {
     named: Vec<(&'static str, String)>,
 }
 
-struct Draw {
+struct DrillRng {
     seed: u64,
     drill: u64,
     number: u64,
 }
 
-impl Draw {
+impl DrillRng {
     /// A random number below `count`, which must not be 0.
     fn below(&mut self, count: usize) -> usize {
         let mut key = [0_u8; 32];
@@ -71,7 +71,7 @@ impl Draw {
 
 impl Values {
     pub(crate) fn new(id: &str, seed: u64) -> Values {
-        let mut draw = Draw { seed, drill: hash(id), number: 0 };
+        let mut draw = DrillRng { seed, drill: hash_id(id), number: 0 };
         let [p, q] = draw.pick(&PREFIXES);
         // Two digits each, so that byte order equals numeric order.
         let k = 10 + draw.below(30);
@@ -118,7 +118,7 @@ impl Values {
     }
 
     /// Substitutes the placeholders. Other braces, such as awk's, are kept.
-    pub(crate) fn fill(&self, text: &str) -> String {
+    pub(crate) fn fill_placeholders(&self, text: &str) -> String {
         let mut filled = String::new();
         let mut rest = text;
         while let Some((before, after)) = rest.split_once('{') {
@@ -143,7 +143,7 @@ impl Values {
 }
 
 /// FNV-1a of the ID, so that a drill keeps its values when other drills are added.
-pub(crate) fn hash(id: &str) -> u64 {
+pub(crate) fn hash_id(id: &str) -> u64 {
     id.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
     })
@@ -156,7 +156,7 @@ mod tests {
     #[test]
     fn a_seed_gives_the_same_values_and_another_gives_others() {
         let text = "{p}{q}{k}{k2}{k3}{v}{v2}{v3}{n}{ttl}{user}{pass}{m}{x}";
-        let filled = |id, seed| Values::new(id, seed).fill(text);
+        let filled = |id, seed| Values::new(id, seed).fill_placeholders(text);
         assert_eq!(filled("put", 1), filled("put", 1));
         assert_ne!(filled("put", 1), filled("put", 2));
         assert_ne!(filled("put", 1), filled("get", 1));
@@ -176,10 +176,10 @@ mod tests {
                 ("m", "o"),
                 ("x", "y"),
             ] {
-                let fill = |name: &str| values.fill(&format!("{{{name}}}"));
+                let fill = |name: &str| values.fill_placeholders(&format!("{{{name}}}"));
                 assert_ne!(fill(a), fill(b), "{a} and {b} of seed {seed}");
             }
-            let keys = ["{k}", "{k2}", "{k3}"].map(|name| values.fill(name));
+            let keys = ["{k}", "{k2}", "{k3}"].map(|name| values.fill_placeholders(name));
             assert!(keys.is_sorted() && keys[0] != keys[1] && keys[1] != keys[2]);
         }
     }
@@ -187,6 +187,6 @@ mod tests {
     #[test]
     fn other_braces_stay() {
         let values = Values::new("x", 1);
-        assert_eq!(values.fill("awk '{print $3}' {"), "awk '{print $3}' {");
+        assert_eq!(values.fill_placeholders("awk '{print $3}' {"), "awk '{print $3}' {");
     }
 }

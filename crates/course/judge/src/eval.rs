@@ -1,12 +1,12 @@
 //! Evaluates a check against the facts, with a reason if it is not met.
 
-use host_query::{Elsewhere, MemberFacts, Situation, Value};
-use key_query::{Look, LookRange, Looked, NodeView, PairView, PairsView};
+use host_query::{CheckContext, MemberFacts, RemoteTerm, Value};
+use key_query::{KeyQuery, KeyQueryRange, KeyReply, NodeView, PairView, PairsView};
 use primitives::{Role, Status};
 
 use crate::terms::{Call, Function, Term};
 use crate::traffic::Traffic;
-use crate::{Facts, range, text_of, words};
+use crate::{Facts, format_value, range, reasons};
 
 /// A predicate.
 pub(crate) enum Check {
@@ -14,17 +14,17 @@ pub(crate) enum Check {
     Any(Vec<Check>),
     /// Also holds the source text of the negated check.
     Not(Box<Check>, String),
-    Is(Term),
+    Truthy(Term),
     Compare(Term, Op, Term),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Op {
     Equal,
-    Differs,
-    Below,
+    NotEqual,
+    Less,
     AtMost,
-    Above,
+    Greater,
     AtLeast,
     Contains,
     Matches,
@@ -35,43 +35,43 @@ const NO_RUNNING_MEMBER: &str = "no member of the cluster runs";
 
 impl Check {
     /// Adds the cluster state that this check needs to `look`.
-    pub(crate) fn wants(&self, look: &mut Look) {
+    pub(crate) fn extend_query(&self, look: &mut KeyQuery) {
         match self {
             Check::All(checks) | Check::Any(checks) => {
-                checks.iter().for_each(|check| check.wants(look));
+                checks.iter().for_each(|check| check.extend_query(look));
             }
-            Check::Not(check, _) => check.wants(look),
-            Check::Is(term) => term.wants(look),
+            Check::Not(check, _) => check.extend_query(look),
+            Check::Truthy(term) => term.extend_query(look),
             Check::Compare(left, _, right) => {
-                left.wants(look);
-                right.wants(look);
+                left.extend_query(look);
+                right.extend_query(look);
             }
         }
     }
 
     /// Collects the terms that refer to machines other than the console's.
-    pub(crate) fn elsewhere(&self, found: &mut Vec<Elsewhere>) {
+    pub(crate) fn collect_remote_terms(&self, found: &mut Vec<RemoteTerm>) {
         match self {
             Check::All(checks) | Check::Any(checks) => {
-                checks.iter().for_each(|check| check.elsewhere(found));
+                checks.iter().for_each(|check| check.collect_remote_terms(found));
             }
-            Check::Not(check, _) => check.elsewhere(found),
-            Check::Is(term) => term.elsewhere(found),
+            Check::Not(check, _) => check.collect_remote_terms(found),
+            Check::Truthy(term) => term.collect_remote_terms(found),
             Check::Compare(left, _, right) => {
-                left.elsewhere(found);
-                right.elsewhere(found);
+                left.collect_remote_terms(found);
+                right.collect_remote_terms(found);
             }
         }
     }
 
     /// `Ok` if the check is met, otherwise the reason.
-    pub(crate) fn judge(&self, facts: &Facts<'_>) -> Result<(), String> {
+    pub(crate) fn evaluate(&self, facts: &Facts<'_>) -> Result<(), String> {
         match self {
-            Check::All(checks) => checks.iter().try_for_each(|check| check.judge(facts)),
+            Check::All(checks) => checks.iter().try_for_each(|check| check.evaluate(facts)),
             Check::Any(checks) => {
                 let mut reasons = Vec::new();
                 for check in checks {
-                    match check.judge(facts) {
+                    match check.evaluate(facts) {
                         Ok(()) => return Ok(()),
                         Err(reason) => reasons.push(reason),
                     }
@@ -81,16 +81,18 @@ impl Check {
             }
             // If a check cannot be evaluated, neither it nor its negation holds.
             Check::Not(check, text) if check.is_known(facts) => {
-                match (check.judge(facts), &**check) {
+                match (check.evaluate(facts), &**check) {
                     (Err(_), _) => Ok(()),
-                    (Ok(()), Check::Is(term)) => Err(words::still(term, &term.value(facts)?)),
+                    (Ok(()), Check::Truthy(term)) => {
+                        Err(reasons::still_true_reason(term, &term.evaluate(facts)?))
+                    }
                     (Ok(()), _) => Err(format!("this condition must be false: {text}")),
                 }
             }
             Check::Not(..) => Err(NO_RUNNING_MEMBER.into()),
-            Check::Is(term) => {
-                let value = term.value(facts)?;
-                if holds(&value) { Ok(()) } else { Err(words::unmet_reason(term, &value)) }
+            Check::Truthy(term) => {
+                let value = term.evaluate(facts)?;
+                if is_truthy(&value) { Ok(()) } else { Err(reasons::unmet_reason(term, &value)) }
             }
             Check::Compare(left, op, right) => compare(facts, left, *op, right),
         }
@@ -100,9 +102,9 @@ impl Check {
         match self {
             Check::All(checks) | Check::Any(checks) => checks.iter().all(|c| c.is_known(facts)),
             Check::Not(check, _) => check.is_known(facts),
-            Check::Is(term) => term.value(facts).is_ok(),
+            Check::Truthy(term) => term.evaluate(facts).is_ok(),
             Check::Compare(left, _, right) => {
-                left.value(facts).is_ok() && right.value(facts).is_ok()
+                left.evaluate(facts).is_ok() && right.evaluate(facts).is_ok()
             }
         }
     }
@@ -110,13 +112,13 @@ impl Check {
     /// The value of a single term, or the truth value of any other check.
     pub(crate) fn value(&self, facts: &Facts<'_>) -> Value {
         match self {
-            Check::Is(term) => term.value(facts).unwrap_or_default(),
-            check => Value::Flag(check.judge(facts).is_ok()),
+            Check::Truthy(term) => term.evaluate(facts).unwrap_or_default(),
+            check => Value::Flag(check.evaluate(facts).is_ok()),
         }
     }
 }
 
-fn holds(value: &Value) -> bool {
+fn is_truthy(value: &Value) -> bool {
     match value {
         Value::None => false,
         Value::Flag(flag) => *flag,
@@ -127,38 +129,38 @@ fn holds(value: &Value) -> bool {
 }
 
 fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), String> {
-    let value = left.value(facts)?;
+    let value = left.evaluate(facts)?;
     if let (Op::Matches, Term::Pattern(pattern)) = (op, right) {
-        let met = value != Value::None && pattern.regex.is_match(&text_of(&value));
-        return if met { Ok(()) } else { Err(words::no_match(left, &value)) };
+        let met = value != Value::None && pattern.regex.is_match(&format_value(&value));
+        return if met { Ok(()) } else { Err(reasons::no_match_reason(left, &value)) };
     }
-    let other = right.value(facts)?;
-    let order = match (number(&value), number(&other)) {
+    let other = right.evaluate(facts)?;
+    let order = match (as_number(&value), as_number(&other)) {
         (Some(a), Some(b)) => Some(a.cmp(&b)),
         _ => None,
     };
     let equal = match (&value, &other) {
         // Two missing values are not equal.
         (Value::None, _) | (_, Value::None) => false,
-        (a, b) => text_of(a) == text_of(b),
+        (a, b) => format_value(a) == format_value(b),
     };
     let met = match op {
         Op::Equal => equal,
-        Op::Differs => !equal && value != Value::None,
-        Op::Below => order.is_some_and(|order| order.is_lt()),
+        Op::NotEqual => !equal && value != Value::None,
+        Op::Less => order.is_some_and(|order| order.is_lt()),
         Op::AtMost => order.is_some_and(|order| order.is_le()),
-        Op::Above => order.is_some_and(|order| order.is_gt()),
+        Op::Greater => order.is_some_and(|order| order.is_gt()),
         Op::AtLeast => order.is_some_and(|order| order.is_ge()),
         Op::Contains | Op::Matches => match &value {
-            Value::List(items) => items.contains(&text_of(&other)),
-            Value::Text(text) => text.contains(&text_of(&other)),
+            Value::List(items) => items.contains(&format_value(&other)),
+            Value::Text(text) => text.contains(&format_value(&other)),
             _ => false,
         },
     };
-    if met { Ok(()) } else { Err(words::differs(left, &value, op, &other)) }
+    if met { Ok(()) } else { Err(reasons::comparison_reason(left, &value, op, &other)) }
 }
 
-fn number(value: &Value) -> Option<i64> {
+fn as_number(value: &Value) -> Option<i64> {
     match value {
         Value::Number(number) => Some(*number),
         Value::Text(text) => text.trim().parse().ok(),
@@ -167,41 +169,42 @@ fn number(value: &Value) -> Option<i64> {
 }
 
 impl Term {
-    fn wants(&self, look: &mut Look) {
+    fn extend_query(&self, look: &mut KeyQuery) {
         match self {
-            Term::Call(call) => call.wants(look),
-            Term::Plus(term, _) => term.wants(look),
+            Term::Call(call) => call.extend_query(look),
+            Term::Plus(term, _) => term.extend_query(look),
             Term::Value(_) | Term::Pattern(_) => {}
         }
     }
 
-    fn elsewhere(&self, found: &mut Vec<Elsewhere>) {
+    fn collect_remote_terms(&self, found: &mut Vec<RemoteTerm>) {
         match self {
             Term::Call(call) if !call.machine.is_empty() => {
-                let (machine, term) = (call.machine.clone(), call.there());
-                found.push(Elsewhere { machine, term, value: Value::None });
+                let (machine, term) = (call.machine.clone(), call.remote_source());
+                found.push(RemoteTerm { machine, term, value: Value::None });
             }
-            Term::Plus(term, _) => term.elsewhere(found),
+            Term::Plus(term, _) => term.collect_remote_terms(found),
             Term::Call(_) | Term::Value(_) | Term::Pattern(_) => {}
         }
     }
 
     /// The term's current value, or the reason why it is unknown.
-    fn value(&self, facts: &Facts<'_>) -> Result<Value, String> {
+    fn evaluate(&self, facts: &Facts<'_>) -> Result<Value, String> {
         match self {
             Term::Value(value) => Ok(value.clone()),
             Term::Pattern(pattern) => Ok(Value::Text(pattern.source.clone())),
-            Term::Call(call) => call.value(facts),
+            Term::Call(call) => call.evaluate(facts),
             Term::Plus(term, more) => {
-                let value = term.value(facts)?;
-                Ok(number(&value).map_or(Value::None, |n| Value::Number(n.saturating_add(*more))))
+                let value = term.evaluate(facts)?;
+                Ok(as_number(&value)
+                    .map_or(Value::None, |n| Value::Number(n.saturating_add(*more))))
             }
         }
     }
 }
 
 impl Call {
-    fn range(&self) -> Option<LookRange> {
+    fn key_range(&self) -> Option<KeyQueryRange> {
         match self.function {
             Function::Key
             | Function::Absent
@@ -209,16 +212,18 @@ impl Call {
             | Function::CreateRev
             | Function::Ver
             | Function::Lease
-            | Function::Ttl => Some(range::one(self.arg(0))),
-            Function::Count => Some(range::prefix(self.arg(0))),
-            Function::Values => Some(LookRange { keys_only: false, ..range::all(self.arg(0)) }),
-            Function::Traffic if self.field == "lost" => Some(range::all(self.arg(0))),
+            | Function::Ttl => Some(range::single_key(self.arg(0))),
+            Function::Count => Some(range::count_prefix(self.arg(0))),
+            Function::Values => {
+                Some(KeyQueryRange { keys_only: false, ..range::list_prefix(self.arg(0)) })
+            }
+            Function::Traffic if self.field == "lost" => Some(range::list_prefix(self.arg(0))),
             _ => None,
         }
     }
 
-    fn wants(&self, look: &mut Look) {
-        if let Some(range) = self.range()
+    fn extend_query(&self, look: &mut KeyQuery) {
+        if let Some(range) = self.key_range()
             && !look.ranges.contains(&range)
         {
             look.ranges.push(range);
@@ -237,30 +242,36 @@ impl Call {
         }
     }
 
-    fn value(&self, facts: &Facts<'_>) -> Result<Value, String> {
+    fn evaluate(&self, facts: &Facts<'_>) -> Result<Value, String> {
         let situation = facts.situation;
         Ok(match self.function {
             Function::Leader if situation.leader.is_empty() => Value::None,
             Function::Leader => Value::Text(situation.leader.clone()),
-            Function::Term => count(situation.members.iter().map(|m| m.term).max().unwrap_or(0)),
-            Function::Healthy => count(situation.members.iter().filter(|m| m.has_leader).count()),
+            Function::Term => {
+                count_value(situation.members.iter().map(|m| m.term).max().unwrap_or(0))
+            }
+            Function::Healthy => {
+                count_value(situation.members.iter().filter(|m| m.has_leader).count())
+            }
             Function::Quorum => Value::Flag(!situation.leader.is_empty()),
             Function::Cut => {
                 let cut = (self.arg(0).to_string(), self.arg(1).to_string());
                 Value::Flag(situation.cuts.contains(&cut))
             }
             Function::Seconds => {
-                count(situation.time_us.saturating_sub(situation.began_us) / 1_000_000)
+                count_value(situation.time_us.saturating_sub(situation.began_us) / 1_000_000)
             }
             Function::Saved => {
                 let saved = situation.saved.iter().find(|(name, _)| name == self.arg(0));
                 saved.map(|(_, value)| value.clone()).unwrap_or_default()
             }
             Function::Committed => {
-                count(situation.members.iter().map(|m| m.commit).max().unwrap_or(0))
+                count_value(situation.members.iter().map(|m| m.commit).max().unwrap_or(0))
             }
-            Function::Lag => self.lag(situation),
-            Function::Traffic if self.field != "lost" => Traffic::read(facts).value(self.field),
+            Function::Lag => self.apply_lag(situation),
+            Function::Traffic if self.field != "lost" => {
+                Traffic::read(facts).field_value(self.field)
+            }
             Function::Env
             | Function::Answer
             | Function::File
@@ -270,46 +281,48 @@ impl Call {
             | Function::Told
             | Function::Running
             | Function::Watchers
-            | Function::Events => self.host(facts),
+            | Function::Events => self.evaluate_host(facts),
             _ => {
-                let looked = situation.looked.as_ref().ok_or(NO_RUNNING_MEMBER)?;
-                self.stored(facts, looked)
+                let key_reply = situation.looked.as_ref().ok_or(NO_RUNNING_MEMBER)?;
+                self.evaluate_stored(facts, key_reply)
             }
         })
     }
 
     /// The number of entries that the leader has committed and the member has not applied.
-    fn lag(&self, situation: &Situation) -> Value {
+    fn apply_lag(&self, situation: &CheckContext) -> Value {
         let named = |name: &str| {
             let mut all = situation.members.iter();
             all.find(|m| m.name == name && m.status == Status::Running)
         };
         match (named(&situation.leader), named(self.arg(0))) {
-            (Some(leader), Some(member)) => count(leader.commit.saturating_sub(member.applied)),
+            (Some(leader), Some(member)) => {
+                count_value(leader.commit.saturating_sub(member.applied))
+            }
             _ => Value::None,
         }
     }
 
     /// Evaluates a function of a member's stored state.
-    fn stored(&self, facts: &Facts<'_>, looked: &Looked) -> Value {
-        let pairs = self.range().and_then(|range| {
-            let at = facts.look.ranges.iter().position(|other| *other == range)?;
-            looked.ranges.get(at)
+    fn evaluate_stored(&self, facts: &Facts<'_>, key_reply: &KeyReply) -> Value {
+        let pairs = self.key_range().and_then(|range| {
+            let at = facts.key_query.ranges.iter().position(|other| *other == range)?;
+            key_reply.ranges.get(at)
         });
         let pair = pairs.and_then(|pairs| pairs.pairs.first());
         let of_pair =
             |read: fn(&PairView) -> i64| pair.map_or(Value::None, |p| Value::Number(read(p)));
         match self.function {
-            Function::Key => pair.map_or(Value::None, |p| Value::Text(lossy(&p.value))),
+            Function::Key => pair.map_or(Value::None, |p| Value::Text(lossy_string(&p.value))),
             Function::Absent => Value::Flag(pair.is_none()),
-            Function::Count => count(pairs.map_or(0, |pairs: &PairsView| pairs.count)),
+            Function::Count => count_value(pairs.map_or(0, |pairs: &PairsView| pairs.count)),
             Function::Values => {
-                let is_match = |pair: &&PairView| self.matches(&lossy(&pair.value));
-                count(pairs.iter().flat_map(|pairs| &pairs.pairs).filter(is_match).count())
+                let is_match = |pair: &&PairView| self.matches(&lossy_string(&pair.value));
+                count_value(pairs.iter().flat_map(|pairs| &pairs.pairs).filter(is_match).count())
             }
             Function::Traffic => {
                 let stored = pairs.map_or(&[][..], |pairs| &pairs.pairs);
-                count(Traffic::read(facts).lost(self.arg(0), stored))
+                count_value(Traffic::read(facts).count_lost_writes(self.arg(0), stored))
             }
             Function::ModRev => of_pair(|pair| pair.mod_revision),
             Function::CreateRev => of_pair(|pair| pair.create_revision),
@@ -317,56 +330,59 @@ impl Call {
             Function::Lease => of_pair(|pair| pair.lease),
             Function::Ttl => {
                 let id = pair.map_or(0, |pair| pair.lease);
-                let lease = looked.leases.iter().find(|lease| lease.id == id);
+                let lease = key_reply.leases.iter().find(|lease| lease.id == id);
                 lease.map_or(Value::None, |lease| Value::Number(lease.granted_ttl_s))
             }
-            Function::Rev => Value::Number(looked.revision),
-            Function::Compacted => Value::Number(looked.compact_revision.max(0)),
-            Function::Leases => count(looked.leases.len()),
+            Function::Rev => Value::Number(key_reply.revision),
+            Function::Compacted => Value::Number(key_reply.compact_revision.max(0)),
+            Function::Leases => count_value(key_reply.leases.len()),
             Function::Alarm => {
-                Value::Flag(looked.alarms.iter().any(|(_, kind)| kind == self.arg(0)))
+                Value::Flag(key_reply.alarms.iter().any(|(_, kind)| kind == self.arg(0)))
             }
-            Function::Members => count(looked.members.len()),
-            Function::Learners => count(looked.members.iter().filter(|m| m.is_learner).count()),
-            Function::Member => self.member(facts, looked),
+            Function::Members => count_value(key_reply.members.len()),
+            Function::Learners => {
+                count_value(key_reply.members.iter().filter(|m| m.is_learner).count())
+            }
+            Function::Member => self.evaluate_member(facts, key_reply),
             Function::Peer => {
                 let has = |urls: &[String]| urls.iter().any(|url| url == self.arg(0));
-                let member = looked.members.iter().find(|member| has(&member.peer_urls));
+                let member = key_reply.members.iter().find(|member| has(&member.peer_urls));
                 member.map_or(Value::None, |member| match self.field {
                     "learner" => Value::Flag(member.is_learner),
                     _ => Value::Text(member.name.clone()),
                 })
             }
-            Function::Auth => Value::Flag(looked.auth.enabled),
+            Function::Auth => Value::Flag(key_reply.auth.enabled),
             Function::User => {
-                let user = looked.auth.users.iter().find(|(name, _)| name == self.arg(0));
+                let user = key_reply.auth.users.iter().find(|(name, _)| name == self.arg(0));
                 user.map_or(Value::None, |(name, roles)| match self.field {
                     "roles" => Value::List(roles.clone()),
                     _ => Value::Text(name.clone()),
                 })
             }
-            Function::Role | Function::May | Function::MayAll => self.role(looked),
-            _ => self.tree(facts, looked),
+            Function::Role | Function::May | Function::MayAll => self.evaluate_role(key_reply),
+            _ => self.evaluate_v2(facts, key_reply),
         }
     }
 
-    fn role(&self, looked: &Looked) -> Value {
-        let role = looked.auth.roles.iter().find(|(name, _)| name == self.arg(0));
+    fn evaluate_role(&self, key_reply: &KeyReply) -> Value {
+        let role = key_reply.auth.roles.iter().find(|(name, _)| name == self.arg(0));
         let Some((name, permissions)) = role else { return Value::None };
-        let allows = |range| range::allows(permissions, self.arg(1) == "write", &range);
+        let allows = |range| range::is_permitted(permissions, self.arg(1) == "write", &range);
         match self.function {
-            Function::May => Value::Flag(allows(range::one(self.arg(2)))),
-            Function::MayAll => Value::Flag(allows(range::prefix(self.arg(2)))),
+            Function::May => Value::Flag(allows(range::single_key(self.arg(2)))),
+            Function::MayAll => Value::Flag(allows(range::count_prefix(self.arg(2)))),
             _ => Value::Text(name.clone()),
         }
     }
 
-    fn member(&self, facts: &Facts<'_>, looked: &Looked) -> Value {
-        let Some(known) = looked.members.iter().find(|member| member.name == self.arg(0)) else {
+    fn evaluate_member(&self, facts: &Facts<'_>, key_reply: &KeyReply) -> Value {
+        let Some(known) = key_reply.members.iter().find(|member| member.name == self.arg(0)) else {
             return Value::None;
         };
         let running = facts.situation.members.iter().find(|member| member.id == known.id);
-        let of = |read: fn(&MemberFacts) -> u64| running.map_or(Value::None, |m| count(read(m)));
+        let of =
+            |read: fn(&MemberFacts) -> u64| running.map_or(Value::None, |m| count_value(read(m)));
         match self.field {
             "id" => Value::Text(format!("{:x}", known.id)),
             "client" => Value::List(known.client_urls.clone()),
@@ -374,26 +390,26 @@ impl Call {
             "last" => of(|member| member.last_index),
             "commit" => of(|member| member.commit),
             "applied" => of(|member| member.applied),
-            "state" => Value::Text(running.map_or("down", state).into()),
+            "state" => Value::Text(running.map_or("down", member_state_name).into()),
             _ => Value::Text(known.name.clone()),
         }
     }
 
     /// Evaluates a function of the v2 store, including its users and roles.
-    fn tree(&self, facts: &Facts<'_>, looked: &Looked) -> Value {
+    fn evaluate_v2(&self, facts: &Facts<'_>, key_reply: &KeyReply) -> Value {
         let stored = |folder: &str| {
             let path = format!("/{folder}/{}", self.arg(0));
-            looked.v2_security.iter().find(|node| node.key == path)
+            key_reply.v2_security.iter().find(|node| node.key == path)
         };
         let value = |node: Option<&NodeView>| {
             node.map_or(Value::None, |node| Value::Text(node.value.clone().unwrap_or_default()))
         };
         match self.function {
-            Function::Index => count(looked.v2_index),
+            Function::Index => count_value(key_reply.v2_index),
             Function::V2User => value(stored("users")),
             Function::V2Role => value(stored("roles")),
             Function::V2Auth => {
-                let node = looked.v2_security.iter().find(|node| node.key == "/enabled");
+                let node = key_reply.v2_security.iter().find(|node| node.key == "/enabled");
                 Value::Flag(node.and_then(|node| node.value.as_deref()) == Some("true"))
             }
             Function::Nodes => {
@@ -401,19 +417,19 @@ impl Call {
                 let inside = |node: &&NodeView| {
                     node.key.strip_prefix(&dir).is_some_and(|name| !name.contains('/'))
                 };
-                count(looked.v2.iter().filter(inside).count())
+                count_value(key_reply.v2.iter().filter(inside).count())
             }
             _ => {
-                let node = looked.v2.iter().find(|node| node.key == self.arg(0));
+                let node = key_reply.v2.iter().find(|node| node.key == self.arg(0));
                 node.map_or(Value::None, |node| match self.field {
                     "dir" => Value::Flag(node.value.is_none()),
                     "ttl" if node.has_ttl => {
                         let wall_us = facts.situation.epoch_us + facts.situation.time_us;
-                        count(node.expires_us.saturating_sub(wall_us).div_ceil(1_000_000))
+                        count_value(node.expires_us.saturating_sub(wall_us).div_ceil(1_000_000))
                     }
                     "ttl" => Value::None,
-                    "created" => count(node.created_index),
-                    "modified" => count(node.modified_index),
+                    "created" => count_value(node.created_index),
+                    "modified" => count_value(node.modified_index),
                     _ => value(Some(node)),
                 })
             }
@@ -421,7 +437,7 @@ impl Call {
     }
 }
 
-fn state(member: &MemberFacts) -> &'static str {
+fn member_state_name(member: &MemberFacts) -> &'static str {
     match (member.status, member.role) {
         (Status::Stopped | Status::Crashed, _) => "down",
         (Status::Paused, _) => "paused",
@@ -429,10 +445,10 @@ fn state(member: &MemberFacts) -> &'static str {
     }
 }
 
-pub(crate) fn lossy(bytes: &[u8]) -> String {
+pub(crate) fn lossy_string(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
-pub(crate) fn count(number: impl TryInto<i64>) -> Value {
+pub(crate) fn count_value(number: impl TryInto<i64>) -> Value {
     Value::Number(number.try_into().unwrap_or(i64::MAX))
 }

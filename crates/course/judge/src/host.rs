@@ -3,7 +3,7 @@
 
 use host_query::Value;
 
-use crate::eval::{count, lossy};
+use crate::eval::{count_value, lossy_string};
 use crate::terms::{Call, Function};
 use crate::{Facts, FileKind};
 
@@ -11,9 +11,9 @@ const DAY_S: i64 = 86_400;
 
 impl Call {
     /// The value of a function that looks at the host.
-    pub(crate) fn host(&self, facts: &Facts<'_>) -> Value {
+    pub(crate) fn evaluate_host(&self, facts: &Facts<'_>) -> Value {
         if !self.machine.is_empty() {
-            let term = self.there();
+            let term = self.remote_source();
             let mut found = facts.situation.elsewhere.iter();
             let found = found.find(|found| found.machine == self.machine && found.term == term);
             return found.map(|found| found.value.clone()).unwrap_or_default();
@@ -22,36 +22,38 @@ impl Call {
         let matches = |text: &str| self.matches(text);
         match self.function {
             Function::Env => files.env(self.arg(0)).map_or(Value::None, Value::Text),
-            Function::Told => Value::Flag(matches(&files.printed(since_us))),
-            Function::Running => Value::Flag(files.commands().iter().any(|line| matches(line))),
+            Function::Told => Value::Flag(matches(&files.output_since(since_us))),
+            Function::Running => {
+                Value::Flag(files.running_commands().iter().any(|line| matches(line)))
+            }
             Function::Watchers => {
                 let key = self.arg(0).as_bytes();
-                let hears = |range: &(Vec<u8>, Vec<u8>)| match &range.1[..] {
+                let covers_key = |range: &(Vec<u8>, Vec<u8>)| match &range.1[..] {
                     [] => range.0 == key,
                     [0] => key >= &range.0[..],
                     end => key >= &range.0[..] && key < end,
                 };
-                count(files.watched().iter().filter(|range| hears(range)).count())
+                count_value(files.watched_ranges().iter().filter(|range| covers_key(range)).count())
             }
             Function::Events => {
                 let is_under = |key: &&Vec<u8>| key.starts_with(self.arg(0).as_bytes());
-                count(files.events(since_us).iter().filter(is_under).count())
+                count_value(files.event_keys_since(since_us).iter().filter(is_under).count())
             }
-            Function::File => self.file(facts),
+            Function::File => self.evaluate_file(facts),
             Function::Answer => {
                 let label = format!("answer {}: ", self.arg(0));
                 let lines = facts.situation.results.iter().flat_map(|result| result.output.lines());
                 let last = lines.filter_map(|line| line.strip_prefix(&label)).next_back();
                 last.map_or(Value::None, |text| Value::Text(text.into()))
             }
-            _ => Value::Flag(self.has_result(facts)),
+            _ => Value::Flag(self.matches_command_result(facts)),
         }
     }
 
-    fn file(&self, facts: &Facts<'_>) -> Value {
+    fn evaluate_file(&self, facts: &Facts<'_>) -> Value {
         let path = self.path();
-        let kind = facts.files.kind(path);
-        let text = || facts.files.read(path).map(|bytes| lossy(&bytes));
+        let kind = facts.files.file_kind(path);
+        let text = || facts.files.read_file(path).map(|bytes| lossy_string(&bytes));
         match self.field {
             "exists" => Value::Flag(kind.is_some()),
             "type" => match kind {
@@ -65,7 +67,7 @@ impl Call {
             "revision" => facts.files.snapshot_revision(path).map_or(Value::None, Value::Number),
             "size" | "owner" | "group" | "mode" => {
                 facts.files.metadata(path).map_or(Value::None, |metadata| match self.field {
-                    "size" => count(metadata.size_bytes),
+                    "size" => count_value(metadata.size_bytes),
                     "owner" => Value::Text(metadata.owner),
                     "group" => Value::Text(metadata.group),
                     _ => Value::Text(format!("{:o}", metadata.mode)),
@@ -88,7 +90,7 @@ impl Call {
         }
     }
 
-    fn has_result(&self, facts: &Facts<'_>) -> bool {
+    fn matches_command_result(&self, facts: &Facts<'_>) -> bool {
         let Some(pattern) = &self.pattern else { return false };
         let results = &facts.situation.results;
         if self.function != Function::Ran {
@@ -108,7 +110,7 @@ impl Call {
         results.iter().any(|result| ended_so(&result.line, result.code))
             || facts
                 .files
-                .ended(facts.situation.began_us)
+                .exits_since(facts.situation.began_us)
                 .iter()
                 .any(|(line, code)| ended_so(line, *code))
     }

@@ -87,14 +87,14 @@ mod eval;
 mod host;
 mod parse;
 mod range;
+mod reasons;
 mod terms;
 #[cfg(test)]
 mod tests;
 mod traffic;
-mod words;
 
-use host_query::{Elsewhere, GoalView, Judged, Situation, Step, Value};
-use key_query::Look;
+use host_query::{CheckContext, GoalView, RemoteTerm, Step, StepEvaluation, Value};
+use key_query::KeyQuery;
 use primitives::Micros;
 
 use eval::Check;
@@ -102,16 +102,16 @@ use parse::parse;
 pub use traffic::TRAFFIC_LOG;
 
 /// Expands to the generated reason in a goal's custom "not yet" message.
-const WHY: &str = "{why}";
+const REASON_PLACEHOLDER: &str = "{why}";
 /// Expands to the reason without the expected value: `file /a.txt is 8`.
-const IS: &str = "{is}";
+const ACTUAL_PLACEHOLDER: &str = "{is}";
 
 /// The host state that checks can read.
-pub trait Files {
+pub trait HostState {
     /// `None` if the path does not exist.
-    fn kind(&self, path: &str) -> Option<FileKind>;
+    fn file_kind(&self, path: &str) -> Option<FileKind>;
     /// The bytes of a regular file.
-    fn read(&self, path: &str) -> Option<Vec<u8>>;
+    fn read_file(&self, path: &str) -> Option<Vec<u8>>;
     /// The revision of a snapshot file. `None` if the file is not a valid snapshot.
     fn snapshot_revision(&self, path: &str) -> Option<i64>;
     fn metadata(&self, path: &str) -> Option<Metadata>;
@@ -122,15 +122,15 @@ pub trait Files {
     /// An exported variable of the console's shell.
     fn env(&self, name: &str) -> Option<String>;
     /// The command lines of the running processes.
-    fn commands(&self) -> Vec<String>;
+    fn running_commands(&self) -> Vec<String>;
     /// The command line and status of each program that exited after `since_us`.
-    fn ended(&self, since_us: Micros) -> Vec<(String, i32)>;
+    fn exits_since(&self, since_us: Micros) -> Vec<(String, i32)>;
     /// The console output after `since_us`, or its tail.
-    fn printed(&self, since_us: Micros) -> String;
+    fn output_since(&self, since_us: Micros) -> String;
     /// The key and range end of each watcher that the host's programs have open.
-    fn watched(&self) -> Vec<(Vec<u8>, Vec<u8>)>;
+    fn watched_ranges(&self) -> Vec<(Vec<u8>, Vec<u8>)>;
     /// The keys of the events that those watchers received after `since_us`, or the latest of them.
-    fn events(&self, since_us: Micros) -> Vec<Vec<u8>>;
+    fn event_keys_since(&self, since_us: Micros) -> Vec<Vec<u8>>;
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -174,61 +174,61 @@ impl std::fmt::Display for Error {
 ///
 /// # Errors
 /// The syntax error and its column.
-pub fn read(check: &str) -> Result<Vec<String>, Error> {
+pub fn validate_check(check: &str) -> Result<Vec<String>, Error> {
     let mut elsewhere = Vec::new();
-    parse(check)?.elsewhere(&mut elsewhere);
+    parse(check)?.collect_remote_terms(&mut elsewhere);
     Ok(elsewhere.into_iter().map(|term| term.machine).collect())
 }
 
 /// A step with its checks parsed.
-pub struct Judge {
+pub struct StepEvaluator {
     saves: Vec<(String, Check)>,
     goals: Vec<(host_query::Goal, Check)>,
 }
 
-impl Judge {
+impl StepEvaluator {
     /// Parses a step's checks. The error names the invalid check and the column.
-    pub fn new(step: &Step) -> Result<Judge, String> {
-        let read = |what: &str, text: &str| {
-            parse(text).map_err(|error| format!("{what} `{text}`: {error}"))
+    pub fn new(step: &Step) -> Result<StepEvaluator, String> {
+        let read = |label: &str, text: &str| {
+            parse(text).map_err(|error| format!("{label} `{text}`: {error}"))
         };
         let saves = step.saves.iter().map(|(name, text)| {
             let check = read(&format!("save {name}"), text)?;
             Ok((name.clone(), check))
         });
         let goals = step.goals.iter().map(|goal| Ok((goal.clone(), read("goal", &goal.check)?)));
-        Ok(Judge {
+        Ok(StepEvaluator {
             saves: saves.collect::<Result<_, String>>()?,
             goals: goals.collect::<Result<_, String>>()?,
         })
     }
 
     /// The cluster state needed to evaluate the step.
-    pub fn look(&self) -> Look {
-        let mut look = Look::default();
+    pub fn key_query(&self) -> KeyQuery {
+        let mut look = KeyQuery::default();
         let saves = self.saves.iter().map(|(_, check)| check);
         for check in saves.chain(self.goals.iter().map(|(_, check)| check)) {
-            check.wants(&mut look);
+            check.extend_query(&mut look);
         }
         look
     }
 
     /// The terms that must be evaluated on other machines, without their values.
-    pub fn elsewhere(&self) -> Vec<Elsewhere> {
+    pub fn remote_terms(&self) -> Vec<RemoteTerm> {
         let mut elsewhere = Vec::new();
         let saves = self.saves.iter().map(|(_, check)| check);
         for check in saves.chain(self.goals.iter().map(|(_, check)| check)) {
-            check.elsewhere(&mut elsewhere);
+            check.collect_remote_terms(&mut elsewhere);
         }
         elsewhere
     }
 
-    /// Evaluates the step. `situation` must contain the state that [`Judge::look`] requests.
-    pub fn judge(&self, situation: &Situation, files: &dyn Files) -> Judged {
-        let look = self.look();
-        let facts = Facts { situation, look: &look, files };
+    /// Evaluates the step. `situation` must contain the state that [`StepEvaluator::key_query`] requests.
+    pub fn evaluate(&self, situation: &CheckContext, files: &dyn HostState) -> StepEvaluation {
+        let look = self.key_query();
+        let facts = Facts { situation, key_query: &look, files };
         let goals = self.goals.iter().map(|(goal, check)| {
-            let reason = check.judge(&facts).err();
+            let reason = check.evaluate(&facts).err();
             let met = reason.is_none();
             let own = |reason: String| match goal.because.as_str() {
                 "" => reason,
@@ -236,27 +236,29 @@ impl Judge {
                     let ends =
                         [", not ", ", which is not ", "; it must be "].map(|end| reason.find(end));
                     let end = ends.into_iter().flatten().min().unwrap_or(reason.len());
-                    because.replace(WHY, &reason).replace(IS, &reason[..end])
+                    because
+                        .replace(REASON_PLACEHOLDER, &reason)
+                        .replace(ACTUAL_PLACEHOLDER, &reason[..end])
                 }
             };
             let reason = reason.map(own).unwrap_or_default();
             GoalView { text: goal.text.clone(), met, reason }
         });
         let saves = self.saves.iter().map(|(name, check)| (name.clone(), check.value(&facts)));
-        Judged { goals: goals.collect(), saves: saves.collect() }
+        StepEvaluation { goals: goals.collect(), saves: saves.collect() }
     }
 }
 
 /// All inputs to a check.
 pub(crate) struct Facts<'f> {
-    pub(crate) situation: &'f Situation,
+    pub(crate) situation: &'f CheckContext,
     /// The request that `situation` answers. Its ranges are in the same order as the results.
-    pub(crate) look: &'f Look,
-    pub(crate) files: &'f dyn Files,
+    pub(crate) key_query: &'f KeyQuery,
+    pub(crate) files: &'f dyn HostState,
 }
 
 /// A value's text, used in reasons and in comparisons with strings.
-pub(crate) fn text_of(value: &Value) -> String {
+pub(crate) fn format_value(value: &Value) -> String {
     match value {
         Value::None => "missing".into(),
         Value::Flag(flag) => flag.to_string(),

@@ -19,8 +19,8 @@ pub(crate) fn parse(text: &str) -> Result<Check, Error> {
     if parser.chars.len() > LENGTH_MAX {
         return Err(Error { column: LENGTH_MAX, text: "the check is too long".into() });
     }
-    let check = parser.any()?;
-    parser.spaces();
+    let check = parser.parse_or()?;
+    parser.skip_spaces();
     if parser.at < parser.chars.len() {
         return parser.fail("unexpected text; join checks with && or ||");
     }
@@ -34,62 +34,62 @@ struct Parser {
 }
 
 impl Parser {
-    fn any(&mut self) -> Result<Check, Error> {
-        let mut checks = vec![self.all()?];
-        while self.takes("||") {
-            checks.push(self.all()?);
+    fn parse_or(&mut self) -> Result<Check, Error> {
+        let mut checks = vec![self.parse_and()?];
+        while self.eat("||") {
+            checks.push(self.parse_and()?);
         }
         Ok(if checks.len() == 1 { checks.remove(0) } else { Check::Any(checks) })
     }
 
-    fn all(&mut self) -> Result<Check, Error> {
-        let mut checks = vec![self.not()?];
-        while self.takes("&&") {
-            checks.push(self.not()?);
+    fn parse_and(&mut self) -> Result<Check, Error> {
+        let mut checks = vec![self.parse_not()?];
+        while self.eat("&&") {
+            checks.push(self.parse_not()?);
         }
         Ok(if checks.len() == 1 { checks.remove(0) } else { Check::All(checks) })
     }
 
-    fn not(&mut self) -> Result<Check, Error> {
+    fn parse_not(&mut self) -> Result<Check, Error> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
             return self.fail("the check is nested too deeply");
         }
-        self.spaces();
+        self.skip_spaces();
         let start = self.at;
-        let check = if self.takes("!") {
-            let inner = self.not()?;
+        let check = if self.eat("!") {
+            let inner = self.parse_not()?;
             let text: String = self.chars[start + 1..self.at].iter().collect();
             Check::Not(Box::new(inner), text.trim().to_string())
-        } else if self.takes("(") {
-            let inner = self.any()?;
-            self.expects(")")?;
+        } else if self.eat("(") {
+            let inner = self.parse_or()?;
+            self.expect(")")?;
             inner
         } else {
-            self.comparison()?
+            self.parse_comparison()?
         };
         self.depth -= 1;
         Ok(check)
     }
 
-    fn comparison(&mut self) -> Result<Check, Error> {
-        let left = self.sum()?;
+    fn parse_comparison(&mut self) -> Result<Check, Error> {
+        let left = self.parse_sum()?;
         for (sign, op) in [
             ("==", Op::Equal),
-            ("!=", Op::Differs),
+            ("!=", Op::NotEqual),
             ("<=", Op::AtMost),
             (">=", Op::AtLeast),
-            ("<", Op::Below),
-            (">", Op::Above),
+            ("<", Op::Less),
+            (">", Op::Greater),
             ("contains", Op::Contains),
             ("matches", Op::Matches),
         ] {
-            if !self.takes(sign) {
+            if !self.eat(sign) {
                 continue;
             }
-            self.spaces();
+            self.skip_spaces();
             let start = self.at;
-            let right = self.sum()?;
+            let right = self.parse_sum()?;
             if matches!(right, Term::Pattern(_)) != (op == Op::Matches) {
                 self.at = start;
                 return self.fail("matches needs a /pattern/, and no other operator takes one");
@@ -98,61 +98,61 @@ impl Parser {
         }
         match left {
             Term::Pattern(_) => self.fail("a /pattern/ on its own is not a check"),
-            left => Ok(Check::Is(left)),
+            left => Ok(Check::Truthy(left)),
         }
     }
 
-    fn sum(&mut self) -> Result<Term, Error> {
-        let term = self.term()?;
-        self.spaces();
+    fn parse_sum(&mut self) -> Result<Term, Error> {
+        let term = self.parse_term()?;
+        self.skip_spaces();
         let sign = match self.chars.get(self.at) {
             Some('+') => 1,
             Some('-') => -1,
             _ => return Ok(term),
         };
         self.at += 1;
-        self.spaces();
-        let number = self.number()?;
+        self.skip_spaces();
+        let number = self.parse_number()?;
         Ok(Term::Plus(Box::new(term), sign * number))
     }
 
-    fn term(&mut self) -> Result<Term, Error> {
-        self.spaces();
+    fn parse_term(&mut self) -> Result<Term, Error> {
+        self.skip_spaces();
         match self.chars.get(self.at) {
             None => self.fail("a term is missing"),
-            Some('"') => Ok(Term::Value(Value::Text(self.quoted()?))),
-            Some('/') => Ok(Term::Pattern(self.pattern()?)),
+            Some('"') => Ok(Term::Value(Value::Text(self.parse_quoted()?))),
+            Some('/') => Ok(Term::Pattern(self.parse_pattern()?)),
             Some('-') => {
                 self.at += 1;
-                Ok(Term::Value(Value::Number(-self.number()?)))
+                Ok(Term::Value(Value::Number(-self.parse_number()?)))
             }
-            Some(c) if c.is_ascii_digit() => Ok(Term::Value(Value::Number(self.number()?))),
-            Some(c) if c.is_ascii_alphabetic() => self.named(),
+            Some(c) if c.is_ascii_digit() => Ok(Term::Value(Value::Number(self.parse_number()?))),
+            Some(c) if c.is_ascii_alphabetic() => self.parse_named_term(),
             Some(_) => self.fail("expected a term"),
         }
     }
 
-    fn named(&mut self) -> Result<Term, Error> {
+    fn parse_named_term(&mut self) -> Result<Term, Error> {
         let start = self.at;
-        let name = self.word();
+        let name = self.parse_word();
         match name.as_str() {
             "true" => return Ok(Term::Value(Value::Flag(true))),
             "false" => return Ok(Term::Value(Value::Flag(false))),
             _ => {}
         }
-        let Some(function) = Function::named(&name) else {
+        let Some(function) = Function::from_name(&name) else {
             self.at = start;
             return self.fail(&format!("there is no function {name}; put strings in \"quotes\""));
         };
         let mut call =
             Call { function, args: Vec::new(), pattern: None, field: "", machine: String::new() };
         if function != Function::Auth {
-            self.arguments(&mut call)?;
+            self.parse_arguments(&mut call)?;
         }
         if self.chars.get(self.at) == Some(&'.') {
             self.at += 1;
             let start = self.at;
-            let field = self.word();
+            let field = self.parse_word();
             match function.fields().iter().find(|known| **known == field) {
                 Some(known) => call.field = known,
                 None => {
@@ -166,42 +166,42 @@ impl Parser {
         Ok(Term::Call(call))
     }
 
-    fn arguments(&mut self, call: &mut Call) -> Result<(), Error> {
-        self.expects("(")?;
+    fn parse_arguments(&mut self, call: &mut Call) -> Result<(), Error> {
+        self.expect("(")?;
         let start = self.at;
         if call.function.takes_pattern() {
-            self.spaces();
-            call.pattern = Some(self.pattern()?);
+            self.skip_spaces();
+            call.pattern = Some(self.parse_pattern()?);
             if call.function == Function::Values {
-                self.expects(",")?;
-                call.args.push(self.argument()?);
-                return self.expects(")");
+                self.expect(",")?;
+                call.args.push(self.parse_argument()?);
+                return self.expect(")");
             }
-            let more = self.takes(",");
+            let more = self.eat(",");
             if more && call.function.takes_machine() {
-                call.machine = self.argument()?;
+                call.machine = self.parse_argument()?;
                 if call.machine.is_empty() {
                     return self.fail("expected the name of a machine");
                 }
-                return self.expects(")");
+                return self.expect(")");
             }
             if more {
-                call.args.push(self.argument()?.split_whitespace().collect());
+                call.args.push(self.parse_argument()?.split_whitespace().collect());
             }
             let known = |arg: &String| arg == "rc==0" || arg == "rc!=0";
             if more && (call.function != Function::Ran || !call.args.iter().all(known)) {
                 self.at = start;
                 return self.fail("only rc==0 or rc!=0 may follow the pattern of ran");
             }
-            return self.expects(")");
+            return self.expect(")");
         }
-        if !self.takes(")") {
+        if !self.eat(")") {
             loop {
-                call.args.push(self.argument()?);
-                if self.takes(")") {
+                call.args.push(self.parse_argument()?);
+                if self.eat(")") {
                     break;
                 }
-                self.expects(",")?;
+                self.expect(",")?;
             }
         }
         let arity = call.function.arity();
@@ -213,8 +213,8 @@ impl Parser {
         }
         if call.function == Function::File {
             // `scp` syntax: `controller-0:/etc/hosts`.
-            let there = call.arg(0).split_once(':').filter(|(_, path)| path.starts_with('/'));
-            call.machine = there.map_or(String::new(), |(machine, _)| machine.to_string());
+            let remote_path = call.arg(0).split_once(':').filter(|(_, path)| path.starts_with('/'));
+            call.machine = remote_path.map_or(String::new(), |(machine, _)| machine.to_string());
         }
         let modes = matches!(call.function, Function::May | Function::MayAll);
         if call.args.len() != arity {
@@ -229,10 +229,10 @@ impl Parser {
     }
 
     /// A quoted string, or literal text up to a comma or parenthesis.
-    fn argument(&mut self) -> Result<String, Error> {
-        self.spaces();
+    fn parse_argument(&mut self) -> Result<String, Error> {
+        self.skip_spaces();
         if self.chars.get(self.at) == Some(&'"') {
-            return self.quoted();
+            return self.parse_quoted();
         }
         let start = self.at;
         while self.chars.get(self.at).is_some_and(|c| !matches!(c, ',' | ')')) {
@@ -242,7 +242,7 @@ impl Parser {
         Ok(text.trim().to_string())
     }
 
-    fn quoted(&mut self) -> Result<String, Error> {
+    fn parse_quoted(&mut self) -> Result<String, Error> {
         let start = self.at;
         self.at += 1;
         let mut text = String::new();
@@ -267,7 +267,7 @@ impl Parser {
     }
 
     /// Between slashes; a slash inside is written `\/`.
-    fn pattern(&mut self) -> Result<Pattern, Error> {
+    fn parse_pattern(&mut self) -> Result<Pattern, Error> {
         let start = self.at;
         if self.chars.get(self.at) != Some(&'/') {
             return self.fail("expected a /pattern/");
@@ -305,7 +305,7 @@ impl Parser {
         }
     }
 
-    fn number(&mut self) -> Result<i64, Error> {
+    fn parse_number(&mut self) -> Result<i64, Error> {
         let start = self.at;
         while self.chars.get(self.at).is_some_and(char::is_ascii_digit) {
             self.at += 1;
@@ -317,7 +317,7 @@ impl Parser {
         })
     }
 
-    fn word(&mut self) -> String {
+    fn parse_word(&mut self) -> String {
         let start = self.at;
         while self.chars.get(self.at).is_some_and(char::is_ascii_alphanumeric) {
             self.at += 1;
@@ -325,15 +325,15 @@ impl Parser {
         self.chars[start..self.at].iter().collect()
     }
 
-    fn spaces(&mut self) {
+    fn skip_spaces(&mut self) {
         while self.chars.get(self.at).is_some_and(|c| c.is_whitespace()) {
             self.at += 1;
         }
     }
 
     /// Consumes `sign` if it comes next. A keyword must end at a word boundary.
-    fn takes(&mut self, sign: &str) -> bool {
-        self.spaces();
+    fn eat(&mut self, sign: &str) -> bool {
+        self.skip_spaces();
         let mut end = self.at;
         for c in sign.chars() {
             if self.chars.get(end) != Some(&c) {
@@ -350,8 +350,8 @@ impl Parser {
         true
     }
 
-    fn expects(&mut self, sign: &str) -> Result<(), Error> {
-        if self.takes(sign) { Ok(()) } else { self.fail(&format!("expected `{sign}`")) }
+    fn expect(&mut self, sign: &str) -> Result<(), Error> {
+        if self.eat(sign) { Ok(()) } else { self.fail(&format!("expected `{sign}`")) }
     }
 
     fn fail<T>(&self, text: &str) -> Result<T, Error> {
@@ -363,7 +363,7 @@ impl Parser {
 mod tests {
     use super::*;
 
-    fn column(text: &str) -> (usize, String) {
+    fn parse_error(text: &str) -> (usize, String) {
         match parse(text) {
             Ok(_) => (0, String::new()),
             Err(error) => (error.column, error.text),
@@ -392,7 +392,7 @@ mod tests {
             "file(m1:/etc/hosts).exists && told(/a \\/ b/, m1) && !running(/x/, \"m-2\")",
             "lag(m2)==0 && committed()>saved(c) && member(m2).commit==committed()",
         ] {
-            assert_eq!(column(text), (0, String::new()), "{text}");
+            assert_eq!(parse_error(text), (0, String::new()), "{text}");
         }
     }
 
@@ -419,12 +419,12 @@ mod tests {
             ("auth", 5, ".enabled"),
             ("(rev()", 7, "`)`"),
         ] {
-            let (column, error) = column(text);
+            let (column, error) = parse_error(text);
             assert_eq!(column, at, "{text}: {error}");
             assert!(error.contains(words), "{text}: {error}");
         }
-        assert!(column(&"!".repeat(100)).1.contains("nested"));
-        assert!(column(&"x".repeat(5000)).1.contains("too long"));
+        assert!(parse_error(&"!".repeat(100)).1.contains("nested"));
+        assert!(parse_error(&"x".repeat(5000)).1.contains("too long"));
     }
 
     proptest::proptest! {

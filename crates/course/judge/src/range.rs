@@ -1,24 +1,28 @@
 //! Key ranges: those that checks request, and those that roles permit.
 
-use key_query::{LookRange, PermissionView};
+use key_query::{KeyQueryRange, PermissionView};
 
 /// One key, with its value.
-pub(crate) fn one(key: &str) -> LookRange {
-    LookRange { key: key.as_bytes().to_vec(), limit: 1, ..LookRange::default() }
+pub(crate) fn single_key(key: &str) -> KeyQueryRange {
+    KeyQueryRange { key: key.as_bytes().to_vec(), limit: 1, ..KeyQueryRange::default() }
 }
 
 /// A range for counting keys with a prefix. The count is independent of the limit.
-pub(crate) fn prefix(prefix: &str) -> LookRange {
-    LookRange::prefix(prefix.as_bytes(), 1)
+pub(crate) fn count_prefix(prefix: &str) -> KeyQueryRange {
+    KeyQueryRange::prefix(prefix.as_bytes(), 1)
 }
 
 /// All keys with a prefix, without their values.
-pub(crate) fn all(prefix: &str) -> LookRange {
-    LookRange::prefix(prefix.as_bytes(), 0)
+pub(crate) fn list_prefix(prefix: &str) -> KeyQueryRange {
+    KeyQueryRange::prefix(prefix.as_bytes(), 0)
 }
 
 /// Whether the permissions together cover the whole range. As in etcd, adjacent ranges are merged.
-pub(crate) fn allows(permissions: &[PermissionView], write: bool, wanted: &LookRange) -> bool {
+pub(crate) fn is_permitted(
+    permissions: &[PermissionView],
+    write: bool,
+    wanted: &KeyQueryRange,
+) -> bool {
     let end_of = |key: &[u8], range_end: &[u8]| match range_end {
         [] => Some([key, &[0]].concat()),
         [0] => None,
@@ -61,15 +65,16 @@ mod tests {
             key: key.into(),
             range_end: end.into(),
         };
-        let all = |permissions: &[PermissionView], wanted| allows(permissions, false, &wanted);
-        assert!(all(&[permission("/a/", "/a0")], prefix("/a/")));
-        assert!(all(&[permission("/a/5", "/a0"), permission("/a/", "/a/5")], prefix("/a/")));
-        assert!(!all(&[permission("/a/", "")], prefix("/a/")));
-        assert!(!all(&[permission("/a/", "/a/5"), permission("/a/6", "/a0")], prefix("/a/")));
-        assert!(all(&[permission("/a/", "")], one("/a/")));
-        assert!(all(&[permission("", "\0")], prefix("")));
-        assert!(!all(&[], one("x")));
-        assert!(!allows(&[permission("x", "")], true, &one("x")));
-        assert!(allows(&[permission("w", "")], true, &one("w")));
+        let all =
+            |permissions: &[PermissionView], wanted| is_permitted(permissions, false, &wanted);
+        assert!(all(&[permission("/a/", "/a0")], count_prefix("/a/")));
+        assert!(all(&[permission("/a/5", "/a0"), permission("/a/", "/a/5")], count_prefix("/a/")));
+        assert!(!all(&[permission("/a/", "")], count_prefix("/a/")));
+        assert!(!all(&[permission("/a/", "/a/5"), permission("/a/6", "/a0")], count_prefix("/a/")));
+        assert!(all(&[permission("/a/", "")], single_key("/a/")));
+        assert!(all(&[permission("", "\0")], count_prefix("")));
+        assert!(!all(&[], single_key("x")));
+        assert!(!is_permitted(&[permission("x", "")], true, &single_key("x")));
+        assert!(is_permitted(&[permission("w", "")], true, &single_key("w")));
     }
 }

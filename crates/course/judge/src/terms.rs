@@ -82,10 +82,10 @@ pub(crate) enum Function {
 }
 
 /// Name, function, arity and fields.
-type Row = (&'static str, Function, usize, &'static [&'static str]);
+type Signature = (&'static str, Function, usize, &'static [&'static str]);
 
 /// All functions. `ran` has an optional second argument, and patterns are not counted.
-const FUNCTIONS: &[Row] = &[
+const FUNCTIONS: &[Signature] = &[
     ("key", Function::Key, 1, &[]),
     ("absent", Function::Absent, 1, &[]),
     ("count", Function::Count, 1, &[]),
@@ -155,25 +155,25 @@ const FUNCTIONS: &[Row] = &[
 ];
 
 impl Function {
-    pub(crate) fn named(name: &str) -> Option<Function> {
+    pub(crate) fn from_name(name: &str) -> Option<Function> {
         FUNCTIONS.iter().find(|row| row.0 == name).map(|row| row.1)
     }
 
-    fn row(self) -> &'static Row {
+    fn signature(self) -> &'static Signature {
         FUNCTIONS.iter().find(|row| row.1 == self).expect("every function has a row")
     }
 
     pub(crate) fn name(self) -> &'static str {
-        self.row().0
+        self.signature().0
     }
 
     /// The number of arguments, not counting a pattern.
     pub(crate) fn arity(self) -> usize {
-        self.row().2
+        self.signature().2
     }
 
     pub(crate) fn fields(self) -> &'static [&'static str] {
-        self.row().3
+        self.signature().3
     }
 
     /// Whether it can refer to another machine.
@@ -206,7 +206,7 @@ impl Call {
     }
 
     /// The source of this call without its machine, for evaluation on that machine.
-    pub(crate) fn there(&self) -> String {
+    pub(crate) fn remote_source(&self) -> String {
         let (name, escaped) = (self.function.name(), |text: &str| text.replace('\\', "\\\\"));
         match &self.pattern {
             Some(pattern) => format!("{name}(/{}/)", pattern.source.replace('/', "\\/")),
@@ -234,7 +234,7 @@ mod tests {
     #[test]
     fn function_names_round_trip() {
         for row in FUNCTIONS {
-            assert_eq!(Function::named(row.0), Some(row.1));
+            assert_eq!(Function::from_name(row.0), Some(row.1));
             assert_eq!(row.1.name(), row.0);
         }
     }

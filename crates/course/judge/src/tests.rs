@@ -1,17 +1,18 @@
 //! Evaluates checks against a fixed fake cluster and host.
 
-use host_query::{CommandResult, Elsewhere, Goal, MemberFacts, Situation, Step, Value};
+use host_query::{CheckContext, CommandResult, Goal, MemberFacts, RemoteTerm, Step, Value};
 use key_query::{
-    AuthView, KnownMember, LeaseView, Look, Looked, NodeView, PairView, PairsView, PermissionView,
+    AuthView, KeyQuery, KeyReply, KnownMember, LeaseView, NodeView, PairView, PairsView,
+    PermissionView,
 };
 use primitives::{Role, Status};
 
-use crate::{FileKind, Files, Judge};
+use crate::{FileKind, HostState, StepEvaluator};
 
-struct Host;
+struct FakeHost;
 
-impl Files for Host {
-    fn kind(&self, path: &str) -> Option<FileKind> {
+impl HostState for FakeHost {
+    fn file_kind(&self, path: &str) -> Option<FileKind> {
         match path {
             "/root" => Some(FileKind::Directory),
             "/root/a.txt" | "/root/empty" | "/root/b.db" => Some(FileKind::File),
@@ -19,7 +20,7 @@ impl Files for Host {
         }
     }
 
-    fn read(&self, path: &str) -> Option<Vec<u8>> {
+    fn read_file(&self, path: &str) -> Option<Vec<u8>> {
         match path {
             "/root/a.txt" => Some(b"  /a\n\n /b \n".to_vec()),
             "/root/empty" => Some(Vec::new()),
@@ -33,7 +34,7 @@ impl Files for Host {
     }
 
     fn metadata(&self, path: &str) -> Option<crate::Metadata> {
-        let size_bytes = self.read(path)?.len();
+        let size_bytes = self.read_file(path)?.len();
         Some(crate::Metadata {
             size_bytes,
             owner: "etcd".into(),
@@ -59,35 +60,35 @@ impl Files for Host {
         (name == "ETCDCTL_API").then(|| "2".into())
     }
 
-    fn commands(&self) -> Vec<String> {
+    fn running_commands(&self) -> Vec<String> {
         vec!["bash".into(), "etcdctl watch a/ --prefix".into()]
     }
 
-    fn ended(&self, since_us: u64) -> Vec<(String, i32)> {
+    fn exits_since(&self, since_us: u64) -> Vec<(String, i32)> {
         assert_eq!(since_us, 2_000_000);
         vec![("etcdctl put a x".into(), 1), ("etcdctl get b".into(), 0)]
     }
 
-    fn printed(&self, since_us: u64) -> String {
+    fn output_since(&self, since_us: u64) -> String {
         assert_eq!(since_us, 2_000_000);
         "PUT\na/1\nBob\n".into()
     }
 
-    fn watched(&self) -> Vec<(Vec<u8>, Vec<u8>)> {
+    fn watched_ranges(&self) -> Vec<(Vec<u8>, Vec<u8>)> {
         let range = |key: &str, end: &str| (key.into(), end.into());
         vec![range("a/", "a0"), range("b", ""), range("x", "\0")]
     }
 
-    fn events(&self, since_us: u64) -> Vec<Vec<u8>> {
+    fn event_keys_since(&self, since_us: u64) -> Vec<Vec<u8>> {
         assert_eq!(since_us, 2_000_000);
         vec![b"a/1".to_vec(), b"a/2".to_vec(), b"b".to_vec()]
     }
 }
 
 /// The results of `look` on a small store.
-fn pairs(look: &Look) -> Vec<PairsView> {
+fn query_pairs(look: &KeyQuery) -> Vec<PairsView> {
     let stored = [("a/1", "Bob", 3, 2, 0), ("a/2", "", 5, 1, 77), ("b", "x y", 6, 1, 0)];
-    let range = |range: &key_query::LookRange| {
+    let range = |range: &key_query::KeyQueryRange| {
         let is_in = |key: &[u8]| match &range.range_end[..] {
             [] => key == range.key,
             [0] => key >= &range.key[..],
@@ -113,11 +114,11 @@ fn pairs(look: &Look) -> Vec<PairsView> {
     look.ranges.iter().map(range).collect()
 }
 
-fn elsewhere(term: &str, value: Value) -> Elsewhere {
-    Elsewhere { machine: "c-2".into(), term: term.into(), value }
+fn remote_term(term: &str, value: Value) -> RemoteTerm {
+    RemoteTerm { machine: "c-2".into(), term: term.into(), value }
 }
 
-fn situation(look: &Look) -> Situation {
+fn fake_situation(look: &KeyQuery) -> CheckContext {
     let member = |name: &str, id| KnownMember {
         id,
         name: name.into(),
@@ -147,11 +148,11 @@ fn situation(look: &Look) -> Situation {
     };
     let reader =
         PermissionView { read: true, write: false, key: b"a/".into(), range_end: b"a0".into() };
-    Situation {
-        looked: Some(Looked {
+    CheckContext {
+        looked: Some(KeyReply {
             revision: 6,
             compact_revision: -1,
-            ranges: pairs(look),
+            ranges: query_pairs(look),
             leases: vec![LeaseView { id: 77, granted_ttl_s: 60, keys: vec![b"a/2".to_vec()] }],
             auth: AuthView {
                 enabled: false,
@@ -168,7 +169,7 @@ fn situation(look: &Look) -> Situation {
             v2_index: 12,
             members: vec![member("m1", 1), member("m2", 2), member("", 3)],
             alarms: vec![(1, "NOSPACE".into())],
-            ..Looked::default()
+            ..KeyReply::default()
         }),
         time_us: 12_500_000,
         epoch_us: 1_000_000,
@@ -185,21 +186,21 @@ fn situation(look: &Look) -> Situation {
         ],
         saved: vec![("rev".into(), Value::Number(5)), ("who".into(), Value::Text("m2".into()))],
         elsewhere: vec![
-            elsewhere("file(\"/etc/hosts\")", Value::Text("127.0.0.1 localhost".into())),
-            elsewhere("file(\"/none\").exists", Value::Flag(false)),
-            elsewhere("told(/a \\/ b/)", Value::Flag(true)),
-            elsewhere("running(/^x/)", Value::Flag(false)),
+            remote_term("file(\"/etc/hosts\")", Value::Text("127.0.0.1 localhost".into())),
+            remote_term("file(\"/none\").exists", Value::Flag(false)),
+            remote_term("told(/a \\/ b/)", Value::Flag(true)),
+            remote_term("running(/^x/)", Value::Flag(false)),
         ],
     }
 }
 
 /// The reason why a check fails, or an empty string if it is met.
-fn reason(check: &str) -> String {
+fn failure_reason(check: &str) -> String {
     let goal = Goal { check: check.into(), ..Goal::default() };
-    let judge = Judge::new(&Step { goals: vec![goal], ..Step::default() }).expect(check);
-    let judged = judge.judge(&situation(&judge.look()), &Host);
-    assert_eq!(judged.goals[0].met, judged.goals[0].reason.is_empty(), "{check}");
-    judged.goals[0].reason.clone()
+    let judge = StepEvaluator::new(&Step { goals: vec![goal], ..Step::default() }).expect(check);
+    let evaluation = judge.evaluate(&fake_situation(&judge.key_query()), &FakeHost);
+    assert_eq!(evaluation.goals[0].met, evaluation.goals[0].reason.is_empty(), "{check}");
+    evaluation.goals[0].reason.clone()
 }
 
 #[test]
@@ -236,21 +237,21 @@ fn true_checks_are_met() {
         "committed()==12 && member(m1).commit==12 && lag(m1)==3 && !lag(m2)",
         "member(m1).last==14 && ran(/put a/, rc!=0) && !ran(/put a/, rc==0) && ran(/get b/, rc==0)",
     ] {
-        assert_eq!(reason(check), "", "{check}");
+        assert_eq!(failure_reason(check), "", "{check}");
     }
 }
 
 #[test]
 fn a_check_lists_its_terms_for_other_machines() {
     let check = "rev()>1 && (file(c-1:/a \"b).lines || !told(/x\\/\\d/, c-2)) && file(/etc/hosts)";
-    assert_eq!(crate::read(check).expect(check), ["c-1", "c-2"]);
+    assert_eq!(crate::validate_check(check).expect(check), ["c-1", "c-2"]);
     let goal = Goal { check: check.into(), ..Goal::default() };
-    let judge = Judge::new(&Step { goals: vec![goal], ..Step::default() }).expect(check);
-    let terms: Vec<String> = judge.elsewhere().into_iter().map(|term| term.term).collect();
+    let judge = StepEvaluator::new(&Step { goals: vec![goal], ..Step::default() }).expect(check);
+    let terms: Vec<String> = judge.remote_terms().into_iter().map(|term| term.term).collect();
     assert_eq!(terms, ["file(\"/a \\\"b\").lines", "told(/x\\/\\d/)"]);
     // These terms parse on the other machine and refer only to that machine.
     for term in terms {
-        assert_eq!(crate::read(&term), Ok(Vec::new()), "{term}");
+        assert_eq!(crate::validate_check(&term), Ok(Vec::new()), "{term}");
     }
 }
 
@@ -317,7 +318,7 @@ fn unmet_checks_give_readable_reasons() {
         ),
         ("!(rev()==6)", "this condition must be false: (rev()==6)"),
     ] {
-        assert_eq!(reason(check), words, "{check}");
+        assert_eq!(failure_reason(check), words, "{check}");
     }
 }
 
@@ -327,12 +328,12 @@ fn without_a_member_nothing_stored_is_known() {
     let checks =
         ["absent(a)", "!key(a)", "rev()==0", "env(ETCDCTL_API)==2", "!(key(a) || rev()>0)"];
     let step = Step { goals: checks.map(goal).to_vec(), ..Step::default() };
-    let judge = Judge::new(&step).expect("a good step");
-    let situation = Situation { looked: None, ..situation(&judge.look()) };
-    let judged = judge.judge(&situation, &Host);
-    let met: Vec<bool> = judged.goals.iter().map(|goal| goal.met).collect();
+    let judge = StepEvaluator::new(&step).expect("a good step");
+    let situation = CheckContext { looked: None, ..fake_situation(&judge.key_query()) };
+    let evaluation = judge.evaluate(&situation, &FakeHost);
+    let met: Vec<bool> = evaluation.goals.iter().map(|goal| goal.met).collect();
     assert_eq!(met, [false, false, false, true, false]);
-    assert_eq!(judged.goals[1].reason, "no member of the cluster runs");
+    assert_eq!(evaluation.goals[1].reason, "no member of the cluster runs");
 }
 
 #[test]
@@ -342,19 +343,19 @@ fn goals_can_have_custom_reasons_and_saves_are_evaluated() {
         saves: vec![("r".into(), "rev()".into()), ("l".into(), "leader()".into())],
         goals: vec![Goal { text: "t".into(), check: "absent(b)".into(), because }],
     };
-    let judge = Judge::new(&step).expect("a good step");
-    let judged = judge.judge(&situation(&judge.look()), &Host);
-    assert_eq!(judged.goals[0].reason, "put it back; key b is still there.");
-    assert!(!judged.passes());
+    let judge = StepEvaluator::new(&step).expect("a good step");
+    let evaluation = judge.evaluate(&fake_situation(&judge.key_query()), &FakeHost);
+    assert_eq!(evaluation.goals[0].reason, "put it back; key b is still there.");
+    assert!(!evaluation.passes());
     // `{is}` reports only the actual value, so that it does not give away the answer.
     let because = "look again; {is}.".to_string();
     let goal = Goal { text: "t".into(), check: "key(b)==\"z\"".into(), because };
-    let counts = Judge::new(&Step { goals: vec![goal], ..Step::default() }).expect("good");
-    let told = counts.judge(&situation(&counts.look()), &Host);
-    assert_eq!(told.goals[0].reason, "look again; key b is x y.");
+    let counts = StepEvaluator::new(&Step { goals: vec![goal], ..Step::default() }).expect("good");
+    let counts_evaluation = counts.evaluate(&fake_situation(&counts.key_query()), &FakeHost);
+    assert_eq!(counts_evaluation.goals[0].reason, "look again; key b is x y.");
     let saves = [("r".into(), Value::Number(6)), ("l".into(), Value::Text("m1".into()))];
-    assert_eq!(judged.saves, saves);
+    assert_eq!(evaluation.saves, saves);
     let bad = Step { saves: vec![("r".into(), "rev(".into())], ..Step::default() };
-    let error = Judge::new(&bad).err().expect("it cannot be read");
+    let error = StepEvaluator::new(&bad).err().expect("it cannot be read");
     assert_eq!(error, "save r `rev(`: column 5: expected `,`");
 }

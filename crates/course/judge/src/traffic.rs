@@ -9,7 +9,7 @@ use host_query::Value;
 use key_query::PairView;
 
 use crate::Facts;
-use crate::eval::{count, lossy};
+use crate::eval::{count_value, lossy_string};
 
 /// The application's log, on the first machine.
 pub const TRAFFIC_LOG: &str = "/var/log/orders-app.log";
@@ -30,7 +30,7 @@ pub(crate) struct Traffic {
 
 impl Traffic {
     pub(crate) fn read(facts: &Facts<'_>) -> Traffic {
-        let log = lossy(&facts.files.read(TRAFFIC_LOG).unwrap_or_default());
+        let log = lossy_string(&facts.files.read_file(TRAFFIC_LOG).unwrap_or_default());
         let now_s = i64::try_from(facts.situation.time_us / 1_000_000).unwrap_or(i64::MAX);
         Traffic::parse(&log, facts.files.wall_clock_s() - now_s, now_s)
     }
@@ -39,7 +39,7 @@ impl Traffic {
     fn parse(log: &str, epoch_s: i64, now_s: i64) -> Traffic {
         let mut traffic = Traffic::default();
         let (mut previous_s, mut stable_since_s, mut has_failed) = (None, None, false);
-        for (time_s, order, is_ok) in log.lines().filter_map(entry) {
+        for (time_s, order, is_ok) in log.lines().filter_map(parse_log_line) {
             // Moving the machine's clock must not produce times outside the run.
             let time_s = time_s.saturating_sub(epoch_s).max(previous_s.unwrap_or(0)).min(now_s);
             let from_s = previous_s.replace(time_s).unwrap_or(time_s);
@@ -75,21 +75,21 @@ impl Traffic {
     }
 
     /// The value of every field but `lost`.
-    pub(crate) fn value(&self, field: &str) -> Value {
+    pub(crate) fn field_value(&self, field: &str) -> Value {
         let outages = self.outages.iter();
         match field {
             "downtime" => Value::Number(outages.map(|(from_s, to_s)| to_s - from_s).sum()),
             "outages" => {
                 Value::List(outages.map(|(from_s, to_s)| format!("{from_s}-{to_s}")).collect())
             }
-            "written" => count(self.written.len()),
-            "failed" => count(self.failed),
+            "written" => count_value(self.written.len()),
+            "failed" => count_value(self.failed),
             _ => Value::Number(self.stable_s),
         }
     }
 
     /// The number of acknowledged writes whose key is not among the `stored` ones.
-    pub(crate) fn lost(&self, prefix: &str, stored: &[PairView]) -> usize {
+    pub(crate) fn count_lost_writes(&self, prefix: &str, stored: &[PairView]) -> usize {
         let stored = stored.iter().filter_map(|pair| pair.key.strip_prefix(prefix.as_bytes()));
         let stored: BTreeSet<&[u8]> = stored.collect();
         let is_missing = |order: &&String| !stored.contains(order.as_bytes());
@@ -98,7 +98,7 @@ impl Traffic {
     }
 }
 
-fn entry(line: &str) -> Option<(i64, &str, bool)> {
+fn parse_log_line(line: &str) -> Option<(i64, &str, bool)> {
     let mut fields = line.split(' ');
     let time_s = fields.next()?.strip_prefix("time=")?.parse().ok()?;
     let order = fields.next()?.strip_prefix("order=")?;
@@ -135,6 +135,9 @@ time=110 order=6 status=ok
     #[test]
     fn only_acknowledged_writes_can_be_lost() {
         let pair = |key: &str| PairView { key: key.into(), ..PairView::default() };
-        assert_eq!(Traffic::parse(LOG, 100, 11).lost("/o/", &[pair("/o/1"), pair("/o/3")]), 2);
+        assert_eq!(
+            Traffic::parse(LOG, 100, 11).count_lost_writes("/o/", &[pair("/o/1"), pair("/o/3")]),
+            2
+        );
     }
 }

@@ -27,7 +27,7 @@ pub struct Scene {
     pub options: SessionOptions,
     /// Run at the console before the page shows the cluster. May be empty.
     pub script: String,
-    pub picture: Vec<Spot>,
+    pub picture: Vec<HighlightTarget>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -126,14 +126,14 @@ pub struct LessonStep {
     /// Notes for teachers.
     pub notes: Vec<Block>,
     /// The parts of the diagram to highlight.
-    pub picture: Vec<Spot>,
+    pub highlights: Vec<HighlightTarget>,
 }
 
 /// Solution lines that represent Ctrl-C and Ctrl-D.
 pub const CTRL_C: &str = "^C";
 pub const CTRL_D: &str = "^D";
 /// Virtual time between the previous line and such a key press.
-pub const KEY_US: Micros = 1_000_000;
+pub const CONTROL_KEY_DELAY_US: Micros = 1_000_000;
 
 /// A piece of text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -236,7 +236,7 @@ impl Inline {
     }
 
     /// A text without its markup.
-    pub fn plain(text: &[Inline]) -> String {
+    pub fn plain_text(text: &[Inline]) -> String {
         let pieces = Inline::leaves(text).into_iter().map(|leaf| match leaf {
             Inline::Text(text)
             | Inline::Code(text)
@@ -254,14 +254,14 @@ pub struct Question {
     pub text: Vec<Block>,
     pub options: Vec<Vec<Inline>>,
     /// Index of the right option.
-    pub right: u8,
+    pub correct_option: u8,
     /// Why it is right.
-    pub why: Vec<Block>,
+    pub explanation: Vec<Block>,
 }
 
 /// A part of the diagram.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Spot {
+pub enum HighlightTarget {
     /// `console`
     Console,
     /// `leader`: the current leader.
@@ -292,27 +292,27 @@ pub enum Spot {
     Metrics,
 }
 
-impl Spot {
+impl HighlightTarget {
     /// Reads a spot as lessons name it; none where there is no such part.
-    pub fn parse(text: &str) -> Option<Spot> {
+    pub fn parse(text: &str) -> Option<HighlightTarget> {
         let words: Vec<&str> = text.split_whitespace().collect();
         Some(match words[..] {
-            ["console"] => Spot::Console,
-            ["leader"] => Spot::Leader,
-            ["member", name] => Spot::Member(name.into()),
-            ["link", from, to] => Spot::Link(from.into(), to.into()),
-            ["messages"] => Spot::Messages,
-            ["log"] => Spot::Log,
-            ["quorum"] => Spot::Quorum,
-            ["timers"] => Spot::Timers,
-            ["revision"] => Spot::Revision,
-            ["keys"] => Spot::Keys(String::new()),
-            ["keys", prefix] => Spot::Keys(prefix.into()),
-            ["clock"] => Spot::Clock,
-            ["registry"] => Spot::Registry,
-            ["history"] => Spot::History(String::new()),
-            ["history", prefix] => Spot::History(prefix.into()),
-            ["metrics"] => Spot::Metrics,
+            ["console"] => HighlightTarget::Console,
+            ["leader"] => HighlightTarget::Leader,
+            ["member", name] => HighlightTarget::Member(name.into()),
+            ["link", from, to] => HighlightTarget::Link(from.into(), to.into()),
+            ["messages"] => HighlightTarget::Messages,
+            ["log"] => HighlightTarget::Log,
+            ["quorum"] => HighlightTarget::Quorum,
+            ["timers"] => HighlightTarget::Timers,
+            ["revision"] => HighlightTarget::Revision,
+            ["keys"] => HighlightTarget::Keys(String::new()),
+            ["keys", prefix] => HighlightTarget::Keys(prefix.into()),
+            ["clock"] => HighlightTarget::Clock,
+            ["registry"] => HighlightTarget::Registry,
+            ["history"] => HighlightTarget::History(String::new()),
+            ["history", prefix] => HighlightTarget::History(prefix.into()),
+            ["metrics"] => HighlightTarget::Metrics,
             _ => return None,
         })
     }
@@ -324,12 +324,15 @@ mod tests {
 
     #[test]
     fn spots_are_read_as_lessons_name_them() {
-        assert_eq!(Spot::parse("member m1"), Some(Spot::Member("m1".into())));
-        assert_eq!(Spot::parse(" link m1  m2 "), Some(Spot::Link("m1".into(), "m2".into())));
-        assert_eq!(Spot::parse("keys /a/"), Some(Spot::Keys("/a/".into())));
-        assert_eq!(Spot::parse("keys"), Some(Spot::Keys(String::new())));
+        assert_eq!(HighlightTarget::parse("member m1"), Some(HighlightTarget::Member("m1".into())));
+        assert_eq!(
+            HighlightTarget::parse(" link m1  m2 "),
+            Some(HighlightTarget::Link("m1".into(), "m2".into()))
+        );
+        assert_eq!(HighlightTarget::parse("keys /a/"), Some(HighlightTarget::Keys("/a/".into())));
+        assert_eq!(HighlightTarget::parse("keys"), Some(HighlightTarget::Keys(String::new())));
         for text in ["", "member", "moon", "leader m1", "link m1"] {
-            assert_eq!(Spot::parse(text), None, "{text}");
+            assert_eq!(HighlightTarget::parse(text), None, "{text}");
         }
     }
 }

@@ -16,25 +16,25 @@ const PLACEHOLDERS: [&str; 18] = [
 
 /// The set of lines that the check runs.
 #[derive(Default)]
-pub(crate) struct Run(BTreeSet<String>);
+pub(crate) struct TestedLines(BTreeSet<String>);
 
-impl Run {
+impl TestedLines {
     pub(crate) fn add<'l>(&mut self, lines: impl IntoIterator<Item = &'l String>) {
-        self.0.extend(lines.into_iter().map(|line| flat(line)));
+        self.0.extend(lines.into_iter().map(|line| collapse_whitespace(line)));
     }
 
-    pub(crate) fn has(&self, line: &str) -> bool {
-        self.0.contains(&flat(line))
+    pub(crate) fn contains(&self, line: &str) -> bool {
+        self.0.contains(&collapse_whitespace(line))
     }
 }
 
-fn flat(line: &str) -> String {
+fn collapse_whitespace(line: &str) -> String {
     line.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// The commands in the inline code of `words`. Code inside bold text is exempt, because lessons
 /// were never required to run it.
-pub(crate) fn in_words(words: &[Inline]) -> impl Iterator<Item = &str> {
+pub(crate) fn find_in_inlines(words: &[Inline]) -> impl Iterator<Item = &str> {
     let checked = words.split(|word| matches!(word, Inline::StrongMarkup(_)));
     checked.flat_map(Inline::leaves).filter_map(|word| match word {
         Inline::Code(code) if is_command(code) => Some(code.as_str()),
@@ -43,8 +43,8 @@ pub(crate) fn in_words(words: &[Inline]) -> impl Iterator<Item = &str> {
 }
 
 /// The inline commands in `blocks`. The caller handles fenced blocks.
-pub(crate) fn in_blocks(blocks: &[Block]) -> Vec<&str> {
-    blocks.iter().flat_map(Block::prose).flat_map(in_words).collect()
+pub(crate) fn find_in_blocks(blocks: &[Block]) -> Vec<&str> {
+    blocks.iter().flat_map(Block::prose).flat_map(find_in_inlines).collect()
 }
 
 /// Whether the code is runnable as written, and so must be run by the check.

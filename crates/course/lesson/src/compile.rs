@@ -6,51 +6,59 @@ use lesson_data::{CardText, Lesson, LessonCard, LessonIndex};
 use session_input::SessionOptions;
 use toml::Spanned;
 
-use crate::commands::Run;
-use crate::index::{Entry, tracks};
-use crate::manifest::{Kind, Manifest, line_at, read};
-use crate::page::Page;
-use crate::scenarios::scenarios;
-use crate::scenes::scenes;
-use crate::sources::{Sources, language};
+use crate::commands::TestedLines;
+use crate::index::{Entry, read_index};
+use crate::manifest::{Kind, Manifest, line_at, parse_toml};
+use crate::scenarios::compile_scenarios;
+use crate::scenes::read_scenes;
+use crate::sources::{Sources, file_language};
 use crate::text::parse;
+use crate::text_compiler::TextCompiler;
 use crate::validate::{Problems, is_id};
-use crate::validator::{ManifestValidator, StepData, lines};
-use crate::{Compiled, Course, FIRST_LANGUAGE, Files, Scene, Shown, Ways, file_name};
+use crate::validator::{ManifestValidator, StepData, split_attempt_lines};
+use crate::{CompiledLesson, Course, FIRST_LANGUAGE, Files, RunBlock, Scene, StepTests, file_name};
 
 const MISENCODED: &str = "this line is not valid UTF-8; save the file with the encoding UTF-8";
 
 /// Compiles the index, scenes and lessons.
-pub(crate) fn course(sources: &Sources) -> Course {
+pub(crate) fn compile_course(sources: &Sources) -> Course {
     let (files, mut problems) = (&sources.files, Problems::default());
     // A fixture matters only if a lesson names it.
     for (path, line) in sources.misencoded.iter().filter(|(path, _)| !path.starts_with("fixtures/"))
     {
         problems.add(path, *line, MISENCODED);
     }
-    let (tracks, entries, outline) = tracks(files, &mut problems);
-    let scenes = scenes(files, &mut problems);
+    let (tracks, entries, outline) = read_index(files, &mut problems);
+    let scenes = read_scenes(files, &mut problems);
     let cards = scenes.iter().map(|scene| scene.scene.clone()).collect();
     let mut index = LessonIndex { tracks, lessons: Vec::new(), scenes: cards };
     let mut lessons = Vec::new();
     let known: BTreeSet<&str> = entries.iter().map(|entry| entry.id.as_str()).collect();
-    let context = Context { known: &known, scenes: &scenes, sources };
+    let context = Context { lesson_ids: &known, scenes: &scenes, sources };
     for entry in &entries {
         let source = Source { files, dir: &entry.id, id: &entry.id, kind: Kind::Lesson };
-        if let Some((manifest, compiled)) = lesson(source, context, &mut problems) {
-            index.lessons.push(card(entry, manifest, &compiled));
+        if let Some((manifest, compiled)) = compile_lesson(source, context, &mut problems) {
+            index.lessons.push(build_card(entry, manifest, &compiled));
             lessons.push(compiled);
         }
     }
-    let (catalogue, scenarios) = scenarios(files, context, &mut problems);
-    Course { index, outline, lessons, scenes, catalogue, scenarios, problems: problems.sorted() }
+    let (catalogue, scenarios) = compile_scenarios(files, context, &mut problems);
+    Course {
+        index,
+        outline,
+        lessons,
+        scenes,
+        catalogue,
+        scenarios,
+        problems: problems.into_sorted(),
+    }
 }
 
 /// The things that a lesson can refer to.
 #[derive(Clone, Copy)]
 pub(crate) struct Context<'c> {
     /// The ids of all lessons.
-    pub(crate) known: &'c BTreeSet<&'c str>,
+    pub(crate) lesson_ids: &'c BTreeSet<&'c str>,
     pub(crate) scenes: &'c [Scene],
     pub(crate) sources: &'c Sources,
 }
@@ -65,14 +73,16 @@ pub(crate) struct Source<'s> {
 }
 
 /// Returns `None` if the lesson has problems, because running it would only repeat them.
-pub(crate) fn lesson(
+pub(crate) fn compile_lesson(
     source: Source<'_>,
     context: Context<'_>,
     problems: &mut Problems,
-) -> Option<(Manifest, Compiled)> {
+) -> Option<(Manifest, CompiledLesson)> {
     let before = problems.len();
-    let (Source { files, dir, id, kind }, Context { known, scenes, sources }) = (source, context);
-    let compiled = LessonCompiler { files, dir, kind, known, scenes, sources, problems }.lesson(id);
+    let (Source { files, dir, id, kind }, Context { lesson_ids, scenes, sources }) =
+        (source, context);
+    let compiled =
+        LessonCompiler { files, dir, kind, lesson_ids, scenes, sources, problems }.compile(id);
     compiled.filter(|_| problems.len() == before)
 }
 
@@ -81,21 +91,21 @@ struct LessonCompiler<'j> {
     files: &'j Files,
     dir: &'j str,
     kind: Kind,
-    known: &'j BTreeSet<&'j str>,
+    lesson_ids: &'j BTreeSet<&'j str>,
     scenes: &'j [Scene],
     sources: &'j Sources,
     problems: &'j mut Problems,
 }
 
 impl LessonCompiler<'_> {
-    fn lesson(mut self, id: &str) -> Option<(Manifest, Compiled)> {
+    fn compile(mut self, id: &str) -> Option<(Manifest, CompiledLesson)> {
         let file = format!("{}/{}", self.dir, self.kind.manifest_name());
         if !is_id(id) {
             let text = "an id must start with a letter and contain only lower-case letters, digits and `-`";
             self.problems.add(&file, 1, text);
         }
         let source = self.files.get(&file)?;
-        let manifest: Manifest = match read(&file, source) {
+        let manifest: Manifest = match parse_toml(&file, source) {
             Ok(manifest) => manifest,
             Err(problem) => {
                 self.problems.push(problem);
@@ -105,43 +115,43 @@ impl LessonCompiler<'_> {
         for (at, text) in manifest.misplaced_keys(self.kind) {
             self.problems.add(&file, line_at(source, at), &text);
         }
-        let (options, start) = self.session(&file, source, &manifest);
+        let (options, start) = self.session_setup(&file, source, &manifest);
         let mut validator =
             ManifestValidator { file: &file, source, problems: self.problems, options: &options };
-        validator.lesson(&manifest, self.known);
-        let (steps, ways) = validator.steps(&manifest);
-        let data = Data { manifest, options, start, steps, ways };
-        let compiled = self.texts(id, &data)?;
+        validator.validate_lesson(&manifest, self.lesson_ids);
+        let (steps, tests) = validator.validate_steps(&manifest);
+        let data = LessonData { manifest, options, start, steps, tests };
+        let compiled = self.compile_texts(id, &data)?;
         let start_line =
             data.manifest.start.as_ref().map_or(1, |it| line_at(source, it.span().start));
-        Some((data.manifest, Compiled { manifest: file, start_line, ..compiled }))
+        Some((data.manifest, CompiledLesson { manifest: file, start_line, ..compiled }))
     }
 
     /// The lesson in every language that it has.
-    fn texts(&mut self, id: &str, data: &Data) -> Option<Compiled> {
-        let run = data.run();
-        let mut out = Compiled { ways: data.ways.clone(), ..Compiled::default() };
+    fn compile_texts(&mut self, id: &str, data: &LessonData) -> Option<CompiledLesson> {
+        let run = data.tested_lines();
+        let mut out = CompiledLesson { tests: data.tests.clone(), ..CompiledLesson::default() };
         for language in self.languages(self.dir) {
             let path = format!("{}/{language}.md", self.dir);
             let text = parse(&path, self.files.get(&path)?, &self.sources.images, self.problems);
-            let mut page = Page {
+            let mut page = TextCompiler {
                 file: &path,
                 problems: self.problems,
-                run: &run,
+                tested_lines: &run,
                 words_max: 0,
                 kind: self.kind,
             };
             let (steps, guidance, mut shown) =
-                page.steps(&data.steps, &text, language == FIRST_LANGUAGE);
-            let (quiz, debrief, at_end) = page.end(&text);
+                page.compile_steps(&data.steps, &text, language == FIRST_LANGUAGE);
+            let (quiz, debrief, at_end) = page.compile_quiz_and_debrief(&text);
             if let Some(last) = shown.last_mut() {
                 last.extend(at_end);
             }
-            for (ways, shown) in out.ways.iter_mut().zip(shown) {
+            for (ways, shown) in out.tests.iter_mut().zip(shown) {
                 // Commands shown in several languages are run only once.
-                let known = ways.shown.clone();
-                let is_new = |new: &Shown| !known.iter().any(|old| old.lines == new.lines);
-                ways.shown.extend(shown.into_iter().filter(is_new));
+                let known = ways.run_blocks.clone();
+                let is_new = |new: &RunBlock| !known.iter().any(|old| old.lines == new.lines);
+                ways.run_blocks.extend(shown.into_iter().filter(is_new));
             }
             out.words_max = out.words_max.max(page.words_max);
             out.guidance.push(guidance);
@@ -165,7 +175,7 @@ impl LessonCompiler<'_> {
     fn languages(&mut self, id: &str) -> Vec<String> {
         let folder = format!("{id}/");
         let inside = self.files.keys().filter_map(|path| path.strip_prefix(&folder));
-        let mut found: Vec<String> = inside.filter_map(language).map(str::to_string).collect();
+        let mut found: Vec<String> = inside.filter_map(file_language).map(str::to_string).collect();
         found.sort_by_key(|language| language != FIRST_LANGUAGE);
         if found.first().is_none_or(|language| language != FIRST_LANGUAGE) {
             let file = format!("{id}/{FIRST_LANGUAGE}.md");
@@ -176,7 +186,7 @@ impl LessonCompiler<'_> {
 
     /// The session options and the setup commands: the scene's script, the fixture's keys, then the
     /// lesson's own `start`.
-    fn session(
+    fn session_setup(
         &mut self,
         file: &str,
         source: &str,
@@ -200,7 +210,7 @@ impl LessonCompiler<'_> {
                     self.problems.add(file, line, &text);
                 }
             }
-            if !manifest.session().is_usual() {
+            if !manifest.session().is_default() {
                 let text = "a lesson with a `scene` cannot set `profile`, `members`, `seed`, `v2` or `quota_backend_bytes`";
                 self.problems.add(file, line, text);
             }
@@ -211,36 +221,37 @@ impl LessonCompiler<'_> {
                 self.problems.add(&path, *line, MISENCODED);
             }
             match self.files.get(&path) {
-                Some(text) => start.extend(fixture(&path, text, self.problems)),
+                Some(text) => start.extend(compile_fixture(&path, text, self.problems)),
                 None => {
                     let line = line_at(source, name.span().start);
                     self.problems.add(file, line, &format!("there is no {path}"));
                 }
             }
         }
-        start.extend(manifest.start.iter().flat_map(|script| lines(script.get_ref())));
+        start
+            .extend(manifest.start.iter().flat_map(|script| split_attempt_lines(script.get_ref())));
         if let Some(traffic) = &manifest.traffic {
-            start.extend(crate::traffic::start(traffic.get_ref()));
+            start.extend(crate::traffic::setup_commands(traffic.get_ref()));
         }
         (options, start)
     }
 }
 
 /// The language-independent part of a lesson.
-struct Data {
+struct LessonData {
     manifest: Manifest,
     options: SessionOptions,
     start: Vec<String>,
     steps: Vec<StepData>,
-    ways: Vec<Ways>,
+    tests: Vec<StepTests>,
 }
 
-impl Data {
+impl LessonData {
     /// Every line that the check runs.
-    fn run(&self) -> Run {
-        let mut run = Run::default();
+    fn tested_lines(&self) -> TestedLines {
+        let mut run = TestedLines::default();
         run.add(&self.start);
-        for (step, ways) in self.steps.iter().zip(&self.ways) {
+        for (step, ways) in self.steps.iter().zip(&self.tests) {
             run.add(&step.solution);
             run.add(ways.right.iter().flatten());
             run.add(ways.wrong.iter().flat_map(|way| &way.lines));
@@ -250,7 +261,7 @@ impl Data {
     }
 }
 
-fn card(entry: &Entry, manifest: Manifest, compiled: &Compiled) -> LessonCard {
+fn build_card(entry: &Entry, manifest: Manifest, compiled: &CompiledLesson) -> LessonCard {
     let text = |lesson: &Lesson| CardText {
         language: lesson.language.clone(),
         title: lesson.title.clone(),
@@ -271,7 +282,7 @@ fn card(entry: &Entry, manifest: Manifest, compiled: &Compiled) -> LessonCard {
 
 /// Converts a fixture into one script that puts all its keys. Each line is a key, a tab and a
 /// value, and `#` starts a comment.
-fn fixture(path: &str, text: &str, problems: &mut Problems) -> Option<String> {
+fn compile_fixture(path: &str, text: &str, problems: &mut Problems) -> Option<String> {
     let mut script = String::new();
     for (number, line) in (1..).zip(text.lines()) {
         if line.starts_with('#') || line.trim().is_empty() {

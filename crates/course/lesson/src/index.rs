@@ -6,7 +6,7 @@ use lesson_data::{AUDIENCES, TrackCard};
 use serde::Deserialize;
 use toml::Spanned;
 
-use crate::manifest::{line_at, read};
+use crate::manifest::{line_at, parse_toml};
 use crate::validate::Problems;
 use crate::{FIRST_LANGUAGE, Files};
 
@@ -90,7 +90,7 @@ pub(crate) struct Entry {
 }
 
 /// Reads the index and checks that it lists every lesson directory exactly once.
-pub(crate) fn tracks(
+pub(crate) fn read_index(
     files: &Files,
     problems: &mut Problems,
 ) -> (Vec<TrackCard>, Vec<Entry>, Outline) {
@@ -98,7 +98,7 @@ pub(crate) fn tracks(
         problems.add(INDEX, 1, "this file is missing");
         return Default::default();
     };
-    let index: Index = match read(INDEX, text) {
+    let index: Index = match parse_toml(INDEX, text) {
         Ok(index) => index,
         Err(problem) => {
             problems.push(problem);
@@ -135,9 +135,9 @@ pub(crate) fn tracks(
             problems.add(INDEX, line, &format!("track {track} has no title in {FIRST_LANGUAGE}"));
         }
         if !row.subtitle.is_empty() {
-            outline.subtitles.push((track.clone(), english_first(row.subtitle)));
+            outline.subtitles.push((track.clone(), sort_english_first(row.subtitle)));
         }
-        tracks.push(TrackCard { id: track, titles: english_first(row.title) });
+        tracks.push(TrackCard { id: track, titles: sort_english_first(row.title) });
     }
     for path in files.keys() {
         if let Some(id) = path.strip_suffix("/lesson.toml")
@@ -149,13 +149,13 @@ pub(crate) fn tracks(
     }
     for row in index.paths {
         let line = line_at(text, row.id.span().start);
-        for finding in path_findings(&row, &entries, &outline.paths) {
+        for finding in validate_path(&row, &entries, &outline.paths) {
             problems.add(INDEX, line, &finding);
         }
         outline.paths.push(LearningPath {
             id: row.id.into_inner(),
-            titles: english_first(row.title),
-            subtitles: english_first(row.subtitle),
+            titles: sort_english_first(row.title),
+            subtitles: sort_english_first(row.subtitle),
             audience: row.audience,
             lessons: row.lessons,
         });
@@ -163,7 +163,7 @@ pub(crate) fn tracks(
     (tracks, entries, outline)
 }
 
-fn path_findings(row: &PathRow, entries: &[Entry], earlier: &[LearningPath]) -> Vec<String> {
+fn validate_path(row: &PathRow, entries: &[Entry], earlier: &[LearningPath]) -> Vec<String> {
     let id = row.id.get_ref();
     let mut findings = Vec::new();
     if earlier.iter().any(|path| path.id == *id) {
@@ -188,7 +188,7 @@ fn path_findings(row: &PathRow, entries: &[Entry], earlier: &[LearningPath]) -> 
     findings
 }
 
-pub(crate) fn english_first(texts: BTreeMap<String, String>) -> Vec<(String, String)> {
+pub(crate) fn sort_english_first(texts: BTreeMap<String, String>) -> Vec<(String, String)> {
     let mut texts = Vec::from_iter(texts);
     texts.sort_by_key(|(language, _)| language != FIRST_LANGUAGE);
     texts

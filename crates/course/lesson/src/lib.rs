@@ -9,14 +9,13 @@
 //! problems are reported together, each with its file and line.
 //!
 //! This crate does not check that a step is solvable or that wrong attempts fail. `etcd-lab lessons
-//! check` does so by running the [`Ways`].
+//! check` does so by running the [`StepTests`].
 
 mod commands;
 mod compile;
 mod index;
 mod manifest;
 mod markdown;
-mod page;
 mod scenarios;
 mod scenes;
 mod session;
@@ -24,6 +23,7 @@ mod sources;
 #[cfg(test)]
 mod tests;
 mod text;
+mod text_compiler;
 mod traffic;
 mod validate;
 mod validator;
@@ -68,7 +68,7 @@ pub struct Course {
     pub index: LessonIndex,
     pub outline: Outline,
     /// The lessons that compiled, in index order.
-    pub lessons: Vec<Compiled>,
+    pub lessons: Vec<CompiledLesson>,
     pub scenes: Vec<Scene>,
     pub catalogue: practice::Catalogue,
     /// The incidents and exam tasks that compiled.
@@ -83,7 +83,7 @@ pub struct Variants {
     /// Its directory, such as `incidents/quota` or `exams/cka/backup`.
     pub dir: String,
     /// Seed 1 selects the first.
-    pub variants: Vec<Compiled>,
+    pub variants: Vec<CompiledLesson>,
 }
 
 /// A scene, with the data for checking it.
@@ -91,7 +91,7 @@ pub struct Variants {
 pub struct Scene {
     pub scene: lesson_data::Scene,
     /// Checks in the `judge` language that must hold at the start, each with its line.
-    pub holds: Vec<(u32, String)>,
+    pub start_checks: Vec<(u32, String)>,
     /// The line of its `start` script.
     pub start_line: u32,
 }
@@ -105,7 +105,7 @@ impl Scene {
 
 /// A lesson in all its languages, with the data for checking it.
 #[derive(Clone, Debug, Default)]
-pub struct Compiled {
+pub struct CompiledLesson {
     /// The path of its manifest, as in [`Files`].
     pub manifest: String,
     /// One for each language; the first is English.
@@ -115,31 +115,31 @@ pub struct Compiled {
     /// The line of its `start` script.
     pub start_line: u32,
     /// One for each step.
-    pub ways: Vec<Ways>,
+    pub tests: Vec<StepTests>,
     /// The highest word count of any step in any language.
     pub words_max: usize,
 }
 
 /// The test cases of a step. A way is an attempt at the step, of one or more console lines.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Ways {
+pub struct StepTests {
     /// The step's line in the manifest.
     pub line: u32,
     /// Correct attempts other than the solution.
     pub right: Vec<Vec<String>>,
-    pub wrong: Vec<WrongWay>,
+    pub wrong: Vec<WrongAttempt>,
     /// One for each of the step's [`Guidance::conditions`].
     pub triggers: Vec<Trigger>,
     /// Lines that texts show, to be run after the solution.
-    pub shown: Vec<Shown>,
+    pub run_blocks: Vec<RunBlock>,
     /// The virtual seconds to wait after a way for the goals to be met.
     pub settle_s: u32,
     /// Whether waiting alone solves the step.
-    pub waits: bool,
+    pub is_solved_by_waiting: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct WrongWay {
+pub struct WrongAttempt {
     pub lines: Vec<String>,
     /// A substring of the English reason that the learner must get.
     pub reason: String,
@@ -157,7 +157,7 @@ pub struct Trigger {
 
 /// A `run` block: lines in a text that are run separately from the ways.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Shown {
+pub struct RunBlock {
     pub lines: Vec<String>,
     /// Whether the last line is expected to fail.
     pub fails: bool,
@@ -168,7 +168,7 @@ pub struct Shown {
 impl Sources {
     /// Compiles all lessons, scenarios and scenes.
     pub fn compile(&self) -> Course {
-        compile::course(self)
+        compile::compile_course(self)
     }
 }
 
@@ -181,10 +181,10 @@ pub fn compile(files: &Files) -> Course {
 ///
 /// # Errors
 /// All problems of their texts.
-pub fn scenes(files: &Files) -> Result<Vec<Scene>, Vec<Problem>> {
+pub fn compile_scenes(files: &Files) -> Result<Vec<Scene>, Vec<Problem>> {
     let mut problems = Problems::default();
-    let scenes = scenes::scenes(&Sources::from(files).files, &mut problems);
-    let problems = problems.sorted();
+    let scenes = scenes::read_scenes(&Sources::from(files).files, &mut problems);
+    let problems = problems.into_sorted();
     if problems.is_empty() { Ok(scenes) } else { Err(problems) }
 }
 
@@ -265,7 +265,7 @@ fn used_images(sources: &Sources, course: &Course) -> Vec<BundleFile> {
             for question in
                 lesson.steps.iter().flat_map(|step| &step.prediction).chain(&lesson.quiz)
             {
-                blocks.extend(question.text.iter().chain(&question.why));
+                blocks.extend(question.text.iter().chain(&question.explanation));
                 texts.extend(question.options.iter().map(Vec::as_slice));
             }
         }

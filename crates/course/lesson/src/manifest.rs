@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use toml::Spanned;
 
 use crate::Problem;
-use crate::session::Session;
+use crate::session::SessionSpec;
 
 /// `lesson.toml`.
 #[derive(Deserialize)]
@@ -79,7 +79,7 @@ impl Kind {
     }
 
     /// A step's hints are a nudge, the command's syntax and the full command. Exams have none.
-    pub(crate) fn hints(self) -> usize {
+    pub(crate) fn hint_count(self) -> usize {
         if self == Kind::Task { 0 } else { 3 }
     }
 }
@@ -121,8 +121,8 @@ impl Manifest {
         keys.into_iter().filter_map(finding).chain(in_exam).collect()
     }
 
-    pub(crate) fn session(&self) -> Session<'_> {
-        Session {
+    pub(crate) fn session(&self) -> SessionSpec<'_> {
+        SessionSpec {
             profile: self.profile.as_ref(),
             members: self.members.as_ref(),
             seed: self.seed,
@@ -186,7 +186,7 @@ pub(crate) struct WrongRow {
 }
 
 /// Reads a TOML text; the error is a problem with its line.
-pub(crate) fn read<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, Problem> {
+pub(crate) fn parse_toml<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, Problem> {
     toml::from_str(text).map_err(|error| {
         let at = error.span().map_or(0, |span| span.start);
         let line = line_at(text, at);

@@ -9,12 +9,12 @@ use practice::{Catalogue, Exam, Incident, Scenario, TRAFFIC_FIELDS, Task};
 use serde::Deserialize;
 use toml::Spanned;
 
-use crate::compile::{Context, Source, lesson};
-use crate::index::english_first;
-use crate::manifest::{Kind, Manifest, line_at, read};
+use crate::compile::{Context, Source, compile_lesson};
+use crate::index::sort_english_first;
+use crate::manifest::{Kind, Manifest, line_at, parse_toml};
 use crate::validate::{Problems, is_id};
-use crate::variants::{Replacements, placeholders};
-use crate::{Compiled, FIRST_LANGUAGE, Files, Variants, file_name};
+use crate::variants::{Replacements, find_placeholders};
+use crate::{CompiledLesson, FIRST_LANGUAGE, Files, Variants, file_name};
 
 const DEFAULT_VARIANTS: u8 = 5;
 const VARIANTS_MAX: u8 = 20;
@@ -31,7 +31,7 @@ struct ExamManifest {
     summary: BTreeMap<String, String>,
 }
 
-pub(crate) fn scenarios(
+pub(crate) fn compile_scenarios(
     files: &Files,
     context: Context<'_>,
     problems: &mut Problems,
@@ -40,10 +40,11 @@ pub(crate) fn scenarios(
     let ids = |dir: &'static str, name: &'static str| {
         files.keys().filter_map(move |path| path.strip_prefix(dir)?.strip_suffix(name))
     };
-    let incidents = ids("incidents/", "/incident.toml").filter_map(|id| compiler.incident(id));
+    let incidents =
+        ids("incidents/", "/incident.toml").filter_map(|id| compiler.compile_incident(id));
     let mut incidents: Vec<Incident> = incidents.collect();
     incidents.sort_by_key(|incident| incident.level);
-    let exams = ids("exams/", "/exam.toml").filter_map(|id| compiler.exam(id)).collect();
+    let exams = ids("exams/", "/exam.toml").filter_map(|id| compiler.compile_exam(id)).collect();
     (Catalogue { incidents, exams }, compiler.compiled)
 }
 
@@ -55,9 +56,9 @@ struct Compiler<'c> {
 }
 
 impl Compiler<'_> {
-    fn incident(&mut self, id: &str) -> Option<Incident> {
+    fn compile_incident(&mut self, id: &str) -> Option<Incident> {
         let dir = format!("incidents/{id}");
-        let (manifest, scenario) = self.scenario(&dir, id, Kind::Incident)?;
+        let (manifest, scenario) = self.compile_scenario(&dir, id, Kind::Incident)?;
         let (level, source) = (manifest.level?, manifest.source?);
         let file = format!("{dir}/incident.toml");
         if !(1..=3).contains(level.get_ref()) {
@@ -69,9 +70,9 @@ impl Compiler<'_> {
         Some(Incident { scenario, level: level.into_inner(), source: source.into_inner() })
     }
 
-    fn exam(&mut self, id: &str) -> Option<Exam> {
+    fn compile_exam(&mut self, id: &str) -> Option<Exam> {
         let file = format!("exams/{id}/exam.toml");
-        let manifest: ExamManifest = self.read(&file)?;
+        let manifest: ExamManifest = self.read_toml(&file)?;
         let has_summary = |language| manifest.summary.contains_key(language);
         let findings = [
             (
@@ -93,7 +94,8 @@ impl Compiler<'_> {
                 self.add_problem(&file, task, &format!("there is no {dir}/task.toml"));
             } else if tasks.iter().any(|task| task.scenario.id == *name) {
                 self.add_problem(&file, task, &format!("task {name} is listed twice"));
-            } else if let Some((manifest, scenario)) = self.scenario(&dir, name, Kind::Task) {
+            } else if let Some((manifest, scenario)) = self.compile_scenario(&dir, name, Kind::Task)
+            {
                 tasks.push(Task { scenario, weight: manifest.weight?.into_inner() });
             }
         }
@@ -108,15 +110,20 @@ impl Compiler<'_> {
             language,
             title,
         };
-        let texts = english_first(manifest.title.clone()).into_iter().map(text).collect();
+        let texts = sort_english_first(manifest.title.clone()).into_iter().map(text).collect();
         let ExamManifest { minutes, pass_percent, .. } = manifest;
         Some(Exam { id: id.into(), minutes, pass_percent, texts, tasks })
     }
 
     /// Compiles all variants. It stops at the first that has problems, which the others would repeat.
-    fn scenario(&mut self, dir: &str, id: &str, kind: Kind) -> Option<(Manifest, Scenario)> {
+    fn compile_scenario(
+        &mut self,
+        dir: &str,
+        id: &str,
+        kind: Kind,
+    ) -> Option<(Manifest, Scenario)> {
         let file = format!("{dir}/{}", kind.manifest_name());
-        let manifest: Manifest = self.read(&file)?;
+        let manifest: Manifest = self.read_toml(&file)?;
         if let Some(step) = manifest.steps.get(1) {
             self.add_problem(&file, &step.id, "an incident or a task can have only one step");
             return None;
@@ -127,8 +134,9 @@ impl Compiler<'_> {
             self.add_problem(&file, manifest.variants.as_ref()?, &text);
             return None;
         }
-        let variants = (0..count).map(|variant| self.variant(dir, id, kind, &manifest, variant));
-        let variants: Vec<Compiled> = variants.collect::<Option<_>>()?;
+        let variants =
+            (0..count).map(|variant| self.compile_variant(dir, id, kind, &manifest, variant));
+        let variants: Vec<CompiledLesson> = variants.collect::<Option<_>>()?;
         let first = variants.first()?;
         let text = |lesson: &Lesson| CardText {
             language: lesson.language.clone(),
@@ -140,7 +148,7 @@ impl Compiler<'_> {
             id: id.into(),
             minutes: manifest.minutes,
             variants: count,
-            settle_s: first.ways.first()?.settle_s,
+            settle_s: first.tests.first()?.settle_s,
             lessons: manifest.prerequisites.iter().map(|id| id.get_ref().clone()).collect(),
             texts: first.lessons.iter().map(text).collect(),
         };
@@ -148,17 +156,17 @@ impl Compiler<'_> {
         Some((manifest, scenario))
     }
 
-    fn variant(
+    fn compile_variant(
         &mut self,
         dir: &str,
         id: &str,
         kind: Kind,
         template: &Manifest,
         variant: u8,
-    ) -> Option<Compiled> {
-        let files = self.filled_in(dir, kind, template, variant)?;
+    ) -> Option<CompiledLesson> {
+        let files = self.variant_files(dir, kind, template, variant)?;
         let source = Source { files: &files, dir, id, kind };
-        let (manifest, mut compiled) = lesson(source, self.context, self.problems)?;
+        let (manifest, mut compiled) = compile_lesson(source, self.context, self.problems)?;
         for lesson in &mut compiled.lessons {
             // No lesson has this id, since ids contain no dot.
             lesson.id = dir.replace('/', ".");
@@ -175,14 +183,14 @@ impl Compiler<'_> {
     }
 
     /// The scenario's files with a variant's values, and the fixtures.
-    fn filled_in(
+    fn variant_files(
         &mut self,
         dir: &str,
         kind: Kind,
         template: &Manifest,
         variant: u8,
     ) -> Option<Files> {
-        let replacements = match Replacements::of(template, variant.into()) {
+        let replacements = match Replacements::for_variant(template, variant.into()) {
             Ok(replacements) => replacements,
             Err((at, text)) => {
                 let file = format!("{dir}/{}", kind.manifest_name());
@@ -196,7 +204,7 @@ impl Compiler<'_> {
                 files.insert(path.clone(), text.clone());
             } else if path.strip_prefix(dir).is_some_and(|rest| rest.starts_with('/')) {
                 let text = replacements.apply(text);
-                for (line, name) in placeholders(&text) {
+                for (line, name) in find_placeholders(&text) {
                     self.problems.add(path, line, &format!("[values] has no {name}"));
                 }
                 files.insert(path.clone(), text);
@@ -205,8 +213,8 @@ impl Compiler<'_> {
         (self.problems.len() == before).then_some(files)
     }
 
-    fn read<T: serde::de::DeserializeOwned>(&mut self, file: &str) -> Option<T> {
-        read(file, self.files.get(file)?).map_err(|problem| self.problems.push(problem)).ok()
+    fn read_toml<T: serde::de::DeserializeOwned>(&mut self, file: &str) -> Option<T> {
+        parse_toml(file, self.files.get(file)?).map_err(|problem| self.problems.push(problem)).ok()
     }
 
     fn add_problem<T>(&mut self, file: &str, at: &Spanned<T>, text: &str) {

@@ -6,16 +6,16 @@
 use core::net::Ipv4Addr;
 use std::collections::BTreeMap;
 
-use lesson_data::{SceneText, Spot};
+use lesson_data::{HighlightTarget, SceneText};
 use serde::Deserialize;
 use session_input::{MachineOptions, SessionOptions};
 use toml::Spanned;
 
-use crate::manifest::{line_at, read};
-use crate::markdown::paragraph;
-use crate::session::Session;
+use crate::manifest::{line_at, parse_toml};
+use crate::markdown::parse_paragraph;
+use crate::session::SessionSpec;
 use crate::validate::{Problems, is_id};
-use crate::validator::lines;
+use crate::validator::split_attempt_lines;
 use crate::{FIRST_LANGUAGE, Files, Scene};
 
 /// The scenes directory, relative to the lessons directory.
@@ -61,14 +61,14 @@ struct MachineRow {
 const MACHINES_MAX: usize = 8;
 
 /// All scenes, by name.
-pub(crate) fn scenes(files: &Files, problems: &mut Problems) -> Vec<Scene> {
+pub(crate) fn read_scenes(files: &Files, problems: &mut Problems) -> Vec<Scene> {
     let named = files.iter().filter_map(|(path, source)| {
         let name = path.strip_prefix(SCENES_DIR)?.strip_suffix(SUFFIX)?;
         Some((path, name, source))
     });
     let mut all = Vec::new();
     for (path, name, source) in named {
-        all.extend(Reader { file: path, source, problems }.scene(name));
+        all.extend(Reader { file: path, source, problems }.read_scene(name));
     }
     // File order includes the extension, so it can differ from name order.
     all.sort_by(|one, other| one.scene.name.cmp(&other.scene.name));
@@ -76,7 +76,7 @@ pub(crate) fn scenes(files: &Files, problems: &mut Problems) -> Vec<Scene> {
 }
 
 /// The error for a check that names an unknown machine.
-pub(crate) fn no_machine(named: &[String], options: &SessionOptions) -> Option<String> {
+pub(crate) fn unknown_machine_error(named: &[String], options: &SessionOptions) -> Option<String> {
     let known: Vec<&str> = options.machines.iter().map(|machine| &*machine.name).collect();
     let lost = named.iter().find(|name| !known.contains(&name.as_str()))?;
     Some(match known.is_empty() {
@@ -95,13 +95,13 @@ struct Reader<'r> {
 
 impl Reader<'_> {
     /// Returns `None` if the scene has any problem.
-    fn scene(mut self, name: &str) -> Option<Scene> {
+    fn read_scene(mut self, name: &str) -> Option<Scene> {
         let before = self.problems.len();
         if !is_id(&name.replace('_', "-")) {
             let text = "a scene's file name must start with a letter and contain only lower-case letters, digits, `-` and `_`";
             self.problems.add(self.file, 1, text);
         }
-        let row: SceneRow = match read(self.file, self.source) {
+        let row: SceneRow = match parse_toml(self.file, self.source) {
             Ok(row) => row,
             Err(problem) => {
                 self.problems.push(problem);
@@ -110,10 +110,14 @@ impl Reader<'_> {
         };
         let scene = lesson_data::Scene {
             name: name.to_string(),
-            texts: self.texts(&row),
-            options: self.options(&row),
-            script: row.start.as_ref().map_or(Vec::new(), |it| lines(it.get_ref())).join("\n"),
-            picture: self.picture(&row.picture),
+            texts: self.read_texts(&row),
+            options: self.read_options(&row),
+            script: row
+                .start
+                .as_ref()
+                .map_or(Vec::new(), |it| split_attempt_lines(it.get_ref()))
+                .join("\n"),
+            picture: self.read_diagram(&row.picture),
         };
         if row.holds.is_empty() {
             self.problems.add(
@@ -123,34 +127,41 @@ impl Reader<'_> {
             );
         }
         for check in &row.holds {
-            match judge::read(check.get_ref()) {
-                Err(error) => self.wrong(check, &format!("this check is invalid: {error}")),
+            match judge::validate_check(check.get_ref()) {
+                Err(error) => self.add_problem(check, &format!("this check is invalid: {error}")),
                 Ok(named) => {
-                    if let Some(text) = no_machine(&named, &scene.options) {
-                        self.wrong(check, &text);
+                    if let Some(text) = unknown_machine_error(&named, &scene.options) {
+                        self.add_problem(check, &text);
                     }
                 }
             }
         }
-        let holds = row.holds.iter();
-        let holds = holds.map(|check| (self.line(check), check.get_ref().clone())).collect();
-        let start_line = row.start.as_ref().map_or(1, |start| self.line(start));
-        (self.problems.len() == before).then_some(Scene { scene, holds, start_line })
+        let start_checks = row.holds.iter();
+        let start_checks =
+            start_checks.map(|check| (self.line_number(check), check.get_ref().clone())).collect();
+        let start_line = row.start.as_ref().map_or(1, |start| self.line_number(start));
+        (self.problems.len() == before).then_some(Scene { scene, start_checks, start_line })
     }
 
-    fn texts(&mut self, row: &SceneRow) -> Vec<SceneText> {
+    fn read_texts(&mut self, row: &SceneRow) -> Vec<SceneText> {
         let (titles, abouts) = (row.title.get_ref(), row.about.get_ref());
         if !titles.contains_key(FIRST_LANGUAGE) {
-            self.wrong(&row.title, &format!("`title` has no text for language {FIRST_LANGUAGE}"));
+            self.add_problem(
+                &row.title,
+                &format!("`title` has no text for language {FIRST_LANGUAGE}"),
+            );
         }
         let mut texts = Vec::new();
         for (language, title) in titles {
             let Some(about) = abouts.get(language) else {
-                self.wrong(&row.about, &format!("`about` has no text for language {language}"));
+                self.add_problem(
+                    &row.about,
+                    &format!("`about` has no text for language {language}"),
+                );
                 continue;
             };
-            let (line, mut errors) = (self.line(about), Vec::new());
-            let words = paragraph(about.get_ref().trim(), &mut errors);
+            let (line, mut errors) = (self.line_number(about), Vec::new());
+            let words = parse_paragraph(about.get_ref().trim(), &mut errors);
             for (_, text) in errors {
                 self.problems.add(self.file, line, &text);
             }
@@ -162,30 +173,30 @@ impl Reader<'_> {
         }
         if let Some((language, about)) = abouts.iter().find(|(code, _)| !titles.contains_key(*code))
         {
-            self.wrong(about, &format!("`title` has no text for language {language}"));
+            self.add_problem(about, &format!("`title` has no text for language {language}"));
         }
         texts.sort_by_key(|text| text.language != FIRST_LANGUAGE);
         texts
     }
 
-    fn options(&mut self, row: &SceneRow) -> SessionOptions {
-        let session = Session {
+    fn read_options(&mut self, row: &SceneRow) -> SessionOptions {
+        let session = SessionSpec {
             profile: row.profile.as_ref(),
             members: row.members.as_ref(),
             seed: row.seed,
             v2: row.v2,
             quota_backend_bytes: row.quota_backend_bytes,
         };
-        for (at, text) in session.findings() {
+        for (at, text) in session.validate() {
             self.problems.add(self.file, line_at(self.source, at), &text);
         }
-        let (machines, kubernetes) = (self.machines(row), row.kubernetes);
+        let (machines, kubernetes) = (self.read_machines(row), row.kubernetes);
         SessionOptions { machines, kubernetes, ..session.options() }
     }
 
-    fn machines(&mut self, row: &SceneRow) -> Vec<MachineOptions> {
+    fn read_machines(&mut self, row: &SceneRow) -> Vec<MachineOptions> {
         if let Some(members) = row.members.as_ref().filter(|_| !row.machine.is_empty()) {
-            self.wrong(
+            self.add_problem(
                 members,
                 "a scene with machines cannot set `members`; start etcd on the machines in `start`",
             );
@@ -195,18 +206,18 @@ impl Reader<'_> {
             let MachineRow { name, address, etcd } = machine.get_ref();
             let known = |is_it: &dyn Fn(&MachineOptions) -> bool| machines.iter().any(is_it);
             if !is_id(name) {
-                self.wrong(machine, "a machine's name must start with a letter and contain only lower-case letters, digits and `-`");
+                self.add_problem(machine, "a machine's name must start with a letter and contain only lower-case letters, digits and `-`");
             } else if known(&|other| other.name == *name) {
-                self.wrong(machine, &format!("machine {name} is defined twice"));
+                self.add_problem(machine, &format!("machine {name} is defined twice"));
             }
             let is_usable = |ip: Ipv4Addr| !ip.is_loopback() && !ip.is_unspecified();
             if !address.parse().is_ok_and(is_usable) {
-                self.wrong(
+                self.add_problem(
                     machine,
                     "a machine needs an IPv4 address other than loopback, such as 10.240.0.10",
                 );
             } else if known(&|other| other.address == *address) {
-                self.wrong(machine, &format!("there are two machines at {address}"));
+                self.add_problem(machine, &format!("there are two machines at {address}"));
             }
             machines.push(MachineOptions {
                 name: name.clone(),
@@ -215,29 +226,32 @@ impl Reader<'_> {
             });
         }
         if let Some(one_too_many) = row.machine.get(MACHINES_MAX) {
-            self.wrong(one_too_many, &format!("a scene can have at most {MACHINES_MAX} machines"));
+            self.add_problem(
+                one_too_many,
+                &format!("a scene can have at most {MACHINES_MAX} machines"),
+            );
         }
         machines
     }
 
-    fn picture(&mut self, spots: &[Spanned<String>]) -> Vec<Spot> {
-        let mut picture = Vec::new();
+    fn read_diagram(&mut self, spots: &[Spanned<String>]) -> Vec<HighlightTarget> {
+        let mut diagram = Vec::new();
         for spot in spots {
-            match Spot::parse(spot.get_ref()) {
-                Some(spot @ (Spot::Log | Spot::Keys(_) | Spot::Member(_) | Spot::Registry | Spot::History(_) | Spot::Metrics)) => {
-                    picture.push(spot)
+            match HighlightTarget::parse(spot.get_ref()) {
+                Some(spot @ (HighlightTarget::Log | HighlightTarget::Keys(_) | HighlightTarget::Member(_) | HighlightTarget::Registry | HighlightTarget::History(_) | HighlightTarget::Metrics)) => {
+                    diagram.push(spot)
                 }
-                _ => self.wrong(spot, "a scene's `picture` may contain only log, registry, metrics, keys PREFIX, history PREFIX and member NAME"),
+                _ => self.add_problem(spot, "a scene's `picture` may contain only log, registry, metrics, keys PREFIX, history PREFIX and member NAME"),
             }
         }
-        picture
+        diagram
     }
 
-    fn line<T>(&self, at: &Spanned<T>) -> u32 {
+    fn line_number<T>(&self, at: &Spanned<T>) -> u32 {
         line_at(self.source, at.span().start)
     }
 
-    fn wrong<T>(&mut self, at: &Spanned<T>, text: &str) {
-        self.problems.add(self.file, self.line(at), text);
+    fn add_problem<T>(&mut self, at: &Spanned<T>, text: &str) {
+        self.problems.add(self.file, self.line_number(at), text);
     }
 }

@@ -4,7 +4,7 @@ use session_input::{MEMBERS_MAX, PROFILES, SessionOptions};
 use toml::Spanned;
 
 /// The options as given in the file.
-pub(crate) struct Session<'f> {
+pub(crate) struct SessionSpec<'f> {
     pub(crate) profile: Option<&'f Spanned<String>>,
     pub(crate) members: Option<&'f Spanned<u32>>,
     pub(crate) seed: Option<u64>,
@@ -12,21 +12,21 @@ pub(crate) struct Session<'f> {
     pub(crate) quota_backend_bytes: i64,
 }
 
-impl Session<'_> {
+impl SessionSpec<'_> {
     pub(crate) fn options(&self) -> SessionOptions {
-        let usual = SessionOptions::default();
+        let defaults = SessionOptions::default();
         SessionOptions {
-            seed: self.seed.unwrap_or(usual.seed),
-            members: self.members.map_or(usual.members, |members| *members.get_ref()),
-            profile: self.profile.map_or(usual.profile, |name| name.get_ref().clone()),
+            seed: self.seed.unwrap_or(defaults.seed),
+            members: self.members.map_or(defaults.members, |members| *members.get_ref()),
+            profile: self.profile.map_or(defaults.profile, |name| name.get_ref().clone()),
             v2: self.v2,
             quota_backend_bytes: self.quota_backend_bytes,
-            ..usual
+            ..defaults
         }
     }
 
     /// Unsupported values, each with its byte offset and a message.
-    pub(crate) fn findings(&self) -> Vec<(usize, String)> {
+    pub(crate) fn validate(&self) -> Vec<(usize, String)> {
         let profile = self.profile.filter(|name| !PROFILES.contains(&name.get_ref().as_str()));
         let profile = profile.map(|name| {
             (name.span().start, format!("`profile` must be one of {}", PROFILES.join(", ")))
@@ -38,7 +38,7 @@ impl Session<'_> {
         profile.into_iter().chain(members).collect()
     }
 
-    pub(crate) fn is_usual(&self) -> bool {
+    pub(crate) fn is_default(&self) -> bool {
         let is_named = self.profile.is_some() || self.members.is_some() || self.seed.is_some();
         !is_named && self.options() == SessionOptions::default()
     }

@@ -33,7 +33,7 @@ pub struct Sources {
 impl Sources {
     /// Whether a file can be part of a lesson. All others, such as `notes.md` or an editor's
     /// backups, are ignored. `path` is as in [`Files`].
-    pub fn wants(path: &str) -> bool {
+    pub fn is_lesson_file(path: &str) -> bool {
         let (dir, name) = path.rsplit_once('/').unwrap_or(("", path));
         // File managers name a copy `v1 copy` or `v1 (2)`, and editors add `~`, `#` or `.bak`.
         let is_copy = |name: &str| name.contains([' ', '~', '#', '.']);
@@ -42,14 +42,14 @@ impl Sources {
             "scenes" => name.strip_suffix(".toml").is_some_and(|name| !is_copy(name)),
             _ if is_image(name) => true,
             _ if path.starts_with("fixtures/") => name.ends_with(".txt"),
-            _ => !is_copy(dir) && (MANIFESTS.contains(&name) || language(name).is_some()),
+            _ => !is_copy(dir) && (MANIFESTS.contains(&name) || file_language(name).is_some()),
         }
     }
 
     /// Adds a file. `name` derives an image's published name from its source name and bytes.
     pub fn add(&mut self, path: &str, bytes: Vec<u8>, name: &dyn Fn(&str, &[u8]) -> String) {
         if is_image(path) {
-            self.images.insert(path.into(), image(path, bytes, name));
+            self.images.insert(path.into(), load_image(path, bytes, name));
             return;
         }
         let utf16 = |unit: fn([u8; 2]) -> u16| {
@@ -89,7 +89,7 @@ impl From<&Files> for Sources {
 }
 
 /// The language of a text file named like `de.md`, `pt-BR.md` or `zh-Hant.md`.
-pub(crate) fn language(name: &str) -> Option<&str> {
+pub(crate) fn file_language(name: &str) -> Option<&str> {
     let tag = name.strip_suffix(".md")?;
     let mut parts = tag.split('-');
     let is_code = |part: &str| part.len() == 2 && part.bytes().all(|b| b.is_ascii_lowercase());
@@ -105,7 +105,7 @@ pub(crate) fn is_image(path: &str) -> bool {
     IMAGE_TYPES.iter().any(|suffix| path.to_ascii_lowercase().ends_with(suffix))
 }
 
-fn image(
+fn load_image(
     path: &str,
     bytes: Vec<u8>,
     name: &dyn Fn(&str, &[u8]) -> String,
@@ -142,7 +142,9 @@ mod tests {
                      v1/en copy.md,v1/lesson.toml.bak,v1 copy/lesson.toml,v1.bak/lesson.toml,\
                      v1/Thumbs.db,scenes/a copy.toml,scenes/README.md";
         for (paths, is_wanted) in [(wanted, true), (stray, false)] {
-            paths.split(',').for_each(|path| assert_eq!(Sources::wants(path), is_wanted, "{path}"));
+            paths
+                .split(',')
+                .for_each(|path| assert_eq!(Sources::is_lesson_file(path), is_wanted, "{path}"));
         }
     }
 

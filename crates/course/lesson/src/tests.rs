@@ -1,6 +1,6 @@
 //! Tests the output for a valid lesson and the errors for invalid ones.
 
-use lesson_data::{Block, Inline, Lesson, LessonIndex, Spot};
+use lesson_data::{Block, HighlightTarget, Inline, Lesson, LessonIndex};
 
 use crate::{Course, Files, INDEX_FILE, Sources, bundle, compile};
 
@@ -107,7 +107,7 @@ Why.
 
 const FIXTURE: &str = "# some keys\n/a\tone\n/it's\ttwo\n";
 
-fn files() -> Files {
+fn valid_files() -> Files {
     let all = [
         ("index.toml", INDEX),
         ("v1/lesson.toml", MANIFEST),
@@ -118,8 +118,8 @@ fn files() -> Files {
 }
 
 /// The valid lesson with one replacement.
-fn changed(file: &str, from: &str, to: &str) -> Files {
-    let mut files = files();
+fn files_with_change(file: &str, from: &str, to: &str) -> Files {
+    let mut files = valid_files();
     let text = files.get_mut(file).expect("it is there");
     assert!(text.contains(from), "{from}");
     *text = text.replacen(from, to, 1);
@@ -132,7 +132,7 @@ fn problems(course: &Course) -> Vec<String> {
 
 #[test]
 fn a_valid_lesson_compiles() {
-    let course = compile(&files());
+    let course = compile(&valid_files());
     assert_eq!(problems(&course), Vec::<String>::new());
     let [compiled] = &course.lessons[..] else { panic!("one lesson") };
     let [lesson] = &compiled.lessons[..] else { panic!("one language") };
@@ -148,16 +148,16 @@ fn a_valid_lesson_compiles() {
     assert_eq!(step.step.goals[0].because, "{why}.");
     assert_eq!(step.goals[0][1], Inline::Code("a".into()));
     assert_eq!(step.solution, ["etcdctl put a 1"]);
-    assert_eq!(step.picture, [Spot::Keys("a".into()), Spot::Leader]);
+    assert_eq!(step.highlights, [HighlightTarget::Keys("a".into()), HighlightTarget::Leader]);
     assert_eq!(step.hints[2], [Block::Command(vec!["etcdctl put a 1".into()])]);
     let prediction = step.prediction.as_ref().expect("it asks");
-    assert_eq!((prediction.right, prediction.options.len()), (1, 2));
+    assert_eq!((prediction.correct_option, prediction.options.len()), (1, 2));
     let item = vec![Inline::Text("Well done".into())];
     assert_eq!(lesson.debrief, [Block::List { is_ordered: false, items: vec![item] }]);
-    let ways = &compiled.ways[0];
+    let ways = &compiled.tests[0];
     assert_eq!(ways.wrong[0].lines, ["etcdctl put a 2", "^C"]);
     assert_eq!((ways.right.len(), ways.settle_s, ways.line, ways.wrong[0].line), (2, 30, 13, 24));
-    let shown = &ways.shown[0];
+    let shown = &ways.run_blocks[0];
     assert_eq!((shown.fails, shown.file.as_str(), shown.line), (true, "v1/en.md", 42));
     assert_eq!(compiled.words_max, 11);
 }
@@ -165,7 +165,7 @@ fn a_valid_lesson_compiles() {
 #[test]
 fn the_index_refers_to_the_bundled_file_names() {
     let name = |file: &str, bytes: &[u8]| file.replace(".bin", &format!("-{}.bin", bytes.len()));
-    let mut sources = Sources::from(&changed("v1/en.md", "One.", "![A ring](ring.gif)"));
+    let mut sources = Sources::from(&files_with_change("v1/en.md", "One.", "![A ring](ring.gif)"));
     sources.add("v1/ring.gif", b"GIF89a".to_vec(), &name);
     sources.add("v1/unused.gif", b"GIF89a".to_vec(), &name);
     let files = bundle(&sources, sources.compile(), &name);
@@ -182,8 +182,8 @@ fn the_index_refers_to_the_bundled_file_names() {
 }
 
 /// Asserts that a change causes the given problem.
-fn check_one(file: &str, from: &str, to: &str, finding: &str) {
-    let course = compile(&changed(file, from, to));
+fn assert_problem(file: &str, from: &str, to: &str, finding: &str) {
+    let course = compile(&files_with_change(file, from, to));
     let found = problems(&course);
     assert!(found.iter().any(|text| text.starts_with(finding)), "{finding}: {found:#?}");
     assert!(course.lessons.is_empty() || !finding.starts_with("v1/"), "{finding}");
@@ -244,10 +244,10 @@ fn manifest_errors_are_reported_with_their_line() {
         ("\"etcdctl get a\"", "\" \"", "v1/lesson.toml:28: this way has no commands"),
         ("save =", "settle_s = 601\nsave =", "v1/lesson.toml:14: `settle_s` must be at most 600"),
     ] {
-        check_one("v1/lesson.toml", from, to, finding);
+        assert_problem("v1/lesson.toml", from, to, finding);
     }
     let twice = format!("{MANIFEST}{}", &MANIFEST[MANIFEST.find("[[step]]").expect("a step")..]);
-    let mut files = files();
+    let mut files = valid_files();
     files.insert("v1/lesson.toml".into(), twice);
     let found = problems(&compile(&files));
     assert!(
@@ -306,7 +306,7 @@ fn text_errors_are_reported_with_their_line() {
         ("## debrief\n\n- Well\n  done\n", "", "v1/en.md:1: the lesson needs a `## debrief` with"),
         ("- Well", "- [x] Well", "v1/en.md:60: options (`- [ ]`) are allowed only"),
     ] {
-        check_one("v1/en.md", from, to, finding);
+        assert_problem("v1/en.md", from, to, finding);
     }
 }
 
@@ -321,7 +321,8 @@ about = { de = 'Einer ist `tot`.', en = 'One is `dead`.' }
 /// The valid lesson with a scene in place of its session options.
 #[test]
 fn a_lesson_starts_from_its_scene() {
-    let mut files = changed("v1/lesson.toml", "profile = \"3.5\"\nmembers = 1", "scene = \"four\"");
+    let mut files =
+        files_with_change("v1/lesson.toml", "profile = \"3.5\"\nmembers = 1", "scene = \"four\"");
     let found = problems(&compile(&files));
     assert_eq!(found, ["v1/lesson.toml:3: there is no scene four; available scenes: "]);
     files.insert("scenes/four.toml".into(), SCENE.into());
@@ -364,9 +365,9 @@ fn the_index_must_match_the_lesson_directories() {
             "fixtures/few.txt:2: each line of a fixture must be",
         ),
     ] {
-        check_one(file, from, to, finding);
+        assert_problem(file, from, to, finding);
     }
-    let mut missing = files();
+    let mut missing = valid_files();
     missing.remove("v1/en.md");
     missing.remove("index.toml");
     assert_eq!(problems(&compile(&missing))[0], "index.toml:1: this file is missing");
@@ -376,7 +377,7 @@ fn the_index_must_match_the_lesson_directories() {
 
 #[test]
 fn a_translation_must_be_complete_and_have_custom_reasons() {
-    let mut both = files();
+    let mut both = valid_files();
     both.insert("v1/de.md".into(), TEXT.replace("{why}.", "noch nicht."));
     let course = compile(&both);
     assert_eq!(problems(&course), Vec::<String>::new());
@@ -394,7 +395,7 @@ fn a_translation_must_be_complete_and_have_custom_reasons() {
 
 #[test]
 fn all_problems_are_reported_at_once() {
-    let mut files = changed("v1/lesson.toml", "'key(a)==1", "'kee(a)==1");
+    let mut files = files_with_change("v1/lesson.toml", "'key(a)==1", "'kee(a)==1");
     let text = files.get_mut("v1/en.md").expect("it is there");
     *text = text.replacen("### after", "### later", 1).replacen("- [ ] y\n", "", 1);
     let course = compile(&files);
@@ -405,7 +406,7 @@ fn all_problems_are_reported_at_once() {
 #[test]
 fn paths_are_read_and_must_name_existing_lessons() {
     let with_path = |lessons: &str| {
-        let mut files = files();
+        let mut files = valid_files();
         let path =
             format!("\n[[path]]\nid = \"p\"\ntitle = {{ en = \"P\" }}\nlessons = {lessons}\n");
         files.entry("index.toml".into()).or_default().push_str(&path);
@@ -424,13 +425,16 @@ fn paths_are_read_and_must_name_existing_lessons() {
 #[test]
 fn characters_that_editors_insert_are_accepted_or_named() {
     for (from, to) in [("# Title", "\u{feff}# Title"), ("## step", "##\u{a0}step")] {
-        assert_eq!(problems(&compile(&changed("v1/en.md", from, to))), Vec::<String>::new());
+        assert_eq!(
+            problems(&compile(&files_with_change("v1/en.md", from, to))),
+            Vec::<String>::new()
+        );
     }
     for (from, to, hint) in [
         ("\"3.5\"", "\u{201c}3.5\u{201d}", "curly quotes"),
         ("members = 1", "members\u{a0}= 1", "non-breaking space"),
     ] {
-        let found = problems(&compile(&changed("v1/lesson.toml", from, to)));
+        let found = problems(&compile(&files_with_change("v1/lesson.toml", from, to)));
         assert!(found.iter().any(|text| text.contains(hint)), "{hint}: {found:?}");
     }
 }
@@ -439,26 +443,27 @@ fn characters_that_editors_insert_are_accepted_or_named() {
 fn windows_files_and_stray_texts_give_the_same_lesson() {
     let windows =
         |(path, text): (String, String)| (path, format!("\u{feff}{}", text.replace('\n', "\r\n")));
-    let mut other: Files = files().into_iter().map(windows).collect();
+    let mut other: Files = valid_files().into_iter().map(windows).collect();
     other.extend(
         ["v1/README.md", "v1/notes.md", "v1/old/en.md"].map(|path| (path.into(), "x".into())),
     );
     let course = compile(&other);
     assert_eq!(problems(&course), Vec::<String>::new());
-    assert_eq!(course.lessons[0].lessons, compile(&files()).lessons[0].lessons);
+    assert_eq!(course.lessons[0].lessons, compile(&valid_files()).lessons[0].lessons);
 }
 
 #[test]
 fn answer_fields_are_found_in_calls_but_not_in_strings_or_patterns() {
     let check = r#"'answer(n)==1 && out(/answer(x)/) && key(a)!="answer(y)" && answer("a b") && answer(n) &&"#;
-    let course = compile(&changed("v1/lesson.toml", "'key(a)==1 &&", check));
+    let course = compile(&files_with_change("v1/lesson.toml", "'key(a)==1 &&", check));
     assert_eq!(course.lessons[0].guidance[0][0].answers, [(0, "n".into()), (0, "a b".into())]);
 }
 
 #[test]
 fn a_condition_needs_both_its_check_and_its_text() {
     let table = "\n[[step.dead_end]]\nname = \"gone\"\ncheck = \"compacted()\"\nway = \"ls\"\n";
-    let mut both = changed("v1/en.md", "### after", "### dead end gone\n\nToo late.\n\n### after");
+    let mut both =
+        files_with_change("v1/en.md", "### after", "### dead end gone\n\nToo late.\n\n### after");
     assert_eq!(
         problems(&compile(&both)),
         ["v1/en.md:38: the manifest's step put has no dead end gone"]

@@ -14,7 +14,7 @@
 use lesson_data::{Block, Inline};
 
 use crate::manifest::condition_name;
-use crate::markdown::{At, Piece, Section, plain, sections};
+use crate::markdown::{Located, Piece, Section, parse_sections, plain_text};
 use crate::sources::Images;
 use crate::validate::Problems;
 
@@ -26,8 +26,8 @@ pub(crate) struct LessonText {
     pub(crate) title: String,
     pub(crate) summary: String,
     pub(crate) steps: Vec<StepText>,
-    pub(crate) quiz: Vec<At<Vec<At<Piece>>>>,
-    pub(crate) debrief: Vec<At<Piece>>,
+    pub(crate) quiz: Vec<Located<Vec<Located<Piece>>>>,
+    pub(crate) debrief: Vec<Located<Piece>>,
     /// The line of the debrief heading, or 1 if there is none.
     pub(crate) debrief_line: u32,
 }
@@ -36,14 +36,14 @@ pub(crate) struct StepText {
     pub(crate) line: u32,
     pub(crate) id: String,
     pub(crate) title: String,
-    pub(crate) text: Vec<At<Piece>>,
-    pub(crate) predict: Option<At<Vec<At<Piece>>>>,
+    pub(crate) text: Vec<Located<Piece>>,
+    pub(crate) predict: Option<Located<Vec<Located<Piece>>>>,
     pub(crate) goals: Vec<GoalText>,
-    pub(crate) hints: Vec<At<Vec<At<Piece>>>>,
+    pub(crate) hints: Vec<Located<Vec<Located<Piece>>>>,
     /// The texts of state hints and dead ends, each with the name of its condition.
-    pub(crate) conditions: Vec<At<(String, Vec<At<Piece>>)>>,
-    pub(crate) after: Vec<At<Piece>>,
-    pub(crate) notes: Vec<At<Piece>>,
+    pub(crate) conditions: Vec<Located<(String, Vec<Located<Piece>>)>>,
+    pub(crate) after: Vec<Located<Piece>>,
+    pub(crate) notes: Vec<Located<Piece>>,
 }
 
 pub(crate) struct GoalText {
@@ -51,7 +51,7 @@ pub(crate) struct GoalText {
     pub(crate) name: String,
     pub(crate) text: Vec<Inline>,
     /// The custom "not yet" message. Empty to use the generated reason.
-    pub(crate) because: String,
+    pub(crate) unmet_message: String,
 }
 
 /// Parses a text and adds its errors to `problems`.
@@ -63,10 +63,11 @@ pub(crate) fn parse(
 ) -> LessonText {
     let (dir, _) = file.rsplit_once('/').unwrap_or_default();
     let mut errors = Vec::new();
-    let sections = sections(source, dir, images, &mut errors);
+    let sections = parse_sections(source, dir, images, &mut errors);
     errors.iter().for_each(|(line, text)| problems.add(file, *line, text));
-    let mut reader = Reader { file, problems, text: LessonText::default(), place: Place::Top };
-    sections.iter().for_each(|section| reader.section(section));
+    let mut reader =
+        Reader { file, problems, text: LessonText::default(), section_kind: SectionKind::Top };
+    sections.iter().for_each(|section| reader.read_section(section));
     if reader.text.title.is_empty() {
         reader.problems.add(
             file,
@@ -80,7 +81,7 @@ pub(crate) fn parse(
 
 /// The level-2 section that the parser is in.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum SectionKind {
     Top,
     Step,
     Quiz,
@@ -91,49 +92,54 @@ struct Reader<'r> {
     file: &'r str,
     problems: &'r mut Problems,
     text: LessonText,
-    place: Place,
+    section_kind: SectionKind,
 }
 
 impl Reader<'_> {
-    fn section(&mut self, section: &Section) {
+    fn read_section(&mut self, section: &Section) {
         match section.level {
             0 => {
                 if let Some((line, _)) = section.body.first() {
-                    self.wrong(
+                    self.add_problem(
                         *line,
                         "the file must start with a title, such as `# Your first key`",
                     );
                 }
             }
-            1 => self.title(section),
-            2 => self.part(section),
-            _ => self.detail(section),
+            1 => self.read_title(section),
+            2 => self.read_main_section(section),
+            _ => self.read_subsection(section),
         }
     }
 
-    fn title(&mut self, section: &Section) {
+    fn read_title(&mut self, section: &Section) {
         if !self.text.title.is_empty() {
-            self.wrong(section.line, "a lesson can have only one `#` title; use `## step ID: Title` for a step or `####` for a subheading");
+            self.add_problem(section.line, "a lesson can have only one `#` title; use `## step ID: Title` for a step or `####` for a subheading");
         }
         self.text.title = section.heading.to_string();
         let summary = section.body.iter().filter_map(|(_, piece)| match piece {
-            Piece::Block(Block::Paragraph(words) | Block::Heading(words)) => Some(plain(words)),
+            Piece::Block(Block::Paragraph(words) | Block::Heading(words)) => {
+                Some(plain_text(words))
+            }
             _ => None,
         });
         self.text.summary = summary.collect::<Vec<_>>().join(" ");
         if self.text.summary.is_empty() {
-            self.wrong(section.line, "add a sentence below the title that summarises the lesson");
+            self.add_problem(
+                section.line,
+                "add a sentence below the title that summarises the lesson",
+            );
         }
     }
 
-    fn part(&mut self, section: &Section) {
+    fn read_main_section(&mut self, section: &Section) {
         let (word, rest) = section.heading.split_once(' ').unwrap_or((&section.heading, ""));
         match (word, rest) {
             ("step", rest) => {
-                self.place = Place::Step;
+                self.section_kind = SectionKind::Step;
                 let (id, title) = rest.split_once(':').unwrap_or((rest, ""));
                 if title.trim().is_empty() {
-                    self.wrong(
+                    self.add_problem(
                         section.line,
                         "a step's heading needs an id and a title, as in `## step put: Store`",
                     );
@@ -153,44 +159,44 @@ impl Reader<'_> {
                 });
             }
             ("quiz", "") => {
-                self.place = Place::Quiz;
+                self.section_kind = SectionKind::Quiz;
                 if !section.body.is_empty() {
-                    self.wrong(
+                    self.add_problem(
                         section.line,
                         "put each question of the quiz under its own `### question` heading",
                     );
                 }
             }
             ("debrief", "") => {
-                self.place = Place::Debrief;
+                self.section_kind = SectionKind::Debrief;
                 self.text.debrief = section.body.clone();
                 self.text.debrief_line = section.line;
             }
             _ => {
-                self.place = Place::Top;
+                self.section_kind = SectionKind::Top;
                 let text = "a `##` heading must be `step ID: Title`, `quiz` or `debrief`; use `####` for a subheading";
-                self.wrong(section.line, text);
+                self.add_problem(section.line, text);
             }
         }
     }
 
-    fn detail(&mut self, section: &Section) {
+    fn read_subsection(&mut self, section: &Section) {
         let (line, body) = (section.line, section.body.clone());
         let (word, rest) = section.heading.split_once(' ').unwrap_or((&section.heading, ""));
-        if self.place == Place::Quiz && (word, rest) == ("question", "") {
+        if self.section_kind == SectionKind::Quiz && (word, rest) == ("question", "") {
             return self.text.quiz.push((line, body));
         }
-        let step = self.text.steps.last_mut().filter(|_| self.place == Place::Step);
+        let step = self.text.steps.last_mut().filter(|_| self.section_kind == SectionKind::Step);
         let Some(step) = step else {
-            return self.wrong(line, "this heading is misplaced: `### question` belongs under `## quiz`, and other `###` headings under `## step`");
+            return self.add_problem(line, "this heading is misplaced: `### question` belongs under `## quiz`, and other `###` headings under `## step`");
         };
         let is_empty = body.is_empty();
         match (word, rest) {
             ("goal", name) if !name.is_empty() => {
-                let goal = goal(line, name.trim(), &body);
+                let goal = parse_goal(line, name.trim(), &body);
                 match goal {
                     Ok(goal) => step.goals.push(goal),
-                    Err(text) => self.wrong(line, text),
+                    Err(text) => self.add_problem(line, text),
                 }
                 return;
             }
@@ -206,32 +212,32 @@ impl Reader<'_> {
             ("after", "") if step.after.is_empty() => step.after = body,
             ("notes", "") if step.notes.is_empty() => step.notes = body,
             ("predict" | "after" | "notes", "") => {
-                return self.wrong(line, "this step already has a section with this heading");
+                return self.add_problem(line, "this step already has a section with this heading");
             }
             _ => {
                 let text = "a `###` heading in a step must be `predict`, `goal NAME`, `hint`, `hint NAME`, `dead end NAME`, `after` or `notes`; use `####` for a subheading";
-                return self.wrong(line, text);
+                return self.add_problem(line, text);
             }
         }
         if is_empty {
-            self.wrong(line, "this section is empty");
+            self.add_problem(line, "this section is empty");
         }
     }
 
-    fn wrong(&mut self, line: u32, text: &str) {
+    fn add_problem(&mut self, line: u32, text: &str) {
         self.problems.add(self.file, line, text);
     }
 }
 
 /// Parses a goal: one paragraph that states it, and optionally one with its "not yet" message.
-fn goal(line: u32, name: &str, body: &[At<Piece>]) -> Result<GoalText, &'static str> {
+fn parse_goal(line: u32, name: &str, body: &[Located<Piece>]) -> Result<GoalText, &'static str> {
     let (text, because) = match body {
         [(_, Piece::Block(Block::Paragraph(text)))] => (text.clone(), String::new()),
         [
             (_, Piece::Block(Block::Paragraph(text))),
             (_, Piece::Block(Block::Paragraph(because))),
         ] => {
-            let because = plain(because);
+            let because = plain_text(because);
             let own = because.strip_prefix(NOT_YET).map(|own| own.trim().to_string());
             let Some(own) = own.filter(|own| !own.is_empty()) else {
                 return Err("a goal's second paragraph must start with `Not yet:`");
@@ -245,5 +251,5 @@ fn goal(line: u32, name: &str, body: &[At<Piece>]) -> Result<GoalText, &'static 
             );
         }
     };
-    Ok(GoalText { line, name: name.into(), text, because })
+    Ok(GoalText { line, name: name.into(), text, unmet_message: because })
 }

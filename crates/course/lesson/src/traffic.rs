@@ -6,10 +6,10 @@
 use judge::TRAFFIC_LOG;
 
 use crate::manifest::TrafficRow;
-use crate::validator::lines;
+use crate::validator::split_attempt_lines;
 
 /// Installs and starts the application, then causes the incident.
-pub(crate) fn start(traffic: &TrafficRow) -> Vec<String> {
+pub(crate) fn setup_commands(traffic: &TrafficRow) -> Vec<String> {
     let (write, every_s) = (traffic.write.trim(), traffic.every_s.unwrap_or(1).max(1));
     let install = format!(
         r#"cat > /usr/local/bin/orders-app <<'ORDERS'
@@ -40,5 +40,5 @@ systemctl daemon-reload
 systemctl start orders-app
 "#
     );
-    std::iter::once(install).chain(lines(&traffic.then)).collect()
+    std::iter::once(install).chain(split_attempt_lines(&traffic.then)).collect()
 }

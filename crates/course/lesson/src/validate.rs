@@ -3,7 +3,7 @@
 use lesson_data::{Block, Inline, Question};
 
 use crate::Problem;
-use crate::markdown::plain;
+use crate::markdown::plain_text;
 
 /// The problems found.
 #[derive(Default)]
@@ -25,7 +25,7 @@ impl Problems {
     }
 
     /// By file and line.
-    pub(crate) fn sorted(mut self) -> Vec<Problem> {
+    pub(crate) fn into_sorted(mut self) -> Vec<Problem> {
         self.all.sort();
         self.all.dedup();
         self.all
@@ -39,20 +39,21 @@ pub(crate) fn is_id(text: &str) -> bool {
 }
 
 /// Counts the words of prose, excluding command and output blocks.
-pub(crate) fn words(blocks: &[Block]) -> usize {
-    blocks.iter().flat_map(Block::prose).map(count).sum()
+pub(crate) fn count_words(blocks: &[Block]) -> usize {
+    blocks.iter().flat_map(Block::prose).map(count_inline_words).sum()
 }
 
-pub(crate) fn count(words: &[Inline]) -> usize {
-    plain(words).split_whitespace().count()
+pub(crate) fn count_inline_words(words: &[Inline]) -> usize {
+    plain_text(words).split_whitespace().count()
 }
 
 /// Counts the words of a question and its options, excluding the explanation.
-pub(crate) fn question_words(question: &Question) -> usize {
-    words(&question.text) + question.options.iter().map(|option| count(option)).sum::<usize>()
+pub(crate) fn count_question_words(question: &Question) -> usize {
+    count_words(&question.text)
+        + question.options.iter().map(|option| count_inline_words(option)).sum::<usize>()
 }
 
 /// The error for a text that is too long.
-pub(crate) fn too_long(what: &str, words: usize, limit: usize) -> Option<String> {
-    (words > limit).then(|| format!("{what} has {words} words, but the limit is {limit}"))
+pub(crate) fn too_long_error(label: &str, words: usize, limit: usize) -> Option<String> {
+    (words > limit).then(|| format!("{label} has {words} words, but the limit is {limit}"))
 }

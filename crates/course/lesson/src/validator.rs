@@ -2,21 +2,21 @@
 
 use std::collections::BTreeSet;
 
-use lesson_data::{AUDIENCES, Spot};
+use lesson_data::{AUDIENCES, HighlightTarget};
 use session_input::SessionOptions;
 use toml::Spanned;
 
 use crate::manifest::{ConditionRow, Manifest, StepRow, condition_name, line_at};
-use crate::scenes::no_machine;
+use crate::scenes::unknown_machine_error;
 use crate::validate::{Problems, is_id};
-use crate::{Trigger, Ways, WrongWay};
+use crate::{StepTests, Trigger, WrongAttempt};
 
 /// The default number of virtual seconds to wait for a step's goals to be met.
 const SETTLE_S: u32 = 30;
 /// The maximum of that wait.
 const SETTLE_S_MAX: u32 = 600;
 /// The minimum number of right ways and of wrong ways per step, not counting the solution.
-const WAYS_MIN: usize = 2;
+const ATTEMPTS_MIN: usize = 2;
 
 /// A step from the manifest.
 pub(crate) struct StepData {
@@ -30,7 +30,7 @@ pub(crate) struct StepData {
     /// Name, and whether it is a dead end.
     pub(crate) conditions: Vec<(String, bool)>,
     pub(crate) solution: Vec<String>,
-    pub(crate) picture: Vec<Spot>,
+    pub(crate) diagram: Vec<HighlightTarget>,
 }
 
 /// Validates a manifest.
@@ -43,22 +43,22 @@ pub(crate) struct ManifestValidator<'s> {
 }
 
 impl ManifestValidator<'_> {
-    pub(crate) fn lesson(&mut self, manifest: &Manifest, known: &BTreeSet<&str>) {
+    pub(crate) fn validate_lesson(&mut self, manifest: &Manifest, known: &BTreeSet<&str>) {
         if manifest.minutes == 0 {
             self.problems.add(self.file, 1, "`minutes` must be at least 1");
         }
         for word in &manifest.audience {
             if !AUDIENCES.contains(&word.get_ref().as_str()) {
                 let text = format!("`audience` may contain only {}", AUDIENCES.join(", "));
-                self.wrong(word, &text);
+                self.add_problem(word, &text);
             }
         }
         for lesson in &manifest.prerequisites {
             if !known.contains(lesson.get_ref().as_str()) {
-                self.wrong(lesson, &format!("there is no lesson {}", lesson.get_ref()));
+                self.add_problem(lesson, &format!("there is no lesson {}", lesson.get_ref()));
             }
         }
-        for (at, text) in manifest.session().findings() {
+        for (at, text) in manifest.session().validate() {
             self.problems.add(self.file, line_at(self.source, at), &text);
         }
         if manifest.steps.is_empty() {
@@ -66,39 +66,45 @@ impl ManifestValidator<'_> {
         }
     }
 
-    pub(crate) fn steps(&mut self, manifest: &Manifest) -> (Vec<StepData>, Vec<Ways>) {
+    pub(crate) fn validate_steps(
+        &mut self,
+        manifest: &Manifest,
+    ) -> (Vec<StepData>, Vec<StepTests>) {
         let mut seen = BTreeSet::new();
         let mut all = (Vec::new(), Vec::new());
         for row in &manifest.steps {
             let id = row.id.get_ref();
             if !is_id(id) {
-                self.wrong(&row.id, "an id must start with a letter and contain only lower-case letters, digits and `-`");
+                self.add_problem(&row.id, "an id must start with a letter and contain only lower-case letters, digits and `-`");
             }
             if !seen.insert(id.as_str()) {
-                self.wrong(&row.id, &format!("step {id} is defined twice"));
+                self.add_problem(&row.id, &format!("step {id} is defined twice"));
             }
-            all.0.push(self.step(row));
-            all.1.push(self.ways(row));
+            all.0.push(self.validate_step(row));
+            all.1.push(self.validate_tests(row));
         }
         all
     }
 
-    fn step(&mut self, row: &StepRow) -> StepData {
+    fn validate_step(&mut self, row: &StepRow) -> StepData {
         if row.goals.is_empty() {
-            self.wrong(&row.id, "a step needs at least one [[step.goal]]");
+            self.add_problem(&row.id, "a step needs at least one [[step.goal]]");
         }
         for (name, check) in &row.save {
-            self.check(check, &format!("save {name}"));
+            self.validate_check(check, &format!("save {name}"));
         }
         let mut names = BTreeSet::new();
         let mut answers: Vec<(usize, String)> = Vec::new();
         for (at, goal) in row.goals.iter().enumerate() {
             if !names.insert(goal.name.get_ref().as_str()) {
-                self.wrong(&goal.name, &format!("goal {} is defined twice", goal.name.get_ref()));
+                self.add_problem(
+                    &goal.name,
+                    &format!("goal {} is defined twice", goal.name.get_ref()),
+                );
             }
-            self.check(&goal.check, &format!("goal {}", goal.name.get_ref()));
-            self.saved_names(row, &goal.check);
-            for name in arguments(goal.check.get_ref(), "answer") {
+            self.validate_check(&goal.check, &format!("goal {}", goal.name.get_ref()));
+            self.validate_saved_names(row, &goal.check);
+            for name in call_arguments(goal.check.get_ref(), "answer") {
                 if answers.iter().all(|(_, known)| *known != name) {
                     answers.push((at, name));
                 }
@@ -111,19 +117,19 @@ impl ManifestValidator<'_> {
         for (condition, is_dead_end) in conditions(row) {
             let name = condition_name(condition.name.get_ref(), is_dead_end);
             if saves.iter().any(|(known, _)| *known == name) {
-                self.wrong(&condition.name, &format!("{name} is defined twice"));
+                self.add_problem(&condition.name, &format!("{name} is defined twice"));
             }
-            self.check(&condition.check, &name);
-            self.saved_names(row, &condition.check);
+            self.validate_check(&condition.check, &name);
+            self.validate_saved_names(row, &condition.check);
             // A single term would be saved as its value, but a conjunction is true or false.
             saves.push((name.clone(), format!("({}) && true", condition.check.get_ref())));
             named.push((name, is_dead_end));
         }
-        let mut picture = Vec::new();
+        let mut diagram = Vec::new();
         for spot in &row.picture {
-            match Spot::parse(spot.get_ref()) {
-                Some(spot) => picture.push(spot),
-                None => self.wrong(spot, "unknown name in `picture`; use console, leader, member NAME, link FROM TO, messages, log, quorum, timers, revision, clock, registry, metrics, keys [PREFIX] or history [PREFIX]"),
+            match HighlightTarget::parse(spot.get_ref()) {
+                Some(spot) => diagram.push(spot),
+                None => self.add_problem(spot, "unknown name in `picture`; use console, leader, member NAME, link FROM TO, messages, log, quorum, timers, revision, clock, registry, metrics, keys [PREFIX] or history [PREFIX]"),
             }
         }
         StepData {
@@ -137,83 +143,93 @@ impl ManifestValidator<'_> {
                 .iter()
                 .map(|goal| (goal.name.get_ref().clone(), goal.check.get_ref().clone()))
                 .collect(),
-            solution: self.way(&row.solution),
-            picture,
+            solution: self.validate_attempt(&row.solution),
+            diagram,
         }
     }
 
-    fn ways(&mut self, row: &StepRow) -> Ways {
-        for (what, count) in [("right", row.right.len()), ("wrong", row.wrong.len())] {
-            if count < WAYS_MIN {
-                let text =
-                    format!("this step needs at least {WAYS_MIN} {what} ways, but has {count}");
-                self.wrong(&row.id, &text);
+    fn validate_tests(&mut self, row: &StepRow) -> StepTests {
+        for (label, count) in [("right", row.right.len()), ("wrong", row.wrong.len())] {
+            if count < ATTEMPTS_MIN {
+                let text = format!(
+                    "this step needs at least {ATTEMPTS_MIN} {label} ways, but has {count}"
+                );
+                self.add_problem(&row.id, &text);
             }
         }
         let settle_s = row.settle_s.as_ref().map_or(SETTLE_S, |settle_s| *settle_s.get_ref());
         if let Some(settle) = row.settle_s.as_ref().filter(|_| settle_s > SETTLE_S_MAX) {
-            self.wrong(settle, &format!("`settle_s` must be at most {SETTLE_S_MAX}"));
+            self.add_problem(settle, &format!("`settle_s` must be at most {SETTLE_S_MAX}"));
         }
         let mut wrong = Vec::new();
         for row in &row.wrong {
             if row.reason.get_ref().trim().is_empty() {
-                self.wrong(
+                self.add_problem(
                     &row.reason,
                     "`reason` must be a part of the message that the learner gets after this way",
                 );
             }
-            wrong.push(WrongWay {
-                lines: self.way(&row.way),
+            wrong.push(WrongAttempt {
+                lines: self.validate_attempt(&row.way),
                 reason: row.reason.get_ref().clone(),
                 line: line_at(self.source, row.way.span().start),
             });
         }
         let line = line_at(self.source, row.id.span().start);
-        let solution = lines(row.solution.get_ref());
-        let right: Vec<Vec<String>> = row.right.iter().map(|way| self.way(way)).collect();
+        let solution = split_attempt_lines(row.solution.get_ref());
+        let right: Vec<Vec<String>> =
+            row.right.iter().map(|way| self.validate_attempt(way)).collect();
         for (way, span) in right.iter().zip(&row.right) {
             if *way == solution || right.iter().filter(|other| *other == way).count() > 1 {
-                self.wrong(span, "this way appears twice");
+                self.add_problem(span, "this way appears twice");
             }
         }
         let trigger = |(condition, _): (&ConditionRow, bool)| Trigger {
-            lines: self.way(&condition.way),
+            lines: self.validate_attempt(&condition.way),
             line: line_at(self.source, condition.check.span().start),
         };
         let triggers = conditions(row).map(trigger).collect();
-        Ways { line, right, wrong, triggers, shown: Vec::new(), settle_s, waits: row.waits }
+        StepTests {
+            line,
+            right,
+            wrong,
+            triggers,
+            run_blocks: Vec::new(),
+            settle_s,
+            is_solved_by_waiting: row.waits,
+        }
     }
 
-    fn way(&mut self, text: &Spanned<String>) -> Vec<String> {
-        let lines = lines(text.get_ref());
+    fn validate_attempt(&mut self, text: &Spanned<String>) -> Vec<String> {
+        let lines = split_attempt_lines(text.get_ref());
         if lines.is_empty() {
-            self.wrong(text, "this way has no commands");
+            self.add_problem(text, "this way has no commands");
         }
         lines
     }
 
-    fn check(&mut self, check: &Spanned<String>, what: &str) {
-        match judge::read(check.get_ref()) {
+    fn validate_check(&mut self, check: &Spanned<String>, label: &str) {
+        match judge::validate_check(check.get_ref()) {
             Err(error) => {
-                self.wrong(check, &format!("the check of {what} is invalid: {error}"));
+                self.add_problem(check, &format!("the check of {label} is invalid: {error}"));
             }
             Ok(named) => {
-                if let Some(text) = no_machine(&named, self.options) {
-                    self.wrong(check, &text);
+                if let Some(text) = unknown_machine_error(&named, self.options) {
+                    self.add_problem(check, &text);
                 }
             }
         }
     }
 
-    fn saved_names(&mut self, row: &StepRow, check: &Spanned<String>) {
-        for name in arguments(check.get_ref(), "saved") {
+    fn validate_saved_names(&mut self, row: &StepRow, check: &Spanned<String>) {
+        for name in call_arguments(check.get_ref(), "saved") {
             if !row.save.contains_key(&name) {
-                self.wrong(check, &format!("this step's `save` has no {name}"));
+                self.add_problem(check, &format!("this step's `save` has no {name}"));
             }
         }
     }
 
-    fn wrong<T>(&mut self, at: &Spanned<T>, text: &str) {
+    fn add_problem<T>(&mut self, at: &Spanned<T>, text: &str) {
         self.problems.add(self.file, line_at(self.source, at.span().start), text);
     }
 }
@@ -224,23 +240,23 @@ fn conditions(row: &StepRow) -> impl Iterator<Item = (&ConditionRow, bool)> {
 }
 
 /// The argument of each call of a function in a valid check.
-fn arguments(check: &str, function: &str) -> Vec<String> {
+fn call_arguments(check: &str, function: &str) -> Vec<String> {
     let argument = |(at, _): (usize, &str)| {
         let rest = check[at + function.len()..].trim_start().strip_prefix('(')?.trim_start();
         // In a string or a pattern, the name can be misspelt without making the check invalid.
-        judge::read(&format!("{}x{}", &check[..at], &check[at..])).err()?;
+        judge::validate_check(&format!("{}x{}", &check[..at], &check[at..])).err()?;
         let (name, _) = match rest.strip_prefix('"') {
             Some(quoted) => quoted.split_once('"')?,
             None => rest.split_once(')')?,
         };
         Some(name.trim().to_string())
     };
-    let calls = check.match_indices(function).filter(|_| judge::read(check).is_ok());
+    let calls = check.match_indices(function).filter(|_| judge::validate_check(check).is_ok());
     calls.filter_map(argument).collect()
 }
 
 /// The lines of a way. Blank lines are dropped except inside a here-document (`<<END`).
-pub(crate) fn lines(text: &str) -> Vec<String> {
+pub(crate) fn split_attempt_lines(text: &str) -> Vec<String> {
     let mut end: Option<String> = None;
     let mut found = Vec::new();
     for line in text.lines().map(str::trim_end) {
@@ -248,7 +264,7 @@ pub(crate) fn lines(text: &str) -> Vec<String> {
             Some(word) if line == word => end = None,
             Some(_) => {}
             None if line.is_empty() => continue,
-            None => end = document_end(line),
+            None => end = heredoc_delimiter(line),
         }
         found.push(line.to_string());
     }
@@ -256,7 +272,7 @@ pub(crate) fn lines(text: &str) -> Vec<String> {
 }
 
 /// The delimiter of the here-document that this line starts.
-fn document_end(line: &str) -> Option<String> {
+fn heredoc_delimiter(line: &str) -> Option<String> {
     let (_, word) = line.split_once("<<")?;
     let word = word.trim_start_matches('-').trim_start();
     let is_part = |c: char| c.is_alphanumeric() || c == '_';
@@ -270,6 +286,9 @@ mod tests {
     #[test]
     fn blank_lines_are_kept_in_here_documents() {
         let way = "\ncat > f <<'END'\na\n\nb\nEND\n\necho <<< x\n\n";
-        assert_eq!(super::lines(way), ["cat > f <<'END'", "a", "", "b", "END", "echo <<< x"]);
+        assert_eq!(
+            super::split_attempt_lines(way),
+            ["cat > f <<'END'", "a", "", "b", "END", "echo <<< x"]
+        );
     }
 }

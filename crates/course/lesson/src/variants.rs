@@ -13,7 +13,10 @@ pub(crate) struct Replacements(Vec<(String, String)>);
 impl Replacements {
     /// # Errors
     /// The byte offset of an invalid list, and the reason.
-    pub(crate) fn of(manifest: &Manifest, variant: usize) -> Result<Replacements, (usize, String)> {
+    pub(crate) fn for_variant(
+        manifest: &Manifest,
+        variant: usize,
+    ) -> Result<Replacements, (usize, String)> {
         let mut pairs = Vec::new();
         for (position, (name, list)) in manifest.values.iter().enumerate() {
             let error = |text: &str| (list.span().start, format!("{name}: {text}"));
@@ -47,7 +50,7 @@ impl Replacements {
 
 /// The placeholders in a text, each with its line. Go templates such as `{{.name}}` are not
 /// placeholders, and neither is their `{{end}}`.
-pub(crate) fn placeholders(text: &str) -> Vec<(u32, &str)> {
+pub(crate) fn find_placeholders(text: &str) -> Vec<(u32, &str)> {
     let is_name = |name: &&str| {
         name.starts_with(|c: char| c.is_ascii_lowercase())
             && name.chars().all(|c| c.is_ascii_alphanumeric() || "._".contains(c))

@@ -26,7 +26,7 @@ pub struct Attempt {
     pub started_ms: Option<u64>,
     pub ended_ms: Option<u64>,
     /// The index of the task that was open last.
-    pub open: usize,
+    pub open_task: usize,
     /// In the exam's order.
     pub tasks: Vec<TaskAttempt>,
 }
@@ -38,12 +38,12 @@ pub struct TaskAttempt {
     /// The task's session as the fragment of a link, once the candidate has entered a command.
     pub session: Option<String>,
     /// Empty until the task has been opened.
-    pub checks: Vec<Check>,
+    pub checks: Vec<GoalState>,
 }
 
 /// The latest state of one goal.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Check {
+pub struct GoalState {
     /// Such a check guards against damage, and earns no points.
     pub was_met_at_start: bool,
     pub is_met: bool,
@@ -53,7 +53,7 @@ pub struct Check {
 impl TaskAttempt {
     /// The first call also records which goals are met from the start.
     pub fn record(&mut self, goals: &[GoalView]) {
-        let check = |(at, goal): (usize, &GoalView)| Check {
+        let check = |(at, goal): (usize, &GoalView)| GoalState {
             was_met_at_start: self.checks.get(at).map_or(goal.met, |it| it.was_met_at_start),
             is_met: goal.met,
             reason: goal.reason.replace(['\n', '\r'], " "),
@@ -94,7 +94,7 @@ impl Attempt {
             stored.unwrap_or_else(|| TaskAttempt { id: id.clone(), ..TaskAttempt::default() })
         };
         let tasks: Vec<_> = exam.tasks.iter().map(|it| task(&it.scenario.id)).collect();
-        Attempt { open: self.open.min(tasks.len().saturating_sub(1)), tasks, ..self }
+        Attempt { open_task: self.open_task.min(tasks.len().saturating_sub(1)), tasks, ..self }
     }
 
     pub fn is_running(&self) -> bool {
@@ -123,10 +123,10 @@ impl Attempt {
         let Attempt { exam, seed, limit_s, .. } = self;
         let mut text = format!("{HEADER}\nattempt {exam} {seed} {limit_s} {started} {ended}\n");
         for (at, task) in self.tasks.iter().enumerate() {
-            let (flagged, open) = (u8::from(task.is_flagged), u8::from(at == self.open));
+            let (flagged, open) = (u8::from(task.is_flagged), u8::from(at == self.open_task));
             let session = task.session.as_deref().unwrap_or("-");
             text += &format!("task {} {flagged} {open} {session}\n", task.id);
-            for Check { was_met_at_start, is_met, reason } in &task.checks {
+            for GoalState { was_met_at_start, is_met, reason } in &task.checks {
                 let flags = [was_met_at_start, is_met].map(|flag| u8::from(*flag));
                 text += &format!("check {} {} {reason}\n", flags[0], flags[1]);
             }
@@ -152,7 +152,7 @@ impl Attempt {
             match line.splitn(limit, ' ').collect::<Vec<_>>()[..] {
                 ["task", id, flagged, open, session] => {
                     if open == "1" {
-                        attempt.open = attempt.tasks.len();
+                        attempt.open_task = attempt.tasks.len();
                     }
                     attempt.tasks.push(TaskAttempt {
                         id: id.into(),
@@ -161,11 +161,13 @@ impl Attempt {
                         checks: Vec::new(),
                     });
                 }
-                ["check", at_start, met, reason] => attempt.tasks.last_mut()?.checks.push(Check {
-                    was_met_at_start: at_start == "1",
-                    is_met: met == "1",
-                    reason: reason.into(),
-                }),
+                ["check", at_start, met, reason] => {
+                    attempt.tasks.last_mut()?.checks.push(GoalState {
+                        was_met_at_start: at_start == "1",
+                        is_met: met == "1",
+                        reason: reason.into(),
+                    })
+                }
                 _ => {}
             }
         }
@@ -221,7 +223,7 @@ mod tests {
             limit_s: 3600,
             started_ms: Some(5),
             ended_ms: None,
-            open: 1,
+            open_task: 1,
             tasks: vec![task(&[], &[]), second],
         };
         let text = attempt.to_text();

@@ -1,7 +1,7 @@
 //! An incident's impact and timeline. All times are virtual seconds.
 
 use host_query::Value;
-use session_input::{Recorded, What};
+use session_input::{RecordedInput, SessionInput};
 
 /// The application's view of an incident, from the step's [`crate::TRAFFIC_FIELDS`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub struct Impact {
 }
 
 impl Impact {
-    pub fn of(observed: &[(String, Value)]) -> Impact {
+    pub fn from_observed(observed: &[(String, Value)]) -> Impact {
         let value = |name: &str| observed.iter().find(|it| it.0 == name).map(|it| &it.1);
         let number = |name| match value(name)? {
             Value::Number(number) => u64::try_from(*number).ok(),
@@ -56,15 +56,21 @@ pub enum Event {
 }
 
 /// The events from the first failure to the resolution, oldest first.
-pub fn timeline(impact: &Impact, inputs: &[Recorded], elections_s: &[u64]) -> Vec<(u64, Event)> {
+pub fn timeline(
+    impact: &Impact,
+    inputs: &[RecordedInput],
+    elections_s: &[u64],
+) -> Vec<(u64, Event)> {
     let mut events = Vec::from_iter(impact.outages.first().map(|it| (it.0, Event::FirstFailure)));
     let mut is_paged = false;
     for input in inputs {
         let event = match &input.what {
-            What::StepBegins { .. } if !std::mem::replace(&mut is_paged, true) => Event::Paged,
-            What::StepPassed => Event::Resolved,
-            what @ (What::Exec { .. } | What::Act(_)) => {
-                Event::Command(what.command().unwrap_or_default())
+            SessionInput::StepBegins { .. } if !std::mem::replace(&mut is_paged, true) => {
+                Event::Paged
+            }
+            SessionInput::StepPassed => Event::Resolved,
+            action @ (SessionInput::Exec { .. } | SessionInput::Act(_)) => {
+                Event::Command(action.command().unwrap_or_default())
             }
             _ => continue,
         };
@@ -96,17 +102,20 @@ mod tests {
     #[test]
     fn the_timeline_hides_the_set_up_and_groups_elections() {
         let outages = Value::List(vec!["10-20".into(), "25-50".into()]);
-        let impact =
-            Impact::of(&[("outages".into(), outages), ("stable".into(), Value::Number(9))]);
+        let impact = Impact::from_observed(&[
+            ("outages".into(), outages),
+            ("stable".into(), Value::Number(9)),
+        ]);
         let (host, line) = ("client".to_string(), "ls".to_string());
         let inputs = [
-            (5, What::HiddenExec { host: host.clone(), line: line.clone() }),
-            (30, What::StepBegins { id: "resolve".into() }),
-            (40, What::Exec { host: host.clone(), line: line.clone() }),
-            (60, What::StepPassed),
-            (70, What::Exec { host, line }),
+            (5, SessionInput::HiddenExec { host: host.clone(), line: line.clone() }),
+            (30, SessionInput::StepBegins { id: "resolve".into() }),
+            (40, SessionInput::Exec { host: host.clone(), line: line.clone() }),
+            (60, SessionInput::StepPassed),
+            (70, SessionInput::Exec { host, line }),
         ];
-        let inputs = inputs.map(|(time_s, what)| Recorded { time_us: time_s * 1_000_000, what });
+        let inputs = inputs
+            .map(|(time_s, action)| RecordedInput { time_us: time_s * 1_000_000, what: action });
         let expected = [
             (10, Event::FirstFailure),
             (12, Event::Elections(2)),

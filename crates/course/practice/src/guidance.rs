@@ -26,15 +26,15 @@ pub struct Condition {
 
 impl Condition {
     /// `values` are the current values of the step's saved expressions.
-    pub fn holds(&self, values: &[(String, Value)]) -> bool {
+    pub fn is_met(&self, values: &[(String, Value)]) -> bool {
         values.iter().any(|(name, value)| *name == self.name && matches!(value, Value::Flag(true)))
     }
 }
 
 impl Guidance {
     /// The conditions to show: the first dead end that holds, or else all hints that hold.
-    pub fn shown(&self, values: &[(String, Value)]) -> Vec<&Condition> {
-        let holding = self.conditions.iter().filter(|condition| condition.holds(values));
+    pub fn visible_conditions(&self, values: &[(String, Value)]) -> Vec<&Condition> {
+        let holding = self.conditions.iter().filter(|condition| condition.is_met(values));
         match holding.clone().find(|condition| condition.is_dead_end) {
             Some(dead_end) => vec![dead_end],
             None => holding.collect(),
@@ -54,7 +54,11 @@ mod tests {
             Guidance { answers: vec![], conditions: ["a", "b", "c"].map(condition).into() };
         let shown = |holding: &str| -> String {
             let value = |name: &str| (name.to_string(), Value::Flag(holding.contains(name)));
-            guidance.shown(&["a", "b", "c"].map(value)).iter().map(|it| &*it.name).collect()
+            guidance
+                .visible_conditions(&["a", "b", "c"].map(value))
+                .iter()
+                .map(|it| &*it.name)
+                .collect()
         };
         assert_eq!(["", "b", "ab", "abc"].map(shown), ["", "b", "ab", "c"]);
     }

@@ -12,7 +12,7 @@ mod reference;
 use lesson_data::CardText;
 use serde::{Deserialize, Serialize};
 
-pub use attempt::{Attempt, Check, TaskAttempt};
+pub use attempt::{Attempt, GoalState, TaskAttempt};
 pub use guidance::{Condition, Guidance};
 pub use reference::Reference;
 
@@ -91,19 +91,19 @@ impl Catalogue {
 impl Scenario {
     /// The text in a language, or else in English.
     pub fn text(&self, language: &str) -> Option<&CardText> {
-        text_in(&self.texts, language)
+        text_in_language(&self.texts, language)
     }
 }
 
 impl Exam {
     /// The text in a language, or else in English.
     pub fn text(&self, language: &str) -> Option<&CardText> {
-        text_in(&self.texts, language)
+        text_in_language(&self.texts, language)
     }
 }
 
 /// The text in a language, or else in English.
-pub fn text_in<'t>(texts: &'t [CardText], language: &str) -> Option<&'t CardText> {
+pub fn text_in_language<'t>(texts: &'t [CardText], language: &str) -> Option<&'t CardText> {
     texts.iter().find(|text| text.language == language).or(texts.first())
 }
 
@@ -112,7 +112,7 @@ pub fn text_in<'t>(texts: &'t [CardText], language: &str) -> Option<&'t CardText
 ///
 /// Seeds 1 to `variants` select the variants in order. Each later run of that many seeds also
 /// selects all of them, rotated differently for each task, so that exams rarely repeat as a whole.
-pub fn variant(seed: u64, position: usize, variants: u8) -> usize {
+pub fn select_variant(seed: u64, position: usize, variants: u8) -> usize {
     let (index, count) = (seed.wrapping_sub(1), u64::from(variants.max(1)));
     let mixed = (index / count).wrapping_mul(position as u64).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     ((index % count + (mixed >> 33)) % count) as usize
@@ -127,15 +127,17 @@ mod tests {
     #[test]
     fn the_first_seeds_select_the_variants_in_order() {
         for position in 0..10 {
-            let chosen: Vec<usize> = (1..=5).map(|seed| variant(seed, position, 5)).collect();
+            let chosen: Vec<usize> =
+                (1..=5).map(|seed| select_variant(seed, position, 5)).collect();
             assert_eq!(chosen, [0, 1, 2, 3, 4]);
         }
-        assert!(variant(0, 3, 5) < 5 && variant(u64::MAX, 3, 5) < 5);
+        assert!(select_variant(0, 3, 5) < 5 && select_variant(u64::MAX, 3, 5) < 5);
     }
 
     #[test]
     fn a_hundred_seeds_give_almost_as_many_exams() {
-        let exam = |seed| (0..10).map(|position| variant(seed, position, 5)).collect::<Vec<_>>();
+        let exam =
+            |seed| (0..10).map(|position| select_variant(seed, position, 5)).collect::<Vec<_>>();
         let exams: BTreeSet<_> = (1..=100).map(exam).collect();
         assert!(exams.len() >= 95, "{} different exams", exams.len());
     }

@@ -27,8 +27,8 @@ impl AuthStore {
         let revision = (REVISION_KEY.to_vec(), self.revision.to_be_bytes().to_vec());
         vec![
             (AUTH, enabled.into_iter().chain([revision]).collect()),
-            (ROLES, pairs(&self.roles)),
-            (USERS, pairs(&self.users)),
+            (ROLES, encode_bucket(&self.roles)),
+            (USERS, encode_bucket(&self.users)),
         ]
     }
 
@@ -45,25 +45,25 @@ impl AuthStore {
                 return Err(Error::Corrupt("that is there twice"));
             }
             match *name {
-                AUTH => read_auth(&mut store, pairs)?,
-                ROLES => store.roles = read(ROLES, pairs, is_role)?,
-                USERS => store.users = read(USERS, pairs, is_user)?,
+                AUTH => read_auth_bucket(&mut store, pairs)?,
+                ROLES => store.roles = decode_bucket(ROLES, pairs, is_valid_role)?,
+                USERS => store.users = decode_bucket(USERS, pairs, is_valid_user)?,
                 _ => return Err(Error::Corrupt("of an unknown name")),
             }
         }
         let names: Vec<String> = store.users.keys().cloned().collect();
         for name in names {
-            store.refresh_user(&name);
+            store.refresh_user_permissions(&name);
         }
         Ok(store)
     }
 }
 
-fn pairs<M: Message>(named: &BTreeMap<String, M>) -> Pairs {
+fn encode_bucket<M: Message>(named: &BTreeMap<String, M>) -> Pairs {
     named.iter().map(|(name, value)| (name.clone().into_bytes(), value.encode_to_vec())).collect()
 }
 
-fn read_auth(store: &mut AuthStore, pairs: &Pairs) -> Result<(), Error> {
+fn read_auth_bucket(store: &mut AuthStore, pairs: &Pairs) -> Result<(), Error> {
     if !pairs.is_sorted_by(|a, b| a.0 < b.0) {
         return Err(Error::Corrupt(AUTH));
     }
@@ -82,7 +82,7 @@ fn read_auth(store: &mut AuthStore, pairs: &Pairs) -> Result<(), Error> {
 }
 
 /// Decodes a bucket into a map by name. `is_valid` validates each value against its name.
-fn read<M: Message + Default>(
+fn decode_bucket<M: Message + Default>(
     bucket: &'static str,
     pairs: &Pairs,
     is_valid: fn(&str, &M) -> bool,
@@ -99,10 +99,10 @@ fn read<M: Message + Default>(
     named.collect()
 }
 
-fn is_user(name: &str, user: &User) -> bool {
+fn is_valid_user(name: &str, user: &User) -> bool {
     user.name == name && user.roles.is_sorted_by(|a, b| a < b)
 }
 
-fn is_role(name: &str, role: &Role) -> bool {
+fn is_valid_role(name: &str, role: &Role) -> bool {
     role.name == name && role.key_permission.is_sorted_by(|a, b| a.key <= b.key)
 }

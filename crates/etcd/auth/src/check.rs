@@ -10,7 +10,7 @@ use proto::etcdserverpb::{
 };
 
 use crate::store::has_role;
-use crate::{Access, AuthStore, Error, Micros, Patches, ROOT, SimpleTokens};
+use crate::{Access, AuthStore, Error, Micros, PatchLevel, ROOT, SimpleTokens};
 
 /// The caller's user name and the auth revision at which the request was authenticated.
 ///
@@ -41,14 +41,14 @@ impl AuthStore {
     ///
     /// # Errors
     /// The token is unknown to this member or has expired.
-    pub fn info(
+    pub fn info_from_token(
         &self,
         tokens: &mut SimpleTokens,
         token: Option<&str>,
         now: Micros,
     ) -> Result<Option<AuthInfo>, Error> {
         let Some(token) = token.filter(|_| self.is_enabled()) else { return Ok(None) };
-        let username = tokens.username(token, now).ok_or(Error::InvalidAuthToken)?;
+        let username = tokens.resolve_user(token, now).ok_or(Error::InvalidAuthToken)?;
         Ok(Some(AuthInfo { username: username.to_owned(), revision: self.revision }))
     }
 
@@ -261,8 +261,8 @@ impl AuthStore {
         request: &InternalRaftRequest,
         lease_keys: LeaseKeys<'_>,
     ) -> Result<(), Error> {
-        let compaction = request.compaction.is_some() && self.patches >= Patches::Late;
-        let is_free = request.auth_status.is_some() && self.patches >= Patches::V3_7;
+        let compaction = request.compaction.is_some() && self.patch_level >= PatchLevel::Late;
+        let is_free = request.auth_status.is_some() && self.patch_level >= PatchLevel::V3_7;
         if (needs_admin(request) && !is_free) || compaction {
             self.is_admin_permitted(info)?;
         }

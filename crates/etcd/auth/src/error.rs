@@ -2,7 +2,7 @@
 //!
 //! Internal texts start with `auth: `. Most services map them to etcd's gRPC error table, sometimes
 //! with different wording. The maintenance service does not, so its clients see the internal text
-//! ([`Error::unmapped`]).
+//! ([`Error::into_unmapped_status`]).
 
 use proto::{Code, Status};
 
@@ -52,7 +52,7 @@ pub enum Error {
 impl Error {
     /// The status returned by RPCs that do not map errors, such as Snapshot and Defragment: code
     /// Unknown and the internal text (`auth: permission denied`).
-    pub fn unmapped(self) -> Status {
+    pub fn into_unmapped_status(self) -> Status {
         Status::new(Code::Unknown, self.to_string())
     }
 }
@@ -108,7 +108,7 @@ impl From<Error> for Status {
             Error::AuthOldRevision => proto::error::auth_old_revision(),
             Error::InvalidAuthToken => proto::error::invalid_auth_token(),
             Error::InvalidAuthMgmt => proto::error::invalid_auth_mgmt(),
-            Error::NoPasswordUser | Error::Corrupt(_) => error.unmapped(),
+            Error::NoPasswordUser | Error::Corrupt(_) => error.into_unmapped_status(),
         }
     }
 }

@@ -24,10 +24,10 @@ pub struct RangePermissions {
 impl RangePermissions {
     /// The union of these roles' permissions. Unknown permission types and empty ranges allow
     /// nothing.
-    pub fn merged<'a>(roles: impl IntoIterator<Item = &'a Role>) -> Self {
+    pub fn from_roles<'a>(roles: impl IntoIterator<Item = &'a Role>) -> Self {
         let (mut read, mut write) = (Vec::new(), Vec::new());
         for permission in roles.into_iter().flat_map(|role| &role.key_permission) {
-            let Some(interval) = Interval::of_permission(permission) else { continue };
+            let Some(interval) = Interval::from_permission(permission) else { continue };
             match Type::try_from(permission.perm_type) {
                 Ok(Type::Read) => read.push(interval),
                 Ok(Type::Write) => write.push(interval),
@@ -38,7 +38,10 @@ impl RangePermissions {
                 Err(_) => {}
             }
         }
-        RangePermissions { read: Intervals::merged(read), write: Intervals::merged(write) }
+        RangePermissions {
+            read: Intervals::from_overlapping(read),
+            write: Intervals::from_overlapping(write),
+        }
     }
 
     /// Whether the user may do that with every key of the range.
@@ -50,7 +53,7 @@ impl RangePermissions {
             Access::Read => &self.read,
             Access::Write => &self.write,
         };
-        intervals.cover(key, range_end)
+        intervals.contains_range(key, range_end)
     }
 }
 
@@ -75,20 +78,20 @@ struct Interval {
 impl Interval {
     /// `None` if the range is empty. A permission with an empty key allows nothing, because etcd's
     /// intervals sort the empty string after all keys.
-    fn of_permission(permission: &Permission) -> Option<Self> {
+    fn from_permission(permission: &Permission) -> Option<Self> {
         let (begin, end) = (&permission.key, &permission.range_end);
         if !is_valid_permission_range(begin, end) {
             return None;
         }
         let end = match &end[..] {
-            [] => Some(after(begin)),
+            [] => Some(successor_key(begin)),
             end if is_open_ended(end) => None,
             _ => Some(end.clone()),
         };
         Some(Interval { begin: begin.clone(), end })
     }
 
-    fn reaches(&self, end: Option<&[u8]>) -> bool {
+    fn extends_to(&self, end: Option<&[u8]>) -> bool {
         match (&self.end, end) {
             (None, _) => true,
             (Some(_), None) => false,
@@ -98,7 +101,7 @@ impl Interval {
 }
 
 /// The immediate successor of `key`.
-fn after(key: &[u8]) -> Bytes {
+fn successor_key(key: &[u8]) -> Bytes {
     [key, &[0]].concat().into()
 }
 
@@ -107,13 +110,13 @@ fn after(key: &[u8]) -> Bytes {
 struct Intervals(Vec<Interval>);
 
 impl Intervals {
-    fn merged(mut intervals: Vec<Interval>) -> Self {
+    fn from_overlapping(mut intervals: Vec<Interval>) -> Self {
         intervals.sort_by(|a, b| a.begin.cmp(&b.begin));
         let mut merged: Vec<Interval> = Vec::with_capacity(intervals.len());
         for next in intervals {
             match merged.last_mut() {
-                Some(last) if last.reaches(Some(&next.begin)) => {
-                    if !last.reaches(next.end.as_deref()) {
+                Some(last) if last.extends_to(Some(&next.begin)) => {
+                    if !last.extends_to(next.end.as_deref()) {
                         last.end = next.end;
                     }
                 }
@@ -123,15 +126,15 @@ impl Intervals {
         Intervals(merged)
     }
 
-    fn cover(&self, key: &[u8], range_end: &[u8]) -> bool {
+    fn contains_range(&self, key: &[u8], range_end: &[u8]) -> bool {
         let at_or_before = self.0.partition_point(|interval| interval.begin[..] <= *key);
         let Some(interval) = at_or_before.checked_sub(1).and_then(|at| self.0.get(at)) else {
             return false;
         };
         match range_end {
             [] => interval.end.as_ref().is_none_or(|end| *key < end[..]),
-            end if is_open_ended(end) => interval.reaches(None),
-            end => interval.reaches(Some(end)),
+            end if is_open_ended(end) => interval.extends_to(None),
+            end => interval.extends_to(Some(end)),
         }
     }
 }

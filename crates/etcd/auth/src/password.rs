@@ -43,14 +43,15 @@ const HASH_LEN: usize = 60;
 pub fn hash_password(password: &str, cost: u32, salt: [u8; 16]) -> String {
     let cost = if (COST_MIN..=COST_MAX).contains(&cost) { cost } else { COST_DEFAULT };
     let salt_text = base64::encode(base64::BCRYPT, &salt);
-    let result = result_text(password, cost, salt);
+    let result = encoded_digest(password, cost, salt);
     format!("$2a${cost:02}${salt_text}{result}")
 }
 
 /// Whether `hash` matches `password`; false if it is malformed. The hash's cost determines the
 /// time.
 pub fn verify(password: &str, hash: &str) -> bool {
-    parse(hash).is_some_and(|(cost, salt, result)| result_text(password, cost, salt) == result)
+    parse_hash(hash)
+        .is_some_and(|(cost, salt, result)| encoded_digest(password, cost, salt) == result)
 }
 
 /// Replaces the password in a UserAdd with its base64-encoded hash, before the request is proposed.
@@ -75,11 +76,11 @@ pub fn hash_change_password(
 }
 
 /// The hash in a request of the log, as it is stored; `None` when it is not base64.
-pub(crate) fn decode(hashed_password: &str) -> Option<Bytes> {
+pub(crate) fn decode_hash(hashed_password: &str) -> Option<Bytes> {
     base64::decode_padded(hashed_password).map(Bytes::from)
 }
 
-fn result_text(password: &str, cost: u32, salt: [u8; 16]) -> String {
+fn encoded_digest(password: &str, cost: u32, salt: [u8; 16]) -> String {
     let mut key = [password.as_bytes(), &[0]].concat();
     key.truncate(KEY_BYTES_MAX);
     let result = bcrypt::bcrypt(cost, salt, &key);
@@ -88,7 +89,7 @@ fn result_text(password: &str, cost: u32, salt: [u8; 16]) -> String {
 
 /// Splits a hash into cost, salt and result; `None` if it is malformed. Go treats `2b`, `2x` and
 /// `2y` like `2a`.
-fn parse(hash: &str) -> Option<(u32, [u8; 16], &str)> {
+fn parse_hash(hash: &str) -> Option<(u32, [u8; 16], &str)> {
     if hash.len() != HASH_LEN || !hash.is_ascii() {
         return None;
     }

@@ -11,7 +11,7 @@ use proto::etcdserverpb::{
 };
 
 use crate::store::has_role;
-use crate::{AuthStore, Error, Patches, ROOT, is_valid_permission_range};
+use crate::{AuthStore, Error, PatchLevel, ROOT, is_valid_permission_range};
 
 impl AuthStore {
     /// Adds a role without permissions.
@@ -28,19 +28,19 @@ impl AuthStore {
         let role = Role { name: request.name.clone().into(), key_permission: Vec::new() };
         self.roles.insert(request.name.clone(), role);
         // A user may hold `root` before it exists.
-        self.refresh_role(&request.name);
-        self.commit();
+        self.refresh_role_permissions(&request.name);
+        self.commit_revision();
         Ok(AuthRoleAddResponse::default())
     }
 
-    /// A role's permissions, sorted by key. From [`Patches::Late`] on, `root` reports full access.
+    /// A role's permissions, sorted by key. From [`PatchLevel::Late`] on, `root` reports full access.
     ///
     /// # Errors
     /// No such role, even for `root`.
     pub fn role_get(&self, request: &AuthRoleGetRequest) -> Result<AuthRoleGetResponse, Error> {
         let role = self.roles.get(&request.role).ok_or(Error::RoleNotFound)?;
         // In 3.4.23 and 3.5.1 it is the client that special-cases root.
-        let perm = if request.role == ROOT && self.patches >= Patches::Late {
+        let perm = if request.role == ROOT && self.patch_level >= PatchLevel::Late {
             vec![root_permission()]
         } else {
             role.key_permission.clone()
@@ -75,9 +75,9 @@ impl AuthStore {
             changed.push(name.clone());
         }
         for name in changed {
-            self.refresh_user(&name);
+            self.refresh_user_permissions(&name);
         }
-        self.commit();
+        self.commit_revision();
         Ok(AuthRoleDeleteResponse::default())
     }
 
@@ -87,13 +87,15 @@ impl AuthStore {
     /// ends, granting a later one again adds a duplicate instead of replacing it.
     ///
     /// # Errors
-    /// No permission given; an empty range, with [`Patches::Late`]; no such role.
+    /// No permission given; an empty range, with [`PatchLevel::Late`]; no such role.
     pub fn role_grant_permission(
         &mut self,
         request: &AuthRoleGrantPermissionRequest,
     ) -> Result<AuthRoleGrantPermissionResponse, Error> {
         let new = request.perm.as_ref().ok_or(Error::PermissionNotGiven)?;
-        if self.patches >= Patches::Late && !is_valid_permission_range(&new.key, &new.range_end) {
+        if self.patch_level >= PatchLevel::Late
+            && !is_valid_permission_range(&new.key, &new.range_end)
+        {
             return Err(Error::InvalidAuthMgmt);
         }
         let role = self.roles.get_mut(&request.name).ok_or(Error::RoleNotFound)?;
@@ -108,8 +110,8 @@ impl AuthStore {
                 list.insert(after, new.clone());
             }
         }
-        self.refresh_role(&request.name);
-        self.commit();
+        self.refresh_role_permissions(&request.name);
+        self.commit_revision();
         Ok(AuthRoleGrantPermissionResponse::default())
     }
 
@@ -129,8 +131,8 @@ impl AuthStore {
         if role.key_permission.len() == before {
             return Err(Error::PermissionNotGranted);
         }
-        self.refresh_role(&request.role);
-        self.commit();
+        self.refresh_role_permissions(&request.role);
+        self.commit_revision();
         Ok(AuthRoleRevokePermissionResponse::default())
     }
 }

@@ -20,7 +20,7 @@ use crate::{Error, Micros, ROOT, RangePermissions, SimpleTokens, token, verify};
 /// permission bypasses of early releases (nested transactions, `prev_kv`, leases of puts) are
 /// always closed, as in the fixed releases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Patches {
+pub enum PatchLevel {
     /// 3.4.23 and 3.5.1, as recorded: permissions on empty ranges are accepted, any user may
     /// compact, and RoleGet reports only root's explicit grants.
     #[default]
@@ -38,7 +38,7 @@ pub enum Patches {
 /// same store on every member. Responses carry no header; the member fills it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AuthStore {
-    pub(crate) patches: Patches,
+    pub(crate) patch_level: PatchLevel,
     /// `None` until auth was enabled for the first time: the backend has no such key before.
     pub(crate) enabled: Option<bool>,
     pub(crate) revision: u64,
@@ -52,7 +52,7 @@ pub struct AuthStore {
 impl Default for AuthStore {
     fn default() -> Self {
         AuthStore {
-            patches: Patches::default(),
+            patch_level: PatchLevel::default(),
             enabled: None,
             revision: 1,
             users: BTreeMap::new(),
@@ -64,8 +64,8 @@ impl Default for AuthStore {
 
 impl AuthStore {
     /// The same store, following other patch releases from now on.
-    pub fn with_patches(self, patches: Patches) -> Self {
-        AuthStore { patches, ..self }
+    pub fn with_patch_level(self, patch_level: PatchLevel) -> Self {
+        AuthStore { patch_level, ..self }
     }
 
     /// Whether permissions are checked at all.
@@ -110,7 +110,7 @@ impl AuthStore {
     pub fn auth_disable(&mut self, _: &AuthDisableRequest) -> Result<AuthDisableResponse, Error> {
         if self.is_enabled() {
             self.enabled = Some(false);
-            self.commit();
+            self.commit_revision();
         }
         Ok(AuthDisableResponse::default())
     }
@@ -138,7 +138,7 @@ impl AuthStore {
             return Err(Error::AuthNotEnabled);
         }
         let user = self.users.get(name).ok_or(Error::AuthFailed)?;
-        if no_password(user) {
+        if has_no_password(user) {
             return Err(Error::NoPasswordUser);
         }
         let hash = std::str::from_utf8(&user.password).map_err(|_| Error::AuthFailed)?;
@@ -160,7 +160,7 @@ impl AuthStore {
         now: Micros,
     ) -> Result<AuthenticateResponse, Error> {
         self.check_login(&request.name)?;
-        let token = token::joined(&request.simple_token, index);
+        let token = token::format_token(&request.simple_token, index);
         tokens.assign(&token, &request.name, now);
         Ok(AuthenticateResponse { header: None, token })
     }
@@ -174,35 +174,35 @@ impl AuthStore {
             return Err(Error::AuthNotEnabled);
         }
         let user = self.users.get(name).ok_or(Error::AuthFailed)?;
-        if no_password(user) { Err(Error::AuthFailed) } else { Ok(()) }
+        if has_no_password(user) { Err(Error::AuthFailed) } else { Ok(()) }
     }
 
     /// Increments the auth revision.
-    pub(crate) fn commit(&mut self) {
+    pub(crate) fn commit_revision(&mut self) {
         // Only a store read from corrupt buckets can reach the maximum.
         self.revision = self.revision.saturating_add(1);
     }
 
     /// Rebuilds a user's merged permissions, or drops them if the user is deleted.
-    pub(crate) fn refresh_user(&mut self, name: &str) {
+    pub(crate) fn refresh_user_permissions(&mut self, name: &str) {
         match self.users.get(name) {
             None => {
                 self.permissions.remove(name);
             }
             Some(user) => {
                 let roles = user.roles.iter().filter_map(|role| self.roles.get(role));
-                let merged = RangePermissions::merged(roles);
+                let merged = RangePermissions::from_roles(roles);
                 self.permissions.insert(name.to_owned(), merged);
             }
         }
     }
 
     /// Rebuilds the merged permissions of every user with this role.
-    pub(crate) fn refresh_role(&mut self, role: &str) {
+    pub(crate) fn refresh_role_permissions(&mut self, role: &str) {
         let having = self.users.iter().filter(|(_, user)| has_role(user, role));
         let names: Vec<String> = having.map(|(name, _)| name.clone()).collect();
         for name in names {
-            self.refresh_user(&name);
+            self.refresh_user_permissions(&name);
         }
     }
 }
@@ -212,6 +212,6 @@ pub(crate) fn has_role(user: &User, role: &str) -> bool {
     user.roles.binary_search_by(|held| held.as_str().cmp(role)).is_ok()
 }
 
-pub(crate) fn no_password(user: &User) -> bool {
+pub(crate) fn has_no_password(user: &User) -> bool {
     user.options.is_some_and(|options| options.no_password)
 }

@@ -36,7 +36,7 @@ pub fn token_prefix(random: [u8; 16]) -> String {
 
 /// The whole token of a login at raft index `index`.
 pub fn token_text(random: [u8; 16], index: u64) -> String {
-    joined(&token_prefix(random), index)
+    format_token(&token_prefix(random), index)
 }
 
 /// The raft index in a token, which a member must apply before it can know the token. `None` if the
@@ -47,7 +47,7 @@ pub fn token_index(token: &str) -> Option<u64> {
     if digits { index.parse().ok() } else { None }
 }
 
-pub(crate) fn joined(prefix: &str, index: u64) -> String {
+pub(crate) fn format_token(prefix: &str, index: u64) -> String {
     format!("{prefix}.{index}")
 }
 
@@ -62,7 +62,7 @@ pub struct SimpleTokens {
 struct Token {
     username: String,
     /// The last moment at which it is valid.
-    ends: Micros,
+    expiry_us: Micros,
 }
 
 /// With [`TTL_US_DEFAULT`].
@@ -92,14 +92,14 @@ impl SimpleTokens {
 
     /// Registers a token for a user.
     pub fn assign(&mut self, token: &str, username: &str, now: Micros) {
-        let ends = now.saturating_add(self.ttl_us);
-        self.tokens.insert(token.to_owned(), Token { username: username.to_owned(), ends });
+        let expiry_us = now.saturating_add(self.ttl_us);
+        self.tokens.insert(token.to_owned(), Token { username: username.to_owned(), expiry_us });
     }
 
     /// Returns the token's user and resets its TTL. `None` if it is unknown or has expired.
-    pub fn username(&mut self, token: &str, now: Micros) -> Option<&str> {
-        let known = self.tokens.get_mut(token).filter(|known| now <= known.ends)?;
-        known.ends = now.saturating_add(self.ttl_us);
+    pub fn resolve_user(&mut self, token: &str, now: Micros) -> Option<&str> {
+        let known = self.tokens.get_mut(token).filter(|known| now <= known.expiry_us)?;
+        known.expiry_us = now.saturating_add(self.ttl_us);
         Some(&known.username)
     }
 
@@ -115,12 +115,12 @@ impl SimpleTokens {
 
     /// Removes expired tokens. This only frees memory, since lookups already ignore them.
     pub fn expire(&mut self, now: Micros) {
-        self.tokens.retain(|_, token| now <= token.ends);
+        self.tokens.retain(|_, token| now <= token.expiry_us);
     }
 
     /// Drops the tokens that a successfully applied request invalidates, by deleting a user,
     /// changing a password or disabling auth.
-    pub fn applied(&mut self, request: &InternalRaftRequest) {
+    pub fn invalidate_for_request(&mut self, request: &InternalRaftRequest) {
         if request.auth_disable.is_some() {
             self.clear();
         }

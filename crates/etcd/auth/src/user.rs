@@ -10,7 +10,7 @@ use proto::etcdserverpb::{
     AuthUserRevokeRoleResponse,
 };
 
-use crate::store::no_password;
+use crate::store::has_no_password;
 use crate::{AuthStore, Error, ROOT, password};
 
 impl AuthStore {
@@ -31,15 +31,15 @@ impl AuthStore {
             options: Some(request.options.unwrap_or_default()),
             ..User::default()
         };
-        user.password = password_for(
+        user.password = select_password_hash(
             &user,
             request.password.as_str(),
             self.revision,
             &request.hashed_password,
         )?;
         self.users.insert(request.name.clone(), user);
-        self.refresh_user(&request.name);
-        self.commit();
+        self.refresh_user_permissions(&request.name);
+        self.commit_revision();
         Ok(AuthUserAddResponse::default())
     }
 
@@ -60,9 +60,9 @@ impl AuthStore {
         Ok(AuthUserListResponse { header: None, users: self.users.keys().cloned().collect() })
     }
 
-    /// Deletes a user; its tokens are to be dropped too ([`SimpleTokens::applied`]).
+    /// Deletes a user; its tokens are to be dropped too ([`SimpleTokens::invalidate_for_request`]).
     ///
-    /// [`SimpleTokens::applied`]: crate::SimpleTokens::applied
+    /// [`SimpleTokens::invalidate_for_request`]: crate::SimpleTokens::applied
     ///
     /// # Errors
     /// `root` while auth is on; no such user.
@@ -74,8 +74,8 @@ impl AuthStore {
             return Err(Error::InvalidAuthMgmt);
         }
         self.users.remove(&request.name).ok_or(Error::UserNotFound)?;
-        self.refresh_user(&request.name);
-        self.commit();
+        self.refresh_user_permissions(&request.name);
+        self.commit_revision();
         Ok(AuthUserDeleteResponse::default())
     }
 
@@ -90,9 +90,13 @@ impl AuthStore {
         request: &AuthUserChangePasswordRequest,
     ) -> Result<AuthUserChangePasswordResponse, Error> {
         let user = self.users.get_mut(&request.name).ok_or(Error::UserNotFound)?;
-        user.password =
-            password_for(user, request.password.as_str(), self.revision, &request.hashed_password)?;
-        self.commit();
+        user.password = select_password_hash(
+            user,
+            request.password.as_str(),
+            self.revision,
+            &request.hashed_password,
+        )?;
+        self.commit_revision();
         Ok(AuthUserChangePasswordResponse::default())
     }
 
@@ -110,8 +114,8 @@ impl AuthStore {
         }
         if let Err(at) = user.roles.binary_search(&request.role) {
             user.roles.insert(at, request.role.clone());
-            self.refresh_user(&request.user);
-            self.commit();
+            self.refresh_user_permissions(&request.user);
+            self.commit_revision();
         }
         Ok(AuthUserGrantRoleResponse::default())
     }
@@ -130,8 +134,8 @@ impl AuthStore {
         let user = self.users.get_mut(&request.name).ok_or(Error::UserNotFound)?;
         let at = user.roles.binary_search(&request.role).map_err(|_| Error::RoleNotGranted)?;
         user.roles.remove(at);
-        self.refresh_user(&request.name);
-        self.commit();
+        self.refresh_user_permissions(&request.name);
+        self.commit_revision();
         Ok(AuthUserRevokeRoleResponse::default())
     }
 }
@@ -139,13 +143,13 @@ impl AuthStore {
 /// The hash to store for this user. Real 3.4 logs cleartext passwords, which each member hashes
 /// with a different salt. Here the salt is derived from the auth revision and user name, so that
 /// all members store the same hash.
-fn password_for(
+fn select_password_hash(
     user: &User,
     clear: &str,
     revision: u64,
     hashed_password: &str,
 ) -> Result<Bytes, Error> {
-    if no_password(user) {
+    if has_no_password(user) {
         return Ok(Bytes::new());
     }
     if hashed_password.is_empty() {
@@ -157,5 +161,5 @@ fn password_for(
         let hash = password::hash_password(clear, password::COST_DEFAULT, salt);
         return Ok(hash.into_bytes().into());
     }
-    password::decode(hashed_password).ok_or(Error::NoPasswordUser)
+    password::decode_hash(hashed_password).ok_or(Error::NoPasswordUser)
 }

@@ -2,9 +2,9 @@
 
 use auth::{AuthStore, Error};
 
-use crate::support::{StoreExt, read};
+use crate::support::{StoreExt, read_permission};
 
-fn value(store: &AuthStore, bucket: &str, key: &str) -> Option<Vec<u8>> {
+fn bucket_value(store: &AuthStore, bucket: &str, key: &str) -> Option<Vec<u8>> {
     let (_, pairs) = store.buckets().into_iter().find(|(name, _)| *name == bucket)?;
     pairs.into_iter().find(|(name, _)| name == key.as_bytes()).map(|(_, value)| value)
 }
@@ -12,8 +12,8 @@ fn value(store: &AuthStore, bucket: &str, key: &str) -> Option<Vec<u8>> {
 #[test]
 fn a_new_store_has_a_revision_and_no_enabled_key() {
     let store = AuthStore::default();
-    assert_eq!(value(&store, "auth", "authRevision"), Some(vec![0, 0, 0, 0, 0, 0, 0, 1]));
-    assert_eq!(value(&store, "auth", "authEnabled"), None);
+    assert_eq!(bucket_value(&store, "auth", "authRevision"), Some(vec![0, 0, 0, 0, 0, 0, 0, 1]));
+    assert_eq!(bucket_value(&store, "auth", "authEnabled"), None);
     let names: Vec<_> = store.buckets().into_iter().map(|(name, _)| name).collect();
     assert_eq!(names, ["auth", "authRoles", "authUsers"]);
     assert_eq!(AuthStore::from_buckets(&[]), Ok(store));
@@ -22,25 +22,31 @@ fn a_new_store_has_a_revision_and_no_enabled_key() {
 #[test]
 fn the_enabled_flag_is_one_byte() {
     let mut store = AuthStore::with_root();
-    assert_eq!(value(&store, "auth", "authEnabled"), Some(vec![1]));
+    assert_eq!(bucket_value(&store, "auth", "authEnabled"), Some(vec![1]));
     store.disable();
-    assert_eq!(value(&store, "auth", "authEnabled"), Some(vec![0]));
-    assert_eq!(value(&store, "auth", "authRevision"), Some(vec![0, 0, 0, 0, 0, 0, 0, 5]));
+    assert_eq!(bucket_value(&store, "auth", "authEnabled"), Some(vec![0]));
+    assert_eq!(bucket_value(&store, "auth", "authRevision"), Some(vec![0, 0, 0, 0, 0, 0, 0, 5]));
 }
 
 #[test]
 fn users_and_roles_use_etcds_protobuf_encoding() {
     let mut store = AuthStore::default();
-    store.user_without_password("u").unwrap();
-    store.role("r").unwrap();
-    store.grant("r", read("k", "\0")).unwrap();
+    store.add_passwordless_user("u").unwrap();
+    store.add_role("r").unwrap();
+    store.grant("r", read_permission("k", "\0")).unwrap();
     store.grant_role("u", "r").unwrap();
     // name, roles, options with no_password
-    assert_eq!(value(&store, "authUsers", "u").unwrap(), b"\x0a\x01u\x1a\x01r\x22\x02\x08\x01");
+    assert_eq!(
+        bucket_value(&store, "authUsers", "u").unwrap(),
+        b"\x0a\x01u\x1a\x01r\x22\x02\x08\x01"
+    );
     // name, one permission: READ is zero and not written
-    assert_eq!(value(&store, "authRoles", "r").unwrap(), b"\x0a\x01r\x12\x06\x12\x01k\x1a\x01\x00");
-    store.user("v", "p").unwrap();
-    let v = value(&store, "authUsers", "v").unwrap();
+    assert_eq!(
+        bucket_value(&store, "authRoles", "r").unwrap(),
+        b"\x0a\x01r\x12\x06\x12\x01k\x1a\x01\x00"
+    );
+    store.add_user("v", "p").unwrap();
+    let v = bucket_value(&store, "authUsers", "v").unwrap();
     assert!(v.starts_with(b"\x0a\x01v\x12\x3c$2a$04$"));
     assert!(v.ends_with(b"\x22\x00"), "options are written, empty as they are");
 }
@@ -84,6 +90,6 @@ fn malformed_buckets_are_rejected() {
 fn the_auth_revision_saturates() {
     let end = (b"authRevision".to_vec(), vec![255; 8]);
     let mut store = AuthStore::from_buckets(&[("auth", vec![end])]).unwrap();
-    store.role("r").unwrap();
+    store.add_role("r").unwrap();
     assert_eq!(store.revision(), u64::MAX);
 }

@@ -1,22 +1,26 @@
 //! Permission checks while auth is enabled.
 
-use auth::{AuthInfo, AuthStore, Error, Patches, needs_admin};
+use auth::{AuthInfo, AuthStore, Error, PatchLevel, needs_admin};
 use bytes::Bytes;
 use proto::etcdserverpb::request_op::Request;
 use proto::etcdserverpb::*;
 
-use crate::support::{StoreExt, read, readwrite, write};
+use crate::support::{StoreExt, read_permission, readwrite_permission, write_permission};
 
 type Check = Result<(), Error>;
 const DENIED: Check = Err(Error::PermissionDenied);
 
 /// A store with the unprivileged user `u` from the recording of real etcd.
-fn store() -> AuthStore {
+fn sample_store() -> AuthStore {
     let mut store = AuthStore::with_root();
-    store.user("u", "p").expect("a new name");
-    store.role("r").expect("a new name");
+    store.add_user("u", "p").expect("a new name");
+    store.add_role("r").expect("a new name");
     store.grant_role("u", "r").expect("a new name");
-    for permission in [readwrite("app/", "app0"), read("cfg", ""), write("inbox", "")] {
+    for permission in [
+        readwrite_permission("app/", "app0"),
+        read_permission("cfg", ""),
+        write_permission("inbox", ""),
+    ] {
         store.grant("r", permission).expect("a new name");
     }
     store
@@ -44,19 +48,19 @@ fn op(request: Request) -> RequestOp {
 
 #[test]
 fn anonymous_callers_get_user_name_is_empty() {
-    let store = store();
-    let nobody = AuthInfo::default();
-    assert_eq!(store.is_put_permitted(&nobody, b"cfg"), Err(Error::UserEmpty));
-    assert_eq!(store.is_range_permitted(&nobody, b"cfg", b""), Err(Error::UserEmpty));
-    assert_eq!(store.is_delete_range_permitted(&nobody, b"cfg", b""), Err(Error::UserEmpty));
-    assert_eq!(store.is_admin_permitted(&nobody), Err(Error::UserEmpty));
+    let store = sample_store();
+    let anonymous = AuthInfo::default();
+    assert_eq!(store.is_put_permitted(&anonymous, b"cfg"), Err(Error::UserEmpty));
+    assert_eq!(store.is_range_permitted(&anonymous, b"cfg", b""), Err(Error::UserEmpty));
+    assert_eq!(store.is_delete_range_permitted(&anonymous, b"cfg", b""), Err(Error::UserEmpty));
+    assert_eq!(store.is_admin_permitted(&anonymous), Err(Error::UserEmpty));
 }
 
 #[test]
 fn an_old_revision_is_refused_for_keys_but_not_for_admin_requests() {
-    let mut store = store();
-    let (u, root) = (store.who("u"), store.who("root"));
-    store.role("another").unwrap();
+    let mut store = sample_store();
+    let (u, root) = (store.auth_info("u"), store.auth_info("root"));
+    store.add_role("another").unwrap();
     assert_eq!(store.is_range_permitted(&u, b"cfg", b""), Err(Error::AuthOldRevision));
     assert_eq!(store.is_put_permitted(&root, b"cfg"), Err(Error::AuthOldRevision));
     // Two changes that were proposed together both pass.
@@ -68,52 +72,52 @@ fn an_old_revision_is_refused_for_keys_but_not_for_admin_requests() {
 
 #[test]
 fn everything_passes_while_auth_is_off() {
-    let mut store = store();
+    let mut store = sample_store();
     store.disable();
-    let nobody = AuthInfo::default();
-    assert_eq!(store.is_admin_permitted(&nobody), Ok(()));
-    assert_eq!(store.is_put_permitted(&nobody, b"x"), Ok(()));
+    let anonymous = AuthInfo::default();
+    assert_eq!(store.is_admin_permitted(&anonymous), Ok(()));
+    assert_eq!(store.is_put_permitted(&anonymous, b"x"), Ok(()));
     let request = InternalRaftRequest {
         auth_user_add: Some(Box::default()),
         put: Some(put("x")),
         ..Default::default()
     };
-    assert_eq!(store.check_request(&nobody, &request, &no_keys), Ok(()));
+    assert_eq!(store.check_request(&anonymous, &request, &no_keys), Ok(()));
 }
 
 #[test]
 fn root_has_full_access_and_other_users_only_their_grants() {
-    let mut store = store();
-    store.user("admin", "p").unwrap();
+    let mut store = sample_store();
+    store.add_user("admin", "p").unwrap();
     store.grant_role("admin", "root").unwrap();
     for name in ["root", "admin"] {
-        let who = store.who(name);
-        assert_eq!(store.is_admin_permitted(&who), Ok(()));
-        assert_eq!(store.is_range_permitted(&who, b"\0", b"\0"), Ok(()));
-        assert_eq!(store.is_put_permitted(&who, b"secret"), Ok(()));
+        let caller = store.auth_info(name);
+        assert_eq!(store.is_admin_permitted(&caller), Ok(()));
+        assert_eq!(store.is_range_permitted(&caller, b"\0", b"\0"), Ok(()));
+        assert_eq!(store.is_put_permitted(&caller, b"secret"), Ok(()));
     }
-    assert_eq!(store.is_admin_permitted(&store.who("u")), DENIED);
-    assert_eq!(store.is_admin_permitted(&store.who("gone")), Err(Error::UserNotFound));
-    assert_eq!(store.is_put_permitted(&store.who("gone"), b"cfg"), DENIED);
+    assert_eq!(store.is_admin_permitted(&store.auth_info("u")), DENIED);
+    assert_eq!(store.is_admin_permitted(&store.auth_info("gone")), Err(Error::UserNotFound));
+    assert_eq!(store.is_put_permitted(&store.auth_info("gone"), b"cfg"), DENIED);
 }
 
 #[test]
 fn a_user_may_read_itself_and_its_own_roles() {
-    let mut store = store();
-    store.role("other").unwrap();
-    let u = store.who("u");
+    let mut store = sample_store();
+    store.add_role("other").unwrap();
+    let u = store.auth_info("u");
     assert_eq!(store.check_user_get(&u, "u"), Ok(()));
     assert_eq!(store.check_user_get(&u, "root"), DENIED);
     assert_eq!(store.check_role_get(&u, "r"), Ok(()));
     assert_eq!(store.check_role_get(&u, "other"), DENIED);
     assert_eq!(store.check_role_get(&AuthInfo::default(), "r"), Err(Error::UserEmpty));
-    assert_eq!(store.check_role_get(&store.who("root"), "other"), Ok(()));
+    assert_eq!(store.check_role_get(&store.auth_info("root"), "other"), Ok(()));
 }
 
 #[test]
 fn puts_and_deletes_with_prev_kv_also_need_read() {
-    let store = store();
-    let u = store.who("u");
+    let store = sample_store();
+    let u = store.auth_info("u");
     let with_prev = |key| PutRequest { prev_kv: true, ..put(key) };
     for (request, expected) in [
         (put("cfg"), DENIED),
@@ -138,8 +142,8 @@ fn puts_and_deletes_with_prev_kv_also_need_read() {
 
 #[test]
 fn a_put_needs_write_on_every_key_of_its_lease() {
-    let store = store();
-    let u = store.who("u");
+    let store = sample_store();
+    let u = store.auth_info("u");
     let keys = |id: i64| -> Vec<Bytes> {
         match id {
             7 => vec!["app/1".into(), "secret".into()],
@@ -163,8 +167,8 @@ fn a_put_needs_write_on_every_key_of_its_lease() {
 
 #[test]
 fn a_txn_is_checked_on_all_compares_and_nested_branches() {
-    let store = store();
-    let u = store.who("u");
+    let store = sample_store();
+    let u = store.auth_info("u");
     let compare = |key: &'static str, range_end: &'static str| Compare {
         key: key.into(),
         range_end: range_end.into(),
@@ -204,20 +208,23 @@ fn a_txn_is_checked_on_all_compares_and_nested_branches() {
 
 #[test]
 fn a_range_is_checked_against_the_union_of_all_roles() {
-    let mut store = store();
-    for (role, permission) in [("a", read("b", "d")), ("b", read("d", "f")), ("c", write("f", "h"))]
-    {
-        store.role(role).unwrap();
+    let mut store = sample_store();
+    for (role, permission) in [
+        ("a", read_permission("b", "d")),
+        ("b", read_permission("d", "f")),
+        ("c", write_permission("f", "h")),
+    ] {
+        store.add_role(role).unwrap();
         store.grant(role, permission).unwrap();
         store.grant_role("u", role).unwrap();
     }
     let allowed = |store: &AuthStore, key: &str, end: &str| {
-        store.check_range(&store.who("u"), &range(leak(key), leak(end))).is_ok()
+        store.check_range(&store.auth_info("u"), &range(leak(key), leak(end))).is_ok()
     };
     assert!(allowed(&store, "b", "f"));
     assert!(!allowed(&store, "b", "g"));
     assert!(!allowed(&store, "b", "\0"));
-    store.grant("c", read("f", "\0")).unwrap();
+    store.grant("c", read_permission("f", "\0")).unwrap();
     assert!(allowed(&store, "b", "\0"));
     store.revoke_role("u", "b").unwrap();
     assert!(!allowed(&store, "b", "f"));
@@ -234,8 +241,8 @@ fn leak(text: &str) -> &'static str {
 
 #[test]
 fn range_checks_match_the_recording() {
-    let store = store();
-    let u = store.who("u");
+    let store = sample_store();
+    let u = store.auth_info("u");
     for (key, end, expected) in [
         ("cfg", "", Ok(())),
         ("inbox", "", DENIED),
@@ -252,20 +259,20 @@ fn range_checks_match_the_recording() {
 
 #[test]
 fn a_revocation_earlier_in_the_log_denies_the_write() {
-    let mut store = store();
+    let mut store = sample_store();
     let header = RequestHeader { id: 1, username: "u".into(), auth_revision: store.revision() };
     let info = AuthInfo::from(&header);
     let write = InternalRaftRequest { put: Some(put("inbox")), ..Default::default() };
     assert_eq!(store.check_request(&info, &write, &no_keys), Ok(()));
     store.revoke("r", "inbox", "").unwrap();
     assert_eq!(store.check_request(&info, &write, &no_keys), Err(Error::AuthOldRevision));
-    assert_eq!(store.check_request(&store.who("u"), &write, &no_keys), DENIED);
+    assert_eq!(store.check_request(&store.auth_info("u"), &write, &no_keys), DENIED);
 }
 
 #[test]
 fn auth_requests_need_root_and_so_does_compaction_in_late_patches() {
-    let store = store();
-    let (u, root) = (store.who("u"), store.who("root"));
+    let store = sample_store();
+    let (u, root) = (store.auth_info("u"), store.auth_info("root"));
     let list =
         InternalRaftRequest { auth_user_list: Some(AuthUserListRequest {}), ..Default::default() };
     assert!(needs_admin(&list));
@@ -277,7 +284,7 @@ fn auth_requests_need_root_and_so_does_compaction_in_late_patches() {
     };
     // Recorded on 3.4.23: an ordinary user compacts.
     assert_eq!(store.check_request(&u, &compact, &no_keys), Ok(()));
-    let late = store.with_patches(Patches::Late);
+    let late = store.with_patch_level(PatchLevel::Late);
     assert_eq!(late.check_request(&u, &compact, &no_keys), DENIED);
     assert_eq!(late.check_request(&root, &compact, &no_keys), Ok(()));
 }

@@ -83,7 +83,7 @@ fn an_invalid_hash_is_rejected_and_a_missing_one_is_computed() {
 #[test]
 fn a_failed_login_returns_etcds_messages() {
     let mut store = AuthStore::with_root();
-    store.user_without_password("cert").unwrap();
+    store.add_passwordless_user("cert").unwrap();
     for (name, password, text) in [
         ("root", "wrong", "auth: authentication failed, invalid user ID or password"),
         ("nobody", "x", "auth: authentication failed, invalid user ID or password"),
@@ -123,10 +123,10 @@ fn using_a_token_resets_its_ttl() {
     };
     let token = store.authenticate(&mut tokens, &request, 9, 0).unwrap().token;
     assert_eq!(token, token_text(SALT, 9));
-    let (end, root) = (TTL_US_DEFAULT, Some(store.who("root")));
-    assert_eq!(store.info(&mut tokens, Some(&token), end), Ok(root.clone()));
-    assert_eq!(store.info(&mut tokens, Some(&token), 2 * end), Ok(root.clone()));
-    let late = store.info(&mut tokens, Some(&token), 3 * end + 1);
+    let (end, root) = (TTL_US_DEFAULT, Some(store.auth_info("root")));
+    assert_eq!(store.info_from_token(&mut tokens, Some(&token), end), Ok(root.clone()));
+    assert_eq!(store.info_from_token(&mut tokens, Some(&token), 2 * end), Ok(root.clone()));
+    let late = store.info_from_token(&mut tokens, Some(&token), 3 * end + 1);
     assert_eq!(late, Err(Error::InvalidAuthToken));
     assert_eq!(tokens.len(), 1);
     tokens.expire(3 * end + 1);
@@ -138,9 +138,9 @@ fn a_token_resolves_to_the_current_auth_revision() {
     let mut store = AuthStore::with_root();
     let mut tokens = SimpleTokens::new(0);
     tokens.assign("t.1", "root", 0);
-    let before = store.info(&mut tokens, Some("t.1"), 0).unwrap().unwrap();
-    store.role("r").unwrap();
-    let after = store.info(&mut tokens, Some("t.1"), 0).unwrap().unwrap();
+    let before = store.info_from_token(&mut tokens, Some("t.1"), 0).unwrap().unwrap();
+    store.add_role("r").unwrap();
+    let after = store.info_from_token(&mut tokens, Some("t.1"), 0).unwrap().unwrap();
     assert_eq!(after.revision, before.revision + 1);
     assert_eq!(store.is_put_permitted(&after, b"k"), Ok(()));
 }
@@ -153,21 +153,21 @@ fn logins_fail_and_tokens_are_ignored_while_auth_is_off() {
     let request = InternalAuthenticateRequest { name: "root".into(), ..Default::default() };
     let login = store.authenticate(&mut tokens, &request, 9, 0);
     assert_eq!(login, Err(Error::AuthNotEnabled));
-    assert_eq!(store.info(&mut tokens, Some("rubbish"), 0), Ok(None));
+    assert_eq!(store.info_from_token(&mut tokens, Some("rubbish"), 0), Ok(None));
 }
 
 #[test]
 fn no_token_is_anonymous_and_an_unknown_token_is_invalid() {
     let store = AuthStore::with_root();
     let mut tokens = SimpleTokens::default();
-    assert_eq!(store.info(&mut tokens, None, 0), Ok(None));
-    assert_eq!(store.info(&mut tokens, Some("x.1"), 0), Err(Error::InvalidAuthToken));
+    assert_eq!(store.info_from_token(&mut tokens, None, 0), Ok(None));
+    assert_eq!(store.info_from_token(&mut tokens, Some("x.1"), 0), Err(Error::InvalidAuthToken));
 }
 
 #[test]
 fn a_login_of_a_user_that_vanished_or_has_no_password_is_refused_at_apply() {
     let mut store = AuthStore::with_root();
-    store.user_without_password("cert").unwrap();
+    store.add_passwordless_user("cert").unwrap();
     let mut tokens = SimpleTokens::default();
     for name in ["gone", "cert"] {
         let request = InternalAuthenticateRequest { name: name.into(), ..Default::default() };
@@ -184,8 +184,8 @@ fn user_delete_password_change_and_auth_disable_invalidate_tokens() {
         tokens.assign(token, name, 0);
     }
     let mut applied = |request: InternalRaftRequest| {
-        tokens.applied(&request);
-        ["a.1", "b.2", "c.3", "d.4"].map(|token| tokens.username(token, 0).is_some())
+        tokens.invalidate_for_request(&request);
+        ["a.1", "b.2", "c.3", "d.4"].map(|token| tokens.resolve_user(token, 0).is_some())
     };
     let delete = AuthUserDeleteRequest { name: "u".into() };
     let change = AuthUserChangePasswordRequest { name: "w".into(), ..Default::default() };
@@ -213,9 +213,9 @@ fn user_delete_password_change_and_auth_disable_invalidate_tokens() {
 #[test]
 fn a_certificates_common_name_is_the_user() {
     let mut store = AuthStore::with_root();
-    store.user_without_password("alice").unwrap();
+    store.add_passwordless_user("alice").unwrap();
     let alice = store.info_from_common_name("alice");
-    assert_eq!(alice, store.who("alice"));
+    assert_eq!(alice, store.auth_info("alice"));
     assert_eq!(store.is_put_permitted(&alice, b"k"), Err(Error::PermissionDenied));
     assert_eq!(store.is_put_permitted(&store.info_from_common_name("root"), b"k"), Ok(()));
     // A certificate without a name is an unknown user, not an anonymous caller.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use auth::{Access, AuthStore, Pairs, Patches, RangePermissions};
+use auth::{Access, AuthStore, Pairs, PatchLevel, RangePermissions};
 use proptest::prelude::*;
 use proto::authpb::permission::Type;
 use proto::authpb::{Permission, Role};
@@ -11,7 +11,7 @@ use crate::support::StoreExt;
 
 /// All keys of one to four letters `a`, `b`, and the zero byte: enough to tell any two ranges with
 /// ends of up to three letters apart.
-fn universe() -> Vec<Vec<u8>> {
+fn all_keys() -> Vec<Vec<u8>> {
     let mut keys: Vec<Vec<u8>> = vec![vec![]];
     let mut last = keys.clone();
     for _ in 0..4 {
@@ -26,7 +26,7 @@ fn universe() -> Vec<Vec<u8>> {
 }
 
 /// The reference definition of a wire range, for one key.
-fn is_inside(key: &[u8], begin: &[u8], end: &[u8]) -> bool {
+fn is_in_range(key: &[u8], begin: &[u8], end: &[u8]) -> bool {
     match end {
         [] => key == begin,
         [0] => key >= begin,
@@ -34,20 +34,20 @@ fn is_inside(key: &[u8], begin: &[u8], end: &[u8]) -> bool {
     }
 }
 
-fn letters(at_least: usize) -> impl Strategy<Value = Vec<u8>> {
+fn any_key(at_least: usize) -> impl Strategy<Value = Vec<u8>> {
     prop::collection::vec(prop::sample::select(vec![0, b'a', b'b']), at_least..=3)
 }
 
-fn permission() -> impl Strategy<Value = Permission> {
+fn any_permission() -> impl Strategy<Value = Permission> {
     // Types that etcd does not know allow nothing.
-    (0..=3, letters(1), letters(0)).prop_map(|(perm_type, key, range_end)| Permission {
+    (0..=3, any_key(1), any_key(0)).prop_map(|(perm_type, key, range_end)| Permission {
         perm_type,
         key: key.into(),
         range_end: range_end.into(),
     })
 }
 
-fn gives(permission: &Permission, access: Access) -> bool {
+fn grants_access(permission: &Permission, access: Access) -> bool {
     match Type::try_from(permission.perm_type) {
         Ok(Type::Readwrite) => true,
         Ok(Type::Read) => access == Access::Read,
@@ -61,22 +61,22 @@ proptest! {
 
     #[test]
     fn a_range_is_allowed_exactly_when_every_key_of_it_is(
-        roles in prop::collection::vec(prop::collection::vec(permission(), 0..5), 0..4),
-        (key, end) in (letters(1), letters(0)),
+        roles in prop::collection::vec(prop::collection::vec(any_permission(), 0..5), 0..4),
+        (key, end) in (any_key(1), any_key(0)),
     ) {
         let as_role = |perms: &Vec<Permission>| Role {
             name: "r".into(),
             key_permission: perms.clone(),
         };
         let listed: Vec<Role> = roles.iter().map(as_role).collect();
-        let merged = RangePermissions::merged(&listed);
+        let merged = RangePermissions::from_roles(&listed);
         let wanted: Vec<Vec<u8>> =
-            universe().into_iter().filter(|one| is_inside(one, &key, &end)).collect();
+            all_keys().into_iter().filter(|one| is_in_range(one, &key, &end)).collect();
         for access in [Access::Read, Access::Write] {
             let every = wanted.iter().all(|one| {
                 roles.iter().flatten().any(|permission| {
-                    gives(permission, access)
-                        && is_inside(one, &permission.key, &permission.range_end)
+                    grants_access(permission, access)
+                        && is_in_range(one, &permission.key, &permission.range_end)
                 })
             });
             // An empty range contains no keys, so the model does not define its result.
@@ -104,7 +104,7 @@ enum Step {
     Disable,
 }
 
-fn step() -> impl Strategy<Value = Step> {
+fn any_step() -> impl Strategy<Value = Step> {
     let name = || 0u8..4;
     prop_oneof![
         (name(), any::<bool>()).prop_map(|(user, with)| Step::AddUser(user, with)),
@@ -114,45 +114,49 @@ fn step() -> impl Strategy<Value = Step> {
         name().prop_map(Step::DeleteRole),
         (name(), name()).prop_map(|(user, role)| Step::GrantRole(user, role)),
         (name(), name()).prop_map(|(user, role)| Step::RevokeRole(user, role)),
-        (name(), permission()).prop_map(|(role, perm)| Step::Grant(role, perm)),
-        (name(), permission()).prop_map(|(role, perm)| Step::Revoke(role, perm)),
+        (name(), any_permission()).prop_map(|(role, perm)| Step::Grant(role, perm)),
+        (name(), any_permission()).prop_map(|(role, perm)| Step::Revoke(role, perm)),
         Just(Step::Enable),
         Just(Step::Disable),
     ]
 }
 
 /// Number 0 is root.
-fn named(number: u8) -> String {
+fn numbered_name(number: u8) -> String {
     if number == 0 { "root".into() } else { format!("n{number}") }
 }
 
 /// Whether the request was accepted.
 fn apply(store: &mut AuthStore, step: &Step) -> bool {
     let result = match step {
-        Step::AddUser(user, true) => store.user_without_password(&named(*user)),
+        Step::AddUser(user, true) => store.add_passwordless_user(&numbered_name(*user)),
         Step::AddUser(user, false) => store
             .user_add(&proto::etcdserverpb::AuthUserAddRequest {
-                name: named(*user),
+                name: numbered_name(*user),
                 hashed_password: "aGFzaA==".into(),
                 ..Default::default()
             })
             .map(|_| ()),
-        Step::DeleteUser(user) => store.delete_user(&named(*user)),
+        Step::DeleteUser(user) => store.delete_user(&numbered_name(*user)),
         Step::Passwd(user) => store
             .user_change_password(&proto::etcdserverpb::AuthUserChangePasswordRequest {
-                name: named(*user),
+                name: numbered_name(*user),
                 hashed_password: "bmV3".into(),
                 ..Default::default()
             })
             .map(|_| ()),
-        Step::AddRole(role) => store.role(&named(*role)),
-        Step::DeleteRole(role) => store.delete_role(&named(*role)),
-        Step::GrantRole(user, role) => store.grant_role(&named(*user), &named(*role)),
-        Step::RevokeRole(user, role) => store.revoke_role(&named(*user), &named(*role)),
-        Step::Grant(role, permission) => store.grant(&named(*role), permission.clone()),
+        Step::AddRole(role) => store.add_role(&numbered_name(*role)),
+        Step::DeleteRole(role) => store.delete_role(&numbered_name(*role)),
+        Step::GrantRole(user, role) => {
+            store.grant_role(&numbered_name(*user), &numbered_name(*role))
+        }
+        Step::RevokeRole(user, role) => {
+            store.revoke_role(&numbered_name(*user), &numbered_name(*role))
+        }
+        Step::Grant(role, permission) => store.grant(&numbered_name(*role), permission.clone()),
         Step::Revoke(role, permission) => store
             .role_revoke_permission(&proto::etcdserverpb::AuthRoleRevokePermissionRequest {
-                role: named(*role),
+                role: numbered_name(*role),
                 key: permission.key.clone(),
                 range_end: permission.range_end.clone(),
             })
@@ -166,7 +170,7 @@ fn apply(store: &mut AuthStore, step: &Step) -> bool {
     result.is_ok()
 }
 
-fn holds_together(store: &AuthStore) -> Result<(), TestCaseError> {
+fn check_invariants(store: &AuthStore) -> Result<(), TestCaseError> {
     let users: Vec<String> = store.users().map(str::to_owned).collect();
     let roles: BTreeSet<String> = store.roles().map(str::to_owned).collect();
     prop_assert!(users.is_sorted());
@@ -185,7 +189,7 @@ fn holds_together(store: &AuthStore) -> Result<(), TestCaseError> {
     Ok(())
 }
 
-fn borrowed<'a>(buckets: &[(&'a str, Pairs)]) -> Vec<(&'a str, Pairs)> {
+fn copy_buckets<'a>(buckets: &[(&'a str, Pairs)]) -> Vec<(&'a str, Pairs)> {
     buckets.to_vec()
 }
 
@@ -194,11 +198,11 @@ proptest! {
 
     #[test]
     fn random_requests_preserve_the_store_invariants(
-        steps in prop::collection::vec(step(), 0..60),
+        steps in prop::collection::vec(any_step(), 0..60),
         late: bool,
     ) {
-        let patches = if late { Patches::Late } else { Patches::Early };
-        let mut store = AuthStore::default().with_patches(patches);
+        let patches = if late { PatchLevel::Late } else { PatchLevel::Early };
+        let mut store = AuthStore::default().with_patch_level(patches);
         for step in &steps {
             let before = store.clone();
             let accepted = apply(&mut store, step);
@@ -207,16 +211,16 @@ proptest! {
             if !accepted {
                 prop_assert_eq!(&store, &before, "a refusal changed something: {:?}", step);
             }
-            holds_together(&store)?;
+            check_invariants(&store)?;
         }
         // The buckets round-trip, and the cached permissions equal freshly built ones.
-        let back = AuthStore::from_buckets(&borrowed(&store.buckets())).expect("its own");
-        prop_assert_eq!(back.with_patches(patches), store);
+        let back = AuthStore::from_buckets(&copy_buckets(&store.buckets())).expect("its own");
+        prop_assert_eq!(back.with_patch_level(patches), store);
     }
 
     #[test]
     fn corrupted_buckets_are_rejected_or_round_trip(
-        steps in prop::collection::vec(step(), 0..30),
+        steps in prop::collection::vec(any_step(), 0..30),
         bucket in 0usize..3,
         pair in any::<prop::sample::Index>(),
         change in any::<prop::sample::Index>(),
@@ -227,7 +231,7 @@ proptest! {
         for step in &steps {
             apply(&mut store, step);
         }
-        let mut buckets = borrowed(&store.buckets());
+        let mut buckets = copy_buckets(&store.buckets());
         let pairs = &mut buckets[bucket].1;
         if !pairs.is_empty() {
             let at = pair.index(pairs.len());
@@ -240,7 +244,7 @@ proptest! {
             }
         }
         if let Ok(read) = AuthStore::from_buckets(&buckets) {
-            let again = AuthStore::from_buckets(&borrowed(&read.buckets())).expect("its own");
+            let again = AuthStore::from_buckets(&copy_buckets(&read.buckets())).expect("its own");
             prop_assert_eq!(again, read);
         }
     }

@@ -1,20 +1,20 @@
 //! The effects and errors of each request on users, roles and the auth revision.
 
-use auth::{AuthStore, Error, Patches};
+use auth::{AuthStore, Error, PatchLevel};
 use proto::Code;
 use proto::authpb::permission::Type;
 use proto::etcdserverpb::*;
 
-use crate::support::{StoreExt, read, readwrite, write};
+use crate::support::{StoreExt, read_permission, readwrite_permission, write_permission};
 
 #[test]
 fn the_auth_revision_increases_once_per_effective_change() {
     let mut store = AuthStore::default();
     assert_eq!(store.revision(), 1);
     let expect = |store: &AuthStore, revision: u64| assert_eq!(store.revision(), revision);
-    store.user("root", "p").unwrap();
+    store.add_user("root", "p").unwrap();
     expect(&store, 2);
-    store.role("root").unwrap();
+    store.add_role("root").unwrap();
     expect(&store, 3);
     store.grant_role("root", "root").unwrap();
     expect(&store, 4);
@@ -25,13 +25,13 @@ fn the_auth_revision_increases_once_per_effective_change() {
     expect(&store, 4);
     store.passwd("root", "q").unwrap();
     expect(&store, 5);
-    store.role("r").unwrap();
-    store.grant("r", read("a", "")).unwrap();
+    store.add_role("r").unwrap();
+    store.grant("r", read_permission("a", "")).unwrap();
     expect(&store, 7);
-    store.grant("r", read("a", "")).unwrap();
+    store.grant("r", read_permission("a", "")).unwrap();
     expect(&store, 8); // the same permission again counts, as in etcd
     store.revoke("r", "a", "").unwrap();
-    store.user("u", "p").unwrap();
+    store.add_user("u", "p").unwrap();
     store.grant_role("u", "r").unwrap();
     store.revoke_role("u", "r").unwrap();
     store.delete_user("u").unwrap();
@@ -49,7 +49,7 @@ fn the_auth_revision_increases_once_per_effective_change() {
 fn enabling_needs_user_root_with_role_root() {
     let mut store = AuthStore::default();
     assert_eq!(store.enable(), Err(Error::RootUserNotExist));
-    store.user("root", "p").unwrap();
+    store.add_user("root", "p").unwrap();
     assert_eq!(store.enable(), Err(Error::RootRoleNotExist));
     // The role may be granted before it exists, and that is enough.
     store.grant_role("root", "root").unwrap();
@@ -61,9 +61,9 @@ fn enabling_needs_user_root_with_role_root() {
 #[test]
 fn empty_names_are_rejected_and_empty_passwords_accepted() {
     let mut store = AuthStore::with_root();
-    assert_eq!(store.user("", "p"), Err(Error::UserEmpty));
-    assert_eq!(store.role(""), Err(Error::RoleEmpty));
-    store.user("u", "").unwrap();
+    assert_eq!(store.add_user("", "p"), Err(Error::UserEmpty));
+    assert_eq!(store.add_role(""), Err(Error::RoleEmpty));
+    store.add_user("u", "").unwrap();
     assert_eq!(store.check_password("u", ""), Ok(store.revision()));
     assert_eq!(store.check_password("u", "x"), Err(Error::AuthFailed));
 }
@@ -71,7 +71,7 @@ fn empty_names_are_rejected_and_empty_passwords_accepted() {
 #[test]
 fn a_password_change_is_ignored_for_a_no_password_user() {
     let mut store = AuthStore::with_root();
-    store.user_without_password("u").unwrap();
+    store.add_passwordless_user("u").unwrap();
     let before = store.revision();
     store.passwd("u", "p").unwrap();
     assert_eq!(store.revision(), before + 1);
@@ -81,51 +81,65 @@ fn a_password_change_is_ignored_for_a_no_password_user() {
 #[test]
 fn a_grant_replaces_the_type_of_the_same_range_and_keeps_the_order() {
     let mut store = AuthStore::default();
-    store.role("r").unwrap();
-    for permission in [read("m", ""), write("a", "c"), readwrite("z", "\0"), write("m", "")] {
+    store.add_role("r").unwrap();
+    for permission in [
+        read_permission("m", ""),
+        write_permission("a", "c"),
+        readwrite_permission("z", "\0"),
+        write_permission("m", ""),
+    ] {
         store.grant("r", permission).unwrap();
     }
-    let expected = vec![write("a", "c"), write("m", ""), readwrite("z", "\0")];
+    let expected = vec![
+        write_permission("a", "c"),
+        write_permission("m", ""),
+        readwrite_permission("z", "\0"),
+    ];
     assert_eq!(store.perms_of("r"), Ok(expected));
 }
 
 #[test]
 fn only_the_first_permission_on_a_key_is_compared() {
     let mut store = AuthStore::default();
-    store.role("r").unwrap();
-    store.grant("r", read("a", "b")).unwrap();
-    store.grant("r", read("a", "c")).unwrap();
-    store.grant("r", write("a", "c")).unwrap(); // not the first of its key: duplicated
-    store.grant("r", write("a", "b")).unwrap(); // the first: replaced
-    let expected = vec![write("a", "b"), read("a", "c"), write("a", "c")];
+    store.add_role("r").unwrap();
+    store.grant("r", read_permission("a", "b")).unwrap();
+    store.grant("r", read_permission("a", "c")).unwrap();
+    store.grant("r", write_permission("a", "c")).unwrap(); // not the first of its key: duplicated
+    store.grant("r", write_permission("a", "b")).unwrap(); // the first: replaced
+    let expected =
+        vec![write_permission("a", "b"), read_permission("a", "c"), write_permission("a", "c")];
     assert_eq!(store.perms_of("r"), Ok(expected));
     // A revoke removes all duplicates.
     store.revoke("r", "a", "c").unwrap();
-    assert_eq!(store.perms_of("r"), Ok(vec![write("a", "b")]));
+    assert_eq!(store.perms_of("r"), Ok(vec![write_permission("a", "b")]));
 }
 
 #[test]
 fn a_grant_needs_a_permission_and_in_late_patches_a_valid_range() {
     let mut store = AuthStore::default();
-    store.role("r").unwrap();
+    store.add_role("r").unwrap();
     let nothing = AuthRoleGrantPermissionRequest { name: "r".into(), perm: None };
     assert_eq!(store.role_grant_permission(&nothing), Err(Error::PermissionNotGiven));
     // Recorded on 3.4.23 and 3.5.1: `role grant-permission r read z a` succeeds. It allows nothing.
-    store.grant("r", read("z", "a")).unwrap();
-    assert_eq!(store.perms_of("r"), Ok(vec![read("z", "a")]));
-    let mut late = store.with_patches(Patches::Late);
+    store.grant("r", read_permission("z", "a")).unwrap();
+    assert_eq!(store.perms_of("r"), Ok(vec![read_permission("z", "a")]));
+    let mut late = store.with_patch_level(PatchLevel::Late);
     for (key, end) in [("z", "a"), ("a", "a"), ("", ""), ("", "\0")] {
-        assert_eq!(late.grant("r", read(key, end)), Err(Error::InvalidAuthMgmt), "{key} {end}");
+        assert_eq!(
+            late.grant("r", read_permission(key, end)),
+            Err(Error::InvalidAuthMgmt),
+            "{key} {end}"
+        );
     }
-    assert_eq!(late.grant("nobody", read("a", "a")), Err(Error::InvalidAuthMgmt));
-    assert_eq!(late.grant("nobody", read("a", "")), Err(Error::RoleNotFound));
+    assert_eq!(late.grant("nobody", read_permission("a", "a")), Err(Error::InvalidAuthMgmt));
+    assert_eq!(late.grant("nobody", read_permission("a", "")), Err(Error::RoleNotFound));
 }
 
 #[test]
 fn a_revoke_needs_the_exact_range() {
     let mut store = AuthStore::default();
-    store.role("r").unwrap();
-    store.grant("r", read("a", "c")).unwrap();
+    store.add_role("r").unwrap();
+    store.grant("r", read_permission("a", "c")).unwrap();
     for (key, end) in [("a", ""), ("a", "b"), ("b", "c")] {
         assert_eq!(store.revoke("r", key, end), Err(Error::PermissionNotGranted), "{key} {end}");
     }
@@ -138,9 +152,9 @@ fn a_revoke_needs_the_exact_range() {
 fn deleting_a_role_revokes_it_from_all_users() {
     let mut store = AuthStore::default();
     for role in ["a", "b"] {
-        store.role(role).unwrap();
+        store.add_role(role).unwrap();
         for user in ["u", "v"] {
-            let _ = store.user(user, "p");
+            let _ = store.add_user(user, "p");
             store.grant_role(user, role).unwrap();
         }
     }
@@ -164,10 +178,10 @@ fn root_cannot_be_removed_while_auth_is_on() {
 #[test]
 fn missing_and_duplicate_names_are_errors() {
     let mut store = AuthStore::default();
-    store.user("u", "p").unwrap();
-    store.role("r").unwrap();
-    assert_eq!(store.user("u", "q"), Err(Error::UserAlreadyExist));
-    assert_eq!(store.role("r"), Err(Error::RoleAlreadyExist));
+    store.add_user("u", "p").unwrap();
+    store.add_role("r").unwrap();
+    assert_eq!(store.add_user("u", "q"), Err(Error::UserAlreadyExist));
+    assert_eq!(store.add_role("r"), Err(Error::RoleAlreadyExist));
     assert_eq!(store.roles_of("x"), Err(Error::UserNotFound));
     assert_eq!(store.delete_user("x"), Err(Error::UserNotFound));
     assert_eq!(store.passwd("x", "p"), Err(Error::UserNotFound));
@@ -177,7 +191,7 @@ fn missing_and_duplicate_names_are_errors() {
     assert_eq!(store.revoke_role("u", "x"), Err(Error::RoleNotGranted));
     assert_eq!(store.perms_of("x"), Err(Error::RoleNotFound));
     assert_eq!(store.delete_role("x"), Err(Error::RoleNotFound));
-    assert_eq!(store.grant("x", read("a", "")), Err(Error::RoleNotFound));
+    assert_eq!(store.grant("x", read_permission("a", "")), Err(Error::RoleNotFound));
     assert_eq!(store.revision(), 3); // a refusal changes nothing
 }
 
@@ -185,12 +199,12 @@ fn missing_and_duplicate_names_are_errors() {
 fn role_root_reports_full_access_only_in_late_patches() {
     let mut store = AuthStore::default();
     assert_eq!(store.perms_of("root"), Err(Error::RoleNotFound));
-    store.role("root").unwrap();
-    store.grant("root", read("a", "")).unwrap();
-    assert_eq!(store.perms_of("root").unwrap(), vec![read("a", "")]);
-    let late = store.with_patches(Patches::Late);
+    store.add_role("root").unwrap();
+    store.grant("root", read_permission("a", "")).unwrap();
+    assert_eq!(store.perms_of("root").unwrap(), vec![read_permission("a", "")]);
+    let late = store.with_patch_level(PatchLevel::Late);
     let perms = late.perms_of("root").unwrap();
-    assert_eq!(perms, vec![readwrite("", "\0")]);
+    assert_eq!(perms, vec![readwrite_permission("", "\0")]);
     assert_eq!(perms[0].perm_type(), Type::Readwrite);
 }
 
@@ -198,8 +212,8 @@ fn role_root_reports_full_access_only_in_late_patches() {
 fn lists_are_sorted_regardless_of_insertion_order() {
     let mut store = AuthStore::default();
     for name in ["dave", "alice", "carol", "bob"] {
-        store.user(name, "p").unwrap();
-        store.role(name).unwrap();
+        store.add_user(name, "p").unwrap();
+        store.add_role(name).unwrap();
     }
     for role in ["carol", "alice", "bob"] {
         store.grant_role("dave", role).unwrap();
@@ -232,7 +246,7 @@ fn errors_map_to_etcds_grpc_statuses() {
     }
     // Recorded from `snapshot save` and `defrag`.
     assert_eq!(
-        Error::PermissionDenied.unmapped().to_string(),
+        Error::PermissionDenied.into_unmapped_status().to_string(),
         "rpc error: code = Unknown desc = auth: permission denied"
     );
 }

@@ -4,10 +4,10 @@ use auth::{Access, AuthStore, RangePermissions, is_valid_permission_range};
 use proto::authpb::Role;
 use serde_json::Value;
 
-use crate::support::{StoreExt, read, table};
+use crate::support::{StoreExt, load_table, read_permission};
 
 /// Converts a table's range end to wire form: null is open-ended.
-fn open(end: &Value) -> &str {
+fn wire_end(end: &Value) -> &str {
     end.as_str().unwrap_or("\0")
 }
 
@@ -19,34 +19,34 @@ fn text(value: &Value) -> &str {
 fn is_allowed(case: &Value, end: &str) -> [bool; 2] {
     let pairs = case["perms"].as_array().expect("permissions");
     let permissions: Vec<_> =
-        pairs.iter().map(|pair| read(text(&pair[0]), open(&pair[1]))).collect();
+        pairs.iter().map(|pair| read_permission(text(&pair[0]), wire_end(&pair[1]))).collect();
     let role = Role { name: "r".into(), key_permission: permissions.clone() };
     let key = text(&case["key"]).as_bytes();
-    let merged = RangePermissions::merged([&role]);
+    let merged = RangePermissions::from_roles([&role]);
 
     let mut store = AuthStore::with_root();
-    store.user("u", "p").expect("a new user");
+    store.add_user("u", "p").expect("a new user");
     for (number, permission) in permissions.into_iter().enumerate() {
         // One role each, so that the union over roles is tried as well.
         let role = format!("r{number}");
-        store.role(&role).expect("a new role");
+        store.add_role(&role).expect("a new role");
         store.grant(&role, permission).expect("a role");
         store.grant_role("u", &role).expect("a user and a role");
     }
-    let asked = store.is_range_permitted(&store.who("u"), key, end.as_bytes());
-    [merged.allows(Access::Read, key, end.as_bytes()), asked.is_ok()]
+    let store_result = store.is_range_permitted(&store.auth_info("u"), key, end.as_bytes());
+    [merged.allows(Access::Read, key, end.as_bytes()), store_result.is_ok()]
 }
 
 #[test]
 fn range_permissions_match_etcds_test_cases() {
-    let Some(text_of_table) = table("auth_range_perm.jsonl") else { return };
+    let Some(text_of_table) = load_table("auth_range_perm.jsonl") else { return };
     let (mut ran, mut failed) = (0, Vec::new());
     for line in text_of_table.lines() {
         let case: Value = serde_json::from_str(line).expect("JSON");
         let Some(kind) = case["kind"].as_str() else { continue };
         ran += 1;
         let passed = match kind {
-            "range" => is_allowed(&case, open(&case["end"])).map(Value::from),
+            "range" => is_allowed(&case, wire_end(&case["end"])).map(Value::from),
             "point" => is_allowed(&case, "").map(Value::from),
             "valid" => {
                 let end = case["range_end"].as_str().unwrap_or("");

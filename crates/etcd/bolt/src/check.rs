@@ -15,14 +15,15 @@ impl Db {
     /// neither, and keys that do not ascend.
     pub fn check(&self) -> Result<(), Error> {
         // One byte per page; `open` has checked that the file really has this many.
-        let mut pages = Pages { db: self, uses: vec![Use::None; self.high_water() as usize] };
-        pages.uses.iter_mut().take(2).for_each(|meta| *meta = Use::Reached);
+        let mut pages =
+            PageChecker { db: self, uses: vec![PageUse::None; self.high_water() as usize] };
+        pages.uses.iter_mut().take(2).for_each(|meta| *meta = PageUse::Reached);
         let listed = self.meta().freelist.is_some();
         if let Some(id) = self.meta().freelist {
-            pages.freelist(id)?;
+            pages.check_freelist(id)?;
         }
-        pages.tree(Root::Page(self.meta().root), 0)?;
-        match pages.uses.iter().position(|state| *state == Use::None) {
+        pages.check_tree(Root::Page(self.meta().root), 0)?;
+        match pages.uses.iter().position(|state| *state == PageUse::None) {
             Some(id) if listed => {
                 Err(Error::Page { id: id as u64, fault: Fault::UnreachableUnfreed })
             }
@@ -32,32 +33,32 @@ impl Db {
 }
 
 #[derive(Clone, Copy, PartialEq)]
-enum Use {
+enum PageUse {
     None,
     Free,
     Reached,
 }
 
-struct Pages<'a> {
+struct PageChecker<'a> {
     db: &'a Db,
-    uses: Vec<Use>,
+    uses: Vec<PageUse>,
 }
 
-impl<'a> Pages<'a> {
-    fn freelist(&mut self, id: u64) -> Result<(), Error> {
+impl<'a> PageChecker<'a> {
+    fn check_freelist(&mut self, id: u64) -> Result<(), Error> {
         let (page, pages) = self.db.page(id)?;
         if page.flags != FREELIST_FLAG {
-            return Err(page.fault(Fault::InvalidType));
+            return Err(page.fault_error(Fault::InvalidType));
         }
-        self.reach(id, pages)?;
+        self.mark_reached(id, pages)?;
         for free in page.free_ids()? {
             let fault = match usize::try_from(free).ok().and_then(|free| self.uses.get_mut(free)) {
-                Some(state @ Use::None) => {
-                    *state = Use::Free;
+                Some(state @ PageUse::None) => {
+                    *state = PageUse::Free;
                     continue;
                 }
-                Some(Use::Free) => Fault::AlreadyFreed,
-                Some(Use::Reached) => Fault::ReachableFreed,
+                Some(PageUse::Free) => Fault::AlreadyFreed,
+                Some(PageUse::Reached) => Fault::ReachableFreed,
                 None => Fault::OutOfBounds,
             };
             return Err(Error::Page { id: free, fault });
@@ -65,17 +66,17 @@ impl<'a> Pages<'a> {
         Ok(())
     }
 
-    fn tree(&mut self, root: Root<'a>, depth: usize) -> Result<(), Error> {
+    fn check_tree(&mut self, root: Root<'a>, depth: usize) -> Result<(), Error> {
         let mut cursor = Cursor::new(self.db, root);
         while let Some(step) = cursor.step() {
             match step? {
-                Step::Page { id, pages } => self.reach(id, pages)?,
+                Step::Page { id, pages } => self.mark_reached(id, pages)?,
                 Step::Item(element) if element.flags & BUCKET_FLAG != 0 => {
                     if depth == MAX_DEPTH {
                         let id = if let Root::Page(id) = root { id } else { 0 };
                         return Err(Error::Page { id, fault: Fault::TooDeep });
                     }
-                    self.tree(Root::of_bucket(element.value)?, depth + 1)?;
+                    self.check_tree(Root::from_bucket(element.value)?, depth + 1)?;
                 }
                 Step::Item(_) if depth == 0 => return Err(Error::IncompatibleValue),
                 Step::Item(_) => {}
@@ -85,16 +86,16 @@ impl<'a> Pages<'a> {
     }
 
     /// Marks a page and its overflow pages as reached. All of them are below the high water mark.
-    fn reach(&mut self, id: u64, pages: u64) -> Result<(), Error> {
+    fn mark_reached(&mut self, id: u64, pages: u64) -> Result<(), Error> {
         for id in id..id + pages {
             let state = &mut self.uses[id as usize];
             let fault = match state {
-                Use::None => {
-                    *state = Use::Reached;
+                PageUse::None => {
+                    *state = PageUse::Reached;
                     continue;
                 }
-                Use::Free => Fault::ReachableFreed,
-                Use::Reached => Fault::MultipleReferences,
+                PageUse::Free => Fault::ReachableFreed,
+                PageUse::Reached => Fault::MultipleReferences,
             };
             return Err(Error::Page { id, fault });
         }

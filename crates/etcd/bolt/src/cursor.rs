@@ -31,25 +31,25 @@ pub(crate) enum Root<'a> {
 pub(crate) struct Cursor<'a> {
     db: &'a Db,
     /// The next node to enter.
-    ahead: Option<Root<'a>>,
+    next_node: Option<Root<'a>>,
     stack: Vec<Frame<'a>>,
     /// Pages that may still be entered.
-    budget: u64,
+    page_budget: u64,
     /// The lower bound for the next key: exclusive, or inclusive if it came from a branch.
-    floor: &'a [u8],
-    floor_in_branch: bool,
+    lower_bound: &'a [u8],
+    is_bound_inclusive: bool,
 }
 
 struct Frame<'a> {
     page: Page<'a>,
     next: u16,
     /// The offset in the page at which the previous element's data ends.
-    used: usize,
+    data_end: usize,
 }
 
 impl<'a> Root<'a> {
     /// The root of the bucket that `value` describes.
-    pub(crate) fn of_bucket(value: &'a [u8]) -> Result<Root<'a>, Error> {
+    pub(crate) fn from_bucket(value: &'a [u8]) -> Result<Root<'a>, Error> {
         let (head, inline) =
             value.split_at_checked(BUCKET_HEADER_BYTES).ok_or(Error::IncompatibleValue)?;
         Ok(match u64_at(head, 0) {
@@ -63,11 +63,11 @@ impl<'a> Cursor<'a> {
     pub(crate) fn new(db: &'a Db, root: Root<'a>) -> Cursor<'a> {
         Cursor {
             db,
-            ahead: Some(root),
+            next_node: Some(root),
             stack: vec![],
-            budget: db.high_water(),
-            floor: &[],
-            floor_in_branch: true,
+            page_budget: db.high_water(),
+            lower_bound: &[],
+            is_bound_inclusive: true,
         }
     }
 
@@ -75,7 +75,7 @@ impl<'a> Cursor<'a> {
     pub(crate) fn step(&mut self) -> Option<Result<Step<'a>, Error>> {
         let step = self.try_step().transpose();
         if let Some(Err(_)) = step {
-            self.ahead = None;
+            self.next_node = None;
             self.stack.clear();
         }
         step
@@ -83,8 +83,8 @@ impl<'a> Cursor<'a> {
 
     fn try_step(&mut self) -> Result<Option<Step<'a>>, Error> {
         loop {
-            match self.ahead.take() {
-                Some(Root::Page(id)) => return self.enter(id).map(Some),
+            match self.next_node.take() {
+                Some(Root::Page(id)) => return self.enter_page(id).map(Some),
                 Some(Root::Inline(bytes)) => self.push(Page::inline(bytes)?),
                 None => {}
             }
@@ -93,39 +93,39 @@ impl<'a> Cursor<'a> {
                 self.stack.pop();
                 continue;
             }
-            let (element, used) = frame.page.element(frame.next, frame.used)?;
+            let (element, used) = frame.page.element(frame.next, frame.data_end)?;
             frame.next += 1;
-            frame.used = used;
+            frame.data_end = used;
             let in_branch = frame.page.flags == BRANCH_FLAG;
-            match self.floor.cmp(element.key) {
+            match self.lower_bound.cmp(element.key) {
                 Ordering::Less => {}
-                Ordering::Equal if self.floor_in_branch => {}
-                _ => return Err(frame.page.fault(Fault::KeyOrder)),
+                Ordering::Equal if self.is_bound_inclusive => {}
+                _ => return Err(frame.page.fault_error(Fault::KeyOrder)),
             }
-            self.floor = element.key;
-            self.floor_in_branch = in_branch;
+            self.lower_bound = element.key;
+            self.is_bound_inclusive = in_branch;
             if !in_branch {
                 return Ok(Some(Step::Item(element)));
             }
-            self.ahead = Some(Root::Page(element.child));
+            self.next_node = Some(Root::Page(element.child));
         }
     }
 
-    fn enter(&mut self, id: u64) -> Result<Step<'a>, Error> {
+    fn enter_page(&mut self, id: u64) -> Result<Step<'a>, Error> {
         let (page, pages) = self.db.page(id)?;
         if page.flags != BRANCH_FLAG && page.flags != LEAF_FLAG {
-            return Err(page.fault(Fault::InvalidType));
+            return Err(page.fault_error(Fault::InvalidType));
         }
         if self.stack.len() == MAX_DEPTH {
-            return Err(page.fault(Fault::TooDeep));
+            return Err(page.fault_error(Fault::TooDeep));
         }
-        let left = self.budget.checked_sub(pages);
-        self.budget = left.ok_or(page.fault(Fault::MultipleReferences))?;
+        let left = self.page_budget.checked_sub(pages);
+        self.page_budget = left.ok_or(page.fault_error(Fault::MultipleReferences))?;
         self.push(page);
         Ok(Step::Page { id, pages })
     }
 
     fn push(&mut self, page: Page<'a>) {
-        self.stack.push(Frame { page, next: 0, used: page.data_start() });
+        self.stack.push(Frame { page, next: 0, data_end: page.data_start() });
     }
 }

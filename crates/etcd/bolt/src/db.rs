@@ -5,14 +5,14 @@ use bytes::Bytes;
 use crate::cursor::{Cursor, Root, Step};
 use crate::meta::{self, Meta};
 use crate::page::{BUCKET_FLAG, BUCKET_HEADER_BYTES, Page, u32_at};
-use crate::{Error, Fault, Sum};
+use crate::{ChecksumStatus, Error, Fault};
 
 /// A database: the state that the newer valid meta page names.
 #[derive(Clone, Debug)]
 pub struct Db {
     file: Bytes,
     meta: Meta,
-    sums: [Option<u64>; 2],
+    checksums: [Option<u64>; 2],
 }
 
 /// A bucket of the root.
@@ -31,8 +31,8 @@ impl Db {
     /// bbolt's errors for a file without a valid meta page, and [`Error::FileTooSmall`] for a
     /// truncated one.
     pub fn open(file: Bytes) -> Result<Db, Error> {
-        let (meta, sums) = Meta::find(&file)?;
-        Ok(Db { file, meta, sums })
+        let (meta, checksums) = Meta::find_current(&file)?;
+        Ok(Db { file, meta, checksums })
     }
 
     /// Buckets in the order of their names.
@@ -77,9 +77,12 @@ impl Db {
     }
 
     /// Checks that no page has changed since [`crate::Writer`] wrote it, in one pass over the file.
-    pub fn verify(&self) -> Sum {
+    pub fn verify_checksum(&self) -> ChecksumStatus {
         let size = self.page_size();
-        meta::verify(&self.file[2 * size..self.meta.high_water as usize * size], self.sums)
+        meta::verify_checksum(
+            &self.file[2 * size..self.meta.high_water as usize * size],
+            self.checksums,
+        )
     }
 
     /// The size of all pages in bytes, which `snapshot status` calls total size. A file may be
@@ -124,7 +127,7 @@ impl Db {
 
 impl Bucket {
     pub(crate) fn root(&self) -> Result<Root<'_>, Error> {
-        Root::of_bucket(&self.value)
+        Root::from_bucket(&self.value)
     }
 }
 

@@ -10,7 +10,7 @@
 //! no page is entered twice, and nothing is copied. [`Writer`] produces the file that etcd's
 //! defragmentation would produce from the same entries, and adds free pages on request. bbolt has
 //! checksums only for its meta pages, so the writer stores one for all other pages in space that
-//! bbolt ignores ([`Db::verify`]).
+//! bbolt ignores ([`Db::verify_checksum`]).
 //!
 //! Left out: transactions on an existing file (a freelist is checked but never allocated from), key
 //! lookup, writing nested buckets, bucket sequences, and reporting more than the first fault.
@@ -27,7 +27,7 @@ mod write;
 
 pub use db::{Bucket, Db, Pairs};
 pub use error::{Error, Fault};
-pub use meta::Sum;
+pub use meta::ChecksumStatus;
 pub use status::SnapshotStatus;
 pub use write::{Writer, write};
 

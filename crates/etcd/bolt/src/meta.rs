@@ -28,7 +28,7 @@ pub(crate) const NO_FREELIST: u64 = u64::MAX;
 
 /// The result of verifying a file's checksum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sum {
+pub enum ChecksumStatus {
     /// Every page is as our writer left it.
     Good,
     /// A page has changed since.
@@ -48,13 +48,13 @@ pub struct Meta {
     pub high_water: u64,
     pub txid: u64,
     /// Our extension: the checksum of all pages after the meta pages.
-    sum: Option<u64>,
+    checksum: Option<u64>,
 }
 
 impl Meta {
     /// Returns the current meta page and the checksums that apply to its state.
-    pub(crate) fn find(file: &[u8]) -> Result<(Meta, [Option<u64>; 2]), Error> {
-        let page_size_bytes = page_size(file)?;
+    pub(crate) fn find_current(file: &[u8]) -> Result<(Meta, [Option<u64>; 2]), Error> {
+        let page_size_bytes = detect_page_size(file)?;
         let size = page_size_bytes as usize;
         let len = file.len() as u64;
         if len < 2 * u64::from(page_size_bytes) {
@@ -74,8 +74,8 @@ impl Meta {
         if meta.high_water > pages {
             return Err(Error::FileTooSmall);
         }
-        let twin = other.filter(|other| other.state() == meta.state());
-        Ok((meta, [meta.sum, twin.and_then(|twin| twin.sum)]))
+        let equivalent = other.filter(|other| other.tree_state() == meta.tree_state());
+        Ok((meta, [meta.checksum, equivalent.and_then(|equivalent| equivalent.checksum)]))
     }
 
     /// Reads the meta page that `page` begins with.
@@ -100,17 +100,17 @@ impl Meta {
             freelist: Some(u64_at(body, 32)).filter(|id| *id != NO_FREELIST),
             high_water: u64_at(body, 40),
             txid: u64_at(body, 48),
-            sum: ours.map(|rest| u64_at(rest, 0)),
+            checksum: ours.map(|rest| u64_at(rest, 0)),
         })
     }
 
-    fn state(&self) -> (u64, Option<u64>, u64) {
+    fn tree_state(&self) -> (u64, Option<u64>, u64) {
         (self.root, self.freelist, self.high_water)
     }
 }
 
 /// Finds the page size as bbolt does: from the first meta page, or else by probing for the second.
-fn page_size(file: &[u8]) -> Result<u32, Error> {
+fn detect_page_size(file: &[u8]) -> Result<u32, Error> {
     let probe = file.get(..PROBE_BYTES).ok_or(Error::Invalid)?;
     let places = (0..=14).map(|shift| 1024_usize << shift);
     let seconds = places.take_while(|at| at + 1024 < file.len()).map(|at| &file[at..]);
@@ -124,7 +124,7 @@ fn page_size(file: &[u8]) -> Result<u32, Error> {
 /// Writes both meta pages into the space reserved at the start of `file`. `sum` covers all later
 /// pages, up to `high_water`. The second meta page is current because it has the higher transaction
 /// id; bbolt's next transaction overwrites the first.
-pub(crate) fn seal(
+pub(crate) fn write_meta_pages(
     file: &mut [u8],
     page_size_bytes: u32,
     root: u64,
@@ -153,11 +153,11 @@ pub(crate) fn seal(
 /// Verifies the pages from the third up to the high water mark against the checksums.
 ///
 /// One matching checksum is enough: the other one must then be the corrupt part.
-pub(crate) fn verify(pages: &[u8], sums: [Option<u64>; 2]) -> Sum {
+pub(crate) fn verify_checksum(pages: &[u8], sums: [Option<u64>; 2]) -> ChecksumStatus {
     if sums == [None, None] {
-        return Sum::Absent;
+        return ChecksumStatus::Absent;
     }
-    if sums.contains(&Some(xxh3_64(pages))) { Sum::Good } else { Sum::Bad }
+    if sums.contains(&Some(xxh3_64(pages))) { ChecksumStatus::Good } else { ChecksumStatus::Bad }
 }
 
 fn fnv64a(bytes: &[u8]) -> u64 {

@@ -61,7 +61,7 @@ impl<'a> Page<'a> {
     /// The leaf of an inline bucket, which has no page id.
     pub fn inline(bytes: &'a [u8]) -> Result<Page<'a>, Error> {
         let page = Page::new(0, bytes)?;
-        if page.flags == LEAF_FLAG { Ok(page) } else { Err(page.fault(Fault::InvalidType)) }
+        if page.flags == LEAF_FLAG { Ok(page) } else { Err(page.fault_error(Fault::InvalidType)) }
     }
 
     /// The number of overflow pages that follow this page, according to its header.
@@ -76,7 +76,7 @@ impl<'a> Page<'a> {
 
     /// The element at `index`, whose key may not begin before `free`; and where its bytes end.
     pub fn element(&self, index: u16, free: usize) -> Result<(Element<'a>, usize), Error> {
-        let fault = self.fault(Fault::Element);
+        let fault = self.fault_error(Fault::Element);
         let at = PAGE_HEADER_BYTES + usize::from(index) * ELEMENT_BYTES;
         if index >= self.count || self.bytes.len() < self.data_start() {
             return Err(fault);
@@ -104,7 +104,7 @@ impl<'a> Page<'a> {
     /// first id.
     pub fn free_ids(&self) -> Result<impl Iterator<Item = u64> + use<'a>, Error> {
         let body = &self.bytes[PAGE_HEADER_BYTES..];
-        let fault = self.fault(Fault::Element);
+        let fault = self.fault_error(Fault::Element);
         let (body, count) = match self.count {
             0xFFFF if body.len() < 8 => return Err(fault),
             0xFFFF => (&body[8..], u64_at(body, 0)),
@@ -116,7 +116,7 @@ impl<'a> Page<'a> {
         Ok(body.chunks_exact(8).take(count as usize).map(|id| u64_at(id, 0)))
     }
 
-    pub fn fault(&self, fault: Fault) -> Error {
+    pub fn fault_error(&self, fault: Fault) -> Error {
         Error::Page { id: self.id, fault }
     }
 }

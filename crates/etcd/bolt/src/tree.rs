@@ -19,7 +19,7 @@ pub(crate) struct File {
     pub(crate) bytes: Vec<u8>,
     pub(crate) page_size_bytes: u32,
     /// The number of pages, directly after the fixed ones, that an earlier writer already wrote.
-    pub(crate) left_out: u64,
+    pub(crate) omitted_pages: u64,
 }
 
 /// A tree under construction.
@@ -58,7 +58,7 @@ impl Tree {
         value: &[u8],
     ) -> Result<(), Error> {
         self.levels[0].push(flags, key, value)?;
-        self.settle(file);
+        self.flush_full_nodes(file);
         Ok(())
     }
 
@@ -66,14 +66,14 @@ impl Tree {
     pub(crate) fn finish(mut self, file: &mut File) -> u64 {
         let mut at = 0;
         loop {
-            while let Some((count, _)) = self.levels[at].split(file.size()) {
-                self.emit(file, at, count);
+            while let Some((count, _)) = self.levels[at].split_point(file.size()) {
+                self.write_node(file, at, count);
             }
             let rest = self.levels[at].elements.len();
             if at + 1 == self.levels.len() {
-                return self.levels[at].write(file, rest, at > 0);
+                return self.levels[at].write_page(file, rest, at > 0);
             }
-            self.emit(file, at, rest);
+            self.write_node(file, at, rest);
             at += 1;
         }
     }
@@ -85,7 +85,7 @@ impl Tree {
         let mut value = vec![0; BUCKET_HEADER_BYTES];
         if inline {
             let leaf = &self.levels[0];
-            leaf.render(&mut value, leaf.elements.len(), false);
+            leaf.encode_page(&mut value, leaf.elements.len(), false);
         } else {
             value[..8].copy_from_slice(&self.finish(file).to_le_bytes());
         }
@@ -93,11 +93,11 @@ impl Tree {
     }
 
     /// Writes out full leaf nodes, then full nodes on the levels above.
-    fn settle(&mut self, file: &mut File) {
+    fn flush_full_nodes(&mut self, file: &mut File) {
         for at in 0.. {
             let before = file.bytes.len();
-            while let Some((count, true)) = self.levels[at].split(file.size()) {
-                self.emit(file, at, count);
+            while let Some((count, true)) = self.levels[at].split_point(file.size()) {
+                self.write_node(file, at, count);
             }
             if file.bytes.len() == before {
                 break;
@@ -106,14 +106,14 @@ impl Tree {
     }
 
     /// Writes the first elements of a level as a node, and its first key into the level above.
-    fn emit(&mut self, file: &mut File, at: usize, count: usize) {
+    fn write_node(&mut self, file: &mut File, at: usize, count: usize) {
         if at + 1 == self.levels.len() {
             self.levels.push(Level::default());
         }
         let level = &mut self.levels[at];
         let key = level.data[..level.elements[0].key_len as usize].to_vec();
-        let id = level.write(file, count, at > 0);
-        self.levels[at + 1].add(0, &key, &[], id);
+        let id = level.write_page(file, count, at > 0);
+        self.levels[at + 1].push_unchecked(0, &key, &[], id);
     }
 }
 
@@ -127,15 +127,15 @@ impl Level {
     fn push(&mut self, flags: u32, key: &[u8], value: &[u8]) -> Result<(), Error> {
         // Offsets in a page have 32 bits. Half of that range is far more than the buffered elements
         // and keys need.
-        let most = u32::MAX as usize / 2;
-        if self.data.len() > most || value.len() > most {
+        let bytes_max = u32::MAX as usize / 2;
+        if self.data.len() > bytes_max || value.len() > bytes_max {
             return Err(Error::ValueTooLarge);
         }
-        self.add(flags, key, value, 0);
+        self.push_unchecked(flags, key, value, 0);
         Ok(())
     }
 
-    fn add(&mut self, flags: u32, key: &[u8], value: &[u8], child: u64) {
+    fn push_unchecked(&mut self, flags: u32, key: &[u8], value: &[u8], child: u64) {
         let (key_len, value_len) = (key.len() as u32, value.len() as u32);
         self.elements.push(BufferedElement { flags, key_len, value_len, child });
         self.data.extend_from_slice(key);
@@ -149,7 +149,7 @@ impl Level {
 
     /// If the buffered elements exceed one node, returns how many go into the first, and whether
     /// that split is final regardless of later elements.
-    fn split(&self, page_size: usize) -> Option<(usize, bool)> {
+    fn split_point(&self, page_size: usize) -> Option<(usize, bool)> {
         if self.elements.len() <= UNSPLIT_ELEMENTS || self.size() < page_size {
             return None;
         }
@@ -167,12 +167,12 @@ impl Level {
     }
 
     /// Moves the first `count` elements into a new page, with overflow pages as needed.
-    fn write(&mut self, file: &mut File, count: usize, branch: bool) -> u64 {
+    fn write_page(&mut self, file: &mut File, count: usize, branch: bool) -> u64 {
         let (start, page_size) = (file.bytes.len(), file.size());
-        let data = self.render(&mut file.bytes, count, branch);
+        let data = self.encode_page(&mut file.bytes, count, branch);
         let pages = (file.bytes.len() - start).div_ceil(page_size);
         file.bytes.resize(start + pages * page_size, 0);
-        let id = file.left_out + (start / page_size) as u64;
+        let id = file.omitted_pages + (start / page_size) as u64;
         let page = &mut file.bytes[start..];
         page[..8].copy_from_slice(&id.to_le_bytes());
         page[12..16].copy_from_slice(&(pages as u32 - 1).to_le_bytes());
@@ -183,7 +183,7 @@ impl Level {
 
     /// Appends the first `count` elements to `out` as a page without an id. Returns the number of
     /// bytes of `data` that they use.
-    fn render(&self, out: &mut Vec<u8>, count: usize, branch: bool) -> usize {
+    fn encode_page(&self, out: &mut Vec<u8>, count: usize, branch: bool) -> usize {
         let start = out.len();
         let elements = &self.elements[..count];
         out.reserve(PAGE_HEADER_BYTES + elements.iter().map(BufferedElement::size).sum::<usize>());
@@ -195,10 +195,10 @@ impl Level {
             // A position counts from the element itself.
             let position = ((count - at) * ELEMENT_BYTES + data) as u32;
             if branch {
-                put(out, &[position, element.key_len]);
+                push_u32s(out, &[position, element.key_len]);
                 out.extend_from_slice(&element.child.to_le_bytes());
             } else {
-                put(out, &[element.flags, position, element.key_len, element.value_len]);
+                push_u32s(out, &[element.flags, position, element.key_len, element.value_len]);
             }
             data += element.data_len();
         }
@@ -217,6 +217,6 @@ impl BufferedElement {
     }
 }
 
-fn put(out: &mut Vec<u8>, fields: &[u32]) {
+fn push_u32s(out: &mut Vec<u8>, fields: &[u32]) {
     fields.iter().for_each(|field| out.extend_from_slice(&field.to_le_bytes()));
 }

@@ -5,7 +5,7 @@
 //! marked as having no freelist, like etcd's since 3.4, so bbolt scans for them on opening.
 //!
 //! A page never depends on later pages, so a file that begins with the same pairs as another needs
-//! only its new pages written ([`Writer::onward`]).
+//! only its new pages written ([`Writer::continuation`]).
 
 use std::ops::Range;
 
@@ -37,12 +37,12 @@ pub struct Writer {
     last_key: Vec<u8>,
     failed: Option<Error>,
     /// The minimum size of the file.
-    least_bytes: u64,
+    size_bytes_min: u64,
 }
 
 impl Default for Writer {
     fn default() -> Writer {
-        Writer::sized(PAGE_SIZE_BYTES)
+        Writer::new_unchecked(PAGE_SIZE_BYTES)
     }
 }
 
@@ -54,18 +54,18 @@ impl Writer {
     /// [`Error::PageSize`] for anything but a power of two from 1024 to 65536.
     pub fn with_page_size(page_size_bytes: u32) -> Result<Writer, Error> {
         if page_size_bytes.is_power_of_two() && PAGE_SIZES_BYTES.contains(&page_size_bytes) {
-            Ok(Writer::sized(page_size_bytes))
+            Ok(Writer::new_unchecked(page_size_bytes))
         } else {
             Err(Error::PageSize)
         }
     }
 
-    fn sized(page_size_bytes: u32) -> Writer {
+    fn new_unchecked(page_size_bytes: u32) -> Writer {
         let size = page_size_bytes as usize;
         let mut bytes = vec![0; FIXED_PAGES * size];
         put_header(&mut bytes[2 * size..], FREELIST_PAGE, FREELIST_FLAG, 0, 0);
         Writer {
-            file: File { bytes, page_size_bytes, left_out: 0 },
+            file: File { bytes, page_size_bytes, omitted_pages: 0 },
             sum: Xxh3::new(),
             summed_bytes: 2 * size,
             root: Tree::new(),
@@ -73,28 +73,28 @@ impl Writer {
             bucket: None,
             last_key: vec![],
             failed: None,
-            least_bytes: 0,
+            size_bytes_min: 0,
         }
     }
 
     /// Sets the minimum size of the file; the space that the buckets do not use becomes free pages.
     pub fn grow_to(&mut self, size_bytes: u64) {
-        self.least_bytes = size_bytes;
+        self.size_bytes_min = size_bytes;
     }
 
     /// Begins the next bucket, which may stay empty.
     ///
     /// # Errors
     /// The name is empty, too long, or does not sort after the previous one.
-    pub fn bucket(&mut self, name: &[u8]) -> Result<(), Error> {
+    pub fn begin_bucket(&mut self, name: &[u8]) -> Result<(), Error> {
         self.end_bucket()?;
         if name.is_empty() {
-            return self.fail(Error::BucketNameRequired);
+            return self.record_error(Error::BucketNameRequired);
         }
-        if let Err(error) = follows(&self.last_bucket, name) {
-            return self.fail(error);
+        if let Err(error) = check_next_key(&self.last_bucket, name) {
+            return self.record_error(error);
         }
-        replace(&mut self.last_bucket, name);
+        set_last_key(&mut self.last_bucket, name);
         self.last_key.clear();
         self.bucket = Some(Tree::new());
         Ok(())
@@ -107,17 +107,17 @@ impl Writer {
     pub fn put(&mut self, key: &[u8], value: &[u8]) -> Result<(), Error> {
         match self.try_put(key, value) {
             Ok(()) => Ok(()),
-            Err(error) => self.fail(error),
+            Err(error) => self.record_error(error),
         }
     }
 
     /// A writer that continues from this point and omits the pages that are already written.
-    pub fn onward(&mut self) -> Writer {
+    pub fn continuation(&mut self) -> Writer {
         self.update_checksum();
         let size = self.file.page_size_bytes as usize;
         let bytes = std::mem::take(&mut self.file.bytes);
         let mut onward = self.clone();
-        onward.file.left_out += (bytes.len() / size - FIXED_PAGES) as u64;
+        onward.file.omitted_pages += (bytes.len() / size - FIXED_PAGES) as u64;
         onward.file.bytes = bytes[..FIXED_PAGES * size].to_vec();
         onward.summed_bytes = onward.file.bytes.len();
         self.file.bytes = bytes;
@@ -125,13 +125,13 @@ impl Writer {
     }
 
     /// Which bytes of the file [`Writer::finish`] leaves out.
-    pub fn left_out(&self) -> Range<u64> {
+    pub fn omitted_range(&self) -> Range<u64> {
         let size = u64::from(self.file.page_size_bytes);
         let start = FIXED_PAGES as u64;
-        start * size..(start + self.file.left_out) * size
+        start * size..(start + self.file.omitted_pages) * size
     }
 
-    /// Returns the file, without the range given by [`Writer::left_out`].
+    /// Returns the file, without the range given by [`Writer::omitted_range`].
     ///
     /// # Errors
     /// Any earlier error of this writer.
@@ -139,12 +139,12 @@ impl Writer {
         self.end_bucket()?;
         let root = std::mem::replace(&mut self.root, Tree::new()).finish(&mut self.file);
         let size = self.file.page_size_bytes as usize;
-        let pages = self.file.left_out + (self.file.bytes.len() / size) as u64;
-        let free = self.least_bytes.div_ceil(size as u64).saturating_sub(pages);
+        let pages = self.file.omitted_pages + (self.file.bytes.len() / size) as u64;
+        let free = self.size_bytes_min.div_ceil(size as u64).saturating_sub(pages);
         let freelist = if free > 0 { NO_FREELIST } else { FREELIST_PAGE };
         self.file.bytes.resize(self.file.bytes.len() + free as usize * size, 0);
         self.update_checksum();
-        meta::seal(
+        meta::write_meta_pages(
             &mut self.file.bytes,
             self.file.page_size_bytes,
             root,
@@ -166,8 +166,8 @@ impl Writer {
         if value.len() as u64 > u64::from(MAX_VALUE_SIZE_BYTES) {
             return Err(Error::ValueTooLarge);
         }
-        follows(&self.last_key, key)?;
-        replace(&mut self.last_key, key);
+        check_next_key(&self.last_key, key)?;
+        set_last_key(&mut self.last_key, key);
         bucket.put(&mut self.file, 0, key, value)
     }
 
@@ -178,7 +178,7 @@ impl Writer {
         self.root.put(&mut self.file, BUCKET_FLAG, &self.last_bucket, &value)
     }
 
-    fn fail(&mut self, error: Error) -> Result<(), Error> {
+    fn record_error(&mut self, error: Error) -> Result<(), Error> {
         self.failed = Some(error);
         Err(error)
     }
@@ -202,7 +202,7 @@ where
     let mut writer = Writer::default();
     writer.grow_to(size_bytes);
     for (name, pairs) in buckets {
-        writer.bucket(name.as_ref())?;
+        writer.begin_bucket(name.as_ref())?;
         for (key, value) in pairs {
             writer.put(key.as_ref(), value.as_ref())?;
         }
@@ -211,7 +211,7 @@ where
 }
 
 /// Checks that a key or bucket name is valid and sorts after `last`, which is empty for the first.
-fn follows(last: &[u8], key: &[u8]) -> Result<(), Error> {
+fn check_next_key(last: &[u8], key: &[u8]) -> Result<(), Error> {
     if key.is_empty() {
         return Err(Error::KeyRequired);
     }
@@ -221,7 +221,7 @@ fn follows(last: &[u8], key: &[u8]) -> Result<(), Error> {
     if key > last { Ok(()) } else { Err(Error::OutOfOrder) }
 }
 
-fn replace(last: &mut Vec<u8>, key: &[u8]) {
+fn set_last_key(last: &mut Vec<u8>, key: &[u8]) {
     last.clear();
     last.extend_from_slice(key);
 }

@@ -2,14 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use bolt::{Db, Error, MAX_KEY_SIZE_BYTES, PAGE_SIZE_BYTES, Sum, Writer, write};
+use bolt::{ChecksumStatus, Db, Error, MAX_KEY_SIZE_BYTES, PAGE_SIZE_BYTES, Writer, write};
 use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
 
-use crate::support::{Content, content, numbered, open, revisions, written, written_with};
+use crate::support::{
+    Content, numbered_content, open, read_content, revision_pairs, write_file, write_with_page_size,
+};
 
 /// Mostly short, sometimes longer than a page or several.
-fn bytes(long: usize) -> impl Strategy<Value = Vec<u8>> {
+fn any_bytes(long: usize) -> impl Strategy<Value = Vec<u8>> {
     prop_oneof![
         8 => vec(any::<u8>(), 1..24),
         3 => vec(any::<u8>(), 1..700),
@@ -17,43 +19,43 @@ fn bytes(long: usize) -> impl Strategy<Value = Vec<u8>> {
     ]
 }
 
-fn contents(pairs: usize) -> impl Strategy<Value = Content> {
-    let value = prop_oneof![1 => Just(vec![]), 9 => bytes(20_000)];
-    btree_map(bytes(900), btree_map(bytes(9_000), value, 0..pairs), 0..7)
+fn any_content(pairs: usize) -> impl Strategy<Value = Content> {
+    let value = prop_oneof![1 => Just(vec![]), 9 => any_bytes(20_000)];
+    btree_map(any_bytes(900), btree_map(any_bytes(9_000), value, 0..pairs), 0..7)
 }
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(200))]
 
     #[test]
-    fn a_file_round_trips(wanted in contents(120), shift in 0_u32..7) {
-        let file = written_with(1024 << shift, &wanted);
+    fn a_file_round_trips(wanted in any_content(120), shift in 0_u32..7) {
+        let file = write_with_page_size(1024 << shift, &wanted);
         let db = open(&file);
         prop_assert_eq!(db.page_size_bytes(), 1024 << shift);
         prop_assert_eq!(db.size_bytes(), file.len() as u64);
         prop_assert_eq!(db.check(), Ok(()));
-        prop_assert_eq!(db.verify(), Sum::Good);
-        prop_assert_eq!(content(&db), Ok(wanted));
+        prop_assert_eq!(db.verify_checksum(), ChecksumStatus::Good);
+        prop_assert_eq!(read_content(&db), Ok(wanted));
     }
 
     #[test]
     fn an_incremental_write_equals_a_full_write(
-        wanted in contents(120), at: prop::sample::Index, size in 0_u64..200_000,
+        wanted in any_content(120), at: prop::sample::Index, size in 0_u64..200_000,
     ) {
         let pairs: usize = wanted.values().map(|pairs| pairs.len() + 1).sum();
         let stop = at.index(pairs + 1);
         let (mut writer, mut stopped, mut done) = (Writer::default(), None, 0);
         let mut stop_here = |writer: &mut Writer| {
             if done == stop {
-                let onward = writer.onward();
+                let onward = writer.continuation();
                 let before = std::mem::replace(writer, onward).finish();
-                stopped = Some((before, writer.left_out()));
+                stopped = Some((before, writer.omitted_range()));
             }
             done += 1;
         };
         stop_here(&mut writer);
         for (name, pairs) in &wanted {
-            writer.bucket(name).unwrap();
+            writer.begin_bucket(name).unwrap();
             stop_here(&mut writer);
             for (key, value) in pairs {
                 writer.put(key, value).unwrap();
@@ -69,50 +71,50 @@ proptest! {
     }
 
     #[test]
-    fn a_trailer_behind_the_pages_changes_nothing(wanted in contents(20), trailer in vec(any::<u8>(), 0..5000)) {
-        let mut file = written(&wanted);
+    fn a_trailer_behind_the_pages_changes_nothing(wanted in any_content(20), trailer in vec(any::<u8>(), 0..5000)) {
+        let mut file = write_file(&wanted);
         let before = open(&file).snapshot_status();
         file.extend(trailer);
         let db = open(&file);
-        prop_assert_eq!(db.verify(), Sum::Good);
-        prop_assert_eq!(content(&db), Ok(wanted));
+        prop_assert_eq!(db.verify_checksum(), ChecksumStatus::Good);
+        prop_assert_eq!(read_content(&db), Ok(wanted));
         prop_assert_eq!(db.snapshot_status(), before);
     }
 
     #[test]
-    fn any_flipped_bit_is_detected_or_harmless(wanted in contents(40), at: prop::sample::Index, bit in 0_u8..8) {
-        let mut file = written(&wanted);
+    fn any_flipped_bit_is_detected_or_harmless(wanted in any_content(40), at: prop::sample::Index, bit in 0_u8..8) {
+        let mut file = write_file(&wanted);
         let at = at.index(file.len());
         file[at] ^= 1_u8 << bit;
         let db = open(&file);
         if at < 2 * PAGE_SIZE_BYTES as usize {
             // The other meta page describes the same state.
-            prop_assert_eq!(content(&db), Ok(wanted));
-            prop_assert_eq!(db.verify(), Sum::Good);
+            prop_assert_eq!(read_content(&db), Ok(wanted));
+            prop_assert_eq!(db.verify_checksum(), ChecksumStatus::Good);
         } else {
-            prop_assert_eq!(db.verify(), Sum::Bad);
+            prop_assert_eq!(db.verify_checksum(), ChecksumStatus::Bad);
         }
     }
 }
 
 #[test]
 fn a_file_grows_by_free_pages_and_never_shrinks_below_its_buckets() {
-    let wanted = numbered(&[("key", 500), ("lease", 3)]);
+    let wanted = numbered_content(&[("key", 500), ("lease", 3)]);
     let page = u64::from(PAGE_SIZE_BYTES);
     let compact = write(&wanted, 0).expect("a file");
     let pages = compact.len() as u64 / page;
-    for (least, found) in [
+    for (size_min, found) in [
         (page, pages),
         (pages * page, pages),
         (pages * page + 1, pages + 1),
         // More free pages than a list on one page could name.
         (4000 * page, 4000),
     ] {
-        let file = write(&wanted, least).expect("a file");
+        let file = write(&wanted, size_min).expect("a file");
         assert_eq!(file.len() as u64, found * page);
         let db = open(&file);
-        assert_eq!((db.check(), db.verify()), (Ok(()), Sum::Good));
-        assert_eq!(content(&db).as_ref(), Ok(&wanted));
+        assert_eq!((db.check(), db.verify_checksum()), (Ok(()), ChecksumStatus::Good));
+        assert_eq!(read_content(&db).as_ref(), Ok(&wanted));
         let status = db.snapshot_status().expect("it is whole");
         assert_eq!(status.total_size_bytes, found * page);
     }
@@ -121,11 +123,11 @@ fn a_file_grows_by_free_pages_and_never_shrinks_below_its_buckets() {
 #[test]
 fn thousands_of_revisions_come_back_in_order() {
     for count in [0, 1, 25, 26, 100, 5_000, 40_000] {
-        let wanted = Content::from([(b"key".to_vec(), revisions(count, 30))]);
-        let file = written(&wanted);
+        let wanted = Content::from([(b"key".to_vec(), revision_pairs(count, 30))]);
+        let file = write_file(&wanted);
         let db = open(&file);
         assert_eq!(db.check(), Ok(()));
-        assert_eq!(content(&db), Ok(wanted), "{count}");
+        assert_eq!(read_content(&db), Ok(wanted), "{count}");
         let status = db.snapshot_status().expect("it is whole");
         assert_eq!((status.revision, status.total_key), (i64::from(count), u64::from(count)));
     }
@@ -133,7 +135,7 @@ fn thousands_of_revisions_come_back_in_order() {
 
 #[test]
 fn pairs_share_the_memory_of_the_file() {
-    let file = bytes::Bytes::from(written(&numbered(&[("a", 3), ("b", 3000)])));
+    let file = bytes::Bytes::from(write_file(&numbered_content(&[("a", 3), ("b", 3000)])));
     let db = Db::open(file.clone()).expect("a database");
     for bucket in db.buckets().expect("buckets") {
         for pair in db.pairs(&bucket).expect("a bucket") {
@@ -148,8 +150,8 @@ fn pairs_share_the_memory_of_the_file() {
 #[test]
 fn leaves_are_filled_to_nine_tenths() {
     // 16 bytes of element, 17 of key, 67 of value: 36 make 3600 bytes, and 37 are over 3686.
-    let pairs = revisions(36 * 100, 67);
-    let file = written(&Content::from([(b"key".to_vec(), pairs)]));
+    let pairs = revision_pairs(36 * 100, 67);
+    let file = write_file(&Content::from([(b"key".to_vec(), pairs)]));
     let pages = file.len() / PAGE_SIZE_BYTES as usize;
     // 99 leaves and the last, which bbolt would not split either; a branch; and four others.
     assert_eq!(pages, 100 + 1 + 4);
@@ -162,11 +164,11 @@ fn small_buckets_are_inline_in_the_root() {
     // 16 of the leaf's header, then 16 of element, 8 of key and 984 of value: exactly a quarter.
     let bucket =
         |len: usize| Content::from([(b"b".to_vec(), BTreeMap::from([(vec![1; 8], vec![2; len])]))]);
-    let pages = |content: &Content| written(content).len() / PAGE_SIZE_BYTES as usize;
+    let pages = |content: &Content| write_file(content).len() / PAGE_SIZE_BYTES as usize;
     assert_eq!(pages(&bucket(984)), 4);
     assert_eq!(pages(&bucket(985)), 5);
     assert_eq!(pages(&Content::new()), 4);
-    assert_eq!(pages(&numbered(&[("a", 0), ("b", 0)])), 4);
+    assert_eq!(pages(&numbered_content(&[("a", 0), ("b", 0)])), 4);
 }
 
 #[test]
@@ -174,7 +176,7 @@ fn the_writer_rejects_the_same_input_as_bbolt() {
     let key = vec![1; MAX_KEY_SIZE_BYTES as usize];
     let long = vec![1; MAX_KEY_SIZE_BYTES as usize + 1];
     let mut writer = Writer::default();
-    writer.bucket(b"b").expect("a bucket");
+    writer.begin_bucket(b"b").expect("a bucket");
     writer.put(&key, b"").expect("the longest key");
     for (error, name, keys) in [
         (Error::KeyRequired, &b"b"[..], &[&b""[..]][..]),
@@ -201,7 +203,7 @@ fn a_value_that_is_too_long_is_refused_and_stays_refused() {
     // The buffer is never touched, so the OS allocates no memory for it.
     let huge = vec![0; bolt::MAX_VALUE_SIZE_BYTES as usize + 1];
     let mut writer = Writer::default();
-    writer.bucket(b"b").expect("a bucket");
+    writer.begin_bucket(b"b").expect("a bucket");
     assert_eq!(writer.put(b"k", &huge), Err(Error::ValueTooLarge));
     assert_eq!(writer.put(b"l", b"small"), Err(Error::ValueTooLarge));
     assert_eq!(writer.finish(), Err(Error::ValueTooLarge));

@@ -11,57 +11,59 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use bolt::{PAGE_SIZE_BYTES, SnapshotStatus, Sum};
+use bolt::{ChecksumStatus, PAGE_SIZE_BYTES, SnapshotStatus};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use crate::support::{content, open, written, written_with};
+use crate::support::{open, read_content, write_file, write_with_page_size};
 
 /// How long a member may take to elect its first leader.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(20);
 
 #[test]
 fn files_interoperate_with_a_real_etcd() {
-    let Some(lab) = Lab::new("travel") else { return };
-    let member = lab.member("first");
-    fill(&member);
+    let Some(lab) = TestDir::new("travel") else { return };
+    let member = lab.start_member("first");
+    write_sample_data(&member);
     let saved = lab.path("saved.db");
     member.etcdctl(&["snapshot", "save", &saved], "");
 
     let file = fs::read(&saved).expect("a snapshot");
     let theirs = open(&file);
     assert_eq!(theirs.check(), Ok(()));
-    assert_eq!(theirs.verify(), Sum::Absent);
+    assert_eq!(theirs.verify_checksum(), ChecksumStatus::Absent);
     let status = theirs.snapshot_status().expect("it is whole");
     assert_eq!(status, real_status(&saved));
     // A snapshot is all pages and a SHA-256 over them.
     assert_eq!(file.len() as u64, status.total_size_bytes + 32);
 
-    let wanted = content(&theirs).expect("it is whole");
-    let compact = written(&wanted);
+    let wanted = read_content(&theirs).expect("it is whole");
+    let compact = write_file(&wanted);
     let with_free_pages = bolt::write(&wanted, 3 * compact.len() as u64).expect("a file");
-    for (name, file) in
-        [("compact", compact), ("free", with_free_pages), ("large", written_with(16384, &wanted))]
-    {
+    for (name, file) in [
+        ("compact", compact),
+        ("free", with_free_pages),
+        ("large", write_with_page_size(16384, &wanted)),
+    ] {
         let path = lab.path(&format!("ours-{name}.db"));
-        fs::write(&path, with_sum(file)).expect("a file");
+        fs::write(&path, with_checksum(file)).expect("a file");
         let ours = open(&fs::read(&path).expect("a file"));
-        assert_eq!(ours.verify(), Sum::Good);
+        assert_eq!(ours.verify_checksum(), ChecksumStatus::Good);
         assert_eq!(real_status(&path), ours.snapshot_status().expect("it is whole"));
         assert_eq!(real_status(&path).hash, status.hash);
-        let restored = lab.restored(&path);
-        assert_eq!(everything(&restored), everything(&member), "{name}");
+        let restored = lab.restore_member(&path);
+        assert_eq!(visible_state(&restored), visible_state(&member), "{name}");
         restored.etcdctl(&["put", "new", "value"], "");
         // Real bbolt has now written to the file, which erased our checksum from the meta pages.
-        let db = open(&restored.stopped());
-        assert_eq!((db.check(), db.verify()), (Ok(()), Sum::Absent));
+        let db = open(&restored.into_database());
+        assert_eq!((db.check(), db.verify_checksum()), (Ok(()), ChecksumStatus::Absent));
     }
 }
 
 #[test]
 fn a_file_of_ours_is_as_small_as_a_defragmented_one() {
-    let Some(lab) = Lab::new("small") else { return };
-    let member = lab.member("first");
+    let Some(lab) = TestDir::new("small") else { return };
+    let member = lab.start_member("first");
     for round in 0..40 {
         let puts: String = (0..100).fold(String::new(), |mut puts, key| {
             writeln!(puts, "put key-{round}-{key} {}", "v".repeat(key + 1)).expect("a string");
@@ -70,10 +72,10 @@ fn a_file_of_ours_is_as_small_as_a_defragmented_one() {
         member.etcdctl(&["txn"], &format!("\n{puts}\n\n"));
     }
     member.etcdctl(&["defrag"], "");
-    let file = member.stopped();
+    let file = member.into_database();
     let theirs = open(&file);
     assert_eq!(theirs.check(), Ok(()));
-    let ours = written(&content(&theirs).expect("it is whole"));
+    let ours = write_file(&read_content(&theirs).expect("it is whole"));
     // Theirs keeps a few pages that its last transactions freed.
     let (theirs, ours) = (theirs.size_bytes(), ours.len() as u64);
     assert!(ours <= theirs, "{ours} bytes, theirs {theirs}");
@@ -82,9 +84,9 @@ fn a_file_of_ours_is_as_small_as_a_defragmented_one() {
 
 #[test]
 fn real_etcd_rejects_the_same_invalid_files() {
-    let Some(lab) = Lab::new("refuse") else { return };
+    let Some(lab) = TestDir::new("refuse") else { return };
     let path = lab.path("bad.db");
-    let good = written(&crate::support::numbered(&[("key", 500)]));
+    let good = write_file(&crate::support::numbered_content(&[("key", 500)]));
     let mut both_rotten = good.clone();
     both_rotten[24] ^= 1;
     both_rotten[PAGE_SIZE_BYTES as usize + 24] ^= 1;
@@ -92,14 +94,14 @@ fn real_etcd_rejects_the_same_invalid_files() {
         fs::write(&path, file).expect("a file");
         let refused = bolt::Db::open(file.to_vec().into()).expect_err("no database");
         let output = etcdctl_command(&["snapshot", "status", &path]).output().expect("it runs");
-        let said = String::from_utf8_lossy(&output.stderr).into_owned();
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
         assert!(!output.status.success(), "{refused}");
-        assert!(said.contains(&refused.to_string()), "{refused}: {said}");
+        assert!(stderr.contains(&refused.to_string()), "{refused}: {stderr}");
     }
 }
 
 /// Writes every kind of data that a backend can hold.
-fn fill(member: &Member) {
+fn write_sample_data(member: &Member) {
     for round in 0..4 {
         let puts: String = (0..100).fold(String::new(), |mut puts, key| {
             writeln!(puts, "put k{:03} value-{round}-{key}", key * 7 % 100).expect("a string");
@@ -121,7 +123,7 @@ fn fill(member: &Member) {
 }
 
 /// The client-visible state of a member: keys with their revisions, leases, users and roles.
-fn everything(member: &Member) -> Vec<Value> {
+fn visible_state(member: &Member) -> Vec<Value> {
     let mut found = vec![];
     for command in ["get= --prefix", "lease=list", "user=get alice", "role=get reader"] {
         let (command, rest) = command.split_once('=').expect("two parts");
@@ -141,7 +143,7 @@ fn everything(member: &Member) -> Vec<Value> {
     found
 }
 
-fn with_sum(mut file: Vec<u8>) -> Vec<u8> {
+fn with_checksum(mut file: Vec<u8>) -> Vec<u8> {
     let sum = Sha256::digest(&file);
     file.extend(sum);
     file
@@ -172,42 +174,42 @@ fn run(command: &mut Command, input: &str) -> String {
     let mut child = command.spawn().expect("it starts");
     child.stdin.take().expect("a pipe").write_all(input.as_bytes()).expect("it reads");
     let output = child.wait_with_output().expect("it ends");
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{command:?}: {said}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{command:?}: {stderr}");
     String::from_utf8(output.stdout).expect("text")
 }
 
 /// A temporary directory for real members, deleted on drop.
-struct Lab {
+struct TestDir {
     dir: PathBuf,
 }
 
-impl Lab {
+impl TestDir {
     /// Prints a notice and returns `None` if etcd is not installed.
-    fn new(name: &str) -> Option<Lab> {
+    fn new(name: &str) -> Option<TestDir> {
         let path = std::env::var_os("PATH").unwrap_or_default();
-        let there = |program: &str| {
+        let is_installed = |program: &str| {
             std::env::split_paths(&path).any(|dir: PathBuf| dir.join(program).is_file())
         };
-        if !there("etcd") || !there("etcdctl") {
+        if !is_installed("etcd") || !is_installed("etcdctl") {
             test_support::skip("no etcd is installed (Debian: etcd-server, etcd-client)");
             return None;
         }
         let dir = std::env::temp_dir().join(format!("etcd-lab-bolt-{}-{name}", std::process::id()));
         fs::create_dir_all(&dir).expect("a folder");
-        Some(Lab { dir })
+        Some(TestDir { dir })
     }
 
     fn path(&self, name: &str) -> String {
         self.dir.join(name).to_str().expect("a path in UTF-8").to_owned()
     }
 
-    fn member(&self, name: &str) -> Member {
+    fn start_member(&self, name: &str) -> Member {
         Member::start(&self.dir.join(name), free_port(), free_port())
     }
 
     /// A member that boots from a snapshot.
-    fn restored(&self, snapshot: &str) -> Member {
+    fn restore_member(&self, snapshot: &str) -> Member {
         let (client, peer) = (free_port(), free_port());
         let (dir, url) = (format!("{snapshot}.etcd"), format!("http://127.0.0.1:{peer}"));
         let cluster = format!("r={url}");
@@ -218,7 +220,7 @@ impl Lab {
     }
 }
 
-impl Drop for Lab {
+impl Drop for TestDir {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.dir);
     }
@@ -262,14 +264,14 @@ impl Member {
     }
 
     /// Stops the member and returns its database.
-    fn stopped(mut self) -> Vec<u8> {
+    fn into_database(mut self) -> Vec<u8> {
         // The backend commits every 100 ms.
         std::thread::sleep(Duration::from_millis(300));
-        self.end();
+        self.terminate();
         fs::read(self.dir.join("member/snap/db")).expect("a database")
     }
 
-    fn end(&mut self) {
+    fn terminate(&mut self) {
         // Killing a process that has already exited fails, which is fine.
         let _ = self.process.kill();
         let _ = self.process.wait();
@@ -278,7 +280,7 @@ impl Member {
 
 impl Drop for Member {
     fn drop(&mut self) {
-        self.end();
+        self.terminate();
     }
 }
 

@@ -95,7 +95,7 @@ pub fn unknown_command<'n>(
     names: impl Iterator<Item = &'n str>,
     word: &str,
 ) -> String {
-    let hint = suggestions(names, word);
+    let hint = format_suggestions(names, word);
     format!("unknown command {} for \"{program}\"{hint}", quote(word.as_bytes()))
 }
 
@@ -104,7 +104,7 @@ fn first_argument(words: &[String], flags: &FlagSet) -> Option<usize> {
     let mut at = 0;
     while let Some(word) = words.get(at) {
         let needs_no_value =
-            |flag: Option<&Flag>| flag.is_some_and(|flag| flag.spec.bare.is_some());
+            |flag: Option<&Flag>| flag.is_some_and(|flag| flag.spec.no_opt_default.is_some());
         let takes_next = match word.strip_prefix('-') {
             _ if word == "--" => return None,
             Some(_) if word.contains('=') => false,
@@ -124,15 +124,15 @@ fn first_argument(words: &[String], flags: &FlagSet) -> Option<usize> {
 }
 
 /// The "Did you mean this?" suffix of an error; empty if no name is similar.
-fn suggestions<'n>(names: impl Iterator<Item = &'n str>, word: &str) -> String {
+fn format_suggestions<'n>(names: impl Iterator<Item = &'n str>, word: &str) -> String {
     let lower = word.to_lowercase();
-    let near = |name: &&str| distance(&lower, name) <= 2 || name.starts_with(&lower);
+    let near = |name: &&str| edit_distance(&lower, name) <= 2 || name.starts_with(&lower);
     let lines: String = names.filter(near).map(|name| format!("\t{name}\n")).collect();
     if lines.is_empty() { lines } else { format!("\n\nDid you mean this?\n{lines}") }
 }
 
 /// The Levenshtein distance, in bytes as in cobra.
-fn distance(a: &str, b: &str) -> usize {
+fn edit_distance(a: &str, b: &str) -> usize {
     strsim::generic_levenshtein(&a.as_bytes().to_vec(), &b.as_bytes().to_vec())
 }
 
@@ -150,13 +150,13 @@ mod tests {
             ("set", "get", 1),
             ("set", "user", 2),
         ] {
-            assert_eq!(distance(a, b), changes, "{a} {b}");
+            assert_eq!(edit_distance(a, b), changes, "{a} {b}");
         }
     }
 
     #[test]
     fn near_names_are_offered() {
-        let offered = |word| suggestions(["init", "join", "reset"].into_iter(), word);
+        let offered = |word| format_suggestions(["init", "join", "reset"].into_iter(), word);
         assert_eq!(offered("initt"), "\n\nDid you mean this?\n\tinit\n");
         assert_eq!(offered("RE"), "\n\nDid you mean this?\n\treset\n");
         assert_eq!(offered("upgrade"), "");

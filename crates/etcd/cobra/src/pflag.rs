@@ -32,7 +32,7 @@ pub struct Spec {
     pub default: &'static str,
     /// The value if the flag is given without one (`NoOptDefVal`). Such a flag takes a value only
     /// after `=`.
-    pub bare: Option<&'static str>,
+    pub no_opt_default: Option<&'static str>,
     pub usage: &'static str,
     /// Which releases have it.
     pub releases: Releases,
@@ -54,7 +54,7 @@ impl Spec {
             shorthand: None,
             kind,
             default,
-            bare: match kind {
+            no_opt_default: match kind {
                 Kind::Bool => Some("true"),
                 _ => None,
             },
@@ -70,8 +70,8 @@ impl Spec {
         self
     }
 
-    pub const fn bare(mut self, value: &'static str) -> Self {
-        self.bare = Some(value);
+    pub const fn no_opt_default(mut self, value: &'static str) -> Self {
+        self.no_opt_default = Some(value);
         self
     }
 
@@ -85,7 +85,7 @@ impl Spec {
         self
     }
 
-    pub const fn called(mut self, value_name: &'static str) -> Self {
+    pub const fn value_name(mut self, value_name: &'static str) -> Self {
         self.value_name = Some(value_name);
         self
     }
@@ -121,14 +121,14 @@ impl Flag {
     fn new(spec: &'static Spec, inherited: bool) -> Self {
         let value = match spec.kind {
             Kind::Array if spec.default.is_empty() => Ok(Value::Slice(Vec::new())),
-            kind => parse(kind, spec.default),
+            kind => parse_value(kind, spec.default),
         }
         .expect("defaults are written in their own kind");
         Flag { spec, inherited, changed: false, value }
     }
 
     fn set(&mut self, text: &str) -> Result<(), String> {
-        let value = parse(self.spec.kind, text)?;
+        let value = parse_value(self.spec.kind, text)?;
         match (&mut self.value, value) {
             (Value::Slice(list), Value::Slice(more)) if self.changed => list.extend(more),
             (slot, value) => *slot = value,
@@ -150,7 +150,7 @@ impl Flag {
     }
 }
 
-fn parse(kind: Kind, text: &str) -> Result<Value, String> {
+fn parse_value(kind: Kind, text: &str) -> Result<Value, String> {
     Ok(match kind {
         Kind::Bool => Value::Bool(number::parse_bool(text)?),
         Kind::Text => Value::Text(text.to_string()),
@@ -168,13 +168,13 @@ fn parse(kind: Kind, text: &str) -> Result<Value, String> {
 pub struct FlagSet {
     flags: Vec<Flag>,
     /// The number of arguments before `--`, if there was one.
-    dash: Option<usize>,
+    args_len_at_dash: Option<usize>,
 }
 
 impl FlagSet {
     pub fn add(&mut self, specs: &'static [Spec], inherited: bool, profile: Profile) {
-        let there = specs.iter().filter(|spec| spec.releases.contain(profile));
-        self.flags.extend(there.map(|spec| Flag::new(spec, inherited)));
+        let available = specs.iter().filter(|spec| spec.releases.contains(profile));
+        self.flags.extend(available.map(|spec| Flag::new(spec, inherited)));
     }
 
     /// Adds flags without filtering them by release.
@@ -183,8 +183,8 @@ impl FlagSet {
     }
 
     /// The number of arguments before `--` (cobra's `ArgsLenAtDash`).
-    pub fn dash(&self) -> Option<usize> {
-        self.dash
+    pub fn args_len_at_dash(&self) -> Option<usize> {
+        self.args_len_at_dash
     }
 
     /// All flags, by name.
@@ -274,7 +274,7 @@ impl FlagSet {
         let mut words = words.iter();
         while let Some(word) = words.next() {
             if word == "--" {
-                self.dash = Some(arguments.len());
+                self.args_len_at_dash = Some(arguments.len());
                 arguments.extend(words.cloned());
                 break;
             }
@@ -307,12 +307,12 @@ impl FlagSet {
         };
         let value = match value {
             Some(value) => value,
-            None => match flag.spec.bare {
+            None => match flag.spec.no_opt_default {
                 Some(value) => value,
                 None => rest.next().ok_or_else(|| format!("flag needs an argument: {word}"))?,
             },
         };
-        set_from_line(flag, value)
+        set_from_command_line(flag, value)
     }
 
     /// A cluster such as `-hw json`, `-wjson`, `-w=json`.
@@ -335,7 +335,7 @@ impl FlagSet {
             let after = &cluster[shorthand.len_utf8()..];
             let (value, left) = if after.len() > 1 && after.starts_with('=') {
                 (&after[1..], "")
-            } else if let Some(value) = flag.spec.bare {
+            } else if let Some(value) = flag.spec.no_opt_default {
                 (value, after)
             } else if !after.is_empty() {
                 (after, "")
@@ -346,14 +346,14 @@ impl FlagSet {
                 };
                 (rest.next().ok_or_else(missing)?.as_str(), "")
             };
-            set_from_line(flag, value)?;
+            set_from_command_line(flag, value)?;
             cluster = left;
         }
         Ok(())
     }
 }
 
-fn set_from_line(flag: &mut Flag, value: &str) -> Result<(), String> {
+fn set_from_command_line(flag: &mut Flag, value: &str) -> Result<(), String> {
     flag.set(value).map_err(|why| {
         let name = match flag.spec.shorthand {
             Some(shorthand) => format!("-{shorthand}, --{}", flag.spec.name),

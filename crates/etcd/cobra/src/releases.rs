@@ -21,7 +21,7 @@ impl Releases {
         Releases { last, ..self }
     }
 
-    pub fn contain(self, profile: Profile) -> bool {
+    pub fn contains(self, profile: Profile) -> bool {
         (self.first..=self.last).contains(&profile)
     }
 }

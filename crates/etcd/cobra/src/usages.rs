@@ -6,7 +6,7 @@ use crate::pflag::{Flag, Kind};
 use golang::quote::quote;
 
 /// A line for each, in columns.
-pub fn usages(list: &[&Flag]) -> String {
+pub fn format_flag_usages(list: &[&Flag]) -> String {
     let left = |flag: &&Flag| {
         let short = flag.spec.shorthand.map_or("    ".to_string(), |short| format!("-{short}, "));
         let kind = match flag.spec.kind {

@@ -4,7 +4,7 @@
 
 use proto::Profile;
 
-use crate::commands::Run;
+use crate::commands::CommandId;
 use cobra::pflag::{FlagSet, Spec};
 use cobra::releases::Releases;
 use golang::quote::quote;
@@ -26,7 +26,7 @@ pub(crate) struct Command {
     /// Flags that subcommands inherit.
     pub(crate) persistent: &'static [Spec],
     pub(crate) children: &'static [Command],
-    pub(crate) run: Run,
+    pub(crate) run: CommandId,
     /// Which releases have it.
     pub(crate) releases: Releases,
 }
@@ -35,10 +35,10 @@ impl Command {
     /// The validators of arguments that etcd's tools use; `name` is the command's full one.
     pub(crate) fn check_args(&self, name: &str, args: &[String]) -> Result<(), String> {
         match (self.run, args.len()) {
-            (Run::HashKvFile | Run::Completion, count) if count != 1 => {
+            (CommandId::HashKvFile | CommandId::Completion, count) if count != 1 => {
                 Err(format!("accepts 1 arg(s), received {count}"))
             }
-            (Run::Completion, _) if !SHELLS.contains(&args[0].as_str()) => {
+            (CommandId::Completion, _) if !SHELLS.contains(&args[0].as_str()) => {
                 let shell = quote(args[0].as_bytes());
                 Err(format!("invalid argument {shell} for \"{name}\""))
             }
@@ -51,16 +51,16 @@ impl Command {
         &self,
         profile: Profile,
     ) -> impl Iterator<Item = &'static Command> + use<> {
-        let is_there = move |child: &&Command| child.releases.contain(profile);
+        let is_there = move |child: &&Command| child.releases.contains(profile);
         self.children.iter().filter(is_there)
     }
 }
 
 /// The commands from the root down to a subcommand.
-pub(crate) type Path = Vec<&'static Command>;
+pub(crate) type CommandPath = Vec<&'static Command>;
 
 /// The last command of a path, which is never empty: it begins with the root.
-pub(crate) fn leaf(path: &[&'static Command]) -> &'static Command {
+pub(crate) fn leaf_command(path: &[&'static Command]) -> &'static Command {
     path.last().expect("a path begins with the root")
 }
 
@@ -70,7 +70,7 @@ pub(crate) fn full_name(path: &[&'static Command]) -> String {
 }
 
 /// The flags of the last command of `path`, without `--help`.
-pub(crate) fn flags_of(path: &[&Command], profile: Profile) -> FlagSet {
+pub(crate) fn command_flags(path: &[&Command], profile: Profile) -> FlagSet {
     let mut flags = FlagSet::default();
     let (command, parents) = path.split_last().expect("a path begins with the root");
     flags.add(command.flags, false, profile);
@@ -82,11 +82,11 @@ pub(crate) fn flags_of(path: &[&Command], profile: Profile) -> FlagSet {
 }
 
 /// The command that `args` name and the words left for it. The error is cobra's text.
-pub(crate) fn find(
+pub(crate) fn find_command(
     root: &'static Command,
     profile: Profile,
     args: &[String],
-) -> Result<(Path, Vec<String>), String> {
+) -> Result<(CommandPath, Vec<String>), String> {
     let cobra::Match { command, parents: mut path, words, .. } = cobra::find(root, profile, args)?;
     path.push(command);
     Ok((path, words))
@@ -101,14 +101,14 @@ impl cobra::Command for Command {
     }
 
     fn is_suggested(&self) -> bool {
-        self.run != Run::Help
+        self.run != CommandId::Help
     }
 
     fn subcommands(&self, profile: Profile) -> impl Iterator<Item = &Self> {
-        self.children.iter().filter(move |child| child.releases.contain(profile))
+        self.children.iter().filter(move |child| child.releases.contains(profile))
     }
 
     fn flag_set(&self, parents: &[&Self], profile: Profile) -> FlagSet {
-        flags_of(&[parents, &[self]].concat(), profile)
+        command_flags(&[parents, &[self]].concat(), profile)
     }
 }

@@ -23,7 +23,7 @@ pub(crate) fn join(dir: &str, rest: &str) -> String {
 }
 
 /// The path of the database in a data directory.
-pub(crate) fn db(dir: &str) -> String {
+pub(crate) fn db_path(dir: &str) -> String {
     join(dir, "member/snap/db")
 }
 
@@ -69,7 +69,7 @@ pub(crate) async fn lock_silently(invocation: &Invocation<'_>, path: &str) -> bo
 
 /// Whether the database lock was free within `timeout_us`.
 pub(crate) async fn lock_within(system: &dyn System, path: &str, timeout_us: u64) -> bool {
-    task::before(system.lock_file(path), system.sleep_us(timeout_us)).await.is_some()
+    task::with_timeout(system.lock_file(path), system.sleep_us(timeout_us)).await.is_some()
 }
 
 /// Waits for the database lock, printing a notice that ends in `hint` after a second. Since 3.7,
@@ -80,10 +80,11 @@ pub(crate) async fn lock(invocation: &Invocation<'_>, path: &str, hint: &str) ->
         return lock_silently(invocation, path).await;
     }
     let mut locking = Box::pin(system.lock_file(path));
-    if task::before(locking.as_mut(), system.sleep_us(LOCK_NOTICE_US)).await.is_none() {
+    if task::with_timeout(locking.as_mut(), system.sleep_us(LOCK_NOTICE_US)).await.is_none() {
         let quoted = quote(path.as_bytes());
-        invocation
-            .stderr(format!("waiting for etcd to close and release its lock on {quoted}{hint}\n"));
+        invocation.print_stderr(format!(
+            "waiting for etcd to close and release its lock on {quoted}{hint}\n"
+        ));
         locking.await;
     }
     true
@@ -103,7 +104,7 @@ pub(crate) fn open_or_create(files: &dyn Files, path: &str) -> Result<Bytes, Str
 }
 
 /// A line of zap's console encoder, which the offline tools log with from 3.5 on. Values are JSON.
-pub(crate) fn console_line(
+pub(crate) fn log_console_line(
     invocation: &Invocation<'_>,
     level: &str,
     place: &str,
@@ -111,11 +112,11 @@ pub(crate) fn console_line(
     fields: &[(&str, String)],
 ) {
     let wall_us = invocation.system.wall_us();
-    invocation.stderr(zap::console_line(wall_us, level, place, message, fields));
+    invocation.print_stderr(zap::format_console_line(wall_us, level, place, message, fields));
 }
 
 /// Imitates a panic of the real tool: prints the message and exits with Go's status.
-pub(crate) fn panic(invocation: &Invocation<'_>, why: &str) -> Exit {
-    invocation.stderr(format!("panic: {why}\n\ngoroutine 1 [running]:\n"));
+pub(crate) fn simulate_panic(invocation: &Invocation<'_>, why: &str) -> Exit {
+    invocation.print_stderr(format!("panic: {why}\n\ngoroutine 1 [running]:\n"));
     Exit::silent(2)
 }

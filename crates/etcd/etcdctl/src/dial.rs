@@ -70,7 +70,7 @@ pub trait Dialer {
         keep_alive: Option<KeepAlive>,
     ) -> LocalFuture<'static, Result<Rc<dyn Connection>, DialError>>;
     /// Sends one HTTP/1.1 request on a new connection, and reads the whole response.
-    fn exchange<'a>(
+    fn round_trip<'a>(
         &'a self,
         target: Target,
         request: &'a Request,
@@ -91,5 +91,5 @@ pub trait Connection {
         request: Bytes,
     ) -> LocalFuture<'_, Result<Bytes, CallError>>;
     /// Opens a stream. A failure is reported by its `next`.
-    fn open(&self, method: &'static str, metadata: Metadata) -> Box<dyn Stream>;
+    fn open_stream(&self, method: &'static str, metadata: Metadata) -> Box<dyn Stream>;
 }

@@ -28,7 +28,7 @@ pub(crate) struct Endpoint {
 impl Endpoint {
     /// `tls` is whether an endpoint without a scheme is to be secure.
     pub(crate) fn parse(endpoint: &str, tls: bool, release: Release) -> Self {
-        let (scheme, host) = split(endpoint, release);
+        let (scheme, host) = split_scheme(endpoint, release);
         let secure = match scheme {
             "" | "unix" => tls,
             scheme => matches!(scheme, "https" | "unixs"),
@@ -45,7 +45,7 @@ impl Endpoint {
     }
 
     /// The address for a real connection, or why there is none.
-    pub(crate) fn socket(&self) -> Result<Address, String> {
+    pub(crate) fn socket_address(&self) -> Result<Address, String> {
         match self.is_unix {
             true => Ok(Address::Unix(self.host.clone())),
             false => self.address.clone().map(|_| Address::Tcp(self.host.clone())),
@@ -53,13 +53,13 @@ impl Endpoint {
     }
 
     /// gRPC's message for a refused connection.
-    pub(crate) fn refusal(&self, system: &dyn System) -> String {
-        format!("transport: Error while dialing {}", refusal(system, &self.host))
+    pub(crate) fn refused_error(&self, system: &dyn System) -> String {
+        format!("transport: Error while dialing {}", dial_refused_error(system, &self.host))
     }
 }
 
 /// Go's dial error when there is no listener at `host:port`.
-pub(crate) fn refusal(system: &dyn System, host: &str) -> String {
+pub(crate) fn dial_refused_error(system: &dyn System, host: &str) -> String {
     let (name, port) = host.rsplit_once(':').unwrap_or((host, ""));
     let bare = name.trim_start_matches('[').trim_end_matches(']');
     if bare == "localhost" {
@@ -75,7 +75,7 @@ pub(crate) fn refusal(system: &dyn System, host: &str) -> String {
 }
 
 /// Splits into scheme and host. Anything that is not a URL is a host.
-fn split(endpoint: &str, release: Release) -> (&str, String) {
+fn split_scheme(endpoint: &str, release: Release) -> (&str, String) {
     let Some((scheme, rest)) = endpoint.split_once("://") else {
         return match endpoint.split_once(':') {
             Some((scheme @ ("unix" | "unixs"), path)) if release.profile >= Profile::V3_5 => {
@@ -182,7 +182,7 @@ mod tests {
     #[test]
     fn a_socket_file_needs_no_slashes_since_3_5() {
         let socket =
-            |profile: Profile| Endpoint::parse("unix:a", false, profile.release()).socket();
+            |profile: Profile| Endpoint::parse("unix:a", false, profile.release()).socket_address();
         assert_eq!(socket(Profile::V3_5), Ok(Address::Unix("a".into())));
         assert!(socket(Profile::V3_4).is_err());
     }
@@ -202,17 +202,18 @@ mod tests {
 
     #[test]
     fn refusals_name_the_dialled_address() {
-        for (endpoint, what) in [
+        for (endpoint, detail) in [
             ("127.0.0.1:1", "dial tcp 127.0.0.1:1: connect: connection refused"),
             ("localhost:1", "dial tcp 127.0.0.1:1: connect: connection refused"),
             (":1", "dial tcp :1: connect: connection refused"),
             ("[::1]:1", "dial tcp [::1]:1: connect: connection refused"),
             ("m1:1", "dial tcp: lookup m1: no such host"),
         ] {
-            let expected = format!("transport: Error while dialing {what}");
-            let system = crate::memory::Memory::serving(|_| unreachable!("nothing is called"));
+            let expected = format!("transport: Error while dialing {detail}");
+            let system =
+                crate::memory::MemorySystem::with_server(|_| unreachable!("nothing is called"));
             assert_eq!(
-                Endpoint::parse(endpoint, false, Profile::V3_4.release()).refusal(&system),
+                Endpoint::parse(endpoint, false, Profile::V3_4.release()).refused_error(&system),
                 expected
             );
         }

@@ -9,38 +9,38 @@ pub(crate) struct Exit {
 }
 
 impl Exit {
-    pub(crate) fn with(code: i32, line: impl ToString) -> Self {
+    pub(crate) fn new(code: i32, line: impl ToString) -> Self {
         Exit { code, line: Some(line.to_string()) }
     }
 
     /// A server error or a timeout: 1.
     pub(crate) fn error(line: impl ToString) -> Self {
-        Exit::with(1, line)
+        Exit::new(1, line)
     }
 
     /// A connection failure: 2.
     pub(crate) fn bad_connection(line: impl ToString) -> Self {
-        Exit::with(2, line)
+        Exit::new(2, line)
     }
 
     /// Input that cannot be read: 3.
     pub(crate) fn bad_input(line: impl ToString) -> Self {
-        Exit::with(3, line)
+        Exit::new(3, line)
     }
 
     /// Ended by the server: 5.
     pub(crate) fn interrupted(line: impl ToString) -> Self {
-        Exit::with(5, line)
+        Exit::new(5, line)
     }
 
     /// A feature or value that does not exist: 4.
     pub(crate) fn bad_feature(line: impl ToString) -> Self {
-        Exit::with(4, line)
+        Exit::new(4, line)
     }
 
     /// Wrong arguments: 128.
     pub(crate) fn bad_args(line: impl ToString) -> Self {
-        Exit::with(128, line)
+        Exit::new(128, line)
     }
 
     /// An exit without an error line, because the error is already printed.

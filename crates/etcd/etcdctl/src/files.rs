@@ -50,7 +50,7 @@ fn parent(path: &str) -> Option<&str> {
 
 impl MemoryFiles {
     /// Everything below a directory, itself included.
-    fn below(&self, path: &str) -> Vec<String> {
+    fn subtree_paths(&self, path: &str) -> Vec<String> {
         let inside = format!("{path}/");
         let nodes = self.nodes.borrow();
         nodes.keys().filter(|p| *p == path || p.starts_with(&inside)).cloned().collect()
@@ -119,7 +119,7 @@ impl Files for MemoryFiles {
         if self.stat(from).is_err() || !self.has_parent(to) {
             return Err(format!("rename {from} {to}: {MISSING}"));
         }
-        for path in self.below(from) {
+        for path in self.subtree_paths(from) {
             let mut nodes = self.nodes.borrow_mut();
             if let Some(node) = nodes.remove(&path) {
                 nodes.insert(format!("{to}{}", &path[from.len()..]), node);
@@ -129,7 +129,7 @@ impl Files for MemoryFiles {
     }
 
     fn remove_all(&self, path: &str) -> Result<(), String> {
-        for path in self.below(path.trim_end_matches('/')) {
+        for path in self.subtree_paths(path.trim_end_matches('/')) {
             self.nodes.borrow_mut().remove(&path);
         }
         Ok(())

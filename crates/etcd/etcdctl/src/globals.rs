@@ -5,35 +5,37 @@ use std::collections::BTreeSet;
 
 use proto::Profile;
 
-use crate::client::{Client, Config, Deadline, Login, MAX_SEND_BYTES, Tls, TlsFiles};
-use crate::commands::{Run, watch};
+use crate::client::{Client, Config, Credentials, Deadline, MAX_SEND_BYTES, Tls, TlsFiles};
+use crate::commands::{CommandId, watch};
 use crate::dial::KeepAlive;
 use crate::exit::Exit;
-use crate::printers::Display;
-use crate::process::{Invocation, not_yet};
+use crate::printers::Printer;
+use crate::process::{Invocation, report_unsupported};
 use crate::system::{self, LocalFuture};
-use golang::json::string;
-use golang::quote::{log_string, quote};
-use golang::time::{capnslog, iso8601_us, seconds};
+use golang::json::encode_string;
+use golang::quote::{quote, quote_for_log};
+use golang::time::{format_capnslog, format_iso8601_us, format_seconds};
 
 const PREFIX: &str = "ETCDCTL_";
 
 impl<'a> Invocation<'a> {
     /// Sets up the client and printer in the real tool's order, which determines the error
     /// reported.
-    pub(crate) fn client(&mut self) -> LocalFuture<'_, Result<(Client<'a>, Display), Exit>> {
+    pub(crate) fn client_and_printer(
+        &mut self,
+    ) -> LocalFuture<'_, Result<(Client<'a>, Printer), Exit>> {
         Box::pin(async move {
-            let (config, display) = self.config_and_display().await?;
+            let (config, display) = self.config_and_printer().await?;
             Ok((Client::new(self.system, config).await?, display))
         })
     }
 
     /// The same without the client, for commands that make one for each endpoint.
-    pub(crate) async fn config_and_display(&mut self) -> Result<(Config, Display), Exit> {
-        self.take_environment()?;
-        self.show_debug();
-        let config = self.config().await?;
-        let display = self.display()?;
+    pub(crate) async fn config_and_printer(&mut self) -> Result<(Config, Printer), Exit> {
+        self.set_flags_from_env()?;
+        self.print_debug_flags();
+        let config = self.client_config().await?;
+        let display = self.printer()?;
         Ok((self.with_tls(config)?, display))
     }
 
@@ -46,10 +48,11 @@ impl<'a> Invocation<'a> {
     /// Sets inherited flags from variables, unless the command line has. A variable that the
     /// command line shadows is fatal; one that names no flag is only warned of; a value that does
     /// not parse is ignored.
-    pub(crate) fn take_environment(&mut self) -> Result<(), Exit> {
+    pub(crate) fn set_flags_from_env(&mut self) -> Result<(), Exit> {
         let mut env = self.system.env();
         let own = |name: &str| {
-            self.run == Run::Watch && matches!(name, watch::KEY_VARIABLE | watch::END_VARIABLE)
+            self.run == CommandId::Watch
+                && matches!(name, watch::KEY_VARIABLE | watch::END_VARIABLE)
         };
         let is_new = self.profile() >= Profile::V3_6;
         let knows_api = !is_new;
@@ -64,7 +67,7 @@ impl<'a> Invocation<'a> {
             .map(|flag| (flag.spec.name, flag.changed))
             .collect();
         for (name, changed) in inherited {
-            let variable = variable(name);
+            let variable = flag_to_env(name);
             if changed {
                 shadowed.insert(variable);
                 continue;
@@ -107,51 +110,51 @@ impl<'a> Invocation<'a> {
     }
 
     fn log(&self, level: char, text: &str) {
-        let time = capnslog(self.system.wall_us());
-        self.stderr(format!("{time} {level} | pkg/flags: {text}\n"));
+        let time = format_capnslog(self.system.wall_us());
+        self.print_stderr(format!("{time} {level} | pkg/flags: {text}\n"));
     }
 
     fn log_json(&self, level: &str, line: u32, text: &str, variable: &str, more: &str) {
         let wall_us = self.system.wall_us();
         let time = match self.profile() >= Profile::V3_6 {
-            true => string(&iso8601_us(wall_us)),
-            false => seconds(wall_us),
+            true => encode_string(&format_iso8601_us(wall_us)),
+            false => format_seconds(wall_us),
         };
-        let variable = log_string(variable);
-        self.stderr(format!(
+        let variable = quote_for_log(variable);
+        self.print_stderr(format!(
             "{{\"level\":\"{level}\",\"ts\":{time},\"caller\":\"flags/flag.go:{line}\",\
              \"msg\":\"{text}\",\"environment-variable\":{variable}{more}}}\n"
         ));
     }
 
     /// `--debug` lists the flags; gRPC's own log lines are left out.
-    fn show_debug(&self) {
+    fn print_debug_flags(&self) {
         if self.flags.bool("debug") {
             for flag in self.flags.sorted().iter().filter(|flag| flag.inherited) {
-                self.stderr(format!("{}={}\n", variable(flag.spec.name), flag.text()));
+                self.print_stderr(format!("{}={}\n", flag_to_env(flag.spec.name), flag.text()));
             }
         }
     }
 
     /// The printer of `--write-out`; an unknown format is exit 4.
-    pub(crate) fn display(&self) -> Result<Display, Exit> {
-        Display::new(self.flags.text("write-out"), self.flags.bool("hex"), self.profile())
+    pub(crate) fn printer(&self) -> Result<Printer, Exit> {
+        Printer::new(self.flags.text("write-out"), self.flags.bool("hex"), self.profile())
             .ok_or_else(|| Exit::bad_feature("unsupported output format"))
     }
 
     /// Endpoints and login from the flags.
-    pub(crate) async fn config(&self) -> Result<Config, Exit> {
+    pub(crate) async fn client_config(&self) -> Result<Config, Exit> {
         match self.flags.text("auth-jwt-token") {
-            "" => Ok(Config { login: self.login().await?, ..self.plain_config()? }),
-            token => Ok(Config { token: Some(token.to_string()), ..self.plain_config()? }),
+            "" => Ok(Config { login: self.credentials().await?, ..self.config_without_login()? }),
+            token => Ok(Config { token: Some(token.to_string()), ..self.config_without_login()? }),
         }
     }
 
     /// The same without the login.
-    pub(crate) fn plain_config(&self) -> Result<Config, Exit> {
+    pub(crate) fn config_without_login(&self) -> Result<Config, Exit> {
         let discovery = "discovery-srv";
         if !self.flags.text(discovery).is_empty() {
-            return Err(Exit::silent(not_yet(self.system, &format!("--{discovery}"))));
+            return Err(Exit::silent(report_unsupported(self.system, &format!("--{discovery}"))));
         }
         for file in ["cert", "key", "cacert"] {
             if self.flags.changed(file) && self.flags.text(file).is_empty() {
@@ -188,7 +191,7 @@ impl<'a> Invocation<'a> {
 
     /// `--user name:password`, `--user name --password password`, or a password prompt. There is no
     /// login if the name or password is empty.
-    async fn login(&self) -> Result<Option<Login>, Exit> {
+    async fn credentials(&self) -> Result<Option<Credentials>, Exit> {
         let (user, password) = (self.flags.text("user"), self.flags.text("password"));
         if user.is_empty() {
             return Ok(None);
@@ -196,26 +199,26 @@ impl<'a> Invocation<'a> {
         let (name, password) = match user.split_once(':') {
             _ if !password.is_empty() => (user, password.to_string()),
             Some((name, password)) => (name, password.to_string()),
-            None => (user, self.ask("Password: ").await),
+            None => (user, self.prompt("Password: ").await),
         };
         let given = !name.is_empty() && !password.is_empty();
-        Ok(given.then(|| Login { name: name.to_string(), password }))
+        Ok(given.then(|| Credentials { name: name.to_string(), password }))
     }
 
     /// Asks for a line at the terminal.
-    pub(crate) async fn ask(&self, prompt: &str) -> String {
-        system::ask(self.system, prompt).await
+    pub(crate) async fn prompt(&self, prompt: &str) -> String {
+        system::prompt_password(self.system, prompt).await
     }
 
     /// Adds the certificates, which are read before the first connection.
     pub(crate) fn with_tls(&self, config: Config) -> Result<Config, Exit> {
-        Ok(Config { tls: self.tls("")?, ..config })
+        Ok(Config { tls: self.load_tls("")?, ..config })
     }
 
     /// The TLS settings from `--cert`, `--key`, `--cacert` and `--insecure-transport` with this
     /// prefix (`dest-` for make-mirror). With `None`, endpoints without a scheme use plaintext. Up
     /// to 3.5, `--insecure-skip-tls-verify` takes effect only together with another TLS flag.
-    pub(crate) fn tls(&self, prefix: &str) -> Result<Option<Tls>, Exit> {
+    pub(crate) fn load_tls(&self, prefix: &str) -> Result<Option<Tls>, Exit> {
         let name = |flag: &str| format!("{prefix}{flag}");
         let text = |flag: &str| self.flags.text(&name(flag));
         let files = TlsFiles { cert: text("cert"), key: text("key"), ca: text("cacert") };
@@ -231,6 +234,6 @@ impl<'a> Invocation<'a> {
 }
 
 /// The variable of a flag: `ETCDCTL_WRITE_OUT`.
-fn variable(flag: &str) -> String {
+fn flag_to_env(flag: &str) -> String {
     format!("{PREFIX}{}", flag.to_ascii_uppercase().replace('-', "_"))
 }

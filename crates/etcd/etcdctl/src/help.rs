@@ -7,11 +7,11 @@ use std::fmt::Write;
 
 use proto::Profile;
 
-use crate::command_tree::{Command, full_name, leaf};
-use crate::commands::Run;
+use crate::command_tree::{Command, full_name, leaf_command};
+use crate::commands::CommandId;
 use crate::tree::ROOT;
 use cobra::pflag::{Flag, FlagSet, Kind};
-use cobra::usages::usages;
+use cobra::usages::format_flag_usages;
 use golang::{quote::quote, tabwriter};
 
 /// The command groups of etcdctl 3.7.
@@ -38,50 +38,56 @@ fn is_hidden(path: &[&'static Command], profile: Profile, flag: &Flag) -> bool {
 }
 
 /// The output of `--help` and `help` for the last command of `path`.
-pub(crate) fn help(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
-    let usage = usage(path, flags, profile);
+pub(crate) fn format_help(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
+    let usage = format_usage(path, flags, profile);
     if !has_groups(path, profile) {
         return usage;
     }
-    let command = leaf(path);
+    let command = leaf_command(path);
     let about = if command.long.is_empty() { command.short } else { command.long };
     let options = "for a list of global command-line options (applies to all commands).";
     format!("{about}\n\n{usage}Use \"etcdctl options\" {options}\n")
 }
 
 /// `etcdctl options`.
-pub(crate) fn options(profile: Profile) -> String {
+pub(crate) fn format_global_options(profile: Profile) -> String {
     let mut flags = FlagSet::default();
     flags.add(ROOT.persistent, false, profile);
-    let list = usages(&flags.sorted());
+    let list = format_flag_usages(&flags.sorted());
     format!("The following options can be passed to any command:\n\n{list}")
 }
 
 /// The usage text of the last command of `path`, also printed after a usage error.
-pub(crate) fn usage(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
+pub(crate) fn format_usage(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
     if path[0].name != ROOT.name || has_groups(path, profile) {
-        return usual(path, flags, profile);
+        return format_cobra_usage(path, flags, profile);
     }
     let indent = if profile >= Profile::V3_6 { "  " } else { "\t" };
-    let command = leaf(path);
+    let command = leaf_command(path);
     let is_root = path.len() == 1;
     let name = full_name(if is_root { path } else { &path[1..] });
     let mut text = format!("NAME:\n{indent}{name} - {}\n", command.short);
-    push(&mut text, format_args!("\nUSAGE:\n{indent}{}\n", usage_line(path)));
+    push_formatted(&mut text, format_args!("\nUSAGE:\n{indent}{}\n", usage_line(path)));
     if is_root {
-        push(&mut text, format_args!("\nVERSION:\n{indent}{}\n", profile.version()));
+        push_formatted(&mut text, format_args!("\nVERSION:\n{indent}{}\n", profile.version()));
     }
     if !command.children.is_empty() {
         let api = profile.minor_version();
         // One empty line more up to 3.5.
         let gap = if profile >= Profile::V3_6 { "" } else { "\n" };
-        push(&mut text, format_args!("\nAPI VERSION:\n{indent}{api}\n\n{gap}COMMANDS:\n"));
-        push(&mut text, format_args!("{}", commands(command, profile, indent, "")));
+        push_formatted(
+            &mut text,
+            format_args!("\nAPI VERSION:\n{indent}{api}\n\n{gap}COMMANDS:\n"),
+        );
+        push_formatted(
+            &mut text,
+            format_args!("{}", format_commands(command, profile, indent, "")),
+        );
     }
     if !command.long.is_empty() {
         text.push_str("\nDESCRIPTION:\n");
         for line in command.long.trim().lines() {
-            push(&mut text, format_args!("{indent}{line}\n"));
+            push_formatted(&mut text, format_args!("{indent}{line}\n"));
         }
     }
     for (heading, inherited) in [("OPTIONS", false), ("GLOBAL OPTIONS", true)] {
@@ -89,10 +95,10 @@ pub(crate) fn usage(path: &[&'static Command], flags: &FlagSet, profile: Profile
             .sorted()
             .into_iter()
             .filter(|flag| flag.inherited == inherited)
-            .map(option)
+            .map(format_flag)
             .collect();
         if !lines.is_empty() {
-            push(&mut text, format_args!("\n{heading}:\n{lines}"));
+            push_formatted(&mut text, format_args!("\n{heading}:\n{lines}"));
         }
     }
     text.push('\n');
@@ -100,31 +106,35 @@ pub(crate) fn usage(path: &[&'static Command], flags: &FlagSet, profile: Profile
 }
 
 /// The usage text in cobra's default layout.
-fn usual(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
-    let command = leaf(path);
+fn format_cobra_usage(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String {
+    let command = leaf_command(path);
     let name = full_name(path);
     let mut text = "Usage:\n".to_string();
-    if command.run == Run::Group {
-        push(&mut text, format_args!("  {name} [command]\n"));
+    if command.run == CommandId::Group {
+        push_formatted(&mut text, format_args!("  {name} [command]\n"));
         let mut children: Vec<&Command> = command.children_in(profile).collect();
         children.sort_by_key(|child| child.name);
-        children.retain(|child| child.run != Run::SaveElsewhere);
+        children.retain(|child| child.run != CommandId::SnapshotSaveHint);
         let is_grouped = has_groups(path, profile) && path.len() == 1;
         let all: Vec<&str> = children.iter().map(|child| child.name).collect();
         let groups = if is_grouped { &GROUPS[..] } else { &[("Available Commands:", &all[..])] };
         for (title, names) in groups {
-            push(&mut text, format_args!("\n{title}\n"));
+            push_formatted(&mut text, format_args!("\n{title}\n"));
             for child in children.iter().filter(|child| names.contains(&child.name)) {
-                let is_group = is_grouped && child.run == Run::Group && child.name != "snapshot";
+                let is_group =
+                    is_grouped && child.run == CommandId::Group && child.name != "snapshot";
                 let more = match is_group {
                     true => format!(". Use `{name} {} --help` to see subcommands", child.name),
                     false => String::new(),
                 };
-                push(&mut text, format_args!("  {:11} {}{more}\n", child.name, child.short));
+                push_formatted(
+                    &mut text,
+                    format_args!("  {:11} {}{more}\n", child.name, child.short),
+                );
             }
         }
     } else {
-        push(&mut text, format_args!("  {}\n", usage_line(path)));
+        push_formatted(&mut text, format_args!("  {}\n", usage_line(path)));
     }
     // The root lists its persistent flags as local flags.
     let is_root = path.len() == 1;
@@ -134,43 +144,43 @@ fn usual(path: &[&'static Command], flags: &FlagSet, profile: Profile) -> String
         };
         let list: Vec<&Flag> = flags.sorted().into_iter().filter(of_this).collect();
         if !list.is_empty() {
-            push(&mut text, format_args!("\n{heading}:\n{}", usages(&list)));
+            push_formatted(&mut text, format_args!("\n{heading}:\n{}", format_flag_usages(&list)));
         }
     }
-    if command.run == Run::Group {
+    if command.run == CommandId::Group {
         let more = "for more information about a command.";
-        push(&mut text, format_args!("\nUse \"{name} [command] --help\" {more}\n"));
+        push_formatted(&mut text, format_args!("\nUse \"{name} [command] --help\" {more}\n"));
     }
     text
 }
 
-fn push(text: &mut String, arguments: std::fmt::Arguments<'_>) {
+fn push_formatted(text: &mut String, arguments: std::fmt::Arguments<'_>) {
     text.write_fmt(arguments).expect("a String takes every write");
 }
 
 fn usage_line(path: &[&'static Command]) -> String {
-    let usage = leaf(path).usage;
+    let usage = leaf_command(path).usage;
     let gap = if usage.is_empty() { "" } else { " " };
     format!("{}{gap}{usage} [flags]", full_name(path))
 }
 
 /// Lists every leaf command by its full name, sorted.
-fn commands(command: &Command, profile: Profile, indent: &str, prefix: &str) -> String {
+fn format_commands(command: &Command, profile: Profile, indent: &str, prefix: &str) -> String {
     let mut children: Vec<&Command> = command.children_in(profile).collect();
     children.sort_by_key(|child| child.name);
     let mut lines = String::new();
     for child in children {
         let name = format!("{prefix}{}", child.name);
         if child.children.is_empty() {
-            push(&mut lines, format_args!("{indent}{name}\t{}\n", child.short));
+            push_formatted(&mut lines, format_args!("{indent}{name}\t{}\n", child.short));
         } else {
-            lines.push_str(&commands(child, profile, indent, &format!("{name} ")));
+            lines.push_str(&format_commands(child, profile, indent, &format!("{name} ")));
         }
     }
     lines
 }
 
-fn option(flag: &Flag) -> String {
+fn format_flag(flag: &Flag) -> String {
     let spec = flag.spec;
     let short = match spec.shorthand {
         Some(shorthand) => format!("  -{shorthand}, "),

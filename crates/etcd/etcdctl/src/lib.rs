@@ -10,7 +10,7 @@
 //! network, and `memory` is a system for tests.
 //!
 //! Arguments, variables, paths and input lines may hold any bytes, encoded with
-//! [`golang::strings::carry`].
+//! [`golang::strings::encode_lossless`].
 //!
 //! Left out: completion for shells other than bash, `migrate --transformer` and DNS discovery,
 //! which report that they are unsupported, and gRPC's log lines under `--debug`.
@@ -39,4 +39,4 @@ mod v2;
 
 pub use files::{FileKind, Files};
 pub use process::{run, run_etcdutl};
-pub use system::{CallError, Ended, LocalFuture, Signal, Stream, System};
+pub use system::{CallError, ChildExit, LocalFuture, Signal, Stream, System};

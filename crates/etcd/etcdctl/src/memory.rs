@@ -10,7 +10,7 @@ use bytes::Bytes;
 use proto::{Metadata, Profile};
 
 use crate::files::{Files, MemoryFiles};
-use crate::system::{CallError, Ended, LocalFuture, Signal, Stream, System};
+use crate::system::{CallError, ChildExit, LocalFuture, Signal, Stream, System};
 
 /// A call, or the opening of a stream, as a scripted server sees it.
 #[derive(Clone, Debug)]
@@ -25,12 +25,12 @@ pub struct Call<'c> {
     pub request: &'c [u8],
 }
 
-/// How [`Memory`] answers a call: after this many microseconds (`None` is never), with this.
-pub type Answer = (Option<u64>, Result<Bytes, CallError>);
+/// How [`MemorySystem`] answers a call: after this many microseconds (`None` is never), with this.
+pub type ScriptedReply = (Option<u64>, Result<Bytes, CallError>);
 
 /// An event that a scripted server receives on a stream.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Heard {
+pub enum StreamEvent {
     Opened,
     Message(Bytes),
     /// The client will send no more.
@@ -38,23 +38,23 @@ pub enum Heard {
 }
 
 /// A scripted server's replies on a stream, each with a delay in microseconds.
-pub type Said = Vec<(u64, Result<Option<Bytes>, CallError>)>;
+pub type StreamReplies = Vec<(u64, Result<Option<Bytes>, CallError>)>;
 
 /// A scripted program's running time, standard output and exit.
-pub type Played = (u64, Vec<u8>, Ended);
+pub type ProgramResult = (u64, Vec<u8>, ChildExit);
 
-type Server<'s> = Box<dyn Fn(&Call<'_>) -> Answer + 's>;
-type StreamServer<'s> = Box<dyn Fn(u64, &Call<'_>, Heard) -> Said + 's>;
-type Programs<'s> = Box<dyn Fn(&[String], &[(String, String)]) -> Played + 's>;
+type Server<'s> = Box<dyn Fn(&Call<'_>) -> ScriptedReply + 's>;
+type StreamServer<'s> = Box<dyn Fn(u64, &Call<'_>, StreamEvent) -> StreamReplies + 's>;
+type Programs<'s> = Box<dyn Fn(&[String], &[(String, String)]) -> ProgramResult + 's>;
 
 /// See the module's description. Public fields may be set before a run and read after it.
-pub struct Memory<'s> {
+pub struct MemorySystem<'s> {
     pub profile: Profile,
     pub env: Vec<(String, String)>,
     /// Standard input that is available immediately.
     pub stdin: RefCell<Vec<u8>>,
     /// Lines that will be typed, each at its time; the end of input comes after the last.
-    pub typed: RefCell<VecDeque<(u64, Vec<u8>)>>,
+    pub typed_lines: RefCell<VecDeque<(u64, Vec<u8>)>>,
     /// Signals with their times. A signal stays pending until the process waits for one.
     pub signals: RefCell<VecDeque<(u64, Signal)>>,
     pub files: MemoryFiles,
@@ -69,25 +69,27 @@ pub struct Memory<'s> {
     server: Server<'s>,
     streams: StreamServer<'s>,
     programs: Programs<'s>,
-    opened: Cell<u64>,
+    streams_opened: Cell<u64>,
     now_us: Cell<u64>,
     next_due_us: Cell<Option<u64>>,
-    draws: Cell<u64>,
+    random_count: Cell<u64>,
 }
 
-impl<'s> Memory<'s> {
+impl<'s> MemorySystem<'s> {
     /// A system whose calls go to `server(now_us, address, method, request)`.
-    pub fn new(server: impl Fn(u64, &str, &str, &[u8]) -> Answer + 's) -> Self {
-        Memory::serving(move |call| server(call.now_us, call.address, call.method, call.request))
+    pub fn new(server: impl Fn(u64, &str, &str, &[u8]) -> ScriptedReply + 's) -> Self {
+        MemorySystem::with_server(move |call| {
+            server(call.now_us, call.address, call.method, call.request)
+        })
     }
 
     /// A system whose calls go to `server`; streams are refused and programs not found.
-    pub fn serving(server: impl Fn(&Call<'_>) -> Answer + 's) -> Self {
-        Memory {
+    pub fn with_server(server: impl Fn(&Call<'_>) -> ScriptedReply + 's) -> Self {
+        MemorySystem {
             profile: Profile::V3_4,
             env: Vec::new(),
             stdin: RefCell::default(),
-            typed: RefCell::default(),
+            typed_lines: RefCell::default(),
             signals: RefCell::default(),
             files: MemoryFiles::default(),
             locked_until_us: 0,
@@ -98,25 +100,28 @@ impl<'s> Memory<'s> {
             streams: Box::new(|_, _, _| vec![(0, Err(CallError::Refused))]),
             programs: Box::new(|argv, _| {
                 let text = format!("exec: \"{}\": executable file not found in $PATH", argv[0]);
-                (0, Vec::new(), Ended::NotStarted(text))
+                (0, Vec::new(), ChildExit::NotStarted(text))
             }),
-            opened: Cell::new(0),
+            streams_opened: Cell::new(0),
             now_us: Cell::new(0),
             next_due_us: Cell::new(None),
-            draws: Cell::new(0),
+            random_count: Cell::new(0),
         }
     }
 
     /// Streams go to `server(number, opening, heard)`; streams are numbered from zero.
-    pub fn streaming(mut self, server: impl Fn(u64, &Call<'_>, Heard) -> Said + 's) -> Self {
+    pub fn with_streams(
+        mut self,
+        server: impl Fn(u64, &Call<'_>, StreamEvent) -> StreamReplies + 's,
+    ) -> Self {
         self.streams = Box::new(server);
         self
     }
 
     /// Programs are played by `programs(argv, added environment)`.
-    pub fn playing(
+    pub fn with_programs(
         mut self,
-        programs: impl Fn(&[String], &[(String, String)]) -> Played + 's,
+        programs: impl Fn(&[String], &[(String, String)]) -> ProgramResult + 's,
     ) -> Self {
         self.programs = Box::new(programs);
         self
@@ -130,16 +135,16 @@ impl<'s> Memory<'s> {
     /// As [`run`](Memory::run), but gives up (`None`) when the clock passes `end_us`.
     pub fn run_until(&self, args: &[&str], end_us: u64) -> Option<i32> {
         let args: Vec<String> = args.iter().map(|arg| arg.to_string()).collect();
-        self.finish(Box::pin(crate::run(self, &args)), end_us)
+        self.drive_process(Box::pin(crate::run(self, &args)), end_us)
     }
 
     /// Runs etcdutl to its end.
     pub fn run_etcdutl(&self, args: &[&str]) -> Option<i32> {
         let args: Vec<String> = args.iter().map(|arg| arg.to_string()).collect();
-        self.finish(Box::pin(crate::run_etcdutl(self, &args)), u64::MAX)
+        self.drive_process(Box::pin(crate::run_etcdutl(self, &args)), u64::MAX)
     }
 
-    fn finish(&self, mut process: LocalFuture<'_, i32>, end_us: u64) -> Option<i32> {
+    fn drive_process(&self, mut process: LocalFuture<'_, i32>, end_us: u64) -> Option<i32> {
         let mut context = Context::from_waker(Waker::noop());
         loop {
             self.next_due_us.set(None);
@@ -160,12 +165,12 @@ impl<'s> Memory<'s> {
         false
     }
 
-    fn due(&self, at_us: u64) -> LocalFuture<'_, ()> {
+    fn sleep_until(&self, at_us: u64) -> LocalFuture<'_, ()> {
         Box::pin(poll_fn(move |_| if self.is_due(at_us) { Poll::Ready(()) } else { Poll::Pending }))
     }
 }
 
-impl System for Memory<'_> {
+impl System for MemorySystem<'_> {
     fn profile(&self) -> Profile {
         self.profile
     }
@@ -174,7 +179,7 @@ impl System for Memory<'_> {
         self.env.clone()
     }
 
-    fn stdin(&self) -> LocalFuture<'_, Vec<u8>> {
+    fn read_stdin(&self) -> LocalFuture<'_, Vec<u8>> {
         Box::pin(async {
             let mut all = Vec::new();
             while let Some(line) = self.read_line().await {
@@ -198,8 +203,8 @@ impl System for Memory<'_> {
                 self.stdin.replace(rest);
                 return Some(stdin);
             }
-            let (at_us, line) = self.typed.borrow_mut().pop_front()?;
-            self.due(at_us).await;
+            let (at_us, line) = self.typed_lines.borrow_mut().pop_front()?;
+            self.sleep_until(at_us).await;
             (!line.is_empty()).then_some(line)
         })
     }
@@ -219,7 +224,7 @@ impl System for Memory<'_> {
     }
 
     fn sleep_us(&self, us: u64) -> LocalFuture<'_, ()> {
-        self.due(self.now_us.get().saturating_add(us))
+        self.sleep_until(self.now_us.get().saturating_add(us))
     }
 
     fn call<'a>(
@@ -241,21 +246,21 @@ impl System for Memory<'_> {
         })
     }
 
-    fn open<'a>(
+    fn open_stream<'a>(
         &'a self,
         address: &str,
         method: &'static str,
         metadata: Metadata,
     ) -> Box<dyn Stream + 'a> {
-        let number = self.opened.replace(self.opened.get() + 1);
+        let number = self.streams_opened.replace(self.streams_opened.get() + 1);
         let address = address.to_string();
-        let said = RefCell::default();
-        let stream = MemoryStream { memory: self, number, address, method, metadata, said };
-        stream.hear(Heard::Opened);
+        let replies = RefCell::default();
+        let stream = MemoryStream { memory: self, number, address, method, metadata, replies };
+        stream.handle_event(StreamEvent::Opened);
         Box::new(stream)
     }
 
-    fn signal(&self) -> LocalFuture<'_, Signal> {
+    fn wait_for_signal(&self) -> LocalFuture<'_, Signal> {
         Box::pin(poll_fn(|_| {
             let mut signals = self.signals.borrow_mut();
             match signals.front() {
@@ -269,11 +274,11 @@ impl System for Memory<'_> {
         }))
     }
 
-    fn run<'a>(
+    fn run_program<'a>(
         &'a self,
         argv: &'a [String],
         env: &'a [(String, String)],
-    ) -> LocalFuture<'a, Ended> {
+    ) -> LocalFuture<'a, ChildExit> {
         let (delay_us, output, ended) = (self.programs)(argv, env);
         Box::pin(async move {
             self.print(false, &output);
@@ -287,54 +292,54 @@ impl System for Memory<'_> {
     }
 
     fn lock_file<'a>(&'a self, _path: &'a str) -> LocalFuture<'a, ()> {
-        self.due(self.locked_until_us)
+        self.sleep_until(self.locked_until_us)
     }
 
     fn random_u64(&self) -> u64 {
-        self.draws.set(self.draws.get() + 1);
-        self.draws.get().wrapping_mul(0x9e37_79b9_7f4a_7c15)
+        self.random_count.set(self.random_count.get() + 1);
+        self.random_count.get().wrapping_mul(0x9e37_79b9_7f4a_7c15)
     }
 }
 
 /// A message at its time, or an end.
-type Due = (u64, Result<Option<Bytes>, CallError>);
+type TimedReply = (u64, Result<Option<Bytes>, CallError>);
 
 struct MemoryStream<'a, 's> {
-    memory: &'a Memory<'s>,
+    memory: &'a MemorySystem<'s>,
     number: u64,
     address: String,
     method: &'static str,
     metadata: Metadata,
     /// The pending replies, in time order.
-    said: RefCell<Vec<Due>>,
+    replies: RefCell<Vec<TimedReply>>,
 }
 
 impl MemoryStream<'_, '_> {
-    fn hear(&self, heard: Heard) {
+    fn handle_event(&self, event: StreamEvent) {
         let now_us = self.memory.now_us.get();
         let MemoryStream { address, method, metadata, .. } = self;
         let call = Call { now_us, address, method, metadata, request: &[] };
-        let said = (self.memory.streams)(self.number, &call, heard);
-        let mut queue = self.said.borrow_mut();
-        queue.extend(said.into_iter().map(|(delay_us, what)| (now_us + delay_us, what)));
+        let replies = (self.memory.streams)(self.number, &call, event);
+        let mut queue = self.replies.borrow_mut();
+        queue.extend(replies.into_iter().map(|(delay_us, reply)| (now_us + delay_us, reply)));
         queue.sort_by_key(|(at_us, _)| *at_us);
     }
 }
 
 impl Stream for MemoryStream<'_, '_> {
     fn send(&self, message: Bytes) {
-        self.hear(Heard::Message(message));
+        self.handle_event(StreamEvent::Message(message));
     }
 
     fn close_send(&self) {
-        self.hear(Heard::Closed);
+        self.handle_event(StreamEvent::Closed);
     }
 
     fn next(&self) -> LocalFuture<'_, Result<Option<Bytes>, CallError>> {
         Box::pin(poll_fn(|_| {
-            let mut said = self.said.borrow_mut();
-            match said.first() {
-                Some((at_us, _)) if self.memory.is_due(*at_us) => Poll::Ready(said.remove(0).1),
+            let mut replies = self.replies.borrow_mut();
+            match replies.first() {
+                Some((at_us, _)) if self.memory.is_due(*at_us) => Poll::Ready(replies.remove(0).1),
                 _ => Poll::Pending,
             }
         }))

@@ -4,7 +4,7 @@
 use proto::Profile;
 
 use crate::command_tree::{self, Command};
-use crate::commands::Run;
+use crate::commands::CommandId;
 use crate::process::flags_with_help;
 use crate::tree::ROOT;
 use crate::tree_utl;
@@ -20,31 +20,31 @@ pub enum Api {
 
 /// The position in the command tree after some words.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Place {
+pub struct CompletionContext {
     /// The full names of the commands, such as `member` and `add`; empty for the tool itself.
     pub path: Vec<&'static str>,
     /// The flag whose value comes next.
-    pub value_of: Option<&'static str>,
+    pub pending_flag: Option<&'static str>,
     /// How many arguments the command has so far.
     pub args: usize,
     /// Behind `--`: no flag can follow.
     pub flags_ended: bool,
     /// The subcommands that can follow, in the tool's order.
-    pub commands: Vec<CommandLine>,
+    pub commands: Vec<CommandSummary>,
     /// The flags that can follow.
-    pub flags: Vec<FlagLine>,
+    pub flags: Vec<FlagSummary>,
 }
 
 /// A command in a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct CommandLine {
+pub struct CommandSummary {
     pub name: &'static str,
     pub about: &'static str,
 }
 
 /// A flag in a list. Names are without dashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct FlagLine {
+pub struct FlagSummary {
     pub name: &'static str,
     pub short: Option<char>,
     pub about: &'static str,
@@ -52,7 +52,7 @@ pub struct FlagLine {
 }
 
 /// The API that a value of `ETCDCTL_API` selects; `None` if it is invalid.
-pub fn api(profile: Profile, value: Option<&str>) -> Option<Api> {
+pub fn select_api(profile: Profile, value: Option<&str>) -> Option<Api> {
     // v2 is the default up to 3.3 and is removed in 3.6.
     match value.unwrap_or_default() {
         "" if profile <= Profile::V3_3 => Some(Api::V2),
@@ -64,26 +64,34 @@ pub fn api(profile: Profile, value: Option<&str>) -> Option<Api> {
 }
 
 /// The position after the words that follow `etcdctl`; `None` for an unknown command or flag.
-pub fn place(profile: Profile, api: Api, words: &[String]) -> Option<Place> {
+pub fn completion_context(
+    profile: Profile,
+    api: Api,
+    words: &[String],
+) -> Option<CompletionContext> {
     match api {
-        Api::V3 => place_below(&ROOT, profile, words),
-        Api::V2 => v2::outline::place(words),
+        Api::V3 => context_from_root(&ROOT, profile, words),
+        Api::V2 => v2::outline::completion_context(words),
     }
 }
 
 /// The position after the words that follow `etcdutl`, in releases that have it.
-pub fn place_etcdutl(profile: Profile, words: &[String]) -> Option<Place> {
+pub fn etcdutl_completion_context(profile: Profile, words: &[String]) -> Option<CompletionContext> {
     if profile < Profile::V3_5 {
         return None;
     }
-    place_below(&tree_utl::ROOT, profile, words)
+    context_from_root(&tree_utl::ROOT, profile, words)
 }
 
-fn place_below(root: &'static Command, profile: Profile, words: &[String]) -> Option<Place> {
+fn context_from_root(
+    root: &'static Command,
+    profile: Profile,
+    words: &[String],
+) -> Option<CompletionContext> {
     let mut path: Vec<&'static Command> = vec![root];
-    let mut place = Place::default();
+    let mut place = CompletionContext::default();
     for word in words {
-        if place.value_of.take().is_some() {
+        if place.pending_flag.take().is_some() {
             continue;
         }
         if place.flags_ended {
@@ -91,28 +99,29 @@ fn place_below(root: &'static Command, profile: Profile, words: &[String]) -> Op
         } else if word == "--" {
             place.flags_ended = true;
         } else if word.len() > 1 && word.starts_with('-') {
-            place.value_of = value_of(&flags_with_help(&path, profile), word)?;
-        } else if let Some(next) = cobra::find_subcommand(command_tree::leaf(&path), profile, word)
+            place.pending_flag = flag_awaiting_value(&flags_with_help(&path, profile), word)?;
+        } else if let Some(next) =
+            cobra::find_subcommand(command_tree::leaf_command(&path), profile, word)
             && place.args == 0
         {
             path.push(next);
-        } else if command_tree::leaf(&path).run == Run::Group {
+        } else if command_tree::leaf_command(&path).run == CommandId::Group {
             return None;
         } else {
             place.args += 1;
         }
     }
-    let leaf = command_tree::leaf(&path);
-    let parent = if leaf.run == Run::Help && place.args == 0 { root } else { leaf };
-    let line = |child: &'static Command| CommandLine { name: child.name, about: child.short };
+    let leaf = command_tree::leaf_command(&path);
+    let parent = if leaf.run == CommandId::Help && place.args == 0 { root } else { leaf };
+    let line = |child: &'static Command| CommandSummary { name: child.name, about: child.short };
     place.commands = parent.children_in(profile).map(line).collect();
     place.path = path[1..].iter().map(|command| command.name).collect();
-    place.flags = flag_lines(&flags_with_help(&path, profile));
+    place.flags = flag_summaries(&flags_with_help(&path, profile));
     Some(place)
 }
 
-fn flag_lines(flags: &FlagSet) -> Vec<FlagLine> {
-    let line = |flag: &cobra::pflag::Flag| FlagLine {
+fn flag_summaries(flags: &FlagSet) -> Vec<FlagSummary> {
+    let line = |flag: &cobra::pflag::Flag| FlagSummary {
         name: flag.spec.name,
         short: flag.spec.shorthand,
         about: flag.spec.usage,
@@ -122,7 +131,7 @@ fn flag_lines(flags: &FlagSet) -> Vec<FlagLine> {
 }
 
 /// The flag whose value is the next word. The outer None: there is no such flag.
-fn value_of(flags: &FlagSet, word: &str) -> Option<Option<&'static str>> {
+fn flag_awaiting_value(flags: &FlagSet, word: &str) -> Option<Option<&'static str>> {
     let waits =
         |flag: &cobra::pflag::Flag| (flag.spec.kind != Kind::Bool).then_some(flag.spec.name);
     if let Some(long) = word.strip_prefix("--") {
@@ -145,47 +154,51 @@ fn value_of(flags: &FlagSet, word: &str) -> Option<Option<&'static str>> {
 mod tests {
     use super::*;
 
-    fn at(api: Api, line: &str) -> Option<Place> {
+    fn context_after(api: Api, line: &str) -> Option<CompletionContext> {
         let words: Vec<String> = line.split_whitespace().map(String::from).collect();
-        place(Profile::V3_5, api, &words)
+        completion_context(Profile::V3_5, api, &words)
     }
 
     #[test]
     fn command_lines_resolve_in_both_apis() {
-        let place = at(Api::V3, "--endpoints a:1 member add -w json n1").expect("it is there");
+        let place =
+            context_after(Api::V3, "--endpoints a:1 member add -w json n1").expect("it is there");
         assert_eq!((place.path.as_slice(), place.args), (&["member", "add"][..], 1));
         assert!(place.flags.iter().any(|flag| flag.name == "peer-urls" && flag.takes_value));
         assert!(place.commands.is_empty());
-        let place = at(Api::V3, "get k -w").expect("it is there");
-        assert_eq!(place.value_of, Some("write-out"));
-        assert_eq!(at(Api::V3, "get k -wjson --order=").expect("there").value_of, None);
-        let place = at(Api::V3, "lease").expect("it is there");
+        let place = context_after(Api::V3, "get k -w").expect("it is there");
+        assert_eq!(place.pending_flag, Some("write-out"));
+        assert_eq!(
+            context_after(Api::V3, "get k -wjson --order=").expect("there").pending_flag,
+            None
+        );
+        let place = context_after(Api::V3, "lease").expect("it is there");
         assert!(place.commands.iter().any(|command| command.name == "timetolive"));
-        assert!(at(Api::V3, "put -- -k").expect("there").flags_ended);
-        let place = at(Api::V2, "-o json ls --recursive /").expect("it is there");
+        assert!(context_after(Api::V3, "put -- -k").expect("there").flags_ended);
+        let place = context_after(Api::V2, "-o json ls --recursive /").expect("it is there");
         assert_eq!((place.path.as_slice(), place.args), (&["ls"][..], 1));
         assert!(place.flags.iter().any(|flag| flag.name == "sort" && !flag.takes_value));
-        assert_eq!(at(Api::V2, "mk --ttl").expect("there").value_of, Some("ttl"));
-        let place = at(Api::V2, "member").expect("it is there");
+        assert_eq!(context_after(Api::V2, "mk --ttl").expect("there").pending_flag, Some("ttl"));
+        let place = context_after(Api::V2, "member").expect("it is there");
         assert!(place.commands.iter().any(|command| command.name == "remove"));
     }
 
     #[test]
     fn unknown_commands_and_flags_do_not_resolve() {
         for line in ["set", "member ad-d", "get --prefx", "get -k", "--nosuch get"] {
-            assert_eq!(at(Api::V3, line), None, "{line}");
+            assert_eq!(context_after(Api::V3, line), None, "{line}");
         }
         let words = ["snapshot".to_string()];
-        let place = place_etcdutl(Profile::V3_5, &words).expect("it is there");
+        let place = etcdutl_completion_context(Profile::V3_5, &words).expect("it is there");
         assert!(place.commands.iter().any(|command| command.name == "restore"));
-        assert_eq!(api(Profile::V3_3, None), Some(Api::V2));
-        assert_eq!(api(Profile::V3_6, Some("2")), Some(Api::V3));
+        assert_eq!(select_api(Profile::V3_3, None), Some(Api::V2));
+        assert_eq!(select_api(Profile::V3_6, Some("2")), Some(Api::V3));
         assert_eq!(
-            (api(Profile::V3_4, Some("2")), api(Profile::V3_5, Some("4"))),
+            (select_api(Profile::V3_4, Some("2")), select_api(Profile::V3_5, Some("4"))),
             (Some(Api::V2), None)
         );
         for line in ["put", "member promote", "get --prefix", "-w json"] {
-            assert_eq!(at(Api::V2, line), None, "{line}");
+            assert_eq!(context_after(Api::V2, line), None, "{line}");
         }
     }
 }

@@ -3,8 +3,8 @@
 
 use proto::Profile;
 
-use crate::command_tree::{self, Command, Path};
-use crate::commands::{self, Run};
+use crate::command_tree::{self, Command, CommandPath};
+use crate::commands::{self, CommandId};
 use crate::exit::Exit;
 use crate::help;
 use crate::system::{LocalFuture, System};
@@ -13,13 +13,13 @@ use crate::tree_utl;
 use crate::v2;
 use cobra::pflag::{FlagSet, Kind, Spec};
 use golang::quote::quote;
-use golang::strings::uncarry;
+use golang::strings::decode_lossless;
 
 /// A command about to run.
 pub(crate) struct Invocation<'a> {
     pub(crate) system: &'a dyn System,
     /// The command's action.
-    pub(crate) run: Run,
+    pub(crate) run: CommandId,
     pub(crate) flags: FlagSet,
     /// The positional arguments.
     pub(crate) args: Vec<String>,
@@ -34,11 +34,11 @@ impl Invocation<'_> {
         self.system.profile()
     }
 
-    pub(crate) fn stdout(&self, text: impl AsRef<[u8]>) {
+    pub(crate) fn print(&self, text: impl AsRef<[u8]>) {
         self.system.print(false, text.as_ref());
     }
 
-    pub(crate) fn stderr(&self, text: impl AsRef<[u8]>) {
+    pub(crate) fn print_stderr(&self, text: impl AsRef<[u8]>) {
         self.system.print(true, text.as_ref());
     }
 }
@@ -80,16 +80,16 @@ pub fn run_etcdutl<'a>(system: &'a dyn System, args: &'a [String]) -> LocalFutur
 }
 
 async fn run_tool(system: &dyn System, root: &'static Command, args: &[String]) -> i32 {
-    let (path, words) = match command_tree::find(root, system.profile(), args) {
+    let (path, words) = match command_tree::find_command(root, system.profile(), args) {
         Ok(found) => found,
         Err(why) => {
             let hint = format!("Error: {why}\nRun '{} --help' for usage.\n", root.name);
             system.print(true, hint.as_bytes());
-            return end(system, Err(said(system, root, why)));
+            return report_exit(system, Err(cobra_error(system, root, why)));
         }
     };
     let result = execute(system, path, &words).await;
-    end(system, result)
+    report_exit(system, result)
 }
 
 fn api_version(system: &dyn System) -> String {
@@ -101,54 +101,54 @@ fn api_version(system: &dyn System) -> String {
 }
 
 /// Reports that the lab does not implement a feature of the real tool.
-pub(crate) fn not_yet(system: &dyn System, what: &str) -> i32 {
-    system.print(true, format!("etcdctl: {what}: not in this lab yet\n").as_bytes());
+pub(crate) fn report_unsupported(system: &dyn System, feature: &str) -> i32 {
+    system.print(true, format!("etcdctl: {feature}: not in this lab yet\n").as_bytes());
     1
 }
 
-fn end(system: &dyn System, result: Result<(), Exit>) -> i32 {
+fn report_exit(system: &dyn System, result: Result<(), Exit>) -> i32 {
     let Err(exit) = result else { return 0 };
     if let Some(line) = exit.line {
-        system.print(true, &uncarry(&format!("Error: {line}\n")));
+        system.print(true, &decode_lossless(&format!("Error: {line}\n")));
     }
     exit.code
 }
 
 /// The exit for an error that cobra has printed. etcdutl, and etcdctl up to 3.5, print it again.
-fn said(system: &dyn System, root: &'static Command, why: String) -> Exit {
+fn cobra_error(system: &dyn System, root: &'static Command, why: String) -> Exit {
     let once = root.name == ROOT.name && system.profile() >= Profile::V3_6;
     if once { Exit::silent(1) } else { Exit::error(why) }
 }
 
-async fn execute(system: &dyn System, path: Path, words: &[String]) -> Result<(), Exit> {
-    let command = command_tree::leaf(&path);
-    if command.run == Run::NotYet {
-        return Err(Exit::silent(not_yet(system, &command_tree::full_name(&path[1..]))));
+async fn execute(system: &dyn System, path: CommandPath, words: &[String]) -> Result<(), Exit> {
+    let command = command_tree::leaf_command(&path);
+    if command.run == CommandId::Unsupported {
+        return Err(Exit::silent(report_unsupported(system, &command_tree::full_name(&path[1..]))));
     }
     let profile = system.profile();
     let mut flags = flags_with_help(&path, profile);
     let args = match flags.parse(words) {
         Ok(args) => args,
-        Err(why) => return Err(wrong_usage(system, &path, &flags, why)),
+        Err(why) => return Err(report_usage_error(system, &path, &flags, why)),
     };
-    if flags.bool("help") || command.run == Run::Group {
-        system.print(false, help::help(&path, &flags, profile).as_bytes());
+    if flags.bool("help") || command.run == CommandId::Group {
+        system.print(false, help::format_help(&path, &flags, profile).as_bytes());
         return Ok(());
     }
     match command.run {
-        Run::Help => {
-            help_topic(system, path[0], &args);
+        CommandId::Help => {
+            print_help_topic(system, path[0], &args);
             return Ok(());
         }
-        Run::Options => {
-            system.print(false, help::options(profile).as_bytes());
+        CommandId::Options => {
+            system.print(false, help::format_global_options(profile).as_bytes());
             return Ok(());
         }
         _ => {}
     }
     let name = command_tree::full_name(&path);
     if let Err(why) = flags.check_required().and_then(|()| command.check_args(&name, &args)) {
-        return Err(wrong_usage(system, &path, &flags, why));
+        return Err(report_usage_error(system, &path, &flags, why));
     }
     let (words, tool) = (words.to_vec(), path[0].name);
     commands::run(Invocation { system, run: command.run, flags, args, words, tool }).await
@@ -156,7 +156,7 @@ async fn execute(system: &dyn System, path: Path, words: &[String]) -> Result<()
 
 /// cobra prints the error and the usage. Up to 3.6 etcdctl writes its usage directly to standard
 /// output, so cobra prints only an empty line.
-fn wrong_usage(
+fn report_usage_error(
     system: &dyn System,
     path: &[&'static Command],
     flags: &FlagSet,
@@ -164,29 +164,29 @@ fn wrong_usage(
 ) -> Exit {
     system.print(true, format!("Error: {why}\n").as_bytes());
     let goes_past = path[0].name == ROOT.name && system.profile() <= Profile::V3_6;
-    system.print(!goes_past, help::usage(path, flags, system.profile()).as_bytes());
+    system.print(!goes_past, help::format_usage(path, flags, system.profile()).as_bytes());
     system.print(true, b"\n");
-    said(system, path[0], why)
+    cobra_error(system, path[0], why)
 }
 
 /// The flags of a command and `--help`, which every command has. cobra adds it only after it has
 /// found the command, so `-h WORD` takes WORD for a value on the way there.
 pub(crate) fn flags_with_help(path: &[&'static Command], profile: Profile) -> FlagSet {
     const HELP: &[Spec] = &[Spec::new("help", Kind::Bool, "false", "show this help").short('h')];
-    let mut flags = command_tree::flags_of(path, profile);
+    let mut flags = command_tree::command_flags(path, profile);
     flags.add(HELP, false, profile);
     flags
 }
 
-fn help_topic(system: &dyn System, root: &'static Command, topic: &[String]) {
+fn print_help_topic(system: &dyn System, root: &'static Command, topic: &[String]) {
     let profile = system.profile();
-    let text = match command_tree::find(root, profile, topic) {
-        Ok((path, _)) => help::help(&path, &flags_with_help(&path, profile), profile),
+    let text = match command_tree::find_command(root, profile, topic) {
+        Ok((path, _)) => help::format_help(&path, &flags_with_help(&path, profile), profile),
         Err(_) => {
             let quoted: Vec<String> = topic.iter().map(|word| raw_quote(word)).collect();
             let line = format!("Unknown help topic [{}]\n", quoted.join(" "));
             system.print(true, line.as_bytes());
-            help::usage(&[root], &flags_with_help(&[root], profile), profile)
+            help::format_usage(&[root], &flags_with_help(&[root], profile), profile)
         }
     };
     system.print(false, text.as_bytes());

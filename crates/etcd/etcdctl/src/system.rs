@@ -3,14 +3,14 @@
 //!
 //! The real tool gets these from the operating system and grpc-go. Here they come through
 //! [`System`], so that the same commands run in the lab (virtual time and network), natively, and
-//! in tests against [`Memory`](crate::memory::Memory). Files and real connections have
+//! in tests against [`MemorySystem`](crate::memory::Memory). Files and real connections have
 //! separate traits.
 
 use std::future::Future;
 use std::pin::Pin;
 
 use bytes::Bytes;
-use golang::strings::carry;
+use golang::strings::encode_lossless;
 use proto::{Metadata, Profile, Release, Status};
 
 use crate::dial::Dialer;
@@ -39,7 +39,7 @@ pub enum Signal {
 
 /// How a child process ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Ended {
+pub enum ChildExit {
     /// It returned this exit status.
     Status(i32),
     /// A signal with this number killed it.
@@ -84,7 +84,7 @@ pub trait System {
     /// The environment, in the order in which `environ` would list it.
     fn env(&self) -> Vec<(String, String)>;
     /// Everything that is left on standard input, until its end.
-    fn stdin(&self) -> LocalFuture<'_, Vec<u8>>;
+    fn read_stdin(&self) -> LocalFuture<'_, Vec<u8>>;
     /// The next line of standard input with its newline (the last one may lack it); `None` at the
     /// end.
     fn read_line(&self) -> LocalFuture<'_, Option<Vec<u8>>>;
@@ -104,7 +104,7 @@ pub trait System {
     fn resolve(&self, _name: &str) -> Option<String> {
         None
     }
-    /// The host's real network. Without one, `call` and `open` carry all traffic, including a
+    /// The host's real network. Without one, `call` and `open_stream` carry all traffic, including a
     /// simulated TLS handshake. With one, they are never used.
     fn dialer(&self) -> Option<&dyn Dialer> {
         None
@@ -120,7 +120,7 @@ pub trait System {
         Box::pin(async { Err(CallError::Refused) })
     }
     /// Opens a stream. A connection failure is reported by its `next`.
-    fn open<'a>(
+    fn open_stream<'a>(
         &'a self,
         _address: &str,
         _method: &'static str,
@@ -130,12 +130,15 @@ pub trait System {
     }
     /// Resolves at the next SIGINT or SIGTERM. From the first poll until the future is dropped such
     /// a signal no longer ends the process by itself (Go's signal.Notify).
-    fn signal(&self) -> LocalFuture<'_, Signal>;
+    fn wait_for_signal(&self) -> LocalFuture<'_, Signal>;
     /// Runs a program (argv[0] looked up in PATH) with this process's standard streams and `env`
     /// added to its environment, to its end. Output that etcdctl has printed before comes before the
     /// program's.
-    fn run<'a>(&'a self, argv: &'a [String], env: &'a [(String, String)])
-    -> LocalFuture<'a, Ended>;
+    fn run_program<'a>(
+        &'a self,
+        argv: &'a [String],
+        env: &'a [(String, String)],
+    ) -> LocalFuture<'a, ChildExit>;
     /// The files of the process's host.
     fn files(&self) -> &dyn Files;
     /// Resolves once no other process holds the lock on the database at `path`, or immediately for
@@ -147,7 +150,7 @@ pub trait System {
 
 /// Prompts for a line without echo (`speakeasy`) and trims it; end of input gives an empty line.
 /// `stty`, which disables the echo, prints an error when standard input is not a terminal.
-pub(crate) async fn ask(system: &dyn System, prompt: &str) -> String {
+pub(crate) async fn prompt_password(system: &dyn System, prompt: &str) -> String {
     let hide = || {
         if !system.is_terminal() {
             system.print(true, b"stty: 'standard input': Inappropriate ioctl for device\n");
@@ -160,5 +163,5 @@ pub(crate) async fn ask(system: &dyn System, prompt: &str) -> String {
     system.set_echo(true);
     hide();
     system.print(false, b"\n");
-    carry(&line).trim().to_string()
+    encode_lossless(&line).trim().to_string()
 }

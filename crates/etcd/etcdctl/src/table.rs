@@ -13,27 +13,29 @@ const OVERLONG_PENALTY: usize = 100_000;
 
 /// The border characters: vertical, horizontal, and the left end, crossing and right end of the
 /// top, heading and bottom rules.
-struct Lines {
-    upright: char,
-    level: &'static str,
+struct Borders {
+    vertical: char,
+    horizontal: &'static str,
     ends: [[char; 3]; 3],
 }
 
-const PLAIN: Lines = Lines { upright: '|', level: "-", ends: [['+'; 3]; 3] };
-const BOXES: Lines =
-    Lines {
-        upright: '│', level: "─", ends: [['┌', '┬', '┐'], ['├', '┼', '┤'], ['└', '┴', '┘']]
-    };
+const PLAIN: Borders = Borders { vertical: '|', horizontal: "-", ends: [['+'; 3]; 3] };
+const BOXES: Borders = Borders {
+    vertical: '│',
+    horizontal: "─",
+    ends: [['┌', '┬', '┐'], ['├', '┼', '┤'], ['└', '┴', '┘']],
+};
 
-impl Lines {
-    fn rule(&self, [left, crossing, right]: [char; 3], widths: &[usize]) -> String {
-        let parts: Vec<String> = widths.iter().map(|width| self.level.repeat(width + 2)).collect();
+impl Borders {
+    fn format_rule(&self, [left, crossing, right]: [char; 3], widths: &[usize]) -> String {
+        let parts: Vec<String> =
+            widths.iter().map(|width| self.horizontal.repeat(width + 2)).collect();
         format!("{left}{}{right}\n", parts.join(&crossing.to_string()))
     }
 
-    fn row(&self, cells: impl Iterator<Item = String>) -> String {
+    fn format_row(&self, cells: impl Iterator<Item = String>) -> String {
         let cells: Vec<String> = cells.map(|cell| format!(" {cell} ")).collect();
-        format!("{0}{1}{0}\n", self.upright, cells.join(&self.upright.to_string()))
+        format!("{0}{1}{0}\n", self.vertical, cells.join(&self.vertical.to_string()))
     }
 }
 
@@ -41,20 +43,20 @@ impl Lines {
 pub(crate) fn draw(profile: Profile, headings: &[&str], rows: &[Vec<String>]) -> String {
     let has_boxes = profile >= Profile::V3_7;
     let lines = if has_boxes { BOXES } else { PLAIN };
-    let cell = |cell: &String| if has_boxes { Cell::whole(cell) } else { wrap(cell) };
-    let headings: Vec<String> = headings.iter().map(|heading| title(heading)).collect();
+    let cell = |cell: &String| if has_boxes { Cell::unwrapped(cell) } else { wrap(cell) };
+    let headings: Vec<String> = headings.iter().map(|heading| format_heading(heading)).collect();
     let rows: Vec<Vec<Cell>> = rows.iter().map(|row| row.iter().map(cell).collect()).collect();
     let width = |column: usize| {
         let cells = rows.iter().filter_map(|row| row.get(column));
         let widest = cells.map(|cell| cell.width).max().unwrap_or(0);
-        widest.max(columns(&headings[column]))
+        widest.max(display_width(&headings[column]))
     };
     let widths: Vec<usize> = (0..headings.len()).map(width).collect();
 
-    let [head, below_headings, foot] = lines.ends.map(|ends| lines.rule(ends, &widths));
+    let [head, below_headings, foot] = lines.ends.map(|ends| lines.format_rule(ends, &widths));
     let mut text = head;
     let titles = headings.iter().zip(&widths).map(|(cell, width)| centre(cell, *width));
-    text.push_str(&lines.row(titles));
+    text.push_str(&lines.format_row(titles));
     if !has_boxes || !rows.is_empty() {
         text.push_str(&below_headings);
     }
@@ -63,25 +65,25 @@ pub(crate) fn draw(profile: Profile, headings: &[&str], rows: &[Vec<String>]) ->
         for index in 0..height {
             let cells = widths.iter().zip(row).map(|(width, cell)| {
                 let cell = cell.lines.get(index).map_or("", String::as_str);
-                format!("{}{cell}", " ".repeat(width - columns(cell)))
+                format!("{}{cell}", " ".repeat(width - display_width(cell)))
             });
-            text.push_str(&lines.row(cells));
+            text.push_str(&lines.format_row(cells));
         }
     }
     text.push_str(&foot);
     text
 }
 
-fn columns(text: &str) -> usize {
+fn display_width(text: &str) -> usize {
     text.chars().count()
 }
 
 fn centre(text: &str, width: usize) -> String {
-    let gap = width - columns(text);
+    let gap = width - display_width(text);
     format!("{}{text}{}", " ".repeat(gap / 2), " ".repeat(gap - gap / 2))
 }
 
-fn title(heading: &str) -> String {
+fn format_heading(heading: &str) -> String {
     heading.replace(['_', '.'], " ").trim().to_ascii_uppercase()
 }
 
@@ -93,18 +95,18 @@ struct Cell {
 }
 
 impl Cell {
-    fn whole(cell: &str) -> Cell {
-        Cell { lines: vec![cell.to_string()], width: columns(cell) }
+    fn unwrapped(cell: &str) -> Cell {
+        Cell { lines: vec![cell.to_string()], width: display_width(cell) }
     }
 }
 
 fn wrap(cell: &str) -> Cell {
-    let natural = cell.lines().map(columns).max().unwrap_or(0).min(WRAP_COLUMNS);
+    let natural = cell.lines().map(display_width).max().unwrap_or(0).min(WRAP_COLUMNS);
     let words: Vec<&str> = cell.split(['\n', ' ']).collect();
-    let limit = words.iter().map(|word| columns(word)).max().unwrap_or(0).max(natural);
+    let limit = words.iter().map(|word| display_width(word)).max().unwrap_or(0).max(natural);
     let lines: Vec<String> =
         break_lines(&words, limit).into_iter().map(|words| words.join(" ")).collect();
-    let width = lines.iter().map(|line| columns(line)).max().unwrap_or(0).max(natural);
+    let width = lines.iter().map(|line| display_width(line)).max().unwrap_or(0).max(natural);
     Cell { lines, width }
 }
 
@@ -112,7 +114,7 @@ fn wrap(cell: &str) -> Cell {
 /// all lines but the last. Computed backwards from the end.
 fn break_lines<'a, 'w>(words: &'w [&'a str], limit: usize) -> Vec<&'w [&'a str]> {
     let length = |from: usize, to: usize| {
-        words[from..to].iter().map(|word| columns(word)).sum::<usize>() + (to - from - 1)
+        words[from..to].iter().map(|word| display_width(word)).sum::<usize>() + (to - from - 1)
     };
     let count = words.len();
     // Best cost of words[from..] and the end of its first line.

@@ -16,14 +16,14 @@ pub(crate) struct ChangeCounter(Cell<u64>);
 
 impl ChangeCounter {
     /// Records a change to state that another future reads.
-    pub(crate) fn note(&self) {
+    pub(crate) fn record_change(&self) {
         self.0.set(self.0.get().wrapping_add(1));
     }
 }
 
 /// The result of `work`, or `None` when `limit` comes first. Work that is ready at the very moment
 /// of the limit counts as done.
-pub(crate) async fn before<T>(
+pub(crate) async fn with_timeout<T>(
     work: impl Future<Output = T>,
     limit: impl Future<Output = ()>,
 ) -> Option<T> {
@@ -36,7 +36,7 @@ pub(crate) async fn before<T>(
 }
 
 /// Runs all of `work` at once; results come in the order of completion.
-pub(crate) async fn all<T>(mut work: Vec<LocalFuture<'_, T>>) -> Vec<T> {
+pub(crate) async fn join_unordered<T>(mut work: Vec<LocalFuture<'_, T>>) -> Vec<T> {
     let mut done = Vec::with_capacity(work.len());
     poll_fn(|context| {
         work.retain_mut(|future| match future.as_mut().poll(context) {
@@ -91,7 +91,7 @@ pub(crate) async fn with_tasks<'f, T, E>(
 }
 
 /// Runs `work` concurrently with `background`. The futures are boxed to limit monomorphisation.
-pub(crate) async fn beside<'f, T>(
+pub(crate) async fn with_background<'f, T>(
     changes: &ChangeCounter,
     mut background: LocalFuture<'f, ()>,
     mut work: LocalFuture<'f, T>,

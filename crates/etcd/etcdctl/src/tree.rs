@@ -4,20 +4,20 @@
 use proto::Profile;
 
 use crate::command_tree::Command;
-use crate::commands::Run;
+use crate::commands::CommandId;
 use cobra::pflag::Kind::{Bool, Duration, Int, Slice, Text};
 use cobra::pflag::Spec;
 use cobra::releases::Releases;
 
-const NONE: &[Spec] = &[];
+const NO_FLAGS: &[Spec] = &[];
 
 /// A command without subcommands.
-pub(crate) const fn plain(
+pub(crate) const fn leaf_command(
     name: &'static str,
     usage: &'static str,
     short: &'static str,
     flags: &'static [Spec],
-    run: Run,
+    run: CommandId,
 ) -> Command {
     Command {
         name,
@@ -25,7 +25,7 @@ pub(crate) const fn plain(
         short,
         long: "",
         flags,
-        persistent: NONE,
+        persistent: NO_FLAGS,
         children: &[],
         run,
         releases: Releases::ALL,
@@ -33,25 +33,25 @@ pub(crate) const fn plain(
 }
 
 /// A command that the lab does not have yet.
-pub(crate) const fn later(name: &'static str, short: &'static str) -> Command {
-    plain(name, "", short, NONE, Run::NotYet)
+pub(crate) const fn unsupported_command(name: &'static str, short: &'static str) -> Command {
+    leaf_command(name, "", short, NO_FLAGS, CommandId::Unsupported)
 }
 
 /// A command that only holds others.
-pub(crate) const fn group(
+pub(crate) const fn command_group(
     name: &'static str,
     short: &'static str,
     persistent: &'static [Spec],
     children: &'static [Command],
 ) -> Command {
-    let run = Run::Group;
+    let run = CommandId::Group;
     let usage = "<subcommand>";
     Command {
         name,
         usage,
         short,
         long: "",
-        flags: NONE,
+        flags: NO_FLAGS,
         persistent,
         children,
         run,
@@ -61,7 +61,7 @@ pub(crate) const fn group(
 
 impl Command {
     /// Sets the text after the name on the usage line.
-    const fn using(mut self, usage: &'static str) -> Self {
+    const fn with_usage(mut self, usage: &'static str) -> Self {
         self.usage = usage;
         self
     }
@@ -296,41 +296,51 @@ pub(crate) static ROOT: Command = Command {
     usage: "",
     short: "A simple command line client for etcd3.",
     long: "",
-    flags: NONE,
+    flags: NO_FLAGS,
     persistent: GLOBAL,
     children: COMMANDS,
-    run: Run::Group,
+    run: CommandId::Group,
     releases: Releases::ALL,
 };
 
 /// The commands allowed on a line of `txn`.
-pub(crate) static OPERATIONS: Command = Command {
+pub(crate) static TXN_OPERATIONS: Command = Command {
     name: "",
     usage: "",
     short: "",
     long: "",
-    flags: NONE,
-    persistent: NONE,
+    flags: NO_FLAGS,
+    persistent: NO_FLAGS,
     children: &[GET_COMMAND, PUT_COMMAND, DEL_COMMAND],
-    run: Run::Group,
+    run: CommandId::Group,
     releases: Releases::ALL,
 };
 
-const GET_COMMAND: Command =
-    plain("get", "[options] <key> [range_end]", "Reads a key or a range of keys", GET, Run::Get);
+const GET_COMMAND: Command = leaf_command(
+    "get",
+    "[options] <key> [range_end]",
+    "Reads a key or a range of keys",
+    GET,
+    CommandId::Get,
+);
 const PUT_COMMAND: Command = Command {
     name: "put",
     usage: "[options] <key> <value> (<value> can also be given from stdin)",
     short: "Puts the given key into the store",
     long: PUT_LONG,
     flags: PUT,
-    persistent: NONE,
+    persistent: NO_FLAGS,
     children: &[],
-    run: Run::Put,
+    run: CommandId::Put,
     releases: Releases::ALL,
 };
-const DEL_COMMAND: Command =
-    plain("del", "[options] <key> [range_end]", "Deletes a key or a range of keys", DEL, Run::Del);
+const DEL_COMMAND: Command = leaf_command(
+    "del",
+    "[options] <key> [range_end]",
+    "Deletes a key or a range of keys",
+    DEL,
+    CommandId::Del,
+);
 
 const COMMANDS: &[Command] = &[
     GET_COMMAND,
@@ -342,299 +352,389 @@ const COMMANDS: &[Command] = &[
         short: "Runs compares and requests as one transaction",
         long: TXN_LONG,
         flags: TXN,
-        persistent: NONE,
+        persistent: NO_FLAGS,
         children: &[],
-        run: Run::Txn,
+        run: CommandId::Txn,
         releases: Releases::ALL,
     },
-    plain(
+    leaf_command(
         "compaction",
         "[options] <revision>",
         "Drops the history before a revision",
         COMPACTION,
-        Run::Compaction,
+        CommandId::Compaction,
     ),
-    group(
+    command_group(
         "alarm",
         "Alarm related commands",
-        NONE,
+        NO_FLAGS,
         &[
-            plain("disarm", "", "Clears all alarms", NONE, Run::AlarmDisarm),
-            plain("list", "", "Shows the alarms that are raised", NONE, Run::AlarmList),
+            leaf_command("disarm", "", "Clears all alarms", NO_FLAGS, CommandId::AlarmDisarm),
+            leaf_command(
+                "list",
+                "",
+                "Shows the alarms that are raised",
+                NO_FLAGS,
+                CommandId::AlarmList,
+            ),
         ],
     ),
-    plain("defrag", "", "Gives free pages of a member's database back", DEFRAG, Run::Defrag),
-    group(
+    leaf_command(
+        "defrag",
+        "",
+        "Gives free pages of a member's database back",
+        DEFRAG,
+        CommandId::Defrag,
+    ),
+    command_group(
         "endpoint",
         "Endpoint related commands",
         CLUSTER,
         &[
-            plain("health", "", "Tells whether endpoints can commit", NONE, Run::EndpointHealth),
+            leaf_command(
+                "health",
+                "",
+                "Tells whether endpoints can commit",
+                NO_FLAGS,
+                CommandId::EndpointHealth,
+            ),
             Command {
                 name: "status",
                 usage: "",
                 short: "Shows the state of the members behind endpoints",
                 long: STATUS_LONG,
-                flags: NONE,
-                persistent: NONE,
+                flags: NO_FLAGS,
+                persistent: NO_FLAGS,
                 children: &[],
-                run: Run::EndpointStatus,
+                run: CommandId::EndpointStatus,
                 releases: Releases::ALL,
             },
-            plain(
+            leaf_command(
                 "hashkv",
                 "",
                 "Shows each endpoint's hash of its history",
                 HASH_KV,
-                Run::EndpointHashKv,
+                CommandId::EndpointHashKv,
             ),
         ],
     ),
-    plain(
+    leaf_command(
         "move-leader",
         "<transferee-member-id>",
         "Hands the leadership to another member",
-        NONE,
-        Run::MoveLeader,
+        NO_FLAGS,
+        CommandId::MoveLeader,
     ),
-    plain(
+    leaf_command(
         "watch",
         "[options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]",
         "Follows the changes of keys",
         WATCH,
-        Run::Watch,
+        CommandId::Watch,
     ),
-    plain("version", "", "Shows the version of etcdctl", NONE, Run::Version),
-    group(
+    leaf_command("version", "", "Shows the version of etcdctl", NO_FLAGS, CommandId::Version),
+    command_group(
         "lease",
         "Lease related commands",
-        NONE,
+        NO_FLAGS,
         &[
-            plain("grant", "<ttl>", "Makes a lease", NONE, Run::LeaseGrant),
-            plain(
+            leaf_command("grant", "<ttl>", "Makes a lease", NO_FLAGS, CommandId::LeaseGrant),
+            leaf_command(
                 "revoke",
                 "<leaseID>",
                 "Ends a lease and deletes its keys",
-                NONE,
-                Run::LeaseRevoke,
+                NO_FLAGS,
+                CommandId::LeaseRevoke,
             ),
-            plain(
+            leaf_command(
                 "timetolive",
                 "<leaseID> [options]",
                 "Shows what is left of a lease",
                 TIME_TO_LIVE,
-                Run::LeaseTimeToLive,
+                CommandId::LeaseTimeToLive,
             ),
-            plain("list", "", "Lists the leases that are alive", NONE, Run::LeaseList),
-            plain(
+            leaf_command(
+                "list",
+                "",
+                "Lists the leases that are alive",
+                NO_FLAGS,
+                CommandId::LeaseList,
+            ),
+            leaf_command(
                 "keep-alive",
                 "[options] <leaseID>",
                 "Renews a lease again and again",
                 KEEP_ALIVE,
-                Run::LeaseKeepAlive,
+                CommandId::LeaseKeepAlive,
             ),
         ],
     ),
-    group(
+    command_group(
         "member",
         "Membership related commands",
-        NONE,
+        NO_FLAGS,
         &[
-            plain("add", "<memberName> [options]", "Adds a member", MEMBER_ADD, Run::MemberAdd),
-            plain("remove", "<memberID>", "Removes a member", NONE, Run::MemberRemove),
-            plain(
+            leaf_command(
+                "add",
+                "<memberName> [options]",
+                "Adds a member",
+                MEMBER_ADD,
+                CommandId::MemberAdd,
+            ),
+            leaf_command(
+                "remove",
+                "<memberID>",
+                "Removes a member",
+                NO_FLAGS,
+                CommandId::MemberRemove,
+            ),
+            leaf_command(
                 "update",
                 "<memberID> [options]",
                 "Changes the peer URLs of a member",
                 MEMBER_UPDATE,
-                Run::MemberUpdate,
+                CommandId::MemberUpdate,
             ),
-            plain("list", "", "Lists the members", MEMBER_LIST, Run::MemberList),
-            plain(
+            leaf_command("list", "", "Lists the members", MEMBER_LIST, CommandId::MemberList),
+            leaf_command(
                 "promote",
                 "<memberID>",
                 "Makes a learner a voting member",
-                NONE,
-                Run::MemberPromote,
+                NO_FLAGS,
+                CommandId::MemberPromote,
             )
             .since(Profile::V3_4),
         ],
     ),
-    group(
+    command_group(
         "snapshot",
         "Manages etcd node snapshots",
-        NONE,
+        NO_FLAGS,
         &[
-            plain(
+            leaf_command(
                 "save",
                 "<filename>",
                 "Saves a member's database to a file",
-                NONE,
-                Run::SnapshotSave,
+                NO_FLAGS,
+                CommandId::SnapshotSave,
             ),
-            plain("status", "<filename>", "Describes a saved database", NONE, Run::SnapshotStatus)
-                .until(Profile::V3_5),
-            plain(
+            leaf_command(
+                "status",
+                "<filename>",
+                "Describes a saved database",
+                NO_FLAGS,
+                CommandId::SnapshotStatus,
+            )
+            .until(Profile::V3_5),
+            leaf_command(
                 "restore",
                 "<filename> [options]",
                 "Makes a data directory from a saved database",
                 RESTORE,
-                Run::SnapshotRestore,
+                CommandId::SnapshotRestore,
             )
             .until(Profile::V3_5),
         ],
     ),
-    plain(
+    leaf_command(
         "make-mirror",
         "[options] <destination>",
         "Copies keys to another cluster and keeps on copying",
         MAKE_MIRROR,
-        Run::MakeMirror,
+        CommandId::MakeMirror,
     ),
-    plain("migrate", "", "Brings keys from the v2 store over", MIGRATE, Run::Migrate)
+    leaf_command("migrate", "", "Brings keys from the v2 store over", MIGRATE, CommandId::Migrate)
         .until(Profile::V3_4),
-    plain("lock", "<lockname> [exec-command arg1 arg2 ...]", "Holds a named lock", LOCK, Run::Lock),
-    plain(
+    leaf_command(
+        "lock",
+        "<lockname> [exec-command arg1 arg2 ...]",
+        "Holds a named lock",
+        LOCK,
+        CommandId::Lock,
+    ),
+    leaf_command(
         "elect",
         "<election-name> [proposal]",
         "Stands for a named election or watches one",
         ELECT,
-        Run::Elect,
+        CommandId::Elect,
     ),
-    group(
+    command_group(
         "auth",
         "Enable or disable authentication",
-        NONE,
+        NO_FLAGS,
         &[
-            plain("enable", "", "Turns authentication on", NONE, Run::AuthEnable),
-            plain("disable", "", "Turns authentication off", NONE, Run::AuthDisable),
-            plain("status", "", "Tells whether authentication is on", NONE, Run::AuthStatus)
-                .since(Profile::V3_5),
+            leaf_command("enable", "", "Turns authentication on", NO_FLAGS, CommandId::AuthEnable),
+            leaf_command(
+                "disable",
+                "",
+                "Turns authentication off",
+                NO_FLAGS,
+                CommandId::AuthDisable,
+            ),
+            leaf_command(
+                "status",
+                "",
+                "Tells whether authentication is on",
+                NO_FLAGS,
+                CommandId::AuthStatus,
+            )
+            .since(Profile::V3_5),
         ],
     )
-    .using("<enable or disable>"),
-    group(
+    .with_usage("<enable or disable>"),
+    command_group(
         "user",
         "User related commands",
-        NONE,
+        NO_FLAGS,
         &[
-            plain(
+            leaf_command(
                 "add",
                 "<user name or user:password> [options]",
                 "Makes a user",
                 USER_ADD,
-                Run::UserAdd,
+                CommandId::UserAdd,
             ),
-            plain("delete", "<user name>", "Deletes a user", NONE, Run::UserDelete),
-            plain("get", "<user name> [options]", "Describes a user", USER_GET, Run::UserGet),
-            plain("list", "", "Lists the users", NONE, Run::UserList),
-            plain(
+            leaf_command(
+                "delete",
+                "<user name>",
+                "Deletes a user",
+                NO_FLAGS,
+                CommandId::UserDelete,
+            ),
+            leaf_command(
+                "get",
+                "<user name> [options]",
+                "Describes a user",
+                USER_GET,
+                CommandId::UserGet,
+            ),
+            leaf_command("list", "", "Lists the users", NO_FLAGS, CommandId::UserList),
+            leaf_command(
                 "passwd",
                 "<user name> [options]",
                 "Changes a user's password",
                 PASSWORD,
-                Run::UserPassword,
+                CommandId::UserPassword,
             ),
-            plain(
+            leaf_command(
                 "grant-role",
                 "<user name> <role name>",
                 "Gives a user a role",
-                NONE,
-                Run::UserGrant,
+                NO_FLAGS,
+                CommandId::UserGrant,
             ),
-            plain(
+            leaf_command(
                 "revoke-role",
                 "<user name> <role name>",
                 "Takes a role from a user",
-                NONE,
-                Run::UserRevoke,
+                NO_FLAGS,
+                CommandId::UserRevoke,
             ),
         ],
     ),
-    group(
+    command_group(
         "role",
         "Role related commands",
-        NONE,
+        NO_FLAGS,
         &[
-            plain("add", "<role name>", "Makes a role", NONE, Run::RoleAdd),
-            plain("delete", "<role name>", "Deletes a role", NONE, Run::RoleDelete),
-            plain("get", "<role name>", "Describes a role", NONE, Run::RoleGet),
-            plain("list", "", "Lists the roles", NONE, Run::RoleList),
-            plain(
+            leaf_command("add", "<role name>", "Makes a role", NO_FLAGS, CommandId::RoleAdd),
+            leaf_command(
+                "delete",
+                "<role name>",
+                "Deletes a role",
+                NO_FLAGS,
+                CommandId::RoleDelete,
+            ),
+            leaf_command("get", "<role name>", "Describes a role", NO_FLAGS, CommandId::RoleGet),
+            leaf_command("list", "", "Lists the roles", NO_FLAGS, CommandId::RoleList),
+            leaf_command(
                 "grant-permission",
                 "[options] <role name> <permission type> <key> [endkey]",
                 "Lets a role read or write keys",
                 RANGE,
-                Run::RoleGrant,
+                CommandId::RoleGrant,
             ),
-            plain(
+            leaf_command(
                 "revoke-permission",
                 "<role name> <key> [endkey]",
                 "Takes keys from a role",
                 RANGE,
-                Run::RoleRevoke,
+                CommandId::RoleRevoke,
             ),
         ],
     ),
-    group(
+    command_group(
         "check",
         "commands for checking properties of the etcd cluster",
-        NONE,
+        NO_FLAGS,
         &[
-            plain(
+            leaf_command(
                 "perf",
                 "[options]",
                 "Measures how fast the cluster writes",
                 CHECK_PERF,
-                Run::CheckPerf,
+                CommandId::CheckPerf,
             ),
-            plain(
+            leaf_command(
                 "datascale",
                 "[options]",
                 "Measures the memory that keys take",
                 CHECK_DATASCALE,
-                Run::CheckDatascale,
+                CommandId::CheckDatascale,
             )
             .since(Profile::V3_4),
         ],
     ),
     COMPLETION.since(Profile::V3_6),
-    group(
+    command_group(
         "downgrade",
         "Downgrade related commands",
-        NONE,
+        NO_FLAGS,
         &[
-            plain(
+            leaf_command(
                 "validate",
                 "<TARGET_VERSION>",
                 "Tells whether the cluster could go back to a release",
-                NONE,
-                Run::DowngradeValidate,
+                NO_FLAGS,
+                CommandId::DowngradeValidate,
             ),
-            plain(
+            leaf_command(
                 "enable",
                 "<TARGET_VERSION>",
                 "Lets the members go back to a release",
-                NONE,
-                Run::DowngradeEnable,
+                NO_FLAGS,
+                CommandId::DowngradeEnable,
             ),
-            plain("cancel", "", "Ends a downgrade that is under way", NONE, Run::DowngradeCancel),
+            leaf_command(
+                "cancel",
+                "",
+                "Ends a downgrade that is under way",
+                NO_FLAGS,
+                CommandId::DowngradeCancel,
+            ),
         ],
     )
     .since(Profile::V3_6),
-    plain("options", "", "Shows the flags that every command takes", NONE, Run::Options)
-        .since(Profile::V3_7),
-    plain("help", "[command]", "Describes a command", NONE, Run::Help),
+    leaf_command(
+        "options",
+        "",
+        "Shows the flags that every command takes",
+        NO_FLAGS,
+        CommandId::Options,
+    )
+    .since(Profile::V3_7),
+    leaf_command("help", "[command]", "Describes a command", NO_FLAGS, CommandId::Help),
     // The recorded build of 3.4 has it, 3.5.1's has not.
-    group(
+    command_group(
         "completion",
         "Completion scripts for shells",
-        NONE,
+        NO_FLAGS,
         &[
-            later("bash", "Writes the script for bash"),
-            later("zsh", "Writes the script for zsh"),
-            later("fish", "Writes the script for fish"),
-            later("powershell", "Writes the script for PowerShell"),
+            unsupported_command("bash", "Writes the script for bash"),
+            unsupported_command("zsh", "Writes the script for zsh"),
+            unsupported_command("fish", "Writes the script for fish"),
+            unsupported_command("powershell", "Writes the script for PowerShell"),
         ],
     )
     .since(Profile::V3_4)
@@ -642,12 +742,12 @@ const COMMANDS: &[Command] = &[
 ];
 
 /// Of etcdctl and etcdutl since 3.6.
-pub(crate) const COMPLETION: Command = plain(
+pub(crate) const COMPLETION: Command = leaf_command(
     "completion",
     "[bash|zsh|fish|powershell]",
     "Completion scripts for shells",
-    NONE,
-    Run::Completion,
+    NO_FLAGS,
+    CommandId::Completion,
 );
 
 const TXN_LONG: &str = "\

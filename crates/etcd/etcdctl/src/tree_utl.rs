@@ -4,16 +4,16 @@
 use proto::Profile;
 
 use crate::command_tree::Command;
-use crate::commands::Run;
+use crate::commands::CommandId;
 use crate::tree::{
     COMPLETION, INITIAL_ADVERTISE, INITIAL_CLUSTER, INITIAL_CLUSTER_TOKEN, NAME, SKIP_HASH_CHECK,
-    WAL_DIR, group, plain,
+    WAL_DIR, command_group, leaf_command,
 };
 use cobra::pflag::Kind::{Bool, Duration, Int, Text, Uint};
 use cobra::pflag::Spec;
 use cobra::releases::Releases;
 
-const NONE: &[Spec] = &[];
+const NO_FLAGS: &[Spec] = &[];
 
 const GLOBAL: &[Spec] = &[
     Spec::new("timeout", Duration, "10s", "how long to wait for the lock on a file; 0 is for ever")
@@ -68,44 +68,63 @@ pub(crate) static ROOT: Command = Command {
     usage: "",
     short: "Works on the files of members that do not run.",
     long: "",
-    flags: NONE,
+    flags: NO_FLAGS,
     persistent: GLOBAL,
     children: COMMANDS,
-    run: Run::Group,
+    run: CommandId::Group,
     releases: Releases::ALL,
 };
 
 const COMMANDS: &[Command] = &[
-    plain("backup", "", "[legacy] Copies a data directory", BACKUP, Run::Backup)
+    leaf_command("backup", "", "[legacy] Copies a data directory", BACKUP, CommandId::Backup)
         .until(Profile::V3_5),
-    plain("defrag", "", "Gives free pages of a database back", &[DATA_DIR], Run::DefragFile),
-    group(
+    leaf_command(
+        "defrag",
+        "",
+        "Gives free pages of a database back",
+        &[DATA_DIR],
+        CommandId::DefragFile,
+    ),
+    command_group(
         "snapshot",
         "Works on saved databases",
-        NONE,
+        NO_FLAGS,
         &[
-            plain("save", "<filename>", "", NONE, Run::SaveElsewhere).until(Profile::V3_5),
-            plain(
+            leaf_command("save", "<filename>", "", NO_FLAGS, CommandId::SnapshotSaveHint)
+                .until(Profile::V3_5),
+            leaf_command(
                 "restore",
                 "<filename> --data-dir {output dir} [options]",
                 "Makes a data directory from a saved database",
                 RESTORE,
-                Run::SnapshotRestore,
+                CommandId::SnapshotRestore,
             ),
-            plain("status", "<filename>", "Describes a saved database", NONE, Run::SnapshotStatus),
+            leaf_command(
+                "status",
+                "<filename>",
+                "Describes a saved database",
+                NO_FLAGS,
+                CommandId::SnapshotStatus,
+            ),
         ],
     ),
-    plain("hashkv", "<filename>", "Hashes the history in a file", HASH_KV, Run::HashKvFile)
-        .since(Profile::V3_6),
-    plain("version", "", "Shows the version of etcdutl", NONE, Run::Version),
+    leaf_command(
+        "hashkv",
+        "<filename>",
+        "Hashes the history in a file",
+        HASH_KV,
+        CommandId::HashKvFile,
+    )
+    .since(Profile::V3_6),
+    leaf_command("version", "", "Shows the version of etcdutl", NO_FLAGS, CommandId::Version),
     COMPLETION.since(Profile::V3_6),
-    plain(
+    leaf_command(
         "migrate",
         "",
         "Makes a data directory fit for another release",
         MIGRATE,
-        Run::MigrateSchema,
+        CommandId::MigrateSchema,
     )
     .since(Profile::V3_6),
-    plain("help", "[command]", "Describes a command", NONE, Run::Help),
+    leaf_command("help", "[command]", "Describes a command", NO_FLAGS, CommandId::Help),
 ];

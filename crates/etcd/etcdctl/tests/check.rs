@@ -5,7 +5,7 @@
 use std::cell::Cell;
 
 use bytes::Bytes;
-use etcdctl::memory::{Answer, Call, Memory};
+use etcdctl::memory::{Call, MemorySystem, ScriptedReply};
 use prost::Message;
 use proto::etcdserverpb::*;
 use proto::http::{METHOD, Response};
@@ -19,10 +19,10 @@ fn encode(message: &impl Message) -> Bytes {
 }
 
 /// A server where write number `n` takes `took_us(n)`; `None` makes it fail.
-fn server<'s>(
+fn server_with_latency<'s>(
     writes: &'s Cell<u64>,
     took_us: impl Fn(u64) -> Option<u64> + 's,
-) -> impl Fn(&Call<'_>) -> Answer + 's {
+) -> impl Fn(&Call<'_>) -> ScriptedReply + 's {
     let header = Some(ResponseHeader { revision: 77, ..ResponseHeader::default() });
     move |call| match call.method {
         method::kv::PUT => {
@@ -65,7 +65,7 @@ fn run(
     took_us: impl Fn(u64) -> Option<u64>,
 ) -> (Option<i32>, Vec<String>, String, u64, u64) {
     let writes = Cell::new(0);
-    let system = Memory::serving(server(&writes, took_us));
+    let system = MemorySystem::with_server(server_with_latency(&writes, took_us));
     let status = system.run(&words.split(' ').collect::<Vec<_>>());
     let now_us = etcdctl::System::now_us(&system);
     let all = String::from_utf8(system.terminal.take()).unwrap();
@@ -124,9 +124,9 @@ fn errors_are_counted_and_fail_it() {
     assert_eq!(status, Some(1));
     let errors =
         ["FAIL: too many errors", "FAIL: ERROR(etcdserver: mvcc: database space exceeded) -> 4"];
-    let told: Vec<&String> = lines.iter().filter(|line| !line.starts_with('{')).collect();
-    assert_eq!(told[..2], errors);
-    assert_eq!(told.last().unwrap().as_str(), "FAIL");
+    let messages: Vec<&String> = lines.iter().filter(|line| !line.starts_with('{')).collect();
+    assert_eq!(messages[..2], errors);
+    assert_eq!(messages.last().unwrap().as_str(), "FAIL");
 }
 
 #[test]
@@ -153,13 +153,13 @@ fn existing_keys_or_a_missing_memory_metric_abort_the_check() {
     for (words, prefix) in
         [("check perf", "/etcdctl-check-perf/"), ("check datascale --prefix=/p/", "/p/")]
     {
-        let system = Memory::serving(found);
+        let system = MemorySystem::with_server(found);
         assert_eq!(system.run(&words.split(' ').collect::<Vec<_>>()), Some(3));
         let hint = format!("Delete with etcdctl del --prefix {prefix} first");
         let line = format!("Error: prefix \"{prefix}\" has keys. {hint}\n");
         assert_eq!(String::from_utf8(system.stderr.take()).unwrap(), line);
     }
-    let system = Memory::serving(|call| match call.method {
+    let system = MemorySystem::with_server(|call| match call.method {
         METHOD => (Some(MS_US), Ok(encode(&Response { status: 404, ..Response::default() }))),
         _ => (Some(MS_US), Ok(Bytes::new())),
     });

@@ -4,7 +4,7 @@
 
 use std::cell::RefCell;
 
-use etcdctl::memory::{Answer, Memory};
+use etcdctl::memory::{MemorySystem, ScriptedReply};
 use etcdctl::{CallError, System};
 use proto::{Code, Status, error, method};
 
@@ -22,8 +22,8 @@ struct Outcome {
     warnings: Vec<String>,
 }
 
-fn run(args: &str, server: impl Fn(u64, &str, &str, &[u8]) -> Answer) -> Outcome {
-    let system = Memory::new(server);
+fn run(args: &str, server: impl Fn(u64, &str, &str, &[u8]) -> ScriptedReply) -> Outcome {
+    let system = MemorySystem::new(server);
     let code = system.run(&args.split(' ').collect::<Vec<_>>()).expect("the command ends");
     let text = |bytes: &RefCell<Vec<u8>>| String::from_utf8(bytes.borrow().clone()).unwrap();
     let (warnings, errors): (Vec<String>, Vec<String>) =
@@ -32,11 +32,11 @@ fn run(args: &str, server: impl Fn(u64, &str, &str, &[u8]) -> Answer) -> Outcome
     Outcome { code, took_us, stdout: text(&system.stdout), errors: errors.join("\n"), warnings }
 }
 
-fn refuse(_: u64, _: &str, _: &str, _: &[u8]) -> Answer {
+fn refuse(_: u64, _: &str, _: &str, _: &[u8]) -> ScriptedReply {
     (Some(100), Err(CallError::Refused))
 }
 
-fn silent(_: u64, _: &str, _: &str, _: &[u8]) -> Answer {
+fn never_reply(_: u64, _: &str, _: &str, _: &[u8]) -> ScriptedReply {
     (None, Err(CallError::ConnectionLost))
 }
 
@@ -54,7 +54,7 @@ fn a_refused_endpoint_is_waited_for_until_the_deadline() {
 
 #[test]
 fn a_silent_endpoint_holds_its_call_until_the_deadline() {
-    let outcome = run("get a --command-timeout=1s", silent);
+    let outcome = run("get a --command-timeout=1s", never_reply);
     assert_eq!((outcome.code, outcome.took_us), (1, SECOND_US));
     assert_eq!(outcome.errors, "Error: context deadline exceeded");
     let error =

@@ -6,13 +6,13 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 use etcdctl::Files as _;
-use etcdctl::memory::Memory;
+use etcdctl::memory::MemorySystem;
 use proto::Profile;
 
 const NEW: Profile = Profile::V3_6;
 
 /// A member's database in the given release, with one key.
-fn db(profile: Profile) -> Bytes {
+fn sample_db(profile: Profile) -> Bytes {
     let kv = proto::mvccpb::KeyValue {
         key: "a".into(),
         value: "1".into(),
@@ -36,18 +36,18 @@ fn db(profile: Profile) -> Bytes {
 }
 
 /// A machine with a data directory of a release at `d`.
-fn machine(profile: Profile) -> Memory<'static> {
-    let mut system = Memory::serving(|_| panic!("it never calls anybody"));
+fn system_with_data_dir(profile: Profile) -> MemorySystem<'static> {
+    let mut system = MemorySystem::with_server(|_| panic!("it never calls anybody"));
     system.profile = profile;
     for dir in ["d/member/snap", "d/member/wal"] {
         system.files.make_dirs(dir).unwrap();
     }
-    system.files.write_file("d/member/snap/db", &db(profile)).unwrap();
+    system.files.write_file("d/member/snap/db", &sample_db(profile)).unwrap();
     system
 }
 
 /// Status, standard output, standard error without times.
-fn run(system: &Memory<'_>, line: &str) -> (i32, String, String) {
+fn run(system: &MemorySystem<'_>, line: &str) -> (i32, String, String) {
     let words: Vec<&str> = line.split(' ').filter(|word| !word.is_empty()).collect();
     let status = system.run_etcdutl(&words).unwrap();
     let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
@@ -60,14 +60,14 @@ fn run(system: &Memory<'_>, line: &str) -> (i32, String, String) {
     (status, out, err.lines().map(without_time).collect())
 }
 
-fn fails(system: &Memory<'_>, line: &str, status: i32, error: &str) {
+fn assert_fails(system: &MemorySystem<'_>, line: &str, status: i32, error: &str) {
     let expected = (status, String::new(), format!("Error: {error}\n"));
     assert_eq!(run(system, line), expected, "{line}");
 }
 
 #[test]
 fn damaged_snapshots_give_an_answer_or_an_error() {
-    let valid = db(NEW);
+    let valid = sample_db(NEW);
     // A page is mostly zeros, so damage the part of each page that is in use.
     let in_pages = (0..valid.len()).step_by(4_096).flat_map(|start| {
         let valid = &valid;
@@ -77,7 +77,7 @@ fn damaged_snapshots_give_an_answer_or_an_error() {
         })
     });
     for (number, damaged) in in_pages.chain(test_support::mutations(&valid, 60)).enumerate() {
-        let system = machine([Profile::V3_5, NEW, Profile::V3_7][number % 3]);
+        let system = system_with_data_dir([Profile::V3_5, NEW, Profile::V3_7][number % 3]);
         system.files.write_file("d/member/snap/db", &damaged).unwrap();
         for line in [
             "snapshot status d/member/snap/db",
@@ -97,7 +97,7 @@ fn damaged_snapshots_give_an_answer_or_an_error() {
 /// Compared with the real 3.5.1 binary.
 #[test]
 fn usage_is_cobras_own() {
-    let system = machine(Profile::V3_5);
+    let system = system_with_data_dir(Profile::V3_5);
     let (status, out, err) = run(&system, "defrag");
     let usage = "Error: required flag(s) \"data-dir\" not set\nUsage:\n  etcdutl defrag [flags]\n\nFlags:\n      --data-dir string   data directory of a member that is not running\n  -h, --help              show this help\n\nGlobal Flags:\n  -w, --write-out string   output format: fields, json, protobuf, simple or table (default \"simple\")\n\nError: required flag(s) \"data-dir\" not set\n";
     assert_eq!((status, out.as_str(), err.as_str()), (1, "", usage));
@@ -135,17 +135,17 @@ fn usage_is_cobras_own() {
 /// etcdutl prints no deprecation notice for `snapshot status`.
 #[test]
 fn snapshot_status_prints_no_deprecation_notice() {
-    let system = machine(Profile::V3_5);
+    let system = system_with_data_dir(Profile::V3_5);
     let (status, out, err) = run(&system, "snapshot status d/member/snap/db");
     assert_eq!((status, err.as_str()), (0, ""));
     let cells: Vec<&str> = out.trim().split(", ").collect();
     assert_eq!((cells.len(), &cells[1..]), (4, &["2", "4", "16 kB"][..]), "{out}");
-    fails(&system, "snapshot status", 128, "snapshot status requires exactly one argument");
-    fails(&system, "snapshot status no", 1, "stat no: no such file or directory");
-    fails(&system, "snapshot status x -w foo", 4, "unsupported output format");
+    assert_fails(&system, "snapshot status", 128, "snapshot status requires exactly one argument");
+    assert_fails(&system, "snapshot status no", 1, "stat no: no such file or directory");
+    assert_fails(&system, "snapshot status x -w foo", 4, "unsupported output format");
     let format = "protobuf not supported as output format";
-    fails(&system, "snapshot status d/member/snap/db -w protobuf", 4, format);
-    let system = machine(NEW);
+    assert_fails(&system, "snapshot status d/member/snap/db -w protobuf", 4, format);
+    let system = system_with_data_dir(NEW);
     let (_, out, _) = run(&system, "snapshot status d/member/snap/db");
     assert!(out.ends_with(", 2, 1, 16 kB, 3.6.0\n"), "one key lives: {out}");
     let (_, out, _) = run(&system, "snapshot status d/member/snap/db -w json");
@@ -155,7 +155,7 @@ fn snapshot_status_prints_no_deprecation_notice() {
 /// Compared with the real 3.5.1 binary, except for the file sizes.
 #[test]
 fn defrag_waits_for_the_database_lock() {
-    let mut system = machine(Profile::V3_5);
+    let mut system = system_with_data_dir(Profile::V3_5);
     let before = system.files.read_file("d/member/snap/db").unwrap();
     let (status, out, err) = run(&system, "defrag --data-dir d");
     assert_eq!((status, out.as_str()), (0, ""));
@@ -180,7 +180,7 @@ fn defrag_waits_for_the_database_lock() {
 
 #[test]
 fn the_history_in_a_file_is_hashed() {
-    let system = machine(NEW);
+    let system = system_with_data_dir(NEW);
     let (status, out, _) = run(&system, "hashkv d/member/snap/db");
     let cells: Vec<&str> = out.trim().split(", ").collect();
     assert_eq!((status, &cells[1..]), (0, &["2", "-1"][..]));
@@ -189,7 +189,7 @@ fn the_history_in_a_file_is_hashed() {
     assert_eq!(out, json);
     let (_, out, _) = run(&system, "hashkv d/member/snap/db -w table");
     assert!(out.contains("| HASH REVISION | COMPACT REVISION |"), "{out}");
-    fails(
+    assert_fails(
         &system,
         "hashkv d/member/snap/db --rev 3",
         1,
@@ -204,8 +204,8 @@ fn the_history_in_a_file_is_hashed() {
 
 #[test]
 fn migrate_changes_the_storage_version() {
-    let system = machine(NEW);
-    let version = |system: &Memory<'_>| {
+    let system = system_with_data_dir(NEW);
+    let version = |system: &MemorySystem<'_>| {
         let out = run(system, "snapshot status d/member/snap/db").1;
         out.trim().rsplit(", ").next().unwrap_or_default().to_string()
     };
@@ -225,14 +225,14 @@ fn migrate_changes_the_storage_version() {
         ("3.4", "target version \"3.4\" not supported. Minimal \"3.5\""),
     ] {
         let line = format!("migrate --data-dir d --target-version {target}");
-        fails(&system, &line, 128, error);
+        assert_fails(&system, &line, 128, error);
     }
 }
 
 /// `--bump-revision` and `--mark-compacted`.
 #[test]
 fn restore_bumps_the_revision_and_marks_it_compacted() {
-    let system = machine(NEW);
+    let system = system_with_data_dir(NEW);
     let restore = |rest: &str| {
         let file = "snapshot restore d/member/snap/db --skip-hash-check";
         run(&system, &format!("{file} --data-dir {rest}"))
@@ -247,8 +247,8 @@ fn restore_bumps_the_revision_and_marks_it_compacted() {
     assert!(status == 1 && err.contains(syntax), "{err}");
     let (status, _, err) = restore("r --mark-compacted --bump-revision 1000");
     assert_eq!(status, 0, "{err}");
-    let said = "{\"latest-revision\": 2, \"bump-amount\": 1000, \"new-latest-revision\": 1002}";
-    assert!(err.contains(said), "{err}");
+    let expected = "{\"latest-revision\": 2, \"bump-amount\": 1000, \"new-latest-revision\": 1002}";
+    assert!(err.contains(expected), "{err}");
     let (_, out, _) = run(&system, "hashkv r/member/snap/db");
     assert!(out.ends_with(", 1002, 1002\n"), "revision and compaction: {out}");
 }
@@ -256,8 +256,8 @@ fn restore_bumps_the_revision_and_marks_it_compacted() {
 /// Compared with the real 3.4.23 binary: the database is copied first and not removed on failure.
 #[test]
 fn a_restore_that_fails_leaves_its_directory_behind() {
-    let system = machine(Profile::V3_4);
-    let with_sum = [&db(Profile::V3_4)[..], &[7; 32]].concat();
+    let system = system_with_data_dir(Profile::V3_4);
+    let with_sum = [&sample_db(Profile::V3_4)[..], &[7; 32]].concat();
     system.files.write_file("rotten.db", &with_sum).unwrap();
     system.files.write_file("junk.db", &[0; 100]).unwrap();
     system.files.write_file("short.db", &[0; 10]).unwrap();
@@ -267,26 +267,26 @@ fn a_restore_that_fails_leaves_its_directory_behind() {
         let last = err.lines().filter(|line| !line.is_empty()).find(|line| !line.starts_with('{'));
         (status.unwrap(), last.unwrap_or_default().to_string())
     };
-    let (status, said) = restore(&["rotten.db", "--data-dir", "a"]);
-    assert!(status == 1 && said.starts_with("Error: expected sha256 [7 7 7 "), "{said}");
-    assert_eq!(system.files.read_file("a/member/snap/db").unwrap(), db(Profile::V3_4));
-    let (status, said) = restore(&["junk.db", "--data-dir", "b"]);
+    let (status, expected) = restore(&["rotten.db", "--data-dir", "a"]);
+    assert!(status == 1 && expected.starts_with("Error: expected sha256 [7 7 7 "), "{expected}");
+    assert_eq!(system.files.read_file("a/member/snap/db").unwrap(), sample_db(Profile::V3_4));
+    let (status, expected) = restore(&["junk.db", "--data-dir", "b"]);
     let missing = "Error: snapshot missing hash but --skip-hash-check=false";
-    assert_eq!((status, said.as_str()), (1, missing));
-    let (status, said) = restore(&["junk.db", "--data-dir", "b"]);
-    assert_eq!((status, said.as_str()), (1, "Error: data-dir \"b\" exists"));
-    let (status, said) = restore(&["junk.db", "--data-dir", "c", "--skip-hash-check"]);
+    assert_eq!((status, expected.as_str()), (1, missing));
+    let (status, expected) = restore(&["junk.db", "--data-dir", "b"]);
+    assert_eq!((status, expected.as_str()), (1, "Error: data-dir \"b\" exists"));
+    let (status, expected) = restore(&["junk.db", "--data-dir", "c", "--skip-hash-check"]);
     let invalid = "cannot open database at c/member/snap/db (invalid database)";
-    assert!(status == 2 && said.ends_with(invalid), "{said}");
-    let (status, said) = restore(&["short.db", "--data-dir", "e"]);
-    assert_eq!((status, said.as_str()), (1, "Error: seek short.db: invalid argument"));
+    assert!(status == 2 && expected.ends_with(invalid), "{expected}");
+    let (status, expected) = restore(&["short.db", "--data-dir", "e"]);
+    assert_eq!((status, expected.as_str()), (1, "Error: seek short.db: invalid argument"));
     assert!(system.files.stat("e").is_err());
 }
 
 /// The notices in each tool that refer to the other.
 #[test]
 fn etcdctl_points_at_etcdutl() {
-    let system = Rc::new(machine(Profile::V3_5));
+    let system = Rc::new(system_with_data_dir(Profile::V3_5));
     let run = |words: &[&str]| {
         let status = system.run(words);
         system.terminal.take();

@@ -6,7 +6,7 @@
 use std::cell::RefCell;
 
 use bytes::Bytes;
-use etcdctl::memory::{Answer, Call, Memory};
+use etcdctl::memory::{Call, MemorySystem, ScriptedReply};
 use prost::Message;
 use proto::etcdserverpb::request_op::Request;
 use proto::etcdserverpb::*;
@@ -14,15 +14,15 @@ use proto::{Profile, method};
 
 use crate::cluster::Member;
 
-const TO: &str = "127.0.0.1:1";
+const DESTINATION: &str = "127.0.0.1:1";
 const SECOND_US: u64 = 1_000_000;
 
 /// The requests that the other cluster was sent, as words.
 #[derive(Default)]
-struct Other(RefCell<Vec<String>>);
+struct DestinationCluster(RefCell<Vec<String>>);
 
-impl Other {
-    fn serve(&self, call: &Call<'_>) -> Answer {
+impl DestinationCluster {
+    fn serve(&self, call: &Call<'_>) -> ScriptedReply {
         let text = |bytes: &Bytes| String::from_utf8_lossy(bytes).into_owned();
         let put = |put: &PutRequest| format!("put {} {}", text(&put.key), text(&put.value));
         let line = match call.method {
@@ -59,24 +59,25 @@ fn write(member: &Member, ops: &[(&str, &str)]) {
 
 /// Mirrors until `end_us`. Returns the status if it ended, the output, and the destination's
 /// requests.
-fn mirror(
+fn run_mirror(
     member: &Member,
     profile: Profile,
     words: &str,
     end_us: u64,
 ) -> (Option<i32>, String, Vec<String>) {
-    let other = Other::default();
+    let other = DestinationCluster::default();
     let serve = |call: &Call<'_>| match call.address {
-        TO => other.serve(call),
+        DESTINATION => other.serve(call),
         _ => member.serve_call(call),
     };
-    let mut system = Memory::serving(serve).streaming(|_, call, heard| member.stream(call, heard));
+    let mut system = MemorySystem::with_server(serve)
+        .with_streams(|_, call, event| member.serve_stream(call, event));
     system.profile = profile;
     if profile == Profile::V3_3 {
         system.env.push(("ETCDCTL_API".into(), "3".into()));
     }
     let words: Vec<&str> = words.split(' ').filter(|word| !word.is_empty()).collect();
-    let status = system.run_until(&[&["make-mirror", TO], &words[..]].concat(), end_us);
+    let status = system.run_until(&[&["make-mirror", DESTINATION], &words[..]].concat(), end_us);
     let shown = String::from_utf8(system.terminal.take()).unwrap();
     drop(system);
     (status, shown, other.0.take())
@@ -88,7 +89,7 @@ fn keys_are_copied_in_pages_one_put_each_and_counted_every_thirty_seconds() {
     for number in 0..2_500 {
         write(&member, &[(&format!("k{number:04}"), "v")]);
     }
-    let (status, shown, sent) = mirror(&member, Profile::V3_4, "", 61 * SECOND_US);
+    let (status, shown, sent) = run_mirror(&member, Profile::V3_4, "", 61 * SECOND_US);
     assert_eq!(status, None);
     let expected: Vec<String> = (0..2_500).map(|number| format!("put k{number:04} v")).collect();
     assert_eq!(sent, expected);
@@ -103,10 +104,10 @@ fn each_revision_is_one_transaction_under_the_other_prefix() {
     write(&member, &[("a/1", "x"), ("b", "y"), ("a/2", "z")]);
     write(&member, &[("a/3", "w")]);
     let since = "--rev 2 --prefix a/ --dest-prefix c/";
-    let (_, _, sent) = mirror(&member, Profile::V3_6, since, SECOND_US);
+    let (_, _, sent) = run_mirror(&member, Profile::V3_6, since, SECOND_US);
     assert_eq!(sent, ["txn put c/1 x, put c/2 z", "txn put c/3 w"]);
     let cut = "--rev 2 --max-txn-ops 2 --no-dest-prefix";
-    let (_, _, sent) = mirror(&member, Profile::V3_6, cut, SECOND_US);
+    let (_, _, sent) = run_mirror(&member, Profile::V3_6, cut, SECOND_US);
     assert_eq!(sent, ["txn put a/1 x, put b y", "txn put a/2 z", "txn put a/3 w"]);
 }
 
@@ -118,7 +119,7 @@ fn a_compacted_revision_ends_it() {
     }
     let compact = CompactionRequest { revision: 4, physical: false }.encode_to_vec();
     member.serve("127.0.0.1:2379", method::kv::COMPACT, &compact).1.unwrap();
-    let ended = mirror(&member, Profile::V3_6, "--rev 2", SECOND_US);
+    let ended = run_mirror(&member, Profile::V3_6, "--rev 2", SECOND_US);
     let text = "Error: etcdserver: mvcc: required revision has been compacted\n";
     assert_eq!(ended, (Some(1), text.to_string(), Vec::new()));
 }
@@ -136,7 +137,8 @@ fn flags_came_with_their_releases() {
     for (flag, since) in flags {
         for profile in Profile::ALL {
             let member = Member::new();
-            let (_, shown, _) = mirror(&member, profile, &format!("--{flag}=1 --help"), SECOND_US);
+            let (_, shown, _) =
+                run_mirror(&member, profile, &format!("--{flag}=1 --help"), SECOND_US);
             let unknown = shown.starts_with(&format!("Error: unknown flag: --{flag}\n"));
             assert_eq!(unknown, profile < since, "{flag} {profile:?}");
         }

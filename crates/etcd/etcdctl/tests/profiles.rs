@@ -6,7 +6,7 @@ use std::cell::RefCell;
 
 use bytes::Bytes;
 use etcdctl::CallError;
-use etcdctl::memory::{Call, Memory};
+use etcdctl::memory::{Call, MemorySystem};
 use prost::Message;
 use proto::etcdserverpb::*;
 use proto::{Profile, error, method};
@@ -18,16 +18,16 @@ const NEW: Profile = Profile::V3_6;
 const NEWEST: Profile = Profile::V3_7;
 
 /// Runs one v3 command line against a scripted member. Returns the status, stdout and stderr.
-fn play(profile: Profile, line: &str) -> (i32, String, String) {
+fn run_line(profile: Profile, line: &str) -> (i32, String, String) {
     // From 3.4 on the variable is not needed, and 3.6 warns about it.
-    play_with(profile, line, if profile == OLD { "3" } else { "" })
+    run_line_with_api(profile, line, if profile == OLD { "3" } else { "" })
 }
 
-fn play_with(profile: Profile, line: &str, api: &str) -> (i32, String, String) {
+fn run_line_with_api(profile: Profile, line: &str, api: &str) -> (i32, String, String) {
     let mut member = Member::new();
     member.profile = profile;
-    let mut system = Memory::serving(|call| member.serve_call(call))
-        .streaming(|_, call, heard| member.stream(call, heard));
+    let mut system = MemorySystem::with_server(|call| member.serve_call(call))
+        .with_streams(|_, call, event| member.serve_stream(call, event));
     system.profile = profile;
     if !api.is_empty() {
         system.env.push(("ETCDCTL_API".into(), api.into()));
@@ -40,8 +40,8 @@ fn play_with(profile: Profile, line: &str, api: &str) -> (i32, String, String) {
 }
 
 /// Whether a release has a command: one that has prints its help.
-fn has(profile: Profile, command: &str) -> bool {
-    let (_, out, _) = play(profile, &format!("{command} --help"));
+fn has_command(profile: Profile, command: &str) -> bool {
+    let (_, out, _) = run_line(profile, &format!("{command} --help"));
     match profile {
         Profile::V3_6 => out.starts_with(&format!("NAME:\n  {command} - ")),
         Profile::V3_7 => out.contains(&format!("\nUsage:\n  etcdctl {command} ")),
@@ -57,16 +57,16 @@ fn each_release_has_its_default_api() {
         (Profile::V3_4, "2", "etcdctl version: 3.4.23\nAPI version: 2\n"),
     ];
     for (profile, api, expected) in versions {
-        assert_eq!(play_with(profile, "--version", api).1, expected);
+        assert_eq!(run_line_with_api(profile, "--version", api).1, expected);
     }
-    let (_, out, _) = play_with(OLD, "version", "3");
+    let (_, out, _) = run_line_with_api(OLD, "version", "3");
     assert_eq!(out, "etcdctl version: 3.3.27\nAPI version: 3.3\n");
     for api in ["", "2", "3"] {
-        let (status, out, err) = play_with(NEW, "put a b", api);
+        let (status, out, err) = run_line_with_api(NEW, "put a b", api);
         assert_eq!((status, out.as_str()), (0, "OK\n"));
         assert_eq!(err.contains("unrecognized environment variable"), !api.is_empty(), "{err}");
     }
-    let (_, out, _) = play(NEW, "version");
+    let (_, out, _) = run_line(NEW, "version");
     assert_eq!(out, "etcdctl version: 3.6.17\nAPI version: 3.6\n");
 }
 
@@ -89,10 +89,11 @@ fn each_release_has_its_commands() {
     ];
     for (command, first, last) in spans {
         for profile in Profile::ALL {
-            let there = (first..=last).contains(&profile);
+            let is_available = (first..=last).contains(&profile);
             // The recorded build of 3.4.23 has it too.
-            let there = there || (command == "completion" && profile == Profile::V3_4);
-            assert_eq!(has(profile, command), there, "{command} {profile:?}");
+            let is_available =
+                is_available || (command == "completion" && profile == Profile::V3_4);
+            assert_eq!(has_command(profile, command), is_available, "{command} {profile:?}");
         }
     }
 }
@@ -117,14 +118,18 @@ fn each_release_has_its_flags() {
     ];
     for (command, flag, first, last) in spans {
         for profile in Profile::ALL {
-            let (_, mut out, _) = play(profile, &format!("{command} --help"));
+            let (_, mut out, _) = run_line(profile, &format!("{command} --help"));
             if profile == NEWEST {
                 // 3.7 lists the global flags in `etcdctl options`.
-                out += &play(profile, "options").1;
+                out += &run_line(profile, "options").1;
             }
-            let there =
+            let is_available =
                 ["=", "[", " ", "\n"].iter().any(|end| out.contains(&format!("--{flag}{end}")));
-            assert_eq!(there, (first..=last).contains(&profile), "{command} {flag} {profile:?}");
+            assert_eq!(
+                is_available,
+                (first..=last).contains(&profile),
+                "{command} {flag} {profile:?}"
+            );
         }
     }
 }
@@ -133,7 +138,7 @@ fn each_release_has_its_flags() {
 #[test]
 fn tables_have_the_columns_of_their_release() {
     let heading = |profile, line: &str| -> Vec<String> {
-        let (_, out, _) = play(profile, line);
+        let (_, out, _) = run_line(profile, line);
         let row = out.lines().nth(1).unwrap().trim_matches('|');
         row.split('|').map(|cell| cell.trim().to_string()).collect()
     };
@@ -158,14 +163,14 @@ fn tables_have_the_columns_of_their_release() {
         "DOWNGRADE ENABLED",
     ];
     assert_eq!(heading(NEW, "endpoint status -w table"), new);
-    let (_, out, _) = play(NEW, "endpoint status");
+    let (_, out, _) = run_line(NEW, "endpoint status");
     let row = "127.0.0.1:2379, 8c8085115b3ba2d4, 3.6.17, , 20 kB, 16 kB, 20%, 0 B, true, false, 2, 6, 6, , , false\n";
     assert_eq!(out, row);
-    let (_, out, _) = play(OLD, "endpoint status");
+    let (_, out, _) = run_line(OLD, "endpoint status");
     assert_eq!(out, "127.0.0.1:2379, 8c8085115b3ba2d4, 3.3.27, 20 kB, true, 2, 6\n");
     assert_eq!(heading(OLD, "member list -w table").last().unwrap(), "CLIENT ADDRS");
     assert_eq!(heading(NEW, "member list -w table").last().unwrap(), "IS LEARNER");
-    let (_, out, _) = play(OLD, "member list");
+    let (_, out, _) = run_line(OLD, "member list");
     assert_eq!(
         out,
         "8c8085115b3ba2d4, started, m1, http://127.0.0.1:2380, http://127.0.0.1:2379\n"
@@ -177,7 +182,7 @@ fn tables_have_the_columns_of_their_release() {
 #[test]
 fn fields_and_json_output_follow_the_release() {
     let names = |profile, line: &str| -> String {
-        let (_, out, _) = play(profile, line);
+        let (_, out, _) = run_line(profile, line);
         let name = |line: &str| Some(line.split('"').nth(1)?.to_string());
         out.lines().filter_map(name).collect::<Vec<_>>().join(" ")
     };
@@ -194,9 +199,9 @@ fn fields_and_json_output_follow_the_release() {
     assert_eq!(names(OLD, "member list -w fields"), format!("{head} {member}"));
     let new = format!("ClusterID MemberID RaftTerm {member} IsLearner");
     assert_eq!(names(NEW, "member list -w fields"), new);
-    let (_, out, _) = play(NEW, "member list -w fields --hex");
+    let (_, out, _) = run_line(NEW, "member list -w fields --hex");
     assert!(out.contains("\"ID\" : 8c8085115b3ba2d4\n") && out.contains("\"ClusterID\" : 7\n"));
-    let (_, out, _) = play(NEW, "member list -w json --hex");
+    let (_, out, _) = run_line(NEW, "member list -w json --hex");
     assert!(
         out.contains("\"clientURLs\":[") && out.contains("\"ID\":\"8c8085115b3ba2d4\""),
         "{out}"
@@ -205,28 +210,28 @@ fn fields_and_json_output_follow_the_release() {
 
 #[test]
 fn a_range_is_not_deleted_without_a_warning_in_3_6() {
-    let (_, out, err) = play(NEW, "del a c");
+    let (_, out, err) = run_line(NEW, "del a c");
     assert_eq!(out, "0\n");
     assert!(err.starts_with("Warning: Keys between \"a\" and \"c\" will be deleted."), "{err}");
     for line in ["del a c --range", "del a", "del a --prefix"] {
-        assert_eq!(play(NEW, line).2, "", "{line}");
+        assert_eq!(run_line(NEW, line).2, "", "{line}");
     }
-    assert_eq!(play(Profile::V3_5, "del a c").2, "");
+    assert_eq!(run_line(Profile::V3_5, "del a c").2, "");
 }
 
 /// An invalid combination of bounds exits with 4.
 #[test]
 fn bounds_on_revisions_are_sent_and_checked() {
-    let asked = RefCell::new(RangeRequest::default());
+    let last_request = RefCell::new(RangeRequest::default());
     let serve = |call: &Call<'_>| {
-        asked.replace(RangeRequest::decode(call.request).unwrap());
+        last_request.replace(RangeRequest::decode(call.request).unwrap());
         (Some(1_000), Ok(Bytes::new()))
     };
-    let mut system = Memory::serving(serve);
+    let mut system = MemorySystem::with_server(serve);
     system.profile = NEW;
     let line = "get a --min-create-rev=2 --max-create-rev=3 --min-mod-rev=4 --max-mod-rev=5";
     assert_eq!(system.run(&line.split(' ').collect::<Vec<_>>()), Some(0));
-    let sent = asked.borrow();
+    let sent = last_request.borrow();
     let bounds = [
         sent.min_create_revision,
         sent.max_create_revision,
@@ -234,8 +239,8 @@ fn bounds_on_revisions_are_sent_and_checked() {
         sent.max_mod_revision,
     ];
     assert_eq!(bounds, [2, 3, 4, 5]);
-    assert_eq!(play(NEW, "get a --min-mod-rev=5 --max-mod-rev=4").0, 4);
-    assert_eq!(play(NEW, "member list --consistency=x").0, 4);
+    assert_eq!(run_line(NEW, "get a --min-mod-rev=5 --max-mod-rev=4").0, 4);
+    assert_eq!(run_line(NEW, "member list --consistency=x").0, 4);
 }
 
 #[test]
@@ -257,12 +262,12 @@ fn downgrade_commands_send_their_requests() {
         ("downgrade validate", 128, "Error: TARGET_VERSION not provided\n"),
         ("downgrade validate 3.5 3.6", 128, "Error: too many arguments\n"),
     ] {
-        let mut system = Memory::serving(serve);
+        let mut system = MemorySystem::with_server(serve);
         system.profile = NEW;
         assert_eq!(system.run(&line.split(' ').collect::<Vec<_>>()), Some(status), "{line}");
         assert_eq!(String::from_utf8(system.terminal.take()).unwrap(), text);
     }
-    let mut system = Memory::serving(serve);
+    let mut system = MemorySystem::with_server(serve);
     system.profile = NEW;
     assert_eq!(system.run(&["downgrade", "enable", "3.4"]), Some(1));
 }
@@ -270,15 +275,15 @@ fn downgrade_commands_send_their_requests() {
 #[test]
 fn defrag_reports_its_duration_in_3_6() {
     let line = "Finished defragmenting etcd member[127.0.0.1:2379]";
-    assert_eq!(play(NEW, "defrag").1, format!("{line}. took 2.5ms\n"));
-    assert_eq!(play(OLD, "defrag").1, format!("{line}\n"));
+    assert_eq!(run_line(NEW, "defrag").1, format!("{line}. took 2.5ms\n"));
+    assert_eq!(run_line(OLD, "defrag").1, format!("{line}\n"));
 }
 
 /// The retry interceptor that logs warnings was added in 3.4.
 #[test]
 fn the_client_of_3_3_does_not_warn() {
     for (profile, warns) in [(OLD, false), (Profile::V3_4, true), (NEW, true)] {
-        let (status, _, err) = play(profile, "lease revoke 12");
+        let (status, _, err) = run_line(profile, "lease revoke 12");
         assert_eq!((status, err.contains("retrying of unary invoker")), (1, warns), "{err}");
     }
 }
@@ -292,8 +297,8 @@ fn revisions_are_compared_after_everything_else_in_3_6() {
         ("--min-mod-rev=3 --max-mod-rev=2", "getMinModRev(=3) > getMaxModRev(=2)"),
         ("--min-mod-rev=3 --max-mod-rev=2 --order=up", "bad sort order up"),
     ] {
-        let (status, _, err) = play(NEW, &format!("get a {flags}"));
+        let (status, _, err) = run_line(NEW, &format!("get a {flags}"));
         assert_eq!((status, err), (bad_feature, format!("Error: {error}\n")));
     }
-    assert_eq!(play(NEW, "get a --min-mod-rev=3 --max-mod-rev=-1").0, 0);
+    assert_eq!(run_line(NEW, "get a --min-mod-rev=3 --max-mod-rev=-1").0, 0);
 }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use etcdctl::memory::Memory;
+use etcdctl::memory::MemorySystem;
 use proto::Profile;
 
 use crate::cluster::Member;
@@ -49,13 +49,13 @@ fn plain_lines_of_the_recordings_give_the_recorded_output() {
         let (mut ran, mut all) = (0, 0);
         let mut failures = Vec::new();
         for case in CASES {
-            let text = test_support::recording(&format!("conformance/{name}/{case}.trycmd"));
+            let text = test_support::read_recording(&format!("conformance/{name}/{case}.trycmd"));
             let mut console = Console::new(profile, &text);
-            for step in steps(&text) {
+            for step in parse_steps(&text) {
                 all += 1;
-                let Some((code, output)) = console.play(&step) else { continue };
+                let Some((code, output)) = console.run_step(&step) else { continue };
                 ran += 1;
-                if code != step.code || !matches(&step.output, &output) {
+                if code != step.code || !output_matches(&step.output, &output) {
                     let shown = format!(
                         "{case}: $ {}\nexpected {}:\n{}\ngot {code}:\n{output}",
                         step.line, step.code, step.output
@@ -73,12 +73,12 @@ fn plain_lines_of_the_recordings_give_the_recorded_output() {
 struct Step {
     line: String,
     /// The here-document, or the command's continuation lines.
-    more: String,
+    continuation: String,
     code: i32,
     output: String,
 }
 
-fn steps(text: &str) -> Vec<Step> {
+fn parse_steps(text: &str) -> Vec<Step> {
     let mut steps: Vec<Step> = Vec::new();
     let mut inside = false;
     for line in text.lines() {
@@ -88,13 +88,13 @@ fn steps(text: &str) -> Vec<Step> {
             continue;
         } else if let Some(command) = line.strip_prefix("$ ") {
             let line = command.to_string();
-            steps.push(Step { line, more: String::new(), code: 0, output: String::new() });
+            steps.push(Step { line, continuation: String::new(), code: 0, output: String::new() });
         } else if let Some(step) = steps.last_mut() {
             let begins = step.output.is_empty();
             if let Some(code) = line.strip_prefix("? ").filter(|_| begins) {
                 step.code = code.parse().unwrap();
             } else if let Some(more) = line.strip_prefix('>').filter(|_| begins) {
-                step.more.extend([more.strip_prefix(' ').unwrap_or(more), "\n"]);
+                step.continuation.extend([more.strip_prefix(' ').unwrap_or(more), "\n"]);
             } else {
                 step.output.extend([line, "\n"]);
             }
@@ -108,7 +108,7 @@ fn steps(text: &str) -> Vec<Step> {
 }
 
 /// The commands of a line: `a; b` and `for x in ...; do ...; done` over plain words.
-fn unroll(line: &str) -> Vec<String> {
+fn expand_commands(line: &str) -> Vec<String> {
     if let Some(rest) = line.strip_prefix("for ") {
         let (head, body) = rest.split_once("; do ").unwrap();
         let (name, words) = head.split_once(" in ").unwrap();
@@ -129,13 +129,13 @@ struct Console {
 impl Console {
     fn new(profile: Profile, case: &str) -> Self {
         let three = case.contains("<!-- members: 3 -->");
-        let mut member = if three { Member::three() } else { Member::new() };
+        let mut member = if three { Member::cluster_of_three() } else { Member::new() };
         member.profile = profile;
         Console { profile, member, exported: Vec::new(), variables: BTreeMap::new() }
     }
 
     /// Runs a line; `None` if it needs a real shell.
-    fn play(&mut self, step: &Step) -> Option<(i32, String)> {
+    fn run_step(&mut self, step: &Step) -> Option<(i32, String)> {
         let line = &step.line;
         if line.starts_with("for ") && line.contains('(') {
             return None;
@@ -144,22 +144,24 @@ impl Console {
         let mut last = 0;
         // Run the supported parts of a line regardless, because later lines depend on them.
         let mut whole = true;
-        for command in unroll(line) {
+        for command in expand_commands(line) {
             if let Some(assignment) = command.strip_prefix("export ") {
-                self.exported.extend(split(assignment).map(|(env, _)| env).unwrap_or_default());
+                self.exported.extend(
+                    split_env_and_words(assignment).map(|(env, _)| env).unwrap_or_default(),
+                );
             } else if command.starts_with("unset ") {
                 self.exported.clear();
             } else if command == "echo \"status $?\"" {
                 output.push_str(&format!("status {last}\n"));
                 last = 0;
-            } else if let Some((name, inner)) = substitution(&command) {
-                match self.pipeline(inner, "") {
+            } else if let Some((name, inner)) = parse_substitution(&command) {
+                match self.run_pipeline(inner, "") {
                     Some((_, text)) => {
                         self.variables.insert(name.to_string(), text.trim_end().to_string());
                     }
                     None => whole = false,
                 }
-            } else if let Some((code, text)) = self.pipeline(&command, &step.more) {
+            } else if let Some((code, text)) = self.run_pipeline(&command, &step.continuation) {
                 last = code;
                 output.push_str(&text);
             } else {
@@ -170,7 +172,7 @@ impl Console {
     }
 
     /// `[FEEDER |] etcdctl ... [redirections] [| filter ...]`.
-    fn pipeline(&self, command: &str, more: &str) -> Option<(i32, String)> {
+    fn run_pipeline(&self, command: &str, more: &str) -> Option<(i32, String)> {
         let mut command = command.to_string();
         for (name, value) in &self.variables {
             command = command.replace(&format!("${name}"), value);
@@ -179,7 +181,7 @@ impl Console {
         let mut first = parts.next()?;
         let mut stdin = String::new();
         if first.starts_with("printf ") || first.starts_with("echo ") {
-            stdin = feed(first)?;
+            stdin = echo_output(first)?;
             first = parts.next()?;
         }
         if let Some(before) = first.strip_suffix(" <<E") {
@@ -188,11 +190,11 @@ impl Console {
         } else if !more.is_empty() {
             return None;
         }
-        let (first, stderr) = without(first, " 2>&1");
-        let (first, quiet) = without(&first, " >/dev/null");
-        let (first, muted) = without(&first, " 2>/dev/null");
-        let (first, _) = without(&first, " </dev/null");
-        let (env, mut words) = split(&first)?;
+        let (first, stderr) = strip_ending(first, " 2>&1");
+        let (first, quiet) = strip_ending(&first, " >/dev/null");
+        let (first, muted) = strip_ending(&first, " 2>/dev/null");
+        let (first, _) = strip_ending(&first, " </dev/null");
+        let (env, mut words) = split_env_and_words(&first)?;
         let limit_us = match words.first().map(String::as_str) {
             Some("timeout") => {
                 let seconds: u64 = words[1].parse().ok()?;
@@ -206,7 +208,7 @@ impl Console {
         {
             return None;
         }
-        let (code, text, stdout) = self.etcdctl(env, &words[1..], &stdin, limit_us);
+        let (code, text, stdout) = self.run_etcdctl(env, &words[1..], &stdin, limit_us);
         let filters: Vec<&str> = parts.collect();
         let piped = !filters.is_empty();
         if piped && !stderr && !muted && text != stdout {
@@ -219,21 +221,21 @@ impl Console {
             (false, false) => text,
         };
         for filter in &filters {
-            kept = filtered(&kept, filter)?;
+            kept = apply_filter(&kept, filter)?;
         }
         Some((if piped { 0 } else { code }, kept))
     }
 
     /// Returns the tool's status, its terminal output, and its standard output alone.
-    fn etcdctl(
+    fn run_etcdctl(
         &self,
         env: Vec<(String, String)>,
         words: &[String],
         stdin: &str,
         limit_us: u64,
     ) -> (i32, String, String) {
-        let mut system = Memory::serving(|call| self.member.serve_call(call))
-            .streaming(|_, call, heard| self.member.stream(call, heard));
+        let mut system = MemorySystem::with_server(|call| self.member.serve_call(call))
+            .with_streams(|_, call, event| self.member.serve_stream(call, event));
         system.profile = self.profile;
         system.env = [self.exported.clone(), env].concat();
         system.stdin.replace(stdin.as_bytes().to_vec());
@@ -245,14 +247,14 @@ impl Console {
 }
 
 /// `NAME=$(COMMAND)`.
-fn substitution(command: &str) -> Option<(&str, &str)> {
+fn parse_substitution(command: &str) -> Option<(&str, &str)> {
     let (name, rest) = command.split_once("=$(")?;
     name.chars().all(|c| c.is_ascii_uppercase()).then_some(())?;
     Some((name, rest.strip_suffix(')')?))
 }
 
 /// The output of `echo`, or of `printf` with one argument.
-fn feed(command: &str) -> Option<String> {
+fn echo_output(command: &str) -> Option<String> {
     let (name, text) = command.split_once(' ')?;
     let quoted = text.strip_prefix('\'').and_then(|text| text.strip_suffix('\''));
     let double = text.strip_prefix('"').and_then(|text| text.strip_suffix('"'));
@@ -268,7 +270,7 @@ fn feed(command: &str) -> Option<String> {
     }
 }
 
-fn without(command: &str, ending: &str) -> (String, bool) {
+fn strip_ending(command: &str, ending: &str) -> (String, bool) {
     match command.contains(ending) {
         true => (command.replacen(ending, "", 1), true),
         false => (command.to_string(), false),
@@ -276,7 +278,7 @@ fn without(command: &str, ending: &str) -> (String, bool) {
 }
 
 /// Applies one of the few supported pipeline filters.
-fn filtered(text: &str, filter: &str) -> Option<String> {
+fn apply_filter(text: &str, filter: &str) -> Option<String> {
     let mut lines: Vec<&str> = text.lines().collect();
     let words: Vec<&str> = filter.split(' ').collect();
     match words[..] {
@@ -302,7 +304,7 @@ fn filtered(text: &str, filter: &str) -> Option<String> {
 
 /// Assignments in front and words, with quotes resolved; `None` if a shell is needed.
 #[allow(clippy::type_complexity)]
-fn split(line: &str) -> Option<(Vec<(String, String)>, Vec<String>)> {
+fn split_env_and_words(line: &str) -> Option<(Vec<(String, String)>, Vec<String>)> {
     let mut words: Vec<String> = Vec::new();
     let mut word: Option<String> = None;
     let mut characters = line.chars();
@@ -332,7 +334,7 @@ fn split(line: &str) -> Option<(Vec<(String, String)>, Vec<String>)> {
 }
 
 /// Lines equal, `[..]` standing for anything.
-fn matches(expected: &str, actual: &str) -> bool {
+fn output_matches(expected: &str, actual: &str) -> bool {
     let expected: Vec<&str> = expected.trim_end_matches('\n').lines().collect();
     let actual: Vec<&str> = actual.trim_end_matches('\n').lines().collect();
     expected.len() == actual.len() && expected.iter().zip(&actual).all(|(e, a)| line_matches(e, a))

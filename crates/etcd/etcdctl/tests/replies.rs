@@ -4,7 +4,7 @@
 #![allow(clippy::unwrap_used)]
 
 use bytes::Bytes;
-use etcdctl::memory::{Answer, Call, Memory};
+use etcdctl::memory::{Call, MemorySystem, ScriptedReply};
 use prost::Message;
 use proto::authpb::Permission;
 use proto::etcdserverpb::*;
@@ -23,7 +23,7 @@ fn member(id: u64, name: &str, url: &str) -> Member {
     Member { id, name, peer_ur_ls, ..Member::default() }
 }
 
-fn serve(call: &Call<'_>) -> Answer {
+fn serve(call: &Call<'_>) -> ScriptedReply {
     let new = member(0xb2, "", "http://m2:2380");
     let old = member(0xa1, "m1", "http://m1:2380");
     let header = header();
@@ -72,8 +72,8 @@ fn serve(call: &Call<'_>) -> Answer {
 }
 
 #[track_caller]
-fn check(profile: Profile, args: &str, code: i32, expected: &str) {
-    let mut system = Memory::serving(serve);
+fn assert_output(profile: Profile, args: &str, code: i32, expected: &str) {
+    let mut system = MemorySystem::with_server(serve);
     system.profile = profile;
     assert_eq!(system.run(&args.split(' ').collect::<Vec<_>>()), Some(code), "{args}");
     let terminal = String::from_utf8(system.terminal.take()).unwrap();
@@ -91,40 +91,50 @@ ETCD_INITIAL_CLUSTER=\"m1=http://m1:2380,m2=http://m2:2380\"
 ETCD_INITIAL_ADVERTISE_PEER_URLS=\"http://m2:2380\"
 ETCD_INITIAL_CLUSTER_STATE=\"existing\"
 ";
-    check(old, "member add m2 --peer-urls=http://m2:2380", 0, added);
+    assert_output(old, "member add m2 --peer-urls=http://m2:2380", 0, added);
     let json = "{\"header\":{\"cluster_id\":51966,\"member_id\":161,\"revision\":1,\"raft_term\":2},\"member\":{\"ID\":178,\"peerURLs\":[\"http://m2:2380\"]},\"members\":[{\"ID\":161,\"name\":\"m1\",\"peerURLs\":[\"http://m1:2380\"]},{\"ID\":178,\"peerURLs\":[\"http://m2:2380\"]}]}\n";
-    check(old, "member add m2 --peer-urls=http://m2:2380 -w json", 0, json);
+    assert_output(old, "member add m2 --peer-urls=http://m2:2380 -w json", 0, json);
     let removed = "Member               b2 removed from cluster             cafe\n";
-    check(old, "member remove b2", 0, removed);
-    check(old, "member remove b2 -w fields", 4, "Error: fields not supported as output format\n");
+    assert_output(old, "member remove b2", 0, removed);
+    assert_output(
+        old,
+        "member remove b2 -w fields",
+        4,
+        "Error: fields not supported as output format\n",
+    );
     let hex = "{\"header\":{\"cluster_id\":\"cafe\",\"member_id\":\"a1\",\"raft_term\":2},\"members\":[{\"ID\":\"a1\",\"name\":\"m1\",\"peerURLs\":[\"http://m1:2380\"],\"clientURLS\":null},{\"ID\":\"b2\",\"name\":\"\",\"peerURLs\":[\"http://m2:2380\"],\"clientURLS\":null}]}\n";
-    check(new, "member list -w json --hex", 0, hex);
+    assert_output(new, "member list -w json --hex", 0, hex);
 }
 
 #[test]
 fn move_leader_is_sent_to_the_leaders_endpoint() {
     let moved = "Leadership transferred from a1 to b2\n";
-    check(Profile::V3_4, "move-leader b2 --endpoints=127.0.0.1:1,127.0.0.1:2", 0, moved);
+    assert_output(Profile::V3_4, "move-leader b2 --endpoints=127.0.0.1:1,127.0.0.1:2", 0, moved);
     let none = "Error: no leader endpoint given at [127.0.0.1:1]\n";
-    check(Profile::V3_4, "move-leader b2 --endpoints=127.0.0.1:1", 128, none);
+    assert_output(Profile::V3_4, "move-leader b2 --endpoints=127.0.0.1:1", 128, none);
 }
 
 #[test]
 fn alarms_roles_and_users_look_as_in_etcd() {
     let old = Profile::V3_4;
-    check(old, "alarm list", 0, "memberID:161 alarm:NOSPACE \n");
-    check(old, "alarm disarm -w json", 0, "{\"alarms\":[{\"memberID\":161,\"alarm\":1}]}\n");
+    assert_output(old, "alarm list", 0, "memberID:161 alarm:NOSPACE \n");
+    assert_output(
+        old,
+        "alarm disarm -w json",
+        0,
+        "{\"alarms\":[{\"memberID\":161,\"alarm\":1}]}\n",
+    );
     let role = "Role r\nKV Read:\n\tk\n\t[a, b) (prefix a)\nKV Write:\n\t[a, b) (prefix a)\n\t[a, <open ended>\n";
-    check(old, "role get r", 0, role);
+    assert_output(old, "role get r", 0, role);
     let head = "\"ClusterID\" : 51966\n\"MemberID\" : 161\n\"Revision\" : 1\n\"RaftTerm\" : 2\n";
     let perms = "\"PermType\" :  READ\n\"Key\" : \"k\"\n\"RangeEnd\" : \"\"\n\"PermType\" :  READWRITE\n\"Key\" : \"a\"\n\"RangeEnd\" : \"b\"\n\"PermType\" :  WRITE\n\"Key\" : \"a\"\n\"RangeEnd\" : \"\\x00\"\n";
-    check(old, "role get r -w fields", 0, &format!("{head}{perms}"));
-    check(old, "role list -w fields", 0, &format!("{head}\"Roles\" : \"r\\\"1\" \"r2\"\n"));
-    check(old, "user add u:p -w fields", 0, head);
-    check(old, "user get u -w fields", 4, "Error: fields not supported as output format\n");
-    check(old, "user get u -w table", 4, "Error: table not supported as output format\n");
+    assert_output(old, "role get r -w fields", 0, &format!("{head}{perms}"));
+    assert_output(old, "role list -w fields", 0, &format!("{head}\"Roles\" : \"r\\\"1\" \"r2\"\n"));
+    assert_output(old, "user add u:p -w fields", 0, head);
+    assert_output(old, "user get u -w fields", 4, "Error: fields not supported as output format\n");
+    assert_output(old, "user get u -w table", 4, "Error: table not supported as output format\n");
     let status = "Authentication Status: true\nAuthRevision: 4\n";
-    check(Profile::V3_5, "auth status", 0, status);
+    assert_output(Profile::V3_5, "auth status", 0, status);
 }
 
 #[test]
@@ -134,9 +144,14 @@ fn leases_have_no_protobuf() {
             "Error: marshal unsupported for type clientv3.{name} (cluster_id:51966 member_id:161 revision:1 raft_term:2 )\n"
         )
     };
-    check(Profile::V3_4, "lease grant 9 -w protobuf", 4, &struct_of("LeaseGrantResponse"));
-    check(Profile::V3_4, "lease revoke 7 -w protobuf", 4, &struct_of("LeaseRevokeResponse"));
+    assert_output(Profile::V3_4, "lease grant 9 -w protobuf", 4, &struct_of("LeaseGrantResponse"));
+    assert_output(
+        Profile::V3_4,
+        "lease revoke 7 -w protobuf",
+        4,
+        &struct_of("LeaseRevokeResponse"),
+    );
     let empty =
         "{\"cluster_id\":51966,\"member_id\":161,\"revision\":1,\"raft_term\":2,\"leases\":[]}\n";
-    check(Profile::V3_4, "lease list -w json", 0, empty);
+    assert_output(Profile::V3_4, "lease list -w json", 0, empty);
 }

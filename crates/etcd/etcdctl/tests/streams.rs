@@ -6,8 +6,8 @@
 use std::cell::{Cell, RefCell};
 
 use bytes::Bytes;
-use etcdctl::memory::{Answer, Call, Heard, Memory, Said};
-use etcdctl::{CallError, Ended, Signal, System};
+use etcdctl::memory::{Call, MemorySystem, ScriptedReply, StreamEvent, StreamReplies};
+use etcdctl::{CallError, ChildExit, Signal, System};
 use prost::Message;
 use proto::etcdserverpb::watch_request::RequestUnion;
 use proto::etcdserverpb::*;
@@ -30,21 +30,21 @@ fn header(revision: i64) -> Option<ResponseHeader> {
     Some(ResponseHeader { cluster_id: 7, member_id: 1, revision, raft_term: 2 })
 }
 
-fn text(bytes: &RefCell<Vec<u8>>) -> String {
+fn output_text(bytes: &RefCell<Vec<u8>>) -> String {
     String::from_utf8(bytes.borrow().clone()).unwrap()
 }
 
 /// Standard error without warnings.
-fn errors(system: &Memory<'_>) -> String {
-    let stderr = text(&system.stderr);
+fn stderr_without_warnings(system: &MemorySystem<'_>) -> String {
+    let stderr = output_text(&system.stderr);
     stderr.lines().filter(|line| !line.starts_with('{')).map(|line| format!("{line}\n")).collect()
 }
 
-fn nobody(_: &Call<'_>) -> Answer {
+fn panic_on_call(_: &Call<'_>) -> ScriptedReply {
     panic!("a call was sent")
 }
 
-fn put(key: &str, value: &str, revision: i64) -> Event {
+fn put_event(key: &str, value: &str, revision: i64) -> Event {
     let kv = KeyValue {
         key: Bytes::from(key.to_string()),
         value: Bytes::from(value.to_string()),
@@ -56,24 +56,28 @@ fn put(key: &str, value: &str, revision: i64) -> Event {
     Event { r#type: 0, kv: Some(kv), prev_kv: None }
 }
 
-fn delete(key: &str, revision: i64) -> Event {
-    Event { r#type: 1, ..put(key, "", revision) }
+fn delete_event(key: &str, revision: i64) -> Event {
+    Event { r#type: 1, ..put_event(key, "", revision) }
 }
 
-fn created(watch_id: i64, revision: i64) -> (u64, Result<Option<Bytes>, CallError>) {
+fn created_reply(watch_id: i64, revision: i64) -> (u64, Result<Option<Bytes>, CallError>) {
     let header = header(revision);
     let response = WatchResponse { header, watch_id, created: true, ..Default::default() };
     (MS_US, Ok(Some(encode(&response))))
 }
 
-fn happened(after_us: u64, watch_id: i64, event: Event) -> (u64, Result<Option<Bytes>, CallError>) {
+fn event_reply(
+    after_us: u64,
+    watch_id: i64,
+    event: Event,
+) -> (u64, Result<Option<Bytes>, CallError>) {
     let header = header(event.kv.as_ref().unwrap().mod_revision);
     let response = WatchResponse { header, watch_id, events: vec![event], ..Default::default() };
     (after_us, Ok(Some(encode(&response))))
 }
 
-fn create_request(heard: &Heard) -> Option<WatchCreateRequest> {
-    let Heard::Message(bytes) = heard else { return None };
+fn decode_create_request(stream_event: &StreamEvent) -> Option<WatchCreateRequest> {
+    let StreamEvent::Message(bytes) = stream_event else { return None };
     match decode::<WatchRequest>(bytes).request_union {
         Some(RequestUnion::CreateRequest(create)) => Some(create),
         _ => None,
@@ -82,44 +86,45 @@ fn create_request(heard: &Heard) -> Option<WatchCreateRequest> {
 
 #[test]
 fn a_watch_resumes_on_another_endpoint_after_the_last_event() {
-    let asked = RefCell::new(Vec::new());
-    let system = Memory::serving(nobody).streaming(|stream, call, heard| {
-        assert!(call.metadata.require_leader, "watches want a leader");
-        let Some(create) = create_request(&heard) else {
-            return if call.address == "127.0.0.1:1" {
-                vec![(100, Err(CallError::Refused))]
-            } else {
-                Vec::new()
+    let requests = RefCell::new(Vec::new());
+    let system =
+        MemorySystem::with_server(panic_on_call).with_streams(|stream, call, stream_event| {
+            assert!(call.metadata.require_leader, "watches want a leader");
+            let Some(create) = decode_create_request(&stream_event) else {
+                return if call.address == "127.0.0.1:1" {
+                    vec![(100, Err(CallError::Refused))]
+                } else {
+                    Vec::new()
+                };
             };
-        };
-        asked.borrow_mut().push((call.address.to_string(), create.start_revision));
-        match call.address {
-            "127.0.0.1:1" => Vec::new(),
-            "127.0.0.1:2" => vec![
-                created(0, 5),
-                happened(10 * MS_US, 0, put("a", "1", 7)),
-                (20 * MS_US, Err(CallError::ConnectionLost)),
-            ],
-            _ => {
-                assert_eq!(stream, 2);
-                vec![created(0, 9), happened(2 * MS_US, 0, delete("a", 9))]
+            requests.borrow_mut().push((call.address.to_string(), create.start_revision));
+            match call.address {
+                "127.0.0.1:1" => Vec::new(),
+                "127.0.0.1:2" => vec![
+                    created_reply(0, 5),
+                    event_reply(10 * MS_US, 0, put_event("a", "1", 7)),
+                    (20 * MS_US, Err(CallError::ConnectionLost)),
+                ],
+                _ => {
+                    assert_eq!(stream, 2);
+                    vec![created_reply(0, 9), event_reply(2 * MS_US, 0, delete_event("a", 9))]
+                }
             }
-        }
-    });
+        });
     let endpoints = "--endpoints=127.0.0.1:1,127.0.0.1:2,127.0.0.1:3";
     assert_eq!(system.run_until(&[endpoints, "watch", "a"], SECOND_US / 2), None);
-    assert_eq!(text(&system.stdout), "PUT\na\n1\nDELETE\na\n\n");
-    let asked = asked.borrow();
+    assert_eq!(output_text(&system.stdout), "PUT\na\n1\nDELETE\na\n\n");
+    let requests = requests.borrow();
     let expected = [("127.0.0.1:1", 0), ("127.0.0.1:2", 0), ("127.0.0.1:3", 8)];
-    assert_eq!(*asked, expected.map(|(address, from)| (address.to_string(), from)));
+    assert_eq!(*requests, expected.map(|(address, from)| (address.to_string(), from)));
 }
 
 #[test]
 fn a_watch_reports_a_missing_leader_or_permission() {
-    type Script = fn() -> Said;
+    type Script = fn() -> StreamReplies;
     let ends: [(&str, Script); 3] = [
         ("etcdserver: no leader", || {
-            vec![created(0, 5), (MS_US, Err(CallError::Status(error::no_leader())))]
+            vec![created_reply(0, 5), (MS_US, Err(CallError::Status(error::no_leader())))]
         }),
         ("rpc error: code = PermissionDenied desc = etcdserver: permission denied", || {
             let denied = WatchResponse {
@@ -132,39 +137,41 @@ fn a_watch_reports_a_missing_leader_or_permission() {
             };
             vec![(MS_US, Ok(Some(encode(&denied))))]
         }),
-        ("EOF", || vec![created(0, 5), (MS_US, Ok(None))]),
+        ("EOF", || vec![created_reply(0, 5), (MS_US, Ok(None))]),
     ];
-    for (why, said) in ends {
-        let system = Memory::serving(nobody).streaming(|_, _, heard| match heard {
-            Heard::Message(_) => said(),
-            _ => Vec::new(),
+    for (why, expected_message) in ends {
+        let system = MemorySystem::with_server(panic_on_call).with_streams(|_, _, stream_event| {
+            match stream_event {
+                StreamEvent::Message(_) => expected_message(),
+                _ => Vec::new(),
+            }
         });
         assert_eq!(system.run(&["watch", "a", "-w", "json"]), Some(5), "{why}");
         let expected =
             format!("watch was canceled ({why})\nError: watch is canceled by the server\n");
-        assert_eq!(errors(&system), expected);
+        assert_eq!(stderr_without_warnings(&system), expected);
         let json = "{\"Header\":{},\"Events\":null,\"CompactRevision\":0,\"Canceled\":true,\"Created\":false}\n";
-        assert_eq!(text(&system.stdout), json);
+        assert_eq!(output_text(&system.stdout), json);
     }
 }
 
 #[test]
 fn an_event_runs_the_command_and_its_failure_ends_the_tool() {
     let ran = RefCell::new(Vec::new());
-    let system = Memory::serving(nobody)
-        .streaming(|_, _, heard| match create_request(&heard) {
+    let system = MemorySystem::with_server(panic_on_call)
+        .with_streams(|_, _, stream_event| match decode_create_request(&stream_event) {
             Some(_) => {
-                vec![created(0, 5), happened(2 * MS_US, 0, put("a", "x\"", 7))]
+                vec![created_reply(0, 5), event_reply(2 * MS_US, 0, put_event("a", "x\"", 7))]
             }
             None => Vec::new(),
         })
-        .playing(|argv, env| {
+        .with_programs(|argv, env| {
             ran.borrow_mut().push((argv.to_vec(), env.to_vec()));
-            (MS_US, b"ran\n".to_vec(), Ended::Status(1))
+            (MS_US, b"ran\n".to_vec(), ChildExit::Status(1))
         });
     assert_eq!(system.run(&["watch", "a", "--", "false", "b c"]), Some(1));
     assert_eq!(
-        text(&system.terminal),
+        output_text(&system.terminal),
         "PUT\na\nx\"\nran\ncommand [\"false\" \"b c\"] error (exit status 1)\n"
     );
     let env = [
@@ -181,24 +188,31 @@ fn an_event_runs_the_command_and_its_failure_ends_the_tool() {
 #[test]
 fn interactive_watches_share_a_stream_and_progress_comes_to_all() {
     let number = Cell::new(0);
-    let mut system = Memory::serving(nobody).streaming(|stream, _, heard| {
-        assert_eq!(stream, 0);
-        if let Some(create) = create_request(&heard) {
-            let id = number.replace(number.get() + 1);
-            let key = String::from_utf8(create.key.to_vec()).unwrap();
-            return vec![created(id, 8), happened(5 * MS_US, id, put(&key, "v", 9))];
-        }
-        match heard {
-            Heard::Message(bytes) => {
-                let request = decode::<WatchRequest>(&bytes).request_union;
-                assert_eq!(request, Some(RequestUnion::ProgressRequest(WatchProgressRequest {})));
-                let header = header(9);
-                let all = WatchResponse { header, watch_id: -1, ..Default::default() };
-                vec![(MS_US, Ok(Some(encode(&all))))]
+    let mut system =
+        MemorySystem::with_server(panic_on_call).with_streams(|stream, _, stream_event| {
+            assert_eq!(stream, 0);
+            if let Some(create) = decode_create_request(&stream_event) {
+                let id = number.replace(number.get() + 1);
+                let key = String::from_utf8(create.key.to_vec()).unwrap();
+                return vec![
+                    created_reply(id, 8),
+                    event_reply(5 * MS_US, id, put_event(&key, "v", 9)),
+                ];
             }
-            _ => Vec::new(),
-        }
-    });
+            match stream_event {
+                StreamEvent::Message(bytes) => {
+                    let request = decode::<WatchRequest>(&bytes).request_union;
+                    assert_eq!(
+                        request,
+                        Some(RequestUnion::ProgressRequest(WatchProgressRequest {}))
+                    );
+                    let header = header(9);
+                    let all = WatchResponse { header, watch_id: -1, ..Default::default() };
+                    vec![(MS_US, Ok(Some(encode(&all))))]
+                }
+                _ => Vec::new(),
+            }
+        });
     let lines = [
         "watch y\n",
         "watch z --prefix\n",
@@ -209,10 +223,10 @@ fn interactive_watches_share_a_stream_and_progress_comes_to_all() {
         "nonsense\n",
     ];
     let typed = lines.iter().zip(1..).map(|(line, at)| (at * SECOND_US, line.as_bytes().to_vec()));
-    system.typed = RefCell::new(typed.collect());
+    system.typed_lines = RefCell::new(typed.collect());
     assert_eq!(system.run(&["watch", "-i"]), Some(3));
     assert_eq!(
-        text(&system.terminal),
+        output_text(&system.terminal),
         "PUT\ny\nv\nPUT\nz\nv\n\
          Invalid command:  (watch and progress supported)\n\
          Invalid command watch (command type or key is not provided)\n\
@@ -224,12 +238,12 @@ fn interactive_watches_share_a_stream_and_progress_comes_to_all() {
 }
 
 /// Answers keep-alives with `ttl(now)` after a millisecond; notes when each came.
-fn renewing<'s>(
+fn keep_alive_server<'s>(
     times: &'s RefCell<Vec<u64>>,
     ttl: impl Fn(u64) -> Option<i64> + 's,
-) -> impl Fn(u64, &Call<'_>, Heard) -> Said + 's {
-    move |_, call, heard| {
-        let Heard::Message(bytes) = heard else { return Vec::new() };
+) -> impl Fn(u64, &Call<'_>, StreamEvent) -> StreamReplies + 's {
+    move |_, call, stream_event| {
+        let StreamEvent::Message(bytes) = stream_event else { return Vec::new() };
         assert_eq!(call.method, method::lease::LEASE_KEEP_ALIVE);
         let id = decode::<LeaseKeepAliveRequest>(&bytes).id;
         times.borrow_mut().push(call.now_us);
@@ -241,12 +255,14 @@ fn renewing<'s>(
 #[test]
 fn a_lease_is_renewed_after_a_third_of_its_ttl_until_it_is_gone() {
     let times = RefCell::new(Vec::new());
-    let system = Memory::serving(nobody)
-        .streaming(renewing(&times, |now_us| Some(if now_us < 8 * SECOND_US { 9 } else { 0 })));
+    let system = MemorySystem::with_server(panic_on_call)
+        .with_streams(keep_alive_server(&times, |now_us| {
+            Some(if now_us < 8 * SECOND_US { 9 } else { 0 })
+        }));
     assert_eq!(system.run(&["lease", "keep-alive", "12345678"]), Some(0));
     let line = "lease 0000000012345678 keepalived with TTL(9)\n";
     let end = "lease 0000000012345678 expired or revoked.\n";
-    assert_eq!(text(&system.terminal), format!("{line}{line}{line}{end}"));
+    assert_eq!(output_text(&system.terminal), format!("{line}{line}{line}{end}"));
     // The schedule is checked every half second.
     let expected = [0, 3_500_000, 7_000_000, 10_500_000];
     assert_eq!(*times.borrow(), expected);
@@ -255,10 +271,10 @@ fn a_lease_is_renewed_after_a_third_of_its_ttl_until_it_is_gone() {
 #[test]
 fn a_lease_is_lost_after_its_ttl_without_a_response() {
     let times = RefCell::new(Vec::new());
-    let system =
-        Memory::serving(nobody).streaming(renewing(&times, |now_us| (now_us == 0).then_some(5)));
+    let system = MemorySystem::with_server(panic_on_call)
+        .with_streams(keep_alive_server(&times, |now_us| (now_us == 0).then_some(5)));
     assert_eq!(system.run(&["lease", "keep-alive", "12345678"]), Some(0));
-    assert!(text(&system.terminal).ends_with("expired or revoked.\n"));
+    assert!(output_text(&system.terminal).ends_with("expired or revoked.\n"));
     assert!((5 * SECOND_US..6 * SECOND_US).contains(&system.now_us()), "{}", system.now_us());
 }
 
@@ -269,15 +285,16 @@ fn a_lease_is_renewed_once() {
         (0, 2, "Error: etcdserver: requested lease not found\n"),
     ] {
         let times = RefCell::new(Vec::new());
-        let system = Memory::serving(nobody).streaming(renewing(&times, |_| Some(ttl)));
+        let system = MemorySystem::with_server(panic_on_call)
+            .with_streams(keep_alive_server(&times, |_| Some(ttl)));
         assert_eq!(system.run(&["lease", "keep-alive", "--once", "12345678"]), Some(code));
-        assert_eq!(text(&system.terminal), output);
+        assert_eq!(output_text(&system.terminal), output);
     }
 }
 
 /// A server for locks and elections: it grants a lease, renews it, and lets the first `ahead` of the
 /// queue be deleted after a second each.
-struct Queue {
+struct LockServer {
     ahead: Cell<i64>,
     revision: i64,
     calls: RefCell<Vec<&'static str>>,
@@ -285,20 +302,20 @@ struct Queue {
     renews: bool,
 }
 
-impl Queue {
+impl LockServer {
     fn new(ahead: i64) -> Self {
-        Queue { ahead: Cell::new(ahead), revision: 9, calls: RefCell::default(), renews: true }
+        LockServer { ahead: Cell::new(ahead), revision: 9, calls: RefCell::default(), renews: true }
     }
 
-    fn other(&self) -> KeyValue {
+    fn other_waiter(&self) -> KeyValue {
         let key = format!("q/{}", self.ahead.get());
-        put(&key, "other", self.ahead.get()).kv.unwrap()
+        put_event(&key, "other", self.ahead.get()).kv.unwrap()
     }
 
-    fn serve(&self, call: &Call<'_>) -> Answer {
+    fn serve(&self, call: &Call<'_>) -> ScriptedReply {
         let (_, name) = call.method.rsplit_once('/').unwrap();
         self.calls.borrow_mut().push(name);
-        let own = put("q/12345678", "mine", self.revision).kv.unwrap();
+        let own = put_event("q/12345678", "mine", self.revision).kv.unwrap();
         let head = header(self.revision);
         let reply = match call.method {
             method::lease::LEASE_GRANT => {
@@ -306,7 +323,7 @@ impl Queue {
                 encode(&LeaseGrantResponse { header: head, id: LEASE, ttl, error: String::new() })
             }
             method::kv::TXN => {
-                let owner = if self.ahead.get() > 0 { self.other() } else { own };
+                let owner = if self.ahead.get() > 0 { self.other_waiter() } else { own };
                 let owner = RangeResponse { kvs: vec![owner], ..Default::default() };
                 let put = response_op::Response::ResponsePut(PutResponse::default());
                 let get = response_op::Response::ResponseRange(owner);
@@ -317,7 +334,7 @@ impl Queue {
                 let request: RangeRequest = decode(call.request);
                 let kvs = match request.range_end.is_empty() {
                     true => vec![own],
-                    false if self.ahead.get() > 0 => vec![self.other()],
+                    false if self.ahead.get() > 0 => vec![self.other_waiter()],
                     false if request.max_create_revision > 0 => Vec::new(),
                     false => vec![own],
                 };
@@ -329,16 +346,18 @@ impl Queue {
         (Some(MS_US), Ok(reply))
     }
 
-    fn stream(&self, call: &Call<'_>, heard: Heard) -> Said {
-        if let Some(create) = create_request_of(call, &heard) {
+    fn serve_stream(&self, call: &Call<'_>, stream_event: StreamEvent) -> StreamReplies {
+        if let Some(create) = watch_create_request(call, &stream_event) {
             assert_eq!(create.start_revision, self.revision);
             assert!(!call.metadata.require_leader);
             let key = String::from_utf8(create.key.to_vec()).unwrap();
             self.ahead.set(self.ahead.get() - 1);
-            return vec![created(0, 9), happened(SECOND_US, 0, delete(&key, 10))];
+            return vec![created_reply(0, 9), event_reply(SECOND_US, 0, delete_event(&key, 10))];
         }
-        match heard {
-            Heard::Message(_) if call.method == method::lease::LEASE_KEEP_ALIVE && self.renews => {
+        match stream_event {
+            StreamEvent::Message(_)
+                if call.method == method::lease::LEASE_KEEP_ALIVE && self.renews =>
+            {
                 let reply = LeaseKeepAliveResponse { header: header(9), id: LEASE, ttl: 10 };
                 vec![(MS_US, Ok(Some(encode(&reply))))]
             }
@@ -347,15 +366,15 @@ impl Queue {
     }
 
     fn run(&self, args: &[&str], signals: &[(u64, Signal)]) -> (Option<i32>, String, u64) {
-        let mut system = Memory::serving(|call| self.serve(call))
-            .streaming(|_, call, heard| self.stream(call, heard))
-            .playing(|argv, env| {
+        let mut system = MemorySystem::with_server(|call| self.serve(call))
+            .with_streams(|_, call, stream_event| self.serve_stream(call, stream_event))
+            .with_programs(|argv, env| {
                 let shown = format!("{argv:?} {env:?}\n").into_bytes();
                 match argv[0].as_str() {
-                    "false" => (0, shown, Ended::Status(3)),
-                    "killed" => (0, shown, Ended::Signal(9)),
-                    "none" => (0, Vec::new(), Ended::NotStarted("exec: none".into())),
-                    _ => (0, shown, Ended::Status(0)),
+                    "false" => (0, shown, ChildExit::Status(3)),
+                    "killed" => (0, shown, ChildExit::Signal(9)),
+                    "none" => (0, Vec::new(), ChildExit::NotStarted("exec: none".into())),
+                    _ => (0, shown, ChildExit::Status(0)),
                 }
             });
         system.signals = RefCell::new(signals.iter().copied().collect());
@@ -365,17 +384,17 @@ impl Queue {
             args.remove(0);
         }
         let code = system.run(&args);
-        (code, text(&system.terminal), system.now_us())
+        (code, output_text(&system.terminal), system.now_us())
     }
 }
 
-fn create_request_of(call: &Call<'_>, heard: &Heard) -> Option<WatchCreateRequest> {
-    (call.method == method::watch::WATCH).then(|| create_request(heard)).flatten()
+fn watch_create_request(call: &Call<'_>, stream_event: &StreamEvent) -> Option<WatchCreateRequest> {
+    (call.method == method::watch::WATCH).then(|| decode_create_request(stream_event)).flatten()
 }
 
 #[test]
 fn a_lock_is_held_until_a_signal_and_then_released() {
-    let queue = Queue::new(0);
+    let queue = LockServer::new(0);
     let signal = [(3 * SECOND_US, Signal::Terminate)];
     let (code, output, now_us) = queue.run(&["lock", "q"], &signal);
     assert_eq!((code, output.as_str()), (Some(0), "q/12345678\nmine\n"));
@@ -385,7 +404,7 @@ fn a_lock_is_held_until_a_signal_and_then_released() {
 
 #[test]
 fn a_lock_waits_for_all_earlier_waiters() {
-    let queue = Queue::new(2);
+    let queue = LockServer::new(2);
     let signal = [(5 * SECOND_US, Signal::Interrupt)];
     let (code, output, _) = queue.run(&["lock", "q"], &signal);
     assert_eq!((code, output.as_str()), (Some(0), "q/12345678\nmine\n"));
@@ -395,7 +414,7 @@ fn a_lock_waits_for_all_earlier_waiters() {
 
 #[test]
 fn a_signal_cancels_the_wait_for_a_lock_and_deletes_its_key() {
-    let queue = Queue::new(2);
+    let queue = LockServer::new(2);
     let signal = [(SECOND_US / 2, Signal::Interrupt)];
     let (code, output, _) = queue.run(&["lock", "q"], &signal);
     assert_eq!((code, output.as_str()), (Some(1), "Error: context canceled\n"));
@@ -404,7 +423,7 @@ fn a_signal_cancels_the_wait_for_a_lock_and_deletes_its_key() {
 
 #[test]
 fn a_lock_is_lost_with_its_lease() {
-    let queue = Queue { renews: false, ..Queue::new(0) };
+    let queue = LockServer { renews: false, ..LockServer::new(0) };
     let (code, output, _) = queue.run(&["lock", "q"], &[]);
     assert_eq!((code, output.as_str()), (Some(1), "q/12345678\nmine\nError: session expired\n"));
 }
@@ -419,7 +438,7 @@ fn a_lock_command_gets_the_lock_variables_and_its_failure_propagates() {
         (&["lock", "q", "killed"], 1, format!("[\"killed\"] {env}\nError: signal: killed\n")),
         (&["3.5", "lock", "q", "none"], 1, "Error: exec: none\n".to_string()),
     ] {
-        let queue = Queue::new(0);
+        let queue = LockServer::new(0);
         let (found, shown, _) = queue.run(args, &[]);
         assert_eq!((found, shown), (Some(code), output), "{args:?}");
         assert_eq!(queue.calls.borrow().last(), Some(&"DeleteRange"));
@@ -428,7 +447,7 @@ fn a_lock_command_gets_the_lock_variables_and_its_failure_propagates() {
 
 #[test]
 fn a_candidate_waits_leads_and_resigns() {
-    let queue = Queue::new(1);
+    let queue = LockServer::new(1);
     let signal = [(4 * SECOND_US, Signal::Terminate)];
     let (code, output, _) = queue.run(&["elect", "q", "mine"], &signal);
     assert_eq!((code, output.as_str()), (Some(0), "q/12345678\nmine\n"));
@@ -448,35 +467,37 @@ fn an_observer_shows_each_leader_and_each_proposal() {
         _ => {
             // There is no leader at first. A second leader follows the first.
             let at = step.replace(step.get() + 1);
-            let kvs = if at == 0 { vec![] } else { vec![put("e/2", "beta", 8).kv.unwrap()] };
+            let kvs = if at == 0 { vec![] } else { vec![put_event("e/2", "beta", 8).kv.unwrap()] };
             let reply = RangeResponse { header: header(8), kvs, ..Default::default() };
             (Some(MS_US), Ok(encode(&reply)))
         }
     };
-    let mut system = Memory::serving(serve).streaming(|_, call, heard| {
-        let Some(create) = create_request_of(call, &heard) else { return Vec::new() };
+    let mut system = MemorySystem::with_server(serve).with_streams(|_, call, stream_event| {
+        let Some(create) = watch_create_request(call, &stream_event) else { return Vec::new() };
         match (&create.key[..], create.start_revision) {
-            (b"e/", 8) => vec![created(0, 8), happened(2 * MS_US, 0, put("e/1", "alpha", 9))],
+            (b"e/", 8) => {
+                vec![created_reply(0, 8), event_reply(2 * MS_US, 0, put_event("e/1", "alpha", 9))]
+            }
             (b"e/1", 10) => vec![
-                created(1, 9),
-                happened(2 * MS_US, 1, put("e/1", "alpha2", 10)),
-                happened(3 * MS_US, 1, delete("e/1", 11)),
+                created_reply(1, 9),
+                event_reply(2 * MS_US, 1, put_event("e/1", "alpha2", 10)),
+                event_reply(3 * MS_US, 1, delete_event("e/1", 11)),
             ],
-            (b"e/2", 9) => vec![created(2, 11)],
+            (b"e/2", 9) => vec![created_reply(2, 11)],
             other => panic!("{other:?}"),
         }
     });
     system.signals = RefCell::new([(SECOND_US, Signal::Terminate)].into());
     assert_eq!(system.run(&["elect", "-l", "e"]), Some(0));
-    assert_eq!(text(&system.terminal), "e/1\nalpha\ne/1\nalpha2\ne/2\nbeta\n");
+    assert_eq!(output_text(&system.terminal), "e/1\nalpha\ne/1\nalpha2\ne/2\nbeta\n");
 }
 
 /// A server that issues token `t<n>` for the nth login and rejects the first `stale` tokens.
-fn with_tokens<'s>(
+fn token_server<'s>(
     logins: &'s Cell<u32>,
     stale: u32,
     refusal: fn() -> Status,
-) -> impl Fn(&Call<'_>) -> Answer + 's {
+) -> impl Fn(&Call<'_>) -> ScriptedReply + 's {
     move |call| {
         if call.method == method::auth::AUTHENTICATE {
             let request: AuthenticateRequest = decode(call.request);
@@ -503,7 +524,7 @@ fn a_token_that_is_refused_is_replaced() {
         (Profile::V3_5, error::auth_old_revision, 0, 3),
     ] {
         let count = Cell::new(0);
-        let mut system = Memory::serving(with_tokens(&count, 2, refusal));
+        let mut system = MemorySystem::with_server(token_server(&count, 2, refusal));
         system.profile = profile;
         assert_eq!(system.run(&["--user=u:p:q", "put", "a", "1"]), Some(code));
         assert_eq!(count.get(), logins);
@@ -520,11 +541,12 @@ fn credentials_come_from_flags_variables_and_prompts() {
         (vec![], &["--user", "u", "put", "a", "1"], "p:q\n", "Password: \nOK\n"),
     ] {
         let count = Cell::new(0);
-        let mut system = Memory::serving(with_tokens(&count, 0, error::invalid_auth_token));
+        let mut system =
+            MemorySystem::with_server(token_server(&count, 0, error::invalid_auth_token));
         system.env = env;
         system.stdin = RefCell::new(typed.as_bytes().to_vec());
         assert_eq!(system.run(args), Some(0), "{args:?}");
-        assert_eq!((text(&system.terminal).as_str(), count.get()), (output, 1));
+        assert_eq!((output_text(&system.terminal).as_str(), count.get()), (output, 1));
     }
 }
 
@@ -532,7 +554,7 @@ fn credentials_come_from_flags_variables_and_prompts() {
 fn a_failed_login_is_exit_2_and_no_authentication_is_no_failure() {
     for (refusal, code) in [(error::auth_failed(), 2), (error::auth_not_enabled(), 0)] {
         let refusal = CallError::Status(refusal);
-        let system = Memory::serving(|call| match call.method {
+        let system = MemorySystem::with_server(|call| match call.method {
             method::auth::AUTHENTICATE => (Some(MS_US), Err(refusal.clone())),
             _ => {
                 assert_eq!(call.metadata.token, None);
@@ -542,21 +564,21 @@ fn a_failed_login_is_exit_2_and_no_authentication_is_no_failure() {
         assert_eq!(system.run(&["--user=u:p", "put", "a", "1"]), Some(code));
     }
     // A login waits no longer than a connection may take.
-    let system = Memory::serving(|_| (Some(100), Err(CallError::Refused)));
+    let system = MemorySystem::with_server(|_| (Some(100), Err(CallError::Refused)));
     assert_eq!(system.run(&["--user=u:p", "put", "a", "1"]), Some(2));
     assert_eq!(
-        (errors(&system).as_str(), system.now_us()),
+        (stderr_without_warnings(&system).as_str(), system.now_us()),
         ("Error: context deadline exceeded\n", 2 * SECOND_US)
     );
 }
 
 #[test]
 fn a_message_over_two_mebibytes_is_not_sent() {
-    let system = Memory::serving(nobody);
+    let system = MemorySystem::with_server(panic_on_call);
     system.stdin.replace(vec![b'd'; 3_000_000]);
     assert_eq!(system.run(&["put", "v"]), Some(1));
     let line = "Error: rpc error: code = ResourceExhausted desc = trying to send message larger than max (3000008 vs. 2097152)\n";
-    assert_eq!(errors(&system), line);
+    assert_eq!(stderr_without_warnings(&system), line);
 }
 
 #[test]
@@ -569,7 +591,7 @@ fn endpoint_health_reports_alarms_in_3_5() {
             "127.0.0.1:2379 is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE \nError: unhealthy cluster\n",
         ),
     ] {
-        let mut system = Memory::serving(|call| {
+        let mut system = MemorySystem::with_server(|call| {
             let alarms = (alarm > 0).then_some(AlarmMember { member_id: 1, alarm });
             let alarms =
                 AlarmResponse { alarms: alarms.into_iter().collect(), ..Default::default() };
@@ -581,6 +603,6 @@ fn endpoint_health_reports_alarms_in_3_5() {
         });
         system.profile = Profile::V3_5;
         assert_eq!(system.run(&["endpoint", "health"]), Some(code));
-        assert_eq!(text(&system.terminal), output);
+        assert_eq!(output_text(&system.terminal), output);
     }
 }

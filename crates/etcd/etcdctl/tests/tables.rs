@@ -3,28 +3,32 @@
 
 #![allow(clippy::unwrap_used)]
 
-use etcdctl::lines::{Options, Wanted, from_command_line, from_line, words as words_of};
-use etcdctl::memory::Memory;
+use etcdctl::lines::{
+    Options, WatchArgs, parse_command_line, parse_interactive_line, parse_words as words_of,
+};
+use etcdctl::memory::MemorySystem;
 use proto::Profile;
 use serde_json::{Value, json};
 
 use crate::cluster::Member;
 
-fn table(name: &str) -> Vec<Value> {
-    let Some(text) = test_support::external(&format!("etcdctl/{name}")) else { return Vec::new() };
+fn load_table(name: &str) -> Vec<Value> {
+    let Some(text) = test_support::read_external(&format!("etcdctl/{name}")) else {
+        return Vec::new();
+    };
     assert!(!text.is_empty(), "{name} has no cases");
     text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
 fn run(member: &Member, args: &[String]) -> String {
-    let mut system = Memory::serving(|call| member.serve_call(call));
+    let mut system = MemorySystem::with_server(|call| member.serve_call(call));
     system.profile = Profile::V3_5;
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
     assert_eq!(system.run(&args), Some(0), "{args:?}");
     String::from_utf8(system.stdout.take()).unwrap()
 }
 
-fn with_puts(puts: &Value) -> Member {
+fn member_with_puts(puts: &Value) -> Member {
     let member = Member::new();
     for pair in puts.as_array().unwrap() {
         let [key, value] = [&pair[0], &pair[1]].map(|word| word.as_str().unwrap().to_string());
@@ -34,7 +38,7 @@ fn with_puts(puts: &Value) -> Member {
 }
 
 /// The words after the command; `None` for an option of a later release.
-fn words(case: &Value) -> Option<Vec<String>> {
+fn case_args(case: &Value) -> Option<Vec<String>> {
     let mut words = vec![case["key"].as_str().unwrap().to_string()];
     for (name, value) in case["options"].as_object().unwrap() {
         match (name.as_str(), value) {
@@ -53,12 +57,12 @@ fn words(case: &Value) -> Option<Vec<String>> {
 
 #[test]
 fn get_matches_the_test_table() {
-    let cases = table("kv_get.jsonl");
+    let cases = load_table("kv_get.jsonl");
     let Some((note, cases)) = cases.split_first() else { return };
-    let member = with_puts(&note["setup_puts"]);
+    let member = member_with_puts(&note["setup_puts"]);
     let mut later = 0;
     for case in cases {
-        let Some(words) = words(case) else {
+        let Some(words) = case_args(case) else {
             later += 1;
             continue;
         };
@@ -90,10 +94,10 @@ fn get_matches_the_test_table() {
 
 #[test]
 fn del_matches_the_test_table() {
-    let cases = table("kv_delete.jsonl");
+    let cases = load_table("kv_delete.jsonl");
     for case in &cases {
-        let member = with_puts(&case["setup_puts"]);
-        let args = ["del".to_string()].into_iter().chain(words(case).unwrap());
+        let member = member_with_puts(&case["setup_puts"]);
+        let args = ["del".to_string()].into_iter().chain(case_args(case).unwrap());
         let args: Vec<String> = args.collect();
         let expect = &case["expect"];
         assert_eq!(run(&member, &args), format!("{}\n", expect["deleted"]), "{case}");
@@ -108,15 +112,15 @@ fn del_matches_the_test_table() {
     println!("kv_delete.jsonl: {} cases", cases.len());
 }
 
-fn strings(value: &Value) -> Vec<String> {
+fn json_strings(value: &Value) -> Vec<String> {
     serde_json::from_value(value.clone()).unwrap()
 }
 
 #[test]
 fn lines_split_into_the_words_of_the_table() {
-    let cases = table("argify.jsonl");
+    let cases = load_table("argify.jsonl");
     for case in &cases {
-        let expected = strings(&case["expect"]);
+        let expected = json_strings(&case["expect"]);
         assert_eq!(words_of(case["input"].as_str().unwrap()), Some(expected), "{case}");
     }
     println!("argify.jsonl: {} cases", cases.len());
@@ -124,9 +128,9 @@ fn lines_split_into_the_words_of_the_table() {
 
 #[test]
 fn watch_arguments_match_the_test_table() {
-    let cases = table("watch_args.jsonl");
+    let cases = load_table("watch_args.jsonl");
     for case in &cases {
-        let args = strings(&case["command_args"]);
+        let args = json_strings(&case["command_args"]);
         let env: Vec<String> = ["ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END"]
             .iter()
             .map(|name| case["env"][name].as_str().unwrap().to_string())
@@ -134,17 +138,17 @@ fn watch_arguments_match_the_test_table() {
             .collect();
         let mut found = json!({"watch_args": null, "exec_args": null, "error": null});
         let result = if case["interactive"] == true {
-            let result = from_line(&args, &env, Profile::V3_4);
+            let result = parse_interactive_line(&args, &env, Profile::V3_4);
             let options = result.as_ref().map_or(Options::default(), |(_, options)| *options);
             found["prefix"] = options.prefix.into();
             found["rev"] = options.revision.into();
             found["prev_kv"] = options.prev_kv.into();
             result.map(|(wanted, _)| wanted)
         } else {
-            from_command_line(&strings(&case["os_args"])[2..], &args, &env)
+            parse_command_line(&json_strings(&case["os_args"])[2..], &args, &env)
         };
         match result {
-            Ok(Wanted { keys, command }) => {
+            Ok(WatchArgs { keys, command }) => {
                 found["watch_args"] = keys.into();
                 found["exec_args"] = command.into();
             }

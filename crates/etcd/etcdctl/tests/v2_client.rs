@@ -5,7 +5,7 @@
 
 use std::cell::RefCell;
 
-use etcdctl::{CallError, Ended, Signal, System};
+use etcdctl::{CallError, ChildExit, Signal, System};
 use proto::Profile;
 use proto::http::{Request, header};
 
@@ -46,7 +46,7 @@ fn store_errors_and_non_etcd_responses_are_reported() {
             "Error:  client: etcd cluster is unavailable or misconfigured; error #0: client: etcd member http://127.0.0.1:2379 returns server error [Gateway Timeout]\n\nerror #0: client: etcd member http://127.0.0.1:2379 returns server error [Gateway Timeout]\n\n",
         ),
     ] {
-        let played = play(Profile::V3_4, line, |_| answer(status, body));
+        let played = run_line(Profile::V3_4, line, |_| reply_with(status, body));
         assert_eq!(played, (code, terminal.to_string()), "{line}");
     }
 }
@@ -58,38 +58,42 @@ fn a_login_is_sent_with_every_request() {
         ("get /k", "root:pw", ""),
         ("--username root get /k", "", "pw\n"),
     ] {
-        let mut system = system(|_, request| {
+        let mut system = v2_system(|_, request| {
             let login = header(&request.headers, "authorization");
             assert_eq!(login, Some("Basic cm9vdDpwdw=="), "{}", request.target);
-            member(request, |_| answer(200, &format!("{{{NODE}}}")))
+            serve_as_member(request, |_| reply_with(200, &format!("{{{NODE}}}")))
         });
         system.env.push(("ETCDCTL_USERNAME".into(), env.into()));
         *system.stdin.borrow_mut() = typed.into();
-        assert_eq!(system.run(&words(args)), Some(0));
+        assert_eq!(system.run(&split_words(args)), Some(0));
         let prompt = if typed.is_empty() { "" } else { "Password: \n" };
-        assert_eq!(text(&system.stdout), format!("{prompt}v<\n\n"));
+        assert_eq!(output_text(&system.stdout), format!("{prompt}v<\n\n"));
     }
 }
 
 #[test]
 fn the_published_endpoints_are_used_and_tried_in_turn() {
-    let members = cluster(&["http://127.0.0.1:22379", "http://127.0.0.1:32379"]);
+    let members = members_json(&["http://127.0.0.1:22379", "http://127.0.0.1:32379"]);
     for dead in ["127.0.0.1:22379", "127.0.0.1:32379"] {
-        let asked = RefCell::new(Vec::new());
-        let system = system(|address, request| {
+        let requests = RefCell::new(Vec::new());
+        let system = v2_system(|address, request| {
             if request.target == "/v2/members" {
-                return answer(200, &members);
+                return reply_with(200, &members);
             }
-            asked.borrow_mut().push(address.to_string());
-            if address == dead { refused() } else { answer(200, &format!("{{{NODE}}}")) }
+            requests.borrow_mut().push(address.to_string());
+            if address == dead {
+                refuse_connection()
+            } else {
+                reply_with(200, &format!("{{{NODE}}}"))
+            }
         });
         assert_eq!(system.run(&["get", "/k"]), Some(0));
-        assert_eq!(text(&system.terminal), "v<\n\n");
-        assert!(asked.borrow().iter().all(|address| address != M1), "{asked:?}");
+        assert_eq!(output_text(&system.terminal), "v<\n\n");
+        assert!(requests.borrow().iter().all(|address| address != M1), "{requests:?}");
     }
-    let system = system(|_, request| match request.target.as_str() {
+    let system = v2_system(|_, request| match request.target.as_str() {
         "/v2/members" => panic!("--no-sync asks nobody"),
-        _ => answer(200, &format!("{{{NODE}}}")),
+        _ => reply_with(200, &format!("{{{NODE}}}")),
     });
     assert_eq!(system.run(&["--no-sync", "get", "/k"]), Some(0));
 }
@@ -99,14 +103,14 @@ fn non_idempotent_requests_do_not_fail_over() {
     for (line, times) in
         [("rm /k", 1), ("mk /k v", 1), ("mkdir /k", 1), ("set /k v", 2), ("get /k", 2)]
     {
-        let asked = RefCell::new(0);
-        let system = system(|_, _| {
-            *asked.borrow_mut() += 1;
+        let requests = RefCell::new(0);
+        let system = v2_system(|_, _| {
+            *requests.borrow_mut() += 1;
             (Some(MS_US), Err(CallError::ConnectionLost))
         });
         let line = format!("--no-sync --endpoints http://a:1,http://b:1 {line}");
-        assert_eq!(system.run(&words(&line)), Some(4), "{line}");
-        assert_eq!(*asked.borrow(), times, "{line}");
+        assert_eq!(system.run(&split_words(&line)), Some(4), "{line}");
+        assert_eq!(*requests.borrow(), times, "{line}");
     }
 }
 
@@ -115,28 +119,30 @@ fn a_refused_connection_exits_with_2() {
     let refused_at = |port: u32| format!("dial tcp 127.0.0.1:{port}: connect: connection refused");
     let cluster = "client: etcd cluster is unavailable or misconfigured";
     let one = refused_at(1);
-    let told = format!("{cluster}; error #0: {one}\n");
+    let expected_error = format!("{cluster}; error #0: {one}\n");
     let detail = format!("error #0: {one}\n");
     for (line, code, terminal) in [
-        ("get /k", 2, format!("Error:  {told}\n{detail}\n")),
-        ("member list", 2, format!("Error:  {told}\n{detail}\n")),
-        ("--no-sync get /k", 4, format!("Error:  {told}\n{detail}\n")),
+        ("get /k", 2, format!("Error:  {expected_error}\n{detail}\n")),
+        ("member list", 2, format!("Error:  {expected_error}\n{detail}\n")),
+        ("--no-sync get /k", 4, format!("Error:  {expected_error}\n{detail}\n")),
         ("--no-sync rm /k", 4, format!("Error:  {one}\n")),
-        ("--no-sync user list", 1, format!("{told}\n")),
+        ("--no-sync user list", 1, format!("{expected_error}\n")),
         (
             "cluster-health",
             4,
-            format!("cluster may be unhealthy: failed to list members\nError:  {told}\n{detail}\n"),
+            format!(
+                "cluster may be unhealthy: failed to list members\nError:  {expected_error}\n{detail}\n"
+            ),
         ),
     ] {
-        let system = system(|_, _| refused());
+        let system = v2_system(|_, _| refuse_connection());
         let line = format!("--endpoints http://127.0.0.1:1 {line}");
-        assert_eq!(system.run(&words(&line)), Some(code), "{line}");
-        assert_eq!(text(&system.terminal), terminal, "{line}");
+        assert_eq!(system.run(&split_words(&line)), Some(code), "{line}");
+        assert_eq!(output_text(&system.terminal), terminal, "{line}");
     }
-    let system = system(|_, _| refused());
+    let system = v2_system(|_, _| refuse_connection());
     assert_eq!(system.run(&["get", "/k"]), Some(2));
-    let terminal = text(&system.terminal);
+    let terminal = output_text(&system.terminal);
     assert!(terminal.contains(&refused_at(2379)) && terminal.contains(&refused_at(4001)));
     assert!(terminal.contains("refused\n; error #1: dial"), "{terminal}");
 }
@@ -144,10 +150,10 @@ fn a_refused_connection_exits_with_2() {
 #[test]
 fn endpoint_flags_and_variables_have_a_fixed_precedence() {
     let place = |env: &[(&str, &str)], args: &str| {
-        let mut system = system(|_, _| refused());
+        let mut system = v2_system(|_, _| refuse_connection());
         system.env.extend(env.iter().map(|(name, value)| (name.to_string(), value.to_string())));
-        system.run(&words(args)).unwrap();
-        let terminal = text(&system.terminal);
+        system.run(&split_words(args)).unwrap();
+        let terminal = output_text(&system.terminal);
         terminal.split("dial tcp ").nth(1).unwrap().split(": ").next().unwrap().to_string()
     };
     let three = [
@@ -173,10 +179,14 @@ fn odd_endpoints_fail_as_in_the_real_tool() {
         ("https://127.0.0.1:2379", 4, "EOF"),
         ("http://nosuch.invalid:1", 2, "dial tcp: lookup nosuch.invalid: no such host"),
     ] {
-        let system = system(|_, _| refused());
+        let system = v2_system(|_, _| refuse_connection());
         assert_eq!(system.run(&["--endpoints", endpoint, "get", "/k"]), Some(code), "{endpoint}");
         let detail = format!("\n\nerror #0: {why}\n\n");
-        assert!(text(&system.terminal).ends_with(&detail), "{}", text(&system.terminal));
+        assert!(
+            output_text(&system.terminal).ends_with(&detail),
+            "{}",
+            output_text(&system.terminal)
+        );
     }
 }
 
@@ -198,22 +208,22 @@ fn per_request_and_total_timeouts_apply() {
         ),
         ("--total-timeout 1ns get /k", 0, 2, "Error:  context deadline exceeded\n".into()),
     ] {
-        let system = system(|_, _| silent());
+        let system = v2_system(|_, _| never_reply());
         let line = format!("--endpoints http://{M1} {args}");
-        let code_and_time = (system.run(&words(&line)), system.now_us());
+        let code_and_time = (system.run(&split_words(&line)), system.now_us());
         assert_eq!(code_and_time, (Some(code), took_us), "{args}");
-        assert_eq!(text(&system.terminal), terminal, "{args}");
+        assert_eq!(output_text(&system.terminal), terminal, "{args}");
     }
 }
 
 #[test]
 fn a_cluster_without_published_urls_needs_no_sync() {
-    let system = system(|_, _| {
-        answer(200, r#"{"members":[{"id":"1","name":"m1","peerURLs":[],"clientURLs":[]}]}"#)
+    let system = v2_system(|_, _| {
+        reply_with(200, r#"{"members":[{"id":"1","name":"m1","peerURLs":[],"clientURLs":[]}]}"#)
     });
     assert_eq!(system.run(&["--endpoints", "http://a:1", "get", "/k"]), Some(4));
     assert_eq!(
-        text(&system.terminal),
+        output_text(&system.terminal),
         "etcd cluster has no published client endpoints.\n\
          Try '--no-sync' if you want to access non-published client endpoints(http://a:1).\n\
          Error:  client: no endpoints available\n"
@@ -221,14 +231,14 @@ fn a_cluster_without_published_urls_needs_no_sync() {
 }
 
 /// A long poll's answer: an event of the index it waits for.
-fn event(request: &Request, last: u64) -> Answered {
+fn event_reply(request: &Request, last: u64) -> HttpReply {
     let index: u64 = request.target.rsplit_once("waitIndex=").unwrap().1.parse().unwrap();
     let index = if index == 0 { 5 } else { index };
     if index > last {
-        return silent();
+        return never_reply();
     }
     let dir = if index == 6 { "\"dir\":true," } else { "" };
-    let (delay_us, response) = answer(
+    let (delay_us, response) = reply_with(
         200,
         &format!(
             "{{\"action\":\"set\",\"node\":{{\"key\":\"/w\",{dir}\"value\":\"{index}\",\"modifiedIndex\":{index}}}}}"
@@ -247,34 +257,35 @@ fn a_watch_waits_as_long_as_it_takes() {
         ("watch -f /w", Some(Signal::Interrupt), 0, "5\n7\n8\n"),
         ("watch -f /w", Some(Signal::Terminate), 143, "5\n7\n8\n"),
     ] {
-        let system = system(|_, request| member(request, |request| event(request, 8)));
+        let system =
+            v2_system(|_, request| serve_as_member(request, |request| event_reply(request, 8)));
         if let Some(signal) = signal {
             system.signals.borrow_mut().push_back((3_000 * SECOND_US, signal));
         }
-        assert_eq!(system.run(&words(line)), Some(code), "{line}");
-        assert_eq!(text(&system.terminal), terminal, "{line}");
+        assert_eq!(system.run(&split_words(line)), Some(code), "{line}");
+        assert_eq!(output_text(&system.terminal), terminal, "{line}");
     }
 }
 
 #[test]
 fn a_long_poll_retries_after_a_shutdown_and_fails_after_a_kill() {
     let polls = RefCell::new(0);
-    let system = system(|_, request| {
-        member(request, |_| {
+    let system = v2_system(|_, request| {
+        serve_as_member(request, |_| {
             *polls.borrow_mut() += 1;
             match *polls.borrow() {
                 // It stops in an orderly way, comes back, and is killed.
-                1 => answer(200, ""),
+                1 => reply_with(200, ""),
                 _ => (Some(SECOND_US), Err(CallError::ConnectionLost)),
             }
         })
     });
     assert_eq!(system.run(&["watch", "/w"]), Some(4));
     let why = "unexpected EOF";
-    let told = format!(
+    let expected_error = format!(
         "Error:  client: etcd cluster is unavailable or misconfigured; error #0: {why}\n\nerror #0: {why}\n\n"
     );
-    assert_eq!((text(&system.terminal), *polls.borrow()), (told, 2));
+    assert_eq!((output_text(&system.terminal), *polls.borrow()), (expected_error, 2));
 }
 
 #[test]
@@ -282,19 +293,19 @@ fn programs_run_at_every_event_without_waiting() {
     let ran = RefCell::new(Vec::new());
     let exec = |line: &str, started: bool| {
         ran.borrow_mut().clear();
-        let system = system(|_, request| member(request, |request| event(request, 8))).playing(
-            |argv, env| {
-                let env: Vec<String> =
-                    env.iter().map(|(name, value)| format!("{name}={value}")).collect();
-                ran.borrow_mut().push(format!("{} {}", argv.join(" "), env.join(" ")));
-                match started {
-                    true => (900 * SECOND_US, Vec::new(), Ended::Status(1)),
-                    false => (0, Vec::new(), Ended::NotStarted("exec: no".into())),
-                }
-            },
-        );
+        let system =
+            v2_system(|_, request| serve_as_member(request, |request| event_reply(request, 8)))
+                .with_programs(|argv, env| {
+                    let env: Vec<String> =
+                        env.iter().map(|(name, value)| format!("{name}={value}")).collect();
+                    ran.borrow_mut().push(format!("{} {}", argv.join(" "), env.join(" ")));
+                    match started {
+                        true => (900 * SECOND_US, Vec::new(), ChildExit::Status(1)),
+                        false => (0, Vec::new(), ChildExit::NotStarted("exec: no".into())),
+                    }
+                });
         system.signals.borrow_mut().push_back((3_000 * SECOND_US, Signal::Interrupt));
-        (system.run(&words(line)), text(&system.terminal), system.now_us() / SECOND_US)
+        (system.run(&split_words(line)), output_text(&system.terminal), system.now_us() / SECOND_US)
     };
     let ignored = "Ignored dir /w change\n".to_string();
     assert_eq!(exec("exec-watch -r /w -- sh x", true), (Some(0), ignored, 3_000));
@@ -316,8 +327,8 @@ fn hostile_answers_end_with_an_error() {
     let deep = format!("{{\"node\":{deep}");
     for body in ["", "{", "nul", "{\"node\":{\"key\":1}}", "\u{fffd}", &deep] {
         for line in ["get /k", "ls", "user get u", "role get r", "member list", "cluster-health"] {
-            let system = system(|_, _| answer(200, body));
-            let code = system.run_until(&words(line), 60 * SECOND_US);
+            let system = v2_system(|_, _| reply_with(200, body));
+            let code = system.run_until(&split_words(line), 60 * SECOND_US);
             assert!(code.is_some(), "{line} {body}");
         }
     }

@@ -13,9 +13,10 @@ use crate::scripted::*;
 
 /// Asserts the `--debug` curl line of the first request after the member list.
 #[track_caller]
-fn sends(line: &str, curl: &str) {
+fn assert_sends(line: &str, curl: &str) {
     let debug = format!("--debug {line}");
-    let (_, terminal) = play(Profile::V3_4, &debug, |_| answer(404, "404 page not found\n"));
+    let (_, terminal) =
+        run_line(Profile::V3_4, &debug, |_| reply_with(404, "404 page not found\n"));
     let mut lines = terminal.lines().filter_map(|line| line.strip_prefix("cURL Command: curl -X "));
     assert_eq!(lines.next(), Some("GET http://127.0.0.1:2379/v2/members"), "{terminal}");
     assert_eq!(lines.next(), Some(curl), "{line}");
@@ -55,7 +56,7 @@ fn requests_are_those_of_the_real_tool() {
         ("watch -r /", "GET", "/?recursive=true&wait=true&waitIndex=0"),
         ("exec-watch --after-index 4 true /a", "GET", "/a?recursive=false&wait=true&waitIndex=5"),
     ] {
-        sends(line, &format!("{method} {keys}{rest}"));
+        assert_sends(line, &format!("{method} {keys}{rest}"));
     }
 }
 
@@ -92,28 +93,29 @@ fn requests_about_members_and_users_are_those_of_the_real_tool() {
         ("auth disable", 0, "DELETE enable"),
     ] {
         let sent = RefCell::new(Vec::new());
-        play(Profile::V3_4, line, |request| {
+        run_line(Profile::V3_4, line, |request| {
             let Request { method, target, body, .. } = request;
             let target = target.strip_prefix("/v2/auth/").unwrap();
             let body = String::from_utf8(body.to_vec()).unwrap().replace('"', "\\\"");
             let body = if body.is_empty() { body } else { format!(" -d \"{body}\"") };
             sent.borrow_mut().push(format!("{method} {target}{body}"));
             // A role being added does not exist yet; a role receiving a grant does.
-            answer(if line.starts_with("role add") { 404 } else { 200 }, "{}")
+            reply_with(if line.starts_with("role add") { 404 } else { 200 }, "{}")
         });
         assert_eq!(sent.borrow().get(nth).map(String::as_str), Some(curl), "{line}");
     }
-    let (code, terminal) =
-        play(Profile::V3_4, "--no-sync --debug -C http://127.0.0.1:2379 cluster-health", |_| {
-            answer(200, "{\"health\":\"true\"}")
-        });
+    let (code, terminal) = run_line(
+        Profile::V3_4,
+        "--no-sync --debug -C http://127.0.0.1:2379 cluster-health",
+        |_| reply_with(200, "{\"health\":\"true\"}"),
+    );
     assert_eq!(code, 0);
-    let asked = "Cluster-Endpoints: http://127.0.0.1:2379\ncURL Command: curl -X GET http://127.0.0.1:2379/v2/members\n";
-    assert!(terminal.starts_with(asked), "{terminal}");
+    let expected_start = "Cluster-Endpoints: http://127.0.0.1:2379\ncURL Command: curl -X GET http://127.0.0.1:2379/v2/members\n";
+    assert!(terminal.starts_with(expected_start), "{terminal}");
     let put = "PUT http://127.0.0.1:2379/v2/members/1 -d ";
     let urls = r#""{\"peerURLs\":[\"http://127.0.0.1:9997\",\"http://127.0.0.1:9998\"]}""#;
     let line = "member update 1 http://127.0.0.1:9998,http://127.0.0.1:9997";
-    sends(line, &format!("{put}{urls}"));
+    assert_sends(line, &format!("{put}{urls}"));
 }
 
 #[test]
@@ -156,10 +158,10 @@ fn answers_are_shown_in_three_formats() {
             "Key: \nCreated-Index: 0\nModified-Index: 0\nTTL: 0\nIndex: 7\n\n\n",
         ),
     ] {
-        let played = play(Profile::V3_4, line, |_| answer(200, body));
+        let played = run_line(Profile::V3_4, line, |_| reply_with(200, body));
         assert_eq!(played, (0, expected.to_string()), "{line}");
     }
-    let played = play(Profile::V3_4, "-o json get /", |_| answer(200, dir));
+    let played = run_line(Profile::V3_4, "-o json get /", |_| reply_with(200, dir));
     assert_eq!(played, (1, ": is a directory\n".into()));
 }
 
@@ -211,7 +213,7 @@ fn usage_errors_are_those_of_each_release() {
         ),
     ] {
         for (profile, code) in [(Profile::V3_4, code_3_4), (Profile::V3_5, code_3_5)] {
-            let played = play(profile, line, |_| panic!("{line}: a request was sent"));
+            let played = run_line(profile, line, |_| panic!("{line}: a request was sent"));
             assert_eq!(played, (code, terminal.to_string()), "{line}");
         }
     }
@@ -220,7 +222,7 @@ fn usage_errors_are_those_of_each_release() {
 #[test]
 fn wrong_flags_and_help_show_the_help() {
     let wrong = |line: &str, first: &str, third: &str, last: &str| {
-        let (code, terminal) = play(Profile::V3_4, line, |_| panic!("a request was sent"));
+        let (code, terminal) = run_line(Profile::V3_4, line, |_| panic!("a request was sent"));
         let lines: Vec<&str> = terminal.lines().collect();
         let found = (code, lines[0], lines[3].trim_start(), *lines.last().unwrap());
         let third = third.to_string();
@@ -244,13 +246,20 @@ fn wrong_flags_and_help_show_the_help() {
     );
     for line in ["get --help", "get /k -h", "help get"] {
         let help = "NAME:\n   etcdctl get - show the value of a key\n\nUSAGE:\n   etcdctl get [command options] <key>\n\nOPTIONS:\n   --sort        in the order of names\n   --quorum, -q  read through a majority of the members\n   \n";
-        assert_eq!(play(Profile::V3_4, line, |_| refused()), (0, help.to_string()), "{line}");
+        assert_eq!(
+            run_line(Profile::V3_4, line, |_| refuse_connection()),
+            (0, help.to_string()),
+            "{line}"
+        );
     }
     let help = "NAME:\n   etcdctl auth - whether logins are asked for\n\nUSAGE:\n   etcdctl auth command [command options] [arguments...]\n\nCOMMANDS:\n   enable   ask for logins from now on\n   disable  ask for no logins any more\n\nOPTIONS:\n   --help, -h  show this help\n   \n";
-    assert_eq!(play(Profile::V3_4, "auth", |_| refused()), (0, help.to_string()));
+    assert_eq!(run_line(Profile::V3_4, "auth", |_| refuse_connection()), (0, help.to_string()));
     let version = "etcdctl version: 3.5.1\nAPI version: 2\n";
-    assert_eq!(play(Profile::V3_5, "-v get", |_| refused()), (0, version.to_string()));
-    let (code, help) = play(Profile::V3_4, "", |_| refused());
+    assert_eq!(
+        run_line(Profile::V3_5, "-v get", |_| refuse_connection()),
+        (0, version.to_string())
+    );
+    let (code, help) = run_line(Profile::V3_4, "", |_| refuse_connection());
     assert_eq!(code, 0);
     assert!(
         help.contains("\n   --output simple, -o simple       output format: simple, "),
@@ -283,7 +292,7 @@ fn users_and_roles_are_shown_as_client_v2_reads_them() {
         ("user add a", "{}", 0, "New password: \nUser a created\n"),
         ("auth disable", "", 0, "Authentication Disabled\n"),
     ] {
-        let played = play(Profile::V3_4, line, |_| answer(200, body));
+        let played = run_line(Profile::V3_4, line, |_| reply_with(200, body));
         assert_eq!(played, (code, terminal.to_string()), "{line}");
     }
 }
@@ -295,19 +304,21 @@ fn members_are_listed_added_and_removed() {
     let both = MEMBERS.replace("]}]}", &format!("]}},{unstarted}]}}"));
     let play = |line: &str, code: i32, expected: &str| {
         let system =
-            system(|_, request| match (request.method.as_str(), request.target.as_str()) {
-                ("GET", "/v2/members") => answer(200, &both),
-                ("GET", "/v2/members/leader") => answer(200, r#"{"id":"8c8085115b3ba2d4"}"#),
+            v2_system(|_, request| match (request.method.as_str(), request.target.as_str()) {
+                ("GET", "/v2/members") => reply_with(200, &both),
+                ("GET", "/v2/members/leader") => reply_with(200, r#"{"id":"8c8085115b3ba2d4"}"#),
                 ("POST", "/v2/members") if request.body.ends_with(b"42380\"]}") => {
-                    answer(201, unstarted)
+                    reply_with(201, unstarted)
                 }
-                ("POST" | "PUT", _) => answer(409, r#"{"message":"membership: peerURL exists"}"#),
-                ("DELETE", "/v2/members/b2") => answer(204, ""),
-                ("DELETE", _) => answer(404, r#"{"message":"No such member"}"#),
+                ("POST" | "PUT", _) => {
+                    reply_with(409, r#"{"message":"membership: peerURL exists"}"#)
+                }
+                ("DELETE", "/v2/members/b2") => reply_with(204, ""),
+                ("DELETE", _) => reply_with(404, r#"{"message":"No such member"}"#),
                 other => panic!("{other:?}"),
             });
-        assert_eq!(system.run(&words(line)), Some(code), "{line}");
-        assert_eq!(text(&system.terminal), expected, "{line}");
+        assert_eq!(system.run(&split_words(line)), Some(code), "{line}");
+        assert_eq!(output_text(&system.terminal), expected, "{line}");
     };
     let m1 = "8c8085115b3ba2d4";
     play(
@@ -341,14 +352,14 @@ fn members_are_listed_added_and_removed() {
 #[test]
 fn health_is_asked_of_every_member() {
     let urls = ["http://127.0.0.1:2379", "http://127.0.0.1:2", "http://127.0.0.1:3"];
-    let members = cluster(&urls).replace("\"http://127.0.0.1:3\"", "");
+    let members = members_json(&urls).replace("\"http://127.0.0.1:3\"", "");
     let health = |bodies: [&'static str; 2]| {
         let members = members.clone();
         move |address: &str, request: &Request| match (request.target.as_str(), address) {
-            ("/v2/members", M1) => answer(200, &members),
-            ("/health", M1) => answer(200, bodies[0]),
-            ("/health", "127.0.0.1:2") if !bodies[1].is_empty() => answer(503, bodies[1]),
-            _ => refused(),
+            ("/v2/members", M1) => reply_with(200, &members),
+            ("/health", M1) => reply_with(200, bodies[0]),
+            ("/health", "127.0.0.1:2") if !bodies[1].is_empty() => reply_with(503, bodies[1]),
+            _ => refuse_connection(),
         }
     };
     let none = "member 2 is unreachable: no available published client urls\n";
@@ -374,13 +385,15 @@ fn health_is_asked_of_every_member() {
             ),
         ),
     ] {
-        let system = system(health(bodies));
+        let system = v2_system(health(bodies));
         assert_eq!(system.run(&["cluster-health"]), Some(5));
-        assert_eq!(text(&system.terminal), expected);
+        assert_eq!(output_text(&system.terminal), expected);
     }
-    let forever = system(|_, request| member(request, |_| answer(200, "{\"health\":\"true\"}")));
+    let forever = v2_system(|_, request| {
+        serve_as_member(request, |_| reply_with(200, "{\"health\":\"true\"}"))
+    });
     forever.signals.borrow_mut().push_back((15 * SECOND_US, Signal::Interrupt));
     assert_eq!(forever.run(&["cluster-health", "-f"]), Some(0));
     let once = "member 8c8085115b3ba2d4 is healthy: got healthy result from http://127.0.0.1:2379\ncluster is healthy\n\nnext check after 10 second...\n\n";
-    assert_eq!(text(&forever.terminal), once.repeat(2));
+    assert_eq!(output_text(&forever.terminal), once.repeat(2));
 }

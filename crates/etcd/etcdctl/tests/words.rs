@@ -3,12 +3,12 @@
 #![allow(clippy::unwrap_used)]
 
 use etcdctl::CallError;
-use etcdctl::memory::Memory;
+use etcdctl::memory::MemorySystem;
 use proptest::prelude::*;
 use proto::Profile;
 
-fn system(env: &[(&str, &str)]) -> Memory<'static> {
-    let mut system = Memory::new(|_, _, _, _| (Some(100), Err(CallError::Refused)));
+fn system_with_env(env: &[(&str, &str)]) -> MemorySystem<'static> {
+    let mut system = MemorySystem::new(|_, _, _, _| (Some(100), Err(CallError::Refused)));
     system.env = env.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
     system
 }
@@ -43,7 +43,7 @@ fn usage_errors_are_printed_before_and_after_the_usage() {
         ),
         (&["get", "-é"], "unknown shorthand flag: 'Ã' in -é"),
     ] {
-        let system = system(&[]);
+        let system = system_with_env(&[]);
         assert_eq!(system.run(args), Some(1), "{args:?}");
         let stderr = String::from_utf8(system.stderr.take()).unwrap();
         assert_eq!(stderr, format!("Error: {line}\n\nError: {line}\n"), "{args:?}");
@@ -62,7 +62,7 @@ fn unknown_commands_get_cobras_messages() {
         (&["--no-such-global", "get", "a"], "a", "\talarm\n\tauth\n"),
         (&["heal"], "heal", "\tdel\n"),
     ] {
-        let system = system(&[]);
+        let system = system_with_env(&[]);
         assert_eq!(system.run(args), Some(1));
         let mean = match suggestions {
             "" => String::new(),
@@ -77,7 +77,7 @@ fn unknown_commands_get_cobras_messages() {
 
 #[test]
 fn help_has_etcdctls_layout() {
-    let system = system(&[]);
+    let system = system_with_env(&[]);
     assert_eq!(system.run(&["endpoint", "-h"]), Some(0));
     let text = String::from_utf8(system.stdout.take()).unwrap();
     let expected = "\
@@ -129,14 +129,14 @@ fn shadowed_and_unknown_variables_are_reported() {
             "Error: get command needs one argument as key and an optional argument as range_end\n",
         ),
     ] {
-        let system = system(env);
+        let system = system_with_env(env);
         assert_eq!(system.run(args), Some(code), "{args:?}");
         assert_eq!(String::from_utf8(system.stderr.take()).unwrap(), stderr);
     }
 }
 
 /// Words that resemble flags and commands, mixed with arbitrary ones.
-fn word() -> impl Strategy<Value = String> {
+fn word_strategy() -> impl Strategy<Value = String> {
     let known = [
         "get",
         "put",
@@ -186,12 +186,12 @@ fn word() -> impl Strategy<Value = String> {
 proptest! {
     #[test]
     fn no_words_make_it_panic(
-        words in proptest::collection::vec(word(), 0..6),
+        words in proptest::collection::vec(word_strategy(), 0..6),
         endpoints in any::<String>(),
         stdin in any::<String>(),
         newer in any::<bool>(),
     ) {
-        let mut system = system(&[("ETCDCTL_ENDPOINTS", &endpoints)]);
+        let mut system = system_with_env(&[("ETCDCTL_ENDPOINTS", &endpoints)]);
         system.stdin.replace(stdin.into_bytes());
         if newer {
             system.profile = Profile::V3_5;

@@ -21,7 +21,7 @@ pub struct Summary {
     pub checksum: Checksum,
     /// Empty for an intact file.
     pub problems: Vec<Problem>,
-    pub space: Space,
+    pub space: SpaceUsage,
     /// The estimated database size after a defragmentation.
     pub defragmented_bytes: u64,
     /// The same after a compaction at [`Summary::revision`] and a defragmentation.
@@ -72,7 +72,7 @@ pub enum Checksum {
 
 /// The parts of a file. They add up to its size.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Space {
+pub struct SpaceUsage {
     /// The newest revision of each key that exists.
     pub live_bytes: u64,
     /// Revisions that were overwritten or deleted.
@@ -202,7 +202,7 @@ pub enum PageFault {
 
 /// The reason that a file cannot be opened at all.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Failure {
+pub enum OpenError {
     Empty,
     /// With the name of the format, such as `gzip`.
     Archive(String),

@@ -4,7 +4,7 @@ use key_query::DecodedValue;
 use key_query::PairView;
 use serde::{Deserialize, Serialize};
 
-use crate::{Failure, Summary};
+use crate::{OpenError, Summary};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Request {
@@ -36,7 +36,7 @@ pub enum Response {
         percent: u8,
     },
     Opened(Box<Summary>),
-    Failed(Failure),
+    Failed(OpenError),
     /// `total` is the length of the listing, which omits the smallest keys of a huge database.
     Keys {
         with_history: bool,
@@ -51,7 +51,7 @@ pub enum Response {
         has_more: bool,
     },
     /// `None` if only the key's tombstone is left.
-    Value(ValueRequest, Option<Box<Object>>),
+    Value(ValueRequest, Option<Box<DecodedObject>>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,7 +74,7 @@ pub struct Revision {
 
 /// A value, decoded for display and download.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Object {
+pub struct DecodedObject {
     /// The value is empty while a Secret is masked.
     pub pair: PairView,
     pub decoded: DecodedValue,

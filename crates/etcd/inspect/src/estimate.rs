@@ -12,7 +12,7 @@ const MIN_ELEMENTS: usize = 2;
 const HEADER: u64 = PAGE_HEADER_BYTES as u64;
 
 /// The number of pages for entries of these sizes. A small bucket is stored inline and needs none.
-pub(crate) fn pages(sizes: impl Iterator<Item = u32>, page_bytes: u64) -> u64 {
+pub(crate) fn page_count(sizes: impl Iterator<Item = u32>, page_bytes: u64) -> u64 {
     let threshold = page_bytes * 9 / 10;
     let (mut pending, mut pending_bytes) = (VecDeque::new(), HEADER);
     let (mut pages, mut nodes) = (0, 1_u64);

@@ -2,7 +2,7 @@
 //! file that is not a database.
 
 use bolt::raw::{BRANCH_FLAG, LEAF_FLAG, Meta, Page};
-use inspect_report::{Checksum, Failure, Problem};
+use inspect_report::{Checksum, OpenError, Problem};
 use sha2::{Digest, Sha256};
 
 use crate::reader::{Reader, SLICE_BYTES, Source};
@@ -34,7 +34,7 @@ fn page_sizes() -> impl Iterator<Item = u64> {
 pub(crate) fn find_meta<S: Source>(
     reader: &mut Reader<S>,
     problems: &mut Vec<Problem>,
-) -> Result<(u64, Option<Meta>), Failure> {
+) -> Result<(u64, Option<Meta>), OpenError> {
     let mut meta_at = |offset| {
         let meta = Meta::read(reader.read(offset, PROBE_BYTES)?).ok();
         let is_plausible = |meta: &Meta| {
@@ -43,7 +43,7 @@ pub(crate) fn find_meta<S: Source>(
                 && (offset == 0 || offset == size)
                 && meta.high_water.checked_mul(size).is_some()
         };
-        Ok::<_, Failure>(meta.filter(is_plausible))
+        Ok::<_, OpenError>(meta.filter(is_plausible))
     };
     let first = meta_at(0)?;
     let mut second = None;
@@ -66,15 +66,15 @@ pub(crate) fn find_meta<S: Source>(
     };
     let page_bytes = u64::from(meta.page_size_bytes);
     if reader.size < 3 * page_bytes {
-        return Err(Failure::TooShort);
+        return Err(OpenError::TooShort);
     }
     Ok((page_bytes, Some(meta)))
 }
 
 /// Every page starts with its own id, which reveals the page size.
-fn guess_page_size<S: Source>(reader: &mut Reader<S>) -> Result<u64, Failure> {
-    let failure = identify(reader.read(0, PROBE_BYTES)?);
-    if !matches!(failure, Failure::Unknown | Failure::Zeros | Failure::Text) {
+fn guess_page_size<S: Source>(reader: &mut Reader<S>) -> Result<u64, OpenError> {
+    let failure = identify_format(reader.read(0, PROBE_BYTES)?);
+    if !matches!(failure, OpenError::Unknown | OpenError::Zeros | OpenError::Text) {
         return Err(failure);
     }
     for size in page_sizes() {
@@ -89,10 +89,10 @@ fn guess_page_size<S: Source>(reader: &mut Reader<S>) -> Result<u64, Failure> {
 }
 
 /// Names the format of a file without a valid meta page, from its first bytes.
-fn identify(start: &[u8]) -> Failure {
+fn identify_format(start: &[u8]) -> OpenError {
     let has = |at: usize, bytes: &[u8]| start.get(at..).is_some_and(|it| it.starts_with(bytes));
     if let Some((.., name)) = ARCHIVES.iter().find(|(at, signature, _)| has(*at, signature)) {
-        return Failure::Archive(name.to_string());
+        return OpenError::Archive(name.to_string());
     }
     // The probe may end within a character.
     let is_text = std::str::from_utf8(start).err().is_none_or(|it| it.error_len().is_none())
@@ -100,27 +100,27 @@ fn identify(start: &[u8]) -> Failure {
     // A `snappb.Snapshot` is a checksum in field 1, followed by field 2.
     let after_checksum = start.iter().skip(1).take(5).position(|byte| *byte < 0x80);
     match start {
-        [] => Failure::Empty,
+        [] => OpenError::Empty,
         // A WAL starts with the length of a record of type `crcType`.
-        [_, 0, 0, 0, 0, 0, 0, _, 0x08, 0x04, 0x10, ..] => Failure::Wal,
+        [_, 0, 0, 0, 0, 0, 0, _, 0x08, 0x04, 0x10, ..] => OpenError::Wal,
         [0x08, ..] if after_checksum.is_some_and(|at| has(at + 2, b"\x12")) => {
-            Failure::RaftSnapshot
+            OpenError::RaftSnapshot
         }
         _ if has(16, b"\xed\xda\x0c\xed") && start.len() < PROBE_BYTES as usize => {
-            Failure::TooShort
+            OpenError::TooShort
         }
-        _ if is_text => Failure::Text,
-        _ if start.iter().all(|byte| *byte == 0) => Failure::Zeros,
-        _ => Failure::Unknown,
+        _ if is_text => OpenError::Text,
+        _ if start.iter().all(|byte| *byte == 0) => OpenError::Zeros,
+        _ => OpenError::Unknown,
     }
 }
 
 /// Checks the length of the file and, for a snapshot, its SHA-256.
-pub(crate) fn verify<S: Source>(
+pub(crate) fn verify_file<S: Source>(
     reader: &mut Reader<S>,
     database_bytes: u64,
     problems: &mut Vec<Problem>,
-) -> Result<Checksum, Failure> {
+) -> Result<Checksum, OpenError> {
     let file_bytes = reader.size;
     if file_bytes < database_bytes {
         problems.insert(0, Problem::Truncated { expected_bytes: database_bytes, file_bytes });
@@ -135,11 +135,11 @@ pub(crate) fn verify<S: Source>(
         }
     }
     let (end, mut hash) = (file_bytes - CHECKSUM_BYTES, Sha256::new());
-    reader.work += end;
+    reader.total_bytes += end;
     for offset in (0..end).step_by(SLICE_BYTES as usize) {
         let length = SLICE_BYTES.min(end - offset);
         hash.update(reader.read(offset, length)?);
-        reader.advance(length);
+        reader.advance_progress(length);
     }
     if hash.finalize()[..] == *reader.read(end, CHECKSUM_BYTES)? {
         return Ok(Checksum::Valid);

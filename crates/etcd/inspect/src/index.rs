@@ -9,7 +9,7 @@ use bolt::raw::Page;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::record::{Record, Revision, elements, stored_bytes};
-use crate::usage::{Prefixes, Top};
+use crate::usage::{Prefixes, TopKeys};
 use crate::walk::Location;
 
 /// Keys are allocated in chunks, because a growing vector would briefly need three times its size.
@@ -18,7 +18,7 @@ const EMPTY_SLOT: u32 = u32::MAX;
 
 /// The totals of one key, and the position of its newest revision.
 #[derive(Clone, Copy)]
-pub(crate) struct Key {
+pub(crate) struct KeyStats {
     hash: u64,
     mod_revision: i64,
     /// The size of all revisions, less [`Index::carried_bytes`].
@@ -43,7 +43,7 @@ impl Entry {
     const NEWEST: u16 = 2;
     const FLAGS: u16 = Entry::TOMBSTONE | Entry::NEWEST;
 
-    fn tag(hash: u64) -> u16 {
+    fn hash_tag(hash: u64) -> u16 {
         (hash >> 48) as u16 & !Entry::FLAGS
     }
 
@@ -71,7 +71,7 @@ pub(crate) struct Leaf {
 impl Leaf {
     /// Whether a key with this hash may have a revision here.
     pub(crate) fn may_contain(&self, hash: u64) -> bool {
-        self.entries.iter().any(|entry| entry.bits & !Entry::FLAGS == Entry::tag(hash))
+        self.entries.iter().any(|entry| entry.bits & !Entry::FLAGS == Entry::hash_tag(hash))
     }
 }
 
@@ -80,17 +80,17 @@ pub(crate) struct Index {
     pub(crate) leaves: Vec<Leaf>,
     /// The numbers of the leaves by revision, once [`Index::finish`] has run.
     pub(crate) order: Vec<u32>,
-    keys: Vec<Vec<Key>>,
+    keys: Vec<Vec<KeyStats>>,
     pub(crate) key_count: u32,
     /// A hash table of key numbers with linear probing. Its length is a power of two.
     slots: Vec<u32>,
     /// The sizes that do not fit an [`Entry`], by leaf and element.
     large_sizes: BTreeMap<(u32, u16), u32>,
-    /// The multiples of 4 GiB that do not fit a [`Key`], by key number.
+    /// The multiples of 4 GiB that do not fit a [`KeyStats`], by key number.
     carried_bytes: BTreeMap<u32, u64>,
     pub(crate) prefixes: Prefixes,
     /// The keys with the highest versions.
-    pub(crate) versions: Top,
+    pub(crate) versions: TopKeys,
     pub(crate) revisions: u64,
 }
 
@@ -100,7 +100,7 @@ pub(crate) fn hash(key: &[u8]) -> u64 {
 
 impl Index {
     /// Adds the revisions of a leaf that are `wanted`. Returns the number of invalid elements.
-    pub(crate) fn add(
+    pub(crate) fn add_leaf(
         &mut self,
         location: Location,
         page: Page<'_>,
@@ -127,7 +127,7 @@ impl Index {
 
     fn add_record(&mut self, record: &Record<'_>, leaf: u32, element: u16, bytes: u32) -> Entry {
         let hash = hash(record.key);
-        let number = self.number_of(hash, record.key);
+        let number = self.intern_key(hash, record.key);
         let key = &mut self.keys[number as usize / CHUNK_KEYS][number as usize % CHUNK_KEYS];
         // A transaction changes a key at most once, so the sub revision does not matter.
         if record.revision.0 >= key.mod_revision {
@@ -145,27 +145,34 @@ impl Index {
         self.revisions += 1;
         self.versions.offer(record.version.max(0) as u64, number);
         let flags = if record.is_tombstone { Entry::TOMBSTONE } else { 0 };
-        Entry { bits: Entry::tag(hash) | flags, bytes: bytes.try_into().unwrap_or(u16::MAX) }
+        Entry { bits: Entry::hash_tag(hash) | flags, bytes: bytes.try_into().unwrap_or(u16::MAX) }
     }
 
     /// The number of a key, which is added if it is new.
-    fn number_of(&mut self, hash: u64, name: &[u8]) -> u32 {
+    fn intern_key(&mut self, hash: u64, name: &[u8]) -> u32 {
         if self.key_count as usize >= self.slots.len() / 4 * 3 {
             let length = (self.slots.len() * 2).max(64);
             // Free the old table first. The keys hold everything that is needed to rebuild it.
             self.slots = Vec::new();
             self.slots = vec![EMPTY_SLOT; length];
             for number in 0..self.key_count {
-                let slot = self.probe(self.key(number).hash, |_| false);
+                let slot = self.probe_slot(self.key(number).hash, |_| false);
                 self.slots[slot] = number;
             }
         }
-        let slot = self.probe(hash, |number| self.key(number).hash == hash);
+        let slot = self.probe_slot(hash, |number| self.key(number).hash == hash);
         if self.slots[slot] == EMPTY_SLOT {
             self.slots[slot] = self.key_count;
-            let (prefix, mod_revision) = (self.prefixes.number_of(name), i64::MIN);
-            let key =
-                Key { hash, mod_revision, bytes: 0, revisions: 0, leaf: 0, element: 0, prefix };
+            let (prefix, mod_revision) = (self.prefixes.intern_prefix(name), i64::MIN);
+            let key = KeyStats {
+                hash,
+                mod_revision,
+                bytes: 0,
+                revisions: 0,
+                leaf: 0,
+                element: 0,
+                prefix,
+            };
             if (self.key_count as usize).is_multiple_of(CHUNK_KEYS) {
                 self.keys.push(Vec::with_capacity(CHUNK_KEYS));
             }
@@ -176,7 +183,7 @@ impl Index {
     }
 
     /// The first slot for this hash that is empty or matches.
-    fn probe(&self, hash: u64, matches: impl Fn(u32) -> bool) -> usize {
+    fn probe_slot(&self, hash: u64, matches: impl Fn(u32) -> bool) -> usize {
         let mask = self.slots.len() - 1;
         let mut slot = hash as usize & mask;
         while self.slots[slot] != EMPTY_SLOT && !matches(self.slots[slot]) {
@@ -195,7 +202,7 @@ impl Index {
         self.order.sort_by_key(|leaf| self.leaves[*leaf as usize].last);
     }
 
-    pub(crate) fn key(&self, number: u32) -> &Key {
+    pub(crate) fn key(&self, number: u32) -> &KeyStats {
         &self.keys[number as usize / CHUNK_KEYS][number as usize % CHUNK_KEYS]
     }
 

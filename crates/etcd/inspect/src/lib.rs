@@ -22,7 +22,7 @@ mod walk;
 pub use query::{Listing, Pair};
 pub use reader::Source;
 
-use inspect_report::{Failure, Summary};
+use inspect_report::{OpenError, Summary};
 
 /// An open database.
 pub struct Database<S> {
@@ -39,7 +39,7 @@ impl<S: Source> Database<S> {
     /// # Errors
     /// The file is not an etcd database, or the source fails. Damage is not an error: it is listed
     /// in [`Summary::problems`].
-    pub fn open(source: S) -> Result<Database<S>, Failure> {
+    pub fn open(source: S) -> Result<Database<S>, OpenError> {
         let mut database = scan::scan(reader::Reader::new(source))?;
         database.rank_keys()?;
         Ok(database)

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::ops::ControlFlow;
 
-use inspect_report::Failure;
+use inspect_report::OpenError;
 use inspect_report::messages::{ListedKey, Revision};
 
 use crate::index::{Index, hash};
@@ -31,7 +31,7 @@ impl<S: Source> Database<S> {
     ///
     /// # Errors
     /// The source fails.
-    pub fn list(&mut self, with_history: bool, limit: usize) -> Result<Listing, Failure> {
+    pub fn list_keys(&mut self, with_history: bool, limit: usize) -> Result<Listing, OpenError> {
         let bytes = |index: &Index, number| {
             let (live, history) = index.live_and_history_bytes(number);
             if with_history { live + history } else { live }
@@ -80,7 +80,7 @@ impl<S: Source> Database<S> {
         key: &[u8],
         before: i64,
         limit: usize,
-    ) -> Result<Vec<Revision>, Failure> {
+    ) -> Result<Vec<Revision>, OpenError> {
         let mut revisions = Vec::new();
         self.visit_revisions(key, before, |record| {
             let version = if record.is_tombstone { 0 } else { record.version };
@@ -95,7 +95,7 @@ impl<S: Source> Database<S> {
     ///
     /// # Errors
     /// The source fails.
-    pub fn value(&mut self, key: &[u8], revision: i64) -> Result<Option<Pair>, Failure> {
+    pub fn value(&mut self, key: &[u8], revision: i64) -> Result<Option<Pair>, OpenError> {
         let mut found = None;
         self.visit_revisions(key, revision.saturating_add(1), |record| {
             if record.is_tombstone {
@@ -121,7 +121,7 @@ impl<S: Source> Database<S> {
         key: &[u8],
         before: i64,
         mut visit: impl FnMut(Record<'_>) -> ControlFlow<()>,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), OpenError> {
         let hash = hash(key);
         let leaves = self.index.order.iter().rev().map(|at| &self.index.leaves[*at as usize]);
         for leaf in leaves.filter(|leaf| leaf.first.0 < before && leaf.may_contain(hash)) {
@@ -145,7 +145,7 @@ impl<S: Source> Database<S> {
         &mut self,
         mut numbers: Vec<u32>,
         mut visit: impl FnMut(&Index, u32, Record<'_>),
-    ) -> Result<(), Failure> {
+    ) -> Result<(), OpenError> {
         let index = &self.index;
         let location = |number: &u32| index.leaves[index.key(*number).leaf as usize].location;
         numbers.sort_unstable_by_key(|number| location(number).offset);

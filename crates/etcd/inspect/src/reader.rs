@@ -1,6 +1,6 @@
 //! Reads ranges of the file through one buffer, merging neighbouring reads, and reports progress.
 
-use inspect_report::Failure;
+use inspect_report::OpenError;
 
 /// The most that is read ahead. A read costs a browser about as much as copying [`GAP_BYTES`].
 pub(crate) const SLICE_BYTES: u64 = 4 << 20;
@@ -18,7 +18,7 @@ pub trait Source {
     fn read(&mut self, offset: u64, buffer: &mut [u8]) -> Result<(), String>;
 
     /// Called while the file is opened, whenever the percentage increases.
-    fn progress(&mut self, _percent: u8) {}
+    fn report_progress(&mut self, _percent: u8) {}
 }
 
 impl Source for &[u8] {
@@ -39,19 +39,27 @@ pub(crate) struct Reader<S> {
     /// The range of the file that is at the start of the buffer.
     cached: std::ops::Range<u64>,
     /// The bytes to process in all, and so far.
-    pub(crate) work: u64,
-    done: u64,
+    pub(crate) total_bytes: u64,
+    done_bytes: u64,
     percent: u8,
 }
 
 impl<S: Source> Reader<S> {
     pub(crate) fn new(source: S) -> Reader<S> {
         let size = source.size();
-        Reader { source, size, buffer: Vec::new(), cached: 0..0, work: size, done: 0, percent: 0 }
+        Reader {
+            source,
+            size,
+            buffer: Vec::new(),
+            cached: 0..0,
+            total_bytes: size,
+            done_bytes: 0,
+            percent: 0,
+        }
     }
 
     /// The bytes of a range, cut off at the end of the file.
-    pub(crate) fn read(&mut self, offset: u64, length: u64) -> Result<&[u8], Failure> {
+    pub(crate) fn read(&mut self, offset: u64, length: u64) -> Result<&[u8], OpenError> {
         self.read_ahead(offset, length, std::iter::empty())
     }
 
@@ -61,7 +69,7 @@ impl<S: Source> Reader<S> {
         offset: u64,
         length: u64,
         upcoming: impl Iterator<Item = (u64, u64)>,
-    ) -> Result<&[u8], Failure> {
+    ) -> Result<&[u8], OpenError> {
         let (offset, end) = (offset.min(self.size), (offset + length).min(self.size));
         if offset < self.cached.start || end > self.cached.end {
             let mut until = end;
@@ -74,19 +82,19 @@ impl<S: Source> Reader<S> {
             let wanted = (until - offset) as usize;
             self.buffer.resize(self.buffer.len().max(wanted), 0);
             self.cached = 0..0;
-            self.source.read(offset, &mut self.buffer[..wanted]).map_err(Failure::Read)?;
+            self.source.read(offset, &mut self.buffer[..wanted]).map_err(OpenError::Read)?;
             self.cached = offset..until;
         }
         Ok(&self.buffer[(offset - self.cached.start) as usize..][..(end - offset) as usize])
     }
 
     /// Counts bytes as processed.
-    pub(crate) fn advance(&mut self, bytes: u64) {
-        self.done += bytes;
-        let percent = (self.done * 100 / self.work.max(1)).min(99) as u8;
+    pub(crate) fn advance_progress(&mut self, bytes: u64) {
+        self.done_bytes += bytes;
+        let percent = (self.done_bytes * 100 / self.total_bytes.max(1)).min(99) as u8;
         if percent > self.percent {
             self.percent = percent;
-            self.source.progress(percent);
+            self.source.report_progress(percent);
         }
     }
 }

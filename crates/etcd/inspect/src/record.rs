@@ -22,14 +22,14 @@ pub(crate) struct Record<'a> {
 
 impl<'a> Record<'a> {
     pub(crate) fn parse(element: &Element<'a>) -> Option<Record<'a>> {
-        let (revision, mark) = revision(element.key)?;
+        let (revision, mark) = parse_revision(element.key)?;
         let is_tombstone = match mark {
             [] => false,
             b"t" => true,
             _ => return None,
         };
         let mut record = Record { revision, is_tombstone, ..Record::default() };
-        fields(element.pair_value(), |field, number, bytes| match field {
+        visit_fields(element.pair_value(), |field, number, bytes| match field {
             1 => record.key = bytes,
             2 => record.create_revision = number as i64,
             4 => record.version = number as i64,
@@ -42,7 +42,7 @@ impl<'a> Record<'a> {
 }
 
 /// The revision that `bytes` start with, and the rest.
-pub(crate) fn revision(bytes: &[u8]) -> Option<(Revision, &[u8])> {
+pub(crate) fn parse_revision(bytes: &[u8]) -> Option<(Revision, &[u8])> {
     let (main, rest) = bytes.split_first_chunk()?;
     let (sub, rest) = rest.strip_prefix(b"_")?.split_first_chunk()?;
     Some(((i64::from_be_bytes(*main), i64::from_be_bytes(*sub)), rest))
@@ -65,12 +65,12 @@ pub(crate) fn elements<'a>(page: Page<'a>) -> impl Iterator<Item = (Element<'a>,
 
 /// Visits each field of a message with its number and its value as a varint or as bytes. `None` if
 /// the message is malformed.
-pub(crate) fn fields<'a>(
+pub(crate) fn visit_fields<'a>(
     mut message: &'a [u8],
     mut visit: impl FnMut(u64, u64, &'a [u8]),
 ) -> Option<()> {
     while !message.is_empty() {
-        let (tag, number) = (varint(&mut message)?, varint(&mut message)?);
+        let (tag, number) = (read_varint(&mut message)?, read_varint(&mut message)?);
         match tag & 7 {
             0 => visit(tag >> 3, number, &[]),
             2 => visit(tag >> 3, 0, message.split_off(..usize::try_from(number).ok()?)?),
@@ -80,7 +80,7 @@ pub(crate) fn fields<'a>(
     Some(())
 }
 
-fn varint(bytes: &mut &[u8]) -> Option<u64> {
+fn read_varint(bytes: &mut &[u8]) -> Option<u64> {
     let mut number = 0;
     for shift in (0..64).step_by(7) {
         let byte = *bytes.split_off_first()?;

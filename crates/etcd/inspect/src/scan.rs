@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use bolt::raw::{BUCKET_FLAG, Page};
-use inspect_report::{Checksum, Failure, PageFault, Problem, Status, Summary};
+use inspect_report::{Checksum, OpenError, PageFault, Problem, Status, Summary};
 
 use crate::index::Index;
 use crate::reader::{Reader, Source};
@@ -17,12 +17,13 @@ const KEY_BUCKET: &[u8] = b"key";
 /// when it created the file.
 const FIXED_PAGES: u64 = 5;
 
-pub(crate) fn scan<S: Source>(mut reader: Reader<S>) -> Result<Database<S>, Failure> {
+pub(crate) fn scan<S: Source>(mut reader: Reader<S>) -> Result<Database<S>, OpenError> {
     let mut summary = Summary { file_bytes: reader.size, ..Summary::default() };
     let (page_bytes, meta) = header::find_meta(&mut reader, &mut summary.problems)?;
     let high_water = meta.map_or(reader.size / page_bytes, |meta| meta.high_water);
     (summary.page_bytes, summary.database_bytes) = (page_bytes as u32, high_water * page_bytes);
-    summary.checksum = header::verify(&mut reader, summary.database_bytes, &mut summary.problems)?;
+    summary.checksum =
+        header::verify_file(&mut reader, summary.database_bytes, &mut summary.problems)?;
 
     let mut walker = Walker::new(reader, page_bytes, high_water);
     let roots = meta.map_or(Ok(Vec::new()), |meta| list_buckets(&mut walker, meta.root))?;
@@ -30,31 +31,37 @@ pub(crate) fn scan<S: Source>(mut reader: Reader<S>) -> Result<Database<S>, Fail
     let (mut index, mut leases) = (Index::default(), Vec::new());
     let (mut hash, mut invalid, mut other_pages) = (0, 0, FIXED_PAGES);
     for (name, root) in &roots {
-        let (losses, mut checksums, mut sizes) = (walker.losses, Vec::new(), Vec::new());
+        let (losses, mut checksums, mut sizes) = (walker.lost_references, Vec::new(), Vec::new());
         walker.walk(*root, |rank, location, page| {
-            checksums.push((rank, checksum(page)));
+            checksums.push((rank, leaf_crc(page)));
             summary.entries += u64::from(page.count);
             if name == KEY_BUCKET {
-                invalid += index.add(location, page, |_| true);
+                invalid += index.add_leaf(location, page, |_| true);
                 return;
             }
             for (element, _) in elements(page) {
                 sizes.push(stored_bytes(&element));
-                buckets::read(name, element.key, element.pair_value(), &mut summary, &mut leases);
+                buckets::read_entry(
+                    name,
+                    element.key,
+                    element.pair_value(),
+                    &mut summary,
+                    &mut leases,
+                );
             }
         })?;
-        has_all_keys |= name == KEY_BUCKET && walker.losses == losses;
+        has_all_keys |= name == KEY_BUCKET && walker.lost_references == losses;
         checksums.sort_unstable();
         hash = crc32c::crc32c_append(hash, name);
         hash = checksums
             .into_iter()
-            .fold(hash, |hash, (_, (next, length))| concatenate(hash, next, length));
+            .fold(hash, |hash, (_, (next, length))| combine_crcs(hash, next, length));
         summary.space.other_buckets_bytes += sizes.iter().copied().map(u64::from).sum::<u64>();
-        other_pages += estimate::pages(sizes.into_iter(), page_bytes);
+        other_pages += estimate::page_count(sizes.into_iter(), page_bytes);
     }
-    let is_complete = meta.is_some() && walker.losses == 0;
+    let is_complete = meta.is_some() && walker.lost_references == 0;
     if is_complete && !has_all_keys && summary.problems.is_empty() {
-        return Err(Failure::OtherProgram);
+        return Err(OpenError::OtherProgram);
     }
     if let Some(freelist) = meta.and_then(|meta| meta.freelist) {
         walker.check_freelist(freelist)?;
@@ -64,7 +71,7 @@ pub(crate) fn scan<S: Source>(mut reader: Reader<S>) -> Result<Database<S>, Fail
     summary.problems.extend(faults);
     summary.problems.extend((invalid > 0).then_some(Problem::InvalidEntries { entries: invalid }));
     if !has_all_keys {
-        let revisions = recover(&mut walker, &mut index)?;
+        let revisions = recover_orphan_leaves(&mut walker, &mut index)?;
         summary.problems.extend((revisions > 0).then_some(Problem::Recovered { revisions }));
     }
     index.finish();
@@ -73,10 +80,10 @@ pub(crate) fn scan<S: Source>(mut reader: Reader<S>) -> Result<Database<S>, Fail
     let newest = index.order.last().map_or(0, |leaf| index.leaves[*leaf as usize].last.0);
     summary.revision = newest.max(summary.compacted_revision).max(1);
     let (used, free) = walker.used_and_free_bytes();
-    divide_space(&mut summary, &index, used, free, is_complete);
+    compute_space_usage(&mut summary, &index, used, free, is_complete);
     let estimate = |keeps_history: bool| {
         let kept = index.entries().filter(|(entry, _)| keeps_history || entry.is_live());
-        let pages = other_pages + estimate::pages(kept.map(|(_, bytes)| bytes), page_bytes);
+        let pages = other_pages + estimate::page_count(kept.map(|(_, bytes)| bytes), page_bytes);
         (pages * page_bytes).min(summary.database_bytes)
     };
     let (defragmented, compacted) = (estimate(true), estimate(false));
@@ -99,7 +106,7 @@ fn counts_live_keys(summary: &Summary) -> bool {
 fn list_buckets<S: Source>(
     walker: &mut Walker<S>,
     root: u64,
-) -> Result<Vec<(Vec<u8>, Root)>, Failure> {
+) -> Result<Vec<(Vec<u8>, Root)>, OpenError> {
     let (mut buckets, mut is_damaged) = (BTreeMap::new(), false);
     walker.walk(Root::Page(root), |_, location, page| {
         for (element, end) in elements(page) {
@@ -111,7 +118,7 @@ fn list_buckets<S: Source>(
         }
     })?;
     if is_damaged {
-        walker.lose(root, PageFault::Elements);
+        walker.record_lost_page(root, PageFault::Elements);
     }
     Ok(buckets.into_iter().collect())
 }
@@ -120,13 +127,16 @@ fn list_buckets<S: Source>(
 ///
 /// Freed pages hold older copies of leaves. Revisions are never inserted between others, so a
 /// revision within the range of an indexed leaf is either a duplicate or has been compacted.
-fn recover<S: Source>(walker: &mut Walker<S>, index: &mut Index) -> Result<u64, Failure> {
+fn recover_orphan_leaves<S: Source>(
+    walker: &mut Walker<S>,
+    index: &mut Index,
+) -> Result<u64, OpenError> {
     let mut ranges: BTreeMap<Revision, Revision> =
         index.leaves.iter().map(|leaf| (leaf.first, leaf.last)).collect();
     let before = index.revisions;
-    walker.scavenge(|location, page| {
+    walker.visit_orphan_leaves(|location, page| {
         let known = index.leaves.len();
-        index.add(location, page, |revision| {
+        index.add_leaf(location, page, |revision| {
             ranges.range(..=revision).next_back().is_none_or(|(_, last)| *last < revision)
         });
         let Some(leaf) = index.leaves.get(known) else { return false };
@@ -140,7 +150,13 @@ fn recover<S: Source>(walker: &mut Walker<S>, index: &mut Index) -> Result<u64, 
     Ok(index.revisions - before)
 }
 
-fn divide_space(summary: &mut Summary, index: &Index, used: u64, free: u64, is_complete: bool) {
+fn compute_space_usage(
+    summary: &mut Summary,
+    index: &Index,
+    used: u64,
+    free: u64,
+    is_complete: bool,
+) {
     let space = &mut summary.space;
     for (entry, bytes) in index.entries() {
         summary.keys += u64::from(entry.is_live());
@@ -163,7 +179,7 @@ fn divide_space(summary: &mut Summary, index: &Index, used: u64, free: u64, is_c
 }
 
 /// The CRC-32C of a leaf's keys and values, and their length.
-fn checksum(page: Page<'_>) -> (u32, u32) {
+fn leaf_crc(page: Page<'_>) -> (u32, u32) {
     let parts = elements(page).flat_map(|(element, _)| [element.key, element.pair_value()]);
     parts.fold((0, 0), |(crc, length), part| {
         (crc32c::crc32c_append(crc, part), length + part.len() as u32)
@@ -172,7 +188,7 @@ fn checksum(page: Page<'_>) -> (u32, u32) {
 
 /// The CRC-32C of two texts in sequence, as in zlib's `crc32_combine`. The function of crate
 /// `crc32c` builds matrices on each call, which is too slow for one call per page.
-fn concatenate(mut first: u32, second: u32, length: u32) -> u32 {
+fn combine_crcs(mut first: u32, second: u32, length: u32) -> u32 {
     /// The product of two polynomials modulo Castagnoli's, with reflected bits.
     const fn multiply(mut a: u32, mut b: u32) -> u32 {
         let mut product = 0;

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use inspect_report::{Failure, KeyUsage, Name, PrefixUsage};
+use inspect_report::{KeyUsage, Name, OpenError, PrefixUsage};
 
 use crate::{Database, Source};
 
@@ -15,9 +15,9 @@ const REGISTRY: &[u8] = b"/registry/";
 
 /// The keys with the highest scores, as score and key number, highest first.
 #[derive(Default)]
-pub(crate) struct Top(Vec<(u64, u32)>);
+pub(crate) struct TopKeys(Vec<(u64, u32)>);
 
-impl Top {
+impl TopKeys {
     /// A key that is offered repeatedly keeps its highest score. A score of 0 is ignored.
     pub(crate) fn offer(&mut self, score: u64, number: u32) {
         if score <= self.0.get(TOP_KEYS - 1).map_or(0, |(lowest, _)| *lowest) {
@@ -35,8 +35,8 @@ impl Top {
 pub(crate) struct Prefixes(BTreeMap<Vec<u8>, u16>);
 
 impl Prefixes {
-    pub(crate) fn number_of(&mut self, key: &[u8]) -> u16 {
-        let (prefix, count) = (prefix(key), self.0.len());
+    pub(crate) fn intern_prefix(&mut self, key: &[u8]) -> u16 {
+        let (prefix, count) = (key_prefix(key), self.0.len());
         match self.0.get(prefix) {
             Some(number) => *number,
             None if prefix.is_empty() || count >= PREFIXES_MAX => 0,
@@ -46,7 +46,7 @@ impl Prefixes {
 }
 
 /// The directory of a key's Kubernetes resource, or else its first path segment.
-fn prefix(key: &[u8]) -> &[u8] {
+fn key_prefix(key: &[u8]) -> &[u8] {
     let extend = |end: usize| {
         let slash = key.iter().skip(end + 1).position(|byte| *byte == b'/');
         slash.map_or(end, |at| end + at + 2)
@@ -65,9 +65,10 @@ fn prefix(key: &[u8]) -> &[u8] {
 
 impl<S: Source> Database<S> {
     /// Fills in the summary's lists of keys and prefixes.
-    pub(crate) fn rank_keys(&mut self) -> Result<(), Failure> {
+    pub(crate) fn rank_keys(&mut self) -> Result<(), OpenError> {
         let mut rewritten = std::mem::take(&mut self.index.versions);
-        let (index, mut largest, mut history) = (&self.index, Top::default(), Top::default());
+        let (index, mut largest, mut history) =
+            (&self.index, TopKeys::default(), TopKeys::default());
         let mut prefixes = vec![PrefixUsage::default(); index.prefixes.0.len() + 1];
         for (prefix, number) in &index.prefixes.0 {
             prefixes[usize::from(*number)].prefix = Name(prefix.clone());
@@ -88,13 +89,17 @@ impl<S: Source> Database<S> {
         prefixes.sort_by_key(|usage| Reverse(usage.live_bytes + usage.history_bytes));
         rewritten.0.retain(|(writes, _)| *writes > 1);
         self.summary.prefixes = prefixes;
-        self.summary.largest_keys = self.describe(&largest, &rewritten)?;
-        self.summary.most_history_keys = self.describe(&history, &rewritten)?;
-        self.summary.most_rewritten_keys = self.describe(&rewritten, &rewritten)?;
+        self.summary.largest_keys = self.key_usages(&largest, &rewritten)?;
+        self.summary.most_history_keys = self.key_usages(&history, &rewritten)?;
+        self.summary.most_rewritten_keys = self.key_usages(&rewritten, &rewritten)?;
         Ok(())
     }
 
-    fn describe(&mut self, top: &Top, rewritten: &Top) -> Result<Vec<KeyUsage>, Failure> {
+    fn key_usages(
+        &mut self,
+        top: &TopKeys,
+        rewritten: &TopKeys,
+    ) -> Result<Vec<KeyUsage>, OpenError> {
         let mut usages = Vec::new();
         for (_, number) in &top.0 {
             // The newest revision of a deleted or recreated key does not have its highest version.

@@ -1,7 +1,7 @@
 //! Visits the leaves of B+trees in file order, and keeps track of visited and damaged pages.
 
 use bolt::raw::{BRANCH_FLAG, BUCKET_HEADER_BYTES, FREELIST_FLAG, LEAF_FLAG, Page};
-use inspect_report::{Failure, PageFault, Problem};
+use inspect_report::{OpenError, PageFault, Problem};
 
 use crate::reader::{Reader, Source};
 use crate::record::elements;
@@ -51,7 +51,7 @@ impl Root {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum State {
+enum PageState {
     Unseen,
     /// Referenced by a tree, but not read successfully so far.
     Claimed,
@@ -65,19 +65,19 @@ pub(crate) struct Walker<S> {
     /// The number of pages according to the meta page. A truncated file has fewer.
     high_water: u64,
     /// The state of each page that is in the file.
-    pages: Vec<State>,
+    pages: Vec<PageState>,
     faults: Vec<Problem>,
     fault_count: u64,
     /// The number of references that could not be followed, including those into a truncated part.
-    pub(crate) losses: u64,
+    pub(crate) lost_references: u64,
 }
 
 impl<S: Source> Walker<S> {
     pub(crate) fn new(reader: Reader<S>, page_bytes: u64, high_water: u64) -> Walker<S> {
-        let mut pages = vec![State::Unseen; high_water.min(reader.size / page_bytes) as usize];
-        pages.iter_mut().take(2).for_each(|meta| *meta = State::Read);
+        let mut pages = vec![PageState::Unseen; high_water.min(reader.size / page_bytes) as usize];
+        pages.iter_mut().take(2).for_each(|meta| *meta = PageState::Read);
         let faults = Vec::new();
-        Walker { reader, page_bytes, high_water, pages, faults, fault_count: 0, losses: 0 }
+        Walker { reader, page_bytes, high_water, pages, faults, fault_count: 0, lost_references: 0 }
     }
 
     /// Calls `visit` for each valid leaf, with a number that ascends in key order.
@@ -85,15 +85,16 @@ impl<S: Source> Walker<S> {
         &mut self,
         root: Root,
         mut visit: impl FnMut(usize, Location, Page<'_>),
-    ) -> Result<(), Failure> {
+    ) -> Result<(), OpenError> {
         let mut level = Vec::new();
         match root {
-            Root::Page(id) => level.extend(self.claim(id).then_some(id)),
+            Root::Page(id) => level.extend(self.claim_page(id).then_some(id)),
             Root::Inline(location) => {
                 let bytes = self.reader.read(location.offset, location.length.into())?;
-                match location.parse(bytes, self.page_bytes).filter(|page| is_valid(*page)) {
+                match location.parse(bytes, self.page_bytes).filter(|page| is_valid_page(*page)) {
                     Some(page) => visit(0, location, page),
-                    None => self.lose(location.offset / self.page_bytes, PageFault::Elements),
+                    None => self
+                        .record_lost_page(location.offset / self.page_bytes, PageFault::Elements),
                 }
             }
         }
@@ -104,9 +105,9 @@ impl<S: Source> Walker<S> {
             for (at, &(id, rank)) in order.iter().enumerate() {
                 let upcoming = order[at + 1..].iter().map(|(id, _)| *id);
                 let known = children.len();
-                self.enter(id, upcoming, |location, page| {
+                self.enter_page(id, upcoming, |location, page| {
                     match page.flags {
-                        LEAF_FLAG | BRANCH_FLAG if !is_valid(page) => {
+                        LEAF_FLAG | BRANCH_FLAG if !is_valid_page(page) => {
                             return Err(PageFault::Elements);
                         }
                         LEAF_FLAG => visit(rank, location, page),
@@ -116,7 +117,7 @@ impl<S: Source> Walker<S> {
                     Ok(())
                 })?;
                 let found = children.split_off(known);
-                children.extend(found.into_iter().filter(|(_, child)| self.claim(*child)));
+                children.extend(found.into_iter().filter(|(_, child)| self.claim_page(*child)));
             }
             children.sort_by_key(|(rank, _)| *rank);
             level = children.into_iter().map(|(_, child)| child).collect();
@@ -125,58 +126,58 @@ impl<S: Source> Walker<S> {
     }
 
     /// Reads a claimed page with its overflow pages, and records a fault if it or `parse` fails.
-    fn enter(
+    fn enter_page(
         &mut self,
         id: u64,
         upcoming: impl Iterator<Item = u64> + Clone,
         parse: impl FnOnce(Location, Page<'_>) -> Result<(), PageFault>,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), OpenError> {
         let (size, offset) = (self.page_bytes, id * self.page_bytes);
         let upcoming = upcoming.map(|id| (id * size, size));
         let first = self.reader.read_ahead(offset, size, upcoming.clone())?;
         let header = Page::new(id, first).ok().map(|page| 1 + u64::from(page.overflow()));
         let Some(count) = header.filter(|count| count * size <= NODE_BYTES_MAX) else {
-            self.lose(id, PageFault::Header);
+            self.record_lost_page(id, PageFault::Header);
             return Ok(());
         };
-        if !(id + 1..id + count).all(|overflow| self.claim(overflow)) {
+        if !(id + 1..id + count).all(|overflow| self.claim_page(overflow)) {
             return Ok(());
         }
         let location = Location { offset, length: (count * size) as u32, is_inline: false };
         let page = location.parse(self.reader.read_ahead(offset, count * size, upcoming)?, size);
         match page.ok_or(PageFault::Header).and_then(|page| parse(location, page)) {
-            Ok(()) => self.pages[id as usize..(id + count) as usize].fill(State::Read),
-            Err(fault) => self.lose(id, fault),
+            Ok(()) => self.pages[id as usize..(id + count) as usize].fill(PageState::Read),
+            Err(fault) => self.record_lost_page(id, fault),
         }
-        self.reader.advance(count * size);
+        self.reader.advance_progress(count * size);
         Ok(())
     }
 
     /// Marks a page as referenced. Returns false if it cannot be entered.
-    fn claim(&mut self, id: u64) -> bool {
-        match self.state(id) {
-            Some(State::Unseen) => {
-                self.pages[id as usize] = State::Claimed;
+    fn claim_page(&mut self, id: u64) -> bool {
+        match self.page_state(id) {
+            Some(PageState::Unseen) => {
+                self.pages[id as usize] = PageState::Claimed;
                 return true;
             }
-            Some(_) if id >= 2 => self.lose(id, PageFault::Repeated),
+            Some(_) if id >= 2 => self.record_lost_page(id, PageFault::Repeated),
             // The truncation is reported once, not for each missing page.
-            None if id < self.high_water => self.losses += 1,
-            _ => self.lose(id, PageFault::OutOfRange),
+            None if id < self.high_water => self.lost_references += 1,
+            _ => self.record_lost_page(id, PageFault::OutOfRange),
         }
         false
     }
 
-    fn state(&self, id: u64) -> Option<State> {
+    fn page_state(&self, id: u64) -> Option<PageState> {
         self.pages.get(usize::try_from(id).ok()?).copied()
     }
 
-    pub(crate) fn lose(&mut self, page: u64, fault: PageFault) {
-        self.losses += 1;
-        self.report(page, fault);
+    pub(crate) fn record_lost_page(&mut self, page: u64, fault: PageFault) {
+        self.lost_references += 1;
+        self.record_fault(page, fault);
     }
 
-    fn report(&mut self, page: u64, fault: PageFault) {
+    fn record_fault(&mut self, page: u64, fault: PageFault) {
         self.fault_count += 1;
         if self.fault_count <= LISTED_FAULTS {
             self.faults.push(Problem::Page { page, fault });
@@ -184,10 +185,10 @@ impl<S: Source> Walker<S> {
     }
 
     /// Compares a synced freelist with the pages that the trees use. Call it after all walks.
-    pub(crate) fn check_freelist(&mut self, id: u64) -> Result<(), Failure> {
-        let (losses, mut free) = (self.losses, Vec::new());
-        if self.claim(id) {
-            self.enter(id, std::iter::empty(), |_, page| {
+    pub(crate) fn check_freelist(&mut self, id: u64) -> Result<(), OpenError> {
+        let (losses, mut free) = (self.lost_references, Vec::new());
+        if self.claim_page(id) {
+            self.enter_page(id, std::iter::empty(), |_, page| {
                 if page.flags != FREELIST_FLAG {
                     return Err(PageFault::Header);
                 }
@@ -196,34 +197,34 @@ impl<S: Source> Walker<S> {
             })?;
         }
         for id in free {
-            match self.state(id) {
-                Some(State::Unseen) => self.pages[id as usize] = State::Free,
+            match self.page_state(id) {
+                Some(PageState::Unseen) => self.pages[id as usize] = PageState::Free,
                 None if id < self.high_water => {}
-                _ => self.report(id, PageFault::Freelist),
+                _ => self.record_fault(id, PageFault::Freelist),
             }
         }
-        let leaked = self.pages.iter().position(|state| *state == State::Unseen);
-        if let Some(id) = leaked.filter(|_| self.losses == 0) {
-            self.report(id as u64, PageFault::Freelist);
+        let leaked = self.pages.iter().position(|state| *state == PageState::Unseen);
+        if let Some(id) = leaked.filter(|_| self.lost_references == 0) {
+            self.record_fault(id as u64, PageFault::Freelist);
         }
         // A lost freelist loses no data.
-        self.losses = losses;
+        self.lost_references = losses;
         Ok(())
     }
 
     /// Offers each valid leaf that no tree reached to `accept`, which returns whether it used it.
-    pub(crate) fn scavenge(
+    pub(crate) fn visit_orphan_leaves(
         &mut self,
         mut accept: impl FnMut(Location, Page<'_>) -> bool,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), OpenError> {
         // Unreachable pages may hold anything, so their faults mean nothing.
         let reported = (self.faults.clone(), self.fault_count);
         let end = self.pages.len() as u64;
         for id in 2..end {
-            if self.state(id) == Some(State::Unseen) && self.claim(id) {
-                self.enter(id, id + 1..end, |location, page| {
+            if self.page_state(id) == Some(PageState::Unseen) && self.claim_page(id) {
+                self.enter_page(id, id + 1..end, |location, page| {
                     let is_used =
-                        page.flags == LEAF_FLAG && is_valid(page) && accept(location, page);
+                        page.flags == LEAF_FLAG && is_valid_page(page) && accept(location, page);
                     is_used.then_some(()).ok_or(PageFault::Header)
                 })?;
             }
@@ -235,7 +236,7 @@ impl<S: Source> Walker<S> {
     /// The size of the pages that are in use, and of those that the freelist names.
     pub(crate) fn used_and_free_bytes(&self) -> (u64, u64) {
         let bytes = |state| self.pages.iter().filter(|it| **it == state).count() as u64;
-        (bytes(State::Read) * self.page_bytes, bytes(State::Free) * self.page_bytes)
+        (bytes(PageState::Read) * self.page_bytes, bytes(PageState::Free) * self.page_bytes)
     }
 
     pub(crate) fn problems(&self) -> Vec<Problem> {
@@ -246,7 +247,7 @@ impl<S: Source> Walker<S> {
 }
 
 /// Whether all elements are within the page and their keys ascend.
-fn is_valid(page: Page<'_>) -> bool {
+fn is_valid_page(page: Page<'_>) -> bool {
     let mut last: &[u8] = &[];
     let ascending = elements(page)
         .take_while(|(element, _)| std::mem::replace(&mut last, element.key) < element.key);

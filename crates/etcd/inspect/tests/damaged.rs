@@ -1,15 +1,15 @@
 //! Files that are damaged or are not databases: the cause is named, and the rest stays readable.
 
 use inspect::Database;
-use inspect_report::{Failure, PageFault, Problem};
+use inspect_report::{OpenError, PageFault, Problem};
 
-use crate::support::{Random, changes, database, snapshot, summary};
+use crate::support::{Random, build_database, checked_summary, random_changes, with_checksum};
 
 const PAGE: usize = 1024;
 const REVISIONS: u64 = 600;
 
-fn sample() -> Vec<u8> {
-    database(&changes(REVISIONS as usize, 3000), PAGE as u32, 0)
+fn sample_file() -> Vec<u8> {
+    build_database(&random_changes(REVISIONS as usize, 3000), PAGE as u32, 0)
 }
 
 /// The id of the last branch page, which is the root of the bucket `key`.
@@ -22,18 +22,18 @@ fn key_root(file: &[u8]) -> usize {
 #[test]
 fn other_formats_are_named() {
     let mut other = bolt::Writer::default();
-    other.bucket(b"containers").unwrap();
+    other.begin_bucket(b"containers").unwrap();
     for (file, failure) in [
-        (&b""[..], Failure::Empty),
-        (b"\x1f\x8b\x08\0\0\0", Failure::Archive("gzip".into())),
-        ("Error: context deadline exceeded \u{e9}\n".repeat(999).as_bytes(), Failure::Text),
-        (b"\x04\0\0\0\0\0\0\x84\x08\x04\x10\0\0\0\0\0", Failure::Wal),
-        (b"\x08\xa1\xb2\xc3\xd4\x01\x12\x05hello", Failure::RaftSnapshot),
-        (&[0; 40_000], Failure::Zeros),
-        (&[0xc3; 40_000], Failure::Unknown),
-        (&sample()[..40], Failure::TooShort),
-        (&sample()[..2 * PAGE], Failure::TooShort),
-        (&other.finish().unwrap(), Failure::OtherProgram),
+        (&b""[..], OpenError::Empty),
+        (b"\x1f\x8b\x08\0\0\0", OpenError::Archive("gzip".into())),
+        ("Error: context deadline exceeded \u{e9}\n".repeat(999).as_bytes(), OpenError::Text),
+        (b"\x04\0\0\0\0\0\0\x84\x08\x04\x10\0\0\0\0\0", OpenError::Wal),
+        (b"\x08\xa1\xb2\xc3\xd4\x01\x12\x05hello", OpenError::RaftSnapshot),
+        (&[0; 40_000], OpenError::Zeros),
+        (&[0xc3; 40_000], OpenError::Unknown),
+        (&sample_file()[..40], OpenError::TooShort),
+        (&sample_file()[..2 * PAGE], OpenError::TooShort),
+        (&other.finish().unwrap(), OpenError::OtherProgram),
     ] {
         assert_eq!(Database::open(file).err(), Some(failure));
     }
@@ -41,27 +41,27 @@ fn other_formats_are_named() {
 
 #[test]
 fn a_changed_or_incomplete_checksum_leaves_everything_readable() {
-    let mut file = snapshot(sample());
-    let cut = summary(&file[..file.len() - 5]);
+    let mut file = with_checksum(sample_file());
+    let cut = checked_summary(&file[..file.len() - 5]);
     assert_eq!(
         (cut.problems, cut.revisions),
         (vec![Problem::TrailingBytes { bytes: 27 }], REVISIONS)
     );
     *file.last_mut().unwrap() ^= 1;
-    assert_eq!(summary(&file).problems, [Problem::ChecksumMismatch]);
+    assert_eq!(checked_summary(&file).problems, [Problem::ChecksumMismatch]);
 }
 
 #[test]
 fn damaged_meta_pages_lose_no_revision() {
-    let mut file = sample();
+    let mut file = sample_file();
     file[40] ^= 1;
-    let one = summary(&file);
+    let one = checked_summary(&file);
     assert_eq!(
         (one.problems, one.status),
-        (vec![Problem::MetaPage { page: 0 }], summary(&sample()).status)
+        (vec![Problem::MetaPage { page: 0 }], checked_summary(&sample_file()).status)
     );
     file[..2 * PAGE].fill(0);
-    let both = summary(&file);
+    let both = checked_summary(&file);
     assert_eq!(
         both.problems,
         [Problem::BothMetaPages, Problem::Recovered { revisions: REVISIONS }]
@@ -71,19 +71,19 @@ fn damaged_meta_pages_lose_no_revision() {
 
 #[test]
 fn a_truncated_file_yields_the_revisions_before_the_cut() {
-    let file = sample();
-    let cut = summary(&file[..file.len() / 2 + 100]);
+    let file = sample_file();
+    let cut = checked_summary(&file[..file.len() / 2 + 100]);
     assert!(matches!(cut.problems[..], [Problem::Truncated { .. }, Problem::Recovered { .. }]));
     assert!((REVISIONS / 3..REVISIONS * 2 / 3).contains(&cut.revisions), "{}", cut.revisions);
 }
 
 #[test]
 fn a_cycle_or_a_reference_out_of_range_is_named_and_the_subtree_recovered() {
-    let root = key_root(&sample());
+    let root = key_root(&sample_file());
     for (page, fault) in [(root as u64, PageFault::Repeated), (u64::MAX, PageFault::OutOfRange)] {
-        let mut file = sample();
+        let mut file = sample_file();
         file[root * PAGE + 24..][..8].copy_from_slice(&page.to_le_bytes());
-        let summary = summary(&file);
+        let summary = checked_summary(&file);
         assert_eq!(summary.problems[0], Problem::Page { page, fault });
         assert_eq!((summary.revisions, summary.status), (REVISIONS, None));
     }
@@ -91,16 +91,17 @@ fn a_cycle_or_a_reference_out_of_range_is_named_and_the_subtree_recovered() {
 
 #[test]
 fn a_stale_copy_of_a_leaf_is_not_counted_twice() {
-    let mut file = database(&changes(REVISIONS as usize, 0), PAGE as u32, 200 * PAGE as u64);
+    let mut file =
+        build_database(&random_changes(REVISIONS as usize, 0), PAGE as u32, 200 * PAGE as u64);
     file.copy_within(3 * PAGE..4 * PAGE, 199 * PAGE);
     file[199 * PAGE] = 199;
     file[..2 * PAGE].fill(0);
-    assert_eq!(summary(&file).revisions, REVISIONS);
+    assert_eq!(checked_summary(&file).revisions, REVISIONS);
 }
 
 #[test]
 fn no_damage_causes_a_panic_or_escapes_the_checksum() {
-    let intact = snapshot(sample());
+    let intact = with_checksum(sample_file());
     for seed in 1..=1500_u64 {
         let (mut random, mut file) =
             (Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15)), intact.clone());
@@ -128,8 +129,8 @@ fn no_damage_causes_a_panic_or_escapes_the_checksum() {
             file.truncate(random.below(file.len() - 32));
         }
         let Ok(mut database) = Database::open(&file[..]) else { continue };
-        assert_eq!(summary(&file).problems.is_empty(), file == intact, "seed {seed}");
-        for listed in database.list(true, 3).unwrap() {
+        assert_eq!(checked_summary(&file).problems.is_empty(), file == intact, "seed {seed}");
+        for listed in database.list_keys(true, 3).unwrap() {
             assert!(
                 !database.revisions(&listed.key, i64::MAX, 5).unwrap().is_empty(),
                 "seed {seed}"
@@ -141,8 +142,9 @@ fn no_damage_causes_a_panic_or_escapes_the_checksum() {
 
 /// The sample with three more pages, and a synced freelist of these ids, as etcd 3.3 writes one.
 fn with_freelist(ids: &[u64]) -> Vec<u8> {
-    let least_bytes = (sample().len() + 3 * PAGE) as u64;
-    let mut file = database(&changes(REVISIONS as usize, 3000), PAGE as u32, least_bytes);
+    let least_bytes = (sample_file().len() + 3 * PAGE) as u64;
+    let mut file =
+        build_database(&random_changes(REVISIONS as usize, 3000), PAGE as u32, least_bytes);
     for meta in [16, PAGE + 16] {
         file[meta + 32..][..8].copy_from_slice(&2_u64.to_le_bytes());
         let fnv = file[meta..meta + 56].iter().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
@@ -158,11 +160,11 @@ fn with_freelist(ids: &[u64]) -> Vec<u8> {
 
 #[test]
 fn a_synced_freelist_must_name_exactly_the_unused_pages() {
-    let end = (sample().len() / PAGE) as u64;
-    let intact = summary(&with_freelist(&[end, end + 1, end + 2]));
+    let end = (sample_file().len() / PAGE) as u64;
+    let intact = checked_summary(&with_freelist(&[end, end + 1, end + 2]));
     assert_eq!((intact.problems, intact.space.free_bytes), (vec![], 3 * PAGE as u64));
     for (ids, page) in [(&[end, end + 2][..], end + 1), (&[5, end, end + 1, end + 2], 5)] {
-        let summary = summary(&with_freelist(ids));
+        let summary = checked_summary(&with_freelist(ids));
         assert_eq!(summary.problems, [Problem::Page { page, fault: PageFault::Freelist }]);
         assert_eq!(summary.revisions, REVISIONS);
     }

@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 
 use inspect::{Database, Source};
-use inspect_report::{Checksum, Failure, Name};
+use inspect_report::{Checksum, Name, OpenError};
 
-use crate::support::{changes, database, snapshot, summary};
+use crate::support::{build_database, checked_summary, random_changes, with_checksum};
 
 #[test]
 fn the_status_equals_that_of_the_in_memory_reader_at_every_page_size() {
     for (page_bytes, count) in [(1024, 3000), (4096, 0), (4096, 3), (16384, 900), (65536, 900)] {
-        let file = snapshot(database(&changes(count, 70_000), page_bytes, 0));
+        let file = with_checksum(build_database(&random_changes(count, 70_000), page_bytes, 0));
         let expected = bolt::Db::open(file.clone().into()).unwrap().snapshot_status().unwrap();
-        let summary = summary(&file);
+        let summary = checked_summary(&file);
         let status = summary.status.unwrap();
         assert_eq!(
             (status.hash, status.revision, status.total_key, status.total_size),
@@ -24,19 +24,19 @@ fn the_status_equals_that_of_the_in_memory_reader_at_every_page_size() {
 
 #[test]
 fn keys_revisions_and_values_match_the_changes() {
-    let changes = changes(2000, 70_000);
-    let file = database(&changes, 4096, 0);
+    let changes = random_changes(2000, 70_000);
+    let file = build_database(&changes, 4096, 0);
     let mut database = Database::open(&file[..]).unwrap();
     let newest: BTreeMap<_, _> = changes.iter().cloned().collect();
     let live: Vec<_> = newest
         .iter()
         .filter_map(|(key, value)| Some((key.clone(), value.as_ref()?.len() as u64)))
         .collect();
-    let listed = database.list(false, 100).unwrap().into_iter().map(|it| (it.key, it.bytes));
+    let listed = database.list_keys(false, 100).unwrap().into_iter().map(|it| (it.key, it.bytes));
     assert_eq!(listed.collect::<Vec<_>>(), live);
-    assert_eq!(database.list(true, 100).unwrap().len(), newest.len());
+    assert_eq!(database.list_keys(true, 100).unwrap().len(), newest.len());
     let most_history = database.summary().most_history_keys[0].key.0.clone();
-    assert!(database.list(true, 5).unwrap().iter().any(|it| it.key == most_history));
+    assert!(database.list_keys(true, 5).unwrap().iter().any(|it| it.key == most_history));
     for key in newest.keys() {
         let own: Vec<_> = (2..).zip(&changes).filter(|(_, change)| change.0 == *key).collect();
         let revisions = database.revisions(key, i64::MAX, 1000).unwrap();
@@ -59,9 +59,9 @@ fn keys_revisions_and_values_match_the_changes() {
 fn each_revision_counts_as_live_data_history_or_a_tombstone() {
     let put = |key: &str, length| (key.into(), Some(vec![0; length]));
     let changes = [put("a", 100), put("b", 10), put("a", 1), ("b".into(), None)];
-    let mut file = database(&changes, 4096, 10 * 4096);
+    let mut file = build_database(&changes, 4096, 10 * 4096);
     file.resize(16 * 4096, 0);
-    let space = summary(&file).space;
+    let space = checked_summary(&file).space;
     // An element, a revision, a key of one byte, a version, and the value's tag and length.
     let put_bytes = 16 + 17 + 3 + 2 + 2;
     assert_eq!((space.live_bytes, space.history_bytes), (put_bytes + 1, 2 * put_bytes + 110));
@@ -70,13 +70,13 @@ fn each_revision_counts_as_live_data_history_or_a_tombstone() {
 }
 
 /// A file of 5 GiB: a database with zeros after it.
-struct Sparse<'f> {
+struct SparseFile<'f> {
     start: &'f [u8],
     /// The number of reads that succeed.
     reads: usize,
 }
 
-impl Source for Sparse<'_> {
+impl Source for SparseFile<'_> {
     fn size(&self) -> u64 {
         5 << 30
     }
@@ -92,11 +92,11 @@ impl Source for Sparse<'_> {
 
 #[test]
 fn a_large_file_is_read_in_few_slices_and_a_failed_read_is_reported() {
-    let start = &database(&changes(20_000, 0), 1024, 0);
-    let summary = Database::open(Sparse { start, reads: 80 }).unwrap().summary().clone();
+    let start = &build_database(&random_changes(20_000, 0), 1024, 0);
+    let summary = Database::open(SparseFile { start, reads: 80 }).unwrap().summary().clone();
     assert_eq!(summary.space.preallocated_bytes, (5 << 30) - start.len() as u64);
-    let failure = Database::open(Sparse { start, reads: 4 }).err();
-    assert_eq!(failure, Some(Failure::Read("too many reads".into())));
+    let failure = Database::open(SparseFile { start, reads: 4 }).err();
+    assert_eq!(failure, Some(OpenError::Read("too many reads".into())));
 }
 
 #[test]

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use inspect_report::{Checksum, Summary};
 use serde_json::Value;
 
-use crate::support::{Random, summary};
+use crate::support::{Random, checked_summary};
 
 #[test]
 fn the_status_and_the_estimates_agree_with_a_real_etcd() {
@@ -30,7 +30,7 @@ fn the_status_and_the_estimates_agree_with_a_real_etcd() {
     for line in ["del --prefix /app/3/", "lease grant 600", "role add reader", "user add ann:pw"] {
         etcd.etcdctl(line, "");
     }
-    let full = etcd.snapshot();
+    let full = etcd.checked_snapshot();
     assert_eq!((full.keys, full.deleted_keys, full.revisions, full.leases), (360, 120, 1560, 1));
     assert_eq!((full.auth.users, full.auth.roles, &*full.members[0].name), (1, 1, "r"));
     let assert_near = |estimate: u64, real: &Summary| {
@@ -38,9 +38,9 @@ fn the_status_and_the_estimates_agree_with_a_real_etcd() {
         assert!(estimate.abs_diff(real.database_bytes) <= allowed, "{estimate}: {real:?}");
     };
     etcd.etcdctl("defrag", "");
-    assert_near(full.defragmented_bytes, &etcd.snapshot());
+    assert_near(full.defragmented_bytes, &etcd.checked_snapshot());
     etcd.etcdctl(&format!("compact {} --physical", full.revision), "");
-    let compacted = etcd.snapshot();
+    let compacted = etcd.checked_snapshot();
     assert_eq!((compacted.revision, compacted.compacted_revision), (full.revision, full.revision));
     assert_eq!(
         (compacted.space.live_bytes, compacted.space.history_bytes),
@@ -48,8 +48,8 @@ fn the_status_and_the_estimates_agree_with_a_real_etcd() {
     );
     assert!(compacted.space.free_bytes > full.space.history_bytes * 9 / 10);
     etcd.etcdctl("defrag", "");
-    assert_near(full.compacted_bytes, &etcd.snapshot());
-    let own = summary(&fs::read(etcd.dir.join("data/member/snap/db")).unwrap());
+    assert_near(full.compacted_bytes, &etcd.checked_snapshot());
+    let own = checked_summary(&fs::read(etcd.dir.join("data/member/snap/db")).unwrap());
     assert_eq!((own.checksum, own.keys, own.problems), (Checksum::Absent, 360, vec![]));
 }
 
@@ -94,9 +94,9 @@ impl Etcd {
     }
 
     /// Saves a snapshot and compares its summary with the real `snapshot status`.
-    fn snapshot(&self) -> Summary {
+    fn checked_snapshot(&self) -> Summary {
         self.etcdctl("snapshot save saved.db", "");
-        let summary = summary(&fs::read(self.dir.join("saved.db")).expect("a snapshot"));
+        let summary = checked_summary(&fs::read(self.dir.join("saved.db")).expect("a snapshot"));
         let status = |program| {
             self.command(program, "snapshot status saved.db -w json")
                 .current_dir(&self.dir)

@@ -6,15 +6,15 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DecodedValue {
     /// The value's segments in order: kind and length in bytes.
-    pub pieces: Vec<(Piece, u32)>,
+    pub segments: Vec<(ValueSegment, u32)>,
     /// The object as YAML; empty if it cannot be read.
     pub yaml: String,
     /// The API server's error if it cannot be read.
-    pub why: String,
+    pub error: String,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Piece {
+pub enum ValueSegment {
     /// `k8s\0`: protobuf follows.
     Magic,
     /// Version and kind of the object.
@@ -23,7 +23,7 @@ pub enum Piece {
     Object,
     /// How it was encrypted, and by which key.
     Cipher,
-    Sealed,
+    Ciphertext,
     #[default]
     Unknown,
 }

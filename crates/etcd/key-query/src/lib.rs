@@ -4,14 +4,14 @@
 
 mod decoded;
 
-pub use decoded::{DecodedValue, Piece};
+pub use decoded::{DecodedValue, ValueSegment};
 
 use serde::{Deserialize, Serialize};
 
 /// The data to read.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Look {
-    pub ranges: Vec<LookRange>,
+pub struct KeyQuery {
+    pub ranges: Vec<KeyQueryRange>,
     pub leases: bool,
     pub auth: bool,
     /// Include the v2 tree, with hidden nodes.
@@ -22,7 +22,7 @@ pub struct Look {
 
 /// A key range, with `key` and `range_end` as in etcd's Range request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LookRange {
+pub struct KeyQueryRange {
     pub key: Vec<u8>,
     pub range_end: Vec<u8>,
     /// Maximum number of pairs, or 0 for all.
@@ -38,14 +38,14 @@ pub struct LookRange {
     pub as_tree: bool,
 }
 
-impl LookRange {
+impl KeyQueryRange {
     /// All keys.
-    pub fn all() -> LookRange {
-        LookRange { key: vec![0], range_end: vec![0], ..LookRange::default() }
+    pub fn all() -> KeyQueryRange {
+        KeyQueryRange { key: vec![0], range_end: vec![0], ..KeyQueryRange::default() }
     }
 
     /// The keys with this prefix, without their values. At most `limit`, unless that is 0.
-    pub fn prefix(prefix: &[u8], limit: u32) -> LookRange {
+    pub fn prefix(prefix: &[u8], limit: u32) -> KeyQueryRange {
         // The range ends at the first key after the prefix: increment the last byte below 0xff.
         let kept = prefix.iter().rposition(|byte| *byte != u8::MAX);
         let (key, range_end) = match kept {
@@ -57,13 +57,13 @@ impl LookRange {
                 (prefix.to_vec(), end)
             }
         };
-        LookRange { key, range_end, limit, keys_only: true, ..LookRange::default() }
+        KeyQueryRange { key, range_end, limit, keys_only: true, ..KeyQueryRange::default() }
     }
 }
 
 /// One member's answer to a key query.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Looked {
+pub struct KeyReply {
     pub member_id: u64,
     pub cluster_id: u64,
     pub applied: u64,
@@ -166,10 +166,10 @@ mod tests {
 
     #[test]
     fn a_prefix_range_ends_after_the_last_key_with_the_prefix() {
-        let end = |prefix: &[u8]| LookRange::prefix(prefix, 0).range_end;
+        let end = |prefix: &[u8]| KeyQueryRange::prefix(prefix, 0).range_end;
         assert_eq!(end(b"/registry/"), b"/registry0");
         assert_eq!(end(b"a\xff\xff"), b"b");
         assert_eq!(end(b"\xff"), [0]);
-        assert_eq!(LookRange::prefix(b"", 0).key, LookRange::all().key);
+        assert_eq!(KeyQueryRange::prefix(b"", 0).key, KeyQueryRange::all().key);
     }
 }

@@ -3,7 +3,7 @@
 use proto::{Profile, Release};
 use serde::{Deserialize, Serialize};
 
-use crate::{MemberInfo, Micros, PlantedBug, ServerOptions, defaults};
+use crate::{MemberBug, MemberInfo, Micros, ServerOptions, defaults};
 
 /// One member of `--initial-cluster`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -139,7 +139,7 @@ pub struct MemberConfig {
     /// For checkers: the member traces every applied entry in full.
     pub tells_entries: bool,
     /// An injected bug, to test the checkers.
-    pub planted: Option<PlantedBug>,
+    pub planted: Option<MemberBug>,
     /// The session's seed, the only source of randomness.
     pub seed: u64,
     /// Unix time of virtual time zero, in microseconds: the lab's wall clock.
@@ -254,7 +254,7 @@ impl MemberConfig {
         profile == Profile::V3_3
     }
 
-    pub fn has_planted(&self, bug: PlantedBug) -> bool {
+    pub fn has_planted(&self, bug: MemberBug) -> bool {
         self.planted == Some(bug)
     }
 

@@ -7,19 +7,19 @@
 
 mod config;
 pub mod defaults;
+mod injected_bug;
 mod log;
 mod member_info;
 mod options;
-mod planted;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 pub use config::{AutoCompaction, Join, KeyFiles, KeyUse, MemberConfig, PeerConfig, TlsInfo};
+pub use injected_bug::MemberBug;
 pub use log::{LogEvent, LogMessage};
 pub use member_info::MemberInfo;
 pub use options::ServerOptions;
-pub use planted::PlantedBug;
 
 /// Virtual time in microseconds since the session began.
 pub type Micros = u64;

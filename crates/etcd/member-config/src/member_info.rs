@@ -17,7 +17,7 @@ pub struct MemberInfo {
 /// The JSON form: the context of a conf change entry as etcd writes it, omitting empty fields.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "MemberInfo")]
-struct Json {
+struct JsonForm {
     id: u64,
     #[serde(rename = "peerURLs")]
     peer_urls: Vec<String>,
@@ -32,7 +32,7 @@ struct Json {
 /// The binary form that is sent to workers. Its fields have no names, so none may be omitted.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "MemberInfo")]
-struct Binary {
+struct BinaryForm {
     id: u64,
     peer_urls: Vec<String>,
     is_learner: bool,
@@ -43,9 +43,9 @@ struct Binary {
 impl Serialize for MemberInfo {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
-            Json::serialize(self, serializer)
+            JsonForm::serialize(self, serializer)
         } else {
-            Binary::serialize(self, serializer)
+            BinaryForm::serialize(self, serializer)
         }
     }
 }
@@ -53,9 +53,9 @@ impl Serialize for MemberInfo {
 impl<'de> Deserialize<'de> for MemberInfo {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         if deserializer.is_human_readable() {
-            Json::deserialize(deserializer)
+            JsonForm::deserialize(deserializer)
         } else {
-            Binary::deserialize(deserializer)
+            BinaryForm::deserialize(deserializer)
         }
     }
 }

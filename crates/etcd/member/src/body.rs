@@ -9,13 +9,13 @@ use prost::Message;
 /// A response without its header.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Body {
-    pub(crate) header: Header,
+    pub(crate) header: HeaderKind,
     pub(crate) bytes: Vec<u8>,
 }
 
 /// Which revision a header shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Header {
+pub(crate) enum HeaderKind {
     /// The store's revision at the time the response is sent.
     #[default]
     Current,
@@ -29,10 +29,10 @@ pub(crate) enum Header {
 impl Body {
     /// A message whose header is empty.
     pub(crate) fn new(message: &impl Message) -> Self {
-        Body { header: Header::Current, bytes: message.encode_to_vec() }
+        Body { header: HeaderKind::Current, bytes: message.encode_to_vec() }
     }
 
-    pub(crate) fn with(header: Header, message: &impl Message) -> Self {
+    pub(crate) fn with_header_kind(header: HeaderKind, message: &impl Message) -> Self {
         Body { header, bytes: message.encode_to_vec() }
     }
 }
@@ -43,15 +43,15 @@ macro_rules! body_of {
     ($response:expr) => {{
         let mut response = $response;
         let revision = response.header.take().map_or(0, |header| header.revision);
-        let header = $crate::body::Header::of_revision(revision);
-        $crate::body::Body::with(header, &response)
+        let header = $crate::body::HeaderKind::from_revision(revision);
+        $crate::body::Body::with_header_kind(header, &response)
     }};
 }
 pub(crate) use body_of;
 
-impl Header {
+impl HeaderKind {
     /// Revision 0 does not exist in the store and means the current revision.
-    pub(crate) fn of_revision(revision: i64) -> Header {
-        if revision == 0 { Header::Current } else { Header::Revision(revision) }
+    pub(crate) fn from_revision(revision: i64) -> HeaderKind {
+        if revision == 0 { HeaderKind::Current } else { HeaderKind::Revision(revision) }
     }
 }

@@ -4,7 +4,7 @@
 use proto::Profile;
 
 use crate::PeerConfig;
-use crate::initial::unknown_name;
+use crate::initial_cluster::unknown_name_error;
 use crate::order;
 
 /// The bootstrap flags of one member.
@@ -39,7 +39,7 @@ impl Bootstrap<'_> {
 
     fn own_urls(&self) -> Result<&[String], String> {
         let own = self.initial_cluster.iter().find(|peer| peer.name == self.name);
-        own.map(|peer| &peer.peer_urls[..]).ok_or_else(|| unknown_name(self.name))
+        own.map(|peer| &peer.peer_urls[..]).ok_or_else(|| unknown_name_error(self.name))
     }
 
     fn verify_no_duplicate(&self) -> Result<(), String> {
@@ -51,7 +51,7 @@ impl Bootstrap<'_> {
         if urls.len() == count {
             return Ok(());
         }
-        Err(format!("initial cluster {} has duplicate url", self.cluster_text()))
+        Err(format!("initial cluster {} has duplicate url", self.format_initial_cluster()))
     }
 
     fn verify_urls(&self, initial: &[String]) -> Result<(), String> {
@@ -66,7 +66,7 @@ impl Bootstrap<'_> {
         let missing: Vec<&String> =
             initial.iter().filter(|url| !advertised.contains(url)).collect();
         if !missing.is_empty() {
-            let why = differing(&advertised, &initial, self.profile);
+            let why = describe_url_mismatch(&advertised, &initial, self.profile);
             return Err(format!(
                 "--initial-cluster has {} but missing from --initial-advertise-peer-urls={} ({why})",
                 named(missing),
@@ -86,7 +86,7 @@ impl Bootstrap<'_> {
     }
 
     /// Formats the initial cluster as Go prints its map of names to URLs.
-    fn cluster_text(&self) -> String {
+    fn format_initial_cluster(&self) -> String {
         let mut pairs: Vec<String> = self
             .initial_cluster
             .iter()
@@ -98,7 +98,7 @@ impl Bootstrap<'_> {
 }
 
 /// Describes the difference between two sorted lists of URLs.
-fn differing(one: &[String], other: &[String], profile: Profile) -> String {
+fn describe_url_mismatch(one: &[String], other: &[String], profile: Profile) -> String {
     if one.len() != other.len() {
         let list = |urls: &[String]| {
             let quoted: Vec<String> = urls.iter().map(|url| format!("{url:?}")).collect();

@@ -1,9 +1,18 @@
-//! Conversions between [`Effect`] and the frozen [`Output`].
+//! Former names, and the conversions between [`Effect`] and the frozen [`Output`].
 //!
 //! `Output` has no variants for logs, probes and metrics, so [`Member::turn`] reports them as
 //! messages with reserved call ids. Only this module knows those ids.
 
 use crate::{CallId, Effect, Input, Member, Micros, Output};
+
+#[deprecated(note = "renamed to `MemberBug`")]
+pub use crate::MemberBug as PlantedBug;
+#[deprecated(note = "renamed to `rng`")]
+pub use crate::rng as chance;
+#[deprecated(note = "renamed to `snapshot_db`")]
+pub use crate::snapshot_db as saved_db;
+#[deprecated(note = "renamed to `without_checksum`")]
+pub use crate::without_checksum as without_sum;
 
 /// The call id under which [`Member::turn`] reports an [`Effect::Log`], encoded with postcard.
 pub const LOG_STREAM: CallId = CallId::MAX;

@@ -53,7 +53,7 @@ const ADD_LEARNER_NODE: i32 = 3;
 
 impl Change {
     /// The entry that adds an initial member. Every member computes the same bootstrap entries.
-    pub(crate) fn bootstrap(member: &MemberInfo) -> Bytes {
+    pub(crate) fn marshal_bootstrap(member: &MemberInfo) -> Bytes {
         let context = serde_json::to_vec(member).expect("a member is plain data");
         marshal(0, ADD_NODE, member.id, context)
     }
@@ -104,14 +104,16 @@ impl Change {
 
     /// A short label for the entry in the log view.
     pub(crate) fn label(&self) -> String {
-        let who = |member: &MemberInfo| match member.name.as_str() {
+        let display_name = |member: &MemberInfo| match member.name.as_str() {
             "" => format!("{:x}", self.node_id),
             name => name.to_string(),
         };
         match &self.kind {
             Kind::Add { promote: true, .. } => format!("promote {:x}", self.node_id),
-            Kind::Add { member, .. } if member.is_learner => format!("add learner {}", who(member)),
-            Kind::Add { member, .. } => format!("add {}", who(member)),
+            Kind::Add { member, .. } if member.is_learner => {
+                format!("add learner {}", display_name(member))
+            }
+            Kind::Add { member, .. } => format!("add {}", display_name(member)),
             Kind::Remove => format!("remove {:x}", self.node_id),
             Kind::Update { .. } => format!("update {:x}", self.node_id),
             Kind::Nothing => "conf change".into(),

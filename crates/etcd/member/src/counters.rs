@@ -18,16 +18,16 @@ use crate::{CallId, MemberConfig, Micros, limits};
 const BUCKETS_MAX: usize = 16;
 
 /// The upper bounds of etcd's histogram buckets.
-pub(crate) const DISK_EDGES_US: &[Micros] = &doubling::<14>(1_000);
-pub(crate) const ROUND_TRIP_EDGES_US: &[Micros] = &doubling::<16>(100);
-const DEFRAGMENT_EDGES_US: &[Micros] = &doubling::<13>(100_000);
-const SNAPSHOT_EDGES_US: &[Micros] = &doubling::<16>(10_000);
+pub(crate) const DISK_EDGES_US: &[Micros] = &exponential_buckets::<14>(1_000);
+pub(crate) const ROUND_TRIP_EDGES_US: &[Micros] = &exponential_buckets::<16>(100);
+const DEFRAGMENT_EDGES_US: &[Micros] = &exponential_buckets::<13>(100_000);
+const SNAPSHOT_EDGES_US: &[Micros] = &exponential_buckets::<16>(10_000);
 pub(crate) const HANDLING_EDGES_US: &[Micros] = &[
     5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000, 5_000_000,
     10_000_000,
 ];
 
-const fn doubling<const N: usize>(first_us: Micros) -> [Micros; N] {
+const fn exponential_buckets<const N: usize>(first_us: Micros) -> [Micros; N] {
     let mut edges = [first_us; N];
     let mut at = 1;
     while at < N {
@@ -39,12 +39,12 @@ const fn doubling<const N: usize>(first_us: Micros) -> [Micros; N] {
 
 #[derive(Default)]
 pub(crate) struct Counters {
-    pub(crate) wal_fsync: Durations,
+    pub(crate) wal_fsync: DurationHistogram,
     pub(crate) wal_bytes: u64,
-    pub(crate) backend_commit: Durations,
-    pub(crate) backend_defragment: Durations,
-    pub(crate) backend_snapshot: Durations,
-    pub(crate) snapshot_save: Durations,
+    pub(crate) backend_commit: DurationHistogram,
+    pub(crate) backend_defragment: DurationHistogram,
+    pub(crate) backend_snapshot: DurationHistogram,
+    pub(crate) snapshot_save: DurationHistogram,
     pub(crate) leader_changes: u64,
     pub(crate) proposals_failed: u64,
     pub(crate) slow_read_indexes: u64,
@@ -52,15 +52,15 @@ pub(crate) struct Counters {
     pub(crate) slow_applies: u64,
     pub(crate) late_heartbeats: u64,
     pub(crate) learners_promoted: u64,
-    pub(crate) health_checks: Outcomes,
-    pub(crate) leases: Leases,
-    pub(crate) writes: Writes,
+    pub(crate) health_checks: OutcomeCounters,
+    pub(crate) leases: LeaseCounters,
+    pub(crate) writes: WriteCounters,
     pub(crate) ranges: u64,
     pub(crate) watch_events: u64,
     pub(crate) client_bytes: Traffic,
-    pub(crate) peers: BTreeMap<u64, Peer>,
+    pub(crate) peers: BTreeMap<u64, PeerCounters>,
     /// By gRPC's full path.
-    pub(crate) calls: BTreeMap<String, Calls>,
+    pub(crate) calls: BTreeMap<String, CallCounters>,
     /// Unary calls that took longer than `slow_call_us` and are not logged yet, with their method.
     pub(crate) slow_calls: Vec<(Micros, String)>,
     slow_call_us: Micros,
@@ -73,7 +73,7 @@ pub(crate) struct Counters {
 }
 
 /// A Prometheus histogram.
-pub(crate) struct Durations {
+pub(crate) struct DurationHistogram {
     /// The upper bound of each bucket.
     pub(crate) edges_us: &'static [Micros],
     /// Non-cumulative counts per bucket; longer durations are only in `count`.
@@ -82,23 +82,23 @@ pub(crate) struct Durations {
     pub(crate) sum_us: Micros,
 }
 
-pub(crate) struct Peer {
+pub(crate) struct PeerCounters {
     pub(crate) bytes: Traffic,
     /// Messages sent while the peer was inactive.
     pub(crate) send_failures: u64,
     pub(crate) disconnections: u64,
     pub(crate) snapshots_sent: u64,
-    pub(crate) round_trips: Durations,
+    pub(crate) round_trips: DurationHistogram,
 }
 
 #[derive(Default)]
-pub(crate) struct Outcomes {
+pub(crate) struct OutcomeCounters {
     pub(crate) successes: u64,
     pub(crate) failures: u64,
 }
 
 #[derive(Default)]
-pub(crate) struct Leases {
+pub(crate) struct LeaseCounters {
     pub(crate) granted: u64,
     pub(crate) revoked: u64,
     pub(crate) renewed: u64,
@@ -106,7 +106,7 @@ pub(crate) struct Leases {
 }
 
 #[derive(Default)]
-pub(crate) struct Writes {
+pub(crate) struct WriteCounters {
     pub(crate) puts: u64,
     pub(crate) deletes: u64,
     pub(crate) txns: u64,
@@ -119,22 +119,22 @@ pub(crate) struct Traffic {
     pub(crate) received: u64,
 }
 
-pub(crate) struct Calls {
+pub(crate) struct CallCounters {
     pub(crate) started: u64,
     /// By status code; `None` is OK.
     pub(crate) handled: BTreeMap<Option<u32>, u64>,
-    pub(crate) handling: Durations,
+    pub(crate) handling: DurationHistogram,
 }
 
-impl Default for Durations {
+impl Default for DurationHistogram {
     fn default() -> Self {
-        Durations::new(DISK_EDGES_US)
+        DurationHistogram::new(DISK_EDGES_US)
     }
 }
 
-impl Durations {
+impl DurationHistogram {
     fn new(edges_us: &'static [Micros]) -> Self {
-        Durations { edges_us, buckets: [0; BUCKETS_MAX], count: 0, sum_us: 0 }
+        DurationHistogram { edges_us, buckets: [0; BUCKETS_MAX], count: 0, sum_us: 0 }
     }
 
     pub(crate) fn observe(&mut self, duration_us: Micros) {
@@ -160,20 +160,20 @@ impl Counters {
     pub(crate) fn new(config: &MemberConfig) -> Self {
         let options = &config.options;
         Counters {
-            backend_defragment: Durations::new(DEFRAGMENT_EDGES_US),
-            backend_snapshot: Durations::new(SNAPSHOT_EDGES_US),
+            backend_defragment: DurationHistogram::new(DEFRAGMENT_EDGES_US),
+            backend_snapshot: DurationHistogram::new(SNAPSHOT_EDGES_US),
             slow_call_us: if options.logs { options.warning_unary_request_us } else { Micros::MAX },
             ..Counters::default()
         }
     }
 
-    pub(crate) fn peer(&mut self, id: u64) -> &mut Peer {
-        self.peers.entry(id).or_insert_with(|| Peer {
+    pub(crate) fn peer(&mut self, id: u64) -> &mut PeerCounters {
+        self.peers.entry(id).or_insert_with(|| PeerCounters {
             bytes: Traffic::default(),
             send_failures: 0,
             disconnections: 0,
             snapshots_sent: 0,
-            round_trips: Durations::new(ROUND_TRIP_EDGES_US),
+            round_trips: DurationHistogram::new(ROUND_TRIP_EDGES_US),
         })
     }
 
@@ -192,10 +192,10 @@ impl Counters {
         if method == proto::http::METHOD {
             return;
         }
-        let new = || Calls {
+        let new = || CallCounters {
             started: 0,
             handled: BTreeMap::new(),
-            handling: Durations::new(HANDLING_EDGES_US),
+            handling: DurationHistogram::new(HANDLING_EDGES_US),
         };
         self.calls.entry(method.into()).or_insert_with(new).started += 1;
         self.open.insert(call, (method.into(), now));
@@ -217,9 +217,9 @@ impl Counters {
     }
 
     /// Counts a completed WAL sync and returns its duration.
-    pub(crate) fn disk_done(&mut self, now: Micros, op: u64) -> Micros {
-        let Some((asked_us, is_snapshot)) = self.unsynced.remove(&op) else { return 0 };
-        let took_us = now.saturating_sub(asked_us);
+    pub(crate) fn record_sync(&mut self, now: Micros, op: u64) -> Micros {
+        let Some((submitted_us, is_snapshot)) = self.unsynced.remove(&op) else { return 0 };
+        let took_us = now.saturating_sub(submitted_us);
         self.wal_fsync.observe(took_us);
         if is_snapshot {
             self.snapshot_save.observe(took_us);
@@ -234,7 +234,7 @@ impl Counters {
     }
 
     /// An entry was applied without an error, with these changes.
-    pub(crate) fn applied(&mut self, request: &InternalRaftRequest, changes: &[Change]) {
+    pub(crate) fn record_applied(&mut self, request: &InternalRaftRequest, changes: &[Change]) {
         self.leases.granted += u64::from(request.lease_grant.is_some());
         self.leases.revoked += u64::from(request.lease_revoke.is_some());
         self.writes.txns += u64::from(request.txn.is_some());
@@ -249,7 +249,7 @@ impl Counters {
     }
 
     /// Counts the outputs of a turn.
-    pub(crate) fn left(&mut self, now: Micros, effects: &[Effect], peers: &Peers) {
+    pub(crate) fn record_outputs(&mut self, now: Micros, effects: &[Effect], peers: &Peers) {
         for effect in effects {
             let Effect::Output(output) = effect else { continue };
             match output {
@@ -269,13 +269,13 @@ impl Counters {
                     let code = result.as_ref().err().map(|status| status.code as u32);
                     self.call_ended(now, *call, code);
                 }
-                Output::Disk { op, ops } => self.submitted(now, *op, ops),
+                Output::Disk { op, ops } => self.record_disk_ops(now, *op, ops),
                 _ => {}
             }
         }
     }
 
-    fn submitted(&mut self, now: Micros, op: u64, ops: &[DiskOp]) {
+    fn record_disk_ops(&mut self, now: Micros, op: u64, ops: &[DiskOp]) {
         let mut is_snapshot = false;
         for op in ops {
             match op {

@@ -20,30 +20,30 @@ pub(crate) const DB: &str = "member/snap/db";
 /// Whether this path in a data directory is a WAL file. A directory without WAL files belongs to a
 /// new member, regardless of its other contents (`wal.Exist`).
 pub fn is_log_file(path: &str) -> bool {
-    log_place(path).is_some()
+    parse_wal_path(path).is_some()
 }
 
 /// Parses the sequence number and first index from a WAL file's path.
-fn log_place(path: &str) -> Option<(u64, u64)> {
+fn parse_wal_path(path: &str) -> Option<(u64, u64)> {
     wal::parse_file_name(path.strip_prefix(WAL_DIR)?)
 }
 
 /// The member and cluster that own the directory, from the WAL's metadata record.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Owner {
+pub(crate) struct WalMetadata {
     pub(crate) member_id: u64,
     pub(crate) cluster_id: u64,
 }
 
-impl Owner {
+impl WalMetadata {
     pub(crate) fn encode(self) -> Vec<u8> {
         Metadata { node_id: self.member_id, cluster_id: self.cluster_id }.encode_to_vec()
     }
 
     /// Returns `None` if the bytes are not a metadata record.
-    pub(crate) fn decode(record: Bytes) -> Option<Owner> {
+    pub(crate) fn decode(record: Bytes) -> Option<WalMetadata> {
         let Metadata { node_id, cluster_id } = Metadata::decode(record).ok()?;
-        Some(Owner { member_id: node_id, cluster_id })
+        Some(WalMetadata { member_id: node_id, cluster_id })
     }
 }
 
@@ -51,7 +51,7 @@ impl Owner {
 pub fn id_on_disk(disk: &[DiskFile]) -> Option<u64> {
     let dir = DataDir::new(disk);
     let first = dir.segments.first()?;
-    let metadata = Metadata::decode(wal::metadata(&first.file.bytes)?).ok()?;
+    let metadata = Metadata::decode(wal::read_metadata(&first.file.bytes)?).ok()?;
     Some(metadata.node_id).filter(|id| *id != 0)
 }
 
@@ -76,7 +76,7 @@ impl<'a> DataDir<'a> {
         let mut segments: Vec<Segment<'a>> = files
             .iter()
             .filter_map(|file| {
-                let (seq, index) = log_place(&file.path)?;
+                let (seq, index) = parse_wal_path(&file.path)?;
                 Some(Segment { seq, index, file })
             })
             .collect();
@@ -94,7 +94,7 @@ impl<'a> DataDir<'a> {
     }
 
     /// Paths of all snapshot files, the oldest first.
-    pub(crate) fn snapshots(&self) -> Vec<&'a str> {
+    pub(crate) fn snapshot_paths(&self) -> Vec<&'a str> {
         let mut found: Vec<((u64, u64), &str)> = self
             .files
             .iter()
@@ -112,7 +112,7 @@ impl<'a> DataDir<'a> {
     ///
     /// # Errors
     /// The database is older than the snapshot, and the snapshot's own database is missing.
-    pub(crate) fn db(
+    pub(crate) fn find_backend(
         &self,
         index: u64,
         consistent_index: impl Fn(&Bytes) -> Result<u64, String>,

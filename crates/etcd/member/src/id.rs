@@ -15,7 +15,7 @@ pub fn member_id(peer_urls: &[String], token: &str, unix_s: Option<u64>) -> u64 
     if let Some(seconds) = unix_s {
         sha.update(seconds.to_string().as_bytes());
     }
-    first_eight(&sha.finalize())
+    id_from_hash(&sha.finalize())
 }
 
 /// Cluster id: the first 8 bytes of SHA-1 over the sorted member ids, 8 bytes big-endian each.
@@ -26,10 +26,10 @@ pub fn cluster_id(member_ids: &[u64]) -> u64 {
     for id in ids {
         sha.update(id.to_be_bytes());
     }
-    first_eight(&sha.finalize())
+    id_from_hash(&sha.finalize())
 }
 
-fn first_eight(hash: &[u8]) -> u64 {
+fn id_from_hash(hash: &[u8]) -> u64 {
     let head: [u8; 8] = hash[..8].try_into().expect("a SHA-1 has 20 bytes");
     u64::from_be_bytes(head)
 }

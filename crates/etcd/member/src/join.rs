@@ -49,7 +49,7 @@ pub fn validate(
     };
     order::sort_by(&mut members, |one, other| one.id < other.id);
     let id = validate_cluster_and_assign_id(config, names, &members).map_err(|why| {
-        let existing = existing(config.profile, cluster_id, &members);
+        let existing = format_cluster(config.profile, cluster_id, &members);
         format!("error validating peerURLs {existing}: {why}")
     })?;
     Ok(Join { id, cluster_id, members })
@@ -117,7 +117,7 @@ fn validate_cluster_and_assign_id(
         order::sort_by(&mut existing, |one, other| one.peer_urls < other.peer_urls);
         order::sort_by(&mut local, |one, other| one.2 < other.2);
         for (member, (_, name, urls)) in existing.into_iter().zip(local) {
-            differ(config.profile, names, &member.peer_urls, urls).map_or(Ok(()), |why| {
+            url_mismatch(config.profile, names, &member.peer_urls, urls).map_or(Ok(()), |why| {
                 Err(format!("unmatched member while checking PeerURLs ({why})"))
             })?;
             id = if name == config.name { Some(member.id) } else { id };
@@ -127,7 +127,9 @@ fn validate_cluster_and_assign_id(
     for member in existing {
         let mut why = String::new();
         let found = local.iter().find(|(.., urls)| {
-            differ(config.profile, names, &member.peer_urls, urls).map(|text| why = text).is_none()
+            url_mismatch(config.profile, names, &member.peer_urls, urls)
+                .map(|text| why = text)
+                .is_none()
         });
         let Some((_, name, _)) = found else {
             return Err(format!(
@@ -147,7 +149,7 @@ fn missing_name_error(config: &MemberConfig) -> String {
 }
 
 /// `netutil.URLStringsEqual`: why two URL lists differ after resolving names, if they do.
-fn differ(profile: Profile, names: &Names, a: &[String], b: &[String]) -> Option<String> {
+fn url_mismatch(profile: Profile, names: &Names, a: &[String], b: &[String]) -> Option<String> {
     if a.len() != b.len() {
         let list = |urls: &[String]| {
             let urls: Vec<String> = urls.iter().map(|url| format!("{url:?}")).collect();
@@ -178,7 +180,7 @@ fn differ(profile: Profile, names: &Names, a: &[String], b: &[String]) -> Option
 }
 
 /// The cluster as Go prints it.
-fn existing(profile: Profile, cluster_id: u64, members: &[MemberInfo]) -> String {
+fn format_cluster(profile: Profile, cluster_id: u64, members: &[MemberInfo]) -> String {
     let member = |member: &MemberInfo| {
         let learner = match profile {
             Profile::V3_3 => String::new(),

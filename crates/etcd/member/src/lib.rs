@@ -17,7 +17,6 @@
 
 mod body;
 mod bootstrap;
-pub mod chance;
 mod compat;
 mod conf_change;
 mod consensus;
@@ -25,7 +24,7 @@ mod counters;
 mod data_dir;
 mod effect;
 pub mod id;
-mod initial;
+mod initial_cluster;
 mod io;
 pub mod join;
 mod limits;
@@ -36,6 +35,7 @@ pub mod order;
 mod outbox;
 mod peer_message;
 mod peers;
+pub mod rng;
 mod services;
 mod state;
 mod status;
@@ -44,7 +44,7 @@ mod version;
 
 pub use auth::{AuthInfo, TokenProvider};
 pub use bootstrap::Bootstrap;
-pub use compat::{LOG_STREAM, PROBE_STREAM};
+pub use compat::*;
 pub use conf_change::{Change, Kind as ChangeKind};
 pub use data_dir::{id_on_disk, is_log_file};
 pub use effect::{Effect, FatalError, FatalKind};
@@ -54,13 +54,13 @@ pub use member::Member;
 pub use member::sample::{CounterId, MetricsSample};
 pub use member_config::defaults::TICK_US;
 pub use member_config::{
-    AutoCompaction, DiskFile, Join, KeyFiles, KeyUse, LogEvent, LogMessage, MemberConfig,
-    MemberInfo, PeerConfig, PlantedBug, ServerOptions, TlsInfo,
+    AutoCompaction, DiskFile, Join, KeyFiles, KeyUse, LogEvent, LogMessage, MemberBug,
+    MemberConfig, MemberInfo, PeerConfig, ServerOptions, TlsInfo,
 };
 pub use mvcc_report as history;
 pub use offline::{
     Backup, FileHash, Migrated, Restore, Restored, Schema, backup, corrupt, hash_kv, live_keys,
-    migrate, restore, saved_db, without_sum,
+    migrate, restore, snapshot_db, without_checksum,
 };
 pub use proto::Profile;
 pub use services::HEALTH_WATCH;

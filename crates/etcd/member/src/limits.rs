@@ -47,7 +47,7 @@ pub(crate) const LEASE_CHECKPOINT_US: Micros = 300_000_000;
 pub(crate) const VERSION_CHECK_TICKS: u64 = 50;
 /// A stream that requires a leader is closed after this many checks without one. There is one check
 /// per election timeout.
-pub(crate) const NO_LEADER_LOOKS: u64 = 3;
+pub(crate) const NO_LEADER_CHECKS_MAX: u64 = 3;
 /// A snapshot transfer fails if it is not accepted within this time.
 pub(crate) const SNAPSHOT_SEND_TIMEOUT_US: Micros = 5_000_000;
 

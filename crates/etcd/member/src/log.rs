@@ -32,15 +32,15 @@ impl Display for Duration {
 }
 
 /// Major and minor of a version such as `3.6.0`.
-pub(crate) fn minor(version: &str) -> &str {
+pub(crate) fn major_minor(version: &str) -> &str {
     version.rsplit_once('.').map_or(version, |(minor, _)| minor)
 }
 
 /// A request in protobuf's text format, with the size of each value instead of the value
 /// (`raft_internal_stringer.go`). Only the fields that identify the request are printed.
-pub(crate) struct Request<'a, R>(pub(crate) &'a R);
+pub(crate) struct LoggableRequest<'a, R>(pub(crate) &'a R);
 
-impl Display for Request<'_, RangeRequest> {
+impl Display for LoggableRequest<'_, RangeRequest> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         let RangeRequest { key, range_end, limit, .. } = self.0;
         write!(f, "key:{} ", quote(key))?;
@@ -51,32 +51,36 @@ impl Display for Request<'_, RangeRequest> {
     }
 }
 
-impl Display for Request<'_, PutRequest> {
+impl Display for LoggableRequest<'_, PutRequest> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(f, "key:{} value_size:{} ", quote(&self.0.key), self.0.value.len())
     }
 }
 
-impl Display for Request<'_, TxnRequest> {
+impl Display for LoggableRequest<'_, TxnRequest> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         self.0.success.iter().try_for_each(|operation| match &operation.request {
             Some(Operation::RequestPut(put)) => {
-                write!(f, "success:<request_put:<{}> > ", Request(put))
+                write!(f, "success:<request_put:<{}> > ", LoggableRequest(put))
             }
             Some(Operation::RequestRange(range)) => {
-                write!(f, "success:<request_range:<{}> > ", Request(range))
+                write!(f, "success:<request_range:<{}> > ", LoggableRequest(range))
             }
             _ => Ok(()),
         })
     }
 }
 
-impl Display for Request<'_, InternalRaftRequest> {
+impl Display for LoggableRequest<'_, InternalRaftRequest> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(f, "header:<ID:{} > ", self.0.header.as_ref().map_or(0, |header| header.id))?;
         match self.0 {
-            InternalRaftRequest { put: Some(put), .. } => write!(f, "put:<{}>", Request(put)),
-            InternalRaftRequest { txn: Some(txn), .. } => write!(f, "txn:<{}>", Request(txn)),
+            InternalRaftRequest { put: Some(put), .. } => {
+                write!(f, "put:<{}>", LoggableRequest(put))
+            }
+            InternalRaftRequest { txn: Some(txn), .. } => {
+                write!(f, "txn:<{}>", LoggableRequest(txn))
+            }
             InternalRaftRequest { delete_range: Some(delete), .. } => {
                 write!(f, "delete_range:<key:{} >", quote(&delete.key))
             }

@@ -1,7 +1,7 @@
 //! The outputs of a turn, in the order in which they were produced.
 //!
 //! All layers write to one list, because identical runs must also agree on the order of outputs.
-//! Services get [`Answers`], which cannot emit traces or WAL writes.
+//! Services get [`ServiceOutbox`], which cannot emit traces or WAL writes.
 
 use std::collections::BTreeMap;
 
@@ -59,7 +59,7 @@ impl Outbox {
     }
 
     /// Moves all outputs to the end of `out`.
-    pub(crate) fn empty_into(&mut self, out: &mut Vec<Effect>) {
+    pub(crate) fn drain_into(&mut self, out: &mut Vec<Effect>) {
         out.append(&mut self.outputs);
     }
 
@@ -81,7 +81,7 @@ impl Outbox {
     }
 
     /// The position of the next output.
-    pub(crate) fn place(&self) -> usize {
+    pub(crate) fn next_position(&self) -> usize {
         self.outputs.len()
     }
 
@@ -91,19 +91,19 @@ impl Outbox {
     }
 
     /// Submits disk operations; `op` 0 requests no completion notification.
-    pub(crate) fn disk(&mut self, op: u64, ops: Vec<DiskOp>) {
+    pub(crate) fn submit_disk_ops(&mut self, op: u64, ops: Vec<DiskOp>) {
         self.outputs.push(Effect::Output(Output::Disk { op, ops }));
     }
 
     /// Writes the backend file without waiting for completion. An error is fatal.
-    pub(crate) fn backend(&mut self, written: Result<DiskOp, String>) {
+    pub(crate) fn write_backend(&mut self, written: Result<DiskOp, String>) {
         match written {
-            Ok(op) => self.disk(0, vec![op]),
+            Ok(op) => self.submit_disk_ops(0, vec![op]),
             Err(reason) => self.fail(FatalKind::Disk, reason),
         }
     }
 
-    pub(crate) fn peer(&mut self, to: u64, bytes: Bytes, label: PeerLabel) {
+    pub(crate) fn send_to_peer(&mut self, to: u64, bytes: Bytes, label: PeerLabel) {
         self.sent_ticks.insert(to, self.ticks);
         self.outputs.push(Effect::Output(Output::Peer { to, bytes, label }));
     }
@@ -111,35 +111,35 @@ impl Outbox {
     /// Sends a non-raft message, which the diagram shows as `kind`.
     pub(crate) fn send_peer_message(&mut self, to: u64, message: &PeerMessage, kind: MessageKind) {
         match message.encode() {
-            Ok(bytes) => self.peer(to, bytes, PeerLabel { kind, ..PeerLabel::default() }),
+            Ok(bytes) => self.send_to_peer(to, bytes, PeerLabel { kind, ..PeerLabel::default() }),
             Err(reason) => self.fail(FatalKind::PeerMessage, reason),
         }
     }
 
     /// Whether nothing was sent to this peer for so long that its stream needs a heartbeat.
-    pub(crate) fn is_idle(&self, to: u64) -> bool {
+    pub(crate) fn is_link_idle(&self, to: u64) -> bool {
         let last = self.sent_ticks.get(&to).copied().unwrap_or(0);
         self.ticks >= last + limits::LINK_HEARTBEAT_TICKS
     }
 
-    pub(crate) fn answers(&mut self) -> Answers<'_> {
-        Answers { out: self }
+    pub(crate) fn for_services(&mut self) -> ServiceOutbox<'_> {
+        ServiceOutbox { out: self }
     }
 }
 
 /// The part of the outbox that services write to.
-pub(crate) struct Answers<'a> {
+pub(crate) struct ServiceOutbox<'a> {
     out: &'a mut Outbox,
 }
 
-impl Answers<'_> {
+impl ServiceOutbox<'_> {
     /// The response to a call, or the end of a stream; `index` is the entry that it acknowledges.
     pub(crate) fn reply(&mut self, call: CallId, result: Result<Bytes, Status>, index: u64) {
         self.out.outputs.push(Effect::Output(Output::Reply { call, result, index }));
     }
 
     /// A response message on an open stream.
-    pub(crate) fn message(&mut self, call: CallId, message: Bytes) {
+    pub(crate) fn send_stream_message(&mut self, call: CallId, message: Bytes) {
         self.out.outputs.push(Effect::Output(Output::Message { call, message }));
     }
 
@@ -158,7 +158,7 @@ impl Answers<'_> {
     }
 
     /// The backend's file.
-    pub(crate) fn backend(&mut self, written: Result<DiskOp, String>) {
-        self.out.backend(written);
+    pub(crate) fn write_backend(&mut self, written: Result<DiskOp, String>) {
+        self.out.write_backend(written);
     }
 }

@@ -10,17 +10,17 @@ use serde::{Deserialize, Serialize};
 #[derive(Serialize, Deserialize)]
 pub(crate) enum PeerMessage {
     /// A request forwarded to the leader.
-    Ask {
+    Request {
         number: u64,
         method: String,
         body: Vec<u8>,
     },
-    Answer {
+    Response {
         number: u64,
         result: Result<Vec<u8>, Status>,
     },
     /// You have been removed from the cluster.
-    Gone,
+    Removed,
     /// The release that the sender runs.
     Version(String),
     /// A corruption check asks for the hash at a revision (`/members/hashkv`).
@@ -46,7 +46,7 @@ pub(crate) struct PeerHash {
 }
 
 /// Whether the bytes are a `PeerMessage` rather than a raft message.
-pub(crate) fn is_one(bytes: &[u8]) -> bool {
+pub(crate) fn is_peer_message(bytes: &[u8]) -> bool {
     bytes.first() == Some(&0)
 }
 

@@ -1,7 +1,7 @@
 //! The decisions of an etcd listener in a TLS handshake, with Go's errors and alerts
 //! (`crypto/tls`, `pkg/transport/listener.go`). Client and peer listeners share them.
 
-use pki::handshake::ClientFault;
+use pki::handshake::ClientAuthError;
 use pki::{Certificate, PublicKey};
 use proto::tls::{Negotiated, Offer, TLS_1_2, TLS_1_3};
 
@@ -73,23 +73,23 @@ pub fn negotiate(
 
 /// The rejection of a client's certificate. Releases built with Go 1.21 or later send specific
 /// alerts.
-pub fn reject(config: &MemberConfig, version: u32, fault: &ClientFault) -> Rejection {
+pub fn reject(config: &MemberConfig, version: u32, fault: &ClientAuthError) -> Rejection {
     let is_specific = config.is_since(31, 13);
     let (error, alert) = match fault {
-        ClientFault::NoCertificate => (
+        ClientAuthError::NoCertificate => (
             "tls: client didn't provide a certificate".to_string(),
             if version == TLS_1_3 { "certificate required" } else { "handshake failure" },
         ),
-        ClientFault::Refused(error) => {
-            let what = if is_specific { "certificate" } else { "client certificate" };
+        ClientAuthError::Refused(error) => {
+            let noun = if is_specific { "certificate" } else { "client certificate" };
             let alert = match error {
                 pki::Error::UnknownAuthority(_) => "unknown certificate authority",
                 pki::Error::Expired(_) => "expired certificate",
                 _ => "bad certificate",
             };
-            (format!("tls: failed to verify {what}: {error}"), alert)
+            (format!("tls: failed to verify {noun}: {error}"), alert)
         }
-        ClientFault::NoProof => {
+        ClientAuthError::NoProof => {
             let error = "tls: invalid signature by the client certificate";
             return Rejection::new(error, "error decrypting message");
         }

@@ -40,17 +40,17 @@ impl Version {
     }
 
     /// The version with patch 0, as used for the cluster version.
-    pub(crate) fn minor_only(self) -> Version {
+    pub(crate) fn without_patch(self) -> Version {
         Version { patch: 0, ..self }
     }
 
     /// `3.4` of `3.4.0`, as log lines and the tools name a cluster's version.
-    pub(crate) fn short(self) -> String {
+    pub(crate) fn major_minor(self) -> String {
         format!("{}.{}", self.major, self.minor)
     }
 
     /// The one version that a downgrade may go to.
-    pub(crate) fn one_below(self) -> Version {
+    pub(crate) fn previous_minor(self) -> Version {
         Version { minor: self.minor.saturating_sub(1), patch: 0, ..self }
     }
 }
@@ -66,11 +66,11 @@ impl std::fmt::Display for Version {
 /// # Errors
 /// The fatal log line of 3.4.
 pub(crate) fn check_cluster(own: &str, cluster: Option<&str>) -> Result<(), String> {
-    let cluster = cluster.and_then(Version::parse).map(Version::minor_only);
+    let cluster = cluster.and_then(Version::parse).map(Version::without_patch);
     match (Version::parse(own), cluster) {
-        (Some(version), Some(cluster)) if version.minor_only() < cluster => Err(format!(
+        (Some(version), Some(cluster)) if version.without_patch() < cluster => Err(format!(
             "cluster cannot be downgraded (current version: {own} is lower than determined cluster version: {}).",
-            cluster.short()
+            cluster.major_minor()
         )),
         _ => Ok(()),
     }
@@ -88,7 +88,7 @@ mod tests {
         let parse = |text| Version::parse(text);
         assert!(parse("3.10.0") > parse("3.9.9"));
         assert_eq!(parse("3.4"), parse("3.4.0"));
-        assert_eq!(parse("3.5.1").map(|v| v.one_below().to_string()), Some("3.4.0".into()));
+        assert_eq!(parse("3.5.1").map(|v| v.previous_minor().to_string()), Some("3.4.0".into()));
         for bad in ["", "3", "3.x", "3.4.5.6", "v3.4", "3.-1"] {
             assert_eq!(parse(bad), None, "{bad}");
         }

@@ -18,7 +18,7 @@ use proto::{Metadata, method};
 use protobuf::Message as _;
 use raft::eraftpb::{Entry, EntryType, Message, MessageType, Snapshot};
 
-use crate::support::{Lab, S};
+use crate::support::{S, TestCluster};
 
 const METHODS: &[&str] = &[
     method::kv::RANGE,
@@ -75,7 +75,7 @@ const METHODS: &[&str] = &[
 ];
 
 /// Boundary values that may cause an overflow.
-fn number() -> impl Strategy<Value = u64> {
+fn boundary_number() -> impl Strategy<Value = u64> {
     let edges = vec![
         0,
         1,
@@ -92,21 +92,21 @@ fn number() -> impl Strategy<Value = u64> {
 }
 
 /// Bytes that look like a message: fields with small numbers, of numbers, texts and messages.
-fn message_like() -> impl Strategy<Value = Vec<u8>> {
+fn protobuf_like_bytes() -> impl Strategy<Value = Vec<u8>> {
     let text = prop_oneof![
         select(vec!["", "a", "b", "\0", "root", "http://10.0.0.9:2380", "name/"])
             .prop_map(|text| text.as_bytes().to_vec()),
         vec(any::<u8>(), 0..6),
     ];
-    let leaf = prop_oneof![number().prop_map(Err), text.prop_map(Ok)];
-    let leaves = vec((1..18u32, leaf), 0..6).prop_map(encode);
+    let leaf = prop_oneof![boundary_number().prop_map(Err), text.prop_map(Ok)];
+    let leaves = vec((1..18u32, leaf), 0..6).prop_map(encode_fields);
     leaves.prop_recursive(4, 24, 5, |inner| {
-        let field = prop_oneof![number().prop_map(Err), inner.prop_map(Ok)];
-        vec((1..18u32, field), 0..5).prop_map(encode)
+        let field = prop_oneof![boundary_number().prop_map(Err), inner.prop_map(Ok)];
+        vec((1..18u32, field), 0..5).prop_map(encode_fields)
     })
 }
 
-fn encode(fields: Vec<(u32, Result<Vec<u8>, u64>)>) -> Vec<u8> {
+fn encode_fields(fields: Vec<(u32, Result<Vec<u8>, u64>)>) -> Vec<u8> {
     use prost::encoding::{WireType, encode_key, encode_varint};
     let mut bytes = Vec::new();
     for (tag, value) in fields {
@@ -126,10 +126,10 @@ fn encode(fields: Vec<(u32, Result<Vec<u8>, u64>)>) -> Vec<u8> {
 }
 
 fn hostile_bytes() -> impl Strategy<Value = Bytes> {
-    prop_oneof![4 => message_like(), 1 => vec(any::<u8>(), 0..40)].prop_map(Bytes::from)
+    prop_oneof![4 => protobuf_like_bytes(), 1 => vec(any::<u8>(), 0..40)].prop_map(Bytes::from)
 }
 
-fn metadata() -> impl Strategy<Value = Metadata> {
+fn any_metadata() -> impl Strategy<Value = Metadata> {
     let token =
         select(vec![None, Some("x"), Some("a.0"), Some("a.99999999999999999999"), Some(".")]);
     (token, any::<bool>(), select(vec![None, Some("root")])).prop_map(|(token, leader, name)| {
@@ -225,12 +225,12 @@ fn http_request() -> impl Strategy<Value = Bytes> {
 fn client_input() -> impl Strategy<Value = Input> {
     let call = 0..6u64;
     prop_oneof![
-        3 => (1000..100_000u64, select(METHODS), metadata(), hostile_bytes()).prop_map(
+        3 => (1000..100_000u64, select(METHODS), any_metadata(), hostile_bytes()).prop_map(
             |(call, method, metadata, request)| {
                 Input::Call { call, method: method.into(), metadata, request }
             }
         ),
-        3 => (1000..100_000u64, metadata(), http_request()).prop_map(|(call, metadata, request)| {
+        3 => (1000..100_000u64, any_metadata(), http_request()).prop_map(|(call, metadata, request)| {
             Input::Call { call, method: proto::http::METHOD.into(), metadata, request }
         }),
         1 => call.clone().prop_map(|call| {
@@ -239,7 +239,7 @@ fn client_input() -> impl Strategy<Value = Input> {
         }),
         1 => (call.clone(), http_request())
             .prop_map(|(call, message)| Input::Message { call, message }),
-        2 => (call.clone(), select(METHODS), metadata()).prop_map(|(call, method, metadata)| {
+        2 => (call.clone(), select(METHODS), any_metadata()).prop_map(|(call, method, metadata)| {
             Input::Open { call, method: method.into(), metadata }
         }),
         4 => (call.clone(), hostile_bytes())
@@ -272,11 +272,24 @@ fn raft_message(ids: Vec<u64>) -> impl Strategy<Value = Message> {
         MessageType::MsgRequestPreVote,
         MessageType::MsgRequestPreVoteResponse,
     ];
-    let who = || select([ids.clone(), vec![0, 7]].concat());
-    let head = (select(types), who(), who(), number(), number(), number(), number());
-    let rest = (number(), any::<bool>(), hostile_bytes(), prop_oneof![3 => Just(0), 1 => number()]);
-    let entries = vec((0..3u8, number(), 0..4u64, hostile_bytes()), 0..3);
-    (head, rest, entries, snapshot(ids)).prop_map(|(head, rest, entries, snapshot)| {
+    let any_id = || select([ids.clone(), vec![0, 7]].concat());
+    let head = (
+        select(types),
+        any_id(),
+        any_id(),
+        boundary_number(),
+        boundary_number(),
+        boundary_number(),
+        boundary_number(),
+    );
+    let rest = (
+        boundary_number(),
+        any::<bool>(),
+        hostile_bytes(),
+        prop_oneof![3 => Just(0), 1 => boundary_number()],
+    );
+    let entries = vec((0..3u8, boundary_number(), 0..4u64, hostile_bytes()), 0..3);
+    (head, rest, entries, any_snapshot(ids)).prop_map(|(head, rest, entries, snapshot)| {
         let (kind, from, to, term, index, log_term, commit) = head;
         let mut message = Message::default();
         message.set_msg_type(kind);
@@ -307,9 +320,9 @@ fn entry_type(kind: u8) -> EntryType {
     }
 }
 
-fn snapshot(ids: Vec<u64>) -> impl Strategy<Value = Snapshot> {
+fn any_snapshot(ids: Vec<u64>) -> impl Strategy<Value = Snapshot> {
     let some = || vec(select([ids.clone(), vec![0, 9]].concat()), 0..5);
-    (number(), number(), hostile_bytes(), some(), some(), some()).prop_map(
+    (boundary_number(), boundary_number(), hostile_bytes(), some(), some(), some()).prop_map(
         |(index, term, data, voters, learners, outgoing)| {
             let mut snapshot = Snapshot { data, ..Snapshot::default() };
             let metadata = snapshot.mut_metadata();
@@ -325,7 +338,7 @@ fn snapshot(ids: Vec<u64>) -> impl Strategy<Value = Snapshot> {
 }
 
 fn three_ids() -> Vec<u64> {
-    Lab::asleep(3, |_| {}).seats.iter().map(|seat| seat.id).collect()
+    TestCluster::unstarted(3, |_| {}).members.iter().map(|node| node.id).collect()
 }
 
 fn peer_bytes() -> impl Strategy<Value = Bytes> {
@@ -374,13 +387,15 @@ fn with_terms_near(bytes: &Bytes, term: u64, last_index: u64) -> Bytes {
     message.write_to_bytes().unwrap().into()
 }
 
-fn files(pairs: Vec<(String, Vec<u8>)>) -> Vec<DiskFile> {
+fn to_disk_files(pairs: Vec<(String, Vec<u8>)>) -> Vec<DiskFile> {
     pairs.into_iter().map(|(path, bytes)| DiskFile { path, bytes: bytes.into() }).collect()
 }
 
 /// Starts a member on these files and runs it briefly. Returns the fatal error, if any.
-fn start_on(disk: Vec<DiskFile>) -> Option<String> {
-    let config = Lab::asleep(1, |config| config.digest_every_entries = 0).seats[0].config.clone();
+fn start_with_files(disk: Vec<DiskFile>) -> Option<String> {
+    let config = TestCluster::unstarted(1, |config| config.digest_every_entries = 0).members[0]
+        .config
+        .clone();
     let mut member = Member::new();
     let mut inputs = vec![Input::Start { config: Box::new(config), disk }];
     let (mut now, mut op) = (0, 0);
@@ -411,7 +426,7 @@ fn snap_path(index: u64, term: u64) -> String {
 type Bucket = (String, Vec<(Vec<u8>, Vec<u8>)>);
 
 /// A database that claims to have all entries up to `index`.
-fn database(mut buckets: Vec<Bucket>, index: u64) -> Vec<u8> {
+fn build_database(mut buckets: Vec<Bucket>, index: u64) -> Vec<u8> {
     let place = (b"consistent_index".to_vec(), index.to_be_bytes().to_vec());
     match buckets.iter_mut().find(|(name, _)| name == "meta") {
         Some((_, pairs)) => pairs.push(place),
@@ -426,14 +441,14 @@ fn database(mut buckets: Vec<Bucket>, index: u64) -> Vec<u8> {
 }
 
 /// A data directory with some of everything in it.
-fn real_disk() -> Vec<(String, Vec<u8>)> {
-    let mut lab = Lab::with(1, |config| config.snapshot_count = 8);
+fn sample_data_dir() -> Vec<(String, Vec<u8>)> {
+    let mut lab = TestCluster::with_config(1, |config| config.snapshot_count = 8);
     lab.grant(0, 7, 60);
     for n in 0..15 {
         lab.put(0, &format!("k{n}"), "v");
     }
-    lab.run(S);
-    lab.seats[0].disk.files.clone().into_iter().collect()
+    lab.run_for(S);
+    lab.members[0].disk.files.clone().into_iter().collect()
 }
 
 proptest! {
@@ -444,25 +459,25 @@ proptest! {
         inputs in vec((client_input(), any::<bool>()), 1..30),
         members in select(vec![1, 3]),
     ) {
-        let mut lab = Lab::with(members, |config| config.enable_v2 = true);
+        let mut lab = TestCluster::with_config(members, |config| config.enable_v2 = true);
         for (n, (mut input, wait)) in inputs.into_iter().enumerate() {
             match &mut input {
                 // Each call needs a unique id.
                 Input::Call { call, .. } => *call = 1000 + n as u64,
                 Input::Open { call, .. } => {
-                    lab.restart_stream(call);
+                    lab.assign_stream_id(call);
                 }
                 Input::Message { call, .. }
                 | Input::CloseSend { call }
-                | Input::CancelCall { call } => lab.present_stream(call),
+                | Input::CancelCall { call } => lab.resolve_stream_id(call),
                 _ => {}
             }
-            lab.input(0, input);
+            lab.deliver_input(0, input);
             if wait {
-                lab.run(S / 5);
+                lab.run_for(S / 5);
             }
         }
-        lab.run(12 * S);
+        lab.run_for(12 * S);
     }
 
     #[test]
@@ -471,25 +486,25 @@ proptest! {
         to_leader in any::<bool>(),
         near in any::<bool>(),
     ) {
-        let mut lab = Lab::with(3, |config| config.enable_v2 = true);
+        let mut lab = TestCluster::with_config(3, |config| config.enable_v2 = true);
         lab.put(0, "a", "1");
         // Such messages may make the members diverge, so do not compare them.
-        lab.never_compare();
-        lab.fatal_is_fine = true;
+        lab.disable_digest_checks();
+        lab.allows_fatal = true;
         let at = if to_leader { lab.leader() } else { lab.follower() };
         for (bytes, from, wait) in messages {
-            let from = lab.seats[(at + 1 + from.index(2)) % 3].id;
+            let from = lab.members[(at + 1 + from.index(2)) % 3].id;
             let status = lab.status(at);
             let bytes =
                 if near { with_terms_near(&bytes, status.term, status.last_index) } else { bytes };
-            lab.input(at, Input::Peer { from, bytes });
+            lab.deliver_input(at, Input::Peer { from, bytes });
             if wait {
-                lab.run(S / 5);
+                lab.run_for(S / 5);
             }
         }
-        lab.run(3 * S);
-        for seat in &lab.seats {
-            if let Some(Output::Fatal { reason }) = &seat.ended {
+        lab.run_for(3 * S);
+        for seat in &lab.members {
+            if let Some(Output::Fatal { reason }) = &seat.exit {
                 let known =
                     ["out of range", "unmarshal", "failed to read", "voters", "restore", "conf change"];
                 prop_assert!(known.iter().any(|text| reason.contains(text)), "{}", reason);
@@ -499,7 +514,7 @@ proptest! {
 
     #[test]
     fn an_arbitrary_wal_starts_or_reports_an_error(bytes in vec(any::<u8>(), 0..600)) {
-        let reason = start_on(files(vec![(WAL.into(), bytes)]));
+        let reason = start_with_files(to_disk_files(vec![(WAL.into(), bytes)]));
         prop_assert!(reason.is_none_or(|reason| !reason.is_empty()));
     }
 
@@ -507,7 +522,7 @@ proptest! {
     fn a_damaged_directory_starts_or_reports_an_error(
         damages in vec((any::<Index>(), any::<Index>(), any::<u8>(), 0..3u8), 1..4),
     ) {
-        let mut disk = real_disk();
+        let mut disk = sample_data_dir();
         for (file, place, byte, how) in damages {
             let at = file.index(disk.len());
             let bytes = &mut disk[at].1;
@@ -521,24 +536,24 @@ proptest! {
                 _ => bytes.insert(place, byte),
             }
         }
-        start_on(files(disk));
+        start_with_files(to_disk_files(disk));
     }
 
     /// Valid checksums over invalid contents.
     #[test]
     fn a_forged_wal_starts_or_reports_an_error(
-        entries in vec((0..4u8, number(), hostile_bytes()), 0..6),
-        state in (number(), number(), number()),
-        snap in (number(), number()),
-        file in proptest::option::of(snapshot(vec![1, 2])),
+        entries in vec((0..4u8, boundary_number(), hostile_bytes()), 0..6),
+        state in (boundary_number(), boundary_number(), boundary_number()),
+        snap in (boundary_number(), boundary_number()),
+        file in proptest::option::of(any_snapshot(vec![1, 2])),
         metadata in prop_oneof![Just(None), hostile_bytes().prop_map(Some)],
-        first in prop_oneof![3 => Just(1), 1 => number()],
+        first in prop_oneof![3 => Just(1), 1 => boundary_number()],
     ) {
-        let own = Lab::asleep(1, |_| {}).seats[0].id;
+        let own = TestCluster::unstarted(1, |_| {}).members[0].id;
         let mut encoder = wal::Encoder::new(0);
         let mut bytes = Vec::new();
         let real = prost::Message::encode_to_vec(&proto::etcdserverpb::Metadata { node_id: own, cluster_id: 5 });
-        encoder.first_head(&metadata.map_or(real, |bytes| bytes.to_vec()), &mut bytes);
+        encoder.encode_first_header(&metadata.map_or(real, |bytes| bytes.to_vec()), &mut bytes);
         let record = proto::walpb::Snapshot { index: snap.0, term: snap.1, ..Default::default() };
         encoder.encode_snapshot(&record, &mut bytes);
         for (index, (kind, term, data)) in (first..=u64::MAX).zip(entries) {
@@ -552,16 +567,16 @@ proptest! {
         if let Some(mut file) = file {
             (file.mut_metadata().index, file.mut_metadata().term) = snap;
             disk.push((snap_path(snap.0, snap.1), wal::encode_snap(&file.write_to_bytes().unwrap())));
-            disk.push((DB.into(), database(Vec::new(), snap.0)));
+            disk.push((DB.into(), build_database(Vec::new(), snap.0)));
         }
-        let reason = start_on(files(disk));
+        let reason = start_with_files(to_disk_files(disk));
         prop_assert!(reason.is_none_or(|reason| !reason.is_empty()));
     }
 
     /// Buckets with etcd's names and arbitrary contents, as the data of a snapshot.
     #[test]
     fn a_forged_database_starts_or_reports_an_error(
-        keys in vec((number(), number(), any::<bool>(), hostile_bytes()), 0..6),
+        keys in vec((boundary_number(), boundary_number(), any::<bool>(), hostile_bytes()), 0..6),
         others in vec((select(vec![
             "lease", "alarm", "auth", "authUsers", "authRoles", "cluster", "members",
             "members_removed", "meta", "key",
@@ -569,7 +584,7 @@ proptest! {
             "authEnabled", "authRevision", "finishedCompactRev", "scheduledCompactRev", "root",
             "clusterVersion", "x",
         ]), hostile_bytes()), 0..6),
-        index in prop_oneof![4 => Just(9), 1 => number()],
+        index in prop_oneof![4 => Just(9), 1 => boundary_number()],
         received in any::<bool>(),
     ) {
         let mut pairs: Vec<(Vec<u8>, Vec<u8>)> = keys
@@ -589,12 +604,12 @@ proptest! {
         for (name, key, value) in others {
             buckets.push((name.to_owned(), vec![(key.as_bytes().to_vec(), value.to_vec())]));
         }
-        let file = database(buckets, index);
-        let own = Lab::asleep(1, |_| {}).seats[0].id;
+        let file = build_database(buckets, index);
+        let own = TestCluster::unstarted(1, |_| {}).members[0].id;
         let mut encoder = wal::Encoder::new(0);
         let mut bytes = Vec::new();
         let metadata = proto::etcdserverpb::Metadata { node_id: own, cluster_id: 5 };
-        encoder.first_head(&prost::Message::encode_to_vec(&metadata), &mut bytes);
+        encoder.encode_first_header(&prost::Message::encode_to_vec(&metadata), &mut bytes);
         let record = proto::walpb::Snapshot { index: 9, term: 2, ..Default::default() };
         encoder.encode_snapshot(&record, &mut bytes);
         let state = proto::raftpb::HardState { term: 2, vote: 0, commit: 9 };
@@ -608,7 +623,7 @@ proptest! {
             (snap_path(9, 2), wal::encode_snap(&snapshot.write_to_bytes().unwrap())),
             (db.to_owned(), file),
         ];
-        let reason = start_on(files(disk));
+        let reason = start_with_files(to_disk_files(disk));
         prop_assert!(reason.is_none_or(|reason| !reason.is_empty()));
     }
 }

@@ -15,58 +15,58 @@ mod quorum;
 mod report;
 mod store;
 
-use report::{Judge, settle, tables};
+use report::{OutcomeChecker, assert_no_mismatches, load_tables};
 
 #[test]
 fn majority_and_joint_quorums_match_etcd() {
     let mut wrong = Vec::new();
     for folder in ["quorum", "raft-rs-quorum"] {
-        let Some(tables) = tables(folder) else { continue };
+        let Some(tables) = load_tables(folder) else { continue };
         for (file, cases) in &tables {
-            let mut judge = Judge::new(file, known::QUORUM);
-            cases.iter().for_each(|case| judge.case(case, quorum::run(case)));
-            wrong.extend(judge.close(""));
+            let mut judge = OutcomeChecker::new(file, known::QUORUM);
+            cases.iter().for_each(|case| judge.check_case(case, quorum::run(case)));
+            wrong.extend(judge.finish(""));
         }
     }
-    settle(wrong);
+    assert_no_mismatches(wrong);
 }
 
 #[test]
 fn configurations_change_like_etcds() {
-    let Some(tables) = tables("confchange") else { return };
+    let Some(tables) = load_tables("confchange") else { return };
     let mut wrong = Vec::new();
     for (file, cases) in &tables {
         let mut members = confchange::Members::new();
-        let mut judge = Judge::new(file, known::CONFCHANGE);
-        cases.iter().for_each(|case| judge.case(case, members.run(case)));
-        wrong.extend(judge.close(""));
+        let mut judge = OutcomeChecker::new(file, known::CONFCHANGE);
+        cases.iter().for_each(|case| judge.check_case(case, members.run(case)));
+        wrong.extend(judge.finish(""));
     }
-    settle(wrong);
+    assert_no_mismatches(wrong);
 }
 
 #[test]
 fn node_interactions_match_etcd() {
-    let Some(tables) = tables("interaction") else { return };
+    let Some(tables) = load_tables("interaction") else { return };
     let mut wrong = Vec::new();
     for (file, cases) in &tables {
-        if let Some(reason) = known::cannot_express(file) {
+        if let Some(reason) = known::unsupported_reason(file) {
             println!("{file}: none of {} cases ran, cannot express: {reason}", cases.len());
             continue;
         }
         let mut interaction = interaction::Interaction::default();
-        let mut judge = Judge::new(file, known::INTERACTION);
-        cases.iter().for_each(|case| judge.case(case, interaction.run(case)));
+        let mut judge = OutcomeChecker::new(file, known::INTERACTION);
+        cases.iter().for_each(|case| judge.check_case(case, interaction.run(case)));
         let end = match interaction.panicked {
             true => "not reached",
-            false => judge.end(&interaction.wrong_states()),
+            false => judge.check_final_states(&interaction.state_mismatches()),
         };
         let levels = &interaction.levels;
         let (exact, same, set_up) = (levels.exact, levels.same_content, levels.set_up);
         let more =
             format!(" (exact {exact}, same content {same}, set-up {set_up}); end states {end}");
-        wrong.extend(judge.close(&more));
+        wrong.extend(judge.finish(&more));
     }
-    settle(wrong);
+    assert_no_mismatches(wrong);
 }
 
 /// Reproduces the panic that `confchange_v1_remove_leader.txt` found, and the member's workaround.

@@ -32,14 +32,14 @@ impl Store {
     /// # Errors
     /// When `rev` is compacted or in the future.
     pub fn hash_kv(&self, rev: i64) -> Result<HashKv, Error> {
-        let first = self.compacted + i64::from(!self.rules.hashes_at_compaction);
+        let first = self.compact_rev + i64::from(!self.rules.hashes_at_compaction);
         if rev > 0 && rev < first {
             return Err(Error::Compacted);
         }
-        if rev > self.current {
+        if rev > self.current_rev {
             return Err(Error::FutureRev);
         }
-        let hash_revision = if rev == 0 { self.current } else { rev };
+        let hash_revision = if rev == 0 { self.current_rev } else { rev };
         let keep = self.index.keep(hash_revision);
         let mut hash = crc32c::crc32c(b"key");
         let mut bytes = vec![];
@@ -47,20 +47,20 @@ impl Store {
             // An entry at or below the compacted revision is hashed only if it is visible at the
             // hashed revision, or if no key is visible there. Visibility at the compacted revision
             // would be the natural test, but does not reproduce the hashes in etcd's tests.
-            let old = rev.main <= self.compacted;
+            let old = rev.main <= self.compact_rev;
             if old && !keep.is_empty() && !keep.contains(rev) {
                 continue;
             }
             // Versions that compact such a tombstone away must agree with those that keep it.
-            if stored.tombstone && rev.main == self.compacted {
+            if stored.tombstone && rev.main == self.compact_rev {
                 continue;
             }
             bytes.clear();
-            rev.bucket_key(stored.tombstone, &mut bytes);
+            rev.write_bucket_key(stored.tombstone, &mut bytes);
             stored.kv.encode_raw(&mut bytes);
             hash = crc32c::crc32c_append(hash, &bytes);
         }
-        Ok(HashKv { hash, compact_revision: self.compacted, hash_revision })
+        Ok(HashKv { hash, compact_revision: self.compact_rev, hash_revision })
     }
 
     /// The hash at the latest compaction that this process has done.

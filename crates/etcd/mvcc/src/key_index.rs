@@ -32,7 +32,7 @@ pub struct KeyIndex {
 
 /// A key's metadata at some revision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Found {
+pub struct KeyMetadata {
     pub modified: Revision,
     pub created: Revision,
     pub version: i64,
@@ -68,7 +68,7 @@ impl KeyIndex {
 
     /// Records a put and returns the key's new metadata. `rev` must be greater than all earlier
     /// ones.
-    pub fn put(&mut self, rev: Revision) -> Found {
+    pub fn put(&mut self, rev: Revision) -> KeyMetadata {
         debug_assert!(rev > self.modified, "{rev:?} after {:?}", self.modified);
         if self.generations.is_empty() {
             // Most keys have one generation and many have one revision, so reserve no more.
@@ -83,7 +83,7 @@ impl KeyIndex {
         generation.revs.push(rev);
         generation.ver = generation.ver.saturating_add(1);
         self.modified = rev;
-        Found { modified: rev, created: generation.created, version: generation.ver }
+        KeyMetadata { modified: rev, created: generation.created, version: generation.ver }
     }
 
     /// Closes the current generation with a tombstone.
@@ -103,13 +103,13 @@ impl KeyIndex {
     ///
     /// # Errors
     /// When the key was absent then.
-    pub fn get(&self, at: i64) -> Result<Found, RevisionNotFound> {
+    pub fn get(&self, at: i64) -> Result<KeyMetadata, RevisionNotFound> {
         let which = self.find_generation(at).ok_or(RevisionNotFound)?;
         let generation = &self.generations[which];
         let seen = generation.revs.partition_point(|rev| rev.main <= at);
         let modified = *generation.revs[..seen].last().ok_or(RevisionNotFound)?;
         let version = generation.ver - (generation.revs.len() - seen) as i64;
-        Ok(Found { modified, created: generation.created, version })
+        Ok(KeyMetadata { modified, created: generation.created, version })
     }
 
     /// The index of the generation visible at `at`. `None` if the key was deleted at or before `at`
@@ -148,11 +148,11 @@ impl KeyIndex {
 
     /// Drops the revisions that no read at `at` or later can see, and adds the one retained
     /// revision at or before `at` to `available`. `tombstone_stays` keeps a tombstone exactly at
-    /// `at`: see [`Rules::tombstone_at_compaction_stays`](crate::Rules).
+    /// `at`: see [`ReleaseRules::tombstone_at_compaction_stays`](crate::Rules).
     pub fn compact(&mut self, at: i64, tombstone_stays: bool, available: &mut BTreeSet<Revision>) {
         // Generations that ended before `over` are dropped entirely.
         let over = if tombstone_stays { at } else { at.saturating_add(1) };
-        let (which, kept) = self.survivor(at, over);
+        let (which, kept) = self.find_retained(at, over);
         if let Some(kept) = kept {
             available.insert(self.generations[which].revs[kept]);
             self.generations[which].revs.drain(..kept);
@@ -163,7 +163,7 @@ impl KeyIndex {
     /// Adds the revision that [`KeyIndex::compact`] at `at` would retain to `available`, unless it
     /// is a tombstone.
     pub fn keep(&self, at: i64, available: &mut BTreeSet<Revision>) {
-        let (which, kept) = self.survivor(at, at);
+        let (which, kept) = self.find_retained(at, at);
         let Some(kept) = kept else { return };
         let revs = &self.generations[which].revs;
         let tombstone = kept + 1 == revs.len() && which + 1 < self.generations.len();
@@ -178,10 +178,10 @@ impl KeyIndex {
     /// A generation that ended at `at` is also dropped if the next began in the same transaction,
     /// which an open-ended delete followed by a put can cause. In that case etcd 3.6 keeps the
     /// tombstone, loses the put, and panics when the key is read.
-    fn survivor(&self, at: i64, over: i64) -> (usize, Option<usize>) {
+    fn find_retained(&self, at: i64, over: i64) -> (usize, Option<usize>) {
         let first = |life: &Generation| life.revs.first().is_some_and(|first| first.main <= at);
-        let ended = |lives: &&[Generation]| {
-            first(&lives[1]) || lives[0].revs.last().is_some_and(|end| end.main < over)
+        let ended = |pair: &&[Generation]| {
+            first(&pair[1]) || pair[0].revs.last().is_some_and(|end| end.main < over)
         };
         let which = self.generations.windows(2).take_while(ended).count();
         let seen = match self.generations.get(which) {

@@ -35,7 +35,7 @@ const SECOND: Micros = 1_000_000;
 
 /// A lease as it was granted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Granted {
+pub struct GrantedLease {
     pub id: i64,
     /// The requested TTL, raised to the minimum if necessary.
     pub ttl_s: i64,
@@ -73,7 +73,7 @@ struct Lease {
 
 impl Lease {
     /// The TTL with which the lease's timer restarts.
-    fn fresh_ttl_s(&self) -> i64 {
+    fn restart_ttl_s(&self) -> i64 {
         if self.remaining_ttl_s > 0 { self.remaining_ttl_s } else { self.ttl_s }
     }
 }
@@ -107,7 +107,7 @@ impl Lessor {
     /// # Errors
     /// `lease not found` for ID 0, which the server must replace before proposing; `too large lease
     /// TTL`; `lease already exists`.
-    pub fn grant(&mut self, id: i64, ttl_s: i64, now: Micros) -> Result<Granted, LeaseError> {
+    pub fn grant(&mut self, id: i64, ttl_s: i64, now: Micros) -> Result<GrantedLease, LeaseError> {
         if id == 0 {
             return Err(LeaseError::NotFound);
         }
@@ -120,10 +120,10 @@ impl Lessor {
         let ttl_s = ttl_s.max(self.min_ttl_s);
         self.leases.insert(id, Lease { ttl_s, ..Lease::default() });
         if let Some(expiries) = &mut self.expiries {
-            expiries.set(id, now.saturating_add(micros(ttl_s)));
+            expiries.set(id, now.saturating_add(seconds_to_micros(ttl_s)));
             self.checkpoints.schedule(id, ttl_s, now);
         }
-        Ok(Granted { id, ttl_s })
+        Ok(GrantedLease { id, ttl_s })
     }
 
     /// Removes a lease and returns its keys, sorted, without deleting them from the store.
@@ -139,7 +139,7 @@ impl Lessor {
         if let Some(expiries) = &mut self.expiries {
             expiries.remove(id);
         }
-        self.checkpoints.forget(id);
+        self.checkpoints.unschedule(id);
         Ok(lease.keys.into_iter().collect())
     }
 
@@ -153,9 +153,9 @@ impl Lessor {
         if expiries.is_expired(id, now) {
             return Ok(Renewal::Revoking);
         }
-        let clears_checkpoint = self.checkpoints.are_on() && lease.remaining_ttl_s > 0;
-        let fresh = if clears_checkpoint { lease.ttl_s } else { lease.fresh_ttl_s() };
-        expiries.set(id, now.saturating_add(micros(fresh)));
+        let clears_checkpoint = self.checkpoints.is_enabled() && lease.remaining_ttl_s > 0;
+        let fresh = if clears_checkpoint { lease.ttl_s } else { lease.restart_ttl_s() };
+        expiries.set(id, now.saturating_add(seconds_to_micros(fresh)));
         Ok(Renewal::Renewed { ttl_s: lease.ttl_s, clears_checkpoint })
     }
 
@@ -165,15 +165,15 @@ impl Lessor {
         let lease = self.leases.get(&id)?;
         // Without an expiry, report Go's maximum duration, about 292 years.
         let ttl_s = match self.expiry(id) {
-            Some(expiry) if expiry >= now => seconds(expiry - now),
-            Some(expiry) => -seconds(now - expiry),
+            Some(expiry) if expiry >= now => micros_to_seconds(expiry - now),
+            Some(expiry) => -micros_to_seconds(now - expiry),
             None => i64::MAX / 1_000_000_000,
         };
         Some(TimeToLive { granted_ttl_s: lease.ttl_s, ttl_s, keys: &lease.keys })
     }
 
     /// All lease IDs, sorted by expiry and then by ID. Only the primary has expiry times.
-    pub fn leases(&self) -> Vec<i64> {
+    pub fn lease_ids(&self) -> Vec<i64> {
         let mut leases: Vec<(Micros, i64)> =
             self.leases.keys().map(|id| (self.expiry(*id).unwrap_or(Micros::MAX), *id)).collect();
         leases.sort_unstable();
@@ -239,10 +239,10 @@ impl Lessor {
     }
 }
 
-fn micros(seconds: i64) -> Micros {
+fn seconds_to_micros(seconds: i64) -> Micros {
     u64::try_from(seconds).unwrap_or(0).saturating_mul(SECOND)
 }
 
-fn seconds(micros: Micros) -> i64 {
+fn micros_to_seconds(micros: Micros) -> i64 {
     (micros / SECOND) as i64
 }

@@ -9,6 +9,7 @@
 
 mod error;
 mod hash;
+mod history;
 mod key_index;
 pub mod lease;
 pub mod quota;
@@ -20,7 +21,6 @@ mod rev_log;
 mod rules;
 mod size;
 mod store;
-mod stored;
 mod tree_index;
 pub mod txn;
 mod watch;
@@ -31,9 +31,9 @@ pub use hash::{HashKv, corrupt_value};
 pub use key_index::{Generation, KeyIndex, RevisionNotFound};
 pub use lease::{LeaseError, Lessor, Micros};
 pub use range::{KeyRange, prefix_end};
-pub use restore::{BadEntry, Entry, Image};
+pub use restore::{BackendMeta, BadEntry, Entry};
 pub use rev::Revision;
-pub use rules::Rules;
+pub use rules::ReleaseRules;
 pub use store::{RangeOptions, RangeResult, Store};
 pub use tree_index::TreeIndex;
 pub use watch::{

@@ -5,7 +5,7 @@
 use proto::etcdserverpb::request_op::Request;
 use proto::etcdserverpb::{InternalRaftRequest, PutRequest, RequestOp, TxnRequest};
 
-use crate::{Rules, txn};
+use crate::{ReleaseRules, txn};
 
 /// The estimated overhead per key-value pair.
 const KV_OVERHEAD_BYTES: u64 = 256;
@@ -15,7 +15,7 @@ pub const LEASE_GRANT_COST_BYTES: u64 = 64;
 
 /// The bytes that applying `request` may add. Requests that cost 0 are allowed even when the quota
 /// is exhausted.
-pub fn cost_bytes(request: &InternalRaftRequest, rules: Rules) -> u64 {
+pub fn cost_bytes(request: &InternalRaftRequest, rules: ReleaseRules) -> u64 {
     if let Some(put) = &request.put {
         put_cost_bytes(put)
     } else if let Some(txn) = &request.txn {
@@ -33,7 +33,7 @@ pub fn put_cost_bytes(request: &PutRequest) -> u64 {
 }
 
 /// The cost of the more expensive branch. Older releases ignore nested transactions.
-pub fn txn_cost_bytes(request: &TxnRequest, rules: Rules) -> u64 {
+pub fn txn_cost_bytes(request: &TxnRequest, rules: ReleaseRules) -> u64 {
     let levels = if rules.nested_txns_cost { txn::MAX_NESTED_TXNS } else { 0 };
     txn_levels_cost_bytes(request, levels)
 }

@@ -16,14 +16,15 @@ use proto::mvccpb::KeyValue;
 use proto::{Status, error};
 
 use crate::{
-    Change, Error, LeaseError, Lessor, Micros, RangeOptions, RangeResult, Rules, Store, WriteTxn,
+    Change, Error, LeaseError, Lessor, Micros, RangeOptions, RangeResult, ReleaseRules, Store,
+    WriteTxn,
 };
 
 /// Validates a range request.
 ///
 /// # Errors
 /// `key is not provided`; `invalid sort option` in releases that check it.
-pub fn check_range(request: &RangeRequest, rules: Rules) -> Result<(), Status> {
+pub fn check_range(request: &RangeRequest, rules: ReleaseRules) -> Result<(), Status> {
     if request.key.is_empty() {
         return Err(error::empty_key());
     }
@@ -64,22 +65,22 @@ pub fn check_delete_range(request: &DeleteRangeRequest) -> Result<(), Status> {
 /// When the requested revision is compacted or in the future.
 pub fn range(store: &Store, request: &RangeRequest) -> Result<RangeResponse, Status> {
     let read = |options| store.range(&request.key, &request.range_end, options);
-    Ok(range_with(request, store.rules, read)?)
+    Ok(execute_range(request, store.rules, read)?)
 }
 
 /// Executes a range request inside a write transaction, seeing its changes.
 ///
 /// # Errors
 /// As [`range`].
-pub fn range_in(txn: &WriteTxn<'_>, request: &RangeRequest) -> Result<RangeResponse, Status> {
+pub fn range_in_txn(txn: &WriteTxn<'_>, request: &RangeRequest) -> Result<RangeResponse, Status> {
     let read = |options| txn.range(&request.key, &request.range_end, options);
-    Ok(range_with(request, txn.rules(), read)?)
+    Ok(execute_range(request, txn.rules(), read)?)
 }
 
 /// Executes a put as a separate transaction. Also returns the changes for watchers.
 ///
 /// # Errors
-/// `requested lease not found`, then as [`put_in`]. Nothing is written on error.
+/// `requested lease not found`, then as [`put_in_txn`]. Nothing is written on error.
 pub fn put(
     store: &mut Store,
     lessor: &mut Lessor,
@@ -88,8 +89,8 @@ pub fn put(
     if request.lease != 0 && !lessor.exists(request.lease) {
         return Err(error::lease_not_found());
     }
-    let mut txn = store.write();
-    let response = put_in(&mut txn, lessor, request);
+    let mut txn = store.write_txn();
+    let response = put_in_txn(&mut txn, lessor, request);
     let (_, changes) = txn.end();
     Ok((response?, changes))
 }
@@ -99,17 +100,17 @@ pub fn put(
 /// # Errors
 /// `key not found` if `ignore_value` or `ignore_lease` is set and the key does not exist, then
 /// `requested lease not found`. Nothing is written on error.
-pub fn put_in(
+pub fn put_in_txn(
     txn: &mut WriteTxn<'_>,
     lessor: &mut Lessor,
     request: &PutRequest,
 ) -> Result<PutResponse, Status> {
-    let keeps = request.ignore_value || request.ignore_lease;
+    let needs_previous = request.ignore_value || request.ignore_lease;
     let mut before = None;
-    if keeps || request.prev_kv {
+    if needs_previous || request.prev_kv {
         before = txn.range(&request.key, b"", RangeOptions::default())?.kvs.pop();
     }
-    if keeps && before.is_none() {
+    if needs_previous && before.is_none() {
         return Err(error::key_not_found());
     }
     let kept = before.as_ref();
@@ -139,8 +140,8 @@ pub fn delete_range(
     lessor: &mut Lessor,
     request: &DeleteRangeRequest,
 ) -> Result<(DeleteRangeResponse, Vec<Change>), Status> {
-    let mut txn = store.write();
-    let response = delete_range_in(&mut txn, lessor, request);
+    let mut txn = store.write_txn();
+    let response = delete_range_in_txn(&mut txn, lessor, request);
     let (_, changes) = txn.end();
     Ok((response?, changes))
 }
@@ -149,7 +150,7 @@ pub fn delete_range(
 ///
 /// # Errors
 /// As [`delete_range`].
-pub fn delete_range_in(
+pub fn delete_range_in_txn(
     txn: &mut WriteTxn<'_>,
     lessor: &mut Lessor,
     request: &DeleteRangeRequest,
@@ -177,7 +178,7 @@ pub fn lease_revoke(
     id: i64,
 ) -> Result<Vec<Change>, LeaseError> {
     let keys = lessor.revoke(id)?;
-    let mut txn = store.write();
+    let mut txn = store.write_txn();
     for key in &keys {
         txn.delete_range(key, b"");
     }
@@ -212,19 +213,19 @@ pub(crate) fn header(revision: i64) -> Option<ResponseHeader> {
 }
 
 /// Fetches, filters, sorts, truncates and strips values, in that order.
-fn range_with(
+fn execute_range(
     request: &RangeRequest,
-    rules: Rules,
+    rules: ReleaseRules,
     read: impl Fn(RangeOptions) -> Result<RangeResult, Error>,
 ) -> Result<RangeResponse, Error> {
     let limit = request.limit.max(0);
     let found = read(RangeOptions {
-        limit: if fetches_all(request) || limit == 0 { 0 } else { limit.saturating_add(1) },
+        limit: if must_fetch_all(request) || limit == 0 { 0 } else { limit.saturating_add(1) },
         rev: request.revision,
         count_only: request.count_only,
     })?;
     let mut kvs = found.kvs;
-    kvs.retain(|kv| passes(request, kv));
+    kvs.retain(|kv| passes_filters(request, kv));
     sort(request, &mut kvs);
     let mut more = false;
     if limit > 0 && kvs.len() as u64 > limit as u64 {
@@ -234,7 +235,7 @@ fn range_with(
     if request.keys_only {
         for kv in &mut kvs {
             kv.value = Bytes::new();
-            kv.lease *= i64::from(rules.keys_tell_leases);
+            kv.lease *= i64::from(rules.keys_only_has_leases);
         }
     }
     Ok(RangeResponse { header: header(found.rev), kvs, more, count: found.count })
@@ -242,7 +243,7 @@ fn range_with(
 
 /// Whether all keys must be fetched before the limit applies. A sort target without an order does
 /// not require it: etcd truncates first and sorts the remainder.
-fn fetches_all(request: &RangeRequest) -> bool {
+fn must_fetch_all(request: &RangeRequest) -> bool {
     request.sort_order != SortOrder::None as i32
         || request.min_mod_revision != 0
         || request.max_mod_revision != 0
@@ -251,7 +252,7 @@ fn fetches_all(request: &RangeRequest) -> bool {
 }
 
 /// Applies the revision filters. Bounds are inclusive; 0 means unbounded.
-fn passes(request: &RangeRequest, kv: &KeyValue) -> bool {
+fn passes_filters(request: &RangeRequest, kv: &KeyValue) -> bool {
     let within =
         |value: i64, min: i64, max: i64| (min == 0 || value >= min) && (max == 0 || value <= max);
     within(kv.mod_revision, request.min_mod_revision, request.max_mod_revision)

@@ -9,8 +9,8 @@ use prost::Message;
 use proto::mvccpb::KeyValue;
 
 use crate::size::SizeModel;
-use crate::store::Stored;
-use crate::{KeyIndex, KeyRange, Lessor, Revision, Rules, Store, TreeIndex};
+use crate::store::StoredEntry;
+use crate::{KeyIndex, KeyRange, Lessor, ReleaseRules, Revision, Store, TreeIndex};
 
 /// One entry of the bucket `key`.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,8 +23,8 @@ pub struct Entry {
 
 /// Backend metadata needed to restore a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Image {
-    pub rules: Rules,
+pub struct BackendMeta {
+    pub rules: ReleaseRules,
     /// `finishedCompactRev` of the bucket `meta`; -1 for none.
     pub finished_compact_rev: i64,
     /// `scheduledCompactRev`; -1 for none. An unfinished compaction is completed during restore.
@@ -33,10 +33,10 @@ pub struct Image {
     pub size_bytes: u64,
 }
 
-impl Default for Image {
-    fn default() -> Image {
-        Image {
-            rules: Rules::default(),
+impl Default for BackendMeta {
+    fn default() -> BackendMeta {
+        BackendMeta {
+            rules: ReleaseRules::default(),
             finished_compact_rev: -1,
             scheduled_compact_rev: -1,
             size_bytes: 0,
@@ -79,12 +79,18 @@ impl Entry {
 
 fn to_bucket(rev: Revision, tombstone: bool, kv: &KeyValue) -> (Vec<u8>, Vec<u8>) {
     let (mut key, mut value) = (vec![], Vec::with_capacity(kv.encoded_len()));
-    put_pair(rev, tombstone, kv, &mut key, &mut value);
+    encode_pair(rev, tombstone, kv, &mut key, &mut value);
     (key, value)
 }
 
-fn put_pair(rev: Revision, tombstone: bool, kv: &KeyValue, key: &mut Vec<u8>, value: &mut Vec<u8>) {
-    rev.bucket_key(tombstone, key);
+fn encode_pair(
+    rev: Revision,
+    tombstone: bool,
+    kv: &KeyValue,
+    key: &mut Vec<u8>,
+    value: &mut Vec<u8>,
+) {
+    rev.write_bucket_key(tombstone, key);
     kv.encode_raw(value);
 }
 
@@ -108,7 +114,7 @@ impl Store {
     ///
     /// # Errors
     /// Stops at the first error from `take` and returns it.
-    pub fn key_bucket_after<E>(
+    pub fn visit_pairs_after<E>(
         &self,
         rev: Revision,
         mut take: impl FnMut(&[u8], &[u8]) -> Result<(), E>,
@@ -117,7 +123,7 @@ impl Store {
         for (rev, stored) in self.revs.range((Bound::Excluded(rev), Bound::Unbounded)) {
             key.clear();
             value.clear();
-            put_pair(*rev, stored.tombstone, &stored.kv, &mut key, &mut value);
+            encode_pair(*rev, stored.tombstone, &stored.kv, &mut key, &mut value);
             take(&key, &value)?;
         }
         Ok(())
@@ -125,16 +131,16 @@ impl Store {
 
     /// The newest revision that an entry has.
     pub fn last_entry_rev(&self) -> Revision {
-        self.revs.last().unwrap_or_default()
+        self.revs.last_revision().unwrap_or_default()
     }
 
     /// This store's backend metadata. Compaction is synchronous here, so the scheduled and finished
     /// revisions are equal.
-    pub fn image(&self) -> Image {
-        Image {
+    pub fn backend_meta(&self) -> BackendMeta {
+        BackendMeta {
             rules: self.rules,
-            finished_compact_rev: self.compacted,
-            scheduled_compact_rev: self.compacted,
+            finished_compact_rev: self.compact_rev,
+            scheduled_compact_rev: self.compact_rev,
             size_bytes: self.size_bytes(),
         }
     }
@@ -142,27 +148,27 @@ impl Store {
     /// Rebuilds a store from `entries` in revision order, skipping any that are out of order. The
     /// current revision is the last entry's or the compacted revision, whichever is greater. A
     /// scheduled compaction is completed.
-    pub fn restore(entries: impl IntoIterator<Item = Entry>, image: Image) -> Store {
+    pub fn restore(entries: impl IntoIterator<Item = Entry>, image: BackendMeta) -> Store {
         let (mut index, mut size) = (TreeIndex::default(), SizeModel::default());
         let mut store = Store::with_rules(image.rules);
         for Entry { rev, tombstone, mut kv } in entries {
-            if store.revs.last().is_some_and(|last| last >= rev) {
+            if store.revs.last_revision().is_some_and(|last| last >= rev) {
                 continue;
             }
             kv.key = restore_key(&mut index, rev, tombstone, &kv);
-            let stored = Stored { kv, tombstone };
+            let stored = StoredEntry { kv, tombstone };
             size.add(&stored);
-            store.current = store.current.max(rev.main);
+            store.current_rev = store.current_rev.max(rev.main);
             store.revs.push(rev, stored);
         }
-        size.reach(image.size_bytes);
-        store.compacted = image.finished_compact_rev.clamp(-1, i64::MAX - 1);
+        size.restore_size(image.size_bytes);
+        store.compact_rev = image.finished_compact_rev.clamp(-1, i64::MAX - 1);
         let scheduled = image.scheduled_compact_rev.min(i64::MAX - 1);
-        store.current = store.current.max(store.compacted).max(scheduled);
-        store.live = index.range(KeyRange::From(b""), store.current).count();
+        store.current_rev = store.current_rev.max(store.compact_rev).max(scheduled);
+        store.live_keys = index.range(KeyRange::From(b""), store.current_rev).count();
         store.index = index;
         store.size = size;
-        if scheduled > store.compacted {
+        if scheduled > store.compact_rev {
             // Cannot be refused: it is newer than the last one and not beyond the current revision.
             let _ = store.compact(scheduled);
         }
@@ -172,7 +178,7 @@ impl Store {
     /// Attaches every key to the lease of its latest revision. Unknown leases are skipped, as in
     /// etcd.
     pub fn attach_leases(&self, lessor: &mut Lessor) {
-        for (key, rev) in self.index.range(KeyRange::From(b""), self.current) {
+        for (key, rev) in self.index.range(KeyRange::From(b""), self.current_rev) {
             let lease = self.revs.get(&rev).map_or(0, |stored| stored.kv.lease);
             if lease != 0 {
                 let _ = lessor.attach(lease, key.clone());
@@ -184,7 +190,7 @@ impl Store {
 /// Adds one entry to the index. A key whose older revisions were compacted gets its version and
 /// creation revision from the entry. Returns the index's copy of the key, so that it is shared.
 fn restore_key(index: &mut TreeIndex, rev: Revision, tombstone: bool, kv: &KeyValue) -> Bytes {
-    if let Some(key) = index.known(&kv.key) {
+    if let Some(key) = index.shared_key(&kv.key) {
         if tombstone {
             // etcd never writes two tombstones in a row, so a second one can be ignored.
             let _ = index.tombstone(&kv.key, rev);

@@ -15,7 +15,7 @@ impl Revision {
     }
 
     /// Appends its key in the backend's `key` bucket: 17 bytes, plus `t` for a tombstone.
-    pub fn bucket_key(self, tombstone: bool, out: &mut Vec<u8>) {
+    pub fn write_bucket_key(self, tombstone: bool, out: &mut Vec<u8>) {
         out.reserve(18);
         out.extend_from_slice(&self.main.to_be_bytes());
         out.push(b'_');

@@ -6,12 +6,12 @@
 use std::ops::{Bound, RangeBounds};
 
 use crate::Revision;
-use crate::store::Stored;
+use crate::store::StoredEntry;
 
 /// Entries in a chunk. Small enough that a young store is small, large enough that there are few.
 const CHUNK_ENTRIES: usize = 256;
 
-type Chunk = Vec<(Revision, Stored)>;
+type Chunk = Vec<(Revision, StoredEntry)>;
 
 /// An ordered map from revision to entry that grows at its end.
 #[derive(Clone, Debug, Default)]
@@ -22,8 +22,8 @@ pub(crate) struct RevLog {
 
 impl RevLog {
     /// Appends an entry. Returns false and does nothing unless `rev` is newer than all others.
-    pub(crate) fn push(&mut self, rev: Revision, stored: Stored) -> bool {
-        if self.last().is_some_and(|last| last >= rev) {
+    pub(crate) fn push(&mut self, rev: Revision, stored: StoredEntry) -> bool {
+        if self.last_revision().is_some_and(|last| last >= rev) {
             return false;
         }
         match self.chunks.last_mut().filter(|chunk| chunk.len() < CHUNK_ENTRIES) {
@@ -34,23 +34,23 @@ impl RevLog {
     }
 
     /// The newest revision.
-    pub(crate) fn last(&self) -> Option<Revision> {
+    pub(crate) fn last_revision(&self) -> Option<Revision> {
         self.chunks.last()?.last().map(|(rev, _)| *rev)
     }
 
-    pub(crate) fn get(&self, rev: &Revision) -> Option<&Stored> {
-        let (chunk, place) = self.place(|other| other < rev);
+    pub(crate) fn get(&self, rev: &Revision) -> Option<&StoredEntry> {
+        let (chunk, place) = self.partition_point(|other| other < rev);
         let (found, stored) = self.chunks.get(chunk)?.get(place)?;
         (found == rev).then_some(stored)
     }
 
     /// The newest entry that is not a tombstone.
-    pub(crate) fn last_put_mut(&mut self) -> Option<&mut Stored> {
+    pub(crate) fn last_put_mut(&mut self) -> Option<&mut StoredEntry> {
         let entries = self.chunks.iter_mut().flatten().rev();
         entries.map(|(_, stored)| stored).find(|stored| !stored.tombstone)
     }
 
-    pub(crate) fn iter(&self) -> impl Iterator<Item = (&Revision, &Stored)> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&Revision, &StoredEntry)> {
         self.range(..)
     }
 
@@ -58,10 +58,10 @@ impl RevLog {
     pub(crate) fn range(
         &self,
         bounds: impl RangeBounds<Revision>,
-    ) -> impl Iterator<Item = (&Revision, &Stored)> {
+    ) -> impl Iterator<Item = (&Revision, &StoredEntry)> {
         let (chunk, place) = match bounds.start_bound() {
-            Bound::Included(first) => self.place(|rev| rev < first),
-            Bound::Excluded(first) => self.place(|rev| rev <= first),
+            Bound::Included(first) => self.partition_point(|rev| rev < first),
+            Bound::Excluded(first) => self.partition_point(|rev| rev <= first),
             Bound::Unbounded => (0, 0),
         };
         let chunks = self.chunks.get(chunk..).unwrap_or_default();
@@ -79,7 +79,7 @@ impl RevLog {
     pub(crate) fn retain_up_to(
         &mut self,
         last: Revision,
-        mut keep: impl FnMut(Revision, &Stored) -> bool,
+        mut keep: impl FnMut(Revision, &StoredEntry) -> bool,
     ) {
         let chunks = std::mem::take(&mut self.chunks);
         for mut chunk in chunks {
@@ -103,7 +103,7 @@ impl RevLog {
     }
 
     /// The chunk and offset of the first entry for which `before` is false.
-    fn place(&self, before: impl Fn(&Revision) -> bool) -> (usize, usize) {
+    fn partition_point(&self, before: impl Fn(&Revision) -> bool) -> (usize, usize) {
         let ended = |chunk: &Chunk| chunk.last().is_some_and(|(rev, _)| before(rev));
         let chunk = self.chunks.partition_point(ended);
         let entries = self.chunks.get(chunk).map_or(&[][..], |chunk| &chunk[..]);
@@ -117,8 +117,8 @@ mod tests {
     use proptest::prelude::*;
     use std::collections::BTreeMap;
 
-    fn stored() -> Stored {
-        Stored { kv: proto::mvccpb::KeyValue::default(), tombstone: false }
+    fn sample_entry() -> StoredEntry {
+        StoredEntry { kv: proto::mvccpb::KeyValue::default(), tombstone: false }
     }
 
     proptest! {
@@ -129,7 +129,7 @@ mod tests {
             for (count, percent, kept) in steps {
                 for _ in 0..count {
                     let rev = Revision::new(next / 3, next % 3);
-                    prop_assert!(log.push(rev, stored()) && !log.push(rev, stored()));
+                    prop_assert!(log.push(rev, sample_entry()) && !log.push(rev, sample_entry()));
                     map.insert(rev, ());
                     next += 1;
                 }
@@ -138,7 +138,7 @@ mod tests {
                 log.retain_up_to(last, |rev, _| keep(rev));
                 map.retain(|rev, ()| *rev > last || keep(*rev));
                 prop_assert!(log.iter().map(|(rev, _)| rev).eq(map.keys()));
-                prop_assert_eq!(log.last(), map.keys().next_back().copied());
+                prop_assert_eq!(log.last_revision(), map.keys().next_back().copied());
                 let span = Revision::new(next / 9, 1)..Revision::new(next / 4, 2);
                 prop_assert!(log.range(span.clone()).map(|(rev, _)| rev).eq(map.range(span.clone()).map(|(rev, ())| rev)));
                 prop_assert!(log.range(span.end..).map(|(rev, _)| rev).eq(map.range(span.end..).map(|(rev, ())| rev)));

@@ -20,7 +20,7 @@
 
 use prost::Message;
 
-use crate::store::Stored;
+use crate::store::StoredEntry;
 
 const PAGE_BYTES: u64 = 4096;
 const PAGE_HEADER_BYTES: u64 = 16;
@@ -66,7 +66,7 @@ impl Default for SizeModel {
 }
 
 impl SizeModel {
-    pub(crate) fn add(&mut self, stored: &Stored) {
+    pub(crate) fn add(&mut self, stored: &StoredEntry) {
         let bytes = entry_bytes(stored);
         self.leaf_bytes += leaf_share_bytes(bytes);
         let full = self.tail_bytes + bytes > LEAF_FILL_BYTES;
@@ -74,7 +74,7 @@ impl SizeModel {
             // A leaf of four large entries splits in half; a leaf of small entries is closed whole.
             let large = self.tail_entries == UNSPLIT_ENTRIES && self.tail_bytes > PAGE_BYTES;
             let left = if large { self.tail_bytes / 2 } else { self.tail_bytes };
-            self.fill(leaf_pages(left));
+            self.record_full_leaf(leaf_pages(left));
             self.tail_bytes -= left;
             self.tail_entries = if large { self.tail_entries / 2 } else { 0 };
         }
@@ -82,13 +82,13 @@ impl SizeModel {
         self.tail_bytes += bytes;
     }
 
-    pub(crate) fn remove(&mut self, stored: &Stored) {
+    pub(crate) fn remove(&mut self, stored: &StoredEntry) {
         self.leaf_bytes -= leaf_share_bytes(entry_bytes(stored));
     }
 
     /// Allocates pages for a finished transaction, growing the file if necessary.
     pub(crate) fn commit(&mut self) {
-        self.fill(leaf_pages(self.tail_bytes));
+        self.record_full_leaf(leaf_pages(self.tail_bytes));
         let mut free = self.high_water_pages.saturating_sub(self.committed_pages);
         let single = self.filled_pages.min(free);
         free -= single;
@@ -100,34 +100,34 @@ impl SizeModel {
                 self.high_water_pages += run;
             }
         }
-        self.settle();
+        self.reset_txn();
         self.high_water_pages = self.high_water_pages.max(self.committed_pages + COPY_PAGES);
     }
 
     /// Sets the size after a restore: `bytes`, or the size that the entries need if that is larger.
-    pub(crate) fn reach(&mut self, bytes: u64) {
-        self.settle();
+    pub(crate) fn restore_size(&mut self, bytes: u64) {
+        self.reset_txn();
         self.high_water_pages = (self.committed_pages + COPY_PAGES).max(bytes / PAGE_BYTES);
     }
 
     /// Raises the file size to at least `bytes`.
-    pub(crate) fn grow(&mut self, bytes: u64) {
+    pub(crate) fn grow_to(&mut self, bytes: u64) {
         self.high_water_pages = self.high_water_pages.max(bytes / PAGE_BYTES);
     }
 
     pub(crate) fn defragment(&mut self) {
-        self.settle();
+        self.reset_txn();
         self.high_water_pages = self.committed_pages + COPY_PAGES;
     }
 
-    fn fill(&mut self, pages: u64) {
+    fn record_full_leaf(&mut self, pages: u64) {
         match pages {
             1 => self.filled_pages += 1,
             pages => self.filled_runs.push(pages),
         }
     }
 
-    fn settle(&mut self) {
+    fn reset_txn(&mut self) {
         self.filled_pages = 0;
         self.filled_runs.clear();
         self.committed_pages = self.used_pages();
@@ -152,7 +152,7 @@ fn leaf_pages(entries_bytes: u64) -> u64 {
     (PAGE_HEADER_BYTES + entries_bytes).div_ceil(PAGE_BYTES)
 }
 
-fn entry_bytes(stored: &Stored) -> u64 {
+fn entry_bytes(stored: &StoredEntry) -> u64 {
     let key_bytes = BUCKET_KEY_BYTES + u64::from(stored.tombstone);
     ELEMENT_HEADER_BYTES + key_bytes + stored.kv.encoded_len() as u64
 }
@@ -180,7 +180,7 @@ mod tests {
         let mut store = Store::new();
         assert_eq!((store.size_bytes(), store.size_in_use_bytes()), (20480, 16384));
         for _ in 0..10 {
-            let mut txn = store.write();
+            let mut txn = store.write_txn();
             for key in 1..=100 {
                 txn.put(format!("k{key}").as_bytes(), Bytes::from(vec![b'x'; 1000]), 0);
             }

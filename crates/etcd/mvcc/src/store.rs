@@ -7,11 +7,11 @@ use proto::mvccpb::KeyValue;
 use crate::hash::{COMPACTION_HASHES_MAX, HashKv};
 use crate::rev_log::RevLog;
 use crate::size::SizeModel;
-use crate::{Change, Error, KeyRange, Revision, Rules, TreeIndex, WriteTxn};
+use crate::{Change, Error, KeyRange, ReleaseRules, Revision, TreeIndex, WriteTxn};
 
 /// One entry of the `key` bucket.
 #[derive(Clone, Debug)]
-pub(crate) struct Stored {
+pub(crate) struct StoredEntry {
     /// A tombstone has the key only.
     pub(crate) kv: KeyValue,
     pub(crate) tombstone: bool,
@@ -23,12 +23,12 @@ pub struct Store {
     pub(crate) index: TreeIndex,
     pub(crate) revs: RevLog,
     /// The revision of the latest transaction that changed something.
-    pub(crate) current: i64,
+    pub(crate) current_rev: i64,
     /// The last compacted revision, or -1.
-    pub(crate) compacted: i64,
-    pub(crate) live: usize,
+    pub(crate) compact_rev: i64,
+    pub(crate) live_keys: usize,
     pub(crate) size: SizeModel,
-    pub(crate) rules: Rules,
+    pub(crate) rules: ReleaseRules,
     /// The hashes at the latest compactions done by this process, oldest first.
     pub(crate) compaction_hashes: VecDeque<HashKv>,
 }
@@ -64,17 +64,17 @@ impl Default for Store {
 impl Store {
     /// An empty store at revision 1, with the newest rules.
     pub fn new() -> Self {
-        Store::with_rules(Rules::default())
+        Store::with_rules(ReleaseRules::default())
     }
 
     /// An empty store that behaves like the given release.
-    pub fn with_rules(rules: Rules) -> Self {
+    pub fn with_rules(rules: ReleaseRules) -> Self {
         Store {
             index: TreeIndex::default(),
             revs: RevLog::default(),
-            current: 1,
-            compacted: -1,
-            live: 0,
+            current_rev: 1,
+            compact_rev: -1,
+            live_keys: 0,
             size: SizeModel::default(),
             rules,
             compaction_hashes: VecDeque::new(),
@@ -82,23 +82,23 @@ impl Store {
     }
 
     /// The release-specific behaviour of this store.
-    pub fn rules(&self) -> Rules {
+    pub fn rules(&self) -> ReleaseRules {
         self.rules
     }
 
     /// The current revision.
     pub fn rev(&self) -> i64 {
-        self.current
+        self.current_rev
     }
 
     /// The revision compacted last; -1 for never. It is still readable, older ones are not.
     pub fn compact_rev(&self) -> i64 {
-        self.compacted
+        self.compact_rev
     }
 
     /// How many keys are alive.
     pub fn key_count(&self) -> usize {
-        self.live
+        self.live_keys
     }
 
     /// Size of a backend file that held this store, in bytes, free pages included; falls only by
@@ -113,8 +113,8 @@ impl Store {
     }
 
     /// Records the actual size of a written backend file, which can exceed the model's estimate.
-    pub fn written_to(&mut self, file_bytes: u64) {
-        self.size.grow(file_bytes);
+    pub fn record_file_size(&mut self, file_bytes: u64) {
+        self.size.grow_to(file_bytes);
     }
 
     /// Releases free pages, like etcd's defragmentation.
@@ -132,7 +132,7 @@ impl Store {
         range_end: &[u8],
         options: RangeOptions,
     ) -> Result<RangeResult, Error> {
-        self.range_at(KeyRange::from_wire(key, range_end), self.current, options)
+        self.range_at(KeyRange::from_wire(key, range_end), self.current_rev, options)
     }
 
     /// Reads with `current` as the newest visible revision; a write transaction sees one more.
@@ -146,7 +146,7 @@ impl Store {
             return Err(Error::FutureRev);
         }
         let at = if options.rev <= 0 { current } else { options.rev };
-        if at < self.compacted {
+        if at < self.compact_rev {
             return Err(Error::Compacted);
         }
         if options.count_only {
@@ -176,7 +176,7 @@ impl Store {
     }
 
     /// Begins a write transaction, which has exclusive access to the store.
-    pub fn write(&mut self) -> WriteTxn<'_> {
+    pub fn write_txn(&mut self) -> WriteTxn<'_> {
         WriteTxn::new(self)
     }
 
@@ -185,10 +185,10 @@ impl Store {
     /// # Errors
     /// When `rev` is already compacted or in the future.
     pub fn compact(&mut self, rev: i64) -> Result<(), Error> {
-        if rev <= self.compacted {
+        if rev <= self.compact_rev {
             return Err(Error::Compacted);
         }
-        if rev > self.current {
+        if rev > self.current_rev {
             return Err(Error::FutureRev);
         }
         if self.rules.hashes_at_compaction {
@@ -202,15 +202,15 @@ impl Store {
                 self.compaction_hashes.pop_front();
             }
         }
-        self.compacted = rev;
+        self.compact_rev = rev;
         let available = self.index.compact(rev, self.rules.tombstone_at_compaction_stays);
         let (revs, size) = (&mut self.revs, &mut self.size);
         revs.retain_up_to(Revision::new(rev, i64::MAX), |rev, stored| {
-            let stays = available.contains(&rev);
-            if !stays {
+            let is_retained = available.contains(&rev);
+            if !is_retained {
                 size.remove(stored);
             }
-            stays
+            is_retained
         });
         Ok(())
     }

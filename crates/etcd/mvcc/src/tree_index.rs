@@ -5,7 +5,7 @@ use std::ops::Bound;
 
 use bytes::Bytes;
 
-use crate::key_index::Found;
+use crate::key_index::KeyMetadata;
 use crate::{KeyIndex, KeyRange, Revision, RevisionNotFound};
 
 /// The key index of a store.
@@ -16,7 +16,7 @@ pub struct TreeIndex {
 
 impl TreeIndex {
     /// Records a put. Returns the index's shared copy of the key and its new metadata.
-    pub fn put(&mut self, key: &[u8], rev: Revision) -> (Bytes, Found) {
+    pub fn put(&mut self, key: &[u8], rev: Revision) -> (Bytes, KeyMetadata) {
         // Most puts hit an existing key, which takes one lookup and no allocation.
         let from = (Bound::Included(key), Bound::Unbounded);
         match self.keys.range_mut::<[u8], _>(from).next() {
@@ -29,7 +29,7 @@ impl TreeIndex {
     }
 
     /// The index's copy of the key, if it has any history.
-    pub fn known(&self, key: &[u8]) -> Option<Bytes> {
+    pub fn shared_key(&self, key: &[u8]) -> Option<Bytes> {
         self.keys.get_key_value(key).map(|(kept, _)| kept.clone())
     }
 
@@ -57,7 +57,7 @@ impl TreeIndex {
     ///
     /// # Errors
     /// When it was absent then.
-    pub fn get(&self, key: &[u8], at: i64) -> Result<Found, RevisionNotFound> {
+    pub fn get(&self, key: &[u8], at: i64) -> Result<KeyMetadata, RevisionNotFound> {
         self.keys.get(key).ok_or(RevisionNotFound)?.get(at)
     }
 

@@ -15,7 +15,7 @@ use proto::{Code, Status};
 
 pub use check::check;
 
-use crate::request::{self, delete_range_in, put_in, range_in};
+use crate::request::{self, delete_range_in_txn, put_in_txn, range_in_txn};
 use crate::{Change, Lessor, Store, WriteTxn};
 
 /// The maximum nesting depth. etcd limits only the number of operations, but here the raft entry
@@ -43,15 +43,15 @@ pub fn is_serializable(request: &TxnRequest) -> bool {
 ///
 /// # Errors
 /// When a range requests a revision that is compacted or in the future.
-pub fn read(store: &Store, request: &TxnRequest) -> Result<TxnResponse, Status> {
-    let chosen = choose(store, request)?;
+pub fn execute_read_only(store: &Store, request: &TxnRequest) -> Result<TxnResponse, Status> {
+    let chosen = choose_path(store, request)?;
     precheck::check_ranges(store, &chosen)?;
     let mut responses = vec![];
     for op in chosen.ops {
         let Some(Request::RequestRange(range)) = &op.request else {
             return Err(Status::new(Code::Internal, "mvcc: a write in a read"));
         };
-        responses.push(answer(Response::ResponseRange(request::range(store, range)?)));
+        responses.push(response_op(Response::ResponseRange(request::range(store, range)?)));
     }
     let header = request::header(store.rev());
     Ok(TxnResponse { header, succeeded: chosen.succeeded, responses })
@@ -68,31 +68,31 @@ pub fn apply(
     lessor: &mut Lessor,
     request: &TxnRequest,
 ) -> Result<(TxnResponse, Vec<Change>), Status> {
-    let chosen = choose(store, request)?;
+    let chosen = choose_path(store, request)?;
     precheck::check_path(store, lessor, &chosen)?;
-    let mut txn = store.write();
+    let mut txn = store.write_txn();
     let response = execute(&mut txn, lessor, &chosen);
     let (rev, changes) = txn.end();
     Ok((TxnResponse { header: request::header(rev), ..response? }, changes))
 }
 
 /// The branch that the compares chose, and those chosen in the transactions nested in it.
-struct Chosen<'a> {
+struct TxnPath<'a> {
     succeeded: bool,
     ops: &'a [RequestOp],
     /// One for each nested transaction among `ops`, in their order.
-    nested: Vec<Chosen<'a>>,
+    nested: Vec<TxnPath<'a>>,
 }
 
 /// One operation of a path.
 enum Step<'c, 'a> {
     Op(&'a Request),
-    Nested(&'c Chosen<'a>),
+    Nested(&'c TxnPath<'a>),
     /// An empty operation, which the API layer rejects.
     Empty,
 }
 
-impl<'a> Chosen<'a> {
+impl<'a> TxnPath<'a> {
     /// The operations of this level, in order.
     fn steps<'c>(&'c self) -> impl Iterator<Item = Step<'c, 'a>> {
         let mut nested = self.nested.iter();
@@ -105,7 +105,7 @@ impl<'a> Chosen<'a> {
 }
 
 /// Evaluates all compares on the path against the state before the transaction.
-fn choose<'a>(store: &Store, request: &'a TxnRequest) -> Result<Chosen<'a>, Status> {
+fn choose_path<'a>(store: &Store, request: &'a TxnRequest) -> Result<TxnPath<'a>, Status> {
     choose_level(store, request, MAX_NESTED_TXNS)
 }
 
@@ -113,8 +113,8 @@ fn choose_level<'a>(
     store: &Store,
     request: &'a TxnRequest,
     levels: usize,
-) -> Result<Chosen<'a>, Status> {
-    let succeeded = request.compare.iter().all(|compare| compare::holds(store, compare));
+) -> Result<TxnPath<'a>, Status> {
+    let succeeded = request.compare.iter().all(|compare| compare::evaluate(store, compare));
     let ops: &[RequestOp] = if succeeded { &request.success } else { &request.failure };
     let mut nested = vec![];
     for op in ops {
@@ -123,7 +123,7 @@ fn choose_level<'a>(
             nested.push(choose_level(store, txn, levels)?);
         }
     }
-    Ok(Chosen { succeeded, ops, nested })
+    Ok(TxnPath { succeeded, ops, nested })
 }
 
 /// Makes the changes of one level and those below. After [`precheck::check_path`] nothing in here
@@ -131,21 +131,23 @@ fn choose_level<'a>(
 fn execute(
     txn: &mut WriteTxn<'_>,
     lessor: &mut Lessor,
-    chosen: &Chosen<'_>,
+    chosen: &TxnPath<'_>,
 ) -> Result<TxnResponse, Status> {
     let mut responses = Vec::with_capacity(chosen.ops.len());
     for step in chosen.steps() {
         responses.push(match step {
             Step::Op(Request::RequestRange(range)) => {
-                answer(Response::ResponseRange(range_in(txn, range)?))
+                response_op(Response::ResponseRange(range_in_txn(txn, range)?))
             }
             Step::Op(Request::RequestPut(put)) => {
-                answer(Response::ResponsePut(put_in(txn, lessor, put)?))
+                response_op(Response::ResponsePut(put_in_txn(txn, lessor, put)?))
             }
-            Step::Op(Request::RequestDeleteRange(delete)) => {
-                answer(Response::ResponseDeleteRange(delete_range_in(txn, lessor, delete)?))
+            Step::Op(Request::RequestDeleteRange(delete)) => response_op(
+                Response::ResponseDeleteRange(delete_range_in_txn(txn, lessor, delete)?),
+            ),
+            Step::Nested(nested) => {
+                response_op(Response::ResponseTxn(execute(txn, lessor, nested)?))
             }
-            Step::Nested(nested) => answer(Response::ResponseTxn(execute(txn, lessor, nested)?)),
             Step::Op(Request::RequestTxn(_)) | Step::Empty => ResponseOp { response: None },
         });
     }
@@ -154,6 +156,6 @@ fn execute(
     Ok(TxnResponse { header, succeeded: chosen.succeeded, responses })
 }
 
-fn answer(response: Response) -> ResponseOp {
+fn response_op(response: Response) -> ResponseOp {
     ResponseOp { response: Some(response) }
 }

@@ -3,8 +3,8 @@
 use bytes::Bytes;
 use proto::mvccpb::{Event, KeyValue, event::EventType};
 
-use crate::store::Stored;
-use crate::{Error, KeyRange, RangeOptions, RangeResult, Revision, Rules, Store};
+use crate::store::StoredEntry;
+use crate::{Error, KeyRange, RangeOptions, RangeResult, ReleaseRules, Revision, Store};
 
 /// One change, in the order made.
 #[derive(Clone, Debug, PartialEq)]
@@ -32,12 +32,12 @@ pub struct WriteTxn<'a> {
 
 impl Drop for WriteTxn<'_> {
     fn drop(&mut self) {
-        self.close();
+        self.commit();
     }
 }
 
 impl<'a> WriteTxn<'a> {
-    pub(crate) fn rules(&self) -> Rules {
+    pub(crate) fn rules(&self) -> ReleaseRules {
         self.store.rules
     }
 
@@ -48,7 +48,7 @@ impl<'a> WriteTxn<'a> {
     /// The revision that a read in here sees now: one more than at the start after the first
     /// change.
     pub fn rev(&self) -> i64 {
-        self.store.current + i64::from(!self.changes.is_empty())
+        self.store.current_rev + i64::from(!self.changes.is_empty())
     }
 
     /// The changes so far.
@@ -68,8 +68,8 @@ impl<'a> WriteTxn<'a> {
             value,
             lease,
         };
-        self.store.live += usize::from(kv.version == 1);
-        self.change(rev, kv, false);
+        self.store.live_keys += usize::from(kv.version == 1);
+        self.record_change(rev, kv, false);
         rev.main
     }
 
@@ -84,9 +84,9 @@ impl<'a> WriteTxn<'a> {
             let rev = self.next_rev();
             // Cannot fail: the range just found the key alive.
             if self.store.index.tombstone(&key, rev).is_ok() {
-                self.store.live -= 1;
+                self.store.live_keys -= 1;
                 deleted += 1;
-                self.change(rev, KeyValue { key, ..KeyValue::default() }, true);
+                self.record_change(rev, KeyValue { key, ..KeyValue::default() }, true);
             }
         }
         deleted
@@ -107,28 +107,28 @@ impl<'a> WriteTxn<'a> {
 
     /// Ends the write: the store's revision, one more if anything changed, and the changes.
     pub fn end(mut self) -> (i64, Vec<Change>) {
-        let changes = self.close();
-        (self.store.current, changes)
+        let changes = self.commit();
+        (self.store.current_rev, changes)
     }
 
     /// Also runs on drop. There is no rollback, since the changes are already in the store.
-    fn close(&mut self) -> Vec<Change> {
+    fn commit(&mut self) -> Vec<Change> {
         let changes = std::mem::take(&mut self.changes);
         if !changes.is_empty() {
-            self.store.current += 1;
+            self.store.current_rev += 1;
             self.store.size.commit();
         }
         changes
     }
 
     fn next_rev(&self) -> Revision {
-        Revision::new(self.store.current + 1, self.changes.len() as i64)
+        Revision::new(self.store.current_rev + 1, self.changes.len() as i64)
     }
 
-    fn change(&mut self, rev: Revision, kv: KeyValue, deleted: bool) {
+    fn record_change(&mut self, rev: Revision, kv: KeyValue, deleted: bool) {
         let mut event_kv = kv.clone();
         event_kv.mod_revision = rev.main;
-        let stored = Stored { kv, tombstone: deleted };
+        let stored = StoredEntry { kv, tombstone: deleted };
         self.store.size.add(&stored);
         self.store.revs.push(rev, stored);
         self.changes.push(Change { kv: event_kv, deleted });

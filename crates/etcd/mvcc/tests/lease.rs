@@ -11,7 +11,7 @@ use proto::{Code, Status};
 const NONE: [i64; 0] = [];
 const SECOND: Micros = 1_000_000;
 
-fn primary() -> Lessor {
+fn primary_lessor() -> Lessor {
     let mut lessor = Lessor::new(2);
     lessor.promote(0, 0);
     lessor
@@ -23,7 +23,7 @@ fn put(store: &mut Store, lessor: &mut Lessor, key: &str, lease: i64) {
     request::put(store, lessor, &request).expect("a put");
 }
 
-fn keys(lessor: &Lessor, id: i64) -> Vec<Bytes> {
+fn attached_keys(lessor: &Lessor, id: i64) -> Vec<Bytes> {
     lessor.keys(id).cloned().collect()
 }
 
@@ -56,7 +56,7 @@ fn errors_reach_clients_with_etcds_texts() {
 
 #[test]
 fn revoke_deletes_attached_keys_in_order_in_one_revision() {
-    let (mut store, mut lessor) = (Store::new(), primary());
+    let (mut store, mut lessor) = (Store::new(), primary_lessor());
     lessor.grant(7, 60, 0).expect("a lease");
     lessor.grant(8, 60, 0).expect("a lease");
     for key in ["c", "a", "b"] {
@@ -82,42 +82,42 @@ fn a_key_is_attached_to_the_lease_of_its_last_put_until_deleted() {
     lessor.grant(8, 60, 0).expect("a lease");
     put(&mut store, &mut lessor, "k", 7);
     put(&mut store, &mut lessor, "k", 7);
-    assert_eq!((keys(&lessor, 7), lessor.lease_of(b"k")), (vec!["k".into()], 7));
+    assert_eq!((attached_keys(&lessor, 7), lessor.lease_of(b"k")), (vec!["k".into()], 7));
     put(&mut store, &mut lessor, "k", 8);
-    assert_eq!((keys(&lessor, 7), keys(&lessor, 8)), (vec![], vec!["k".into()]));
+    assert_eq!((attached_keys(&lessor, 7), attached_keys(&lessor, 8)), (vec![], vec!["k".into()]));
     put(&mut store, &mut lessor, "k", 0);
-    assert_eq!((keys(&lessor, 8), lessor.lease_of(b"k")), (vec![], 0));
+    assert_eq!((attached_keys(&lessor, 8), lessor.lease_of(b"k")), (vec![], 0));
     put(&mut store, &mut lessor, "k", 8);
     let delete = DeleteRangeRequest { key: "k".into(), ..DeleteRangeRequest::default() };
     request::delete_range(&mut store, &mut lessor, &delete).expect("a delete");
-    assert_eq!((keys(&lessor, 8), lessor.lease_of(b"k")), (vec![], 0));
+    assert_eq!((attached_keys(&lessor, 8), lessor.lease_of(b"k")), (vec![], 0));
     assert_eq!(lessor.attach(9, "k".into()), Err(LeaseError::NotFound));
 }
 
 #[test]
 fn an_expired_lease_is_returned_again_after_three_seconds() {
-    let mut lessor = primary();
+    let mut lessor = primary_lessor();
     lessor.grant(1, 5, 0).expect("a lease");
     lessor.grant(2, 3, 0).expect("a lease");
     assert_eq!(lessor.next_expiry(), Some(3 * SECOND));
-    assert_eq!(lessor.expired(3 * SECOND - 1, EXPIRED_LIMIT), NONE);
-    assert_eq!(lessor.expired(5 * SECOND, EXPIRED_LIMIT), [2, 1], "in order of their ends");
-    assert_eq!(lessor.expired(7 * SECOND, EXPIRED_LIMIT), NONE);
+    assert_eq!(lessor.take_expired(3 * SECOND - 1, EXPIRED_LIMIT), NONE);
+    assert_eq!(lessor.take_expired(5 * SECOND, EXPIRED_LIMIT), [2, 1], "in order of their ends");
+    assert_eq!(lessor.take_expired(7 * SECOND, EXPIRED_LIMIT), NONE);
     assert_eq!(lessor.revoke(2), Ok(vec![]));
-    assert_eq!(lessor.expired(8 * SECOND, EXPIRED_LIMIT), [1]);
+    assert_eq!(lessor.take_expired(8 * SECOND, EXPIRED_LIMIT), [1]);
     assert_eq!(lessor.next_expiry(), Some(11 * SECOND));
     lessor.demote();
-    assert_eq!(lessor.expired(60 * SECOND, EXPIRED_LIMIT), NONE);
+    assert_eq!(lessor.take_expired(60 * SECOND, EXPIRED_LIMIT), NONE);
 }
 
 #[test]
 fn expired_respects_the_limit() {
-    let mut lessor = primary();
+    let mut lessor = primary_lessor();
     for id in 1..=1200 {
         lessor.grant(id, 2, 0).expect("a lease");
     }
     let at = 2 * SECOND;
-    let counts: Vec<_> = (0..4).map(|_| lessor.expired(at, EXPIRED_LIMIT).len()).collect();
+    let counts: Vec<_> = (0..4).map(|_| lessor.take_expired(at, EXPIRED_LIMIT).len()).collect();
     assert_eq!(counts, [500, 500, 200, 0]);
 }
 
@@ -130,30 +130,30 @@ fn only_the_primary_renews_and_only_unexpired_leases() {
     assert_eq!(lessor.renew(2, 0), Err(LeaseError::NotFound));
     let renewed = Renewal::Renewed { ttl_s: 10, clears_checkpoint: false };
     assert_eq!(lessor.renew(1, 9 * SECOND), Ok(renewed));
-    assert_eq!(lessor.expired(18 * SECOND, EXPIRED_LIMIT), NONE);
+    assert_eq!(lessor.take_expired(18 * SECOND, EXPIRED_LIMIT), NONE);
     assert_eq!(lessor.renew(1, 19 * SECOND), Ok(Renewal::Revoking));
-    assert_eq!(lessor.expired(19 * SECOND, EXPIRED_LIMIT), [1]);
+    assert_eq!(lessor.take_expired(19 * SECOND, EXPIRED_LIMIT), [1]);
 }
 
 #[test]
 fn remaining_ttl_is_reported_in_whole_seconds() {
     let store = Store::new();
-    let mut lessor = primary();
+    let mut lessor = primary_lessor();
     lessor.grant(4660, 100, 0).expect("a lease");
     lessor.attach(4660, "l2".into()).expect("a lease");
     lessor.attach(4660, "l1".into()).expect("a lease");
-    let ask = |lessor: &Lessor, id, keys, now| {
+    let query_ttl = |lessor: &Lessor, id, keys, now| {
         let request = LeaseTimeToLiveRequest { id, keys };
         let answer = request::lease_time_to_live(&store, lessor, &request, now);
         (answer.ttl, answer.granted_ttl, answer.keys)
     };
-    assert_eq!(ask(&lessor, 4660, false, 1), (99, 100, vec![]));
+    assert_eq!(query_ttl(&lessor, 4660, false, 1), (99, 100, vec![]));
     let keys = vec![Bytes::from("l1"), Bytes::from("l2")];
-    assert_eq!(ask(&lessor, 4660, true, 100 * SECOND), (0, 100, keys));
-    assert_eq!(ask(&lessor, 4660, false, 101 * SECOND + 7), (-1, 100, vec![]));
-    assert_eq!(ask(&lessor, 1, true, 0), (-1, 0, vec![]), "an unknown one is no error");
+    assert_eq!(query_ttl(&lessor, 4660, true, 100 * SECOND), (0, 100, keys));
+    assert_eq!(query_ttl(&lessor, 4660, false, 101 * SECOND + 7), (-1, 100, vec![]));
+    assert_eq!(query_ttl(&lessor, 1, true, 0), (-1, 0, vec![]), "an unknown one is no error");
     lessor.demote();
-    assert_eq!(ask(&lessor, 4660, false, 0), (9_223_372_036, 100, vec![]));
+    assert_eq!(query_ttl(&lessor, 4660, false, 0), (9_223_372_036, 100, vec![]));
 }
 
 #[test]
@@ -162,14 +162,14 @@ fn leases_are_listed_in_expiry_order() {
     for (id, ttl_s) in [(1, 60), (2, 10), (3, 30), (-4, 60)] {
         lessor.grant(id, ttl_s, 0).expect("a lease");
     }
-    assert_eq!(lessor.leases(), [-4, 1, 2, 3], "nobody here knows when they end");
+    assert_eq!(lessor.lease_ids(), [-4, 1, 2, 3], "nobody here knows when they end");
     lessor.promote(0, 0);
-    assert_eq!(lessor.leases(), [2, 3, -4, 1]);
+    assert_eq!(lessor.lease_ids(), [2, 3, -4, 1]);
 }
 
 #[test]
 fn promotion_resets_each_ttl_and_adds_an_election_timeout() {
-    let mut lessor = primary();
+    let mut lessor = primary_lessor();
     lessor.grant(1, 10, 0).expect("a lease");
     lessor.grant(2, 10, 0).expect("a lease");
     lessor.checkpoint(2, 4, 0);
@@ -191,7 +191,7 @@ fn a_new_primary_spreads_leases_that_would_end_all_at_once() {
         lessor.promote(0, SECOND);
         let mut per_second = vec![];
         for second in 61..=70 {
-            let over = lessor.expired(second * SECOND, usize::MAX);
+            let over = lessor.take_expired(second * SECOND, usize::MAX);
             over.iter().for_each(|id| drop(lessor.revoke(*id)));
             per_second.push(over.len());
         }
@@ -221,7 +221,7 @@ fn checkpoints_pass_the_remaining_ttl_to_the_next_primary() {
     lessor.checkpoint(1, 0, 6 * minute);
     assert_eq!(lessor.due_checkpoints(11 * minute), [(1, 300)]);
 
-    let mut plain = primary();
+    let mut plain = primary_lessor();
     plain.grant(1, 600, 0).expect("a lease");
     assert_eq!(plain.due_checkpoints(60 * minute), [], "off unless asked for");
 }
@@ -233,7 +233,7 @@ fn the_lease_bucket_is_sorted_bytewise_and_round_trips() {
         lessor.grant(id, ttl_s, 0).expect("a lease");
     }
     lessor.checkpoint(2, 5, 0);
-    let bucket = lessor.bucket();
+    let bucket = lessor.to_bucket();
     assert!(bucket.is_sorted());
     assert_eq!(bucket[0], (vec![0, 0, 0, 0, 0, 0, 0, 2], vec![8, 2, 16, 10, 24, 5]));
     let values = bucket.iter().map(|(_, value)| &value[..]);
@@ -242,7 +242,7 @@ fn the_lease_bucket_is_sorted_bytewise_and_round_trips() {
     let mut raised = back.clone();
     raised.promote(0, 0);
     assert_eq!(raised.time_to_live(2, 0).map(|l| (l.granted_ttl_s, l.ttl_s)), Some((20, 5)));
-    assert_eq!(back.leases(), [-1, 2, i64::MAX]);
+    assert_eq!(back.lease_ids(), [-1, 2, i64::MAX]);
     assert!(Lessor::from_bucket([&b"\xff"[..]], 2).is_err());
 }
 
@@ -256,11 +256,14 @@ fn a_restored_store_reattaches_keys_to_their_leases() {
     }
     let delete = DeleteRangeRequest { key: "d".into(), ..DeleteRangeRequest::default() };
     request::delete_range(&mut store, &mut lessor, &delete).expect("a delete");
-    let bucket = lessor.bucket();
+    let bucket = lessor.to_bucket();
     let values = bucket.iter().map(|(_, value)| &value[..]);
     let mut back = Lessor::from_bucket(values, 2).expect("leases");
-    Store::restore(store.entries(), store.image()).attach_leases(&mut back);
-    assert_eq!((keys(&back, 7), keys(&back, 8)), (vec!["b".into()], vec!["a".into()]));
+    Store::restore(store.entries(), store.backend_meta()).attach_leases(&mut back);
+    assert_eq!(
+        (attached_keys(&back, 7), attached_keys(&back, 8)),
+        (vec!["b".into()], vec!["a".into()])
+    );
     // A key whose lease is missing stays unattached and readable.
     let mut none = Lessor::new(2);
     store.attach_leases(&mut none);
@@ -292,9 +295,9 @@ proptest! {
         let mut lessor = lessor.expect("leases").with_checkpoints(SECOND);
         lessor.promote(now, extend);
         let count = lessor.len();
-        prop_assert_eq!(lessor.leases().len(), count);
+        prop_assert_eq!(lessor.lease_ids().len(), count);
         let _ = lessor.due_checkpoints(now.saturating_add(SECOND));
-        prop_assert_eq!(lessor.expired(Micros::MAX, usize::MAX).len(), count);
+        prop_assert_eq!(lessor.take_expired(Micros::MAX, usize::MAX).len(), count);
     }
 
     #[test]

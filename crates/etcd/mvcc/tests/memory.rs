@@ -8,13 +8,13 @@ use bytes::Bytes;
 use mvcc::Store;
 
 /// An allocator that counts live and peak bytes.
-struct Counting;
+struct CountingAllocator;
 
 static LIVE: AtomicUsize = AtomicUsize::new(0);
 static PEAK: AtomicUsize = AtomicUsize::new(0);
 
 // SAFETY: every call is forwarded unchanged to the system allocator.
-unsafe impl GlobalAlloc for Counting {
+unsafe impl GlobalAlloc for CountingAllocator {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         let live = LIVE.fetch_add(layout.size(), Ordering::Relaxed) + layout.size();
         PEAK.fetch_max(live, Ordering::Relaxed);
@@ -30,16 +30,16 @@ unsafe impl GlobalAlloc for Counting {
 }
 
 #[global_allocator]
-static COUNTING: Counting = Counting;
+static COUNTING: CountingAllocator = CountingAllocator;
 
 const REVISIONS: usize = 50_000;
 
 /// A store with one put per transaction, cycling through `keys` keys.
-fn filled(keys: usize, value_bytes: usize) -> Store {
+fn filled_store(keys: usize, value_bytes: usize) -> Store {
     let mut store = Store::new();
     for n in 0..REVISIONS {
         let key = format!("key{:08}", (n * 7919) % keys);
-        let mut txn = store.write();
+        let mut txn = store.write_txn();
         txn.put(key.as_bytes(), Bytes::from(vec![b'v'; value_bytes]), 0);
         txn.end();
     }
@@ -49,18 +49,18 @@ fn filled(keys: usize, value_bytes: usize) -> Store {
 #[test]
 fn a_revision_takes_little_more_than_its_value() {
     // The overhead beyond the value, for unique keys and for keys that are overwritten.
-    for (keys, value_bytes, most) in
+    for (keys, value_bytes, bytes_max) in
         [(REVISIONS, 8, 400), (REVISIONS, 256, 400), (1000, 8, 200), (1000, 256, 200), (1, 8, 200)]
     {
         let before = LIVE.load(Ordering::Relaxed);
         PEAK.store(before, Ordering::Relaxed);
-        let store = filled(keys, value_bytes);
+        let store = filled_store(keys, value_bytes);
         let live = (LIVE.load(Ordering::Relaxed) - before) / REVISIONS;
         let peak = (PEAK.load(Ordering::Relaxed) - before) / REVISIONS;
         println!(
             "{keys} keys, values of {value_bytes} B: {live} B for each revision, {peak} at the peak"
         );
-        assert!(peak - value_bytes < most, "{keys} keys, {peak} B");
+        assert!(peak - value_bytes < bytes_max, "{keys} keys, {peak} B");
         drop(store);
     }
 }

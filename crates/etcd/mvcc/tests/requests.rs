@@ -1,20 +1,20 @@
 //! KV requests: validation, range sorting and limits, `ignore_value` and `ignore_lease`, deletes.
 
 use bytes::Bytes;
-use mvcc::{Lessor, Rules, Store, request};
+use mvcc::{Lessor, ReleaseRules, Store, request};
 use proto::etcdserverpb::range_request::{SortOrder, SortTarget};
 use proto::etcdserverpb::{DeleteRangeRequest, PutRequest, RangeRequest};
 use proto::{Status, error};
 use serde_json::Value;
 
-use crate::support::{cases, table};
+use crate::support::{load_table, parse_cases};
 
 fn put_request(key: &str, value: &str) -> PutRequest {
     let bytes = |text: &str| Bytes::copy_from_slice(text.as_bytes());
     PutRequest { key: bytes(key), value: bytes(value), ..PutRequest::default() }
 }
 
-fn store(pairs: &[(&str, &str)]) -> Store {
+fn store_with(pairs: &[(&str, &str)]) -> Store {
     let mut store = Store::new();
     for (key, value) in pairs {
         let mut lessor = Lessor::new(1);
@@ -23,11 +23,11 @@ fn store(pairs: &[(&str, &str)]) -> Store {
     store
 }
 
-fn all() -> RangeRequest {
+fn range_all() -> RangeRequest {
     RangeRequest { key: vec![0].into(), range_end: vec![0].into(), ..RangeRequest::default() }
 }
 
-fn keys(store: &Store, request: &RangeRequest) -> (String, bool, i64) {
+fn range_keys(store: &Store, request: &RangeRequest) -> (String, bool, i64) {
     let found = request::range(store, request).expect("a readable range");
     let keys: Vec<&[u8]> = found.kvs.iter().map(|kv| &kv.key[..]).collect();
     (String::from_utf8_lossy(&keys.join(&b' ')).into_owned(), found.more, found.count)
@@ -45,14 +45,23 @@ fn requests_without_a_key_or_with_conflicting_fields_are_rejected() {
         (put("k", "", true, true, 7), Err(error::lease_provided())),
         (put("k", "", true, true, 0), Ok(())),
         (put("k", "", false, false, 7), Ok(())),
-        (request::check_range(&RangeRequest::default(), Rules::V3_4), Err(error::empty_key())),
-        (request::check_range(&all(), Rules::V3_6), Ok(())),
         (
-            request::check_range(&RangeRequest { sort_order: 3, ..all() }, Rules::V3_6),
+            request::check_range(&RangeRequest::default(), ReleaseRules::V3_4),
+            Err(error::empty_key()),
+        ),
+        (request::check_range(&range_all(), ReleaseRules::V3_6), Ok(())),
+        (
+            request::check_range(
+                &RangeRequest { sort_order: 3, ..range_all() },
+                ReleaseRules::V3_6,
+            ),
             Err(error::invalid_sort_option()),
         ),
         (
-            request::check_range(&RangeRequest { sort_target: 5, ..all() }, Rules::V3_6),
+            request::check_range(
+                &RangeRequest { sort_target: 5, ..range_all() },
+                ReleaseRules::V3_6,
+            ),
             Err(error::invalid_sort_option()),
         ),
         (request::check_delete_range(&DeleteRangeRequest::default()), Err(error::empty_key())),
@@ -66,66 +75,70 @@ fn requests_without_a_key_or_with_conflicting_fields_are_rejected() {
 /// the oldest, a has the greatest value.
 #[test]
 fn ranges_sort_filter_and_limit_as_etcd_does() {
-    let store = store(&[("c", "2"), ("b", "0"), ("a", "9"), ("b", "1")]);
-    let ask = |order: SortOrder, target: SortTarget, limit| RangeRequest {
+    let store = store_with(&[("c", "2"), ("b", "0"), ("a", "9"), ("b", "1")]);
+    let sorted_request = |order: SortOrder, target: SortTarget, limit| RangeRequest {
         sort_order: order as i32,
         sort_target: target as i32,
         limit,
-        ..all()
+        ..range_all()
     };
     use SortOrder::{Ascend, Descend, None};
     use SortTarget::{Create, Key, Mod, Value, Version};
     let cases = [
-        (all(), "a b c", false),
-        (ask(None, Key, 2), "a b", true),
-        (ask(None, Key, 3), "a b c", false),
-        (ask(None, Key, -1), "a b c", false),
-        (ask(Ascend, Key, 1), "a", true),
-        (ask(Descend, Key, 1), "c", true),
-        (ask(Ascend, Create, 0), "c b a", false),
-        (ask(Descend, Create, 2), "a b", true),
-        (ask(Ascend, Mod, 0), "c a b", false),
-        (ask(Ascend, Value, 0), "b c a", false),
-        (ask(Descend, Version, 1), "b", true),
+        (range_all(), "a b c", false),
+        (sorted_request(None, Key, 2), "a b", true),
+        (sorted_request(None, Key, 3), "a b c", false),
+        (sorted_request(None, Key, -1), "a b c", false),
+        (sorted_request(Ascend, Key, 1), "a", true),
+        (sorted_request(Descend, Key, 1), "c", true),
+        (sorted_request(Ascend, Create, 0), "c b a", false),
+        (sorted_request(Descend, Create, 2), "a b", true),
+        (sorted_request(Ascend, Mod, 0), "c a b", false),
+        (sorted_request(Ascend, Value, 0), "b c a", false),
+        (sorted_request(Descend, Version, 1), "b", true),
         // No order means ascending by the target ...
-        (ask(None, Create, 0), "c b a", false),
+        (sorted_request(None, Create, 0), "c b a", false),
         // ... but then the limit applies first, in key order, so c is not even fetched.
-        (ask(None, Create, 1), "b", true),
-        (ask(Ascend, Create, 1), "c", true),
-        (RangeRequest { min_mod_revision: 4, ..all() }, "a b", false),
-        (RangeRequest { max_mod_revision: 4, limit: 1, ..all() }, "a", true),
-        (RangeRequest { max_create_revision: 2, ..all() }, "c", false),
-        (RangeRequest { min_create_revision: 3, max_create_revision: 3, ..all() }, "b", false),
-        (RangeRequest { count_only: true, limit: 1, ..all() }, "", false),
-        (RangeRequest { keys_only: true, ..ask(Ascend, Value, 0) }, "b c a", false),
+        (sorted_request(None, Create, 1), "b", true),
+        (sorted_request(Ascend, Create, 1), "c", true),
+        (RangeRequest { min_mod_revision: 4, ..range_all() }, "a b", false),
+        (RangeRequest { max_mod_revision: 4, limit: 1, ..range_all() }, "a", true),
+        (RangeRequest { max_create_revision: 2, ..range_all() }, "c", false),
+        (
+            RangeRequest { min_create_revision: 3, max_create_revision: 3, ..range_all() },
+            "b",
+            false,
+        ),
+        (RangeRequest { count_only: true, limit: 1, ..range_all() }, "", false),
+        (RangeRequest { keys_only: true, ..sorted_request(Ascend, Value, 0) }, "b c a", false),
     ];
     for (request, wanted, more) in cases {
-        assert_eq!(keys(&store, &request), (wanted.to_owned(), more, 3), "{request:?}");
+        assert_eq!(range_keys(&store, &request), (wanted.to_owned(), more, 3), "{request:?}");
     }
-    let names = request::range(&store, &RangeRequest { keys_only: true, ..all() });
+    let names = request::range(&store, &RangeRequest { keys_only: true, ..range_all() });
     assert!(names.expect("a range").kvs.iter().all(|kv| kv.value.is_empty()));
 }
 
 #[test]
 fn a_sort_target_without_an_order_sorts_only_limit_plus_one_keys() {
-    let store = store(&[("b", ""), ("c", ""), ("a", ""), ("d", "")]);
+    let store = store_with(&[("b", ""), ("c", ""), ("a", ""), ("d", "")]);
     let create = SortTarget::Create as i32;
-    let request = RangeRequest { limit: 2, sort_target: create, ..all() };
-    assert_eq!(keys(&store, &request), ("b c".to_owned(), true, 4));
+    let request = RangeRequest { limit: 2, sort_target: create, ..range_all() };
+    assert_eq!(range_keys(&store, &request), ("b c".to_owned(), true, 4));
 }
 
 #[test]
 fn old_revisions_are_readable_until_compacted() {
-    let mut store = store(&[("a", "1"), ("a", "2"), ("b", "1")]);
-    let at = |revision| RangeRequest { revision, ..all() };
+    let mut store = store_with(&[("a", "1"), ("a", "2"), ("b", "1")]);
+    let at = |revision| RangeRequest { revision, ..range_all() };
     let old = request::range(&store, &at(2)).expect("revision 2");
     assert_eq!(old.header.expect("a header").revision, 4);
     assert_eq!((old.count, &old.kvs[0].value[..]), (1, &b"1"[..]));
     assert_eq!(request::range(&store, &at(5)), Err(error::future_rev()));
     store.compact(3).expect("a past revision");
     assert_eq!(request::range(&store, &at(2)), Err(error::compacted()));
-    assert_eq!(keys(&store, &at(3)), ("a".to_owned(), false, 1));
-    assert_eq!(keys(&store, &at(-1)), ("a b".to_owned(), false, 2));
+    assert_eq!(range_keys(&store, &at(3)), ("a".to_owned(), false, 1));
+    assert_eq!(range_keys(&store, &at(-1)), ("a b".to_owned(), false, 2));
 }
 
 #[test]
@@ -162,7 +175,7 @@ fn puts_honour_ignore_value_and_ignore_lease() {
 
 #[test]
 fn deletes_return_prev_kvs_and_empty_ones_keep_the_revision() {
-    let mut store = store(&[("a", "1"), ("b", "2"), ("c", "3")]);
+    let mut store = store_with(&[("a", "1"), ("b", "2"), ("c", "3")]);
     let request = DeleteRangeRequest { key: "a".into(), range_end: "c".into(), prev_kv: true };
     let mut lessor = Lessor::new(1);
     let (answer, changes) =
@@ -180,15 +193,15 @@ fn deletes_return_prev_kvs_and_empty_ones_keep_the_revision() {
 
 #[test]
 fn reads_in_a_write_see_its_changes_one_revision_ahead() {
-    let mut store = store(&[("a", "1")]);
-    let mut txn = store.write();
-    let ask = RangeRequest { key: "a".into(), ..RangeRequest::default() };
+    let mut store = store_with(&[("a", "1")]);
+    let mut txn = store.write_txn();
+    let sorted_request = RangeRequest { key: "a".into(), ..RangeRequest::default() };
     let read = |txn: &mvcc::WriteTxn<'_>| {
-        let found = request::range_in(txn, &ask).expect("a range");
+        let found = request::range_in_txn(txn, &sorted_request).expect("a range");
         (found.header.expect("a header").revision, found.kvs[0].value.clone())
     };
     assert_eq!(read(&txn), (2, Bytes::from_static(b"1")));
-    request::put_in(&mut txn, &mut Lessor::new(1), &put_request("a", "2")).expect("a put");
+    request::put_in_txn(&mut txn, &mut Lessor::new(1), &put_request("a", "2")).expect("a put");
     assert_eq!(read(&txn), (3, Bytes::from_static(b"2")));
     let (rev, changes) = txn.end();
     assert_eq!((rev, changes.len()), (3, 1));
@@ -201,7 +214,7 @@ fn compaction_frees_pages_and_defragmentation_shrinks_the_file() {
     let mut store = Store::new();
     let fresh = store.size_bytes();
     for _ in 0..1000 {
-        let mut txn = store.write();
+        let mut txn = store.write_txn();
         txn.put(b"k", Bytes::from(vec![7; 1000]), 0);
         txn.end();
     }
@@ -217,17 +230,17 @@ fn compaction_frees_pages_and_defragmentation_shrinks_the_file() {
 
 #[test]
 fn ranges_match_etcds_integration_tests() {
-    let Some(lines) = table("etcd-server/range_request.jsonl") else { return };
+    let Some(lines) = load_table("etcd-server/range_request.jsonl") else { return };
     let mut requests = 0;
-    for case in cases(&lines).iter().filter(|case| case.get("requests").is_some()) {
+    for case in parse_cases(&lines).iter().filter(|case| case.get("requests").is_some()) {
         let put = case["put_keys_in_order"].as_array().expect("keys");
         let pairs: Vec<_> = put.iter().map(|key| (key.as_str().expect("a key"), "bar")).collect();
-        let store = store(&pairs);
+        let store = store_with(&pairs);
         assert_eq!(case["want_header_revision"], store.rev(), "{case}");
         for step in case["requests"].as_array().expect("requests") {
             let wanted = step["want_keys"].as_array().expect("keys");
             let wanted: Vec<_> = wanted.iter().filter_map(Value::as_str).collect();
-            let (got, more, count) = keys(&store, &range_request(&step["req"]));
+            let (got, more, count) = range_keys(&store, &range_request(&step["req"]));
             assert_eq!(got, wanted.join(" "), "{step}");
             assert_eq!(
                 (Value::from(more), Value::from(count)),

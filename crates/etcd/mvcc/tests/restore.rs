@@ -1,7 +1,7 @@
 //! A restored store equals the original, and still does after further operations.
 
 use bytes::Bytes;
-use mvcc::{Image, RangeOptions, Rules, Store};
+use mvcc::{BackendMeta, RangeOptions, ReleaseRules, Store};
 use proptest::prelude::*;
 
 #[derive(Clone, Debug)]
@@ -12,7 +12,7 @@ enum Op {
     Compact(i64),
 }
 
-fn op() -> impl Strategy<Value = Op> {
+fn any_op() -> impl Strategy<Value = Op> {
     prop_oneof![
         6 => (0u8..6, any::<u8>()).prop_map(|(key, value)| Op::Put(key, value)),
         3 => (0u8..6, 0u8..3).prop_map(|(key, width)| Op::Delete(key, width)),
@@ -24,12 +24,12 @@ fn run(store: &mut Store, ops: &[Op]) {
     for op in ops {
         match op {
             Op::Put(key, value) => {
-                let mut txn = store.write();
+                let mut txn = store.write_txn();
                 txn.put(&[b'a' + key], Bytes::copy_from_slice(&[*value]), 0);
                 txn.end();
             }
             Op::Delete(key, width) => {
-                let mut txn = store.write();
+                let mut txn = store.write_txn();
                 txn.delete_range(&[b'a' + key], &[b'a' + key + width]);
                 txn.end();
             }
@@ -40,7 +40,7 @@ fn run(store: &mut Store, ops: &[Op]) {
 }
 
 /// All that a reader can see, at every readable revision.
-fn seen(store: &Store) -> Vec<Vec<proto::mvccpb::KeyValue>> {
+fn read_all_revisions(store: &Store) -> Vec<Vec<proto::mvccpb::KeyValue>> {
     (store.compact_rev().max(1)..=store.rev())
         .map(|rev| {
             let options = RangeOptions { rev, ..RangeOptions::default() };
@@ -52,18 +52,18 @@ fn seen(store: &Store) -> Vec<Vec<proto::mvccpb::KeyValue>> {
 proptest! {
     #[test]
     fn a_restored_store_behaves_like_the_original(
-        before in prop::collection::vec(op(), 0..40), after in prop::collection::vec(op(), 0..20)
+        before in prop::collection::vec(any_op(), 0..40), after in prop::collection::vec(any_op(), 0..20)
     ) {
         let mut store = Store::new();
         run(&mut store, &before);
-        let mut restored = Store::restore(store.entries(), store.image());
+        let mut restored = Store::restore(store.entries(), store.backend_meta());
         prop_assert_eq!(restored.rev(), store.rev());
         run(&mut store, &after);
         run(&mut restored, &after);
         prop_assert_eq!(restored.rev(), store.rev());
         prop_assert_eq!(restored.compact_rev(), store.compact_rev());
         prop_assert_eq!(restored.key_count(), store.key_count());
-        prop_assert_eq!(seen(&restored), seen(&store));
+        prop_assert_eq!(read_all_revisions(&restored), read_all_revisions(&store));
         prop_assert_eq!(restored.hash_kv(0), store.hash_kv(0));
         prop_assert_eq!(restored.size_in_use_bytes(), store.size_in_use_bytes());
         prop_assert_eq!(restored.size_bytes(), store.size_bytes());
@@ -72,28 +72,28 @@ proptest! {
     /// A compaction that was scheduled when the member crashed is completed on restore.
     #[test]
     fn a_scheduled_compaction_is_done_when_the_store_is_restored(
-        ops in prop::collection::vec(op(), 1..40), back in 0i64..8
+        ops in prop::collection::vec(any_op(), 1..40), back in 0i64..8
     ) {
         let mut store = Store::new();
         run(&mut store, &ops);
-        let scheduled = Image { scheduled_compact_rev: store.rev() - back, ..store.image() };
+        let scheduled = BackendMeta { scheduled_compact_rev: store.rev() - back, ..store.backend_meta() };
         let restored = Store::restore(store.entries(), scheduled);
         // Refused where it is compacted already, and then nothing was left to do.
         let _ = store.compact(store.rev() - back);
-        prop_assert_eq!(restored.image(), store.image());
+        prop_assert_eq!(restored.backend_meta(), store.backend_meta());
         prop_assert!(restored.entries().eq(store.entries()));
     }
 
     /// Releases that keep a tombstone at the compacted revision hash as those that do not.
     #[test]
     fn releases_that_differ_in_tombstones_agree_on_hashes(
-        ops in prop::collection::vec(op(), 1..60)
+        ops in prop::collection::vec(any_op(), 1..60)
     ) {
-        let (mut old, mut new) = (Store::with_rules(Rules::V3_4), Store::with_rules(Rules::V3_6));
+        let (mut old, mut new) = (Store::with_rules(ReleaseRules::V3_4), Store::with_rules(ReleaseRules::V3_6));
         run(&mut old, &ops);
         run(&mut new, &ops);
         prop_assert_eq!(old.hash_kv(0), new.hash_kv(0));
-        prop_assert_eq!(seen(&old), seen(&new));
+        prop_assert_eq!(read_all_revisions(&old), read_all_revisions(&new));
     }
 
     /// Inconsistent entries cause no panic, and the store still accepts writes.
@@ -102,7 +102,7 @@ proptest! {
         entries in prop::collection::vec(
             (1i64..6, 0i64..3, any::<bool>(), 0u8..3, any::<i64>(), any::<i64>()), 0..12
         ),
-        finished: i64, scheduled: i64, after in prop::collection::vec(op(), 0..10)
+        finished: i64, scheduled: i64, after in prop::collection::vec(any_op(), 0..10)
     ) {
         let entries = entries.into_iter().map(|(main, sub, tombstone, key, create, version)| {
             let key = Bytes::copy_from_slice(&[b'a' + key]);
@@ -111,8 +111,8 @@ proptest! {
             };
             mvcc::Entry { rev: mvcc::Revision::new(main, sub), tombstone, kv }
         });
-        let image = Image {
-            finished_compact_rev: finished, scheduled_compact_rev: scheduled, ..Image::default()
+        let image = BackendMeta {
+            finished_compact_rev: finished, scheduled_compact_rev: scheduled, ..BackendMeta::default()
         };
         let mut store = Store::restore(entries, image);
         let _ = store.hash_kv(0);
@@ -125,16 +125,16 @@ proptest! {
     /// A compaction does not change reads at or after its revision.
     #[test]
     fn compaction_changes_nothing_at_or_after_its_revision(
-        ops in prop::collection::vec(op(), 1..40), back in 0i64..8
+        ops in prop::collection::vec(any_op(), 1..40), back in 0i64..8
     ) {
         let mut store = Store::new();
         run(&mut store, &ops);
         let rev = store.rev() - back;
         if rev > store.compact_rev() && rev > 0 {
-            let all = seen(&store);
+            let all = read_all_revisions(&store);
             store.compact(rev).expect("a readable revision");
             let kept = (store.rev() - rev + 1) as usize;
-            prop_assert_eq!(seen(&store), all[all.len() - kept..].to_vec());
+            prop_assert_eq!(read_all_revisions(&store), all[all.len() - kept..].to_vec());
         }
     }
 }

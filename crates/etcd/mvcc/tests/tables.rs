@@ -10,7 +10,7 @@ use mvcc::{
 use proto::mvccpb::KeyValue;
 use serde_json::{Value, json};
 
-use crate::support::{cases, table};
+use crate::support::{load_table, parse_cases};
 
 fn number(value: &Value) -> i64 {
     value.as_i64().expect("a number")
@@ -29,29 +29,29 @@ fn wire_end(end: &Value) -> Vec<u8> {
     }
 }
 
-fn pair(rev: Revision) -> Value {
+fn revision_json(rev: Revision) -> Value {
     json!([rev.main, rev.sub])
 }
 
-fn pairs<'a>(revs: impl IntoIterator<Item = &'a Revision>) -> Value {
-    revs.into_iter().map(|rev| pair(*rev)).collect()
+fn revisions_json<'a>(revs: impl IntoIterator<Item = &'a Revision>) -> Value {
+    revs.into_iter().map(|rev| revision_json(*rev)).collect()
 }
 
-fn dump(key: &[u8], index: &KeyIndex) -> Value {
+fn key_index_json(key: &[u8], index: &KeyIndex) -> Value {
     let generations: Vec<Value> = index
         .generations()
         .iter()
-        .map(|g| json!({"created": pair(g.created), "ver": g.ver, "revs": pairs(&g.revs)}))
+        .map(|g| json!({"created": revision_json(g.created), "ver": g.ver, "revs": revisions_json(&g.revs)}))
         .collect();
     let key = String::from_utf8_lossy(key);
-    json!({"key": key, "modified": pair(index.modified()), "generations": generations})
+    json!({"key": key, "modified": revision_json(index.modified()), "generations": generations})
 }
 
-fn not_found() -> Value {
+fn not_found_error() -> Value {
     json!({"error": "revision-not-found"})
 }
 
-fn built(setup: &Value) -> KeyIndex {
+fn build_key_index(setup: &Value) -> KeyIndex {
     let mut index = KeyIndex::default();
     for step in setup.as_array().expect("steps") {
         let rev = Revision::new(step[1].as_i64().unwrap_or(0), step[2].as_i64().unwrap_or(0));
@@ -75,41 +75,40 @@ fn built(setup: &Value) -> KeyIndex {
     index
 }
 
-fn key_index_answer(index: &mut KeyIndex, call: &Value, expect: &Value) -> Value {
+fn call_key_index(index: &mut KeyIndex, call: &Value, expect: &Value) -> Value {
     let (name, argument) = call.as_object().expect("a call").iter().next().expect("one call");
     match name.as_str() {
         "get" => match index.get(number(argument)) {
             Ok(found) => json!({
-                "modified": pair(found.modified), "created": pair(found.created),
+                "modified": revision_json(found.modified), "created": revision_json(found.created),
                 "version": found.version
             }),
-            Err(RevisionNotFound) => not_found(),
+            Err(RevisionNotFound) => not_found_error(),
         },
-        "since" => json!({"revs": pairs(&index.since(number(argument)))}),
+        "since" => json!({"revs": revisions_json(&index.since(number(argument)))}),
         "find_generation" => {
             json!({"generation_index": index.find_generation(number(argument))})
         }
         "tombstone" => {
             let rev = Revision::new(number(&argument[0]), number(&argument[1]));
             index.tombstone(rev).expect_err("the table has only refused ones");
-            not_found()
+            not_found_error()
         }
         "dump" if expect.get("generations_len").is_some() => {
             let last = index.generations().last().expect("a generation");
             json!({
                 "generations_len": index.generations().len(),
-                "last_generation_revs": pairs(&last.revs)
+                "last_generation_revs": revisions_json(&last.revs)
             })
         }
-        "dump" => json!({"key_index": dump(b"foo", index)}),
+        "dump" => json!({"key_index": key_index_json(b"foo", index)}),
         "compact" => {
             let (mut kept, mut available) = (BTreeSet::new(), BTreeSet::new());
             index.keep(number(argument), &mut kept);
             index.compact(number(argument), true, &mut available);
-            let mut answer =
-                json!({"available": pairs(&available), "key_index": dump(b"foo", index)});
+            let mut answer = json!({"available": revisions_json(&available), "key_index": key_index_json(b"foo", index)});
             if expect.get("keep_available").is_some() {
-                answer["keep_available"] = pairs(&kept);
+                answer["keep_available"] = revisions_json(&kept);
             }
             answer
         }
@@ -119,27 +118,27 @@ fn key_index_answer(index: &mut KeyIndex, call: &Value, expect: &Value) -> Value
 
 #[test]
 fn the_key_index_matches_etcds_test_cases() {
-    let Some(lines) = table("etcd-mvcc/key_index.jsonl") else { return };
-    let cases = cases(&lines);
+    let Some(lines) = load_table("etcd-mvcc/key_index.jsonl") else { return };
+    let cases = parse_cases(&lines);
     for (n, case) in cases.iter().enumerate() {
-        let mut index = built(&case["setup"]);
-        let answer = key_index_answer(&mut index, &case["call"], &case["expect"]);
+        let mut index = build_key_index(&case["setup"]);
+        let answer = call_key_index(&mut index, &case["call"], &case["expect"]);
         assert_eq!(answer, case["expect"], "case {n}: {case}");
     }
     println!("key_index.jsonl: {} cases passed", cases.len());
     assert_eq!(cases.len(), 81);
 }
 
-fn tree_index_answer(index: &mut TreeIndex, call: &Value) -> Value {
+fn call_tree_index(index: &mut TreeIndex, call: &Value) -> Value {
     let (name, argument) = call.as_object().expect("a call").iter().next().expect("one call");
     let end = wire_end(&argument[1]);
     match name.as_str() {
         "get" => match index.get(text(&argument[0]), number(&argument[1])) {
             Ok(found) => json!({
-                "modified": pair(found.modified), "created": pair(found.created),
+                "modified": revision_json(found.modified), "created": revision_json(found.created),
                 "version": found.version
             }),
-            Err(RevisionNotFound) => not_found(),
+            Err(RevisionNotFound) => not_found_error(),
         },
         "range" => {
             let keys = KeyRange::from_wire(text(&argument[0]), &end);
@@ -148,19 +147,20 @@ fn tree_index_answer(index: &mut TreeIndex, call: &Value) -> Value {
                 found.push(String::from_utf8_lossy(key).into_owned());
                 revs.push(rev);
             }
-            json!({"keys": found, "revs": pairs(&revs)})
+            json!({"keys": found, "revs": revisions_json(&revs)})
         }
         "revisions" => {
             let keys = KeyRange::from_wire(text(&argument[0]), &end);
             let limit = number(&argument[3]) as usize;
             let (revs, count) = index.revisions(keys, number(&argument[2]), limit);
-            json!({"revs": pairs(&revs), "count": count})
+            json!({"revs": revisions_json(&revs), "count": count})
         }
         "compact" => {
             let keep = index.keep(number(argument));
             let compacted = index.compact(number(argument), true);
-            let left: Vec<Value> = index.iter().map(|(key, index)| dump(key, index)).collect();
-            json!({"key_indexes": left, "keep": pairs(&keep), "compacted": pairs(&compacted)})
+            let left: Vec<Value> =
+                index.iter().map(|(key, index)| key_index_json(key, index)).collect();
+            json!({"key_indexes": left, "keep": revisions_json(&keep), "compacted": revisions_json(&compacted)})
         }
         other => panic!("unknown call {other}"),
     }
@@ -168,8 +168,8 @@ fn tree_index_answer(index: &mut TreeIndex, call: &Value) -> Value {
 
 #[test]
 fn the_tree_index_matches_etcds_test_cases() {
-    let Some(lines) = table("etcd-mvcc/tree_index.jsonl") else { return };
-    let cases = cases(&lines);
+    let Some(lines) = load_table("etcd-mvcc/tree_index.jsonl") else { return };
+    let cases = parse_cases(&lines);
     for (n, case) in cases.iter().enumerate() {
         let mut index = TreeIndex::default();
         for step in case["setup"].as_array().expect("steps") {
@@ -180,7 +180,7 @@ fn the_tree_index_matches_etcds_test_cases() {
                 other => panic!("unknown operation {other}"),
             }
         }
-        let answer = tree_index_answer(&mut index, &case["call"]);
+        let answer = call_tree_index(&mut index, &case["call"]);
         let mut expect = case["expect"].clone();
         // These two are sets; the table has them in no order.
         for name in ["keep", "compacted"] {
@@ -206,7 +206,7 @@ fn pick_key(i: i64) -> &'static str {
 
 fn put_kvs(store: &mut Store, rev: i64, count: i64) {
     for i in rev..=rev + count {
-        let mut txn = store.write();
+        let mut txn = store.write_txn();
         txn.put(pick_key(i).as_bytes(), Bytes::from(i.to_string()), 0);
         txn.end();
     }
@@ -214,7 +214,7 @@ fn put_kvs(store: &mut Store, rev: i64, count: i64) {
 
 #[test]
 fn hash_kv_matches_etcds_golden_hashes() {
-    let Some(text) = table("etcd-mvcc/hashkv_golden.json") else { return };
+    let Some(text) = load_table("etcd-mvcc/hashkv_golden.json") else { return };
     let golden: Value = serde_json::from_str(&text).expect("JSON");
     let mut compared = 0;
     for (name, half) in [("half_revision", true), ("last_revision", false)] {
@@ -248,20 +248,20 @@ fn hash_kv_matches_etcds_golden_hashes() {
 fn hash_kv_agrees_where_tombstones_meet_the_compacted_revision() {
     let fill = |store: &mut Store| {
         for i in 0..20 {
-            let mut txn = store.write();
+            let mut txn = store.write_txn();
             txn.put(format!("k{i}").as_bytes(), Bytes::from(i.to_string()), 0);
             txn.end();
         }
     };
     let clear = |store: &mut Store| {
-        let mut txn = store.write();
+        let mut txn = store.write_txn();
         assert_eq!(txn.delete_range(b"k", b"l"), 20);
         txn.end();
     };
     let compact = |store: &mut Store| store.compact(store.rev()).expect("the current revision");
     type Step<'a> = &'a dyn Fn(&mut Store);
     let survivor = |store: &mut Store| {
-        let mut txn = store.write();
+        let mut txn = store.write_txn();
         txn.put(b"survivor", Bytes::from_static(b"v"), 0);
         txn.end();
     };
@@ -279,7 +279,7 @@ fn hash_kv_agrees_where_tombstones_meet_the_compacted_revision() {
 }
 
 /// Converts a range result to the table's format.
-fn range_answer(found: Result<mvcc::RangeResult, Error>, expect: &Value) -> Value {
+fn range_json(found: Result<mvcc::RangeResult, Error>, expect: &Value) -> Value {
     let found = match found {
         Ok(found) => found,
         Err(Error::Compacted) => return json!({"error": "compacted"}),
@@ -297,11 +297,11 @@ fn range_answer(found: Result<mvcc::RangeResult, Error>, expect: &Value) -> Valu
         })
         .collect();
     let all = json!({"rev": found.rev, "kvs": kvs, "count": found.count});
-    let asked = expect.as_object().expect("expectations").keys();
-    Value::Object(asked.map(|name| (name.clone(), all[name].clone())).collect())
+    let expected_fields = expect.as_object().expect("expectations").keys();
+    Value::Object(expected_fields.map(|name| (name.clone(), all[name].clone())).collect())
 }
 
-fn pair_of(kv: &KeyValue) -> Value {
+fn kv_json(kv: &KeyValue) -> Value {
     json!({
         "key": String::from_utf8_lossy(&kv.key), "value": String::from_utf8_lossy(&kv.value),
         "create_revision": kv.create_revision, "mod_revision": kv.mod_revision,
@@ -309,18 +309,18 @@ fn pair_of(kv: &KeyValue) -> Value {
     })
 }
 
-fn event(change: &Change) -> Value {
+fn event_json(change: &Change) -> Value {
     if change.deleted {
         let key = String::from_utf8_lossy(&change.kv.key);
         return json!({
             "type": "delete", "kv": {"key": key, "mod_revision": change.kv.mod_revision}
         });
     }
-    json!({"type": "put", "kv": pair_of(&change.kv)})
+    json!({"type": "put", "kv": kv_json(&change.kv)})
 }
 
 /// Runs one step inside a write transaction and returns its result.
-fn write_step(txn: &mut mvcc::WriteTxn<'_>, step: &Value) -> Option<Value> {
+fn run_write_step(txn: &mut mvcc::WriteTxn<'_>, step: &Value) -> Option<Value> {
     if let Some(put) = step.get("put") {
         let value = Bytes::copy_from_slice(text(&put[1]));
         return Some(json!({"rev": txn.put(text(&put[0]), value, number(&put[2]))}));
@@ -330,20 +330,20 @@ fn write_step(txn: &mut mvcc::WriteTxn<'_>, step: &Value) -> Option<Value> {
         return Some(json!({"deleted": deleted, "rev": txn.rev()}));
     }
     if let Some(range) = step.get("range") {
-        let found = txn.range(text(&range[0]), &wire_end(&range[1]), options(step));
-        return Some(range_answer(found, &step["expect"]));
+        let found = txn.range(text(&range[0]), &wire_end(&range[1]), parse_range_options(step));
+        return Some(range_json(found, &step["expect"]));
     }
     None
 }
 
-fn options(step: &Value) -> RangeOptions {
+fn parse_range_options(step: &Value) -> RangeOptions {
     let field = |name: &str| step.get(name).map_or(0, number);
     let rev = if step.get("at").is_some() { field("at") } else { field("rev") };
     RangeOptions { limit: field("limit"), rev, count_only: false }
 }
 
 /// The results of a step's range at each revision that it lists, including errors.
-fn recorded(store: &Store, step: &Value) -> Vec<Result<mvcc::RangeResult, Error>> {
+fn range_at_revisions(store: &Store, step: &Value) -> Vec<Result<mvcc::RangeResult, Error>> {
     let (first, end) = (text(&step["range"][0]), wire_end(&step["range"][1]));
     let revs = step["at_each"].as_array().expect("revisions").iter().map(number);
     revs.map(|rev| store.range(first, &end, RangeOptions { rev, ..RangeOptions::default() }))
@@ -351,38 +351,38 @@ fn recorded(store: &Store, step: &Value) -> Vec<Result<mvcc::RangeResult, Error>
 }
 
 /// Restores the store from its encoded bucket.
-fn restarted(store: &Store) -> Store {
+fn save_and_restore(store: &Store) -> Store {
     let entry = |(key, value): (Vec<u8>, Vec<u8>)| {
         Entry::from_bucket(&key, value.into()).expect("what the bucket has")
     };
-    Store::restore(store.key_bucket().map(entry), store.image())
+    Store::restore(store.key_bucket().map(entry), store.backend_meta())
 }
 
 /// Results that a case records for later comparison.
 #[derive(Default)]
-struct Memory {
+struct RecordedResults {
     step: Value,
     recorded: Vec<Result<mvcc::RangeResult, Error>>,
     live: usize,
 }
 
 /// Runs a step that concerns the whole store; `None` for other steps.
-fn whole_step(store: &mut Store, memory: &mut Memory, step: &Value) -> Option<Value> {
+fn run_store_step(store: &mut Store, memory: &mut RecordedResults, step: &Value) -> Option<Value> {
     if let Some(record) = step.get("record") {
         memory.step = record.clone();
-        memory.recorded = recorded(store, record);
+        memory.recorded = range_at_revisions(store, record);
         memory.live = store.key_count();
     } else if step.get("restart_store_from_backend").is_some() {
-        *store = restarted(store);
+        *store = save_and_restore(store);
     } else if step.get("compare_recorded").is_some() {
-        assert_eq!(recorded(store, &memory.step), memory.recorded);
+        assert_eq!(range_at_revisions(store, &memory.step), memory.recorded);
         assert_eq!(store.key_count(), memory.live);
     } else if let Some(rev) = step.get("rev") {
         assert_eq!(store.rev(), number(rev));
     } else if let Some(put) = step.get("repeat_put") {
         for i in number(&put["from"])..=number(&put["to"]) {
             let value = format!("{}{i}", put["value_prefix"].as_str().expect("a prefix"));
-            let mut txn = store.write();
+            let mut txn = store.write_txn();
             txn.put(text(&put["key"]), value.into(), 0);
             txn.end();
         }
@@ -402,21 +402,21 @@ fn whole_step(store: &mut Store, memory: &mut Memory, step: &Value) -> Option<Va
 }
 
 /// Runs one step.
-fn store_step(store: &mut Store, memory: &mut Memory, step: &Value) -> Option<Value> {
-    if let Some(answer) = whole_step(store, memory, step) {
+fn run_step(store: &mut Store, memory: &mut RecordedResults, step: &Value) -> Option<Value> {
+    if let Some(answer) = run_store_step(store, memory, step) {
         return Some(answer);
     }
     if let Some(steps) = step.get("txn").and_then(Value::as_array) {
-        let mut txn = store.write();
+        let mut txn = store.write_txn();
         for step in steps {
-            let answer = write_step(&mut txn, step)?;
-            check(&answer, step);
+            let answer = run_write_step(&mut txn, step)?;
+            check_result(&answer, step);
         }
         return Some(json!({"rev": txn.end().0}));
     }
     if let Some(range) = step.get("range") {
-        let found = store.range(text(&range[0]), &wire_end(&range[1]), options(step));
-        return Some(range_answer(found, &step["expect"]));
+        let found = store.range(text(&range[0]), &wire_end(&range[1]), parse_range_options(step));
+        return Some(range_json(found, &step["expect"]));
     }
     if let Some(rev) = step.get("compact") {
         return Some(match store.compact(number(rev)) {
@@ -428,15 +428,15 @@ fn store_step(store: &mut Store, memory: &mut Memory, step: &Value) -> Option<Va
     if let Some(between) = step.get("events_between") {
         let all = KeyRange::From(b"\0");
         let changes = store.changes(all, number(&between[0]), number(&between[1]));
-        return Some(json!({"events": changes.iter().map(event).collect::<Vec<_>>()}));
+        return Some(json!({"events": changes.iter().map(event_json).collect::<Vec<_>>()}));
     }
-    let mut txn = store.write();
-    let answer = write_step(&mut txn, step);
+    let mut txn = store.write_txn();
+    let answer = run_write_step(&mut txn, step);
     txn.end();
     answer
 }
 
-fn check(answer: &Value, step: &Value) {
+fn check_result(answer: &Value, step: &Value) {
     let Some(expect) = step.get("expect").and_then(Value::as_object) else { return };
     for (name, wanted) in expect {
         assert_eq!(&answer[name], wanted, "{name} of {step}");
@@ -445,13 +445,13 @@ fn check(answer: &Value, step: &Value) {
 
 #[test]
 fn the_store_matches_etcds_test_cases() {
-    let Some(lines) = table("etcd-mvcc/store_ops.jsonl") else { return };
-    let cases = cases(&lines);
+    let Some(lines) = load_table("etcd-mvcc/store_ops.jsonl") else { return };
+    let cases = parse_cases(&lines);
     for case in &cases {
-        let (mut store, mut memory) = (Store::new(), Memory::default());
+        let (mut store, mut memory) = (Store::new(), RecordedResults::default());
         for step in case["steps"].as_array().expect("steps") {
-            let answer = store_step(&mut store, &mut memory, step);
-            check(&answer.unwrap_or_else(|| panic!("{step}")), step);
+            let answer = run_step(&mut store, &mut memory, step);
+            check_result(&answer.unwrap_or_else(|| panic!("{step}")), step);
         }
     }
     println!("store_ops.jsonl: {} cases passed", cases.len());

@@ -1,6 +1,6 @@
 //! Runs the transaction cases taken from etcd's integration tests and its robustness model.
 
-use mvcc::{RangeOptions, Rules, request, txn as txns};
+use mvcc::{RangeOptions, ReleaseRules, request, txn as txns};
 use proto::Status;
 use proto::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use proto::etcdserverpb::request_op::Request;
@@ -10,37 +10,37 @@ use proto::etcdserverpb::{
 };
 use serde_json::Value;
 
-use crate::support::build::{absent, bytes, compare, nested, op, put, txn};
+use crate::support::build::{bytes, compare, compare_absent, nested_txn, op, put, txn};
 use crate::support::member::Member;
-use crate::support::{cases, table};
+use crate::support::{load_table, parse_cases};
 
 const MAX_TXN_OPS: usize = 128;
 
 fn check(request: &TxnRequest) -> Result<(), Status> {
-    txns::check(request, MAX_TXN_OPS, Rules::V3_5)
+    txns::check(request, MAX_TXN_OPS, ReleaseRules::V3_5)
 }
 
-fn then(ops: &[RequestOp]) -> TxnRequest {
+fn txn_then(ops: &[RequestOp]) -> TxnRequest {
     txn(&[], ops, &[])
 }
 
-fn op_of(fields: &Value) -> RequestOp {
+fn parse_op(fields: &Value) -> RequestOp {
     let (kind, fields) = fields.as_object().expect("an operation").iter().next().expect("one");
     let text = |name: &str| bytes(fields.get(name).and_then(Value::as_str).unwrap_or(""));
     op(match kind.as_str() {
-        "put" => Request::RequestPut(put_of(fields)),
+        "put" => Request::RequestPut(parse_put(fields)),
         "delete" => Request::RequestDeleteRange(DeleteRangeRequest {
             key: text("key"),
             range_end: text("range_end"),
             prev_kv: false,
         }),
-        "txn" => Request::RequestTxn(txn_of(fields)),
+        "txn" => Request::RequestTxn(parse_txn(fields)),
         other => panic!("unknown operation {other}"),
     })
 }
 
 /// A lease is a number, or the name of the one lease that a case grants.
-fn put_of(fields: &Value) -> PutRequest {
+fn parse_put(fields: &Value) -> PutRequest {
     let text = |name: &str| bytes(fields.get(name).and_then(Value::as_str).unwrap_or(""));
     let switch = |name: &str| fields.get(name).and_then(Value::as_bool).unwrap_or(false);
     let lease = match fields.get("lease") {
@@ -58,20 +58,20 @@ fn put_of(fields: &Value) -> PutRequest {
     }
 }
 
-fn txn_of(fields: &Value) -> TxnRequest {
+fn parse_txn(fields: &Value) -> TxnRequest {
     let ops = |name: &str| -> Vec<RequestOp> {
         let ops = fields.get(name).and_then(Value::as_array);
-        ops.into_iter().flatten().map(op_of).collect()
+        ops.into_iter().flatten().map(parse_op).collect()
     };
     txn(&[], &ops("success"), &ops("failure"))
 }
 
 #[test]
 fn duplicate_keys_match_etcds_integration_tests() {
-    let Some(lines) = table("etcd-server/txn_duplicate_keys.jsonl") else { return };
-    let cases = cases(&lines);
+    let Some(lines) = load_table("etcd-server/txn_duplicate_keys.jsonl") else { return };
+    let cases = parse_cases(&lines);
     for case in &cases {
-        let got = check(&txn_of(case)).err().map(|status| status.message);
+        let got = check(&parse_txn(case)).err().map(|status| status.message);
         assert_eq!(got.as_deref(), case["want_error"].as_str(), "{case}");
     }
     println!("txn_duplicate_keys.jsonl: {} cases passed", cases.len());
@@ -80,22 +80,22 @@ fn duplicate_keys_match_etcds_integration_tests() {
 
 #[test]
 fn the_operation_limit_matches_etcds_integration_tests() {
-    let Some(lines) = table("etcd-server/txn_too_many_ops.jsonl") else { return };
-    let cases = cases(&lines);
+    let Some(lines) = load_table("etcd-server/txn_too_many_ops.jsonl") else { return };
+    let cases = parse_cases(&lines);
     for case in &cases {
         let many = |n: usize| {
             let key = |n: usize| format!("key{n}");
             let puts: Vec<_> = (0..n).map(|n| put(&key(n), "")).collect();
             match case["kind"].as_str().expect("a kind") {
                 "compare" => {
-                    let compares: Vec<_> = (0..n).map(|n| absent(&key(n))).collect();
+                    let compares: Vec<_> = (0..n).map(|n| compare_absent(&key(n))).collect();
                     txn(&compares, &[], &[])
                 }
-                "success_put" => then(&puts),
+                "success_put" => txn_then(&puts),
                 "failure_put" => txn(&[], &[], &puts),
                 "success_nested_txn_with_one_put" => {
-                    let nest = |put| nested(then(&[put]));
-                    then(&puts.into_iter().map(nest).collect::<Vec<_>>())
+                    let nest = |put| nested_txn(txn_then(&[put]));
+                    txn_then(&puts.into_iter().map(nest).collect::<Vec<_>>())
                 }
                 other => panic!("unknown kind {other}"),
             }
@@ -111,11 +111,11 @@ fn the_operation_limit_matches_etcds_integration_tests() {
 }
 
 /// Runs one step of `put_ignore.jsonl` and returns its error message, if any.
-fn put_ignore_step(member: &mut Member, step: &Value) -> Option<String> {
+fn run_put_ignore_step(member: &mut Member, step: &Value) -> Option<String> {
     let (kind, fields) = step["op"].as_object().expect("one").iter().next().expect("one");
     let done = match kind.as_str() {
         "put" => {
-            let put = put_of(fields);
+            let put = parse_put(fields);
             request::check_put(&put).and_then(|()| {
                 let answer = request::put(&mut member.store, &mut member.lessor, &put)?;
                 if step.get("want_no_prev_kv").is_some() {
@@ -125,7 +125,7 @@ fn put_ignore_step(member: &mut Member, step: &Value) -> Option<String> {
             })
         }
         "txn" => {
-            let request = txn_of(fields);
+            let request = parse_txn(fields);
             check(&request).and_then(|()| member.apply(&request).map(drop))
         }
         "lease_revoke" => request::lease_revoke(&mut member.store, &mut member.lessor, 1)
@@ -138,13 +138,13 @@ fn put_ignore_step(member: &mut Member, step: &Value) -> Option<String> {
 
 #[test]
 fn ignore_value_and_ignore_lease_match_etcds_integration_tests() {
-    let Some(lines) = table("etcd-server/put_ignore.jsonl") else { return };
+    let Some(lines) = load_table("etcd-server/put_ignore.jsonl") else { return };
     let mut steps = 0;
-    for case in cases(&lines) {
+    for case in parse_cases(&lines) {
         let mut member = Member::new();
         member.lessor.grant(1, 30, 0).expect("a lease");
         for step in case["steps"].as_array().expect("steps") {
-            let got = put_ignore_step(&mut member, step);
+            let got = run_put_ignore_step(&mut member, step);
             assert_eq!(got.as_deref(), step.get("want_error").and_then(Value::as_str), "{step}");
             if let Some(wanted) = step.get("want_kv") {
                 let key = if case["name"] == "ignore_value sequence" { "foo" } else { "zoo" };
@@ -162,7 +162,7 @@ fn ignore_value_and_ignore_lease_match_etcds_integration_tests() {
     assert_eq!(steps, 14);
 }
 
-fn model_txn(request: &Value) -> TxnRequest {
+fn parse_model_txn(request: &Value) -> TxnRequest {
     let list = |name: &str| request[name].as_array().expect("a list").clone();
     let compares: Vec<Compare> = list("if")
         .iter()
@@ -173,12 +173,12 @@ fn model_txn(request: &Value) -> TxnRequest {
             compare(key, CompareTarget::Mod, CompareResult::Equal, Some(rev))
         })
         .collect();
-    let ops = |name: &str| list(name).iter().map(op_of).collect::<Vec<_>>();
+    let ops = |name: &str| list(name).iter().map(parse_op).collect::<Vec<_>>();
     txn(&compares, &ops("then"), &ops("else"))
 }
 
 /// Runs one request of etcd's model and returns the response in the model's format.
-fn model_step(member: &mut Member, request: &Value) -> Option<Value> {
+fn run_model_step(member: &mut Member, request: &Value) -> Option<Value> {
     let id = || request["id"].as_i64().expect("a lease");
     match request["type"].as_str().expect("a type") {
         "range" if request["revision"] != 0 => None,
@@ -186,8 +186,8 @@ fn model_step(member: &mut Member, request: &Value) -> Option<Value> {
             let text = |name: &str| bytes(request[name].as_str().expect("text"));
             let limit = request["limit"].as_i64().expect("a limit");
             let range_end = text("range_end");
-            let ask = RangeRequest { key: text("key"), range_end, limit, ..Default::default() };
-            let found = request::range(&member.store, &ask).expect("a range");
+            let query = RangeRequest { key: text("key"), range_end, limit, ..Default::default() };
+            let found = request::range(&member.store, &query).expect("a range");
             let pair = |kv: &proto::mvccpb::KeyValue| {
                 serde_json::json!({
                     "key": String::from_utf8_lossy(&kv.key),
@@ -201,7 +201,7 @@ fn model_step(member: &mut Member, request: &Value) -> Option<Value> {
             Some(serde_json::json!({"revision": revision, "range": range}))
         }
         "txn" => {
-            let (response, _) = member.apply(&model_txn(request)).expect("a txn");
+            let (response, _) = member.apply(&parse_model_txn(request)).expect("a txn");
             let deleted = |op: &proto::etcdserverpb::ResponseOp| match &op.response {
                 Some(Response::ResponseDeleteRange(delete)) => delete.deleted,
                 _ => 0,
@@ -236,15 +236,15 @@ fn model_step(member: &mut Member, request: &Value) -> Option<Value> {
 /// checkers; rejected ranges are run too, and must give a different result.
 #[test]
 fn the_store_matches_etcds_robustness_model() {
-    let Some(lines) = table("etcd-robustness/model_common.jsonl") else { return };
+    let Some(lines) = load_table("etcd-robustness/model_common.jsonl") else { return };
     let (mut same, mut other, mut skipped) = (0, 0, 0);
-    let cases = cases(&lines);
+    let cases = parse_cases(&lines);
     for case in &cases {
         let mut member = Member::new();
         for step in case["ops"].as_array().expect("operations") {
             if step["expect_failure"] == true {
                 if step["req"]["type"] == "range" && step["req"]["revision"] == 0 {
-                    let answer = model_step(&mut member, &step["req"]);
+                    let answer = run_model_step(&mut member, &step["req"]);
                     assert_ne!(answer.as_ref(), Some(&step["resp"]), "{step}");
                     other += 1;
                 } else {
@@ -252,7 +252,7 @@ fn the_store_matches_etcds_robustness_model() {
                 }
                 continue;
             }
-            match model_step(&mut member, &step["req"]) {
+            match run_model_step(&mut member, &step["req"]) {
                 Some(answer) => {
                     assert_eq!(answer, step["resp"], "{}: {step}", case["name"]);
                     same += 1;

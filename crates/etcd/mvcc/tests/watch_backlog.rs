@@ -8,20 +8,20 @@ use proptest::prelude::*;
 use proto::etcdserverpb::{WatchCreateRequest, WatchResponse};
 
 /// A hub whose stream 1 has this many watchers of one key, the odd ones with `prev_kv`.
-fn watched(watchers: i64) -> (Store, WatchHub) {
+fn hub_with_watchers(watchers: i64) -> (Store, WatchHub) {
     let (store, mut hub) = (Store::new(), WatchHub::new(WatchOptions::default()));
-    hub.open(1, 0, 0);
+    hub.open_stream(1, 0, 0);
     for id in 0..watchers {
         let request =
             WatchCreateRequest { key: "k".into(), prev_kv: id % 2 == 1, ..Default::default() };
         hub.create(&store, 1, &request, None);
     }
-    hub.take();
+    hub.take_responses();
     (store, hub)
 }
 
 fn put(store: &mut Store, hub: &mut WatchHub, value_bytes: usize) {
-    let mut txn = store.write();
+    let mut txn = store.write_txn();
     txn.put(b"k", Bytes::from(vec![0; value_bytes]), 0);
     let (_, changes) = txn.end();
     hub.notify(store, &changes);
@@ -34,9 +34,10 @@ fn revisions(response: &WatchResponse) -> Vec<i64> {
 #[test]
 fn revisions_share_a_response_only_once_the_queue_is_full_and_while_it_is_small() {
     for (value_bytes, last_events) in [(1, 73), (100_000, 1)] {
-        let (mut store, mut hub) = watched(1);
+        let (mut store, mut hub) = hub_with_watchers(1);
         (0..200).for_each(|_| put(&mut store, &mut hub, value_bytes));
-        let counts: Vec<usize> = hub.take().iter().map(|(_, it)| it.events.len()).collect();
+        let counts: Vec<usize> =
+            hub.take_responses().iter().map(|(_, it)| it.events.len()).collect();
         assert_eq!(counts, [vec![1; 200 - last_events], vec![last_events]].concat());
     }
 }
@@ -48,23 +49,23 @@ proptest! {
         watchers in 1i64..100,
         steps in prop::collection::vec(0u8..12, 1..60),
     ) {
-        let (mut store, mut hub) = watched(watchers);
+        let (mut store, mut hub) = hub_with_watchers(watchers);
         let mut sent = Vec::new();
         for (other_stream, step) in (2..).zip(steps) {
             match step {
-                0 => sent.extend(hub.take()),
-                1 => hub.progress(&store, 1),
+                0 => sent.extend(hub.take_responses()),
+                1 => hub.request_progress(&store, 1),
                 // Closing a stream with a waiting response moves the responses behind it.
                 2 => {
-                    hub.open(other_stream, 0, 0);
+                    hub.open_stream(other_stream, 0, 0);
                     hub.create(&store, other_stream, &WatchCreateRequest::default(), None);
                     put(&mut store, &mut hub, 1);
-                    hub.close(other_stream);
+                    hub.close_stream(other_stream);
                 }
                 _ => put(&mut store, &mut hub, 1),
             }
         }
-        sent.extend(hub.take());
+        sent.extend(hub.take_responses());
         let mut reached: BTreeMap<i64, i64> = (0..watchers).map(|id| (id, 1)).collect();
         for (stream, response) in sent {
             let rev = response.header.as_ref().map_or(0, |header| header.revision);

@@ -40,23 +40,23 @@ enum Op {
     Progress(StreamId),
 }
 
-fn key() -> impl Strategy<Value = u8> {
+fn any_key() -> impl Strategy<Value = u8> {
     b'a'..b'g'
 }
 
-fn write() -> impl Strategy<Value = Write> {
+fn any_write() -> impl Strategy<Value = Write> {
     prop_oneof![
-        4 => key().prop_map(Write::Put),
-        2 => key().prop_map(Write::Delete),
-        1 => (key(), key()).prop_map(|(key, end)| Write::DeleteRange(key, end)),
+        4 => any_key().prop_map(Write::Put),
+        2 => any_key().prop_map(Write::Delete),
+        1 => (any_key(), any_key()).prop_map(|(key, end)| Write::DeleteRange(key, end)),
     ]
 }
 
-fn op() -> impl Strategy<Value = Op> {
+fn any_op() -> impl Strategy<Value = Op> {
     let create = (
         0u64..3,
-        key(),
-        prop_oneof![Just(None), Just(Some(0)), key().prop_map(Some)],
+        any_key(),
+        prop_oneof![Just(None), Just(Some(0)), any_key().prop_map(Some)],
         prop_oneof![Just(None), (-8i64..4).prop_map(Some)],
         vec(0..2, 0..2),
         any::<u8>(),
@@ -70,8 +70,8 @@ fn op() -> impl Strategy<Value = Op> {
         flags,
     });
     prop_oneof![
-        10 => vec(write(), 0..5).prop_map(Op::Txn),
-        1 => vec(write(), 0..3).prop_map(Op::Silent),
+        10 => vec(any_write(), 0..5).prop_map(Op::Txn),
+        1 => vec(any_write(), 0..3).prop_map(Op::Silent),
         1 => (0i64..6).prop_map(Op::Compact),
         5 => create,
         1 => (0u64..3, 0i64..5).prop_map(|(stream, id)| Op::Cancel(stream, id)),
@@ -83,7 +83,7 @@ fn op() -> impl Strategy<Value = Op> {
 
 /// One change as the log has it.
 #[derive(Clone, Debug)]
-struct Logged {
+struct LoggedChange {
     rev: i64,
     event: Event,
     /// The pair before the transaction.
@@ -107,11 +107,11 @@ struct Watch {
 }
 
 /// Store, hub, log and clients.
-struct World {
+struct Harness {
     store: Store,
     hub: WatchHub,
     options: WatchOptions,
-    log: Vec<Logged>,
+    log: Vec<LoggedChange>,
     pairs: BTreeMap<Vec<u8>, KeyValue>,
     watches: BTreeMap<(StreamId, i64), Watch>,
     next_ids: BTreeMap<StreamId, i64>,
@@ -119,11 +119,11 @@ struct World {
     events: usize,
 }
 
-impl World {
+impl Harness {
     fn new(options: WatchOptions) -> Self {
         let mut hub = WatchHub::new(options.clone());
-        (0..3).for_each(|stream| hub.open(stream, 0, 0));
-        World {
+        (0..3).for_each(|stream| hub.open_stream(stream, 0, 0));
+        Harness {
             store: Store::new(),
             hub,
             options,
@@ -137,11 +137,11 @@ impl World {
     }
 
     /// Applies the writes independently to the store, the log and the model.
-    fn write(&mut self, writes: &[Write], told: bool) {
+    fn write(&mut self, writes: &[Write], should_notify: bool) {
         let rev = self.store.rev() + 1;
         let before = self.pairs.clone();
         let mut ended = BTreeSet::new();
-        let mut txn = self.store.write();
+        let mut txn = self.store.write_txn();
         for (n, write) in writes.iter().enumerate() {
             let (first, end) = match write {
                 // Transactions reject a put of a key that they deleted, and a compaction at exactly
@@ -161,7 +161,7 @@ impl World {
                     };
                     let prev = before.get(&vec![*key]).cloned();
                     let event = Event { r#type: 0, kv: Some(kv.clone()), prev_kv: None };
-                    self.log.push(Logged { rev, event, prev });
+                    self.log.push(LoggedChange { rev, event, prev });
                     self.pairs.insert(vec![*key], kv);
                     continue;
                 }
@@ -182,11 +182,11 @@ impl World {
                 let prev = before.get(&key).cloned();
                 let kv = KeyValue { key: key.into(), mod_revision: rev, ..KeyValue::default() };
                 let event = Event { r#type: 1, kv: Some(kv), prev_kv: None };
-                self.log.push(Logged { rev, event, prev });
+                self.log.push(LoggedChange { rev, event, prev });
             }
         }
         let (_, changes) = txn.end();
-        if told {
+        if should_notify {
             self.hub.notify(&self.store, &changes);
         } else if !changes.is_empty() {
             self.watches.values_mut().for_each(|watch| watch.live = false);
@@ -217,7 +217,7 @@ impl World {
         if self.store.compact(rev).is_err() {
             return;
         }
-        let key = |logged: &Logged| logged.event.kv.as_ref().map(|kv| kv.key.clone());
+        let key = |logged: &LoggedChange| logged.event.kv.as_ref().map(|kv| kv.key.clone());
         let mut seen = BTreeSet::new();
         self.log.reverse();
         self.log.retain(|logged| logged.rev != rev || seen.insert(key(logged)));
@@ -226,22 +226,26 @@ impl World {
 
     /// Asserts that a progress notification at `rev` is accurate, and allows no earlier events
     /// after it.
-    fn progress_is_true(&mut self, who: (StreamId, i64), rev: i64) {
-        let watch = &self.watches[&who];
-        assert!(!watch.compacted && watch.start <= rev, "{who:?} is not there yet");
-        assert_eq!(self.pending_events(watch, rev), [], "{who:?} was promised all up to {rev}");
-        let watch = self.watches.get_mut(&who).expect("looked up above");
+    fn assert_progress(&mut self, watcher_id: (StreamId, i64), rev: i64) {
+        let watch = &self.watches[&watcher_id];
+        assert!(!watch.compacted && watch.start <= rev, "{watcher_id:?} is not there yet");
+        assert_eq!(
+            self.pending_events(watch, rev),
+            [],
+            "{watcher_id:?} was promised all up to {rev}"
+        );
+        let watch = self.watches.get_mut(&watcher_id).expect("looked up above");
         watch.next = watch.next.max(rev + 1);
     }
 
-    fn response(&mut self, stream: StreamId, response: &WatchResponse) {
+    fn check_response(&mut self, stream: StreamId, response: &WatchResponse) {
         let rev = response.header.as_ref().expect("a header").revision;
-        let who = (stream, response.watch_id);
+        let watcher_id = (stream, response.watch_id);
         assert!(!response.created, "creations are looked at where they are asked for");
         if response.compact_revision != 0 {
             assert!(response.canceled && response.events.is_empty());
             assert_eq!(response.compact_revision, self.store.compact_rev());
-            let watch = self.watches.get_mut(&who).expect("a watcher to cancel");
+            let watch = self.watches.get_mut(&watcher_id).expect("a watcher to cancel");
             assert!(watch.next < response.compact_revision, "nothing of it is gone: {watch:?}");
             assert!(!watch.live && !watch.compacted);
             watch.compacted = true;
@@ -250,31 +254,31 @@ impl World {
         assert_eq!(rev, self.store.rev());
         if response.events.is_empty() {
             let all = response.watch_id == -1;
-            let told: Vec<(StreamId, i64)> = self
+            let notified: Vec<(StreamId, i64)> = self
                 .watches
                 .keys()
-                .filter(|w| **w == who || all && w.0 == stream)
+                .filter(|w| **w == watcher_id || all && w.0 == stream)
                 .copied()
                 .collect();
-            assert!(!told.is_empty());
-            assert!(all || self.watches[&who].progress);
-            told.into_iter().for_each(|who| self.progress_is_true(who, rev));
+            assert!(!notified.is_empty());
+            assert!(all || self.watches[&watcher_id].progress);
+            notified.into_iter().for_each(|watcher_id| self.assert_progress(watcher_id, rev));
             return;
         }
-        let watch = self.watches.get(&who).expect("events are for watchers");
+        let watch = self.watches.get(&watcher_id).expect("events are for watchers");
         assert!(!watch.compacted && !response.canceled);
         let revs = response.events.iter().map(|event| event.kv.as_ref().expect("kv").mod_revision);
         let revs: BTreeSet<i64> = revs.collect();
         let last = *revs.last().expect("an event");
         assert!(revs.len() <= self.options.batch_revs);
-        assert_eq!(response.events, self.pending_events(watch, last), "{who:?} {watch:?}");
-        self.watches.get_mut(&who).expect("looked up above").next = last + 1;
+        assert_eq!(response.events, self.pending_events(watch, last), "{watcher_id:?} {watch:?}");
+        self.watches.get_mut(&watcher_id).expect("looked up above").next = last + 1;
         self.events += response.events.len();
     }
 
     fn create(&mut self, stream: StreamId, request: &WatchCreateRequest) {
         self.hub.create(&self.store, stream, request, None);
-        let responses = self.hub.take();
+        let responses = self.hub.take_responses();
         assert_eq!(responses.len(), 1);
         let (to, response) = &responses[0];
         let (id, rev) = (response.watch_id, self.store.rev());
@@ -307,7 +311,7 @@ impl World {
     fn cancel(&mut self, stream: StreamId, id: i64) {
         self.hub.cancel(&self.store, stream, id);
         let known = self.watches.remove(&(stream, id)).is_some();
-        let responses = self.hub.take();
+        let responses = self.hub.take_responses();
         assert_eq!(responses.len(), usize::from(known));
         for (to, response) in responses {
             assert!(to == stream && response.watch_id == id && response.canceled);
@@ -315,18 +319,18 @@ impl World {
         }
     }
 
-    fn progress(&mut self, stream: StreamId) {
-        self.hub.progress(&self.store, stream);
+    fn request_progress(&mut self, stream: StreamId) {
+        self.hub.request_progress(&self.store, stream);
         let own = || self.watches.iter().filter(|((to, _), _)| *to == stream).map(|(_, w)| w);
         // Watchers that were always synced must get a response once their start revision is
         // reached.
         let rev = self.store.rev();
         let sure = own().count() > 0 && own().all(|watch| watch.live && watch.start <= rev);
-        let responses = self.hub.take();
+        let responses = self.hub.take_responses();
         assert!(responses.len() <= 1 && (!sure || responses.len() == 1));
         for (to, response) in responses {
             assert_eq!((to, response.watch_id), (stream, -1));
-            self.response(to, &response);
+            self.check_response(to, &response);
         }
     }
 
@@ -351,8 +355,8 @@ impl World {
             }
             Op::Cancel(stream, id) => self.cancel(*stream, *id),
             Op::Close(stream) => {
-                self.hub.close(*stream);
-                self.hub.open(*stream, 0, self.now);
+                self.hub.close_stream(*stream);
+                self.hub.open_stream(*stream, 0, self.now);
                 self.watches.retain(|(to, _), _| to != stream);
                 self.next_ids.remove(stream);
             }
@@ -360,21 +364,21 @@ impl World {
                 self.now += 100_000;
                 self.hub.sync(&self.store, self.now);
             }
-            Op::Progress(stream) => self.progress(*stream),
+            Op::Progress(stream) => self.request_progress(*stream),
         }
-        self.gather();
+        self.check_pending();
     }
 
     /// Checks the pending responses, and that synced watchers have all their events.
-    fn gather(&mut self) {
-        for (stream, response) in self.hub.take() {
-            self.response(stream, &response);
+    fn check_pending(&mut self) {
+        for (stream, response) in self.hub.take_responses() {
+            self.check_response(stream, &response);
         }
-        for (who, watch) in self.watches.iter().filter(|(_, watch)| watch.live) {
+        for (watcher_id, watch) in self.watches.iter().filter(|(_, watch)| watch.live) {
             assert_eq!(
                 self.pending_events(watch, self.store.rev()),
                 [],
-                "{who:?} should have them"
+                "{watcher_id:?} should have them"
             );
         }
         let alive = self.watches.values().filter(|watch| !watch.compacted).count();
@@ -382,7 +386,7 @@ impl World {
     }
 
     /// Lets all watchers catch up, then checks that no events are missing and progress is reported.
-    fn settle(&mut self) {
+    fn catch_up_and_check(&mut self) {
         for _ in 0..1000 {
             self.step(&Op::Sync);
         }
@@ -392,15 +396,15 @@ impl World {
             assert_eq!(self.pending_events(watch, rev), []);
         }
         let lost = self.watches.iter().filter(|(_, watch)| watch.compacted);
-        let lost: Vec<(StreamId, i64)> = lost.map(|(who, _)| *who).collect();
+        let lost: Vec<(StreamId, i64)> = lost.map(|(watcher_id, _)| *watcher_id).collect();
         lost.into_iter().for_each(|(stream, id)| self.cancel(stream, id));
         for stream in 0..3 {
             let own = self.watches.range((stream, i64::MIN)..=(stream, i64::MAX));
             let sure = own.clone().count() > 0 && own.clone().all(|(_, watch)| watch.start <= rev);
-            self.hub.progress(&self.store, stream);
-            let responses = self.hub.take();
+            self.hub.request_progress(&self.store, stream);
+            let responses = self.hub.take_responses();
             assert_eq!(responses.len(), usize::from(sure));
-            responses.iter().for_each(|(to, response)| self.response(*to, response));
+            responses.iter().for_each(|(to, response)| self.check_response(*to, response));
         }
     }
 }
@@ -409,7 +413,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(1000))]
     #[test]
     fn watch_guarantees_hold(
-        ops in vec(op(), 1..80),
+        ops in vec(any_op(), 1..80),
         batch_revs in 1usize..5,
         round_watchers in 1usize..4,
         interval in 1u64..8,
@@ -418,16 +422,16 @@ proptest! {
         let options = WatchOptions {
             batch_revs, round_watchers, progress_interval_us, ..WatchOptions::default()
         };
-        let mut world = World::new(options);
+        let mut world = Harness::new(options);
         ops.iter().for_each(|op| world.step(op));
-        world.settle();
+        world.catch_up_and_check();
     }
 }
 
 /// Guards against a vacuous property: this run must deliver many events.
 #[test]
 fn the_watch_property_is_not_vacuous() {
-    let mut world = World::new(WatchOptions { batch_revs: 2, ..WatchOptions::default() });
+    let mut world = Harness::new(WatchOptions { batch_revs: 2, ..WatchOptions::default() });
     let writes = [Write::Put(b'a'), Write::Put(b'b'), Write::Delete(b'a'), Write::Put(b'c')];
     for n in 0..40 {
         let create = |stream, key, start| Op::Create {
@@ -442,7 +446,7 @@ fn the_watch_property_is_not_vacuous() {
         world.step(&create(n % 3, b'a', Some(-1)));
         world.step(&create(n % 3, b'b', None));
     }
-    world.settle();
+    world.catch_up_and_check();
     assert_eq!(world.watches.len(), 80);
     assert!(world.events > 4000, "{}", world.events);
 }

@@ -8,7 +8,7 @@ use proto::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use proto::mvccpb::Event;
 use serde_json::{Value, json};
 
-use crate::support::{cases, table};
+use crate::support::{load_table, parse_cases};
 
 fn number(value: &Value) -> i64 {
     value.as_i64().expect("a number")
@@ -45,19 +45,19 @@ impl Case {
             options.batch_revs = revs as usize;
         }
         let mut hub = WatchHub::new(options);
-        hub.open(0, 0, 0);
+        hub.open_stream(0, 0, 0);
         Case { store: Store::new(), hub, stream: 0, names: BTreeMap::new(), waiting: vec![] }
     }
 
     /// `7`, `"$name"` or `"$name+1"`.
-    fn id(&self, value: &Value) -> i64 {
+    fn resolve_watch_id(&self, value: &Value) -> i64 {
         let Some(text) = value.as_str() else { return number(value) };
         let (name, plus) = text.split_once('+').unwrap_or((text, "0"));
         self.names[name.trim_start_matches('$')] + plus.parse::<i64>().expect("a number")
     }
 
     fn write(&mut self, steps: &[&Value]) -> Value {
-        let (mut deleted, mut txn) = (0, self.store.write());
+        let (mut deleted, mut txn) = (0, self.store.write_txn());
         for step in steps {
             if let Some(put) = step.get("put") {
                 txn.put(&bytes(&put[0]), bytes(&put[1]), number(&put[2]));
@@ -83,9 +83,9 @@ impl Case {
             ..WatchCreateRequest::default()
         };
         assert!(filters == 0 || step["filters"] == json!(["NOPUT"]));
-        self.gather();
+        self.collect_responses();
         self.hub.create(&self.store, self.stream, &request, None);
-        let (_, created) = self.hub.take().remove(0);
+        let (_, created) = self.hub.take_responses().remove(0);
         assert!(created.created);
         if let Some(name) = step["bind"].as_str() {
             self.names.insert(name.to_string(), created.watch_id);
@@ -100,14 +100,14 @@ impl Case {
         }
     }
 
-    fn gather(&mut self) {
-        self.waiting.extend(self.hub.take().into_iter().map(|(_, response)| response));
+    fn collect_responses(&mut self) {
+        self.waiting.extend(self.hub.take_responses().into_iter().map(|(_, response)| response));
     }
 
     /// Every response from now on until there is nothing left to catch up on.
-    fn all(&mut self) -> Vec<WatchResponse> {
+    fn drain_responses(&mut self) -> Vec<WatchResponse> {
         loop {
-            self.gather();
+            self.collect_responses();
             if self.hub.unsynced_count() == 0 {
                 return std::mem::take(&mut self.waiting);
             }
@@ -116,8 +116,8 @@ impl Case {
     }
 
     /// The answer to a request for progress; `None` when there is none.
-    fn progress(&mut self) -> Value {
-        let mut responses = self.hub.take();
+    fn request_progress(&mut self) -> Value {
+        let mut responses = self.hub.take_responses();
         assert!(responses.len() <= 1);
         responses.pop().map_or(Value::Null, |(_, response)| {
             let rev = response.header.expect("a header").revision;
@@ -125,21 +125,21 @@ impl Case {
         })
     }
 
-    fn next(&mut self, wanted: &Value) {
-        self.gather();
+    fn expect_next(&mut self, wanted: &Value) {
+        self.collect_responses();
         if self.waiting.is_empty() {
             self.hub.sync(&self.store, 0);
-            self.gather();
+            self.collect_responses();
         }
         let response = self.waiting.remove(0);
         for (name, wanted) in wanted.as_object().expect("expectations") {
             let got = match name.as_str() {
                 "watch_id" => {
-                    assert_eq!(response.watch_id, self.id(wanted));
+                    assert_eq!(response.watch_id, self.resolve_watch_id(wanted));
                     continue;
                 }
                 "events_len" => json!(response.events.len()),
-                "events" => response.events.iter().map(event).collect(),
+                "events" => response.events.iter().map(event_json).collect(),
                 "compact_revision" => {
                     assert!(response.canceled);
                     json!(response.compact_revision)
@@ -152,8 +152,8 @@ impl Case {
         }
     }
 
-    fn finals(&mut self, wanted: &Value) {
-        let responses = self.all();
+    fn expect_final(&mut self, wanted: &Value) {
+        let responses = self.drain_responses();
         for (id, wanted) in wanted.as_object().expect("watchers") {
             let id: i64 = id.parse().expect("an id");
             let own = || responses.iter().filter(|response| response.watch_id == id);
@@ -180,57 +180,58 @@ impl Case {
         } else if step.get("put").is_some() || step.get("delete").is_some() {
             self.write(&writes(step))
         } else if let Some(id) = step.get("cancel") {
-            let id = self.id(id);
-            self.gather();
+            let id = self.resolve_watch_id(id);
+            self.collect_responses();
             self.hub.cancel(&self.store, self.stream, id);
-            let known = self.hub.take().iter().any(|(_, r)| r.canceled && r.watch_id == id);
+            let known =
+                self.hub.take_responses().iter().any(|(_, r)| r.canceled && r.watch_id == id);
             json!({"error": if known { Value::Null } else { "watcher-not-exist".into() }})
         } else if let Some(id) = step.get("request_progress") {
-            self.hub.progress_of(&self.store, self.stream, self.id(id));
-            json!({"response": self.progress()})
+            self.hub.send_watcher_progress(&self.store, self.stream, self.resolve_watch_id(id));
+            json!({"response": self.request_progress()})
         } else if step.get("request_progress_all").is_some() {
-            self.hub.progress(&self.store, self.stream);
-            json!({"response": self.progress()})
+            self.hub.request_progress(&self.store, self.stream);
+            json!({"response": self.request_progress()})
         } else if let Some(rev) = step.get("compact") {
             self.store.compact(number(rev)).expect("a revision to compact");
             Value::Null
         } else {
-            return self.look(step);
+            return self.run_void_step(step);
         };
         let Some(expect) = step.get("expect").and_then(Value::as_object) else { return };
         for (name, wanted) in expect {
             let mut wanted = wanted.clone();
             if wanted["watch_id"].is_string() {
-                wanted["watch_id"] = json!(self.id(&wanted["watch_id"]));
+                wanted["watch_id"] = json!(self.resolve_watch_id(&wanted["watch_id"]));
             }
             assert_eq!(answer[name], wanted, "{name} of {step}");
         }
     }
 
     /// Runs a step that has no result to compare.
-    fn look(&mut self, step: &Value) {
+    fn run_void_step(&mut self, step: &Value) {
         let (name, argument) = step.as_object().expect("a step").iter().next().expect("a name");
         match name.as_str() {
             "config" => {}
-            "next" => self.next(argument),
+            "next" => self.expect_next(argument),
             "sync_watchers" => self.hub.sync(&self.store, 0),
             "no_response" => {
                 self.hub.sync(&self.store, 0);
-                assert!(self.hub.take().is_empty());
+                assert!(self.hub.take_responses().is_empty());
             }
             "new_stream" => {
                 self.stream += 1;
-                self.hub.open(self.stream, 0, 0);
+                self.hub.open_stream(self.stream, 0, 0);
             }
             "batches_mod_revisions" => {
                 let batches: Vec<Vec<i64>> = self
-                    .all()
+                    .drain_responses()
                     .iter()
                     .map(|response| response.events.iter().map(mod_revision).collect())
                     .collect();
                 assert_eq!(&json!(batches), argument);
             }
-            "per_watcher_final" | "note" => self.finals(&step["per_watcher_final"]),
+            "per_watcher_final" | "note" => self.expect_final(&step["per_watcher_final"]),
             other => panic!("unknown step {other}"),
         }
     }
@@ -245,7 +246,7 @@ fn mod_revision(event: &Event) -> i64 {
     event.kv.as_ref().expect("a pair").mod_revision
 }
 
-fn event(event: &Event) -> Value {
+fn event_json(event: &Event) -> Value {
     let kv = event.kv.as_ref().expect("a pair");
     let key = String::from_utf8_lossy(&kv.key);
     if event.r#type == 1 {
@@ -261,8 +262,8 @@ fn event(event: &Event) -> Value {
 
 #[test]
 fn watches_match_etcds_test_cases() {
-    let Some(lines) = table("etcd-mvcc/watch_ops.jsonl") else { return };
-    let cases = cases(&lines);
+    let Some(lines) = load_table("etcd-mvcc/watch_ops.jsonl") else { return };
+    let cases = parse_cases(&lines);
     for case in &cases {
         let steps = case["steps"].as_array().expect("steps");
         let mut run = Case::new(steps);

@@ -6,8 +6,8 @@
 use core::net::IpAddr;
 
 use crate::Error;
-use crate::der::{self, NotDer, Reader};
-use crate::digest::Algorithm;
+use crate::der::{self, InvalidDer, Reader};
+use crate::digest::SignatureAlgorithm;
 use crate::extension::{
     self, ANY_EXT_KEY_USAGE, AlternativeName, CLIENT_AUTH, Content, Extension, SERVER_AUTH,
 };
@@ -21,7 +21,7 @@ pub struct Certificate {
     /// The whole certificate, in DER.
     pub der: Vec<u8>,
     /// The part that is signed.
-    pub(crate) signed: Vec<u8>,
+    pub(crate) tbs: Vec<u8>,
     pub is_v3: bool,
     /// The serial number's digits, big-endian.
     pub serial: Vec<u8>,
@@ -49,7 +49,7 @@ pub struct Certificate {
     pub subject_key_id: Vec<u8>,
     pub(crate) has_unhandled_critical: bool,
     /// None for one that the lab does not know.
-    pub algorithm: Option<Algorithm>,
+    pub algorithm: Option<SignatureAlgorithm>,
     pub signature: Vec<u8>,
     pub extensions: Vec<Extension>,
 }
@@ -68,11 +68,11 @@ impl Certificate {
     /// Reads one certificate. The error is [`Error::Malformed`].
     pub fn parse(der: &[u8]) -> Result<Certificate, Error> {
         // A private key is a sequence too, but one that does not begin with another sequence.
-        let outer = Reader::new(der).inside(der::SEQUENCE);
-        if outer.is_ok_and(|mut outer| outer.element(der::SEQUENCE).is_err()) {
+        let outer = Reader::new(der).read_nested(der::SEQUENCE);
+        if outer.is_ok_and(|mut outer| outer.read_element(der::SEQUENCE).is_err()) {
             return Err(Error::Malformed("tbs certificate"));
         }
-        parse(der).map_err(|NotDer| Error::Malformed("certificate"))
+        parse(der).map_err(|InvalidDer| Error::Malformed("certificate"))
     }
 
     /// How Go names it in a hint: its common name, its organization, or its serial number.
@@ -80,7 +80,7 @@ impl Certificate {
         match (&self.common_name, &self.organization) {
             (name, _) if !name.is_empty() => name.clone(),
             (_, name) if !name.is_empty() => name.clone(),
-            _ => format!("serial:{}", decimal(&self.serial)),
+            _ => format!("serial:{}", format_decimal(&self.serial)),
         }
     }
 
@@ -102,40 +102,40 @@ impl Certificate {
     }
 }
 
-fn parse(der: &[u8]) -> Result<Certificate, NotDer> {
+fn parse(der: &[u8]) -> Result<Certificate, InvalidDer> {
     let mut reader = Reader::new(der);
-    let mut outer = reader.inside(der::SEQUENCE)?;
-    reader.end()?;
-    let signed = outer.element(der::SEQUENCE)?;
-    let algorithm = outer.element(der::SEQUENCE)?;
-    let signature = outer.bit_string()?;
-    outer.end()?;
+    let mut outer = reader.read_nested(der::SEQUENCE)?;
+    reader.expect_end()?;
+    let signed = outer.read_element(der::SEQUENCE)?;
+    let algorithm = outer.read_element(der::SEQUENCE)?;
+    let signature = outer.read_bit_string()?;
+    outer.expect_end()?;
 
     let mut body = Reader::new(signed.contents);
-    let version = match body.optional(der::context(0))? {
-        Some(mut version) => version.small_integer()?,
+    let version = match body.read_optional(der::context_tag(0))? {
+        Some(mut version) => version.read_u32()?,
         None => 0,
     };
-    let serial = der::unsigned(body.contents(der::INTEGER)?)?;
+    let serial = der::parse_unsigned(body.read_contents(der::INTEGER)?)?;
     // The signed part repeats the algorithm, so that an attacker cannot substitute another.
-    if body.element(der::SEQUENCE)?.whole != algorithm.whole || version > 2 {
-        return Err(NotDer);
+    if body.read_element(der::SEQUENCE)?.raw != algorithm.raw || version > 2 {
+        return Err(InvalidDer);
     }
-    let issuer = body.element(der::SEQUENCE)?;
-    let mut validity = body.inside(der::SEQUENCE)?;
-    let (not_before, not_after) = (validity.any()?, validity.any()?);
-    let subject = body.element(der::SEQUENCE)?;
-    let public_key = PublicKey::parse(body.element(der::SEQUENCE)?.contents)?;
-    let name = Name::parse(subject.whole)?;
+    let issuer = body.read_element(der::SEQUENCE)?;
+    let mut validity = body.read_nested(der::SEQUENCE)?;
+    let (not_before, not_after) = (validity.read_any()?, validity.read_any()?);
+    let subject = body.read_element(der::SEQUENCE)?;
+    let public_key = PublicKey::parse(body.read_element(der::SEQUENCE)?.contents)?;
+    let name = Name::parse(subject.raw)?;
     let mut certificate = Certificate {
         der: der.to_vec(),
-        signed: signed.whole.to_vec(),
+        tbs: signed.raw.to_vec(),
         is_v3: version == 2,
         serial: serial.to_vec(),
-        issuer: issuer.whole.to_vec(),
-        subject: subject.whole.to_vec(),
-        common_name: name.last("CN").to_string(),
-        organization: name.last("O").to_string(),
+        issuer: issuer.raw.to_vec(),
+        subject: subject.raw.to_vec(),
+        common_name: name.last_value("CN").to_string(),
+        organization: name.last_value("O").to_string(),
         not_before_s: read_time(not_before.tag, not_before.contents)?,
         not_after_s: read_time(not_after.tag, not_after.contents)?,
         public_key,
@@ -148,29 +148,29 @@ fn parse(der: &[u8]) -> Result<Certificate, NotDer> {
         ext_key_usage: ExtKeyUsages::default(),
         subject_key_id: Vec::new(),
         has_unhandled_critical: false,
-        algorithm: Algorithm::parse(algorithm.contents)?,
+        algorithm: SignatureAlgorithm::parse(algorithm.contents)?,
         signature: signature.to_vec(),
         extensions: Vec::new(),
     };
     // Skip the obsolete unique IDs.
     for number in [1, 2] {
-        body.optional(der::context_primitive(number))?;
+        body.read_optional(der::context_primitive_tag(number))?;
     }
-    if let Some(mut extensions) = body.optional(der::context(3))? {
-        let extensions = extension::read_all(extensions.inside(der::SEQUENCE)?)?;
+    if let Some(mut extensions) = body.read_optional(der::context_tag(3))? {
+        let extensions = extension::read_all(extensions.read_nested(der::SEQUENCE)?)?;
         for extension in &extensions {
             certificate.apply_extension(extension)?;
         }
         certificate.extensions = extensions;
     }
-    body.end()?;
+    body.expect_end()?;
     Ok(certificate)
 }
 
 impl Certificate {
     /// Extracts the fields that verification needs from an extension.
-    fn apply_extension(&mut self, extension: &Extension) -> Result<(), NotDer> {
-        match extension.read()? {
+    fn apply_extension(&mut self, extension: &Extension) -> Result<(), InvalidDer> {
+        match extension.parse_content()? {
             Content::BasicConstraints { is_ca, path_len_max } => {
                 (self.is_ca, self.path_len_max) = (Some(is_ca), path_len_max);
             }
@@ -206,7 +206,7 @@ impl Certificate {
 }
 
 /// Formats a big-endian number in decimal, using at most 64 bytes. X.509 serials have up to 20.
-pub fn decimal(digits: &[u8]) -> String {
+pub fn format_decimal(digits: &[u8]) -> String {
     let mut rest = digits[..digits.len().min(64)].to_vec();
     let mut text = String::new();
     loop {
@@ -232,7 +232,7 @@ mod tests {
         for (digits, expected) in
             [(&[][..], "0"), (&[9], "9"), (&[1, 0], "256"), (&[0xff; 8], "18446744073709551615")]
         {
-            assert_eq!(decimal(digits), expected);
+            assert_eq!(format_decimal(digits), expected);
         }
     }
 }

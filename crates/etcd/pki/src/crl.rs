@@ -1,27 +1,27 @@
 //! Certificate revocation lists (Go's `x509.ParseRevocationList`), as far as etcd reads them.
 
-use crate::der::{self, NotDer, Reader};
+use crate::der::{self, InvalidDer, Reader};
 use crate::{Error, pem};
 
 /// The serial numbers in a list, in the form of [`Certificate::serial`](crate::Certificate). The file
 /// is DER or PEM. Its issuer, dates and signature are not checked.
 pub fn revoked_serials(file: &[u8]) -> Result<Vec<Vec<u8>>, Error> {
-    let blocks = pem::blocks(file);
+    let blocks = pem::parse_blocks(file);
     let der = blocks.first().map_or(file, |block| &block.bytes);
-    serials(der).map_err(|NotDer| Error::Malformed("crl"))
+    parse_serials(der).map_err(|InvalidDer| Error::Malformed("crl"))
 }
 
-fn serials(der: &[u8]) -> Result<Vec<Vec<u8>>, NotDer> {
-    let mut list = Reader::new(der).inside(der::SEQUENCE)?.inside(der::SEQUENCE)?;
+fn parse_serials(der: &[u8]) -> Result<Vec<Vec<u8>>, InvalidDer> {
+    let mut list = Reader::new(der).read_nested(der::SEQUENCE)?.read_nested(der::SEQUENCE)?;
     // The optional version, the algorithm and the issuer come before one or two dates.
-    while !matches!(list.any()?.tag, der::UTC_TIME | der::GENERALIZED_TIME) {}
-    list.optional(der::UTC_TIME)?;
-    list.optional(der::GENERALIZED_TIME)?;
-    let mut entries = list.optional(der::SEQUENCE)?.unwrap_or(Reader::new(&[]));
+    while !matches!(list.read_any()?.tag, der::UTC_TIME | der::GENERALIZED_TIME) {}
+    list.read_optional(der::UTC_TIME)?;
+    list.read_optional(der::GENERALIZED_TIME)?;
+    let mut entries = list.read_optional(der::SEQUENCE)?.unwrap_or(Reader::new(&[]));
     let mut serials = Vec::new();
     while !entries.is_empty() {
-        let serial = entries.inside(der::SEQUENCE)?.contents(der::INTEGER)?;
-        serials.push(der::unsigned(serial)?.to_vec());
+        let serial = entries.read_nested(der::SEQUENCE)?.read_contents(der::INTEGER)?;
+        serials.push(der::parse_unsigned(serial)?.to_vec());
     }
     Ok(serials)
 }

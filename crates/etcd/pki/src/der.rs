@@ -5,7 +5,7 @@
 
 /// Malformed DER.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct NotDer;
+pub(crate) struct InvalidDer;
 
 pub(crate) const BOOLEAN: u8 = 0x01;
 pub(crate) const INTEGER: u8 = 0x02;
@@ -22,12 +22,12 @@ pub(crate) const SEQUENCE: u8 = 0x30;
 pub(crate) const SET: u8 = 0x31;
 
 /// The tag of `[number]`, constructed.
-pub(crate) const fn context(number: u8) -> u8 {
+pub(crate) const fn context_tag(number: u8) -> u8 {
     0xa0 | number
 }
 
 /// The tag of `[number] IMPLICIT` over something primitive.
-pub(crate) const fn context_primitive(number: u8) -> u8 {
+pub(crate) const fn context_primitive_tag(number: u8) -> u8 {
     0x80 | number
 }
 
@@ -38,7 +38,7 @@ pub(crate) struct Element<'a> {
     /// Without tag and length.
     pub(crate) contents: &'a [u8],
     /// With tag and length.
-    pub(crate) whole: &'a [u8],
+    pub(crate) raw: &'a [u8],
 }
 
 /// A reader of consecutive elements.
@@ -57,89 +57,90 @@ impl<'a> Reader<'a> {
     }
 
     /// The next element, with any tag.
-    pub(crate) fn any(&mut self) -> Result<Element<'a>, NotDer> {
-        let [tag, first, rest @ ..] = self.bytes else { return Err(NotDer) };
+    pub(crate) fn read_any(&mut self) -> Result<Element<'a>, InvalidDer> {
+        let [tag, first, rest @ ..] = self.bytes else { return Err(InvalidDer) };
         if tag & 0x1f == 0x1f {
-            return Err(NotDer);
+            return Err(InvalidDer);
         }
         let (length, header) = match first {
             0..=0x7f => (usize::from(*first), 2),
             0x81..=0x84 => {
                 let count = usize::from(first & 0x7f);
-                let digits = rest.get(..count).ok_or(NotDer)?;
+                let digits = rest.get(..count).ok_or(InvalidDer)?;
                 let length = digits.iter().fold(0u32, |length, b| length << 8 | u32::from(*b));
                 if length < 0x80 || digits[0] == 0 {
-                    return Err(NotDer);
+                    return Err(InvalidDer);
                 }
-                (usize::try_from(length).map_err(|_| NotDer)?, 2 + count)
+                (usize::try_from(length).map_err(|_| InvalidDer)?, 2 + count)
             }
-            _ => return Err(NotDer),
+            _ => return Err(InvalidDer),
         };
-        let end = header.checked_add(length).ok_or(NotDer)?;
-        let whole = self.bytes.get(..end).ok_or(NotDer)?;
+        let end = header.checked_add(length).ok_or(InvalidDer)?;
+        let raw = self.bytes.get(..end).ok_or(InvalidDer)?;
         self.bytes = &self.bytes[end..];
-        Ok(Element { tag: *tag, contents: &whole[header..], whole })
+        Ok(Element { tag: *tag, contents: &raw[header..], raw })
     }
 
     /// The next element, which must have this tag.
-    pub(crate) fn element(&mut self, tag: u8) -> Result<Element<'a>, NotDer> {
-        self.any().and_then(|element| if element.tag == tag { Ok(element) } else { Err(NotDer) })
+    pub(crate) fn read_element(&mut self, tag: u8) -> Result<Element<'a>, InvalidDer> {
+        self.read_any()
+            .and_then(|element| if element.tag == tag { Ok(element) } else { Err(InvalidDer) })
     }
 
     /// The contents of the next element, which must have this tag.
-    pub(crate) fn contents(&mut self, tag: u8) -> Result<&'a [u8], NotDer> {
-        Ok(self.element(tag)?.contents)
+    pub(crate) fn read_contents(&mut self, tag: u8) -> Result<&'a [u8], InvalidDer> {
+        Ok(self.read_element(tag)?.contents)
     }
 
     /// The elements inside of the next one, which must have this tag.
-    pub(crate) fn inside(&mut self, tag: u8) -> Result<Reader<'a>, NotDer> {
-        self.contents(tag).map(Reader::new)
+    pub(crate) fn read_nested(&mut self, tag: u8) -> Result<Reader<'a>, InvalidDer> {
+        self.read_contents(tag).map(Reader::new)
     }
 
     /// The same for an element that may be missing.
-    pub(crate) fn optional(&mut self, tag: u8) -> Result<Option<Reader<'a>>, NotDer> {
-        if self.bytes.first() == Some(&tag) { self.inside(tag).map(Some) } else { Ok(None) }
+    pub(crate) fn read_optional(&mut self, tag: u8) -> Result<Option<Reader<'a>>, InvalidDer> {
+        if self.bytes.first() == Some(&tag) { self.read_nested(tag).map(Some) } else { Ok(None) }
     }
 
     /// A bit string of whole bytes.
-    pub(crate) fn bit_string(&mut self) -> Result<&'a [u8], NotDer> {
-        match self.contents(BIT_STRING)? {
+    pub(crate) fn read_bit_string(&mut self) -> Result<&'a [u8], InvalidDer> {
+        match self.read_contents(BIT_STRING)? {
             [0, bytes @ ..] => Ok(bytes),
-            _ => Err(NotDer),
+            _ => Err(InvalidDer),
         }
     }
 
     /// An integer of no more than 32 bits that is not negative.
-    pub(crate) fn small_integer(&mut self) -> Result<u32, NotDer> {
-        let digits = unsigned(self.contents(INTEGER)?)?;
+    pub(crate) fn read_u32(&mut self) -> Result<u32, InvalidDer> {
+        let digits = parse_unsigned(self.read_contents(INTEGER)?)?;
         if digits.len() > 4 {
-            return Err(NotDer);
+            return Err(InvalidDer);
         }
         Ok(digits.iter().fold(0, |number, byte| number << 8 | u32::from(*byte)))
     }
 
     /// A boolean that may be missing and is false then.
-    pub(crate) fn flag(&mut self) -> Result<bool, NotDer> {
+    pub(crate) fn read_optional_bool(&mut self) -> Result<bool, InvalidDer> {
         if self.bytes.first() != Some(&BOOLEAN) {
             return Ok(false);
         }
-        match self.contents(BOOLEAN)? {
+        match self.read_contents(BOOLEAN)? {
             [0] => Ok(false),
             [0xff] => Ok(true),
-            _ => Err(NotDer),
+            _ => Err(InvalidDer),
         }
     }
 
     /// Fails if any input remains.
-    pub(crate) fn end(self) -> Result<(), NotDer> {
-        if self.is_empty() { Ok(()) } else { Err(NotDer) }
+    pub(crate) fn expect_end(self) -> Result<(), InvalidDer> {
+        if self.is_empty() { Ok(()) } else { Err(InvalidDer) }
     }
 }
 
 /// The bytes of a non-negative integer, without the leading zero.
-pub(crate) fn unsigned(contents: &[u8]) -> Result<&[u8], NotDer> {
+pub(crate) fn parse_unsigned(contents: &[u8]) -> Result<&[u8], InvalidDer> {
     match contents {
-        [] | [0x80..=0xff, ..] | [0, 0..=0x7f, ..] => Err(NotDer),
+        [] | [0x80..=0xff, ..] | [0, 0..=0x7f, ..] => Err(InvalidDer),
         [0, digits @ ..] => Ok(digits),
         digits => Ok(digits),
     }
@@ -162,7 +163,7 @@ pub(crate) fn write(tag: u8, contents: &[u8]) -> Vec<u8> {
 }
 
 /// Encodes a constructed element.
-pub(crate) fn write_all(tag: u8, parts: &[Vec<u8>]) -> Vec<u8> {
+pub(crate) fn write_constructed(tag: u8, parts: &[Vec<u8>]) -> Vec<u8> {
     write(tag, &parts.concat())
 }
 
@@ -199,7 +200,7 @@ mod tests {
             &[0x30, 0x85, 1, 0, 0, 0, 0],
             &[0x1f, 0],
         ] {
-            assert!(Reader::new(bytes).any().is_err(), "{bytes:x?}");
+            assert!(Reader::new(bytes).read_any().is_err(), "{bytes:x?}");
         }
     }
 
@@ -213,13 +214,13 @@ mod tests {
             (&[0x80], None),
             (&[0, 1], None),
         ] {
-            assert_eq!(unsigned(contents).ok(), digits, "{contents:x?}");
+            assert_eq!(parse_unsigned(contents).ok(), digits, "{contents:x?}");
         }
         for digits in [&[][..], &[0, 0], &[1], &[0x80], &[0, 0xff, 1]] {
             let written = write_unsigned(digits);
-            let contents = Reader::new(&written).contents(INTEGER).expect("an integer");
+            let contents = Reader::new(&written).read_contents(INTEGER).expect("an integer");
             let skip = digits.iter().take_while(|byte| **byte == 0).count();
-            assert_eq!(unsigned(contents), Ok(&digits[skip..]));
+            assert_eq!(parse_unsigned(contents), Ok(&digits[skip..]));
         }
     }
 
@@ -229,17 +230,17 @@ mod tests {
             let contents = vec![7; length];
             let written = [write(tag, &contents), vec![1, 1, 0xff]].concat();
             let mut reader = Reader::new(&written);
-            prop_assert_eq!(reader.contents(tag), Ok(&contents[..]));
-            prop_assert_eq!(reader.flag(), Ok(true));
-            prop_assert!(reader.end().is_ok());
+            prop_assert_eq!(reader.read_contents(tag), Ok(&contents[..]));
+            prop_assert_eq!(reader.read_optional_bool(), Ok(true));
+            prop_assert!(reader.expect_end().is_ok());
         }
 
         #[test]
         fn arbitrary_bytes_do_not_panic_or_loop(bytes in prop::collection::vec(any::<u8>(), 0..64)) {
             let mut reader = Reader::new(&bytes);
             let mut elements = 0;
-            while let Ok(element) = reader.any() {
-                prop_assert!(element.whole.len() >= 2);
+            while let Ok(element) = reader.read_any() {
+                prop_assert!(element.raw.len() >= 2);
                 elements += 1;
             }
             prop_assert!(elements <= bytes.len() / 2);

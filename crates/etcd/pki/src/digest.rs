@@ -2,7 +2,7 @@
 
 use sha2::{Digest as _, Sha256, Sha384, Sha512};
 
-use crate::der::{self, NotDer, Reader};
+use crate::der::{self, InvalidDer, Reader};
 
 /// The hash function applied to a message before signing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,7 +15,7 @@ pub enum Digest {
 impl Digest {
     pub const ALL: [Digest; 3] = [Digest::Sha256, Digest::Sha384, Digest::Sha512];
 
-    pub fn of(self, message: &[u8]) -> Vec<u8> {
+    pub fn compute(self, message: &[u8]) -> Vec<u8> {
         match self {
             Digest::Sha256 => Sha256::digest(message).to_vec(),
             Digest::Sha384 => Sha384::digest(message).to_vec(),
@@ -43,7 +43,7 @@ impl Digest {
 
 /// How a signature was made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Algorithm {
+pub struct SignatureAlgorithm {
     pub is_rsa: bool,
     pub digest: Digest,
 }
@@ -59,13 +59,13 @@ const RSA: [(&[u8], Digest); 3] = [
     (&[0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 1, 1, 13], Digest::Sha512),
 ];
 
-impl Algorithm {
+impl SignatureAlgorithm {
     /// From the contents of an AlgorithmIdentifier; None for one that the lab does not know.
-    pub(crate) fn parse(identifier: &[u8]) -> Result<Option<Algorithm>, NotDer> {
-        let oid = Reader::new(identifier).contents(der::OID)?;
+    pub(crate) fn parse(identifier: &[u8]) -> Result<Option<SignatureAlgorithm>, InvalidDer> {
+        let oid = Reader::new(identifier).read_contents(der::OID)?;
         let of = |is_rsa, table: [(&[u8], Digest); 3]| {
             let found = table.into_iter().find(|(known, _)| *known == oid);
-            found.map(|(_, digest)| Algorithm { is_rsa, digest })
+            found.map(|(_, digest)| SignatureAlgorithm { is_rsa, digest })
         };
         Ok(of(false, ECDSA).or(of(true, RSA)))
     }
@@ -78,6 +78,6 @@ impl Algorithm {
         if self.is_rsa {
             parts.push(der::write(der::NULL, &[]));
         }
-        der::write_all(der::SEQUENCE, &parts)
+        der::write_constructed(der::SEQUENCE, &parts)
     }
 }

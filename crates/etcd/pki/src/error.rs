@@ -3,13 +3,13 @@
 use std::fmt;
 
 /// A loading or verification error. The messages are those of `crypto/tls` and `crypto/x509`,
-/// except for [`Error::NotInLab`].
+/// except for [`Error::Unsupported`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Error {
     /// A certificate file without any PEM block.
     NoCertificateData,
     /// A certificate file with a key in it.
-    Switched,
+    KeyForCertificate,
     /// A certificate file with other blocks only; their labels.
     NoCertificateBlock(Vec<String>),
     /// A key file without any PEM block.
@@ -25,7 +25,7 @@ pub enum Error {
     /// A certificate that does not parse; which part of it.
     Malformed(&'static str),
     /// The named feature is supported by real tools but not by the lab.
-    NotInLab(&'static str),
+    Unsupported(&'static str),
     /// Expired or not yet valid; holds Go's comparison of the two times.
     Expired(String),
     /// No chain to a trusted CA. The hint describes a candidate with a matching subject: why it was
@@ -43,7 +43,7 @@ pub enum Error {
     /// A bad signature by an RSA key.
     BadRsaSignature,
     /// The signature algorithm does not match the key type; holds Go's names for both.
-    OtherKind(&'static str, &'static str),
+    AlgorithmMismatch(&'static str, &'static str),
     /// The limit on signature checks was reached.
     TooManySignatures,
 }
@@ -58,18 +58,18 @@ impl fmt::Display for Error {
                     "tls: failed to find \"CERTIFICATE\" PEM block in certificate input after \
                      skipping PEM blocks of the following types: ",
                 )?;
-                go_list(f, labels)
+                write_go_list(f, labels)
             }
             Error::NoKeyBlock(labels) => {
                 f.write_str(
                     "tls: failed to find PEM block with type ending in \"PRIVATE KEY\" in key \
                      input after skipping PEM blocks of the following types: ",
                 )?;
-                go_list(f, labels)
+                write_go_list(f, labels)
             }
             Error::Malformed(part) => write!(f, "x509: malformed {part}"),
-            Error::NotInLab(what) => {
-                write!(f, "not in this lab: {what}; it knows RSA and ECDSA P-256")
+            Error::Unsupported(feature) => {
+                write!(f, "not in this lab: {feature}; it knows RSA and ECDSA P-256")
             }
             Error::Expired(detail) => {
                 write!(f, "x509: certificate has expired or is not yet valid: {detail}")
@@ -85,7 +85,7 @@ impl fmt::Display for Error {
                 )
             }
             Error::HostName(text) => f.write_str(text),
-            Error::OtherKind(algorithm, key) => write!(
+            Error::AlgorithmMismatch(algorithm, key) => write!(
                 f,
                 "x509: signature algorithm specifies an {algorithm} public key, but have public key of \
                  type {key}"
@@ -100,7 +100,7 @@ impl Error {
     fn text(&self) -> &'static str {
         match self {
             Error::NoCertificateData => "tls: failed to find any PEM data in certificate input",
-            Error::Switched => {
+            Error::KeyForCertificate => {
                 "tls: failed to find certificate PEM data in certificate input, but did find a \
                  private key; PEM inputs may have been switched"
             }
@@ -133,6 +133,6 @@ impl Error {
 }
 
 /// A list as Go's `%v` prints it.
-fn go_list(f: &mut fmt::Formatter<'_>, items: &[String]) -> fmt::Result {
+fn write_go_list(f: &mut fmt::Formatter<'_>, items: &[String]) -> fmt::Result {
     write!(f, "[{}]", items.join(" "))
 }

@@ -5,7 +5,7 @@
 
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-use crate::der::{self, NotDer, Reader};
+use crate::der::{self, InvalidDer, Reader};
 use crate::name::Name;
 
 const KEY_USAGE: &[u8] = &[0x55, 0x1d, 15];
@@ -66,33 +66,33 @@ pub enum AlternativeName {
     Other(u8),
 }
 
-const EMAIL: u8 = der::context_primitive(1);
-const DNS: u8 = der::context_primitive(2);
-const URI: u8 = der::context_primitive(6);
-const IP: u8 = der::context_primitive(7);
+const EMAIL: u8 = der::context_primitive_tag(1);
+const DNS: u8 = der::context_primitive_tag(2);
+const URI: u8 = der::context_primitive_tag(6);
+const IP: u8 = der::context_primitive_tag(7);
 
 impl AlternativeName {
     /// An address or a name of a host.
-    pub fn of_host(host: &str) -> AlternativeName {
+    pub fn from_host(host: &str) -> AlternativeName {
         match host.parse() {
             Ok(address) => AlternativeName::Ip(address),
             Err(_) => AlternativeName::Dns(host.to_string()),
         }
     }
 
-    fn read(name: der::Element<'_>) -> Result<AlternativeName, NotDer> {
+    fn read(name: der::Element<'_>) -> Result<AlternativeName, InvalidDer> {
         let text = || match name.contents.is_ascii() {
             true => Ok(String::from_utf8_lossy(name.contents).into_owned()),
-            false => Err(NotDer),
+            false => Err(InvalidDer),
         };
         Ok(match name.tag {
             DNS => AlternativeName::Dns(text()?),
             EMAIL => AlternativeName::Email(text()?),
             URI => AlternativeName::Uri(text()?),
             IP => AlternativeName::Ip(match name.contents.len() {
-                4 => IpAddr::V4(Ipv4Addr::from(array(name.contents)?)),
-                16 => IpAddr::V6(Ipv6Addr::from(array::<16>(name.contents)?)),
-                _ => return Err(NotDer),
+                4 => IpAddr::V4(Ipv4Addr::from(to_array(name.contents)?)),
+                16 => IpAddr::V6(Ipv6Addr::from(to_array::<16>(name.contents)?)),
+                _ => return Err(InvalidDer),
             }),
             tag => AlternativeName::Other(tag),
         })
@@ -110,8 +110,8 @@ impl AlternativeName {
     }
 }
 
-fn array<const N: usize>(bytes: &[u8]) -> Result<[u8; N], NotDer> {
-    bytes.try_into().map_err(|_| NotDer)
+fn to_array<const N: usize>(bytes: &[u8]) -> Result<[u8; N], InvalidDer> {
+    bytes.try_into().map_err(|_| InvalidDer)
 }
 
 impl Extension {
@@ -124,27 +124,29 @@ impl Extension {
     /// serial number.
     pub fn with_authority_certificate(key_id: &[u8], issuer: &[u8], serial: &[u8]) -> Extension {
         let mut serial = der::write_unsigned(serial);
-        serial[0] = der::context_primitive(2);
-        let issuer = der::write(der::context(1), &der::write(der::context(4), issuer));
-        let parts = [der::write(der::context_primitive(0), key_id), issuer, serial];
-        let value = der::write_all(der::SEQUENCE, &parts);
+        serial[0] = der::context_primitive_tag(2);
+        let issuer = der::write(der::context_tag(1), &der::write(der::context_tag(4), issuer));
+        let parts = [der::write(der::context_primitive_tag(0), key_id), issuer, serial];
+        let value = der::write_constructed(der::SEQUENCE, &parts);
         Extension { oid: AUTHORITY_KEY_ID.to_vec(), is_critical: false, value }
     }
 
     /// The issuer and serial number in an authority key ID, if it has them.
     pub fn authority_certificate(&self) -> Option<(Name, Vec<u8>)> {
-        let mut parts = Reader::new(&self.value).inside(der::SEQUENCE).ok()?;
-        parts.optional(der::context_primitive(0)).ok()?;
-        let issuer = parts.inside(der::context(1)).ok()?.contents(der::context(4)).ok()?;
-        let serial = der::unsigned(parts.contents(der::context_primitive(2)).ok()?).ok()?;
+        let mut parts = Reader::new(&self.value).read_nested(der::SEQUENCE).ok()?;
+        parts.read_optional(der::context_primitive_tag(0)).ok()?;
+        let issuer =
+            parts.read_nested(der::context_tag(1)).ok()?.read_contents(der::context_tag(4)).ok()?;
+        let serial =
+            der::parse_unsigned(parts.read_contents(der::context_primitive_tag(2)).ok()?).ok()?;
         Some((Name::parse(issuer).ok()?, serial.to_vec()))
     }
 
-    pub(crate) fn parse(mut reader: Reader<'_>) -> Result<Extension, NotDer> {
-        let oid = reader.contents(der::OID)?.to_vec();
-        let is_critical = reader.flag()?;
-        let value = reader.contents(der::OCTET_STRING)?.to_vec();
-        reader.end()?;
+    pub(crate) fn parse(mut reader: Reader<'_>) -> Result<Extension, InvalidDer> {
+        let oid = reader.read_contents(der::OID)?.to_vec();
+        let is_critical = reader.read_optional_bool()?;
+        let value = reader.read_contents(der::OCTET_STRING)?.to_vec();
+        reader.expect_end()?;
         Ok(Extension { oid, is_critical, value })
     }
 
@@ -152,59 +154,61 @@ impl Extension {
         let critical =
             if self.is_critical { der::write(der::BOOLEAN, &[0xff]) } else { Vec::new() };
         let value = der::write(der::OCTET_STRING, &self.value);
-        der::write_all(der::SEQUENCE, &[der::write(der::OID, &self.oid), critical, value])
+        der::write_constructed(der::SEQUENCE, &[der::write(der::OID, &self.oid), critical, value])
     }
 
     /// The parsed contents; `None` if they are malformed.
     pub fn content(&self) -> Option<Content> {
-        self.read().ok()
+        self.parse_content().ok()
     }
 
-    pub(crate) fn read(&self) -> Result<Content, NotDer> {
+    pub(crate) fn parse_content(&self) -> Result<Content, InvalidDer> {
         let mut value = Reader::new(&self.value);
         Ok(match &self.oid[..] {
             BASIC_CONSTRAINTS => {
-                let mut constraints = value.inside(der::SEQUENCE)?;
-                let is_ca = constraints.flag()?;
+                let mut constraints = value.read_nested(der::SEQUENCE)?;
+                let is_ca = constraints.read_optional_bool()?;
                 let has_length = !constraints.is_empty();
-                let path_len_max = has_length.then(|| constraints.small_integer()).transpose()?;
+                let path_len_max = has_length.then(|| constraints.read_u32()).transpose()?;
                 Content::BasicConstraints { is_ca, path_len_max }
             }
             KEY_USAGE => {
-                let bits = value.contents(der::BIT_STRING)?;
+                let bits = value.read_contents(der::BIT_STRING)?;
                 let byte = |at: usize| u16::from(bits.get(at).copied().unwrap_or(0));
                 Content::KeyUsage(byte(1) << 8 | byte(2))
             }
             EXT_KEY_USAGE => {
-                let mut usages = value.inside(der::SEQUENCE)?;
+                let mut usages = value.read_nested(der::SEQUENCE)?;
                 let mut listed = Vec::new();
                 while !usages.is_empty() {
-                    listed.push(usages.contents(der::OID)?.to_vec());
+                    listed.push(usages.read_contents(der::OID)?.to_vec());
                 }
                 Content::ExtKeyUsage(listed)
             }
             ALTERNATIVE_NAMES => {
-                let mut names = value.inside(der::SEQUENCE)?;
+                let mut names = value.read_nested(der::SEQUENCE)?;
                 let mut listed = Vec::new();
                 while !names.is_empty() {
-                    listed.push(AlternativeName::read(names.any()?)?);
+                    listed.push(AlternativeName::read(names.read_any()?)?);
                 }
                 Content::AlternativeNames(listed)
             }
-            SUBJECT_KEY_ID => Content::SubjectKeyId(value.contents(der::OCTET_STRING)?.to_vec()),
+            SUBJECT_KEY_ID => {
+                Content::SubjectKeyId(value.read_contents(der::OCTET_STRING)?.to_vec())
+            }
             AUTHORITY_KEY_ID => {
-                let id = value.inside(der::SEQUENCE).and_then(|mut parts| parts.any());
-                let is_id = |part: &der::Element<'_>| part.tag == der::context_primitive(0);
+                let id = value.read_nested(der::SEQUENCE).and_then(|mut parts| parts.read_any());
+                let is_id = |part: &der::Element<'_>| part.tag == der::context_primitive_tag(0);
                 let id = id.ok().filter(is_id).map_or(&[][..], |part| part.contents);
                 Content::AuthorityKeyId(id.to_vec())
             }
-            NETSCAPE_CERT_TYPE => match value.contents(der::BIT_STRING) {
+            NETSCAPE_CERT_TYPE => match value.read_contents(der::BIT_STRING) {
                 Ok([_, bits]) => Content::NetscapeCertType(*bits),
                 _ => Content::Other,
             },
-            NETSCAPE_COMMENT => match value.contents(der::IA5_STRING) {
+            NETSCAPE_COMMENT => match value.read_contents(der::IA5_STRING) {
                 Ok(text) => Content::NetscapeComment(String::from_utf8_lossy(text).into()),
-                Err(NotDer) => Content::Other,
+                Err(InvalidDer) => Content::Other,
             },
             _ => Content::Other,
         })
@@ -216,9 +220,9 @@ impl Content {
         match self {
             Content::BasicConstraints { is_ca, path_len_max } => {
                 let is_ca = is_ca.then(|| der::write(der::BOOLEAN, &[0xff]));
-                let path = path_len_max.map(|most| der::write_unsigned(&most.to_be_bytes()));
+                let path = path_len_max.map(|limit| der::write_unsigned(&limit.to_be_bytes()));
                 let parts: Vec<Vec<u8>> = is_ca.into_iter().chain(path).collect();
-                (BASIC_CONSTRAINTS, der::write_all(der::SEQUENCE, &parts))
+                (BASIC_CONSTRAINTS, der::write_constructed(der::SEQUENCE, &parts))
             }
             Content::KeyUsage(usage) => {
                 let bytes = usage.to_be_bytes();
@@ -228,15 +232,15 @@ impl Content {
             }
             Content::ExtKeyUsage(usages) => {
                 let usages: Vec<_> = usages.iter().map(|oid| der::write(der::OID, oid)).collect();
-                (EXT_KEY_USAGE, der::write_all(der::SEQUENCE, &usages))
+                (EXT_KEY_USAGE, der::write_constructed(der::SEQUENCE, &usages))
             }
             Content::AlternativeNames(names) => {
                 let names: Vec<_> = names.iter().map(AlternativeName::to_der).collect();
-                (ALTERNATIVE_NAMES, der::write_all(der::SEQUENCE, &names))
+                (ALTERNATIVE_NAMES, der::write_constructed(der::SEQUENCE, &names))
             }
             Content::SubjectKeyId(id) => (SUBJECT_KEY_ID, der::write(der::OCTET_STRING, id)),
             Content::AuthorityKeyId(id) => {
-                let id = der::write(der::context_primitive(0), id);
+                let id = der::write(der::context_primitive_tag(0), id);
                 (AUTHORITY_KEY_ID, der::write(der::SEQUENCE, &id))
             }
             Content::NetscapeCertType(bits) => {
@@ -252,16 +256,19 @@ impl Content {
 }
 
 /// The extensions of a list.
-pub(crate) fn read_all(mut list: Reader<'_>) -> Result<Vec<Extension>, NotDer> {
+pub(crate) fn read_all(mut list: Reader<'_>) -> Result<Vec<Extension>, InvalidDer> {
     let mut found = Vec::new();
     while !list.is_empty() {
-        found.push(Extension::parse(list.inside(der::SEQUENCE)?)?);
+        found.push(Extension::parse(list.read_nested(der::SEQUENCE)?)?);
     }
     Ok(found)
 }
 
 pub(crate) fn write_all(extensions: &[Extension]) -> Vec<u8> {
-    der::write_all(der::SEQUENCE, &extensions.iter().map(Extension::to_der).collect::<Vec<_>>())
+    der::write_constructed(
+        der::SEQUENCE,
+        &extensions.iter().map(Extension::to_der).collect::<Vec<_>>(),
+    )
 }
 
 #[cfg(test)]
@@ -277,9 +284,9 @@ mod tests {
             Content::KeyUsage(DIGITAL_SIGNATURE | 1 << 7),
             Content::ExtKeyUsage(vec![SERVER_AUTH.to_vec(), CLIENT_AUTH.to_vec()]),
             Content::AlternativeNames(vec![
-                AlternativeName::of_host("10.0.0.1"),
-                AlternativeName::of_host("::1"),
-                AlternativeName::of_host("a.b"),
+                AlternativeName::from_host("10.0.0.1"),
+                AlternativeName::from_host("::1"),
+                AlternativeName::from_host("a.b"),
                 AlternativeName::Email("a@b".into()),
                 AlternativeName::Uri("a:b".into()),
             ]),
@@ -291,7 +298,7 @@ mod tests {
             let extension = Extension::new(true, &content);
             assert_eq!(extension.content(), Some(content));
             let bytes = write_all(std::slice::from_ref(&extension));
-            let list = Reader::new(&bytes).inside(der::SEQUENCE).expect("a list");
+            let list = Reader::new(&bytes).read_nested(der::SEQUENCE).expect("a list");
             assert_eq!(read_all(list), Ok(vec![extension]));
         }
     }

@@ -40,26 +40,26 @@ impl Transcript {
     /// The transcript of both hellos, including the server's chain.
     pub fn new(client_random: &[u8], server_random: &[u8], server_chain: &[Vec<u8>]) -> Transcript {
         let mut hash = Sha256::new();
-        part(&mut hash, b"etcd-lab handshake");
-        part(&mut hash, client_random);
-        part(&mut hash, server_random);
-        server_chain.iter().for_each(|certificate| part(&mut hash, certificate));
+        hash_part(&mut hash, b"etcd-lab handshake");
+        hash_part(&mut hash, client_random);
+        hash_part(&mut hash, server_random);
+        server_chain.iter().for_each(|certificate| hash_part(&mut hash, certificate));
         Transcript(hash.finalize().into())
     }
 
     /// The data that one side signs. It includes the role, so that a client's signature cannot pass
     /// for a server's or vice versa.
-    fn signed_by(&self, who: &[u8], chain: &[Certificate]) -> Vec<u8> {
+    fn data_to_sign(&self, role: &[u8], chain: &[Certificate]) -> Vec<u8> {
         let mut hash = Sha256::new();
-        part(&mut hash, who);
-        part(&mut hash, &self.0);
-        chain.iter().for_each(|certificate| part(&mut hash, &certificate.der));
+        hash_part(&mut hash, role);
+        hash_part(&mut hash, &self.0);
+        chain.iter().for_each(|certificate| hash_part(&mut hash, &certificate.der));
         hash.finalize().to_vec()
     }
 }
 
 /// Length-prefixes each part, so that the encoding is unambiguous.
-fn part(hash: &mut Sha256, bytes: &[u8]) {
+fn hash_part(hash: &mut Sha256, bytes: &[u8]) {
     hash.update((bytes.len() as u64).to_le_bytes());
     hash.update(bytes);
 }
@@ -76,8 +76,10 @@ impl KeyPair {
 
 impl ServerConfig {
     /// The server's proof that it has its key.
-    pub fn prove(&self, transcript: &Transcript) -> Vec<u8> {
-        self.key_pair.key.sign(Digest::Sha256, &transcript.signed_by(SERVER, &self.key_pair.chain))
+    pub fn sign_transcript(&self, transcript: &Transcript) -> Vec<u8> {
+        self.key_pair
+            .key
+            .sign(Digest::Sha256, &transcript.data_to_sign(SERVER, &self.key_pair.chain))
     }
 
     /// Verifies a client at Unix time `now_s`. Returns its certificate, or `None` if none was
@@ -88,14 +90,14 @@ impl ServerConfig {
         chain: &[Vec<u8>],
         signature: &[u8],
         now_s: i64,
-    ) -> Result<Option<Certificate>, ClientFault> {
+    ) -> Result<Option<Certificate>, ClientAuthError> {
         let Some(roots) = &self.client_roots else { return Ok(None) };
-        let chain = parse_chain(chain).map_err(ClientFault::Refused)?;
-        let Some(leaf) = chain.first() else { return Err(ClientFault::NoCertificate) };
+        let chain = parse_chain(chain).map_err(ClientAuthError::Refused)?;
+        let Some(leaf) = chain.first() else { return Err(ClientAuthError::NoCertificate) };
         let usage = ExtKeyUsage::ClientAuth;
         let options = VerifyOptions { roots, host: None, now_s, usage };
-        verify(&chain, &options).map_err(ClientFault::Refused)?;
-        transcript.check_proof(&chain, signature)?;
+        verify(&chain, &options).map_err(ClientAuthError::Refused)?;
+        transcript.verify_client_signature(&chain, signature)?;
         Ok(Some(leaf.clone()))
     }
 }
@@ -106,65 +108,69 @@ impl Transcript {
     ///
     /// # Errors
     /// The chain is malformed, or the client does not hold its key.
-    pub fn read_client(
+    pub fn read_client_chain(
         &self,
         chain: &[Vec<u8>],
         signature: &[u8],
-    ) -> Result<Vec<Certificate>, ClientFault> {
-        let chain = parse_chain(chain).map_err(ClientFault::Refused)?;
-        self.check_proof(&chain, signature)?;
+    ) -> Result<Vec<Certificate>, ClientAuthError> {
+        let chain = parse_chain(chain).map_err(ClientAuthError::Refused)?;
+        self.verify_client_signature(&chain, signature)?;
         Ok(chain)
     }
 
-    fn check_proof(&self, chain: &[Certificate], signature: &[u8]) -> Result<(), ClientFault> {
+    fn verify_client_signature(
+        &self,
+        chain: &[Certificate],
+        signature: &[u8],
+    ) -> Result<(), ClientAuthError> {
         let Some(leaf) = chain.first() else { return Ok(()) };
-        let signed = self.signed_by(CLIENT, chain);
-        leaf.public_key.verify_sha256(&signed, signature).map_err(|_| ClientFault::NoProof)
+        let signed = self.data_to_sign(CLIENT, chain);
+        leaf.public_key.verify_sha256(&signed, signature).map_err(|_| ClientAuthError::NoProof)
     }
 }
 
 /// Why a server rejects a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ClientFault {
+pub enum ClientAuthError {
     NoCertificate,
     Refused(Error),
     /// It does not have the certificate's key.
     NoProof,
 }
 
-impl ClientFault {
+impl ClientAuthError {
     /// The alert that the client reports after `remote error: `.
     pub fn alert(&self) -> &'static str {
         match self {
-            ClientFault::NoCertificate | ClientFault::Refused(_) => "tls: bad certificate",
-            ClientFault::NoProof => "tls: error decrypting message",
+            ClientAuthError::NoCertificate | ClientAuthError::Refused(_) => "tls: bad certificate",
+            ClientAuthError::NoProof => "tls: error decrypting message",
         }
     }
 }
 
 /// The client's hello.
 #[derive(Clone, Debug)]
-pub struct Greeting {
+pub struct ClientHandshake {
     random: Vec<u8>,
 }
 
-impl Greeting {
+impl ClientHandshake {
     /// `random` must have [`RANDOM_BYTES`] random bytes.
-    pub fn new(random: Vec<u8>) -> Greeting {
-        Greeting { random }
+    pub fn new(random: Vec<u8>) -> ClientHandshake {
+        ClientHandshake { random }
     }
 
     /// The request of [`HELLO`](proto::tls::HELLO).
-    pub fn message(&self) -> Vec<u8> {
+    pub fn hello_message(&self) -> Vec<u8> {
         ClientHello { random: self.random.clone() }.encode_to_vec()
     }
 
     /// Parses the server's hello; `None` if it is malformed.
-    pub fn answered(&self, answer: &[u8]) -> Option<Server> {
+    pub fn read_server_hello(&self, answer: &[u8]) -> Option<RemoteServer> {
         // An empty answer, from a server that exited before it accepted, also decodes.
         let hello = ServerHello::decode(answer).ok().filter(|it| !it.random.is_empty())?;
         let transcript = Transcript::new(&self.random, &hello.random, &hello.certificates);
-        Some(Server {
+        Some(RemoteServer {
             session: hello.session,
             chain: hello.certificates,
             wants_certificate: hello.wants_certificate,
@@ -176,7 +182,7 @@ impl Greeting {
 
 /// The client's view of the server after the hellos.
 #[derive(Clone, Debug)]
-pub struct Server {
+pub struct RemoteServer {
     /// The server's ID for the connection.
     pub session: u64,
     /// In DER, leaf first.
@@ -186,18 +192,18 @@ pub struct Server {
     transcript: Transcript,
 }
 
-impl Server {
+impl RemoteServer {
     /// Verifies the server for the name or address `host`, at Unix time `now_s`.
-    pub fn check(&self, client: &ClientConfig, host: &str, now_s: i64) -> Result<(), Error> {
-        let shown = Presented { chain: &self.chain, signature: &self.signature };
+    pub fn verify(&self, client: &ClientConfig, host: &str, now_s: i64) -> Result<(), Error> {
+        let shown = ServerCredentials { chain: &self.chain, signature: &self.signature };
         client.check_server(&self.transcript, shown, host, now_s)
     }
 
     /// The request of [`FINISHED`](proto::tls::FINISHED), with the client's chain if it was
     /// requested.
-    pub fn finish(&self, client: &ClientConfig) -> Vec<u8> {
+    pub fn finished_message(&self, client: &ClientConfig) -> Vec<u8> {
         let (certificates, signature) = match self.wants_certificate {
-            true => client.answer(&self.transcript),
+            true => client.chain_and_signature(&self.transcript),
             false => Default::default(),
         };
         ClientFinished { session: self.session, certificates, signature }.encode_to_vec()
@@ -206,7 +212,7 @@ impl Server {
 
 /// The chain and signature that a server presents.
 #[derive(Clone, Copy, Debug)]
-pub struct Presented<'a> {
+pub struct ServerCredentials<'a> {
     pub chain: &'a [Vec<u8>],
     pub signature: &'a [u8],
 }
@@ -216,7 +222,7 @@ impl ClientConfig {
     pub fn check_server(
         &self,
         transcript: &Transcript,
-        server: Presented<'_>,
+        server: ServerCredentials<'_>,
         host: &str,
         now_s: i64,
     ) -> Result<(), Error> {
@@ -227,15 +233,15 @@ impl ClientConfig {
             verify(&chain, &VerifyOptions { roots, host: Some(host), now_s, usage })?;
         }
         // Even when verification is skipped, the server must hold the certificate's key.
-        leaf.public_key.verify_sha256(&transcript.signed_by(SERVER, &chain), server.signature)
+        leaf.public_key.verify_sha256(&transcript.data_to_sign(SERVER, &chain), server.signature)
     }
 
     /// The client's chain and its proof that it has the key, for a server that asks; both are empty
     /// for a client without a certificate.
-    pub fn answer(&self, transcript: &Transcript) -> (Vec<Vec<u8>>, Vec<u8>) {
+    pub fn chain_and_signature(&self, transcript: &Transcript) -> (Vec<Vec<u8>>, Vec<u8>) {
         match &self.key_pair {
             Some(pair) => {
-                let signed = transcript.signed_by(CLIENT, &pair.chain);
+                let signed = transcript.data_to_sign(CLIENT, &pair.chain);
                 (pair.chain_der(), pair.key.sign(Digest::Sha256, &signed))
             }
             None => (Vec::new(), Vec::new()),

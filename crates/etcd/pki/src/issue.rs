@@ -20,7 +20,7 @@ pub enum Usage {
     Server,
     Client,
     /// Both, as members' certificates often are.
-    Both,
+    ServerAndClient,
 }
 
 /// The subject and validity of a certificate.
@@ -42,7 +42,7 @@ pub struct Subject<'a> {
 #[derive(Clone, Copy, Debug)]
 pub enum Issuer<'a> {
     /// Self-signed.
-    Own(&'a PrivateKey),
+    SelfSigned(&'a PrivateKey),
     Authority(&'a Certificate, &'a PrivateKey),
 }
 
@@ -61,16 +61,16 @@ pub struct Template<'a> {
 
 impl Template<'_> {
     /// The encoded fields that follow the serial number.
-    fn rest(&self, key: &PrivateKey, digest: Digest) -> Vec<u8> {
+    fn encode_after_serial(&self, key: &PrivateKey, digest: Digest) -> Vec<u8> {
         let validity = [write_time(self.not_before_s), write_time(self.not_after_s)];
         let extensions = match self.extensions {
             [] => Vec::new(),
-            some => der::write(der::context(3), &extension::write_all(some)),
+            some => der::write(der::context_tag(3), &extension::write_all(some)),
         };
         [
             key.algorithm(digest).to_der(),
             self.issuer.to_vec(),
-            der::write_all(der::SEQUENCE, &validity),
+            der::write_constructed(der::SEQUENCE, &validity),
             self.subject.to_vec(),
             self.public_key.to_der(),
             extensions,
@@ -82,12 +82,12 @@ impl Template<'_> {
     pub fn sign(&self, serial: &[u8], key: &PrivateKey, digest: Digest) -> Vec<u8> {
         let version = match self.extensions {
             [] => Vec::new(),
-            _ => der::write(der::context(0), &der::write_unsigned(&[2])),
+            _ => der::write(der::context_tag(0), &der::write_unsigned(&[2])),
         };
-        let parts = [version, der::write_unsigned(serial), self.rest(key, digest)];
-        let signed = der::write_all(der::SEQUENCE, &parts);
+        let parts = [version, der::write_unsigned(serial), self.encode_after_serial(key, digest)];
+        let signed = der::write_constructed(der::SEQUENCE, &parts);
         let signature = der::write_bits(&key.sign(digest, &signed));
-        der::write_all(der::SEQUENCE, &[signed, key.algorithm(digest).to_der(), signature])
+        der::write_constructed(der::SEQUENCE, &[signed, key.algorithm(digest).to_der(), signature])
     }
 }
 
@@ -95,7 +95,7 @@ impl Template<'_> {
 pub fn issue(subject: &Subject<'_>, key: &PublicKey, issuer: Issuer<'_>) -> Vec<u8> {
     let name = distinguished_name(subject);
     let (signer, issuer_name, authority_id) = match issuer {
-        Issuer::Own(key) => (key, &name[..], &[][..]),
+        Issuer::SelfSigned(key) => (key, &name[..], &[][..]),
         Issuer::Authority(certificate, key) => {
             (key, &certificate.subject[..], &certificate.subject_key_id[..])
         }
@@ -111,20 +111,20 @@ pub fn issue(subject: &Subject<'_>, key: &PublicKey, issuer: Issuer<'_>) -> Vec<
         extensions: &extensions(subject, key_id, authority_id),
     };
     let digest = Digest::Sha256;
-    let mut serial = Sha256::digest(template.rest(signer, digest))[..16].to_vec();
+    let mut serial = Sha256::digest(template.encode_after_serial(signer, digest))[..16].to_vec();
     serial[0] = serial[0] & 0x7f | 0x40;
     template.sign(&serial, signer, digest)
 }
 
 fn distinguished_name(subject: &Subject<'_>) -> Vec<u8> {
-    use crate::name::{Attribute, KINDS, Name, Strings};
+    use crate::name::{Attribute, KINDS, Name, StringStyle};
     let parts = [("O", subject.organization), ("CN", subject.common_name)];
     let given = parts.into_iter().filter(|(_, text)| !text.is_empty());
     let attributes = given.filter_map(|(short, text)| {
         let kind = KINDS.into_iter().find(|kind| kind.short == short)?;
         Some(Attribute { kind, text: text.to_string(), is_joined: false })
     });
-    Name(attributes.collect()).to_der(Strings::OpenSsl)
+    Name(attributes.collect()).to_der(StringStyle::OpenSsl)
 }
 
 fn extensions(subject: &Subject<'_>, key_id: &[u8], authority_id: &[u8]) -> Vec<Extension> {
@@ -142,14 +142,14 @@ fn extensions(subject: &Subject<'_>, key_id: &[u8], authority_id: &[u8]) -> Vec<
         Usage::Authority => &[],
         Usage::Server => &[SERVER_AUTH],
         Usage::Client => &[CLIENT_AUTH],
-        Usage::Both => &[SERVER_AUTH, CLIENT_AUTH],
+        Usage::ServerAndClient => &[SERVER_AUTH, CLIENT_AUTH],
     };
     if !purposes.is_empty() {
         let purposes = purposes.iter().map(|oid| oid.to_vec()).collect();
         list.push(Extension::new(false, &Content::ExtKeyUsage(purposes)));
     }
     if !subject.hosts.is_empty() {
-        let names = subject.hosts.iter().map(|host| AlternativeName::of_host(host)).collect();
+        let names = subject.hosts.iter().map(|host| AlternativeName::from_host(host)).collect();
         list.push(Extension::new(false, &Content::AlternativeNames(names)));
     }
     list

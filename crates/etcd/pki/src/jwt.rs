@@ -9,44 +9,46 @@ use sha2::{Digest as _, Sha256};
 use crate::key::{PrivateKey, PublicKey};
 use crate::{Digest, der};
 
-const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+const BASE64_URL_ALPHABET: &[u8; 64] =
+    b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-fn encode(bytes: &[u8]) -> String {
-    golang::base64::encode(LETTERS, bytes)
+fn encode_base64_url(bytes: &[u8]) -> String {
+    golang::base64::encode(BASE64_URL_ALPHABET, bytes)
 }
 
-fn name(key: &PublicKey) -> &'static str {
+fn algorithm_name(key: &PublicKey) -> &'static str {
     if matches!(key, PublicKey::Rsa(_)) { "RS256" } else { "ES256" }
 }
 
 /// A token with these claims, which are JSON.
 pub fn sign(key: &PrivateKey, claims: &str) -> String {
     let public = key.public_key();
-    let id = encode(&Sha256::digest(public.to_der()));
-    let head = format!("{{\"alg\":\"{}\",\"kid\":\"{id}\"}}", name(&public));
-    let text = format!("{}.{}", encode(head.as_bytes()), encode(claims.as_bytes()));
+    let id = encode_base64_url(&Sha256::digest(public.to_der()));
+    let head = format!("{{\"alg\":\"{}\",\"kid\":\"{id}\"}}", algorithm_name(&public));
+    let text =
+        format!("{}.{}", encode_base64_url(head.as_bytes()), encode_base64_url(claims.as_bytes()));
     let signature = key.sign(Digest::Sha256, text.as_bytes());
     let signature = match public {
         PublicKey::Rsa(_) => signature,
         _ => Signature::from_der(&signature).map_or(signature, |it| it.to_bytes().to_vec()),
     };
-    format!("{text}.{}", encode(&signature))
+    format!("{text}.{}", encode_base64_url(&signature))
 }
 
 /// The claims of a token that this key's owner has signed.
-pub fn verified(key: &PublicKey, token: &str) -> Option<Vec<u8>> {
+pub fn verified_claims(key: &PublicKey, token: &str) -> Option<Vec<u8>> {
     let (text, signature) = token.rsplit_once('.')?;
     let (_, claims) = text.split_once('.')?;
-    let signature = golang::base64::decode(LETTERS, signature)?;
+    let signature = golang::base64::decode(BASE64_URL_ALPHABET, signature)?;
     let signature = match key {
         PublicKey::Rsa(_) => signature,
         _ => {
             let (r, s) = signature.split_at_checked(32)?;
-            der::write_all(der::SEQUENCE, &[der::write_unsigned(r), der::write_unsigned(s)])
+            der::write_constructed(der::SEQUENCE, &[der::write_unsigned(r), der::write_unsigned(s)])
         }
     };
     key.verify_sha256(text.as_bytes(), &signature).ok()?;
-    golang::base64::decode(LETTERS, claims)
+    golang::base64::decode(BASE64_URL_ALPHABET, claims)
 }
 
 #[cfg(test)]
@@ -57,12 +59,15 @@ mod tests {
     fn a_token_verifies_only_with_its_signing_key() {
         let (own, other) = (PrivateKey::from_seed(b"a"), PrivateKey::from_seed(b"b"));
         let token = sign(&own, "{\"sub\":\"x\"}");
-        assert_eq!(verified(&own.public_key(), &token).as_deref(), Some(&b"{\"sub\":\"x\"}"[..]));
-        assert_eq!(verified(&other.public_key(), &token), None);
+        assert_eq!(
+            verified_claims(&own.public_key(), &token).as_deref(),
+            Some(&b"{\"sub\":\"x\"}"[..])
+        );
+        assert_eq!(verified_claims(&other.public_key(), &token), None);
         let changed = token.replacen('.', ".e", 1);
-        assert_eq!(verified(&own.public_key(), &changed), None);
+        assert_eq!(verified_claims(&own.public_key(), &changed), None);
         for torn in ["", ".", "a.b", "a.b.c"] {
-            assert_eq!(verified(&own.public_key(), torn), None, "{torn}");
+            assert_eq!(verified_claims(&own.public_key(), torn), None, "{torn}");
         }
     }
 }

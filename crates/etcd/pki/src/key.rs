@@ -4,8 +4,8 @@ use p256::ecdsa::signature::hazmat::{PrehashSigner, PrehashVerifier};
 use p256::ecdsa::{Signature, SigningKey, VerifyingKey};
 use sha2::{Digest as _, Sha256};
 
-use crate::der::{self, NotDer, Reader};
-use crate::digest::{Algorithm, Digest};
+use crate::der::{self, InvalidDer, Reader};
+use crate::digest::{Digest, SignatureAlgorithm};
 use crate::rsa::{RsaPrivateKey, RsaPublicKey};
 use crate::{Error, pem};
 
@@ -32,20 +32,20 @@ pub enum PublicKey {
 impl PublicKey {
     /// Reads a SubjectPublicKeyInfo, the contents of a `PUBLIC KEY` block.
     pub fn from_der(bytes: &[u8]) -> Option<PublicKey> {
-        PublicKey::parse(Reader::new(bytes).contents(der::SEQUENCE).ok()?).ok()
+        PublicKey::parse(Reader::new(bytes).read_contents(der::SEQUENCE).ok()?).ok()
     }
 
     /// The contents of a SubjectPublicKeyInfo.
-    pub(crate) fn parse(info: &[u8]) -> Result<PublicKey, NotDer> {
+    pub(crate) fn parse(info: &[u8]) -> Result<PublicKey, InvalidDer> {
         let mut reader = Reader::new(info);
-        let mut algorithm = reader.inside(der::SEQUENCE)?;
-        let key = reader.bit_string()?;
-        reader.end()?;
-        let kind = algorithm.contents(der::OID)?;
+        let mut algorithm = reader.read_nested(der::SEQUENCE)?;
+        let key = reader.read_bit_string()?;
+        reader.expect_end()?;
+        let kind = algorithm.read_contents(der::OID)?;
         let is_ec = kind == EC_PUBLIC_KEY;
-        if is_ec && algorithm.contents(der::OID)? == PRIME256V1 {
-            let point = VerifyingKey::from_sec1_bytes(key).map_err(|_| NotDer)?;
-            return Ok(PublicKey::of(&point));
+        if is_ec && algorithm.read_contents(der::OID)? == PRIME256V1 {
+            let point = VerifyingKey::from_sec1_bytes(key).map_err(|_| InvalidDer)?;
+            return Ok(PublicKey::from_p256(&point));
         }
         if kind == RSA_ENCRYPTION
             && let Ok(key) = RsaPublicKey::parse(key)
@@ -55,7 +55,7 @@ impl PublicKey {
         Ok(PublicKey::Other { is_ec, der: info.to_vec() })
     }
 
-    fn of(key: &VerifyingKey) -> PublicKey {
+    fn from_p256(key: &VerifyingKey) -> PublicKey {
         let mut bytes = [0; 65];
         bytes.copy_from_slice(key.to_sec1_point(false).as_bytes());
         PublicKey::P256(bytes)
@@ -64,18 +64,20 @@ impl PublicKey {
     /// SubjectPublicKeyInfo.
     pub fn to_der(&self) -> Vec<u8> {
         match self {
-            PublicKey::P256(_) => {
-                der::write_all(der::SEQUENCE, &[ec_algorithm(), der::write_bits(&self.bits())])
-            }
-            PublicKey::Rsa(_) => {
-                der::write_all(der::SEQUENCE, &[rsa_algorithm(), der::write_bits(&self.bits())])
-            }
+            PublicKey::P256(_) => der::write_constructed(
+                der::SEQUENCE,
+                &[ec_algorithm(), der::write_bits(&self.raw_bytes())],
+            ),
+            PublicKey::Rsa(_) => der::write_constructed(
+                der::SEQUENCE,
+                &[rsa_algorithm(), der::write_bits(&self.raw_bytes())],
+            ),
             PublicKey::Other { der, .. } => der::write(der::SEQUENCE, der),
         }
     }
 
     /// The raw key bits, from which the key ID is hashed.
-    pub fn bits(&self) -> Vec<u8> {
+    pub fn raw_bytes(&self) -> Vec<u8> {
         match self {
             PublicKey::P256(point) => point.to_vec(),
             PublicKey::Rsa(key) => key.to_der(),
@@ -84,7 +86,7 @@ impl PublicKey {
     }
 
     /// As Go names its type.
-    pub(crate) fn kind(&self) -> &'static str {
+    pub(crate) fn type_name(&self) -> &'static str {
         match self {
             PublicKey::P256(_) | PublicKey::Other { is_ec: true, .. } => "*ecdsa.PublicKey",
             PublicKey::Rsa(_) => "*rsa.PublicKey",
@@ -95,7 +97,7 @@ impl PublicKey {
     /// Verifies a signature over `message`.
     pub(crate) fn verify(
         &self,
-        algorithm: Algorithm,
+        algorithm: SignatureAlgorithm,
         message: &[u8],
         signature: &[u8],
     ) -> Result<(), Error> {
@@ -106,21 +108,23 @@ impl PublicKey {
             }
             PublicKey::P256(point) if !algorithm.is_rsa => {
                 let key = VerifyingKey::from_sec1_bytes(point).map_err(|_| Error::BadSignature)?;
-                let signature = read_signature(signature).map_err(|NotDer| Error::BadSignature)?;
-                let digest = algorithm.digest.of(message);
+                let signature =
+                    read_signature(signature).map_err(|InvalidDer| Error::BadSignature)?;
+                let digest = algorithm.digest.compute(message);
                 key.verify_prehash(&digest, &signature).map_err(|_| Error::BadSignature)
             }
-            PublicKey::Other { .. } => Err(Error::NotInLab("signatures by other keys")),
-            key => {
-                Err(Error::OtherKind(if algorithm.is_rsa { "RSA" } else { "ECDSA" }, key.kind()))
-            }
+            PublicKey::Other { .. } => Err(Error::Unsupported("signatures by other keys")),
+            key => Err(Error::AlgorithmMismatch(
+                if algorithm.is_rsa { "RSA" } else { "ECDSA" },
+                key.type_name(),
+            )),
         }
     }
 
     /// Verifies a signature that [`PrivateKey::sign`] made with SHA-256.
     pub(crate) fn verify_sha256(&self, message: &[u8], signature: &[u8]) -> Result<(), Error> {
         let is_rsa = matches!(self, PublicKey::Rsa(_));
-        self.verify(Algorithm { is_rsa, digest: Digest::Sha256 }, message, signature)
+        self.verify(SignatureAlgorithm { is_rsa, digest: Digest::Sha256 }, message, signature)
     }
 }
 
@@ -161,27 +165,29 @@ impl PrivateKey {
 
     /// Parses the first private key block of a PEM file.
     pub fn parse_pem(file: &[u8]) -> Result<PrivateKey, Error> {
-        PrivateKey::parse(&crate::key_pair::key_block(file)?)
+        PrivateKey::parse(&crate::key_pair::find_key_block(file)?)
     }
 
     /// Parses a DER key in PKCS #1, SEC1 or PKCS #8, regardless of its PEM label.
     pub(crate) fn parse(bytes: &[u8]) -> Result<PrivateKey, Error> {
-        if let Ok(inner) = pkcs8(bytes) {
-            return inner.map_err(Error::NotInLab)?.map_err(|NotDer| Error::BadKey);
+        if let Ok(inner) = parse_pkcs8(bytes) {
+            return inner.map_err(Error::Unsupported)?.map_err(|InvalidDer| Error::BadKey);
         }
-        sec1(bytes).or_else(|NotDer| pkcs1(bytes)).map_err(|NotDer| Error::BadKey)
+        parse_sec1(bytes)
+            .or_else(|InvalidDer| parse_pkcs1(bytes))
+            .map_err(|InvalidDer| Error::BadKey)
     }
 
     pub fn public_key(&self) -> PublicKey {
         match &self.0 {
-            Secret::P256(key) => PublicKey::of(key.verifying_key()),
+            Secret::P256(key) => PublicKey::from_p256(key.verifying_key()),
             Secret::Rsa(key) => PublicKey::Rsa(key.public.clone()),
         }
     }
 
     /// How its signatures are made.
-    pub fn algorithm(&self, digest: Digest) -> Algorithm {
-        Algorithm { is_rsa: matches!(self.0, Secret::Rsa(_)), digest }
+    pub fn algorithm(&self, digest: Digest) -> SignatureAlgorithm {
+        SignatureAlgorithm { is_rsa: matches!(self.0, Secret::Rsa(_)), digest }
     }
 
     /// A signature over the message: with ECDSA two integers in DER.
@@ -191,10 +197,10 @@ impl PrivateKey {
             Secret::Rsa(key) => return key.sign(digest, message),
         };
         let signature: Signature = key
-            .sign_prehash(&digest.of(message))
+            .sign_prehash(&digest.compute(message))
             .expect("a digest of 32 bytes and more can always be signed");
         let (r, s) = signature.split_bytes();
-        der::write_all(der::SEQUENCE, &[der::write_unsigned(&r), der::write_unsigned(&s)])
+        der::write_constructed(der::SEQUENCE, &[der::write_unsigned(&r), der::write_unsigned(&s)])
     }
 
     /// `EC PRIVATE KEY` or `RSA PRIVATE KEY`, as Go and older tools write them.
@@ -212,14 +218,14 @@ impl PrivateKey {
             Secret::Rsa(key) => (rsa_algorithm(), key.to_der()),
         };
         let parts = [der::write_unsigned(&[]), algorithm, der::write(der::OCTET_STRING, &key)];
-        pem::encode("PRIVATE KEY", &der::write_all(der::SEQUENCE, &parts))
+        pem::encode("PRIVATE KEY", &der::write_constructed(der::SEQUENCE, &parts))
     }
 
     /// An RSA key's secret exponent, its primes, the exponents modulo each, and the coefficient.
-    pub fn rsa_numbers(&self) -> Vec<Vec<u8>> {
+    pub fn rsa_components(&self) -> Vec<Vec<u8>> {
         match &self.0 {
             Secret::P256(_) => Vec::new(),
-            Secret::Rsa(key) => key.secret_numbers().collect(),
+            Secret::Rsa(key) => key.private_components().collect(),
         }
     }
 
@@ -237,68 +243,68 @@ fn write_sec1(key: &SigningKey, with_curve: bool) -> Vec<u8> {
     let point = key.verifying_key().to_sec1_point(false);
     let mut parts = vec![der::write_unsigned(&[1]), der::write(der::OCTET_STRING, &key.to_bytes())];
     if with_curve {
-        parts.push(der::write(der::context(0), &der::write(der::OID, PRIME256V1)));
+        parts.push(der::write(der::context_tag(0), &der::write(der::OID, PRIME256V1)));
     }
-    parts.push(der::write(der::context(1), &der::write_bits(point.as_bytes())));
-    der::write_all(der::SEQUENCE, &parts)
+    parts.push(der::write(der::context_tag(1), &der::write_bits(point.as_bytes())));
+    der::write_constructed(der::SEQUENCE, &parts)
 }
 
 fn ec_algorithm() -> Vec<u8> {
     let oids = [der::write(der::OID, EC_PUBLIC_KEY), der::write(der::OID, PRIME256V1)];
-    der::write_all(der::SEQUENCE, &oids)
+    der::write_constructed(der::SEQUENCE, &oids)
 }
 
 fn rsa_algorithm() -> Vec<u8> {
     let parts = [der::write(der::OID, RSA_ENCRYPTION), der::write(der::NULL, &[])];
-    der::write_all(der::SEQUENCE, &parts)
+    der::write_constructed(der::SEQUENCE, &parts)
 }
 
 /// The contents of PKCS #8: a parsed key, or the name of the unsupported feature.
-type Inside = Result<Result<PrivateKey, NotDer>, &'static str>;
+type Pkcs8Contents = Result<Result<PrivateKey, InvalidDer>, &'static str>;
 
-fn pkcs8(bytes: &[u8]) -> Result<Inside, NotDer> {
-    let mut reader = Reader::new(bytes).inside(der::SEQUENCE)?;
-    reader.small_integer()?;
-    let mut algorithm = reader.inside(der::SEQUENCE)?;
-    let key = reader.contents(der::OCTET_STRING)?;
-    Ok(match algorithm.contents(der::OID)? {
-        EC_PUBLIC_KEY if algorithm.contents(der::OID)? == PRIME256V1 => Ok(sec1(key)),
-        RSA_ENCRYPTION => Ok(pkcs1(key)),
+fn parse_pkcs8(bytes: &[u8]) -> Result<Pkcs8Contents, InvalidDer> {
+    let mut reader = Reader::new(bytes).read_nested(der::SEQUENCE)?;
+    reader.read_u32()?;
+    let mut algorithm = reader.read_nested(der::SEQUENCE)?;
+    let key = reader.read_contents(der::OCTET_STRING)?;
+    Ok(match algorithm.read_contents(der::OID)? {
+        EC_PUBLIC_KEY if algorithm.read_contents(der::OID)? == PRIME256V1 => Ok(parse_sec1(key)),
+        RSA_ENCRYPTION => Ok(parse_pkcs1(key)),
         _ => Err(OTHER),
     })
 }
 
-fn pkcs1(bytes: &[u8]) -> Result<PrivateKey, NotDer> {
+fn parse_pkcs1(bytes: &[u8]) -> Result<PrivateKey, InvalidDer> {
     Ok(PrivateKey(Secret::Rsa(Box::new(RsaPrivateKey::parse(bytes)?))))
 }
 
 /// Parses an ECPrivateKey. The curve is optional, since PKCS #8 names it in the wrapper.
-fn sec1(bytes: &[u8]) -> Result<PrivateKey, NotDer> {
-    let mut reader = Reader::new(bytes).inside(der::SEQUENCE)?;
-    if reader.small_integer()? != 1 {
-        return Err(NotDer);
+fn parse_sec1(bytes: &[u8]) -> Result<PrivateKey, InvalidDer> {
+    let mut reader = Reader::new(bytes).read_nested(der::SEQUENCE)?;
+    if reader.read_u32()? != 1 {
+        return Err(InvalidDer);
     }
-    let scalar = reader.contents(der::OCTET_STRING)?;
-    if let Some(mut curve) = reader.optional(der::context(0))?
-        && curve.contents(der::OID)? != PRIME256V1
+    let scalar = reader.read_contents(der::OCTET_STRING)?;
+    if let Some(mut curve) = reader.read_optional(der::context_tag(0))?
+        && curve.read_contents(der::OID)? != PRIME256V1
     {
-        return Err(NotDer);
+        return Err(InvalidDer);
     }
-    SigningKey::from_slice(scalar).map(|key| PrivateKey(Secret::P256(key))).map_err(|_| NotDer)
+    SigningKey::from_slice(scalar).map(|key| PrivateKey(Secret::P256(key))).map_err(|_| InvalidDer)
 }
 
-fn read_signature(bytes: &[u8]) -> Result<Signature, NotDer> {
+fn read_signature(bytes: &[u8]) -> Result<Signature, InvalidDer> {
     let mut outer = Reader::new(bytes);
-    let mut pair = outer.inside(der::SEQUENCE)?;
-    outer.end()?;
+    let mut pair = outer.read_nested(der::SEQUENCE)?;
+    outer.expect_end()?;
     let mut scalars = [0; 64];
     for half in scalars.chunks_mut(32) {
-        let digits = der::unsigned(pair.contents(der::INTEGER)?)?;
-        let start = half.len().checked_sub(digits.len()).ok_or(NotDer)?;
+        let digits = der::parse_unsigned(pair.read_contents(der::INTEGER)?)?;
+        let start = half.len().checked_sub(digits.len()).ok_or(InvalidDer)?;
         half[start..].copy_from_slice(digits);
     }
-    pair.end()?;
-    Signature::from_slice(&scalars).map_err(|_| NotDer)
+    pair.expect_end()?;
+    Signature::from_slice(&scalars).map_err(|_| InvalidDer)
 }
 
 #[cfg(test)]
@@ -333,6 +339,9 @@ mod tests {
             hex("F7CB1C942D657C41D436C7A1B6E29F65F3E900DBB9AFF4064DC4AB2F843ACDA8"),
         );
         let parts = [der::write_unsigned(&r), der::write_unsigned(&s)];
-        assert_eq!(key.sign(Digest::Sha256, b"sample"), der::write_all(der::SEQUENCE, &parts));
+        assert_eq!(
+            key.sign(Digest::Sha256, b"sample"),
+            der::write_constructed(der::SEQUENCE, &parts)
+        );
     }
 }

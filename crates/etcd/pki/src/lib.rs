@@ -14,6 +14,7 @@
 //! constraints (a critical one is an unhandled extension), encrypted keys, and
 //! encryption of the connection.
 
+mod bigint;
 mod certificate;
 mod crl;
 mod der;
@@ -21,13 +22,12 @@ mod digest;
 mod error;
 pub mod extension;
 pub mod handshake;
+mod hostname;
 mod issue;
 pub mod jwt;
 mod key;
 mod key_pair;
 pub mod name;
-mod names;
-mod number;
 pub mod pem;
 mod request;
 mod rsa;
@@ -35,13 +35,13 @@ pub mod sessions;
 mod time;
 mod verify;
 
-pub use certificate::{Certificate, decimal};
+pub use certificate::{Certificate, format_decimal};
 pub use crl::revoked_serials;
-pub use digest::{Algorithm, Digest};
+pub use digest::{Digest, SignatureAlgorithm};
 pub use error::Error;
 pub use issue::{Issuer, Subject, Template, Usage, issue};
 pub use key::{PrivateKey, PublicKey};
-pub use key_pair::{KeyPair, pool};
-pub use request::{Request, request};
+pub use key_pair::{KeyPair, parse_cert_pool};
+pub use request::{Request, create_request};
 pub use rsa::RsaPublicKey;
 pub use verify::{ExtKeyUsage, VerifyOptions, verify};

@@ -13,7 +13,7 @@ pub struct Block {
 }
 
 /// A block's label and base64 text so far, while its lines are read.
-struct Open<'t> {
+struct PartialBlock<'t> {
     label: &'t str,
     text: Vec<u8>,
     /// Lines of the form `Proc-Type: 4,ENCRYPTED` may still come.
@@ -21,18 +21,18 @@ struct Open<'t> {
 }
 
 /// All blocks of a file, in one pass over it.
-pub fn blocks(file: &[u8]) -> Vec<Block> {
+pub fn parse_blocks(file: &[u8]) -> Vec<Block> {
     let mut found = Vec::new();
-    let mut open: Option<Open<'_>> = None;
+    let mut open: Option<PartialBlock<'_>> = None;
     for line in file.split(|byte| *byte == b'\n') {
         let line = line.trim_ascii_end();
-        if let Some(label) = boundary(line, "-----BEGIN ") {
+        if let Some(label) = parse_boundary(line, "-----BEGIN ") {
             // A block that begins within another means that the first one never ended.
-            open = Some(Open { label, text: Vec::new(), in_headers: true });
+            open = Some(PartialBlock { label, text: Vec::new(), in_headers: true });
             continue;
         }
         let Some(block) = &mut open else { continue };
-        if let Some(label) = boundary(line, "-----END ") {
+        if let Some(label) = parse_boundary(line, "-----END ") {
             if label == block.label
                 && let Some(bytes) = std::str::from_utf8(&block.text).ok().and_then(decode_padded)
             {
@@ -50,7 +50,7 @@ pub fn blocks(file: &[u8]) -> Vec<Block> {
 }
 
 /// The label of a line such as `-----BEGIN CERTIFICATE-----`.
-fn boundary<'l>(line: &'l [u8], start: &str) -> Option<&'l str> {
+fn parse_boundary<'l>(line: &'l [u8], start: &str) -> Option<&'l str> {
     let rest = line.strip_prefix(start.as_bytes())?.strip_suffix(b"-----")?;
     std::str::from_utf8(rest).ok()
 }
@@ -72,14 +72,14 @@ mod tests {
     use proptest::prelude::*;
 
     fn labels(text: &str) -> Vec<String> {
-        blocks(text.as_bytes()).into_iter().map(|block| block.label).collect()
+        parse_blocks(text.as_bytes()).into_iter().map(|block| block.label).collect()
     }
 
     #[test]
     fn blocks_are_found_among_other_text() {
         let text = "subject: x\n-----BEGIN A-----\nAAEC\n-----END A-----\r\ngarbage\n\
                     -----BEGIN B C-----\r\nProc-Type: 4,ENCRYPTED\r\n\r\nAA==\r\n-----END B C-----";
-        let found = blocks(text.as_bytes());
+        let found = parse_blocks(text.as_bytes());
         assert_eq!(found[0], Block { label: "A".into(), bytes: vec![0, 1, 2] });
         assert_eq!(found[1], Block { label: "B C".into(), bytes: vec![0] });
         assert_eq!(found.len(), 2);
@@ -105,12 +105,12 @@ mod tests {
         fn blocks_round_trip(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
             let text = format!("x\n{}y\n", encode("EC PRIVATE KEY", &bytes));
             let block = Block { label: "EC PRIVATE KEY".into(), bytes };
-            prop_assert_eq!(blocks(text.as_bytes()), vec![block]);
+            prop_assert_eq!(parse_blocks(text.as_bytes()), vec![block]);
         }
 
         #[test]
         fn no_text_makes_it_panic(text in "(-----(BEGIN|END) [A-B]-----|[A-D=:]{0,4}|\\PC|\n){0,40}") {
-            let _ = blocks(text.as_bytes());
+            let _ = parse_blocks(text.as_bytes());
         }
     }
 }

@@ -4,11 +4,12 @@
 
 use sha2::{Digest as _, Sha256};
 
-use crate::der::{self, NotDer, Reader};
-use crate::digest::Digest;
-use crate::number::{
-    self, Modulus, Number, decremented, from_bytes, inverse_of_small, next_prime, product, to_bytes,
+use crate::bigint::{
+    self, BigUint, Modulus, decremented, from_bytes, inverse_of_small, next_prime, product,
+    to_bytes,
 };
+use crate::der::{self, InvalidDer, Reader};
+use crate::digest::Digest;
 
 /// Go rejects larger keys.
 const BITS_MAX: usize = 8_192;
@@ -23,21 +24,21 @@ pub struct RsaPublicKey {
 
 impl RsaPublicKey {
     /// Parses an RSAPublicKey. Keys of unsupported size are rejected.
-    pub(crate) fn parse(bytes: &[u8]) -> Result<RsaPublicKey, NotDer> {
+    pub(crate) fn parse(bytes: &[u8]) -> Result<RsaPublicKey, InvalidDer> {
         let mut reader = Reader::new(bytes);
-        let mut key = reader.inside(der::SEQUENCE)?;
-        reader.end()?;
-        let modulus = der::unsigned(key.contents(der::INTEGER)?)?.to_vec();
-        let exponent = der::unsigned(key.contents(der::INTEGER)?)?.to_vec();
-        key.end()?;
+        let mut key = reader.read_nested(der::SEQUENCE)?;
+        reader.expect_end()?;
+        let modulus = der::parse_unsigned(key.read_contents(der::INTEGER)?)?.to_vec();
+        let exponent = der::parse_unsigned(key.read_contents(der::INTEGER)?)?.to_vec();
+        key.expect_end()?;
         let fits =
             (64..=BITS_MAX / 8).contains(&modulus.len()) && (1..=4).contains(&exponent.len());
-        if fits { Ok(RsaPublicKey { modulus, exponent }) } else { Err(NotDer) }
+        if fits { Ok(RsaPublicKey { modulus, exponent }) } else { Err(InvalidDer) }
     }
 
     pub(crate) fn to_der(&self) -> Vec<u8> {
         let parts = [&self.modulus, &self.exponent].map(|digits| der::write_unsigned(digits));
-        der::write_all(der::SEQUENCE, &parts)
+        der::write_constructed(der::SEQUENCE, &parts)
     }
 
     pub(crate) fn verify(&self, digest: Digest, message: &[u8], signature: &[u8]) -> bool {
@@ -48,18 +49,18 @@ impl RsaPublicKey {
         };
         let opened = to_bytes(&modulus.power(&from_bytes(signature), &from_bytes(&self.exponent)));
         // The first byte is a zero.
-        padded(digest, message, length).is_some_and(|expected| opened == expected[1..])
+        padded_digest(digest, message, length).is_some_and(|expected| opened == expected[1..])
     }
 }
 
 /// The padded digest that is signed; `None` if the key is too short for it.
-fn padded(digest: Digest, message: &[u8], length: usize) -> Option<Vec<u8>> {
+fn padded_digest(digest: Digest, message: &[u8], length: usize) -> Option<Vec<u8>> {
     let algorithm = [der::write(der::OID, digest.oid()), der::write(der::NULL, &[])];
     let info = [
-        der::write_all(der::SEQUENCE, &algorithm),
-        der::write(der::OCTET_STRING, &digest.of(message)),
+        der::write_constructed(der::SEQUENCE, &algorithm),
+        der::write(der::OCTET_STRING, &digest.compute(message)),
     ];
-    let info = der::write_all(der::SEQUENCE, &info);
+    let info = der::write_constructed(der::SEQUENCE, &info);
     let fill = length.checked_sub(info.len() + 3).filter(|fill| *fill >= 8)?;
     Some([&[0, 1], &vec![0xff; fill][..], &[0], &info].concat())
 }
@@ -68,12 +69,12 @@ fn padded(digest: Digest, message: &[u8], length: usize) -> Option<Vec<u8>> {
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct RsaPrivateKey {
     pub(crate) public: RsaPublicKey,
-    exponent: Number,
-    primes: [Number; 2],
+    exponent: BigUint,
+    primes: [BigUint; 2],
     /// The exponent modulo one less than each prime.
-    exponents: [Number; 2],
+    exponents: [BigUint; 2],
     /// The inverse of the second prime modulo the first.
-    coefficient: Number,
+    coefficient: BigUint,
 }
 
 impl RsaPrivateKey {
@@ -120,17 +121,18 @@ impl RsaPrivateKey {
     }
 
     /// RSAPrivateKey, the format of PKCS #1.
-    pub(crate) fn parse(bytes: &[u8]) -> Result<RsaPrivateKey, NotDer> {
+    pub(crate) fn parse(bytes: &[u8]) -> Result<RsaPrivateKey, InvalidDer> {
         let mut outer = Reader::new(bytes);
-        let mut reader = outer.inside(der::SEQUENCE)?;
-        outer.end()?;
+        let mut reader = outer.read_nested(der::SEQUENCE)?;
+        outer.expect_end()?;
         // Other versions are multi-prime keys.
-        if reader.small_integer()? != 0 {
-            return Err(NotDer);
+        if reader.read_u32()? != 0 {
+            return Err(InvalidDer);
         }
-        let mut next = || der::unsigned(reader.contents(der::INTEGER)?).map(<[u8]>::to_vec);
+        let mut next =
+            || der::parse_unsigned(reader.read_contents(der::INTEGER)?).map(<[u8]>::to_vec);
         let parts = [next()?, next()?];
-        let public = RsaPublicKey::parse(&der::write_all(
+        let public = RsaPublicKey::parse(&der::write_constructed(
             der::SEQUENCE,
             &parts.map(|digits| der::write_unsigned(&digits)),
         ))?;
@@ -138,15 +140,15 @@ impl RsaPrivateKey {
         let exponent = next()?;
         let (primes, exponents) = ([next()?, next()?], [next()?, next()?]);
         let coefficient = next()?;
-        reader.end()?;
+        reader.expect_end()?;
         let is_whole = primes.iter().all(|prime| Modulus::new(prime).is_some())
             && product(&primes[0], &primes[1]) == from_bytes(&public.modulus);
         let key = RsaPrivateKey { public, exponent, primes, exponents, coefficient };
-        if is_whole { Ok(key) } else { Err(NotDer) }
+        if is_whole { Ok(key) } else { Err(InvalidDer) }
     }
 
     /// The private components, in PKCS #1 order.
-    pub(crate) fn secret_numbers(&self) -> impl Iterator<Item = Vec<u8>> {
+    pub(crate) fn private_components(&self) -> impl Iterator<Item = Vec<u8>> {
         let numbers = [&self.exponent].into_iter().chain(&self.primes).chain(&self.exponents);
         numbers.chain([&self.coefficient]).map(|number| to_bytes(number))
     }
@@ -157,21 +159,21 @@ impl RsaPrivateKey {
             der::write_unsigned(&self.public.modulus),
             der::write_unsigned(&self.public.exponent),
         ];
-        parts.extend(self.secret_numbers().map(|number| der::write_unsigned(&number)));
-        der::write_all(der::SEQUENCE, &parts)
+        parts.extend(self.private_components().map(|number| der::write_unsigned(&number)));
+        der::write_constructed(der::SEQUENCE, &parts)
     }
 
     pub(crate) fn sign(&self, digest: Digest, message: &[u8]) -> Vec<u8> {
         let length = self.public.modulus.len();
-        let Some(padded) = padded(digest, message, length) else { return Vec::new() };
-        let message = number::from_bytes(&padded);
+        let Some(padded) = padded_digest(digest, message, length) else { return Vec::new() };
+        let message = bigint::from_bytes(&padded);
         // The Chinese remainder theorem makes this four times as fast.
         let fields = self.primes.each_ref().map(|prime| Modulus::new(prime));
         let [Some(first), Some(second)] = fields else { return Vec::new() };
         let parts =
             [first.power(&message, &self.exponents[0]), second.power(&message, &self.exponents[1])];
         let times = first.scaled_difference(&parts[0], &parts[1], &self.coefficient);
-        let signature = number::product_and(&times, &self.primes[1], &parts[1]);
+        let signature = bigint::multiply_add(&times, &self.primes[1], &parts[1]);
         let bytes = to_bytes(&signature);
         [vec![0; length.saturating_sub(bytes.len())], bytes].concat()
     }

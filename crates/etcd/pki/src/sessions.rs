@@ -25,7 +25,7 @@ pub struct Sessions<Identity> {
 #[derive(Debug)]
 enum Session<Identity> {
     /// The server has sent its hello.
-    Greeted(Transcript),
+    Handshaking(Transcript),
     Open(Identity),
 }
 
@@ -37,15 +37,19 @@ impl<Identity> Sessions<Identity> {
 
     /// Answers [`HELLO`](proto::tls::HELLO); `None` if it is malformed. `random` supplies
     /// [`RANDOM_BYTES`] random bytes for the given session.
-    pub fn hello(&mut self, hello: &[u8], random: impl FnOnce(u64) -> Vec<u8>) -> Option<Vec<u8>> {
+    pub fn handle_hello(
+        &mut self,
+        hello: &[u8],
+        random: impl FnOnce(u64) -> Vec<u8>,
+    ) -> Option<Vec<u8>> {
         let hello = ClientHello::decode(hello).ok().filter(|it| it.random.len() == RANDOM_BYTES)?;
         let session = self.next;
         self.next += 1;
         let random = random(session);
         let certificates = self.config.key_pair.chain_der();
         let transcript = Transcript::new(&hello.random, &random, &certificates);
-        let signature = self.config.prove(&transcript);
-        self.keep(session, Session::Greeted(transcript));
+        let signature = self.config.sign_transcript(&transcript);
+        self.insert(session, Session::Handshaking(transcript));
         let wants_certificate = self.config.client_roots.is_some();
         let hello = ServerHello { session, random, certificates, signature, wants_certificate };
         Some(hello.encode_to_vec())
@@ -53,19 +57,19 @@ impl<Identity> Sessions<Identity> {
 
     /// Takes the transcript of a pending handshake. A client that fails after this must start
     /// again.
-    pub fn greeted(&mut self, session: u64) -> Option<Transcript> {
+    pub fn take_transcript(&mut self, session: u64) -> Option<Transcript> {
         match self.all.remove(&session) {
-            Some(Session::Greeted(transcript)) => Some(transcript),
+            Some(Session::Handshaking(transcript)) => Some(transcript),
             _ => None,
         }
     }
 
     /// Completes a handshake and records the client's identity.
-    pub fn open(&mut self, session: u64, who: Identity) {
-        self.keep(session, Session::Open(who));
+    pub fn establish(&mut self, session: u64, identity: Identity) {
+        self.insert(session, Session::Open(identity));
     }
 
-    fn keep(&mut self, number: u64, session: Session<Identity>) {
+    fn insert(&mut self, number: u64, session: Session<Identity>) {
         self.all.insert(number, session);
         if self.all.len() > SESSIONS_MAX {
             self.all.pop_first();
@@ -73,9 +77,9 @@ impl<Identity> Sessions<Identity> {
     }
 
     /// None for a session that is over, or not open yet.
-    pub fn who(&self, session: u64) -> Option<&Identity> {
+    pub fn identity(&self, session: u64) -> Option<&Identity> {
         match self.all.get(&session) {
-            Some(Session::Open(who)) => Some(who),
+            Some(Session::Open(identity)) => Some(identity),
             _ => None,
         }
     }

@@ -1,24 +1,25 @@
 //! Unix seconds and the calendar: the two time formats of certificates, and Go's RFC 3339.
 
-use golang::date::{DAY_S, civil, days};
+use golang::date::{DAY_S, civil_from_days, days_from_civil};
 
-use crate::der::{GENERALIZED_TIME, NotDer, UTC_TIME, write};
+use crate::der::{GENERALIZED_TIME, InvalidDer, UTC_TIME, write};
 
 /// Year, month, day, and the time of that day.
-fn parts(unix_s: i64) -> (i64, i64, i64, [i64; 3]) {
-    let ((year, month, day), s) = (civil(unix_s.div_euclid(DAY_S)), unix_s.rem_euclid(DAY_S));
+fn to_date_time(unix_s: i64) -> (i64, i64, i64, [i64; 3]) {
+    let ((year, month, day), s) =
+        (civil_from_days(unix_s.div_euclid(DAY_S)), unix_s.rem_euclid(DAY_S));
     (year, month, day, [s / 3_600, s / 60 % 60, s % 60])
 }
 
 /// `2026-01-31T23:59:59Z`.
-pub(crate) fn rfc3339(unix_s: i64) -> String {
-    let (year, month, day, [hour, minute, second]) = parts(unix_s);
+pub(crate) fn format_rfc3339(unix_s: i64) -> String {
+    let (year, month, day, [hour, minute, second]) = to_date_time(unix_s);
     format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}Z")
 }
 
 /// A certificate's time; those from 2050 on have four digits for their year.
 pub(crate) fn write_time(unix_s: i64) -> Vec<u8> {
-    let (year, month, day, [hour, minute, second]) = parts(unix_s);
+    let (year, month, day, [hour, minute, second]) = to_date_time(unix_s);
     let rest = format!("{month:02}{day:02}{hour:02}{minute:02}{second:02}Z");
     match (1950..2050).contains(&year) {
         true => write(UTC_TIME, format!("{:02}{rest}", year % 100).as_bytes()),
@@ -27,15 +28,15 @@ pub(crate) fn write_time(unix_s: i64) -> Vec<u8> {
 }
 
 /// Reads such a time.
-pub(crate) fn read_time(tag: u8, text: &[u8]) -> Result<i64, NotDer> {
+pub(crate) fn read_time(tag: u8, text: &[u8]) -> Result<i64, InvalidDer> {
     let year_digits = match tag {
         UTC_TIME => 2,
         GENERALIZED_TIME => 4,
-        _ => return Err(NotDer),
+        _ => return Err(InvalidDer),
     };
-    let digits = text.strip_suffix(b"Z").ok_or(NotDer)?;
+    let digits = text.strip_suffix(b"Z").ok_or(InvalidDer)?;
     if digits.len() != year_digits + 10 || !digits.iter().all(u8::is_ascii_digit) {
-        return Err(NotDer);
+        return Err(InvalidDer);
     }
     let number = |range: std::ops::Range<usize>| {
         digits[range].iter().fold(0, |number, digit| number * 10 + i64::from(digit - b'0'))
@@ -48,12 +49,12 @@ pub(crate) fn read_time(tag: u8, text: &[u8]) -> Result<i64, NotDer> {
     let at = |pair: usize| number(year_digits + 2 * pair..year_digits + 2 * pair + 2);
     let (month, day, hour, minute, second) = (at(0), at(1), at(2), at(3), at(4));
     if hour > 23 || minute > 59 || second > 59 || !(1..=12).contains(&month) {
-        return Err(NotDer);
+        return Err(InvalidDer);
     }
-    let unix_s = days(year, month, day) * DAY_S + hour * 3_600 + minute * 60 + second;
+    let unix_s = days_from_civil(year, month, day) * DAY_S + hour * 3_600 + minute * 60 + second;
     // Reject days that overflow into the next month.
-    let (_, _, same_day) = civil(unix_s.div_euclid(DAY_S));
-    if day == same_day { Ok(unix_s) } else { Err(NotDer) }
+    let (_, _, same_day) = civil_from_days(unix_s.div_euclid(DAY_S));
+    if day == same_day { Ok(unix_s) } else { Err(InvalidDer) }
 }
 
 #[cfg(test)]
@@ -70,7 +71,7 @@ mod tests {
             (4_102_444_799, "2099-12-31T23:59:59Z"),
             (-1, "1969-12-31T23:59:59Z"),
         ] {
-            assert_eq!(rfc3339(unix_s), text);
+            assert_eq!(format_rfc3339(unix_s), text);
         }
         assert_eq!(write_time(1_767_225_600), b"\x17\x0d260101000000Z");
         assert_eq!(write_time(4_102_444_799), b"\x18\x0f20991231235959Z");

@@ -4,7 +4,7 @@
 //! host names, the chain, then key usages.
 
 use crate::extension::CERT_SIGN;
-use crate::time::rfc3339;
+use crate::time::format_rfc3339;
 use crate::{Certificate, Error};
 
 /// The maximum number of signature checks, which bounds the search among CAs with the same name.
@@ -30,7 +30,7 @@ pub struct VerifyOptions<'a> {
 
 /// The place of a certificate in its chain.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum ChainPosition {
     Leaf,
     Intermediate,
     Root,
@@ -41,21 +41,21 @@ pub fn verify(chain: &[Certificate], options: &VerifyOptions<'_>) -> Result<(), 
     let Some((leaf, intermediates)) = chain.split_first() else {
         return Err(Error::UnknownAuthority(None));
     };
-    is_valid(leaf, Place::Leaf, &[], options)?;
+    check_validity(leaf, ChainPosition::Leaf, &[], options)?;
     if let Some(host) = options.host {
         leaf.verify_host(host)?;
     }
-    let mut search = Search { options, intermediates, signatures: 0, usable: false };
+    let mut search = ChainBuilder { options, intermediates, signatures: 0, usable: false };
     if options.roots.contains(leaf) {
-        search.found(&[leaf]);
+        search.record_chain(&[leaf]);
     } else {
-        search.parents(&mut vec![leaf])?;
+        search.build_chains(&mut vec![leaf])?;
     }
     if search.usable { Ok(()) } else { Err(Error::IncompatibleUsage) }
 }
 
 /// The search for chains.
-struct Search<'a> {
+struct ChainBuilder<'a> {
     options: &'a VerifyOptions<'a>,
     intermediates: &'a [Certificate],
     signatures: u32,
@@ -63,13 +63,13 @@ struct Search<'a> {
     usable: bool,
 }
 
-impl<'a> Search<'a> {
+impl<'a> ChainBuilder<'a> {
     /// Extends the chain from its last certificate; `Ok` if a root was reached.
-    fn parents(&mut self, chain: &mut Vec<&'a Certificate>) -> Result<(), Error> {
+    fn build_chains(&mut self, chain: &mut Vec<&'a Certificate>) -> Result<(), Error> {
         let child = chain[chain.len() - 1];
         let (options, intermediates) = (self.options, self.intermediates);
-        let roots = options.roots.iter().map(|root| (root, Place::Root));
-        let others = intermediates.iter().map(|other| (other, Place::Intermediate));
+        let roots = options.roots.iter().map(|root| (root, ChainPosition::Root));
+        let others = intermediates.iter().map(|other| (other, ChainPosition::Intermediate));
         let (mut reached, mut error, mut hint) = (false, None, None);
         for (candidate, place) in roots.chain(others) {
             let is_in_chain = chain.iter().any(|link| {
@@ -87,17 +87,17 @@ impl<'a> Search<'a> {
                 hint.get_or_insert((Box::new(why), candidate.display_name()));
                 continue;
             }
-            if let Err(why) = is_valid(candidate, place, chain, options) {
+            if let Err(why) = check_validity(candidate, place, chain, options) {
                 error = Some(why);
                 continue;
             }
             chain.push(candidate);
             let end = match place {
-                Place::Root => {
-                    self.found(chain);
+                ChainPosition::Root => {
+                    self.record_chain(chain);
                     Ok(())
                 }
-                _ => self.parents(chain),
+                _ => self.build_chains(chain),
             };
             chain.pop();
             match end {
@@ -109,20 +109,20 @@ impl<'a> Search<'a> {
     }
 
     /// Records a complete chain. Every certificate in it must allow the required usage.
-    fn found(&mut self, chain: &[&Certificate]) {
-        self.usable |= chain.iter().all(|link| link.is_for(self.options.usage));
+    fn record_chain(&mut self, chain: &[&Certificate]) {
+        self.usable |= chain.iter().all(|link| link.allows_usage(self.options.usage));
     }
 }
 
 impl Certificate {
     /// Whether its basic constraints and key usage allow it to sign certificates.
-    pub fn may_sign(&self) -> bool {
+    pub fn can_sign(&self) -> bool {
         let is_ca = self.is_ca.unwrap_or(!self.is_v3);
         is_ca && (self.key_usage == 0 || self.key_usage & CERT_SIGN != 0)
     }
 
     /// Whether its extended key usage allows `usage`.
-    pub fn is_for(&self, usage: ExtKeyUsage) -> bool {
+    pub fn allows_usage(&self, usage: ExtKeyUsage) -> bool {
         let listed = self.ext_key_usage;
         let wanted = match usage {
             ExtKeyUsage::ServerAuth => listed.server,
@@ -132,24 +132,24 @@ impl Certificate {
     }
 
     /// Verifies its signature with `issuer`'s key.
-    pub fn check_signature_of(&self, issuer: &Certificate) -> Result<(), Error> {
-        let algorithm = self.algorithm.ok_or(Error::NotInLab("signatures of this kind"))?;
-        issuer.public_key.verify(algorithm, &self.signed, &self.signature)
+    pub fn check_signed_by(&self, issuer: &Certificate) -> Result<(), Error> {
+        let algorithm = self.algorithm.ok_or(Error::Unsupported("signatures of this kind"))?;
+        issuer.public_key.verify(algorithm, &self.tbs, &self.signature)
     }
 }
 
 /// `CheckSignatureFrom`.
 fn check_signature(child: &Certificate, parent: &Certificate) -> Result<(), Error> {
-    if !parent.may_sign() {
+    if !parent.can_sign() {
         return Err(Error::ParentCannotSign);
     }
-    child.check_signature_of(parent)
+    child.check_signed_by(parent)
 }
 
 /// Go's `isValid`: checks a certificate given its position and the certificates below it.
-fn is_valid(
+fn check_validity(
     certificate: &Certificate,
-    place: Place,
+    place: ChainPosition,
     below: &[&Certificate],
     options: &VerifyOptions<'_>,
 ) -> Result<(), Error> {
@@ -158,7 +158,7 @@ fn is_valid(
     }
     let (now_s, from_s, to_s) = (options.now_s, certificate.not_before_s, certificate.not_after_s);
     let detail = |word: &str, other_s: i64| {
-        format!("current time {} is {word} {}", rfc3339(now_s), rfc3339(other_s))
+        format!("current time {} is {word} {}", format_rfc3339(now_s), format_rfc3339(other_s))
     };
     if now_s < from_s {
         return Err(Error::Expired(detail("before", from_s)));
@@ -166,11 +166,11 @@ fn is_valid(
     if now_s > to_s {
         return Err(Error::Expired(detail("after", to_s)));
     }
-    if place == Place::Intermediate && certificate.is_ca != Some(true) {
+    if place == ChainPosition::Intermediate && certificate.is_ca != Some(true) {
         return Err(Error::NotAuthorizedToSign);
     }
     let intermediates = below.len().saturating_sub(1);
-    if certificate.path_len_max.is_some_and(|most| intermediates > most as usize) {
+    if certificate.path_len_max.is_some_and(|limit| intermediates > limit as usize) {
         return Err(Error::TooManyIntermediates);
     }
     Ok(())

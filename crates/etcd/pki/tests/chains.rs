@@ -3,25 +3,25 @@
 use pki::{Certificate, Error, ExtKeyUsage, Subject, Usage, VerifyOptions, verify};
 use proptest::prelude::*;
 
-use crate::support::{NOW_S, Owner, YEAR_S, subject};
+use crate::support::{CertifiedKey, NOW_S, YEAR_S, subject};
 
-fn check(
-    chain: &[&Owner],
-    roots: &[&Owner],
+fn verify_chain(
+    chain: &[&CertifiedKey],
+    roots: &[&CertifiedKey],
     host: Option<&str>,
     usage: ExtKeyUsage,
 ) -> Result<(), String> {
     let certificates =
-        |owners: &[&Owner]| owners.iter().map(|o| o.certificate.clone()).collect::<Vec<_>>();
+        |owners: &[&CertifiedKey]| owners.iter().map(|o| o.certificate.clone()).collect::<Vec<_>>();
     let options = VerifyOptions { roots: &certificates(roots), host, now_s: NOW_S, usage };
     verify(&certificates(chain), &options).map_err(|error| error.to_string())
 }
 
-fn client(chain: &[&Owner], roots: &[&Owner]) -> Result<(), String> {
-    check(chain, roots, None, ExtKeyUsage::ClientAuth)
+fn verify_client(chain: &[&CertifiedKey], roots: &[&CertifiedKey]) -> Result<(), String> {
+    verify_chain(chain, roots, None, ExtKeyUsage::ClientAuth)
 }
 
-fn failed(text: &str) -> Result<(), String> {
+fn expected_error(text: &str) -> Result<(), String> {
     Err(text.to_string())
 }
 
@@ -29,77 +29,77 @@ const UNKNOWN: &str = "x509: certificate signed by unknown authority";
 
 #[test]
 fn a_chain_ends_at_a_trusted_root() {
-    let ca = Owner::root("ca", &subject("ca", Usage::Authority));
-    let other = Owner::root("other", &subject("other-ca", Usage::Authority));
+    let ca = CertifiedKey::self_signed("ca", &subject("ca", Usage::Authority));
+    let other = CertifiedKey::self_signed("other", &subject("other-ca", Usage::Authority));
     let alice = ca.issue("alice", &subject("alice", Usage::Client));
     assert_eq!(alice.certificate.common_name, "alice");
-    assert_eq!(client(&[&alice], &[&ca]), Ok(()));
-    assert_eq!(client(&[&alice], &[&other, &ca]), Ok(()));
-    assert_eq!(client(&[&alice], &[&other]), failed(UNKNOWN));
-    assert_eq!(client(&[&alice], &[]), failed(UNKNOWN));
-    assert_eq!(client(&[], &[&ca]), failed(UNKNOWN));
+    assert_eq!(verify_client(&[&alice], &[&ca]), Ok(()));
+    assert_eq!(verify_client(&[&alice], &[&other, &ca]), Ok(()));
+    assert_eq!(verify_client(&[&alice], &[&other]), expected_error(UNKNOWN));
+    assert_eq!(verify_client(&[&alice], &[]), expected_error(UNKNOWN));
+    assert_eq!(verify_client(&[], &[&ca]), expected_error(UNKNOWN));
     // A certificate in the root pool needs no issuer.
-    assert_eq!(client(&[&alice], &[&alice]), Ok(()));
-    assert_eq!(client(&[&ca], &[&ca]), Ok(()));
+    assert_eq!(verify_client(&[&alice], &[&alice]), Ok(()));
+    assert_eq!(verify_client(&[&ca], &[&ca]), Ok(()));
 }
 
 #[test]
 fn intermediates_are_taken_from_the_presented_chain() {
-    let root = Owner::root("root", &subject("root-ca", Usage::Authority));
+    let root = CertifiedKey::self_signed("root", &subject("root-ca", Usage::Authority));
     let middle = root.issue("middle", &subject("middle", Usage::Authority));
     let low = middle.issue("low", &subject("low", Usage::Authority));
     let leaf = low.issue("leaf", &subject("leaf", Usage::Client));
-    assert_eq!(client(&[&leaf, &middle, &low], &[&root]), Ok(()));
-    assert_eq!(client(&[&leaf, &low], &[&root]), failed(UNKNOWN));
-    assert_eq!(client(&[&leaf, &low], &[&middle]), Ok(()));
+    assert_eq!(verify_client(&[&leaf, &middle, &low], &[&root]), Ok(()));
+    assert_eq!(verify_client(&[&leaf, &low], &[&root]), expected_error(UNKNOWN));
+    assert_eq!(verify_client(&[&leaf, &low], &[&middle]), Ok(()));
     // Only a CA may sign certificates.
     let fake = leaf.issue("fake", &subject("fake", Usage::Client));
     let text = "x509: certificate signed by unknown authority (possibly because of \"x509: invalid \
                 signature: parent certificate cannot sign this kind of certificate\" while trying \
                 to verify candidate authority certificate \"leaf\")";
-    assert_eq!(client(&[&fake, &leaf, &low, &middle], &[&root]), failed(text));
+    assert_eq!(verify_client(&[&fake, &leaf, &low, &middle], &[&root]), expected_error(text));
 }
 
 #[test]
 fn an_authority_of_the_same_name_is_a_hint() {
-    let ca = Owner::root("ca", &subject("etcd-ca", Usage::Authority));
-    let again = Owner::root("again", &subject("etcd-ca", Usage::Authority));
+    let ca = CertifiedKey::self_signed("ca", &subject("etcd-ca", Usage::Authority));
+    let again = CertifiedKey::self_signed("again", &subject("etcd-ca", Usage::Authority));
     let alice = ca.issue("alice", &subject("alice", Usage::Client));
     let text = "x509: certificate signed by unknown authority (possibly because of \"x509: ECDSA \
                 verification failure\" while trying to verify candidate authority certificate \
                 \"etcd-ca\")";
-    assert_eq!(client(&[&alice], &[&again]), failed(text));
-    assert_eq!(client(&[&alice], &[&again, &ca]), Ok(()));
+    assert_eq!(verify_client(&[&alice], &[&again]), expected_error(text));
+    assert_eq!(verify_client(&[&alice], &[&again, &ca]), Ok(()));
 }
 
 #[test]
 fn validity_is_checked_to_the_second() {
-    let ca = Owner::root("ca", &subject("ca", Usage::Authority));
+    let ca = CertifiedKey::self_signed("ca", &subject("ca", Usage::Authority));
     let valid = |not_before_s: i64, not_after_s: i64| {
         let subject = Subject { not_before_s, not_after_s, ..subject("alice", Usage::Client) };
-        client(&[&ca.issue("alice", &subject)], &[&ca])
+        verify_client(&[&ca.issue("alice", &subject)], &[&ca])
     };
     assert_eq!(valid(NOW_S, NOW_S), Ok(()));
     let start = "x509: certificate has expired or is not yet valid: current time \
                  2026-01-01T00:00:00Z is ";
     let after = format!("{start}after 2025-12-31T23:59:59Z");
-    assert_eq!(valid(NOW_S - YEAR_S, NOW_S - 1), failed(&after));
+    assert_eq!(valid(NOW_S - YEAR_S, NOW_S - 1), expected_error(&after));
     let before = format!("{start}before 2026-01-01T00:00:01Z");
-    assert_eq!(valid(NOW_S + 1, NOW_S + YEAR_S), failed(&before));
+    assert_eq!(valid(NOW_S + 1, NOW_S + YEAR_S), expected_error(&before));
     // The same for an authority.
     let old = Subject { not_after_s: NOW_S - 1, ..subject("ca", Usage::Authority) };
-    let old = Owner::root("old", &old);
+    let old = CertifiedKey::self_signed("old", &old);
     let alice = old.issue("alice", &subject("alice", Usage::Client));
-    assert_eq!(client(&[&alice], &[&old]), failed(&after));
+    assert_eq!(verify_client(&[&alice], &[&old]), expected_error(&after));
 }
 
 #[test]
 fn a_server_certificate_must_match_the_host() {
-    let ca = Owner::root("ca", &subject("ca", Usage::Authority));
+    let ca = CertifiedKey::self_signed("ca", &subject("ca", Usage::Authority));
     let server = |common_name: &str, hosts: &[&str], host: &str| {
-        let subject = Subject { hosts, ..subject(common_name, Usage::Both) };
+        let subject = Subject { hosts, ..subject(common_name, Usage::ServerAndClient) };
         let owner = ca.issue("server", &subject);
-        check(&[&owner], &[&ca], Some(host), ExtKeyUsage::ServerAuth)
+        verify_chain(&[&owner], &[&ca], Some(host), ExtKeyUsage::ServerAuth)
     };
     let hosts = ["localhost", "127.0.0.1", "::1"];
     for host in ["localhost", "127.0.0.1", "[::1]"] {
@@ -120,34 +120,35 @@ fn a_server_certificate_must_match_the_host() {
         ),
         (&[], "m1", "x509: certificate relies on legacy Common Name field, use SANs instead"),
     ] {
-        assert_eq!(server("m1", hosts, host), failed(text), "{host}");
+        assert_eq!(server("m1", hosts, host), expected_error(text), "{host}");
     }
 }
 
 #[test]
 fn extended_key_usage_is_enforced() {
-    let ca = Owner::root("ca", &subject("ca", Usage::Authority));
+    let ca = CertifiedKey::self_signed("ca", &subject("ca", Usage::Authority));
     let text = "x509: certificate specifies an incompatible key usage";
     for (usage, as_server, as_client) in [
-        (Usage::Server, Ok(()), failed(text)),
-        (Usage::Client, failed(text), Ok(())),
-        (Usage::Both, Ok(()), Ok(())),
+        (Usage::Server, Ok(()), expected_error(text)),
+        (Usage::Client, expected_error(text), Ok(())),
+        (Usage::ServerAndClient, Ok(()), Ok(())),
     ] {
         let owner = ca.issue("x", &subject("x", usage));
-        assert_eq!(check(&[&owner], &[&ca], None, ExtKeyUsage::ServerAuth), as_server);
-        assert_eq!(check(&[&owner], &[&ca], None, ExtKeyUsage::ClientAuth), as_client);
+        assert_eq!(verify_chain(&[&owner], &[&ca], None, ExtKeyUsage::ServerAuth), as_server);
+        assert_eq!(verify_chain(&[&owner], &[&ca], None, ExtKeyUsage::ClientAuth), as_client);
     }
 }
 
 #[test]
 fn many_cas_with_one_name_hit_the_signature_limit() {
     let subjects = subject("ca", Usage::Authority);
-    let heap: Vec<Owner> = (0..120).map(|n| Owner::root(&n.to_string(), &subjects)).collect();
-    let ca = Owner::root("ca", &subjects);
+    let heap: Vec<CertifiedKey> =
+        (0..120).map(|n| CertifiedKey::self_signed(&n.to_string(), &subjects)).collect();
+    let ca = CertifiedKey::self_signed("ca", &subjects);
     let alice = ca.issue("alice", &subject("alice", Usage::Client));
-    let heap: Vec<&Owner> = heap.iter().collect();
+    let heap: Vec<&CertifiedKey> = heap.iter().collect();
     let text = "x509: signature check attempts limit reached while verifying certificate chain";
-    assert_eq!(client(&[&alice], &heap), failed(text));
+    assert_eq!(verify_client(&[&alice], &heap), expected_error(text));
 }
 
 proptest! {
@@ -155,7 +156,7 @@ proptest! {
     /// The signature covers every byte of a certificate.
     #[test]
     fn a_certificate_with_another_byte_is_refused(at in any::<prop::sample::Index>(), flip in 1u8..) {
-        let ca = Owner::root("ca", &subject("ca", Usage::Authority));
+        let ca = CertifiedKey::self_signed("ca", &subject("ca", Usage::Authority));
         let alice = ca.issue("alice", &subject("alice", Usage::Client));
         let mut der = alice.certificate.der.clone();
         let at = at.index(der.len());

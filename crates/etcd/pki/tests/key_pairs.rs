@@ -2,11 +2,11 @@
 
 use std::process::Command;
 
-use pki::handshake::{ClientConfig, ClientFault, Presented, ServerConfig, Transcript};
-use pki::{KeyPair, Subject, Usage, pem, pool};
+use pki::handshake::{ClientAuthError, ClientConfig, ServerConfig, ServerCredentials, Transcript};
+use pki::{KeyPair, Subject, Usage, parse_cert_pool, pem};
 use proptest::prelude::*;
 
-use crate::support::{NOW_S, Owner, subject};
+use crate::support::{CertifiedKey, NOW_S, subject};
 
 /// Made with `openssl ecparam -name prime256v1 -genkey` and `openssl req -x509`.
 const EC_KEY: &str = include_str!("files/ec.key");
@@ -25,13 +25,13 @@ fn load(cert: &str, key: &str) -> Result<String, String> {
     Ok(pair.chain[0].common_name.clone())
 }
 
-fn alice() -> (Owner, Owner) {
-    let ca = Owner::root("ca", &subject("ca", Usage::Authority));
+fn ca_and_alice() -> (CertifiedKey, CertifiedKey) {
+    let ca = CertifiedKey::self_signed("ca", &subject("ca", Usage::Authority));
     let alice = ca.issue("alice", &subject("alice", Usage::Client));
     (ca, alice)
 }
 
-fn pem_of(owner: &Owner) -> String {
+fn pem_of(owner: &CertifiedKey) -> String {
     pem::encode("CERTIFICATE", &owner.certificate.der)
 }
 
@@ -41,14 +41,14 @@ fn keys_of_real_tools_load() {
         assert_eq!(load(EC_CERT, key), Ok("real".into()));
     }
     assert_eq!(load(RSA_CERT, RSA_KEY), Ok("rsa".into()));
-    let (ca, alice) = alice();
+    let (ca, alice) = ca_and_alice();
     let chain = format!("{}{}", pem_of(&alice), pem_of(&ca));
     assert_eq!(load(&chain, &alice.key.to_pem()), Ok("alice".into()));
 }
 
 #[test]
 fn invalid_key_pair_files_give_gos_errors() {
-    let (ca, alice) = alice();
+    let (ca, alice) = ca_and_alice();
     let (cert, key) = (pem_of(&alice), alice.key.to_pem());
     let odd = pem::encode("ODD", &[1]);
     let broken = pem::encode("CERTIFICATE", &[0x30, 0]);
@@ -88,10 +88,10 @@ fn invalid_key_pair_files_give_gos_errors() {
 
 #[test]
 fn a_pool_loads_the_certificates_of_a_pem_file() {
-    let (ca, alice) = alice();
+    let (ca, alice) = ca_and_alice();
     let both = format!("{}\n{}", pem_of(&ca), RSA_CERT);
     let names = |file: &str| -> Result<Vec<String>, String> {
-        let pool = pool(file.as_bytes()).map_err(|error| error.to_string())?;
+        let pool = parse_cert_pool(file.as_bytes()).map_err(|error| error.to_string())?;
         Ok(pool.into_iter().map(|certificate| certificate.common_name).collect())
     };
     assert_eq!(names(&both), Ok(vec!["ca".into(), "rsa".into()]));
@@ -101,8 +101,13 @@ fn a_pool_loads_the_certificates_of_a_pem_file() {
 }
 
 /// A client that presents `chain` and signs with `key`'s pair, at a server that trusts `ca`.
-fn present(ca: &Owner, pair: &KeyPair, chain: &[Vec<u8>]) -> Result<String, ClientFault> {
-    let server = ca.issue("m1", &Subject { hosts: &["localhost"], ..subject("m1", Usage::Both) });
+fn present_client_chain(
+    ca: &CertifiedKey,
+    pair: &KeyPair,
+    chain: &[Vec<u8>],
+) -> Result<String, ClientAuthError> {
+    let server =
+        ca.issue("m1", &Subject { hosts: &["localhost"], ..subject("m1", Usage::ServerAndClient) });
     let key_pair =
         KeyPair::parse(pem_of(&server).as_bytes(), server.key.to_pem().as_bytes()).expect("a pair");
     let client_roots = Some(vec![ca.certificate.clone()]);
@@ -113,10 +118,10 @@ fn present(ca: &Owner, pair: &KeyPair, chain: &[Vec<u8>]) -> Result<String, Clie
         roots: vec![ca.certificate.clone()],
         insecure_skip_verify: false,
     };
-    let (server_chain, proof) = (server.key_pair.chain_der(), server.prove(&transcript));
-    let shown = Presented { chain: &server_chain, signature: &proof };
+    let (server_chain, proof) = (server.key_pair.chain_der(), server.sign_transcript(&transcript));
+    let shown = ServerCredentials { chain: &server_chain, signature: &proof };
     assert_eq!(client.check_server(&transcript, shown, "localhost", NOW_S), Ok(()));
-    let (own, signature) = client.answer(&transcript);
+    let (own, signature) = client.chain_and_signature(&transcript);
     let chain = if chain.is_empty() { &own } else { chain };
     let checked = server.check_client(&transcript, chain, &signature, NOW_S)?;
     Ok(checked.map_or_else(String::new, |certificate| certificate.common_name))
@@ -124,24 +129,27 @@ fn present(ca: &Owner, pair: &KeyPair, chain: &[Vec<u8>]) -> Result<String, Clie
 
 #[test]
 fn a_client_without_the_private_key_is_rejected() {
-    let (ca, alice) = alice();
+    let (ca, alice) = ca_and_alice();
     let root = ca.issue("root", &subject("root", Usage::Client));
-    let other = Owner::root("other", &subject("other-ca", Usage::Authority));
-    let stranger = other.issue("stranger", &subject("root", Usage::Client));
-    let pair = |owner: &Owner| {
+    let other = CertifiedKey::self_signed("other", &subject("other-ca", Usage::Authority));
+    let untrusted = other.issue("stranger", &subject("root", Usage::Client));
+    let pair = |owner: &CertifiedKey| {
         KeyPair::parse(pem_of(owner).as_bytes(), owner.key.to_pem().as_bytes()).unwrap()
     };
-    assert_eq!(present(&ca, &pair(&alice), &[]), Ok("alice".into()));
+    assert_eq!(present_client_chain(&ca, &pair(&alice), &[]), Ok("alice".into()));
     let stolen = [root.certificate.der.clone()];
-    let fault = present(&ca, &pair(&alice), &stolen).unwrap_err();
-    assert_eq!((fault.alert(), &fault), ("tls: error decrypting message", &ClientFault::NoProof));
-    let fault = present(&ca, &pair(&stranger), &[]).unwrap_err();
+    let fault = present_client_chain(&ca, &pair(&alice), &stolen).unwrap_err();
+    assert_eq!(
+        (fault.alert(), &fault),
+        ("tls: error decrypting message", &ClientAuthError::NoProof)
+    );
+    let fault = present_client_chain(&ca, &pair(&untrusted), &[]).unwrap_err();
     assert_eq!(fault.alert(), "tls: bad certificate");
 }
 
 #[test]
 fn a_server_without_the_private_key_is_rejected() {
-    let (ca, alice) = alice();
+    let (ca, alice) = ca_and_alice();
     let subject = Subject { hosts: &["localhost"], ..subject("m1", Usage::Server) };
     let server = ca.issue("m1", &subject);
     let chain = [server.certificate.der.clone()];
@@ -149,8 +157,8 @@ fn a_server_without_the_private_key_is_rejected() {
     let config = ClientConfig { insecure_skip_verify: true, ..ClientConfig::default() };
     let pair = KeyPair::parse(pem_of(&alice).as_bytes(), alice.key.to_pem().as_bytes()).unwrap();
     let thief = ServerConfig { key_pair: pair, client_roots: None };
-    let signature = thief.prove(&transcript);
-    let shown = Presented { chain: &chain, signature: &signature };
+    let signature = thief.sign_transcript(&transcript);
+    let shown = ServerCredentials { chain: &chain, signature: &signature };
     assert!(config.check_server(&transcript, shown, "localhost", NOW_S).is_err());
 }
 
@@ -165,9 +173,10 @@ fn openssl_parses_and_verifies_issued_certificates() {
         test_support::skip("there is no openssl here");
         return;
     }
-    let (ca, _) = alice();
+    let (ca, _) = ca_and_alice();
     let hosts = ["localhost", "127.0.0.1"];
-    let server = ca.issue("m1", &Subject { hosts: &hosts, ..subject("m1", Usage::Both) });
+    let server =
+        ca.issue("m1", &Subject { hosts: &hosts, ..subject("m1", Usage::ServerAndClient) });
     for (name, text) in
         [("ca.crt", pem_of(&ca)), ("m1.crt", pem_of(&server)), ("m1.key", server.key.to_pem())]
     {

@@ -2,12 +2,12 @@
 
 /// Year, month and day of a number of days since 1970.
 pub fn civil(days: i64) -> (i64, i64, i64) {
-    golang::date::civil(days)
+    golang::date::civil_from_days(days)
 }
 
 /// Days from 1970 to a date. Days beyond the end of a month overflow into the next.
 pub fn days(year: i64, month: i64, day: i64) -> i64 {
-    golang::date::days(year, month, day)
+    golang::date::days_from_civil(year, month, day)
 }
 
 /// Seconds of a day.

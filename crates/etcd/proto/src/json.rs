@@ -11,20 +11,20 @@ use serde_json::Value;
 use crate::base64::{decode_padded, encode_padded};
 use crate::fields::{ENUMS, MESSAGES, METHODS};
 
-pub(crate) struct Message {
+pub(crate) struct MessageSchema {
     pub(crate) name: &'static str,
-    pub(crate) fields: &'static [Field],
+    pub(crate) fields: &'static [FieldSchema],
 }
 
-pub(crate) struct Field {
+pub(crate) struct FieldSchema {
     pub(crate) name: &'static str,
     pub(crate) number: u32,
     pub(crate) is_repeated: bool,
-    pub(crate) kind: Kind,
+    pub(crate) kind: FieldKind,
 }
 
 #[derive(Clone, Copy)]
-pub(crate) enum Kind {
+pub(crate) enum FieldKind {
     Bool,
     Int64,
     Uint32,
@@ -56,11 +56,11 @@ pub fn method(path: &str) -> Option<(&'static str, &'static str)> {
     METHODS.iter().find(|(known, ..)| *known == path).map(|(_, input, output)| (*input, *output))
 }
 
-fn fields(message: &str) -> &'static [Field] {
+fn message_fields(message: &str) -> &'static [FieldSchema] {
     MESSAGES.iter().find(|known| known.name == message).map_or(&[], |known| known.fields)
 }
 
-fn values(of: &str) -> &'static [(&'static str, i32)] {
+fn enum_values(of: &str) -> &'static [(&'static str, i32)] {
     ENUMS.iter().find(|(known, _)| *known == of).map_or(&[], |(_, values)| values)
 }
 
@@ -71,16 +71,16 @@ fn values(of: &str) -> &'static [(&'static str, i32)] {
 /// The first value that is invalid for its field.
 pub fn to_bytes(message: &str, json: &Value, strict: bool) -> Result<Vec<u8>, BadValue> {
     let mut out = Vec::new();
-    Writer { strict }.message(message, json, &mut out, 0)?;
+    ProtobufWriter { strict }.write_message(message, json, &mut out, 0)?;
     Ok(out)
 }
 
 /// `sort_order` is `sortOrder`, too.
-fn is_named(field: &Field, name: &str) -> bool {
-    field.name == name || camel(field.name) == name
+fn matches_field_name(field: &FieldSchema, name: &str) -> bool {
+    field.name == name || to_camel_case(field.name) == name
 }
 
-fn camel(name: &str) -> String {
+fn to_camel_case(name: &str) -> String {
     let mut camel = String::new();
     let mut upper = false;
     for c in name.chars() {
@@ -96,12 +96,12 @@ fn camel(name: &str) -> String {
 }
 
 #[derive(Clone, Copy)]
-struct Writer {
+struct ProtobufWriter {
     strict: bool,
 }
 
-impl Writer {
-    fn message(
+impl ProtobufWriter {
+    fn write_message(
         self,
         message: &str,
         json: &Value,
@@ -109,37 +109,38 @@ impl Writer {
         depth: u32,
     ) -> Result<(), BadValue> {
         let Value::Object(pairs) = json else { return Ok(()) };
-        for field in fields(message).iter().filter(|_| depth < DEPTH_MAX) {
-            let Some((_, value)) = pairs.iter().find(|(name, _)| is_named(field, name)) else {
+        for field in message_fields(message).iter().filter(|_| depth < DEPTH_MAX) {
+            let Some((_, value)) = pairs.iter().find(|(name, _)| matches_field_name(field, name))
+            else {
                 continue;
             };
             match value {
                 Value::Null => {}
                 Value::Array(items) if field.is_repeated => {
                     for item in items {
-                        self.value(field, item, out, depth)?;
+                        self.write_value(field, item, out, depth)?;
                     }
                 }
-                value => self.value(field, value, out, depth)?,
+                value => self.write_value(field, value, out, depth)?,
             }
         }
         Ok(())
     }
 
-    fn value(
+    fn write_value(
         self,
-        field: &Field,
+        field: &FieldSchema,
         value: &Value,
         out: &mut Vec<u8>,
         depth: u32,
     ) -> Result<(), BadValue> {
         let bad = |kind: &'static str| BadValue {
-            field: camel(field.name),
+            field: to_camel_case(field.name),
             kind,
             value: value.to_string(),
             is_base64: kind == "bytes" && value.is_string(),
             of: match field.kind {
-                Kind::Enum(of) => Some(of),
+                FieldKind::Enum(of) => Some(of),
                 _ => None,
             },
         };
@@ -154,25 +155,26 @@ impl Writer {
             out.extend_from_slice(bytes);
         };
         match field.kind {
-            Kind::Bool => varint(u64::from(value.as_bool().ok_or_else(|| bad("bool"))?), out),
-            Kind::Int64 => {
+            FieldKind::Bool => varint(u64::from(value.as_bool().ok_or_else(|| bad("bool"))?), out),
+            FieldKind::Int64 => {
                 let number = value.as_i64().or_else(|| text?.parse().ok());
                 varint(number.ok_or_else(|| bad("int64"))? as u64, out);
             }
-            Kind::Uint32 | Kind::Uint64 => {
+            FieldKind::Uint32 | FieldKind::Uint64 => {
                 let number = value.as_u64().or_else(|| text?.parse().ok());
                 varint(number.ok_or_else(|| bad("uint64"))?, out);
             }
-            Kind::Text => piece(text.ok_or_else(|| bad("string"))?.as_bytes(), out),
-            Kind::Bytes => {
+            FieldKind::Text => piece(text.ok_or_else(|| bad("string"))?.as_bytes(), out),
+            FieldKind::Bytes => {
                 // Both alphabets are read, with or without padding.
                 let plain = text.ok_or_else(|| bad("bytes"))?.replace('-', "+").replace('_', "/");
                 let plain = plain.trim_end_matches('=');
                 let padded = format!("{plain}{}", "=".repeat((4 - plain.len() % 4) % 4));
                 piece(&decode_padded(&padded).ok_or_else(|| bad("bytes"))?, out);
             }
-            Kind::Enum(of) => {
-                let named = text.and_then(|text| values(of).iter().find(|(name, _)| *name == text));
+            FieldKind::Enum(of) => {
+                let named =
+                    text.and_then(|text| enum_values(of).iter().find(|(name, _)| *name == text));
                 let number = named.map(|(_, number)| i64::from(*number)).or(value.as_i64());
                 match number {
                     Some(number) => varint(number as u64, out),
@@ -180,12 +182,12 @@ impl Writer {
                     None => return Err(bad("enum")),
                 }
             }
-            Kind::Message(of) => {
+            FieldKind::Message(of) => {
                 if !value.is_object() {
                     return Err(bad("message"));
                 }
                 let mut inner = Vec::new();
-                self.message(of, value, &mut inner, depth + 1)?;
+                self.write_message(of, value, &mut inner, depth + 1)?;
                 piece(&inner, out);
             }
         }
@@ -196,15 +198,15 @@ impl Writer {
 /// Decodes a protobuf message to JSON; `None` if it is malformed.
 pub fn from_bytes(message: &str, bytes: &[u8]) -> Option<String> {
     let mut out = String::new();
-    read_message(message, bytes, &mut out, 0)?;
+    message_to_json(message, bytes, &mut out, 0)?;
     Some(out)
 }
 
-fn read_message(message: &str, mut bytes: &[u8], out: &mut String, depth: u32) -> Option<()> {
+fn message_to_json(message: &str, mut bytes: &[u8], out: &mut String, depth: u32) -> Option<()> {
     if depth > DEPTH_MAX {
         return None;
     }
-    let fields = fields(message);
+    let fields = message_fields(message);
     // The rendered values of each field, in field order.
     let mut shown: Vec<Vec<String>> = vec![Vec::new(); fields.len()];
     while bytes.has_remaining() {
@@ -225,15 +227,15 @@ fn read_message(message: &str, mut bytes: &[u8], out: &mut String, depth: u32) -
         let Some(place) = place else { continue };
         let (field, shown) = (&fields[place], &mut shown[place]);
         let is_packed = wire == WireType::LengthDelimited
-            && !matches!(field.kind, Kind::Text | Kind::Bytes | Kind::Message(_));
+            && !matches!(field.kind, FieldKind::Text | FieldKind::Bytes | FieldKind::Message(_));
         if is_packed {
             let mut piece = piece;
             while piece.has_remaining() {
-                shown.push(show(field, decode_varint(&mut piece).ok()?, &[], depth)?);
+                shown.push(value_to_json(field, decode_varint(&mut piece).ok()?, &[], depth)?);
             }
             continue;
         }
-        let text = show(field, value, piece, depth)?;
+        let text = value_to_json(field, value, piece, depth)?;
         if !field.is_repeated {
             shown.clear();
         }
@@ -260,23 +262,25 @@ fn read_message(message: &str, mut bytes: &[u8], out: &mut String, depth: u32) -
     Some(())
 }
 
-fn show(field: &Field, value: u64, piece: &[u8], depth: u32) -> Option<String> {
+fn value_to_json(field: &FieldSchema, value: u64, piece: &[u8], depth: u32) -> Option<String> {
     Some(match field.kind {
-        Kind::Bool => (value != 0).to_string(),
-        Kind::Uint32 => (value as u32).to_string(),
-        Kind::Int64 => format!("\"{}\"", value as i64),
-        Kind::Uint64 => format!("\"{value}\""),
-        Kind::Text => Value::from(String::from_utf8_lossy(piece)).to_string(),
-        Kind::Bytes => format!("\"{}\"", encode_padded(piece)),
-        Kind::Enum(of) => match values(of).iter().find(|(_, number)| *number == value as i32) {
-            // Render the default variant as "0", so that it is omitted.
-            Some((_, 0)) if !field.is_repeated => "0".into(),
-            Some((name, _)) => format!("\"{name}\""),
-            None => (value as i32).to_string(),
-        },
-        Kind::Message(of) => {
+        FieldKind::Bool => (value != 0).to_string(),
+        FieldKind::Uint32 => (value as u32).to_string(),
+        FieldKind::Int64 => format!("\"{}\"", value as i64),
+        FieldKind::Uint64 => format!("\"{value}\""),
+        FieldKind::Text => Value::from(String::from_utf8_lossy(piece)).to_string(),
+        FieldKind::Bytes => format!("\"{}\"", encode_padded(piece)),
+        FieldKind::Enum(of) => {
+            match enum_values(of).iter().find(|(_, number)| *number == value as i32) {
+                // Render the default variant as "0", so that it is omitted.
+                Some((_, 0)) if !field.is_repeated => "0".into(),
+                Some((name, _)) => format!("\"{name}\""),
+                None => (value as i32).to_string(),
+            }
+        }
+        FieldKind::Message(of) => {
             let mut out = String::new();
-            read_message(of, piece, &mut out, depth + 1)?;
+            message_to_json(of, piece, &mut out, depth + 1)?;
             out
         }
     })

@@ -29,7 +29,8 @@ impl Release {
     pub fn parse(text: &str) -> Option<Release> {
         if let Some((first, number)) = text.split_once("-rc.") {
             let profile = Release::parse(first).filter(|first| first.patch == 0)?.profile;
-            let number = (0..=last_candidate(profile)).find(|own| own.to_string() == number)?;
+            let number =
+                (0..=last_release_candidate(profile)).find(|own| own.to_string() == number)?;
             return Some(Release { profile, patch: Release::FIRST_CANDIDATE + number });
         }
         let (line, patch) = text.strip_prefix('v').unwrap_or(text).rsplit_once('.')?;
@@ -52,7 +53,7 @@ fn last_patch(profile: Profile) -> u16 {
     }
 }
 
-fn last_candidate(profile: Profile) -> u16 {
+fn last_release_candidate(profile: Profile) -> u16 {
     match profile {
         Profile::V3_3 | Profile::V3_4 => 4,
         Profile::V3_5 => 1,

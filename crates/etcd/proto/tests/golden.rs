@@ -19,7 +19,7 @@ macro_rules! golden {
 }
 
 #[track_caller]
-fn decoded<M: Message + Default + std::fmt::Debug>(bytes: &[u8]) -> M {
+fn decode_checked<M: Message + Default + std::fmt::Debug>(bytes: &[u8]) -> M {
     let message = M::decode(bytes).expect("etcd's own bytes");
     assert_eq!(message.encode_to_vec(), bytes, "{message:?}");
     message
@@ -43,25 +43,25 @@ fn kv(key: &'static str, value: &'static str, created: i64, modified: i64, ver: 
 #[test]
 fn puts_gets_and_deletes() {
     let put = PutResponse { header: header(2), prev_kv: None };
-    assert_eq!(decoded::<PutResponse>(golden!("put")), put);
+    assert_eq!(decode_checked::<PutResponse>(golden!("put")), put);
     let put = PutResponse { header: header(3), prev_kv: Some(kv("name", "Alice", 2, 2, 1)) };
-    assert_eq!(decoded::<PutResponse>(golden!("put_prev")), put);
+    assert_eq!(decode_checked::<PutResponse>(golden!("put_prev")), put);
 
     let name = kv("name", "Bob", 2, 3, 2);
     let get = RangeResponse { header: header(4), kvs: vec![name.clone()], more: false, count: 1 };
-    assert_eq!(decoded::<RangeResponse>(golden!("get")), get);
+    assert_eq!(decode_checked::<RangeResponse>(golden!("get")), get);
     let name2 = kv("name2", "two words", 4, 4, 1);
     let kvs = vec![name, name2.clone()];
     let get = RangeResponse { header: header(4), kvs, more: false, count: 2 };
-    assert_eq!(decoded::<RangeResponse>(golden!("get_prefix")), get);
+    assert_eq!(decode_checked::<RangeResponse>(golden!("get_prefix")), get);
 
     let del = DeleteRangeResponse { header: header(5), deleted: 1, prev_kvs: vec![name2] };
-    assert_eq!(decoded::<DeleteRangeResponse>(golden!("del_prev")), del);
+    assert_eq!(decode_checked::<DeleteRangeResponse>(golden!("del_prev")), del);
 }
 
 #[test]
 fn a_transaction_of_put_get_and_delete() {
-    let txn: TxnResponse = decoded(golden!("txn"));
+    let txn: TxnResponse = decode_checked(golden!("txn"));
     assert_eq!(txn.header, header(7));
     assert!(txn.succeeded);
     let inner = Some(ResponseHeader { revision: 7, ..ResponseHeader::default() });
@@ -80,7 +80,7 @@ fn a_transaction_of_put_get_and_delete() {
 
 #[test]
 fn members_and_leases() {
-    let list: MemberListResponse = decoded(golden!("member_list"));
+    let list: MemberListResponse = decode_checked(golden!("member_list"));
     let member = Member {
         id: MEMBER_ID,
         name: "g1".into(),
@@ -90,18 +90,18 @@ fn members_and_leases() {
     };
     assert_eq!(list.members, [member]);
     assert_eq!(list.header.map(|header| header.revision), Some(0), "no revision here");
-    assert_eq!(Some(decoded::<ResponseHeader>(golden!("lease_grant"))), header(5));
+    assert_eq!(Some(decode_checked::<ResponseHeader>(golden!("lease_grant"))), header(5));
 }
 
 #[test]
 fn users_and_roles() {
-    assert_eq!(decoded::<AuthUserAddResponse>(golden!("user_add")).header, header(7));
-    assert_eq!(decoded::<AuthUserGetResponse>(golden!("user_get")).roles, ["root"]);
-    assert_eq!(decoded::<AuthUserListResponse>(golden!("user_list")).users, ["root"]);
-    assert_eq!(decoded::<AuthRoleListResponse>(golden!("role_list")).roles, ["r1"]);
-    let grant: AuthRoleGrantPermissionResponse = decoded(golden!("role_grant"));
+    assert_eq!(decode_checked::<AuthUserAddResponse>(golden!("user_add")).header, header(7));
+    assert_eq!(decode_checked::<AuthUserGetResponse>(golden!("user_get")).roles, ["root"]);
+    assert_eq!(decode_checked::<AuthUserListResponse>(golden!("user_list")).users, ["root"]);
+    assert_eq!(decode_checked::<AuthRoleListResponse>(golden!("role_list")).roles, ["r1"]);
+    let grant: AuthRoleGrantPermissionResponse = decode_checked(golden!("role_grant"));
     assert_eq!(grant.header, header(7));
-    let role: AuthRoleGetResponse = decoded(golden!("role_get"));
+    let role: AuthRoleGetResponse = decode_checked(golden!("role_get"));
     assert_eq!(role.perm.len(), 1);
     assert_eq!(role.perm[0].perm_type(), Type::Readwrite);
     assert_eq!((&role.perm[0].key[..], &role.perm[0].range_end[..]), (&b"k"[..], &b"l"[..]));

@@ -54,7 +54,7 @@ impl Code {
     }
 
     /// The HTTP status that carries it.
-    pub fn status(self) -> u32 {
+    pub fn http_status(self) -> u32 {
         match self {
             Code::KeyNotFound => 404,
             Code::NotFile | Code::DirNotEmpty => 403,

@@ -50,11 +50,11 @@ impl EventHistory {
             return Err(Error::new(Code::EventIndexCleared, cause, 0));
         }
         let later = self.events.iter().filter(|event| event.index() >= index && !event.refresh);
-        Ok(later.into_iter().find(|event| concerns(event, key, recursive)).cloned())
+        Ok(later.into_iter().find(|event| matches_watch(event, key, recursive)).cloned())
     }
 }
 
-fn concerns(event: &Event, key: &str, recursive: bool) -> bool {
+fn matches_watch(event: &Event, key: &str, recursive: bool) -> bool {
     let changed = &event.node.key;
     if changed == key {
         return true;

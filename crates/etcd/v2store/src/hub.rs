@@ -7,7 +7,7 @@ use crate::{Event, path};
 
 /// An event to deliver to a watcher.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Notice {
+pub struct Notification {
     pub watcher: u64,
     pub event: Arc<Event>,
     /// The watcher was not a stream, so this is its only event.
@@ -39,7 +39,7 @@ struct Watcher {
 pub(crate) struct WatcherHub {
     watchers: BTreeMap<String, Vec<Watcher>>,
     last_id: u64,
-    notices: Vec<Notice>,
+    notifications: Vec<Notification>,
 }
 
 impl WatcherHub {
@@ -61,8 +61,8 @@ impl WatcherHub {
         self.watchers.values().map(|watchers| watchers.len() as u64).sum()
     }
 
-    pub(crate) fn take_notices(&mut self) -> Vec<Notice> {
-        std::mem::take(&mut self.notices)
+    pub(crate) fn take_notifications(&mut self) -> Vec<Notification> {
+        std::mem::take(&mut self.notifications)
     }
 
     /// Notifies the watchers of the event's key and of its ancestors.
@@ -88,14 +88,14 @@ impl WatcherHub {
         if !original && is_hidden(path, &event.node.key) {
             return;
         }
-        let notices = &mut self.notices;
+        let notices = &mut self.notifications;
         watchers.retain(|watcher| {
             let wanted = watcher.recursive || original || deleted;
             if !wanted || event.index() < watcher.since_index {
                 return true;
             }
             let (event, last) = (event.clone(), !watcher.stream);
-            notices.push(Notice { watcher: watcher.id, event, last });
+            notices.push(Notification { watcher: watcher.id, event, last });
             watcher.stream
         });
         if watchers.is_empty() {

@@ -21,7 +21,7 @@ pub fn push_str(out: &mut String, text: &str) {
 }
 
 /// Like [`push_str`], but returns a new string.
-pub fn string(text: &str) -> String {
+pub fn quote(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 2);
     push_str(&mut out, text);
     out
@@ -39,9 +39,9 @@ mod tests {
     #[test]
     fn escapes_are_those_of_go() {
         assert_eq!(
-            string("<é>&\"\\\n\u{1}\u{7f}"),
+            quote("<é>&\"\\\n\u{1}\u{7f}"),
             "\"\\u003cé\\u003e\\u0026\\\"\\\\\\n\\u0001\u{7f}\""
         );
-        assert_eq!(string("\u{2028}"), "\"\\u2028\"");
+        assert_eq!(quote("\u{2028}"), "\"\\u2028\"");
     }
 }

@@ -10,7 +10,7 @@
 //! Times are nanoseconds since 1970, as in the log and the snapshot file. `now_ns` is used only to
 //! compute remaining TTLs.
 //!
-//! Writes queue watch notifications, which [`Store::take_notices`] returns in order. The caller
+//! Writes queue watch notifications, which [`Store::take_notifications`] returns in order. The caller
 //! handles slow watchers; etcd drops one that lags [`WATCHER_LAG_EVENTS_MAX`] events behind.
 //!
 //! Left out: metrics, and etcd's random order of unsorted listings, which are sorted here.
@@ -19,10 +19,10 @@ mod error;
 mod event;
 mod history;
 mod hub;
-mod image;
 mod json;
 mod node;
 mod path;
+mod snapshot;
 mod stats;
 mod store;
 mod time;
@@ -30,10 +30,10 @@ mod write;
 
 pub use error::{Code, Error};
 pub use event::{Action, Event, NodeExtern};
-pub use hub::{Notice, Watch, is_hidden};
-pub use image::Corrupt;
-pub use json::{push_str as push_json_str, string as json_string};
+pub use hub::{Notification, Watch, is_hidden};
+pub use json::{push_str as push_json_str, quote as json_string};
 pub use path::{PARTS_MAX, clean as clean_path};
+pub use snapshot::CorruptSnapshot;
 pub use stats::Stats;
 pub use store::{Store, TtlOptionSet};
 pub use time::{format as format_time, parse as parse_time};

@@ -33,7 +33,7 @@ impl Node {
     }
 
     /// A permanent directory from before the first index.
-    pub(crate) fn dir_of(children: BTreeMap<String, Node>) -> Node {
+    pub(crate) fn dir_with_children(children: BTreeMap<String, Node>) -> Node {
         let kind = Kind::Dir(children);
         Node { created_index: 0, modified_index: 0, expire_ns: None, kind }
     }
@@ -98,7 +98,7 @@ impl Node {
             created_index: self.created_index,
             ..NodeExtern::default()
         };
-        self.stamp(&mut node, now_ns);
+        self.copy_expiration_to(&mut node, now_ns);
         match &self.kind {
             Kind::File(value) => node.value = Some(value.clone()),
             Kind::Dir(_) if recursive => node.nodes = self.list(key, true, now_ns),
@@ -115,34 +115,34 @@ impl Node {
     }
 
     /// Copies the expiry time and remaining TTL into `node`.
-    pub(crate) fn stamp(&self, node: &mut NodeExtern, now_ns: i64) {
+    pub(crate) fn copy_expiration_to(&self, node: &mut NodeExtern, now_ns: i64) {
         node.expiration_ns = self.expire_ns;
         node.ttl_s = self.ttl_s(now_ns);
     }
 
     /// Visits the node and its descendants in post-order, the order in which they are deleted.
-    pub(crate) fn walk_up(&self, key: String, visit: &mut impl FnMut(&str, &Node)) {
+    pub(crate) fn walk_post_order(&self, key: String, visit: &mut impl FnMut(&str, &Node)) {
         for (name, child) in self.children().into_iter().flatten() {
-            child.walk_up(path::join(&key, name), visit);
+            child.walk_post_order(path::join(&key, name), visit);
         }
         visit(&key, self);
     }
 
     /// Visits the node's descendants in pre-order.
-    pub(crate) fn walk_down(&self, key: &str, visit: &mut impl FnMut(&str, &Node)) {
+    pub(crate) fn walk_pre_order(&self, key: &str, visit: &mut impl FnMut(&str, &Node)) {
         for (name, child) in self.children().into_iter().flatten() {
             let key = format!("{key}/{name}");
             visit(&key, child);
-            child.walk_down(&key, visit);
+            child.walk_pre_order(&key, visit);
         }
     }
 
     /// Writes value or directory mark into an event about the node.
-    pub(crate) fn describe(&self, event: &mut Event, now_ns: i64) {
+    pub(crate) fn fill_event(&self, event: &mut Event, now_ns: i64) {
         event.node.dir = self.is_dir();
         if let Kind::File(value) = &self.kind {
             event.node.value = Some(value.clone());
         }
-        self.stamp(&mut event.node, now_ns);
+        self.copy_expiration_to(&mut event.node, now_ns);
     }
 }

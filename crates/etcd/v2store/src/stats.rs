@@ -49,7 +49,7 @@ const NAMES: [&str; 15] = [
 ];
 
 impl Stats {
-    pub(crate) fn count(&mut self, stat: Stat) {
+    pub(crate) fn increment(&mut self, stat: Stat) {
         self.counts[stat as usize] += 1;
     }
 
@@ -63,7 +63,7 @@ impl Stats {
         passed: &[Code],
     ) {
         let failed = result.as_ref().err().is_some_and(|error| !passed.contains(&error.code));
-        self.count(if failed { fail } else { success });
+        self.increment(if failed { fail } else { success });
     }
 
     /// The object of `/v2/stats/store`.

@@ -8,7 +8,7 @@ use crate::hub::WatcherHub;
 use crate::node::Node;
 use crate::path;
 use crate::stats::{Stat, Stats};
-use crate::{Action, Code, Error, Event, NodeExtern, Notice, Watch};
+use crate::{Action, Code, Error, Event, NodeExtern, Notification, Watch};
 
 /// The TTL options of a write.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -41,7 +41,7 @@ impl Store {
         let dirs =
             namespaces.iter().map(|path| (path::split(path).1.to_owned(), Node::dir(0, None)));
         Store {
-            root: Node::dir_of(dirs.collect()),
+            root: Node::dir_with_children(dirs.collect()),
             current_index: 0,
             history: EventHistory::default(),
             hub: WatcherHub::default(),
@@ -61,18 +61,18 @@ impl Store {
     /// # Errors
     /// 100 when it does not exist, 104 when an ancestor is a file.
     pub fn get(&mut self, path: &str, recursive: bool, now_ns: i64) -> Result<Event, Error> {
-        let found = self.look(path, recursive, now_ns);
+        let found = self.get_uncounted(path, recursive, now_ns);
         self.stats.record(&found, Stat::GetSuccess, Stat::GetFail, &[]);
         found
     }
 
-    fn look(&self, path: &str, recursive: bool, now_ns: i64) -> Result<Event, Error> {
+    fn get_uncounted(&self, path: &str, recursive: bool, now_ns: i64) -> Result<Event, Error> {
         let path = path::clean(path);
         let node = self.find(&path)?;
         let nodes = node.list(&path, recursive, now_ns);
         let mut event = Event::new(Action::Get, path, node.modified_index, node.created_index);
         event.etcd_index = self.current_index;
-        node.describe(&mut event, now_ns);
+        node.fill_event(&mut event, now_ns);
         event.node.nodes = nodes;
         Ok(event)
     }
@@ -88,17 +88,17 @@ impl Store {
     }
 
     /// The names in a directory, hidden ones too; none when it is not there. Not counted.
-    pub fn names(&self, path: &str) -> impl Iterator<Item = &str> {
+    pub fn child_names(&self, path: &str) -> impl Iterator<Item = &str> {
         let found = self.find(path).ok().and_then(Node::children);
         found.into_iter().flat_map(BTreeMap::keys).map(String::as_str)
     }
 
     /// All descendants of a directory in pre-order, including hidden ones, with keys relative to
     /// it. Not counted in the stats.
-    pub fn nodes(&self, path: &str) -> Vec<(String, NodeExtern)> {
+    pub fn descendants(&self, path: &str) -> Vec<(String, NodeExtern)> {
         let mut found = Vec::new();
         if let Ok(node) = self.find(path) {
-            node.walk_down("", &mut |key, node| {
+            node.walk_pre_order("", &mut |key, node| {
                 found.push((key.to_string(), node.repr(key, false, 0)))
             });
         }
@@ -135,8 +135,8 @@ impl Store {
     }
 
     /// Takes the pending watch notifications, in order.
-    pub fn take_notices(&mut self) -> Vec<Notice> {
-        self.hub.take_notices()
+    pub fn take_notifications(&mut self) -> Vec<Notification> {
+        self.hub.take_notifications()
     }
 
     /// Takes over the watchers of the store that this one replaces. As in etcd, they survive a

@@ -1,6 +1,6 @@
 //! Times as etcd writes them in JSON: RFC 3339, nanoseconds without trailing zeros.
 
-use golang::date::{DAY_S, civil, days};
+use golang::date::{DAY_S, civil_from_days, days_from_civil};
 
 const SECOND_NS: i64 = 1_000_000_000;
 
@@ -8,7 +8,7 @@ const SECOND_NS: i64 = 1_000_000_000;
 pub fn format(unix_ns: i64) -> String {
     let (seconds, fraction) = (unix_ns.div_euclid(SECOND_NS), unix_ns.rem_euclid(SECOND_NS));
     let (day, second) = (seconds.div_euclid(DAY_S), seconds.rem_euclid(DAY_S));
-    let (year, month, date) = civil(day);
+    let (year, month, date) = civil_from_days(day);
     let (h, m, s) = (second / 3600, second / 60 % 60, second % 60);
     let mut text = format!("{year:04}-{month:02}-{date:02}T{h:02}:{m:02}:{s:02}");
     if fraction > 0 {
@@ -33,18 +33,18 @@ pub fn parse(text: &str) -> Option<i64> {
     }
     let (year, month, date) = (digits(0, 4)?, digits(5, 7)?, digits(8, 10)?);
     let (h, m, s) = (digits(11, 13)?, digits(14, 16)?, digits(17, 19)?);
-    let day = days(year, month, date);
-    if civil(day) != (year, month, date) || h > 23 || m > 59 || s > 59 {
+    let day = days_from_civil(year, month, date);
+    if civil_from_days(day) != (year, month, date) || h > 23 || m > 59 || s > 59 {
         return None;
     }
-    let (fraction_ns, zone) = fraction(zone)?;
-    let seconds = day * DAY_S + h * 3600 + m * 60 + s - offset_s(zone)?;
+    let (fraction_ns, zone) = parse_fraction(zone)?;
+    let seconds = day * DAY_S + h * 3600 + m * 60 + s - parse_offset_s(zone)?;
     let ns = i128::from(seconds) * i128::from(SECOND_NS) + i128::from(fraction_ns);
     i64::try_from(ns).ok()
 }
 
 /// Parses a fraction such as `.25` to nanoseconds, and returns the remaining text.
-fn fraction(text: &str) -> Option<(i64, &str)> {
+fn parse_fraction(text: &str) -> Option<(i64, &str)> {
     let Some(rest) = text.strip_prefix('.') else { return Some((0, text)) };
     let length = rest.bytes().take_while(u8::is_ascii_digit).count();
     if length == 0 || length > 9 {
@@ -55,7 +55,7 @@ fn fraction(text: &str) -> Option<(i64, &str)> {
 }
 
 /// Seconds east of Greenwich.
-fn offset_s(zone: &str) -> Option<i64> {
+fn parse_offset_s(zone: &str) -> Option<i64> {
     if zone == "Z" {
         return Some(0);
     }

@@ -11,7 +11,7 @@ use crate::{Action, Code, Error, Event, Store, TtlOptionSet};
 const EXPIRE_NS_MIN: i64 = 946_684_800 * 1_000_000_000;
 
 /// The contents of a node to be created.
-struct Draft<'v> {
+struct NewNode<'v> {
     dir: bool,
     value: &'v str,
     expire_ns: Option<i64>,
@@ -42,7 +42,7 @@ impl Store {
     ) -> Result<Arc<Event>, Error> {
         let name = if unique { format!("/{:020}", self.current_index + 1) } else { String::new() };
         let path = path::clean(&format!("{path}{name}"));
-        let draft = Draft { dir, value, expire_ns: ttl.expire_ns };
+        let draft = NewNode { dir, value, expire_ns: ttl.expire_ns };
         let created = self.add_node(Action::Create, path, draft, false, now_ns);
         self.stats.record(&created, Stat::CreateSuccess, Stat::CreateFail, &[]);
         Ok(self.commit(Arc::new(created?)))
@@ -80,7 +80,7 @@ impl Store {
             Err(error) => return Err(error),
         };
         let value = kept.as_deref().filter(|_| ttl.refresh).unwrap_or(value);
-        let draft = Draft { dir, value, expire_ns: ttl.expire_ns };
+        let draft = NewNode { dir, value, expire_ns: ttl.expire_ns };
         let event = self.add_node(Action::Set, path, draft, true, now_ns)?;
         Ok(Event { refresh: ttl.refresh, ..event })
     }
@@ -101,7 +101,7 @@ impl Store {
             "" => None,
             _ => node.is_dir().then(|| (Code::NotFile, path.clone())),
         };
-        let updated = self.rewrite(Action::Update, &path, check, value, ttl, now_ns);
+        let updated = self.update_node(Action::Update, &path, check, value, ttl, now_ns);
         let passed = [Code::RootReadOnly, Code::NotFile];
         self.stats.record(&updated, Stat::UpdateSuccess, Stat::UpdateFail, &passed);
         Ok(self.commit(Arc::new(updated?)))
@@ -123,7 +123,7 @@ impl Store {
         let Precondition { prev_value, prev_index } = precondition;
         let path = path::clean(path);
         let check = |node: &Node| compare_error(node, &path, prev_value, prev_index);
-        let swapped = self.rewrite(Action::CompareAndSwap, &path, check, value, ttl, now_ns);
+        let swapped = self.update_node(Action::CompareAndSwap, &path, check, value, ttl, now_ns);
         let (success, fail) = (Stat::CompareAndSwapSuccess, Stat::CompareAndSwapFail);
         self.stats.record(&swapped, success, fail, &[Code::RootReadOnly]);
         Ok(self.commit(Arc::new(swapped?)))
@@ -142,7 +142,7 @@ impl Store {
         now_ns: i64,
     ) -> Result<Arc<Event>, Error> {
         let path = path::clean(path);
-        let deleted = self.writable(&path).and_then(|()| {
+        let deleted = self.check_writable(&path).and_then(|()| {
             let node = self.find(&path)?;
             let children = node.children().map_or(0, |children| children.len());
             let refused = match (node.is_dir(), children) {
@@ -198,7 +198,7 @@ impl Store {
                 continue;
             };
             let event = self.removal_event(Action::Expire, path, node, now_ns);
-            self.stats.count(Stat::ExpireCount);
+            self.stats.increment(Stat::ExpireCount);
             self.remove(event);
         }
     }
@@ -209,11 +209,11 @@ impl Store {
         &mut self,
         action: Action,
         path: String,
-        draft: Draft<'_>,
+        draft: NewNode<'_>,
         replace: bool,
         now_ns: i64,
     ) -> Result<Event, Error> {
-        self.writable(&path)?;
+        self.check_writable(&path)?;
         if path::parts(&path).count() > PARTS_MAX {
             let cause = format!("more than {PARTS_MAX} parts");
             return Err(Error::new(Code::InvalidForm, cause, self.current_index));
@@ -229,12 +229,12 @@ impl Store {
             Err(error) if error.code == Code::KeyNotFound => None,
             Err(error) => {
                 // etcd counts this as a failed set, whatever the operation was.
-                self.stats.count(Stat::SetFail);
+                self.stats.increment(Stat::SetFail);
                 return Err(error);
             }
         };
         if let Some(prev) = &prev_node {
-            self.forget_ttl(prev.expiration_ns, prev.created_index, &path);
+            self.remove_ttl_key(prev.expiration_ns, prev.created_index, &path);
         }
         let index = self.current_index + 1;
         let expire_ns = draft.expire_ns.filter(|expire_ns| *expire_ns >= EXPIRE_NS_MIN);
@@ -243,7 +243,7 @@ impl Store {
             false => Node::file(draft.value.to_owned(), index, expire_ns),
         };
         let mut event = Event::new(action, path, index, index);
-        node.describe(&mut event, now_ns);
+        node.fill_event(&mut event, now_ns);
         event.prev_node = prev_node;
         self.insert_node(&event.node.key, node, index);
         Ok(event)
@@ -266,7 +266,7 @@ impl Store {
     }
 
     /// Updates a node's value and TTL in place, unless `check` returns an error.
-    fn rewrite(
+    fn update_node(
         &mut self,
         action: Action,
         path: &str,
@@ -275,7 +275,7 @@ impl Store {
         ttl: TtlOptionSet,
         now_ns: i64,
     ) -> Result<Event, Error> {
-        self.writable(path)?;
+        self.check_writable(path)?;
         let node = self.find(path)?;
         if let Some((code, cause)) = check(node) {
             return Err(Error::new(code, cause, self.current_index));
@@ -283,7 +283,7 @@ impl Store {
         let index = self.current_index + 1;
         let prev = node.repr(path, false, now_ns);
         let mut event = Event::new(action, path.to_owned(), index, node.created_index);
-        self.forget_ttl(prev.expiration_ns, prev.created_index, path);
+        self.remove_ttl_key(prev.expiration_ns, prev.created_index, path);
         if let Some(expire_ns) = ttl.expire_ns {
             self.ttl_keys.insert((expire_ns, prev.created_index, path.to_owned()));
         }
@@ -295,7 +295,7 @@ impl Store {
                     value.clone_into(kept);
                 }
             }
-            node.describe(&mut event, now_ns);
+            node.fill_event(&mut event, now_ns);
         }
         (event.prev_node, event.refresh) = (Some(prev), ttl.refresh);
         Ok(event)
@@ -317,7 +317,7 @@ impl Store {
         let removed = dir.and_then(|children| children.remove(name));
         let (ttl_keys, hub) = (&mut self.ttl_keys, &mut self.hub);
         if let Some(node) = removed {
-            node.walk_up(event.node.key.clone(), &mut |path, node| {
+            node.walk_post_order(event.node.key.clone(), &mut |path, node| {
                 if let Some(expire_ns) = node.expire_ns {
                     ttl_keys.remove(&(expire_ns, node.created_index, path.to_owned()));
                 }
@@ -337,14 +337,14 @@ impl Store {
         event
     }
 
-    fn writable(&self, path: &str) -> Result<(), Error> {
+    fn check_writable(&self, path: &str) -> Result<(), Error> {
         match self.read_only.contains(path) {
             true => Err(Error::new(Code::RootReadOnly, "/", self.current_index)),
             false => Ok(()),
         }
     }
 
-    fn forget_ttl(&mut self, expire_ns: Option<i64>, created_index: u64, path: &str) {
+    fn remove_ttl_key(&mut self, expire_ns: Option<i64>, created_index: u64, path: &str) {
         if let Some(expire_ns) = expire_ns {
             self.ttl_keys.remove(&(expire_ns, created_index, path.to_owned()));
         }

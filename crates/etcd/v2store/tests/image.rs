@@ -10,11 +10,11 @@ const NAMESPACES: &[&str] = &["/0", "/1"];
 const NOW_NS: i64 = 1_795_000_000_000_000_000;
 
 /// A snapshot from etcd 3.4.23. The fixture abbreviates the empty history slots as `PADDING`.
-fn real() -> String {
+fn recorded_snapshot() -> String {
     include_str!("etcd-3.4.23.snap.json").trim_end().replace("PADDING", &["null"; 984].join(","))
 }
 
-fn recover(state: &str) -> Result<Store, v2store::Corrupt> {
+fn recover(state: &str) -> Result<Store, v2store::CorruptSnapshot> {
     Store::recover(state.as_bytes(), NAMESPACES)
 }
 
@@ -24,7 +24,7 @@ fn put(store: &mut Store, path: &str, value: &str, ttl: TtlOptionSet) -> Arc<Eve
 
 #[test]
 fn a_real_etcd_snapshot_round_trips_byte_for_byte() {
-    let real = real();
+    let real = recorded_snapshot();
     let mut store = recover(&real).expect("a store");
     assert_eq!(store.save(), real);
     assert_eq!(store.index(), 16);
@@ -65,8 +65,9 @@ fn a_stream_on_a_deleted_key_is_notified_twice() {
     let once = store.watch("/1/s", false, false, 2).expect("a watch").watcher.expect("an id");
     put(&mut store, "/1/s", "1", TtlOptionSet::default());
     store.delete("/1/s", false, false, NOW_NS).expect("a file");
-    let heard = store.take_notices().into_iter();
-    let heard: Vec<_> = heard.map(|n| (n.watcher, n.event.action.name(), n.last)).collect();
+    let notifications = store.take_notifications().into_iter();
+    let notifications: Vec<_> =
+        notifications.map(|n| (n.watcher, n.event.action.name(), n.last)).collect();
     let (set, delete) = ("set", "delete");
     let wanted = [
         (above, set, false),
@@ -76,7 +77,7 @@ fn a_stream_on_a_deleted_key_is_notified_twice() {
         (above, delete, false),
         (at, delete, false),
     ];
-    assert_eq!(heard, wanted);
+    assert_eq!(notifications, wanted);
     store.remove_watcher(at);
     assert!(store.stats_json().ends_with("\"watchers\":1}"), "{}", store.stats_json());
 }
@@ -90,9 +91,9 @@ fn the_shared_image_excludes_stats_and_remaining_ttls() {
     late.get("/1/k", false, NOW_NS).expect("a key");
     late.watch("/1/k", false, false, 0).expect("a watch");
     assert_ne!(early.save(), late.save());
-    assert_eq!(early.shared_image(), late.shared_image());
+    assert_eq!(early.replicated_json(), late.replicated_json());
     put(&mut late, "/1/k", "w", TtlOptionSet::default());
-    assert_ne!(early.shared_image(), late.shared_image());
+    assert_ne!(early.replicated_json(), late.replicated_json());
 }
 
 #[test]
@@ -114,7 +115,7 @@ fn the_deepest_key_can_be_read_back_and_a_deeper_one_is_refused() {
 #[test]
 fn malformed_snapshots_are_rejected() {
     let changed = |path: &str, value: Value| {
-        let mut state: Value = serde_json::from_str(&real()).expect("JSON");
+        let mut state: Value = serde_json::from_str(&recorded_snapshot()).expect("JSON");
         *state.pointer_mut(path).expect(path) = value;
         state.to_string()
     };
@@ -127,7 +128,7 @@ fn malformed_snapshots_are_rejected() {
         "{\"Root\":1}".into(),
         "{\"Root\":{\"Children\":".repeat(100_000),
         "[".repeat(1_000_000),
-        real()[..real().len() - 1].to_owned(),
+        recorded_snapshot()[..recorded_snapshot().len() - 1].to_owned(),
         changed("/Root/Children", Value::Null),
         changed("/Root/Children", json!([])),
         changed("/Root/Children/1/Children", json!({"a/b": {}})),
@@ -161,7 +162,7 @@ proptest! {
     /// Changing any byte yields an error or a valid store.
     #[test]
     fn a_corrupted_byte_does_not_panic(at in 0_usize..9000, byte: u8) {
-        let mut state = real().into_bytes();
+        let mut state = recorded_snapshot().into_bytes();
         let at = at % state.len();
         state[at] = byte;
         if let Ok(mut store) = Store::recover(&state, NAMESPACES) {

@@ -35,17 +35,17 @@ enum Op {
     Expire { cutoff_ns: i64 },
 }
 
-fn below(dir: &str) -> impl Fn(&String) -> bool {
+fn is_descendant_of(dir: &str) -> impl Fn(&String) -> bool {
     let start = if dir == "/" { "/".to_owned() } else { format!("{dir}/") };
     move |path| path.starts_with(&start) && *path != start
 }
 
-fn above(path: &str) -> Vec<String> {
+fn ancestors(path: &str) -> Vec<String> {
     let slashes = path.match_indices('/').map(|(at, _)| at).filter(|at| *at > 0);
     slashes.map(|at| path[..at].to_owned()).collect()
 }
 
-type Answer = Result<(), Code>;
+type OpResult = Result<(), Code>;
 
 impl Model {
     fn new() -> Model {
@@ -58,8 +58,8 @@ impl Model {
     }
 
     /// The entry, or the error from resolving its path.
-    fn look(&self, path: &str) -> Result<Entry, Code> {
-        for dir in above(path) {
+    fn lookup(&self, path: &str) -> Result<Entry, Code> {
+        for dir in ancestors(path) {
             match self.entries.get(&dir) {
                 None => return Err(Code::KeyNotFound),
                 Some(entry) if entry.value.is_some() => return Err(Code::NotDir),
@@ -72,7 +72,7 @@ impl Model {
     fn add(&mut self, path: &str, value: Option<String>, expire_ns: Option<i64>) {
         self.index += 1;
         let (created, modified) = (self.index, self.index);
-        for dir in above(path) {
+        for dir in ancestors(path) {
             let entry = Entry { value: None, created, modified, expire_ns: None };
             self.entries.entry(dir).or_insert(entry);
         }
@@ -81,15 +81,15 @@ impl Model {
 
     fn remove(&mut self, path: &str) {
         self.index += 1;
-        let inside = below(path);
+        let inside = is_descendant_of(path);
         self.entries.retain(|known, _| known != path && !inside(known));
     }
 
-    fn writable(path: &str) -> Answer {
+    fn check_writable(path: &str) -> OpResult {
         if ["/", "/0", "/1"].contains(&path) { Err(Code::RootReadOnly) } else { Ok(()) }
     }
 
-    fn compare(entry: &Entry, prev: &(String, u64)) -> Answer {
+    fn compare(entry: &Entry, prev: &(String, u64)) -> OpResult {
         let Some(value) = &entry.value else { return Err(Code::NotFile) };
         let same_value = prev.0.is_empty() || prev.0 == *value;
         let same_index = prev.1 == 0 || prev.1 == entry.modified;
@@ -108,15 +108,15 @@ impl Model {
         }
     }
 
-    fn run(&mut self, op: &Op, value: &str) -> Answer {
+    fn run(&mut self, op: &Op, value: &str) -> OpResult {
         match op {
             Op::Create { path, dir, unique, ttl } => {
                 let path = match unique {
                     true => clean_path(&format!("{path}/{:020}", self.index + 1)),
                     false => path.clone(),
                 };
-                Model::writable(&path)?;
-                match self.look(&path) {
+                Model::check_writable(&path)?;
+                match self.lookup(&path) {
                     Ok(_) => return Err(Code::NodeExist),
                     Err(Code::KeyNotFound) => {}
                     Err(code) => return Err(code),
@@ -124,44 +124,44 @@ impl Model {
                 self.add(&path, (!dir).then(|| value.into()), ttl.expire_ns);
             }
             Op::Set { path, dir, ttl } => {
-                let found = self.look(path);
+                let found = self.lookup(path);
                 let value = match &found {
                     Err(code) if *code != Code::KeyNotFound || ttl.refresh => return Err(*code),
                     Ok(entry) if ttl.refresh => entry.value.clone().unwrap_or_default(),
                     _ => value.to_owned(),
                 };
-                Model::writable(path)?;
+                Model::check_writable(path)?;
                 if found.is_ok_and(|entry| entry.value.is_none()) {
                     return Err(Code::NotFile);
                 }
                 self.add(path, (!dir).then_some(value), ttl.expire_ns);
             }
             Op::Update { path, value, ttl } => {
-                Model::writable(path)?;
-                let entry = self.look(path)?;
+                Model::check_writable(path)?;
+                let entry = self.lookup(path)?;
                 if entry.value.is_none() && !value.is_empty() {
                     return Err(Code::NotFile);
                 }
                 self.rewrite(path, value, *ttl);
             }
             Op::Swap { path, prev, ttl } => {
-                Model::writable(path)?;
-                Model::compare(&self.look(path)?, prev)?;
+                Model::check_writable(path)?;
+                Model::compare(&self.lookup(path)?, prev)?;
                 self.rewrite(path, value, *ttl);
             }
             Op::Delete { path, dir, recursive } => {
-                Model::writable(path)?;
-                let is_dir = self.look(path)?.value.is_none();
+                Model::check_writable(path)?;
+                let is_dir = self.lookup(path)?.value.is_none();
                 if is_dir && !dir && !recursive {
                     return Err(Code::NotFile);
                 }
-                if is_dir && !recursive && self.entries.keys().any(below(path)) {
+                if is_dir && !recursive && self.entries.keys().any(is_descendant_of(path)) {
                     return Err(Code::DirNotEmpty);
                 }
                 self.remove(path);
             }
             Op::CompareAndDelete { path, prev } => {
-                Model::compare(&self.look(path)?, prev)?;
+                Model::compare(&self.lookup(path)?, prev)?;
                 self.remove(path);
             }
             Op::Expire { cutoff_ns } => loop {
@@ -177,7 +177,7 @@ impl Model {
     }
 }
 
-fn run(store: &mut Store, op: &Op, value: &str) -> Answer {
+fn run(store: &mut Store, op: &Op, value: &str) -> OpResult {
     let done = match op {
         Op::Create { path, dir, unique, ttl } => {
             store.create(path, *dir, value, *unique, *ttl, NOW_NS)
@@ -205,7 +205,7 @@ fn run(store: &mut Store, op: &Op, value: &str) -> Answer {
     done.map(drop).map_err(|error| error.code)
 }
 
-fn same(store: &mut Store, model: &Model) -> Result<(), TestCaseError> {
+fn check_matches_model(store: &mut Store, model: &Model) -> Result<(), TestCaseError> {
     prop_assert_eq!(store.index(), model.index);
     for (path, entry) in &model.entries {
         let event =
@@ -214,17 +214,17 @@ fn same(store: &mut Store, model: &Model) -> Result<(), TestCaseError> {
         let seen = (node.value, node.created_index, node.modified_index, node.expiration_ns);
         prop_assert_eq!(seen, (value, entry.created, entry.modified, entry.expire_ns), "{}", path);
         if entry.value.is_none() {
-            let inside = below(path);
+            let inside = is_descendant_of(path);
             let children = model.entries.keys().filter(|known| inside(known));
             let direct = children.filter(|known| {
-                !below(path)(known) || {
+                !is_descendant_of(path)(known) || {
                     let rest = &known[if path == "/" { 1 } else { path.len() + 1 }..];
                     !rest.contains('/')
                 }
             });
             let wanted: Vec<&str> =
                 direct.map(|known| known.rsplit('/').next().unwrap_or_default()).collect();
-            prop_assert_eq!(store.names(path).collect::<Vec<_>>(), wanted);
+            prop_assert_eq!(store.child_names(path).collect::<Vec<_>>(), wanted);
         }
     }
     let expiring = model.entries.values().any(|entry| entry.expire_ns.is_some());
@@ -232,74 +232,78 @@ fn same(store: &mut Store, model: &Model) -> Result<(), TestCaseError> {
     Ok(())
 }
 
-fn ttls() -> impl Strategy<Value = TtlOptionSet> {
+fn any_ttl() -> impl Strategy<Value = TtlOptionSet> {
     let ends = prop_oneof![3 => Just(None), 2 => (0_i64..4).prop_map(Some)];
     (ends, prop::bool::weighted(0.2))
         .prop_map(|(end, refresh)| TtlOptionSet { expire_ns: end.map(|end| NOW_NS + end), refresh })
 }
 
-fn paths() -> impl Strategy<Value = String> {
+fn any_path() -> impl Strategy<Value = String> {
     let part = prop::sample::select(vec!["a", "b", "a-", "_h"]);
     let space = prop::sample::select(vec!["/1", "/1", "/0", ""]);
     (space, prop::collection::vec(part, 0..4))
         .prop_map(|(space, parts)| clean_path(&format!("{space}/{}", parts.join("/"))))
 }
 
-fn ops() -> impl Strategy<Value = Op> {
+fn any_op() -> impl Strategy<Value = Op> {
     let prev = || (prop::sample::select(vec!["", "1", "2", "7"]), 0_u64..12);
     let prev = move || prev().prop_map(|(value, index)| (value.to_owned(), index));
     let (dir, unique) = (|| prop::bool::weighted(0.3), prop::bool::weighted(0.2));
     let value = prop::sample::select(vec!["", "u"]).prop_map(str::to_owned);
     prop_oneof![
-        (paths(), dir(), unique, ttls()).prop_map(|(path, dir, unique, ttl)| Op::Create {
+        (any_path(), dir(), unique, any_ttl()).prop_map(|(path, dir, unique, ttl)| Op::Create {
             path,
             dir,
             unique,
             ttl
         }),
-        (paths(), dir(), ttls()).prop_map(|(path, dir, ttl)| Op::Set { path, dir, ttl }),
-        (paths(), value, ttls()).prop_map(|(path, value, ttl)| Op::Update { path, value, ttl }),
-        (paths(), prev(), ttls()).prop_map(|(path, prev, ttl)| Op::Swap { path, prev, ttl }),
-        (paths(), dir(), dir()).prop_map(|(path, dir, recursive)| Op::Delete {
+        (any_path(), dir(), any_ttl()).prop_map(|(path, dir, ttl)| Op::Set { path, dir, ttl }),
+        (any_path(), value, any_ttl()).prop_map(|(path, value, ttl)| Op::Update {
+            path,
+            value,
+            ttl
+        }),
+        (any_path(), prev(), any_ttl()).prop_map(|(path, prev, ttl)| Op::Swap { path, prev, ttl }),
+        (any_path(), dir(), dir()).prop_map(|(path, dir, recursive)| Op::Delete {
             path,
             dir,
             recursive
         }),
-        (paths(), prev()).prop_map(|(path, prev)| Op::CompareAndDelete { path, prev }),
+        (any_path(), prev()).prop_map(|(path, prev)| Op::CompareAndDelete { path, prev }),
         (0_i64..4).prop_map(|end| Op::Expire { cutoff_ns: NOW_NS + end }),
     ]
 }
 
 proptest! {
     #[test]
-    fn the_tree_matches_a_flat_model(ops in prop::collection::vec(ops(), 1..60)) {
+    fn the_tree_matches_a_flat_model(ops in prop::collection::vec(any_op(), 1..60)) {
         let (mut store, mut model) = (Store::new(NAMESPACES), Model::new());
         for (number, op) in ops.iter().enumerate() {
             let value = number.to_string();
-            let before = store.shared_image();
+            let before = store.replicated_json();
             let wanted = model.run(op, &value);
             prop_assert_eq!(run(&mut store, op, &value), wanted, "{:?}", op);
             if wanted.is_err() {
-                prop_assert_eq!(store.shared_image(), before, "a refusal changed something");
+                prop_assert_eq!(store.replicated_json(), before, "a refusal changed something");
             }
-            same(&mut store, &model)?;
+            check_matches_model(&mut store, &model)?;
         }
         let again = Store::recover(store.save().as_bytes(), NAMESPACES).expect("a store");
         prop_assert_eq!(again.save(), store.save());
-        same(&mut { again }, &model)?;
+        check_matches_model(&mut { again }, &model)?;
     }
 
     /// A recursive watch on the root gets every change once and in order, except for hidden keys
     /// and refreshes. Watches served from the history get the same events.
     #[test]
-    fn a_watcher_is_notified_of_every_change(ops in prop::collection::vec(ops(), 1..60)) {
+    fn a_watcher_is_notified_of_every_change(ops in prop::collection::vec(any_op(), 1..60)) {
         let mut store = Store::new(NAMESPACES);
         let watcher = store.watch("/", true, true, 0).expect("a watch").watcher;
         let (mut heard, mut wanted) = (Vec::new(), Vec::new());
         for (number, op) in ops.iter().enumerate() {
             let before = store.index();
             let _refused = run(&mut store, op, &number.to_string());
-            let notices = store.take_notices();
+            let notices = store.take_notifications();
             prop_assert!(notices.iter().all(|n| Some(n.watcher) == watcher && !n.last));
             heard.extend(notices.into_iter().map(|notice| notice.event));
             for index in before + 1..=store.index() {

@@ -10,7 +10,7 @@ use v2store::{Error, Event, NodeExtern, Precondition, Store, TtlOptionSet, Watch
 const START_NS: i64 = 1_795_000_000_000_000_000;
 
 /// A store under test, with a clock and each watcher's undelivered events.
-struct Bench {
+struct Fixture {
     store: Store,
     now_ns: i64,
     /// By the table's names.
@@ -66,22 +66,22 @@ fn error_fields(error: &Error) -> BTreeMap<String, Value> {
     ])
 }
 
-fn answer(result: Result<impl AsRef<Event>, Error>) -> BTreeMap<String, Value> {
+fn result_fields(result: Result<impl AsRef<Event>, Error>) -> BTreeMap<String, Value> {
     match result {
         Ok(event) => event_fields(event.as_ref()),
         Err(error) => error_fields(&error),
     }
 }
 
-impl Bench {
-    fn new(case: &Value) -> Bench {
+impl Fixture {
+    fn new(case: &Value) -> Fixture {
         let namespaces = case["namespaces"].as_array().into_iter().flatten();
         let namespaces: Vec<&str> = namespaces.map(|name| name.as_str().expect("a path")).collect();
         let (store, watches) = (Store::new(&namespaces), BTreeMap::new());
-        Bench { store, now_ns: START_NS, watches }
+        Fixture { store, now_ns: START_NS, watches }
     }
 
-    fn ttl(&self, step: &Value) -> TtlOptionSet {
+    fn parse_ttl(&self, step: &Value) -> TtlOptionSet {
         let expire_ns = step["ttl_ms"].as_i64().map(|ttl_ms| self.now_ns + ttl_ms * 1_000_000);
         TtlOptionSet { expire_ns, refresh: step["refresh"].as_bool().expect("a flag") }
     }
@@ -95,25 +95,36 @@ impl Bench {
         };
         let (path, now_ns) = (text("path"), self.now_ns);
         let answer = match text("op") {
-            "get" => answer(self.store.get(path, flag("recursive"), now_ns).map(Arc::new)),
+            "get" => result_fields(self.store.get(path, flag("recursive"), now_ns).map(Arc::new)),
             "create" => {
-                let (ttl, unique) = (self.ttl(step), flag("unique"));
-                answer(self.store.create(path, flag("dir"), text("value"), unique, ttl, now_ns))
+                let (ttl, unique) = (self.parse_ttl(step), flag("unique"));
+                result_fields(self.store.create(
+                    path,
+                    flag("dir"),
+                    text("value"),
+                    unique,
+                    ttl,
+                    now_ns,
+                ))
             }
             "set" => {
-                let ttl = self.ttl(step);
-                answer(self.store.set(path, flag("dir"), text("value"), ttl, now_ns))
+                let ttl = self.parse_ttl(step);
+                result_fields(self.store.set(path, flag("dir"), text("value"), ttl, now_ns))
             }
             "update" => {
-                let ttl = self.ttl(step);
-                answer(self.store.update(path, text("value"), ttl, now_ns))
+                let ttl = self.parse_ttl(step);
+                result_fields(self.store.update(path, text("value"), ttl, now_ns))
             }
-            "delete" => answer(self.store.delete(path, flag("dir"), flag("recursive"), now_ns)),
+            "delete" => {
+                result_fields(self.store.delete(path, flag("dir"), flag("recursive"), now_ns))
+            }
             "compare_and_swap" => {
-                let ttl = self.ttl(step);
-                answer(self.store.compare_and_swap(path, prev, text("value"), ttl, now_ns))
+                let ttl = self.parse_ttl(step);
+                result_fields(self.store.compare_and_swap(path, prev, text("value"), ttl, now_ns))
             }
-            "compare_and_delete" => answer(self.store.compare_and_delete(path, prev, now_ns)),
+            "compare_and_delete" => {
+                result_fields(self.store.compare_and_delete(path, prev, now_ns))
+            }
             "watch" => self.watch(step),
             "next_event" => self.next_event(text("watcher")),
             "advance_clock_ms" => {
@@ -126,7 +137,7 @@ impl Bench {
             }
             other => panic!("unknown operation {other}"),
         };
-        for notice in self.store.take_notices() {
+        for notice in self.store.take_notifications() {
             let mut watches = self.watches.values_mut();
             let found = watches.find(|(watch, _)| watch.watcher == Some(notice.watcher));
             found.expect("a watcher").1.push_back(notice.event);
@@ -161,10 +172,10 @@ impl Bench {
 
 #[test]
 fn the_store_matches_etcds_test_cases() {
-    let cases = crate::support::cases("etcd-v2store/v2store_ops.jsonl");
+    let cases = crate::support::load_cases("etcd-v2store/v2store_ops.jsonl");
     let (mut steps, mut checks) = (0, 0);
     for case in cases.iter().filter(|case| case.get("steps").is_some()) {
-        let mut bench = Bench::new(case);
+        let mut bench = Fixture::new(case);
         for (number, step) in case["steps"].as_array().expect("steps").iter().enumerate() {
             steps += 1;
             let answer = bench.step(step);
@@ -186,7 +197,7 @@ fn the_store_matches_etcds_test_cases() {
 
 #[test]
 fn is_hidden_matches_etcds_test_cases() {
-    let cases = crate::support::cases("etcd-v2store/v2store_ops.jsonl");
+    let cases = crate::support::load_cases("etcd-v2store/v2store_ops.jsonl");
     let rows = cases.iter().filter_map(|case| case["is_hidden"].as_array()).flatten();
     let mut count = 0;
     for row in rows {

@@ -74,7 +74,7 @@ pub struct LoggedEntry {
 
 /// The contents of a log.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Recovered {
+pub struct WalContents {
     /// `None` only for a log cut off inside its first records.
     pub metadata: Option<Bytes>,
     /// The latest; zero when none was saved.
@@ -95,7 +95,7 @@ pub struct Recovered {
 ///
 /// # Errors
 /// As [`read_files`].
-pub fn read_all(file: &[u8]) -> Result<Recovered, Error> {
+pub fn read_all(file: &[u8]) -> Result<WalContents, Error> {
     read_files(&[file], &walpb::Snapshot::default())
 }
 
@@ -106,28 +106,28 @@ pub fn read_all(file: &[u8]) -> Result<Recovered, Error> {
 /// # Errors
 /// The bytes are not a log, or the log lacks the snapshot `start`. A log torn before its first
 /// snapshot record counts as empty when `start` is zero.
-pub fn read_files(files: &[&[u8]], start: &walpb::Snapshot) -> Result<Recovered, Error> {
+pub fn read_files(files: &[&[u8]], start: &walpb::Snapshot) -> Result<WalContents, Error> {
     let mut reader =
-        Reader { found: Recovered::default(), start, matched: false, term_at_start: None };
+        Reader { contents: WalContents::default(), start, matched: false, term_at_start: None };
     for (n, file) in files.iter().enumerate() {
-        let torn = reader.file(file)?;
+        let torn = reader.read_file(file)?;
         if torn && n + 1 < files.len() {
             return Err(Error::UnexpectedEof);
         }
-        reader.found.torn = torn;
+        reader.contents.torn = torn;
     }
     if !reader.matched && start.index > 0 {
         return Err(Error::SnapshotNotFound);
     }
-    Ok(reader.found)
+    Ok(reader.contents)
 }
 
 /// The metadata record at the head of a file, which identifies its writer; `None` if it is missing.
-pub fn metadata(file: &[u8]) -> Option<Bytes> {
+pub fn read_metadata(file: &[u8]) -> Option<Bytes> {
     let mut at = 0;
     // The CRC record precedes it.
     for _ in 0..2 {
-        let Ok(Frame::Record { data, frame_len }) = frame(&file[at..]) else { return None };
+        let Ok(Frame::Record { data, frame_len }) = parse_frame(&file[at..]) else { return None };
         let record = walpb::Record::decode(data).ok()?;
         if record.r#type == RecordType::Metadata as i64 {
             return record.data;
@@ -138,7 +138,7 @@ pub fn metadata(file: &[u8]) -> Option<Bytes> {
 }
 
 struct Reader<'a> {
-    found: Recovered,
+    contents: WalContents,
     start: &'a walpb::Snapshot,
     /// Whether the record of `start` was seen.
     matched: bool,
@@ -148,20 +148,23 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     /// Reads one file to its end; true when that end is torn.
-    fn file(&mut self, file: &[u8]) -> Result<bool, Error> {
-        self.found.valid_bytes = 0;
+    fn read_file(&mut self, file: &[u8]) -> Result<bool, Error> {
+        self.contents.valid_bytes = 0;
         loop {
-            let at = self.found.valid_bytes;
-            let (data, frame_len) = match frame(&file[at..])? {
+            let at = self.contents.valid_bytes;
+            let (data, frame_len) = match parse_frame(&file[at..])? {
                 Frame::Record { data, frame_len } => (data, frame_len),
                 Frame::End if sector_rest(file, at).iter().all(|byte| *byte == 0) => {
                     return Ok(false);
                 }
-                Frame::Cut if !valid_records_follow(&file[at..]) && !self.is_whole(&file[at..]) => {
+                Frame::Truncated
+                    if !valid_records_follow(&file[at..])
+                        && !self.has_complete_record(&file[at..]) =>
+                {
                     return Ok(true);
                 }
                 // A torn write cannot look like this.
-                Frame::End | Frame::Cut => return Err(Error::RecordCrcMismatch),
+                Frame::End | Frame::Truncated => return Err(Error::RecordCrcMismatch),
             };
             let torn = has_zero_sector(data, at + 8);
             let record = match walpb::Record::decode(data) {
@@ -169,16 +172,16 @@ impl Reader<'_> {
                 Err(_) if torn => return Ok(true),
                 Err(_) => return Err(Error::RecordCrcMismatch),
             };
-            match self.record(record) {
+            match self.handle_record(record) {
                 Err(Error::RecordCrcMismatch) if torn => return Ok(true),
                 done => done?,
             }
-            self.found.valid_bytes = at + frame_len;
+            self.contents.valid_bytes = at + frame_len;
         }
     }
 
     /// Whether a frame that claims to reach beyond the file holds all of its record.
-    fn is_whole(&self, rest: &[u8]) -> bool {
+    fn has_complete_record(&self, rest: &[u8]) -> bool {
         let Some((head, body)) = rest.split_first_chunk::<8>() else { return false };
         if u64::from_le_bytes(*head) & LENGTH_MASK <= body.len() as u64 {
             // Only padding is missing, which a torn write can leave out.
@@ -188,51 +191,51 @@ impl Reader<'_> {
             let data = &body[..body.len() - pad];
             let Ok(record) = walpb::Record::decode(data) else { return false };
             let data = record.data.unwrap_or_default();
-            !data.is_empty() && crc32c::crc32c_append(self.found.crc, &data) == record.crc
+            !data.is_empty() && crc32c::crc32c_append(self.contents.crc, &data) == record.crc
         };
         (0..FRAME_ALIGN_BYTES.min(body.len())).any(whole)
     }
 
-    fn record(&mut self, record: walpb::Record) -> Result<(), Error> {
+    fn handle_record(&mut self, record: walpb::Record) -> Result<(), Error> {
         let kind =
             RecordType::from_number(record.r#type).ok_or(Error::UnexpectedType(record.r#type))?;
         if kind == RecordType::Crc {
             // A log that is read from the middle adopts the first checksum it finds.
-            if self.found.crc != 0 && self.found.crc != record.crc {
+            if self.contents.crc != 0 && self.contents.crc != record.crc {
                 return Err(Error::FileCrcMismatch);
             }
-            self.found.crc = record.crc;
+            self.contents.crc = record.crc;
             return Ok(());
         }
         let data = record.data.unwrap_or_default();
-        let crc = crc32c::crc32c_append(self.found.crc, &data);
+        let crc = crc32c::crc32c_append(self.contents.crc, &data);
         if crc != record.crc {
             return Err(Error::RecordCrcMismatch);
         }
         match kind {
-            RecordType::Metadata => self.metadata(data)?,
-            RecordType::Entry => self.entry(data)?,
-            RecordType::State => self.found.hard_state = hard_state(&data)?,
-            RecordType::Snapshot => self.snapshot(message(kind, &data)?)?,
+            RecordType::Metadata => self.handle_metadata(data)?,
+            RecordType::Entry => self.handle_entry(data)?,
+            RecordType::State => self.contents.hard_state = decode_hard_state(&data)?,
+            RecordType::Snapshot => self.handle_snapshot(decode_message(kind, &data)?)?,
             RecordType::Crc => {}
         }
-        self.found.crc = crc;
+        self.contents.crc = crc;
         Ok(())
     }
 
-    fn metadata(&mut self, data: Bytes) -> Result<(), Error> {
-        match &self.found.metadata {
+    fn handle_metadata(&mut self, data: Bytes) -> Result<(), Error> {
+        match &self.contents.metadata {
             Some(known) if *known != data => Err(Error::MetadataConflict),
             _ => {
-                self.found.metadata = Some(data);
+                self.contents.metadata = Some(data);
                 Ok(())
             }
         }
     }
 
     /// An entry replaces the one at its index and all later ones.
-    fn entry(&mut self, raw: Bytes) -> Result<(), Error> {
-        let entry: Entry = message(RecordType::Entry, &raw)?;
+    fn handle_entry(&mut self, raw: Bytes) -> Result<(), Error> {
+        let entry: Entry = decode_message(RecordType::Entry, &raw)?;
         // Only a leader's first entry has no data. A hard state has its term in place of the type.
         if entry.data.is_none() && entry.r#type != EntryType::EntryNormal as i32 {
             return Err(Error::Malformed(RecordType::Entry));
@@ -242,19 +245,19 @@ impl Reader<'_> {
             // An entry at or before the start replaces all later ones, including those collected so
             // far.
             self.term_at_start = Some(entry.term).filter(|_| entry.index == self.start.index);
-            self.found.entries.clear();
+            self.contents.entries.clear();
             return Ok(());
         };
         let at = usize::try_from(after - 1).map_err(|_| Error::SliceOutOfRange)?;
-        if at > self.found.entries.len() {
+        if at > self.contents.entries.len() {
             return Err(Error::SliceOutOfRange);
         }
-        self.found.entries.truncate(at);
-        self.found.entries.push(LoggedEntry { index: entry.index, term: entry.term, raw });
+        self.contents.entries.truncate(at);
+        self.contents.entries.push(LoggedEntry { index: entry.index, term: entry.term, raw });
         Ok(())
     }
 
-    fn snapshot(&mut self, snapshot: walpb::Snapshot) -> Result<(), Error> {
+    fn handle_snapshot(&mut self, snapshot: walpb::Snapshot) -> Result<(), Error> {
         if snapshot.index == self.start.index {
             if snapshot.term != self.start.term {
                 return Err(Error::SnapshotMismatch);
@@ -263,23 +266,23 @@ impl Reader<'_> {
             // the later entries are void. etcd would read them back as an unacknowledged tail. In a
             // backup the snapshot record comes last, and the log has no entry before its index.
             if self.term_at_start.is_some_and(|term| term != snapshot.term) {
-                self.found.entries.clear();
+                self.contents.entries.clear();
             }
             self.matched = true;
         }
-        self.found.snapshots.push(snapshot);
+        self.contents.snapshots.push(snapshot);
         Ok(())
     }
 }
 
-fn hard_state(data: &[u8]) -> Result<HardState, Error> {
-    let state: HardState = message(RecordType::State, data)?;
+fn decode_hard_state(data: &[u8]) -> Result<HardState, Error> {
+    let state: HardState = decode_message(RecordType::State, data)?;
     // An entry has a fourth field. If it has no data, it reads as a vote in term 0.
     let is_entry = data.len() > state.encoded_len() || state.term == 0 && state.vote != 0;
     if is_entry { Err(Error::Malformed(RecordType::State)) } else { Ok(state) }
 }
 
-fn message<M: Message + Default>(kind: RecordType, data: &[u8]) -> Result<M, Error> {
+fn decode_message<M: Message + Default>(kind: RecordType, data: &[u8]) -> Result<M, Error> {
     M::decode(data).map_err(|_| Error::Malformed(kind))
 }
 
@@ -291,15 +294,15 @@ enum Frame<'a> {
     /// The bytes end here, or the preallocated zeroes begin.
     End,
     /// The bytes end inside the frame.
-    Cut,
+    Truncated,
 }
 
 /// The length bits of a frame's first field; the other bits encode the padding.
 const LENGTH_MASK: u64 = !(0xff << 56);
 
-fn frame(rest: &[u8]) -> Result<Frame<'_>, Error> {
+fn parse_frame(rest: &[u8]) -> Result<Frame<'_>, Error> {
     let Some((head, body)) = rest.split_first_chunk::<8>() else {
-        return Ok(if rest.is_empty() { Frame::End } else { Frame::Cut });
+        return Ok(if rest.is_empty() { Frame::End } else { Frame::Truncated });
     };
     let field = u64::from_le_bytes(*head);
     if field == 0 {
@@ -317,7 +320,7 @@ fn frame(rest: &[u8]) -> Result<Frame<'_>, Error> {
         return Err(Error::RecordCrcMismatch);
     }
     if body.len() < len + pad {
-        return Ok(Frame::Cut);
+        return Ok(Frame::Truncated);
     }
     Ok(Frame::Record { data: &body[..len], frame_len: 8 + len + pad })
 }
@@ -339,7 +342,9 @@ fn valid_records_follow(rest: &[u8]) -> bool {
         return false;
     }
     let record = |at: usize| {
-        let Ok(Frame::Record { data, frame_len }) = frame(rest.get(at..)?) else { return None };
+        let Ok(Frame::Record { data, frame_len }) = parse_frame(rest.get(at..)?) else {
+            return None;
+        };
         left.set(left.get().checked_sub(data.len())?);
         let record = walpb::Record::decode(data).ok()?;
         RecordType::from_number(record.r#type)?;

@@ -10,7 +10,7 @@ use crate::{FRAME_ALIGN_BYTES, RecordType};
 /// Appends frames to a buffer and keeps the rolling checksum between them.
 ///
 /// One encoder lives as long as the log is open: a cut to the next file carries the checksum over
-/// ([`Encoder::cut_head`]), a restart takes it from [`crate::Recovered::crc`].
+/// ([`Encoder::encode_cut_header`]), a restart takes it from [`crate::WalContents::crc`].
 #[derive(Clone, Debug)]
 pub struct Encoder {
     crc: u32,
@@ -28,14 +28,14 @@ impl Encoder {
     }
 
     /// The head of the first file: checksum, metadata, and the snapshot at index 0.
-    pub fn first_head(&mut self, metadata: &[u8], out: &mut Vec<u8>) {
+    pub fn encode_first_header(&mut self, metadata: &[u8], out: &mut Vec<u8>) {
         self.encode_crc(out);
         self.encode_raw(RecordType::Metadata, metadata, out);
         self.encode_snapshot(&walpb::Snapshot::default(), out);
     }
 
     /// The head of each later file: checksum so far, metadata, and the hard state unless it is zero.
-    pub fn cut_head(&mut self, metadata: &[u8], state: &HardState, out: &mut Vec<u8>) {
+    pub fn encode_cut_header(&mut self, metadata: &[u8], state: &HardState, out: &mut Vec<u8>) {
         self.encode_crc(out);
         self.encode_raw(RecordType::Metadata, metadata, out);
         self.encode_state(state, out);
@@ -65,16 +65,16 @@ impl Encoder {
     /// heads. Returns the position in `out` at which the data ends and the padding begins.
     pub fn encode_raw(&mut self, kind: RecordType, data: &[u8], out: &mut Vec<u8>) -> usize {
         self.crc = crc32c::crc32c_append(self.crc, data);
-        self.frame(kind, Some(data), out)
+        self.encode_frame(kind, Some(data), out)
     }
 
     fn encode_crc(&mut self, out: &mut Vec<u8>) {
-        self.frame(RecordType::Crc, None, out);
+        self.encode_frame(RecordType::Crc, None, out);
     }
 
     /// Length, record and padding. The record is written field by field, so that data is copied
     /// once only.
-    fn frame(&self, kind: RecordType, data: Option<&[u8]>, out: &mut Vec<u8>) -> usize {
+    fn encode_frame(&self, kind: RecordType, data: Option<&[u8]>, out: &mut Vec<u8>) -> usize {
         let (kind, crc) = (kind as u64, u64::from(self.crc));
         let mut len = 2 + encoded_len_varint(kind) + encoded_len_varint(crc);
         if let Some(data) = data {

@@ -46,7 +46,7 @@ pub fn snap_file_name(term: u64, index: u64) -> String {
 
 /// Parses the term and index from a snapshot file name; `None` for any other name.
 pub fn parse_snap_file_name(name: &str) -> Option<(u64, u64)> {
-    crate::name::two_numbers(name.strip_suffix(".snap")?)
+    crate::name::parse_hex_pair(name.strip_suffix(".snap")?)
 }
 
 /// The temporary name of the database of a received snapshot.

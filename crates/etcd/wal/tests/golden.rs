@@ -9,7 +9,7 @@ const LOG: &[u8] = include_bytes!("golden/etcd-3.4.23.wal");
 
 /// Parses records as (type, data) from the framing specification alone, so that the encoder is
 /// checked independently of our decoder.
-fn records(mut rest: &[u8]) -> Vec<(i64, Option<Vec<u8>>)> {
+fn parse_records(mut rest: &[u8]) -> Vec<(i64, Option<Vec<u8>>)> {
     let mut found = vec![];
     while !rest.is_empty() {
         let len = u32::from_le_bytes(rest[..4].try_into().expect("4 bytes")) as usize;
@@ -72,9 +72,9 @@ fn entry_payloads_decode_and_re_encode_to_the_same_bytes() {
 fn a_log_of_etcd_is_written_again_byte_by_byte() {
     let mut encoder = Encoder::new(0);
     let mut out = vec![];
-    let records = records(LOG);
+    let records = parse_records(LOG);
     let metadata = records[1].1.clone().expect("metadata");
-    encoder.first_head(&metadata, &mut out);
+    encoder.encode_first_header(&metadata, &mut out);
     for (kind, data) in &records[3..] {
         let data = data.as_deref().expect("entries and states have data");
         match *kind {

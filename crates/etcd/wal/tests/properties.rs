@@ -11,44 +11,45 @@ fn entry(index: u64, term: u64, data: &[u8]) -> Entry {
     Entry { r#type: 0, term, index, data: Some(Bytes::copy_from_slice(data)) }
 }
 
-fn log(batches: &[(HardState, Vec<Entry>)]) -> Vec<u8> {
+fn encode_log(batches: &[(HardState, Vec<Entry>)]) -> Vec<u8> {
     let (mut encoder, mut out) = (Encoder::new(0), vec![]);
-    encoder.first_head(b"meta", &mut out);
+    encoder.encode_first_header(b"meta", &mut out);
     for (state, entries) in batches {
         encoder.save(state, entries, &mut out);
     }
     out
 }
 
-fn state(term: u64, vote: u64, commit: u64) -> HardState {
+fn hard_state(term: u64, vote: u64, commit: u64) -> HardState {
     HardState { term, vote, commit }
 }
 
-fn places(found: &wal::Recovered) -> Vec<(u64, u64)> {
+fn indexes_and_terms(found: &wal::WalContents) -> Vec<(u64, u64)> {
     found.entries.iter().map(|entry| (entry.index, entry.term)).collect()
 }
 
 #[test]
 fn an_entry_replaces_all_at_and_after_its_index() {
-    let bytes = log(&[
-        (state(1, 1, 1), vec![entry(1, 1, b"a"), entry(2, 1, b"b"), entry(3, 1, b"c")]),
-        (state(2, 2, 2), vec![entry(2, 2, b"B")]),
+    let bytes = encode_log(&[
+        (hard_state(1, 1, 1), vec![entry(1, 1, b"a"), entry(2, 1, b"b"), entry(3, 1, b"c")]),
+        (hard_state(2, 2, 2), vec![entry(2, 2, b"B")]),
     ]);
     let found = read_all(&bytes).expect("a log");
-    assert_eq!(places(&found), [(1, 1), (2, 2)]);
-    assert_eq!(found.hard_state, state(2, 2, 2));
+    assert_eq!(indexes_and_terms(&found), [(1, 1), (2, 2)]);
+    assert_eq!(found.hard_state, hard_state(2, 2, 2));
     assert_eq!(found.metadata.as_deref(), Some(&b"meta"[..]));
 }
 
 #[test]
 fn an_entry_beyond_the_next_index_is_an_error() {
-    let bytes = log(&[(state(1, 1, 1), vec![entry(1, 1, b"a"), entry(3, 1, b"c")])]);
+    let bytes = encode_log(&[(hard_state(1, 1, 1), vec![entry(1, 1, b"a"), entry(3, 1, b"c")])]);
     assert_eq!(read_all(&bytes), Err(Error::SliceOutOfRange));
 }
 
 #[test]
 fn preallocated_zeroes_end_the_log_and_a_cut_record_is_torn() {
-    let bytes = log(&[(state(1, 1, 1), vec![entry(1, 1, b"a"), entry(2, 1, &[7; 100])])]);
+    let bytes =
+        encode_log(&[(hard_state(1, 1, 1), vec![entry(1, 1, b"a"), entry(2, 1, &[7; 100])])]);
     let whole = read_all(&bytes).expect("a log");
     let mut padded = bytes.clone();
     padded.resize(bytes.len() + 4096, 0);
@@ -61,17 +62,18 @@ fn preallocated_zeroes_end_the_log_and_a_cut_record_is_torn() {
 
 #[test]
 fn writing_goes_on_where_the_valid_part_ends() {
-    let bytes = log(&[(state(1, 1, 1), vec![entry(1, 1, b"a"), entry(2, 1, &[7; 100])])]);
+    let bytes =
+        encode_log(&[(hard_state(1, 1, 1), vec![entry(1, 1, b"a"), entry(2, 1, &[7; 100])])]);
     let cut = read_all(&bytes[..bytes.len() - 50]).expect("a torn log");
     let mut repaired = bytes[..cut.valid_bytes].to_vec();
-    Encoder::new(cut.crc).save(&state(2, 1, 2), &[entry(2, 2, b"new")], &mut repaired);
+    Encoder::new(cut.crc).save(&hard_state(2, 1, 2), &[entry(2, 2, b"new")], &mut repaired);
     let found = read_all(&repaired).expect("the repaired log");
-    assert_eq!(places(&found), [(1, 1), (2, 2)]);
+    assert_eq!(indexes_and_terms(&found), [(1, 1), (2, 2)]);
 }
 
 #[test]
 fn a_sector_of_zeroes_in_the_last_record_is_torn_and_other_damage_an_error() {
-    let bytes = log(&[(state(1, 1, 1), vec![entry(1, 1, &[7; 2000])])]);
+    let bytes = encode_log(&[(hard_state(1, 1, 1), vec![entry(1, 1, &[7; 2000])])]);
     let mut sector = bytes.clone();
     sector[512..1024].fill(0);
     assert!(read_all(&sector).expect("a torn log").torn);
@@ -83,19 +85,19 @@ fn a_sector_of_zeroes_in_the_last_record_is_torn_and_other_damage_an_error() {
 #[test]
 fn the_checksum_rolls_from_file_to_file() {
     let (mut encoder, mut first, mut second) = (Encoder::new(0), vec![], vec![]);
-    encoder.first_head(b"meta", &mut first);
-    encoder.save(&state(1, 1, 0), &[entry(1, 1, b"a"), entry(2, 1, b"b")], &mut first);
+    encoder.encode_first_header(b"meta", &mut first);
+    encoder.save(&hard_state(1, 1, 0), &[entry(1, 1, b"a"), entry(2, 1, b"b")], &mut first);
     let place = walpb::Snapshot { index: 1, term: 1, conf_state: None };
     encoder.encode_snapshot(&place, &mut first);
-    encoder.cut_head(b"meta", &state(1, 1, 2), &mut second);
-    encoder.save(&state(0, 0, 0), &[entry(3, 1, b"c")], &mut second);
+    encoder.encode_cut_header(b"meta", &hard_state(1, 1, 2), &mut second);
+    encoder.save(&hard_state(0, 0, 0), &[entry(3, 1, b"c")], &mut second);
 
     let from_zero = walpb::Snapshot::default();
     let found = read_files(&[&first, &second], &from_zero).expect("two files");
-    assert_eq!(places(&found), [(1, 1), (2, 1), (3, 1)]);
+    assert_eq!(indexes_and_terms(&found), [(1, 1), (2, 1), (3, 1)]);
     assert_eq!((found.valid_bytes, found.crc), (second.len(), encoder.crc()));
     let found = read_files(&[&first, &second], &place).expect("two files");
-    assert_eq!(places(&found), [(2, 1), (3, 1)]);
+    assert_eq!(indexes_and_terms(&found), [(2, 1), (3, 1)]);
 
     let wrong = walpb::Snapshot { term: 2, ..place.clone() };
     assert_eq!(read_files(&[&first, &second], &wrong), Err(Error::SnapshotMismatch));
@@ -104,11 +106,11 @@ fn the_checksum_rolls_from_file_to_file() {
     let cut = &first[..first.len() - 8];
     assert_eq!(read_files(&[cut, &second], &from_zero), Err(Error::UnexpectedEof));
     let (mut other, mut alien) = (Encoder::new(7), vec![]);
-    other.cut_head(b"meta", &state(1, 1, 2), &mut alien);
+    other.encode_cut_header(b"meta", &hard_state(1, 1, 2), &mut alien);
     assert_eq!(read_files(&[&first, &alien], &from_zero), Err(Error::FileCrcMismatch));
-    let (mut same, mut stranger) = (Encoder::new(encoder.crc()), vec![]);
-    same.cut_head(b"else", &state(1, 1, 2), &mut stranger);
-    let files: [&[u8]; 3] = [&first, &second, &stranger];
+    let (mut same, mut foreign) = (Encoder::new(encoder.crc()), vec![]);
+    same.encode_cut_header(b"else", &hard_state(1, 1, 2), &mut foreign);
+    let files: [&[u8]; 3] = [&first, &second, &foreign];
     assert_eq!(read_files(&files, &from_zero), Err(Error::MetadataConflict));
 }
 
@@ -124,7 +126,7 @@ fn frames_within_frames_take_no_longer_than_others() {
 }
 
 /// Any bytes, or any but zeroes.
-fn payload() -> impl Strategy<Value = Vec<u8>> {
+fn any_payload() -> impl Strategy<Value = Vec<u8>> {
     let nonzero = prop::collection::vec(1..=255u8, 0..700);
     prop_oneof![prop::collection::vec(any::<u8>(), 0..700), nonzero]
 }
@@ -132,7 +134,7 @@ fn payload() -> impl Strategy<Value = Vec<u8>> {
 prop_compose! {
     /// A leader's log with arbitrary payloads and occasionally an overwritten tail.
     fn batches()(
-        plan in prop::collection::vec((0u64..3, payload()), 1..12)
+        plan in prop::collection::vec((0u64..3, any_payload()), 1..12)
     ) -> Vec<(HardState, Vec<Entry>)> {
         let (mut next, mut term, mut batches) = (1u64, 1u64, vec![]);
         for (back, data) in plan {
@@ -140,7 +142,7 @@ prop_compose! {
                 next -= back;
                 term += 1;
             }
-            batches.push((state(term, 1, next - 1), vec![entry(next, term, &data)]));
+            batches.push((hard_state(term, 1, next - 1), vec![entry(next, term, &data)]));
             next += 1;
         }
         batches
@@ -148,7 +150,7 @@ prop_compose! {
 }
 
 /// The entries that remain after overwrites, computed from the batches alone.
-fn expected(batches: &[(HardState, Vec<Entry>)]) -> Vec<Vec<u8>> {
+fn expected_entries(batches: &[(HardState, Vec<Entry>)]) -> Vec<Vec<u8>> {
     let mut kept: Vec<Vec<u8>> = vec![];
     for entry in batches.iter().flat_map(|(_, entries)| entries) {
         kept.truncate(entry.index as usize - 1);
@@ -160,10 +162,10 @@ fn expected(batches: &[(HardState, Vec<Entry>)]) -> Vec<Vec<u8>> {
 proptest! {
     #[test]
     fn a_log_round_trips(batches in batches()) {
-        let bytes = log(&batches);
+        let bytes = encode_log(&batches);
         let found = read_all(&bytes).expect("a log");
         let raw: Vec<Vec<u8>> = found.entries.iter().map(|entry| entry.raw.to_vec()).collect();
-        prop_assert_eq!(raw, expected(&batches));
+        prop_assert_eq!(raw, expected_entries(&batches));
         prop_assert_eq!(found.hard_state, batches.last().expect("not empty").0);
         prop_assert_eq!(found.valid_bytes, bytes.len());
     }
@@ -172,13 +174,13 @@ proptest! {
     fn a_truncated_log_reads_as_a_prefix(
         batches in batches(), cut in any::<prop::sample::Index>()
     ) {
-        let bytes = log(&batches);
+        let bytes = encode_log(&batches);
         let cut = cut.index(bytes.len() + 1);
         let found = read_all(&bytes[..cut]).expect("a torn log is no error");
         prop_assert!(found.valid_bytes <= cut);
         prop_assert_eq!(found.torn, found.valid_bytes < cut);
         let raw: Vec<Vec<u8>> = found.entries.iter().map(|entry| entry.raw.to_vec()).collect();
-        let prefixes = (0..=batches.len()).map(|n| expected(&batches[..n]));
+        let prefixes = (0..=batches.len()).map(|n| expected_entries(&batches[..n]));
         prop_assert!(prefixes.into_iter().any(|kept| kept == raw));
     }
 
@@ -186,7 +188,7 @@ proptest! {
     fn a_flipped_bit_never_makes_an_entry_that_was_not_written(
         batches in batches(), bit in any::<prop::sample::Index>()
     ) {
-        let mut bytes = log(&batches);
+        let mut bytes = encode_log(&batches);
         let bit = bit.index(bytes.len() * 8);
         bytes[bit / 8] ^= 1 << (bit % 8);
         if let Ok(found) = read_all(&bytes) {
@@ -202,7 +204,7 @@ proptest! {
             let zero = |raw: &Vec<u8>| raw.contains(&0);
             if !written.iter().any(zero) {
                 prop_assert!(!found.torn);
-                prop_assert_eq!(found.entries.len(), expected(&batches).len());
+                prop_assert_eq!(found.entries.len(), expected_entries(&batches).len());
             }
         }
     }
@@ -218,10 +220,10 @@ proptest! {
 #[test]
 fn a_flipped_bit_in_a_record_type_is_an_error_or_harmless() {
     let empty = Entry { data: None, ..entry(2, 2, b"") };
-    let bytes = log(&[
-        (state(1, 1, 1), vec![entry(1, 1, b"a"), entry(2, 1, b"old"), entry(3, 1, b"old")]),
-        (state(2, 1, 1), vec![empty, entry(3, 2, b"old")]),
-        (state(3, 0, 3), vec![entry(3, 3, b"new"), entry(4, 3, b"b")]),
+    let bytes = encode_log(&[
+        (hard_state(1, 1, 1), vec![entry(1, 1, b"a"), entry(2, 1, b"old"), entry(3, 1, b"old")]),
+        (hard_state(2, 1, 1), vec![empty, entry(3, 2, b"old")]),
+        (hard_state(3, 0, 3), vec![entry(3, 3, b"new"), entry(4, 3, b"b")]),
     ]);
     let intact = read_all(&bytes).expect("a log");
     for (at, bit) in

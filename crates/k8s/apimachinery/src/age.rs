@@ -1,9 +1,9 @@
 //! Human-readable ages, after `apimachinery/pkg/util/duration`.
 
-use golang::date::{DAY_S, days};
+use golang::date::{DAY_S, days_from_civil};
 
 /// `93s`, `2m27s`, `3h5m`, `2d5h`.
-pub fn human(seconds: i64) -> String {
+pub fn human_duration(seconds: i64) -> String {
     let (minutes, hours) = (seconds / 60, seconds / 3_600);
     let pair = |large: i64, unit: char, small: i64, next: char| match small {
         0 => format!("{large}{unit}"),
@@ -38,7 +38,7 @@ pub fn parse_time(text: &str) -> Option<i64> {
         (1..=12).contains(&month) && (1..=31).contains(&day) && (0..=9_999).contains(&year);
     let is_time =
         (0..24).contains(&hour) && (0..60).contains(&minute) && (0..=60).contains(&second);
-    let seconds = days(year, month, day) * DAY_S + hour * 3_600 + minute * 60 + second;
+    let seconds = days_from_civil(year, month, day) * DAY_S + hour * 3_600 + minute * 60 + second;
     (is_date && is_time).then_some(seconds)
 }
 
@@ -64,7 +64,7 @@ mod tests {
             (63_072_000, "2y"),
             (63_158_400, "2y1d"),
         ] {
-            assert_eq!(human(seconds), text, "{seconds}");
+            assert_eq!(human_duration(seconds), text, "{seconds}");
         }
     }
 

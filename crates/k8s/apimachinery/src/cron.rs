@@ -2,11 +2,11 @@
 
 use std::ops::RangeInclusive;
 
-use golang::date::{DAY_S, civil};
+use golang::date::{DAY_S, civil_from_days};
 
 const MINUTE_S: i64 = 60;
 /// How many days ahead to search, since a schedule such as 30 February never fires.
-const LOOKS_DAYS: i64 = 5 * 366;
+const SEARCH_DAYS_MAX: i64 = 5 * 366;
 const MONTHS: [&str; 12] =
     ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const DAYS: [&str; 7] = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
@@ -33,59 +33,59 @@ pub struct Fields {
 struct Field {
     bits: u64,
     /// The field is a wildcard: `*`.
-    is_open: bool,
+    is_wildcard: bool,
 }
 
 impl Field {
-    fn has(self, number: i64) -> bool {
+    fn matches(self, number: i64) -> bool {
         self.bits >> number & 1 == 1
     }
 
-    fn read(text: &str, all: RangeInclusive<u64>, names: &[&str]) -> Result<Field, String> {
+    fn parse(text: &str, all: RangeInclusive<u64>, names: &[&str]) -> Result<Field, String> {
         let mut field = Field::default();
         for part in text.split(',').filter(|part| !part.is_empty()) {
-            let one = Field::range(part, &all, names)?;
+            let one = Field::parse_range(part, &all, names)?;
             field.bits |= one.bits;
-            field.is_open |= one.is_open;
+            field.is_wildcard |= one.is_wildcard;
         }
         Ok(field)
     }
 
     /// `3`, `1-5`, `*/15`
-    fn range(text: &str, all: &RangeInclusive<u64>, names: &[&str]) -> Result<Field, String> {
+    fn parse_range(text: &str, all: &RangeInclusive<u64>, names: &[&str]) -> Result<Field, String> {
         let (range, steps) = text.split_once('/').map_or((text, None), |(a, b)| (a, Some(b)));
         let (low, high) = range.split_once('-').map_or((range, None), |(a, b)| (a, Some(b)));
-        let mut is_open = ["*", "?"].contains(&low);
-        let (first, mut last) = match (is_open, high) {
+        let mut is_wildcard = ["*", "?"].contains(&low);
+        let (first, mut last) = match (is_wildcard, high) {
             (true, _) => (*all.start(), *all.end()),
             (false, None) => {
-                let only = number_or_name(low, *all.start(), names)?;
+                let only = parse_number_or_name(low, *all.start(), names)?;
                 (only, only)
             }
             (false, Some(high)) if high.contains('-') => {
                 return Err(format!("too many hyphens: {text}"));
             }
             (false, Some(high)) => (
-                number_or_name(low, *all.start(), names)?,
-                number_or_name(high, *all.start(), names)?,
+                parse_number_or_name(low, *all.start(), names)?,
+                parse_number_or_name(high, *all.start(), names)?,
             ),
         };
         let step = match steps {
             None => 1,
             Some(steps) if steps.contains('/') => return Err(format!("too many slashes: {text}")),
             Some(steps) => {
-                let step = number(steps)?;
+                let step = parse_number(steps)?;
                 // `N/step` means from N to the maximum.
                 if high.is_none() {
                     last = *all.end();
                 }
-                is_open &= step <= 1;
+                is_wildcard &= step <= 1;
                 step
             }
         };
         if first < *all.start() {
-            let least = all.start();
-            return Err(format!("beginning of range ({first}) below minimum ({least}): {text}"));
+            let min = all.start();
+            return Err(format!("beginning of range ({first}) below minimum ({min}): {text}"));
         }
         if last > *all.end() {
             return Err(format!("end of range ({last}) above maximum ({}): {text}", all.end()));
@@ -99,19 +99,19 @@ impl Field {
             return Err(format!("step of range should be a positive number: {text}"));
         }
         let numbers = (first..=last).step_by(usize::try_from(step).unwrap_or(usize::MAX));
-        Ok(Field { bits: numbers.fold(0, |bits, number| bits | 1 << number), is_open })
+        Ok(Field { bits: numbers.fold(0, |bits, number| bits | 1 << number), is_wildcard })
     }
 }
 
-fn number_or_name(text: &str, first: u64, names: &[&str]) -> Result<u64, String> {
+fn parse_number_or_name(text: &str, first: u64, names: &[&str]) -> Result<u64, String> {
     let is_it = |name: &&str| name.eq_ignore_ascii_case(text);
     match names.iter().position(is_it) {
         Some(at) => Ok(at as u64 + first),
-        None => number(text),
+        None => parse_number(text),
     }
 }
 
-fn number(text: &str) -> Result<u64, String> {
+fn parse_number(text: &str) -> Result<u64, String> {
     let parsed = golang::number::parse_int(text, 10);
     let number = parsed.map_err(|why| {
         format!("failed to parse int from {text}: {}", why.replace("ParseInt", "Atoi"))
@@ -133,7 +133,7 @@ impl Schedule {
             "@weekly" => "0 0 * * 0",
             "@daily" | "@midnight" => "0 0 * * *",
             "@hourly" => "0 * * * *",
-            _ if text.starts_with('@') => return Schedule::every(text),
+            _ if text.starts_with('@') => return Schedule::parse_every(text),
             fields => fields,
         };
         let all: Vec<&str> = fields.split_whitespace().collect();
@@ -145,16 +145,16 @@ impl Schedule {
             ));
         };
         Ok(Schedule::At(Box::new(Fields {
-            minutes: Field::read(minutes, 0..=59, &[])?,
-            hours: Field::read(hours, 0..=23, &[])?,
-            days: Field::read(days, 1..=31, &[])?,
-            months: Field::read(months, 1..=12, &MONTHS)?,
-            weekdays: Field::read(weekdays, 0..=6, &DAYS)?,
+            minutes: Field::parse(minutes, 0..=59, &[])?,
+            hours: Field::parse(hours, 0..=23, &[])?,
+            days: Field::parse(days, 1..=31, &[])?,
+            months: Field::parse(months, 1..=12, &MONTHS)?,
+            weekdays: Field::parse(weekdays, 0..=6, &DAYS)?,
         })))
     }
 
     /// `@every 5m`
-    fn every(text: &str) -> Result<Schedule, String> {
+    fn parse_every(text: &str) -> Result<Schedule, String> {
         let Some(length) = text.strip_prefix("@every ") else {
             return Err(format!("unrecognized descriptor: {text}"));
         };
@@ -164,36 +164,36 @@ impl Schedule {
     }
 
     /// The first scheduled time after `after_s`, in Unix seconds.
-    pub fn next(&self, after_s: i64) -> Option<i64> {
+    pub fn next_after(&self, after_s: i64) -> Option<i64> {
         let fields = match self {
             Schedule::Every(length_s) => return Some(after_s + length_s),
             Schedule::At(fields) => fields,
         };
         let from_s = (after_s.div_euclid(MINUTE_S) + 1) * MINUTE_S;
         let today = from_s.div_euclid(DAY_S);
-        let days = (today..today + LOOKS_DAYS).filter(|day| fields.has_day(*day));
+        let days = (today..today + SEARCH_DAYS_MAX).filter(|day| fields.matches_day(*day));
         let mut minutes = days.flat_map(|day| {
             let first = if day == today { from_s.rem_euclid(DAY_S) / MINUTE_S } else { 0 };
             (first..DAY_S / MINUTE_S).map(move |minute| (day, minute))
         });
         let is_meant = |(_, minute): &(i64, i64)| {
-            fields.hours.has(minute / 60) && fields.minutes.has(minute % 60)
+            fields.hours.matches(minute / 60) && fields.minutes.matches(minute % 60)
         };
         minutes.find(is_meant).map(|(day, minute)| day * DAY_S + minute * MINUTE_S)
     }
 }
 
 impl Fields {
-    fn has_day(&self, day: i64) -> bool {
-        let (_, month, of_month) = civil(day);
+    fn matches_day(&self, day: i64) -> bool {
+        let (_, month, of_month) = civil_from_days(day);
         // The first day of Unix time was a Thursday.
         let (is_day, is_weekday) =
-            (self.days.has(of_month), self.weekdays.has((day + 4).rem_euclid(7)));
-        let is_either = match self.days.is_open || self.weekdays.is_open {
+            (self.days.matches(of_month), self.weekdays.matches((day + 4).rem_euclid(7)));
+        let is_either = match self.days.is_wildcard || self.weekdays.is_wildcard {
             true => is_day && is_weekday,
             false => is_day || is_weekday,
         };
-        self.months.has(month) && is_either
+        self.months.matches(month) && is_either
     }
 }
 
@@ -215,10 +215,10 @@ mod tests {
             ("@yearly", "2026-12-24T00:00:00Z", "2027-01-01T00:00:00Z"),
             ("@every 90s", "2026-12-24T00:00:00Z", "2026-12-24T00:01:30Z"),
         ] {
-            let found = Schedule::parse(schedule).unwrap().next(parse_time(after).unwrap());
+            let found = Schedule::parse(schedule).unwrap().next_after(parse_time(after).unwrap());
             assert_eq!(found, parse_time(next), "{schedule}");
         }
-        assert_eq!(Schedule::parse("0 0 30 2 *").unwrap().next(0), None);
+        assert_eq!(Schedule::parse("0 0 30 2 *").unwrap().next_after(0), None);
     }
 
     #[test]

@@ -6,28 +6,28 @@ use golang::number::format_json_float;
 use serde_json::{Number, Value};
 
 /// In one line, as `json.Marshal`.
-pub fn compact(value: &Value) -> String {
+pub fn marshal(value: &Value) -> String {
     let mut text = String::new();
-    write(value, None, 0, &mut text);
+    write_value(value, None, 0, &mut text);
     text
 }
 
 /// Over several lines, as `json.MarshalIndent` with four blanks.
-pub fn indented(value: &Value) -> String {
+pub fn marshal_indent(value: &Value) -> String {
     let mut text = String::new();
-    write(value, Some("    "), 0, &mut text);
+    write_value(value, Some("    "), 0, &mut text);
     text
 }
 
 /// A number as Go writes it.
-pub fn number(number: &Number) -> String {
+pub fn format_number(number: &Number) -> String {
     match number.as_f64() {
         Some(float) if number.is_f64() => format_json_float(float),
         _ => number.to_string(),
     }
 }
 
-fn write(value: &Value, indent: Option<&str>, depth: usize, text: &mut String) {
+fn write_value(value: &Value, indent: Option<&str>, depth: usize, text: &mut String) {
     let line = |depth: usize, text: &mut String| {
         if let Some(indent) = indent {
             text.push('\n');
@@ -37,14 +37,14 @@ fn write(value: &Value, indent: Option<&str>, depth: usize, text: &mut String) {
     match value {
         Value::Null => text.push_str("null"),
         Value::Bool(value) => text.push_str(if *value { "true" } else { "false" }),
-        Value::Number(value) => text.push_str(&number(value)),
+        Value::Number(value) => text.push_str(&format_number(value)),
         Value::String(value) => push_string(text, value),
         Value::Array(items) if items.is_empty() => text.push_str("[]"),
         Value::Array(items) => {
             for (at, item) in items.iter().enumerate() {
                 text.push(if at == 0 { '[' } else { ',' });
                 line(depth + 1, text);
-                write(item, indent, depth + 1, text);
+                write_value(item, indent, depth + 1, text);
             }
             line(depth, text);
             text.push(']');
@@ -56,7 +56,7 @@ fn write(value: &Value, indent: Option<&str>, depth: usize, text: &mut String) {
                 line(depth + 1, text);
                 push_string(text, name);
                 text.push_str(if indent.is_some() { ": " } else { ":" });
-                write(item, indent, depth + 1, text);
+                write_value(item, indent, depth + 1, text);
             }
             line(depth, text);
             text.push('}');
@@ -74,11 +74,11 @@ mod tests {
     fn values_are_written_as_go_writes_them() {
         let value = json!({"b": [1, 1.0, 2.5], "a": {"x": "<&>"}, "c": {}, "d": []});
         assert_eq!(
-            compact(&value),
+            marshal(&value),
             r#"{"a":{"x":"\u003c\u0026\u003e"},"b":[1,1,2.5],"c":{},"d":[]}"#
         );
         assert_eq!(
-            indented(&json!({"a": [true], "b": {}})),
+            marshal_indent(&json!({"a": [true], "b": {}})),
             "{\n    \"a\": [\n        true\n    ],\n    \"b\": {}\n}"
         );
     }

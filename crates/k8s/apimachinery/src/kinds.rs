@@ -5,7 +5,7 @@
 //! and the lines below it are its fields in Go's order: the JSON name (none for an inline struct),
 //! the protobuf number, `o` for omitempty, `z` for omitzero, the shape, then `~Name` if the Go name
 //! is not the capitalised JSON name, the patch strategies, and `=merge key`. Shapes are the letters
-//! of [`Shape`]'s variants; a named Go type follows after a colon.
+//! of [`FieldType`]'s variants; a named Go type follows after a colon.
 //!
 //! Left out: descriptions, defaults, older versions, list kinds (a list is its items).
 
@@ -17,8 +17,8 @@ mod unknown;
 use std::sync::LazyLock;
 
 pub(crate) use typed::base64_error;
-pub use typed::{into_typed, typed, typed_part};
-pub use unknown::unknown;
+pub use typed::{into_typed, to_typed, to_typed_struct};
+pub use unknown::unknown_fields;
 
 /// A kind of object, as `apiVersion` and `kind` name it.
 #[derive(Debug)]
@@ -27,7 +27,7 @@ pub struct Kind {
     pub name: &'static str,
     /// The storage version. It has the same fields, except for CustomResourceDefinition.
     pub stored_as: &'static str,
-    of: usize,
+    type_index: usize,
 }
 
 /// A Go struct.
@@ -46,12 +46,12 @@ pub struct Field {
     /// Empty for a struct that is inline in JSON. In protobuf it is still a nested message.
     pub name: &'static str,
     /// The Go name, if it is not the capitalised JSON name.
-    own_name: Option<&'static str>,
+    go_name_override: Option<&'static str>,
     /// Zero for none.
     pub number: u32,
     pub omit_empty: bool,
     pub omit_zero: bool,
-    pub shape: Shape,
+    pub shape: FieldType,
     /// `patchStrategy`, any of `merge`, `replace` and `retainKeys`.
     pub strategies: Vec<&'static str>,
     /// `patchMergeKey`.
@@ -59,7 +59,7 @@ pub struct Field {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Shape {
+pub enum FieldType {
     /// Holds the Go type name, for error messages.
     Text(&'static str),
     Bool,
@@ -80,35 +80,35 @@ pub enum Shape {
     Raw,
     /// Any JSON; never in protobuf.
     Json,
-    Struct(Ref),
+    Struct(TypeRef),
     /// JSON that may be such a struct, or a list of them. Never in protobuf.
-    Either(Ref),
+    Either(TypeRef),
     /// Null where it is not set.
-    Pointer(Box<Shape>),
-    List(Box<Shape>),
+    Pointer(Box<FieldType>),
+    List(Box<FieldType>),
     /// A list wrapped in a message, so that it can be a map value.
-    Wrapped(Box<Shape>),
-    Map(Box<Shape>),
+    Wrapped(Box<FieldType>),
+    Map(Box<FieldType>),
 }
 
 /// A type's index in the table, since types may be recursive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Ref(usize);
+pub struct TypeRef(usize);
 
-impl Ref {
-    pub fn get(self) -> &'static Type {
+impl TypeRef {
+    pub fn resolve(self) -> &'static Type {
         &TABLE.types[self.0]
     }
 }
 
 impl Kind {
-    pub fn get(&self) -> &'static Type {
-        Ref(self.of).get()
+    pub fn struct_type(&self) -> &'static Type {
+        TypeRef(self.type_index).resolve()
     }
 }
 
 impl Type {
-    pub(crate) fn by_number(&self) -> impl Iterator<Item = &Field> {
+    pub(crate) fn fields_by_number(&self) -> impl Iterator<Item = &Field> {
         self.order.iter().map(|at| &self.fields[*at]).filter(|field| field.number > 0)
     }
 
@@ -118,7 +118,7 @@ impl Type {
             return None;
         }
         self.fields.iter().find_map(|field| match (field.name, &field.shape) {
-            ("", Shape::Struct(inline)) => inline.get().field(name),
+            ("", FieldType::Struct(inline)) => inline.resolve().field(name),
             (own, _) => (own == name).then_some(field),
         })
     }
@@ -126,15 +126,15 @@ impl Type {
 
 impl Field {
     /// The struct that this field holds, be it behind a pointer, in a list or in a map.
-    pub fn element(&self) -> Option<&'static Type> {
-        self.shape.element()
+    pub fn element_type(&self) -> Option<&'static Type> {
+        self.shape.element_type()
     }
 
     /// Go's name, which errors show.
     pub fn go_name(&self) -> String {
-        match (self.own_name, &self.shape) {
+        match (self.go_name_override, &self.shape) {
             (Some(own), _) => own.to_string(),
-            (None, Shape::Struct(of)) if self.name.is_empty() => of.get().name.to_string(),
+            (None, FieldType::Struct(of)) if self.name.is_empty() => of.resolve().name.to_string(),
             (None, _) => self.name[..1].to_ascii_uppercase() + &self.name[1..],
         }
     }
@@ -144,28 +144,29 @@ impl Field {
     }
 }
 
-impl Shape {
+impl FieldType {
     /// Whether this is a map, in which any key leads to the element type.
     pub fn is_map(&self) -> bool {
         match self {
-            Shape::Pointer(of) => of.is_map(),
-            shape => matches!(shape, Shape::Map(_)),
+            FieldType::Pointer(of) => of.is_map(),
+            shape => matches!(shape, FieldType::Map(_)),
         }
     }
 
-    pub fn element(&self) -> Option<&'static Type> {
+    pub fn element_type(&self) -> Option<&'static Type> {
         match self {
-            Shape::Struct(of) => Some(of.get()),
-            Shape::Pointer(of) | Shape::List(of) | Shape::Wrapped(of) | Shape::Map(of) => {
-                of.element()
-            }
+            FieldType::Struct(of) => Some(of.resolve()),
+            FieldType::Pointer(of)
+            | FieldType::List(of)
+            | FieldType::Wrapped(of)
+            | FieldType::Map(of) => of.element_type(),
             _ => None,
         }
     }
 }
 
 /// A built-in kind, for example `apps/v1` and `Deployment`.
-pub fn kind(api_version: &str, name: &str) -> Option<&'static Kind> {
+pub fn find_kind(api_version: &str, name: &str) -> Option<&'static Kind> {
     let found = TABLE
         .kinds
         .binary_search_by(|kind| (kind.api_version, kind.name).cmp(&(api_version, name)))
@@ -174,8 +175,8 @@ pub fn kind(api_version: &str, name: &str) -> Option<&'static Kind> {
 }
 
 /// The kind whose stored form has this version.
-pub fn stored_kind(api_version: &str, name: &str) -> Option<&'static Kind> {
-    kind(api_version, name)
+pub fn find_stored_kind(api_version: &str, name: &str) -> Option<&'static Kind> {
+    find_kind(api_version, name)
         .or_else(|| TABLE.kinds.iter().find(|k| k.stored_as == api_version && k.name == name))
 }
 
@@ -184,30 +185,30 @@ pub fn all() -> &'static [Kind] {
     &TABLE.kinds
 }
 
-struct Table {
+struct TypeTable {
     kinds: Vec<Kind>,
     types: Vec<Type>,
 }
 
-static TABLE: LazyLock<Table> = LazyLock::new(|| Table::read(include_str!("kinds.txt")));
+static TABLE: LazyLock<TypeTable> = LazyLock::new(|| TypeTable::parse(include_str!("kinds.txt")));
 
-impl Table {
-    fn read(text: &'static str) -> Table {
+impl TypeTable {
+    fn parse(text: &'static str) -> TypeTable {
         let names: Vec<&str> = text.lines().filter_map(|line| line.strip_prefix('*')).collect();
         let place = |name: &str| names.binary_search(&name).expect("the table names its own types");
-        let mut table = Table { kinds: Vec::new(), types: Vec::with_capacity(names.len()) };
+        let mut table = TypeTable { kinds: Vec::new(), types: Vec::with_capacity(names.len()) };
         for line in text.lines() {
             if let Some(name) = line.strip_prefix('*') {
                 let name = name.split('/').next().unwrap_or(name);
                 table.types.push(Type { name, fields: Vec::new(), order: Vec::new() });
             } else if let Some(of) = table.types.last_mut() {
-                of.fields.push(read_field(line, &place));
+                of.fields.push(parse_field(line, &place));
             } else {
                 let mut words = line.split(' ');
                 let mut word = || words.next().unwrap_or_default();
                 let (api_version, name, of) = (word(), word(), place(word()));
                 let stored_as = Some(word()).filter(|word| !word.is_empty()).unwrap_or(api_version);
-                table.kinds.push(Kind { api_version, name, stored_as, of });
+                table.kinds.push(Kind { api_version, name, stored_as, type_index: of });
             }
         }
         for of in &mut table.types {
@@ -218,58 +219,58 @@ impl Table {
     }
 }
 
-fn read_field(line: &'static str, place: &impl Fn(&str) -> usize) -> Field {
+fn parse_field(line: &'static str, place: &impl Fn(&str) -> usize) -> Field {
     let mut words = line.split(' ');
     let name = words.next().unwrap_or_default();
     let code = words.next().unwrap_or_default();
-    let flags = code.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    let flags = code.trim_start_matches(|character: char| character.is_ascii_digit());
     let shape = flags.trim_start_matches(['o', 'z']);
     let omits = &flags[..flags.len() - shape.len()];
     let mut field = Field {
         name,
-        own_name: None,
+        go_name_override: None,
         number: code[..code.len() - flags.len()].parse().unwrap_or(0),
         omit_empty: omits.contains('o'),
         omit_zero: omits.contains('z'),
-        shape: read_shape(shape, place),
+        shape: parse_field_type(shape, place),
         strategies: Vec::new(),
         merge_key: None,
     };
     for word in words {
         match word.split_at(1) {
             ("=", key) => field.merge_key = Some(key),
-            ("~", own) => field.own_name = Some(own),
+            ("~", own) => field.go_name_override = Some(own),
             _ => field.strategies.push(word),
         }
     }
     field
 }
 
-fn read_shape(code: &'static str, place: &impl Fn(&str) -> usize) -> Shape {
+fn parse_field_type(code: &'static str, place: &impl Fn(&str) -> usize) -> FieldType {
     let (letter, rest) = code.split_at(1);
-    let inner = || Box::new(read_shape(rest, place));
+    let inner = || Box::new(parse_field_type(rest, place));
     let named = |plain| rest.strip_prefix(':').unwrap_or(plain);
     match letter {
-        "s" => Shape::Text(named("string")),
-        "b" => Shape::Bool,
-        "i" => Shape::Int32(named("int32")),
-        "l" => Shape::Int64(named("int64")),
-        "d" => Shape::Double,
-        "y" => Shape::Bytes,
-        "T" => Shape::Time,
-        "M" => Shape::MicroTime,
-        "D" => Shape::Duration,
-        "Q" => Shape::Quantity,
-        "I" => Shape::IntOrString,
-        "F" => Shape::Fields,
-        "R" => Shape::Raw,
-        "J" => Shape::Json,
-        "." => Shape::Struct(Ref(place(rest))),
-        "O" => Shape::Either(Ref(place(&rest[1..]))),
-        "*" => Shape::Pointer(inner()),
-        "[" => Shape::List(inner()),
-        "W" => Shape::Wrapped(inner()),
-        "{" => Shape::Map(inner()),
+        "s" => FieldType::Text(named("string")),
+        "b" => FieldType::Bool,
+        "i" => FieldType::Int32(named("int32")),
+        "l" => FieldType::Int64(named("int64")),
+        "d" => FieldType::Double,
+        "y" => FieldType::Bytes,
+        "T" => FieldType::Time,
+        "M" => FieldType::MicroTime,
+        "D" => FieldType::Duration,
+        "Q" => FieldType::Quantity,
+        "I" => FieldType::IntOrString,
+        "F" => FieldType::Fields,
+        "R" => FieldType::Raw,
+        "J" => FieldType::Json,
+        "." => FieldType::Struct(TypeRef(place(rest))),
+        "O" => FieldType::Either(TypeRef(place(&rest[1..]))),
+        "*" => FieldType::Pointer(inner()),
+        "[" => FieldType::List(inner()),
+        "W" => FieldType::Wrapped(inner()),
+        "{" => FieldType::Map(inner()),
         _ => unreachable!("the generator writes no other letter"),
     }
 }
@@ -280,10 +281,10 @@ mod tests {
 
     #[test]
     fn deployment_type_resolves_down_to_container_ports() {
-        let deployment = kind("apps/v1", "Deployment").unwrap();
-        let mut at = deployment.get();
+        let deployment = find_kind("apps/v1", "Deployment").unwrap();
+        let mut at = deployment.struct_type();
         for name in ["spec", "template", "spec", "containers"] {
-            at = at.field(name).and_then(Field::element).unwrap();
+            at = at.field(name).and_then(Field::element_type).unwrap();
         }
         assert_eq!(at.name, "Container");
         let ports = at.field("ports").unwrap();
@@ -294,21 +295,26 @@ mod tests {
 
     #[test]
     fn inline_fields_are_found_by_their_own_names() {
-        let volume = kind("v1", "Pod").unwrap().get().field("spec").and_then(Field::element);
-        let volume = volume.unwrap().field("volumes").and_then(Field::element).unwrap();
+        let volume = find_kind("v1", "Pod")
+            .unwrap()
+            .struct_type()
+            .field("spec")
+            .and_then(Field::element_type);
+        let volume = volume.unwrap().field("volumes").and_then(Field::element_type).unwrap();
         assert_eq!(
-            volume.field("hostPath").unwrap().element().unwrap().name,
+            volume.field("hostPath").unwrap().element_type().unwrap().name,
             "HostPathVolumeSource"
         );
     }
 
     #[test]
     fn only_crd_schemas_have_json_only_shapes() {
-        let json_only =
-            |shape: &Shape| matches!(shape, Shape::Json | Shape::Either(_) | Shape::Double);
+        let json_only = |shape: &FieldType| {
+            matches!(shape, FieldType::Json | FieldType::Either(_) | FieldType::Double)
+        };
         for of in &TABLE.types {
             let found = of.fields.iter().any(|field| match &field.shape {
-                Shape::Pointer(of) | Shape::List(of) => json_only(of),
+                FieldType::Pointer(of) | FieldType::List(of) => json_only(of),
                 shape => json_only(shape),
             });
             assert_eq!(found, of.name == "JSONSchemaProps", "{}", of.name);
@@ -317,9 +323,9 @@ mod tests {
 
     #[test]
     fn stored_versions_lead_to_the_served_kind() {
-        let bundle = stored_kind("certificates.k8s.io/v1beta1", "ClusterTrustBundle").unwrap();
+        let bundle = find_stored_kind("certificates.k8s.io/v1beta1", "ClusterTrustBundle").unwrap();
         assert_eq!(bundle.api_version, "certificates.k8s.io/v1");
-        assert!(kind("v1", "Deployment").is_none());
+        assert!(find_kind("v1", "Deployment").is_none());
         assert!(all().is_sorted_by_key(|kind| (kind.api_version, kind.name)));
     }
 }

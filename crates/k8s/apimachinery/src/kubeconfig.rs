@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use crate::place::at;
+use crate::field_path::get_or_insert;
 use crate::{ResourceExt, yaml};
 
 /// Each list's key, its item's key, and the item's Go type.
@@ -26,7 +26,7 @@ pub fn json_type(value: &Value) -> &'static str {
 }
 
 /// Fails unless a value is null or of the `wanted` JSON type.
-fn expect(value: &Value, wanted: &str, field: &str, go_type: &str) -> Result<(), String> {
+fn expect_type(value: &Value, wanted: &str, field: &str, go_type: &str) -> Result<(), String> {
     match json_type(value) {
         given if given == "null" || given == wanted => Ok(()),
         given => Err(format!(
@@ -39,20 +39,20 @@ fn expect(value: &Value, wanted: &str, field: &str, go_type: &str) -> Result<(),
 ///
 /// # Errors
 /// The text after `error loading config file "NAME": `.
-pub fn read(bytes: &[u8]) -> Result<Value, String> {
-    const UNTYPED: &str = "couldn't get version/kind; json parse error";
+pub fn parse(bytes: &[u8]) -> Result<Value, String> {
+    const VERSION_KIND_ERROR: &str = "couldn't get version/kind; json parse error";
     let config = yaml::read_file(bytes)?;
     if !config.is_object() && !config.is_null() {
         return Err(format!(
-            "{UNTYPED}: json: cannot unmarshal {} into Go value of type struct {{ APIVersion string \
+            "{VERSION_KIND_ERROR}: json: cannot unmarshal {} into Go value of type struct {{ APIVersion string \
              \"json:\\\"apiVersion,omitempty\\\"\"; Kind string \"json:\\\"kind,omitempty\\\"\" }}",
             json_type(&config)
         ));
     }
-    let named = |field: &str, usual: &'static str| {
-        let typed = expect(&config[field], "string", &format!(".{field}"), "string");
-        typed.map_err(|why| format!("{UNTYPED}: {why}"))?;
-        Ok::<_, String>(config[field].as_str().filter(|own| !own.is_empty()).unwrap_or(usual))
+    let named = |field: &str, fallback: &'static str| {
+        let typed = expect_type(&config[field], "string", &format!(".{field}"), "string");
+        typed.map_err(|why| format!("{VERSION_KIND_ERROR}: {why}"))?;
+        Ok::<_, String>(config[field].as_str().filter(|own| !own.is_empty()).unwrap_or(fallback))
     };
     let (version, kind) = (named("apiVersion", "v1")?, named("kind", "Config")?);
     if (version, kind) != ("v1", "Config") {
@@ -61,14 +61,14 @@ pub fn read(bytes: &[u8]) -> Result<Value, String> {
              \"k8s.io/client-go/tools/clientcmd/api/latest/latest.go:50\""
         ));
     }
-    expect(&config["current-context"], "string", "Config.current-context", "string")?;
+    expect_type(&config["current-context"], "string", "Config.current-context", "string")?;
     for (list, item, of) in LISTS {
         let field = format!("Config.{list}");
-        expect(&config[list], "array", &field, &format!("[]v1.Named{of}"))?;
+        expect_type(&config[list], "array", &field, &format!("[]v1.Named{of}"))?;
         for entry in config[list].items() {
-            expect(entry, "object", &field, &format!("v1.Named{of}"))?;
-            expect(&entry["name"], "string", &format!("{field}.name"), "string")?;
-            expect(&entry[item], "object", &format!("{field}.{item}"), &format!("v1.{of}"))?;
+            expect_type(entry, "object", &field, &format!("v1.Named{of}"))?;
+            expect_type(&entry["name"], "string", &format!("{field}.name"), "string")?;
+            expect_type(&entry[item], "object", &format!("{field}.{item}"), &format!("v1.{of}"))?;
         }
     }
     Ok(config)
@@ -76,9 +76,9 @@ pub fn read(bytes: &[u8]) -> Result<Value, String> {
 
 /// The credentials of the first user, who is added if there is none.
 pub fn first_user(config: &mut Value) -> &mut Value {
-    let users = at(config, &["users"]);
+    let users = get_or_insert(config, &["users"]);
     if users.items().is_empty() {
         *users = vec![Value::Null].into();
     }
-    at(&mut users[0], &["user"])
+    get_or_insert(&mut users[0], &["user"])
 }

@@ -7,13 +7,13 @@
 
 pub mod age;
 pub mod cron;
+pub mod field_path;
 pub mod json;
 pub mod jsonpath;
 pub mod kinds;
 pub mod kubeconfig;
 pub mod net;
 pub mod patch;
-pub mod place;
 pub mod pod_fields;
 pub mod protobuf;
 mod resource_ext;

@@ -6,13 +6,13 @@
 use serde_json::{Map, Value};
 
 /// Applies a merge patch.
-pub fn merge(target: &mut Value, patch: &Value) {
+pub fn apply_merge(target: &mut Value, patch: &Value) {
     match (target, patch) {
         (Value::Object(target), Value::Object(patch)) => {
             for (name, change) in patch {
                 match target.get_mut(name) {
                     _ if change.is_null() => drop(target.remove(name)),
-                    Some(old) if !old.is_null() => merge(old, change),
+                    Some(old) if !old.is_null() => apply_merge(old, change),
                     _ => drop(target.insert(name.clone(), without_nulls(change))),
                 }
             }
@@ -60,20 +60,20 @@ fn field_diff(original: &Map<String, Value>, modified: &Map<String, Value>) -> M
 
 /// The patch `kubectl apply` sends for a custom resource: the changes from the live object to the
 /// new configuration, plus deletions of fields that only the last applied configuration had.
-pub fn three_way(original: &Value, modified: &Value, current: &Value) -> Value {
-    let mut deletions = filtered(&diff(original, modified), true);
-    merge(&mut deletions, &filtered(&diff(current, modified), false));
+pub fn three_way_diff(original: &Value, modified: &Value, current: &Value) -> Value {
+    let mut deletions = keep_or_drop_nulls(&diff(original, modified), true);
+    apply_merge(&mut deletions, &keep_or_drop_nulls(&diff(current, modified), false));
     deletions
 }
 
 /// Keeps only the nulls of a patch, or everything except them.
-fn filtered(patch: &Value, nulls: bool) -> Value {
+fn keep_or_drop_nulls(patch: &Value, nulls: bool) -> Value {
     let Value::Object(fields) = patch else { return Value::Object(Map::new()) };
     let mut kept = Map::new();
     for (name, value) in fields {
         let value = match value {
             Value::Object(inner) if !inner.is_empty() => {
-                let inner = filtered(value, nulls);
+                let inner = keep_or_drop_nulls(value, nulls);
                 if inner.as_object().is_some_and(Map::is_empty) {
                     continue;
                 }
@@ -91,26 +91,28 @@ const MISSING: &str = "missing value";
 const BAD_INDEX: &str = "invalid index referenced";
 
 /// Applies a JSON patch atomically.
-pub fn json(target: &mut Value, operations: &Value) -> Result<(), String> {
+pub fn apply_json(target: &mut Value, operations: &Value) -> Result<(), String> {
     let mut changed = target.clone();
     let Value::Array(operations) = operations else {
-        let what = match operations {
+        let found_type = match operations {
             Value::Object(_) => "object",
             Value::String(_) => "string",
             Value::Number(_) => "number",
             Value::Bool(_) => "bool",
             _ => return Ok(()),
         };
-        return Err(format!("json: cannot unmarshal {what} into Go value of type jsonpatch.Patch"));
+        return Err(format!(
+            "json: cannot unmarshal {found_type} into Go value of type jsonpatch.Patch"
+        ));
     };
     for operation in operations {
-        operate(&mut changed, operation)?;
+        apply_operation(&mut changed, operation)?;
     }
     *target = changed;
     Ok(())
 }
 
-fn operate(target: &mut Value, operation: &Value) -> Result<(), String> {
+fn apply_operation(target: &mut Value, operation: &Value) -> Result<(), String> {
     let kind = operation["op"].as_str().unwrap_or("unknown");
     let path = operation["path"].as_str();
     let value = &operation["value"];
@@ -125,19 +127,19 @@ fn operate(target: &mut Value, operation: &Value) -> Result<(), String> {
     };
     let in_path =
         |path: &str, error: String| format!("error in {kind} for path: '{path}': {error}");
-    let no_path = |what: &str, path: &str| {
-        format!("{kind} operation does not apply: {what}: {path}: {MISSING}")
+    let no_path = |verb: &str, path: &str| {
+        format!("{kind} operation does not apply: {verb}: {path}: {MISSING}")
     };
     match kind {
         "add" | "remove" => {
             let path = need(path)?;
             let quoted = format!("\"{path}\"");
-            let (parent, key) =
-                parent(target, &path).ok_or_else(|| no_path("doc is missing path", &quoted))?;
+            let (parent, key) = resolve_parent(target, &path)
+                .ok_or_else(|| no_path("doc is missing path", &quoted))?;
             let done = if kind == "add" {
-                add(parent, &key, value)
+                add_child(parent, &key, value)
             } else {
-                remove(parent, &key).map(drop)
+                remove_child(parent, &key).map(drop)
             };
             done.map_err(|error| in_path(&path, error))
         }
@@ -152,36 +154,36 @@ fn operate(target: &mut Value, operation: &Value) -> Result<(), String> {
                 *target = value.clone();
                 return Ok(());
             }
-            let (parent, key) =
-                parent(target, &path).ok_or_else(|| no_path("doc is missing path", &path))?;
-            match (get(parent, &key), parent) {
+            let (parent, key) = resolve_parent(target, &path)
+                .ok_or_else(|| no_path("doc is missing path", &path))?;
+            match (get_child(parent, &key), parent) {
                 (Err(_), _) => Err(no_path("doc is missing key", &path)),
                 (Ok(_), Value::Array(items)) => {
-                    let place = index(&key, items.len())?;
+                    let place = parse_index(&key, items.len())?;
                     items[place] = value.clone();
                     Ok(())
                 }
                 // The field need not exist.
-                (Ok(_), fields) => add(fields, &key, value),
+                (Ok(_), fields) => add_child(fields, &key, value),
             }
         }
         "move" | "copy" => {
             let from = operation["from"].as_str().ok_or_else(|| {
                 format!("{kind} operation failed to decode from: operation, missing from field: {MISSING}")
             })?;
-            let (source, key) =
-                parent(target, from).ok_or_else(|| no_path("doc is missing from path", from))?;
-            let found = get(source, &key);
+            let (source, key) = resolve_parent(target, from)
+                .ok_or_else(|| no_path("doc is missing from path", from))?;
+            let found = get_child(source, &key);
             let (moved, path) = if kind == "move" {
-                let moved = found.and_then(|_| remove(source, &key));
+                let moved = found.and_then(|_| remove_child(source, &key));
                 (moved.map_err(|error| in_path(&key, error))?, need(path)?)
             } else {
                 let error = |error| format!("error in copy for from: '{from}': {error}");
                 (found.map_err(error)?, need(path)?)
             };
-            let (parent, key) = parent(target, &path)
+            let (parent, key) = resolve_parent(target, &path)
                 .ok_or_else(|| no_path("doc is missing destination path", &path))?;
-            add(parent, &key, &moved).map_err(|error| match kind {
+            add_child(parent, &key, &moved).map_err(|error| match kind {
                 "move" => in_path(&path, error),
                 _ => format!("error while adding value during copy: {error}"),
             })
@@ -191,9 +193,9 @@ fn operate(target: &mut Value, operation: &Value) -> Result<(), String> {
             let found = if path.is_empty() {
                 target.clone()
             } else {
-                let (parent, key) =
-                    parent(target, &path).ok_or_else(|| no_path("is missing path", &path))?;
-                get(parent, &key).map_err(|error| in_path(&path, error))?
+                let (parent, key) = resolve_parent(target, &path)
+                    .ok_or_else(|| no_path("is missing path", &path))?;
+                get_child(parent, &key).map_err(|error| in_path(&path, error))?
             };
             if found == *value {
                 Ok(())
@@ -206,7 +208,7 @@ fn operate(target: &mut Value, operation: &Value) -> Result<(), String> {
 }
 
 /// The object or list that holds the last step of a path, and that step.
-fn parent<'v>(target: &'v mut Value, path: &str) -> Option<(&'v mut Value, String)> {
+fn resolve_parent<'v>(target: &'v mut Value, path: &str) -> Option<(&'v mut Value, String)> {
     let step = |step: &str| step.replace("~1", "/").replace("~0", "~");
     // Text before the first slash is ignored.
     let (_, path) = path.split_once('/')?;
@@ -217,7 +219,7 @@ fn parent<'v>(target: &'v mut Value, path: &str) -> Option<(&'v mut Value, Strin
             at = match at {
                 Value::Object(fields) => fields.get_mut(&name)?,
                 Value::Array(items) => {
-                    let place = index(&name, items.len()).ok()?;
+                    let place = parse_index(&name, items.len()).ok()?;
                     items.get_mut(place)?
                 }
                 _ => return None,
@@ -228,21 +230,22 @@ fn parent<'v>(target: &'v mut Value, path: &str) -> Option<(&'v mut Value, Strin
 }
 
 /// Null for a field that is not there.
-fn get(parent: &Value, key: &str) -> Result<Value, String> {
+fn get_child(parent: &Value, key: &str) -> Result<Value, String> {
     match parent {
-        Value::Array(items) => Ok(items[index(key, items.len())?].clone()),
+        Value::Array(items) => Ok(items[parse_index(key, items.len())?].clone()),
         fields => Ok(fields[key].clone()),
     }
 }
 
-fn add(parent: &mut Value, key: &str, value: &Value) -> Result<(), String> {
+fn add_child(parent: &mut Value, key: &str, value: &Value) -> Result<(), String> {
     match parent {
         Value::Array(items) if key == "-" => items.push(value.clone()),
         Value::Array(items) => {
-            let place = index(key, items.len() + 1).map_err(|error| match key.parse::<i64>() {
-                Ok(_) => error,
-                Err(_) => format!("value was not a proper array index: '{key}': {error}"),
-            })?;
+            let place =
+                parse_index(key, items.len() + 1).map_err(|error| match key.parse::<i64>() {
+                    Ok(_) => error,
+                    Err(_) => format!("value was not a proper array index: '{key}': {error}"),
+                })?;
             items.insert(place, value.clone());
         }
         fields => fields[key] = value.clone(),
@@ -250,9 +253,9 @@ fn add(parent: &mut Value, key: &str, value: &Value) -> Result<(), String> {
     Ok(())
 }
 
-fn remove(parent: &mut Value, key: &str) -> Result<Value, String> {
+fn remove_child(parent: &mut Value, key: &str) -> Result<Value, String> {
     match parent {
-        Value::Array(items) => Ok(items.remove(index(key, items.len())?)),
+        Value::Array(items) => Ok(items.remove(parse_index(key, items.len())?)),
         fields => fields
             .as_object_mut()
             .and_then(|fields| fields.remove(key))
@@ -261,15 +264,15 @@ fn remove(parent: &mut Value, key: &str) -> Result<Value, String> {
 }
 
 /// Parses an index into a list of this length. Negative indexes count from the end.
-fn index(key: &str, length: usize) -> Result<usize, String> {
+fn parse_index(key: &str, length: usize) -> Result<usize, String> {
     let digits = key.strip_prefix(['-', '+']).unwrap_or(key);
     let is_number = !digits.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
     let number: i64 = match key.parse() {
         Ok(number) => number,
         Err(_) => {
-            let what = if is_number { "value out of range" } else { "invalid syntax" };
+            let reason = if is_number { "value out of range" } else { "invalid syntax" };
             let quoted = golang::quote::quote(key.as_bytes());
-            return Err(format!("strconv.Atoi: parsing {quoted}: {what}"));
+            return Err(format!("strconv.Atoi: parsing {quoted}: {reason}"));
         }
     };
     let place = if number < 0 { number + length as i64 } else { number };
@@ -294,10 +297,10 @@ mod tests {
             let mut target = row["doc"].clone();
             let result = match &row["json"] {
                 Value::Null => {
-                    merge(&mut target, &row["merge"]);
+                    apply_merge(&mut target, &row["merge"]);
                     Ok(())
                 }
-                operations => super::json(&mut target, operations),
+                operations => super::apply_json(&mut target, operations),
             };
             assert_eq!(result.err().unwrap_or_default(), row["error"].as_str().unwrap(), "{line}");
             if row["error"] == "" {
@@ -316,7 +319,7 @@ mod tests {
         #[test]
         fn a_difference_leads_to_the_modified_object(original in object(), modified in object()) {
             let mut target = original.clone();
-            merge(&mut target, &diff(&original, &modified));
+            apply_merge(&mut target, &diff(&original, &modified));
             prop_assert_eq!(target, modified);
         }
     }

@@ -61,44 +61,59 @@ const UNSUPPORTED: &[(&str, &str, &str)] = &[
 
 /// The unsupported features that a pod or workload uses, each as a path or a name. The object must
 /// have been through [`kinds::typed`], which drops empty fields.
-pub fn unsupported(object: &Value) -> Vec<String> {
+pub fn unsupported_features(object: &Value) -> Vec<String> {
     let mut found = Vec::new();
-    let Some(kind) = kinds::kind(object["apiVersion"].text(), object["kind"].text()) else {
+    let Some(kind) = kinds::find_kind(object["apiVersion"].text(), object["kind"].text()) else {
         return found;
     };
     for path in POD_SPECS {
-        let spec = path.split('.').try_fold((kind.get(), object), |(of, value), name| {
-            Some((of.field(name)?.element()?, value.get(name)?))
+        let spec = path.split('.').try_fold((kind.struct_type(), object), |(of, value), name| {
+            Some((of.field(name)?.element_type()?, value.get(name)?))
         });
         if let Some((of, spec)) = spec.filter(|(of, _)| of.name == "PodSpec") {
-            walk(of, spec, path, spec["hostNetwork"] == true, &mut found);
+            collect_unsupported(of, spec, path, spec["hostNetwork"] == true, &mut found);
         }
     }
     found
 }
 
 /// A field's accepted value, which is empty if there is none, and its feature's name.
-fn rule(of: &str, name: &str) -> Option<(&'static str, &'static str)> {
+fn find_unsupported_rule(of: &str, name: &str) -> Option<(&'static str, &'static str)> {
     UNSUPPORTED.iter().filter(|(own, ..)| *own == of).find_map(|(_, fields, feature)| {
         let mut rules = fields.split(' ').map(|field| field.split_once('=').unwrap_or((field, "")));
         rules.find(|(own, _)| *own == name).map(|(_, accepted)| (accepted, *feature))
     })
 }
 
-fn walk(of: &Type, value: &Value, path: &str, is_on_host: bool, found: &mut Vec<String>) {
+fn collect_unsupported(
+    of: &Type,
+    value: &Value,
+    path: &str,
+    is_on_host: bool,
+    found: &mut Vec<String>,
+) {
     for (name, value) in value.as_object().into_iter().flatten() {
         // With `hostNetwork` a container's port is the machine's.
         if value.is_null() || is_on_host && name == "hostPort" {
             continue;
         }
-        match (rule(of.name, name), of.field(name).and_then(kinds::Field::element)) {
-            (Some((accepted, _)), _) if json::compact(value) == accepted => {}
+        match (
+            find_unsupported_rule(of.name, name),
+            of.field(name).and_then(kinds::Field::element_type),
+        ) {
+            (Some((accepted, _)), _) if json::marshal(value) == accepted => {}
             (Some((_, "")), _) => found.push(format!("{path}.{name}")),
             (Some((_, feature)), _) => found.push(feature.into()),
             (None, Some(inner)) => {
-                walk(inner, value, &format!("{path}.{name}"), is_on_host, found);
+                collect_unsupported(inner, value, &format!("{path}.{name}"), is_on_host, found);
                 for (at, item) in value.items().iter().enumerate() {
-                    walk(inner, item, &format!("{path}.{name}[{at}]"), is_on_host, found);
+                    collect_unsupported(
+                        inner,
+                        item,
+                        &format!("{path}.{name}[{at}]"),
+                        is_on_host,
+                        found,
+                    );
                 }
             }
             (None, None) => {}

@@ -7,16 +7,16 @@
 //!
 //! Left out: YAML and base64 values, which a real server would still read, and encryption at rest.
 
+mod crd;
 mod decode;
-mod definition;
 mod encode;
 mod envelope;
 mod event;
 mod json;
 mod wire;
 
-pub use envelope::envelope;
-pub use event::event_as;
+pub use envelope::object_range;
+pub use event::convert_event;
 
 use golang::base64::decode_padded;
 use serde_json::Value;
@@ -41,32 +41,32 @@ pub fn encode_json(object: &Value) -> Result<Vec<u8>, String> {
 fn encode_as(object: &Value, is_json: bool) -> Result<Vec<u8>, String> {
     let mut object = object.clone();
     if object["apiVersion"] == "events.k8s.io/v1" {
-        object = event_as("v1", object);
+        object = convert_event("v1", object);
     }
     if let Some(metadata) = object.get_mut("metadata").and_then(Value::as_object_mut) {
         metadata.remove("resourceVersion");
         metadata.remove("selfLink");
     }
     let Some(kind) = kind_of(&object) else {
-        return Ok(json::line(&object));
+        return Ok(json::encode_untyped(&object));
     };
-    if is_definition(kind) {
-        return Ok(json::typed_line(definition::stored_kind(), &definition::to_stored(&object)?));
+    if is_crd(kind) {
+        return Ok(json::encode_typed(crd::stored_kind(), &crd::to_stored(&object)?));
     }
     let typed = kinds::into_typed(kind, object)?;
     if is_json || kind.name == "APIService" {
-        return Ok(json::typed_line(kind, &typed));
+        return Ok(json::encode_typed(kind, &typed));
     }
-    Ok(encode::object(kind, &typed))
+    Ok(encode::encode_object(kind, &typed))
 }
 
 /// The object in a value of etcd, in its served version, and without a `resourceVersion`. The errors are the
 /// API server's for a built-in kind.
 pub fn decode(bytes: &[u8]) -> Result<Value, String> {
     match bytes.strip_prefix(PREFIX) {
-        Some(body) => decode::object(body),
+        Some(body) => decode::decode_object(body),
         None if bytes.trim_ascii_start().starts_with(b"{") => decode_json(bytes),
-        None => Err(no_format(bytes)),
+        None => Err(unknown_format_error(bytes)),
     }
 }
 
@@ -86,9 +86,9 @@ fn decode_json(bytes: &[u8]) -> Result<Value, String> {
         Value::Null => Ok(""),
         Value::String(text) => Ok(text.as_str()),
         other => {
-            let what = if other.is_number() { "number" } else { "object" };
+            let found_type = if other.is_number() { "number" } else { "object" };
             let error = format!(
-                "json: cannot unmarshal {what} into Go struct field .{name} of type string"
+                "json: cannot unmarshal {found_type} into Go struct field .{name} of type string"
             );
             Err(unread(error))
         }
@@ -103,15 +103,15 @@ fn decode_json(bytes: &[u8]) -> Result<Value, String> {
             return Err(format!("Object '{missing}' is missing in '{text}'"));
         }
     }
-    let kind = kinds::stored_kind(api_version, name);
-    match kind.ok_or_else(|| not_registered(api_version, name))? {
-        kind if is_definition(kind) => definition::from_stored(&object),
+    let kind = kinds::find_stored_kind(api_version, name);
+    match kind.ok_or_else(|| not_registered_error(api_version, name))? {
+        kind if is_crd(kind) => crd::from_stored(&object),
         kind => kinds::into_typed(kind, object),
     }
 }
 
 /// The error of the last fallback decoder, for a value in no known format.
-fn no_format(bytes: &[u8]) -> String {
+fn unknown_format_error(bytes: &[u8]) -> String {
     let Some(decoded) = std::str::from_utf8(bytes).ok().and_then(decode_padded) else {
         return kinds::base64_error(bytes);
     };
@@ -122,22 +122,22 @@ fn no_format(bytes: &[u8]) -> String {
                 \"json:\\\"kind,omitempty\\\"\" }"
             .to_string();
     };
-    let what = match decoded.get(error.valid_up_to()) {
+    let reason = match decoded.get(error.valid_up_to()) {
         Some(0xc0..=0xf7) if error.error_len().is_none() => "incomplete UTF-8 octet sequence",
         Some(0xc0..=0xf7) => "invalid trailing UTF-8 octet",
         _ => "invalid leading UTF-8 octet",
     };
-    format!("yaml: {what}")
+    format!("yaml: {reason}")
 }
 
-fn not_registered(api_version: &str, name: &str) -> String {
+fn not_registered_error(api_version: &str, name: &str) -> String {
     format!("no kind \"{name}\" is registered for version \"{api_version}\" in scheme \"{SCHEME}\"")
 }
 
 fn kind_of(object: &Value) -> Option<&'static Kind> {
-    kinds::kind(object["apiVersion"].as_str()?, object["kind"].as_str()?)
+    kinds::find_kind(object["apiVersion"].as_str()?, object["kind"].as_str()?)
 }
 
-fn is_definition(kind: &Kind) -> bool {
+fn is_crd(kind: &Kind) -> bool {
     kind.name == "CustomResourceDefinition"
 }

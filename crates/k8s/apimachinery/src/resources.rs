@@ -33,12 +33,12 @@ pub struct Resource {
 
 /// The built-in ones, in the order of discovery.
 pub fn builtin() -> &'static [Resource] {
-    static ALL: LazyLock<Vec<Resource>> = LazyLock::new(table::read);
+    static ALL: LazyLock<Vec<Resource>> = LazyLock::new(table::parse);
     &ALL
 }
 
 /// The built-in resource of a kind.
-pub fn of_kind(api_version: &str, kind: &str) -> Option<&'static Resource> {
+pub fn find_by_kind(api_version: &str, kind: &str) -> Option<&'static Resource> {
     builtin().iter().find(|own| own.kind == kind && own.api_version() == api_version)
 }
 
@@ -48,14 +48,14 @@ pub fn find<'r>(resources: &'r [Resource], word: &str) -> Option<&'r Resource> {
     let (name, rest) = word.split_once('.').unwrap_or((word, ""));
     let with_version = rest.split_once('.').and_then(|(version, group)| {
         let exact = |own: &Resource| own.version == version && own.group == group;
-        named(resources, name, exact)
+        find_by_name(resources, name, exact)
     });
     with_version
-        .or_else(|| named(resources, name, |own| rest.is_empty() || own.group == rest))
-        .or_else(|| named(resources, name, |own| own.group.starts_with(rest)))
+        .or_else(|| find_by_name(resources, name, |own| rest.is_empty() || own.group == rest))
+        .or_else(|| find_by_name(resources, name, |own| own.group.starts_with(rest)))
 }
 
-fn named<'r>(
+fn find_by_name<'r>(
     resources: &'r [Resource],
     name: &str,
     fits: impl Fn(&Resource) -> bool,
@@ -68,7 +68,7 @@ fn named<'r>(
 
 impl Resource {
     /// The custom resources of a CRD, one for each served version.
-    pub fn custom(definition: &Value) -> Vec<Resource> {
+    pub fn from_crd(definition: &Value) -> Vec<Resource> {
         let spec = &definition["spec"];
         let list = |value: &Value| value.items().iter().map(Value::string).collect();
         let names = &spec["names"];
@@ -84,7 +84,7 @@ impl Resource {
             namespaced: spec["scope"] == "Namespaced",
             short_names: list(&names["shortNames"]),
             categories: list(&names["categories"]),
-            verbs: words("delete,deletecollection,get,list,patch,create,update,watch"),
+            verbs: split_commas("delete,deletecollection,get,list,patch,create,update,watch"),
             subresources: ["status", "scale"]
                 .into_iter()
                 .filter(|name| !version["subresources"][name].is_null())
@@ -108,13 +108,13 @@ impl Resource {
     }
 
     /// `pods`, `deployments.apps`: how messages name it.
-    pub fn qualified(&self) -> String {
-        qualified(&self.plural, &self.group)
+    pub fn qualified_name(&self) -> String {
+        qualify_name(&self.plural, &self.group)
     }
 
     /// `pod`, `deployment.apps`: how kubectl prints it before a name.
     pub fn qualified_singular(&self) -> String {
-        qualified(&self.singular, &self.group)
+        qualify_name(&self.singular, &self.group)
     }
 
     pub fn has_verb(&self, verb: &str) -> bool {
@@ -122,7 +122,7 @@ impl Resource {
     }
 
     /// The URL path of an object. An empty name gives the list, an empty namespace all namespaces.
-    pub fn path(&self, namespace: &str, name: &str) -> String {
+    pub fn url_path(&self, namespace: &str, name: &str) -> String {
         let root = if self.group.is_empty() { "/api" } else { "/apis" };
         let mut path = format!("{root}/{}", self.api_version());
         if self.namespaced && !namespace.is_empty() {
@@ -134,7 +134,7 @@ impl Resource {
 
     /// The etcd key of an object. With an empty name (and namespace) it is the prefix of a list,
     /// ending in a slash.
-    pub fn key(&self, prefix: &str, namespace: &str, name: &str) -> String {
+    pub fn etcd_key(&self, prefix: &str, namespace: &str, name: &str) -> String {
         let mut key = format!("{prefix}/{}/", self.directory);
         if self.namespaced && !namespace.is_empty() {
             key = key + namespace + "/";
@@ -143,12 +143,12 @@ impl Resource {
     }
 }
 
-fn qualified(name: &str, group: &str) -> String {
+fn qualify_name(name: &str, group: &str) -> String {
     if group.is_empty() { name.to_string() } else { format!("{name}.{group}") }
 }
 
 /// Splits a comma-separated list; `-` is the empty list.
-fn words(list: &str) -> Vec<String> {
+fn split_commas(list: &str) -> Vec<String> {
     list.split(',').filter(|word| *word != "-").map(str::to_string).collect()
 }
 
@@ -157,7 +157,7 @@ mod tests {
     use super::*;
 
     fn plural(word: &str) -> Option<String> {
-        find(builtin(), word).map(Resource::qualified)
+        find(builtin(), word).map(Resource::qualified_name)
     }
 
     #[test]
@@ -185,9 +185,9 @@ mod tests {
     #[test]
     fn paths_and_keys_are_the_real_ones() {
         let get = |word| find(builtin(), word).unwrap();
-        assert_eq!(get("po").path("default", "a"), "/api/v1/namespaces/default/pods/a");
-        assert_eq!(get("deploy").path("", ""), "/apis/apps/v1/deployments");
-        assert_eq!(get("ns").path("", "team"), "/api/v1/namespaces/team");
+        assert_eq!(get("po").url_path("default", "a"), "/api/v1/namespaces/default/pods/a");
+        assert_eq!(get("deploy").url_path("", ""), "/apis/apps/v1/deployments");
+        assert_eq!(get("ns").url_path("", "team"), "/api/v1/namespaces/team");
         for (word, namespace, name, key) in [
             ("no", "", "node01", "/registry/minions/node01"),
             ("svc", "default", "nginx", "/registry/services/specs/default/nginx"),
@@ -196,14 +196,14 @@ mod tests {
             ("ing", "", "", "/registry/ingress/"),
             ("apiservices", "", "v1.", "/registry/apiregistration.k8s.io/apiservices/v1."),
         ] {
-            assert_eq!(get(word).key("/registry", namespace, name), key);
+            assert_eq!(get(word).etcd_key("/registry", namespace, name), key);
         }
     }
 
     #[test]
     fn every_resource_has_a_type() {
         for own in builtin() {
-            let kind = crate::kinds::kind(&own.api_version(), &own.kind);
+            let kind = crate::kinds::find_kind(&own.api_version(), &own.kind);
             assert!(kind.is_some(), "{own:?}");
         }
     }
@@ -216,11 +216,11 @@ mod tests {
             "scope": "Namespaced",
             "versions": [{"name": "v1", "served": true, "subresources": {"status": {}}}, {"name": "v2"}],
         }});
-        let custom = Resource::custom(&definition);
+        let custom = Resource::from_crd(&definition);
         assert_eq!(custom.len(), 1);
         assert_eq!(custom[0].qualified_singular(), "crontab.stable.example.com");
         assert_eq!(custom[0].subresources, ["status"]);
-        let key = custom[0].key("/registry", "default", "my-cron");
+        let key = custom[0].etcd_key("/registry", "default", "my-cron");
         assert_eq!(key, "/registry/stable.example.com/crontabs/default/my-cron");
     }
 }

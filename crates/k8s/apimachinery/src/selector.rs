@@ -47,11 +47,11 @@ impl Selector {
     /// Parses the argument of `-l`, for example `a=b,c!=d,e in (f,g),!h`. An empty selector selects
     /// everything.
     pub fn parse(text: &str) -> Result<Selector, String> {
-        Ok(Selector::new(parse::requirements(text)?))
+        Ok(Selector::new(parse::parse_requirements(text)?))
     }
 
     /// A `LabelSelector` of an object's spec. Null selects nothing, an empty one everything.
-    pub fn of(object: &Value) -> Result<Selector, String> {
+    pub fn from_label_selector(object: &Value) -> Result<Selector, String> {
         if object.is_null() {
             return Ok(Selector { requirements: None });
         }
@@ -108,7 +108,7 @@ impl Requirement {
                 errors.push(format!("{path}: Invalid value: {value}: {text}"));
             }
         };
-        check("key".into(), key, names::label_key(key));
+        check("key".into(), key, names::validate_label_key(key));
         let all = match values.len() {
             0 => "null".to_string(),
             _ => format!(
@@ -131,7 +131,7 @@ impl Requirement {
                 let text = "for 'Gt', 'Lt' operators, the value must be an integer";
                 check(format!("values[{at}]"), value, vec![text.to_string()]);
             }
-            check(format!("values[{at}][{key}]"), value, names::label_value(value));
+            check(format!("values[{at}][{key}]"), value, names::validate_label_value(value));
         }
         if let Some(text) = misfit {
             errors.insert(0, format!("values: Invalid value: {all}: {text}"));
@@ -226,7 +226,7 @@ mod tests {
                     )
                 })
             } else if let Some(object) = row.get("object") {
-                Selector::of(object)
+                Selector::from_label_selector(object)
                     .map(|own| (own.to_string(), labels.each_ref().map(|of| own.matches(of))))
             } else {
                 continue;

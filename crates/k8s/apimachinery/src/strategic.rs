@@ -10,7 +10,7 @@ mod merge;
 
 use serde_json::{Map, Value};
 
-use crate::kinds::{Kind, Shape, Type};
+use crate::kinds::{FieldType, Kind, Type};
 
 const DIRECTIVE: &str = "$patch";
 const RETAIN_KEYS: &str = "$retainKeys";
@@ -22,37 +22,45 @@ type Fields = Map<String, Value>;
 /// The object with the patch applied.
 pub fn apply(kind: &Kind, object: &Value, patch: &Value) -> Result<Value, String> {
     let options = merge::Options { is_final: true };
-    merge::fields(fields(object)?, fields(patch)?, &Schema::Struct(kind.get()), options)
-        .map(Value::Object)
+    merge::merge_maps(
+        to_fields(object)?,
+        to_fields(patch)?,
+        &Schema::Struct(kind.struct_type()),
+        options,
+    )
+    .map(Value::Object)
 }
 
 /// The patch that turns `original` into `modified`.
 pub fn diff(kind: &Kind, original: &Value, modified: &Value) -> Result<Value, String> {
     let options = diff::Options { order: true, changes: true, deletions: true, retain_keys: false };
-    let schema = Schema::Struct(kind.get());
-    diff::fields(&fields(original)?, &fields(modified)?, &schema, options).map(Value::Object)
+    let schema = Schema::Struct(kind.struct_type());
+    diff::diff_maps(&to_fields(original)?, &to_fields(modified)?, &schema, options)
+        .map(Value::Object)
 }
 
 /// The patch of `kubectl apply`: the changes from the live object to the new configuration, plus
 /// deletions of fields that only the last applied configuration had.
-pub fn three_way(
+pub fn three_way_diff(
     kind: &Kind,
     original: &Value,
     modified: &Value,
     current: &Value,
 ) -> Result<Value, String> {
-    let (original, modified, current) = (fields(original)?, fields(modified)?, fields(current)?);
-    let schema = Schema::Struct(kind.get());
+    let (original, modified, current) =
+        (to_fields(original)?, to_fields(modified)?, to_fields(current)?);
+    let schema = Schema::Struct(kind.struct_type());
     let options =
         diff::Options { order: true, changes: true, deletions: false, retain_keys: false };
-    let delta = diff::fields(&current, &modified, &schema, options)?;
+    let delta = diff::diff_maps(&current, &modified, &schema, options)?;
     let options = diff::Options { changes: false, deletions: true, ..options };
-    let deletions = diff::fields(&original, &modified, &schema, options)?;
-    merge::fields(deletions, delta, &schema, merge::Options { is_final: false }).map(Value::Object)
+    let deletions = diff::diff_maps(&original, &modified, &schema, options)?;
+    merge::merge_maps(deletions, delta, &schema, merge::Options { is_final: false })
+        .map(Value::Object)
 }
 
 /// Null stands for an empty object.
-fn fields(value: &Value) -> Result<Fields, String> {
+fn to_fields(value: &Value) -> Result<Fields, String> {
     match value {
         Value::Object(fields) => Ok(fields.clone()),
         Value::Null => Ok(Fields::new()),
@@ -68,7 +76,7 @@ enum Schema {
 }
 
 /// How a field is patched.
-struct Meta {
+struct PatchMeta {
     /// The schema of the field, or of its elements if it is a list.
     schema: Schema,
     strategy: Strategy,
@@ -84,7 +92,7 @@ enum Strategy {
 }
 
 impl Schema {
-    fn field(&self, name: &str) -> Result<Meta, String> {
+    fn patch_meta(&self, name: &str) -> Result<PatchMeta, String> {
         let of = match self {
             Schema::Struct(of) => of,
             Schema::Other(kind) => {
@@ -98,8 +106,8 @@ impl Schema {
                 "unable to find api field in struct {of} for the json field \"{name}\""
             ));
         };
-        Ok(Meta {
-            schema: Schema::of(&field.shape),
+        Ok(PatchMeta {
+            schema: Schema::from_field_type(&field.shape),
             strategy: if field.has_strategy("merge") {
                 Strategy::Merge
             } else if field.has_strategy("replace") {
@@ -112,12 +120,14 @@ impl Schema {
         })
     }
 
-    fn of(shape: &Shape) -> Schema {
+    fn from_field_type(shape: &FieldType) -> Schema {
         match shape {
-            Shape::Struct(of) | Shape::Either(of) => Schema::Struct(of.get()),
-            Shape::Pointer(of) | Shape::List(of) | Shape::Wrapped(of) => Schema::of(of),
-            Shape::Text(_) => Schema::Other("string"),
-            Shape::Map(_) => Schema::Other("map"),
+            FieldType::Struct(of) | FieldType::Either(of) => Schema::Struct(of.resolve()),
+            FieldType::Pointer(of) | FieldType::List(of) | FieldType::Wrapped(of) => {
+                Schema::from_field_type(of)
+            }
+            FieldType::Text(_) => Schema::Other("string"),
+            FieldType::Map(_) => Schema::Other("map"),
             _ => Schema::Other("struct"),
         }
     }
@@ -133,7 +143,7 @@ impl Schema {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kinds::kind;
+    use crate::kinds::find_kind;
 
     /// The fixture holds objects, patches and the Go library's results.
     #[test]
@@ -143,12 +153,12 @@ mod tests {
             let row: Value = serde_json::from_str(line).unwrap();
             let object = &row["modified"];
             let text = |name: &str| object[name].as_str().unwrap();
-            let kind = kind(text("apiVersion"), text("kind")).unwrap();
+            let kind = find_kind(text("apiVersion"), text("kind")).unwrap();
             let (original, current) = (&row["original"], &row["current"]);
             for (call, result) in [
                 ("apply", apply(kind, current, &row["patch"])),
                 ("diff", diff(kind, original, object)),
-                ("threeWay", three_way(kind, original, object, current)),
+                ("threeWay", three_way_diff(kind, original, object, current)),
             ] {
                 let result = result.unwrap_or_else(Value::String);
                 if row[call] != result {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use apimachinery::protobuf::{self, decode, decode_custom, encode, event_as};
+use apimachinery::protobuf::{self, convert_event, decode, decode_custom, encode};
 use apimachinery::yaml;
 use golang::base64::decode_padded;
 use proptest::prelude::*;
@@ -12,10 +12,10 @@ use proptest::sample::Index;
 use serde_json::{Value, json};
 
 /// Every key and value that a real control plane stored.
-const MEASURED: &str = "data/registry-dump.jsonl";
+const RECORDED: &str = "data/registry-dump.jsonl";
 
 /// Keys and values, a pair a line.
-fn rows(text: &str) -> Vec<(String, Vec<u8>)> {
+fn parse_rows(text: &str) -> Vec<(String, Vec<u8>)> {
     let row = |line| {
         let row: Value = serde_json::from_str(line).expect("rows are JSON");
         let text = |name: &str| row[name].as_str().expect("rows have texts");
@@ -25,7 +25,7 @@ fn rows(text: &str) -> Vec<(String, Vec<u8>)> {
 }
 
 /// Asserts that every value round-trips. Returns the numbers of protobuf and JSON values.
-fn round_trips(rows: Vec<(String, Vec<u8>)>) -> (usize, usize) {
+fn assert_round_trips(rows: Vec<(String, Vec<u8>)>) -> (usize, usize) {
     let (mut protobuf, mut json, mut wrong) = (0, 0, Vec::new());
     for (key, mut value) in rows {
         if value.starts_with(b"k8s:enc:") || key == "compact_rev_key" {
@@ -51,12 +51,12 @@ fn round_trips(rows: Vec<(String, Vec<u8>)>) -> (usize, usize) {
 
 #[test]
 fn sample_values_round_trip_byte_for_byte() {
-    assert_eq!(round_trips(rows(include_str!("data/stored.jsonl"))), (14, 2));
+    assert_eq!(assert_round_trips(parse_rows(include_str!("data/stored.jsonl"))), (14, 2));
 }
 
 #[test]
 fn all_measured_values_come_back_byte_for_byte() {
-    assert_eq!(round_trips(rows(&test_support::recording(MEASURED))), (464, 24));
+    assert_eq!(assert_round_trips(parse_rows(&test_support::read_recording(RECORDED))), (464, 24));
 }
 
 #[test]
@@ -88,10 +88,10 @@ fn secrets_are_bytes_and_revisions_are_not_stored() {
 
 #[test]
 fn both_forms_of_an_event_are_stored_alike() {
-    let rows = rows(include_str!("data/stored.jsonl"));
+    let rows = parse_rows(include_str!("data/stored.jsonl"));
     let (_, stored) = rows.iter().find(|(key, _)| key.starts_with("/registry/events/")).unwrap();
     let event = decode(stored).unwrap();
-    let new = event_as("events.k8s.io/v1", event.clone());
+    let new = convert_event("events.k8s.io/v1", event.clone());
     assert_eq!((&new["note"], &new["message"]), (&event["message"], &Value::Null));
     assert_eq!(encode(&new).as_ref(), Ok(stored));
 }
@@ -102,7 +102,7 @@ proptest! {
     /// A real value with some bytes changed, cut anywhere.
     #[test]
     fn damaged_values_never_panic(row: Index, end: Index, damage: Vec<(Index, u8)>) {
-        let rows = rows(include_str!("data/stored.jsonl"));
+        let rows = parse_rows(include_str!("data/stored.jsonl"));
         let mut value = row.get(&rows).1.clone();
         for (at, byte) in damage {
             let at = at.index(value.len());
@@ -152,8 +152,8 @@ fn the_real_auger_reads_and_writes_the_same() {
     if auger("version", b"").is_none() {
         return test_support::skip("there is no auger in the path to compare with");
     }
-    let all = test_support::recording(MEASURED);
-    let rows = rows(include_str!("data/stored.jsonl")).into_iter().chain(rows(&all));
+    let all = test_support::read_recording(RECORDED);
+    let rows = parse_rows(include_str!("data/stored.jsonl")).into_iter().chain(parse_rows(&all));
     let mut compared = 0;
     // auger passes JSON through unchanged, and 1.37 added a status to CSINodes.
     let is_compared = |(key, value): &(String, Vec<u8>)| {

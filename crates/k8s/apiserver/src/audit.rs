@@ -1,7 +1,7 @@
 //! Records which client requested each write, like an audit log (`k8s.io/apiserver/pkg/audit`). It
 //! is kept in memory and read out of band.
 //!
-//! Each request is served with its [`Origin`] set, so transactions can be attributed to it. A write
+//! Each request is served with its [`RequestOrigin`] set, so transactions can be attributed to it. A write
 //! that the watch cache sees but no server made came from another client, such as `etcdctl`; such
 //! writes go unnoticed for unwatched resources. The log belongs to the machine, so it survives
 //! server restarts.
@@ -24,12 +24,12 @@ use crate::request::Request;
 /// How long to wait for etcd's response to a write, which may arrive after its watch event.
 const ATTRIBUTION_DELAY_US: Micros = 100_000;
 /// The name for a client that does not identify its program, as in `managedFields`.
-const NAMELESS: &str = "unknown";
+const UNKNOWN_CLIENT: &str = "unknown";
 
 #[derive(Default)]
 pub(crate) struct Audit {
     /// The origin of the request currently being polled.
-    present: RefCell<Option<Rc<Origin>>>,
+    current_origin: RefCell<Option<Rc<RequestOrigin>>>,
     writes: RefCell<VecDeque<WriteView>>,
     leases: RefCell<VecDeque<WriteView>>,
     callers: RefCell<Vec<CallerView>>,
@@ -37,50 +37,54 @@ pub(crate) struct Audit {
 
 /// A request and its sender.
 #[derive(Debug)]
-pub(crate) struct Origin {
+pub(crate) struct RequestOrigin {
     program: String,
-    part: String,
+    component: String,
     user: String,
     machine: String,
     request: String,
-    asked_us: Micros,
+    requested_us: Micros,
 }
 
-impl Origin {
+impl RequestOrigin {
     /// With `skips_tokens` the server ignores bearer tokens, so their users are unknown rather than
     /// anonymous.
     pub(crate) fn new(
         request: &Request,
         machine: &str,
-        asked_us: Micros,
+        requested_us: Micros,
         skips_tokens: bool,
-    ) -> Rc<Origin> {
+    ) -> Rc<RequestOrigin> {
         let is_unchecked = skips_tokens
             && !request.header("Authorization").is_empty()
             && request.user.name == User::anonymous().name;
         let node = Some(request.header("Lab-Node")).filter(|node| !node.is_empty());
-        let program = if request.program().is_empty() { NAMELESS } else { request.program() };
-        Rc::new(Origin {
+        let program = if request.client_program().is_empty() {
+            UNKNOWN_CLIENT
+        } else {
+            request.client_program()
+        };
+        Rc::new(RequestOrigin {
             program: program.into(),
-            part: request.part().into(),
+            component: request.client_component().into(),
             user: if is_unchecked { String::new() } else { request.user.name.clone() },
             machine: node.unwrap_or(machine).into(),
             request: format!("{} {}", request.method, request.path),
-            asked_us,
+            requested_us,
         })
     }
 }
 
 /// An open watch. Dropping this removes it from the caller's record.
-pub(crate) struct Watching<'a> {
+pub(crate) struct WatchGuard<'a> {
     audit: &'a Audit,
-    origin: &'a Origin,
+    origin: &'a RequestOrigin,
     prefix: String,
 }
 
-impl Drop for Watching<'_> {
+impl Drop for WatchGuard<'_> {
     fn drop(&mut self) {
-        self.audit.with_caller(self.origin, |caller| {
+        self.audit.update_caller(self.origin, |caller| {
             if let Some(at) = caller.watches.iter().position(|own| *own == self.prefix) {
                 caller.watches.remove(at);
             }
@@ -90,25 +94,29 @@ impl Drop for Watching<'_> {
 
 impl Audit {
     /// The machine's audit log.
-    pub(crate) fn of(kernel: &dyn Kernel) -> Rc<Audit> {
-        kernel.residents().get::<Audit>().unwrap_or_else(|| {
+    pub(crate) fn for_machine(kernel: &dyn Kernel) -> Rc<Audit> {
+        kernel.extensions().get::<Audit>().unwrap_or_else(|| {
             let audit = Rc::new(Audit::default());
-            kernel.residents().add(audit.clone());
+            kernel.extensions().add(audit.clone());
             audit
         })
     }
 
     /// Runs `work`, attributing its writes to `origin`.
-    pub(crate) async fn serve(&self, origin: &Rc<Origin>, work: impl Future<Output = ()>) {
-        self.with_caller(origin, |caller| {
+    pub(crate) async fn run_attributed(
+        &self,
+        origin: &Rc<RequestOrigin>,
+        work: impl Future<Output = ()>,
+    ) {
+        self.update_caller(origin, |caller| {
             caller.requests += 1;
-            caller.last_us = origin.asked_us;
+            caller.last_us = origin.requested_us;
         });
         let mut work = pin!(work);
         std::future::poll_fn(|cx| {
-            let before = self.present.replace(Some(origin.clone()));
+            let before = self.current_origin.replace(Some(origin.clone()));
             let polled = work.as_mut().poll(cx);
-            self.present.replace(before);
+            self.current_origin.replace(before);
             polled
         })
         .await;
@@ -116,15 +124,19 @@ impl Audit {
 
     /// Whether a client request is currently being served.
     pub(crate) fn is_serving(&self) -> bool {
-        self.present.borrow().is_some()
+        self.current_origin.borrow().is_some()
     }
 
-    pub(crate) fn watch<'a>(&'a self, origin: &'a Origin, prefix: String) -> Watching<'a> {
-        self.with_caller(origin, |caller| caller.watches.push(prefix.clone()));
-        Watching { audit: self, origin, prefix }
+    pub(crate) fn track_watch<'a>(
+        &'a self,
+        origin: &'a RequestOrigin,
+        prefix: String,
+    ) -> WatchGuard<'a> {
+        self.update_caller(origin, |caller| caller.watches.push(prefix.clone()));
+        WatchGuard { audit: self, origin, prefix }
     }
 
-    fn with_caller(&self, origin: &Origin, change: impl FnOnce(&mut CallerView)) {
+    fn update_caller(&self, origin: &RequestOrigin, change: impl FnOnce(&mut CallerView)) {
         let mut callers = self.callers.borrow_mut();
         let is_same = |caller: &CallerView| {
             caller.program == origin.program && caller.machine == origin.machine
@@ -142,7 +154,7 @@ impl Audit {
     }
 
     /// Records the writes of a transaction, if it succeeded. `prefix` is the server's key prefix.
-    pub(crate) fn wrote(
+    pub(crate) fn record_txn(
         &self,
         prefix: &str,
         request: &TxnRequest,
@@ -157,7 +169,7 @@ impl Audit {
             matches!(target, Some(TargetUnion::ModRevision(0) | TargetUnion::Version(0)))
         };
         let is_new = request.compare.iter().any(|it| is_new(&it.target_union));
-        let by = self.present.borrow();
+        let by = self.current_origin.borrow();
         for operation in &request.success {
             let (key, write_kind, bytes) = match &operation.request {
                 Some(Operation::RequestPut(put)) => {
@@ -167,43 +179,44 @@ impl Audit {
                 Some(Operation::RequestDeleteRange(range)) => (&range.key, WriteKind::Delete, 0),
                 _ => continue,
             };
-            let text =
-                |of: fn(&Origin) -> &str| by.as_deref().map(of).unwrap_or_default().to_string();
+            let text = |of: fn(&RequestOrigin) -> &str| {
+                by.as_deref().map(of).unwrap_or_default().to_string()
+            };
             let write = WriteView {
                 revision: answer.header.as_ref().map_or(0, |header| header.revision),
                 key: String::from_utf8_lossy(key).into_owned(),
-                deed: write_kind,
+                kind: write_kind,
                 // Writes outside any request are attributed to the server.
                 program: by.as_deref().map_or("kube-apiserver", |by| &by.program).into(),
-                part: text(|by| &by.part),
+                part: text(|by| &by.component),
                 user: text(|by| &by.user),
                 machine: text(|by| &by.machine),
                 request: text(|by| &by.request),
                 bytes: bytes as u64,
-                asked_us: by.as_deref().map_or(sent_us, |by| by.asked_us),
+                received_us: by.as_deref().map_or(sent_us, |by| by.requested_us),
                 sent_us,
                 written_us,
             };
-            self.add(prefix, write);
+            self.add_write(prefix, write);
         }
     }
 
     /// Records a write seen by the watch cache.
-    pub(crate) fn heard(&self, prefix: &str, write: WriteView) {
+    pub(crate) fn record_watched_write(&self, prefix: &str, write: WriteView) {
         let is_known = |known: &RefCell<VecDeque<WriteView>>| {
-            known.borrow().iter().rev().any(|own| is_same(own, &write))
+            known.borrow().iter().rev().any(|own| is_same_write(own, &write))
         };
         if !is_known(&self.writes) && !is_known(&self.leases) {
-            self.add(prefix, write);
+            self.add_write(prefix, write);
         }
     }
 
-    fn add(&self, prefix: &str, write: WriteView) {
+    fn add_write(&self, prefix: &str, write: WriteView) {
         let below = write.key.strip_prefix(prefix).and_then(|rest| rest.strip_prefix('/'));
         let is_lease = below.is_some_and(is_lease);
         let mut writes = if is_lease { &self.leases } else { &self.writes }.borrow_mut();
         // Its watch event may have arrived first.
-        if let Some(at) = writes.iter().rposition(|own| is_same(own, &write)) {
+        if let Some(at) = writes.iter().rposition(|own| is_same_write(own, &write)) {
             writes.remove(at);
         }
         writes.push_back(write);
@@ -224,7 +237,7 @@ impl Audit {
     }
 }
 
-fn is_same(one: &WriteView, other: &WriteView) -> bool {
+fn is_same_write(one: &WriteView, other: &WriteView) -> bool {
     one.revision == other.revision && one.key == other.key
 }
 
@@ -233,17 +246,21 @@ mod tests {
     use super::*;
     use proto::http;
 
-    fn heard(audit: &Audit, revision: i64, key: &str) {
+    fn record_watched_write(audit: &Audit, revision: i64, key: &str) {
         let write = WriteView { revision, key: key.into(), ..WriteView::default() };
-        audit.heard("/registry", write);
+        audit.record_watched_write("/registry", write);
     }
 
     #[test]
     fn lease_writes_do_not_evict_other_writes() {
         let audit = Audit::default();
-        heard(&audit, 1, "/registry/pods/leases/a");
+        record_watched_write(&audit, 1, "/registry/pods/leases/a");
         for revision in 0..2 * WRITES_MAX as i64 {
-            heard(&audit, 2 + revision, "/registry/leases/kube-system/kube-scheduler");
+            record_watched_write(
+                &audit,
+                2 + revision,
+                "/registry/leases/kube-system/kube-scheduler",
+            );
         }
         let view = audit.view(ATTRIBUTION_DELAY_US);
         assert_eq!(view.writes.len(), WRITES_MAX + 1);
@@ -253,7 +270,10 @@ mod tests {
     #[test]
     fn a_client_without_a_user_agent_is_logged_as_unknown() {
         let request = Request::new(http::Request::default());
-        assert_eq!(Origin::new(&request, "node01", 0, false).program, "unknown");
-        assert_eq!(Origin::new(&Request::own(), "node01", 0, false).program, "kube-apiserver");
+        assert_eq!(RequestOrigin::new(&request, "node01", 0, false).program, "unknown");
+        assert_eq!(
+            RequestOrigin::new(&Request::internal(), "node01", 0, false).program,
+            "kube-apiserver"
+        );
     }
 }

@@ -13,59 +13,61 @@ use apimachinery::status::Status;
 use golang::base64::decode_padded;
 use golang::klog;
 
-use crate::answer::Outcome;
 use crate::authz::{self, Mode, User};
 use crate::request::Request;
-use crate::secure_serving::Entry;
+use crate::responses::Outcome;
+use crate::secure_serving::TlsOutcome;
 use crate::serve::Server;
 use crate::tokens;
 
 const INVALID: &str = "invalid bearer token";
 
 /// Whether the server accepts any bearer token without checking it.
-pub(crate) fn skips_tokens(server: &Server) -> bool {
+pub(crate) fn accepts_any_token(server: &Server) -> bool {
     server.modes.borrow().first() == Some(&Mode::AlwaysAllow)
 }
 
 /// Authenticates and authorizes a request, and returns its user.
-pub(crate) async fn identify(
+pub(crate) async fn authenticate_and_authorize(
     server: &Rc<Server>,
-    entry: Entry,
+    entry: TlsOutcome,
     request: &Request,
 ) -> Outcome<User> {
     let token = request.header("Authorization").strip_prefix("Bearer ");
     let found = match (entry, token) {
-        (Entry::In(Some(user)), _) => Ok(user),
-        (Entry::In(None), Some(token)) if !skips_tokens(server) => {
-            owner(server, token).await.map_err(String::from)
+        (TlsOutcome::Accepted(Some(user)), _) => Ok(user),
+        (TlsOutcome::Accepted(None), Some(token)) if !accepts_any_token(server) => {
+            authenticate_token(server, token).await.map_err(String::from)
         }
-        (Entry::In(None) | Entry::Answered, _) => Ok(User::anonymous()),
-        (Entry::Unknown(why), _) => Err(why),
+        (TlsOutcome::Accepted(None) | TlsOutcome::Answered, _) => Ok(User::anonymous()),
+        (TlsOutcome::InvalidCertificate(why), _) => Err(why),
     };
     match found {
-        Ok(user) => authz::admit(server, user, request).await,
+        Ok(user) => authz::authorize_request(server, user, request).await,
         Err(why) => {
-            let text =
-                format!("\"Unable to authenticate the request\"{}", klog::value("err", &why));
-            server.etcd.settings.log.line('E', "authentication.go:76", &text).await;
+            let text = format!(
+                "\"Unable to authenticate the request\"{}",
+                klog::format_key_value("err", &why)
+            );
+            server.etcd.settings.log.write_line('E', "authentication.go:76", &text).await;
             Err(Status::new(401, "Unauthorized", "Unauthorized"))
         }
     }
 }
 
 /// The user a token belongs to. The error is for the server's log.
-async fn owner(server: &Rc<Server>, token: &str) -> Result<User, &'static str> {
+async fn authenticate_token(server: &Rc<Server>, token: &str) -> Result<User, &'static str> {
     if token.matches('.').count() == 2 {
-        return tokens::owner(server, token).await;
+        return tokens::authenticate(server, token).await;
     }
     let (id, secret) = token.split_once('.').ok_or(INVALID)?;
     let resource = server.registry.get("", "v1", "secrets").ok_or(INVALID)?;
-    server.follow(&resource);
-    resource.cache.ready().await;
+    server.start_cache(&resource);
+    resource.cache.wait_until_ready().await;
     let key = format!("{}{}/kube-system/bootstrap-token-{id}", server.prefix, resource.dir);
     let stored = resource.cache.get(&key).ok_or(INVALID)?;
     let object = stored.object.as_ref().map_err(|_| INVALID)?;
-    let text = |name: &str| of(object, name);
+    let text = |name: &str| secret_entry(object, name);
     let now_s = i64::try_from(server.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX);
     let ends_s = parse_time(&text("expiration"));
     let is_good = object["type"] == "bootstrap.kubernetes.io/token"
@@ -79,11 +81,11 @@ async fn owner(server: &Rc<Server>, token: &str) -> Result<User, &'static str> {
     let more = text("auth-extra-groups");
     let more = more.split(',').filter(|group| !group.is_empty()).map(String::from);
     let groups = std::iter::once("system:bootstrappers".to_string()).chain(more);
-    Ok(User::known(&format!("system:bootstrap:{id}"), groups))
+    Ok(User::authenticated(&format!("system:bootstrap:{id}"), groups))
 }
 
 /// A decoded entry of a Secret's data.
-fn of(secret: &Value, name: &str) -> String {
+fn secret_entry(secret: &Value, name: &str) -> String {
     let data = secret["data"][name].as_str().and_then(decode_padded).unwrap_or_default();
     String::from_utf8_lossy(&data).into_owned()
 }

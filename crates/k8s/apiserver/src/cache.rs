@@ -11,24 +11,24 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 use kube_report::{WriteKind, WriteView};
-use posix::Bell;
+use posix::Notify;
 use proto::etcdserverpb::{RangeRequest, WatchResponse};
 use proto::mvccpb::KeyValue;
 use proto::mvccpb::event::EventType;
 
-use crate::etcd::{Etcd, Failure, Over, Watch, prefix_end, within};
-use crate::storage::{Form, Stored};
+use crate::etcd::{Etcd, Failure, Watch, WatchError, prefix_end, with_deadline};
+use crate::storage::{Encoding, StoredObject};
 
 /// Changes that are remembered.
 const CHANGES_MAX: usize = 1_000;
 /// The delay between retries against etcd.
-const PAUSE_US: u64 = 200_000;
+const RETRY_US: u64 = 200_000;
 /// How long a read waits for a revision (`blockTimeout`).
 pub(crate) const BLOCK_US: u64 = 3_000_000;
 /// The interval between progress requests while a read waits.
 const PROGRESS_US: u64 = 100_000;
 /// A failing watch is retried for this long before the cache relists.
-const FAILS_US: u64 = 30_000_000;
+const RETRY_WINDOW_US: u64 = 30_000_000;
 /// The retry window resets this long after its first failure.
 const RETRY_RESET_US: u64 = 60_000_000;
 
@@ -37,38 +37,38 @@ const RETRY_RESET_US: u64 = 60_000_000;
 pub(crate) struct Change {
     pub(crate) revision: i64,
     pub(crate) key: String,
-    pub(crate) before: Option<Rc<Stored>>,
-    pub(crate) after: Option<Rc<Stored>>,
+    pub(crate) before: Option<Rc<StoredObject>>,
+    pub(crate) after: Option<Rc<StoredObject>>,
 }
 
-type Objects = BTreeMap<String, Rc<Stored>>;
+type Objects = BTreeMap<String, Rc<StoredObject>>;
 
 #[derive(Default)]
 pub(crate) struct Cache {
     /// `/registry/pods/`.
     prefix: String,
-    form: Form,
+    encoding: Encoding,
     objects: RefCell<Objects>,
     changes: RefCell<VecDeque<Rc<Change>>>,
     /// All changes after this revision are remembered.
-    begins: Cell<i64>,
+    oldest_revision: Cell<i64>,
     /// The revision that the cache has reached; 0 before the first list.
     revision: Cell<i64>,
     /// When it was last filled from a list.
     listed_us: Cell<u64>,
-    is_followed: Cell<bool>,
+    is_started: Cell<bool>,
     watch: RefCell<Option<Rc<Watch>>>,
-    bell: Bell,
+    notify: Notify,
 }
 
 impl Cache {
-    pub(crate) fn new(prefix: String, form: Form) -> Cache {
-        Cache { prefix, form, ..Cache::default() }
+    pub(crate) fn new(prefix: String, encoding: Encoding) -> Cache {
+        Cache { prefix, encoding, ..Cache::default() }
     }
 
     /// True on the first call only.
-    pub(crate) fn is_new(&self) -> bool {
-        !self.is_followed.replace(true)
+    pub(crate) fn try_mark_started(&self) -> bool {
+        !self.is_started.replace(true)
     }
 
     pub(crate) fn revision(&self) -> i64 {
@@ -79,11 +79,11 @@ impl Cache {
         self.listed_us.get()
     }
 
-    pub(crate) fn begins(&self) -> i64 {
-        self.begins.get()
+    pub(crate) fn oldest_revision(&self) -> i64 {
+        self.oldest_revision.get()
     }
 
-    pub(crate) fn get(&self, key: &str) -> Option<Rc<Stored>> {
+    pub(crate) fn get(&self, key: &str) -> Option<Rc<StoredObject>> {
         self.objects.borrow().get(key).cloned()
     }
 
@@ -91,13 +91,13 @@ impl Cache {
         self.objects.borrow().len()
     }
 
-    pub(crate) fn objects(&self) -> Vec<Rc<Stored>> {
+    pub(crate) fn objects(&self) -> Vec<Rc<StoredObject>> {
         self.objects.borrow().values().cloned().collect()
     }
 
     /// The objects at an older revision; `None` if that is outside the retained history.
-    pub(crate) fn objects_at(&self, revision: i64) -> Option<Vec<Rc<Stored>>> {
-        if revision < self.begins.get() || revision > self.revision.get() {
+    pub(crate) fn objects_at(&self, revision: i64) -> Option<Vec<Rc<StoredObject>>> {
+        if revision < self.oldest_revision.get() || revision > self.revision.get() {
             return None;
         }
         let mut objects = self.objects.borrow().clone();
@@ -121,29 +121,35 @@ impl Cache {
     }
 
     /// Resolves when something may have changed.
-    pub(crate) async fn changed(&self) {
-        self.bell.next().await;
+    pub(crate) async fn wait_for_change(&self) {
+        self.notify.notified().await;
     }
 
     /// Resolves once the first list is there.
-    pub(crate) async fn ready(&self) {
+    pub(crate) async fn wait_until_ready(&self) {
         while self.revision.get() == 0 {
-            self.bell.next().await;
+            self.notify.notified().await;
         }
     }
 
     /// Waits until the cache has reached a revision. Returns false if it has not by `until_us`.
-    pub(crate) async fn reach(&self, etcd: &Etcd, revision: i64, until_us: u64) -> bool {
+    pub(crate) async fn wait_for_revision(
+        &self,
+        etcd: &Etcd,
+        revision: i64,
+        until_us: u64,
+    ) -> bool {
         while self.revision.get() < revision {
             let now_us = etcd.kernel.now_us();
             if now_us >= until_us {
                 return false;
             }
-            if let Some(watch) = self.watch.borrow().as_ref().filter(|_| etcd.has_progress()) {
-                watch.ask_progress();
+            if let Some(watch) = self.watch.borrow().as_ref().filter(|_| etcd.supports_progress()) {
+                watch.request_progress();
             }
             // etcd only answers progress requests for synced watchers, so keep asking.
-            within(&etcd.kernel, until_us.min(now_us + PROGRESS_US), self.bell.next()).await;
+            with_deadline(&etcd.kernel, until_us.min(now_us + PROGRESS_US), self.notify.notified())
+                .await;
         }
         true
     }
@@ -151,20 +157,20 @@ impl Cache {
     /// Waits for etcd's current revision. Returns false if the cache is too slow to reach it.
     pub(crate) async fn catch_up(&self, etcd: &Etcd) -> Result<bool, Failure> {
         let revision = etcd.revision(&self.prefix).await?;
-        Ok(self.reach(etcd, revision, etcd.kernel.now_us() + BLOCK_US).await)
+        Ok(self.wait_for_revision(etcd, revision, etcd.kernel.now_us() + BLOCK_US).await)
     }
 
     /// Lists and watches for as long as it is polled.
     pub(crate) async fn run(&self, etcd: &Etcd) {
         loop {
-            match self.list(etcd).await {
-                Ok(()) => self.follow(etcd).await,
-                Err(_) => etcd.kernel.sleep_us(PAUSE_US).await,
+            match self.relist(etcd).await {
+                Ok(()) => self.watch_until_relist(etcd).await,
+                Err(_) => etcd.kernel.sleep_us(RETRY_US).await,
             }
         }
     }
 
-    async fn list(&self, etcd: &Etcd) -> Result<(), Failure> {
+    async fn relist(&self, etcd: &Etcd) -> Result<(), Failure> {
         let all = RangeRequest {
             key: Bytes::from(self.prefix.clone()),
             range_end: prefix_end(&self.prefix),
@@ -173,51 +179,57 @@ impl Cache {
         let answer = etcd.range(&all).await?;
         let revision = answer.header.map_or(0, |header| header.revision);
         let stored = |kv| {
-            let stored = Stored::of(etcd.encryption(), kv, self.form);
+            let stored = StoredObject::decode(etcd.encryption(), kv, self.encoding);
             (stored.key.clone(), Rc::new(stored))
         };
         let objects: Objects = answer.kvs.iter().map(stored).collect();
         self.objects.replace(objects);
         self.changes.borrow_mut().clear();
-        self.begins.set(revision);
+        self.oldest_revision.set(revision);
         self.listed_us.set(etcd.kernel.now_us());
         self.revision.set(revision);
-        self.bell.ring();
+        self.notify.notify_all();
         Ok(())
     }
 
     /// Watches until a relist is needed: the next revision is compacted, or the watch has been
     /// failing for too long (`cache.Reflector`).
-    async fn follow(&self, etcd: &Etcd) {
+    async fn watch_until_relist(&self, etcd: &Etcd) {
         let watch = Rc::new(Watch::new(self.prefix.clone(), self.revision.get()));
         self.watch.replace(Some(watch.clone()));
         let mut fails_since_us = None;
         loop {
             match watch.next(etcd).await {
-                Ok(response) => self.hear(etcd, &response),
-                Err(Over::Compacted) => break,
-                Err(Over::Failed(_)) => {
+                Ok(response) => self.apply_watch_response(etcd, &response),
+                Err(WatchError::Compacted) => break,
+                Err(WatchError::Failed(_)) => {
                     let now_us = etcd.kernel.now_us();
                     let since_us = fails_since_us.filter(|since| now_us < since + RETRY_RESET_US);
                     let since_us = *fails_since_us.insert(since_us.unwrap_or(now_us));
-                    if now_us > since_us + FAILS_US {
+                    if now_us > since_us + RETRY_WINDOW_US {
                         break;
                     }
-                    etcd.kernel.sleep_us(PAUSE_US).await;
+                    etcd.kernel.sleep_us(RETRY_US).await;
                 }
             }
         }
         self.watch.replace(None);
     }
 
-    fn hear(&self, etcd: &Etcd, response: &WatchResponse) {
+    fn apply_watch_response(&self, etcd: &Etcd, response: &WatchResponse) {
         for event in &response.events {
             if let Some(kv) = &event.kv {
                 let is_put = event.r#type() == EventType::Put;
-                etcd.heard(write(kv, is_put, etcd.kernel.now_us()));
-                self.apply(String::from_utf8_lossy(&kv.key).into_owned(), kv.mod_revision, {
-                    is_put.then(|| Rc::new(Stored::of(etcd.encryption(), kv, self.form)))
-                });
+                etcd.record_watched_write(unattributed_write(kv, is_put, etcd.kernel.now_us()));
+                self.apply_change(
+                    String::from_utf8_lossy(&kv.key).into_owned(),
+                    kv.mod_revision,
+                    {
+                        is_put.then(|| {
+                            Rc::new(StoredObject::decode(etcd.encryption(), kv, self.encoding))
+                        })
+                    },
+                );
             }
         }
         // Only progress notifications count. Other headers may be ahead of this watch.
@@ -225,10 +237,10 @@ impl Cache {
             let known = response.header.map_or(0, |header| header.revision);
             self.revision.set(self.revision.get().max(known));
         }
-        self.bell.ring();
+        self.notify.notify_all();
     }
 
-    fn apply(&self, key: String, revision: i64, after: Option<Rc<Stored>>) {
+    fn apply_change(&self, key: String, revision: i64, after: Option<Rc<StoredObject>>) {
         let mut objects = self.objects.borrow_mut();
         let before = match &after {
             Some(after) => objects.insert(key.clone(), after.clone()),
@@ -239,14 +251,14 @@ impl Cache {
         if changes.len() > CHANGES_MAX
             && let Some(oldest) = changes.pop_front()
         {
-            self.begins.set(oldest.revision);
+            self.oldest_revision.set(oldest.revision);
         }
         self.revision.set(self.revision.get().max(revision));
     }
 }
 
 /// The audit record of a write whose origin is unknown.
-fn write(kv: &KeyValue, is_put: bool, now_us: u64) -> WriteView {
+fn unattributed_write(kv: &KeyValue, is_put: bool, now_us: u64) -> WriteView {
     let write_kind = match (is_put, kv.version) {
         (false, _) => WriteKind::Delete,
         (true, 1) => WriteKind::Create,
@@ -255,9 +267,9 @@ fn write(kv: &KeyValue, is_put: bool, now_us: u64) -> WriteView {
     WriteView {
         revision: kv.mod_revision,
         key: String::from_utf8_lossy(&kv.key).into_owned(),
-        deed: write_kind,
+        kind: write_kind,
         bytes: kv.value.len() as u64,
-        asked_us: now_us,
+        received_us: now_us,
         sent_us: now_us,
         written_us: now_us,
         ..WriteView::default()

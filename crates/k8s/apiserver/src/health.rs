@@ -9,17 +9,17 @@ use std::rc::Rc;
 use golang::quote::quote;
 use proto::http::{Header, Response};
 
-use crate::answer::{Named, text_body};
-use crate::lists::Scope;
+use crate::lists::ListScope;
 use crate::request::Request;
+use crate::responses::{ResourceName, text_response};
 use crate::serve::Server;
-use crate::storage::Stored;
+use crate::storage::StoredObject;
 
 /// The condition that a check tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum CheckKind {
     /// Always passes.
-    Lives,
+    Ping,
     /// etcd answers within `--etcd-healthcheck-timeout`.
     Etcd,
     /// etcd answers within `--etcd-readycheck-timeout`.
@@ -33,48 +33,48 @@ enum CheckKind {
 }
 
 const ALL: [&str; 3] = ["healthz", "livez", "readyz"];
-const LIVING: [&str; 2] = ["healthz", "livez"];
-const READY: [&str; 1] = ["readyz"];
+const LIVENESS: [&str; 2] = ["healthz", "livez"];
+const READINESS: [&str; 1] = ["readyz"];
 
 /// The checks in output order, each with the endpoints that include it.
 const CHECKS: &[(&str, &[&str], CheckKind)] = &[
-    ("ping", &ALL, CheckKind::Lives),
-    ("log", &ALL, CheckKind::Lives),
-    ("loopback-serving-certificate", &LIVING, CheckKind::Lives),
+    ("ping", &ALL, CheckKind::Ping),
+    ("log", &ALL, CheckKind::Ping),
+    ("loopback-serving-certificate", &LIVENESS, CheckKind::Ping),
     ("etcd", &ALL, CheckKind::Etcd),
-    ("etcd-readiness", &READY, CheckKind::EtcdReadiness),
-    ("informer-sync", &READY, CheckKind::Informers),
-    ("poststarthook/start-apiserver-admission-initializer", &ALL, CheckKind::Lives),
-    ("poststarthook/generic-apiserver-start-informers", &ALL, CheckKind::Lives),
-    ("poststarthook/priority-and-fairness-config-consumer", &ALL, CheckKind::Lives),
-    ("poststarthook/priority-and-fairness-filter", &ALL, CheckKind::Lives),
-    ("poststarthook/storage-object-count-tracker-hook", &ALL, CheckKind::Lives),
-    ("poststarthook/start-apiextensions-informers", &ALL, CheckKind::Lives),
-    ("poststarthook/start-apiextensions-controllers", &ALL, CheckKind::Lives),
+    ("etcd-readiness", &READINESS, CheckKind::EtcdReadiness),
+    ("informer-sync", &READINESS, CheckKind::Informers),
+    ("poststarthook/start-apiserver-admission-initializer", &ALL, CheckKind::Ping),
+    ("poststarthook/generic-apiserver-start-informers", &ALL, CheckKind::Ping),
+    ("poststarthook/priority-and-fairness-config-consumer", &ALL, CheckKind::Ping),
+    ("poststarthook/priority-and-fairness-filter", &ALL, CheckKind::Ping),
+    ("poststarthook/storage-object-count-tracker-hook", &ALL, CheckKind::Ping),
+    ("poststarthook/start-apiextensions-informers", &ALL, CheckKind::Ping),
+    ("poststarthook/start-apiextensions-controllers", &ALL, CheckKind::Ping),
     ("poststarthook/crd-informer-synced", &ALL, CheckKind::Definitions),
-    ("poststarthook/start-system-namespaces-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/peer-endpoint-reconciler-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/start-cluster-authentication-info-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/start-kube-apiserver-identity-lease-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/start-kube-apiserver-identity-lease-garbage-collector", &ALL, CheckKind::Lives),
-    ("poststarthook/start-legacy-token-tracking-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/start-service-ip-repair-controllers", &ALL, CheckKind::Lives),
+    ("poststarthook/start-system-namespaces-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/peer-endpoint-reconciler-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/start-cluster-authentication-info-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/start-kube-apiserver-identity-lease-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/start-kube-apiserver-identity-lease-garbage-collector", &ALL, CheckKind::Ping),
+    ("poststarthook/start-legacy-token-tracking-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/start-service-ip-repair-controllers", &ALL, CheckKind::Ping),
     ("poststarthook/rbac/bootstrap-roles", &ALL, CheckKind::Bootstrap),
     ("poststarthook/scheduling/bootstrap-system-priority-classes", &ALL, CheckKind::Bootstrap),
     ("poststarthook/priority-and-fairness-config-producer", &ALL, CheckKind::Bootstrap),
-    ("poststarthook/bootstrap-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/start-kubernetes-service-cidr-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/aggregator-reload-proxy-client-cert", &ALL, CheckKind::Lives),
-    ("poststarthook/start-kube-aggregator-informers", &ALL, CheckKind::Lives),
-    ("poststarthook/apiservice-status-local-available-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/apiservice-status-remote-available-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/apiservice-registration-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/apiservice-discovery-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/kube-apiserver-autoregistration", &ALL, CheckKind::Lives),
+    ("poststarthook/bootstrap-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/start-kubernetes-service-cidr-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/aggregator-reload-proxy-client-cert", &ALL, CheckKind::Ping),
+    ("poststarthook/start-kube-aggregator-informers", &ALL, CheckKind::Ping),
+    ("poststarthook/apiservice-status-local-available-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/apiservice-status-remote-available-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/apiservice-registration-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/apiservice-discovery-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/kube-apiserver-autoregistration", &ALL, CheckKind::Ping),
     ("autoregister-completion", &ALL, CheckKind::Bootstrap),
-    ("poststarthook/apiservice-openapi-controller", &ALL, CheckKind::Lives),
-    ("poststarthook/apiservice-openapiv3-controller", &ALL, CheckKind::Lives),
-    ("shutdown", &READY, CheckKind::Lives),
+    ("poststarthook/apiservice-openapi-controller", &ALL, CheckKind::Ping),
+    ("poststarthook/apiservice-openapiv3-controller", &ALL, CheckKind::Ping),
+    ("shutdown", &READINESS, CheckKind::Ping),
 ];
 
 /// The core kinds that the server lists for its own admission and authorization.
@@ -86,13 +86,15 @@ pub(crate) async fn sync_informers(server: Rc<Server>) {
     let (unsynced, mut pause_us) = (&server.health.unsynced, 1_000_000);
     while !unsynced.borrow().is_empty() {
         for resource in &server.registry.all() {
-            let Named { group, plural, kind } = &resource.named;
+            let ResourceName { group, plural, kind } = &resource.name;
             if !group.is_empty() || !unsynced.borrow().contains(&kind.as_str()) {
                 continue;
             }
-            let scope = Scope { server: &server, resource, namespace: None };
-            let Ok((objects, _)) = scope.stored(0).await else { continue };
-            let damage = |it: &Rc<Stored>| Some(scope.damaged(it, it.object.as_ref().err()?));
+            let scope = ListScope { server: &server, resource, namespace: None };
+            let Ok((objects, _)) = scope.list_from_etcd(0).await else { continue };
+            let damage = |it: &Rc<StoredObject>| {
+                Some(scope.corrupt_object_error(it, it.object.as_ref().err()?))
+            };
             let Some(status) = objects.iter().find_map(damage) else {
                 unsynced.borrow_mut().retain(|other| other != kind);
                 continue;
@@ -102,7 +104,7 @@ pub(crate) async fn sync_informers(server: Rc<Server>) {
                  reinitializing...",
                 status.message
             );
-            server.etcd.settings.log.line('E', "cacher.go:500", &text).await;
+            server.etcd.settings.log.write_line('E', "cacher.go:500", &text).await;
         }
         server.kernel.sleep_us(pause_us).await;
         pause_us = (pause_us * 2).min(8_000_000);
@@ -112,7 +114,7 @@ pub(crate) async fn sync_informers(server: Rc<Server>) {
 /// The state behind the checks.
 pub(crate) struct Health {
     /// The bootstrap objects have been written.
-    pub(crate) has_begun: Cell<bool>,
+    pub(crate) is_bootstrapped: Cell<bool>,
     /// The kinds of [`INFORMERS`] that have not been listed yet.
     pub(crate) unsynced: RefCell<Vec<&'static str>>,
     etcd: Probe,
@@ -131,7 +133,7 @@ impl Probe {
         Probe { timeout_us, next_us: Cell::new(0), last: RefCell::new(Ok(())) }
     }
 
-    async fn look(&self, server: &Server) -> Result<(), String> {
+    async fn check(&self, server: &Server) -> Result<(), String> {
         let now_us = server.kernel.now_us();
         if now_us < self.next_us.get() {
             return self.last.borrow().clone();
@@ -150,7 +152,7 @@ impl Health {
     pub(crate) fn new(health_us: u64, ready_us: u64) -> Health {
         let (etcd, readiness) = (Probe::new(health_us), Probe::new(ready_us));
         Health {
-            has_begun: Cell::new(false),
+            is_bootstrapped: Cell::new(false),
             unsynced: RefCell::new(INFORMERS.into()),
             etcd,
             readiness,
@@ -158,16 +160,16 @@ impl Health {
     }
 
     /// etcd's current health.
-    pub(crate) async fn of_etcd(&self, server: &Server) -> Result<(), String> {
-        self.etcd.look(server).await
+    pub(crate) async fn check_etcd(&self, server: &Server) -> Result<(), String> {
+        self.etcd.check(server).await
     }
 
     async fn check(&self, server: &Rc<Server>, looks: CheckKind) -> Result<(), String> {
         let is_so = |is_so: bool, why: &str| if is_so { Ok(()) } else { Err(why.to_string()) };
         match looks {
-            CheckKind::Lives => Ok(()),
-            CheckKind::Etcd => self.etcd.look(server).await,
-            CheckKind::EtcdReadiness => self.readiness.look(server).await,
+            CheckKind::Ping => Ok(()),
+            CheckKind::Etcd => self.etcd.check(server).await,
+            CheckKind::EtcdReadiness => self.readiness.check(server).await,
             CheckKind::Informers => {
                 let left = self.unsynced.borrow();
                 let types: Vec<String> = left.iter().map(|kind| format!("*v1.{kind}")).collect();
@@ -177,40 +179,40 @@ impl Health {
             }
             CheckKind::Definitions => {
                 let all = server.registry.all();
-                let own = all.iter().find(|resource| resource.is_definition());
+                let own = all.iter().find(|resource| resource.is_crd());
                 let is_there = own.is_some_and(|own| own.cache.revision() > 0);
                 is_so(is_there, "informers not started yet")
             }
-            CheckKind::Bootstrap => is_so(self.has_begun.get(), "not finished"),
+            CheckKind::Bootstrap => is_so(self.is_bootstrapped.get(), "not finished"),
         }
     }
 }
 
 /// An answer, if the path is one of these.
-pub(crate) async fn answer(server: &Rc<Server>, request: &Request) -> Option<Response> {
+pub(crate) async fn handle(server: &Rc<Server>, request: &Request) -> Option<Response> {
     let path = request.path.strip_prefix('/')?;
     let (root, name) = path.split_once('/').map_or((path, None), |(root, name)| (root, Some(name)));
     if !ALL.contains(&root) {
         return None;
     }
     let own = CHECKS.iter().filter(|(_, paths, _)| paths.contains(&root));
-    let Some(name) = name else { return Some(whole(server, request, root, own).await) };
+    let Some(name) = name else { return Some(run_all_checks(server, request, root, own).await) };
     let Some((_, _, looks)) = own.clone().find(|(own, _, _)| *own == name) else {
-        return Some(text_body(404, "404 page not found\n"));
+        return Some(text_response(404, "404 page not found\n"));
     };
     Some(match server.health.check(server, *looks).await {
-        Ok(()) => text_body(200, "ok"),
-        Err(why) => text_body(500, &format!("internal server error: {why}\n")),
+        Ok(()) => text_response(200, "ok"),
+        Err(why) => text_response(500, &format!("internal server error: {why}\n")),
     })
 }
 
-async fn whole(
+async fn run_all_checks(
     server: &Rc<Server>,
     request: &Request,
     root: &str,
     checks: impl Iterator<Item = &(&'static str, &'static [&'static str], CheckKind)>,
 ) -> Response {
-    let excluded: Vec<&str> = request.queries("exclude").collect();
+    let excluded: Vec<&str> = request.query_values("exclude").collect();
     let (mut text, mut has_failed, mut known) = (String::new(), false, Vec::new());
     for (name, _, looks) in checks {
         if excluded.contains(name) {
@@ -238,10 +240,10 @@ async fn whole(
             "warn: some health checks cannot be excluded: no matches for {names}\n"
         ));
     }
-    let mut response = match (has_failed, request.queries("verbose").next()) {
-        (true, _) => text_body(500, &format!("{text}{root} check failed\n")),
-        (false, None) => text_body(200, "ok"),
-        (false, Some(_)) => text_body(200, &format!("{text}{root} check passed\n")),
+    let mut response = match (has_failed, request.query_values("verbose").next()) {
+        (true, _) => text_response(500, &format!("{text}{root} check failed\n")),
+        (false, None) => text_response(200, "ok"),
+        (false, Some(_)) => text_response(200, &format!("{text}{root} check passed\n")),
     };
     response.headers.push(Header::new("X-Content-Type-Options", "nosniff"));
     response

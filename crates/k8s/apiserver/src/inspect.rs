@@ -1,39 +1,42 @@
 //! Decodes an etcd value for the value inspector: its byte layout and the object in it.
 
 use apimachinery::{protobuf, yaml};
-use key_query::{DecodedValue, Piece};
+use key_query::{DecodedValue, ValueSegment};
 
-use crate::encryption::cipher_of;
+use crate::encryption::provider_prefix_len;
 
 /// Decodes a value as far as is possible without the encryption keys.
-pub(crate) fn open(value: &[u8]) -> DecodedValue {
-    if let Some(prefix) = cipher_of(value) {
-        let pieces = pieces([(Piece::Cipher, prefix), (Piece::Sealed, value.len() - prefix)]);
-        return DecodedValue { pieces, ..DecodedValue::default() };
+pub(crate) fn decode_value(value: &[u8]) -> DecodedValue {
+    if let Some(prefix) = provider_prefix_len(value) {
+        let segments = byte_layout([
+            (ValueSegment::Cipher, prefix),
+            (ValueSegment::Ciphertext, value.len() - prefix),
+        ]);
+        return DecodedValue { segments, ..DecodedValue::default() };
     }
-    let (yaml, why) = match protobuf::decode(value) {
+    let (yaml, error) = match protobuf::decode(value) {
         Ok(object) => (yaml::write(&object), String::new()),
         // An unknown kind may be a custom resource.
-        Err(why) => match protobuf::decode_custom(value) {
+        Err(error) => match protobuf::decode_custom(value) {
             Ok(object) => (yaml::write(&object), String::new()),
-            Err(_) => (String::new(), why),
+            Err(_) => (String::new(), error),
         },
     };
     let all = value.len();
-    let pieces = match protobuf::envelope(value) {
-        Some(object) => pieces([
-            (Piece::Magic, protobuf::PREFIX.len()),
-            (Piece::Kind, object.start - protobuf::PREFIX.len()),
-            (Piece::Object, object.len()),
-            (Piece::Unknown, all - object.end),
+    let segments = match protobuf::object_range(value) {
+        Some(object) => byte_layout([
+            (ValueSegment::Magic, protobuf::PREFIX.len()),
+            (ValueSegment::Kind, object.start - protobuf::PREFIX.len()),
+            (ValueSegment::Object, object.len()),
+            (ValueSegment::Unknown, all - object.end),
         ]),
-        None if why.is_empty() => pieces([(Piece::Object, all)]),
-        None => pieces([(Piece::Unknown, all)]),
+        None if error.is_empty() => byte_layout([(ValueSegment::Object, all)]),
+        None => byte_layout([(ValueSegment::Unknown, all)]),
     };
-    DecodedValue { pieces, yaml, why }
+    DecodedValue { segments, yaml, error }
 }
 
-fn pieces(all: impl IntoIterator<Item = (Piece, usize)>) -> Vec<(Piece, u32)> {
+fn byte_layout(all: impl IntoIterator<Item = (ValueSegment, usize)>) -> Vec<(ValueSegment, u32)> {
     let length = |(piece, length)| (piece, u32::try_from(length).unwrap_or(u32::MAX));
     all.into_iter().filter(|(_, length)| *length > 0).map(length).collect()
 }
@@ -48,27 +51,34 @@ mod tests {
             "apiVersion: v1\nkind: Secret\nmetadata:\n  name: db\ndata:\n  password: czNjcjN0\n",
         );
         let stored = protobuf::encode(&secret.unwrap()).unwrap();
-        let letter = open(&stored);
-        let kinds: Vec<Piece> = letter.pieces.iter().map(|(piece, _)| *piece).collect();
-        assert_eq!(kinds, [Piece::Magic, Piece::Kind, Piece::Object, Piece::Unknown]);
+        let decoded = decode_value(&stored);
+        let kinds: Vec<ValueSegment> = decoded.segments.iter().map(|(piece, _)| *piece).collect();
         assert_eq!(
-            letter.pieces.iter().map(|(_, bytes)| *bytes as usize).sum::<usize>(),
+            kinds,
+            [ValueSegment::Magic, ValueSegment::Kind, ValueSegment::Object, ValueSegment::Unknown]
+        );
+        assert_eq!(
+            decoded.segments.iter().map(|(_, bytes)| *bytes as usize).sum::<usize>(),
             stored.len()
         );
-        assert!(letter.yaml.contains("password: czNjcjN0"), "{}", letter.yaml);
+        assert!(decoded.yaml.contains("password: czNjcjN0"), "{}", decoded.yaml);
 
-        let sealed = open(b"k8s:enc:aescbc:v1:key1:\x01\x02\x03");
-        assert_eq!(sealed.pieces, [(Piece::Cipher, 23), (Piece::Sealed, 3)]);
-        assert_eq!((sealed.yaml.as_str(), sealed.why.as_str()), ("", ""));
+        let sealed = decode_value(b"k8s:enc:aescbc:v1:key1:\x01\x02\x03");
+        assert_eq!(sealed.segments, [(ValueSegment::Cipher, 23), (ValueSegment::Ciphertext, 3)]);
+        assert_eq!((sealed.yaml.as_str(), sealed.error.as_str()), ("", ""));
 
-        let custom =
-            open(b"{\"apiVersion\":\"x.y/v1\",\"kind\":\"Oven\",\"metadata\":{\"name\":\"a\"}}\n");
-        assert_eq!((custom.pieces.len(), custom.why.as_str()), (1, ""));
+        let custom = decode_value(
+            b"{\"apiVersion\":\"x.y/v1\",\"kind\":\"Oven\",\"metadata\":{\"name\":\"a\"}}\n",
+        );
+        assert_eq!((custom.segments.len(), custom.error.as_str()), (1, ""));
         assert!(custom.yaml.contains("kind: Oven"), "{}", custom.yaml);
 
         for garbage in [&b"hello"[..], b"k8s\0", b"k8s\0\x0a\xff", b"", b"{"] {
-            let letter = open(garbage);
-            assert!(letter.yaml.is_empty() && !letter.why.is_empty(), "{garbage:?}: {letter:?}");
+            let decoded = decode_value(garbage);
+            assert!(
+                decoded.yaml.is_empty() && !decoded.error.is_empty(),
+                "{garbage:?}: {decoded:?}"
+            );
         }
     }
 }

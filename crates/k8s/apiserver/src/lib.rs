@@ -2,7 +2,7 @@
 //!
 //! Mirrors `k8s.io/apiserver`: a request becomes the same transaction as upstream ([`storage`]),
 //! lists and watches are served from a cache fed by one etcd watch ([`cache`]), and an object's
-//! `resourceVersion` is its key's revision. [`definitions`] adds custom resources. The layers, from
+//! `resourceVersion` is its key's revision. [`crds`] adds custom resources. The layers, from
 //! the outside in: `program` and `flags`, `secure_serving` (TLS), `authn` and `authz`, `serve`
 //! (routing), `objects`, `lists` and `watches` (verbs), `registry` (the served resources),
 //! `storage`, `encryption` (at rest), `etcd`.
@@ -13,7 +13,6 @@
 // `Status` holds a `serde_json::Value`, whose size depends on features that other crates enable.
 #![allow(clippy::result_large_err)]
 
-mod answer;
 mod audit;
 mod auger;
 mod authn;
@@ -21,70 +20,71 @@ mod authz;
 mod bootstrap;
 mod built_in;
 mod cache;
-mod components;
-mod definitions;
+mod component_status;
+mod crds;
 mod encryption;
-mod endings;
 mod etcd;
 mod events;
-mod fields;
+mod field_ownership;
 mod flags;
+mod graceful_deletion;
 mod health;
 mod inspect;
-mod left_out;
+mod kubelet_proxy;
 mod lists;
 mod log;
+mod managed_fields;
 mod meta;
 mod metrics;
-mod nodes;
 mod objects;
 mod openapi;
-mod owners;
 mod printers;
 mod program;
 mod registry;
 mod report;
 mod request;
+mod responses;
 mod reviews;
 mod schema;
 mod secure_serving;
 mod serve;
-#[cfg(feature = "stand-in")]
-mod stand_in;
 mod storage;
+#[cfg(feature = "stand-in")]
+mod stub_server;
 mod table;
 #[cfg(test)]
 mod tests;
 mod tokens;
+mod unsupported;
 mod watches;
 
-use kube_report::{KubeAsk, KubeTold};
+use kube_report::{KubeQuery, KubeReply};
 use posix::{Kernel, Program};
 
 pub use report::report;
 
 /// Answers a read-only query about a machine.
-pub fn ask(kernel: &dyn Kernel, question: KubeAsk) -> KubeTold {
+pub fn handle_query(kernel: &dyn Kernel, question: KubeQuery) -> KubeReply {
     match question {
         // The host answers this one, since it also concerns the other components.
-        KubeAsk::ControlPlane => KubeTold::Nothing,
-        KubeAsk::Server => match kernel.residents().get::<audit::Audit>() {
-            Some(audit) => KubeTold::Server(audit.view(kernel.now_us())),
-            None => KubeTold::Nothing,
+        KubeQuery::ControlPlane => KubeReply::NoApiServer,
+        KubeQuery::Server => match kernel.extensions().get::<audit::Audit>() {
+            Some(audit) => KubeReply::Server(audit.view(kernel.now_us())),
+            None => KubeReply::NoApiServer,
         },
-        KubeAsk::Open { value } => KubeTold::Letter(inspect::open(&value)),
+        KubeQuery::Decode { value } => KubeReply::Value(inspect::decode_value(&value)),
     }
 }
 
 /// Looks up one of this crate's programs by name.
 #[inline(never)]
-pub fn find(name: &str) -> Option<Program> {
+pub fn find_program(name: &str) -> Option<Program> {
     match name {
         "auger" => Some(|process| Box::pin(auger::auger(process))),
-        "apiextensions-apiserver" => Some(|process| Box::pin(program::apiextensions(process))),
+        "apiextensions-apiserver" => Some(|process| Box::pin(program::run_apiextensions(process))),
         #[cfg(feature = "stand-in")]
-        "kube-stand-in" => Some(|process| Box::pin(stand_in::stand_in(process))),
-        "kube-apiserver" => Some(|process| Box::pin(program::kube(process))),
+        "kube-stand-in" => Some(|process| Box::pin(stub_server::run(process))),
+        "kube-apiserver" => Some(|process| Box::pin(program::run_kube_apiserver(process))),
         _ => None,
     }
 }

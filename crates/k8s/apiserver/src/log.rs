@@ -16,10 +16,11 @@ impl Log {
     }
 
     /// `level` is `I`, `W`, `E` or `F`, and `place` is `file:line`. Write errors are ignored.
-    pub(crate) async fn line(&self, level: char, place: &str, text: &str) {
+    pub(crate) async fn write_line(&self, level: char, place: &str, text: &str) {
         if let Some(process) = &self.0 {
-            let line = klog::line(process.kernel.wall_us(), process.proc.pid, level, place, text);
-            let _ = process.err(line).await;
+            let line =
+                klog::format_line(process.kernel.wall_us(), process.proc.pid, level, place, text);
+            let _ = process.eprint(line).await;
         }
     }
 }

@@ -11,7 +11,7 @@ use golang::number::format_float;
 use proto::etcdserverpb::{RangeRequest, RangeResponse};
 use proto::method;
 
-use crate::etcd::{prefix_end, within};
+use crate::etcd::{prefix_end, with_deadline};
 use crate::registry::Resource;
 use crate::serve::Server;
 
@@ -36,40 +36,40 @@ const FAMILIES: [(&str, &str, &str); 7] = [
 
 /// The requests to etcd so far, by resource directory and operation.
 #[derive(Default)]
-pub(crate) struct Requests(RefCell<BTreeMap<(String, &'static str), Tally>>);
+pub(crate) struct RequestMetrics(RefCell<BTreeMap<(String, &'static str), RequestStats>>);
 
 #[derive(Default)]
-struct Tally {
+struct RequestStats {
     count: u64,
     errors: u64,
     sum_us: u64,
     /// The requests within each of [`BUCKETS_MS`].
-    within: [u64; BUCKETS_MS.len()],
+    buckets: [u64; BUCKETS_MS.len()],
 }
 
-impl Requests {
+impl RequestMetrics {
     /// Records a request for a key below the etcd prefix.
-    pub(crate) fn add(&self, operation: &'static str, key: &str, took_us: u64, is_ok: bool) {
+    pub(crate) fn record(&self, operation: &'static str, key: &str, took_us: u64, is_ok: bool) {
         let mut all = self.0.borrow_mut();
-        let tally = all.entry((directory(key).into(), operation)).or_default();
+        let tally = all.entry((resource_dir(key).into(), operation)).or_default();
         tally.count += 1;
         tally.errors += u64::from(!is_ok);
         tally.sum_us += took_us;
-        for (count, bound_ms) in tally.within.iter_mut().zip(BUCKETS_MS) {
+        for (count, bound_ms) in tally.buckets.iter_mut().zip(BUCKETS_MS) {
             *count += u64::from(took_us <= bound_ms * 1_000);
         }
     }
 }
 
 /// The resource directory of a key: `/pods`, `/services/specs` or `/bakery.example/ovens`.
-fn directory(key: &str) -> &str {
+fn resource_dir(key: &str) -> &str {
     let first = key.split('/').nth(1).unwrap_or_default();
     let depth = if first == "services" || first.contains('.') { 2 } else { 1 };
     key.match_indices('/').nth(depth).map_or(key, |(end, _)| &key[..end])
 }
 
 /// The number of objects and their bytes by directory, from each cluster that answers.
-async fn usage(
+async fn storage_usage(
     server: &Server,
     all: &BTreeMap<String, Rc<Resource>>,
 ) -> BTreeMap<String, [usize; 2]> {
@@ -82,14 +82,14 @@ async fn usage(
     };
     for client in etcd.clients() {
         let call = client.call::<RangeResponse>(method::kv::RANGE, &request);
-        let answer = within(&server.kernel, server.kernel.now_us() + SCRAPE_US, call).await;
+        let answer = with_deadline(&server.kernel, server.kernel.now_us() + SCRAPE_US, call).await;
         let Some(Ok(answer)) = answer else { continue };
-        let is_here = |key: &[u8]| std::ptr::eq(etcd.client(key), client);
+        let is_here = |key: &[u8]| std::ptr::eq(etcd.client_for_key(key), client);
         let own = all.keys().filter(|dir| is_here(format!("{}{dir}/", server.prefix).as_bytes()));
         usage.extend(own.map(|dir| (dir.clone(), [0; 2])));
         for kv in answer.kvs.iter().filter(|kv| is_here(&kv.key)) {
             let key = String::from_utf8_lossy(&kv.key[server.prefix.len()..]);
-            if let Some([count, bytes]) = usage.get_mut(directory(&key)) {
+            if let Some([count, bytes]) = usage.get_mut(resource_dir(&key)) {
                 *count += 1;
                 *bytes += kv.value.len();
             }
@@ -98,15 +98,15 @@ async fn usage(
     usage
 }
 
-pub(crate) async fn text(server: &Server) -> String {
+pub(crate) async fn render(server: &Server) -> String {
     let stored = server.registry.all().into_iter().filter(|it| !it.dir.is_empty());
     let all: BTreeMap<_, _> = stored.map(|it| (it.dir.clone(), it)).collect();
     let mut samples: [Vec<String>; FAMILIES.len()] = Default::default();
     let [objects, estimates, old_objects, sizes, durations, errors, totals] = &mut samples;
-    let usage = usage(server, &all).await;
+    let usage = storage_usage(server, &all).await;
     for (dir, resource) in &all {
         let [count, bytes] = usage.get(dir).map_or([-1; 2], |it| it.map(|number| number as i64));
-        let named = &resource.named;
+        let named = &resource.name;
         let labels = format!("group=\"{}\",resource=\"{}\"", named.group, named.plural);
         objects.push(format!("{{{labels}}} {count}"));
         estimates.push(format!("{{{labels}}} {}", format_float(bytes as f64)));
@@ -116,19 +116,19 @@ pub(crate) async fn text(server: &Server) -> String {
         family.sort();
     }
     for (index, client) in server.etcd.clients().enumerate() {
-        if let Some(status) = client.endpoint().status(&server.kernel).await {
+        if let Some(status) = client.current_endpoint().status(&server.kernel).await {
             let size = format_float(status.db_size as f64);
             sizes.push(format!("{{storage_cluster_id=\"etcd-{index}\"}} {size}"));
         }
     }
     for ((dir, operation), tally) in server.etcd.requests.0.borrow().iter() {
-        let Some(named) = all.get(dir).map(|resource| &resource.named) else { continue };
+        let Some(named) = all.get(dir).map(|resource| &resource.name) else { continue };
         let labels = format!(
             "group=\"{}\",operation=\"{operation}\",resource=\"{}\"",
             named.group, named.plural
         );
         let bounds = BUCKETS_MS.iter().map(|bound_ms| format_float(*bound_ms as f64 / 1e3));
-        for (bound, count) in bounds.zip(tally.within).chain([("+Inf".into(), tally.count)]) {
+        for (bound, count) in bounds.zip(tally.buckets).chain([("+Inf".into(), tally.count)]) {
             durations.push(format!("_bucket{{{labels},le=\"{bound}\"}} {count}"));
         }
         durations.push(format!("_sum{{{labels}}} {}", format_float(tally.sum_us as f64 / 1e6)));

@@ -4,7 +4,7 @@
 //! recorded. Left out: operation parameters and responses, and `/openapi/v2`.
 
 use apimachinery::Value;
-use apimachinery::kinds::{self, Shape, Type};
+use apimachinery::kinds::{self, FieldType, Type};
 use serde_json::{Map, json};
 
 use crate::registry::Resource;
@@ -25,8 +25,8 @@ const METADATA: &str = "Standard object's metadata. More info: \
 const DESCRIPTIONS: [(&str, &str); 1] = [("Lease", "Lease defines a lease concept.")];
 
 /// The version of a group as its path names it: `apis/apps/v1`.
-fn path(resource: &Resource) -> String {
-    match resource.named.group.is_empty() {
+fn document_path(resource: &Resource) -> String {
+    match resource.name.group.is_empty() {
         true => format!("api/{}", resource.version),
         false => format!("apis/{}", resource.api_version()),
     }
@@ -35,7 +35,7 @@ fn path(resource: &Resource) -> String {
 /// Which documents there are.
 pub(crate) fn index(server: &Server) -> Value {
     let entry = |resource: &std::rc::Rc<Resource>| {
-        let path = path(resource);
+        let path = document_path(resource);
         let url = json!({ "serverRelativeURL": format!("/openapi/v3/{path}") });
         (path, url)
     };
@@ -45,31 +45,32 @@ pub(crate) fn index(server: &Server) -> Value {
 
 /// The document at a path such as `apis/apps/v1`.
 pub(crate) fn document(server: &Server, wanted: &str) -> Option<Value> {
-    let all: Vec<_> = server.registry.all().into_iter().filter(|it| path(it) == wanted).collect();
+    let all: Vec<_> =
+        server.registry.all().into_iter().filter(|it| document_path(it) == wanted).collect();
     let (mut paths, mut schemas) = (Map::new(), Map::new());
     for resource in &all {
-        let named = &resource.named;
+        let named = &resource.name;
         let kind = json!({ "group": named.group, "kind": named.kind, "version": resource.version });
         let inside = if resource.is_namespaced { "namespaces/{namespace}/" } else { "" };
         let get = json!({ "get": { "x-kubernetes-group-version-kind": kind } });
         paths.insert(format!("/{wanted}/{inside}{}/{{name}}", named.plural), get);
         let mut schema = match resource.kind() {
             Some(kind) => {
-                let mut schema = of_type(kind.get(), &mut schemas);
+                let mut schema = struct_schema(kind.struct_type(), &mut schemas);
                 if let Some((_, text)) = DESCRIPTIONS.iter().find(|(kind, _)| *kind == named.kind) {
                     schema["description"] = (*text).into();
                 }
                 schema
             }
             None => {
-                refer(&Shape::Struct(metadata()?), &mut schemas);
+                field_schema(&FieldType::Struct(metadata_type()?), &mut schemas);
                 resource.schema.clone()
             }
         };
         schema["properties"]["apiVersion"] =
             json!({ "type": "string", "description": API_VERSION });
         schema["properties"]["kind"] = json!({ "type": "string", "description": KIND });
-        let reference = json!([{ "$ref": reference("ObjectMeta") }]);
+        let reference = json!([{ "$ref": schema_ref("ObjectMeta") }]);
         schema["properties"]["metadata"] = json!({ "allOf": reference, "description": METADATA });
         schema["x-kubernetes-group-version-kind"] = json!([kind]);
         schemas
@@ -81,27 +82,27 @@ pub(crate) fn document(server: &Server, wanted: &str) -> Option<Value> {
 }
 
 /// The type that all metadata has.
-fn metadata() -> Option<kinds::Ref> {
-    match kinds::kind("v1", "ConfigMap")?.get().field("metadata")?.shape {
-        Shape::Struct(of) => Some(of),
+fn metadata_type() -> Option<kinds::TypeRef> {
+    match kinds::find_kind("v1", "ConfigMap")?.struct_type().field("metadata")?.shape {
+        FieldType::Struct(of) => Some(of),
         _ => None,
     }
 }
 
-fn reference(name: &str) -> String {
+fn schema_ref(name: &str) -> String {
     format!("#/components/schemas/{TYPES}{name}")
 }
 
-fn of_type(of: &Type, schemas: &mut Map<String, Value>) -> Value {
+fn struct_schema(of: &Type, schemas: &mut Map<String, Value>) -> Value {
     let (mut properties, mut required) = (Map::new(), Vec::new());
     for field in &of.fields {
         match (&field.shape, field.name) {
-            (Shape::Struct(inline), "") => {
-                let inline = of_type(inline.get(), schemas);
+            (FieldType::Struct(inline), "") => {
+                let inline = struct_schema(inline.resolve(), schemas);
                 properties.extend(inline["properties"].as_object().cloned().unwrap_or_default());
             }
             (shape, name) => {
-                properties.insert(name.into(), refer(shape, schemas));
+                properties.insert(name.into(), field_schema(shape, schemas));
                 if !field.omit_empty && !field.omit_zero {
                     required.push(name);
                 }
@@ -116,43 +117,45 @@ fn of_type(of: &Type, schemas: &mut Map<String, Value>) -> Value {
 }
 
 /// The schema of a field; structs are named, and described once.
-fn refer(shape: &Shape, schemas: &mut Map<String, Value>) -> Value {
+fn field_schema(shape: &FieldType, schemas: &mut Map<String, Value>) -> Value {
     let plain = |name: &str, of: Value, schemas: &mut Map<String, Value>| {
         schemas.entry(format!("{TYPES}{name}")).or_insert(of);
-        json!({ "allOf": [{ "$ref": reference(name) }] })
+        json!({ "allOf": [{ "$ref": schema_ref(name) }] })
     };
     match shape {
-        Shape::Text(_) | Shape::Duration => json!({ "type": "string" }),
-        Shape::Bytes => json!({ "type": "string", "format": "byte" }),
-        Shape::Bool => json!({ "type": "boolean" }),
-        Shape::Int32(_) | Shape::Int64(_) => json!({ "type": "integer" }),
-        Shape::Double => json!({ "type": "number" }),
-        Shape::Time => plain("Time", json!({ "type": "string", "format": "date-time" }), schemas),
-        Shape::MicroTime => {
+        FieldType::Text(_) | FieldType::Duration => json!({ "type": "string" }),
+        FieldType::Bytes => json!({ "type": "string", "format": "byte" }),
+        FieldType::Bool => json!({ "type": "boolean" }),
+        FieldType::Int32(_) | FieldType::Int64(_) => json!({ "type": "integer" }),
+        FieldType::Double => json!({ "type": "number" }),
+        FieldType::Time => {
+            plain("Time", json!({ "type": "string", "format": "date-time" }), schemas)
+        }
+        FieldType::MicroTime => {
             plain("MicroTime", json!({ "type": "string", "format": "date-time" }), schemas)
         }
-        Shape::Quantity => plain("Quantity", json!({ "type": "string" }), schemas),
-        Shape::IntOrString => plain("IntOrString", json!({ "type": "string" }), schemas),
-        Shape::Fields => plain("FieldsV1", json!({ "type": "object" }), schemas),
-        Shape::Raw => plain("RawExtension", json!({ "type": "object" }), schemas),
-        Shape::Json => plain("JSON", json!({}), schemas),
-        Shape::Struct(of) | Shape::Either(of) => {
-            let of = of.get();
+        FieldType::Quantity => plain("Quantity", json!({ "type": "string" }), schemas),
+        FieldType::IntOrString => plain("IntOrString", json!({ "type": "string" }), schemas),
+        FieldType::Fields => plain("FieldsV1", json!({ "type": "object" }), schemas),
+        FieldType::Raw => plain("RawExtension", json!({ "type": "object" }), schemas),
+        FieldType::Json => plain("JSON", json!({}), schemas),
+        FieldType::Struct(of) | FieldType::Either(of) => {
+            let of = of.resolve();
             let name = format!("{TYPES}{}", of.name);
             if !schemas.contains_key(&name) {
                 // Insert a placeholder first, since types may be recursive.
                 schemas.insert(name.clone(), Value::Null);
-                let schema = of_type(of, schemas);
+                let schema = struct_schema(of, schemas);
                 schemas.insert(name, schema);
             }
-            json!({ "allOf": [{ "$ref": reference(of.name) }] })
+            json!({ "allOf": [{ "$ref": schema_ref(of.name) }] })
         }
-        Shape::Pointer(of) => refer(of, schemas),
-        Shape::List(of) | Shape::Wrapped(of) => {
-            json!({ "type": "array", "items": refer(of, schemas) })
+        FieldType::Pointer(of) => field_schema(of, schemas),
+        FieldType::List(of) | FieldType::Wrapped(of) => {
+            json!({ "type": "array", "items": field_schema(of, schemas) })
         }
-        Shape::Map(of) => {
-            json!({ "type": "object", "additionalProperties": refer(of, schemas) })
+        FieldType::Map(of) => {
+            json!({ "type": "object", "additionalProperties": field_schema(of, schemas) })
         }
     }
 }

@@ -8,59 +8,59 @@ use std::rc::Rc;
 use apimachinery::Value;
 use apimachinery::resources::{Resource as Builtin, builtin};
 use pki::handshake::ClientConfig;
-use pki::{KeyPair, pool};
+use pki::{KeyPair, parse_cert_pool};
 use posix::{Exit, Process, ToolResult};
 use serde_json::json;
 
 use crate::encryption::Encryption;
 use crate::etcd::{self, Client, Etcd, Settings};
-use crate::flags::{Flags, Override, Unfit};
+use crate::flags::{EtcdOverride, FlagError, Flags};
 use crate::log::Log;
 use crate::registry::Resource;
-use crate::secure_serving::{Entry, Material, TlsListener};
+use crate::secure_serving::{TlsFiles, TlsListener, TlsOutcome};
 use crate::serve::{Server, serve};
 use crate::tokens::Signer;
-use crate::{bootstrap, definitions, health, report};
+use crate::{bootstrap, crds, health, report};
 
 const RELOAD_US: u64 = 60_000_000;
 
 /// Stops the server's tasks however the program exits.
-struct Running(Rc<Server>);
+struct ShutdownGuard(Rc<Server>);
 
-impl Drop for Running {
+impl Drop for ShutdownGuard {
     fn drop(&mut self) {
         report::unregister(&self.0);
-        self.0.end();
+        self.0.shut_down();
     }
 }
 
 /// `apiextensions-apiserver`: custom resources alone.
-pub(crate) async fn apiextensions(process: Process) -> ToolResult {
+pub(crate) async fn run_apiextensions(process: Process) -> ToolResult {
     run(process, false).await
 }
 
 /// `kube-apiserver`.
-pub(crate) async fn kube(process: Process) -> ToolResult {
+pub(crate) async fn run_kube_apiserver(process: Process) -> ToolResult {
     run(process, true).await
 }
 
 async fn run(process: Process, has_all: bool) -> ToolResult {
     let (kernel, log) = (process.kernel.clone(), Log::new(&process));
-    let flags = match Flags::read(&process.name(), &process.texts()) {
+    let flags = match Flags::parse(&process.name(), &process.text_arguments()) {
         Ok(flags) => Rc::new(flags),
-        Err(Unfit::Words(why)) => {
-            process.err(format!("Error: {why}\n")).await?;
+        Err(FlagError::Parse(why)) => {
+            process.eprint(format!("Error: {why}\n")).await?;
             return Ok(1);
         }
-        Err(Unfit::Options(why)) => return failed(&process, &why).await,
+        Err(FlagError::Validation(why)) => return fail_startup(&process, &why).await,
     };
-    let idle: Vec<String> = flags.idle().iter().map(|name| format!("--{name}")).collect();
+    let idle: Vec<String> = flags.ignored_flags().iter().map(|name| format!("--{name}")).collect();
     match &idle[..] {
         [] => {}
-        [one] => process.err(format!("{one} changes nothing in this lab\n")).await?,
-        all => process.err(format!("{} change nothing in this lab\n", all.join(", "))).await?,
+        [one] => process.eprint(format!("{one} changes nothing in this lab\n")).await?,
+        all => process.eprint(format!("{} change nothing in this lab\n", all.join(", "))).await?,
     }
-    log.line('I', "server.go:151", "Version: v1.37.2").await;
+    log.write_line('I', "server.go:151", "Version: v1.37.2").await;
     let (address, port) = (flags.text("bind-address").to_string(), flags.port());
     let place = match address.contains(':') {
         true => format!("[{address}]:{port}"),
@@ -72,28 +72,29 @@ async fn run(process: Process, has_all: bool) -> ToolResult {
             let why = format!(
                 "failed to create listener: failed to listen on {place}: listen tcp {place}: bind: {why}"
             );
-            return failed(&process, &why).await;
+            return fail_startup(&process, &why).await;
         }
     };
-    let mut tls_listener =
-        match material(&process, &flags).and_then(|it| TlsListener::new(kernel.clone(), it)) {
-            Ok(tls_listener) => tls_listener,
-            Err(why) => return failed(&process, &why).await,
-        };
-    let encryption = match encryption(&process, &flags) {
+    let mut tls_listener = match read_tls_files(&process, &flags)
+        .and_then(|it| TlsListener::new(kernel.clone(), it))
+    {
+        Ok(tls_listener) => tls_listener,
+        Err(why) => return fail_startup(&process, &why).await,
+    };
+    let encryption = match load_encryption(&process, &flags) {
         Ok(encryption) => encryption,
-        Err(why) => return failed(&process, &why).await,
+        Err(why) => return fail_startup(&process, &why).await,
     };
-    log.line('I', "instance.go:244", "Using reconciler: lease").await;
-    let etcd = connect(&process, &flags, encryption, &log).await?;
-    let signer = match signer(&process, &flags) {
+    log.write_line('I', "instance.go:244", "Using reconciler: lease").await;
+    let etcd = connect_etcd(&process, &flags, encryption, &log).await?;
+    let signer = match load_token_signer(&process, &flags) {
         Ok(signer) => signer,
-        Err(why) => return failed(&process, &why).await,
+        Err(why) => return fail_startup(&process, &why).await,
     };
-    let server = Server::new(kernel, etcd, flags.prefix(), signer);
-    server.modes.replace(flags.modes());
-    let running = Running(server.clone());
-    let own = definitions::own_resource(&server.prefix);
+    let server = Server::new(kernel, etcd, flags.etcd_prefix(), signer);
+    server.modes.replace(flags.authorization_modes());
+    let running = ShutdownGuard(server.clone());
+    let own = crds::crd_resource(&server.prefix);
     server.registry.add(own);
     if has_all {
         report::register(&server);
@@ -104,17 +105,17 @@ async fn run(process: Process, has_all: bool) -> ToolResult {
         others.for_each(|resource| server.registry.add(resource));
         // Every create looks up its namespace (`NamespaceLifecycle`).
         if let Some(namespaces) = server.registry.get("", "v1", "namespaces") {
-            server.follow(&namespaces);
+            server.start_cache(&namespaces);
         }
         server.spawn(health::sync_informers(server.clone()));
-        let (writer, trusted) = (server.clone(), trusted(&process, &flags));
+        let (writer, trusted) = (server.clone(), authentication_info(&process, &flags));
         server.spawn(async move {
-            bootstrap::write(&writer, port, trusted).await;
-            writer.health.has_begun.set(true);
+            bootstrap::ensure_objects(&writer, port, trusted).await;
+            writer.health.is_bootstrapped.set(true);
             bootstrap::stay(&writer, port).await;
         });
     } else {
-        server.health.has_begun.set(true);
+        server.health.is_bootstrapped.set(true);
         server.health.unsynced.take();
     }
     let checker = server.clone();
@@ -122,38 +123,43 @@ async fn run(process: Process, has_all: bool) -> ToolResult {
     for index in 0..server.etcd.clients().count() {
         server.spawn(etcd::follow_compactions(server.clone(), index));
     }
-    server.spawn(definitions::control(server.clone()));
+    server.spawn(crds::run_controller(server.clone()));
     let compacts_us = flags.duration_us("etcd-compaction-interval");
     if compacts_us > 0 {
         server.spawn(etcd::compact(server.clone(), compacts_us));
     }
-    if flags.reloads() {
-        server.spawn(reload(server.clone(), process.clone(), flags.clone(), log.clone()));
+    if flags.should_reload_encryption() {
+        server.spawn(reload_encryption(
+            server.clone(),
+            process.clone(),
+            flags.clone(),
+            log.clone(),
+        ));
     }
     let address = if address == "0.0.0.0" { "[::]" } else { &address };
     let text = format!("Serving securely on {address}:{port}");
-    log.line('I', "secure_serving.go:216", &text).await;
+    log.write_line('I', "secure_serving.go:216", &text).await;
     loop {
         let caller = listener.accept().await;
         // Renewed certificates apply to new connections.
         if caller.method() == proto::tls::HELLO
-            && let Ok(material) = material(&process, &flags)
+            && let Ok(material) = read_tls_files(&process, &flags)
         {
             tls_listener.reload(material);
         }
-        match tls_listener.enter(&*caller) {
-            Entry::Answered => {}
+        match tls_listener.accept(&*caller) {
+            TlsOutcome::Answered => {}
             entry => running.0.spawn(serve(server.clone(), caller, entry)),
         }
     }
 }
 
 /// The client CAs and proxy headers that this server trusts, published for extension API servers.
-fn trusted(process: &Process, flags: &Flags) -> Value {
+fn authentication_info(process: &Process, flags: &Flags) -> Value {
     let mut trusted = json!({});
     for name in ["client-ca-file", "requestheader-client-ca-file"] {
         let path = flags.text(name);
-        if let Some(bytes) = read(process, path).ok().filter(|_| !path.is_empty()) {
+        if let Some(bytes) = read_file(process, path).ok().filter(|_| !path.is_empty()) {
             trusted[name] = String::from_utf8_lossy(&bytes).into();
         }
     }
@@ -174,37 +180,37 @@ fn trusted(process: &Process, flags: &Flags) -> Value {
 }
 
 /// Logs a startup failure and exits with status 1.
-async fn failed(process: &Process, why: &str) -> ToolResult {
+async fn fail_startup(process: &Process, why: &str) -> ToolResult {
     let (wall_us, pid) = (process.kernel.wall_us(), process.proc.pid);
-    process.err(golang::klog::command_failed(wall_us, pid, why)).await?;
+    process.eprint(golang::klog::format_command_failure(wall_us, pid, why)).await?;
     Ok(1)
 }
 
-fn read(process: &Process, name: &str) -> Result<Vec<u8>, String> {
-    let bytes = process.files().read(&process.path(name));
+fn read_file(process: &Process, name: &str) -> Result<Vec<u8>, String> {
+    let bytes = process.files().read(&process.absolute_path(name));
     bytes.map_err(|why| format!("open {name}: {}", why.to_lowercase()))
 }
 
 /// Reads the listener's TLS files.
-fn material(process: &Process, flags: &Flags) -> Result<Material, String> {
+fn read_tls_files(process: &Process, flags: &Flags) -> Result<TlsFiles, String> {
     let (certificate, key) = (flags.text("tls-cert-file"), flags.text("tls-private-key-file"));
-    let own = match (certificate, key) {
+    let serving_pair = match (certificate, key) {
         ("", "") => None,
-        _ => Some((read(process, certificate)?, read(process, key)?)),
+        _ => Some((read_file(process, certificate)?, read_file(process, key)?)),
     };
     let authority = flags.text("client-ca-file");
-    let client_ca = (!authority.is_empty()).then(|| read(process, authority)).transpose()?;
-    Ok(Material { own, client_ca, client_ca_name: authority.into() })
+    let client_ca = (!authority.is_empty()).then(|| read_file(process, authority)).transpose()?;
+    Ok(TlsFiles { serving_pair, client_ca, client_ca_name: authority.into() })
 }
 
 /// The signer of service account tokens.
-fn signer(process: &Process, flags: &Flags) -> Result<Signer, String> {
+fn load_token_signer(process: &Process, flags: &Flags) -> Result<Signer, String> {
     let (name, issuer) =
         (flags.text("service-account-signing-key-file"), flags.text("service-account-issuer"));
     if name.is_empty() {
         return Ok(Signer::with_random_key(&*process.kernel, issuer));
     }
-    let key = pki::PrivateKey::parse_pem(&read(process, name)?);
+    let key = pki::PrivateKey::parse_pem(&read_file(process, name)?);
     let key = key.map_err(|_| {
         "failed to parse service-account-issuer-key-file: data does not contain a valid RSA or ECDSA private key".to_string()
     })?;
@@ -212,31 +218,32 @@ fn signer(process: &Process, flags: &Flags) -> Result<Signer, String> {
 }
 
 /// Loads the configuration for encryption at rest.
-fn encryption(process: &Process, flags: &Flags) -> Result<Encryption, String> {
+fn load_encryption(process: &Process, flags: &Flags) -> Result<Encryption, String> {
     let name = flags.text("encryption-provider-config");
     if name.is_empty() {
         return Ok(Encryption::default());
     }
-    let text = read(process, name).map_err(|why| {
+    let text = read_file(process, name).map_err(|why| {
         let name = golang::quote::quote(name.as_bytes());
         let file = format!("error reading encryption provider configuration file {name}: {why}");
         format!("error while parsing file: error while loading file: {file}")
     })?;
-    Encryption::new(&flags.prefix(), name, &apimachinery::yaml::decode_lossy(&text))
+    Encryption::new(&flags.etcd_prefix(), name, &apimachinery::yaml::decode_lossy(&text))
 }
 
 /// Reloads the encryption configuration every minute, keeping the old one while the file is
 /// invalid.
-async fn reload(server: Rc<Server>, process: Process, flags: Rc<Flags>, log: Log) {
+async fn reload_encryption(server: Rc<Server>, process: Process, flags: Rc<Flags>, log: Log) {
     loop {
         server.kernel.sleep_us(RELOAD_US).await;
-        match encryption(&process, &flags) {
-            Ok(encryption) => server.etcd.encryption().replace(encryption),
+        match load_encryption(&process, &flags) {
+            Ok(encryption) => server.etcd.encryption().replace_rules(encryption),
             Err(why) => {
                 let name = flags.text("encryption-provider-config");
                 let why = format!("error processing encryption config file {name}: {why}");
-                let text = format!("\"Unhandled Error\"{}", golang::klog::value("err", &why));
-                log.line('E', "controller.go:182", &text).await;
+                let text =
+                    format!("\"Unhandled Error\"{}", golang::klog::format_key_value("err", &why));
+                log.write_line('E', "controller.go:182", &text).await;
             }
         }
     }
@@ -244,33 +251,33 @@ async fn reload(server: Rc<Server>, process: Process, flags: Rc<Flags>, log: Log
 
 /// Creates the etcd clients and waits for the main one to connect. On failure the program exits as
 /// with klog's `Fatal`.
-async fn connect(
+async fn connect_etcd(
     process: &Process,
     flags: &Rc<Flags>,
     encryption: Encryption,
     log: &Log,
 ) -> Result<Etcd, Exit> {
-    let connected = match etcd_tls(process, flags) {
+    let connected = match load_etcd_tls(process, flags) {
         Err(why) => Err(why),
         Ok(tls) => {
             let (kernel, tls) = (&process.kernel, Rc::new(tls));
             let (own, given, roots) = (process.clone(), flags.clone(), tls.roots.clone());
             // Only the key pair is read again. A new CA needs a restart.
             let reload = Rc::new(move || {
-                Some(ClientConfig { roots: roots.clone(), ..etcd_tls(&own, &given).ok()? })
+                Some(ClientConfig { roots: roots.clone(), ..load_etcd_tls(&own, &given).ok()? })
             });
             let new = |urls: &[String]| {
-                Client::new(kernel.clone(), urls, &tls, log.clone()).reloading(reload.clone())
+                Client::new(kernel.clone(), urls, &tls, log.clone()).with_tls_reload(reload.clone())
             };
-            let main = new(&flags.servers());
-            main.ready().await.map(|()| {
+            let main = new(&flags.etcd_servers());
+            main.wait_until_connected().await.map(|()| {
                 let settings = Settings {
-                    prefix: flags.prefix(),
+                    prefix: flags.etcd_prefix(),
                     log: log.clone(),
                     encryption,
-                    keeps_json: flags.text("storage-media-type") == "application/json",
+                    stores_json: flags.text("storage-media-type") == "application/json",
                     has_cache: flags.is_set("watch-cache"),
-                    others: others(flags, new),
+                    overrides: override_clients(flags, new),
                     health_us: flags.duration_us("etcd-healthcheck-timeout"),
                     ready_us: flags.duration_us("etcd-readycheck-timeout"),
                     event_ttl_s: (flags.duration_us("event-ttl") / 1_000_000).cast_signed(),
@@ -284,7 +291,7 @@ async fn connect(
         Ok(etcd) => Ok(etcd),
         Err(why) => {
             let text = format!("Error creating leases: error creating storage factory: {why}");
-            log.line('F', "instance.go:237", &text).await;
+            log.write_line('F', "instance.go:237", &text).await;
             Err(Exit(255))
         }
     }
@@ -292,26 +299,26 @@ async fn connect(
 
 /// The clients for `--etcd-servers-overrides`, by key prefix. Resources with the same servers share
 /// one.
-fn others(flags: &Flags, new: impl Fn(&[String]) -> Client) -> Vec<(String, Rc<Client>)> {
+fn override_clients(flags: &Flags, new: impl Fn(&[String]) -> Client) -> Vec<(String, Rc<Client>)> {
     let mut known: Vec<(Vec<String>, Rc<Client>)> = Vec::new();
     let mut others = Vec::new();
-    for Override { group, resource, servers } in flags.overrides().unwrap_or_default() {
+    for EtcdOverride { group, resource, servers } in flags.etcd_overrides().unwrap_or_default() {
         let is_own = |it: &&Builtin| it.group == group && it.plural == resource;
         let Some(of) = builtin().iter().find(is_own) else { continue };
-        let there =
+        let existing =
             known.iter().find(|(urls, _)| *urls == servers).map(|(_, client)| client.clone());
-        let client = there.unwrap_or_else(|| {
+        let client = existing.unwrap_or_else(|| {
             let client = Rc::new(new(&servers));
             known.push((servers, client.clone()));
             client
         });
-        others.push((format!("{}/{}/", flags.prefix(), of.directory), client));
+        others.push((format!("{}/{}/", flags.etcd_prefix(), of.directory), client));
     }
     others
 }
 
 /// `--etcd-cafile`, `--etcd-certfile` and `--etcd-keyfile` (`transport.TLSInfo`).
-fn etcd_tls(process: &Process, flags: &Flags) -> Result<ClientConfig, String> {
+fn load_etcd_tls(process: &Process, flags: &Flags) -> Result<ClientConfig, String> {
     let text = |name: &str| flags.text(name);
     let (authority, cert, key) = (text("etcd-cafile"), text("etcd-certfile"), text("etcd-keyfile"));
     if cert.is_empty() != key.is_empty() {
@@ -319,11 +326,12 @@ fn etcd_tls(process: &Process, flags: &Flags) -> Result<ClientConfig, String> {
     }
     let mut config = ClientConfig::default();
     if !cert.is_empty() {
-        let (cert, key) = (read(process, cert)?, read(process, key)?);
+        let (cert, key) = (read_file(process, cert)?, read_file(process, key)?);
         config.key_pair = Some(KeyPair::parse(&cert, &key).map_err(|error| error.to_string())?);
     }
     if !authority.is_empty() {
-        config.roots = pool(&read(process, authority)?).map_err(|error| error.to_string())?;
+        config.roots =
+            parse_cert_pool(&read_file(process, authority)?).map_err(|error| error.to_string())?;
     }
     Ok(config)
 }

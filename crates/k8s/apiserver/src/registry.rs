@@ -7,9 +7,9 @@ use std::rc::Rc;
 use apimachinery::kinds::{self, Kind};
 use apimachinery::{Value, resources};
 
-use crate::answer::Named;
 use crate::cache::Cache;
-use crate::storage::Form;
+use crate::responses::ResourceName;
+use crate::storage::Encoding;
 use crate::{built_in, printers};
 
 /// A column of a table, beside the name.
@@ -27,14 +27,14 @@ pub(crate) struct Column {
 /// The paths of the fields behind the `scale` subresource.
 #[derive(Clone, Debug)]
 pub(crate) struct ScalePaths {
-    pub(crate) wanted: String,
-    pub(crate) present: String,
+    pub(crate) spec_replicas: String,
+    pub(crate) status_replicas: String,
     pub(crate) selector: Option<String>,
 }
 
 /// One resource in one version.
 pub(crate) struct Resource {
-    pub(crate) named: Named,
+    pub(crate) name: ResourceName,
     pub(crate) version: String,
     /// The version in which objects are written to etcd.
     pub(crate) storage_version: String,
@@ -43,7 +43,7 @@ pub(crate) struct Resource {
     pub(crate) short_names: Vec<String>,
     pub(crate) categories: Vec<String>,
     pub(crate) is_namespaced: bool,
-    pub(crate) form: Form,
+    pub(crate) encoding: Encoding,
     /// Below etcd's prefix: `/bakery.example/ovens`.
     pub(crate) dir: String,
     pub(crate) columns: Vec<Column>,
@@ -62,23 +62,23 @@ impl Resource {
     /// A built-in resource, if it is stored or has a dedicated handler.
     pub(crate) fn built_in(prefix: &str, of: &resources::Resource) -> Option<Resource> {
         let is_served = !of.directory.is_empty() || of.kind == "ComponentStatus";
-        is_served.then(|| Resource::known(prefix, of))
+        is_served.then(|| Resource::for_discovery(prefix, of))
     }
 
     /// A built-in resource as listed in discovery.
-    pub(crate) fn known(prefix: &str, of: &resources::Resource) -> Resource {
+    pub(crate) fn for_discovery(prefix: &str, of: &resources::Resource) -> Resource {
         let dir = match of.directory.is_empty() {
             true => String::new(),
             false => format!("/{}", of.directory),
         };
         let has = |name: &str| of.subresources.iter().any(|own| own == name);
         let scale = has("scale").then(|| ScalePaths {
-            wanted: ".spec.replicas".into(),
-            present: ".status.replicas".into(),
+            spec_replicas: ".spec.replicas".into(),
+            status_replicas: ".status.replicas".into(),
             selector: None,
         });
         Resource {
-            named: Named {
+            name: ResourceName {
                 group: of.group.clone(),
                 plural: of.plural.clone(),
                 kind: of.kind.clone(),
@@ -93,17 +93,20 @@ impl Resource {
             columns: printers::columns(&of.kind),
             has_status: has("status"),
             scale,
-            selectable: built_in::selectable(&of.kind).iter().map(ToString::to_string).collect(),
+            selectable: built_in::selectable_fields(&of.kind)
+                .iter()
+                .map(ToString::to_string)
+                .collect(),
             schema: Value::Null,
-            cache: Rc::new(Cache::new(format!("{prefix}{dir}/"), Form::BuiltIn)),
-            form: Form::BuiltIn,
+            cache: Rc::new(Cache::new(format!("{prefix}{dir}/"), Encoding::BuiltIn)),
+            encoding: Encoding::BuiltIn,
             generation: 0,
             dir,
         }
     }
 
     /// `Scale` is only a subresource, but has table columns like a resource.
-    pub(crate) fn of_scales() -> Resource {
+    pub(crate) fn for_scale() -> Resource {
         let column = |name: &str, kind: &str, path: &str| Column {
             name: name.into(),
             kind: kind.into(),
@@ -112,7 +115,7 @@ impl Resource {
             description: String::new(),
         };
         Resource {
-            named: Named {
+            name: ResourceName {
                 group: "autoscaling".into(),
                 plural: "scales".into(),
                 kind: "Scale".into(),
@@ -134,7 +137,7 @@ impl Resource {
             selectable: Vec::new(),
             schema: Value::Null,
             cache: Rc::default(),
-            form: Form::Custom,
+            encoding: Encoding::Custom,
             generation: 0,
             dir: String::new(),
         }
@@ -142,22 +145,22 @@ impl Resource {
 
     /// Its type, if it is a built-in one.
     pub(crate) fn kind(&self) -> Option<&'static Kind> {
-        let is_typed = self.form == Form::BuiltIn;
-        kinds::kind(&self.api_version(), &self.named.kind).filter(|_| is_typed)
+        let is_typed = self.encoding == Encoding::BuiltIn;
+        kinds::find_kind(&self.api_version(), &self.name.kind).filter(|_| is_typed)
     }
 
     /// `bakery.example/v1`.
     pub(crate) fn api_version(&self) -> String {
-        group_version(&self.named.group, &self.version)
+        group_version(&self.name.group, &self.version)
     }
 
     /// Whether its table cells come from `printers` rather than JSONPaths.
-    pub(crate) fn is_printed(&self) -> bool {
-        self.form == Form::BuiltIn && !self.is_definition()
+    pub(crate) fn has_printer(&self) -> bool {
+        self.encoding == Encoding::BuiltIn && !self.is_crd()
     }
 
-    pub(crate) fn is_definition(&self) -> bool {
-        self.named.kind == "CustomResourceDefinition"
+    pub(crate) fn is_crd(&self) -> bool {
+        self.name.kind == "CustomResourceDefinition"
     }
 }
 
@@ -174,7 +177,7 @@ pub(crate) struct Registry(RefCell<BTreeMap<Key, Rc<Resource>>>);
 impl Registry {
     pub(crate) fn add(&self, resource: Resource) {
         let key =
-            (resource.named.group.clone(), resource.version.clone(), resource.named.plural.clone());
+            (resource.name.group.clone(), resource.version.clone(), resource.name.plural.clone());
         self.0.borrow_mut().insert(key, Rc::new(resource));
     }
 
@@ -186,7 +189,7 @@ impl Registry {
     pub(crate) fn versions(&self, group: &str, plural: &str) -> Vec<Rc<Resource>> {
         self.all()
             .into_iter()
-            .filter(|it| it.named.group == group && it.named.plural == plural)
+            .filter(|it| it.name.group == group && it.name.plural == plural)
             .collect()
     }
 

@@ -12,15 +12,15 @@ use crate::serve::Server;
 
 /// The machine's newest API server.
 #[derive(Default)]
-struct Newest(RefCell<Weak<Server>>);
+struct CurrentServer(RefCell<Weak<Server>>);
 
 pub(crate) fn register(server: &Rc<Server>) {
-    server.kernel.residents().get_or_default::<Newest>().0.replace(Rc::downgrade(server));
+    server.kernel.extensions().get_or_default::<CurrentServer>().0.replace(Rc::downgrade(server));
 }
 
 /// Called when the server's process exits.
 pub(crate) fn unregister(server: &Rc<Server>) {
-    let newest = server.kernel.residents().get_or_default::<Newest>();
+    let newest = server.kernel.extensions().get_or_default::<CurrentServer>();
     if newest.0.borrow().as_ptr() == Rc::as_ptr(server) {
         newest.0.take();
     }
@@ -67,7 +67,7 @@ impl RevisionHistory {
 
 /// The state of the API server on this machine and of its connection to etcd, if one is serving.
 pub fn report(kernel: &dyn Kernel) -> Option<(ApiServerReport, Connection)> {
-    let server = kernel.residents().get::<Newest>()?.0.borrow().upgrade()?;
+    let server = kernel.extensions().get::<CurrentServer>()?.0.borrow().upgrade()?;
     let cache = |plural| {
         let resource = server.registry.get("", "v1", plural)?;
         (resource.cache.revision() > 0).then(|| resource.cache.clone())
@@ -78,13 +78,16 @@ pub fn report(kernel: &dyn Kernel) -> Option<(ApiServerReport, Connection)> {
     let is_unscheduled = |pod: &Value| pod["spec"]["nodeName"].text().is_empty().then_some(());
     let report = ApiServerReport {
         is_cache_stale: server.etcd.settings.has_cache && nodes.iter().chain(&pods).any(is_stale),
-        nodes: nodes.map(|cache| select(&cache, |node| Some((node.name().into(), is_ready(node))))),
-        unscheduled_pods: pods.map_or(0, |cache| select(&cache, is_unscheduled).len() as u32),
+        nodes: nodes.map(|cache| {
+            filter_map_cached(&cache, |node| Some((node.name().into(), is_ready(node))))
+        }),
+        unscheduled_pods: pods
+            .map_or(0, |cache| filter_map_cached(&cache, is_unscheduled).len() as u32),
     };
-    Some((report, server.etcd.client(b"").connection()))
+    Some((report, server.etcd.client_for_key(b"").connection_state()))
 }
 
-fn select<T>(cache: &Cache, pick: impl Fn(&Value) -> Option<T>) -> Vec<T> {
+fn filter_map_cached<T>(cache: &Cache, pick: impl Fn(&Value) -> Option<T>) -> Vec<T> {
     cache.objects().iter().filter_map(|stored| pick(stored.object.as_ref().ok()?)).collect()
 }
 

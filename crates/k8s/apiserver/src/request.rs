@@ -1,13 +1,13 @@
 //! Parses a request's path, as `RequestInfo` does, and its query.
 
 use apimachinery::Value;
-use apimachinery::kinds::typed_part;
+use apimachinery::kinds::to_typed_struct;
 use golang::number::parse_uint;
-use golang::url::unescaped;
+use golang::url::query_unescape_lossy;
 use proto::http::{self, header};
 
-use crate::answer::{Outcome, bad_request, unfit};
 use crate::authz::User;
+use crate::responses::{Outcome, bad_request_error, type_mismatch_error};
 
 /// A parsed request.
 pub(crate) struct Request {
@@ -35,15 +35,15 @@ impl Request {
         let (path, query) = message.target.split_once('?').unwrap_or((&message.target, ""));
         let pair = |pair: &str| {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
-            (unescaped(name), unescaped(value))
+            (query_unescape_lossy(name), query_unescape_lossy(value))
         };
         let query = query.split('&').filter(|pair| !pair.is_empty()).map(pair).collect();
-        let (method, path) = (message.method.clone(), unescaped(path));
+        let (method, path) = (message.method.clone(), query_unescape_lossy(path));
         Request { method, path, user: User::default(), query, message }
     }
 
     /// A copy of this request with another path and body.
-    pub(crate) fn sent_to(&self, path: &str, body: Vec<u8>) -> Request {
+    pub(crate) fn with_path_and_body(&self, path: &str, body: Vec<u8>) -> Request {
         let mut message = self.message.clone();
         let query = self.raw_query();
         message.target = if query.is_empty() { path.into() } else { format!("{path}?{query}") };
@@ -52,7 +52,7 @@ impl Request {
     }
 
     /// An internal request.
-    pub(crate) fn own() -> Request {
+    pub(crate) fn internal() -> Request {
         let headers = vec![http::Header::new("User-Agent", "kube-apiserver")];
         Request::new(http::Request { method: "POST".into(), headers, ..http::Request::default() })
     }
@@ -69,11 +69,11 @@ impl Request {
     }
 
     /// All values of a name, also empty ones.
-    pub(crate) fn queries(&self, name: &str) -> impl Iterator<Item = &str> {
+    pub(crate) fn query_values(&self, name: &str) -> impl Iterator<Item = &str> {
         self.query.iter().filter(move |(key, _)| key == name).map(|(_, value)| value.as_str())
     }
 
-    pub(crate) fn is_set(&self, name: &str) -> bool {
+    pub(crate) fn is_query_set(&self, name: &str) -> bool {
         matches!(self.query(name), Some("1" | "true"))
     }
 
@@ -94,7 +94,7 @@ impl Request {
     /// The body as JSON.
     pub(crate) fn json(&self) -> Outcome<Value> {
         serde_json::from_slice(self.body()).map_err(|error| {
-            bad_request(match golang::unmarshal::unmarshal(self.body()) {
+            bad_request_error(match golang::unmarshal::unmarshal(self.body()) {
                 Err(text) => text,
                 Ok(_) => error.to_string(),
             })
@@ -104,38 +104,39 @@ impl Request {
     /// The body as JSON, checked against a type that is not stored, such as `Binding`.
     pub(crate) fn json_as(&self, kind: &str) -> Outcome<Value> {
         let body = self.json()?;
-        typed_part(kind, &body).map_err(|why| unfit(kind, "v1", &why))?;
+        to_typed_struct(kind, &body).map_err(|why| type_mismatch_error(kind, "v1", &why))?;
         Ok(body)
     }
 
     /// Whether this is a dry run.
-    pub(crate) fn is_dry(&self) -> bool {
+    pub(crate) fn is_dry_run(&self) -> bool {
         self.query("dryRun").is_some()
     }
 
     /// The client's program name, from its user agent.
-    pub(crate) fn program(&self) -> &str {
+    pub(crate) fn client_program(&self) -> &str {
         self.header("User-Agent").split(['/', ' ']).next().unwrap_or_default()
     }
 
     /// The client's component, such as `replicaset-controller`; empty if it names none.
-    pub(crate) fn part(&self) -> &str {
+    pub(crate) fn client_component(&self) -> &str {
         let build = self.header("User-Agent").split_once(" kubernetes/").map_or("", |it| it.1);
         build.split_once('/').map_or("", |it| it.1)
     }
 
     /// The field manager, for `managedFields`.
-    pub(crate) fn manager(&self) -> String {
-        let program = if self.program().is_empty() { "unknown" } else { self.program() };
+    pub(crate) fn field_manager(&self) -> String {
+        let program =
+            if self.client_program().is_empty() { "unknown" } else { self.client_program() };
         self.query("fieldManager").unwrap_or(program).to_string()
     }
 
     /// A whole number of the query.
-    pub(crate) fn number(&self, name: &str) -> Outcome<Option<u64>> {
+    pub(crate) fn query_number(&self, name: &str) -> Outcome<Option<u64>> {
         let Some(text) = self.query(name) else { return Ok(None) };
         match parse_uint(text, 10) {
             Ok(number) => Ok(Some(number)),
-            Err(why) => Err(bad_request(why)),
+            Err(why) => Err(bad_request_error(why)),
         }
     }
 
@@ -213,7 +214,11 @@ mod tests {
         ] {
             let headers = vec![http::Header::new("User-Agent", agent)];
             let request = Request::new(http::Request { headers, ..http::Request::default() });
-            assert_eq!((request.program(), request.part()), (program, part), "{agent}");
+            assert_eq!(
+                (request.client_program(), request.client_component()),
+                (program, part),
+                "{agent}"
+            );
         }
     }
 
@@ -222,6 +227,6 @@ mod tests {
         let target = "/x?labelSelector=a%3Db%2Cc+d&watch=1&empty=".to_string();
         let request = Request::new(http::Request { target, ..http::Request::default() });
         assert_eq!(request.query("labelSelector"), Some("a=b,c d"));
-        assert!(request.is_set("watch") && request.query("empty").is_none());
+        assert!(request.is_query_set("watch") && request.query("empty").is_none());
     }
 }

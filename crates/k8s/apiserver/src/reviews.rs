@@ -5,39 +5,41 @@
 
 use std::rc::Rc;
 
-use apimachinery::json::compact;
+use apimachinery::json::marshal;
 use apimachinery::{ResourceExt, Value};
 use proto::http::Response;
 use serde_json::json;
 
-use crate::answer::{Cause, Named, Outcome, json_body, refused};
-use crate::authz::{self, Attributes, User, What};
+use crate::authz::{self, Attributes, AuthzTarget, User};
 use crate::meta;
 use crate::request::{Request, Target};
+use crate::responses::{FieldError, Outcome, ResourceName, error_response, json_response};
 use crate::serve::Server;
 
 const ACCESS: &str = "/apis/authorization.k8s.io/v1/";
 
 /// An answer, if the path is one of these.
-pub(crate) async fn answer(server: &Rc<Server>, request: &Request) -> Option<Response> {
+pub(crate) async fn handle(server: &Rc<Server>, request: &Request) -> Option<Response> {
     if request.method != "POST" {
         return None;
     }
     let review = match request.path.as_str() {
-        "/apis/authentication.k8s.io/v1/selfsubjectreviews" => Ok(who(server, &request.user)),
+        "/apis/authentication.k8s.io/v1/selfsubjectreviews" => {
+            Ok(review_self_subject(server, &request.user))
+        }
         path => match path.strip_prefix(ACCESS)? {
-            "selfsubjectaccessreviews" => access(server, request, true).await,
-            "subjectaccessreviews" => access(server, request, false).await,
+            "selfsubjectaccessreviews" => review_access(server, request, true).await,
+            "subjectaccessreviews" => review_access(server, request, false).await,
             _ => return None,
         },
     };
     Some(match review {
-        Ok(review) => json_body(201, compact(&review)),
-        Err(status) => refused(&status),
+        Ok(review) => json_response(201, marshal(&review)),
+        Err(status) => error_response(&status),
     })
 }
 
-fn who(server: &Rc<Server>, user: &User) -> Value {
+fn review_self_subject(server: &Rc<Server>, user: &User) -> Value {
     json!({
         "apiVersion": "authentication.k8s.io/v1",
         "kind": "SelfSubjectReview",
@@ -46,7 +48,7 @@ fn who(server: &Rc<Server>, user: &User) -> Value {
     })
 }
 
-async fn access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcome<Value> {
+async fn review_access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcome<Value> {
     let kind = if of_self { "SelfSubjectAccessReview" } else { "SubjectAccessReview" };
     let mut review = request.json_as(kind)?;
     let spec = &review["spec"];
@@ -54,15 +56,15 @@ async fn access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcom
     let (of_objects, of_paths) = (&spec["resourceAttributes"], &spec["nonResourceAttributes"]);
     if of_objects.is_null() == of_paths.is_null() {
         let why = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
-        let cause = Cause::invalid("spec.resourceAttributes", "null", why);
+        let cause = FieldError::invalid("spec.resourceAttributes", "null", why);
         let group = "authorization.k8s.io".to_string();
-        let named = Named { group, plural: String::new(), kind: String::new() };
-        return Err(named.invalid("", &[cause]));
+        let named = ResourceName { group, plural: String::new(), kind: String::new() };
+        return Err(named.invalid_error("", &[cause]));
     }
     let attributes = match of_objects.is_null() {
         true => Attributes {
             verb: of_paths["verb"].string(),
-            what: What::Path(of_paths["path"].string()),
+            target: AuthzTarget::Path(of_paths["path"].string()),
         },
         false => {
             let target = Target {
@@ -73,14 +75,14 @@ async fn access(server: &Rc<Server>, request: &Request, of_self: bool) -> Outcom
                 name: some(of_objects["name"].string()),
                 subresource: some(of_objects["subresource"].string()),
             };
-            Attributes { verb: of_objects["verb"].string(), what: What::Objects(target) }
+            Attributes { verb: of_objects["verb"].string(), target: AuthzTarget::Objects(target) }
         }
     };
     let groups = spec["groups"].items().iter();
     let groups = groups.filter_map(|group| group.as_str().map(String::from));
     let other = User { name: spec["user"].string(), groups: groups.collect() };
     let user = if of_self { &request.user } else { &other };
-    let status = match authz::decide(server, user, &attributes).await {
+    let status = match authz::authorize(server, user, &attributes).await {
         Ok(reason) if reason.is_empty() => json!({ "allowed": true }),
         Ok(reason) => json!({ "allowed": true, "reason": reason }),
         Err(why) if why.is_empty() => json!({ "allowed": false }),

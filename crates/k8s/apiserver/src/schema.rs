@@ -10,61 +10,63 @@ use apimachinery::{ResourceExt, Value};
 use golang::quote::quote;
 use regex_lite::Regex;
 
-use crate::answer::Cause;
+use crate::responses::FieldError;
 
 /// Fields that every object has, regardless of its schema.
-const OF_EVERY_OBJECT: [&str; 3] = ["apiVersion", "kind", "metadata"];
+const COMMON_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];
 
 /// Fills in defaults inside the objects that are present.
-pub(crate) fn fill(value: &mut Value, schema: &Value) {
+pub(crate) fn set_defaults(value: &mut Value, schema: &Value) {
     match value {
         Value::Object(fields) => {
             for (name, schema) in schema["properties"].as_object().into_iter().flatten() {
                 let default = &schema["default"];
-                let lacks =
-                    fields.get(name).is_none_or(|value| value.is_null() && !nullable(schema));
-                if lacks && !default.is_null() {
+                let is_missing =
+                    fields.get(name).is_none_or(|value| value.is_null() && !is_nullable(schema));
+                if is_missing && !default.is_null() {
                     fields.insert(name.clone(), default.clone());
                 }
                 if let Some(value) = fields.get_mut(name) {
-                    fill(value, schema);
+                    set_defaults(value, schema);
                 }
             }
             let more = &schema["additionalProperties"];
             if more.is_object() {
-                fields.values_mut().for_each(|value| fill(value, more));
+                fields.values_mut().for_each(|value| set_defaults(value, more));
             }
         }
-        Value::Array(items) => items.iter_mut().for_each(|item| fill(item, &schema["items"])),
+        Value::Array(items) => {
+            items.iter_mut().for_each(|item| set_defaults(item, &schema["items"]))
+        }
         _ => {}
     }
 }
 
-fn nullable(schema: &Value) -> bool {
+fn is_nullable(schema: &Value) -> bool {
     schema["nullable"] == true
 }
 
 /// Removes fields that are not in the schema and returns their paths.
 pub(crate) fn prune(value: &mut Value, schema: &Value) -> Vec<String> {
     let mut unknown = Vec::new();
-    prune_below(value, schema, "", &mut unknown);
+    prune_at(value, schema, "", &mut unknown);
     unknown.sort();
     unknown
 }
 
-fn prune_below(value: &mut Value, schema: &Value, path: &str, unknown: &mut Vec<String>) {
+fn prune_at(value: &mut Value, schema: &Value, path: &str, unknown: &mut Vec<String>) {
     let keeps_all = schema["x-kubernetes-preserve-unknown-fields"] == true;
     match value {
         Value::Object(fields) => {
             let (known, more) = (&schema["properties"], &schema["additionalProperties"]);
             fields.retain(|name, value| {
-                let path = child(path, name);
-                if path == *name && OF_EVERY_OBJECT.contains(&path.as_str()) {
+                let path = child_path(path, name);
+                if path == *name && COMMON_FIELDS.contains(&path.as_str()) {
                     return true;
                 }
                 let below = known.get(name).or_else(|| more.is_object().then_some(more));
                 match below {
-                    Some(schema) => prune_below(value, schema, &path, unknown),
+                    Some(schema) => prune_at(value, schema, &path, unknown),
                     None if keeps_all || *more == true => {}
                     None => {
                         unknown.push(path);
@@ -76,26 +78,26 @@ fn prune_below(value: &mut Value, schema: &Value, path: &str, unknown: &mut Vec<
         }
         Value::Array(items) => {
             for (at, item) in items.iter_mut().enumerate() {
-                prune_below(item, &schema["items"], &format!("{path}[{at}]"), unknown);
+                prune_at(item, &schema["items"], &format!("{path}[{at}]"), unknown);
             }
         }
         _ => {}
     }
 }
 
-pub(crate) fn child(path: &str, name: &str) -> String {
+pub(crate) fn child_path(path: &str, name: &str) -> String {
     if path.is_empty() { name.into() } else { format!("{path}.{name}") }
 }
 
 /// Validates a value.
-pub(crate) fn check(value: &Value, schema: &Value) -> Vec<Cause> {
+pub(crate) fn validate(value: &Value, schema: &Value) -> Vec<FieldError> {
     let mut causes = Vec::new();
-    check_below(value, schema, "", &mut causes);
+    validate_at(value, schema, "", &mut causes);
     causes
 }
 
-fn check_below(value: &Value, schema: &Value, path: &str, causes: &mut Vec<Cause>) {
-    if value.is_null() && nullable(schema) {
+fn validate_at(value: &Value, schema: &Value, path: &str, causes: &mut Vec<FieldError>) {
+    if value.is_null() && is_nullable(schema) {
         return;
     }
     let wanted = schema["type"].text();
@@ -104,15 +106,17 @@ fn check_below(value: &Value, schema: &Value, path: &str, causes: &mut Vec<Cause
         // A type error shows the value's type instead of the value.
         let given = quote(type_of(value).as_bytes());
         let why = format!("{} in body must be of type {wanted}: {given}", path);
-        causes
-            .push(Cause { reason: "FieldValueTypeInvalid", ..Cause::invalid(path, &given, &why) });
+        causes.push(FieldError {
+            reason: "FieldValueTypeInvalid",
+            ..FieldError::invalid(path, &given, &why)
+        });
         return;
     }
     if let Some(known) = schema["enum"].as_array()
         && !known.contains(value)
     {
-        let known: Vec<String> = known.iter().map(shown_quoted).collect();
-        causes.push(Cause::unsupported(path, &shown(value), &known));
+        let known: Vec<String> = known.iter().map(format_quoted).collect();
+        causes.push(FieldError::unsupported(path, &format_value(value), &known));
     }
     match value {
         Value::Number(_) => check_number(value, schema, path, causes),
@@ -120,7 +124,7 @@ fn check_below(value: &Value, schema: &Value, path: &str, causes: &mut Vec<Cause
         Value::Array(items) => {
             check_count(items.len(), schema, path, ["minItems", "maxItems"], causes);
             for (at, item) in items.iter().enumerate() {
-                check_below(item, &schema["items"], &format!("{path}[{at}]"), causes);
+                validate_at(item, &schema["items"], &format!("{path}[{at}]"), causes);
             }
         }
         Value::Object(fields) => {
@@ -128,14 +132,14 @@ fn check_below(value: &Value, schema: &Value, path: &str, causes: &mut Vec<Cause
             for name in schema["required"].items() {
                 let name = name.text();
                 if !fields.contains_key(name) {
-                    causes.push(Cause::required(&child(path, name), ""));
+                    causes.push(FieldError::required(&child_path(path, name), ""));
                 }
             }
             let (known, more) = (&schema["properties"], &schema["additionalProperties"]);
             for (name, value) in fields {
                 let below = known.get(name).or_else(|| more.is_object().then_some(more));
                 if let Some(schema) = below {
-                    check_below(value, schema, &child(path, name), causes);
+                    validate_at(value, schema, &child_path(path, name), causes);
                 }
             }
         }
@@ -161,14 +165,14 @@ fn has_type(value: &Value, wanted: &str) -> bool {
 }
 
 /// As `field.Error` writes a bad value.
-pub(crate) fn shown(value: &Value) -> String {
+pub(crate) fn format_value(value: &Value) -> String {
     match value {
         Value::String(text) => quote(text.as_bytes()),
         value => value.to_string(),
     }
 }
 
-fn shown_quoted(value: &Value) -> String {
+fn format_quoted(value: &Value) -> String {
     match value {
         Value::String(text) => quote(text.as_bytes()),
         value => quote(value.to_string().as_bytes()),
@@ -176,27 +180,27 @@ fn shown_quoted(value: &Value) -> String {
 }
 
 /// Compared without arithmetic, so that it is the same everywhere.
-fn compare(left: &Value, right: &Value) -> Option<Ordering> {
+fn compare_numbers(left: &Value, right: &Value) -> Option<Ordering> {
     match (left.as_i64(), right.as_i64()) {
         (Some(left), Some(right)) => Some(left.cmp(&right)),
         _ => left.as_f64()?.partial_cmp(&right.as_f64()?),
     }
 }
 
-fn check_number(value: &Value, schema: &Value, path: &str, causes: &mut Vec<Cause>) {
+fn check_number(value: &Value, schema: &Value, path: &str, causes: &mut Vec<FieldError>) {
     let bounds = [
         ("maximum", "exclusiveMaximum", Ordering::Greater, "less than"),
         ("minimum", "exclusiveMinimum", Ordering::Less, "greater than"),
     ];
     for (bound, exclusive, beyond, words) in bounds {
         let is_exclusive = schema[exclusive] == true;
-        let Some(order) = schema.get(bound).and_then(|limit| compare(value, limit)) else {
+        let Some(order) = schema.get(bound).and_then(|limit| compare_numbers(value, limit)) else {
             continue;
         };
         if order == beyond || (is_exclusive && order == Ordering::Equal) {
             let or_equal = if is_exclusive { "" } else { " or equal to" };
             let why = format!("{} in body should be {words}{or_equal} {}", path, schema[bound]);
-            causes.push(Cause::invalid(path, &shown(value), &why));
+            causes.push(FieldError::invalid(path, &format_value(value), &why));
         }
     }
     let multiple = schema["multipleOf"].as_i64().filter(|multiple| *multiple > 0);
@@ -204,27 +208,27 @@ fn check_number(value: &Value, schema: &Value, path: &str, causes: &mut Vec<Caus
         && number % multiple != 0
     {
         let why = format!("{} in body should be a multiple of {multiple}", path);
-        causes.push(Cause::invalid(path, &shown(value), &why));
+        causes.push(FieldError::invalid(path, &format_value(value), &why));
     }
 }
 
-fn check_text(text: &str, schema: &Value, path: &str, causes: &mut Vec<Cause>) {
+fn check_text(text: &str, schema: &Value, path: &str, causes: &mut Vec<FieldError>) {
     let length = text.chars().count() as u64;
-    if schema["maxLength"].as_u64().is_some_and(|most| length > most) {
-        let most = schema["maxLength"].as_u64().unwrap_or_default();
-        let bytes = if most == 1 { "byte" } else { "bytes" };
-        let message = format!("Too long: may not be more than {most} {bytes}");
-        causes.push(Cause { reason: "FieldValueTooLong", field: path.into(), message });
+    if schema["maxLength"].as_u64().is_some_and(|max| length > max) {
+        let max = schema["maxLength"].as_u64().unwrap_or_default();
+        let bytes = if max == 1 { "byte" } else { "bytes" };
+        let message = format!("Too long: may not be more than {max} {bytes}");
+        causes.push(FieldError { reason: "FieldValueTooLong", field: path.into(), message });
     }
-    if let Some(least) = schema["minLength"].as_u64().filter(|least| length < *least) {
-        let why = format!("{} in body should be at least {least} chars long", path);
-        causes.push(Cause::invalid(path, &quote(text.as_bytes()), &why));
+    if let Some(min) = schema["minLength"].as_u64().filter(|min| length < *min) {
+        let why = format!("{} in body should be at least {min} chars long", path);
+        causes.push(FieldError::invalid(path, &quote(text.as_bytes()), &why));
     }
     if let Some(pattern) = schema["pattern"].as_str()
         && Regex::new(pattern).is_ok_and(|regex| !regex.is_match(text))
     {
         let why = format!("{} in body should match '{pattern}'", path);
-        causes.push(Cause::invalid(path, &quote(text.as_bytes()), &why));
+        causes.push(FieldError::invalid(path, &quote(text.as_bytes()), &why));
     }
 }
 
@@ -233,18 +237,18 @@ fn check_count(
     schema: &Value,
     path: &str,
     names: [&str; 2],
-    causes: &mut Vec<Cause>,
+    causes: &mut Vec<FieldError>,
 ) {
-    let [least, most] = names.map(|name| schema[name].as_u64());
-    if let Some(most) = most.filter(|most| count as u64 > *most) {
-        let items = if most == 1 { "item" } else { "items" };
-        let message = format!("Too many: {count}: must have at most {most} {items}");
-        causes.push(Cause { reason: "FieldValueTooMany", field: path.into(), message });
+    let [min, max] = names.map(|name| schema[name].as_u64());
+    if let Some(max) = max.filter(|max| count as u64 > *max) {
+        let items = if max == 1 { "item" } else { "items" };
+        let message = format!("Too many: {count}: must have at most {max} {items}");
+        causes.push(FieldError { reason: "FieldValueTooMany", field: path.into(), message });
     }
-    if let Some(least) = least.filter(|least| (count as u64) < *least) {
-        let what = if names[0] == "minItems" { "items" } else { "properties" };
-        let why = format!("{} in body should have at least {least} {what}", path);
-        causes.push(Cause::invalid(path, &count.to_string(), &why));
+    if let Some(min) = min.filter(|min| (count as u64) < *min) {
+        let noun = if names[0] == "minItems" { "items" } else { "properties" };
+        let why = format!("{} in body should have at least {min} {noun}", path);
+        causes.push(FieldError::invalid(path, &count.to_string(), &why));
     }
 }
 
@@ -271,18 +275,18 @@ mod tests {
         })
     }
 
-    fn wrong(spec: Value) -> Vec<(String, String)> {
-        let causes = check(&json!({ "spec": spec }), &oven());
+    fn validation_errors(spec: Value) -> Vec<(String, String)> {
+        let causes = validate(&json!({ "spec": spec }), &oven());
         causes.into_iter().map(|cause| (cause.field, cause.message)).collect()
     }
 
     #[test]
     fn defaults_apply_only_inside_present_objects() {
         let mut object = json!({ "kind": "Oven" });
-        fill(&mut object, &oven());
+        set_defaults(&mut object, &oven());
         assert_eq!(object, json!({ "kind": "Oven" }));
         let mut object = json!({ "spec": { "heat": 80 } });
-        fill(&mut object, &oven());
+        set_defaults(&mut object, &oven());
         assert_eq!(object, json!({ "spec": { "fuel": "wood", "heat": 80 } }));
     }
 
@@ -299,15 +303,15 @@ mod tests {
         let heat = |why: &str| vec![("spec.heat".to_string(), why.to_string())];
         let type_text =
             r#"Invalid value: "string": spec.heat in body must be of type integer: "string""#;
-        assert_eq!(wrong(json!({ "heat": "hot" })), heat(type_text));
+        assert_eq!(validation_errors(json!({ "heat": "hot" })), heat(type_text));
         assert_eq!(
-            wrong(json!({ "heat": 900 })),
+            validation_errors(json!({ "heat": 900 })),
             heat("Invalid value: 900: spec.heat in body should be less than or equal to 400")
         );
-        assert_eq!(wrong(json!({})), heat("Required value"));
+        assert_eq!(validation_errors(json!({})), heat("Required value"));
         let fuel = r#"Unsupported value: "coal": supported values: "wood", "gas""#;
         assert_eq!(
-            wrong(json!({ "heat": 60, "fuel": "coal" })),
+            validation_errors(json!({ "heat": 60, "fuel": "coal" })),
             [("spec.fuel".into(), fuel.into())]
         );
     }

@@ -13,8 +13,10 @@ use std::rc::Rc;
 use golang::quote::quote;
 use pki::handshake::{RANDOM_BYTES, ServerConfig};
 use pki::sessions::Sessions;
-use pki::{Certificate, ExtKeyUsage, KeyPair, VerifyOptions, decimal, pool, verify};
-use posix::{Caller, Kernel};
+use pki::{
+    Certificate, ExtKeyUsage, KeyPair, VerifyOptions, format_decimal, parse_cert_pool, verify,
+};
+use posix::{IncomingCall, Kernel};
 use prost::Message;
 use proto::http::{self, Response};
 use proto::tls::{ClientFinished, HELLO, alert, closed, is_handshake};
@@ -24,35 +26,35 @@ use crate::authz::User;
 const USERS_MAX: usize = 256;
 
 /// The outcome of TLS authentication for a call.
-pub(crate) enum Entry {
+pub(crate) enum TlsOutcome {
     /// A valid certificate, or none.
-    In(Option<User>),
+    Accepted(Option<User>),
     /// An invalid certificate, with the reason for the server's log.
-    Unknown(String),
+    InvalidCertificate(String),
     /// The call was already answered: it was a handshake step or used the wrong protocol.
     Answered,
 }
 
 /// The certificate chain that a client presented; empty if it has none.
-type Shown = Rc<[Certificate]>;
+type PeerChain = Rc<[Certificate]>;
 
 pub(crate) struct TlsListener {
     kernel: Rc<dyn Kernel>,
     /// The files as they were last read.
-    material: Material,
+    files: TlsFiles,
     /// None for a listener without TLS.
-    sessions: Option<RefCell<Sessions<Shown>>>,
+    sessions: Option<RefCell<Sessions<PeerChain>>>,
     /// `--client-ca-file`.
-    authorities: Vec<Certificate>,
+    client_cas: Vec<Certificate>,
     /// Verified users by session, with the period for which the result is valid.
     users: RefCell<BTreeMap<u64, (i64, i64, User)>>,
 }
 
 /// The contents of the listener's TLS files.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Material {
+pub(crate) struct TlsFiles {
     /// `--tls-cert-file` and `--tls-private-key-file`.
-    pub(crate) own: Option<(Vec<u8>, Vec<u8>)>,
+    pub(crate) serving_pair: Option<(Vec<u8>, Vec<u8>)>,
     pub(crate) client_ca: Option<Vec<u8>>,
     /// The name of the client CA file, for errors.
     pub(crate) client_ca_name: String,
@@ -60,18 +62,17 @@ pub(crate) struct Material {
 
 impl TlsListener {
     /// Fails if a certificate or key file is invalid.
-    pub(crate) fn new(kernel: Rc<dyn Kernel>, material: Material) -> Result<TlsListener, String> {
-        let authorities = material.client_ca.as_deref().map(|pem| {
-            let found = pool(pem).ok().filter(|certificates| !certificates.is_empty());
+    pub(crate) fn new(kernel: Rc<dyn Kernel>, files: TlsFiles) -> Result<TlsListener, String> {
+        let authorities = files.client_ca.as_deref().map(|pem| {
+            let found = parse_cert_pool(pem).ok().filter(|certificates| !certificates.is_empty());
             found.ok_or_else(|| {
-                let name =
-                    quote(format!("client-ca-bundle::{}", material.client_ca_name).as_bytes());
+                let name = quote(format!("client-ca-bundle::{}", files.client_ca_name).as_bytes());
                 let why = "data does not contain any valid RSA or ECDSA certificates";
                 format!("error loading CA bundle for {name}: {why}")
             })
         });
         let authorities = authorities.transpose()?;
-        let sessions = match &material.own {
+        let sessions = match &files.serving_pair {
             None => None,
             Some((certificate, key)) => {
                 let pair = KeyPair::parse(certificate, key).map_err(|error| error.to_string())?;
@@ -83,78 +84,78 @@ impl TlsListener {
         };
         Ok(TlsListener {
             kernel,
-            material,
+            files,
             sessions,
-            authorities: authorities.unwrap_or_default(),
+            client_cas: authorities.unwrap_or_default(),
             users: RefCell::default(),
         })
     }
 
     /// Switches to changed files and keeps the open sessions (`dynamiccertificates`). While the
     /// files are invalid, the old certificates stay in use.
-    pub(crate) fn reload(&mut self, material: Material) {
-        if material == self.material {
+    pub(crate) fn reload(&mut self, material: TlsFiles) {
+        if material == self.files {
             return;
         }
-        self.material = material.clone();
+        self.files = material.clone();
         let Ok(new) = TlsListener::new(self.kernel.clone(), material) else { return };
         if let Some((own, new)) = self.sessions.as_mut().zip(new.sessions) {
             own.get_mut().config = new.into_inner().config;
         }
-        self.authorities = new.authorities;
+        self.client_cas = new.client_cas;
         self.users.get_mut().clear();
     }
 
-    pub(crate) fn enter(&self, caller: &dyn Caller) -> Entry {
+    pub(crate) fn accept(&self, caller: &dyn IncomingCall) -> TlsOutcome {
         if is_handshake(caller.method()) {
             caller.end(self.handshake(caller));
-            return Entry::Answered;
+            return TlsOutcome::Answered;
         }
         let session = caller.metadata().tls_session;
         let chain = match (&self.sessions, session) {
-            (None, None) => return Entry::In(None),
-            (Some(sessions), Some(session)) => sessions.borrow().who(session).cloned(),
+            (None, None) => return TlsOutcome::Accepted(None),
+            (Some(sessions), Some(session)) => sessions.borrow().identity(session).cloned(),
             (Some(_), None) if caller.method() == http::METHOD => {
-                answer(caller, &plain_request());
-                return Entry::Answered;
+                send_response(caller, &plain_http_response());
+                return TlsOutcome::Answered;
             }
             _ => None,
         };
         match chain {
-            Some(chain) => self.known(session.unwrap_or_default(), &chain),
+            Some(chain) => self.verify_cached(session.unwrap_or_default(), &chain),
             None => {
                 caller.end(Err(closed()));
-                Entry::Answered
+                TlsOutcome::Answered
             }
         }
     }
 
-    fn handshake(&self, caller: &dyn Caller) -> Result<bytes::Bytes, proto::Status> {
+    fn handshake(&self, caller: &dyn IncomingCall) -> Result<bytes::Bytes, proto::Status> {
         let sessions = self.sessions.as_ref().ok_or_else(closed)?;
         let (mut sessions, message) = (sessions.borrow_mut(), caller.request().ok_or_else(closed)?);
         if caller.method() == HELLO {
             let words = std::iter::repeat_with(|| self.kernel.random_u64().to_le_bytes());
             let random = |_| words.flatten().take(RANDOM_BYTES).collect();
-            return sessions.hello(message, random).map(Into::into).ok_or_else(closed);
+            return sessions.handle_hello(message, random).map(Into::into).ok_or_else(closed);
         }
-        let said = ClientFinished::decode(message.clone()).map_err(|_| closed())?;
-        let transcript = sessions.greeted(said.session).ok_or_else(closed)?;
-        let chain = transcript.read_client(&said.certificates, &said.signature);
-        sessions.open(said.session, chain.map_err(|fault| alert(fault.alert()))?.into());
+        let finished = ClientFinished::decode(message.clone()).map_err(|_| closed())?;
+        let transcript = sessions.take_transcript(finished.session).ok_or_else(closed)?;
+        let chain = transcript.read_client_chain(&finished.certificates, &finished.signature);
+        sessions.establish(finished.session, chain.map_err(|fault| alert(fault.alert()))?.into());
         Ok(bytes::Bytes::new())
     }
 
     /// Verifies a chain, caching the result until a certificate or CA expires.
-    fn known(&self, session: u64, chain: &[Certificate]) -> Entry {
+    fn verify_cached(&self, session: u64, chain: &[Certificate]) -> TlsOutcome {
         let now_s = i64::try_from(self.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX);
         if let Some((from_s, to_s, user)) = self.users.borrow().get(&session)
             && (*from_s..=*to_s).contains(&now_s)
         {
-            return Entry::In(Some(user.clone()));
+            return TlsOutcome::Accepted(Some(user.clone()));
         }
-        let entry = self.user(chain);
-        if let Entry::In(Some(user)) = &entry {
-            let all = || chain.iter().chain(&self.authorities);
+        let entry = self.verify_chain(chain);
+        if let TlsOutcome::Accepted(Some(user)) = &entry {
+            let all = || chain.iter().chain(&self.client_cas);
             let from_s = all().map(|it| it.not_before_s).max().unwrap_or(now_s);
             let to_s = all().map(|it| it.not_after_s).min().unwrap_or(now_s);
             let mut users = self.users.borrow_mut();
@@ -167,40 +168,43 @@ impl TlsListener {
     }
 
     /// The user that a certificate names, if it currently verifies against the client CAs.
-    fn user(&self, chain: &[Certificate]) -> Entry {
-        let Some(own) = chain.first() else { return Entry::In(None) };
+    fn verify_chain(&self, chain: &[Certificate]) -> TlsOutcome {
+        let Some(own) = chain.first() else { return TlsOutcome::Accepted(None) };
         let now_s = i64::try_from(self.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX);
-        let (roots, usage) = (&self.authorities[..], ExtKeyUsage::ClientAuth);
+        let (roots, usage) = (&self.client_cas[..], ExtKeyUsage::ClientAuth);
         if let Err(why) = verify(chain, &VerifyOptions { roots, host: None, now_s, usage }) {
             let (serial, id, issuer) = (
-                decimal(&own.serial),
-                colons(&own.subject_key_id),
-                colons(&own.authority_key_id()),
+                format_decimal(&own.serial),
+                format_colon_hex(&own.subject_key_id),
+                format_colon_hex(&own.authority_key_id()),
             );
-            return Entry::Unknown(format!(
+            return TlsOutcome::InvalidCertificate(format!(
                 "verifying certificate SN={serial}, SKID={id}, AKID={issuer} failed: {why}"
             ));
         }
         let name = own.subject_name();
         let groups = name.0.iter().filter(|part| part.kind.short == "O");
-        Entry::In(Some(User::known(&own.common_name, groups.map(|part| part.text.clone()))))
+        TlsOutcome::Accepted(Some(User::authenticated(
+            &own.common_name,
+            groups.map(|part| part.text.clone()),
+        )))
     }
 }
 
 /// `0A:1B`.
-fn colons(bytes: &[u8]) -> String {
+fn format_colon_hex(bytes: &[u8]) -> String {
     let pairs: Vec<String> = bytes.iter().map(|byte| format!("{byte:02X}")).collect();
     pairs.join(":")
 }
 
 /// The response of Go's server to plain HTTP on a TLS port.
-fn plain_request() -> Response {
+fn plain_http_response() -> Response {
     let body = "Client sent an HTTP request to an HTTPS server.\n";
     Response { status: 400, headers: Vec::new(), body: body.into() }
 }
 
 /// Answers a call, or ends a stream with the answer in two pieces.
-pub(crate) fn answer(caller: &dyn Caller, response: &Response) {
+pub(crate) fn send_response(caller: &dyn IncomingCall, response: &Response) {
     if caller.request().is_some() {
         return caller.end(Ok(response.encode_to_vec().into()));
     }

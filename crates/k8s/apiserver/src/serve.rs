@@ -4,37 +4,38 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apimachinery::json::compact;
+use apimachinery::json::marshal;
 use apimachinery::resources::builtin;
 use apimachinery::status::Status;
 use apimachinery::{ResourceExt, Value};
 use bytes::Bytes;
 use executor::TaskId;
-use golang::json::{Object, array, string};
-use posix::{Caller, Kernel};
+use golang::json::{Object, encode_array, encode_string};
+use posix::{IncomingCall, Kernel};
 use prost::Message;
 use proto::Code;
 use proto::http::{self, Header, Response};
 use sha2::{Digest, Sha256};
 
-use crate::answer::{
-    Outcome, json_body, list_text, method_not_allowed, refused, status_text, text_body,
-};
-use crate::audit::Origin;
+use crate::audit::RequestOrigin;
 use crate::authz::{self, Mode};
-use crate::endings::TerminatingNamespaces;
 use crate::etcd::Etcd;
+use crate::graceful_deletion::TerminatingNamespaces;
 use crate::health::{self, Health};
-use crate::lists::{OUT_OF_TIME, Scope, wants_table};
-use crate::nodes;
-use crate::objects::{DeleteOptions, ObjectRef, name_of, resource_not_found};
+use crate::kubelet_proxy;
+use crate::lists::{ListScope, TIMEOUT_ERROR, wants_table};
+use crate::objects::{DeleteOptions, ObjectRef, resolve_name, resource_not_found_error};
 use crate::openapi;
 use crate::registry::{Registry, Resource, group_version};
 use crate::request::{Request, Target};
-use crate::secure_serving::{self, Entry};
-use crate::table::{list_table, table};
+use crate::responses::{
+    Outcome, error_response, json_response, method_not_allowed_error, serialise_list,
+    serialise_status, text_response,
+};
+use crate::secure_serving::{self, TlsOutcome};
+use crate::table::{list_table, object_table};
 use crate::tokens::{self, Signer};
-use crate::{authn, components, events, left_out, metrics, reviews};
+use crate::{authn, component_status, events, metrics, reviews, unsupported};
 
 /// The state of an API server.
 pub(crate) struct Server {
@@ -48,7 +49,7 @@ pub(crate) struct Server {
     pub(crate) modes: RefCell<Vec<Mode>>,
     /// Gives out the tokens of service accounts.
     pub(crate) signer: Signer,
-    pub(crate) ending_namespaces: TerminatingNamespaces,
+    pub(crate) terminating_namespaces: TerminatingNamespaces,
     tasks: RefCell<Vec<TaskId>>,
 }
 
@@ -62,7 +63,7 @@ impl Server {
         let (registry, tasks) = (Registry::default(), RefCell::default());
         let health = Health::new(etcd.settings.health_us, etcd.settings.ready_us);
         let modes = RefCell::new(vec![Mode::AlwaysAllow]);
-        let ending_namespaces = TerminatingNamespaces::default();
+        let terminating_namespaces = TerminatingNamespaces::default();
         Rc::new(Server {
             kernel,
             etcd,
@@ -71,7 +72,7 @@ impl Server {
             health,
             modes,
             signer,
-            ending_namespaces,
+            terminating_namespaces,
             tasks,
         })
     }
@@ -85,103 +86,111 @@ impl Server {
     }
 
     /// Starts a resource's watch cache on first use.
-    pub(crate) fn follow(self: &Rc<Self>, resource: &Resource) {
-        if resource.cache.is_new() {
+    pub(crate) fn start_cache(self: &Rc<Self>, resource: &Resource) {
+        if resource.cache.try_mark_started() {
             let (cache, server) = (resource.cache.clone(), self.clone());
             self.spawn(async move { cache.run(&server.etcd).await });
         }
     }
 
     /// Cancels all tasks. Pending requests get no response.
-    pub(crate) fn end(&self) {
+    pub(crate) fn shut_down(&self) {
         let tasks = self.tasks.take();
         tasks.into_iter().for_each(|task| self.kernel.executor().kill(task));
     }
 }
 
 /// The head of a streamed response.
-pub(crate) fn head(status: u32) -> Bytes {
+pub(crate) fn stream_head(status: u32) -> Bytes {
     let headers = vec![Header::new("Content-Type", "application/json")];
     Response { status, headers, body: Bytes::new() }.encode_to_vec().into()
 }
 
 /// Serves one call that has passed the TLS layer.
-pub(crate) async fn serve(server: Rc<Server>, caller: Box<dyn Caller>, entry: Entry) {
+pub(crate) async fn serve(server: Rc<Server>, caller: Box<dyn IncomingCall>, entry: TlsOutcome) {
     if caller.method() != http::METHOD {
         let text = format!("{} is not served here", caller.method());
         return caller.end(Err(proto::Status::new(Code::Unimplemented, text)));
     }
-    let asked_us = server.kernel.now_us();
+    let requested_us = server.kernel.now_us();
     let message = match caller.request() {
         Some(request) => Some(request.clone()),
-        None => caller.next().await,
+        None => caller.next_message().await,
     };
     let Some(message) = message.and_then(|bytes| http::Request::decode(bytes).ok()) else { return };
     let mut request = Request::new(message);
-    match authn::identify(&server, entry, &request).await {
+    match authn::authenticate_and_authorize(&server, entry, &request).await {
         Ok(user) => request.user = user,
-        Err(status) => return secure_serving::answer(&*caller, &refused(&status)),
+        Err(status) => return secure_serving::send_response(&*caller, &error_response(&status)),
     }
-    let origin = Origin::new(&request, caller.from(), asked_us, authn::skips_tokens(&server));
-    server.etcd.audit.serve(&origin, respond(&server, caller, &request, &origin)).await;
+    let origin = RequestOrigin::new(
+        &request,
+        caller.peer_name(),
+        requested_us,
+        authn::accepts_any_token(&server),
+    );
+    server.etcd.audit.run_attributed(&origin, respond(&server, caller, &request, &origin)).await;
 }
 
 async fn respond(
     server: &Rc<Server>,
-    caller: Box<dyn Caller>,
+    caller: Box<dyn IncomingCall>,
     request: &Request,
-    origin: &Rc<Origin>,
+    origin: &Rc<RequestOrigin>,
 ) {
-    if let Some(target) = request.target().filter(nodes::concerns) {
-        return nodes::serve(server, &*caller, request, &target).await;
+    if let Some(target) = request.target().filter(kubelet_proxy::should_proxy) {
+        return kubelet_proxy::serve(server, &*caller, request, &target).await;
     }
     if caller.request().is_some() {
-        let response = answer(server, request).await;
+        let response = route_request(server, request).await;
         return caller.end(Ok(response.encode_to_vec().into()));
     }
-    if request.is_set("watch")
+    if request.is_query_set("watch")
         && let Some(target) = request.target()
         && let Some(resource) = server.registry.get(&target.group, &target.version, &target.plural)
     {
-        server.follow(&resource);
-        let scope = Scope { server, resource: &resource, namespace: target.namespace.as_deref() };
-        let _watching = server.etcd.audit.watch(origin, scope.prefix());
+        server.start_cache(&resource);
+        let scope =
+            ListScope { server, resource: &resource, namespace: target.namespace.as_deref() };
+        let _watching = server.etcd.audit.track_watch(origin, scope.prefix());
         if let Err(status) = scope.watch(request, &*caller).await {
-            caller.send(head(status.code.into()));
-            caller.send(status_text(&status).into());
+            caller.send(stream_head(status.code.into()));
+            caller.send(serialise_status(&status).into());
         }
         return caller.end(Ok(Bytes::new()));
     }
-    let mut response = answer(server, request).await;
+    let mut response = route_request(server, request).await;
     let body = std::mem::take(&mut response.body);
     caller.send(response.encode_to_vec().into());
     caller.send(body);
     caller.end(Ok(Bytes::new()));
 }
 
-async fn answer(server: &Rc<Server>, request: &Request) -> Response {
-    if let Some(response) = health::answer(server, request).await {
+async fn route_request(server: &Rc<Server>, request: &Request) -> Response {
+    if let Some(response) = health::handle(server, request).await {
         return response;
     }
     if request.path == "/metrics" {
-        return text_body(200, &metrics::text(server).await);
+        return text_response(200, &metrics::render(server).await);
     }
-    if let Some(response) = reviews::answer(server, request).await {
+    if let Some(response) = reviews::handle(server, request).await {
         return response;
     }
-    if let Some(response) = own(server, request) {
+    if let Some(response) = handle_discovery(server, request) {
         return response;
     }
-    if let Some(status) = left_out::path(&request.path) {
-        return refused(&status);
+    if let Some(status) = unsupported::path_error(&request.path) {
+        return error_response(&status);
     }
-    match events::older(request) {
-        Some(Ok(older)) => return events::newer(Box::pin(answer(server, &older)).await),
-        Some(Err(status)) => return refused(&status),
+    match events::request_to_core(request) {
+        Some(Ok(older)) => {
+            return events::response_from_core(Box::pin(route_request(server, &older)).await);
+        }
+        Some(Err(status)) => return error_response(&status),
         None => {}
     }
     let Some(mut target) = request.target() else {
-        return text_body(404, "404 page not found\n");
+        return text_response(404, "404 page not found\n");
     };
     // Treat a `Binding` as the `binding` subresource of the pod it names.
     if (target.group.as_str(), target.plural.as_str()) == ("", "bindings")
@@ -191,29 +200,30 @@ async fn answer(server: &Rc<Server>, request: &Request) -> Response {
         (target.plural, target.subresource) = ("pods".into(), Some("binding".into()));
     }
     let Some(resource) = server.registry.get(&target.group, &target.version, &target.plural) else {
-        return match known(server).iter().any(|it| is(it, &target)) {
-            true => refused(&left_out::refusal(&target.plural)),
-            false => text_body(404, "404 page not found\n"),
+        return match discovery_resources(server).iter().any(|it| matches_target(it, &target)) {
+            true => error_response(&unsupported::not_implemented_error(&target.plural)),
+            false => text_response(404, "404 page not found\n"),
         };
     };
-    let answered = match resource.named.kind.as_str() {
-        "ComponentStatus" => components::answer(server, request, &target, &resource).await,
+    let answered = match resource.name.kind.as_str() {
+        "ComponentStatus" => component_status::handle(server, request, &target, &resource).await,
         _ => {
-            server.follow(&resource);
-            of_resource(server, request, &target, &resource).await
+            server.start_cache(&resource);
+            handle_resource(server, request, &target, &resource).await
         }
     };
     match answered {
         Ok((status, body, mut warnings)) => {
-            let old = DEPRECATED.iter().find(|(kind, _)| *kind == resource.named.kind);
+            let old = DEPRECATED.iter().find(|(kind, _)| *kind == resource.name.kind);
             warnings.extend(old.map(|(_, text)| text.to_string()));
-            let mut response = json_body(status, body);
-            let warning = |text: &String| Header::new("Warning", format!("299 - {}", string(text)));
+            let mut response = json_response(status, body);
+            let warning =
+                |text: &String| Header::new("Warning", format!("299 - {}", encode_string(text)));
             response.headers.extend(warnings.iter().map(warning));
             response
         }
-        Err(status) if status.message == OUT_OF_TIME => out_of_time(),
-        Err(status) => refused(&status),
+        Err(status) if status.message == TIMEOUT_ERROR => timeout_response(),
+        Err(status) => error_response(&status),
     }
 }
 
@@ -224,46 +234,46 @@ const DEPRECATED: [(&str, &str); 2] = [
 ];
 
 /// Status, body and warnings.
-pub(crate) type Answer = (u16, String, Vec<String>);
+pub(crate) type ResourceResponse = (u16, String, Vec<String>);
 
-async fn of_resource(
+async fn handle_resource(
     server: &Rc<Server>,
     request: &Request,
     target: &Target,
     resource: &Resource,
-) -> Outcome<Answer> {
+) -> Outcome<ResourceResponse> {
     let namespace = target.namespace.as_deref();
     if target.name.is_some() && resource.is_namespaced != namespace.is_some() {
-        return Err(resource_not_found());
+        return Err(resource_not_found_error());
     }
-    let scope = Scope { server, resource, namespace };
+    let scope = ListScope { server, resource, namespace };
     let subresource = target.subresource.as_deref().unwrap_or_default();
     let is_served = match subresource {
         "" => true,
         "status" => resource.has_status,
         "scale" => resource.scale.is_some(),
-        "binding" | "eviction" => resource.named.kind == "Pod",
-        "approval" => resource.named.kind == "CertificateSigningRequest",
-        "finalize" => resource.named.kind == "Namespace",
-        "token" => resource.named.kind == "ServiceAccount",
+        "binding" | "eviction" => resource.name.kind == "Pod",
+        "approval" => resource.name.kind == "CertificateSigningRequest",
+        "finalize" => resource.name.kind == "Namespace",
+        "token" => resource.name.kind == "ServiceAccount",
         _ => false,
     };
     if !is_served {
-        return Err(resource_not_found());
+        return Err(resource_not_found_error());
     }
     // An approval is a status update with separate permissions.
     let subresource = if subresource == "approval" { "status" } else { subresource };
     let place = |name| ObjectRef { server, resource, namespace, name, subresource };
     let before = target.name.as_deref().and_then(|name| resource.cache.get(&place(name).key()));
     let (status, object, mut warnings) = match (request.method.as_str(), target.name.as_deref()) {
-        ("GET", Some(name)) => (200, place(name).get_for(request).await?, Vec::new()),
+        ("GET", Some(name)) => (200, place(name).get_for_request(request).await?, Vec::new()),
         ("GET", None) => {
             let (objects, meta) = scope.list(request).await?;
-            return Ok((200, listed(server, request, resource, &objects, meta), Vec::new()));
+            return Ok((200, render_list(server, request, resource, &objects, meta), Vec::new()));
         }
         ("POST", None) => {
             let body = request.json()?;
-            let name = name_of(server, &body);
+            let name = resolve_name(server, &body);
             let (object, warnings) = place(&name).create(request, body).await?;
             (201, object, warnings)
         }
@@ -288,9 +298,10 @@ async fn of_resource(
             (200, object, warnings)
         }
         ("DELETE", Some(name)) if subresource.is_empty() => {
-            let options = DeleteOptions::of(request)?;
+            let options = DeleteOptions::from_request(request)?;
             let left = if options.is_unsafe() {
-                authz::admit_unsafe_delete(server, &request.user, target, &resource.named).await?;
+                authz::authorize_unsafe_delete(server, &request.user, target, &resource.name)
+                    .await?;
                 place(name).delete_corrupt(&options).await?
             } else {
                 place(name).delete(&options).await?
@@ -298,7 +309,7 @@ async fn of_resource(
             (200, left, Vec::new())
         }
         ("DELETE", None) => {
-            let options = DeleteOptions::of_collection(request)?;
+            let options = DeleteOptions::for_collection(request)?;
             let (objects, meta) = scope.list(request).await?;
             for object in &objects {
                 let text = |field: &str| object["metadata"][field].as_str().map(String::from);
@@ -312,63 +323,66 @@ async fn of_resource(
                 };
                 place.delete(&options).await?;
             }
-            return Ok((200, listed(server, request, resource, &objects, meta), Vec::new()));
+            return Ok((200, render_list(server, request, resource, &objects, meta), Vec::new()));
         }
-        _ => return Err(method_not_allowed()),
+        _ => return Err(method_not_allowed_error()),
     };
     if subresource.is_empty() && matches!(request.method.as_str(), "POST" | "PUT" | "PATCH") {
         let before = before.as_ref().and_then(|stored| stored.object.as_ref().ok());
-        warnings.extend(left_out::warnings(resource, &object, before));
+        warnings.extend(unsupported::warnings(resource, &object, before));
     }
-    Ok((status, shown(server, request, resource, object), warnings))
+    Ok((status, render_object(server, request, resource, object), warnings))
 }
 
 /// The response when a request's `timeout` ends. It has no `kind`, so clients cannot decode it as a
 /// Status.
-fn out_of_time() -> Response {
+fn timeout_response() -> Response {
     let status = Object::new()
         .raw("metadata", "{}")
         .string("status", "Failure")
-        .string("message", OUT_OF_TIME)
+        .string("message", TIMEOUT_ERROR)
         .string("reason", "Timeout")
-        .number_or_none("code", 504);
-    json_body(504, status.end())
+        .number_omit_empty("code", 504);
+    json_response(504, status.finish())
 }
 
 /// One object, or a table with one row.
-pub(crate) fn shown(
+pub(crate) fn render_object(
     server: &Server,
     request: &Request,
     resource: &Resource,
     object: Value,
 ) -> String {
     let is_scale = object["kind"] == "Scale";
-    let is_own = object["kind"] == resource.named.kind.as_str();
+    let is_own = object["kind"] == resource.name.kind.as_str();
     match wants_table(request).filter(|_| is_own || is_scale) {
         Some(include) if is_scale => {
             let meta =
                 serde_json::json!({ "resourceVersion": object["metadata"]["resourceVersion"] });
-            compact(&table(&Resource::of_scales(), &[object], meta, include, &server.kernel))
+            marshal(&object_table(&Resource::for_scale(), &[object], meta, include, &server.kernel))
         }
         Some(include) => {
             let meta =
                 serde_json::json!({ "resourceVersion": object["metadata"]["resourceVersion"] });
-            compact(&table(resource, &[object], meta, include, &server.kernel))
+            marshal(&object_table(resource, &[object], meta, include, &server.kernel))
         }
-        None if object["kind"] == "Status" => success_text(&object),
-        None if object["kind"] == "Scale" => scale_text(&object),
-        None => compact(&object),
+        None if object["kind"] == "Status" => serialise_success(&object),
+        None if object["kind"] == "Scale" => serialise_scale(&object),
+        None => marshal(&object),
     }
 }
 
 /// The status of an ordinary deletion has no code.
-fn success_text(object: &Value) -> String {
+fn serialise_success(object: &Value) -> String {
     let code = object["code"].as_u64().and_then(|code| code.try_into().ok()).unwrap_or(0);
-    status_text(&Status { details: object.get("details").cloned(), ..Status::new(code, "", "") })
+    serialise_status(&Status {
+        details: object.get("details").cloned(),
+        ..Status::new(code, "", "")
+    })
 }
 
 /// `Scale` in the order of its struct.
-fn scale_text(scale: &Value) -> String {
+fn serialise_scale(scale: &Value) -> String {
     let mut meta = Object::new();
     for name in ["name", "namespace", "uid", "resourceVersion", "creationTimestamp"] {
         if let Some(value) = scale["metadata"].get(name) {
@@ -377,17 +391,17 @@ fn scale_text(scale: &Value) -> String {
     }
     let status = Object::new()
         .raw("replicas", &scale["status"]["replicas"])
-        .string_or_none("selector", scale["status"]["selector"].text());
+        .string_omit_empty("selector", scale["status"]["selector"].text());
     Object::new()
         .string("kind", "Scale")
         .string("apiVersion", "autoscaling/v1")
-        .raw("metadata", meta.end())
+        .raw("metadata", meta.finish())
         .raw("spec", &scale["spec"])
-        .raw("status", status.end())
-        .end()
+        .raw("status", status.finish())
+        .finish()
 }
 
-pub(crate) fn listed(
+pub(crate) fn render_list(
     server: &Server,
     request: &Request,
     resource: &Resource,
@@ -395,16 +409,16 @@ pub(crate) fn listed(
     meta: Value,
 ) -> String {
     match wants_table(request) {
-        Some(include) => compact(&list_table(resource, objects, meta, include, &server.kernel)),
+        Some(include) => marshal(&list_table(resource, objects, meta, include, &server.kernel)),
         None => {
-            let items = objects.iter().map(compact).collect();
-            list_text(&resource.api_version(), &resource.list_kind, &compact(&meta), items)
+            let items = objects.iter().map(marshal).collect();
+            serialise_list(&resource.api_version(), &resource.list_kind, &marshal(&meta), items)
         }
     }
 }
 
 /// Serves the version and discovery endpoints.
-fn own(server: &Server, request: &Request) -> Option<Response> {
+fn handle_discovery(server: &Server, request: &Request) -> Option<Response> {
     let parts: Vec<&str> = request.path.trim_matches('/').split('/').collect();
     let body = match parts[..] {
         ["version"] => Object::new()
@@ -412,71 +426,79 @@ fn own(server: &Server, request: &Request) -> Option<Response> {
             .string("minor", "37")
             .string("gitVersion", VERSION)
             .string("platform", "linux/amd64")
-            .end(),
+            .finish(),
         ["apis"] => Object::new()
             .string("kind", "APIGroupList")
             .string("apiVersion", "v1")
             .raw(
                 "groups",
-                array(groups(server).iter().map(|(name, all)| group(name, all, false)).collect()),
+                encode_array(
+                    versions_by_group(server)
+                        .iter()
+                        .map(|(name, all)| serialise_group(name, all, false))
+                        .collect(),
+                ),
             )
-            .end(),
+            .finish(),
         ["apis", name] => {
-            let groups = groups(server);
-            group(name, groups.get(name)?, true)
+            let groups = versions_by_group(server);
+            serialise_group(name, groups.get(name)?, true)
         }
         ["api"] if !server.registry.versions("", "pods").is_empty() => Object::new()
             .string("kind", "APIVersions")
-            .raw("versions", array(vec![string("v1")]))
+            .raw("versions", encode_array(vec![encode_string("v1")]))
             .raw("serverAddressByClientCIDRs", "[]")
-            .end(),
-        ["openapi", "v3"] => compact(&openapi::index(server)),
-        ["openapi", "v3", ref rest @ ..] => compact(&openapi::document(server, &rest.join("/"))?),
+            .finish(),
+        ["openapi", "v3"] => marshal(&openapi::index(server)),
+        ["openapi", "v3", ref rest @ ..] => marshal(&openapi::document(server, &rest.join("/"))?),
         ["apis", in_group, version] => resource_list(server, in_group, version)?,
         ["api", version] => resource_list(server, "", version)?,
         _ => return None,
     };
-    Some(json_body(200, body))
+    Some(json_response(200, body))
 }
 
 /// All resources in discovery, including those that are not stored.
-fn known(server: &Server) -> Vec<Rc<Resource>> {
+fn discovery_resources(server: &Server) -> Vec<Rc<Resource>> {
     let mut all = server.registry.all();
     if !server.registry.versions("", "pods").is_empty() {
         let others =
             builtin().iter().filter(|it| it.directory.is_empty() || it.group == events::GROUP);
         let others = others.filter(|it| it.kind != "ComponentStatus");
-        all.extend(others.map(|it| Rc::new(Resource::known(&server.prefix, it))));
-        all.sort_by_key(|it| (it.named.group.clone(), it.version.clone(), it.named.plural.clone()));
+        all.extend(others.map(|it| Rc::new(Resource::for_discovery(&server.prefix, it))));
+        all.sort_by_key(|it| (it.name.group.clone(), it.version.clone(), it.name.plural.clone()));
     }
     all
 }
 
-fn is(resource: &Resource, target: &Target) -> bool {
-    resource.named.group == target.group
+fn matches_target(resource: &Resource, target: &Target) -> bool {
+    resource.name.group == target.group
         && resource.version == target.version
-        && resource.named.plural == target.plural
+        && resource.name.plural == target.plural
 }
 
 /// The resources of a group in one version.
 fn resource_list(server: &Server, in_group: &str, version: &str) -> Option<String> {
-    let of = |it: &Rc<Resource>| it.named.group == in_group && it.version == version;
-    let all: Vec<_> = known(server).into_iter().filter(of).collect();
+    let of = |it: &Rc<Resource>| it.name.group == in_group && it.version == version;
+    let all: Vec<_> = discovery_resources(server).into_iter().filter(of).collect();
     let list = Object::new()
         .string("kind", "APIResourceList")
         .string("apiVersion", "v1")
         .string("groupVersion", &group_version(in_group, version))
-        .raw("resources", array(all.iter().flat_map(|resource| told(resource)).collect()));
-    (!all.is_empty()).then(|| list.end())
+        .raw(
+            "resources",
+            encode_array(all.iter().flat_map(|resource| discovery_entries(resource)).collect()),
+        );
+    (!all.is_empty()).then(|| list.finish())
 }
 
 const VERSION: &str = "v1.37.2";
 
 /// Versions by group.
-fn groups(server: &Server) -> BTreeMap<String, Vec<String>> {
+fn versions_by_group(server: &Server) -> BTreeMap<String, Vec<String>> {
     let mut groups: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    for resource in known(server) {
-        let versions = groups.entry(resource.named.group.clone()).or_default();
+    for resource in discovery_resources(server) {
+        let versions = groups.entry(resource.name.group.clone()).or_default();
         if !versions.contains(&resource.version) {
             versions.push(resource.version.clone());
         }
@@ -485,12 +507,12 @@ fn groups(server: &Server) -> BTreeMap<String, Vec<String>> {
     groups
 }
 
-fn group(name: &str, versions: &[String], is_alone: bool) -> String {
+fn serialise_group(name: &str, versions: &[String], is_alone: bool) -> String {
     let version = |version: &String| {
         Object::new()
             .string("groupVersion", &format!("{name}/{version}"))
             .string("version", version)
-            .end()
+            .finish()
     };
     let own = match is_alone {
         true => Object::new().string("kind", "APIGroup").string("apiVersion", "v1"),
@@ -498,16 +520,18 @@ fn group(name: &str, versions: &[String], is_alone: bool) -> String {
     };
     let first = versions.first().map(version).unwrap_or_default();
     own.string("name", name)
-        .raw("versions", array(versions.iter().map(version).collect()))
+        .raw("versions", encode_array(versions.iter().map(version).collect()))
         .raw("preferredVersion", first)
-        .end()
+        .finish()
 }
 
 /// The discovery entries of a resource and its subresources.
-fn told(resource: &Resource) -> Vec<String> {
-    let Resource { named, .. } = resource;
-    let strings = |texts: &[&str]| array(texts.iter().map(|text| string(text)).collect());
-    let owned = |texts: &[String]| texts.iter().map(|text| string(text)).collect::<Vec<String>>();
+fn discovery_entries(resource: &Resource) -> Vec<String> {
+    let Resource { name: named, .. } = resource;
+    let strings =
+        |texts: &[&str]| encode_array(texts.iter().map(|text| encode_string(text)).collect());
+    let owned =
+        |texts: &[String]| texts.iter().map(|text| encode_string(text)).collect::<Vec<String>>();
     let all = ["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];
     let verbs: &[&str] = match (named.kind.as_str(), resource.dir.is_empty()) {
         ("ComponentStatus", _) => &["get", "list"],
@@ -517,19 +541,19 @@ fn told(resource: &Resource) -> Vec<String> {
     // A resource that is not stored has no storage version hash.
     let version = match resource.dir.is_empty() {
         true => String::new(),
-        false => golang::base64::encode_padded(&storage_version(resource).to_be_bytes()),
+        false => golang::base64::encode_padded(&storage_version_hash(resource).to_be_bytes()),
     };
-    let mut told = vec![
+    let mut entries = vec![
         Object::new()
             .string("name", &named.plural)
             .string("singularName", &resource.singular)
             .raw("namespaced", resource.is_namespaced)
             .string("kind", &named.kind)
             .raw("verbs", strings(verbs))
-            .array_or_none("shortNames", owned(&resource.short_names))
-            .array_or_none("categories", owned(&resource.categories))
-            .string_or_none("storageVersionHash", &version)
-            .end(),
+            .array_omit_empty("shortNames", owned(&resource.short_names))
+            .array_omit_empty("categories", owned(&resource.categories))
+            .string_omit_empty("storageVersionHash", &version)
+            .finish(),
     ];
     let sub = |name: &str| {
         Object::new()
@@ -551,30 +575,31 @@ fn told(resource: &Resource) -> Vec<String> {
                 "eviction" => sub(name).string("group", "policy").string("version", "v1"),
                 _ => sub(name),
             };
-            told.push(row.string("kind", kind).raw("verbs", verbs).end());
+            entries.push(row.string("kind", kind).raw("verbs", verbs).finish());
         }
     }
     if named.kind == "CertificateSigningRequest" {
         let verbs = strings(&["get", "patch", "update"]);
-        told.push(sub("approval").string("kind", &named.kind).raw("verbs", verbs).end());
+        entries.push(sub("approval").string("kind", &named.kind).raw("verbs", verbs).finish());
     }
     if named.kind == "ServiceAccount" {
         let token = sub("token").string("group", "authentication.k8s.io").string("version", "v1");
-        told.push(token.string("kind", "TokenRequest").raw("verbs", strings(&["create"])).end());
+        entries
+            .push(token.string("kind", "TokenRequest").raw("verbs", strings(&["create"])).finish());
     }
     if resource.has_status {
-        told.push(sub("status").string("kind", &named.kind).raw("verbs", &verbs).end());
+        entries.push(sub("status").string("kind", &named.kind).raw("verbs", &verbs).finish());
     }
     if resource.scale.is_some() {
         let scale = sub("scale").string("group", "autoscaling").string("version", "v1");
-        told.push(scale.string("kind", "Scale").raw("verbs", &verbs).end());
+        entries.push(scale.string("kind", "Scale").raw("verbs", &verbs).finish());
     }
-    told
+    entries
 }
 
 /// `discovery.StorageVersionHash`: the first eight bytes of a SHA-256 over group, version and kind.
-fn storage_version(resource: &Resource) -> u64 {
-    let Resource { named, storage_version: version, .. } = resource;
-    let digest = Sha256::digest(format!("{}/{version}/{}", named.group, named.kind));
+fn storage_version_hash(resource: &Resource) -> u64 {
+    let Resource { name, storage_version: version, .. } = resource;
+    let digest = Sha256::digest(format!("{}/{version}/{}", name.group, name.kind));
     digest.iter().take(8).fold(0, |number, byte| number << 8 | u64::from(*byte))
 }

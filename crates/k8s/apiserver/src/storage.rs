@@ -12,12 +12,12 @@ use proto::etcdserverpb::{
 };
 use proto::mvccpb::KeyValue;
 
-use crate::encryption::{Encryption, Opened};
-use crate::etcd::{Etcd, Failure, operation};
+use crate::encryption::{Decrypted, Encryption};
+use crate::etcd::{Etcd, Failure, to_request_op};
 
 /// The storage encoding of a resource.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Form {
+pub(crate) enum Encoding {
     /// As the built-in kinds are: mostly in protobuf.
     #[default]
     BuiltIn,
@@ -27,7 +27,7 @@ pub(crate) enum Form {
 
 /// A stored value, decoded if possible.
 #[derive(Debug)]
-pub(crate) struct Stored {
+pub(crate) struct StoredObject {
     pub(crate) key: String,
     pub(crate) revision: i64,
     /// With its `resourceVersion`; or why it cannot be read.
@@ -37,34 +37,37 @@ pub(crate) struct Stored {
     text: OnceCell<String>,
 }
 
-impl Stored {
-    pub(crate) fn of(encryption: &Encryption, kv: &KeyValue, form: Form) -> Stored {
+impl StoredObject {
+    pub(crate) fn decode(encryption: &Encryption, kv: &KeyValue, form: Encoding) -> StoredObject {
         let key = String::from_utf8_lossy(&kv.key).into_owned();
         let revision = kv.mod_revision;
-        let (object, is_stale) = match encryption.open(&key, &kv.value) {
-            Ok(Opened { value, is_stale }) => {
+        let (object, is_stale) = match encryption.decrypt(&key, &kv.value) {
+            Ok(Decrypted { value, is_stale }) => {
                 let object = match form {
-                    Form::BuiltIn => protobuf::decode(&value),
-                    Form::Custom => protobuf::decode_custom(&value),
+                    Encoding::BuiltIn => protobuf::decode(&value),
+                    Encoding::Custom => protobuf::decode_custom(&value),
                 };
-                let told = |why| format!("object not decodable revision={revision}: {why}");
-                (object.map(|object| with_revision(object, revision)).map_err(told), is_stale)
+                let decode_error = |why| format!("object not decodable revision={revision}: {why}");
+                (
+                    object.map(|object| with_revision(object, revision)).map_err(decode_error),
+                    is_stale,
+                )
             }
             Err(why) => (
                 Err(format!("data from the storage is not transformable revision=0: {why}")),
                 false,
             ),
         };
-        Stored { key, revision, object, is_stale, text: OnceCell::new() }
+        StoredObject { key, revision, object, is_stale, text: OnceCell::new() }
     }
 
     /// The object as JSON, serialised once for all watchers; empty if it cannot be read.
-    pub(crate) fn text(&self) -> &str {
-        self.text.get_or_init(|| self.object.as_ref().map(json::compact).unwrap_or_default())
+    pub(crate) fn json_text(&self) -> &str {
+        self.text.get_or_init(|| self.object.as_ref().map(json::marshal).unwrap_or_default())
     }
 
     /// Upstream's error for an unreadable value.
-    pub(crate) fn damage(key: &str, why: &str) -> String {
+    pub(crate) fn corrupt_error(key: &str, why: &str) -> String {
         format!(
             "StorageError: corrupt object, Code: 7, Key: {key}, ResourceVersion: 0, AdditionalErrorMsg: {why}"
         )
@@ -80,8 +83,8 @@ pub(crate) fn with_revision(mut object: Value, revision: i64) -> Value {
 }
 
 /// Encodes an object for storage.
-pub(crate) fn bytes_of(etcd: &Etcd, object: &Value) -> Result<Bytes, String> {
-    let bytes = match etcd.settings.keeps_json {
+pub(crate) fn encode_object(etcd: &Etcd, object: &Value) -> Result<Bytes, String> {
+    let bytes = match etcd.settings.stores_json {
         true => protobuf::encode_json(object),
         false => protobuf::encode(object),
     };
@@ -89,11 +92,11 @@ pub(crate) fn bytes_of(etcd: &Etcd, object: &Value) -> Result<Bytes, String> {
 }
 
 /// The result of a conditional write.
-pub(crate) enum Written {
+pub(crate) enum WriteResult {
     /// At that revision.
     Done(i64),
     /// The key has changed; holds its current value.
-    Changed(Option<KeyValue>),
+    Conflict(Option<KeyValue>),
 }
 
 fn unchanged_since(key: &str, revision: i64) -> Compare {
@@ -106,32 +109,34 @@ fn unchanged_since(key: &str, revision: i64) -> Compare {
     }
 }
 
-fn read(key: &str) -> RangeRequest {
+fn range_request(key: &str) -> RangeRequest {
     RangeRequest { key: Bytes::from(key.to_string()), ..RangeRequest::default() }
 }
 
-async fn conditional(
+async fn conditional_write(
     etcd: &Etcd,
     key: &str,
     revision: i64,
     then: Request,
-) -> Result<Written, Failure> {
+) -> Result<WriteResult, Failure> {
     // A failed create does not need the existing value.
-    let otherwise = (revision != 0).then(|| operation(Request::RequestRange(read(key))));
+    let otherwise =
+        (revision != 0).then(|| to_request_op(Request::RequestRange(range_request(key))));
     let txn = TxnRequest {
         compare: vec![unchanged_since(key, revision)],
-        success: vec![operation(then)],
+        success: vec![to_request_op(then)],
         failure: otherwise.into_iter().collect(),
     };
     let answer = etcd.txn(&txn).await?;
     if answer.succeeded {
-        return Ok(Written::Done(answer.header.map_or(0, |header| header.revision)));
+        return Ok(WriteResult::Done(answer.header.map_or(0, |header| header.revision)));
     }
-    let there = answer.responses.into_iter().find_map(|ResponseOp { response }| match response {
-        Some(Response::ResponseRange(range)) => range.kvs.into_iter().next(),
-        _ => None,
-    });
-    Ok(Written::Changed(there))
+    let existing =
+        answer.responses.into_iter().find_map(|ResponseOp { response }| match response {
+            Some(Response::ResponseRange(range)) => range.kvs.into_iter().next(),
+            _ => None,
+        });
+    Ok(WriteResult::Conflict(existing))
 }
 
 /// Writes an object if the key's mod revision equals `revision` (0 to create).
@@ -141,21 +146,30 @@ pub(crate) async fn put(
     value: Bytes,
     revision: i64,
     lease: i64,
-) -> Result<Written, Failure> {
-    let value = etcd.encryption().seal(&etcd.kernel, key, value);
+) -> Result<WriteResult, Failure> {
+    let value = etcd.encryption().encrypt(&etcd.kernel, key, value);
     let put =
         PutRequest { key: Bytes::from(key.to_string()), value, lease, ..PutRequest::default() };
-    conditional(etcd, key, revision, Request::RequestPut(put)).await
+    conditional_write(etcd, key, revision, Request::RequestPut(put)).await
 }
 
-pub(crate) async fn delete(etcd: &Etcd, key: &str, revision: i64) -> Result<Written, Failure> {
+pub(crate) async fn delete(etcd: &Etcd, key: &str, revision: i64) -> Result<WriteResult, Failure> {
     let delete =
         DeleteRangeRequest { key: Bytes::from(key.to_string()), ..DeleteRangeRequest::default() };
-    conditional(etcd, key, revision, Request::RequestDeleteRange(delete)).await
+    conditional_write(etcd, key, revision, Request::RequestDeleteRange(delete)).await
 }
 
-pub(crate) async fn get(etcd: &Etcd, key: &str, form: Form) -> Result<Option<Stored>, Failure> {
-    Ok(etcd.range(&read(key)).await?.kvs.first().map(|kv| Stored::of(etcd.encryption(), kv, form)))
+pub(crate) async fn get(
+    etcd: &Etcd,
+    key: &str,
+    form: Encoding,
+) -> Result<Option<StoredObject>, Failure> {
+    Ok(etcd
+        .range(&range_request(key))
+        .await?
+        .kvs
+        .first()
+        .map(|kv| StoredObject::decode(etcd.encryption(), kv, form)))
 }
 
 #[cfg(test)]

@@ -3,31 +3,31 @@
 use std::rc::Rc;
 
 use apimachinery::Value;
-use apimachinery::age::{human, parse_time};
-use apimachinery::json::compact;
+use apimachinery::age::{human_duration, parse_time};
+use apimachinery::json::marshal;
 use posix::Kernel;
 use serde_json::{Map, json};
 
 use crate::registry::{Column, Resource};
-use crate::{definitions, printers};
+use crate::{crds, printers};
 
 /// The part of its object that a row includes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Include {
+pub(crate) enum IncludeObject {
     Metadata,
     Object,
     Nothing,
 }
 
 /// The table of one object.
-pub(crate) fn table(
+pub(crate) fn object_table(
     resource: &Resource,
     objects: &[Value],
     meta: Value,
-    include: Include,
+    include: IncludeObject,
     kernel: &Rc<dyn Kernel>,
 ) -> Value {
-    made(resource, objects, meta, include, kernel, false)
+    build_table(resource, objects, meta, include, kernel, false)
 }
 
 /// The table of a list. Some cells depend on the whole list, such as the default StorageClass.
@@ -35,21 +35,21 @@ pub(crate) fn list_table(
     resource: &Resource,
     objects: &[Value],
     meta: Value,
-    include: Include,
+    include: IncludeObject,
     kernel: &Rc<dyn Kernel>,
 ) -> Value {
-    made(resource, objects, meta, include, kernel, true)
+    build_table(resource, objects, meta, include, kernel, true)
 }
 
-fn made(
+fn build_table(
     resource: &Resource,
     objects: &[Value],
     meta: Value,
-    include: Include,
+    include: IncludeObject,
     kernel: &Rc<dyn Kernel>,
     is_list: bool,
 ) -> Value {
-    let is_printed = resource.is_printed();
+    let is_printed = resource.has_printer();
     let own = |column: &Column| {
         let format = if is_printed && column.name == "Name" { "name" } else { "" };
         json!({
@@ -74,9 +74,9 @@ fn made(
     };
     let row = |(object, cells): (&Value, Vec<Value>)| {
         let shown = match include {
-            Include::Object => object.clone(),
-            Include::Nothing => Value::Null,
-            Include::Metadata => json!({
+            IncludeObject::Object => object.clone(),
+            IncludeObject::Nothing => Value::Null,
+            IncludeObject::Metadata => json!({
                 "kind": "PartialObjectMetadata",
                 "apiVersion": "meta.k8s.io/v1",
                 "metadata": object["metadata"],
@@ -94,10 +94,10 @@ fn made(
 }
 
 fn cell(object: &Value, column: &Column, now_s: i64) -> Value {
-    if column.path == definitions::VERSIONS {
-        return definitions::versions(object).into();
+    if column.path == crds::VERSIONS {
+        return crds::format_versions(object).into();
     }
-    let value = at(object, &column.path);
+    let value = value_at_path(object, &column.path);
     match (column.kind.as_str(), value) {
         (_, Value::Null) => Value::Null,
         ("integer", Value::Number(_))
@@ -105,10 +105,10 @@ fn cell(object: &Value, column: &Column, now_s: i64) -> Value {
         | ("number", Value::Number(_)) => value.clone(),
         ("string", Value::String(_)) => value.clone(),
         ("string", Value::Array(_) | Value::Object(_) | Value::Number(_) | Value::Bool(_)) => {
-            compact(value).into()
+            marshal(value).into()
         }
         ("date", Value::String(text)) => match parse_time(text) {
-            Some(then_s) => human(now_s - then_s).into(),
+            Some(then_s) => human_duration(now_s - then_s).into(),
             None => "<invalid>".into(),
         },
         _ => Value::Null,
@@ -116,9 +116,9 @@ fn cell(object: &Value, column: &Column, now_s: i64) -> Value {
 }
 
 /// The value at a path such as `.spec.replicas` or `.status.conditions[0].type`; null if missing.
-pub(crate) fn at<'v>(object: &'v Value, path: &str) -> &'v Value {
+pub(crate) fn value_at_path<'v>(object: &'v Value, path: &str) -> &'v Value {
     let mut value = object;
-    for step in steps(path) {
+    for step in split_path(path) {
         value = match step.parse::<usize>() {
             Ok(index) if value.is_array() => value.get(index).unwrap_or(&Value::Null),
             _ => value.get(&step).unwrap_or(&Value::Null),
@@ -128,9 +128,9 @@ pub(crate) fn at<'v>(object: &'v Value, path: &str) -> &'v Value {
 }
 
 /// Sets the value at a path, creating parent objects as needed.
-pub(crate) fn put_at(object: &mut Value, path: &str, new: Value) {
+pub(crate) fn set_at_path(object: &mut Value, path: &str, new: Value) {
     let mut value = object;
-    for step in steps(path) {
+    for step in split_path(path) {
         if !value.is_object() {
             *value = Map::new().into();
         }
@@ -140,14 +140,14 @@ pub(crate) fn put_at(object: &mut Value, path: &str, new: Value) {
     *value = new;
 }
 
-fn steps(path: &str) -> Vec<String> {
+fn split_path(path: &str) -> Vec<String> {
     let (mut steps, mut step, mut letters) = (Vec::new(), String::new(), path.chars());
-    while let Some(letter) = letters.next() {
-        match letter {
+    while let Some(character) = letters.next() {
+        match character {
             '\\' => step.extend(letters.next()),
             '.' | '[' | ']' => steps.push(std::mem::take(&mut step)),
             '\'' | '"' => {}
-            letter => step.push(letter),
+            character => step.push(character),
         }
     }
     steps.push(step);
@@ -162,12 +162,12 @@ mod tests {
     #[test]
     fn paths_lead_into_objects() {
         let object = json!({ "spec": { "a.b": 1, "list": [{ "x": 2 }] } });
-        assert_eq!(at(&object, ".spec.a\\.b"), &json!(1));
-        assert_eq!(at(&object, ".spec['a.b']"), &Value::Null);
-        assert_eq!(at(&object, ".spec.list[0].x"), &json!(2));
-        assert_eq!(at(&object, ".nosuch.x"), &Value::Null);
+        assert_eq!(value_at_path(&object, ".spec.a\\.b"), &json!(1));
+        assert_eq!(value_at_path(&object, ".spec['a.b']"), &Value::Null);
+        assert_eq!(value_at_path(&object, ".spec.list[0].x"), &json!(2));
+        assert_eq!(value_at_path(&object, ".nosuch.x"), &Value::Null);
         let mut object = json!({});
-        put_at(&mut object, ".spec.replicas", 3.into());
+        set_at_path(&mut object, ".spec.replicas", 3.into());
         assert_eq!(object, json!({ "spec": { "replicas": 3 } }));
     }
 }

@@ -11,15 +11,15 @@ use apimachinery::{ResourceExt, Value};
 use pki::{PrivateKey, jwt};
 use serde_json::json;
 
-use crate::answer::{Cause, Outcome};
 use crate::authz::User;
 use crate::objects::ObjectRef;
 use crate::request::Request;
+use crate::responses::{FieldError, Outcome};
 use crate::serve::Server;
 
 const HOUR_S: u64 = 3_600;
-const SHORTEST_S: u64 = 600;
-const LONGEST_S: u64 = 1 << 32;
+const EXPIRATION_MIN_S: u64 = 600;
+const EXPIRATION_MAX_S: u64 = 1 << 32;
 
 /// The signing key and issuer.
 pub(crate) struct Signer {
@@ -45,13 +45,13 @@ pub(crate) async fn issue(place: &ObjectRef<'_>, request: &Request) -> Outcome<V
     let account = place.get().await?;
     let server = place.server;
     let seconds = attributes["spec"]["expirationSeconds"].as_u64().unwrap_or(HOUR_S);
-    if !(SHORTEST_S..=LONGEST_S).contains(&seconds) {
-        let why = match seconds < SHORTEST_S {
+    if !(EXPIRATION_MIN_S..=EXPIRATION_MAX_S).contains(&seconds) {
+        let why = match seconds < EXPIRATION_MIN_S {
             true => "may not specify a duration less than 10 minutes",
             false => "may not specify a duration larger than 2^32 seconds",
         };
-        let cause = Cause::invalid("spec.expirationSeconds", &seconds.to_string(), why);
-        return Err(place.resource.named.invalid(place.name, &[cause]));
+        let cause = FieldError::invalid("spec.expirationSeconds", &seconds.to_string(), why);
+        return Err(place.resource.name.invalid_error(place.name, &[cause]));
     }
     let now_s = server.kernel.wall_us() / 1_000_000;
     let (namespace, name) = (account.namespace(), account.name());
@@ -78,15 +78,15 @@ pub(crate) async fn issue(place: &ObjectRef<'_>, request: &Request) -> Outcome<V
     attributes["spec"]["audiences"] = json!([signer.issuer]);
     attributes["status"] = json!({
         "expirationTimestamp": posix::format_date((now_s + seconds) * 1_000_000, "%Y-%m-%dT%H:%M:%SZ"),
-        "token": jwt::sign(&signer.key, &apimachinery::json::compact(&claims)),
+        "token": jwt::sign(&signer.key, &apimachinery::json::marshal(&claims)),
     });
     Ok(attributes)
 }
 
 /// The account that a token was given to, if it is still there.
-pub(crate) async fn owner(server: &Rc<Server>, token: &str) -> Result<User, &'static str> {
-    let claims =
-        jwt::verified(&server.signer.key.public_key(), token).ok_or("invalid bearer token")?;
+pub(crate) async fn authenticate(server: &Rc<Server>, token: &str) -> Result<User, &'static str> {
+    let claims = jwt::verified_claims(&server.signer.key.public_key(), token)
+        .ok_or("invalid bearer token")?;
     let claims: Value = serde_json::from_slice(&claims).map_err(|_| "invalid bearer token")?;
     let now_s = server.kernel.wall_us() / 1_000_000;
     if claims["exp"].as_u64().is_none_or(|ends_s| ends_s <= now_s) {
@@ -98,7 +98,7 @@ pub(crate) async fn owner(server: &Rc<Server>, token: &str) -> Result<User, &'st
     let name = account["name"].text();
     let resource =
         server.registry.get("", "v1", "serviceaccounts").ok_or("invalid bearer token")?;
-    server.follow(&resource);
+    server.start_cache(&resource);
     let place = ObjectRef {
         server,
         resource: &resource,
@@ -111,7 +111,7 @@ pub(crate) async fn owner(server: &Rc<Server>, token: &str) -> Result<User, &'st
         Ok(found) if account["uid"] == found.uid() => {
             let groups =
                 ["system:serviceaccounts".into(), format!("system:serviceaccounts:{namespace}")];
-            Ok(User::known(&format!("system:serviceaccount:{namespace}:{name}"), groups))
+            Ok(User::authenticated(&format!("system:serviceaccount:{namespace}:{name}"), groups))
         }
         _ => Err("[invalid bearer token, service account has been deleted]"),
     }

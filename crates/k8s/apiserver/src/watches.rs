@@ -4,20 +4,20 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use apimachinery::Value;
-use apimachinery::json::compact;
+use apimachinery::json::marshal;
 use bytes::Bytes;
-use posix::Caller;
+use posix::IncomingCall;
 use proto::mvccpb::KeyValue;
 use proto::mvccpb::event::EventType;
 use serde_json::json;
 
-use crate::answer::{Outcome, expired, internal, status_text};
 use crate::cache::Change;
-use crate::etcd::{Over, Watch, within};
-use crate::lists::{Scope, Selectors, check_options, wants_table};
+use crate::etcd::{Watch, WatchError, with_deadline};
+use crate::lists::{ListScope, Selectors, check_options, wants_table};
 use crate::request::Request;
-use crate::storage::{Stored, with_revision};
-use crate::table::table;
+use crate::responses::{Outcome, expired_error, internal_error, serialise_status};
+use crate::storage::{StoredObject, with_revision};
+use crate::table::object_table;
 
 const WATCH_TOO_OLD: &str = "The resourceVersion for the provided watch is too old.";
 /// The longest watch.
@@ -25,30 +25,35 @@ const WATCH_US: u64 = 86_400_000_000;
 /// The interval between bookmarks, which report the current revision on an idle watch.
 const BOOKMARK_US: u64 = 60_000_000;
 
-impl Scope<'_> {
+impl ListScope<'_> {
     /// Streams events until the client disconnects or the watch times out.
-    pub(crate) async fn watch(&self, request: &Request, caller: &dyn Caller) -> Outcome<()> {
-        let selectors = Selectors::read(request, self.resource)?;
+    pub(crate) async fn watch(&self, request: &Request, caller: &dyn IncomingCall) -> Outcome<()> {
+        let selectors = Selectors::from_request(request, self.resource)?;
         check_options(request, true)?;
-        let revision = Self::revision(request)?;
-        let seconds = request.number("timeoutSeconds")?.filter(|seconds| *seconds > 0);
+        let revision = Self::requested_revision(request)?;
+        let seconds = request.query_number("timeoutSeconds")?.filter(|seconds| *seconds > 0);
         let begins_at = revision.filter(|revision| *revision > 0);
         let begins_at = match request.query("sendInitialEvents") {
             None => begins_at,
             Some(_) => self.streaming_start(request, revision).await?,
         };
-        caller.send(crate::serve::head(200));
+        caller.send(crate::serve::stream_head(200));
         let kernel = &self.server.kernel;
         let lasts_us = seconds.unwrap_or(1_800).saturating_mul(1_000_000);
         let until_us = kernel.now_us() + lasts_us.min(WATCH_US);
         match self.has_cache() {
             true => {
-                within(kernel, until_us, self.send(request, caller, &selectors, begins_at)).await
+                with_deadline(
+                    kernel,
+                    until_us,
+                    self.stream_from_cache(request, caller, &selectors, begins_at),
+                )
+                .await
             }
             false => {
-                let sent = self.send_stored(request, caller, &selectors, begins_at);
-                within(kernel, until_us, sent).await.map(|Err(why)| {
-                    caller.send(event("ERROR", &status_text(&why)));
+                let sent = self.stream_from_etcd(request, caller, &selectors, begins_at);
+                with_deadline(kernel, until_us, sent).await.map(|Err(why)| {
+                    caller.send(encode_event("ERROR", &serialise_status(&why)));
                 })
             }
         };
@@ -56,14 +61,18 @@ impl Scope<'_> {
     }
 
     /// Where a watch with `sendInitialEvents` starts: after a revision, or with the current objects.
-    async fn streaming_start(&self, request: &Request, least: Option<i64>) -> Outcome<Option<i64>> {
-        let is_listing = request.is_set("sendInitialEvents");
-        if !is_listing && least.is_some_and(|least| least > 0) {
-            return Ok(least);
+    async fn streaming_start(
+        &self,
+        request: &Request,
+        min_revision: Option<i64>,
+    ) -> Outcome<Option<i64>> {
+        let is_listing = request.is_query_set("sendInitialEvents");
+        if !is_listing && min_revision.is_some_and(|min_revision| min_revision > 0) {
+            return Ok(min_revision);
         }
-        let now = match least {
-            Some(least) if self.has_cache() => {
-                self.reach(request, least).await?;
+        let now = match min_revision {
+            Some(min_revision) if self.has_cache() => {
+                self.wait_for_revision(request, min_revision).await?;
                 self.resource.cache.revision()
             }
             _ => self
@@ -71,63 +80,71 @@ impl Scope<'_> {
                 .etcd
                 .revision(&(self.prefix() + "/"))
                 .await
-                .map_err(|error| error.told())?,
+                .map_err(|error| error.to_status())?,
         };
-        if is_listing && self.has_cache() && self.server.etcd.has_progress() {
-            self.reach(request, now).await?;
+        if is_listing && self.has_cache() && self.server.etcd.supports_progress() {
+            self.wait_for_revision(request, now).await?;
         }
         Ok((!is_listing).then_some(now))
     }
 
-    async fn send(
+    async fn stream_from_cache(
         &self,
         request: &Request,
-        caller: &dyn Caller,
+        caller: &dyn IncomingCall,
         selectors: &Selectors,
         begins_at: Option<i64>,
     ) {
         let (cache, prefix) = (&self.resource.cache, self.prefix() + "/");
-        cache.ready().await;
+        cache.wait_until_ready().await;
         let mut seen = match begins_at {
             Some(revision) => revision,
             None => {
-                self.tell_all(request, caller, selectors, &cache.objects(), cache.revision());
+                self.send_initial_events(
+                    request,
+                    caller,
+                    selectors,
+                    &cache.objects(),
+                    cache.revision(),
+                );
                 cache.revision()
             }
         };
         let kernel = &self.server.kernel;
-        let pause_us = if request.is_set("allowWatchBookmarks") { BOOKMARK_US } else { WATCH_US };
+        let pause_us =
+            if request.is_query_set("allowWatchBookmarks") { BOOKMARK_US } else { WATCH_US };
         let mut bookmark_us = kernel.now_us() + pause_us;
         loop {
-            if seen < cache.begins() {
-                let message = format!("too old resource version: {seen} ({})", cache.begins());
-                caller.send(event("ERROR", &status_text(&expired(message))));
+            if seen < cache.oldest_revision() {
+                let message =
+                    format!("too old resource version: {seen} ({})", cache.oldest_revision());
+                caller.send(encode_event("ERROR", &serialise_status(&expired_error(message))));
                 return;
             }
             for change in cache.changes_after(seen) {
                 seen = change.revision;
                 if change.key.starts_with(&prefix)
-                    && let Some((kind, stored)) = seen_as(&change, selectors)
+                    && let Some((kind, stored)) = event_for_change(&change, selectors)
                 {
-                    self.tell(request, caller, kind, stored, seen);
+                    self.send_event(request, caller, kind, stored, seen);
                 }
             }
-            if within(kernel, bookmark_us, cache.changed()).await.is_some() {
+            if with_deadline(kernel, bookmark_us, cache.wait_for_change()).await.is_some() {
                 continue;
             }
             bookmark_us = kernel.now_us() + pause_us;
             if seen < cache.revision() {
                 seen = cache.revision();
-                self.bookmark(caller, json!({}), seen);
+                self.send_bookmark(caller, json!({}), seen);
             }
         }
     }
 
     /// Streams events without the cache, from a dedicated etcd watch.
-    async fn send_stored(
+    async fn stream_from_etcd(
         &self,
         request: &Request,
-        caller: &dyn Caller,
+        caller: &dyn IncomingCall,
         selectors: &Selectors,
         begins_at: Option<i64>,
     ) -> Outcome<Infallible> {
@@ -135,17 +152,20 @@ impl Scope<'_> {
         let after = match begins_at {
             Some(revision) => revision,
             None => {
-                let (there, now) = self.stored(0).await.map_err(|error| error.told())?;
-                self.tell_all(request, caller, selectors, &there, now);
+                let (existing, now) =
+                    self.list_from_etcd(0).await.map_err(|error| error.to_status())?;
+                self.send_initial_events(request, caller, selectors, &existing, now);
                 now
             }
         };
         let watch = Watch::new(self.prefix() + "/", after);
-        let stored = |kv: &KeyValue| Rc::new(Stored::of(etcd.encryption(), kv, self.resource.form));
+        let stored = |kv: &KeyValue| {
+            Rc::new(StoredObject::decode(etcd.encryption(), kv, self.resource.encoding))
+        };
         loop {
             let response = watch.next(etcd).await.map_err(|over| match over {
-                Over::Compacted => expired(WATCH_TOO_OLD),
-                Over::Failed(why) => internal(why),
+                WatchError::Compacted => expired_error(WATCH_TOO_OLD),
+                WatchError::Failed(why) => internal_error(why),
             })?;
             for event in &response.events {
                 let Some(kv) = &event.kv else { continue };
@@ -155,48 +175,52 @@ impl Scope<'_> {
                     before: event.prev_kv.as_ref().map(stored),
                     after: (event.r#type() == EventType::Put).then(|| stored(kv)),
                 };
-                if let Some((kind, stored)) = seen_as(&change, selectors) {
-                    self.tell(request, caller, kind, stored, change.revision);
+                if let Some((kind, stored)) = event_for_change(&change, selectors) {
+                    self.send_event(request, caller, kind, stored, change.revision);
                 }
             }
         }
     }
 
-    fn bookmark(&self, caller: &dyn Caller, metadata: Value, revision: i64) {
-        let mark = json!({ "kind": self.resource.named.kind, "metadata": metadata });
-        caller.send(event("BOOKMARK", &compact(&self.served(with_revision(mark, revision)))));
+    fn send_bookmark(&self, caller: &dyn IncomingCall, metadata: Value, revision: i64) {
+        let mark = json!({ "kind": self.resource.name.kind, "metadata": metadata });
+        caller.send(encode_event(
+            "BOOKMARK",
+            &marshal(&self.to_served_version(with_revision(mark, revision))),
+        ));
     }
 
     /// Sends the objects at a revision as initial `ADDED` events.
-    fn tell_all(
+    fn send_initial_events(
         &self,
         request: &Request,
-        caller: &dyn Caller,
+        caller: &dyn IncomingCall,
         selectors: &Selectors,
-        there: &[Rc<Stored>],
+        existing: &[Rc<StoredObject>],
         revision: i64,
     ) {
         let prefix = self.prefix() + "/";
-        for stored in there.iter().filter(|it| it.key.starts_with(&prefix)) {
+        for stored in existing.iter().filter(|it| it.key.starts_with(&prefix)) {
             if let Ok(object) = &stored.object
                 && selectors.match_object(object)
             {
-                self.tell(request, caller, "ADDED", stored, stored.revision);
+                self.send_event(request, caller, "ADDED", stored, stored.revision);
             }
         }
-        if request.is_set("sendInitialEvents") && request.is_set("allowWatchBookmarks") {
+        if request.is_query_set("sendInitialEvents") && request.is_query_set("allowWatchBookmarks")
+        {
             let end = json!({ "annotations": { "k8s.io/initial-events-end": "true" } });
-            self.bookmark(caller, end, revision);
+            self.send_bookmark(caller, end, revision);
         }
     }
 
     /// Sends an event that happened at that revision.
-    fn tell(
+    fn send_event(
         &self,
         request: &Request,
-        caller: &dyn Caller,
+        caller: &dyn IncomingCall,
         kind: &str,
-        stored: &Stored,
+        stored: &StoredObject,
         revision: i64,
     ) {
         let Ok(object) = &stored.object else { return };
@@ -204,30 +228,34 @@ impl Scope<'_> {
         let is_as_kept =
             revision == stored.revision && object["apiVersion"] == self.resource.api_version();
         if include.is_none() && is_as_kept {
-            caller.send(event(kind, stored.text()));
+            caller.send(encode_event(kind, stored.json_text()));
             return;
         }
-        let object = self.served(with_revision(object.clone(), revision));
+        let object = self.to_served_version(with_revision(object.clone(), revision));
         let object = match include {
             Some(include) => {
                 let meta = json!({ "resourceVersion": object["metadata"]["resourceVersion"] });
-                table(self.resource, &[object], meta, include, &self.server.kernel)
+                object_table(self.resource, &[object], meta, include, &self.server.kernel)
             }
             None => object,
         };
-        caller.send(event(kind, &compact(&object)));
+        caller.send(encode_event(kind, &marshal(&object)));
     }
 }
 
-fn event(kind: &str, object: &str) -> Bytes {
+fn encode_event(kind: &str, object: &str) -> Bytes {
     format!("{{\"type\":\"{kind}\",\"object\":{object}}}\n").into()
 }
 
 /// The event that a change produces for a watcher with these selectors.
-fn seen_as<'c>(change: &'c Change, selectors: &Selectors) -> Option<(&'static str, &'c Stored)> {
-    let selected = |stored: &'c Option<Rc<Stored>>| {
-        let is_selected =
-            |it: &&Stored| it.object.as_ref().is_ok_and(|object| selectors.match_object(object));
+fn event_for_change<'c>(
+    change: &'c Change,
+    selectors: &Selectors,
+) -> Option<(&'static str, &'c StoredObject)> {
+    let selected = |stored: &'c Option<Rc<StoredObject>>| {
+        let is_selected = |it: &&StoredObject| {
+            it.object.as_ref().is_ok_and(|object| selectors.match_object(object))
+        };
         stored.as_deref().filter(is_selected)
     };
     match (selected(&change.before), selected(&change.after)) {

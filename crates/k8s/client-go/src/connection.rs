@@ -13,7 +13,7 @@ use std::task::{Poll, Waker};
 use certs::Peer;
 use posix::Kernel;
 
-use crate::program::within;
+use crate::program::with_timeout;
 use crate::reachability::ClientStatus;
 
 /// The dial timeout.
@@ -29,41 +29,41 @@ pub(crate) struct Connection {
     pub(crate) peer: Peer,
     pub(crate) status: Rc<ClientStatus>,
     /// When data was last received from the server.
-    heard_us: Cell<u64>,
+    last_received_us: Cell<u64>,
     last: Cell<u64>,
     /// The pending reads. Removing an entry fails that read.
-    waiting: RefCell<BTreeMap<u64, Waker>>,
+    pending_reads: RefCell<BTreeMap<u64, Waker>>,
 }
 
 /// Unregisters a pending read when dropped.
-struct Waits<'l>(&'l Connection, u64);
+struct PendingRead<'l>(&'l Connection, u64);
 
-impl Drop for Waits<'_> {
+impl Drop for PendingRead<'_> {
     fn drop(&mut self) {
-        self.0.waiting.borrow_mut().remove(&self.1);
+        self.0.pending_reads.borrow_mut().remove(&self.1);
     }
 }
 
 impl Connection {
     pub(crate) fn new(peer: Peer, status: Rc<ClientStatus>, now_us: u64) -> Connection {
-        let (last, waiting) = Default::default();
-        let (peer, heard_us) = (peer.dialing_for(DIAL_US), Cell::new(now_us));
-        Connection { peer, status, heard_us, last, waiting }
+        let (last, pending_reads) = Default::default();
+        let (peer, last_received_us) = (peer.with_dial_timeout(DIAL_US), Cell::new(now_us));
+        Connection { peer, status, last_received_us, last, pending_reads }
     }
 
     /// Awaits a read from the server; `None` if the connection is lost first.
-    pub(crate) async fn hear<T>(
+    pub(crate) async fn await_read<T>(
         &self,
         kernel: &dyn Kernel,
         work: impl Future<Output = T>,
     ) -> Option<T> {
         self.last.set(self.last.get() + 1);
-        let waits = Waits(self, self.last.get());
-        self.waiting.borrow_mut().insert(waits.1, Waker::noop().clone());
+        let waits = PendingRead(self, self.last.get());
+        self.pending_reads.borrow_mut().insert(waits.1, Waker::noop().clone());
         let mut work = pin!(work);
-        let heard = std::future::poll_fn(|cx| match work.as_mut().poll(cx) {
-            Poll::Ready(heard) => Poll::Ready(Some(heard)),
-            Poll::Pending => match self.waiting.borrow_mut().get_mut(&waits.1) {
+        let received = std::future::poll_fn(|cx| match work.as_mut().poll(cx) {
+            Poll::Ready(received) => Poll::Ready(Some(received)),
+            Poll::Pending => match self.pending_reads.borrow_mut().get_mut(&waits.1) {
                 Some(waker) => {
                     waker.clone_from(cx.waker());
                     Poll::Pending
@@ -71,37 +71,37 @@ impl Connection {
                 None => Poll::Ready(None),
             },
         });
-        let heard = heard.await;
-        if heard.is_some() {
-            self.heard_us.set(kernel.now_us());
+        let received = received.await;
+        if received.is_some() {
+            self.last_received_us.set(kernel.now_us());
         }
-        heard
+        received
     }
 
     /// Runs the health check for as long as it is polled.
     pub(crate) async fn run_health_check(self: Rc<Self>, kernel: Rc<dyn Kernel>) {
         loop {
-            let quiet_us = self.heard_us.get() + IDLE_US;
+            let quiet_us = self.last_received_us.get() + IDLE_US;
             if kernel.now_us() < quiet_us {
                 kernel.clock().sleep_until_us(quiet_us).await;
                 continue;
             }
             let ping = self.peer.ping(&*kernel);
             if let Some(ping) = ping
-                && within(&*kernel, PING_US, ping).await != Some(true)
+                && with_timeout(&*kernel, PING_US, ping).await != Some(true)
                 // Other data may have arrived during the ping.
-                && self.heard_us.get() < quiet_us
+                && self.last_received_us.get() < quiet_us
             {
-                self.give_up();
+                self.mark_lost();
             }
-            self.heard_us.set(kernel.now_us());
+            self.last_received_us.set(kernel.now_us());
         }
     }
 
-    fn give_up(&self) {
-        self.status.reachability.failed();
-        self.peer.forget();
-        let waiting = self.waiting.take();
+    fn mark_lost(&self) {
+        self.status.reachability.record_failure();
+        self.peer.disconnect();
+        let waiting = self.pending_reads.take();
         waiting.into_values().for_each(Waker::wake);
     }
 }

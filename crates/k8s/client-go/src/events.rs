@@ -24,15 +24,15 @@ const WARNINGS: [&str; 6] = [
 ];
 
 /// A moment, to the second.
-pub fn stamp(wall_us: u64) -> String {
+pub fn format_timestamp(wall_us: u64) -> String {
     posix::format_date(wall_us, "%Y-%m-%dT%H:%M:%SZ")
 }
 
 /// An event about an object.
 #[derive(Clone, Copy)]
 pub struct Event<'a> {
-    about: &'a Value,
-    by: &'a str,
+    regarding: &'a Value,
+    component: &'a str,
     reason: &'a str,
     message: &'a str,
     field: &'a str,
@@ -40,36 +40,41 @@ pub struct Event<'a> {
 }
 
 /// Records an event. Resolves immediately.
-pub async fn record(api: &Api, about: &Value, by: &str, reason: &str, message: &str) {
+pub async fn record_event(api: &Api, about: &Value, by: &str, reason: &str, message: &str) {
     Event::new(about, by, reason, message).send(api);
 }
 
 impl<'a> Event<'a> {
-    pub fn new(about: &'a Value, by: &'a str, reason: &'a str, message: &'a str) -> Event<'a> {
-        Event { about, by, reason, message, field: "", node: "" }
+    pub fn new(
+        regarding: &'a Value,
+        component: &'a str,
+        reason: &'a str,
+        message: &'a str,
+    ) -> Event<'a> {
+        Event { regarding, component, reason, message, field: "", node: "" }
     }
 
     /// Sets the field path, such as `spec.containers{nginx}`.
-    pub fn of_field(self, field: &'a str) -> Event<'a> {
+    pub fn with_field_path(self, field: &'a str) -> Event<'a> {
         Event { field, ..self }
     }
 
     /// Sets the node, for a per-node component such as the kubelet.
-    pub fn on(self, node: &'a str) -> Event<'a> {
+    pub fn with_node(self, node: &'a str) -> Event<'a> {
         Event { node, ..self }
     }
 
     pub fn send(self, api: &Api) {
-        let Event { by, node, message, .. } = self;
-        let mut event = self.common(api, "v1");
-        let now = stamp(api.kernel.wall_us());
-        event["involvedObject"] = self.object();
+        let Event { component, node, message, .. } = self;
+        let mut event = self.common_fields(api, "v1");
+        let now = format_timestamp(api.kernel.wall_us());
+        event["involvedObject"] = self.object_reference();
         event["message"] = message.into();
-        event["source"] = json!({ "component": by });
+        event["source"] = json!({ "component": component });
         if !node.is_empty() {
             event["source"]["host"] = node.into();
         }
-        event["reportingComponent"] = by.into();
+        event["reportingComponent"] = component.into();
         event["reportingInstance"] = node.into();
         event["firstTimestamp"] = now.clone().into();
         event["lastTimestamp"] = now.into();
@@ -80,24 +85,24 @@ impl<'a> Event<'a> {
 
     /// Records an `events.k8s.io` event with an action and the reporting instance. Resolves
     /// immediately.
-    pub async fn act(self, api: &Api, action: &str, instance: &str) {
-        let mut event = self.common(api, "events.k8s.io/v1");
+    pub async fn send_with_action(self, api: &Api, action: &str, instance: &str) {
+        let mut event = self.common_fields(api, "events.k8s.io/v1");
         let now_us = api.kernel.wall_us();
         let second = posix::format_date(now_us, "%Y-%m-%dT%H:%M:%S");
-        event["regarding"] = self.object();
+        event["regarding"] = self.object_reference();
         event["note"] = self.message.into();
         event["action"] = action.into();
         event["eventTime"] = format!("{second}.{:06}Z", now_us % 1_000_000).into();
-        event["reportingController"] = self.by.into();
+        event["reportingController"] = self.component.into();
         event["reportingInstance"] = instance.into();
         api.events.add(api, event);
     }
 
     /// The fields common to both event APIs.
-    fn common(&self, api: &Api, version: &str) -> Value {
+    fn common_fields(&self, api: &Api, version: &str) -> Value {
         let nanos = api.kernel.wall_us() * 1_000 + api.kernel.random_u64() % 1_000;
-        let nanos = api.events.moment(nanos);
-        let namespace = match self.about.namespace() {
+        let nanos = api.events.unique_timestamp(nanos);
+        let namespace = match self.regarding.namespace() {
             "" => "default",
             namespace => namespace,
         };
@@ -109,15 +114,15 @@ impl<'a> Event<'a> {
             "apiVersion": version,
             "kind": "Event",
             "metadata": {
-                "name": format!("{}.{nanos:x}", self.about.name()), "namespace": namespace,
+                "name": format!("{}.{nanos:x}", self.regarding.name()), "namespace": namespace,
             },
             "reason": self.reason,
             "type": if is_warning { "Warning" } else { "Normal" },
         })
     }
 
-    fn object(&self) -> Value {
-        let about = self.about;
+    fn object_reference(&self) -> Value {
+        let about = self.regarding;
         let mut object = json!({
             "apiVersion": about["apiVersion"],
             "kind": about["kind"],

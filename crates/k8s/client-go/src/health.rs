@@ -13,14 +13,14 @@ use proto::http::{self, Response};
 use crate::program::Flags;
 
 /// Listens until it is dropped.
-pub struct Health {
+pub struct HealthServer {
     kernel: Rc<dyn Kernel>,
     task: TaskId,
 }
 
-impl Health {
+impl HealthServer {
     /// Listens on the address in the flags, by default `port` on all interfaces. Exits on failure.
-    pub async fn serve(process: &Process, flags: &Flags, port: u16) -> Result<Health, Exit> {
+    pub async fn serve(process: &Process, flags: &Flags, port: u16) -> Result<HealthServer, Exit> {
         let kernel = process.kernel.clone();
         let address = flags.get("bind-address").unwrap_or("0.0.0.0");
         let port = flags.get("secure-port").and_then(|text| text.parse().ok()).unwrap_or(port);
@@ -31,8 +31,9 @@ impl Health {
                 let why = format!(
                     "failed to create listener: failed to listen on {place}: listen tcp {place}: bind: {why}"
                 );
-                let line = golang::klog::command_failed(kernel.wall_us(), process.proc.pid, &why);
-                process.err(line).await?;
+                let line =
+                    golang::klog::format_command_failure(kernel.wall_us(), process.proc.pid, &why);
+                process.eprint(line).await?;
                 return Err(Exit(1));
             }
         };
@@ -53,11 +54,11 @@ impl Health {
                 caller.end(Ok(response.encode_to_vec().into()));
             }
         });
-        Ok(Health { kernel, task })
+        Ok(HealthServer { kernel, task })
     }
 }
 
-impl Drop for Health {
+impl Drop for HealthServer {
     fn drop(&mut self) {
         self.kernel.executor().kill(self.task);
     }

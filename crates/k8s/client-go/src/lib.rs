@@ -16,9 +16,9 @@ mod reachability;
 mod store;
 
 pub use api::Api;
-pub use events::{Event, record, stamp};
-pub use health::Health;
+pub use events::{Event, format_timestamp, record_event};
+pub use health::HealthServer;
 pub use kubeconfig::Config;
-pub use program::{Flags, Followed, Running, ready, within};
+pub use program::{Flags, Informers, TaskGroup, wait_for_cache_sync, with_timeout};
 pub use reachability::{ClientStatus, Reachability};
 pub use store::Store;

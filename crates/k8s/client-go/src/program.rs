@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::task::Poll;
 
 use executor::TaskId;
-use posix::{Bell, Exit, Kernel, Process};
+use posix::{Exit, Kernel, Notify, Process};
 
 use crate::api::Api;
 use crate::kubeconfig::Config;
@@ -23,8 +23,8 @@ impl Flags {
 
     /// Parses the command line and exits on an unknown flag. Entries of `known` that end with a
     /// dash are accepted with a notice that they have no effect.
-    pub async fn read(process: &Process, known: &[&str]) -> Result<Flags, Exit> {
-        let (mut flags, mut idle, words) = (Vec::new(), Vec::new(), process.texts());
+    pub async fn parse(process: &Process, known: &[&str]) -> Result<Flags, Exit> {
+        let (mut flags, mut idle, words) = (Vec::new(), Vec::new(), process.text_arguments());
         let mut words = words.iter();
         while let Some(word) = words.next() {
             let flag = word.strip_prefix("--").unwrap_or_default();
@@ -33,7 +33,7 @@ impl Flags {
             let own =
                 known.iter().find(|own| !name.is_empty() && own.trim_end_matches('-') == name);
             let Some(own) = own else {
-                process.err(format!("Error: {word} is not in this lab\n")).await?;
+                process.eprint(format!("Error: {word} is not in this lab\n")).await?;
                 return Err(Exit(1));
             };
             let value = value.map(String::from).or_else(|| words.next().cloned());
@@ -44,7 +44,7 @@ impl Flags {
         }
         if !idle.is_empty() {
             let verb = if idle.len() == 1 { "changes" } else { "change" };
-            process.err(format!("{} {verb} nothing in this lab\n", idle.join(", "))).await?;
+            process.eprint(format!("{} {verb} nothing in this lab\n", idle.join(", "))).await?;
         }
         Ok(Flags(flags))
     }
@@ -54,14 +54,14 @@ impl Flags {
     }
 
     /// The client configuration from `--kubeconfig` and `--master`. Exits if it is invalid.
-    pub async fn server(&self, process: &Process) -> Result<Config, Exit> {
+    pub async fn client_config(&self, process: &Process) -> Result<Config, Exit> {
         let (file, master) = (self.get("kubeconfig"), self.get("master"));
-        let config = Config::read(process, file.unwrap_or_default(), master.unwrap_or_default());
+        let config = Config::load(process, file.unwrap_or_default(), master.unwrap_or_default());
         match config {
             Ok(config) => Ok(config),
             Err(why) => {
                 let (wall_us, pid) = (process.kernel.wall_us(), process.proc.pid);
-                process.err(golang::klog::command_failed(wall_us, pid, &why)).await?;
+                process.eprint(golang::klog::format_command_failure(wall_us, pid, &why)).await?;
                 Err(Exit(1))
             }
         }
@@ -69,42 +69,42 @@ impl Flags {
 }
 
 /// Background tasks that are cancelled on drop.
-pub struct Running {
+pub struct TaskGroup {
     kernel: Rc<dyn Kernel>,
     tasks: Vec<TaskId>,
 }
 
-impl Running {
-    pub fn new(kernel: Rc<dyn Kernel>) -> Running {
-        Running { kernel, tasks: Vec::new() }
+impl TaskGroup {
+    pub fn new(kernel: Rc<dyn Kernel>) -> TaskGroup {
+        TaskGroup { kernel, tasks: Vec::new() }
     }
 
-    pub fn add(&mut self, work: impl Future<Output = ()> + 'static) {
+    pub fn spawn(&mut self, work: impl Future<Output = ()> + 'static) {
         self.tasks.push(self.kernel.spawn(work));
     }
 }
 
-impl Drop for Running {
+impl Drop for TaskGroup {
     fn drop(&mut self) {
         self.tasks.iter().for_each(|task| self.kernel.executor().kill(*task));
     }
 }
 
 /// Keeps stores synced until it is dropped.
-pub struct Followed {
-    _work: Running,
+pub struct Informers {
+    _work: TaskGroup,
 }
 
-impl Followed {
-    pub fn new(api: &Rc<Api>, stores: &[&Rc<Store>]) -> Followed {
-        let mut work = Running::new(api.kernel.clone());
-        stores.iter().for_each(|store| work.add((*store).clone().follow(api.clone())));
-        Followed { _work: work }
+impl Informers {
+    pub fn new(api: &Rc<Api>, stores: &[&Rc<Store>]) -> Informers {
+        let mut work = TaskGroup::new(api.kernel.clone());
+        stores.iter().for_each(|store| work.spawn((*store).clone().list_and_watch(api.clone())));
+        Informers { _work: work }
     }
 }
 
 /// Runs `work` with a timeout; `None` if it expires.
-pub async fn within<T>(
+pub async fn with_timeout<T>(
     kernel: &dyn Kernel,
     limit_us: u64,
     work: impl Future<Output = T>,
@@ -118,8 +118,8 @@ pub async fn within<T>(
 }
 
 /// Resolves once all stores have completed their initial list.
-pub async fn ready(bell: &Bell, stores: &[&Rc<Store>]) {
+pub async fn wait_for_cache_sync(notify: &Notify, stores: &[&Rc<Store>]) {
     while !stores.iter().all(|store| store.is_ready()) {
-        bell.next().await;
+        notify.notified().await;
     }
 }

@@ -18,16 +18,16 @@ pub struct Reachability {
 }
 
 impl Reachability {
-    pub fn sent(&self, now_us: u64) {
+    pub fn record_request(&self, now_us: u64) {
         self.unanswered_since_us.set(self.unanswered_since_us.get().or(Some(now_us)));
     }
 
-    pub fn answered(&self) {
+    pub fn record_response(&self) {
         self.has_failed.set(false);
         self.unanswered_since_us.set(None);
     }
 
-    pub fn failed(&self) {
+    pub fn record_failure(&self) {
         self.has_failed.set(true);
     }
 
@@ -52,7 +52,7 @@ struct Clients(RefCell<Vec<Weak<ClientStatus>>>);
 
 impl ClientStatus {
     pub(crate) fn register(kernel: &dyn Kernel, program: &str, endpoint: &str) -> Rc<ClientStatus> {
-        let clients = kernel.residents().get_or_default::<Clients>();
+        let clients = kernel.extensions().get_or_default::<Clients>();
         let (program, endpoint) = (program.into(), endpoint.into());
         let (reachability, is_standby) = Default::default();
         let status = Rc::new(ClientStatus { program, endpoint, reachability, is_standby });
@@ -63,13 +63,13 @@ impl ClientStatus {
     }
 
     /// The newest client of a program on this machine.
-    pub fn of(kernel: &dyn Kernel, program: &str) -> Option<Rc<ClientStatus>> {
-        let clients = kernel.residents().get::<Clients>()?;
+    pub fn for_program(kernel: &dyn Kernel, program: &str) -> Option<Rc<ClientStatus>> {
+        let clients = kernel.extensions().get::<Clients>()?;
         let clients = clients.0.borrow();
         clients.iter().rev().filter_map(Weak::upgrade).find(|client| client.program == program)
     }
 
-    pub fn connection(&self, now_us: u64) -> Connection {
+    pub fn connection_state(&self, now_us: u64) -> Connection {
         let endpoints = vec![self.endpoint.clone()];
         Connection { endpoints, is_broken: self.reachability.is_broken(now_us) }
     }
@@ -82,11 +82,11 @@ mod tests {
     #[test]
     fn repeated_timeouts_count_from_the_first_unanswered_request() {
         let reachability = Reachability::default();
-        reachability.sent(0);
-        reachability.sent(UNANSWERED_US);
+        reachability.record_request(0);
+        reachability.record_request(UNANSWERED_US);
         assert!(!reachability.is_broken(UNANSWERED_US));
         assert!(reachability.is_broken(UNANSWERED_US + 1));
-        reachability.answered();
+        reachability.record_response();
         assert!(!reachability.is_broken(10 * UNANSWERED_US));
     }
 }

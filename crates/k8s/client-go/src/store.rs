@@ -7,9 +7,9 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use apimachinery::resources::{Resource, of_kind};
+use apimachinery::resources::{Resource, find_by_kind};
 use apimachinery::{ResourceExt, Value};
-use posix::{Bell, CallResult, Kernel};
+use posix::{CallResult, Kernel, Notify};
 use prost::Message;
 use proto::http::Response;
 use proto::tls::closed;
@@ -17,10 +17,10 @@ use proto::tls::closed;
 use crate::api::Api;
 
 /// Between two attempts to reach the server.
-const PAUSE_US: u64 = 200_000;
+const RETRY_US: u64 = 200_000;
 /// A watch that ends sooner than this without any event counts as failed.
-const SHORT_US: u64 = 1_000_000;
-/// With more objects than this, [`Store::pace`] pauses for [`PACE_US`] for each further one.
+const SHORT_WATCH_US: u64 = 1_000_000;
+/// With more objects than this, [`Store::throttle`] pauses for [`PACE_US`] for each further one.
 const UNPACED_MAX: usize = 32;
 const PACE_US: u64 = 4_000;
 
@@ -32,12 +32,12 @@ pub struct Store {
     objects: RefCell<BTreeMap<(String, String), Rc<Value>>>,
     /// The UIDs of deleted objects, so that delayed events cannot bring them back, each with the
     /// list count at its deletion.
-    gone: RefCell<BTreeMap<String, u64>>,
+    tombstones: RefCell<BTreeMap<String, u64>>,
     lists: Cell<u64>,
     is_ready: Cell<bool>,
     changes: Cell<u64>,
     /// Rings whenever something has changed.
-    bell: Rc<Bell>,
+    notify: Rc<Notify>,
 }
 
 fn revision(object: &Value) -> u64 {
@@ -51,39 +51,44 @@ fn key(object: &Value) -> (String, String) {
 impl Store {
     /// # Panics
     /// If the kind is unknown.
-    pub fn new(api_version: &str, kind: &str, bell: &Rc<Bell>) -> Rc<Store> {
-        Store::selected(api_version, kind, "", bell)
+    pub fn new(api_version: &str, kind: &str, notify: &Rc<Notify>) -> Rc<Store> {
+        Store::with_field_selector(api_version, kind, "", notify)
     }
 
     /// A store restricted by a field selector such as `spec.nodeName=node01`.
     ///
     /// # Panics
     /// If the kind is unknown.
-    pub fn selected(api_version: &str, kind: &str, field: &str, bell: &Rc<Bell>) -> Rc<Store> {
+    pub fn with_field_selector(
+        api_version: &str,
+        kind: &str,
+        field: &str,
+        notify: &Rc<Notify>,
+    ) -> Rc<Store> {
         let selector = match field {
             "" => String::new(),
             field => format!("fieldSelector={}", field.replace('=', "%3D")),
         };
         Rc::new(Store {
-            resource: of_kind(api_version, kind).expect("a built-in kind"),
+            resource: find_by_kind(api_version, kind).expect("a built-in kind"),
             selector,
             objects: RefCell::default(),
-            gone: RefCell::default(),
+            tombstones: RefCell::default(),
             lists: Cell::default(),
             is_ready: Cell::default(),
             changes: Cell::default(),
-            bell: bell.clone(),
+            notify: notify.clone(),
         })
     }
 
     /// A change counter. A controller that has reconciled everything can skip work until it grows.
-    pub fn changes(&self) -> u64 {
+    pub fn change_count(&self) -> u64 {
         self.changes.get()
     }
 
-    fn tell_change(&self) {
+    fn notify_change(&self) {
         self.changes.set(self.changes.get() + 1);
-        self.bell.ring();
+        self.notify.notify_all();
     }
 
     pub fn is_ready(&self) -> bool {
@@ -96,7 +101,7 @@ impl Store {
 
     /// Pauses a loop that reads every object, for longer the more there are. Changes then arrive in
     /// batches, so the work grows with the number of objects and not with its square.
-    pub async fn pace(&self, kernel: &dyn Kernel) {
+    pub async fn throttle(&self, kernel: &dyn Kernel) {
         let surplus = self.objects.borrow().len().saturating_sub(UNPACED_MAX);
         if surplus > 0 {
             kernel.sleep_us(surplus as u64 * PACE_US).await;
@@ -109,17 +114,17 @@ impl Store {
 
     /// The path of an object in the API.
     pub fn path(&self, object: &Value) -> String {
-        self.resource.path(object.namespace(), object.name())
+        self.resource.url_path(object.namespace(), object.name())
     }
 
     /// Caches an object, unless a newer version or its deletion is already known.
-    pub fn keep(&self, mut object: Value) {
+    pub fn cache_object(&self, mut object: Value) {
         // List items have no `kind` or `apiVersion`.
         if object["kind"].is_null() {
             object["apiVersion"] = self.resource.api_version().into();
             object["kind"] = self.resource.kind.as_str().into();
         }
-        if self.gone.borrow().contains_key(object.uid()) {
+        if self.tombstones.borrow().contains_key(object.uid()) {
             return;
         }
         let mut objects = self.objects.borrow_mut();
@@ -128,33 +133,33 @@ impl Store {
         if is_newer {
             objects.insert(key(&object), Rc::new(object));
             drop(objects);
-            self.tell_change();
+            self.notify_change();
         }
     }
 
-    pub fn forget(&self, object: &Value) {
-        self.gone.borrow_mut().insert(object.uid().into(), self.lists.get());
+    pub fn mark_deleted(&self, object: &Value) {
+        self.tombstones.borrow_mut().insert(object.uid().into(), self.lists.get());
         let mut objects = self.objects.borrow_mut();
         if objects.get(&key(object)).is_some_and(|known| known.uid() == object.uid()) {
             objects.remove(&key(object));
             drop(objects);
-            self.tell_change();
+            self.notify_change();
         }
     }
 
     pub async fn create(&self, api: &Api, object: &Value) -> bool {
-        let path = self.resource.path(object.namespace(), "");
-        let made = api.create(&path, object).await;
-        made.is_ok_and(|object| {
-            self.keep(object);
+        let path = self.resource.url_path(object.namespace(), "");
+        let created = api.create(&path, object).await;
+        created.is_ok_and(|object| {
+            self.cache_object(object);
             true
         })
     }
 
     pub async fn replace(&self, api: &Api, object: &Value) -> bool {
-        let made = api.replace(&self.path(object), object).await;
-        made.is_ok_and(|object| {
-            self.keep(object);
+        let updated = api.replace(&self.path(object), object).await;
+        updated.is_ok_and(|object| {
+            self.cache_object(object);
             true
         })
     }
@@ -167,16 +172,16 @@ impl Store {
         let mut object = object.clone();
         object["status"] = status;
         if let Ok(object) = api.replace(&format!("{}/status", self.path(&object)), &object).await {
-            self.keep(object);
+            self.cache_object(object);
         }
     }
 
     pub async fn delete(&self, api: &Api, object: &Value, options: &Value) {
         match api.delete(&self.path(object), options).await {
             // An object with a grace period or finalizer still exists.
-            Ok(left) if left["kind"] == self.resource.kind.as_str() => self.keep(left),
-            Ok(_) => self.forget(object),
-            Err(status) if status.code == 404 => self.forget(object),
+            Ok(left) if left["kind"] == self.resource.kind.as_str() => self.cache_object(left),
+            Ok(_) => self.mark_deleted(object),
+            Err(status) if status.code == 404 => self.mark_deleted(object),
             Err(_) => {}
         }
     }
@@ -185,8 +190,8 @@ impl Store {
     ///
     /// After a lost connection it resumes from the last revision seen. If etcd was restored to an
     /// older revision meanwhile, the watch receives nothing until etcd catches up.
-    pub async fn follow(self: Rc<Self>, api: Rc<Api>) {
-        let path = self.resource.path("", "");
+    pub async fn list_and_watch(self: Rc<Self>, api: Rc<Api>) {
+        let path = self.resource.url_path("", "");
         let listed_at = match self.selector.as_str() {
             "" => path.clone(),
             selector => format!("{path}?{selector}"),
@@ -203,27 +208,27 @@ impl Store {
                 }
                 seen = listed;
                 // Objects deleted before this list may exist again, for example after a restore.
-                self.gone.borrow_mut().retain(|_, at| *at >= number);
+                self.tombstones.borrow_mut().retain(|_, at| *at >= number);
                 let items = match list.get_mut("items").map(Value::take) {
                     Some(Value::Array(items)) => items,
                     _ => Vec::new(),
                 };
-                let there: BTreeSet<_> = items.iter().map(key).collect();
+                let existing: BTreeSet<_> = items.iter().map(key).collect();
                 // Only our own writes since the list outrank it. After a restore with a revision bump,
                 // the listed objects are older than the cached ones.
                 let is_kept =
-                    |key: &_, known: &Value| there.contains(key) && revision(known) > listed;
+                    |key: &_, known: &Value| existing.contains(key) && revision(known) > listed;
                 self.objects.borrow_mut().retain(|key, known| is_kept(key, known));
-                items.into_iter().for_each(|object| self.keep(object));
+                items.into_iter().for_each(|object| self.cache_object(object));
                 self.is_ready.set(true);
-                self.tell_change();
+                self.notify_change();
                 while self.watch(&api, &path, &mut seen).await {
                     while api.connect().await.is_err() {
-                        api.kernel.sleep_us(PAUSE_US).await;
+                        api.kernel.sleep_us(RETRY_US).await;
                     }
                 }
             }
-            api.kernel.sleep_us(PAUSE_US).await;
+            api.kernel.sleep_us(RETRY_US).await;
         }
     }
 
@@ -241,7 +246,7 @@ impl Store {
             Err(CallResult::Refused | CallResult::ConnectionLost) => return true,
             // The connection belonged to a server process that has exited.
             Err(CallResult::Reply(Err(status))) if status == closed() => {
-                api.forget();
+                api.disconnect();
                 return true;
             }
             _ => return false,
@@ -256,8 +261,8 @@ impl Store {
                 let object = event.get_mut("object").map(Value::take).unwrap_or_default();
                 let revision = revision(&object);
                 match event["type"].as_str() {
-                    Some("ADDED" | "MODIFIED") => self.keep(object),
-                    Some("DELETED") => self.forget(&object),
+                    Some("ADDED" | "MODIFIED") => self.cache_object(object),
+                    Some("DELETED") => self.mark_deleted(&object),
                     // Only advances the revision.
                     Some("BOOKMARK") => {}
                     _ => return false,
@@ -267,6 +272,6 @@ impl Store {
             }
         }
         // Relist after a watch that ended immediately.
-        has_heard || api.kernel.now_us() >= began_us + SHORT_US
+        has_heard || api.kernel.now_us() >= began_us + SHORT_WATCH_US
     }
 }

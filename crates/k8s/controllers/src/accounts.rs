@@ -57,7 +57,7 @@ const ON_DEMAND: [(&str, &str); 2] =
     [("bootstrapsigner", "bootstrap-signer"), ("tokencleaner", "token-cleaner")];
 
 /// The accounts that the flags require.
-pub(crate) fn wanted(flags: &Flags) -> Vec<&'static str> {
+pub(crate) fn required_accounts(flags: &Flags) -> Vec<&'static str> {
     if flags.get("use-service-account-credentials") != Some("true") {
         return Vec::new();
     }
@@ -71,11 +71,11 @@ pub(crate) fn wanted(flags: &Flags) -> Vec<&'static str> {
 pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     let is_missing = |name: &&&str| stores.accounts.get(NAMESPACE, name).is_none();
     let missing: Vec<Value> =
-        stores.memory.accounts.iter().filter(is_missing).map(account).collect();
+        stores.state.accounts.iter().filter(is_missing).map(build_account).collect();
     let mut left: Vec<LocalFuture<'_, ()>> = Vec::new();
     for account in &missing {
         let work = stores.accounts.create(api, account);
-        left.push(Box::pin(stores.memory.attempts.at(api, NAME, account, work)));
+        left.push(Box::pin(stores.state.retries.run_with_backoff(api, NAME, account, work)));
     }
     std::future::poll_fn(|cx| {
         left.retain_mut(|work| work.as_mut().poll(cx).is_pending());
@@ -84,7 +84,7 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
     .await;
 }
 
-fn account(name: &&str) -> Value {
+fn build_account(name: &&str) -> Value {
     json!({
         "apiVersion": "v1", "kind": "ServiceAccount", "metadata": { "name": name, "namespace": NAMESPACE },
     })
@@ -96,7 +96,7 @@ mod tests {
 
     #[test]
     fn accounts_are_for_the_controllers_that_the_flags_start() {
-        let count = |flags: &[(&str, &str)]| wanted(&Flags::new(flags)).len();
+        let count = |flags: &[(&str, &str)]| required_accounts(&Flags::new(flags)).len();
         assert_eq!(count(&[("controllers", "*,tokencleaner")]), 0);
         let own = ("use-service-account-credentials", "true");
         assert_eq!(count(&[own]), ACCOUNTS.len());

@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use apimachinery::{ResourceExt, Value};
-use client_go::{Api, stamp};
+use client_go::{Api, format_timestamp};
 use pki::extension::{CLIENT_AUTH, Content, DIGITAL_SIGNATURE, Extension};
 use pki::{Certificate, Digest, PrivateKey, Request, Template, pem};
 use serde_json::json;
@@ -15,12 +15,13 @@ use crate::manager::Stores;
 use crate::nodes::now_s;
 
 const NAME: &str = "certificate-controller";
-const OF_NODES: &str = "kubernetes.io/kube-apiserver-client-kubelet";
-const OF_CLIENTS: &str = "kubernetes.io/kube-apiserver-client";
+const KUBELET_SIGNER: &str = "kubernetes.io/kube-apiserver-client-kubelet";
+const CLIENT_SIGNER: &str = "kubernetes.io/kube-apiserver-client";
 /// `--cluster-signing-duration`.
 const YEAR_S: i64 = 365 * 24 * 3_600;
 /// Groups that may request a certificate for a new node: bootstrap token holders and admins.
-const MAY_JOIN: [&str; 3] = ["system:bootstrappers", "system:masters", "kubeadm:cluster-admins"];
+const BOOTSTRAP_GROUPS: [&str; 3] =
+    ["system:bootstrappers", "system:masters", "kubeadm:cluster-admins"];
 /// Allows for clock skew.
 const BACKDATE_S: i64 = 300;
 
@@ -31,39 +32,39 @@ pub(crate) struct Authority {
 }
 
 impl Authority {
-    pub(crate) fn read(
+    pub(crate) fn load(
         files: &dyn posix::Files,
         certificate: &str,
         key: &str,
     ) -> Option<Authority> {
         let certificate = files.read(certificate.as_bytes()).ok()?;
-        let certificate = pki::pool(&certificate).ok()?.into_iter().next()?;
+        let certificate = pki::parse_cert_pool(&certificate).ok()?.into_iter().next()?;
         let key = PrivateKey::parse_pem(&files.read(key.as_bytes()).ok()?).ok()?;
         Some(Authority { certificate, key })
     }
 }
 
-fn has(request: &Value, condition: &str) -> bool {
+fn has_condition(request: &Value, condition: &str) -> bool {
     let conditions = request["status"]["conditions"].items().iter();
     conditions.clone().any(|it| it["type"] == condition)
 }
 
 pub(crate) async fn reconcile(api: &Api, stores: &Stores, authority: Option<&Authority>) {
-    let api = api.by(NAME);
-    for request in stores.requests.all() {
-        let work = decide(&api, stores, &request, authority);
-        stores.memory.attempts.at(&api, NAME, &request, work).await;
+    let api = api.for_component(NAME);
+    for request in stores.csrs.all() {
+        let work = sync_csr(&api, stores, &request, authority);
+        stores.state.retries.run_with_backoff(&api, NAME, &request, work).await;
     }
 }
 
-async fn decide(api: &Api, stores: &Stores, request: &Rc<Value>, authority: Option<&Authority>) {
-    let is_decided = ["Approved", "Denied", "Failed"].iter().any(|it| has(request, it));
-    if !is_decided && is_of_a_node(request) {
+async fn sync_csr(api: &Api, stores: &Stores, request: &Rc<Value>, authority: Option<&Authority>) {
+    let is_decided = ["Approved", "Denied", "Failed"].iter().any(|it| has_condition(request, it));
+    if !is_decided && is_node_csr(request) {
         approve(api, stores, request).await;
     }
-    let known = stores.requests.get("", request.name());
+    let known = stores.csrs.get("", request.name());
     let request = known.unwrap_or_else(|| request.clone());
-    if has(&request, "Approved")
+    if has_condition(&request, "Approved")
         && request["status"]["certificate"].is_null()
         && let Some(authority) = authority
     {
@@ -71,46 +72,49 @@ async fn decide(api: &Api, stores: &Stores, request: &Rc<Value>, authority: Opti
     }
 }
 
-fn parsed(request: &Value) -> Option<Request> {
+fn parse_csr(request: &Value) -> Option<Request> {
     let text = request["spec"]["request"].as_str()?;
     let file = golang::base64::decode_padded(text)?;
-    let block = pem::blocks(&file).into_iter().next()?;
+    let block = pem::parse_blocks(&file).into_iter().next()?;
     Request::parse(&block.bytes).ok()
 }
 
 /// Whether a CSR is from a joining node, or from a node renewing its own certificate.
-fn is_of_a_node(request: &Value) -> bool {
+fn is_node_csr(request: &Value) -> bool {
     let spec = &request["spec"];
-    let Some(wanted) =
-        parsed(request).map(|it| it.subject_name()).filter(|_| spec["signerName"] == OF_NODES)
+    let Some(wanted) = parse_csr(request)
+        .map(|it| it.subject_name())
+        .filter(|_| spec["signerName"] == KUBELET_SIGNER)
     else {
         return false;
     };
     let groups = spec["groups"].items().iter();
-    let joins = groups.clone().any(|group| MAY_JOIN.iter().any(|own| group == own));
-    let name = wanted.last("CN");
+    let joins = groups.clone().any(|group| BOOTSTRAP_GROUPS.iter().any(|own| group == own));
+    let name = wanted.last_value("CN");
     name.starts_with("system:node:")
-        && wanted.last("O") == "system:nodes"
+        && wanted.last_value("O") == "system:nodes"
         && (joins || spec["username"] == name)
 }
 
 async fn approve(api: &Api, stores: &Stores, request: &Value) {
-    let now = stamp(api.kernel.wall_us());
+    let now = format_timestamp(api.kernel.wall_us());
     let mut request = request.clone();
     request["status"]["conditions"] = json!([{
         "type": "Approved", "status": "True", "reason": "AutoApproved",
         "message": "Auto approving kubelet client certificate after SubjectAccessReview.",
         "lastUpdateTime": now, "lastTransitionTime": now,
     }]);
-    let path = format!("{}/approval", stores.requests.path(&request));
+    let path = format!("{}/approval", stores.csrs.path(&request));
     if let Ok(approved) = api.replace(&path, &request).await {
-        stores.requests.keep(approved);
+        stores.csrs.cache_object(approved);
     }
 }
 
 async fn sign(api: &Api, stores: &Stores, request: &Value, authority: &Authority) {
     let signer = request["spec"]["signerName"].text();
-    let Some(wanted) = parsed(request).filter(|_| [OF_NODES, OF_CLIENTS].contains(&signer)) else {
+    let Some(wanted) =
+        parse_csr(request).filter(|_| [KUBELET_SIGNER, CLIENT_SIGNER].contains(&signer))
+    else {
         return;
     };
     let now_s = now_s(api);
@@ -133,5 +137,5 @@ async fn sign(api: &Api, stores: &Stores, request: &Value, authority: &Authority
         pem::encode("CERTIFICATE", &template.sign(&serial, &authority.key, Digest::Sha256));
     let mut status = request["status"].clone();
     status["certificate"] = golang::base64::encode_padded(signed.as_bytes()).into();
-    stores.requests.set_status(api, request, status).await;
+    stores.csrs.set_status(api, request, status).await;
 }

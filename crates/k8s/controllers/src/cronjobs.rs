@@ -8,23 +8,23 @@ use std::rc::Rc;
 use apimachinery::age::parse_time;
 use apimachinery::cron::Schedule;
 use apimachinery::{ResourceExt, Value};
-use client_go::{Api, record, stamp};
+use client_go::{Api, format_timestamp, record_event};
 use serde_json::json;
 
 use crate::jobs::is_finished;
 use crate::manager::Stores;
 use crate::nodes::now_s;
-use crate::replicasets::{is_owned, owner};
+use crate::replicasets::{is_owned, owner_references};
 
 const NAME: &str = "cronjob-controller";
 const SCHEDULED: &str = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
 pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
-    let api = program.by(NAME);
+    let api = program.for_component(NAME);
     for cron in stores.cronjobs.all() {
         if cron["metadata"]["deletionTimestamp"].is_null() {
-            let work = look(&api, stores, &cron);
-            stores.memory.attempts.try_at(&api, NAME, &cron, work).await;
+            let work = sync_cron_job(&api, stores, &cron);
+            stores.state.retries.try_with_backoff(&api, NAME, &cron, work).await;
         }
     }
 }
@@ -33,7 +33,7 @@ fn refers_to(reference: &Value, job: &Value) -> bool {
     reference["uid"] == job["metadata"]["uid"]
 }
 
-async fn look(api: &Api, stores: &Stores, cron: &Value) -> Result<(), String> {
+async fn sync_cron_job(api: &Api, stores: &Stores, cron: &Value) -> Result<(), String> {
     let now_s = now_s(api);
     let all = stores.jobs.all();
     let own: Vec<&Rc<Value>> = all.iter().filter(|job| is_owned(job, cron)).collect();
@@ -47,7 +47,7 @@ async fn look(api: &Api, stores: &Stores, cron: &Value) -> Result<(), String> {
             let kind =
                 if job["status"]["completionTime"].is_null() { "Failed" } else { "Complete" };
             let text = format!("Saw completed job: {}, condition: {kind}", job.name());
-            record(api, cron, NAME, "SawCompletedJob", &text).await;
+            record_event(api, cron, NAME, "SawCompletedJob", &text).await;
         }
         let at = &job["status"]["completionTime"];
         if at.as_str() > status["lastSuccessfulTime"].as_str() {
@@ -55,36 +55,36 @@ async fn look(api: &Api, stores: &Stores, cron: &Value) -> Result<(), String> {
         }
     }
     active.retain(|it| own.iter().any(|job| refers_to(it, job) && !is_finished(job)));
-    let due = due(cron, &status, now_s);
+    let due = most_recent_schedule(cron, &status, now_s);
     if let Err(why) = &due {
-        record(api, cron, NAME, "FailedSync", why).await;
+        record_event(api, cron, NAME, "FailedSync", why).await;
     }
     if let Ok(Some(at_s)) = due
-        && let Some(job) = begin(api, stores, cron, &mut active, at_s).await
+        && let Some(job) = create_job(api, stores, cron, &mut active, at_s).await
     {
         active.push(json!({
             "apiVersion": "batch/v1", "kind": "Job", "name": job.name(),
             "namespace": job.namespace(), "resourceVersion": job.meta_text("resourceVersion"),
             "uid": job.uid(),
         }));
-        status["lastScheduleTime"] = moment(at_s).into();
-        stores.jobs.keep(job);
+        status["lastScheduleTime"] = format_time(at_s).into();
+        stores.jobs.cache_object(job);
     }
     match status.as_object_mut() {
         Some(fields) if active.is_empty() => drop(fields.remove("active")),
         _ => status["active"] = active.into(),
     }
     stores.cronjobs.set_status(api, cron, status).await;
-    forget(api, stores, cron, &own).await;
+    prune_history(api, stores, cron, &own).await;
     due.map(drop)
 }
 
-fn moment(at_s: i64) -> String {
-    stamp(u64::try_from(at_s).unwrap_or(0) * 1_000_000)
+fn format_time(at_s: i64) -> String {
+    format_timestamp(u64::try_from(at_s).unwrap_or(0) * 1_000_000)
 }
 
 /// The most recent scheduled time since the last job, if any.
-fn due(cron: &Value, status: &Value, now_s: i64) -> Result<Option<i64>, String> {
+fn most_recent_schedule(cron: &Value, status: &Value, now_s: i64) -> Result<Option<i64>, String> {
     let spec = &cron["spec"];
     let zone = spec["timeZone"].as_str().unwrap_or("Etc/UTC");
     if !["Etc/UTC", "UTC"].contains(&zone) {
@@ -100,14 +100,14 @@ fn due(cron: &Value, status: &Value, now_s: i64) -> Result<Option<i64>, String> 
         since_s = since_s.max(now_s.saturating_sub(late_s) - 1);
     }
     let mut due = None;
-    while let Some(next_s) = schedule.next(since_s).filter(|next_s| *next_s <= now_s) {
+    while let Some(next_s) = schedule.next_after(since_s).filter(|next_s| *next_s <= now_s) {
         (due, since_s) = (Some(next_s), next_s);
     }
     Ok(due)
 }
 
 /// Creates the job for a scheduled time, subject to the concurrency policy.
-async fn begin(
+async fn create_job(
     api: &Api,
     stores: &Stores,
     cron: &Value,
@@ -118,14 +118,14 @@ async fn begin(
     if policy == "Forbid" && !active.is_empty() {
         let text =
             "Not starting job because prior execution is running and concurrency policy is Forbid";
-        record(api, cron, NAME, "JobAlreadyActive", text).await;
+        record_event(api, cron, NAME, "JobAlreadyActive", text).await;
         return None;
     }
     if policy == "Replace" {
         for reference in active.drain(..) {
             let name = reference["name"].text();
             if let Some(job) = stores.jobs.get(cron.namespace(), name) {
-                end(api, stores, cron, &job).await;
+                delete_job(api, stores, cron, &job).await;
             }
         }
     }
@@ -141,32 +141,32 @@ async fn begin(
     }
     fields["name"] = format!("{}-{}", cron.name(), at_s / 60).into();
     fields["namespace"] = cron.namespace().into();
-    fields["annotations"][SCHEDULED] = moment(at_s).into();
-    fields["ownerReferences"] = owner(cron);
-    match api.create(&stores.jobs.resource.path(cron.namespace(), ""), &job).await {
+    fields["annotations"][SCHEDULED] = format_time(at_s).into();
+    fields["ownerReferences"] = owner_references(cron);
+    match api.create(&stores.jobs.resource.url_path(cron.namespace(), ""), &job).await {
         Ok(job) => {
             let text = format!("Created job {}", job.name());
-            record(api, cron, NAME, "SuccessfulCreate", &text).await;
+            record_event(api, cron, NAME, "SuccessfulCreate", &text).await;
             Some(job)
         }
         // It was created earlier but not recorded in the status.
         Err(status) if status.code == 409 => api.get(&stores.jobs.path(&job)).await.ok(),
         Err(status) => {
             let text = format!("Error creating job: {}", status.message);
-            record(api, cron, NAME, "FailedCreate", &text).await;
+            record_event(api, cron, NAME, "FailedCreate", &text).await;
             None
         }
     }
 }
 
-async fn end(api: &Api, stores: &Stores, cron: &Value, job: &Value) {
+async fn delete_job(api: &Api, stores: &Stores, cron: &Value, job: &Value) {
     stores.jobs.delete(api, job, &json!({ "propagationPolicy": "Background" })).await;
     let text = format!("Deleted job {}", job.name());
-    record(api, cron, NAME, "SuccessfulDelete", &text).await;
+    record_event(api, cron, NAME, "SuccessfulDelete", &text).await;
 }
 
 /// Deletes the oldest finished jobs beyond the history limits.
-async fn forget(api: &Api, stores: &Stores, cron: &Value, own: &[&Rc<Value>]) {
+async fn prune_history(api: &Api, stores: &Stores, cron: &Value, own: &[&Rc<Value>]) {
     for (is_good, field) in
         [(true, "successfulJobsHistoryLimit"), (false, "failedJobsHistoryLimit")]
     {
@@ -178,7 +178,7 @@ async fn forget(api: &Api, stores: &Stores, cron: &Value, own: &[&Rc<Value>]) {
         ended.sort_by_key(|job| job["status"]["startTime"].as_str().map(String::from));
         let surplus = ended.len().saturating_sub(usize::try_from(limit).unwrap_or(usize::MAX));
         for job in ended.into_iter().take(surplus) {
-            end(api, stores, cron, job).await;
+            delete_job(api, stores, cron, job).await;
         }
     }
 }

@@ -9,16 +9,16 @@ use apimachinery::{ResourceExt, Value};
 use client_go::Api;
 use serde_json::json;
 
-use crate::deployments::hash;
-use crate::filters::{keeps, refusal};
+use crate::deployments::template_hash;
+use crate::filters::{rejection_reason, should_keep_running};
 use crate::manager::Stores;
 use crate::pod_control;
 use crate::replicasets::{is_active, is_owned, is_ready};
-use crate::revisions::{HASH, revise};
+use crate::revisions::{HASH, sync_history};
 
 const NAME: &str = "daemonset-controller";
 /// Its service account has a different name.
-const AGENT: &str = "daemon-set-controller";
+const ACCOUNT: &str = "daemon-set-controller";
 /// The keys and effects of the taints that daemon pods always tolerate.
 const TOLERATED: [(&str, &str); 6] = [
     ("node.kubernetes.io/not-ready", "NoExecute"),
@@ -30,10 +30,14 @@ const TOLERATED: [(&str, &str); 6] = [
 ];
 
 pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
-    let api = api.by(AGENT);
+    let api = api.for_component(ACCOUNT);
     for set in stores.daemonsets.all() {
         if set["metadata"]["deletionTimestamp"].is_null() {
-            stores.memory.attempts.at(&api, NAME, &set, place(&api, stores, &set)).await;
+            stores
+                .state
+                .retries
+                .run_with_backoff(&api, NAME, &set, sync_daemon_set(&api, stores, &set))
+                .await;
         }
     }
 }
@@ -45,44 +49,45 @@ fn node_of(pod: &Value) -> &str {
     terms["nodeSelectorTerms"][0]["matchFields"][0]["values"][0].text()
 }
 
-fn pods(stores: &Stores, set: &Value) -> Vec<Rc<Value>> {
-    let belongs = |pod: &Rc<Value>| is_owned(pod, set) && is_active(pod);
-    stores.pods.all().into_iter().filter(belongs).collect()
+fn owned_pods(stores: &Stores, set: &Value) -> Vec<Rc<Value>> {
+    let is_member = |pod: &Rc<Value>| is_owned(pod, set) && is_active(pod);
+    stores.pods.all().into_iter().filter(is_member).collect()
 }
 
-async fn place(api: &Api, stores: &Stores, set: &Value) {
-    let hash = hash(&set["spec"]["template"]);
-    revise(api, stores, set, &hash).await;
-    let mut there = pods(stores, set);
+async fn sync_daemon_set(api: &Api, stores: &Stores, set: &Value) {
+    let hash = template_hash(&set["spec"]["template"]);
+    sync_history(api, stores, set, &hash).await;
+    let mut existing = owned_pods(stores, set);
     let (mut wanted, mut kept) = (Vec::new(), Vec::new());
     for node in stores.nodes.all() {
         let name = node.name();
-        let pod = pod(set, name, &hash);
-        if keeps(&node, &pod) {
+        let pod = build_pod(set, name, &hash);
+        if should_keep_running(&node, &pod) {
             kept.push(name.to_string());
         }
-        if refusal(&node, &pod).is_none() {
+        if rejection_reason(&node, &pod).is_none() {
             wanted.push(name.to_string());
-            if !there.iter().any(|pod| node_of(pod) == name) {
-                pod_control::start(api, &stores.pods, set, NAME, &pod).await;
+            if !existing.iter().any(|pod| node_of(pod) == name) {
+                pod_control::create_pod(api, &stores.pods, set, NAME, &pod).await;
             }
         }
     }
-    for pod in there.iter().filter(|pod| !kept.iter().any(|name| name == node_of(pod))) {
-        pod_control::end(api, &stores.pods, set, NAME, pod).await;
+    for pod in existing.iter().filter(|pod| !kept.iter().any(|name| name == node_of(pod))) {
+        pod_control::delete_pod(api, &stores.pods, set, NAME, pod).await;
     }
     let is_wanted = |pod: &Rc<Value>| wanted.iter().any(|name| name == node_of(pod));
-    there.retain(is_wanted);
+    existing.retain(is_wanted);
     let is_old = |pod: &&Rc<Value>| pod["metadata"]["labels"][HASH] != hash.as_str();
     let rolls = set["spec"]["updateStrategy"]["type"] != "OnDelete";
     if rolls
-        && there.len() == wanted.len()
-        && there.iter().all(|pod| is_ready(pod))
-        && let Some(pod) = there.iter().find(is_old)
+        && existing.len() == wanted.len()
+        && existing.iter().all(|pod| is_ready(pod))
+        && let Some(pod) = existing.iter().find(is_old)
     {
-        pod_control::end(api, &stores.pods, set, NAME, pod).await;
+        pod_control::delete_pod(api, &stores.pods, set, NAME, pod).await;
     }
-    let (now, misscheduled): (Vec<_>, Vec<_>) = pods(stores, set).into_iter().partition(is_wanted);
+    let (now, misscheduled): (Vec<_>, Vec<_>) =
+        owned_pods(stores, set).into_iter().partition(is_wanted);
     let count = |fits: &dyn Fn(&Rc<Value>) -> bool| now.iter().filter(|pod| fits(pod)).count();
     let ready = count(&|pod| is_ready(pod));
     let mut status = json!({
@@ -103,8 +108,8 @@ async fn place(api: &Api, stores: &Stores, set: &Value) {
     stores.daemonsets.set_status(api, set, status).await;
 }
 
-fn pod(set: &Value, node: &str, hash: &str) -> Value {
-    let mut pod = pod_control::pod(set);
+fn build_pod(set: &Value, node: &str, hash: &str) -> Value {
+    let mut pod = pod_control::pod_from_template(set);
     let fields = &mut pod["metadata"];
     fields["labels"][HASH] = hash.into();
     fields["labels"]["pod-template-generation"] =

@@ -5,47 +5,47 @@
 //!
 //! The `pod-template-hash` differs from upstream's, which hashes a dump of Go structs.
 
-use client_go::{Api, record};
+use client_go::{Api, record_event};
 use std::rc::Rc;
 
-use apimachinery::json::compact;
+use apimachinery::json::marshal;
 use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
+use crate::deployment_status::sync_status;
 use crate::manager::Stores;
-use crate::progress::tell;
-use crate::replicasets::{is_owned, owner};
+use crate::replicasets::{is_owned, owner_references};
 
 const NAME: &str = "deployment-controller";
 const REVISION: &str = "deployment.kubernetes.io/revision";
-const DESIRED: &str = "deployment.kubernetes.io/desired-replicas";
-const MOST: &str = "deployment.kubernetes.io/max-replicas";
+const DESIRED_REPLICAS: &str = "deployment.kubernetes.io/desired-replicas";
+const MAX_REPLICAS: &str = "deployment.kubernetes.io/max-replicas";
 pub(crate) const HASH: &str = "pod-template-hash";
 /// The hash alphabet. It has no vowels, to avoid forming words.
 const LETTERS: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
 
 pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
-    let api = api.by(NAME);
+    let api = api.for_component(NAME);
     for deployment in stores.deployments.all() {
         if deployment["metadata"]["deletionTimestamp"].is_null() {
-            let work = roll(&api, stores, &deployment);
-            stores.memory.attempts.at(&api, NAME, &deployment, work).await;
+            let work = sync_deployment(&api, stores, &deployment);
+            stores.state.retries.run_with_backoff(&api, NAME, &deployment, work).await;
         }
     }
 }
 
-pub(crate) fn count(value: &Value) -> u64 {
+pub(crate) fn count_or_zero(value: &Value) -> u64 {
     value.as_u64().unwrap_or(0)
 }
 
 /// The FNV-1a hash of the template, encoded with `LETTERS`.
-pub(crate) fn hash(template: &Value) -> String {
+pub(crate) fn template_hash(template: &Value) -> String {
     let mut template = template.clone();
     if let Some(labels) = template["metadata"]["labels"].as_object_mut() {
         labels.remove(HASH);
     }
     let step = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(16_777_619);
-    let hash = compact(&template).bytes().fold(2_166_136_261, step);
+    let hash = marshal(&template).bytes().fold(2_166_136_261, step);
     hash.to_string()
         .bytes()
         .map(|digit| char::from(LETTERS[usize::from(digit) % LETTERS.len()]))
@@ -53,7 +53,7 @@ pub(crate) fn hash(template: &Value) -> String {
 }
 
 /// Resolves a number or a percentage such as `25%`.
-pub(crate) fn share(value: &Value, of: u64, rounds_up: bool) -> u64 {
+pub(crate) fn resolve_percent(value: &Value, of: u64, rounds_up: bool) -> u64 {
     let percent = value
         .as_str()
         .and_then(|text| text.strip_suffix('%'))
@@ -61,7 +61,7 @@ pub(crate) fn share(value: &Value, of: u64, rounds_up: bool) -> u64 {
     match percent {
         Some(percent) if rounds_up => (of * percent).div_ceil(100),
         Some(percent) => of * percent / 100,
-        None => count(value),
+        None => count_or_zero(value),
     }
 }
 
@@ -69,85 +69,88 @@ fn revision(set: &Value) -> u64 {
     set.annotations()[REVISION].as_str().and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
-async fn roll(api: &Api, stores: &Stores, deployment: &Value) {
-    let (spec, sets) = (&deployment["spec"], own_sets(stores, deployment));
+async fn sync_deployment(api: &Api, stores: &Stores, deployment: &Value) {
+    let (spec, sets) = (&deployment["spec"], owned_replica_sets(stores, deployment));
     let wanted = spec["replicas"].as_u64().unwrap_or(1);
-    let hash = hash(&spec["template"]);
+    let hash = template_hash(&spec["template"]);
     let is_new =
         |set: &&Rc<Value>| set["spec"]["template"]["metadata"]["labels"][HASH] == hash.as_str();
     let newest = sets.iter().map(|set| revision(set)).max().unwrap_or(0);
     let rolling = &spec["strategy"]["rollingUpdate"];
     let is_recreated = spec["strategy"]["type"] == "Recreate";
-    let (surge, lacking) = match is_recreated {
+    let (surge, max_unavailable) = match is_recreated {
         true => (0, wanted),
         false => (
-            share(&rolling["maxSurge"], wanted, true),
-            share(&rolling["maxUnavailable"], wanted, false),
+            resolve_percent(&rolling["maxSurge"], wanted, true),
+            resolve_percent(&rolling["maxUnavailable"], wanted, false),
         ),
     };
     // If maxSurge and maxUnavailable are both 0 the rollout could never progress, so allow one
     // unavailable pod.
-    let lacking = if surge == 0 { lacking.max(1) } else { lacking };
+    let max_unavailable = if surge == 0 { max_unavailable.max(1) } else { max_unavailable };
     let others = || sets.iter().filter(|set| !is_new(set));
-    let total: u64 = sets.iter().map(|set| count(&set["spec"]["replicas"])).sum();
-    let old: u64 = others().map(|set| count(&set["spec"]["replicas"])).sum();
-    let most = wanted + surge;
+    let total: u64 = sets.iter().map(|set| count_or_zero(&set["spec"]["replicas"])).sum();
+    let old: u64 = others().map(|set| count_or_zero(&set["spec"]["replicas"])).sum();
+    let max_replicas = wanted + surge;
     // Take one step per reconcile, so that each sees the result of the last.
     let mut has_begun = false;
     let has_changed = match sets.iter().find(is_new) {
         None if spec["paused"] == true => false,
         None => {
-            let first = if old == 0 { wanted } else { most.saturating_sub(total).min(wanted) };
+            let first =
+                if old == 0 { wanted } else { max_replicas.saturating_sub(total).min(wanted) };
             let first = if is_recreated && old > 0 { 0 } else { first };
-            has_begun = create(api, stores, deployment, &hash, newest + 1, first, most).await;
+            has_begun =
+                create_replica_set(api, stores, deployment, &hash, newest + 1, first, max_replicas)
+                    .await;
             true
         }
         Some(set) => {
             let number = if revision(set) < newest { newest + 1 } else { revision(set) };
-            let now = count(&set["spec"]["replicas"]);
+            let now = count_or_zero(&set["spec"]["replicas"]);
             let next = match old {
                 0 => wanted,
                 _ if is_recreated => now,
-                _ => (now + most.saturating_sub(total)).min(wanted).max(now.min(wanted)),
+                _ => (now + max_replicas.saturating_sub(total)).min(wanted).max(now.min(wanted)),
             };
-            scale(api, stores, deployment, set, next, Some(number), most).await
+            scale_replica_set(api, stores, deployment, set, next, Some(number), max_replicas).await
         }
     };
     if has_changed {
-        return tell(api, stores, deployment, &hash, has_begun).await;
+        return sync_status(api, stores, deployment, &hash, has_begun).await;
     }
     if spec["paused"] != true {
-        let least = if is_recreated { 0 } else { wanted.saturating_sub(lacking) };
-        for (set, replicas) in scale_down_old_sets(&sets, &hash, least) {
-            scale(api, stores, deployment, set, replicas, None, most).await;
+        let min_available = if is_recreated { 0 } else { wanted.saturating_sub(max_unavailable) };
+        for (set, replicas) in scale_down_old_sets(&sets, &hash, min_available) {
+            scale_replica_set(api, stores, deployment, set, replicas, None, max_replicas).await;
         }
     }
-    tell(api, stores, deployment, &hash, false).await;
+    sync_status(api, stores, deployment, &hash, false).await;
 }
 
-/// The new sizes of the old sets, keeping `least` pods available (`reconcileOldReplicaSets`).
+/// The new sizes of the old sets, keeping `min_available` pods available (`reconcileOldReplicaSets`).
 /// Unready pods are removed first, within a budget that allows for the new set's unavailable pods.
 fn scale_down_old_sets<'s>(
     sets: &'s [Rc<Value>],
     hash: &str,
-    least: u64,
+    min_available: u64,
 ) -> Vec<(&'s Rc<Value>, u64)> {
-    let replicas = |set: &Rc<Value>| count(&set["spec"]["replicas"]);
-    let available = |set: &Rc<Value>| count(&set["status"]["availableReplicas"]);
-    let lacks = |set: &Rc<Value>| replicas(set).saturating_sub(available(set));
+    let replicas = |set: &Rc<Value>| count_or_zero(&set["spec"]["replicas"]);
+    let available = |set: &Rc<Value>| count_or_zero(&set["status"]["availableReplicas"]);
+    let unavailable = |set: &Rc<Value>| replicas(set).saturating_sub(available(set));
     let (new, mut old): (Vec<_>, Vec<_>) =
         sets.iter().partition(|set| set["spec"]["template"]["metadata"]["labels"][HASH] == hash);
     old.sort_by_key(|set| set.meta_text("creationTimestamp"));
     let total: u64 = sets.iter().map(replicas).sum();
-    let missing: u64 = new.into_iter().map(lacks).sum();
-    let mut idle = total.saturating_sub(least + missing);
+    let missing: u64 = new.into_iter().map(unavailable).sum();
+    let mut idle = total.saturating_sub(min_available + missing);
     if idle == 0 {
         return Vec::new();
     }
-    let mut spare = sets.iter().map(available).sum::<u64>().saturating_sub(least);
+    let mut spare = sets.iter().map(available).sum::<u64>().saturating_sub(min_available);
     let mut kept = Vec::new();
     for set in old {
-        let unready = lacks(set).min(idle);
+        let unready = unavailable(set).min(idle);
         idle -= unready;
         let ready = (replicas(set) - unready).min(spare);
         spare -= ready;
@@ -158,20 +161,20 @@ fn scale_down_old_sets<'s>(
     kept
 }
 
-pub(crate) fn own_sets(stores: &Stores, deployment: &Value) -> Vec<Rc<Value>> {
+pub(crate) fn owned_replica_sets(stores: &Stores, deployment: &Value) -> Vec<Rc<Value>> {
     let all = stores.replicasets.all().into_iter();
     all.filter(|set| is_owned(set, deployment)).collect()
 }
 
 /// Creates the ReplicaSet for the template. Returns whether it now exists.
-async fn create(
+async fn create_replica_set(
     api: &Api,
     stores: &Stores,
     deployment: &Value,
     hash: &str,
     revision: u64,
     replicas: u64,
-    most: u64,
+    max_replicas: u64,
 ) -> bool {
     let spec = &deployment["spec"];
     let (mut template, mut selector) = (spec["template"].clone(), spec["selector"].clone());
@@ -187,10 +190,10 @@ async fn create(
             "labels": template["metadata"]["labels"],
             "annotations": {
                 REVISION: revision.to_string(),
-                DESIRED: spec["replicas"].as_u64().unwrap_or(1).to_string(),
-                MOST: most.to_string(),
+                DESIRED_REPLICAS: spec["replicas"].as_u64().unwrap_or(1).to_string(),
+                MAX_REPLICAS: max_replicas.to_string(),
             },
-            "ownerReferences": owner(deployment),
+            "ownerReferences": owner_references(deployment),
         },
         "spec": { "replicas": replicas, "selector": selector, "template": template },
     });
@@ -199,14 +202,14 @@ async fn create(
     }
     if replicas > 0 {
         let text = format!("Scaled up replica set {name} from 0 to {replicas}");
-        record(api, deployment, NAME, "ScalingReplicaSet", &text).await;
+        record_event(api, deployment, NAME, "ScalingReplicaSet", &text).await;
     }
-    number(api, stores, deployment, revision).await;
+    set_revision(api, stores, deployment, revision).await;
     true
 }
 
 /// Sets the Deployment's revision annotation.
-async fn number(api: &Api, stores: &Stores, deployment: &Value, revision: u64) {
+async fn set_revision(api: &Api, stores: &Stores, deployment: &Value, revision: u64) {
     let known = stores.deployments.get(deployment.namespace(), deployment.name());
     let Some(known) =
         known.filter(|it| it["metadata"]["annotations"][REVISION] != *revision.to_string())
@@ -219,30 +222,31 @@ async fn number(api: &Api, stores: &Stores, deployment: &Value, revision: u64) {
 }
 
 /// Scales a ReplicaSet. Returns whether its size changed.
-async fn scale(
+async fn scale_replica_set(
     api: &Api,
     stores: &Stores,
     deployment: &Value,
     set: &Rc<Value>,
     replicas: u64,
     revision: Option<u64>,
-    most: u64,
+    max_replicas: u64,
 ) -> bool {
-    let (now, mut next) = (count(&set["spec"]["replicas"]), (**set).clone());
+    let (now, mut next) = (count_or_zero(&set["spec"]["replicas"]), (**set).clone());
     next["spec"]["replicas"] = replicas.into();
     let notes = &mut next["metadata"]["annotations"];
-    notes[DESIRED] = deployment["spec"]["replicas"].as_u64().unwrap_or(1).to_string().into();
-    notes[MOST] = most.to_string().into();
+    notes[DESIRED_REPLICAS] =
+        deployment["spec"]["replicas"].as_u64().unwrap_or(1).to_string().into();
+    notes[MAX_REPLICAS] = max_replicas.to_string().into();
     if let Some(revision) = revision {
         notes[REVISION] = revision.to_string().into();
-        number(api, stores, deployment, revision).await;
+        set_revision(api, stores, deployment, revision).await;
     }
     if next == **set || !stores.replicasets.replace(api, &next).await || now == replicas {
         return false;
     }
     let way = if replicas > now { "up" } else { "down" };
     let text = format!("Scaled {way} replica set {} from {now} to {replicas}", set.name());
-    record(api, deployment, NAME, "ScalingReplicaSet", &text).await;
+    record_event(api, deployment, NAME, "ScalingReplicaSet", &text).await;
     true
 }
 
@@ -252,9 +256,9 @@ mod tests {
 
     #[test]
     fn percentages_round_up_or_down_as_requested() {
-        assert_eq!(share(&json!("25%"), 3, true), 1);
-        assert_eq!(share(&json!("25%"), 3, false), 0);
-        assert_eq!(share(&json!(2), 3, false), 2);
+        assert_eq!(resolve_percent(&json!("25%"), 3, true), 1);
+        assert_eq!(resolve_percent(&json!("25%"), 3, false), 0);
+        assert_eq!(resolve_percent(&json!(2), 3, false), 2);
     }
 
     #[test]
@@ -266,13 +270,13 @@ mod tests {
                 "status": { "availableReplicas": available },
             }))
         };
-        let kept = |old: [(u64, u64); 2], new: (u64, u64), least: u64| -> Vec<u64> {
+        let kept = |old: [(u64, u64); 2], new: (u64, u64), min_available: u64| -> Vec<u64> {
             let sets = [
                 set("a", old[0].0, old[0].1),
                 set("b", old[1].0, old[1].1),
                 set("c", new.0, new.1),
             ];
-            scale_down_old_sets(&sets, "c", least)
+            scale_down_old_sets(&sets, "c", min_available)
                 .into_iter()
                 .map(|(_, replicas)| replicas)
                 .collect()
@@ -291,9 +295,12 @@ mod tests {
         let template =
             |labels: Value| json!({ "metadata": { "labels": labels }, "spec": { "a": 1 } });
         assert_eq!(
-            hash(&template(json!({ "app": "a" }))),
-            hash(&template(json!({ "app": "a", HASH: "x" })))
+            template_hash(&template(json!({ "app": "a" }))),
+            template_hash(&template(json!({ "app": "a", HASH: "x" })))
         );
-        assert_ne!(hash(&template(json!({ "app": "a" }))), hash(&template(json!({ "app": "b" }))));
+        assert_ne!(
+            template_hash(&template(json!({ "app": "a" }))),
+            template_hash(&template(json!({ "app": "b" })))
+        );
     }
 }

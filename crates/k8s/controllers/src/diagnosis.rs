@@ -4,8 +4,8 @@
 
 use apimachinery::{ResourceExt, Value};
 
-use crate::filters::refusal;
-use crate::noderesources::insufficient;
+use crate::filters::rejection_reason;
+use crate::noderesources::insufficient_resources;
 
 /// The reasons why nodes rejected one pod.
 #[derive(Default)]
@@ -18,24 +18,24 @@ pub(crate) struct Diagnosis {
 }
 
 impl Diagnosis {
-    /// Whether the pod fits on a node with the pods in `there`. If not, records why.
-    pub(crate) fn fits(&mut self, node: &Value, there: &[&Value], pod: &Value) -> bool {
-        let reasons = |beside: &[&Value]| match refusal(node, pod) {
+    /// Whether the pod fits on a node with the pods in `node_pods`. If not, records why.
+    pub(crate) fn check_fit(&mut self, node: &Value, node_pods: &[&Value], pod: &Value) -> bool {
+        let reasons = |other_pods: &[&Value]| match rejection_reason(node, pod) {
             Some(why) => vec![why.into()],
-            None => insufficient(node, beside, pod),
+            None => insufficient_resources(node, other_pods, pod),
         };
         self.nodes += 1;
-        let now = reasons(there);
+        let now = reasons(node_pods);
         if now.is_empty() {
             return true;
         }
         self.reasons.extend(now);
         let priority = |pod: &Value| pod["spec"]["priority"].int();
-        let mut staying = there.to_vec();
+        let mut staying = node_pods.to_vec();
         staying.retain(|other| priority(other) >= priority(pod));
         let then = if !reasons(&[]).is_empty() {
             vec!["Preemption is not helpful for scheduling".into()]
-        } else if staying.len() == there.len() {
+        } else if staying.len() == node_pods.len() {
             vec!["No preemption victims found for incoming pod".into()]
         } else {
             reasons(&staying)
@@ -54,13 +54,13 @@ impl Diagnosis {
         } else if self.has_victims {
             "not in this lab.".into()
         } else {
-            self.counted(&self.after_preemption)
+            self.format_reason_counts(&self.after_preemption)
         };
-        format!("{} preemption: {preemption}", self.counted(&self.reasons))
+        format!("{} preemption: {preemption}", self.format_reason_counts(&self.reasons))
     }
 
     /// Sorted as texts, with their counts in front.
-    fn counted(&self, reasons: &[String]) -> String {
+    fn format_reason_counts(&self, reasons: &[String]) -> String {
         let count = |why: &String| reasons.iter().filter(|it| *it == why).count();
         let mut texts: Vec<String> =
             reasons.iter().map(|why| format!("{} {why}", count(why))).collect();
@@ -91,7 +91,7 @@ mod tests {
             (polite, "preemption: not eligible due to preemptionPolicy=Never."),
         ] {
             let mut diagnosis = Diagnosis::default();
-            assert!(!diagnosis.fits(&node, &[&pod("1", 0), &pod("1", 9)], &new));
+            assert!(!diagnosis.check_fit(&node, &[&pod("1", 0), &pod("1", 9)], &new));
             let message = diagnosis.message(&new);
             assert!(message.ends_with(end), "{message}");
         }

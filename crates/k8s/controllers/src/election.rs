@@ -11,7 +11,7 @@ use std::task::Poll;
 
 use apimachinery::status::Status;
 use apimachinery::{ResourceExt, Value};
-use client_go::{Api, record, within};
+use client_go::{Api, record_event, with_timeout};
 use golang::klog;
 use posix::{Exit, Process, ToolResult};
 use serde_json::json;
@@ -31,10 +31,10 @@ const PATH: &str = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
 pub(crate) struct Candidate {
     pub(crate) name: &'static str,
     pub(crate) component: &'static str,
-    pub(crate) lost_at: &'static str,
-    pub(crate) lost: &'static str,
+    pub(crate) lost_location: &'static str,
+    pub(crate) lost_message: &'static str,
     /// Whether it releases the lease on shutdown (`ReleaseOnCancel`).
-    pub(crate) releases: bool,
+    pub(crate) release_on_cancel: bool,
 }
 
 /// One process's part in an election.
@@ -43,7 +43,7 @@ pub(crate) struct Election {
     candidate: Candidate,
     id: String,
     /// The last observed lease and the local time it was observed, so clock skew does not matter.
-    seen: RefCell<(Value, u64)>,
+    observed: RefCell<(Value, u64)>,
 }
 
 impl Election {
@@ -51,36 +51,36 @@ impl Election {
         // The UUID distinguishes processes on the same machine.
         let uuid = apimachinery::uuid(process.kernel.random_u64(), process.kernel.random_u64());
         let id = format!("{}_{uuid}", process.host_name());
-        Election { api: api.clone(), candidate, id, seen: RefCell::default() }
+        Election { api: api.clone(), candidate, id, observed: RefCell::default() }
     }
 
     /// Waits until the lease is free, and takes it.
-    pub(crate) async fn win(&self, process: &Process) -> Result<(), Exit> {
-        let lock = self.lock();
+    pub(crate) async fn acquire(&self, process: &Process) -> Result<(), Exit> {
+        let lock = self.lock_name();
         let text = format!("\"Attempting to acquire leader lease...\"{lock}");
-        say(process, 'I', "leaderelection.go:258", &text).await?;
-        while !self.take_until(process, u64::MAX).await? {
+        log_line(process, 'I', "leaderelection.go:258", &text).await?;
+        while !self.try_acquire_until(process, u64::MAX).await? {
             self.api.status().is_standby.set(true);
             let percent = 100 + self.api.kernel.random_u64() % JITTER_PERCENT;
             self.api.kernel.sleep_us(RETRY_US * percent / 100).await;
         }
         self.api.status().is_standby.set(false);
         let text = format!("\"Successfully acquired lease\"{lock}");
-        say(process, 'I', "leaderelection.go:272", &text).await?;
-        self.record("became leader").await;
+        log_line(process, 'I', "leaderelection.go:272", &text).await?;
+        self.record_event("became leader").await;
         Ok(())
     }
 
     /// Runs `work` while renewing the lease. `None` means the lease was lost and the caller must
     /// exit.
-    pub(crate) async fn hold(
+    pub(crate) async fn run_as_leader(
         &self,
         process: &Process,
         work: impl Future<Output = ToolResult>,
     ) -> Result<Option<i32>, Exit> {
         {
             let mut work = std::pin::pin!(work);
-            let mut kept = std::pin::pin!(self.keep(process));
+            let mut kept = std::pin::pin!(self.renew_until_lost(process));
             let ended = std::future::poll_fn(|cx| match work.as_mut().poll(cx) {
                 Poll::Pending => kept.as_mut().poll(cx).map(|kept| kept.map(|()| None)),
                 Poll::Ready(ended) => Poll::Ready(ended.map(Some)),
@@ -90,40 +90,43 @@ impl Election {
             }
         }
         // The work has been dropped before the loss is logged.
-        let why = klog::value("err", "context deadline exceeded");
-        let text = format!("\"Failed to renew lease\"{}{why}", self.lock());
-        say(process, 'I', "leaderelection.go:304", &text).await?;
+        let why = klog::format_key_value("err", "context deadline exceeded");
+        let text = format!("\"Failed to renew lease\"{}{why}", self.lock_name());
+        log_line(process, 'I', "leaderelection.go:304", &text).await?;
         Ok(None)
     }
 
     /// Logs the loss of leadership and returns exit status 1.
     pub(crate) async fn log_leadership_lost(&self, process: &Process) -> ToolResult {
-        let text = format!("\"{}\"", self.candidate.lost);
-        say(process, 'E', self.candidate.lost_at, &text).await?;
+        let text = format!("\"{}\"", self.candidate.lost_message);
+        log_line(process, 'E', self.candidate.lost_location, &text).await?;
         Ok(1)
     }
 
     /// Releases the lease, so that the next candidate need not wait for it to expire.
     pub(crate) async fn release(&self, process: &Process) -> Result<(), Exit> {
-        let is_mine = self.is_mine(&self.seen.borrow().0);
-        if !is_mine || !self.candidate.releases {
+        let is_mine = self.is_holder(&self.observed.borrow().0);
+        if !is_mine || !self.candidate.release_on_cancel {
             return Ok(());
         }
-        let given = within(&*self.api.kernel, RENEW_US, self.give_back()).await;
-        let late = || Err(RELEASING.because("context deadline exceeded".into()));
-        if let Err((place, what, why)) = given.unwrap_or_else(late) {
-            let text = format!("\"{what}\"{}{}", klog::value("err", &why), self.lock());
-            say(process, 'E', place, &text).await?;
+        let given = with_timeout(&*self.api.kernel, RENEW_US, self.try_release()).await;
+        let late = || Err(RELEASE_FAILED.with_cause("context deadline exceeded".into()));
+        if let Err((place, summary, why)) = given.unwrap_or_else(late) {
+            let text =
+                format!("\"{summary}\"{}{}", klog::format_key_value("err", &why), self.lock_name());
+            log_line(process, 'E', place, &text).await?;
         }
         Ok(())
     }
 
-    async fn give_back(&self) -> Result<(), Trouble> {
+    async fn try_release(&self) -> Result<(), LeaseError> {
         let path = format!("{PATH}/{}", self.candidate.name);
         loop {
             let lease = self.api.get(&path).await;
-            let mut lease = lease.map_err(|why| LOOKING.because(self.told("Get", &why)))?;
-            if !self.is_mine(&lease) {
+            let mut lease = lease.map_err(|why| {
+                RELEASE_GET_FAILED.with_cause(self.format_status_error("Get", &why))
+            })?;
+            if !self.is_holder(&lease) {
                 return Ok(());
             }
             let (now, spec) = (self.now(), &mut lease["spec"]);
@@ -131,22 +134,24 @@ impl Election {
             spec["leaseDurationSeconds"] = RELEASED_S.into();
             spec["acquireTime"] = now.clone().into();
             spec["renewTime"] = now.into();
-            match self.write(&lease).await {
+            match self.update_lease(&lease).await {
                 // A concurrent renewal changed it; retry.
                 Err(why) if why.code == 409 => {}
                 written => {
-                    return written.map_err(|why| RELEASING.because(self.told("Put", &why)));
+                    return written.map_err(|why| {
+                        RELEASE_FAILED.with_cause(self.format_status_error("Put", &why))
+                    });
                 }
             }
         }
     }
 
     /// Resolves once the lease could not be renewed for too long.
-    async fn keep(&self, process: &Process) -> Result<(), Exit> {
+    async fn renew_until_lost(&self, process: &Process) -> Result<(), Exit> {
         loop {
             self.api.kernel.sleep_us(RETRY_US).await;
             let until_us = self.api.kernel.now_us() + RENEW_US;
-            while !self.take_until(process, until_us).await? {
+            while !self.try_acquire_until(process, until_us).await? {
                 let next_us = self.api.kernel.now_us() + RETRY_US;
                 self.api.kernel.clock().sleep_until_us(next_us.min(until_us)).await;
                 if next_us >= until_us {
@@ -157,10 +162,10 @@ impl Election {
     }
 
     /// Makes one attempt, which ends at `until_us` or the request timeout.
-    async fn take_until(&self, process: &Process, until_us: u64) -> Result<bool, Exit> {
+    async fn try_acquire_until(&self, process: &Process, until_us: u64) -> Result<bool, Exit> {
         let until_us = until_us.min(self.api.kernel.now_us() + REQUEST_US);
         let taken = {
-            let mut take = std::pin::pin!(self.take());
+            let mut take = std::pin::pin!(self.try_acquire_or_renew());
             let mut late = std::pin::pin!(self.api.kernel.clock().sleep_until_us(until_us));
             std::future::poll_fn(|cx| match take.as_mut().poll(cx) {
                 Poll::Pending => late.as_mut().poll(cx).map(|()| None),
@@ -168,28 +173,29 @@ impl Election {
             })
             .await
         };
-        let (place, what, why) = match taken {
+        let (place, summary, why) = match taken {
             Some(Ok(is_mine)) => return Ok(is_mine),
-            Some(Err(trouble)) => trouble,
+            Some(Err(error)) => error,
             None => {
                 let silent =
                     "net/http: request canceled (Client.Timeout exceeded while awaiting headers)";
-                GETTING.because(self.asking("Get", silent))
+                GET_FAILED.with_cause(self.format_request_error("Get", silent))
             }
         };
-        let text = format!("\"{what}\"{}{}", klog::value("err", &why), self.lock());
-        say(process, 'E', place, &text).await?;
+        let text =
+            format!("\"{summary}\"{}{}", klog::format_key_value("err", &why), self.lock_name());
+        log_line(process, 'E', place, &text).await?;
         Ok(false)
     }
 
     /// Takes or renews it (`tryAcquireOrRenew`).
-    async fn take(&self) -> Result<bool, Trouble> {
+    async fn try_acquire_or_renew(&self) -> Result<bool, LeaseError> {
         let now = self.now();
         // The leader first tries to update its last written version, without reading.
-        let mut own = self.seen.borrow().0.clone();
-        if self.is_mine(&own) && !self.is_free() {
+        let mut own = self.observed.borrow().0.clone();
+        if self.is_holder(&own) && !self.is_lease_expired() {
             own["spec"]["renewTime"] = now.clone().into();
-            if self.write(&own).await.is_ok() {
+            if self.update_lease(&own).await.is_ok() {
                 return Ok(true);
             }
         }
@@ -206,19 +212,21 @@ impl Election {
                         "leaseTransitions": 0, "renewTime": now,
                     },
                 });
-                let made = self.api.create(PATH, &lease).await;
-                let lease = made.map_err(|why| CREATING.because(self.told("Post", &why)))?;
-                self.see(lease);
+                let created = self.api.create(PATH, &lease).await;
+                let lease = created.map_err(|why| {
+                    CREATE_FAILED.with_cause(self.format_status_error("Post", &why))
+                })?;
+                self.observe_lease(lease);
                 return Ok(true);
             }
-            Err(why) => return Err(GETTING.because(self.told("Get", &why))),
+            Err(why) => return Err(GET_FAILED.with_cause(self.format_status_error("Get", &why))),
         };
-        if self.seen.borrow().0["spec"] != lease["spec"] {
-            self.see(lease.clone());
+        if self.observed.borrow().0["spec"] != lease["spec"] {
+            self.observe_lease(lease.clone());
         }
-        let is_mine = self.is_mine(&lease);
+        let is_mine = self.is_holder(&lease);
         let is_held = !lease["spec"]["holderIdentity"].text().is_empty();
-        if is_held && !is_mine && !self.is_free() {
+        if is_held && !is_mine && !self.is_lease_expired() {
             return Ok(false);
         }
         let spec = &mut lease["spec"];
@@ -229,14 +237,16 @@ impl Election {
             spec["acquireTime"] = now.into();
             spec["leaseTransitions"] = (spec["leaseTransitions"].as_u64().unwrap_or(0) + 1).into();
         }
-        let written = self.write(&lease).await;
-        written.map(|()| true).map_err(|why| UPDATING.because(self.told("Put", &why)))
+        let written = self.update_lease(&lease).await;
+        written
+            .map(|()| true)
+            .map_err(|why| UPDATE_FAILED.with_cause(self.format_status_error("Put", &why)))
     }
 
-    async fn write(&self, lease: &Value) -> Result<(), Status> {
+    async fn update_lease(&self, lease: &Value) -> Result<(), Status> {
         let path = format!("{PATH}/{}", self.candidate.name);
         let lease = self.api.replace(&path, lease).await?;
-        self.see(lease);
+        self.observe_lease(lease);
         Ok(())
     }
 
@@ -247,43 +257,43 @@ impl Election {
         format!("{second}.{:06}Z", wall_us % 1_000_000)
     }
 
-    fn see(&self, lease: Value) {
-        self.seen.replace((lease, self.api.kernel.now_us()));
+    fn observe_lease(&self, lease: Value) {
+        self.observed.replace((lease, self.api.kernel.now_us()));
     }
 
-    fn is_mine(&self, lease: &Value) -> bool {
+    fn is_holder(&self, lease: &Value) -> bool {
         lease["spec"]["holderIdentity"] == self.id.as_str()
     }
 
     /// Whether the lease has gone unrenewed for its whole duration.
-    fn is_free(&self) -> bool {
-        let (lease, since_us) = &*self.seen.borrow();
+    fn is_lease_expired(&self) -> bool {
+        let (lease, since_us) = &*self.observed.borrow();
         let timeout_s = lease["spec"]["leaseDurationSeconds"].as_u64().unwrap_or(LEASE_S);
         self.api.kernel.now_us() >= since_us + timeout_s * 1_000_000
     }
 
     /// Records a `LeaderElection` event on the lease.
-    async fn record(&self, what: &str) {
-        let lease = self.seen.borrow().0.clone();
-        let message = format!("{} {what}", self.id);
-        record(&self.api, &lease, self.candidate.component, "LeaderElection", &message).await;
+    async fn record_event(&self, transition: &str) {
+        let lease = self.observed.borrow().0.clone();
+        let message = format!("{} {transition}", self.id);
+        record_event(&self.api, &lease, self.candidate.component, "LeaderElection", &message).await;
     }
 
     /// The lease, as lines of the log name it.
-    fn lock(&self) -> String {
-        klog::value("lock", &format!("kube-system/{}", self.candidate.name))
+    fn lock_name(&self) -> String {
+        klog::format_key_value("lock", &format!("kube-system/{}", self.candidate.name))
     }
 
-    fn told(&self, verb: &str, why: &Status) -> String {
+    fn format_status_error(&self, verb: &str, why: &Status) -> String {
         // Connection errors are formatted like those of Go's HTTP client.
         match why.reason == "ServiceUnavailable" {
-            true => self.asking(verb, &why.message),
+            true => self.format_request_error(verb, &why.message),
             false => why.message.clone(),
         }
     }
 
     /// A request error in the format of Go's HTTP client.
-    fn asking(&self, verb: &str, why: &str) -> String {
+    fn format_request_error(&self, verb: &str, why: &str) -> String {
         let name = if verb == "Post" { String::new() } else { format!("/{}", self.candidate.name) };
         let url = self.api.url(&format!("{PATH}{name}?timeout={}s", REQUEST_US / 1_000_000));
         format!("{verb} \"{url}\": {why}")
@@ -291,27 +301,31 @@ impl Election {
 }
 
 /// The source location, message and cause of a logged error.
-type Trouble = (&'static str, &'static str, String);
+type LeaseError = (&'static str, &'static str, String);
 
-struct Doing(&'static str, &'static str);
+struct ErrorSite(&'static str, &'static str);
 
-impl Doing {
-    fn because(&self, why: String) -> Trouble {
+impl ErrorSite {
+    fn with_cause(&self, why: String) -> LeaseError {
         (self.0, self.1, why)
     }
 }
 
-const GETTING: Doing = Doing("leaderelection.go:473", "Error retrieving lease lock");
-const CREATING: Doing = Doing("leaderelection.go:477", "Error initially creating lease lock");
-const LOOKING: Doing = Doing("leaderelection.go:331", "error retrieving resource lock");
-const RELEASING: Doing = Doing("leaderelection.go:353", "Failed to release lease");
-const UPDATING: Doing = Doing("leaderelection.go:509", "Failed to update lease");
+const GET_FAILED: ErrorSite = ErrorSite("leaderelection.go:473", "Error retrieving lease lock");
+const CREATE_FAILED: ErrorSite =
+    ErrorSite("leaderelection.go:477", "Error initially creating lease lock");
+const RELEASE_GET_FAILED: ErrorSite =
+    ErrorSite("leaderelection.go:331", "error retrieving resource lock");
+const RELEASE_FAILED: ErrorSite = ErrorSite("leaderelection.go:353", "Failed to release lease");
+const UPDATE_FAILED: ErrorSite = ErrorSite("leaderelection.go:509", "Failed to update lease");
 
-pub(crate) async fn say(
+pub(crate) async fn log_line(
     process: &Process,
     level: char,
     place: &str,
     text: &str,
 ) -> Result<(), Exit> {
-    process.err(klog::line(process.kernel.wall_us(), process.proc.pid, level, place, text)).await
+    process
+        .eprint(klog::format_line(process.kernel.wall_us(), process.proc.pid, level, place, text))
+        .await
 }

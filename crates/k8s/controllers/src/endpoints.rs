@@ -22,14 +22,18 @@ const LOCK: &str = "control-plane.alpha.kubernetes.io/leader";
 /// Initially taken from all Endpoints, since a service may have been deleted while there was no
 /// leader.
 #[derive(Default)]
-pub(crate) struct Served(RefCell<Option<BTreeSet<(String, String)>>>);
+pub(crate) struct KnownServices(RefCell<Option<BTreeSet<(String, String)>>>);
 
 pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
-    let own = api.by(NAME);
+    let own = api.for_component(NAME);
     for service in stores.services.all().into_iter().filter(|it| has_selector(it)) {
-        stores.memory.attempts.at(&own, NAME, &service, publish(&own, stores, &service)).await;
+        stores
+            .state
+            .retries
+            .run_with_backoff(&own, NAME, &service, sync_service(&own, stores, &service))
+            .await;
     }
-    remove(&own, stores).await;
+    delete_orphaned(&own, stores).await;
     endpointslices::reconcile(api, stores).await;
 }
 
@@ -38,7 +42,7 @@ pub(crate) fn has_selector(service: &Value) -> bool {
     service["spec"]["selector"].as_object().is_some_and(|selector| !selector.is_empty())
 }
 
-async fn publish(api: &Api, stores: &Stores, service: &Value) {
+async fn sync_service(api: &Api, stores: &Stores, service: &Value) {
     let (name, namespace) = (service.name(), service.namespace());
     let mut wanted = json!({
         "apiVersion": "v1",
@@ -51,12 +55,12 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
     });
     let address = |pod: &Rc<Value>| {
         json!({
-            "ip": pod["status"]["podIP"], "nodeName": pod["spec"]["nodeName"], "targetRef": target(pod),
+            "ip": pod["status"]["podIP"], "nodeName": pod["spec"]["nodeName"], "targetRef": target_ref(pod),
         })
     };
     let has_ports = service["spec"]["ports"].as_array().is_some_and(|ports| !ports.is_empty());
     let mut subsets = Vec::new();
-    for Reached { mut ports, pods } in reached(stores, service) {
+    for Subset { mut ports, pods } in ready_subsets(stores, service) {
         if ports.is_empty() && has_ports {
             continue;
         }
@@ -72,8 +76,8 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
     }
     match stores.endpoints.get(namespace, name) {
         None => drop(stores.endpoints.create(api, &wanted).await),
-        Some(there) if there["subsets"] != wanted["subsets"] => {
-            let mut next = (*there).clone();
+        Some(existing) if existing["subsets"] != wanted["subsets"] => {
+            let mut next = (*existing).clone();
             next["subsets"] = wanted["subsets"].clone();
             stores.endpoints.replace(api, &next).await;
         }
@@ -82,70 +86,70 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
 }
 
 /// Deletes the Endpoints of deleted services.
-async fn remove(api: &Api, stores: &Stores) {
+async fn delete_orphaned(api: &Api, stores: &Stores) {
     let names = |all: Vec<Rc<Value>>| -> BTreeSet<(String, String)> {
         let name = |it: &Rc<Value>| (it.namespace().into(), it.name().into());
         all.iter().map(name).collect()
     };
-    let (there, served) = (names(stores.services.all()), &stores.memory.served.0);
+    let (existing, served) = (names(stores.services.all()), &stores.state.known_services.0);
     let known = served.take().unwrap_or_else(|| {
         let all = stores.endpoints.all().into_iter();
         names(all.filter(|it| it["metadata"]["annotations"][LOCK].is_null()).collect())
     });
-    let mut left = there.clone();
-    for (namespace, name) in known.difference(&there) {
+    let mut left = existing.clone();
+    for (namespace, name) in known.difference(&existing) {
         let Some(endpoints) = stores.endpoints.get(namespace, name) else { continue };
         let work = async {
             // The service cache may be stale, so ask the server.
-            let service = api.get(&stores.services.resource.path(namespace, name)).await;
+            let service = api.get(&stores.services.resource.url_path(namespace, name)).await;
             if service.is_err_and(|status| status.code == 404) {
                 stores.endpoints.delete(api, &endpoints, &json!({})).await;
             }
         };
-        stores.memory.attempts.at(api, NAME, &endpoints, work).await;
+        stores.state.retries.run_with_backoff(api, NAME, &endpoints, work).await;
         left.insert((namespace.clone(), name.clone()));
     }
     served.replace(Some(left));
 }
 
-pub(crate) fn target(pod: &Value) -> Value {
+pub(crate) fn target_ref(pod: &Value) -> Value {
     json!({ "kind": "Pod", "name": pod.name(), "namespace": pod.namespace(), "uid": pod.uid() })
 }
 
 /// Ready pods that serve a service on the same ports.
-pub(crate) struct Reached {
+pub(crate) struct Subset {
     /// Each has a name, which may be empty.
     pub(crate) ports: Vec<Value>,
     pub(crate) pods: Vec<Rc<Value>>,
 }
 
 /// A service's ready pods, grouped by ports, since a named port may differ between pods.
-pub(crate) fn reached(stores: &Stores, service: &Value) -> Vec<Reached> {
+pub(crate) fn ready_subsets(stores: &Stores, service: &Value) -> Vec<Subset> {
     let labels = json!({ "matchLabels": service["spec"]["selector"] });
-    let Ok(selector) = Selector::of(&labels) else { return Vec::new() };
-    let takes = |pod: &Rc<Value>| {
+    let Ok(selector) = Selector::from_label_selector(&labels) else { return Vec::new() };
+    let is_endpoint = |pod: &Rc<Value>| {
         pod.namespace() == service.namespace()
             && selector.matches(pod.labels())
             && is_active(pod)
             && is_ready(pod)
             && !pod["status"]["podIP"].is_null()
     };
-    let mut all: Vec<Reached> = Vec::new();
-    for pod in stores.pods.all().into_iter().filter(takes) {
-        let ports = ports(service, &pod);
+    let mut all: Vec<Subset> = Vec::new();
+    for pod in stores.pods.all().into_iter().filter(is_endpoint) {
+        let ports = resolve_ports(service, &pod);
         match all.iter_mut().find(|reached| reached.ports == ports) {
             Some(reached) => reached.pods.push(pod),
-            None => all.push(Reached { ports, pods: vec![pod] }),
+            None => all.push(Subset { ports, pods: vec![pod] }),
         }
     }
     all
 }
 
-fn ports(service: &Value, pod: &Value) -> Vec<Value> {
+fn resolve_ports(service: &Value, pod: &Value) -> Vec<Value> {
     let all = service["spec"]["ports"].items().iter();
     let port = |port: &Value| {
         let name = port["name"].text();
-        let number = number(port, pod)?;
+        let number = find_port(port, pod)?;
         Some(json!({ "name": name, "port": number, "protocol": port["protocol"] }))
     };
     all.filter_map(port).collect()
@@ -153,7 +157,7 @@ fn ports(service: &Value, pod: &Value) -> Vec<Value> {
 
 /// Resolves a service port's target on a pod; `None` if no container has the named port
 /// (`FindPort`).
-fn number(port: &Value, pod: &Value) -> Option<u64> {
+fn find_port(port: &Value, pod: &Value) -> Option<u64> {
     let Some(name) = port["targetPort"].as_str() else {
         return port["targetPort"].as_u64().or_else(|| port["port"].as_u64());
     };
@@ -193,7 +197,7 @@ mod tests {
             (json!("nope"), "TCP", None),
         ] {
             let port = json!({ "port": 80, "targetPort": target, "protocol": protocol });
-            assert_eq!(number(&port, &pod), expected, "{port}");
+            assert_eq!(find_port(&port, &pod), expected, "{port}");
         }
     }
 }

@@ -9,63 +9,68 @@ use apimachinery::{ResourceExt, Value};
 use client_go::Api;
 use serde_json::json;
 
-use crate::endpoints::{has_selector, reached, target};
+use crate::endpoints::{has_selector, ready_subsets, target_ref};
 use crate::manager::Stores;
-use crate::replicasets::owner;
+use crate::replicasets::owner_references;
 
 const NAME: &str = "endpointslice-controller";
 const SERVICE: &str = "kubernetes.io/service-name";
-const MANAGER: &str = "endpointslice.kubernetes.io/managed-by";
-const MANAGED: &str = "endpointslice-controller.k8s.io";
+const MANAGED_BY_LABEL: &str = "endpointslice.kubernetes.io/managed-by";
+const MANAGED_BY_VALUE: &str = "endpointslice-controller.k8s.io";
 
 /// Ports and endpoints of a slice.
-type Contents = (Vec<Value>, Vec<Value>);
+type SliceContents = (Vec<Value>, Vec<Value>);
 
 pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
-    let api = api.by(NAME);
+    let api = api.for_component(NAME);
     for service in stores.services.all().into_iter().filter(|it| has_selector(it)) {
-        stores.memory.attempts.at(&api, NAME, &service, publish(&api, stores, &service)).await;
+        stores
+            .state
+            .retries
+            .run_with_backoff(&api, NAME, &service, sync_service(&api, stores, &service))
+            .await;
     }
 }
 
-async fn publish(api: &Api, stores: &Stores, service: &Value) {
+async fn sync_service(api: &Api, stores: &Stores, service: &Value) {
     let endpoint = |pod: &Rc<Value>| {
         json!({
             "addresses": [pod["status"]["podIP"]],
             "conditions": { "ready": true, "serving": true, "terminating": false },
             "nodeName": pod["spec"]["nodeName"],
-            "targetRef": target(pod),
+            "targetRef": target_ref(pod),
         })
     };
-    let reached = reached(stores, service).into_iter();
-    let mut wanted: Vec<Contents> =
+    let reached = ready_subsets(stores, service).into_iter();
+    let mut wanted: Vec<SliceContents> =
         reached.map(|it| (it.ports, it.pods.iter().map(endpoint).collect())).collect();
     // An empty placeholder slice shows that the service has been reconciled.
     if wanted.is_empty() {
-        wanted.push(Contents::default());
+        wanted.push(SliceContents::default());
     }
     let is_own = |slice: &Rc<Value>| {
         let labels = slice.labels();
         slice.namespace() == service.namespace()
             && labels[SERVICE] == service.name()
-            && labels[MANAGER] == MANAGED
+            && labels[MANAGED_BY_LABEL] == MANAGED_BY_VALUE
             && slice["metadata"]["deletionTimestamp"].is_null()
     };
-    let mut there: Vec<Rc<Value>> = stores.slices.all().into_iter().filter(is_own).collect();
+    let mut existing: Vec<Rc<Value>> = stores.slices.all().into_iter().filter(is_own).collect();
     // Reuse the slice that already has these ports.
     let mut changes = Vec::new();
     wanted.retain(|contents| {
-        let Some(at) = there.iter().position(|slice| slice["ports"].items().to_vec() == contents.0)
+        let Some(at) =
+            existing.iter().position(|slice| slice["ports"].items().to_vec() == contents.0)
         else {
             return true;
         };
-        changes.push((there.remove(at), contents.clone()));
+        changes.push((existing.remove(at), contents.clone()));
         false
     });
     for contents in wanted {
-        match there.pop() {
+        match existing.pop() {
             Some(slice) => changes.push((slice, contents)),
-            None => drop(stores.slices.create(api, &slice(service, contents)).await),
+            None => drop(stores.slices.create(api, &build_slice(service, contents)).await),
         }
     }
     for (slice, (ports, endpoints)) in changes {
@@ -78,12 +83,12 @@ async fn publish(api: &Api, stores: &Stores, service: &Value) {
             stores.slices.replace(api, &next).await;
         }
     }
-    for slice in there {
+    for slice in existing {
         stores.slices.delete(api, &slice, &json!({})).await;
     }
 }
 
-fn slice(service: &Value, (ports, endpoints): Contents) -> Value {
+fn build_slice(service: &Value, (ports, endpoints): SliceContents) -> Value {
     let name = service.name();
     json!({
         "apiVersion": "discovery.k8s.io/v1",
@@ -91,8 +96,8 @@ fn slice(service: &Value, (ports, endpoints): Contents) -> Value {
         "metadata": {
             "generateName": format!("{name}-"),
             "namespace": service.namespace(),
-            "labels": { SERVICE: name, MANAGER: MANAGED },
-            "ownerReferences": owner(service),
+            "labels": { SERVICE: name, MANAGED_BY_LABEL: MANAGED_BY_VALUE },
+            "ownerReferences": owner_references(service),
         },
         "addressType": "IPv4",
         "endpoints": endpoints,

@@ -13,33 +13,33 @@
 #![allow(clippy::result_large_err)]
 
 mod accounts;
-mod attempts;
+mod bootstrap_signer;
 mod certificates;
 mod cronjobs;
 mod daemonsets;
-mod deletion;
+mod deployment_status;
 mod deployments;
 mod diagnosis;
 mod election;
 mod endpoints;
 mod endpointslices;
 mod filters;
+mod garbage_collector;
 mod jobs;
 mod manager;
-mod memory;
+mod namespace_deletion;
 mod namespaces;
 mod nodeipam;
 mod noderesources;
 mod nodes;
-mod owners;
 mod pod_control;
 mod podgc;
-mod progress;
 mod replicasets;
+mod retries;
 mod revisions;
-mod roles;
+mod role_aggregation;
 mod scheduler;
-mod signer;
+mod state;
 mod statefulsets;
 mod tainteviction;
 mod tokens;
@@ -48,7 +48,7 @@ use posix::Program;
 
 /// Looks up one of this crate's programs by name.
 #[inline(never)]
-pub fn find(name: &str) -> Option<Program> {
+pub fn find_program(name: &str) -> Option<Program> {
     match name {
         "kube-controller-manager" => Some(|process| Box::pin(manager::run(process))),
         "kube-scheduler" => Some(|process| Box::pin(scheduler::run(process))),

@@ -7,36 +7,45 @@ use apimachinery::kinds::quantity;
 use apimachinery::{ResourceExt, Value};
 
 /// The reasons why a pod does not fit beside those that are on a node.
-pub(crate) fn insufficient(node: &Value, there: &[&Value], pod: &Value) -> Vec<String> {
-    let lacks = |resource: &&str| {
+pub(crate) fn insufficient_resources(
+    node: &Value,
+    node_pods: &[&Value],
+    pod: &Value,
+) -> Vec<String> {
+    let is_insufficient = |resource: &&str| {
         let wanted = requested_nanos(pod, resource);
         let with_others = || {
-            there
+            node_pods
                 .iter()
                 .map(|pod| requested_nanos(pod, resource))
                 .fold(wanted, i128::saturating_add)
         };
-        wanted > 0 && with_others() > nanos(&node["status"]["allocatable"][resource])
+        wanted > 0 && with_others() > quantity_nanos(&node["status"]["allocatable"][resource])
     };
-    ["cpu", "memory"].into_iter().filter(lacks).map(|it| format!("Insufficient {it}")).collect()
+    ["cpu", "memory"]
+        .into_iter()
+        .filter(is_insufficient)
+        .map(|it| format!("Insufficient {it}"))
+        .collect()
 }
 
 /// The pod's peak request: init containers run one at a time, and sidecars keep running.
 fn requested_nanos(pod: &Value, resource: &str) -> i128 {
-    let (mut running, mut most) = (0_i128, 0);
+    let (mut running, mut peak) = (0_i128, 0);
     for list in ["initContainers", "containers"] {
         for container in pod["spec"][list].items() {
-            let with = running.saturating_add(nanos(&container["resources"]["requests"][resource]));
-            most = with.max(most);
+            let with = running
+                .saturating_add(quantity_nanos(&container["resources"]["requests"][resource]));
+            peak = with.max(peak);
             if list == "containers" || container["restartPolicy"] == "Always" {
                 running = with;
             }
         }
     }
-    most
+    peak
 }
 
-fn nanos(amount: &Value) -> i128 {
+fn quantity_nanos(amount: &Value) -> i128 {
     match amount.as_str().map(quantity::parse) {
         Some(Ok(amount)) => amount.map_or(i128::MAX, |amount| amount.nanos),
         _ => 0,
@@ -63,7 +72,7 @@ mod tests {
             (json!([sidecar]), "1501m", false),
         ] {
             let pod = json!({"spec": {"initContainers": first, "containers": [of(then)]}});
-            assert_eq!(insufficient(&node, &[], &pod).is_empty(), fits, "{pod}");
+            assert_eq!(insufficient_resources(&node, &[], &pod).is_empty(), fits, "{pod}");
         }
     }
 }

@@ -8,13 +8,13 @@ use std::rc::Rc;
 
 use apimachinery::age::parse_time;
 use apimachinery::{ResourceExt, Value};
-use client_go::{Api, record, stamp};
+use client_go::{Api, format_timestamp, record_event};
 use serde_json::json;
 
 use crate::manager::Stores;
 
 const NAME: &str = "node-controller";
-const GREETER: &str = "ttl-controller";
+const TTL_CONTROLLER: &str = "ttl-controller";
 /// The default `--node-monitor-grace-period`.
 pub(crate) const GRACE: &str = "50s";
 /// `--node-startup-grace-period`.
@@ -30,51 +30,60 @@ pub(crate) fn now_s(api: &Api) -> i64 {
 
 /// Marks nodes unreachable whose Lease has not been renewed for `grace_s`.
 pub(crate) async fn reconcile(program: &Api, stores: &Stores, grace_s: i64) {
-    let (api, greeter) = (program.by(NAME), program.by(GREETER));
+    let (api, greeter) = (program.for_component(NAME), program.for_component(TTL_CONTROLLER));
     for node in stores.nodes.all() {
-        let attempts = &stores.memory.attempts;
+        let attempts = &stores.state.retries;
         if node["metadata"]["annotations"][TTL].is_null() {
-            attempts.at(&greeter, GREETER, &node, welcome(&greeter, &api, stores, &node)).await;
+            attempts
+                .run_with_backoff(
+                    &greeter,
+                    TTL_CONTROLLER,
+                    &node,
+                    register_node(&greeter, &api, stores, &node),
+                )
+                .await;
         }
-        attempts.at(&api, NAME, &node, judge(&api, stores, &node, grace_s)).await;
+        attempts
+            .run_with_backoff(&api, NAME, &node, monitor_node_health(&api, stores, &node, grace_s))
+            .await;
     }
 }
 
-async fn judge(api: &Api, stores: &Stores, node: &Rc<Value>, grace_s: i64) {
+async fn monitor_node_health(api: &Api, stores: &Stores, node: &Rc<Value>, grace_s: i64) {
     let lease = stores.leases.get("kube-node-lease", node.name());
     let renewed = lease.as_ref().and_then(|it| parse_time(it["spec"]["renewTime"].as_str()?));
     // A node without a Lease has only just registered.
     let is_silent = renewed.is_some_and(|at| now_s(api) - at > grace_s);
     if is_silent {
-        give_up(api, stores, node).await;
+        mark_unreachable(api, stores, node).await;
     }
     let node = stores.nodes.get("", node.name()).unwrap_or_else(|| node.clone());
-    taint(api, stores, &node).await;
+    sync_taints(api, stores, &node).await;
 }
 
 /// Annotates a new node and records its registration.
-async fn welcome(greeter: &Api, api: &Api, stores: &Stores, node: &Value) {
+async fn register_node(greeter: &Api, api: &Api, stores: &Stores, node: &Value) {
     let patch = json!({ "metadata": { "annotations": { TTL: "0" } } });
-    if let Ok(node) = greeter.merge(&stores.nodes.path(node), &patch).await {
+    if let Ok(node) = greeter.merge_patch(&stores.nodes.path(node), &patch).await {
         let name = node.name();
         let text = format!("Node {name} event: Registered Node {name} in Controller");
-        record(api, &node, NAME, "RegisteredNode", &text).await;
-        stores.nodes.keep(node);
+        record_event(api, &node, NAME, "RegisteredNode", &text).await;
+        stores.nodes.cache_object(node);
     }
 }
 
-fn ready(node: &Value) -> &str {
+fn ready_status(node: &Value) -> &str {
     let conditions = node["status"]["conditions"].items().iter();
     let ready = conditions.clone().find(|it| it["type"] == "Ready");
     ready.and_then(|it| it["status"].as_str()).unwrap_or("Unknown")
 }
 
 /// Sets a node's conditions to `Unknown` and marks its pods not ready.
-async fn give_up(api: &Api, stores: &Stores, node: &Value) {
-    if ready(node) == "Unknown" {
+async fn mark_unreachable(api: &Api, stores: &Stores, node: &Value) {
+    if ready_status(node) == "Unknown" {
         return;
     }
-    let now = stamp(api.kernel.wall_us());
+    let now = format_timestamp(api.kernel.wall_us());
     let mut status = node["status"].clone();
     for condition in status["conditions"].as_array_mut().into_iter().flatten() {
         condition["status"] = "Unknown".into();
@@ -84,7 +93,7 @@ async fn give_up(api: &Api, stores: &Stores, node: &Value) {
     }
     stores.nodes.set_status(api, node, status).await;
     let text = format!("Node {} status is now: NodeNotReady", node.name());
-    record(api, node, NAME, "NodeNotReady", &text).await;
+    record_event(api, node, NAME, "NodeNotReady", &text).await;
     let on_it = |pod: &Rc<Value>| pod["spec"]["nodeName"] == node.name();
     for pod in stores.pods.all().into_iter().filter(on_it) {
         let mut status = pod["status"].clone();
@@ -99,11 +108,11 @@ async fn give_up(api: &Api, stores: &Stores, node: &Value) {
 }
 
 /// Syncs a node's taints with its `Ready` condition.
-async fn taint(api: &Api, stores: &Stores, node: &Value) {
+async fn sync_taints(api: &Api, stores: &Stores, node: &Value) {
     let is_starting = node["status"]["conditions"].is_null()
         && parse_time(node.meta_text("creationTimestamp"))
             .is_some_and(|at| now_s(api) - at <= STARTUP_GRACE_S);
-    let wanted = match ready(node) {
+    let wanted = match ready_status(node) {
         "True" => None,
         "Unknown" if !is_starting => Some(UNREACHABLE),
         _ => Some(NOT_READY),
@@ -120,7 +129,7 @@ async fn taint(api: &Api, stores: &Stores, node: &Value) {
     }
     let mut taints: Vec<Value> = before.into_iter().filter(|taint| !own(taint)).collect();
     if let Some(key) = wanted {
-        let now = stamp(api.kernel.wall_us());
+        let now = format_timestamp(api.kernel.wall_us());
         taints.extend(
             ["NoSchedule", "NoExecute"]
                 .map(|effect| json!({ "effect": effect, "key": key, "timeAdded": now })),

@@ -1,13 +1,13 @@
 //! Creates and deletes pods on behalf of their owner (`pkg/controller/controller_utils.go`).
 
 use apimachinery::{ResourceExt, Value};
-use client_go::{Api, Store, record};
+use client_go::{Api, Store, record_event};
 use serde_json::json;
 
-use crate::replicasets::owner;
+use crate::replicasets::owner_references;
 
 /// A pod from its owner's template, with a `generateName`.
-pub(crate) fn pod(of: &Value) -> Value {
+pub(crate) fn pod_from_template(of: &Value) -> Value {
     let template = &of["spec"]["template"];
     let mut pod = json!({
         "apiVersion": "v1", "kind": "Pod", "metadata": template["metadata"], "spec": template["spec"],
@@ -15,30 +15,36 @@ pub(crate) fn pod(of: &Value) -> Value {
     let fields = &mut pod["metadata"];
     fields["generateName"] = format!("{}-", of.name()).into();
     fields["namespace"] = of.namespace().into();
-    fields["ownerReferences"] = owner(of);
+    fields["ownerReferences"] = owner_references(of);
     pod
 }
 
 /// Creates a pod and records an event on its owner. Returns whether it succeeded.
-pub(crate) async fn start(api: &Api, pods: &Store, owner: &Value, by: &str, pod: &Value) -> bool {
-    let made = api.create(&pods.resource.path(owner.namespace(), ""), pod).await;
-    match made {
+pub(crate) async fn create_pod(
+    api: &Api,
+    pods: &Store,
+    owner: &Value,
+    by: &str,
+    pod: &Value,
+) -> bool {
+    let created = api.create(&pods.resource.url_path(owner.namespace(), ""), pod).await;
+    match created {
         Ok(pod) => {
             let text = format!("Created pod: {}", pod.name());
-            pods.keep(pod);
-            record(api, owner, by, "SuccessfulCreate", &text).await;
+            pods.cache_object(pod);
+            record_event(api, owner, by, "SuccessfulCreate", &text).await;
             true
         }
         Err(status) => {
             let text = format!("Error creating: {}", status.message);
-            record(api, owner, by, "FailedCreate", &text).await;
+            record_event(api, owner, by, "FailedCreate", &text).await;
             false
         }
     }
 }
 
-pub(crate) async fn end(api: &Api, pods: &Store, owner: &Value, by: &str, pod: &Value) {
+pub(crate) async fn delete_pod(api: &Api, pods: &Store, owner: &Value, by: &str, pod: &Value) {
     pods.delete(api, pod, &json!({})).await;
     let text = format!("Deleted pod: {}", pod.name());
-    record(api, owner, by, "SuccessfulDelete", &text).await;
+    record_event(api, owner, by, "SuccessfulDelete", &text).await;
 }

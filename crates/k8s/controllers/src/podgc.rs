@@ -12,7 +12,7 @@ use serde_json::json;
 
 use crate::manager::Stores;
 use crate::replicasets::is_ready;
-use crate::tainteviction::disrupt;
+use crate::tainteviction::mark_disruption_target;
 
 const NAME: &str = "pod-garbage-collector";
 /// The interval between passes.
@@ -23,38 +23,38 @@ const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 
 /// Missing nodes that pods refer to, and since when.
 #[derive(Default)]
-pub(crate) struct Orphans {
-    missed: RefCell<BTreeMap<String, u64>>,
+pub(crate) struct MissingNodes {
+    since_us: RefCell<BTreeMap<String, u64>>,
     next_us: Cell<u64>,
 }
 
-impl Orphans {
+impl MissingNodes {
     /// The nodes that have been missing for the whole quarantine.
-    fn overdue(&self, stores: &Stores, now_us: u64) -> Vec<String> {
+    fn past_quarantine(&self, stores: &Stores, now_us: u64) -> Vec<String> {
         let pods = stores.pods.all();
         let names = pods.iter().filter_map(|pod| pod["spec"]["nodeName"].as_str());
-        let known = self.missed.take();
+        let known = self.since_us.take();
         let missed: BTreeMap<String, u64> = names
             .filter(|name| !name.is_empty() && stores.nodes.get("", name).is_none())
             .map(|name| (name.to_string(), known.get(name).copied().unwrap_or(now_us)))
             .collect();
         let is_overdue = |(_, since_us): &(&String, &u64)| **since_us + QUARANTINE_US <= now_us;
         let overdue = missed.iter().filter(is_overdue).map(|(name, _)| name.clone()).collect();
-        self.missed.replace(missed);
+        self.since_us.replace(missed);
         overdue
     }
 }
 
 pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
-    let (api, orphans) = (api.by(NAME), &stores.memory.orphans);
+    let (api, orphans) = (api.for_component(NAME), &stores.state.missing_nodes);
     let now_us = api.kernel.now_us();
     if now_us < orphans.next_us.get() {
         return;
     }
     orphans.next_us.set(now_us + PERIOD_US);
     let mut gone = Vec::new();
-    for name in orphans.overdue(stores, now_us) {
-        let answer = api.get(&stores.nodes.resource.path("", &name)).await;
+    for name in orphans.past_quarantine(stores, now_us) {
+        let answer = api.get(&stores.nodes.resource.url_path("", &name)).await;
         if answer.is_err_and(|status| status.code == 404) {
             gone.push(name);
         }
@@ -67,7 +67,11 @@ pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
             false if is_ending && (node.is_empty() || is_out_of_service(stores, node)) => None,
             false => continue,
         };
-        stores.memory.attempts.at(&api, NAME, &pod, end(&api, stores, &pod, why)).await;
+        stores
+            .state
+            .retries
+            .run_with_backoff(&api, NAME, &pod, force_delete_pod(&api, stores, &pod, why))
+            .await;
     }
 }
 
@@ -79,9 +83,9 @@ fn is_out_of_service(stores: &Stores, node: &str) -> bool {
 }
 
 /// Force-deletes a pod, since no kubelet will confirm that its containers have stopped.
-async fn end(api: &Api, stores: &Stores, pod: &Value, why: Option<(&str, &str)>) {
+async fn force_delete_pod(api: &Api, stores: &Stores, pod: &Value, why: Option<(&str, &str)>) {
     let has_ended = pod["status"]["phase"] == "Succeeded" || pod["status"]["phase"] == "Failed";
-    if has_ended || disrupt(api, stores, pod, why, Some("Failed")).await {
+    if has_ended || mark_disruption_target(api, stores, pod, why, Some("Failed")).await {
         stores.pods.delete(api, pod, &json!({ "gracePeriodSeconds": 0 })).await;
     }
 }

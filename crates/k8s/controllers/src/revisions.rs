@@ -5,13 +5,13 @@ use client_go::Api;
 use serde_json::json;
 
 use crate::manager::Stores;
-use crate::replicasets::{is_owned, owner};
+use crate::replicasets::{is_owned, owner_references};
 
 /// The label that identifies the revision of a pod or ControllerRevision.
 pub(crate) const HASH: &str = "controller-revision-hash";
 
 /// Makes the set's template, with that hash, the newest of its revisions.
-pub(crate) async fn revise(api: &Api, stores: &Stores, set: &Value, hash: &str) {
+pub(crate) async fn sync_history(api: &Api, stores: &Stores, set: &Value, hash: &str) {
     let own: Vec<_> = stores.revisions.all().into_iter().filter(|it| is_owned(it, set)).collect();
     let last = own.iter().filter_map(|it| it["revision"].as_u64()).max().unwrap_or(0);
     if let Some(known) = own.iter().find(|it| it["metadata"]["labels"][HASH] == hash) {
@@ -33,7 +33,7 @@ pub(crate) async fn revise(api: &Api, stores: &Stores, set: &Value, hash: &str) 
             "name": format!("{}-{hash}", set.name()),
             "namespace": set.namespace(),
             "labels": labels,
-            "ownerReferences": owner(set),
+            "ownerReferences": owner_references(set),
         },
         "data": { "spec": { "template": template } },
         "revision": last + 1,

@@ -3,19 +3,22 @@
 //! Among the nodes that pass the filters (readiness, taints, `nodeSelector`, resources), it picks
 //! the one with the fewest pods of the same owner, then the fewest pods overall.
 
-use client_go::{Api, Event, Flags, Followed, Health, Store, ready, stamp, within};
+use client_go::{
+    Api, Event, Flags, HealthServer, Informers, Store, format_timestamp, wait_for_cache_sync,
+    with_timeout,
+};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::task::Poll;
 
 use apimachinery::{ResourceExt, Value};
 use golang::klog;
-use posix::{Bell, Exit, Process, ToolResult};
+use posix::{Exit, Notify, Process, ToolResult};
 use serde_json::json;
 
 use crate::diagnosis::Diagnosis;
-use crate::election::{Candidate, Election, say};
-use crate::replicasets::{has_ended, is_active};
+use crate::election::{Candidate, Election, log_line};
+use crate::replicasets::{is_active, is_terminated};
 
 const NAME: &str = "default-scheduler";
 /// The health check port.
@@ -34,48 +37,48 @@ const FLAGS: &[&str] = &[
 ];
 
 pub(crate) async fn run(process: Process) -> ToolResult {
-    let flags = Flags::read(&process, FLAGS).await?;
-    let address = flags.server(&process).await?;
-    let health = Health::serve(&process, &flags, PORT).await?;
+    let flags = Flags::parse(&process, FLAGS).await?;
+    let address = flags.client_config(&process).await?;
+    let health = HealthServer::serve(&process, &flags, PORT).await?;
     let api = Rc::new(Api::new(process.kernel.clone(), &address, "kube-scheduler"));
     let instance = format!("{NAME}-{}", process.host_name());
     if flags.get("leader-elect") == Some("false") {
-        if let Some(ended) = unless_signalled(&process, schedule(api, &instance)).await {
+        if let Some(ended) = unless_signalled(&process, scheduling_loop(api, &instance)).await {
             return ended;
         }
-        close(&process, health).await?;
+        stop_health_server(&process, health).await?;
         let why = "finished without leader elect";
-        let line = klog::command_failed(process.kernel.wall_us(), process.proc.pid, why);
-        return process.err(line).await.map(|()| 1);
+        let line = klog::format_command_failure(process.kernel.wall_us(), process.proc.pid, why);
+        return process.eprint(line).await.map(|()| 1);
     }
     let candidate = Candidate {
         name: "kube-scheduler",
         component: NAME,
-        lost_at: "server.go:337",
-        lost: "Leaderelection lost",
-        releases: true,
+        lost_location: "server.go:337",
+        lost_message: "Leaderelection lost",
+        release_on_cancel: true,
     };
     let election = Election::new(&process, &api, candidate);
     let lead = async {
-        election.win(&process).await?;
-        election.hold(&process, schedule(api, &instance)).await
+        election.acquire(&process).await?;
+        election.run_as_leader(&process, scheduling_loop(api, &instance)).await
     };
-    let led = unless_signalled(&process, lead).await.transpose()?;
-    if let Some(Some(status)) = led {
+    let outcome = unless_signalled(&process, lead).await.transpose()?;
+    if let Some(Some(status)) = outcome {
         return Ok(status);
     }
     election.release(&process).await?;
-    close(&process, health).await?;
-    if led.is_some() {
+    stop_health_server(&process, health).await?;
+    if outcome.is_some() {
         return election.log_leadership_lost(&process).await;
     }
-    say(&process, 'I', "server.go:333", "\"Requested to terminate, exiting\"").await?;
+    log_line(&process, 'I', "server.go:333", "\"Requested to terminate, exiting\"").await?;
     Ok(0)
 }
 
 /// Runs `work`; `None` if the process is signalled first.
 async fn unless_signalled<T>(process: &Process, work: impl Future<Output = T>) -> Option<T> {
-    let (signals, mut work) = (process.proc.catch(), std::pin::pin!(work));
+    let (signals, mut work) = (process.proc.catch_signals(), std::pin::pin!(work));
     std::future::poll_fn(|cx| match work.as_mut().poll(cx) {
         Poll::Pending => signals.poll_next(cx).map(|_| None),
         Poll::Ready(done) => Poll::Ready(Some(done)),
@@ -84,22 +87,22 @@ async fn unless_signalled<T>(process: &Process, work: impl Future<Output = T>) -
 }
 
 /// Stops the health endpoint.
-async fn close(process: &Process, health: Health) -> Result<(), Exit> {
+async fn stop_health_server(process: &Process, health: HealthServer) -> Result<(), Exit> {
     drop(health);
     let stopped = "\"[graceful-termination] secure server has stopped listening\"";
-    say(process, 'I', "server.go:281", stopped).await?;
+    log_line(process, 'I', "server.go:281", stopped).await?;
     let exiting = "\"[graceful-termination] secure server is exiting\"";
-    say(process, 'I', "server.go:283", exiting).await
+    log_line(process, 'I', "server.go:283", exiting).await
 }
 
 /// Never ends.
-async fn schedule(api: Rc<Api>, instance: &str) -> ToolResult {
-    let bell = Rc::new(Bell::default());
-    let (pods, nodes) = (Store::new("v1", "Pod", &bell), Store::new("v1", "Node", &bell));
-    let _followed = Followed::new(&api, &[&pods, &nodes]);
-    ready(&bell, &[&pods, &nodes]).await;
+async fn scheduling_loop(api: Rc<Api>, instance: &str) -> ToolResult {
+    let notify = Rc::new(Notify::default());
+    let (pods, nodes) = (Store::new("v1", "Pod", &notify), Store::new("v1", "Node", &notify));
+    let _followed = Informers::new(&api, &[&pods, &nodes]);
+    wait_for_cache_sync(&notify, &[&pods, &nodes]).await;
     loop {
-        let before = bell.rings();
+        let before = notify.generation();
         let (all, mut has_failed) = (pods.all(), false);
         let mut loads = None;
         for pod in &all {
@@ -108,33 +111,33 @@ async fn schedule(api: Rc<Api>, instance: &str) -> ToolResult {
                 && is_active(pod)
                 && pod["spec"]["schedulerName"].as_str().unwrap_or(NAME) == NAME
             {
-                let loads = loads.get_or_insert_with(|| Load::by_node(&all));
-                has_failed |= !place(&api, instance, &pods, &nodes, loads, pod).await;
+                let loads = loads.get_or_insert_with(|| NodeLoad::by_node(&all));
+                has_failed |= !schedule_pod(&api, instance, &pods, &nodes, loads, pod).await;
             }
         }
         // Retry after a delay, since no further change may trigger a pass.
         match has_failed {
-            true => drop(within(&*api.kernel, RETRY_US, bell.after(before)).await),
-            false => bell.after(before).await,
+            true => drop(with_timeout(&*api.kernel, RETRY_US, notify.notified_since(before)).await),
+            false => notify.notified_since(before).await,
         }
-        pods.pace(&*api.kernel).await;
+        pods.throttle(&*api.kernel).await;
     }
 }
 
 /// The pods on one node during a scheduling pass.
 #[derive(Default)]
-struct Load {
+struct NodeLoad {
     /// The pods that hold resources. A terminating pod does until it has stopped.
     running: Vec<Rc<Value>>,
     by_owner: BTreeMap<String, usize>,
     count: usize,
 }
 
-type Loads = BTreeMap<String, Load>;
+type NodeLoads = BTreeMap<String, NodeLoad>;
 
-impl Load {
-    fn by_node(pods: &[Rc<Value>]) -> Loads {
-        let mut loads = Loads::new();
+impl NodeLoad {
+    fn by_node(pods: &[Rc<Value>]) -> NodeLoads {
+        let mut loads = NodeLoads::new();
         for pod in pods {
             loads.entry(pod["spec"]["nodeName"].string()).or_default().add(pod);
         }
@@ -146,7 +149,7 @@ impl Load {
         if !owner_uid(pod).is_empty() {
             *self.by_owner.entry(owner_uid(pod).into()).or_default() += 1;
         }
-        if !has_ended(pod) {
+        if !is_terminated(pod) {
             self.running.push(pod.clone());
         }
     }
@@ -157,19 +160,19 @@ fn owner_uid(pod: &Value) -> &str {
 }
 
 /// Schedules a pod. Returns false if the write failed and must be retried.
-async fn place(
+async fn schedule_pod(
     api: &Api,
     instance: &str,
     pods: &Store,
     nodes: &Store,
-    loads: &mut Loads,
+    loads: &mut NodeLoads,
     pod: &Rc<Value>,
 ) -> bool {
     let (mut diagnosis, mut fitting) = (Diagnosis::default(), Vec::new());
     for node in &nodes.all() {
         let load = loads.entry(node.name().into()).or_default();
-        let there: Vec<&Value> = load.running.iter().map(Rc::as_ref).collect();
-        if diagnosis.fits(node, &there, pod) {
+        let node_pods: Vec<&Value> = load.running.iter().map(Rc::as_ref).collect();
+        if diagnosis.check_fit(node, &node_pods, pod) {
             // Spread pods of the same owner first (`PodTopologySpread`'s defaults), then all pods.
             let siblings = load.by_owner.get(owner_uid(pod)).copied().unwrap_or(0);
             fitting.push((siblings, load.count, node.name().to_string()));
@@ -184,11 +187,11 @@ async fn place(
         let mut status = pod["status"].clone();
         status["conditions"] = json!([{
             "type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": message,
-            "lastProbeTime": null, "lastTransitionTime": stamp(api.kernel.wall_us()),
+            "lastProbeTime": null, "lastTransitionTime": format_timestamp(api.kernel.wall_us()),
         }]);
         pods.set_status(api, pod, status).await;
         let event = Event::new(pod, NAME, "FailedScheduling", &message);
-        event.act(api, "Scheduling", instance).await;
+        event.send_with_action(api, "Scheduling", instance).await;
         return true;
     };
     let binding = json!({
@@ -203,10 +206,10 @@ async fn place(
     }
     loads.entry(node.clone()).or_default().add(pod);
     if let Ok(bound) = api.get(&path).await {
-        pods.keep(bound);
+        pods.cache_object(bound);
     }
     let (namespace, name) = (pod.namespace(), pod.name());
     let text = format!("Successfully assigned {namespace}/{name} to {node}");
-    Event::new(pod, NAME, "Scheduled", &text).act(api, "Binding", instance).await;
+    Event::new(pod, NAME, "Scheduled", &text).send_with_action(api, "Binding", instance).await;
     true
 }

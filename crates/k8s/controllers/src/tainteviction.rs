@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use apimachinery::{ResourceExt, Value};
-use client_go::{Api, record, stamp};
+use client_go::{Api, format_timestamp, record_event};
 use serde_json::json;
 
 use crate::manager::Stores;
@@ -17,44 +17,47 @@ const REASON: &str = "TaintManagerEviction";
 
 /// When each pod's time-limited toleration began, by UID.
 #[derive(Default)]
-pub(crate) struct Timers(RefCell<BTreeMap<String, u64>>);
+pub(crate) struct TolerationTimers(RefCell<BTreeMap<String, u64>>);
 
 pub(crate) async fn reconcile(program: &Api, stores: &Stores) {
-    let (api, memory) = (program.by(ACCOUNT), &stores.memory);
+    let (api, memory) = (program.for_component(ACCOUNT), &stores.state);
     let pods = stores.pods.all();
-    let there: BTreeSet<&str> = pods.iter().map(|pod| pod.uid()).collect();
-    memory.timers.0.borrow_mut().retain(|uid, _| there.contains(uid.as_str()));
+    let existing: BTreeSet<&str> = pods.iter().map(|pod| pod.uid()).collect();
+    memory.timers.0.borrow_mut().retain(|uid, _| existing.contains(uid.as_str()));
     for pod in pods.iter().filter(|pod| pod["metadata"]["deletionTimestamp"].is_null()) {
         let node = pod["spec"]["nodeName"].as_str().and_then(|name| stores.nodes.get("", name));
         let Some(node) = node else { continue };
         let uid = pod.uid();
         let full_name = format!("{}/{}", pod.namespace(), pod.name());
-        let Some(timeout_s) = timeout_s(&node["spec"]["taints"], &pod["spec"]["tolerations"])
+        let Some(timeout_s) = toleration_s(&node["spec"]["taints"], &pod["spec"]["tolerations"])
         else {
             let had_timer = memory.timers.0.borrow_mut().remove(uid).is_some();
             if had_timer {
                 let text = format!("Cancelling deletion of Pod {full_name}");
-                record(&api, pod, NAME, REASON, &text).await;
+                record_event(&api, pod, NAME, REASON, &text).await;
             }
             continue;
         };
         let now_us = api.kernel.now_us();
         let since_us = *memory.timers.0.borrow_mut().entry(uid.into()).or_insert(now_us);
         if now_us >= since_us.saturating_add(timeout_s.saturating_mul(1_000_000)) {
-            memory.attempts.at(&api, NAME, pod, evict(&api, stores, pod, &full_name)).await;
+            memory
+                .retries
+                .run_with_backoff(&api, NAME, pod, evict(&api, stores, pod, &full_name))
+                .await;
         }
     }
 }
 
 /// How long a pod tolerates its node's taints. `None` means indefinitely.
-fn timeout_s(taints: &Value, tolerations: &Value) -> Option<u64> {
+fn toleration_s(taints: &Value, tolerations: &Value) -> Option<u64> {
     let (taints, tolerations) = (taints.items(), tolerations.items());
     let taints = taints.iter().filter(|taint| taint["effect"] == "NoExecute");
     let of_each =
         taints.filter_map(|taint| match tolerations.iter().find(|it| tolerates_taint(it, taint)) {
             None => Some(0),
             Some(it) => {
-                it["tolerationSeconds"].as_i64().map(|most| u64::try_from(most).unwrap_or(0))
+                it["tolerationSeconds"].as_i64().map(|seconds| u64::try_from(seconds).unwrap_or(0))
             }
         });
     of_each.min()
@@ -71,22 +74,23 @@ pub(crate) fn tolerates_taint(toleration: &Value, taint: &Value) -> bool {
 
 async fn evict(api: &Api, stores: &Stores, pod: &Value, full_name: &str) {
     let text = "Taint manager: deleting due to NoExecute taint";
-    if !disrupt(api, stores, pod, Some(("DeletionByTaintManager", text)), None).await {
+    if !mark_disruption_target(api, stores, pod, Some(("DeletionByTaintManager", text)), None).await
+    {
         return;
     }
     stores.pods.delete(api, pod, &json!({})).await;
     let left = stores.pods.get(pod.namespace(), pod.name());
     // Record no event if the deletion failed.
     if left.is_none_or(|left| !left["metadata"]["deletionTimestamp"].is_null()) {
-        stores.memory.timers.0.borrow_mut().remove(pod.uid());
+        stores.state.timers.0.borrow_mut().remove(pod.uid());
         let text = format!("Marking for deletion Pod {full_name}");
-        record(api, pod, NAME, REASON, &text).await;
+        record_event(api, pod, NAME, REASON, &text).await;
     }
 }
 
 /// Sets a pod's `DisruptionTarget` condition (reason and message) and optionally its phase. Returns
 /// whether the write succeeded.
-pub(crate) async fn disrupt(
+pub(crate) async fn mark_disruption_target(
     api: &Api,
     stores: &Stores,
     pod: &Value,
@@ -98,7 +102,7 @@ pub(crate) async fn disrupt(
         let conditions = pod["status"]["conditions"].items().to_vec();
         let is_own = |it: &Value| it["type"] == "DisruptionTarget";
         if !conditions.iter().any(|it| is_own(it) && it["reason"] == reason) {
-            let now = stamp(api.kernel.wall_us());
+            let now = format_timestamp(api.kernel.wall_us());
             let condition = json!({
                 "type": "DisruptionTarget", "status": "True", "reason": reason, "message": message,
                 "lastProbeTime": null, "lastTransitionTime": now,
@@ -115,9 +119,9 @@ pub(crate) async fn disrupt(
     }
     let path = format!("{}/status", stores.pods.path(pod));
     let patch = json!({ "metadata": { "uid": pod.uid() }, "status": status });
-    let patched = api.merge(&path, &patch).await;
+    let patched = api.merge_patch(&path, &patch).await;
     patched.is_ok_and(|pod| {
-        stores.pods.keep(pod);
+        stores.pods.cache_object(pod);
         true
     })
 }
@@ -145,7 +149,7 @@ mod tests {
             (json!([lost, own]), json!([for_a_while, always]), Some(300)),
             (json!([own, lost]), json!([equal, always]), Some(0)),
         ] {
-            assert_eq!(timeout_s(&taints, &tolerations), expected, "{taints} {tolerations}");
+            assert_eq!(toleration_s(&taints, &tolerations), expected, "{taints} {tolerations}");
         }
     }
 }

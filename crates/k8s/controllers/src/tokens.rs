@@ -16,14 +16,14 @@ pub(crate) const NAMES: [&str; 2] = ["tokencleaner", "token-cleaner-controller"]
 const KIND: &str = "bootstrap.kubernetes.io/token";
 
 /// All bootstrap token Secrets.
-pub(crate) fn all(stores: &Stores) -> impl Iterator<Item = Rc<Value>> {
+pub(crate) fn bootstrap_secrets(stores: &Stores) -> impl Iterator<Item = Rc<Value>> {
     let is_token =
         |secret: &Rc<Value>| secret["type"] == KIND && secret.namespace() == "kube-system";
     stores.secrets.all().into_iter().filter(is_token)
 }
 
 /// A decoded entry of a Secret's data; empty if missing.
-pub(crate) fn data(secret: &Value, key: &str) -> String {
+pub(crate) fn secret_entry(secret: &Value, key: &str) -> String {
     let bytes = secret["data"][key].as_str().and_then(decode_padded).unwrap_or_default();
     String::from_utf8_lossy(&bytes).into_owned()
 }
@@ -31,13 +31,13 @@ pub(crate) fn data(secret: &Value, key: &str) -> String {
 /// A token without an expiration never expires; one with an invalid expiration has expired.
 pub(crate) fn has_expired(api: &Api, token: &Value) -> bool {
     let now_s = now_s(api);
-    let end = data(token, "expiration");
+    let end = secret_entry(token, "expiration");
     !end.is_empty() && parse_time(&end).is_none_or(|end_s| end_s <= now_s)
 }
 
 pub(crate) async fn reconcile(api: &Api, stores: &Stores) {
-    let api = api.by("token-cleaner");
-    for token in all(stores).filter(|token| has_expired(&api, token)) {
+    let api = api.for_component("token-cleaner");
+    for token in bootstrap_secrets(stores).filter(|token| has_expired(&api, token)) {
         let options = json!({ "preconditions": { "uid": token.uid() } });
         stores.secrets.delete(&api, &token, &options).await;
     }

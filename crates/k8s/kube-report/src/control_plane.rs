@@ -1,4 +1,4 @@
-//! The replies to [`crate::KubeAsk::ControlPlane`], from which the page draws
+//! The replies to [`crate::KubeQuery::ControlPlane`], from which the page draws
 //! Kubernetes.
 //!
 //! Each machine replies with a [`MachineReport`]. Only the world knows the members' disks, so the

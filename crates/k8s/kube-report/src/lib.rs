@@ -5,7 +5,7 @@
 
 pub mod control_plane;
 
-pub use key_query::{DecodedValue, Piece};
+pub use key_query::{DecodedValue, ValueSegment};
 use primitives::Micros;
 use serde::{Deserialize, Serialize};
 
@@ -13,21 +13,21 @@ use serde::{Deserialize, Serialize};
 pub const WRITES_MAX: usize = 400;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum KubeAsk {
-    /// Asks for the API server's activity. Answered with [`KubeTold::Server`].
+pub enum KubeQuery {
+    /// Asks for the API server's activity. Answered with [`KubeReply::Server`].
     Server,
-    /// Decodes a value stored in etcd. Answered with [`KubeTold::Letter`].
-    Open { value: Vec<u8> },
-    /// Asks for the state of the components. Answered with [`KubeTold::ControlPlane`].
+    /// Decodes a value stored in etcd. Answered with [`KubeReply::Value`].
+    Decode { value: Vec<u8> },
+    /// Asks for the state of the components. Answered with [`KubeReply::ControlPlane`].
     ControlPlane,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum KubeTold {
+pub enum KubeReply {
     /// No API server has ever run there.
-    Nothing,
+    NoApiServer,
     Server(ServerView),
-    Letter(DecodedValue),
+    Value(DecodedValue),
     ControlPlane(crate::control_plane::MachineReport),
 }
 
@@ -54,7 +54,7 @@ pub enum WriteKind {
 pub struct WriteView {
     pub revision: i64,
     pub key: String,
-    pub deed: WriteKind,
+    pub kind: WriteKind,
     /// The program that requested it. Empty for a write that bypassed the API server.
     pub program: String,
     /// The part of that program, such as `replicaset-controller`; may be empty.
@@ -68,7 +68,7 @@ pub struct WriteView {
     /// Size of the value.
     pub bytes: u64,
     /// When the request came, when etcd was asked, and when it had answered.
-    pub asked_us: Micros,
+    pub received_us: Micros,
     pub sent_us: Micros,
     pub written_us: Micros,
 }

@@ -13,11 +13,11 @@ use crate::join::Join;
 use crate::reset::Reset;
 use crate::workflow::Phase;
 
-pub(crate) type Program = fn(Rc<Context>) -> LocalFuture<'static, Outcome>;
+pub(crate) type CommandFn = fn(Rc<Context>) -> LocalFuture<'static, Outcome>;
 
 /// A phase, by the command that it belongs to.
 #[derive(Clone, Copy)]
-pub(crate) enum Part {
+pub(crate) enum PhaseRef {
     Init(&'static Phase<Init>),
     Join(&'static Phase<Join>),
     Reset(&'static Phase<Reset>),
@@ -25,16 +25,16 @@ pub(crate) enum Part {
 
 /// A command's action.
 #[derive(Clone, Copy)]
-pub(crate) enum Run {
-    Program(Program),
+pub(crate) enum Action {
+    Program(CommandFn),
     /// With the name of the phase that it belongs to, which may be empty.
-    Phase(Part, &'static str),
+    Phase(PhaseRef, &'static str),
     /// Renews the certificate of that name.
     Renew(&'static str),
     /// Only groups its subcommands.
     Group,
     /// Exists upstream but not in the lab.
-    Absent,
+    Unsupported,
 }
 
 /// A command and its subcommands.
@@ -46,18 +46,18 @@ pub(crate) struct Command {
     pub(crate) short: Cow<'static, str>,
     pub(crate) flags: Vec<&'static Spec>,
     /// Persistent flags, which subcommands inherit.
-    pub(crate) shared: Vec<&'static Spec>,
+    pub(crate) persistent_flags: Vec<&'static Spec>,
     /// The maximum number of positional arguments.
-    pub(crate) words_max: usize,
-    pub(crate) run: Run,
-    pub(crate) below: Vec<Command>,
+    pub(crate) args_max: usize,
+    pub(crate) run: Action,
+    pub(crate) subcommands: Vec<Command>,
 }
 
 impl Command {
     pub(crate) fn new(
         name: &'static str,
         short: impl Into<Cow<'static, str>>,
-        run: Run,
+        run: Action,
     ) -> Command {
         Command {
             name,
@@ -65,23 +65,27 @@ impl Command {
             aliases: &[],
             short: short.into(),
             flags: Vec::new(),
-            shared: Vec::new(),
-            words_max: 0,
+            persistent_flags: Vec::new(),
+            args_max: 0,
             run,
-            below: Vec::new(),
+            subcommands: Vec::new(),
         }
     }
 
-    pub(crate) fn group(name: &'static str, short: &'static str, below: Vec<Command>) -> Command {
-        Command { below, ..Command::new(name, short, Run::Group) }
+    pub(crate) fn group(
+        name: &'static str,
+        short: &'static str,
+        subcommands: Vec<Command>,
+    ) -> Command {
+        Command { subcommands, ..Command::new(name, short, Action::Group) }
     }
 
-    pub(crate) fn flags(self, flags: impl IntoIterator<Item = &'static Spec>) -> Command {
+    pub(crate) fn with_flags(self, flags: impl IntoIterator<Item = &'static Spec>) -> Command {
         Command { flags: flags.into_iter().collect(), ..self }
     }
 
-    pub(crate) fn words(self, usage: &'static str, words_max: usize) -> Command {
-        Command { usage, words_max, ..self }
+    pub(crate) fn with_args(self, usage: &'static str, args_max: usize) -> Command {
+        Command { usage, args_max, ..self }
     }
 }
 
@@ -101,7 +105,7 @@ impl cobra::Command for Command {
     }
 
     fn subcommands(&self, (): ()) -> impl Iterator<Item = &Self> {
-        self.below.iter()
+        self.subcommands.iter()
     }
 
     fn flag_set(&self, parents: &[&Self], (): ()) -> FlagSet {
@@ -110,9 +114,9 @@ impl cobra::Command for Command {
             specs.iter().for_each(|spec| flags.declare(std::slice::from_ref(*spec), inherited));
         };
         declare(&self.flags, false);
-        declare(&self.shared, false);
+        declare(&self.persistent_flags, false);
         declare(&[&HELP], false);
-        parents.iter().rev().for_each(|command| declare(&command.shared, true));
+        parents.iter().rev().for_each(|command| declare(&command.persistent_flags, true));
         flags
     }
 }

@@ -13,7 +13,7 @@ use serde_json::json;
 use crate::api::Client;
 use crate::config::{Config, EXTERNAL_FILES, random_token};
 use crate::context::Context;
-use crate::failure::{Outcome, While};
+use crate::failure::{Outcome, WrapErr};
 use crate::objects;
 
 const SECRET: &str = "kubeadm-certs";
@@ -33,11 +33,11 @@ const NONCE_BYTES: usize = 12;
 
 /// A new certificate key, in hex.
 pub(crate) fn new_key(context: &Context) -> String {
-    context.random(KEY_BYTES).iter().map(|byte| format!("{byte:02x}")).collect()
+    context.random_bytes(KEY_BYTES).iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// The bytes of a key. The error is Go's (`encoding/hex`).
-fn decode(key: &str) -> Result<Vec<u8>, String> {
+fn decode_key(key: &str) -> Result<Vec<u8>, String> {
     if let Some(wrong) = key.chars().find(|digit| !digit.is_ascii_hexdigit()) {
         return Err(format!("encoding/hex: invalid byte: U+{:04X} '{wrong}'", u32::from(wrong)));
     }
@@ -49,8 +49,8 @@ fn decode(key: &str) -> Result<Vec<u8>, String> {
 }
 
 /// Why a certificate key is invalid, if it is.
-pub(crate) fn fault(key: &str) -> Option<String> {
-    match decode(key) {
+pub(crate) fn key_error(key: &str) -> Option<String> {
+    match decode_key(key) {
         Err(why) => Some(format!("certificate key decoding error: {why}")),
         Ok(bytes) if bytes.len() != KEY_BYTES => Some(format!(
             "invalid certificate key size {}, the key must be an AES key of size {KEY_BYTES}",
@@ -60,22 +60,22 @@ pub(crate) fn fault(key: &str) -> Option<String> {
     }
 }
 
-fn cipher(key: &str) -> Outcome<Aes256Gcm> {
-    let key = decode(key).while_doing("error decoding certificate key")?;
+fn new_cipher(key: &str) -> Outcome<Aes256Gcm> {
+    let key = decode_key(key).wrap_err("error decoding certificate key")?;
     let size = key.len();
     Ok(Aes256Gcm::new_from_slice(&key)
         .map_err(|_| format!("crypto/aes: invalid key size {size}"))?)
 }
 
 /// Encrypts a file. The nonce comes first, then the ciphertext.
-fn seal(cipher: &Aes256Gcm, nonce: &[u8], file: &[u8]) -> Vec<u8> {
+fn encrypt(cipher: &Aes256Gcm, nonce: &[u8], file: &[u8]) -> Vec<u8> {
     let nonce: [u8; NONCE_BYTES] = nonce.try_into().expect("as much chance as it takes");
     let sealed = cipher.encrypt(&nonce.into(), file).expect("no file is too large");
     [&nonce[..], &sealed].concat()
 }
 
 /// The error is Go's.
-fn open(cipher: &Aes256Gcm, sealed: &[u8]) -> Result<Vec<u8>, &'static str> {
+fn decrypt(cipher: &Aes256Gcm, sealed: &[u8]) -> Result<Vec<u8>, &'static str> {
     let (nonce, data) =
         sealed.split_first_chunk::<NONCE_BYTES>().ok_or("size of data is less than the nonce")?;
     let opened = cipher.decrypt(&(*nonce).into(), data);
@@ -83,10 +83,11 @@ fn open(cipher: &Aes256Gcm, sealed: &[u8]) -> Result<Vec<u8>, &'static str> {
 }
 
 /// The shared files: each one's key in the Secret, and its path.
-fn shared(config: &Config) -> Vec<(String, String)> {
+fn shared_files(config: &Config) -> Vec<(String, String)> {
     let own =
         FILES.iter().filter(|it| config.external_etcd().is_none() || !it.starts_with("etcd/"));
-    let own = own.map(|file| (file.replace('/', "-"), format!("{}/{file}", config.certificates())));
+    let own =
+        own.map(|file| (file.replace('/', "-"), format!("{}/{file}", config.certificates_dir())));
     let entries = ["external-etcd-ca.crt", "external-etcd.crt", "external-etcd.key"];
     let external = entries.into_iter().zip(EXTERNAL_FILES).filter_map(|(entry, field)| {
         Some((entry.into(), config.external_etcd()?[field].as_str()?.into()))
@@ -105,22 +106,24 @@ pub(crate) async fn upload(
         "[upload-certs] Storing the certificates in Secret \"{SECRET}\" in the \"kube-system\" \
          Namespace"
     );
-    context.say(text).await?;
-    let cipher = cipher(key)?;
+    context.print_line(text).await?;
+    let cipher = new_cipher(key)?;
     let token = json!({
         "token": random_token(context),
         "description": "Proxy for managing TTL for the kubeadm-certs secret",
         "ttl": "2h0m0s",
     });
     let token = objects::token_secret(&token, context.now_s());
-    admin.put(&token).await.while_doing("error creating token")?;
+    admin.create_or_update(&token).await.wrap_err("error creating token")?;
     let name = token.name();
-    let owner = admin.object("Secret", "kube-system", name).await;
-    let owner = owner.while_doing("error to get token reference")?;
+    let owner = admin.get_object("Secret", "kube-system", name).await;
+    let owner = owner.wrap_err("error to get token reference")?;
     let mut data = json!({});
-    for (entry, path) in shared(config) {
+    for (entry, path) in shared_files(config) {
         let sealed = match context.exists(&path) {
-            true => seal(&cipher, &context.random(NONCE_BYTES), &context.read(&path)?),
+            true => {
+                encrypt(&cipher, &context.random_bytes(NONCE_BYTES), &context.read_file(&path)?)
+            }
             false => Vec::new(),
         };
         data[entry] = encode_padded(&sealed).into();
@@ -142,19 +145,19 @@ pub(crate) async fn upload(
             }],
         },
     });
-    admin.put(&secret).await?;
-    for object in objects::access("kubeadm:kubeadm-certs") {
-        admin.put(&object).await?;
+    admin.create_or_update(&secret).await?;
+    for object in objects::rbac_objects("kubeadm:kubeadm-certs") {
+        admin.create_or_update(&object).await?;
     }
     Ok(())
 }
 
 /// Copies the shared certificates that exist into another directory.
-pub(crate) fn copy(context: &Context, from: &str, to: &str) -> Outcome {
+pub(crate) fn copy_to_dir(context: &Context, from: &str, to: &str) -> Outcome {
     for file in FILES {
         let path = format!("{from}/{file}");
         if context.exists(&path) {
-            context.write(&format!("{to}/{file}"), context.read(&path)?, 0o600)?;
+            context.write_file(&format!("{to}/{file}"), context.read_file(&path)?, 0o600)?;
         }
     }
     Ok(())
@@ -171,9 +174,9 @@ pub(crate) async fn download(
         "[download-certs] Downloading the certificates in Secret \"{SECRET}\" in the \
          \"kube-system\" Namespace"
     );
-    context.say(text).await?;
-    let cipher = cipher(key)?;
-    let secret = client.object("Secret", "kube-system", SECRET).await.map_err(|status| {
+    context.print_line(text).await?;
+    let cipher = new_cipher(key)?;
+    let secret = client.get_object("Secret", "kube-system", SECRET).await.map_err(|status| {
         let gone = format!(
             "Secret \"{SECRET}\" was not found in the \"kube-system\" Namespace. This Secret might \
              have expired. Please, run `kubeadm init phase upload-certs --upload-certs` on a \
@@ -181,9 +184,9 @@ pub(crate) async fn download(
         );
         if status.reason == "NotFound" { gone } else { status.message }
     });
-    let secret: Value = secret.while_doing("error downloading the secret")?;
+    let secret: Value = secret.wrap_err("error downloading the secret")?;
     let mut files = Vec::new();
-    for (entry, path) in shared(config) {
+    for (entry, path) in shared_files(config) {
         let Some(sealed) = secret["data"][&entry].as_str().and_then(decode_padded) else {
             return Err(format!(
                 "the Secret does not include the required certificate or key - name: {entry}, \
@@ -192,21 +195,21 @@ pub(crate) async fn download(
             .into());
         };
         if !sealed.is_empty() {
-            let opened = open(&cipher, &sealed);
-            files.push((path, opened.while_doing("error decoding secret data with provided key")?));
+            let opened = decrypt(&cipher, &sealed);
+            files.push((path, opened.wrap_err("error decoding secret data with provided key")?));
         }
     }
-    let folder = config.certificates();
+    let folder = config.certificates_dir();
     context
-        .say(format!("[download-certs] Saving the certificates to the folder: \"{folder}\""))
+        .print_line(format!("[download-certs] Saving the certificates to the folder: \"{folder}\""))
         .await?;
     for (path, bytes) in files {
         let mode = match PrivateKey::parse_pem(&bytes) {
             Ok(_) => 0o600,
-            Err(_) if !pem::blocks(&bytes).is_empty() => 0o644,
+            Err(_) if !pem::parse_blocks(&bytes).is_empty() => 0o644,
             Err(_) => return Err("unknown data found in Secret entry".into()),
         };
-        context.write(&path, bytes, mode)?;
+        context.write_file(&path, bytes, mode)?;
     }
     Ok(())
 }
@@ -218,27 +221,27 @@ mod tests {
     const KEY: &str = "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
 
     /// Encrypted with another library, in the format that real kubeadm reads.
-    const SEALED: &str = "BwcHBwcHBwcHBwcHbkrFOR17vpKv/nL05aN3Shh9ffMRMWDnX+gPPyQ=";
+    const ENCRYPTED: &str = "BwcHBwcHBwcHBwcHbkrFOR17vpKv/nL05aN3Shh9ffMRMWDnX+gPPyQ=";
 
     #[test]
     fn ciphertext_from_another_library_is_decrypted() {
-        let sealed = decode_padded(SEALED).unwrap();
-        assert_eq!(open(&cipher(KEY).unwrap(), &sealed), Ok(b"a certificate".to_vec()));
-        assert_eq!(seal(&cipher(KEY).unwrap(), &[7; NONCE_BYTES], b"a certificate"), sealed);
-        let other = cipher(&KEY.replace("00", "01")).unwrap();
-        assert_eq!(open(&other, &sealed), Err("cipher: message authentication failed"));
-        assert_eq!(open(&other, b"x"), Err("size of data is less than the nonce"));
+        let sealed = decode_padded(ENCRYPTED).unwrap();
+        assert_eq!(decrypt(&new_cipher(KEY).unwrap(), &sealed), Ok(b"a certificate".to_vec()));
+        assert_eq!(encrypt(&new_cipher(KEY).unwrap(), &[7; NONCE_BYTES], b"a certificate"), sealed);
+        let other = new_cipher(&KEY.replace("00", "01")).unwrap();
+        assert_eq!(decrypt(&other, &sealed), Err("cipher: message authentication failed"));
+        assert_eq!(decrypt(&other, b"x"), Err("size of data is less than the nonce"));
     }
 
     #[test]
     fn keys_have_32_bytes() {
-        assert_eq!(fault(KEY), None);
+        assert_eq!(key_error(KEY), None);
         for (key, why) in [
             ("xyz", "certificate key decoding error: encoding/hex: invalid byte: U+0078 'x'"),
             ("abc", "certificate key decoding error: encoding/hex: odd length hex string"),
             ("0011", "invalid certificate key size 2, the key must be an AES key of size 32"),
         ] {
-            assert_eq!(fault(key).as_deref(), Some(why));
+            assert_eq!(key_error(key).as_deref(), Some(why));
         }
     }
 }

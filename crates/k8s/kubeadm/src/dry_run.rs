@@ -13,7 +13,7 @@ use client_go::Api;
 use posix::Process;
 
 use crate::config::merge;
-use crate::context::{Context, KUBERNETES, MANIFESTS};
+use crate::context::{Context, KUBERNETES_DIR, MANIFESTS_DIR};
 use crate::failure::Outcome;
 use crate::kubelet;
 use crate::manifests::CONTROL_PLANE;
@@ -24,7 +24,7 @@ const ABSENT: &str = "[dryrun] Real object does not exist. Attempting to";
 
 /// A parsed API path.
 #[derive(Debug, PartialEq, Eq)]
-struct Place<'p> {
+struct ApiPath<'p> {
     /// `core/v1`
     group_version: String,
     plural: &'p str,
@@ -33,9 +33,9 @@ struct Place<'p> {
     name: &'p str,
 }
 
-impl<'p> Place<'p> {
+impl<'p> ApiPath<'p> {
     /// `None` for a non-resource path such as `/version`.
-    fn of(path: &'p str) -> Option<Place<'p>> {
+    fn parse(path: &'p str) -> Option<ApiPath<'p>> {
         let path = path.split('?').next().unwrap_or(path);
         let parts: Vec<&str> = path.trim_matches('/').split('/').collect();
         let (group_version, rest) = match &parts[..] {
@@ -52,15 +52,15 @@ impl<'p> Place<'p> {
             [plural, name] => (*plural, *name),
             _ => return None,
         };
-        Some(Place { group_version, plural, namespace, name })
+        Some(ApiPath { group_version, plural, namespace, name })
     }
 }
 
-fn missing(place: &Place<'_>) -> Status {
+fn not_found_error(place: &ApiPath<'_>) -> Status {
     Status::new(404, "NotFound", format!("{} \"{}\" not found", place.plural, place.name))
 }
 
-fn node(name: &str) -> Value {
+fn fake_node(name: &str) -> Value {
     let text = NODE.replace("$(NAME)", name);
     yaml::read(&text).expect("an object in this program is YAML")
 }
@@ -79,58 +79,60 @@ impl DryRun {
     }
 
     /// Ignores a closed stdout; the next step's output will detect it.
-    async fn say(&self, text: String) {
-        let _ = self.process.out(text + "\n").await;
+    async fn print(&self, text: String) {
+        let _ = self.process.print(text + "\n").await;
     }
 
-    async fn tell(&self, verb: &str, place: &Place<'_>, is_named: bool) {
-        let Place { group_version, plural, namespace, name } = place;
-        self.say(format!(
+    async fn print_action(&self, verb: &str, place: &ApiPath<'_>, is_named: bool) {
+        let ApiPath { group_version, plural, namespace, name } = place;
+        self.print(format!(
             "[dryrun] Would perform action {verb} on resource \"{plural}\" in API group \
              \"{group_version}\""
         ))
         .await;
         if is_named {
-            self.say(format!("[dryrun] Resource name \"{name}\", namespace \"{namespace}\"")).await;
+            self.print(format!("[dryrun] Resource name \"{name}\", namespace \"{namespace}\""))
+                .await;
         }
     }
 
-    async fn attach(&self, object: &Value) {
-        self.say(format!("[dryrun] Attached object:\n{}", yaml::write(object))).await;
+    async fn print_object(&self, object: &Value) {
+        self.print(format!("[dryrun] Attached object:\n{}", yaml::write(object))).await;
     }
 
     pub(crate) async fn get(&self, path: &str) -> Result<Value, Status> {
-        let Some(place) = Place::of(path) else {
-            let nobody = || Status::new(404, "NotFound", "the server could not find the resource");
+        let Some(place) = ApiPath::parse(path) else {
+            let not_found =
+                || Status::new(404, "NotFound", "the server could not find the resource");
             return match &self.api {
                 Some(api) => api.get(path).await,
-                None => Err(nobody()),
+                None => Err(not_found()),
             };
         };
         let verb = if place.name.is_empty() { "LIST" } else { "GET" };
-        self.tell(verb, &place, !place.name.is_empty()).await;
+        self.print_action(verb, &place, !place.name.is_empty()).await;
         let is_node = place.plural == "nodes" && !place.name.is_empty();
         if let Some(api) = &self.api
             && let Ok(object) = api.get(path).await
         {
-            self.attach(&object).await;
+            self.print_object(&object).await;
             return Ok(object);
         }
         // Without a cluster, the expected absence of the node is not reported.
         if self.api.is_some() || !is_node {
-            self.say(format!(
+            self.print(format!(
                 "{ABSENT} {verb} from followup reactors or from the fake client tracker"
             ))
             .await;
         }
         if is_node {
-            let node = node(place.name);
-            self.attach(&node).await;
+            let node = fake_node(place.name);
+            self.print_object(&node).await;
             return Ok(node);
         }
         let written = self.written.borrow();
         if !place.name.is_empty() {
-            return written.get(path).cloned().ok_or_else(|| missing(&place));
+            return written.get(path).cloned().ok_or_else(|| not_found_error(&place));
         }
         let below = format!("{}/", path.split('?').next().unwrap_or(path));
         let items = written.iter().filter(|(path, _)| path.starts_with(&below));
@@ -139,9 +141,9 @@ impl DryRun {
     }
 
     pub(crate) async fn create(&self, path: &str, object: &Value) -> Result<Value, Status> {
-        let Some(place) = Place::of(path) else { return Ok(object.clone()) };
-        self.tell("CREATE", &place, false).await;
-        self.attach(object).await;
+        let Some(place) = ApiPath::parse(path) else { return Ok(object.clone()) };
+        self.print_action("CREATE", &place, false).await;
+        self.print_object(object).await;
         let name = object.name();
         let mut written = self.written.borrow_mut();
         match written.insert(format!("{path}/{name}"), object.clone()) {
@@ -154,43 +156,43 @@ impl DryRun {
     }
 
     pub(crate) async fn replace(&self, path: &str, object: &Value) -> Result<Value, Status> {
-        if let Some(place) = Place::of(path) {
-            self.tell("UPDATE", &place, false).await;
-            self.attach(object).await;
+        if let Some(place) = ApiPath::parse(path) {
+            self.print_action("UPDATE", &place, false).await;
+            self.print_object(object).await;
         }
         self.written.borrow_mut().insert(path.into(), object.clone());
         Ok(object.clone())
     }
 
-    pub(crate) async fn merge(&self, path: &str, patch: &Value) -> Result<Value, Status> {
-        let Some(place) = Place::of(path) else { return Ok(patch.clone()) };
-        self.tell("PATCH", &place, true).await;
+    pub(crate) async fn merge_patch(&self, path: &str, patch: &Value) -> Result<Value, Status> {
+        let Some(place) = ApiPath::parse(path) else { return Ok(patch.clone()) };
+        self.print_action("PATCH", &place, true).await;
         if place.plural == "nodes" {
-            let node = node(place.name);
-            self.attach(&node).await;
+            let node = fake_node(place.name);
+            self.print_object(&node).await;
             return Ok(node);
         }
         let mut written = self.written.borrow_mut();
-        let object = written.get_mut(path).ok_or_else(|| missing(&place))?;
+        let object = written.get_mut(path).ok_or_else(|| not_found_error(&place))?;
         merge(object, patch);
         Ok(object.clone())
     }
 
     pub(crate) async fn delete(&self, path: &str) -> Result<Value, Status> {
-        let Some(place) = Place::of(path) else { return Ok(Value::Null) };
-        self.tell("DELETE", &place, true).await;
-        self.written.borrow_mut().remove(path).ok_or_else(|| missing(&place))
+        let Some(place) = ApiPath::parse(path) else { return Ok(Value::Null) };
+        self.print_action("DELETE", &place, true).await;
+        self.written.borrow_mut().remove(path).ok_or_else(|| not_found_error(&place))
     }
 }
 
 /// Creates the dry-run directory, unless an environment variable names one.
-pub(crate) async fn folder(context: &Context, variable: &str, name: &str) -> Outcome<String> {
+pub(crate) async fn create_dir(context: &Context, variable: &str, name: &str) -> Outcome<String> {
     let env = context.process.env_texts();
     if let Some(folder) = env.get(variable).filter(|folder| !folder.is_empty()) {
         return Ok(folder.trim_end_matches('/').into());
     }
     let number = context.process.kernel.random_u64() % 10_000_000_000;
-    let folder = format!("{KUBERNETES}/tmp/{name}{number}");
+    let folder = format!("{KUBERNETES_DIR}/tmp/{name}{number}");
     context.make_dir(&folder, 0o700)?;
     let text = format!(
         "Using dry-run directory {folder}. To override it, set the environment variable {variable}"
@@ -200,40 +202,44 @@ pub(crate) async fn folder(context: &Context, variable: &str, name: &str) -> Out
 }
 
 /// Prints a file from the dry-run directory under the path that it would have.
-pub(crate) async fn show_file(context: &Context, folder: &str, path: &str) -> Outcome {
+pub(crate) async fn print_file(context: &Context, folder: &str, path: &str) -> Outcome {
     let name = path.rsplit('/').next().unwrap_or(path);
-    let content = context.read(&format!("{folder}/{name}"))?;
+    let content = context.read_file(&format!("{folder}/{name}"))?;
     let content = String::from_utf8_lossy(&content);
     let text = format!("[dryrun] Would write file \"{path}\" with content:\n{content}");
-    Ok(context.out(text).await?)
+    Ok(context.print(text).await?)
 }
 
 /// Manifests of the control plane, all but etcd's.
-pub(crate) async fn show_manifests(context: &Context, folder: &str) -> Outcome {
+pub(crate) async fn print_manifests(context: &Context, folder: &str) -> Outcome {
     for name in CONTROL_PLANE {
-        show_file(context, folder, &format!("{MANIFESTS}/{name}.yaml")).await?;
+        print_file(context, folder, &format!("{MANIFESTS_DIR}/{name}.yaml")).await?;
     }
     Ok(())
 }
 
 /// Prints the contents of the dry-run directory at the point where the kubelet would start.
-pub(crate) async fn show(context: &Context, folder: &str, is_control_plane: bool) -> Outcome {
-    let what = match is_control_plane {
+pub(crate) async fn print_files(
+    context: &Context,
+    folder: &str,
+    is_control_plane: bool,
+) -> Outcome {
+    let description = match is_control_plane {
         true => "certificates, kubeconfig files and control plane manifests",
         false => "certificates and kubeconfig files",
     };
     let text = format!(
-        "[dryrun] Wrote {what} to the \"{folder}\" directory\n\
+        "[dryrun] Wrote {description} to the \"{folder}\" directory\n\
          [dryrun] The certificates or kubeconfig files would not be printed due to their sensitive \
          nature\n\
          [dryrun] Please examine the \"{folder}\" directory for details about what would be written"
     );
-    context.say(text).await?;
+    context.print_line(text).await?;
     if is_control_plane {
-        show_manifests(context, folder).await?;
+        print_manifests(context, folder).await?;
     }
-    for name in [kubelet::CONFIGURATION, kubelet::VARIABLES] {
-        show_file(context, folder, &format!("{}/{name}", kubelet::FOLDER)).await?;
+    for name in [kubelet::CONFIGURATION, kubelet::ENV_FILE] {
+        print_file(context, folder, &format!("{}/{name}", kubelet::DIR)).await?;
     }
     Ok(())
 }
@@ -251,9 +257,9 @@ mod tests {
             ("/apis/apps/v1/namespaces/a/deployments/b", "apps/v1", "deployments", "a", "b"),
         ] {
             let group_version = group_version.to_string();
-            let expected = Place { group_version, plural, namespace, name };
-            assert_eq!(Place::of(path), Some(expected), "{path}");
+            let expected = ApiPath { group_version, plural, namespace, name };
+            assert_eq!(ApiPath::parse(path), Some(expected), "{path}");
         }
-        assert_eq!(Place::of("/version"), None);
+        assert_eq!(ApiPath::parse("/version"), None);
     }
 }

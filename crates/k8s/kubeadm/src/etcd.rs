@@ -7,9 +7,9 @@ use std::rc::Rc;
 
 use apimachinery::{ResourceExt, Value};
 use certs::Peer;
-use client_go::within;
+use client_go::with_timeout;
 use pki::handshake::ClientConfig;
-use pki::{KeyPair, pool};
+use pki::{KeyPair, parse_cert_pool};
 use posix::CallResult;
 use prost::Message;
 use proto::etcdserverpb::{
@@ -21,9 +21,9 @@ use proto::http::{self, Request, Response};
 use proto::{Metadata, method};
 
 use crate::api::{Client, poll};
-use crate::config::{Config, EXTERNAL_FILES, texts};
+use crate::config::{Config, EXTERNAL_FILES, string_list};
 use crate::context::Context;
-use crate::failure::{Outcome, While};
+use crate::failure::{Outcome, WrapErr};
 
 /// How long one request may take.
 const REQUEST_US: u64 = 2_000_000;
@@ -39,41 +39,42 @@ pub(crate) struct Etcd<'c> {
     /// The members' client URLs.
     endpoints: Vec<String>,
     /// How long all attempts may take.
-    limit_us: u64,
+    timeout_us: u64,
 }
 
 /// `https://172.30.1.2:2380`.
 pub(crate) fn peer_url(config: &Config) -> String {
-    format!("https://{}:2380", config.address())
+    format!("https://{}:2380", config.advertise_address())
 }
 
-fn first(urls: &[String]) -> &str {
+fn first_url(urls: &[String]) -> &str {
     urls.first().map_or("", String::as_str)
 }
 
 impl<'c> Etcd<'c> {
     /// Connects to the etcd cluster found through its pods, using this machine's certificates.
-    pub(crate) async fn of_cluster(
+    pub(crate) async fn from_cluster(
         context: &'c Context,
         config: &Config,
         admin: &Client,
     ) -> Outcome<Etcd<'c>> {
-        let limit_us = config.timeout_us("kubernetesAPICall");
-        let endpoints = poll(context, limit_us, async || endpoints(admin).await).await;
-        let endpoints = endpoints.while_doing("could not retrieve the list of etcd endpoints")?;
-        let folder = format!("{}/etcd", config.certificates());
-        let what = format!("error creating etcd client for [{}] endpoints", endpoints.join(" "));
-        let tls = tls(context, &folder).while_doing(&what)?;
-        let limit_us = config.timeout_us("etcdAPICall");
-        let mut etcd = Etcd { context, tls: Rc::new(tls), endpoints, limit_us };
-        let members = etcd.members().await.while_doing("error syncing endpoints with etcd")?;
+        let timeout_us = config.timeout_us("kubernetesAPICall");
+        let endpoints = poll(context, timeout_us, async || discover_endpoints(admin).await).await;
+        let endpoints = endpoints.wrap_err("could not retrieve the list of etcd endpoints")?;
+        let folder = format!("{}/etcd", config.certificates_dir());
+        let error_prefix =
+            format!("error creating etcd client for [{}] endpoints", endpoints.join(" "));
+        let tls = load_tls(context, &folder).wrap_err(&error_prefix)?;
+        let timeout_us = config.timeout_us("etcdAPICall");
+        let mut etcd = Etcd { context, tls: Rc::new(tls), endpoints, timeout_us };
+        let members = etcd.list_members().await.wrap_err("error syncing endpoints with etcd")?;
         // A member that has not started has no client URLs.
         etcd.endpoints = members.iter().flat_map(|member| member.client_ur_ls.clone()).collect();
         Ok(etcd)
     }
 
     /// Asks one member.
-    async fn ask<A: Message + Default>(
+    async fn call_member<A: Message + Default>(
         &self,
         url: &str,
         method: &str,
@@ -84,7 +85,7 @@ impl<'c> Etcd<'c> {
         let peer = Peer::new(host, Some(self.tls.clone()));
         let metadata = Metadata::default();
         let call = peer.call(kernel, method, &metadata, request.encode_to_vec().into());
-        match within(kernel, REQUEST_US, call).await {
+        match with_timeout(kernel, REQUEST_US, call).await {
             Some(Ok(CallResult::Reply(Ok(bytes)))) => {
                 Ok(A::decode(bytes).map_err(|why| why.to_string())?)
             }
@@ -95,10 +96,14 @@ impl<'c> Etcd<'c> {
     }
 
     /// Tries each endpoint until one succeeds.
-    async fn call<A: Message + Default>(&self, method: &str, request: &impl Message) -> Outcome<A> {
+    async fn call_any<A: Message + Default>(
+        &self,
+        method: &str,
+        request: &impl Message,
+    ) -> Outcome<A> {
         let mut last = TIMED_OUT.into();
         for url in &self.endpoints {
-            match self.ask(url, method, request).await {
+            match self.call_member(url, method, request).await {
                 Ok(answer) => return Ok(answer),
                 Err(why) => last = why,
             }
@@ -106,25 +111,26 @@ impl<'c> Etcd<'c> {
         Err(last)
     }
 
-    async fn list(&self) -> Outcome<Vec<Member>> {
+    async fn list_members_once(&self) -> Outcome<Vec<Member>> {
         let request = MemberListRequest { linearizable: true };
-        let list: MemberListResponse = self.call(method::cluster::MEMBER_LIST, &request).await?;
+        let list: MemberListResponse =
+            self.call_any(method::cluster::MEMBER_LIST, &request).await?;
         Ok(list.members)
     }
 
-    async fn members(&self) -> Outcome<Vec<Member>> {
-        poll(self.context, self.limit_us, async || self.list().await).await
+    async fn list_members(&self) -> Outcome<Vec<Member>> {
+        poll(self.context, self.timeout_us, async || self.list_members_once().await).await
     }
 
     /// Checks that a quorum of the members answers without errors.
-    pub(crate) async fn check(&self) -> Outcome {
+    pub(crate) async fn check_health(&self) -> Outcome {
         let mut faults = Vec::new();
         for url in &self.endpoints {
             let request = StatusRequest::default();
-            let ask = async || -> Outcome<StatusResponse> {
-                self.ask(url, method::maintenance::STATUS, &request).await
+            let fetch_status = async || -> Outcome<StatusResponse> {
+                self.call_member(url, method::maintenance::STATUS, &request).await
             };
-            faults.push(match poll(self.context, self.limit_us, ask).await {
+            faults.push(match poll(self.context, self.timeout_us, fetch_status).await {
                 Ok(status) if status.errors.is_empty() => continue,
                 Ok(status) => format!("member {url} is not healthy: {}", status.errors.join(",")),
                 Err(why) => format!("the status of member {url} is not available: {}", why.text()),
@@ -139,24 +145,29 @@ impl<'c> Etcd<'c> {
 
     /// Adds a learner with this peer URL. Returns the names and peer URLs of all members, including
     /// the new one.
-    pub(crate) async fn add(&mut self, name: &str, url: &str) -> Outcome<Vec<(String, String)>> {
+    pub(crate) async fn add_learner(
+        &mut self,
+        name: &str,
+        url: &str,
+    ) -> Outcome<Vec<(String, String)>> {
         let request = MemberAddRequest { peer_ur_ls: vec![url.into()], is_learner: true };
         let add = async || {
-            let members = self.list().await?;
+            let members = self.list_members_once().await?;
             // An earlier attempt may have succeeded without a response.
-            if members.iter().any(|member| first(&member.peer_ur_ls) == url) {
+            if members.iter().any(|member| first_url(&member.peer_ur_ls) == url) {
                 return Ok(members);
             }
-            let added: MemberAddResponse = self.call(method::cluster::MEMBER_ADD, &request).await?;
+            let added: MemberAddResponse =
+                self.call_any(method::cluster::MEMBER_ADD, &request).await?;
             Ok(added.members)
         };
-        let members = poll(self.context, self.limit_us, add).await?;
+        let members = poll(self.context, self.timeout_us, add).await?;
         let own = url.replace(":2380", ":2379");
         if !self.endpoints.contains(&own) {
             self.endpoints.push(own);
         }
         let named = |member: &Member| {
-            let own = first(&member.peer_ur_ls);
+            let own = first_url(&member.peer_ur_ls);
             let name = match member.name.as_str() {
                 _ if own == url => name.into(),
                 "" => format!("{:x}", member.id),
@@ -170,50 +181,50 @@ impl<'c> Etcd<'c> {
     /// Promotes a learner, retrying until it has caught up.
     pub(crate) async fn promote(&self, url: &str) -> Outcome {
         let promote = async || {
-            let members = self.list().await?;
-            let own = members.iter().find(|member| first(&member.peer_ur_ls) == url);
+            let members = self.list_members_once().await?;
+            let own = members.iter().find(|member| first_url(&member.peer_ur_ls) == url);
             let own = own.ok_or("no member id found for peer URL")?;
             if own.is_learner {
                 let request = MemberPromoteRequest { id: own.id };
                 let _: MemberPromoteResponse =
-                    self.call(method::cluster::MEMBER_PROMOTE, &request).await?;
+                    self.call_any(method::cluster::MEMBER_PROMOTE, &request).await?;
             }
             Ok(())
         };
-        poll(self.context, self.limit_us, promote).await
+        poll(self.context, self.timeout_us, promote).await
     }
 
     /// Removes the member with this peer URL, unless it is the last one.
-    pub(crate) async fn remove(&self, url: &str) -> Outcome {
+    pub(crate) async fn remove_member(&self, url: &str) -> Outcome {
         let remove = async || {
-            let members = self.list().await?;
-            let own = members.iter().find(|member| first(&member.peer_ur_ls) == url);
+            let members = self.list_members_once().await?;
+            let own = members.iter().find(|member| first_url(&member.peer_ur_ls) == url);
             if let Some(own) = own.filter(|_| members.len() > 1) {
                 let request = MemberRemoveRequest { id: own.id };
                 let _: MemberRemoveResponse =
-                    self.call(method::cluster::MEMBER_REMOVE, &request).await?;
+                    self.call_any(method::cluster::MEMBER_REMOVE, &request).await?;
             }
             Ok(())
         };
-        poll(self.context, self.limit_us, remove).await
+        poll(self.context, self.timeout_us, remove).await
     }
 }
 
 /// The reasons why kubeadm cannot use an external etcd, from `/version` of each endpoint.
 pub(crate) async fn check_external(context: &Context, external: &Value) -> Vec<String> {
-    let tls = match external_tls(context, external) {
+    let tls = match load_external_tls(context, external) {
         Ok(tls) => Rc::new(tls),
         Err(why) => return vec![why.text()],
     };
     let mut faults = Vec::new();
-    for url in texts(external.get("httpEndpoints").unwrap_or(&external["endpoints"])) {
+    for url in string_list(external.get("httpEndpoints").unwrap_or(&external["endpoints"])) {
         let (scheme, host) = url.trim_end_matches('/').split_once("://").unwrap_or_default();
         let peer = Peer::new(host, (scheme == "https").then(|| tls.clone()));
         let request =
             Request { method: "GET".into(), target: "/version".into(), ..Request::default() };
         let (kernel, metadata) = (&*context.process.kernel, Metadata::default());
         let call = peer.call(kernel, http::METHOD, &metadata, request.encode_to_vec().into());
-        let body = match within(kernel, VERSION_US, call).await {
+        let body = match with_timeout(kernel, VERSION_US, call).await {
             Some(Ok(CallResult::Reply(Ok(bytes)))) => {
                 Ok(Response::decode(bytes).unwrap_or_default().body)
             }
@@ -236,26 +247,27 @@ pub(crate) async fn check_external(context: &Context, external: &Value) -> Vec<S
     faults
 }
 
-fn external_tls(context: &Context, external: &Value) -> Outcome<ClientConfig> {
+fn load_external_tls(context: &Context, external: &Value) -> Outcome<ClientConfig> {
     let [authority, certificate, key] = EXTERNAL_FILES.map(|field| external[field].text());
     let mut tls = ClientConfig::default();
     if !authority.is_empty() {
-        let what = format!("couldn't load external etcd's server certificate {authority}");
-        tls.roots = pool(&context.read(authority).while_doing(&what)?).unwrap_or_default();
+        let error_prefix = format!("couldn't load external etcd's server certificate {authority}");
+        tls.roots = parse_cert_pool(&context.read_file(authority).wrap_err(&error_prefix)?)
+            .unwrap_or_default();
     }
     if !certificate.is_empty() {
         let load = || -> Outcome<KeyPair> {
-            Ok(KeyPair::parse(&context.read(certificate)?, &context.read(key)?)?)
+            Ok(KeyPair::parse(&context.read_file(certificate)?, &context.read_file(key)?)?)
         };
-        let what =
+        let error_prefix =
             format!("couldn't load external etcd's certificate and key pair {certificate}, {key}");
-        tls.key_pair = Some(load().while_doing(&what)?);
+        tls.key_pair = Some(load().wrap_err(&error_prefix)?);
     }
     Ok(tls)
 }
 
 /// The client URLs in the annotations of the etcd pods.
-async fn endpoints(admin: &Client) -> Outcome<Vec<String>> {
+async fn discover_endpoints(admin: &Client) -> Outcome<Vec<String>> {
     let labels = "labelSelector=component%3Detcd%2Ctier%3Dcontrol-plane";
     let pods = admin.get(&format!("/api/v1/namespaces/kube-system/pods?{labels}")).await?;
     let pods = pods["items"].items().iter();
@@ -267,12 +279,12 @@ async fn endpoints(admin: &Client) -> Outcome<Vec<String>> {
     }
 }
 
-fn tls(context: &Context, folder: &str) -> Outcome<ClientConfig> {
-    let read = |file: &str| context.read(&format!("{folder}/{file}"));
+fn load_tls(context: &Context, folder: &str) -> Outcome<ClientConfig> {
+    let read = |file: &str| context.read_file(&format!("{folder}/{file}"));
     let (certificate, key) = (read("healthcheck-client.crt")?, read("healthcheck-client.key")?);
     Ok(ClientConfig {
         key_pair: Some(KeyPair::parse(&certificate, &key)?),
-        roots: pool(&read("ca.crt")?)?,
+        roots: parse_cert_pool(&read("ca.crt")?)?,
         ..ClientConfig::default()
     })
 }

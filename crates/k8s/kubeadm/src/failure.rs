@@ -8,22 +8,22 @@ pub(crate) enum Failure {
     /// Exit without a further message.
     Exit(Exit),
     /// An error's text.
-    Said(String),
+    Message(String),
     /// A feature that the lab lacks.
-    Absent(String),
+    Unsupported(String),
 }
 
 pub(crate) type Outcome<T = ()> = Result<T, Failure>;
 
 impl Failure {
-    pub(crate) fn absent(what: impl Into<String>) -> Failure {
-        Failure::Absent(what.into())
+    pub(crate) fn unsupported(feature: impl Into<String>) -> Failure {
+        Failure::Unsupported(feature.into())
     }
 
     /// Prefixes the error with context.
-    pub(crate) fn while_doing(self, what: &str) -> Failure {
+    pub(crate) fn wrap_err(self, prefix: &str) -> Failure {
         match self {
-            Failure::Said(why) => Failure::Said(format!("{what}: {why}")),
+            Failure::Message(why) => Failure::Message(format!("{prefix}: {why}")),
             other => other,
         }
     }
@@ -32,18 +32,18 @@ impl Failure {
     pub(crate) fn text(&self) -> String {
         match self {
             Failure::Exit(_) => String::new(),
-            Failure::Said(text) => text.clone(),
-            Failure::Absent(what) => format!("{what} is not in this lab"),
+            Failure::Message(text) => text.clone(),
+            Failure::Unsupported(feature) => format!("{feature} is not in this lab"),
         }
     }
 
     /// The final message on stderr.
-    pub(crate) fn message(&self) -> String {
+    pub(crate) fn stderr_message(&self) -> String {
         let text = self.text();
         match self {
             Failure::Exit(_) => text,
-            Failure::Absent(_) => format!("error: {text}\n"),
-            Failure::Said(_) => format!(
+            Failure::Unsupported(_) => format!("error: {text}\n"),
+            Failure::Message(_) => format!(
                 "error: {text}\nTo see the stack trace of this error execute with --v=5 or higher\n"
             ),
         }
@@ -51,13 +51,13 @@ impl Failure {
 }
 
 /// Adds context to an error.
-pub(crate) trait While<T> {
-    fn while_doing(self, what: &str) -> Outcome<T>;
+pub(crate) trait WrapErr<T> {
+    fn wrap_err(self, prefix: &str) -> Outcome<T>;
 }
 
-impl<T, E: Into<Failure>> While<T> for Result<T, E> {
-    fn while_doing(self, what: &str) -> Outcome<T> {
-        self.map_err(|error| error.into().while_doing(what))
+impl<T, E: Into<Failure>> WrapErr<T> for Result<T, E> {
+    fn wrap_err(self, prefix: &str) -> Outcome<T> {
+        self.map_err(|error| error.into().wrap_err(prefix))
     }
 }
 
@@ -69,24 +69,24 @@ impl From<Exit> for Failure {
 
 impl From<String> for Failure {
     fn from(text: String) -> Failure {
-        Failure::Said(text)
+        Failure::Message(text)
     }
 }
 
 impl From<&str> for Failure {
     fn from(text: &str) -> Failure {
-        Failure::Said(text.into())
+        Failure::Message(text.into())
     }
 }
 
 impl From<Status> for Failure {
     fn from(status: Status) -> Failure {
-        Failure::Said(status.message)
+        Failure::Message(status.message)
     }
 }
 
 impl From<pki::Error> for Failure {
     fn from(error: pki::Error) -> Failure {
-        Failure::Said(error.to_string())
+        Failure::Message(error.to_string())
     }
 }

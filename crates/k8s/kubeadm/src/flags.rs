@@ -2,19 +2,19 @@
 
 use cobra::pflag::{Kind, Spec};
 
-const fn text(name: &'static str, usage: &'static str) -> Spec {
+const fn string(name: &'static str, usage: &'static str) -> Spec {
     Spec::new(name, Kind::Text, "", usage)
 }
 
-const fn text_or(name: &'static str, default: &'static str, usage: &'static str) -> Spec {
+const fn string_or(name: &'static str, default: &'static str, usage: &'static str) -> Spec {
     Spec::new(name, Kind::Text, default, usage)
 }
 
-const fn switch(name: &'static str, usage: &'static str) -> Spec {
+const fn bool_flag(name: &'static str, usage: &'static str) -> Spec {
     Spec::new(name, Kind::Bool, "false", usage)
 }
 
-const fn on(name: &'static str, usage: &'static str) -> Spec {
+const fn default_true(name: &'static str, usage: &'static str) -> Spec {
     Spec::new(name, Kind::Bool, "true", usage)
 }
 
@@ -24,52 +24,54 @@ const fn list(name: &'static str, usage: &'static str) -> Spec {
 
 /// The global flags.
 pub(crate) static GLOBAL: [Spec; 3] = [
-    text(
+    string(
         "rootfs",
         "The path to the 'real' host root filesystem. This will cause kubeadm to chroot into the \
          provided path.",
     ),
-    Spec::new("v", Kind::Int, "0", "number for the log level verbosity").short('v').called("Level"),
-    text("vmodule", "comma-separated list of pattern=N settings for file-filtered logging")
-        .called("moduleSpec"),
+    Spec::new("v", Kind::Int, "0", "number for the log level verbosity")
+        .short('v')
+        .value_name("Level"),
+    string("vmodule", "comma-separated list of pattern=N settings for file-filtered logging")
+        .value_name("moduleSpec"),
 ];
 
 static ALL: &[Spec] = &[
-    text(
+    string(
         "apiserver-advertise-address",
         "The IP address the API Server will advertise it's listening on. If not set the default \
          network interface will be used.",
     ),
     Spec::new("apiserver-bind-port", Kind::Int, "6443", "Port for the API Server to bind to.")
-        .called("int32"),
+        .value_name("int32"),
     list(
         "apiserver-cert-extra-sans",
         "Optional extra Subject Alternative Names (SANs) to use for the API Server serving \
          certificate. Can be both IP addresses and DNS names.",
     ),
-    text_or(
+    string_or(
         "cert-dir",
         "/etc/kubernetes/pki",
         "The path where to save and store the certificates.",
     ),
-    text(
+    string(
         "certificate-key",
         "Key used to encrypt the control-plane certificates in the kubeadm-certs Secret. The \
          certificate key is a hex encoded string that is an AES key of size 32 bytes.",
     ),
-    text("config", "Path to a kubeadm configuration file."),
-    text(
+    string("config", "Path to a kubeadm configuration file."),
+    string(
         "control-plane-endpoint",
         "Specify a stable IP address or DNS name for the control plane.",
     ),
-    text(
+    string(
         "cri-socket",
         "Path to the CRI socket to connect. If empty kubeadm will try to auto-detect this value; \
          use this option only if you have more than one CRI installed or if you have non-standard \
          CRI socket.",
     ),
-    switch("dry-run", "Don't apply any changes; just output what would be done."),
-    text(
+    bool_flag("dry-run", "Don't apply any changes; just output what would be done."),
+    string(
         "feature-gates",
         "A set of key=value pairs that describe feature gates for various features.",
     ),
@@ -78,18 +80,18 @@ static ALL: &[Spec] = &[
         "A list of checks whose errors will be shown as warnings. Example: \
          'IsPrivilegedUser,Swap'. Value 'all' ignores errors from all checks.",
     ),
-    text_or(
+    string_or(
         "image-repository",
         "registry.k8s.io",
         "Choose a container registry to pull control plane images from",
     ),
-    text_or(
+    string_or(
         "kubernetes-version",
         "stable-1",
         "Choose a specific Kubernetes version for the control plane.",
     ),
-    text("node-name", "Specify the node name."),
-    text(
+    string("node-name", "Specify the node name."),
+    string(
         "patches",
         "Path to a directory that contains files named \"target[suffix][+patchtype].extension\". \
          For example, \"kube-apiserver0+merge.yaml\" or just \"etcd.json\". \"target\" can be one \
@@ -100,31 +102,31 @@ static ALL: &[Spec] = &[
          \"json\" or \"yaml\". \"suffix\" is an optional string that can be used to determine \
          which patches are applied first alpha-numerically.",
     ),
-    text(
+    string(
         "pod-network-cidr",
         "Specify range of IP addresses for the pod network. If set, the control plane will \
          automatically allocate CIDRs for every node.",
     ),
-    text_or(
+    string_or(
         "service-cidr",
         "10.96.0.0/12",
         "Use alternative range of IP address for service VIPs.",
     ),
-    text_or(
+    string_or(
         "service-dns-domain",
         "cluster.local",
         "Use alternative domain for services, e.g. \"myorg.internal\".",
     ),
-    switch(
+    bool_flag(
         "skip-certificate-key-print",
         "Don't print the key used to encrypt the control-plane certificates.",
     ),
     list("skip-phases", "List of phases to be skipped"),
-    switch(
+    bool_flag(
         "skip-token-print",
         "Skip printing of the default bootstrap token generated by 'kubeadm init'.",
     ),
-    text(
+    string(
         "token",
         "The token to use for establishing bidirectional trust between nodes and control-plane \
          nodes. The format is [a-z0-9]{6}\\.[a-z0-9]{16} - e.g. abcdef.0123456789abcdef",
@@ -136,22 +138,22 @@ static ALL: &[Spec] = &[
         "The duration before the token is automatically deleted (e.g. 1s, 2m, 3h). If set to '0', \
          the token will never expire",
     ),
-    switch("upload-certs", "Upload control-plane certificates to the kubeadm-certs Secret."),
-    text_or("kubeconfig-dir", "/etc/kubernetes", "The path where to save the kubeconfig file."),
-    text_or(
+    bool_flag("upload-certs", "Upload control-plane certificates to the kubeadm-certs Secret."),
+    string_or("kubeconfig-dir", "/etc/kubernetes", "The path where to save the kubeconfig file."),
+    string_or(
         "kubeconfig",
         "/etc/kubernetes/admin.conf",
         "The kubeconfig file to use when talking to the cluster. If the flag is not set, a set of \
          standard locations can be searched for an existing kubeconfig file.",
     ),
-    switch("print-manifest", "Print the addon manifests to STDOUT instead of installing them"),
+    bool_flag("print-manifest", "Print the addon manifests to STDOUT instead of installing them"),
     // join
-    switch("control-plane", "Create a new control plane instance on this node"),
-    text(
+    bool_flag("control-plane", "Create a new control plane instance on this node"),
+    string(
         "discovery-file",
         "For file-based discovery, a file or URL from which to load cluster information.",
     ),
-    text(
+    string(
         "discovery-token",
         "For token-based discovery, the token used to validate cluster information fetched from \
          the API server.",
@@ -161,47 +163,50 @@ static ALL: &[Spec] = &[
         "For token-based discovery, validate that the root CA public key matches this hash \
          (format: \"<type>:<value>\").",
     ),
-    switch(
+    bool_flag(
         "discovery-token-unsafe-skip-ca-verification",
         "For token-based discovery, allow joining without --discovery-token-ca-cert-hash pinning.",
     ),
-    text(
+    string(
         "tls-bootstrap-token",
         "Specify the token used to temporarily authenticate with the Kubernetes Control Plane \
          while joining the node.",
     ),
     // reset and upgrade
-    switch("force", "Reset the node without prompting for confirmation.").short('f'),
-    switch("cleanup-tmp-dir", "Cleanup the \"/etc/kubernetes/tmp\" directory"),
-    switch("yes", "Perform the upgrade and do not prompt for confirmation (non-interactive mode).")
-        .short('y'),
-    on(
+    bool_flag("force", "Reset the node without prompting for confirmation.").short('f'),
+    bool_flag("cleanup-tmp-dir", "Cleanup the \"/etc/kubernetes/tmp\" directory"),
+    bool_flag(
+        "yes",
+        "Perform the upgrade and do not prompt for confirmation (non-interactive mode).",
+    )
+    .short('y'),
+    default_true(
         "certificate-renewal",
         "Perform the renewal of certificates used by component changed during upgrades.",
     ),
-    on("etcd-upgrade", "Perform the upgrade of etcd."),
-    switch(
+    default_true("etcd-upgrade", "Perform the upgrade of etcd."),
+    bool_flag(
         "allow-experimental-upgrades",
         "Show unstable versions of Kubernetes as an upgrade alternative and allow upgrading to an \
          alpha/beta/release candidate versions of Kubernetes.",
     ),
-    switch(
+    bool_flag(
         "allow-release-candidate-upgrades",
         "Show release candidate versions of Kubernetes as an upgrade alternative and allow \
          upgrading to a release candidate versions of Kubernetes.",
     ),
-    switch(
+    bool_flag(
         "print-config",
         "Specifies whether the configuration file that will be used in the upgrade should be \
          printed or not.",
     ),
     // token
-    switch(
+    bool_flag(
         "print-join-command",
         "Instead of printing only the token, print the full 'kubeadm join' flag needed to join the \
          cluster using the token.",
     ),
-    text("description", "A human friendly description of how this token is used."),
+    string("description", "A human friendly description of how this token is used."),
     Spec::new(
         "groups",
         Kind::Slice,
@@ -224,8 +229,8 @@ static ALL: &[Spec] = &[
          or provide a comma separated list of options. Valid options: [signing,authentication]",
     ),
     // output
-    text("output", "Output format; available options are 'yaml', 'json' and 'short'").short('o'),
-    text_or("experimental-output", "text", "Output format. One of: text|json|yaml.").short('o'),
+    string("output", "Output format; available options are 'yaml', 'json' and 'short'").short('o'),
+    string_or("experimental-output", "text", "Output format. One of: text|json|yaml.").short('o'),
     list(
         "component-configs",
         "A comma-separated list for component config API objects to print the default values for. \
@@ -238,7 +243,7 @@ static ALL: &[Spec] = &[
 ///
 /// # Panics
 /// If a name is unknown.
-pub(crate) fn named(names: &[&str]) -> Vec<&'static Spec> {
+pub(crate) fn by_names(names: &[&str]) -> Vec<&'static Spec> {
     let found = |name: &&str| ALL.iter().find(|spec| spec.name == *name).expect("a flag's name");
     names.iter().map(found).collect()
 }

@@ -7,11 +7,11 @@ use pki::extension::CLIENT_AUTH;
 use serde_json::json;
 
 use crate::certificates::disk::{self, Authority};
-use crate::certificates::make::{Wanted, new_key, signed};
-use crate::certificates::{ADMINS, Hosts};
+use crate::certificates::generate::{CertConfig, new_key, new_signed};
+use crate::certificates::{ADMINS, AltNames};
 use crate::config::Config;
-use crate::context::{Context, KUBERNETES};
-use crate::failure::{Outcome, While};
+use crate::context::{Context, KUBERNETES_DIR};
+use crate::failure::{Outcome, WrapErr};
 
 #[derive(Debug)]
 pub(crate) struct Spec {
@@ -65,12 +65,12 @@ pub(crate) static ALL: [Spec; 5] = [
 ];
 
 /// The spec for this file name.
-pub(crate) fn of_file(file: &str) -> impl Iterator<Item = &'static Spec> {
+pub(crate) fn specs_for_file(file: &str) -> impl Iterator<Item = &'static Spec> {
     ALL.iter().filter(move |spec| spec.file == file)
 }
 
 /// A kubeconfig of one cluster and one user.
-pub(crate) fn document(
+pub(crate) fn build(
     server: &str,
     authority: &str,
     cluster: &str,
@@ -101,44 +101,49 @@ pub(crate) async fn write(
     folder: &str,
     spec: &Spec,
 ) -> Outcome {
-    let what = "couldn't create a kubeconfig; the CA files couldn't be loaded";
-    let authority = disk::pair(context, &config.certificates(), "ca").while_doing(what)?;
-    let server = if spec.is_local { config.local_server() } else { config.server() };
+    let error_prefix = "couldn't create a kubeconfig; the CA files couldn't be loaded";
+    let authority =
+        disk::load_pair(context, &config.certificates_dir(), "ca").wrap_err(error_prefix)?;
+    let server = if spec.is_local { config.local_server_url() } else { config.control_plane_url() };
     let path = format!("{folder}/{}", spec.file);
     if context.exists(&path) {
-        check(context, &path, &authority, &server).await?;
+        check_existing(context, &path, &authority, &server).await?;
         let text = format!("[kubeconfig] Using existing kubeconfig file: \"{path}\"");
-        return Ok(context.say(text).await?);
+        return Ok(context.print_line(text).await?);
     }
     let name = match spec.user {
-        "" => format!("system:node:{}", config.node()),
+        "" => format!("system:node:{}", config.node_name()),
         name => name.into(),
     };
     let key = new_key(context, config)?;
-    let wanted = Wanted {
+    let wanted = CertConfig {
         common_name: &name,
         organization: spec.organization,
         usages: &[CLIENT_AUTH],
-        hosts: &Hosts::default(),
+        alt_names: &AltNames::default(),
     };
-    let certificate = signed(context, config, &wanted, &key, &authority)?;
+    let certificate = new_signed(context, config, &wanted, &key, &authority)?;
     let user = json!({
-        "client-certificate-data": encode_padded(disk::encode(&certificate).as_bytes()),
+        "client-certificate-data": encode_padded(disk::encode_certificate(&certificate).as_bytes()),
         "client-key-data": encode_padded(key.to_pem().as_bytes()),
     });
-    let trusted = disk::encode(&authority.certificate.der);
-    let kubeconfig = document(&server, &trusted, &config.cluster_name(), &name, user);
-    context.say(format!("[kubeconfig] Writing \"{}\" kubeconfig file", spec.file)).await?;
-    context.write(&path, yaml::write(&kubeconfig), 0o600)
+    let trusted = disk::encode_certificate(&authority.certificate.der);
+    let kubeconfig = build(&server, &trusted, &config.cluster_name(), &name, user);
+    context.print_line(format!("[kubeconfig] Writing \"{}\" kubeconfig file", spec.file)).await?;
+    context.write_file(&path, yaml::write(&kubeconfig), 0o600)
 }
 
 /// Rejects an existing kubeconfig that trusts a different CA.
-async fn check(context: &Context, path: &str, authority: &Authority, server: &str) -> Outcome {
-    let kubeconfig = read(context, path).while_doing(&format!(
-        "failed to load kubeconfig file {path} that already exists on disk"
-    ))?;
+async fn check_existing(
+    context: &Context,
+    path: &str,
+    authority: &Authority,
+    server: &str,
+) -> Outcome {
+    let kubeconfig = read(context, path)
+        .wrap_err(&format!("failed to load kubeconfig file {path} that already exists on disk"))?;
     let cluster = &kubeconfig["clusters"][0]["cluster"];
-    let trusted = authority_of(context, cluster)
+    let trusted = cluster_ca(context, cluster)
         .map_err(|_| format!("the kubeconfig file \"{path}\" contains an invalid CA cert"))?;
     if trusted.der != authority.certificate.der {
         return Err(format!(
@@ -147,11 +152,11 @@ async fn check(context: &Context, path: &str, authority: &Authority, server: &st
         )
         .into());
     }
-    let there = cluster["server"].text();
-    if there != server {
+    let existing = cluster["server"].text();
+    if existing != server {
         let text = format!(
             "a kubeconfig file \"{path}\" exists already but has an unexpected API Server URL: \
-             expected: {server}, got: {there}"
+             expected: {server}, got: {existing}"
         );
         context.warn("kubeconfig.go:286", &text).await?;
     }
@@ -159,17 +164,17 @@ async fn check(context: &Context, path: &str, authority: &Authority, server: &st
 }
 
 pub(crate) fn read(context: &Context, path: &str) -> Outcome<Value> {
-    let bytes = context.read(path)?;
+    let bytes = context.read_file(path)?;
     yaml::read_file(&bytes)
         .map_err(|why| format!("error loading config file \"{path}\": {why}").into())
 }
 
 /// The CA that a kubeconfig's cluster trusts.
-pub(crate) fn authority_of(context: &Context, cluster: &Value) -> Outcome<Certificate> {
+pub(crate) fn cluster_ca(context: &Context, cluster: &Value) -> Outcome<Certificate> {
     let bytes = match cluster["certificate-authority-data"].as_str() {
         Some(data) => decode_padded(data).ok_or("illegal base64 data")?,
         None => match cluster["certificate-authority"].as_str() {
-            Some(path) => context.read(path)?,
+            Some(path) => context.read_file(path)?,
             None => return Err("no CA certificates found in kubeconfig".into()),
         },
     };
@@ -177,8 +182,8 @@ pub(crate) fn authority_of(context: &Context, cluster: &Value) -> Outcome<Certif
 }
 
 /// The certificate in a kubeconfig below `/etc/kubernetes`.
-pub(crate) fn embedded(context: &Context, file: &str) -> Outcome<Certificate> {
-    let kubeconfig = read(context, &format!("{KUBERNETES}/{file}"))?;
+pub(crate) fn embedded_certificate(context: &Context, file: &str) -> Outcome<Certificate> {
+    let kubeconfig = read(context, &format!("{KUBERNETES_DIR}/{file}"))?;
     let data = kubeconfig["users"][0]["user"]["client-certificate-data"].as_str();
     let bytes = data.and_then(decode_padded).unwrap_or_default();
     Ok(disk::first_certificate(&bytes)?)

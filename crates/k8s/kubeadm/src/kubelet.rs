@@ -2,14 +2,14 @@
 
 use apimachinery::{ResourceExt, Value, yaml};
 
-use crate::config::{self, Config, merge, taint_text};
+use crate::config::{self, Config, format_taint, merge};
 use crate::context::Context;
 use crate::failure::Outcome;
 
-pub(crate) const FOLDER: &str = "/var/lib/kubelet";
+pub(crate) const DIR: &str = "/var/lib/kubelet";
 /// Files in that directory.
 pub(crate) const CONFIGURATION: &str = "config.yaml";
-pub(crate) const VARIABLES: &str = "kubeadm-flags.env";
+pub(crate) const ENV_FILE: &str = "kubeadm-flags.env";
 
 /// Whether the machine has a kubelet unit.
 pub(crate) fn has_service(context: &Context) -> bool {
@@ -22,9 +22,9 @@ pub(crate) async fn stop(context: &Context) -> Outcome {
     if !has_service(context) {
         let text = "[kubelet-start] Couldn't detect a kubelet service, can't make sure the kubelet \
                     not running for a short period of time while setting up configuration for it.";
-        context.say(text).await?;
+        context.print_line(text).await?;
     }
-    let status = context.run(&["systemctl", "stop", "kubelet"]).await;
+    let status = context.run_program(&["systemctl", "stop", "kubelet"]).await;
     if status != 0 {
         let text = format!(
             "[kubelet-start] WARNING: unable to stop the kubelet service momentarily: [exit status \
@@ -37,100 +37,104 @@ pub(crate) async fn stop(context: &Context) -> Outcome {
 
 /// Reloads the unit files and restarts the kubelet.
 pub(crate) async fn start(context: &Context) -> Outcome {
-    context.say("[kubelet-start] Starting the kubelet").await?;
+    context.print_line("[kubelet-start] Starting the kubelet").await?;
     if !has_service(context) {
         let text = "[kubelet-start] Couldn't detect a kubelet service, can't make sure the kubelet \
                     is running properly.";
-        context.say(text).await?;
+        context.print_line(text).await?;
     }
-    context.run(&["systemctl", "daemon-reload"]).await;
-    let status = context.run(&["systemctl", "restart", "kubelet"]).await;
+    context.run_program(&["systemctl", "daemon-reload"]).await;
+    let status = context.run_program(&["systemctl", "restart", "kubelet"]).await;
     if status != 0 {
         let text = format!(
             "[kubelet-start] WARNING: unable to start the kubelet service: [exit status {status}]"
         );
         context.warn("kubelet.go:44", &text).await?;
         context
-            .say("[kubelet-start] Please ensure kubelet is reloaded and running manually.")
+            .print_line("[kubelet-start] Please ensure kubelet is reloaded and running manually.")
             .await?;
     }
     Ok(())
 }
 
 /// `KUBELET_KUBEADM_ARGS`, which the unit's drop-in hands to the kubelet.
-fn variables(context: &Context, config: &Config, with_taints: bool) -> String {
+fn env_file_text(context: &Context, config: &Config, with_taints: bool) -> String {
     let registration = &config.init["nodeRegistration"];
     let mut base: Vec<config::Argument> = Vec::new();
-    let taints = registration["taints"].items().iter().map(taint_text);
+    let taints = registration["taints"].items().iter().map(format_taint);
     let taints: Vec<String> = taints.collect();
     if with_taints && !taints.is_empty() {
         base.push(("register-with-taints".into(), taints.join(",")));
     }
-    if config.node() != context.process.host_name().to_lowercase() {
-        base.push(("hostname-override".into(), config.node()));
+    if config.node_name() != context.process.host_name().to_lowercase() {
+        base.push(("hostname-override".into(), config.node_name()));
     }
     base.sort();
-    let own = config::arguments(&registration["kubeletExtraArgs"]);
+    let own = config::parse_extra_args(&registration["kubeletExtraArgs"]);
     base.retain(|(name, _)| !own.iter().any(|(other, _)| other == name));
     let all: Vec<String> =
         base.into_iter().chain(own).map(|(name, value)| format!("--{name}={value}")).collect();
     format!("KUBELET_KUBEADM_ARGS={}\n", golang::quote::quote(all.join(" ").as_bytes()))
 }
 
-async fn write_variables(
+async fn write_env_file(
     context: &Context,
     config: &Config,
     folder: &str,
     with_taints: bool,
 ) -> Outcome {
-    let path = format!("{folder}/{VARIABLES}");
+    let path = format!("{folder}/{ENV_FILE}");
     let text =
         format!("[kubelet-start] Writing kubelet environment file with flags to file \"{path}\"");
-    context.say(text).await?;
-    context.write(&path, variables(context, config, with_taints), 0o644)
+    context.print_line(text).await?;
+    context.write_file(&path, env_file_text(context, config, with_taints), 0o644)
 }
 
 /// Writes the node-specific configuration.
-async fn write_own(context: &Context, config: &Config, folder: &str) -> Outcome {
-    write_one(context, folder, "instance-config.yaml", &own(config)).await
+async fn write_instance_config(context: &Context, config: &Config, folder: &str) -> Outcome {
+    write_config_file(context, folder, "instance-config.yaml", &instance_config(config)).await
 }
 
-fn own(config: &Config) -> String {
-    format!("containerRuntimeEndpoint: \"{}\"\n", config.socket())
+fn instance_config(config: &Config) -> String {
+    format!("containerRuntimeEndpoint: \"{}\"\n", config.cri_socket())
 }
 
 /// Writes the shared kubelet configuration, patched with the node-specific one.
-pub(crate) async fn write_shared(context: &Context, config: &Config, folder: &str) -> Outcome {
+pub(crate) async fn write_shared_config(
+    context: &Context,
+    config: &Config,
+    folder: &str,
+) -> Outcome {
     let mut whole = config.kubelet.clone();
-    merge(&mut whole, &yaml::read(&own(config)).unwrap_or(Value::Null));
+    merge(&mut whole, &yaml::read(&instance_config(config)).unwrap_or(Value::Null));
     let text = "[patches] Applied patch of type \"application/strategic-merge-patch+json\" to \
                 target \"kubeletconfiguration\"";
-    context.say(text).await?;
-    write_one(context, folder, CONFIGURATION, &yaml::write(&whole)).await
+    context.print_line(text).await?;
+    write_config_file(context, folder, CONFIGURATION, &yaml::write(&whole)).await
 }
 
-async fn write_one(context: &Context, folder: &str, name: &str, text: &str) -> Outcome {
+async fn write_config_file(context: &Context, folder: &str, name: &str, text: &str) -> Outcome {
     let path = format!("{folder}/{name}");
-    let said = format!("[kubelet-start] Writing kubelet configuration to file \"{path}\"");
-    context.say(said).await?;
-    context.write(&path, text, 0o644)
+    let message = format!("[kubelet-start] Writing kubelet configuration to file \"{path}\"");
+    context.print_line(message).await?;
+    context.write_file(&path, text, 0o644)
 }
 
 /// All files of a control plane's kubelet.
-pub(crate) async fn write(context: &Context, config: &Config, folder: &str) -> Outcome {
-    write_variables(context, config, folder, false).await?;
-    write_own(context, config, folder).await?;
-    write_shared(context, config, folder).await
+pub(crate) async fn write_init_files(context: &Context, config: &Config, folder: &str) -> Outcome {
+    write_env_file(context, config, folder, false).await?;
+    write_instance_config(context, config, folder).await?;
+    write_shared_config(context, config, folder).await
 }
 
 /// Writes the kubelet's files on a joining node. A worker registers with its taints.
-pub(crate) async fn write_joining(
+pub(crate) async fn write_join_files(
     context: &Context,
     config: &Config,
     folder: &str,
     with_taints: bool,
 ) -> Outcome {
-    write_own(context, config, folder).await?;
-    write_shared(context, config, folder).await?;
-    write_variables(context, config, folder, with_taints).await
+    write_instance_config(context, config, folder).await?;
+    write_shared_config(context, config, folder).await?;
+    write_env_file(context, config, folder, with_taints).await
 }

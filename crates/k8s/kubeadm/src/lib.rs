@@ -6,7 +6,7 @@
 //! [`kubelet`] write files and [`objects`] provides API objects; [`api`] is the API client, and
 //! [`wait`] waits for components. Additional control plane nodes share certificates
 //! ([`copy_certs`]) and join one etcd cluster ([`etcd`]). [`join`], [`reset`], [`upgrade`],
-//! [`token`], [`certs`] and [`settings`] implement the other commands.
+//! [`token`], [`certs`] and [`config_commands`] implement the other commands.
 //!
 //! It calls `systemctl` for services and `crictl` for containers. The etcd image is that of the
 //! lab's etcd, whereas the real 1.37.2 uses 3.7.0-0. Other kubeadm features report `not in this
@@ -21,6 +21,7 @@ mod certs;
 mod command;
 mod commands;
 mod config;
+mod config_commands;
 mod context;
 mod copy_certs;
 mod dry_run;
@@ -35,7 +36,6 @@ mod kubelet;
 mod manifests;
 mod objects;
 mod reset;
-mod settings;
 #[cfg(test)]
 mod tests;
 mod token;
@@ -45,36 +45,36 @@ mod workflow;
 
 use std::rc::Rc;
 
-use cobra::outline::Outline;
+use cobra::outline::CompletionContext;
 use posix::{Process, Program, ToolResult};
 
-use command::Run;
+use command::Action;
 use context::Context;
 use failure::{Failure, Outcome};
 
 /// The program of that name, if it is one of this crate's.
 #[inline(never)]
-pub fn find(name: &str) -> Option<Program> {
+pub fn find_program(name: &str) -> Option<Program> {
     (name == "kubeadm").then_some(|process| Box::pin(kubeadm(process)))
 }
 
 /// The completions after these words; `None` if they are invalid.
-pub fn outline(words: &[String]) -> Option<Outline> {
+pub fn completions(words: &[String]) -> Option<CompletionContext> {
     let root = commands::tree();
     let found = cobra::find(&root, (), words).ok()?;
-    let is_there = |command: &&command::Command| !matches!(command.run, Run::Absent);
-    let below = found.command.below.iter().filter(is_there);
+    let is_there = |command: &&command::Command| !matches!(command.run, Action::Unsupported);
+    let below = found.command.subcommands.iter().filter(is_there);
     let below = below.map(|command| (command.name, command.short.to_string())).collect();
-    Some(Outline::new(&found.path, below, &found.flags, &found.words))
+    Some(CompletionContext::new(&found.path, below, &found.flags, &found.words))
 }
 
 async fn kubeadm(process: Process) -> ToolResult {
-    let told = process.clone();
+    let reporter = process.clone();
     match run(process).await {
         Ok(()) => Ok(0),
         Err(Failure::Exit(exit)) => Err(exit),
         Err(failure) => {
-            told.err(failure.message()).await?;
+            reporter.eprint(failure.stderr_message()).await?;
             Ok(1)
         }
     }
@@ -82,26 +82,26 @@ async fn kubeadm(process: Process) -> ToolResult {
 
 async fn run(process: Process) -> Outcome {
     let root = commands::tree();
-    let mut found = cobra::find(&root, (), &process.texts())?;
+    let mut found = cobra::find(&root, (), &process.text_arguments())?;
     let command = found.command;
-    if let Run::Absent = command.run {
-        return Err(Failure::absent(found.path));
+    if let Action::Unsupported = command.run {
+        return Err(Failure::unsupported(found.path));
     }
-    let words = found.flags.parse(&found.words)?;
-    let help = help::text(&found);
+    let args = found.flags.parse(&found.words)?;
+    let help = help::render(&found);
     if found.flags.bool("help") {
-        return Ok(process.out(help).await?);
+        return Ok(process.print(help).await?);
     }
-    if let Some(word) = words.first().filter(|_| words.len() > command.words_max) {
+    if let Some(word) = args.first().filter(|_| args.len() > command.args_max) {
         let word = golang::quote::quote(word.as_bytes());
-        return Err(match command.words_max {
+        return Err(match command.args_max {
             0 => format!("unknown command {word} for \"{}\"", found.path),
-            most => format!("accepts at most {most} arg(s), received {}", words.len()),
+            max => format!("accepts at most {max} arg(s), received {}", args.len()),
         }
         .into());
     }
-    if let Run::Group = command.run {
-        process.out(help).await?;
+    if let Action::Group = command.run {
+        process.print(help).await?;
         return if found.path == "kubeadm" {
             Ok(())
         } else {
@@ -109,8 +109,8 @@ async fn run(process: Process) -> Outcome {
         };
     }
     if found.flags.changed("rootfs") {
-        return Err(Failure::absent("--rootfs"));
+        return Err(Failure::unsupported("--rootfs"));
     }
-    let context = Rc::new(Context { process, flags: found.flags, words });
+    let context = Rc::new(Context { process, flags: found.flags, args });
     commands::run(command.run, context).await
 }

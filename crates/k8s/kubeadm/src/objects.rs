@@ -8,25 +8,25 @@ use sha2::{Digest, Sha256};
 
 use crate::config::Config;
 
-const ACCESS: &str = include_str!("data/access.yaml");
+const RBAC: &str = include_str!("data/access.yaml");
 const COREDNS: &str = include_str!("data/coredns.yaml");
 const KUBE_PROXY: &str = include_str!("data/kube-proxy-addon.yaml");
 
 /// Parses an embedded manifest.
-pub(crate) fn documents(text: &str) -> Vec<Value> {
+pub(crate) fn parse_manifest(text: &str) -> Vec<Value> {
     Documents::new(text)
         .map(|document| document.expect("a manifest in this program is YAML"))
         .collect()
 }
 
 /// The roles and bindings of that name.
-pub(crate) fn access(name: &str) -> Vec<Value> {
-    let all = documents(ACCESS).into_iter();
+pub(crate) fn rbac_objects(name: &str) -> Vec<Value> {
+    let all = parse_manifest(RBAC).into_iter();
     all.filter(|object| object["metadata"]["name"] == name).collect()
 }
 
 /// Fills placeholders such as `$(IMAGE)`.
-fn fill(text: &str, gaps: &[(&str, &str)]) -> String {
+fn fill_placeholders(text: &str, gaps: &[(&str, &str)]) -> String {
     let filled = gaps
         .iter()
         .fold(text.to_string(), |text, (name, value)| text.replace(&format!("$({name})"), value));
@@ -35,19 +35,19 @@ fn fill(text: &str, gaps: &[(&str, &str)]) -> String {
 }
 
 /// As `kubeadm init phase addon coredns --print-manifest` prints it.
-pub(crate) fn coredns(config: &Config) -> String {
+pub(crate) fn coredns_manifest(config: &Config) -> String {
     let (image, address) = (config.image("coredns"), config.service_address(10));
-    let domain = config.network("dnsDomain");
-    fill(COREDNS, &[("IMAGE", &image), ("ADDRESS", &address), ("DOMAIN", &domain)])
+    let domain = config.networking_field("dnsDomain");
+    fill_placeholders(COREDNS, &[("IMAGE", &image), ("ADDRESS", &address), ("DOMAIN", &domain)])
 }
 
 /// The kube-proxy add-on's manifest.
-pub(crate) fn kube_proxy(config: &Config) -> String {
+pub(crate) fn kube_proxy_manifest(config: &Config) -> String {
     let indented: String =
         yaml::write(&config.proxy).lines().map(|line| format!("    {line}\n")).collect();
     let image = config.image("kube-proxy");
-    let gaps = [("IMAGE", &*image), ("SERVER", &config.server()), ("CONFIG", &indented)];
-    fill(KUBE_PROXY, &gaps)
+    let gaps = [("IMAGE", &*image), ("SERVER", &config.control_plane_url()), ("CONFIG", &indented)];
+    fill_placeholders(KUBE_PROXY, &gaps)
 }
 
 /// A ConfigMap with one entry.
@@ -62,7 +62,7 @@ pub(crate) fn config_map(namespace: &str, name: &str, key: &str, text: &str) -> 
 }
 
 /// Marks a configuration as kubeadm's own, so that an upgrade may change it (`componentconfigs/checksums.go`).
-pub(crate) fn sign(map: &mut Value) {
+pub(crate) fn add_checksum(map: &mut Value) {
     let mut digest = Sha256::new();
     let data = map["data"].as_object().cloned().unwrap_or_default();
     for text in data.values() {
@@ -93,10 +93,10 @@ pub(crate) fn token_secret(token: &Value, now_s: i64) -> Value {
         let end_us = (now_s + ttl_s).saturating_mul(1_000_000);
         add("expiration", &posix::format_time(end_us, "%Y-%m-%dT%H:%M:%SZ"));
     }
-    for usage in crate::config::texts(&token["usages"]) {
+    for usage in crate::config::string_list(&token["usages"]) {
         add(&format!("usage-bootstrap-{usage}"), "true");
     }
-    let groups = crate::config::texts(&token["groups"]);
+    let groups = crate::config::string_list(&token["groups"]);
     if !groups.is_empty() {
         add("auth-extra-groups", &groups.join(","));
     }
@@ -110,9 +110,9 @@ pub(crate) fn token_secret(token: &Value, now_s: i64) -> Value {
 }
 
 /// Formats an object for `--output`.
-pub(crate) fn printed(object: &Value, output: &str) -> Result<String, String> {
+pub(crate) fn format_output(object: &Value, output: &str) -> Result<String, String> {
     match output {
-        "json" => Ok(apimachinery::json::indented(object) + "\n"),
+        "json" => Ok(apimachinery::json::marshal_indent(object) + "\n"),
         "yaml" => Ok(yaml::write(object)),
         other => Err(format!(
             "could not construct output printer: unable to match a printer suitable for the output \

@@ -8,12 +8,12 @@ use std::rc::Rc;
 use apimachinery::ResourceExt;
 
 use crate::api::Client;
-use crate::config::{Config, check_mixed};
-use crate::context::{ADMIN, Context, KUBERNETES, MANIFESTS};
+use crate::config::{Config, check_mixed_flags};
+use crate::context::{ADMIN_KUBECONFIG, Context, KUBERNETES_DIR, MANIFESTS_DIR};
 use crate::etcd::{Etcd, peer_url};
 use crate::failure::{Failure, Outcome};
 use crate::init::Checks;
-use crate::workflow::{self, Phase, one};
+use crate::workflow::{self, Phase, leaf_phase};
 use crate::{kubeconfig, kubelet, upgrade};
 
 pub(crate) const FLAGS: &[&str] = &[
@@ -48,8 +48,8 @@ For information on how to perform this cleanup manually, please see:
 
 /// Asks the user for confirmation.
 pub(crate) async fn confirm(context: &Context, action: &str) -> Outcome {
-    context.out(format!("[{action}] Are you sure you want to proceed? [y/N]: ")).await?;
-    let line = context.process.stdin().line().await.map(|(line, _)| line).unwrap_or_default();
+    context.print(format!("[{action}] Are you sure you want to proceed? [y/N]: ")).await?;
+    let line = context.process.stdin().read_line().await.map(|(line, _)| line).unwrap_or_default();
     let answer = String::from_utf8_lossy(&line).trim().to_lowercase();
     match ["y", "yes"].contains(&answer.as_str()) {
         true => Ok(()),
@@ -58,8 +58,8 @@ pub(crate) async fn confirm(context: &Context, action: &str) -> Outcome {
 }
 
 /// Empties a directory.
-fn clean(context: &Context, folder: &str) -> Outcome {
-    let path = context.process.path(folder);
+fn clean_dir(context: &Context, folder: &str) -> Outcome {
+    let path = context.process.absolute_path(folder);
     for name in context.process.files().list(&path) {
         context.remove(&format!("{folder}/{name}"))?;
     }
@@ -67,13 +67,13 @@ fn clean(context: &Context, folder: &str) -> Outcome {
 }
 
 /// etcd's data directory: from the cluster's configuration, else its manifest, else the default.
-async fn data_dir(context: &Context, config: Option<&Config>) -> Outcome<String> {
+async fn etcd_data_dir(context: &Context, config: Option<&Config>) -> Outcome<String> {
     if let Some(config) = config {
-        return Ok(config.data_dir());
+        return Ok(config.etcd_data_dir());
     }
     let text = "[reset] No kubeadm config, using etcd pod spec to get data directory";
     context.warn("removeetcdmember.go:106", text).await?;
-    let Ok(manifest) = kubeconfig::read(context, &format!("{MANIFESTS}/etcd.yaml")) else {
+    let Ok(manifest) = kubeconfig::read(context, &format!("{MANIFESTS_DIR}/etcd.yaml")) else {
         return Ok("/var/lib/etcd".into());
     };
     let volumes = manifest["spec"]["volumes"].items().iter();
@@ -84,30 +84,33 @@ async fn data_dir(context: &Context, config: Option<&Config>) -> Outcome<String>
 }
 
 async fn leave_etcd(context: &Context, config: &Config, kubeconfig: &str) -> Outcome {
-    let admin = Client::of_file(context, kubeconfig)?;
-    let etcd = Etcd::of_cluster(context, config, &admin).await?;
-    etcd.remove(&peer_url(config)).await
+    let admin = Client::from_file(context, kubeconfig)?;
+    let etcd = Etcd::from_cluster(context, config, &admin).await?;
+    etcd.remove_member(&peer_url(config)).await
 }
 
 /// The state shared by all phases.
 pub(crate) struct Reset {
     context: Rc<Context>,
-    is_dry: bool,
+    is_dry_run: bool,
     /// The cluster's configuration, if it is reachable.
     config: Option<Config>,
 }
 
 pub(crate) static PHASES: &[Phase<Reset>] = &[
-    one(
+    leaf_phase(
         "preflight",
         "Run reset pre-flight checks",
         &["dry-run", "force", "ignore-preflight-errors"],
         |reset| Box::pin(reset.preflight()),
     ),
-    one("remove-etcd-member", "Remove a local etcd member.", &["dry-run", "kubeconfig"], |reset| {
-        Box::pin(reset.remove_member())
-    }),
-    one(
+    leaf_phase(
+        "remove-etcd-member",
+        "Remove a local etcd member.",
+        &["dry-run", "kubeconfig"],
+        |reset| Box::pin(reset.remove_member()),
+    ),
+    leaf_phase(
         "cleanup-node",
         "Run cleanup node.",
         &["cert-dir", "cleanup-tmp-dir", "cri-socket", "dry-run"],
@@ -117,19 +120,19 @@ pub(crate) static PHASES: &[Phase<Reset>] = &[
 
 impl Reset {
     async fn new(context: Rc<Context>) -> Outcome<Reset> {
-        check_mixed(&context)?;
+        check_mixed_flags(&context)?;
         if context.flags.changed("config") {
-            return Err(Failure::absent("--config"));
+            return Err(Failure::unsupported("--config"));
         }
-        let is_dry = context.flags.bool("dry-run");
+        let is_dry_run = context.flags.bool("dry-run");
         let mut config = None;
-        if let Ok(client) = Client::of_file(&context, kubeconfig_of(&context)) {
-            let client = client.dry_run_if(&context, is_dry);
+        if let Ok(client) = Client::from_file(&context, admin_kubeconfig_path(&context)) {
+            let client = client.dry_run_if(&context, is_dry_run);
             let text = "[reset] Reading configuration from the \"kubeadm-config\" ConfigMap in \
                         namespace \"kube-system\"...\n[reset] Use 'kubeadm init phase \
                         upload-config kubeadm --config your-config-file' to re-upload it.";
-            context.say(text).await?;
-            match upgrade::fetch(&context, &client).await {
+            context.print_line(text).await?;
+            match upgrade::fetch_config(&context, &client).await {
                 Ok(found) => config = Some(found),
                 Err(why) => {
                     let text = format!(
@@ -140,21 +143,21 @@ impl Reset {
                 }
             }
         }
-        Ok(Reset { context, is_dry, config })
+        Ok(Reset { context, is_dry_run, config })
     }
 
     async fn preflight(&self) -> Outcome {
         let context = &self.context;
-        if !context.flags.bool("force") && !self.is_dry {
+        if !context.flags.bool("force") && !self.is_dry_run {
             let text = "[reset] WARNING: Changes made to this host by 'kubeadm init' or 'kubeadm \
                         join' will be reverted.";
             context.warn("preflight.go:58", text).await?;
             confirm(context, "reset").await?;
         }
-        context.say("[preflight] Running pre-flight checks").await?;
+        context.print_line("[preflight] Running pre-flight checks").await?;
         let ignored = context.flags.slice("ignore-preflight-errors");
         let ignored = ignored.iter().map(|name| name.to_lowercase()).collect();
-        Checks::new(context, ignored).root().await
+        Checks::new(context, ignored).check_root_user().await
     }
 
     async fn remove_member(&self) -> Outcome {
@@ -162,21 +165,21 @@ impl Reset {
         if config.is_some_and(|config| config.external_etcd().is_some()) {
             let text = "[reset] No etcd config found. Assuming external etcd\n\
                         [reset] Please, manually reset etcd to prevent further issues";
-            return Ok(context.say(text).await?);
+            return Ok(context.print_line(text).await?);
         }
-        let data = data_dir(context, config).await?;
-        if self.is_dry {
+        let data = etcd_data_dir(context, config).await?;
+        if self.is_dry_run {
             let text = format!(
                 "[dryrun] Would remove the etcd member on this node from the etcd cluster\n\
                  [dryrun] Would delete contents of the etcd data directory: {data}"
             );
             return match config {
-                Some(_) => Ok(context.say(text).await?),
+                Some(_) => Ok(context.print_line(text).await?),
                 None => Ok(()),
             };
         }
         if let Some(config) = config
-            && let Err(why) = leave_etcd(context, config, kubeconfig_of(context)).await
+            && let Err(why) = leave_etcd(context, config, admin_kubeconfig_path(context)).await
         {
             let text = format!(
                 "[reset] Failed to remove etcd member: {}, please manually remove this etcd member \
@@ -187,37 +190,37 @@ impl Reset {
         }
         // Real kubeadm empties the data directory while etcd is running. Here etcd is stopped
         // first.
-        self.stop().await;
-        context.process.kernel.fetch_data_dirs(&[context.process.path(&data)]).await;
+        self.stop_kubelet().await;
+        context.process.kernel.fetch_data_dirs(&[context.process.absolute_path(&data)]).await;
         if context.exists(&data) {
-            clean(context, &data)?;
+            clean_dir(context, &data)?;
             let text = format!("[reset] Deleted contents of the etcd data directory: {data}");
-            context.say(text).await?;
+            context.print_line(text).await?;
         }
         Ok(())
     }
 
     /// Stops the kubelet and removes its pods.
-    async fn stop(&self) -> i32 {
-        let status = self.context.run(&["systemctl", "stop", "kubelet"]).await;
-        self.context.run(&["crictl", "rmp", "--all", "--force"]).await;
+    async fn stop_kubelet(&self) -> i32 {
+        let status = self.context.run_program(&["systemctl", "stop", "kubelet"]).await;
+        self.context.run_program(&["crictl", "rmp", "--all", "--force"]).await;
         status
     }
 
     async fn clean_node(&self) -> Outcome {
         let context = &*self.context;
-        let mut folders = vec![MANIFESTS.to_string()];
-        if self.is_dry {
+        let mut folders = vec![MANIFESTS_DIR.to_string()];
+        if self.is_dry_run {
             let text = format!(
                 "[dryrun] Would stop the kubelet service\n\
                  [dryrun] Would unmount mounted directories in \"{}\"\n\
                  [dryrun] Would remove Kubernetes-managed containers",
-                kubelet::FOLDER
+                kubelet::DIR
             );
-            context.say(text).await?;
+            context.print_line(text).await?;
         } else {
-            let status = self.stop().await;
-            context.say("[reset] Stopping the kubelet service").await?;
+            let status = self.stop_kubelet().await;
+            context.print_line("[reset] Stopping the kubelet service").await?;
             if status != 0 {
                 let text = format!(
                     "[reset] The kubelet service could not be stopped by kubeadm: [exit status \
@@ -227,41 +230,43 @@ impl Reset {
                 let text = "[reset] Please ensure kubelet is stopped manually";
                 context.warn("cleanupnode.go:78", text).await?;
             }
-            if context.exists(kubelet::FOLDER) {
-                let folder = kubelet::FOLDER;
+            if context.exists(kubelet::DIR) {
+                let folder = kubelet::DIR;
                 let text = format!("[reset] Unmounting mounted directories in \"{folder}\"");
-                context.say(text).await?;
+                context.print_line(text).await?;
                 folders.push(folder.into());
             }
         }
         folders.push(match self.config.as_ref().filter(|_| !context.flags.changed("cert-dir")) {
-            Some(config) => config.certificates(),
+            Some(config) => config.certificates_dir(),
             None => context.flags.text("cert-dir").into(),
         });
         if context.flags.bool("cleanup-tmp-dir") {
-            folders.push(format!("{KUBERNETES}/tmp"));
+            folders.push(format!("{KUBERNETES_DIR}/tmp"));
         }
-        let files = FILES.map(|file| format!("{KUBERNETES}/{file}"));
+        let files = FILES.map(|file| format!("{KUBERNETES_DIR}/{file}"));
         let (all_folders, all_files) = (folders.join(" "), files.join(" "));
-        if self.is_dry {
+        if self.is_dry_run {
             let text = format!(
                 "[dryrun] Would delete contents of directories: [{all_folders}]\n\
                  [dryrun] Would delete files: [{all_files}]"
             );
-            return Ok(context.say(text).await?);
+            return Ok(context.print_line(text).await?);
         }
-        context.say(format!("[reset] Deleting contents of directories: [{all_folders}]")).await?;
-        folders.iter().try_for_each(|folder| clean(context, folder))?;
-        context.say(format!("[reset] Deleting files: [{all_files}]")).await?;
-        let mut there = files.iter().filter(|file| context.exists(file));
-        there.try_for_each(|file| context.remove(file))
+        context
+            .print_line(format!("[reset] Deleting contents of directories: [{all_folders}]"))
+            .await?;
+        folders.iter().try_for_each(|folder| clean_dir(context, folder))?;
+        context.print_line(format!("[reset] Deleting files: [{all_files}]")).await?;
+        let mut existing = files.iter().filter(|file| context.exists(file));
+        existing.try_for_each(|file| context.remove(file))
     }
 }
 
 /// The admin's, unless a flag names another.
-fn kubeconfig_of(context: &Context) -> &str {
+fn admin_kubeconfig_path(context: &Context) -> &str {
     match context.flags.text("kubeconfig") {
-        "" => ADMIN,
+        "" => ADMIN_KUBECONFIG,
         path => path,
     }
 }
@@ -270,13 +275,13 @@ fn kubeconfig_of(context: &Context) -> &str {
 pub(crate) async fn reset(context: Rc<Context>) -> Outcome {
     let reset = Reset::new(context.clone()).await?;
     let skipped = context.flags.slice("skip-phases");
-    workflow::check_names(PHASES, &skipped)?;
+    workflow::check_phase_names(PHASES, &skipped)?;
     workflow::run(PHASES, "", &reset, &skipped).await?;
-    Ok(context.out(MORE).await?)
+    Ok(context.print(MORE).await?)
 }
 
 /// One phase alone.
-pub(crate) async fn phase(
+pub(crate) async fn run_phase(
     context: Rc<Context>,
     phase: &'static Phase<Reset>,
     above: &str,

@@ -8,10 +8,10 @@ use golang::duration::format_ns;
 
 use crate::api::{Client, poll};
 use crate::config::Config;
-use crate::context::{Context, MANIFESTS};
-use crate::failure::{Outcome, While};
+use crate::context::{Context, MANIFESTS_DIR};
+use crate::failure::{Outcome, WrapErr};
 use crate::kubeconfig;
-use crate::manifests::{API_SERVER, CONTROLLER_MANAGER, SCHEDULER, command_in};
+use crate::manifests::{API_SERVER, CONTROLLER_MANAGER, SCHEDULER, container_command};
 
 const KUBELET_HELP: &str = "
 Unfortunately, an error has occurred, likely caused by:
@@ -25,49 +25,51 @@ If you are on a systemd-powered system, you can try to troubleshoot the error wi
 ";
 
 /// The elapsed time, formatted as a Go duration.
-fn took(context: &Context, since_us: u64) -> String {
+fn format_elapsed(context: &Context, since_us: u64) -> String {
     let us = context.process.kernel.now_us() - since_us;
     format_ns(i64::try_from(us).unwrap_or(0) * 1_000)
 }
 
-fn limit(limit_us: u64) -> String {
+fn format_timeout(limit_us: u64) -> String {
     format_ns(i64::try_from(limit_us).unwrap_or(0) * 1_000)
 }
 
 /// The kubelet's health endpoint; port 0 disables it.
-fn kubelet_place(config: &Config) -> (&str, u64) {
+fn kubelet_endpoint(config: &Config) -> (&str, u64) {
     let host = config.kubelet["healthzBindAddress"].as_str().unwrap_or("127.0.0.1");
     (host, config.kubelet["healthzPort"].as_u64().unwrap_or(10_248))
 }
 
 pub(crate) fn kubelet_url(config: &Config) -> String {
-    let (host, port) = kubelet_place(config);
+    let (host, port) = kubelet_endpoint(config);
     format!("http://{host}:{port}/healthz")
 }
 
 /// Waits until the kubelet is healthy.
-pub(crate) async fn kubelet(context: &Context, config: &Config) -> Outcome {
-    let (host, port) = kubelet_place(config);
+pub(crate) async fn for_kubelet(context: &Context, config: &Config) -> Outcome {
+    let (host, port) = kubelet_endpoint(config);
     if port == 0 {
         let text = "[kubelet-check] Skipping the kubelet health check because the healthz port is \
                     set to 0";
-        return Ok(context.say(text).await?);
+        return Ok(context.print_line(text).await?);
     }
     let url = kubelet_url(config);
     let limit_us = config.timeout_us("kubeletHealthCheck");
     let text = format!(
         "[kubelet-check] Waiting for a healthy kubelet at {url}. This can take up to {}",
-        limit(limit_us)
+        format_timeout(limit_us)
     );
-    context.say(text).await?;
+    context.print_line(text).await?;
     let since_us = context.process.kernel.now_us();
-    let client = Client::of_url(context, &format!("http://{host}:{port}"))?;
+    let client = Client::insecure_from_url(context, &format!("http://{host}:{port}"))?;
     let done = poll(context, limit_us, async || Ok(client.get("/healthz").await?)).await;
-    let how = if done.is_ok() { "" } else { "not " };
-    let after = took(context, since_us);
-    context.say(format!("[kubelet-check] The kubelet is {how}healthy after {after}")).await?;
+    let negation = if done.is_ok() { "" } else { "not " };
+    let after = format_elapsed(context, since_us);
+    context
+        .print_line(format!("[kubelet-check] The kubelet is {negation}healthy after {after}"))
+        .await?;
     if done.is_err() {
-        context.out(KUBELET_HELP).await?;
+        context.print(KUBELET_HELP).await?;
         let why = format!(
             "The HTTP call equal to 'curl -sSL {url}' returned error: Get \"{url}\": dial tcp \
              {host}:{port}: connect: connection refused\n"
@@ -78,16 +80,20 @@ pub(crate) async fn kubelet(context: &Context, config: &Config) -> Outcome {
 }
 
 /// A component's health endpoint, from its manifest.
-fn place(context: &Context, config: &Config, name: &str) -> Outcome<(String, &'static str)> {
+fn health_endpoint(
+    context: &Context,
+    config: &Config,
+    name: &str,
+) -> Outcome<(String, &'static str)> {
     let (host_flag, mut host, port, path) = match name {
-        API_SERVER => ("advertise-address", config.address(), config.port(), "livez"),
+        API_SERVER => ("advertise-address", config.advertise_address(), config.port(), "livez"),
         CONTROLLER_MANAGER => ("bind-address", "127.0.0.1".into(), 10_257, "healthz"),
         _ => ("bind-address", "127.0.0.1".into(), 10_259, "livez"),
     };
     let mut port = port.to_string();
-    let manifest = kubeconfig::read(context, &format!("{MANIFESTS}/{name}.yaml"));
-    let manifest = manifest.while_doing(&format!("failed to read manifest for \"{name}\""))?;
-    for argument in command_in(&manifest) {
+    let manifest = kubeconfig::read(context, &format!("{MANIFESTS_DIR}/{name}.yaml"));
+    let manifest = manifest.wrap_err(&format!("failed to read manifest for \"{name}\""))?;
+    for argument in container_command(&manifest) {
         match argument.trim_start_matches('-').split_once('=') {
             Some((flag, value)) if flag == host_flag => host = value.into(),
             Some(("secure-port", value)) => port = value.into(),
@@ -98,7 +104,7 @@ fn place(context: &Context, config: &Config, name: &str) -> Outcome<(String, &'s
 }
 
 /// Whether one of them is healthy now.
-async fn is_healthy(
+async fn check_health(
     context: &Context,
     admin: &Client,
     config: &Config,
@@ -110,12 +116,13 @@ async fn is_healthy(
         admin.get(&format!("/{path}")).await?;
         return Ok(());
     }
-    let own = Client::of_url(context, &format!("https://{place}"))?;
+    let own = Client::insecure_from_url(context, &format!("https://{place}"))?;
     let why = match own.get(&format!("/{path}")).await {
         Ok(_) => return Ok(()),
         Err(why) => why,
     };
-    let pod = admin.object("Pod", "kube-system", &format!("{name}-{}", config.node())).await?;
+    let pod =
+        admin.get_object("Pod", "kube-system", &format!("{name}-{}", config.node_name())).await?;
     let mut conditions = pod["status"]["conditions"].items().iter();
     match conditions.any(|condition| condition["type"] == "Ready" && condition["status"] == "True")
     {
@@ -125,19 +132,23 @@ async fn is_healthy(
 }
 
 /// Waits until all control plane components are healthy.
-pub(crate) async fn control_plane(context: &Context, config: &Config, admin: &Client) -> Outcome {
+pub(crate) async fn for_control_plane(
+    context: &Context,
+    config: &Config,
+    admin: &Client,
+) -> Outcome {
     let limit_us = config.timeout_us("controlPlaneComponentHealthCheck");
     let text = format!(
         "[control-plane-check] Waiting for healthy control plane components. This can take up to \
          {}",
-        limit(limit_us)
+        format_timeout(limit_us)
     );
-    context.say(text).await?;
+    context.print_line(text).await?;
     let mut waiting = Vec::new();
     for name in [API_SERVER, CONTROLLER_MANAGER, SCHEDULER] {
-        let (place, path) = place(context, config, name)?;
+        let (place, path) = health_endpoint(context, config, name)?;
         let text = format!("[control-plane-check] Checking {name} at https://{place}/{path}");
-        context.say(text).await?;
+        context.print_line(text).await?;
         waiting.push((name, place, path));
     }
     let since_us = context.process.kernel.now_us();
@@ -145,15 +156,15 @@ pub(crate) async fn control_plane(context: &Context, config: &Config, admin: &Cl
     while !waiting.is_empty() {
         let mut left = Vec::new();
         for (name, place, path) in waiting {
-            match is_healthy(context, admin, config, name, &place, path).await {
+            match check_health(context, admin, config, name, &place, path).await {
                 Ok(()) => {
-                    let after = took(context, since_us);
+                    let after = format_elapsed(context, since_us);
                     let text = format!("[control-plane-check] {name} is healthy after {after}");
-                    context.say(text).await?;
+                    context.print_line(text).await?;
                 }
                 Err(why) => {
-                    let what = format!("{name} check failed at https://{place}/{path}");
-                    last = Some(why.while_doing(&what));
+                    let error_prefix = format!("{name} check failed at https://{place}/{path}");
+                    last = Some(why.wrap_err(&error_prefix));
                     left.push((name, place, path));
                 }
             }
@@ -163,12 +174,12 @@ pub(crate) async fn control_plane(context: &Context, config: &Config, admin: &Cl
             break;
         }
         if context.process.kernel.now_us() - since_us >= limit_us {
-            let after = took(context, since_us);
+            let after = format_elapsed(context, since_us);
             for (name, _, _) in &waiting {
                 let text = format!("[control-plane-check] {name} is not healthy after {after}");
-                context.say(text).await?;
+                context.print_line(text).await?;
             }
-            context.out(control_plane_help(&config.socket())).await?;
+            context.print(control_plane_help(&config.cri_socket())).await?;
             return Err(last.unwrap_or_else(|| "the control plane is not healthy".into()));
         }
         context.process.kernel.sleep_us(500_000).await;
@@ -191,41 +202,43 @@ Here is one example how you may list all running Kubernetes containers by using 
 }
 
 /// The config hash of a component's static pod, which changes with its manifest.
-pub(crate) async fn hash(
+pub(crate) async fn static_pod_hash(
     context: &Context,
     config: &Config,
     admin: &Client,
     name: &str,
 ) -> Outcome<String> {
-    let pod = format!("{name}-{}", config.node());
+    let pod = format!("{name}-{}", config.node_name());
     let attempt = async || -> Outcome<String> {
-        let pod = admin.object("Pod", "kube-system", &pod).await?;
+        let pod = admin.get_object("Pod", "kube-system", &pod).await?;
         let hash = &pod["metadata"]["annotations"]["kubernetes.io/config.hash"];
         Ok(hash.text().into())
     };
-    let what =
-        format!("failed to obtain static Pod hash for component {name} on Node {}", config.node());
-    poll(context, config.timeout_us("upgradeManifests"), attempt).await.while_doing(&what)
+    let error_prefix = format!(
+        "failed to obtain static Pod hash for component {name} on Node {}",
+        config.node_name()
+    );
+    poll(context, config.timeout_us("upgradeManifests"), attempt).await.wrap_err(&error_prefix)
 }
 
 /// Waits until a component's static pod has a hash other than `before`.
-pub(crate) async fn other_hash(
+pub(crate) async fn for_hash_change(
     context: &Context,
     config: &Config,
     admin: &Client,
     name: &str,
     before: &str,
 ) -> Outcome {
-    let pod = format!("{name}-{}", config.node());
+    let pod = format!("{name}-{}", config.node_name());
     let limit_us = config.timeout_us("upgradeManifests");
     let attempt = async || -> Outcome {
-        let pod = admin.object("Pod", "kube-system", &pod).await?;
+        let pod = admin.get_object("Pod", "kube-system", &pod).await?;
         match pod["metadata"]["annotations"]["kubernetes.io/config.hash"] == before {
             false => Ok(()),
             true => Err(format!(
                 "static Pod hash for component {name} on Node {} did not change after {}",
-                config.node(),
-                limit(limit_us)
+                config.node_name(),
+                format_timeout(limit_us)
             )
             .into()),
         }

@@ -2,29 +2,29 @@
 
 use posix::LocalFuture;
 
-use crate::failure::{Outcome, While};
+use crate::failure::{Outcome, WrapErr};
 
-pub(crate) type Step<D> = for<'a> fn(&'a D) -> LocalFuture<'a, Outcome>;
+pub(crate) type PhaseFn<D> = for<'a> fn(&'a D) -> LocalFuture<'a, Outcome>;
 
 pub(crate) struct Phase<D: 'static> {
     pub(crate) name: &'static str,
     pub(crate) short: &'static str,
     /// Which of the whole command's flags it has when it is called alone.
     pub(crate) flags: &'static [&'static str],
-    pub(crate) run: Option<Step<D>>,
+    pub(crate) run: Option<PhaseFn<D>>,
     /// The description of its `all` subcommand; empty if it has none.
-    pub(crate) all: &'static str,
-    pub(crate) below: &'static [Phase<D>],
+    pub(crate) all_description: &'static str,
+    pub(crate) subphases: &'static [Phase<D>],
 }
 
 /// A phase of one step.
-pub(crate) const fn one<D>(
+pub(crate) const fn leaf_phase<D>(
     name: &'static str,
     short: &'static str,
     flags: &'static [&'static str],
-    run: Step<D>,
+    run: PhaseFn<D>,
 ) -> Phase<D> {
-    Phase { name, short, flags, run: Some(run), all: "", below: &[] }
+    Phase { name, short, flags, run: Some(run), all_description: "", subphases: &[] }
 }
 
 impl<D> Phase<D> {
@@ -47,21 +47,21 @@ pub(crate) async fn run<D>(
             continue;
         }
         if let Some(step) = phase.run {
-            step(data).await.while_doing(&format!("error execution phase {name}"))?;
+            step(data).await.wrap_err(&format!("error execution phase {name}"))?;
         }
-        Box::pin(run(phase.below, &format!("{name}/"), data, skipped)).await?;
+        Box::pin(run(phase.subphases, &format!("{name}/"), data, skipped)).await?;
     }
     Ok(())
 }
 
 /// Refuses names that no phase has.
-pub(crate) fn check_names<D>(phases: &'static [Phase<D>], names: &[String]) -> Outcome {
+pub(crate) fn check_phase_names<D>(phases: &'static [Phase<D>], names: &[String]) -> Outcome {
     let is_one = |name: &String| {
         phases.iter().any(|phase| match name.strip_prefix(phase.name) {
             Some("") => true,
             Some(rest) => {
                 let below = rest.strip_prefix('/');
-                below.is_some_and(|below| phase.below.iter().any(|phase| phase.name == below))
+                below.is_some_and(|below| phase.subphases.iter().any(|phase| phase.name == below))
             }
             None => false,
         })
@@ -73,11 +73,12 @@ pub(crate) fn check_names<D>(phases: &'static [Phase<D>], names: &[String]) -> O
 }
 
 /// The list of phases in a command's help.
-pub(crate) fn listing<D>(phases: &'static [Phase<D>], command: &str) -> String {
+pub(crate) fn format_phase_list<D>(phases: &'static [Phase<D>], command: &str) -> String {
     let mut lines: Vec<(usize, String, &str)> = Vec::new();
     for phase in phases.iter().filter(|phase| !phase.is_hidden()) {
         lines.push((0, phase.name.into(), phase.short));
-        let below = phase.below.iter().map(|phase| (2, format!("/{}", phase.name), phase.short));
+        let below =
+            phase.subphases.iter().map(|phase| (2, format!("/{}", phase.name), phase.short));
         lines.extend(below);
     }
     let width = lines.iter().map(|(_, name, _)| name.len()).max().unwrap_or(0) + 2;

@@ -13,35 +13,35 @@ pub(crate) struct Command {
     pub(crate) name: &'static str,
     pub(crate) aliases: &'static [&'static str],
     pub(crate) flags: Groups,
-    pub(crate) run: Run,
-    pub(crate) below: Vec<Command>,
+    pub(crate) run: Action,
+    pub(crate) subcommands: Vec<Command>,
 }
 
-pub(crate) type Program = for<'a> fn(&'a Context) -> LocalFuture<'a, Outcome>;
+pub(crate) type CommandFn = for<'a> fn(&'a Context) -> LocalFuture<'a, Outcome>;
 
 /// The implementation of a command.
 #[derive(Clone, Copy)]
-pub(crate) enum Run {
-    Program(Program),
+pub(crate) enum Action {
+    Program(CommandFn),
     /// Requires a subcommand.
     Group,
     /// Generates objects from flags.
     Generator(&'static Generator),
     /// Exists in kubectl but is not implemented here.
-    Absent,
+    Unsupported,
 }
 
 impl Command {
-    pub(crate) fn new(name: &'static str, flags: Groups, run: Run) -> Command {
-        Command { name, aliases: &[], flags, run, below: Vec::new() }
+    pub(crate) fn new(name: &'static str, flags: Groups, run: Action) -> Command {
+        Command { name, aliases: &[], flags, run, subcommands: Vec::new() }
     }
 
-    pub(crate) fn aliases(self, aliases: &'static [&'static str]) -> Command {
+    pub(crate) fn with_aliases(self, aliases: &'static [&'static str]) -> Command {
         Command { aliases, ..self }
     }
 
-    pub(crate) fn below(self, below: Vec<Command>) -> Command {
-        Command { below, ..self }
+    pub(crate) fn with_subcommands(self, subcommands: Vec<Command>) -> Command {
+        Command { subcommands, ..self }
     }
 }
 
@@ -59,14 +59,14 @@ impl cobra::Command for Command {
     }
 
     fn subcommands(&self, (): ()) -> impl Iterator<Item = &Self> {
-        self.below.iter()
+        self.subcommands.iter()
     }
 
     fn flag_set(&self, _parents: &[&Self], (): ()) -> FlagSet {
         let mut flags = FlagSet::default();
         let own = self.flags.iter().copied();
         let more = match self.run {
-            Run::Generator(generator) => generator.flags,
+            Action::Generator(generator) => generator.flags,
             _ => &[],
         };
         // The first declaration of a name wins, so a command's flag shadows those of its parents.

@@ -17,9 +17,9 @@ pub(crate) struct Context {
     pub(crate) path: String,
     pub(crate) flags: FlagSet,
     /// Positional arguments before `--`.
-    pub(crate) words: Vec<String>,
+    pub(crate) args: Vec<String>,
     /// Arguments after `--`.
-    pub(crate) dashed: Vec<String>,
+    pub(crate) trailing_args: Vec<String>,
     config: OnceCell<Config>,
     client: OnceCell<Client>,
 }
@@ -44,32 +44,33 @@ impl DryRun {
 }
 
 impl Context {
-    pub(crate) fn new(process: Process, path: String, flags: FlagSet, words: Vec<String>) -> Self {
-        let mut words = words;
-        let dashed = flags.dash().map(|at| words.split_off(at)).unwrap_or_default();
+    pub(crate) fn new(process: Process, path: String, flags: FlagSet, args: Vec<String>) -> Self {
+        let mut args = args;
+        let trailing_args =
+            flags.args_len_at_dash().map(|at| args.split_off(at)).unwrap_or_default();
         let (config, client) = (OnceCell::new(), OnceCell::new());
-        Context { process, path, flags, words, dashed, config, client }
+        Context { process, path, flags, args, trailing_args, config, client }
     }
 
-    pub(crate) async fn out(&self, text: impl AsRef<[u8]>) -> Outcome {
-        Ok(self.process.out(text).await?)
+    pub(crate) async fn print(&self, text: impl AsRef<[u8]>) -> Outcome {
+        Ok(self.process.print(text).await?)
     }
 
-    pub(crate) async fn err(&self, text: impl AsRef<[u8]>) -> Outcome {
-        Ok(self.process.err(text).await?)
+    pub(crate) async fn eprint(&self, text: impl AsRef<[u8]>) -> Outcome {
+        Ok(self.process.eprint(text).await?)
     }
 
     /// Writes a klog line to stderr.
     pub(crate) async fn log(&self, level: char, place: &str, text: &str) -> Outcome {
-        self.err(klog::line(&self.process, level, place, text)).await
+        self.eprint(klog::format_line(&self.process, level, place, text)).await
     }
 
     /// A usage error that points to the help (`UsageErrorf`).
-    pub(crate) fn usage(&self, text: impl std::fmt::Display) -> Failure {
+    pub(crate) fn usage_error(&self, text: impl std::fmt::Display) -> Failure {
         Failure::Text(format!("{text}\nSee '{} -h' for help and examples", self.path))
     }
 
-    pub(crate) fn paths(&self) -> Paths {
+    pub(crate) fn kubeconfig_paths(&self) -> Paths {
         Paths::new(&self.process, self.flags.text("kubeconfig"))
     }
 
@@ -77,7 +78,7 @@ impl Context {
         if let Some(config) = self.config.get() {
             return Ok(config);
         }
-        let config = self.paths().load(&self.process)?;
+        let config = self.kubeconfig_paths().load(&self.process)?;
         Ok(self.config.get_or_init(|| config))
     }
 
@@ -101,9 +102,9 @@ impl Context {
     }
 
     /// The number of server warnings that count as errors: zero without `--warnings-as-errors`.
-    pub(crate) fn warnings(&self) -> usize {
+    pub(crate) fn fatal_warning_count(&self) -> usize {
         match self.client.get() {
-            Some(client) if self.flags.bool("warnings-as-errors") => client.warnings(),
+            Some(client) if self.flags.bool("warnings-as-errors") => client.warning_count(),
             _ => 0,
         }
     }
@@ -135,9 +136,9 @@ impl Context {
     }
 
     /// The bytes of a file, or of standard input for `-`. The error is Go's, without the file's name.
-    pub(crate) async fn read(&self, name: &str) -> Result<Vec<u8>, String> {
+    pub(crate) async fn read_file(&self, name: &str) -> Result<Vec<u8>, String> {
         match self.process.open(name) {
-            Ok(mut reader) => Ok(reader.all().await),
+            Ok(mut reader) => Ok(reader.read_to_end().await),
             Err(error) => Err(crate::files::go_error(error)),
         }
     }

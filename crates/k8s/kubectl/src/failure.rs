@@ -12,11 +12,11 @@ pub(crate) enum Failure {
     /// The message after `error: `.
     Text(String),
     /// A request that got no response: Go's `url.Error`.
-    Unanswered { method: String, url: String, why: String },
+    Transport { method: String, url: String, why: String },
     /// The validation errors of an unusable kubeconfig.
     Configuration(Vec<String>),
     /// An aggregate of several errors.
-    Many(Vec<Failure>),
+    Aggregate(Vec<Failure>),
     /// An exit status. Any message has already been printed.
     Silent(i32),
 }
@@ -46,8 +46,8 @@ const NO_CONTEXT: &str = "context was not found for specified context: ";
 
 impl Failure {
     /// The error for a kubectl feature that is not implemented.
-    pub(crate) fn not_here(what: impl std::fmt::Display) -> Failure {
-        Failure::Text(format!("{what} is not in this lab"))
+    pub(crate) fn unsupported(feature: impl std::fmt::Display) -> Failure {
+        Failure::Text(format!("{feature} is not in this lab"))
     }
 
     /// The text of the error itself (`err.Error()`).
@@ -55,37 +55,39 @@ impl Failure {
         match self {
             Failure::Status(status) => status.message.clone(),
             Failure::Text(text) => text.clone(),
-            Failure::Unanswered { method, url, why } => {
+            Failure::Transport { method, url, why } => {
                 format!("{method} {}: {why}", golang::quote::quote(url.as_bytes()))
             }
-            Failure::Configuration(errors) => format!("invalid configuration: {}", joined(errors)),
-            Failure::Many(failures) => {
-                joined(&failures.iter().map(Failure::text).collect::<Vec<_>>())
+            Failure::Configuration(errors) => {
+                format!("invalid configuration: {}", format_aggregate(errors))
+            }
+            Failure::Aggregate(failures) => {
+                format_aggregate(&failures.iter().map(Failure::text).collect::<Vec<_>>())
             }
             Failure::Silent(_) => "exit".into(),
         }
     }
 
     /// The newline-terminated message to print, and the exit status.
-    pub(crate) fn message(&self) -> (String, i32) {
+    pub(crate) fn message_and_status(&self) -> (String, i32) {
         let text = match self {
             Failure::Silent(status) => return (String::new(), *status),
-            Failure::Many(failures) => match &failures[..] {
+            Failure::Aggregate(failures) => match &failures[..] {
                 [] => return (String::new(), 0),
-                [failure] => return failure.message(),
-                _ => failures.iter().map(|failure| failure.known_text() + "\n").collect(),
+                [failure] => return failure.message_and_status(),
+                _ => failures.iter().map(|failure| failure.standard_message() + "\n").collect(),
             },
             Failure::Configuration(errors) => match &errors[..] {
                 [error] if error.starts_with(NO_CONTEXT) => {
                     format!("Error in configuration: {error}")
                 }
                 [error] => format!("error: {error}"),
-                _ => several("Error in configuration: ", errors),
+                _ => format_multiline("Error in configuration: ", errors),
             },
-            Failure::Status(status) if status.reason == "Invalid" => invalid(status),
+            Failure::Status(status) if status.reason == "Invalid" => format_invalid(status),
             Failure::Text(text) if text.starts_with("error: ") => text.clone(),
             Failure::Text(text) => format!("error: {text}"),
-            other => other.known_text(),
+            other => other.standard_message(),
         };
         let end = if text.ends_with('\n') { "" } else { "\n" };
         (text + end, 1)
@@ -93,7 +95,7 @@ impl Failure {
 
     /// The user-friendly message (`StandardErrorMessage`) if there is one, otherwise the error's
     /// text.
-    pub(crate) fn known_text(&self) -> String {
+    pub(crate) fn standard_message(&self) -> String {
         match self {
             Failure::Status(Status { reason, message, .. }) => match reason.as_str() {
                 "Unauthorized" => {
@@ -102,7 +104,7 @@ impl Failure {
                 "" => format!("Error from server: {message}"),
                 _ => format!("Error from server ({reason}): {message}"),
             },
-            Failure::Unanswered { url, why, .. } => {
+            Failure::Transport { url, why, .. } => {
                 if !why.contains("connection refused") {
                     return format!("Unable to connect to the server: {why}");
                 }
@@ -117,38 +119,38 @@ impl Failure {
     }
 
     /// Adds the source file to the message: `error when creating "a.yaml": ...`.
-    pub(crate) fn about(self, doing: &str, source: &str) -> Failure {
+    pub(crate) fn with_source(self, action: &str, source: &str) -> Failure {
         if source.is_empty() {
             return self;
         }
         let quoted = golang::quote::quote(source.as_bytes());
         match self {
             Failure::Status(mut status) => {
-                status.message = format!("error when {doing} {quoted}: {}", status.message);
+                status.message = format!("error when {action} {quoted}: {}", status.message);
                 Failure::Status(status)
             }
             Failure::Silent(status) => Failure::Silent(status),
-            other => Failure::Text(format!("error when {doing} {quoted}: {}", other.text())),
+            other => Failure::Text(format!("error when {action} {quoted}: {}", other.text())),
         }
     }
 
     /// Whether this is an API error with the given reason.
-    pub(crate) fn is(&self, reason: &str) -> bool {
+    pub(crate) fn has_reason(&self, reason: &str) -> bool {
         matches!(self, Failure::Status(status) if status.reason == reason)
     }
 }
 
 /// Combines failures into one error, or `Ok` if there are none.
-pub(crate) fn all(mut failures: Vec<Failure>) -> Outcome {
+pub(crate) fn aggregate(mut failures: Vec<Failure>) -> Outcome {
     match failures.len() {
         0 => Ok(()),
         1 => Err(failures.remove(0)),
-        _ => Err(Failure::Many(failures)),
+        _ => Err(Failure::Aggregate(failures)),
     }
 }
 
 /// Formats like Go's aggregate error: deduplicated, and in brackets if there are several.
-fn joined(texts: &[String]) -> String {
+fn format_aggregate(texts: &[String]) -> String {
     let mut seen: Vec<&str> = Vec::new();
     for text in texts {
         if !seen.contains(&text.as_str()) {
@@ -161,13 +163,13 @@ fn joined(texts: &[String]) -> String {
     }
 }
 
-fn several(prefix: &str, texts: &[String]) -> String {
+fn format_multiline(prefix: &str, texts: &[String]) -> String {
     let lines: String = texts.iter().map(|text| format!("* {text}\n")).collect();
     format!("{prefix}\n{lines}")
 }
 
 /// `The Oven "x" is invalid: ...`
-fn invalid(status: &Status) -> String {
+fn format_invalid(status: &Status) -> String {
     let Some(details) = &status.details else {
         return match status.message.is_empty() {
             true => "The request is invalid".into(),
@@ -194,7 +196,7 @@ fn invalid(status: &Status) -> String {
     match &errors[..] {
         [] => text,
         [error] => format!("{text}: {error}"),
-        _ => several(&format!("{text}: "), &errors),
+        _ => format_multiline(&format!("{text}: "), &errors),
     }
 }
 
@@ -212,7 +214,7 @@ mod tests {
         let mut twice = invalid.clone();
         twice.details =
             Some(json!({"kind": "Pod", "name": "p", "causes": [cause("a"), cause("b")]}));
-        let refused = Failure::Unanswered {
+        let refused = Failure::Transport {
             method: "Get".into(),
             url: "http://localhost:8080/api?timeout=32s".into(),
             why: "dial tcp 127.0.0.1:8080: connect: connection refused".into(),
@@ -222,7 +224,7 @@ mod tests {
             (Failure::Text("no".into()), "error: no\n"),
             (not_found.clone(), "Error from server (NotFound): pods \"x\" not found\n"),
             (
-                not_found.clone().about("deleting", "a.yaml"),
+                not_found.clone().with_source("deleting", "a.yaml"),
                 "Error from server (NotFound): error when deleting \"a.yaml\": pods \"x\" not found\n",
             ),
             (Failure::Status(invalid), "The Pod \"p\" is invalid: a: Required value\n"),
@@ -235,11 +237,11 @@ mod tests {
                 "The connection to the server localhost:8080 was refused - did you specify the right host or port?\n",
             ),
             (
-                Failure::Many(vec![not_found, Failure::Text("no".into())]),
+                Failure::Aggregate(vec![not_found, Failure::Text("no".into())]),
                 "Error from server (NotFound): pods \"x\" not found\nno\n",
             ),
         ] {
-            assert_eq!(failure.message(), (text.to_string(), 1));
+            assert_eq!(failure.message_and_status(), (text.to_string(), 1));
         }
     }
 }

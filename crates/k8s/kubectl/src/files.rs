@@ -2,7 +2,7 @@
 
 use posix::{FsError, Kind, Process};
 
-use crate::generate::Disk;
+use crate::generate::FileReader;
 
 /// The C library's error message with a lower-case first letter, as in Go.
 pub(crate) fn go_error(error: FsError) -> String {
@@ -14,15 +14,15 @@ pub(crate) fn go_error(error: FsError) -> String {
 }
 
 /// The files of a process.
-pub(crate) struct OfProcess<'p>(pub(crate) &'p Process);
+pub(crate) struct ProcessFiles<'p>(pub(crate) &'p Process);
 
-impl Disk for OfProcess<'_> {
+impl FileReader for ProcessFiles<'_> {
     fn read(&self, path: &str) -> Result<Vec<u8>, String> {
-        self.0.files().read(&self.0.path(path)).map_err(go_error)
+        self.0.files().read(&self.0.absolute_path(path)).map_err(go_error)
     }
 
     fn list(&self, path: &str) -> Option<Vec<String>> {
-        let (files, folder) = (self.0.files(), self.0.path(path));
+        let (files, folder) = (self.0.files(), self.0.absolute_path(path));
         if !files.is_dir(&folder) {
             return None;
         }

@@ -2,21 +2,21 @@
 
 use cobra::pflag::{Flag, Kind};
 
-use crate::command_tree::{Found, Run};
+use crate::command_tree::{Action, Found};
 use crate::context::Context;
 use crate::failure::Outcome;
 
 /// The only description included, because recordings of the real kubectl contain it.
 const FIRST: &str = "kubectl controls the Kubernetes cluster manager.\n\n";
 
-pub(crate) fn text(found: &Found<'_>) -> String {
+pub(crate) fn render(found: &Found<'_>) -> String {
     let mut text = String::new();
     if found.path == "kubectl" {
         text.push_str(FIRST);
     }
     let mut below: Vec<&str> = Vec::new();
-    for command in &found.command.below {
-        if !matches!(command.run, Run::Absent) {
+    for command in &found.command.subcommands {
+        if !matches!(command.run, Action::Unsupported) {
             below.push(command.name);
         }
     }
@@ -29,11 +29,11 @@ pub(crate) fn text(found: &Found<'_>) -> String {
     let own: Vec<_> = own.into_iter().filter(|flag| flag.spec.name != "help").collect();
     if !own.is_empty() {
         text.push_str("Options:\n");
-        text.extend(own.into_iter().map(line));
+        text.extend(own.into_iter().map(format_flag));
         text.push('\n');
     }
     let usage = match found.command.run {
-        Run::Generator(generator) => {
+        Action::Generator(generator) => {
             let parent = found.path.strip_suffix(generator.name).unwrap_or("kubectl create ");
             format!("{parent}{}", generator.usage)
         }
@@ -43,13 +43,13 @@ pub(crate) fn text(found: &Found<'_>) -> String {
 }
 
 /// `kubectl options`: lists the global flags.
-pub(crate) async fn options(context: &Context) -> Outcome {
-    let all = context.flags.sorted().into_iter().filter(|flag| flag.inherited).map(line);
+pub(crate) async fn print_options(context: &Context) -> Outcome {
+    let all = context.flags.sorted().into_iter().filter(|flag| flag.inherited).map(format_flag);
     let text = "The following options can be passed to any command:\n\n";
-    context.out(text.to_string() + &all.collect::<String>()).await
+    context.print(text.to_string() + &all.collect::<String>()).await
 }
 
-fn line(flag: &Flag) -> String {
+fn format_flag(flag: &Flag) -> String {
     let short = flag.spec.shorthand.map(|letter| format!("-{letter}, "));
     let value = match flag.spec.kind {
         Kind::Text => format!("'{}'", flag.spec.default),

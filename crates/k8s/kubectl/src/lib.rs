@@ -2,7 +2,7 @@
 //! Everything else reports `not in this lab`.
 //!
 //! [`cobra`] looks up the command in the tree of [`commands`], and [`context`] gives it its flags,
-//! [`kubeconfig`] and [`client`]. [`requested`] resolves the target objects, in files
+//! [`kubeconfig`] and [`client`]. [`targets`] resolves the target objects, in files
 //! ([`manifests`], [`kustomize`]) or on the server. [`actions`] has the commands with kind-specific
 //! logic. [`generate`] builds objects from flags, [`output`] prints objects and [`describe`]
 //! describes them. [`failure`] defines errors and exit statuses. Left out: plugins,
@@ -29,32 +29,32 @@ mod manifests;
 mod output;
 mod quantity;
 mod record;
-mod requested;
+mod targets;
 #[cfg(test)]
 mod tests;
 
-use cobra::outline::Outline;
+use cobra::outline::CompletionContext;
 use posix::{Process, Program, ToolResult};
 
-use command_tree::Run;
+use command_tree::Action;
 use context::Context;
 use failure::{Failure, Outcome};
 
 /// Looks up a program of this crate by name.
 #[inline(never)]
-pub fn find(name: &str) -> Option<Program> {
+pub fn find_program(name: &str) -> Option<Program> {
     (name == "kubectl").then_some(|process| Box::pin(kubectl(process)))
 }
 
 /// The subcommands and flags that can follow `words`, for completion. `None` if `words` are
 /// invalid.
-pub fn outline(words: &[String]) -> Option<Outline> {
+pub fn completions(words: &[String]) -> Option<CompletionContext> {
     let root = commands::tree();
     let found = cobra::find(&root, (), words).ok()?;
-    let is_there = |command: &&command_tree::Command| !matches!(command.run, Run::Absent);
-    let below = found.command.below.iter().filter(is_there);
+    let is_there = |command: &&command_tree::Command| !matches!(command.run, Action::Unsupported);
+    let below = found.command.subcommands.iter().filter(is_there);
     let below = below.map(|command| (command.name, String::new())).collect();
-    Some(Outline::new(&found.path, below, &found.flags, &found.words))
+    Some(CompletionContext::new(&found.path, below, &found.flags, &found.words))
 }
 
 async fn kubectl(process: Process) -> ToolResult {
@@ -62,8 +62,8 @@ async fn kubectl(process: Process) -> ToolResult {
     match run(process).await {
         Ok(()) => Ok(0),
         Err(failure) => {
-            let (text, status) = failure.message();
-            err.err(text).await?;
+            let (text, status) = failure.message_and_status();
+            err.eprint(text).await?;
             Ok(status)
         }
     }
@@ -71,61 +71,61 @@ async fn kubectl(process: Process) -> ToolResult {
 
 async fn run(process: Process) -> Outcome {
     let root = commands::tree();
-    let mut words = with_hyphens(process.texts());
+    let mut words = normalise_flag_names(process.text_arguments());
     // `kubectl help get` is `kubectl get --help`.
     if words.first().is_some_and(|word| word == "help") {
         words.remove(0);
         words.push("--help".into());
     }
     let mut found = cobra::find(&root, (), &words)?;
-    if let Run::Absent = found.command.run {
-        return Err(Failure::not_here(&found.path));
+    if let Action::Unsupported = found.command.run {
+        return Err(Failure::unsupported(&found.path));
     }
     let parsed = found.flags.parse(&found.words);
     let why = parsed.as_ref().err().map(String::as_str);
-    if let Some(flag) = commands::absent::given(&found.path, &found.flags, why) {
-        return Err(Failure::not_here(flag));
+    if let Some(flag) = commands::unsupported::find_given_flag(&found.path, &found.flags, why) {
+        return Err(Failure::unsupported(flag));
     }
     let arguments =
         parsed.map_err(|why| format!("{why}\nSee '{} --help' for usage.", found.path))?;
     if found.flags.bool("help") {
-        return Ok(process.out(help::text(&found)).await?);
+        return Ok(process.print(help::render(&found)).await?);
     }
     if found.flags.changed("record") {
         let text = "Flag --record has been deprecated, --record will be removed in the future\n";
-        process.err(text).await?;
+        process.eprint(text).await?;
     }
     if !["none", ""].contains(&found.flags.text("profile")) {
-        return Err(Failure::not_here("--profile"));
+        return Err(Failure::unsupported("--profile"));
     }
-    let help = help::text(&found);
+    let help = help::render(&found);
     let context = Context::new(process, found.path, found.flags, arguments);
     context.flags.check_required()?;
     match found.command.run {
-        Run::Program(program) => {
+        Action::Program(program) => {
             program(&context).await?;
-            match context.warnings() {
+            match context.fatal_warning_count() {
                 1 => Err("1 warning received".into()),
                 count if count > 1 => Err(format!("{count} warnings received").into()),
                 _ => Ok(()),
             }
         }
-        Run::Generator(generator) => commands::create::generate(&context, generator).await,
-        Run::Group if !context.words.is_empty() => {
-            let words = golang::quote::quote(context.words.join(" ").as_bytes());
-            Err(context.usage(format!("unknown command {words}")))
+        Action::Generator(generator) => commands::create::generate(&context, generator).await,
+        Action::Group if !context.args.is_empty() => {
+            let words = golang::quote::quote(context.args.join(" ").as_bytes());
+            Err(context.usage_error(format!("unknown command {words}")))
         }
-        Run::Group => {
-            context.out(help).await?;
+        Action::Group => {
+            context.print(help).await?;
             let is_root = context.path == "kubectl";
             if is_root { Ok(()) } else { Err(Failure::Silent(1)) }
         }
-        Run::Absent => Ok(()),
+        Action::Unsupported => Ok(()),
     }
 }
 
 /// Names of flags may be written with underscores.
-fn with_hyphens(mut words: Vec<String>) -> Vec<String> {
+fn normalise_flag_names(mut words: Vec<String>) -> Vec<String> {
     for word in &mut words {
         if word == "--" {
             break;

@@ -28,7 +28,7 @@ pub(crate) fn is_stream(context: &Context) -> bool {
     let names = context.flags.slice("filename");
     names.len() != 1
         || names[0] == "-"
-        || context.process.files().is_dir(&context.process.path(&names[0]))
+        || context.process.files().is_dir(&context.process.absolute_path(&names[0]))
 }
 
 /// Fails unless `-f` or `-k` is given.
@@ -49,7 +49,7 @@ pub(crate) async fn read(context: &Context, validates: bool) -> Outcome<Vec<Mani
         }
         let built = crate::kustomize::build(&context.process, kustomize)?;
         for warning in built.warnings {
-            context.err(warning + "\n").await?;
+            context.eprint(warning + "\n").await?;
         }
         let manifest = |object| Manifest { source: String::new(), object };
         return Ok(built.objects.into_iter().map(manifest).collect());
@@ -57,12 +57,12 @@ pub(crate) async fn read(context: &Context, validates: bool) -> Outcome<Vec<Mani
     let mut files = Vec::new();
     let mut failures = Vec::new();
     for name in &names {
-        match expand(context, name) {
+        match expand_path(context, name) {
             Ok(more) => files.extend(more),
             Err(failure) => failures.push(failure),
         }
     }
-    crate::failure::all(failures)?;
+    crate::failure::aggregate(failures)?;
     if files.is_empty() {
         return Err(Failure::Text(format!(
             "error reading [{}]: recognized file extensions are [{}]",
@@ -71,10 +71,10 @@ pub(crate) async fn read(context: &Context, validates: bool) -> Outcome<Vec<Mani
         )));
     }
     let mut manifests = Vec::new();
-    let mut validator = Validator { is_on: validates, is_asked: false };
+    let mut validator = Validator { is_enabled: validates, has_queried_server: false };
     for file in files {
         let source = if file == "-" { "STDIN".to_string() } else { file.clone() };
-        let bytes = context.read(&file).await.map_err(|why| format!("open {file}: {why}"))?;
+        let bytes = context.read_file(&file).await.map_err(|why| format!("open {file}: {why}"))?;
         let text = decode_lossy(&bytes);
         for document in Documents::new(&text) {
             let object = document.map_err(|why| format!("error parsing {source}: {why}"))?;
@@ -85,16 +85,16 @@ pub(crate) async fn read(context: &Context, validates: bool) -> Outcome<Vec<Mani
                 let rest = "if you choose to ignore these errors, turn validation off with --validate=false";
                 format!("error validating \"{source}\": error validating data: {why}; {rest}")
             })?;
-            flatten(&source, object, &mut manifests)?;
+            flatten_list(&source, object, &mut manifests)?;
         }
     }
     Ok(manifests)
 }
 
 /// A list's items, or the object itself.
-fn flatten(source: &str, object: Value, manifests: &mut Vec<Manifest>) -> Outcome {
+fn flatten_list(source: &str, object: Value, manifests: &mut Vec<Manifest>) -> Outcome {
     if !object.is_object() || object["kind"].as_str().is_none_or(str::is_empty) {
-        let shown = golang::quote::quote(apimachinery::json::compact(&object).as_bytes());
+        let shown = golang::quote::quote(apimachinery::json::marshal(&object).as_bytes());
         let shown = shown.trim_matches('"').replace("\\\"", "\"");
         return Err(Failure::Text(format!(
             "unable to decode \"{source}\": Object 'Kind' is missing in '{shown}'"
@@ -104,7 +104,7 @@ fn flatten(source: &str, object: Value, manifests: &mut Vec<Manifest>) -> Outcom
     match object["items"].as_array().filter(|_| is_list) {
         Some(items) => {
             for item in items {
-                flatten(source, item.clone(), manifests)?;
+                flatten_list(source, item.clone(), manifests)?;
             }
         }
         None => manifests.push(Manifest { source: source.into(), object }),
@@ -113,14 +113,14 @@ fn flatten(source: &str, object: Value, manifests: &mut Vec<Manifest>) -> Outcom
 }
 
 /// Expands a `-f` argument to a list of files.
-fn expand(context: &Context, name: &str) -> Outcome<Vec<String>> {
+fn expand_path(context: &Context, name: &str) -> Outcome<Vec<String>> {
     if name == "-" {
         return Ok(vec![name.into()]);
     }
     if name.starts_with("http://") || name.starts_with("https://") {
-        return Err(Failure::not_here("-f with a URL"));
+        return Err(Failure::unsupported("-f with a URL"));
     }
-    let (files, full) = (context.process.files(), context.process.path(name));
+    let (files, full) = (context.process.files(), context.process.absolute_path(name));
     if context.process.open_fd(name.as_bytes()).is_some() {
         return Ok(vec![name.into()]);
     }
@@ -138,9 +138,9 @@ fn expand(context: &Context, name: &str) -> Outcome<Vec<String>> {
     let mut found = Vec::new();
     let mut folders = vec![name.trim_end_matches('/').to_string()];
     while let Some(folder) = folders.pop() {
-        for entry in files.list(&context.process.path(&folder)) {
+        for entry in files.list(&context.process.absolute_path(&folder)) {
             let child = format!("{folder}/{entry}");
-            let is_dir = files.is_dir(&path::join(context.process.path(&folder), &entry));
+            let is_dir = files.is_dir(&path::join(context.process.absolute_path(&folder), &entry));
             if is_dir && context.flags.bool("recursive") {
                 folders.push(child);
             } else if !is_dir && EXTENSIONS.iter().any(|extension| child.ends_with(extension)) {
@@ -154,13 +154,13 @@ fn expand(context: &Context, name: &str) -> Outcome<Vec<String>> {
 
 /// Field validation happens on the server. kubectl only checks that the server supports it.
 struct Validator {
-    is_on: bool,
-    is_asked: bool,
+    is_enabled: bool,
+    has_queried_server: bool,
 }
 
 impl Validator {
     async fn check(&mut self, context: &Context, object: &Value) -> Result<(), String> {
-        if !self.is_on {
+        if !self.is_enabled {
             return Ok(());
         }
         if !object.is_object() {
@@ -176,13 +176,13 @@ impl Validator {
             [text] => return Err(text.to_string()),
             _ => return Err(format!("[{}]", missing.join(", "))),
         }
-        if self.is_asked {
+        if self.has_queried_server {
             return Ok(());
         }
         let client = context.client().await.map_err(|failure| failure.text())?;
-        match client.answer(&Request::get("/openapi/v2?timeout=32s")).await {
+        match client.send_unchecked(&Request::get("/openapi/v2?timeout=32s")).await {
             Ok(_) => {
-                self.is_asked = true;
+                self.has_queried_server = true;
                 Ok(())
             }
             Err(failure) => Err(format!("failed to download openapi: {}", failure.text())),

@@ -18,7 +18,7 @@ pub(crate) struct Quantity {
 impl Quantity {
     pub(crate) fn parse(text: &str) -> Result<Quantity, String> {
         let amount = quantity::parse(text)?.ok_or_else(|| format!("{text} is not in this lab"))?;
-        Ok(Quantity { amount: Some(amount), text: Some(quantity::canonical(text)?) })
+        Ok(Quantity { amount: Some(amount), text: Some(quantity::canonicalise(text)?) })
     }
 
     fn nanos(&self) -> i128 {
@@ -37,7 +37,7 @@ impl Quantity {
     }
 
     /// Converts to the units of `other`, rounding up to a whole value if the units differ.
-    pub(crate) fn like(&self, other: &Quantity) -> Quantity {
+    pub(crate) fn in_units_of(&self, other: &Quantity) -> Quantity {
         let (Some(own), Some(mut amount)) = (self.amount, other.amount) else {
             return self.clone();
         };
@@ -59,16 +59,16 @@ impl Quantity {
 
     /// Whole units, rounded up.
     pub(crate) fn value(&self) -> i128 {
-        up(self.nanos(), NANOS)
+        ceil_div(self.nanos(), NANOS)
     }
 
     /// Thousandths, rounded up.
     pub(crate) fn milli(&self) -> i128 {
-        up(self.nanos(), NANOS / 1_000)
+        ceil_div(self.nanos(), NANOS / 1_000)
     }
 }
 
-fn up(nanos: i128, unit: i128) -> i128 {
+fn ceil_div(nanos: i128, unit: i128) -> i128 {
     nanos.div_euclid(unit) + i128::from(nanos.rem_euclid(unit) != 0)
 }
 

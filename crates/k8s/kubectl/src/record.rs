@@ -8,37 +8,42 @@ use serde_json::json;
 use crate::client::Request;
 use crate::context::Context;
 use crate::failure::Outcome;
-use crate::requested::Target;
-use apimachinery::place::at;
+use crate::targets::Target;
+use apimachinery::field_path::get_or_insert;
 
 const CAUSE: &str = "kubernetes.io/change-cause";
 
 impl Context {
     /// Records the command in an object that is about to be written.
-    pub(crate) fn record(&self, object: &mut Value) {
+    pub(crate) fn record_change_cause(&self, object: &mut Value) {
         if self.flags.bool("record") {
-            *at(object, &["metadata", "annotations", CAUSE]) = self.cause().into();
+            *get_or_insert(object, &["metadata", "annotations", CAUSE]) =
+                self.change_cause().into();
         }
     }
 
     /// Records the command with a separate patch, after the object has been changed.
-    pub(crate) async fn record_after(&self, target: &Target) -> Outcome {
+    pub(crate) async fn patch_change_cause(&self, target: &Target) -> Outcome {
         if !self.flags.bool("record") {
             return Ok(());
         }
-        let patch = json!({"metadata": {"annotations": {CAUSE: self.cause()}}});
-        let mut request = Request::with("PATCH", target.path(), &patch);
+        let patch = json!({"metadata": {"annotations": {CAUSE: self.change_cause()}}});
+        let mut request = Request::with_body("PATCH", target.path(), &patch);
         request.headers[0].value = "application/merge-patch+json".into();
-        self.client().await?.object(request.about(target.about())).await.map(|_| ())
+        self.client()
+            .await?
+            .fetch_object(request.with_subject(target.error_subject()))
+            .await
+            .map(|_| ())
     }
 
-    fn cause(&self) -> String {
-        cause(&self.process.texts(), &self.flags)
+    fn change_cause(&self) -> String {
+        format_command_line(&self.process.text_arguments(), &self.flags)
     }
 }
 
 /// The command line with arguments first, then flags with explicit values.
-fn cause(words: &[String], flags: &FlagSet) -> String {
+fn format_command_line(words: &[String], flags: &FlagSet) -> String {
     let (mut text, mut options) = (String::from("kubectl"), String::new());
     let mut words = words.iter();
     while let Some(word) = words.next() {
@@ -64,7 +69,7 @@ fn cause(words: &[String], flags: &FlagSet) -> String {
             }
         };
         let Some(flag) = flag else { continue };
-        let value = value.or(flag.spec.bare).or_else(|| words.next().map(String::as_str));
+        let value = value.or(flag.spec.no_opt_default).or_else(|| words.next().map(String::as_str));
         options.push_str(&format!(" --{}={}", flag.spec.name, value.unwrap_or_default()));
     }
     text + &options
@@ -83,7 +88,7 @@ mod tests {
         let words = ["set", "image", "-n", "x", "deploy/web", "web=a:2", "--record", "-fa.yaml"];
         let words = words.map(String::from);
         assert_eq!(
-            cause(&words, &flags),
+            format_command_line(&words, &flags),
             "kubectl set image deploy/web web=a:2 --namespace=x --record=true --filename=a.yaml"
         );
     }

@@ -13,7 +13,7 @@ use std::rc::Rc;
 use apimachinery::kubeconfig::first_user;
 use apimachinery::{ResourceExt, Value, yaml};
 use client_go::{Api, Config as Server};
-use pki::name::{Attribute, KINDS, Name, Strings};
+use pki::name::{Attribute, KINDS, Name, StringStyle};
 use pki::{Certificate, Digest, Issuer, PrivateKey, Subject, Usage, pem};
 use posix::{Process, User, path};
 use serde_json::json;
@@ -23,31 +23,33 @@ use crate::klog::log;
 
 const SIGNER: &str = "kubernetes.io/kube-apiserver-client-kubelet";
 const LOGGER: &str = "kubernetes.io/kube-apiserver-client-kubelet.UnhandledError";
-const PAUSE_US: u64 = 200_000;
+const RETRY_US: u64 = 200_000;
 const HOUR_S: i64 = 3_600;
 const YEAR_S: i64 = 365 * 24 * HOUR_S;
 
 /// Whether there is a bootstrap kubeconfig but no regular one.
-pub(crate) fn is_due(process: &Process, config: &Config) -> bool {
-    let exists = |file: &str| process.files().exists(&process.path(file));
-    !config.bootstrap.is_empty() && !exists(&config.kubeconfig) && exists(&config.bootstrap)
+pub(crate) fn is_needed(process: &Process, config: &Config) -> bool {
+    let exists = |file: &str| process.files().exists(&process.absolute_path(file));
+    !config.bootstrap_kubeconfig.is_empty()
+        && !exists(&config.kubeconfig)
+        && exists(&config.bootstrap_kubeconfig)
 }
 
 /// Performs the TLS bootstrap and writes the kubeconfig.
 pub(crate) async fn run(process: &Process, config: &Config) {
     let files = process.files();
-    let bootstrap = process.path(&config.bootstrap);
+    let bootstrap = process.absolute_path(&config.bootstrap_kubeconfig);
     let text = "Bootstrap credentials found, requesting a client certificate";
     log(process, 'I', "bootstrap.go:101", text, &[]).await;
-    let Ok(server) = Server::read(process, &config.bootstrap, "") else { return };
+    let Ok(server) = Server::load(process, &config.bootstrap_kubeconfig, "") else { return };
     let api = Api::new(process.kernel.clone(), &server, crate::node::NAME);
     let key = new_key(process);
-    let certificate = ask(process, &api, &key, &config.name).await;
-    let current = keep(process, config, &(certificate + &key.to_pem()));
+    let certificate = request_certificate(process, &api, &key, &config.name).await;
+    let current = store_certificate(process, config, &(certificate + &key.to_pem()));
     let read = files.read(&bootstrap).unwrap_or_default();
     let mut document = yaml::read_file(&read).unwrap_or_default();
     *first_user(&mut document) = json!({ "client-certificate": current, "client-key": current });
-    write_secret(process, &config.kubeconfig, &yaml::write(&document));
+    write_private_file(process, &config.kubeconfig, &yaml::write(&document));
 }
 
 fn new_key(process: &Process) -> PrivateKey {
@@ -56,57 +58,60 @@ fn new_key(process: &Process) -> PrivateKey {
 }
 
 /// The path of the current certificate and key.
-fn current(config: &Config) -> String {
-    format!("{}/kubelet-client-current.pem", config.certificates)
+fn current_cert_path(config: &Config) -> String {
+    format!("{}/kubelet-client-current.pem", config.cert_dir)
 }
 
-fn write_secret(process: &Process, path: &str, text: &str) {
-    let (files, path) = (process.files(), process.path(path));
+fn write_private_file(process: &Process, path: &str, text: &str) {
+    let (files, path) = (process.files(), process.absolute_path(path));
     let _ = files.make_dirs(path::parent(&path), User::ROOT);
     let _ = files.write(&path, text.as_bytes(), User::ROOT);
     let _ = files.set_mode(&path, 0o600);
 }
 
 /// Stores a certificate and key in a dated file, and points the `current` link at it.
-fn keep(process: &Process, config: &Config, both: &str) -> String {
+fn store_certificate(process: &Process, config: &Config, both: &str) -> String {
     let date = posix::format_date(process.kernel.wall_us(), "%Y-%m-%d-%H-%M-%S");
-    let file = format!("{}/kubelet-client-{date}.pem", config.certificates);
-    write_secret(process, &file, both);
-    let current = current(config);
-    let (files, place) = (process.files(), process.path(&current));
+    let file = format!("{}/kubelet-client-{date}.pem", config.cert_dir);
+    write_private_file(process, &file, both);
+    let current = current_cert_path(config);
+    let (files, place) = (process.files(), process.absolute_path(&current));
     let _ = files.remove_file(&place);
-    let _ = files.make_link(&place, file.as_bytes(), User::ROOT);
+    let _ = files.make_symlink(&place, file.as_bytes(), User::ROOT);
     current
 }
 
 /// If there is no current certificate, stores the kubeconfig's and uses it to request a new one.
-pub(crate) async fn rotate(process: Process, config: Config, api: Rc<Api>) {
+pub(crate) async fn rotate_certificate(process: Process, config: Config, api: Rc<Api>) {
     let files = process.files();
-    if !config.rotates || files.exists(&process.path(current(&config))) {
+    if !config.rotates_certificates
+        || files.exists(&process.absolute_path(current_cert_path(&config)))
+    {
         return;
     }
-    let text = files.read(&process.path(&config.kubeconfig)).unwrap_or_default();
+    let text = files.read(&process.absolute_path(&config.kubeconfig)).unwrap_or_default();
     let document = yaml::read_file(&text).unwrap_or_default();
     let user = &document["users"][0]["user"];
     let part = |field: &str| {
         let data = user[format!("{field}-data")].as_str().and_then(golang::base64::decode_padded);
-        let file = user[field].as_str().and_then(|file| files.read(&process.path(file)).ok());
+        let file =
+            user[field].as_str().and_then(|file| files.read(&process.absolute_path(file)).ok());
         data.or(file).map(|bytes| String::from_utf8_lossy(&bytes).into_owned())
     };
     let Some((certificate, key)) = part("client-certificate").zip(part("client-key")) else {
         return;
     };
-    keep(&process, &config, &(certificate + &key));
+    store_certificate(&process, &config, &(certificate + &key));
     let key = new_key(&process);
-    let certificate = ask(&process, &api, &key, &config.name).await;
-    keep(&process, &config, &(certificate + &key.to_pem()));
+    let certificate = request_certificate(&process, &api, &key, &config.name).await;
+    store_certificate(&process, &config, &(certificate + &key.to_pem()));
 }
 
 /// Generates a self-signed serving certificate, unless one is configured or exists.
-pub(crate) fn serve(process: &Process, config: &Config) {
-    let path = |end: &str| format!("{}/kubelet.{end}", config.certificates);
-    let exists = |end: &str| process.files().exists(&process.path(path(end)));
-    if !config.signs_itself || exists("crt") && exists("key") {
+pub(crate) fn ensure_serving_cert(process: &Process, config: &Config) {
+    let path = |end: &str| format!("{}/kubelet.{end}", config.cert_dir);
+    let exists = |end: &str| process.files().exists(&process.absolute_path(path(end)));
+    if !config.self_signs || exists("crt") && exists("key") {
         return;
     }
     let now_s = i64::try_from(process.kernel.wall_us() / 1_000_000).unwrap_or(0);
@@ -122,29 +127,31 @@ pub(crate) fn serve(process: &Process, config: &Config) {
     let name = format!("{}-ca@{now_s}", config.name);
     let authority = subject(name.as_str(), &[][..], Usage::Authority);
     let authority =
-        pki::issue(&authority, &authority_key.public_key(), Issuer::Own(&authority_key));
+        pki::issue(&authority, &authority_key.public_key(), Issuer::SelfSigned(&authority_key));
     let Ok(parsed) = Certificate::parse(&authority) else { return };
     let (name, hosts) = (format!("{}@{now_s}", config.name), [config.name.as_str()]);
     let own = subject(name.as_str(), &hosts[..], Usage::Server);
     let own = pki::issue(&own, &key.public_key(), Issuer::Authority(&parsed, &authority_key));
     let chain = pem::encode("CERTIFICATE", &own) + &pem::encode("CERTIFICATE", &authority);
-    write_secret(process, &path("crt"), &chain);
-    let _ = process.files().set_mode(&process.path(path("crt")), 0o644);
-    write_secret(process, &path("key"), &key.to_pem());
+    write_private_file(process, &path("crt"), &chain);
+    let _ = process.files().set_mode(&process.absolute_path(path("crt")), 0o644);
+    write_private_file(process, &path("key"), &key.to_pem());
 }
 
 /// Requests a certificate, retrying until it is issued. Returns it as PEM.
-async fn ask(process: &Process, api: &Api, key: &PrivateKey, node: &str) -> String {
+async fn request_certificate(process: &Process, api: &Api, key: &PrivateKey, node: &str) -> String {
     const PATH: &str = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
     let part = |short: &str, text: String| {
         let kind = KINDS.iter().find(|kind| kind.short == short);
         kind.map(|kind| Attribute { kind: *kind, text, is_joined: false })
     };
     let parts = [part("O", "system:nodes".into()), part("CN", format!("system:node:{node}"))];
-    let subject = Name(parts.into_iter().flatten().collect()).to_der(Strings::Go);
-    let request =
-        pem::encode("CERTIFICATE REQUEST", &pki::request(&subject, key, &[], Digest::Sha256));
-    let wish = json!({
+    let subject = Name(parts.into_iter().flatten().collect()).to_der(StringStyle::Go);
+    let request = pem::encode(
+        "CERTIFICATE REQUEST",
+        &pki::create_request(&subject, key, &[], Digest::Sha256),
+    );
+    let csr = json!({
         "apiVersion": "certificates.k8s.io/v1",
         "kind": "CertificateSigningRequest",
         "metadata": { "generateName": "csr-" },
@@ -158,7 +165,7 @@ async fn ask(process: &Process, api: &Api, key: &PrivateKey, node: &str) -> Stri
     let mut is_refused = false;
     loop {
         let answer: Result<Value, _> = match name.as_str() {
-            "" => api.create(PATH, &wish).await,
+            "" => api.create(PATH, &csr).await,
             name => api.get(&format!("{PATH}/{name}")).await,
         };
         match answer {
@@ -184,6 +191,6 @@ async fn ask(process: &Process, api: &Api, key: &PrivateKey, node: &str) -> Stri
                 name.clear();
             }
         }
-        process.kernel.sleep_us(PAUSE_US).await;
+        process.kernel.sleep_us(RETRY_US).await;
     }
 }

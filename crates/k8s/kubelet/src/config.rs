@@ -31,21 +31,21 @@ pub(crate) struct Config {
     /// Empty for a kubelet without an API server.
     pub(crate) kubeconfig: String,
     /// The bootstrap kubeconfig.
-    pub(crate) bootstrap: String,
+    pub(crate) bootstrap_kubeconfig: String,
     pub(crate) master: String,
     pub(crate) name: String,
     pub(crate) node_ip: String,
     pub(crate) labels: Vec<(String, String)>,
     pub(crate) taints: Vec<Value>,
     /// The static pod directory; empty for none.
-    pub(crate) manifests: String,
+    pub(crate) static_pod_dir: String,
     /// The certificate directory.
-    pub(crate) certificates: String,
+    pub(crate) cert_dir: String,
     /// Whether it rotates its client certificate.
-    pub(crate) rotates: bool,
+    pub(crate) rotates_certificates: bool,
     /// Whether it self-signs its serving certificate, having none configured and no TLS bootstrap
     /// for it.
-    pub(crate) signs_itself: bool,
+    pub(crate) self_signs: bool,
     /// The address on which it serves the API server.
     pub(crate) address: String,
     pub(crate) port: u16,
@@ -69,9 +69,9 @@ impl Config {
     }
 
     /// An unknown flag or a bad file ends the program.
-    pub(crate) async fn read(process: &Process) -> Result<Config, Exit> {
+    pub(crate) async fn load(process: &Process) -> Result<Config, Exit> {
         let mut flags: Vec<(String, String)> = Vec::new();
-        let words = process.texts();
+        let words = process.text_arguments();
         let mut words = words.iter();
         while let Some(word) = words.next() {
             let flag = word.strip_prefix("--").unwrap_or_default();
@@ -81,16 +81,17 @@ impl Config {
             };
             let known = FLAGS.iter().find(|known| known.trim_end_matches('-') == name);
             let Some(known) = known.filter(|_| !name.is_empty()) else {
-                let what = match word.starts_with("--") {
+                let problem = match word.starts_with("--") {
                     true => format!("unknown flag: --{name}"),
                     false => format!("unknown command {}", golang::quote::quote(word.as_bytes())),
                 };
-                return failed(process, &format!("failed to parse kubelet flag: {what}")).await;
+                return fail_startup(process, &format!("failed to parse kubelet flag: {problem}"))
+                    .await;
             };
             let Some(value) = value.or_else(|| words.next().cloned()) else {
                 let text =
                     format!("failed to parse kubelet flag: flag needs an argument: --{name}");
-                return failed(process, &text).await;
+                return fail_startup(process, &text).await;
             };
             if !known.ends_with('-') {
                 flags.push((name.into(), value));
@@ -113,30 +114,30 @@ impl Config {
                         "failed to load kubelet config file, path: {path}, error: failed to load Kubelet config file {path}, \
                          error {why}"
                     );
-                    return failed(process, &text).await;
+                    return fail_startup(process, &text).await;
                 }
             },
         };
         let from_file = |name: &str| file[name].string();
-        let address = |name: &str, usual: &str| {
-            Some(from_file(name)).filter(|own| !own.is_empty()).unwrap_or_else(|| usual.into())
+        let address = |name: &str, fallback: &str| {
+            Some(from_file(name)).filter(|own| !own.is_empty()).unwrap_or_else(|| fallback.into())
         };
-        let port = |name: &str, usual: u16| match file[name].as_u64() {
-            Some(port) => port.try_into().unwrap_or(usual),
-            None => usual,
+        let port = |name: &str, fallback: u16| match file[name].as_u64() {
+            Some(port) => port.try_into().unwrap_or(fallback),
+            None => fallback,
         };
         let name = Some(flag("hostname-override")).filter(|name| !name.is_empty());
         let manifests = Some(flag("pod-manifest-path")).filter(|path| !path.is_empty());
         let certificates = Some(flag("cert-dir")).filter(|path| !path.is_empty());
         Ok(Config {
-            certificates: certificates.unwrap_or_else(|| CERTIFICATES.into()),
-            rotates: file["rotateCertificates"] == true,
-            signs_itself: file["serverTLSBootstrap"] != true && from_file("tlsCertFile").is_empty(),
+            cert_dir: certificates.unwrap_or_else(|| CERTIFICATES.into()),
+            rotates_certificates: file["rotateCertificates"] == true,
+            self_signs: file["serverTLSBootstrap"] != true && from_file("tlsCertFile").is_empty(),
             name: name.unwrap_or_else(|| process.host_name()).to_lowercase(),
             node_ip: flag("node-ip"),
-            labels: pairs(&flag("node-labels")),
-            taints: taints(&flag("register-with-taints")),
-            manifests: manifests.unwrap_or_else(|| from_file("staticPodPath")),
+            labels: parse_pairs(&flag("node-labels")),
+            taints: parse_taints(&flag("register-with-taints")),
+            static_pod_dir: manifests.unwrap_or_else(|| from_file("staticPodPath")),
             address: Some(flag("address"))
                 .filter(|own| !own.is_empty())
                 .unwrap_or_else(|| address("address", "0.0.0.0")),
@@ -159,12 +160,12 @@ impl Config {
                 .unwrap_or(LEASE_S),
             master: flag("master"),
             kubeconfig: flag("kubeconfig"),
-            bootstrap: flag("bootstrap-kubeconfig"),
+            bootstrap_kubeconfig: flag("bootstrap-kubeconfig"),
         })
     }
 }
 
-fn pairs(text: &str) -> Vec<(String, String)> {
+fn parse_pairs(text: &str) -> Vec<(String, String)> {
     text.split(',')
         .filter_map(|pair| pair.split_once('='))
         .map(|(key, value)| (key.into(), value.into()))
@@ -172,7 +173,7 @@ fn pairs(text: &str) -> Vec<(String, String)> {
 }
 
 /// `key=value:Effect`, several of them.
-fn taints(text: &str) -> Vec<Value> {
+fn parse_taints(text: &str) -> Vec<Value> {
     let taint = |text: &str| {
         let (pair, effect) = text.rsplit_once(':')?;
         let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
@@ -186,7 +187,7 @@ fn taints(text: &str) -> Vec<Value> {
 }
 
 fn read_file(process: &Process, path: &str) -> Result<Value, String> {
-    let bytes = process.files().read(&process.path(path)).map_err(|error| {
+    let bytes = process.files().read(&process.absolute_path(path)).map_err(|error| {
         format!(
             "failed to read kubelet config file \"{path}\", error: open {path}: {}",
             error.to_lowercase()
@@ -208,7 +209,7 @@ fn parse(bytes: &[u8]) -> Result<Value, String> {
     }
 }
 
-async fn failed(process: &Process, text: &str) -> Result<Config, Exit> {
+async fn fail_startup(process: &Process, text: &str) -> Result<Config, Exit> {
     crate::klog::log(process, 'E', "run.go:72", "command failed", &[("err", text)]).await;
     Err(Exit(1))
 }

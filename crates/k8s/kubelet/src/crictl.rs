@@ -6,18 +6,20 @@
 
 use std::rc::Rc;
 
-use cobra::outline::Outline;
+use cobra::outline::CompletionContext;
 use golang::tabwriter::Columns;
 use posix::{Exit, Process, ToolResult};
 use serde_json::{Value, json};
 
-use crate::containers::{Container, Image, Runtime, Sandbox, State, exec, lines, runtime, stop};
+use crate::containers::{
+    Container, Image, Runtime, Sandbox, State, exec, parse_lines, runtime, stop,
+};
 
 const VERSION: &str = "1.37.0";
 /// The grace period for stopping a container.
 const GRACE_US: u64 = 10_000_000;
 /// The length of a truncated id.
-const SHORT: usize = 13;
+const SHORT_ID_LEN: usize = 13;
 const FOLLOW_US: u64 = 100_000;
 const PULL_US: u64 = 300_000;
 
@@ -68,7 +70,7 @@ const COMMANDS: &[(&str, &[&str])] = &[
     ("info", &["o= output=", "q quiet"]),
 ];
 /// Upstream commands that the lab lacks.
-const ABSENT: &[&str] = &[
+const UNSUPPORTED: &[&str] = &[
     "attach",
     "checkpoint",
     "completion",
@@ -93,11 +95,15 @@ const ABSENT: &[&str] = &[
 const GLOBAL: [&str; 5] = ["runtime-endpoint", "r", "image-endpoint", "i", "config"];
 
 /// The completions after these words.
-pub fn outline(words: &[String]) -> Option<Outline> {
+pub fn completions(words: &[String]) -> Option<CompletionContext> {
     let mut words = words.iter().skip_while(|word| word.starts_with('-'));
     let Some(name) = words.next() else {
         let commands = COMMANDS.iter().map(|(name, _)| (*name, String::new())).collect();
-        return Some(Outline { path: "crictl".into(), commands, ..Outline::default() });
+        return Some(CompletionContext {
+            path: "crictl".into(),
+            commands,
+            ..CompletionContext::default()
+        });
     };
     let (name, flags) = COMMANDS.iter().find(|(own, _)| own == name)?;
     // Letter and name, of which one may be missing.
@@ -108,35 +114,36 @@ pub fn outline(words: &[String]) -> Option<Outline> {
     };
     let flags: Vec<_> = flags.iter().filter_map(flag).collect();
     let words: Vec<&String> = words.collect();
-    let is_meant = |(long, letter, takes): &&(&'static str, Option<char>, bool)| {
+    let is_meant = |(long, letter, takes_value): &&(&'static str, Option<char>, bool)| {
         let word = words.last().map_or("", |word| word.as_str());
         let is_letter = letter.is_some_and(|letter| word == format!("-{letter}"));
-        *takes && (is_letter || word == format!("--{long}"))
+        *takes_value && (is_letter || word == format!("--{long}"))
     };
-    let value_of = flags.iter().find(is_meant).map(|(long, ..)| *long);
+    let pending_flag = flags.iter().find(is_meant).map(|(long, ..)| *long);
     // A positional argument ends the flags.
-    let has_ended = value_of.is_none() && words.last().is_some_and(|word| !word.starts_with('-'));
-    Some(Outline {
+    let flags_ended =
+        pending_flag.is_none() && words.last().is_some_and(|word| !word.starts_with('-'));
+    Some(CompletionContext {
         path: format!("crictl {name}"),
         flags,
-        value_of,
-        has_ended,
-        ..Outline::default()
+        pending_flag,
+        flags_ended,
+        ..CompletionContext::default()
     })
 }
 
 /// A command's parsed flags and arguments.
-struct Given {
+struct ParsedArgs {
     flags: Vec<(String, String)>,
-    words: Vec<String>,
+    args: Vec<String>,
 }
 
-impl Given {
-    fn has(&self, name: &str) -> bool {
+impl ParsedArgs {
+    fn has_flag(&self, name: &str) -> bool {
         self.flags.iter().any(|(own, _)| own == name)
     }
 
-    fn text(&self, name: &str) -> &str {
+    fn flag_value(&self, name: &str) -> &str {
         self.flags.iter().rev().find(|(own, _)| own == name).map_or("", |(_, value)| value)
     }
 }
@@ -147,14 +154,14 @@ struct Crictl {
 }
 
 pub(crate) async fn run(process: Process) -> ToolResult {
-    let mut words = process.texts().into_iter().peekable();
+    let mut words = process.text_arguments().into_iter().peekable();
     while let Some(word) = words.next_if(|word| word.starts_with('-')) {
         let name = word.trim_start_matches('-');
         let (name, has_value) =
             name.split_once('=').map_or((name, false), |(name, _)| (name, true));
         match name {
             "version" | "v" => {
-                return process.out(format!("crictl version v{VERSION}\n")).await.map(|()| 0);
+                return process.print(format!("crictl version v{VERSION}\n")).await.map(|()| 0);
             }
             "debug" | "D" => {}
             _ if GLOBAL.contains(&name) => {
@@ -166,14 +173,14 @@ pub(crate) async fn run(process: Process) -> ToolResult {
         }
     }
     let Some(command) = words.next() else {
-        return process.out(usage()).await.map(|()| 0);
+        return process.print(usage()).await.map(|()| 0);
     };
     let command = match command.as_str() {
         "img" | "image" => "images",
         other => other,
     };
     let Some((command, flags)) = COMMANDS.iter().find(|(name, _)| *name == command) else {
-        if ABSENT.contains(&command) {
+        if UNSUPPORTED.contains(&command) {
             return process.fail(1, format!("{command}: not in this lab")).await;
         }
         return fatal(
@@ -184,7 +191,7 @@ pub(crate) async fn run(process: Process) -> ToolResult {
         )
         .await;
     };
-    let given = match read(flags, words) {
+    let given = match parse_args(flags, words) {
         Ok(given) => given,
         Err(why) => return fatal(&process, &why).await,
     };
@@ -214,7 +221,7 @@ impl From<Exit> for Failure {
     }
 }
 
-fn failed<T>(text: impl Into<String>) -> Result<T, Failure> {
+fn fail<T>(text: impl Into<String>) -> Result<T, Failure> {
     Err(Failure::Text(text.into()))
 }
 
@@ -229,14 +236,14 @@ fn usage() -> String {
 async fn fatal(process: &Process, text: &str) -> ToolResult {
     let time = posix::format_date(process.kernel.wall_us(), "%Y-%m-%dT%H:%M:%SZ");
     let text = golang::quote::quote(text.as_bytes());
-    process.err(format!("time=\"{time}\" level=fatal msg={text}\n")).await?;
+    process.eprint(format!("time=\"{time}\" level=fatal msg={text}\n")).await?;
     Ok(1)
 }
 
 /// Parses flags, which must precede the arguments as in urfave/cli. Later flags belong to the
 /// command of `exec`.
-fn read(flags: &[&str], words: impl Iterator<Item = String>) -> Result<Given, String> {
-    let mut given = Given { flags: Vec::new(), words: Vec::new() };
+fn parse_args(flags: &[&str], words: impl Iterator<Item = String>) -> Result<ParsedArgs, String> {
+    let mut given = ParsedArgs { flags: Vec::new(), args: Vec::new() };
     let mut words = words.peekable();
     while let Some(word) = words.next_if(|word| word.starts_with('-') && word != "-") {
         if word == "--" {
@@ -253,9 +260,9 @@ fn read(flags: &[&str], words: impl Iterator<Item = String>) -> Result<Given, St
                 .chars()
                 .all(|c| flags.iter().any(|flag| flag.split(' ').next() == Some(&c.to_string())));
             if letters && name.len() > 1 {
-                given
-                    .flags
-                    .extend(name.chars().map(|c| (long(flags, &c.to_string()), String::new())));
+                given.flags.extend(
+                    name.chars().map(|c| (long_flag_name(flags, &c.to_string()), String::new())),
+                );
                 continue;
             }
             return Err(format!("flag provided but not defined: -{name}"));
@@ -267,21 +274,21 @@ fn read(flags: &[&str], words: impl Iterator<Item = String>) -> Result<Given, St
                 words.next().ok_or_else(|| format!("flag needs an argument: -{name}"))?
             }
         };
-        given.flags.push((long(flags, name), value));
+        given.flags.push((long_flag_name(flags, name), value));
     }
-    given.words.extend(words);
+    given.args.extend(words);
     Ok(given)
 }
 
 /// The long name of a flag.
-fn long(flags: &[&str], name: &str) -> String {
+fn long_flag_name(flags: &[&str], name: &str) -> String {
     let flag =
         flags.iter().find(|flag| flag.split(' ').any(|own| own.trim_end_matches('=') == name));
     flag.and_then(|flag| flag.split(' ').next_back()).unwrap_or(name).trim_end_matches('=').into()
 }
 
 /// Docker's `units.HumanDuration`.
-fn ago(us: u64) -> String {
+fn human_duration(us: u64) -> String {
     let seconds = us / 1_000_000;
     let (minutes, hours) = (seconds / 60, (seconds + 1_800) / 3_600);
     let text = match seconds {
@@ -300,28 +307,28 @@ fn ago(us: u64) -> String {
     format!("{text} ago")
 }
 
-fn short(id: &str) -> &str {
-    id.get(..SHORT).unwrap_or(id)
+fn short_id(id: &str) -> &str {
+    id.get(..SHORT_ID_LEN).unwrap_or(id)
 }
 
-fn state(container: &Container) -> &'static str {
+fn state_name(container: &Container) -> &'static str {
     if container.is_running() { "Running" } else { "Exited" }
 }
 
 impl Crictl {
-    fn ago(&self, wall_us: u64) -> String {
-        ago(self.process.kernel.wall_us().saturating_sub(wall_us))
+    fn format_age(&self, wall_us: u64) -> String {
+        human_duration(self.process.kernel.wall_us().saturating_sub(wall_us))
     }
 
-    async fn table(&self, rows: Vec<Vec<String>>) -> Result<i32, Failure> {
+    async fn print_table(&self, rows: Vec<Vec<String>>) -> Result<i32, Failure> {
         let text: String = rows.iter().map(|row| row.join("\t") + "\n").collect();
-        self.process.out(Columns::new(20, 3).align(&text)).await?;
+        self.process.print(Columns::new(20, 3).align(&text)).await?;
         Ok(0)
     }
 
-    async fn json(&self, value: &Value) -> Result<i32, Failure> {
+    async fn print_json(&self, value: &Value) -> Result<i32, Failure> {
         let text = serde_json::to_string_pretty(value).unwrap_or_default();
-        self.process.out(text + "\n").await?;
+        self.process.print(text + "\n").await?;
         Ok(0)
     }
 
@@ -332,7 +339,7 @@ impl Crictl {
         all
     }
 
-    fn container(&self, id: &str) -> Result<Rc<Container>, Failure> {
+    fn find_container(&self, id: &str) -> Result<Rc<Container>, Failure> {
         let found =
             self.containers().into_iter().find(|it| !id.is_empty() && it.id.starts_with(id));
         found.ok_or_else(|| {
@@ -341,7 +348,7 @@ impl Crictl {
         })
     }
 
-    fn pod(&self, id: &str) -> Result<Rc<Sandbox>, Failure> {
+    fn find_pod(&self, id: &str) -> Result<Rc<Sandbox>, Failure> {
         let pods = self.runtime.pods.borrow();
         let found = pods.iter().find(|it| !id.is_empty() && it.id.starts_with(id)).cloned();
         found.ok_or_else(|| {
@@ -351,36 +358,36 @@ impl Crictl {
     }
 
     async fn stop_pod(&self, id: &str) -> Result<(), Failure> {
-        let pod = self.pod(id)?;
-        for container in self.runtime.of_pod(&pod.uid) {
+        let pod = self.find_pod(id)?;
+        for container in self.runtime.pod_containers(&pod.uid) {
             stop(&self.process.kernel, &self.runtime, &container, GRACE_US).await;
         }
         pod.is_ready.set(false);
-        Ok(self.process.out(format!("Stopped sandbox {id}\n")).await?)
+        Ok(self.process.print(format!("Stopped sandbox {id}\n")).await?)
     }
 
-    async fn run(&self, command: &str, given: &Given) -> Result<i32, Failure> {
-        let id = given.words.first().map(String::as_str).unwrap_or_default();
+    async fn run(&self, command: &str, given: &ParsedArgs) -> Result<i32, Failure> {
+        let id = given.args.first().map(String::as_str).unwrap_or_default();
         if id.is_empty()
             && ["logs", "exec", "inspect", "inspectp", "pull", "stop", "stopp"].contains(&command)
         {
-            return failed("ID cannot be empty");
+            return fail("ID cannot be empty");
         }
         match command {
             "ps" => self.ps(given).await,
             "pods" => self.pods(given).await,
             "images" => self.images(given).await,
-            "logs" => self.logs(&*self.container(id)?, given).await,
-            "exec" => self.exec(&*self.container(id)?, &given.words[1..]).await,
-            "inspect" => self.json(&inspected(&*self.container(id)?)).await,
+            "logs" => self.logs(&*self.find_container(id)?, given).await,
+            "exec" => self.exec(&*self.find_container(id)?, &given.args[1..]).await,
+            "inspect" => self.print_json(&inspect_json(&*self.find_container(id)?)).await,
             "inspectp" => {
-                let pod = self.pod(id)?;
+                let pod = self.find_pod(id)?;
                 let status = json!({
                     "id": pod.id, "metadata": { "name": pod.name, "namespace": pod.namespace, "uid": pod.uid, "attempt": 0 },
                     "state": if pod.is_ready.get() { "SANDBOX_READY" } else { "SANDBOX_NOTREADY" },
                     "createdAt": posix::format_date(pod.created_us, "%Y-%m-%dT%H:%M:%S.%NZ"),
                 });
-                self.json(&json!({ "status": status })).await
+                self.print_json(&json!({ "status": status })).await
             }
             "pull" => {
                 self.process.kernel.sleep_us(PULL_US).await;
@@ -389,74 +396,74 @@ impl Crictl {
                         let now_us = self.process.kernel.wall_us();
                         self.runtime.images.borrow_mut().insert(image.name.clone(), now_us);
                         self.process
-                            .out(format!("Image is up to date for {}\n", image.name))
+                            .print(format!("Image is up to date for {}\n", image.name))
                             .await?;
                         Ok(0)
                     }
-                    Err(refusal) => failed(format!("pulling image: {refusal}")),
+                    Err(refusal) => fail(format!("pulling image: {refusal}")),
                 }
             }
             "rmi" => {
-                for name in &given.words {
+                for name in &given.args {
                     let full = Image::pull(name).map(|image| image.name).unwrap_or_default();
                     if self.runtime.images.borrow_mut().remove(&full).is_none() {
-                        return failed(format!("no such image {name}"));
+                        return fail(format!("no such image {name}"));
                     }
-                    self.process.out(format!("Deleted: {full}\n")).await?;
+                    self.process.print(format!("Deleted: {full}\n")).await?;
                 }
                 Ok(0)
             }
             "stop" => {
-                for id in &given.words {
-                    let container = self.container(id)?;
-                    let grace_us = match given.text("timeout") {
+                for id in &given.args {
+                    let container = self.find_container(id)?;
+                    let grace_us = match given.flag_value("timeout") {
                         "" => GRACE_US,
                         text => text.parse::<u64>().map_or(GRACE_US, |seconds| seconds * 1_000_000),
                     };
                     stop(&self.process.kernel, &self.runtime, &container, grace_us).await;
-                    self.process.out(format!("{id}\n")).await?;
+                    self.process.print(format!("{id}\n")).await?;
                 }
                 Ok(0)
             }
             "rm" => {
                 let all = self.runtime.containers.borrow().clone();
                 let all = all.iter().map(|container| container.id.clone()).collect();
-                for id in &if given.has("all") { all } else { given.words.clone() } {
-                    let container = self.container(id)?;
-                    if container.is_running() && !given.has("force") {
-                        return failed(format!(
+                for id in &if given.has_flag("all") { all } else { given.args.clone() } {
+                    let container = self.find_container(id)?;
+                    if container.is_running() && !given.has_flag("force") {
+                        return fail(format!(
                             "container \"{id}\" is running, please stop it first"
                         ));
                     }
                     stop(&self.process.kernel, &self.runtime, &container, GRACE_US).await;
-                    self.runtime.remove(&*self.process.kernel, &container);
-                    self.process.out(format!("{id}\n")).await?;
+                    self.runtime.remove_container(&*self.process.kernel, &container);
+                    self.process.print(format!("{id}\n")).await?;
                 }
                 Ok(0)
             }
             "stopp" => {
-                for id in &given.words {
+                for id in &given.args {
                     self.stop_pod(id).await?;
                 }
                 Ok(0)
             }
             "rmp" => {
                 let all = self.runtime.pods.borrow().iter().map(|pod| pod.id.clone()).collect();
-                for id in &if given.has("all") { all } else { given.words.clone() } {
-                    let pod = self.pod(id)?;
-                    if pod.is_ready.get() && !given.has("force") {
-                        return failed(format!(
+                for id in &if given.has_flag("all") { all } else { given.args.clone() } {
+                    let pod = self.find_pod(id)?;
+                    if pod.is_ready.get() && !given.has_flag("force") {
+                        return fail(format!(
                             "pod sandbox \"{id}\" is running, please stop it first"
                         ));
                     }
                     if pod.is_ready.get() {
                         self.stop_pod(id).await?;
                     }
-                    for container in self.runtime.of_pod(&pod.uid) {
-                        self.runtime.remove(&*self.process.kernel, &container);
+                    for container in self.runtime.pod_containers(&pod.uid) {
+                        self.runtime.remove_container(&*self.process.kernel, &container);
                     }
                     self.runtime.remove_pod(&pod);
-                    self.process.out(format!("Removed sandbox {id}\n")).await?;
+                    self.process.print(format!("Removed sandbox {id}\n")).await?;
                 }
                 Ok(0)
             }
@@ -465,41 +472,50 @@ impl Crictl {
                 let has_network = !names.is_empty();
                 let condition = |kind: &str, is_so: bool, reason: &str| json!({ "type": kind, "status": is_so, "reason": reason });
                 let reason = if has_network { "" } else { "NetworkPluginNotReady" };
-                self.json(&json!({ "status": { "conditions": [
+                self.print_json(&json!({ "status": { "conditions": [
                     condition("RuntimeReady", true, ""), condition("NetworkReady", has_network, reason),
                 ] } }))
                 .await
             }
             _ => {
                 let text = "Version:  0.1.0\nRuntimeName:  containerd\nRuntimeVersion:  v2.1.4\nRuntimeApiVersion:  v1\n";
-                self.process.out(text).await?;
+                self.process.print(text).await?;
                 Ok(0)
             }
         }
     }
 
-    async fn ps(&self, given: &Given) -> Result<i32, Failure> {
-        let (name, pod, wanted) =
-            (given.text("name"), given.text("pod"), given.text("state").to_lowercase());
-        let fits = |it: &Rc<Container>| posix::regex::finds(name, &it.wish.name).unwrap_or(false);
-        let all =
-            given.has("all") || given.has("last") || given.has("latest") || !wanted.is_empty();
+    async fn ps(&self, given: &ParsedArgs) -> Result<i32, Failure> {
+        let (name, pod, wanted) = (
+            given.flag_value("name"),
+            given.flag_value("pod"),
+            given.flag_value("state").to_lowercase(),
+        );
+        let fits =
+            |it: &Rc<Container>| posix::regex::is_match(name, &it.config.name).unwrap_or(false);
+        let all = given.has_flag("all")
+            || given.has_flag("last")
+            || given.has_flag("latest")
+            || !wanted.is_empty();
         let mut found: Vec<Rc<Container>> = self.containers();
         found.retain(|it| all || it.is_running());
-        found.retain(|it| wanted.is_empty() || state(it).to_lowercase() == wanted);
-        found.retain(|it| (name.is_empty() || fits(it)) && it.wish.pod.id.starts_with(pod));
-        let most = if given.has("latest") { Some(1) } else { given.text("last").parse().ok() };
-        found.truncate(most.unwrap_or(found.len()));
-        if given.has("quiet") {
+        found.retain(|it| wanted.is_empty() || state_name(it).to_lowercase() == wanted);
+        found.retain(|it| (name.is_empty() || fits(it)) && it.config.pod.id.starts_with(pod));
+        let max =
+            if given.has_flag("latest") { Some(1) } else { given.flag_value("last").parse().ok() };
+        found.truncate(max.unwrap_or(found.len()));
+        if given.has_flag("quiet") {
             let ids: String = found.iter().map(|it| format!("{}\n", it.id)).collect();
-            self.process.out(ids).await?;
+            self.process.print(ids).await?;
             return Ok(0);
         }
-        if given.text("output") == "json" {
-            let all: Vec<Value> = found.iter().map(|it| summary(it)).collect();
-            return self.json(&json!({ "containers": all })).await;
+        if given.flag_value("output") == "json" {
+            let all: Vec<Value> = found.iter().map(|it| summary_json(it)).collect();
+            return self.print_json(&json!({ "containers": all })).await;
         }
-        let id = |id: &str| if given.has("no-trunc") { id.to_string() } else { short(id).into() };
+        let id = |id: &str| {
+            if given.has_flag("no-trunc") { id.to_string() } else { short_id(id).into() }
+        };
         let head = [
             "CONTAINER",
             "IMAGE",
@@ -513,40 +529,40 @@ impl Crictl {
         ];
         let mut rows = vec![head.map(String::from).to_vec()];
         rows.extend(found.iter().map(|it| {
-            let pod = &it.wish.pod;
+            let pod = &it.config.pod;
             vec![
                 id(&it.id),
-                id(&image_id(&it.wish.image.name)),
-                self.ago(it.started_us),
-                state(it).into(),
-                it.wish.name.clone(),
-                it.wish.attempt.to_string(),
+                id(&image_id(&it.config.image.name)),
+                self.format_age(it.started_us),
+                state_name(it).into(),
+                it.config.name.clone(),
+                it.config.attempt.to_string(),
                 id(&pod.id),
                 pod.name.clone(),
                 pod.namespace.clone(),
             ]
         }));
-        self.table(rows).await
+        self.print_table(rows).await
     }
 
-    async fn pods(&self, given: &Given) -> Result<i32, Failure> {
+    async fn pods(&self, given: &ParsedArgs) -> Result<i32, Failure> {
         let mut found = self.runtime.pods.borrow().clone();
         found.reverse();
-        let (name, namespace) = (given.text("name"), given.text("namespace"));
+        let (name, namespace) = (given.flag_value("name"), given.flag_value("namespace"));
         found.retain(|it| {
             it.name.contains(name) && (namespace.is_empty() || it.namespace == namespace)
         });
-        if given.has("quiet") {
+        if given.has_flag("quiet") {
             let ids: String = found.iter().map(|it| format!("{}\n", it.id)).collect();
-            self.process.out(ids).await?;
+            self.process.print(ids).await?;
             return Ok(0);
         }
         let head = ["POD ID", "CREATED", "STATE", "NAME", "NAMESPACE", "ATTEMPT", "RUNTIME"];
         let mut rows = vec![head.map(String::from).to_vec()];
         rows.extend(found.iter().map(|it| {
             vec![
-                short(&it.id).into(),
-                self.ago(it.created_us),
+                short_id(&it.id).into(),
+                self.format_age(it.created_us),
                 if it.is_ready.get() { "Ready" } else { "NotReady" }.into(),
                 it.name.clone(),
                 it.namespace.clone(),
@@ -554,53 +570,56 @@ impl Crictl {
                 "(default)".into(),
             ]
         }));
-        self.table(rows).await
+        self.print_table(rows).await
     }
 
-    async fn images(&self, given: &Given) -> Result<i32, Failure> {
+    async fn images(&self, given: &ParsedArgs) -> Result<i32, Failure> {
         let names: Vec<String> = self.runtime.images.borrow().keys().cloned().collect();
-        if given.has("quiet") {
+        if given.has_flag("quiet") {
             let ids: String =
                 names.iter().map(|name| format!("sha256:{}\n", image_id(name))).collect();
-            self.process.out(ids).await?;
+            self.process.print(ids).await?;
             return Ok(0);
         }
         let mut rows = vec![["IMAGE", "TAG", "IMAGE ID", "SIZE"].map(String::from).to_vec()];
         for name in names {
             let (path, tag) = name.rsplit_once(':').unwrap_or((&name, "latest"));
             let size = Image::pull(&name)
-                .map(|image| golang::humanize::bytes(image.size()).replace(' ', ""));
+                .map(|image| golang::humanize::format_bytes(image.size()).replace(' ', ""));
             rows.push(vec![
                 path.into(),
                 tag.into(),
-                short(&image_id(&name)).into(),
+                short_id(&image_id(&name)).into(),
                 size.unwrap_or_default(),
             ]);
         }
-        self.table(rows).await
+        self.print_table(rows).await
     }
 
-    async fn logs(&self, container: &Container, given: &Given) -> Result<i32, Failure> {
+    async fn logs(&self, container: &Container, given: &ParsedArgs) -> Result<i32, Failure> {
         let mut seen = 0;
-        let mut tail = given.text("tail").parse::<usize>().ok();
+        let mut tail = given.flag_value("tail").parse::<usize>().ok();
         loop {
             let was_running = container.is_running();
             let log = self.process.files().read(&container.log).unwrap_or_default();
-            let mut shown: Vec<_> = lines(log.get(seen..).unwrap_or_default()).collect();
+            let mut shown: Vec<_> = parse_lines(log.get(seen..).unwrap_or_default()).collect();
             if let Some(tail) = tail.take() {
                 shown.drain(..shown.len().saturating_sub(tail));
             }
             for line in shown {
-                let time =
-                    if given.has("timestamps") { format!("{} ", line.time) } else { String::new() };
+                let time = if given.has_flag("timestamps") {
+                    format!("{} ", line.time)
+                } else {
+                    String::new()
+                };
                 let text = [time.as_bytes(), line.text, b"\n"].concat();
                 match line.is_stderr {
-                    true => self.process.err(text).await?,
-                    false => self.process.out(text).await?,
+                    true => self.process.eprint(text).await?,
+                    false => self.process.print(text).await?,
                 }
             }
             seen = log.len();
-            if !given.has("follow") || !was_running {
+            if !given.has_flag("follow") || !was_running {
                 return Ok(0);
             }
             self.process.kernel.sleep_us(FOLLOW_US).await;
@@ -609,15 +628,15 @@ impl Crictl {
 
     async fn exec(&self, container: &Container, words: &[String]) -> Result<i32, Failure> {
         if !container.is_running() {
-            return failed(format!(
+            return fail(format!(
                 "execing command in container: rpc error: code = Unknown desc = container is in CONTAINER_{} state",
-                state(container).to_uppercase()
+                state_name(container).to_uppercase()
             ));
         }
         let mut process = match exec(&self.process.kernel, container, words) {
             Ok(process) => process,
             Err(missing) => {
-                return failed(format!(
+                return fail(format!(
                     "execing command in container: failed to exec in container: failed to start exec: OCI runtime exec failed: \
                      exec failed: unable to start container process: {}",
                     missing.text()
@@ -627,7 +646,7 @@ impl Crictl {
         process.io = self.process.io.clone();
         match process.run().await.status() {
             0 => Ok(0),
-            status => failed(format!(
+            status => fail(format!(
                 "execing command in container: command terminated with exit code {status}"
             )),
         }
@@ -640,37 +659,37 @@ fn image_id(name: &str) -> String {
     Sha256::digest(name).iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-fn summary(container: &Container) -> Value {
+fn summary_json(container: &Container) -> Value {
     let time = |us: u64| (us * 1_000).to_string();
-    let wish = &container.wish;
+    let config = &container.config;
     json!({
         "id": container.id,
-        "podSandboxId": wish.pod.id,
-        "metadata": { "name": wish.name, "attempt": wish.attempt },
-        "image": { "image": image_id(&wish.image.name), "userSpecifiedImage": wish.image.name },
-        "state": format!("CONTAINER_{}", state(container).to_uppercase()),
+        "podSandboxId": config.pod.id,
+        "metadata": { "name": config.name, "attempt": config.attempt },
+        "image": { "image": image_id(&config.image.name), "userSpecifiedImage": config.image.name },
+        "state": format!("CONTAINER_{}", state_name(container).to_uppercase()),
         "createdAt": time(container.started_us),
         "labels": {
-            "io.kubernetes.container.name": wish.name, "io.kubernetes.pod.name": wish.pod.name,
-            "io.kubernetes.pod.namespace": wish.pod.namespace, "io.kubernetes.pod.uid": wish.pod.uid,
+            "io.kubernetes.container.name": config.name, "io.kubernetes.pod.name": config.pod.name,
+            "io.kubernetes.pod.namespace": config.pod.namespace, "io.kubernetes.pod.uid": config.pod.uid,
         },
     })
 }
 
-fn inspected(container: &Container) -> Value {
-    let mut status = summary(container);
+fn inspect_json(container: &Container) -> Value {
+    let mut status = summary_json(container);
     let date = |us: u64| posix::format_date(us, "%Y-%m-%dT%H:%M:%S.%NZ");
     status["createdAt"] = date(container.started_us).into();
     status["startedAt"] = date(container.started_us).into();
     status["logPath"] = container.log.text().into();
-    if let State::Exited { code, finished_us, why, message } = &*container.state.borrow() {
+    if let State::Exited { code, finished_us, reason, message } = &*container.state.borrow() {
         status["exitCode"] = (*code).into();
         status["finishedAt"] = date(*finished_us).into();
-        status["reason"] = (*why).into();
+        status["reason"] = (*reason).into();
         status["message"] = message.clone().into();
     }
-    let mount = |mount: &posix::Mount| json!({ "containerPath": mount.inside.text(), "hostPath": mount.outside.text() });
-    status["mounts"] = container.wish.mounts.iter().map(mount).collect();
-    let args = &container.wish.words;
+    let mount = |mount: &posix::Mount| json!({ "containerPath": mount.container_path.text(), "hostPath": mount.host_path.text() });
+    status["mounts"] = container.config.mounts.iter().map(mount).collect();
+    let args = &container.config.argv;
     json!({ "status": status, "info": { "pid": container.pid, "runtimeSpec": { "process": { "args": args } } } })
 }

@@ -12,7 +12,10 @@ pub(crate) async fn log(
     pairs: &[(&str, &str)],
 ) {
     let quoted = golang::quote::quote(text.as_bytes());
-    let pairs: String = pairs.iter().map(|(key, value)| klog::value(key, value)).collect();
+    let pairs: String =
+        pairs.iter().map(|(key, value)| klog::format_key_value(key, value)).collect();
     let (wall_us, pid) = (process.kernel.wall_us(), process.proc.pid);
-    let _ = process.err(klog::line(wall_us, pid, level, place, &format!("{quoted}{pairs}"))).await;
+    let _ = process
+        .eprint(klog::format_line(wall_us, pid, level, place, &format!("{quoted}{pairs}")))
+        .await;
 }

@@ -32,13 +32,13 @@ mod volumes;
 
 use posix::Program;
 
-pub use crictl::outline;
+pub use crictl::completions;
 pub use package::FILES;
 pub use report::{StaticPod, kubelets, static_pod};
 
 /// Looks up one of this crate's programs by name.
 #[inline(never)]
-pub fn find(name: &str) -> Option<Program> {
+pub fn find_program(name: &str) -> Option<Program> {
     match name {
         "containerd" => Some(|process| Box::pin(containerd::run(process))),
         "crictl" => Some(|process| Box::pin(crictl::run(process))),

@@ -9,13 +9,13 @@
 //! Unknown fields are ignored, as in the real kubelet's non-strict decoding: a misspelt `volumes`
 //! only shows up as errors about the mounts.
 
-mod checks;
+mod validation;
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use apimachinery::json::compact;
-use apimachinery::kinds::{kind, typed};
+use apimachinery::json::marshal;
+use apimachinery::kinds::{find_kind, to_typed};
 use apimachinery::{ResourceExt, Value, pod_fields, yaml};
 use posix::{Kind, Process, path};
 use serde_json::json;
@@ -24,7 +24,7 @@ use sha2::{Digest, Sha256};
 use crate::klog::log;
 
 /// `--file-check-frequency`: the interval between full scans.
-const LIST_US: u64 = 20_000_000;
+const RESCAN_US: u64 = 20_000_000;
 
 /// A manifest's path, with its pod or the kubelet's error.
 pub(crate) type ManifestFile = (String, Result<Rc<Value>, String>);
@@ -47,31 +47,31 @@ pub(crate) struct Manifests {
     pods: BTreeMap<String, Rc<Value>>,
     list_us: u64,
     /// The missing directory has already been logged.
-    is_missed: bool,
+    has_logged_missing: bool,
 }
 
 impl Manifests {
     /// Polls the directory for changes.
-    pub(crate) async fn look(&mut self, process: &Process, folder: &str, node: &str) {
+    pub(crate) async fn poll(&mut self, process: &Process, folder: &str, node: &str) {
         let files = process.files();
-        let folder = process.path(folder);
+        let folder = process.absolute_path(folder);
         let is_missing = !files.is_dir(&folder);
-        if is_missing && !self.is_missed {
+        if is_missing && !self.has_logged_missing {
             let folder = folder.text();
             let why = format!("path does not exist, ignoring {folder}");
             let pairs = [("err", why.as_str()), ("path", &folder)];
             log(process, 'E', "file_linux.go:61", "Unable to read config path", &pairs).await;
         }
-        self.is_missed = is_missing;
-        let mut there = BTreeMap::new();
+        self.has_logged_missing = is_missing;
+        let mut existing = BTreeMap::new();
         for name in files.list(&folder).into_iter().filter(|name| !name.starts_with(b".")) {
             let path = path::join(&folder, &name);
             let Ok(Kind::File(file)) = files.kind(&path) else { continue };
-            there.insert(path.text().into_owned(), file.borrow().bytes.clone());
+            existing.insert(path.text().into_owned(), file.borrow().bytes.clone());
         }
         let pods = &mut self.pods;
         self.files.retain(|path, manifest| {
-            let is_there = there.contains_key(path);
+            let is_there = existing.contains_key(path);
             if !is_there && let Some(name) = &manifest.known_as {
                 // Remove the pod until the next full scan, even if another file defines it.
                 pods.remove(name);
@@ -79,14 +79,14 @@ impl Manifests {
             is_there
         });
         let is_whole = process.kernel.now_us() >= self.list_us;
-        for (path, bytes) in there {
+        for (path, bytes) in existing {
             let before = self.files.get(&path);
             if before.is_some_and(|before| before.bytes == bytes) {
                 continue;
             }
-            let pod = read(&bytes, &path, node).map(Rc::new);
-            for feature in pod.iter().flat_map(|pod| pod_fields::unsupported(pod)) {
-                warn(process, &path, &feature).await;
+            let pod = load_static_pod(&bytes, &path, node).map(Rc::new);
+            for feature in pod.iter().flat_map(|pod| pod_fields::unsupported_features(pod)) {
+                warn_unsupported(process, &path, &feature).await;
             }
             let known_as = match &pod {
                 Ok(pod) => Some(full_name(pod)),
@@ -104,13 +104,13 @@ impl Manifests {
             self.files.insert(path, Manifest { bytes, pod, known_as });
         }
         if is_whole {
-            self.list_us = process.kernel.now_us() + LIST_US;
-            self.list(process).await;
+            self.list_us = process.kernel.now_us() + RESCAN_US;
+            self.rebuild_pods(process).await;
         }
     }
 
     /// Rebuilds the pods from all files, and logs each invalid one.
-    async fn list(&mut self, process: &Process) {
+    async fn rebuild_pods(&mut self, process: &Process) {
         self.pods.clear();
         for (path, manifest) in &self.files {
             match &manifest.pod {
@@ -134,7 +134,7 @@ impl Manifests {
 }
 
 /// Reports an unsupported field on the console too, since no client gets a warning for a file.
-async fn warn(process: &Process, path: &str, feature: &str) {
+async fn warn_unsupported(process: &Process, path: &str, feature: &str) {
     let text = format!("{feature} is not in this lab: nobody acts on it");
     log(process, 'W', "file.go:187", &text, &[("path", path)]).await;
     process.kernel.print(true, format!("Warning: {path}: {text}\n").as_bytes());
@@ -145,7 +145,7 @@ fn full_name(pod: &Value) -> String {
 }
 
 /// Parses a manifest and adds the kubelet's fields.
-fn read(bytes: &[u8], path: &str, node: &str) -> Result<Value, String> {
+fn load_static_pod(bytes: &[u8], path: &str, node: &str) -> Result<Value, String> {
     let mut pod = parse(bytes)
         .map_err(|why| format!("{path}: couldn't parse as pod({why}), please check config file"))?;
     let Some(name) = pod["metadata"]["name"].as_str().filter(|name| !name.is_empty()) else {
@@ -154,7 +154,7 @@ fn read(bytes: &[u8], path: &str, node: &str) -> Result<Value, String> {
     let name = format!("{name}-{node}");
     // Hash the parsed pod, so that comments and unknown fields do not change its UID.
     let digest =
-        Sha256::digest([compact(&pod).as_bytes(), path.as_bytes(), node.as_bytes()].concat());
+        Sha256::digest([marshal(&pod).as_bytes(), path.as_bytes(), node.as_bytes()].concat());
     let uid: String = digest.iter().take(16).map(|byte| format!("{byte:02x}")).collect();
     let meta = &mut pod["metadata"];
     meta["name"] = name.into();
@@ -176,19 +176,19 @@ fn read(bytes: &[u8], path: &str, node: &str) -> Result<Value, String> {
             volume["emptyDir"] = json!({});
         }
     }
-    checks::check(&pod)?;
+    validation::validate(&pod)?;
     Ok(pod)
 }
 
 /// The error is the parser's.
 fn parse(bytes: &[u8]) -> Result<Value, String> {
     let object = yaml::read_file(bytes)?;
-    let no = |field: &str| Err(format!("Object '{field}' is missing in '{}'", compact(&object)));
+    let no = |field: &str| Err(format!("Object '{field}' is missing in '{}'", marshal(&object)));
     match (object["apiVersion"].as_str(), object["kind"].as_str()) {
         (_, None) => no("Kind"),
         (None, _) => no("apiVersion"),
-        (Some(version), Some(name)) => match kind(version, name) {
-            Some(kind) if (version, name) == ("v1", "Pod") => typed(kind, &object),
+        (Some(version), Some(name)) => match find_kind(version, name) {
+            Some(kind) if (version, name) == ("v1", "Pod") => to_typed(kind, &object),
             Some(_) => Err(format!("invalid pod: a {name} of {version}")),
             None => Err(format!(
                 "no kind \"{name}\" is registered for version \"{version}\" in scheme \

@@ -3,7 +3,7 @@
 //! Pod statuses are queued and sent in order, so that a pod never waits for an unresponsive API
 //! server, which may be the very pod being started. Events use a separate queue.
 
-mod life;
+mod heartbeat;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -11,23 +11,23 @@ use std::rc::Rc;
 
 use apimachinery::status::Status;
 use apimachinery::{ResourceExt, Value};
-use client_go::{Api, Event, Store, within};
+use client_go::{Api, Event, Store, with_timeout};
 use executor::TaskId;
-use posix::{Bell, Kernel, Process};
+use posix::{Kernel, Notify, Process};
 use serde_json::json;
 
 use crate::config::Config;
 use crate::containers::{Runtime, Sandbox};
 use crate::klog::log;
 use crate::manifests::ManifestFile;
-use crate::pod::Pod;
-use crate::status::status;
+use crate::pod::PodWorker;
+use crate::status::pod_status;
 
 pub(crate) const NAME: &str = "kubelet";
 /// Between two attempts to reach the server.
 pub(crate) const RETRY_US: u64 = 1_000_000;
 /// How long a pod waits for the lookup of the node's pod CIDR.
-const ASKS_US: u64 = 1_000_000;
+const CIDR_LOOKUP_US: u64 = 1_000_000;
 const NETWORKS: &str = "/etc/cni/net.d";
 
 pub(crate) struct Node {
@@ -37,41 +37,46 @@ pub(crate) struct Node {
     /// The pods bound to this node, from the API server.
     pub(crate) pods: Rc<Store>,
     pub(crate) runtime: Rc<Runtime>,
-    pub(crate) bell: Rc<Bell>,
+    pub(crate) notify: Rc<Notify>,
     /// The pods that have a worker, in order of arrival.
-    pub(crate) workers: RefCell<Vec<Rc<Pod>>>,
+    pub(crate) workers: RefCell<Vec<Rc<PodWorker>>>,
     /// The static pod directory as it was last read, for [`crate::report`].
     pub(crate) manifest_files: RefCell<Vec<ManifestFile>>,
-    outbox: RefCell<VecDeque<About>>,
+    outbox: RefCell<VecDeque<PodUpdate>>,
     /// Rings when the outbox gets an entry.
-    mail: Bell,
-    works: RefCell<Vec<TaskId>>,
+    outbox_notify: Notify,
+    tasks: RefCell<Vec<TaskId>>,
     pod_ips: Cell<u32>,
     /// The prefix of pod IPs, once known: `10.244.1`.
     pod_network: RefCell<String>,
 }
 
 /// An update for the API server.
-pub(crate) enum About {
+pub(crate) enum PodUpdate {
     /// A pod's status, computed when it is sent.
-    Status(Rc<Pod>),
+    Status(Rc<PodWorker>),
     /// The pod has been torn down.
-    End(Rc<Pod>),
+    Terminated(Rc<PodWorker>),
 }
 
 impl Drop for Node {
     fn drop(&mut self) {
-        self.end();
+        self.shut_down();
     }
 }
 
 impl Node {
-    pub(crate) fn new(process: Process, config: Config, api: Rc<Api>, bell: &Rc<Bell>) -> Rc<Node> {
+    pub(crate) fn new(
+        process: Process,
+        config: Config,
+        api: Rc<Api>,
+        notify: &Rc<Notify>,
+    ) -> Rc<Node> {
         let runtime = crate::containers::runtime(&*process.kernel);
         let own = format!("spec.nodeName={}", config.name);
-        let pods = Store::selected("v1", "Pod", &own, bell);
-        let (outbox, mail, works, workers) = Default::default();
-        let bell = bell.clone();
+        let pods = Store::with_field_selector("v1", "Pod", &own, notify);
+        let (outbox, outbox_notify, tasks, workers) = Default::default();
+        let notify = notify.clone();
         let pod_ips = Cell::new(2);
         Rc::new(Node {
             process,
@@ -79,12 +84,12 @@ impl Node {
             api,
             pods,
             runtime,
-            bell,
+            notify,
             workers,
             manifest_files: RefCell::default(),
             outbox,
-            mail,
-            works,
+            outbox_notify,
+            tasks,
             pod_ips,
             pod_network: RefCell::default(),
         })
@@ -95,23 +100,23 @@ impl Node {
     }
 
     /// The managed pod with this name.
-    pub(crate) fn pod(&self, namespace: &str, name: &str) -> Option<Rc<Pod>> {
+    pub(crate) fn find_pod(&self, namespace: &str, name: &str) -> Option<Rc<PodWorker>> {
         let full_name = format!("{name}_{namespace}");
         self.workers.borrow().iter().find(|pod| pod.full_name() == full_name).cloned()
     }
 
     /// Spawns a task that is cancelled when the kubelet stops.
-    pub(crate) fn work(&self, work: impl Future<Output = ()> + 'static) {
+    pub(crate) fn spawn(&self, work: impl Future<Output = ()> + 'static) {
         let executor = self.kernel().executor();
-        let mut works = self.works.borrow_mut();
-        works.retain(|task| !executor.is_done(*task));
-        works.push(self.kernel().spawn(work));
+        let mut tasks = self.tasks.borrow_mut();
+        tasks.retain(|task| !executor.is_done(*task));
+        tasks.push(self.kernel().spawn(work));
     }
 
     /// Cancels all tasks. Containers keep running.
-    pub(crate) fn end(&self) {
-        let works = self.works.take();
-        works.into_iter().for_each(|task| self.kernel().executor().kill(task));
+    pub(crate) fn shut_down(&self) {
+        let tasks = self.tasks.take();
+        tasks.into_iter().for_each(|task| self.kernel().executor().kill(task));
     }
 
     pub(crate) fn ip(&self) -> &str {
@@ -119,7 +124,7 @@ impl Node {
     }
 
     /// Why pods have no network, if they have none.
-    pub(crate) fn network(&self) -> Result<(), String> {
+    pub(crate) fn check_network(&self) -> Result<(), String> {
         let names = self.process.files().list(NETWORKS.as_bytes());
         let is_plan =
             |name: &posix::ByteString| name.ends_with(b".conf") || name.ends_with(b".conflist");
@@ -135,7 +140,7 @@ impl Node {
     pub(crate) async fn next_pod_ip(&self) -> String {
         if self.pod_network.borrow().is_empty() {
             let path = format!("/api/v1/nodes/{}", self.config.name);
-            let node = within(&**self.kernel(), ASKS_US, self.api.get(&path)).await;
+            let node = with_timeout(&**self.kernel(), CIDR_LOOKUP_US, self.api.get(&path)).await;
             let node = node.and_then(Result::ok).unwrap_or_default();
             let part = node["spec"]["podCIDR"].as_str().and_then(|part| part.rsplit_once('.'));
             self.pod_network.replace(part.map(|(begins, _)| begins.into()).unwrap_or_default());
@@ -152,33 +157,41 @@ impl Node {
     }
 
     /// Records an event for a pod or one of its containers.
-    pub(crate) fn event(&self, pod: &Rc<Pod>, container: &str, reason: &str, message: &str) {
+    pub(crate) fn record_event(
+        &self,
+        pod: &Rc<PodWorker>,
+        container: &str,
+        reason: &str,
+        message: &str,
+    ) {
         if self.config.is_standalone() {
             return;
         }
         // A static pod uses its own UID here, not its mirror pod's.
-        let (object, field) = (pod.object(), pod.field_of(container));
+        let (object, field) = (pod.object(), pod.container_field_path(container));
         let event = Event::new(&object, NAME, reason, message);
-        event.of_field(&field).on(&self.config.name).send(&self.api);
+        event.with_field_path(&field).with_node(&self.config.name).send(&self.api);
     }
 
-    pub(crate) fn tell(&self, about: About) {
+    pub(crate) fn enqueue_update(&self, about: PodUpdate) {
         if self.config.is_standalone() {
             return;
         }
         let mut outbox = self.outbox.borrow_mut();
         // The status is computed when sent, so one entry per pod is enough.
-        if let About::Status(pod) = &about {
-            outbox.retain(|other| !matches!(other, About::Status(other) if Rc::ptr_eq(other, pod)));
+        if let PodUpdate::Status(pod) = &about {
+            outbox.retain(
+                |other| !matches!(other, PodUpdate::Status(other) if Rc::ptr_eq(other, pod)),
+            );
         }
         outbox.push_back(about);
         drop(outbox);
-        self.mail.ring();
+        self.outbox_notify.notify_all();
     }
 
     /// Resolves on the first change after ring count `before`, or at `at_us`.
-    pub(crate) async fn changed_or(&self, bell: &Bell, before: u64, at_us: Option<u64>) {
-        let mut changed = std::pin::pin!(bell.after(before));
+    pub(crate) async fn wait_for_change(&self, notify: &Notify, before: u64, at_us: Option<u64>) {
+        let mut changed = std::pin::pin!(notify.notified_since(before));
         let mut timer = at_us.map(|at_us| Box::pin(self.kernel().clock().sleep_until_us(at_us)));
         std::future::poll_fn(|cx| {
             if changed.as_mut().poll(cx).is_ready() {
@@ -193,35 +206,35 @@ impl Node {
     }
 
     /// Waits until no older pod of that name is there.
-    pub(crate) async fn wait_for_namesakes(&self, pod: &Rc<Pod>) {
+    pub(crate) async fn wait_for_predecessors(&self, pod: &Rc<PodWorker>) {
         loop {
-            let before = self.bell.rings();
+            let before = self.notify.generation();
             let (own, workers) = (pod.object(), self.workers.borrow().clone());
             let mut older = workers.iter().take_while(|other| !Rc::ptr_eq(other, pod));
             let is_namesake = |other: Rc<Value>| {
                 other.name() == own.name() && other.namespace() == own.namespace()
             };
-            if pod.is_over.get() || !older.any(|other| is_namesake(other.object())) {
+            if pod.is_terminating.get() || !older.any(|other| is_namesake(other.object())) {
                 return;
             }
-            self.bell.after(before).await;
+            self.notify.notified_since(before).await;
         }
     }
 
     /// A pod has ended.
-    pub(crate) fn forget(&self, pod: &Rc<Pod>) {
+    pub(crate) fn remove_worker(&self, pod: &Rc<PodWorker>) {
         self.workers.borrow_mut().retain(|other| !Rc::ptr_eq(other, pod));
-        self.tell(About::End(pod.clone()));
-        self.bell.ring();
+        self.enqueue_update(PodUpdate::Terminated(pod.clone()));
+        self.notify.notify_all();
     }
 
     /// Starts and stops pod workers to match the desired pods.
-    pub(crate) fn sync(self: &Rc<Self>, static_pods: &[Rc<Value>]) {
+    pub(crate) fn sync_pods(self: &Rc<Self>, static_pods: &[Rc<Value>]) {
         let from_server = self.pods.all().into_iter().filter(|pod| !is_mirror(pod));
         let statics = static_pods.iter().map(|pod| (pod.clone(), true));
         let wished: Vec<(Rc<Value>, bool)> =
             statics.chain(from_server.map(|pod| (pod, false))).collect();
-        let mut unwanted: BTreeMap<String, Rc<Pod>> =
+        let mut unwanted: BTreeMap<String, Rc<PodWorker>> =
             self.workers.borrow().iter().map(|pod| (pod.uid(), pod.clone())).collect();
         let mut seen = BTreeSet::new();
         // A pod that was copied to another key in etcd has the UID of the original.
@@ -231,41 +244,43 @@ impl Node {
             match unwanted.remove(uid) {
                 Some(pod) => {
                     if is_leaving {
-                        self.give_up(&pod);
+                        self.terminate_pod(&pod);
                     }
                     match is_static {
-                        true => pod.see_mirror(self.pods.get(object.namespace(), object.name())),
+                        true => {
+                            pod.observe_mirror(self.pods.get(object.namespace(), object.name()))
+                        }
                         false => pod.update(object.clone()),
                     }
                 }
                 // It has been torn down, and the deletion is still queued.
-                None if is_leaving && self.tells_end_of(uid) => {}
+                None if is_leaving && self.is_termination_queued(uid) => {}
                 None => {
-                    let pod = Rc::new(Pod::new(self, object.clone(), *is_static));
-                    pod.is_over.set(is_leaving);
+                    let pod = Rc::new(PodWorker::new(self, object.clone(), *is_static));
+                    pod.is_terminating.set(is_leaving);
                     self.workers.borrow_mut().push(pod.clone());
-                    self.work(pod.reconcile(self.clone()));
+                    self.spawn(pod.reconcile(self.clone()));
                 }
             }
         }
         for pod in unwanted.values().filter(|pod| pod.is_static || self.pods.is_ready()) {
-            self.give_up(pod);
+            self.terminate_pod(pod);
         }
         if self.pods.is_ready() || self.config.is_standalone() {
             self.remove_orphaned_pods();
         }
     }
 
-    fn tells_end_of(&self, uid: &str) -> bool {
+    fn is_termination_queued(&self, uid: &str) -> bool {
         let outbox = self.outbox.borrow();
-        outbox.iter().any(|about| matches!(about, About::End(pod) if pod.uid() == uid))
+        outbox.iter().any(|about| matches!(about, PodUpdate::Terminated(pod) if pod.uid() == uid))
     }
 
     /// Marks a pod for termination.
-    fn give_up(&self, pod: &Pod) {
-        if !pod.is_over.replace(true) {
-            pod.bell.ring();
-            self.bell.ring();
+    fn terminate_pod(&self, pod: &PodWorker) {
+        if !pod.is_terminating.replace(true) {
+            pod.notify.notify_all();
+            self.notify.notify_all();
         }
     }
 
@@ -275,8 +290,8 @@ impl Node {
         let is_own = |sandbox: &Sandbox| sandbox.node == self.config.name;
         for container in self.runtime.containers.borrow().iter() {
             if container.is_running()
-                && is_own(&container.wish.pod)
-                && !workers.contains(&container.wish.pod.uid)
+                && is_own(&container.config.pod)
+                && !workers.contains(&container.config.pod.uid)
             {
                 self.kernel().signal(container.pid, posix::SIGTERM);
             }
@@ -284,32 +299,35 @@ impl Node {
         let pods = self.runtime.pods.borrow().clone();
         let own = pods.iter().filter(|sandbox| is_own(sandbox));
         for sandbox in own.filter(|sandbox| !workers.contains(&sandbox.uid)) {
-            let left = self.runtime.of_pod(&sandbox.uid);
+            let left = self.runtime.pod_containers(&sandbox.uid);
             if left.iter().all(|container| !container.is_running()) {
-                left.iter().for_each(|container| self.runtime.remove(&**self.kernel(), container));
+                left.iter().for_each(|container| {
+                    self.runtime.remove_container(&**self.kernel(), container)
+                });
                 self.runtime.remove_pod(sandbox);
             }
         }
     }
 
     /// Sends the queued updates to the API server in order.
-    pub(crate) async fn post(self: Rc<Self>) {
+    pub(crate) async fn send_updates(self: Rc<Self>) {
         loop {
-            let before = self.mail.rings();
+            let before = self.outbox_notify.generation();
             let next = self.outbox.borrow_mut().pop_front();
             match next {
-                None => self.mail.after(before).await,
-                Some(About::Status(pod)) => {
-                    if !self.post_status(&pod).await {
+                None => self.outbox_notify.notified_since(before).await,
+                Some(PodUpdate::Status(pod)) => {
+                    if !self.send_pod_status(&pod).await {
                         let (node, pod) = (self.clone(), pod.clone());
-                        self.work(async move {
+                        self.spawn(async move {
                             node.kernel().sleep_us(RETRY_US).await;
-                            node.tell(About::Status(pod));
+                            node.enqueue_update(PodUpdate::Status(pod));
                         });
                     }
                 }
-                Some(About::End(pod)) => {
-                    let object = if pod.is_static { self.mirror(&pod) } else { Some(pod.object()) };
+                Some(PodUpdate::Terminated(pod)) => {
+                    let object =
+                        if pod.is_static { self.mirror_pod(&pod) } else { Some(pod.object()) };
                     if let Some(object) = object {
                         let options = json!({
                             "gracePeriodSeconds": 0, "preconditions": { "uid": object.uid() },
@@ -322,7 +340,7 @@ impl Node {
     }
 
     /// A static pod's mirror pod. `None` if it is missing, outdated or being deleted.
-    fn mirror(&self, pod: &Pod) -> Option<Rc<Value>> {
+    fn mirror_pod(&self, pod: &PodWorker) -> Option<Rc<Value>> {
         let object = pod.object();
         let mirror = self.pods.get(object.namespace(), object.name())?;
         let meta = &mirror["metadata"];
@@ -331,17 +349,17 @@ impl Node {
     }
 
     /// Sends a pod's status. Returns false if it must be retried.
-    pub(crate) async fn post_status(&self, pod: &Rc<Pod>) -> bool {
+    pub(crate) async fn send_pod_status(&self, pod: &Rc<PodWorker>) -> bool {
         if !self.pods.is_ready() {
             return false;
         }
-        if pod.is_over.get() && pod.is_static {
+        if pod.is_terminating.get() && pod.is_static {
             return true;
         }
         let object = match pod.is_static {
-            true => match self.mirror(pod) {
+            true => match self.mirror_pod(pod) {
                 Some(mirror) => mirror,
-                None => match self.make_mirror(pod).await {
+                None => match self.create_mirror_pod(pod).await {
                     Some(mirror) => mirror,
                     None => return false,
                 },
@@ -351,8 +369,8 @@ impl Node {
                 _ => return true,
             },
         };
-        let status = status(pod, &object["status"], self.kernel().wall_us());
-        if pod.told.borrow().as_ref() == Some(&(status.clone()))
+        let status = pod_status(pod, &object["status"], self.kernel().wall_us());
+        if pod.reported_status.borrow().as_ref() == Some(&(status.clone()))
             && !object["status"]["containerStatuses"].is_null()
         {
             return true;
@@ -361,8 +379,8 @@ impl Node {
         next["status"] = status.clone();
         match self.api.replace(&format!("{}/status", self.pods.path(&next)), &next).await {
             Ok(object) => {
-                self.pods.keep(object);
-                pod.told.replace(Some(status));
+                self.pods.cache_object(object);
+                pod.reported_status.replace(Some(status));
                 true
             }
             // A deleted pod needs no retry; the watch will report the deletion.
@@ -370,7 +388,7 @@ impl Node {
         }
     }
 
-    async fn make_mirror(&self, pod: &Pod) -> Option<Rc<Value>> {
+    async fn create_mirror_pod(&self, pod: &PodWorker) -> Option<Rc<Value>> {
         let mut object = (*pod.object()).clone();
         let (namespace, name) = (object.namespace().to_string(), object.name().to_string());
         if let Some(old) = self.pods.get(&namespace, &name) {
@@ -388,12 +406,13 @@ impl Node {
             }]);
         }
         object.as_object_mut()?.remove("status");
-        let made = self.api.create(&format!("/api/v1/namespaces/{namespace}/pods"), &object).await;
-        match made {
-            Ok(made) => {
-                self.pods.keep(made.clone());
-                pod.told.replace(None);
-                Some(Rc::new(made))
+        let created =
+            self.api.create(&format!("/api/v1/namespaces/{namespace}/pods"), &object).await;
+        match created {
+            Ok(created) => {
+                self.pods.cache_object(created.clone());
+                pod.reported_status.replace(None);
+                Some(Rc::new(created))
             }
             Err(Status { message, .. }) => {
                 let full = format!("{namespace}/{name}");

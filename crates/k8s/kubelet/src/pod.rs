@@ -1,7 +1,7 @@
 //! The pod worker, which reconciles one pod's containers with its spec (`pod_workers.go`,
 //! `kuberuntime_manager.go`).
 
-mod make;
+mod prepare;
 mod security;
 
 use std::cell::{Cell, RefCell};
@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apimachinery::{ResourceExt, Value};
-use posix::{Bell, ByteString};
+use posix::{ByteString, Notify};
 
 use crate::containers::{Container, Image, Runtime, Sandbox, State, start, stop};
-use crate::node::{About, Node};
-use crate::probes::{self, News, Probed};
-use crate::volumes::{self, Lacking};
+use crate::node::{Node, PodUpdate};
+use crate::probes::{self, ProbeEvent, ProbeStatus};
+use crate::volumes::{self, SetupError};
 
 /// The time it takes to set up a pod's network.
 const NETWORK_US: u64 = 100_000;
@@ -32,14 +32,14 @@ const MOUNT_MAX_US: u64 = 122_000_000;
 /// The retry delay after failing to create a container, before up to 50% jitter (`backOffPeriod`).
 const SYNC_US: u64 = 10_000_000;
 
-pub(crate) struct Pod {
+pub(crate) struct PodWorker {
     object: RefCell<Rc<Value>>,
     /// It comes from a manifest file; the API server only has its mirror pod.
     pub(crate) is_static: bool,
     /// It is being terminated.
-    pub(crate) is_over: Cell<bool>,
+    pub(crate) is_terminating: Cell<bool>,
     /// Rings when its object, its containers or their probe results change.
-    pub(crate) bell: Rc<Bell>,
+    pub(crate) notify: Rc<Notify>,
     /// A static pod's mirror pod as it was last seen.
     mirror: RefCell<Option<Rc<Value>>>,
     pub(crate) since_us: u64,
@@ -49,20 +49,20 @@ pub(crate) struct Pod {
     sandbox: RefCell<Option<Rc<Sandbox>>>,
     volumes: RefCell<Option<Vec<(String, ByteString)>>>,
     /// The waiting reason and message, by container name.
-    waits: RefCell<BTreeMap<String, (String, String)>>,
+    waiting_reasons: RefCell<BTreeMap<String, (String, String)>>,
     /// When each container may restart, and its current backoff.
     backoffs: RefCell<BTreeMap<String, (u64, u64)>>,
     /// When to retry each container that could not be created.
     retries: RefCell<BTreeMap<String, u64>>,
     /// When to retry mounting the volumes, and the current backoff.
-    mount: Cell<(u64, u64)>,
-    probed: Rc<probes::Results>,
+    mount_backoff: Cell<(u64, u64)>,
+    probe_results: Rc<probes::Results>,
     /// The status last sent to the API server.
-    pub(crate) told: RefCell<Option<Value>>,
+    pub(crate) reported_status: RefCell<Option<Value>>,
 }
 
-impl Pod {
-    pub(crate) fn new(node: &Node, object: Rc<Value>, is_static: bool) -> Pod {
+impl PodWorker {
+    pub(crate) fn new(node: &Node, object: Rc<Value>, is_static: bool) -> PodWorker {
         // A restarted kubelet adopts the existing sandbox.
         let uid = object.uid().to_string();
         let sandbox = node.runtime.pods.borrow().iter().find(|it| it.uid == uid).cloned();
@@ -71,11 +71,11 @@ impl Pod {
             true => node.ip().to_string(),
             false => object["status"]["podIP"].text().into(),
         };
-        Pod {
+        PodWorker {
             object: RefCell::new(object),
             is_static,
-            is_over: Cell::default(),
-            bell: sandbox.as_ref().map(|it| it.bell.clone()).unwrap_or_default(),
+            is_terminating: Cell::default(),
+            notify: sandbox.as_ref().map(|it| it.notify.clone()).unwrap_or_default(),
             mirror: RefCell::default(),
             since_us: node.kernel().wall_us(),
             host_ip: node.ip().into(),
@@ -83,12 +83,12 @@ impl Pod {
             runtime: node.runtime.clone(),
             sandbox: RefCell::new(sandbox),
             volumes: RefCell::default(),
-            waits: RefCell::default(),
+            waiting_reasons: RefCell::default(),
             backoffs: RefCell::default(),
             retries: RefCell::default(),
-            mount: Cell::default(),
-            probed: Rc::default(),
-            told: RefCell::default(),
+            mount_backoff: Cell::default(),
+            probe_results: Rc::default(),
+            reported_status: RefCell::default(),
         }
     }
 
@@ -101,20 +101,22 @@ impl Pod {
         if Rc::ptr_eq(&object, &self.object()) {
             return;
         }
-        self.bell.ring();
+        self.notify.notify_all();
         let before = self.object.replace(object);
         if before["spec"] != self.object()["spec"] {
             self.retries.borrow_mut().clear();
             // The image may have changed, so clear pull errors.
-            self.waits.borrow_mut().retain(|_, (reason, _)| !reason.contains("ImagePull"));
+            self.waiting_reasons
+                .borrow_mut()
+                .retain(|_, (reason, _)| !reason.contains("ImagePull"));
         }
     }
 
     /// Wakes a static pod's worker if its mirror pod has changed, so that a deleted one returns.
-    pub(crate) fn see_mirror(&self, mirror: Option<Rc<Value>>) {
+    pub(crate) fn observe_mirror(&self, mirror: Option<Rc<Value>>) {
         let now = mirror.as_ref().map(Rc::as_ptr);
         if self.mirror.replace(mirror).as_ref().map(Rc::as_ptr) != now {
-            self.bell.ring();
+            self.notify.notify_all();
         }
     }
 
@@ -129,7 +131,7 @@ impl Pod {
     }
 
     /// A container's field path in the pod; empty if there is no such container.
-    pub(crate) fn field_of(&self, container: &str) -> String {
+    pub(crate) fn container_field_path(&self, container: &str) -> String {
         let object = self.object();
         let has = |field: &&str| {
             object["spec"][field].items().iter().any(|it| it["name"].text() == container)
@@ -147,16 +149,20 @@ impl Pod {
     }
 
     /// All instances of the named container, oldest first.
-    pub(crate) fn containers(&self, name: &str) -> Vec<Rc<Container>> {
-        self.runtime.of_pod(&self.uid()).into_iter().filter(|it| it.wish.name == name).collect()
+    pub(crate) fn container_instances(&self, name: &str) -> Vec<Rc<Container>> {
+        self.runtime
+            .pod_containers(&self.uid())
+            .into_iter()
+            .filter(|it| it.config.name == name)
+            .collect()
     }
 
-    pub(crate) fn waiting(&self, name: &str) -> Option<(String, String)> {
-        self.waits.borrow().get(name).cloned()
+    pub(crate) fn waiting_reason(&self, name: &str) -> Option<(String, String)> {
+        self.waiting_reasons.borrow().get(name).cloned()
     }
 
-    pub(crate) fn probed(&self, id: &str) -> Probed {
-        self.probed.borrow().get(id).copied().unwrap_or_default()
+    pub(crate) fn probe_status(&self, id: &str) -> ProbeStatus {
+        self.probe_results.borrow().get(id).copied().unwrap_or_default()
     }
 
     pub(crate) fn is_initializing(&self) -> bool {
@@ -164,41 +170,43 @@ impl Pod {
         object["spec"]["initContainers"]
             .items()
             .iter()
-            .any(|wish| !self.has_done(wish["name"].text()))
+            .any(|container_spec| !self.has_succeeded(container_spec["name"].text()))
     }
 
     /// Whether an init container has exited successfully.
-    fn has_done(&self, name: &str) -> bool {
-        let newest = self.runtime.newest(&self.uid(), name);
+    fn has_succeeded(&self, name: &str) -> bool {
+        let newest = self.runtime.newest_container(&self.uid(), name);
         newest.is_some_and(|it| matches!(*it.state.borrow(), State::Exited { code: 0, .. }))
     }
 
-    fn wait_for(&self, name: &str, reason: &str, message: &str) {
-        self.waits.borrow_mut().insert(name.into(), (reason.into(), message.into()));
+    fn set_waiting(&self, name: &str, reason: &str, message: &str) {
+        self.waiting_reasons.borrow_mut().insert(name.into(), (reason.into(), message.into()));
     }
 
     /// Reconciles the pod until it is terminated, then tears it down.
     pub(crate) async fn reconcile(self: Rc<Self>, node: Rc<Node>) {
-        node.wait_for_namesakes(&self).await;
+        node.wait_for_predecessors(&self).await;
         // Resume probing containers that a previous kubelet started.
-        for container in self.runtime.of_pod(&self.uid()).into_iter().filter(|it| it.is_running()) {
-            self.probe(&node, container);
+        for container in
+            self.runtime.pod_containers(&self.uid()).into_iter().filter(|it| it.is_running())
+        {
+            self.start_probes(&node, container);
         }
-        node.tell(About::Status(self.clone()));
-        while !self.is_over.get() {
-            let before = self.bell.rings();
-            let next_us = self.step(&node).await;
-            node.tell(About::Status(self.clone()));
-            if !self.is_over.get() {
-                node.changed_or(&self.bell, before, next_us).await;
+        node.enqueue_update(PodUpdate::Status(self.clone()));
+        while !self.is_terminating.get() {
+            let before = self.notify.generation();
+            let next_us = self.sync_once(&node).await;
+            node.enqueue_update(PodUpdate::Status(self.clone()));
+            if !self.is_terminating.get() {
+                node.wait_for_change(&self.notify, before, next_us).await;
             }
         }
-        self.end(&node).await;
-        node.forget(&self);
+        self.tear_down(&node).await;
+        node.remove_worker(&self);
     }
 
     /// Runs one sync. Returns when the next one is due if nothing changes.
-    async fn step(self: &Rc<Self>, node: &Rc<Node>) -> Option<u64> {
+    async fn sync_once(self: &Rc<Self>, node: &Rc<Node>) -> Option<u64> {
         let object = self.object();
         let spec = &object["spec"];
         if ["Succeeded", "Failed"].contains(&object["status"]["phase"].text()) && !self.is_static {
@@ -206,26 +214,26 @@ impl Pod {
         }
         let kernel = node.kernel();
         if self.volumes.borrow().is_none() {
-            let (due_us, pause_us) = self.mount.get();
+            let (due_us, pause_us) = self.mount_backoff.get();
             if kernel.now_us() < due_us {
                 return Some(due_us);
             }
             match volumes::prepare(&**kernel, &node.api, &object).await {
                 Ok(volumes) => drop(self.volumes.replace(Some(volumes))),
-                Err(Lacking { reason, message }) => {
-                    node.event(self, "", reason, &message);
+                Err(SetupError { reason, message }) => {
+                    node.record_event(self, "", reason, &message);
                     let pause_us = (pause_us * 2).clamp(MOUNT_US, MOUNT_MAX_US);
                     let due_us = kernel.now_us() + pause_us;
-                    self.mount.set((due_us, pause_us));
+                    self.mount_backoff.set((due_us, pause_us));
                     return Some(due_us);
                 }
             }
         }
         if !self.has_sandbox() {
             if spec["hostNetwork"] != true {
-                if let Err(why) = node.network() {
+                if let Err(why) = node.check_network() {
                     let text = format!("network is not ready: {why}");
-                    node.event(self, "", "NetworkNotReady", &text);
+                    node.record_event(self, "", "NetworkNotReady", &text);
                     return Some(kernel.now_us() + RETRY_US);
                 }
                 kernel.sleep_us(NETWORK_US).await;
@@ -239,41 +247,41 @@ impl Pod {
                 object.namespace(),
                 object.name(),
                 uid.as_str(),
-                self.bell.clone(),
+                self.notify.clone(),
             );
             self.sandbox.replace(Some(sandbox));
         }
         let restarts = spec["restartPolicy"].as_str().unwrap_or("Always");
-        for wish in spec["initContainers"].items() {
-            let name = wish["name"].text();
-            if self.has_done(name) {
+        for container_spec in spec["initContainers"].items() {
+            let name = container_spec["name"].text();
+            if self.has_succeeded(name) {
                 continue;
             }
             let policy = if restarts == "Never" { "Never" } else { "OnFailure" };
             // Init containers run one at a time.
-            return self.tend_container(node, &object, wish, policy).await;
+            return self.sync_container(node, &object, container_spec, policy).await;
         }
         let mut next_us = None;
-        for wish in spec["containers"].items() {
-            let again_us = self.tend_container(node, &object, wish, restarts).await;
+        for container_spec in spec["containers"].items() {
+            let again_us = self.sync_container(node, &object, container_spec, restarts).await;
             next_us = next_us.into_iter().chain(again_us).min();
         }
         next_us
     }
 
-    async fn tend_container(
+    async fn sync_container(
         self: &Rc<Self>,
         node: &Rc<Node>,
         pod: &Value,
-        wish: &Value,
+        container_spec: &Value,
         restarts: &str,
     ) -> Option<u64> {
-        let (kernel, name) = (node.kernel(), wish["name"].text());
+        let (kernel, name) = (node.kernel(), container_spec["name"].text());
         let again_us = self.retries.borrow().get(name).copied();
         if let Some(again_us) = again_us.filter(|again_us| kernel.now_us() < *again_us) {
             return Some(again_us);
         }
-        let newest = self.runtime.newest(&self.uid(), name);
+        let newest = self.runtime.newest_container(&self.uid(), name);
         let attempt = match &newest {
             None => 0,
             Some(it) => {
@@ -296,10 +304,10 @@ impl Pod {
                         self.full_name(),
                         self.uid()
                     );
-                    if self.waiting(name).is_none() {
-                        node.event(self, name, "BackOff", &back_off_event(name, self));
+                    if self.waiting_reason(name).is_none() {
+                        node.record_event(self, name, "BackOff", &back_off_message(name, self));
                     }
-                    self.wait_for(name, "CrashLoopBackOff", &message);
+                    self.set_waiting(name, "CrashLoopBackOff", &message);
                     return Some(due_us);
                 }
                 let pause_us = match ran_us > BACKOFF_RESET_US || pause_us == 0 {
@@ -307,129 +315,138 @@ impl Pod {
                     false => (pause_us * 2).min(BACKOFF_MAX_US),
                 };
                 backoffs.insert(name.into(), (now_us + pause_us, pause_us));
-                it.wish.attempt + 1
+                it.config.attempt + 1
             }
         };
-        let reference = wish["image"].text();
-        if wish["imagePullPolicy"] == "Never"
+        let reference = container_spec["image"].text();
+        if container_spec["imagePullPolicy"] == "Never"
             && !Image::pull(reference).is_ok_and(|image| node.has_image(&image.name))
         {
             let text =
                 format!("Container image \"{reference}\" is not present with pull policy of Never");
-            return Some(self.fail(
+            return Some(self.record_setup_error(
                 node,
                 name,
-                Lacking { reason: "ErrImageNeverPull", message: text },
+                SetupError { reason: "ErrImageNeverPull", message: text },
             ));
         }
-        let image = match self.pull(node, name, reference, attempt).await {
+        let image = match self.pull_image(node, name, reference, attempt).await {
             Ok(image) => image,
             Err(next_us) => {
                 self.retries.borrow_mut().insert(name.into(), next_us);
                 return Some(next_us);
             }
         };
-        if self.is_over.get() {
+        if self.is_terminating.get() {
             return None;
         }
-        let made = self.wish(node, pod, wish, image, attempt).await;
-        let made = match made {
-            Ok(made) => made,
-            Err(lacking) => return Some(self.fail(node, name, lacking)),
+        let prepared = self.build_container_config(node, pod, container_spec, image, attempt).await;
+        let prepared = match prepared {
+            Ok(prepared) => prepared,
+            Err(error) => return Some(self.record_setup_error(node, name, error)),
         };
-        self.waits.borrow_mut().remove(name);
-        node.event(self, name, "Created", "Container created");
-        let container = start(kernel, &self.runtime, made);
-        self.keep_one_before(kernel, name);
+        self.waiting_reasons.borrow_mut().remove(name);
+        node.record_event(self, name, "Created", "Container created");
+        let container = start(kernel, &self.runtime, prepared);
+        self.prune_exited_containers(kernel, name);
         if let State::Exited { message, .. } = &*container.state.borrow() {
-            node.event(self, name, "Failed", &format!("Error: {message}"));
+            node.record_event(self, name, "Failed", &format!("Error: {message}"));
             return Some(kernel.now_us());
         }
-        node.event(self, name, "Started", "Container started");
-        self.probe(node, container);
+        node.record_event(self, name, "Started", "Container started");
+        self.start_probes(node, container);
         None
     }
 
     /// Records why a container cannot be created. Returns when to try again.
-    fn fail(self: &Rc<Self>, node: &Node, name: &str, Lacking { reason, message }: Lacking) -> u64 {
-        self.wait_for(name, reason, &message);
-        node.event(self, name, "Failed", &format!("Error: {message}"));
-        let again_us = node.kernel().now_us() + sync_us(node);
+    fn record_setup_error(
+        self: &Rc<Self>,
+        node: &Node,
+        name: &str,
+        SetupError { reason, message }: SetupError,
+    ) -> u64 {
+        self.set_waiting(name, reason, &message);
+        node.record_event(self, name, "Failed", &format!("Error: {message}"));
+        let again_us = node.kernel().now_us() + resync_delay_us(node);
         self.retries.borrow_mut().insert(name.into(), again_us);
         again_us
     }
 
     /// Removes all but the latest exited instance of a container.
-    fn keep_one_before(&self, kernel: &Rc<dyn posix::Kernel>, name: &str) {
-        let mut all = self.containers(name);
+    fn prune_exited_containers(&self, kernel: &Rc<dyn posix::Kernel>, name: &str) {
+        let mut all = self.container_instances(name);
         all.truncate(all.len().saturating_sub(2));
-        all.iter().for_each(|old| self.runtime.remove(&**kernel, old));
+        all.iter().for_each(|old| self.runtime.remove_container(&**kernel, old));
     }
 
     /// Probes a container while it runs.
-    fn probe(self: &Rc<Self>, node: &Rc<Node>, container: Rc<Container>) {
+    fn start_probes(self: &Rc<Self>, node: &Rc<Node>, container: Rc<Container>) {
         let object = self.object();
-        let Some(wish) = object["spec"]["containers"]
+        let Some(container_spec) = object["spec"]["containers"]
             .items()
             .iter()
-            .find(|it| it["name"].text() == container.wish.name)
+            .find(|it| it["name"].text() == container.config.name)
         else {
             return;
         };
-        let (own, told, name) = (self.clone(), node.clone(), container.wish.name.clone());
+        let (own, event_node, name) = (self.clone(), node.clone(), container.config.name.clone());
         let (id, pid) = (container.id.clone(), container.pid);
-        let tell = move |news| match news {
-            News::Changed => own.bell.ring(),
-            News::Unhealthy(text) => told.event(&own, &name, "Unhealthy", &text),
-            News::Failed(kind) => {
+        let on_event = move |event| match event {
+            ProbeEvent::Changed => own.notify.notify_all(),
+            ProbeEvent::Unhealthy(text) => event_node.record_event(&own, &name, "Unhealthy", &text),
+            ProbeEvent::Failed(kind) => {
                 let text = format!("Container {name} failed {kind} probe, will be restarted");
-                told.event(&own, &name, "Killing", &text);
-                let running = own.containers(&name).into_iter().find(|it| it.id == id);
+                event_node.record_event(&own, &name, "Killing", &text);
+                let running = own.container_instances(&name).into_iter().find(|it| it.id == id);
                 if let Some(container) = running.filter(|it| it.pid == pid) {
-                    let (node, runtime) = (told.clone(), own.runtime.clone());
+                    let (node, runtime) = (event_node.clone(), own.runtime.clone());
                     let grace_us = own.grace_us();
-                    told.work(
-                        async move { stop(node.kernel(), &runtime, &container, grace_us).await },
-                    );
+                    event_node.spawn(async move {
+                        stop(node.kernel(), &runtime, &container, grace_us).await
+                    });
                 }
             }
         };
-        node.work(probes::watch(
+        node.spawn(probes::run_probes(
             node.process.clone(),
-            wish.clone(),
+            container_spec.clone(),
             container,
             self.ip(),
-            self.probed.clone(),
-            tell,
+            self.probe_results.clone(),
+            on_event,
         ));
     }
 
     fn grace_us(&self) -> u64 {
         let object = self.object();
-        let asked = object["metadata"]["deletionGracePeriodSeconds"].as_u64();
-        asked
+        let requested = object["metadata"]["deletionGracePeriodSeconds"].as_u64();
+        requested
             .or_else(|| object["spec"]["terminationGracePeriodSeconds"].as_u64())
             .unwrap_or(GRACE_S)
             .saturating_mul(1_000_000)
     }
 
-    async fn end(self: &Rc<Self>, node: &Rc<Node>) {
+    async fn tear_down(self: &Rc<Self>, node: &Rc<Node>) {
         let kernel = node.kernel();
-        let running: Vec<_> =
-            self.runtime.of_pod(&self.uid()).into_iter().filter(|it| it.is_running()).collect();
+        let running: Vec<_> = self
+            .runtime
+            .pod_containers(&self.uid())
+            .into_iter()
+            .filter(|it| it.is_running())
+            .collect();
         for container in &running {
-            let name = &container.wish.name;
-            node.event(self, name, "Killing", &format!("Stopping container {name}"));
+            let name = &container.config.name;
+            node.record_event(self, name, "Killing", &format!("Stopping container {name}"));
         }
         for container in &running {
             stop(kernel, &self.runtime, container, self.grace_us()).await;
         }
         // Report the containers' final states before the pod is removed.
         if !running.is_empty() {
-            node.post_status(self).await;
+            node.send_pod_status(self).await;
         }
-        for container in self.runtime.of_pod(&self.uid()) {
-            self.runtime.remove(&**kernel, &container);
+        for container in self.runtime.pod_containers(&self.uid()) {
+            self.runtime.remove_container(&**kernel, &container);
         }
         if let Some(sandbox) = self.sandbox.take() {
             self.runtime.remove_pod(&sandbox);
@@ -440,10 +457,10 @@ impl Pod {
 }
 
 /// The jittered delay before an unchanged pod is synced again.
-fn sync_us(node: &Node) -> u64 {
+fn resync_delay_us(node: &Node) -> u64 {
     SYNC_US + node.kernel().random_u64() % (SYNC_US / 2)
 }
 
-fn back_off_event(name: &str, pod: &Pod) -> String {
+fn back_off_message(name: &str, pod: &PodWorker) -> String {
     format!("Back-off restarting failed container {name} in pod {}({})", pod.full_name(), pod.uid())
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use apimachinery::{ResourceExt, Value};
-use certs::{ConnectError, greet};
+use certs::{ConnectError, start_handshake};
 use pki::handshake::ClientConfig;
 use posix::{CallResult, Process};
 use prost::Message;
@@ -19,43 +19,44 @@ use crate::containers::{Container, exec};
 
 /// A container's probe results.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Probed {
+pub(crate) struct ProbeStatus {
     pub(crate) has_started: bool,
     pub(crate) is_ready: bool,
 }
 
 /// By containers' ids.
-pub(crate) type Results = RefCell<BTreeMap<String, Probed>>;
+pub(crate) type Results = RefCell<BTreeMap<String, ProbeStatus>>;
 
 /// Why a probe failed.
-type Missed = String;
+type ProbeError = String;
 
 /// A probe and its settings.
 struct Probe<'c> {
-    wish: &'c Value,
+    spec: &'c Value,
     period_us: u64,
     failures_max: u64,
 }
 
 impl<'c> Probe<'c> {
-    fn of(container: &'c Value, name: &str) -> Option<Probe<'c>> {
-        let wish = Some(&container[name]).filter(|wish| wish.is_object())?;
-        let number =
-            |field: &str, usual: u64| wish[field].as_u64().filter(|n| *n > 0).unwrap_or(usual);
+    fn from_container(container: &'c Value, name: &str) -> Option<Probe<'c>> {
+        let spec = Some(&container[name]).filter(|spec| spec.is_object())?;
+        let number = |field: &str, fallback: u64| {
+            spec[field].as_u64().filter(|n| *n > 0).unwrap_or(fallback)
+        };
         Some(Probe {
-            wish,
+            spec,
             period_us: number("periodSeconds", 10) * 1_000_000,
             failures_max: number("failureThreshold", 3),
         })
     }
 
-    fn delay_us(&self) -> u64 {
-        self.wish["initialDelaySeconds"].as_u64().unwrap_or(0) * 1_000_000
+    fn initial_delay_us(&self) -> u64 {
+        self.spec["initialDelaySeconds"].as_u64().unwrap_or(0) * 1_000_000
     }
 }
 
 /// A probe outcome that the pod worker must handle.
-pub(crate) enum News {
+pub(crate) enum ProbeEvent {
     /// A probe failed; record an event.
     Unhealthy(String),
     /// This kind of probe reached its failure threshold; restart the container.
@@ -64,47 +65,53 @@ pub(crate) enum News {
 }
 
 /// Probes a container until it exits, and reports changes.
-pub(crate) async fn watch(
+pub(crate) async fn run_probes(
     process: Process,
-    wish: Value,
+    container_spec: Value,
     container: Rc<Container>,
     ip: String,
     results: Rc<Results>,
-    tell: impl Fn(News),
+    on_event: impl Fn(ProbeEvent),
 ) {
     let kernel = process.kernel.clone();
-    let set = |change: &dyn Fn(&mut Probed)| {
+    let set = |change: &dyn Fn(&mut ProbeStatus)| {
         let before = results.borrow().get(&container.id).copied().unwrap_or_default();
         let mut after = before;
         change(&mut after);
         if after != before {
             results.borrow_mut().insert(container.id.clone(), after);
-            tell(News::Changed);
+            on_event(ProbeEvent::Changed);
         }
     };
-    if let Some(startup) = Probe::of(&wish, "startupProbe") {
-        kernel.sleep_us(startup.delay_us()).await;
+    if let Some(startup) = Probe::from_container(&container_spec, "startupProbe") {
+        kernel.sleep_us(startup.initial_delay_us()).await;
         let mut failures = 0;
-        while let Err(why) = ask(&process, &startup, &wish, &container, &ip).await {
+        while let Err(why) =
+            probe_with_timeout(&process, &startup, &container_spec, &container, &ip).await
+        {
             if !container.is_running() {
                 return;
             }
-            tell(News::Unhealthy(format!("Startup probe failed: {why}")));
+            on_event(ProbeEvent::Unhealthy(format!("Startup probe failed: {why}")));
             failures += 1;
             if failures >= startup.failures_max {
-                return tell(News::Failed("startup"));
+                return on_event(ProbeEvent::Failed("startup"));
             }
             kernel.sleep_us(startup.period_us).await;
         }
     }
     set(&|it| it.has_started = true);
-    let (liveness, readiness) =
-        (Probe::of(&wish, "livenessProbe"), Probe::of(&wish, "readinessProbe"));
+    let (liveness, readiness) = (
+        Probe::from_container(&container_spec, "livenessProbe"),
+        Probe::from_container(&container_spec, "readinessProbe"),
+    );
     if readiness.is_none() {
         set(&|it| it.is_ready = true);
     }
     let started_us = kernel.now_us();
-    let due = |probe: &Option<Probe<'_>>| probe.as_ref().map(|probe| started_us + probe.delay_us());
+    let due = |probe: &Option<Probe<'_>>| {
+        probe.as_ref().map(|probe| started_us + probe.initial_delay_us())
+    };
     let (mut live_us, mut ready_us) = (due(&liveness), due(&readiness));
     let (mut not_live, mut not_ready) = (0, 0);
     while container.is_running() {
@@ -117,14 +124,14 @@ pub(crate) async fn watch(
             (&readiness, ready_us.filter(|due_us| *due_us <= next_us))
         {
             ready_us = Some(due_us + probe.period_us);
-            match ask(&process, probe, &wish, &container, &ip).await {
+            match probe_with_timeout(&process, probe, &container_spec, &container, &ip).await {
                 Ok(()) => {
                     not_ready = 0;
                     set(&|it| it.is_ready = true);
                 }
                 Err(why) if container.is_running() => {
                     not_ready += 1;
-                    tell(News::Unhealthy(format!("Readiness probe failed: {why}")));
+                    on_event(ProbeEvent::Unhealthy(format!("Readiness probe failed: {why}")));
                     if not_ready >= probe.failures_max {
                         set(&|it| it.is_ready = false);
                     }
@@ -136,13 +143,13 @@ pub(crate) async fn watch(
             (&liveness, live_us.filter(|due_us| *due_us <= next_us))
         {
             live_us = Some(due_us + probe.period_us);
-            match ask(&process, probe, &wish, &container, &ip).await {
+            match probe_with_timeout(&process, probe, &container_spec, &container, &ip).await {
                 Ok(()) => not_live = 0,
                 Err(why) if container.is_running() => {
                     not_live += 1;
-                    tell(News::Unhealthy(format!("Liveness probe failed: {why}")));
+                    on_event(ProbeEvent::Unhealthy(format!("Liveness probe failed: {why}")));
                     if not_live >= probe.failures_max {
-                        return tell(News::Failed("liveness"));
+                        return on_event(ProbeEvent::Failed("liveness"));
                     }
                 }
                 Err(_) => return,
@@ -155,19 +162,19 @@ pub(crate) async fn watch(
     }
 }
 
-async fn ask(
+async fn probe_with_timeout(
     process: &Process,
     probe: &Probe<'_>,
-    wish: &Value,
+    container_spec: &Value,
     container: &Container,
     ip: &str,
-) -> Result<(), Missed> {
-    let seconds = probe.wish["timeoutSeconds"].as_u64().filter(|s| *s > 0).unwrap_or(1);
-    let asked = ask_once(process, probe.wish, wish, container, ip);
-    let mut asked = std::pin::pin!(asked);
+) -> Result<(), ProbeError> {
+    let seconds = probe.spec["timeoutSeconds"].as_u64().filter(|s| *s > 0).unwrap_or(1);
+    let attempt = probe_once(process, probe.spec, container_spec, container, ip);
+    let mut attempt = std::pin::pin!(attempt);
     let mut limit = std::pin::pin!(process.kernel.sleep_us(seconds * 1_000_000));
     std::future::poll_fn(|cx| {
-        if let std::task::Poll::Ready(answer) = asked.as_mut().poll(cx) {
+        if let std::task::Poll::Ready(answer) = attempt.as_mut().poll(cx) {
             return std::task::Poll::Ready(answer);
         }
         limit.as_mut().poll(cx).map(|()| {
@@ -177,13 +184,13 @@ async fn ask(
     .await
 }
 
-async fn ask_once(
+async fn probe_once(
     process: &Process,
     probe: &Value,
-    wish: &Value,
+    container_spec: &Value,
     container: &Container,
     ip: &str,
-) -> Result<(), Missed> {
+) -> Result<(), ProbeError> {
     if probe["exec"].is_object() {
         let words: Vec<String> = probe["exec"]["command"]
             .items()
@@ -197,12 +204,12 @@ async fn ask_once(
             _ => Err(String::new()),
         };
     }
-    if container.wish.image.is_stub() {
+    if container.config.image.is_stub() {
         return Ok(());
     }
     let get = &probe["httpGet"];
     let target = if get.is_object() { get } else { &probe["tcpSocket"] };
-    let Some(port) = port(&target["port"], wish) else { return Ok(()) };
+    let Some(port) = resolve_port(&target["port"], container_spec) else { return Ok(()) };
     let host = Some(target["host"].text()).filter(|host| !host.is_empty()).unwrap_or(ip);
     let address = format!("{host}:{port}");
     let is_secure = get["scheme"].text() == "HTTPS";
@@ -212,7 +219,7 @@ async fn ask_once(
     let mut metadata = Metadata::default();
     if is_secure {
         // The kubelet does not verify the certificate.
-        metadata.tls_session = match greet(process, &address).await {
+        metadata.tls_session = match start_handshake(process, &address).await {
             Ok(server) => server.finish(process, &ClientConfig::default()).await.ok(),
             Err(ConnectError::NoTls) => None,
             Err(ConnectError::Refused) => return Err(refused()),
@@ -236,10 +243,10 @@ async fn ask_once(
 }
 
 /// A number, or the name of one of the container's ports.
-fn port(port: &Value, wish: &Value) -> Option<u64> {
+fn resolve_port(port: &Value, container_spec: &Value) -> Option<u64> {
     let name = port.as_str();
     let named = || {
-        wish["ports"].items().iter().find(|own| own["name"].as_str() == name)?["containerPort"]
+        container_spec["ports"].items().iter().find(|own| own["name"].as_str() == name)?["containerPort"]
             .as_u64()
     };
     port.as_u64().or_else(|| name?.parse().ok()).or_else(named)

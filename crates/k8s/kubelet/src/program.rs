@@ -4,8 +4,8 @@ use std::pin::pin;
 use std::rc::Rc;
 use std::task::Poll;
 
-use client_go::{Api, Followed};
-use posix::{Bell, Exit, Process, ToolResult};
+use client_go::{Api, Informers};
+use posix::{Exit, Notify, Process, ToolResult};
 
 use crate::bootstrap;
 use crate::config::Config;
@@ -15,25 +15,25 @@ use crate::node::Node;
 use crate::{report, server};
 
 /// The polling interval of the static pod directory.
-const LOOK_US: u64 = 1_000_000;
+const POLL_US: u64 = 1_000_000;
 
 const START_US: u64 = 20_000;
 
 /// Stops the kubelet's tasks however the program exits.
-struct Running(Rc<Node>);
+struct ShutdownGuard(Rc<Node>);
 
-impl Drop for Running {
+impl Drop for ShutdownGuard {
     fn drop(&mut self) {
         report::unregister(&self.0);
-        self.0.end();
+        self.0.shut_down();
     }
 }
 
 pub(crate) async fn run(process: Process) -> ToolResult {
-    if process.texts().first().is_some_and(|word| word == "--version") {
-        return process.out("Kubernetes v1.37.2\n").await.map(|()| 0);
+    if process.text_arguments().first().is_some_and(|word| word == "--version") {
+        return process.print("Kubernetes v1.37.2\n").await.map(|()| 0);
     }
-    let mut config = Config::read(&process).await?;
+    let mut config = Config::load(&process).await?;
     let kernel = process.kernel.clone();
     if config.node_ip.is_empty() {
         config.node_ip = kernel.resolve(&config.name).unwrap_or_else(|| "127.0.0.1".into());
@@ -50,49 +50,55 @@ pub(crate) async fn run(process: Process) -> ToolResult {
         return Ok(1);
     }
     log(&process, 'I', "server.go:525", "Kubelet version", &[("kubeletVersion", "v1.37.2")]).await;
-    bootstrap::serve(&process, &config);
+    bootstrap::ensure_serving_cert(&process, &config);
     let mut manifests = Manifests::default();
     if config.is_standalone() {
-        if let Some(what) = config.webhook {
+        if let Some(webhook) = config.webhook {
             let text =
-                format!("failed to run Kubelet: no client provided, cannot use webhook {what}");
+                format!("failed to run Kubelet: no client provided, cannot use webhook {webhook}");
             log(&process, 'E', "run.go:72", "command failed", &[("err", &text)]).await;
             return Ok(1);
         }
         log(&process, 'I', "server.go:655", "Standalone mode, no API client", &[]).await;
-        return alone(&process, &config, &mut manifests).await.map(|()| 0);
+        return run_standalone(&process, &config, &mut manifests).await.map(|()| 0);
     }
-    if bootstrap::is_due(&process, &config) {
-        alone(&process, &config, &mut manifests).await?;
+    if bootstrap::is_needed(&process, &config) {
+        run_standalone(&process, &config, &mut manifests).await?;
     }
     let server =
         client_go::Flags::new(&[("master", &config.master), ("kubeconfig", &config.kubeconfig)]);
-    let server = server.server(&process).await?;
+    let server = server.client_config(&process).await?;
     let api = Rc::new(Api::new(kernel.clone(), &server, crate::node::NAME));
     if config.name != process.host_name() {
         api.set_node(&config.name);
     }
-    let bell = Rc::new(Bell::default());
-    let node = Node::new(process.clone(), config.clone(), api.clone(), &bell);
-    let running = Running(node.clone());
+    let notify = Rc::new(Notify::default());
+    let node = Node::new(process.clone(), config.clone(), api.clone(), &notify);
+    let running = ShutdownGuard(node.clone());
     server::start(&node).await.map_err(|()| Exit(1))?;
-    let _followed = Followed::new(&api, &[&node.pods]);
-    node.work(node.clone().live());
-    node.work(node.clone().post());
-    node.work(bootstrap::rotate(process.clone(), config, api));
-    process.proc.tell_ready();
+    let _followed = Informers::new(&api, &[&node.pods]);
+    node.spawn(node.clone().run_heartbeats());
+    node.spawn(node.clone().send_updates());
+    node.spawn(bootstrap::rotate_certificate(process.clone(), config, api));
+    process.proc.notify_ready();
     sync_loop(&running.0, &mut manifests).await;
     Ok(0)
 }
 
 /// Runs static pods without an API server: for ever in standalone mode, and otherwise until the TLS
 /// bootstrap completes, since the API server may be one of them.
-async fn alone(process: &Process, config: &Config, manifests: &mut Manifests) -> Result<(), Exit> {
-    let nobody = Api::new(process.kernel.clone(), &client_go::Config::default(), crate::node::NAME);
-    let bell = Rc::new(Bell::default());
-    let running = Running(Node::new(process.clone(), config.clone(), Rc::new(nobody), &bell));
+async fn run_standalone(
+    process: &Process,
+    config: &Config,
+    manifests: &mut Manifests,
+) -> Result<(), Exit> {
+    let offline_api =
+        Api::new(process.kernel.clone(), &client_go::Config::default(), crate::node::NAME);
+    let notify = Rc::new(Notify::default());
+    let running =
+        ShutdownGuard(Node::new(process.clone(), config.clone(), Rc::new(offline_api), &notify));
     server::start(&running.0).await.map_err(|()| Exit(1))?;
-    process.proc.tell_ready();
+    process.proc.notify_ready();
     let mut certificate = pin!(async {
         match config.is_standalone() {
             true => std::future::pending().await,
@@ -110,27 +116,28 @@ async fn alone(process: &Process, config: &Config, manifests: &mut Manifests) ->
 
 /// The sync loop. Never returns.
 async fn sync_loop(node: &Rc<Node>, manifests: &mut Manifests) {
-    let (process, folder) = (&node.process, &node.config.manifests);
-    let (runtime, bell) = (node.runtime.clone(), node.bell.clone());
-    node.work(async move {
-        let mut before = runtime.bell.rings();
+    let (process, folder) = (&node.process, &node.config.static_pod_dir);
+    let (runtime, notify) = (node.runtime.clone(), node.notify.clone());
+    node.spawn(async move {
+        let mut before = runtime.notify.generation();
         loop {
-            runtime.bell.after(before).await;
-            before = runtime.bell.rings();
-            bell.ring();
+            runtime.notify.notified_since(before).await;
+            before = runtime.notify.generation();
+            notify.notify_all();
         }
     });
     report::register(node);
     let mut look_us = 0;
     loop {
-        let before = node.bell.rings();
+        let before = node.notify.generation();
         if !folder.is_empty() && process.kernel.now_us() >= look_us {
-            manifests.look(process, folder, &node.config.name).await;
+            manifests.poll(process, folder, &node.config.name).await;
             node.manifest_files.replace(manifests.files());
-            look_us = process.kernel.now_us() + LOOK_US;
+            look_us = process.kernel.now_us() + POLL_US;
         }
-        node.sync(&manifests.pods());
-        node.changed_or(&node.bell, before, Some(look_us).filter(|_| !folder.is_empty())).await;
-        node.pods.pace(&*process.kernel).await;
+        node.sync_pods(&manifests.pods());
+        node.wait_for_change(&node.notify, before, Some(look_us).filter(|_| !folder.is_empty()))
+            .await;
+        node.pods.throttle(&*process.kernel).await;
     }
 }

@@ -13,23 +13,23 @@ use posix::Kernel;
 
 use crate::containers::{Container, Runtime, State};
 use crate::node::Node;
-use crate::pod::Pod;
+use crate::pod::PodWorker;
 
 /// The nodes whose kubelet is running on this machine.
 #[derive(Default)]
 struct Nodes(RefCell<Vec<Weak<Node>>>);
 
 pub(crate) fn register(node: &Rc<Node>) {
-    node.kernel().residents().get_or_default::<Nodes>().0.borrow_mut().push(Rc::downgrade(node));
+    node.kernel().extensions().get_or_default::<Nodes>().0.borrow_mut().push(Rc::downgrade(node));
 }
 
 pub(crate) fn unregister(node: &Rc<Node>) {
-    let nodes = node.kernel().residents().get_or_default::<Nodes>();
+    let nodes = node.kernel().extensions().get_or_default::<Nodes>();
     nodes.0.borrow_mut().retain(|other| other.as_ptr() != Rc::as_ptr(node));
 }
 
 fn nodes(kernel: &dyn Kernel) -> Vec<Rc<Node>> {
-    let nodes = kernel.residents().get::<Nodes>();
+    let nodes = kernel.extensions().get::<Nodes>();
     nodes.map_or_else(Vec::new, |nodes| nodes.0.borrow().iter().filter_map(Weak::upgrade).collect())
 }
 
@@ -38,11 +38,11 @@ type Containers<'a> = BTreeMap<&'a str, BTreeMap<&'a str, &'a Container>>;
 
 /// The running kubelets, and the nodes whose pods have outlived their kubelet.
 pub fn kubelets(kernel: &dyn Kernel) -> Vec<KubeletReport> {
-    let Some(runtime) = kernel.residents().get::<Runtime>() else { return Vec::new() };
+    let Some(runtime) = kernel.extensions().get::<Runtime>() else { return Vec::new() };
     let (sandboxes, instances) = (runtime.pods.borrow(), runtime.containers.borrow());
     let mut containers = Containers::new();
     for container in instances.iter() {
-        let config = &container.wish;
+        let config = &container.config;
         containers.entry(&config.pod.uid).or_default().insert(&config.name, container);
     }
     let nodes = nodes(kernel);
@@ -52,9 +52,9 @@ pub fn kubelets(kernel: &dyn Kernel) -> Vec<KubeletReport> {
         let is_paused = node.process.proc.is_stopped();
         let report = KubeletReport {
             state: if is_paused { RunState::Paused } else { RunState::Running },
-            connection: Some(node.api.status().connection(kernel.now_us()))
+            connection: Some(node.api.status().connection_state(kernel.now_us()))
                 .filter(|connection| !connection.endpoints.concat().is_empty()),
-            pods: pods.iter().map(|pod| managed_pod(pod, &containers)).collect(),
+            pods: pods.iter().map(|pod| pod_report(pod, &containers)).collect(),
             ..KubeletReport::default()
         };
         reports.insert(&node.config.name, report);
@@ -82,17 +82,19 @@ fn container_state(container: &Container) -> PodState {
     match &*container.state.borrow() {
         State::Running => PodState::Running,
         State::Exited { code: 0, .. } => PodState::Completed,
-        State::Exited { why, .. } => PodState::Failing((*why).into()),
+        State::Exited { reason, .. } => PodState::Failing((*reason).into()),
     }
 }
 
-fn managed_pod(pod: &Pod, containers: &Containers) -> PodReport {
+fn pod_report(pod: &PodWorker, containers: &Containers) -> PodReport {
     let object = pod.object();
     let state_of = |spec: &Value| {
         let name = spec["name"].text();
         let newest = containers.get(object.uid()).and_then(|own| own.get(name));
-        match (newest, pod.waiting(name)) {
-            (Some(it), _) if it.is_running() && !pod.probed(&it.id).is_ready => PodState::Starting,
+        match (newest, pod.waiting_reason(name)) {
+            (Some(it), _) if it.is_running() && !pod.probe_status(&it.id).is_ready => {
+                PodState::Starting
+            }
             (Some(it), _) if it.is_running() => PodState::Running,
             (_, Some((reason, _))) => PodState::Failing(reason),
             (Some(it), None) => container_state(it),
@@ -102,7 +104,7 @@ fn managed_pod(pod: &Pod, containers: &Containers) -> PodReport {
     let spec = &object["spec"];
     let failing_init = spec["initContainers"].items().iter().map(state_of);
     let failing_init = failing_init.filter(|state| matches!(state, PodState::Failing(_)));
-    let state = match pod.is_over.get() {
+    let state = match pod.is_terminating.get() {
         true => Some(PodState::Terminating),
         false => spec["containers"].items().iter().map(state_of).chain(failing_init).min(),
     };
@@ -145,15 +147,20 @@ pub fn static_pod(kernel: &dyn Kernel, program: &str) -> Option<StaticPod> {
         };
         let object = pod.object();
         let container = object["spec"]["containers"][0]["name"].text();
-        let newest = node.runtime.newest(object.uid(), container);
-        let state = match (pod.waiting(container), &newest) {
-            _ if pod.is_over.get() => RunState::Down,
+        let newest = node.runtime.newest_container(object.uid(), container);
+        let state = match (pod.waiting_reason(container), &newest) {
+            _ if pod.is_terminating.get() => RunState::Down,
             (Some((reason, _)), _) => RunState::Waiting(reason),
             (None, Some(_)) => RunState::Restarting,
             (None, None) => RunState::Starting,
         };
-        let mounts = newest.iter().flat_map(|it| &it.wish.mounts);
-        let mounts = mounts.map(|mount| mount.outside.text().into_owned()).collect();
-        Some(StaticPod { source, state, restarts: newest.map_or(0, |it| it.wish.attempt), mounts })
+        let mounts = newest.iter().flat_map(|it| &it.config.mounts);
+        let mounts = mounts.map(|mount| mount.host_path.text().into_owned()).collect();
+        Some(StaticPod {
+            source,
+            state,
+            restarts: newest.map_or(0, |it| it.config.attempt),
+            mounts,
+        })
     })
 }

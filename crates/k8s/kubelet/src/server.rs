@@ -7,14 +7,14 @@ use apimachinery::ResourceExt;
 use apimachinery::status::Status;
 use bytes::Bytes;
 use executor::pipe;
-use golang::url::unescaped;
-use posix::{Caller, Fd};
+use golang::url::query_unescape_lossy;
+use posix::{Fd, IncomingCall};
 use prost::Message;
 use proto::http::{Header, Request, Response};
 use serde_json::json;
 
 use crate::attach;
-use crate::containers::{Container, Line, exec, lines};
+use crate::containers::{Container, Line, exec, parse_lines};
 use crate::klog::log;
 use crate::node::Node;
 
@@ -45,57 +45,57 @@ pub(crate) async fn start(node: &Rc<Node>) -> Result<(), ()> {
             }
         };
         let own = Rc::downgrade(node);
-        node.work(async move {
+        node.spawn(async move {
             loop {
                 let caller = listener.accept().await;
                 let Some(node) = own.upgrade() else { return };
                 let serving = node.clone();
-                node.work(async move { serve(&serving, caller).await });
+                node.spawn(async move { serve(&serving, caller).await });
             }
         });
     }
     Ok(())
 }
 
-fn plain(status: u32, body: impl Into<Bytes>) -> Response {
+fn plain_response(status: u32, body: impl Into<Bytes>) -> Response {
     let headers = vec![Header::new("Content-Type", "text/plain")];
     Response { status, headers, body: body.into() }
 }
 
-fn refused(code: u16, reason: &str, message: String) -> Response {
+fn error_response(code: u16, reason: &str, message: String) -> Response {
     let body = Status::new(code, reason, message).to_json().to_string();
     let headers = vec![Header::new("Content-Type", "application/json")];
     Response { status: code.into(), headers, body: body.into() }
 }
 
-async fn serve(node: &Rc<Node>, caller: Box<dyn Caller>) {
+async fn serve(node: &Rc<Node>, caller: Box<dyn IncomingCall>) {
     let is_stream = caller.request().is_none();
     let message = match caller.request() {
         Some(request) => Some(request.clone()),
-        None => caller.next().await,
+        None => caller.next_message().await,
     };
     let Some(request) = message.and_then(|bytes| Request::decode(bytes).ok()) else { return };
     let (path, query) = request.target.split_once('?').unwrap_or((&request.target, ""));
     let parts: Vec<&str> = path.trim_matches('/').split('/').collect();
     let response = match parts[..] {
-        ["healthz"] => plain(200, "ok"),
+        ["healthz"] => plain_response(200, "ok"),
         ["containerLogs", namespace, pod, container] => {
-            match logged(node, namespace, pod, container, &Query(query)) {
+            match container_with_log(node, namespace, pod, container, &Query(query)) {
                 Ok((container, bytes)) if is_stream && Query(query).is_set("follow") => {
-                    caller.send(plain(200, Bytes::new()).encode_to_vec().into());
-                    return follow(node, &*caller, container, bytes, &Query(query)).await;
+                    caller.send(plain_response(200, Bytes::new()).encode_to_vec().into());
+                    return stream_log(node, &*caller, container, bytes, &Query(query)).await;
                 }
-                Ok((_, bytes)) => plain(200, bytes),
+                Ok((_, bytes)) => plain_response(200, bytes),
                 Err(response) => response,
             }
         }
         ["attach", namespace, pod, container] if is_stream => {
-            match found(node, namespace, pod, container) {
+            match find_container(node, namespace, pod, container) {
                 Ok(container) if !Query(query).is_set("stdin") => {
-                    caller.send(plain(101, Bytes::new()).encode_to_vec().into());
+                    caller.send(plain_response(101, Bytes::new()).encode_to_vec().into());
                     return attach::run(node, &*caller, &container).await;
                 }
-                Ok(_) => refused(
+                Ok(_) => error_response(
                     501,
                     "NotImplemented",
                     "attaching to a container's standard input is not in this lab".into(),
@@ -104,12 +104,14 @@ async fn serve(node: &Rc<Node>, caller: Box<dyn Caller>) {
             }
         }
         ["exec", namespace, pod, container] if is_stream => {
-            match found(node, namespace, pod, container) {
-                Ok(container) => return run(node, &*caller, &container, &Query(query)).await,
+            match find_container(node, namespace, pod, container) {
+                Ok(container) => {
+                    return serve_exec(node, &*caller, &container, &Query(query)).await;
+                }
                 Err(response) => response,
             }
         }
-        _ => plain(404, "404 page not found\n"),
+        _ => plain_response(404, "404 page not found\n"),
     };
     let bytes: Bytes = response.encode_to_vec().into();
     if is_stream {
@@ -124,28 +126,36 @@ async fn serve(node: &Rc<Node>, caller: Box<dyn Caller>) {
 struct Query<'q>(&'q str);
 
 impl Query<'_> {
-    fn all(&self, name: &str) -> Vec<String> {
+    fn values(&self, name: &str) -> Vec<String> {
         let pairs = self.0.split('&').filter_map(|pair| pair.split_once('='));
-        pairs.filter(|(own, _)| *own == name).map(|(_, value)| unescaped(value)).collect()
+        pairs
+            .filter(|(own, _)| *own == name)
+            .map(|(_, value)| query_unescape_lossy(value))
+            .collect()
     }
 
-    fn one(&self, name: &str) -> String {
-        self.all(name).pop().unwrap_or_default()
+    fn value(&self, name: &str) -> String {
+        self.values(name).pop().unwrap_or_default()
     }
 
     fn is_set(&self, name: &str) -> bool {
-        ["true", "1"].contains(&self.one(name).as_str())
+        ["true", "1"].contains(&self.value(name).as_str())
     }
 }
 
 /// The newest container of that name.
-fn found(node: &Node, namespace: &str, pod: &str, name: &str) -> Result<Rc<Container>, Response> {
-    let Some(workers) = node.pod(namespace, pod) else {
-        return Err(refused(404, "NotFound", format!("pod does not exist: {pod}")));
+fn find_container(
+    node: &Node,
+    namespace: &str,
+    pod: &str,
+    name: &str,
+) -> Result<Rc<Container>, Response> {
+    let Some(workers) = node.find_pod(namespace, pod) else {
+        return Err(error_response(404, "NotFound", format!("pod does not exist: {pod}")));
     };
-    let container = workers.containers(name).pop();
+    let container = workers.container_instances(name).pop();
     container.filter(|container| container.is_running()).ok_or_else(|| {
-        refused(
+        error_response(
             500,
             "InternalError",
             format!("unable to upgrade connection: container not found (\"{name}\")"),
@@ -154,16 +164,16 @@ fn found(node: &Node, namespace: &str, pod: &str, name: &str) -> Result<Rc<Conta
 }
 
 /// A container and the requested part of its log.
-fn logged(
+fn container_with_log(
     node: &Node,
     namespace: &str,
     pod: &str,
     name: &str,
     query: &Query<'_>,
 ) -> Result<(Rc<Container>, Vec<u8>), Response> {
-    let bad = |message: String| Err(refused(400, "BadRequest", message));
-    let Some(workers) = node.pod(namespace, pod) else {
-        return Err(refused(404, "NotFound", format!("pod \"{pod}\" not found")));
+    let bad = |message: String| Err(error_response(400, "BadRequest", message));
+    let Some(workers) = node.find_pod(namespace, pod) else {
+        return Err(error_response(404, "NotFound", format!("pod \"{pod}\" not found")));
     };
     let object = workers.object();
     let spec = &object["spec"];
@@ -175,12 +185,13 @@ fn logged(
     {
         return bad(format!("container {name} is not valid for pod {pod}"));
     }
-    let mut all = workers.containers(name);
+    let mut all = workers.container_instances(name);
     let newest = all.pop();
     let container = if query.is_set("previous") {
         let old = all.pop();
-        let old =
-            old.or_else(|| newest.filter(|it| !it.is_running() && workers.waiting(name).is_some()));
+        let old = old.or_else(|| {
+            newest.filter(|it| !it.is_running() && workers.waiting_reason(name).is_some())
+        });
         match old {
             Some(old) => old,
             None => {
@@ -194,7 +205,7 @@ fn logged(
             Some(newest) => newest,
             None => {
                 let (reason, _) = workers
-                    .waiting(name)
+                    .waiting_reason(name)
                     .unwrap_or_else(|| ("ContainerCreating".into(), String::new()));
                 return bad(match reason.as_str() {
                     "ErrImagePull" => format!(
@@ -212,34 +223,34 @@ fn logged(
             }
         }
     };
-    let bytes = shown(node, &container, query);
+    let bytes = format_log(node, &container, query);
     Ok((container, bytes))
 }
 
-fn shown(node: &Node, container: &Container, query: &Query<'_>) -> Vec<u8> {
+fn format_log(node: &Node, container: &Container, query: &Query<'_>) -> Vec<u8> {
     let log = node.process.files().read(&container.log).unwrap_or_default();
-    let since_s = query.one("sinceSeconds").parse::<u64>().ok();
+    let since_s = query.value("sinceSeconds").parse::<u64>().ok();
     let since = since_s.map(|seconds| {
         let from_us = node.kernel().wall_us().saturating_sub(seconds.saturating_mul(1_000_000));
         posix::format_date(from_us, "%Y-%m-%dT%H:%M:%S.%NZ")
     });
-    let since = since.unwrap_or_else(|| query.one("sinceTime"));
-    let wanted = lines(&log).filter(|line| line.time >= since.as_str());
-    let mut all: Vec<Vec<u8>> = wanted.map(|line| shown_line(&line, query)).collect();
-    if let Ok(tail) = query.one("tailLines").parse::<usize>() {
+    let since = since.unwrap_or_else(|| query.value("sinceTime"));
+    let wanted = parse_lines(&log).filter(|line| line.time >= since.as_str());
+    let mut all: Vec<Vec<u8>> = wanted.map(|line| format_log_line(&line, query)).collect();
+    if let Ok(tail) = query.value("tailLines").parse::<usize>() {
         all.drain(..all.len().saturating_sub(tail));
     }
     let mut bytes = all.concat();
-    if let Ok(most) = query.one("limitBytes").parse::<usize>() {
-        bytes.truncate(most);
+    if let Ok(max) = query.value("limitBytes").parse::<usize>() {
+        bytes.truncate(max);
     }
     bytes
 }
 
 /// Sends the existing log, then new lines until the container exits or the client disconnects.
-async fn follow(
+async fn stream_log(
     node: &Node,
-    caller: &dyn Caller,
+    caller: &dyn IncomingCall,
     container: Rc<Container>,
     bytes: Vec<u8>,
     query: &Query<'_>,
@@ -247,32 +258,38 @@ async fn follow(
     if !bytes.is_empty() {
         caller.send(bytes.into());
     }
-    let say = |new: &[u8]| {
-        let more = lines(new).flat_map(|line| shown_line(&line, query)).collect::<Vec<u8>>();
+    let send_output = |new: &[u8]| {
+        let more =
+            parse_lines(new).flat_map(|line| format_log_line(&line, query)).collect::<Vec<u8>>();
         if !more.is_empty() {
             caller.send(more.into());
         }
     };
-    if attach::follow_log(node, caller, &container, say).await {
+    if attach::follow_log(node, caller, &container, send_output).await {
         caller.end(Ok(Bytes::new()));
     }
 }
 
 /// With its time, if that is asked for.
-fn shown_line(line: &Line<'_>, query: &Query<'_>) -> Vec<u8> {
+fn format_log_line(line: &Line<'_>, query: &Query<'_>) -> Vec<u8> {
     let time = if query.is_set("timestamps") { format!("{} ", line.time) } else { String::new() };
     [time.as_bytes(), line.text, b"\n"].concat()
 }
 
 /// Serves `exec`. The streams are multiplexed as messages whose first byte is the channel.
-async fn run(node: &Rc<Node>, caller: &dyn Caller, container: &Rc<Container>, query: &Query<'_>) {
-    caller.send(plain(101, Bytes::new()).encode_to_vec().into());
+async fn serve_exec(
+    node: &Rc<Node>,
+    caller: &dyn IncomingCall,
+    container: &Rc<Container>,
+    query: &Query<'_>,
+) {
+    caller.send(plain_response(101, Bytes::new()).encode_to_vec().into());
     let failure = |message: String| json!({ "metadata": {}, "status": "Failure", "message": message, "reason": "InternalError", "code": 500 });
     let end = |status: serde_json::Value| {
         caller.send([&[ERROR], status.to_string().as_bytes()].concat().into());
         caller.end(Ok(Bytes::new()));
     };
-    let mut process = match exec(node.kernel(), container, &query.all("command")) {
+    let mut process = match exec(node.kernel(), container, &query.values("command")) {
         Ok(process) => process,
         Err(missing) => {
             return end(failure(format!(
@@ -288,7 +305,7 @@ async fn run(node: &Rc<Node>, caller: &dyn Caller, container: &Rc<Container>, qu
     process.io.set(
         0,
         match query.is_set("stdin") {
-            true if is_terminal => Fd::Typed(stdin),
+            true if is_terminal => Fd::TerminalPipe(stdin),
             true => Fd::Reader(stdin),
             false => Fd::Null,
         },
@@ -317,7 +334,7 @@ async fn run(node: &Rc<Node>, caller: &dyn Caller, container: &Rc<Container>, qu
     let mut are_done = [false; 2];
     let mut input = Some(input);
     let mut write = std::pin::pin!(async {
-        while let Some(message) = caller.next().await {
+        while let Some(message) = caller.next_message().await {
             match message.split_first() {
                 Some((&STDIN, bytes)) => {
                     if let Some(input) = &input {
@@ -330,7 +347,7 @@ async fn run(node: &Rc<Node>, caller: &dyn Caller, container: &Rc<Container>, qu
         }
     });
     let (mut is_written, mut ended) = (false, None);
-    let mut gone = std::pin::pin!(caller.gone());
+    let mut gone = std::pin::pin!(caller.until_disconnected());
     let code = std::future::poll_fn(|cx| {
         if !is_written {
             is_written = write.as_mut().poll(cx).is_ready();
@@ -358,7 +375,7 @@ async fn run(node: &Rc<Node>, caller: &dyn Caller, container: &Rc<Container>, qu
             "metadata": {},
             "status": "Failure",
             "message": format!("command terminated with non-zero exit code: error executing command {}, exit code {code}",
-                golang::quote::quote(query.all("command").join(" ").as_bytes())),
+                golang::quote::quote(query.values("command").join(" ").as_bytes())),
             "reason": "NonZeroExitCode",
             "details": { "causes": [{ "reason": "ExitCode", "message": code.to_string() }] },
         })),

@@ -1,23 +1,27 @@
 //! Computes a pod's status: its phase, conditions and container states.
 
 use apimachinery::{ResourceExt, Value};
-use client_go::stamp;
+use client_go::format_timestamp;
 use serde_json::json;
 
 use crate::containers::{Container, State};
-use crate::pod::Pod;
+use crate::pod::PodWorker;
 
 /// The current status. Timestamps of unchanged parts are kept from `old`, the server's copy.
-pub(crate) fn status(pod: &Pod, old: &Value, now_us: u64) -> Value {
+pub(crate) fn pod_status(pod: &PodWorker, old: &Value, now_us: u64) -> Value {
     let object = pod.object();
     let spec = &object["spec"];
     let of = |field: &str| -> Vec<Value> {
-        spec[field].items().iter().map(|wish| container(pod, wish)).collect()
+        spec[field]
+            .items()
+            .iter()
+            .map(|container_spec| container_status(pod, container_spec))
+            .collect()
     };
     let (starting, main) = (of("initContainers"), of("containers"));
     let is_initialized = starting.iter().all(|it| it["state"]["terminated"]["exitCode"] == 0);
     let is_ready = !main.is_empty() && main.iter().all(|it| it["ready"] == true);
-    let phase = phase(spec, &starting, &main, pod.is_over.get() && !pod.is_static);
+    let phase = phase(spec, &starting, &main, pod.is_terminating.get() && !pod.is_static);
     let is_running = phase == "Running";
     let conditions = [
         ("PodReadyToStartContainers", pod.has_sandbox()),
@@ -39,17 +43,19 @@ pub(crate) fn status(pod: &Pod, old: &Value, now_us: u64) -> Value {
             .items()
             .iter()
             .find(|old| old["type"] == kind && old["status"] == wanted);
-        let since =
-            known.map_or_else(|| stamp(now_us).into(), |known| known["lastTransitionTime"].clone());
-        let mut made = json!({ "type": kind, "status": wanted, "lastProbeTime": null, "lastTransitionTime": since });
+        let since = known.map_or_else(
+            || format_timestamp(now_us).into(),
+            |known| known["lastTransitionTime"].clone(),
+        );
+        let mut new_condition = json!({ "type": kind, "status": wanted, "lastProbeTime": null, "lastTransitionTime": since });
         if !is_true && kind != "PodReadyToStartContainers" {
-            made["reason"] = reason.into();
+            new_condition["reason"] = reason.into();
             if phase != "Succeeded" && kind != "Initialized" {
-                made["message"] =
+                new_condition["message"] =
                     format!("containers with unready status: [{}]", unready.join(" ")).into();
             }
         }
-        made
+        new_condition
     };
     let mut status = json!({
         "phase": phase,
@@ -57,8 +63,8 @@ pub(crate) fn status(pod: &Pod, old: &Value, now_us: u64) -> Value {
         "containerStatuses": main,
         "hostIP": pod.host_ip,
         "hostIPs": [{ "ip": pod.host_ip }],
-        "qosClass": qos(spec),
-        "startTime": stamp(pod.since_us),
+        "qosClass": qos_class(spec),
+        "startTime": format_timestamp(pod.since_us),
     });
     if !starting.is_empty() {
         status["initContainerStatuses"] = starting.into();
@@ -96,7 +102,7 @@ fn phase(spec: &Value, starting: &[Value], main: &[Value], is_over: bool) -> &'s
 }
 
 /// The QoS class: `Guaranteed` if every container's limits equal its requests.
-fn qos(spec: &Value) -> &'static str {
+fn qos_class(spec: &Value) -> &'static str {
     let all = || spec["containers"].items().iter().chain(spec["initContainers"].items());
     let has = |it: &Value, field: &str| {
         it["resources"][field].as_object().is_some_and(|map| !map.is_empty())
@@ -118,13 +124,13 @@ fn qos(spec: &Value) -> &'static str {
     }
 }
 
-fn terminated(container: &Container) -> Option<Value> {
-    let State::Exited { code, finished_us, why, message } = &*container.state.borrow() else {
+fn terminated_state(container: &Container) -> Option<Value> {
+    let State::Exited { code, finished_us, reason, message } = &*container.state.borrow() else {
         return None;
     };
     let mut state = json!({
-        "containerID": format!("containerd://{}", container.id), "exitCode": code, "finishedAt": stamp(*finished_us),
-        "reason": why, "startedAt": stamp(container.started_us),
+        "containerID": format!("containerd://{}", container.id), "exitCode": code, "finishedAt": format_timestamp(*finished_us),
+        "reason": reason, "startedAt": format_timestamp(container.started_us),
     });
     if !message.is_empty() {
         state["message"] = message.clone().into();
@@ -132,40 +138,40 @@ fn terminated(container: &Container) -> Option<Value> {
     Some(state)
 }
 
-fn container(pod: &Pod, wish: &Value) -> Value {
-    let name = wish["name"].text();
-    let all = pod.containers(name);
+fn container_status(pod: &PodWorker, container_spec: &Value) -> Value {
+    let name = container_spec["name"].text();
+    let all = pod.container_instances(name);
     let (newest, before) = match &all[..] {
         [] => (None, None),
         [one] => (Some(one), None),
         [.., before, newest] => (Some(newest), Some(before)),
     };
-    let mut last = before.and_then(|it| terminated(it));
-    let state = match (newest, pod.waiting(name)) {
+    let mut last = before.and_then(|it| terminated_state(it));
+    let state = match (newest, pod.waiting_reason(name)) {
         // An exited container that is waiting to restart.
         (Some(it), Some((reason, message))) if !it.is_running() => {
-            last = terminated(it);
-            json!({ "waiting": waiting(&reason, &message) })
+            last = terminated_state(it);
+            json!({ "waiting": waiting_state(&reason, &message) })
         }
-        (Some(it), _) => match terminated(it) {
+        (Some(it), _) => match terminated_state(it) {
             Some(state) => json!({ "terminated": state }),
-            None => json!({ "running": { "startedAt": stamp(it.started_us) } }),
+            None => json!({ "running": { "startedAt": format_timestamp(it.started_us) } }),
         },
-        (None, Some((reason, message))) => json!({ "waiting": waiting(&reason, &message) }),
+        (None, Some((reason, message))) => json!({ "waiting": waiting_state(&reason, &message) }),
         (None, None) if pod.is_initializing() => {
             json!({ "waiting": { "reason": "PodInitializing" } })
         }
         (None, None) => json!({ "waiting": { "reason": "ContainerCreating" } }),
     };
     let probed =
-        newest.filter(|it| it.is_running()).map(|it| pod.probed(&it.id)).unwrap_or_default();
+        newest.filter(|it| it.is_running()).map(|it| pod.probe_status(&it.id)).unwrap_or_default();
     let mut status = json!({
         "name": name,
-        "image": newest.map_or(wish["image"].text(), |it| &it.wish.image.name),
-        "imageID": newest.map_or("", |it| &it.wish.image.name),
+        "image": newest.map_or(container_spec["image"].text(), |it| &it.config.image.name),
+        "imageID": newest.map_or("", |it| &it.config.image.name),
         "lastState": last.map_or_else(|| json!({}), |last| json!({ "terminated": last })),
         "ready": probed.is_ready,
-        "restartCount": newest.map_or(0, |it| it.wish.attempt),
+        "restartCount": newest.map_or(0, |it| it.config.attempt),
         "started": probed.has_started,
         "state": state,
     });
@@ -175,7 +181,7 @@ fn container(pod: &Pod, wish: &Value) -> Value {
     status
 }
 
-fn waiting(reason: &str, message: &str) -> Value {
+fn waiting_state(reason: &str, message: &str) -> Value {
     match message {
         "" => json!({ "reason": reason }),
         _ => json!({ "reason": reason, "message": message }),

@@ -10,7 +10,7 @@ use posix::{ByteString, Env, Kernel, Mount, User, path};
 const PODS: &str = "/var/lib/kubelet/pods";
 
 /// The volume sources whose files the kubelet writes, each with its plugin's name.
-const FILLED: [(&str, &str); 4] = [
+const MANAGED_SOURCES: [(&str, &str); 4] = [
     ("configMap", "configmap"),
     ("downwardAPI", "downward-api"),
     ("projected", "projected"),
@@ -18,19 +18,19 @@ const FILLED: [(&str, &str); 4] = [
 ];
 
 /// A user ID, group ID or file mode.
-pub(crate) fn id(value: &Value) -> Option<u32> {
+pub(crate) fn as_u32(value: &Value) -> Option<u32> {
     value.as_u64()?.try_into().ok()
 }
 
 /// A setup failure, with the reason and message of its event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Lacking {
+pub(crate) struct SetupError {
     pub(crate) reason: &'static str,
     pub(crate) message: String,
 }
 
-fn lacking<T>(reason: &'static str, message: String) -> Result<T, Lacking> {
-    Err(Lacking { reason, message })
+fn setup_error<T>(reason: &'static str, message: String) -> Result<T, SetupError> {
+    Err(SetupError { reason, message })
 }
 
 /// The host paths of a pod's volumes, by name. Creates and fills those that the kubelet manages.
@@ -38,12 +38,12 @@ pub(crate) async fn prepare(
     kernel: &dyn Kernel,
     api: &Api,
     pod: &Value,
-) -> Result<Vec<(String, ByteString)>, Lacking> {
+) -> Result<Vec<(String, ByteString)>, SetupError> {
     let mut all = Vec::new();
     for volume in pod["spec"]["volumes"].items() {
         let name = volume["name"].text();
-        let place = place(kernel, api, pod, volume).await.or_else(|why| {
-            lacking(
+        let place = set_up_volume(kernel, api, pod, volume).await.or_else(|why| {
+            setup_error(
                 "FailedMount",
                 format!("MountVolume.SetUp failed for volume \"{name}\" : {why}"),
             )
@@ -53,7 +53,7 @@ pub(crate) async fn prepare(
     Ok(all)
 }
 
-async fn place(
+async fn set_up_volume(
     kernel: &dyn Kernel,
     api: &Api,
     pod: &Value,
@@ -67,11 +67,11 @@ async fn place(
     let failed = |error: &str| error.to_lowercase();
     if volume["hostPath"].is_object() {
         let host = volume["hostPath"]["path"].text();
-        let place = path::normal(b"/", host);
+        let place = path::normalise(b"/", host);
         let is_there = files.exists(&place);
-        let checked = |is_so: bool, what: &str| match is_so {
+        let checked = |is_so: bool, expected_type: &str| match is_so {
             true => Ok(()),
-            false => Err(format!("hostPath type check failed: {host} is not a {what}")),
+            false => Err(format!("hostPath type check failed: {host} is not a {expected_type}")),
         };
         match volume["hostPath"]["type"].text() {
             "Directory" => checked(files.is_dir(&place), "directory")?,
@@ -85,7 +85,7 @@ async fn place(
         }
         return Ok(place);
     }
-    let group = id(&pod["spec"]["securityContext"]["fsGroup"]);
+    let group = as_u32(&pod["spec"]["securityContext"]["fsGroup"]);
     // `fsGroup` owns the files, and gets at least the access in `shared`.
     let settle = |place: &[u8], mode: u32, shared: u32| {
         files.set_owner(place, User { id: 0, group: group.unwrap_or(0) })?;
@@ -94,10 +94,11 @@ async fn place(
     if volume["emptyDir"].is_object() {
         let place = own("empty-dir");
         files.make_dirs(&place, User::ROOT).map_err(failed)?;
-        settle(&place, id(&volume["emptyDir"]["mode"]).unwrap_or(0o777), 0o2770).map_err(failed)?;
+        settle(&place, as_u32(&volume["emptyDir"]["mode"]).unwrap_or(0o777), 0o2770)
+            .map_err(failed)?;
         return Ok(place);
     }
-    for (field, kind) in FILLED {
+    for (field, kind) in MANAGED_SOURCES {
         let source = &volume[field];
         if !source.is_object() {
             continue;
@@ -107,11 +108,11 @@ async fn place(
         // The other kinds of volume are projections with one source.
         let sources = source.get("sources").map_or(std::slice::from_ref(volume), Value::items);
         for one in sources.iter().filter(|one| one.get("projected").is_none()) {
-            for (file, bytes, mode) in projected(api, pod, one).await? {
+            for (file, bytes, mode) in projected_files(api, pod, one).await? {
                 let file = path::join(&place, file);
                 files.make_dirs(path::parent(&file), User::ROOT).map_err(failed)?;
                 files.write(&file, &bytes, User::ROOT).map_err(failed)?;
-                let mode = mode.or(id(&source["defaultMode"])).unwrap_or(0o644);
+                let mode = mode.or(as_u32(&source["defaultMode"])).unwrap_or(0o644);
                 settle(&file, mode, 0o440).map_err(failed)?;
             }
         }
@@ -123,7 +124,7 @@ async fn place(
 }
 
 /// The files of one source of a projected volume, each with its own mode if it has one.
-async fn projected(
+async fn projected_files(
     api: &Api,
     pod: &Value,
     source: &Value,
@@ -132,7 +133,7 @@ async fn projected(
         let from = &source[field];
         if from.is_object() {
             let name = from.get("secretName").unwrap_or(&from["name"]).text();
-            let data = match data(api, pod, kind, name).await {
+            let data = match fetch_data(api, pod, kind, name).await {
                 Err(_) if from["optional"] == true => Vec::new(),
                 data => data?,
             };
@@ -141,7 +142,7 @@ async fn projected(
                 .iter()
                 .find(|item| item["key"] == key)
             {
-                Some(item) => Some((item["path"].string(), bytes, id(&item["mode"]))),
+                Some(item) => Some((item["path"].string(), bytes, as_u32(&item["mode"]))),
                 None => items.is_empty().then_some((key, bytes, None)),
             };
             return Ok(data.into_iter().filter_map(file).collect());
@@ -150,13 +151,13 @@ async fn projected(
     if source["downwardAPI"].is_object() {
         let items = source["downwardAPI"]["items"].items().iter();
         let file = |item: &Value| {
-            let value = field(pod, item["fieldRef"]["fieldPath"].text());
-            (item["path"].text().to_string(), value.into_bytes(), id(&item["mode"]))
+            let value = downward_api_field(pod, item["fieldRef"]["fieldPath"].text());
+            (item["path"].text().to_string(), value.into_bytes(), as_u32(&item["mode"]))
         };
         return Ok(items.map(file).collect());
     }
-    let wish = &source["serviceAccountToken"];
-    if wish.is_object() {
+    let projection = &source["serviceAccountToken"];
+    if projection.is_object() {
         let account =
             Some(pod["spec"]["serviceAccountName"].text()).filter(|name| !name.is_empty());
         let account = account.unwrap_or("default");
@@ -164,7 +165,7 @@ async fn projected(
             "apiVersion": "authentication.k8s.io/v1",
             "kind": "TokenRequest",
             "spec": {
-                "expirationSeconds": wish["expirationSeconds"],
+                "expirationSeconds": projection["expirationSeconds"],
                 "boundObjectRef": {
                     "apiVersion": "v1", "kind": "Pod", "name": pod.name(), "uid": pod.uid(),
                 },
@@ -172,16 +173,21 @@ async fn projected(
         });
         let target =
             format!("/api/v1/namespaces/{}/serviceaccounts/{account}/token", pod.namespace());
-        let made = api.create(&target, &request).await;
-        let made = made.map_err(|status| format!("failed to fetch token: {}", status.message))?;
-        return Ok(vec![(wish["path"].text().into(), made["status"]["token"].text().into(), None)]);
+        let created = api.create(&target, &request).await;
+        let created =
+            created.map_err(|status| format!("failed to fetch token: {}", status.message))?;
+        return Ok(vec![(
+            projection["path"].text().into(),
+            created["status"]["token"].text().into(),
+            None,
+        )]);
     }
     let kind = source.as_object().into_iter().flatten().map(|(kind, _)| kind).next();
     Err(format!("{}: not in this lab", kind.map_or("a source without a kind", String::as_str)))
 }
 
 /// The data of a ConfigMap or Secret. The error is the kubelet's message.
-async fn data(
+async fn fetch_data(
     api: &Api,
     pod: &Value,
     kind: &str,
@@ -206,15 +212,15 @@ async fn data(
 }
 
 /// A container's mounts.
-pub(crate) fn mounts(
+pub(crate) fn container_mounts(
     volumes: &[(String, ByteString)],
     container: &Value,
     env: &Env,
-) -> Result<Vec<Mount>, Lacking> {
-    let mount = |wish: &Value| {
-        let name = wish["name"].text();
+) -> Result<Vec<Mount>, SetupError> {
+    let mount = |mount_spec: &Value| {
+        let name = mount_spec["name"].text();
         let Some((_, place)) = volumes.iter().find(|(known, _)| known == name) else {
-            return lacking(
+            return setup_error(
                 "CreateContainerConfigError",
                 format!(
                     "cannot find volume \"{name}\" to mount into container \"{}\"",
@@ -222,13 +228,17 @@ pub(crate) fn mounts(
                 ),
             );
         };
-        let inner = wish["subPath"].as_str().map(String::from);
-        let inner = inner.unwrap_or_else(|| expanded(wish["subPathExpr"].text(), env));
-        let outside = match inner.as_str() {
+        let inner = mount_spec["subPath"].as_str().map(String::from);
+        let inner =
+            inner.unwrap_or_else(|| expand_variables(mount_spec["subPathExpr"].text(), env));
+        let host_path = match inner.as_str() {
             "" => place.clone(),
             inner => path::join(place, inner),
         };
-        Ok(Mount { inside: path::normal(b"/", wish["mountPath"].text()), outside })
+        Ok(Mount {
+            container_path: path::normalise(b"/", mount_spec["mountPath"].text()),
+            host_path,
+        })
     };
     container["volumeMounts"].items().iter().map(mount).collect()
 }
@@ -243,7 +253,7 @@ pub(crate) fn host_name(kernel: &dyn Kernel, pod: &Value) -> String {
 }
 
 /// The `/etc/hosts` that the kubelet mounts into all containers of a pod.
-pub(crate) fn hosts(kernel: &dyn Kernel, pod: &Value, ip: &str) -> Option<Mount> {
+pub(crate) fn etc_hosts_mount(kernel: &dyn Kernel, pod: &Value, ip: &str) -> Option<Mount> {
     const HOSTS: &str = "/etc/hosts";
     let files = kernel.files();
     let text = match pod["spec"]["hostNetwork"] == true {
@@ -266,11 +276,15 @@ pub(crate) fn hosts(kernel: &dyn Kernel, pod: &Value, ip: &str) -> Option<Mount>
     let place = format!("{PODS}/{}/etc-hosts", pod.uid());
     files.make_dirs(path::parent(place.as_bytes()), User::ROOT).ok()?;
     files.write(place.as_bytes(), text.as_bytes(), User::ROOT).ok()?;
-    Some(Mount { inside: HOSTS.into(), outside: place.as_str().into() })
+    Some(Mount { container_path: HOSTS.into(), host_path: place.as_str().into() })
 }
 
 /// A container's environment, without the service variables.
-pub(crate) async fn env(api: &Api, pod: &Value, container: &Value) -> Result<Env, Lacking> {
+pub(crate) async fn container_env(
+    api: &Api,
+    pod: &Value,
+    container: &Value,
+) -> Result<Env, SetupError> {
     const REASON: &str = "CreateContainerConfigError";
     let mut env = Env::new();
     for source in container["envFrom"].items() {
@@ -280,7 +294,7 @@ pub(crate) async fn env(api: &Api, pod: &Value, container: &Value) -> Result<Env
             if !from.is_object() {
                 continue;
             }
-            match data(api, pod, kind, from["name"].text()).await {
+            match fetch_data(api, pod, kind, from["name"].text()).await {
                 Ok(data) => {
                     env.extend(
                         data.into_iter()
@@ -288,16 +302,17 @@ pub(crate) async fn env(api: &Api, pod: &Value, container: &Value) -> Result<Env
                     );
                 }
                 Err(_) if from["optional"] == true => {}
-                Err(why) => return lacking(REASON, why),
+                Err(why) => return setup_error(REASON, why),
             }
         }
     }
     for variable in container["env"].items() {
         let (name, from) = (variable["name"].text(), &variable["valueFrom"]);
         let mut value: Option<ByteString> =
-            Some(expanded(variable["value"].text(), &env).as_str().into());
+            Some(expand_variables(variable["value"].text(), &env).as_str().into());
         if from["fieldRef"].is_object() {
-            value = Some(field(pod, from["fieldRef"]["fieldPath"].text()).as_str().into());
+            value =
+                Some(downward_api_field(pod, from["fieldRef"]["fieldPath"].text()).as_str().into());
         }
         for (source, kind) in [("configMapKeyRef", "configmap"), ("secretKeyRef", "secret")] {
             let from = &from[source];
@@ -306,20 +321,20 @@ pub(crate) async fn env(api: &Api, pod: &Value, container: &Value) -> Result<Env
             }
             let (object, key) = (from["name"].text(), from["key"].text());
             let place = format!("{}/{object}", pod.namespace());
-            let found = match data(api, pod, kind, object).await {
+            let found = match fetch_data(api, pod, kind, object).await {
                 Ok(data) => {
                     let found = data
                         .into_iter()
                         .find(|(known, _)| known == key)
                         .map(|(_, value)| value.into());
-                    let what = if kind == "secret" { "Secret" } else { "ConfigMap" };
-                    found.ok_or_else(|| format!("couldn't find key {key} in {what} {place}"))
+                    let kind_name = if kind == "secret" { "Secret" } else { "ConfigMap" };
+                    found.ok_or_else(|| format!("couldn't find key {key} in {kind_name} {place}"))
                 }
                 Err(why) => Err(why),
             };
             value = match found {
                 Err(_) if from["optional"] == true => None,
-                Err(why) => return lacking(REASON, why),
+                Err(why) => return setup_error(REASON, why),
                 Ok(found) => Some(found),
             };
         }
@@ -329,7 +344,7 @@ pub(crate) async fn env(api: &Api, pod: &Value, container: &Value) -> Result<Env
 }
 
 /// A downward API field, such as `metadata.name` or `metadata.labels['app']`.
-fn field(pod: &Value, path: &str) -> String {
+fn downward_api_field(pod: &Value, path: &str) -> String {
     let (path, key) = match path.strip_suffix("']").and_then(|path| path.split_once("['")) {
         Some((path, key)) => (path, Some(key)),
         None => (path, None),
@@ -339,7 +354,7 @@ fn field(pod: &Value, path: &str) -> String {
 }
 
 /// Expands `$(NAME)` references, leaving unknown ones unchanged.
-pub(crate) fn expanded(text: &str, env: &Env) -> String {
+pub(crate) fn expand_variables(text: &str, env: &Env) -> String {
     let (mut out, mut rest) = (String::new(), text);
     while let Some((before, after)) = rest.split_once('$') {
         out.push_str(before);
@@ -379,7 +394,7 @@ mod tests {
             ("$A $", "$A $"),
             ("$(A", "$(A"),
         ] {
-            assert_eq!(expanded(text, &env), wanted);
+            assert_eq!(expand_variables(text, &env), wanted);
         }
     }
 }

@@ -6,16 +6,18 @@
 //!
 //! The messages carry the plain data of lower layers, which this crate re-exports for the page.
 
+mod compat;
 mod load;
 mod message;
 pub mod session;
 
+pub use compat::*;
 pub use host_query::*;
 pub use key_query::*;
 pub use kube_report::{self as kubernetes, control_plane};
 pub use lesson_data::*;
 pub use load::LoadKind;
-pub use message::{FromLab, Opening, ToLab};
+pub use message::{FromLab, OpeningScript, ToLab};
 pub use primitives::*;
 pub use session_input::*;
 pub use world_view::*;
@@ -24,7 +26,7 @@ use serde::{Deserialize, Serialize};
 
 /// The cluster's state when a command ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct After {
+pub struct CommandEnd {
     pub time_us: Micros,
     /// Virtual time from when the command began.
     pub took_us: Micros,

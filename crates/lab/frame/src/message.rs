@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::session::{self, Seek, What};
+use crate::session::{self, Seek, SessionInput};
 use crate::{
-    Action, After, Completion, DrillAsk, DrillReply, Frame, Judged, LoadKind, Look, Looked,
-    Measurement, SessionOptions, Step, WorkerReport,
+    Action, CommandEnd, Completion, DrillQuery, DrillReply, Frame, KeyQuery, KeyReply, LoadKind,
+    Measurement, SessionOptions, Step, StepEvaluation, WorkerReport,
 };
 
 /// From the page to the conductor. `call` comes back in the answer.
@@ -17,7 +17,7 @@ pub enum ToLab {
     Start {
         options: SessionOptions,
         workers: bool,
-        opening: Option<Opening>,
+        opening: Option<OpeningScript>,
     },
     Act {
         call: u64,
@@ -84,15 +84,15 @@ pub enum ToLab {
     /// Reads the cluster's stored state. Answered with [`FromLab::Looked`] by the leader of the
     /// lab's cluster or, without one, by the running member with the highest applied index. Never
     /// an input.
-    Look {
+    KeyQuery {
         call: u64,
-        look: Look,
+        query: KeyQuery,
     },
     /// Requests a drill or the drills to repeat, once the console's module has loaded. Answered
     /// with [`FromLab::Drill`]. Never an input.
     Drill {
         call: u64,
-        ask: DrillAsk,
+        query: DrillQuery,
     },
     /// Starts a step: evaluates its saved values and counts command results from now on. Answered
     /// with [`FromLab::Judged`].
@@ -101,10 +101,10 @@ pub enum ToLab {
         step: Box<Step>,
     },
     /// Evaluates the current step's goals. Answered with [`FromLab::Judged`]. Never an input.
-    Judge {
+    EvaluateStep {
         call: u64,
     },
-    /// A [`crate::kubernetes::KubeAsk`] to every machine. Answered with [`FromLab::Kubernetes`]. Never an input.
+    /// A [`crate::kubernetes::KubeQuery`] to every machine. Answered with [`FromLab::Kubernetes`]. Never an input.
     Kubernetes {
         call: u64,
         question: Vec<u8>,
@@ -130,7 +130,7 @@ pub enum ToLab {
     /// [`ToLab::Act`].
     Input {
         call: u64,
-        what: What,
+        input: SessionInput,
     },
     /// Like [`ToLab::Step`], and records the step's beginning under this id.
     NamedStep {
@@ -151,7 +151,7 @@ pub enum ToLab {
 
 /// A script with which a session begins, and the call under which its output comes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Opening {
+pub struct OpeningScript {
     pub call: u64,
     pub script: String,
 }
@@ -178,7 +178,7 @@ pub enum FromLab {
         call: u64,
         code: i32,
         output: String,
-        after: After,
+        after: CommandEnd,
     },
     TraceHash {
         call: u64,
@@ -226,7 +226,7 @@ pub enum FromLab {
     /// None while no member runs.
     Looked {
         call: u64,
-        looked: Option<Box<Looked>>,
+        looked: Option<Box<KeyReply>>,
     },
     Drill {
         call: u64,
@@ -235,9 +235,9 @@ pub enum FromLab {
     /// The error describes the part of the step that cannot be parsed.
     Judged {
         call: u64,
-        judged: Result<Judged, String>,
+        judged: Result<StepEvaluation, String>,
     },
-    /// Each machine's reply: a [`crate::kubernetes::KubeTold`], or empty.
+    /// Each machine's reply: a [`crate::kubernetes::KubeReply`], or empty.
     Kubernetes {
         call: u64,
         told: Vec<Vec<u8>>,

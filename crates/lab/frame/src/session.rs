@@ -1,15 +1,22 @@
 //! The messages that record and replay a session's inputs.
 //!
-//! The page owns the [`Log`] of each branch. The conductor knows nothing about branches: it is
+//! The page owns the [`SessionLog`] of each branch. The conductor knows nothing about branches: it is
 //! given a list of inputs and a [`Moment`] in it, and gets there as fast as it can. None of these
 //! types is a stored format.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-pub use session_input::{LineResult, Log, Moment, Recorded, What};
+pub use session_input::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 
 use crate::{FromLab, HostView, Micros, Step};
+
+#[deprecated(note = "renamed to `SessionInput`")]
+pub use self::SessionInput as What;
+#[deprecated(note = "renamed to `SessionLog`")]
+pub type Log = self::SessionLog;
+#[deprecated(note = "renamed to `RecordedInput`")]
+pub type Recorded = self::RecordedInput;
 
 /// A request to go to a moment and pause there. Playing on from there applies the remaining inputs
 /// at their times, until the user enters a new one.
@@ -17,9 +24,9 @@ use crate::{FromLab, HostView, Micros, Step};
 pub struct Seek {
     pub call: u64,
     /// All inputs of the branch, including those after `to`.
-    pub inputs: Vec<Recorded>,
+    pub inputs: Vec<RecordedInput>,
     pub to: Moment,
-    /// The goals of the steps that [`What::StepBegins`] names, by id.
+    /// The goals of the steps that [`SessionInput::StepBegins`] names, by id.
     pub steps: Vec<(String, Step)>,
 }
 
@@ -30,23 +37,23 @@ pub const REPLAYED_CALL_MIN: u64 = 1 << 62;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Event {
     /// A new input was applied. It replaces any inputs from this index onwards.
-    Recorded { index: u32, input: Recorded },
+    Recorded { index: u32, input: RecordedInput },
     /// An input of a [`Seek`] was applied. Its output follows under the call id for this index.
     /// `terminal` describes the prompt at which it was entered.
-    Replayed { index: u32, what: What, terminal: Box<HostView> },
+    Replayed { index: u32, what: SessionInput, terminal: Box<HostView> },
     /// The command line with this index has ended.
     Finished { index: u32, result: LineResult },
     /// A seek is taking a while. The times are its start and its current position.
     Progress { call: u64, from_us: Micros, now_us: Micros },
     /// A seek has ended, and a frame of its moment was sent just before.
-    Arrived(Box<Arrival>),
+    Arrived(Box<SeekResult>),
     /// A program on a machine trapped. Time stands still until the next seek.
     Trapped { text: String },
 }
 
 /// The end of a seek.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Arrival {
+pub struct SeekResult {
     pub call: u64,
     /// The target, or an earlier moment if the seek was cancelled.
     pub moment: Moment,

@@ -8,8 +8,8 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
-use machine::Traffic;
-use posix::{ByteString, joined};
+use machine::StreamEvent;
+use posix::{ByteString, join_words};
 use primitives::Micros;
 use prost::Message as _;
 use proto::etcdserverpb::watch_request::RequestUnion;
@@ -21,10 +21,10 @@ const PRINTED_BYTES_MAX: usize = 32 << 10;
 /// The maximum number of events kept.
 const EVENTS_MAX: usize = 1024;
 /// The maximum number of exited programs kept.
-const ENDED_MAX: usize = 256;
+const EXITS_MAX: usize = 256;
 
 /// Key and range end.
-type Range = (Vec<u8>, Vec<u8>);
+type KeyRange = (Vec<u8>, Vec<u8>);
 
 #[derive(Default)]
 pub(crate) struct ActivityLog {
@@ -37,7 +37,7 @@ struct Inner {
     printed: VecDeque<(Micros, Vec<u8>)>,
     printed_bytes: usize,
     /// The command line and status of each program that exited by itself.
-    ended: VecDeque<(Micros, String, i32)>,
+    exits: VecDeque<(Micros, String, i32)>,
     /// Keyed by call ID.
     streams: BTreeMap<u64, Watchers>,
     events: VecDeque<(Micros, Vec<u8>)>,
@@ -47,12 +47,12 @@ struct Inner {
 #[derive(Default)]
 struct Watchers {
     /// Pending create requests. Responses arrive in the same order.
-    asked: VecDeque<Range>,
-    open: BTreeMap<i64, Range>,
+    pending: VecDeque<KeyRange>,
+    open: BTreeMap<i64, KeyRange>,
 }
 
 impl ActivityLog {
-    pub(crate) fn print(&self, now: Micros, bytes: &[u8]) {
+    pub(crate) fn record_output(&self, now: Micros, bytes: &[u8]) {
         let mut inner = self.inner.borrow_mut();
         let bytes = &bytes[bytes.len().saturating_sub(PRINTED_BYTES_MAX)..];
         inner.printed.push_back((now, bytes.to_vec()));
@@ -63,32 +63,32 @@ impl ActivityLog {
         }
     }
 
-    pub(crate) fn end(&self, now: Micros, words: &[ByteString], status: i32) {
-        let ended = &mut self.inner.borrow_mut().ended;
-        if ended.len() >= ENDED_MAX {
+    pub(crate) fn record_exit(&self, now: Micros, words: &[ByteString], status: i32) {
+        let ended = &mut self.inner.borrow_mut().exits;
+        if ended.len() >= EXITS_MAX {
             ended.pop_front();
         }
-        ended.push_back((now, joined(words), status));
+        ended.push_back((now, join_words(words), status));
     }
 
     /// Records traffic on the stream `call`.
-    pub(crate) fn stream(&self, now: Micros, call: u64, traffic: Traffic<'_>) {
+    pub(crate) fn record_traffic(&self, now: Micros, call: u64, traffic: StreamEvent<'_>) {
         let inner = &mut *self.inner.borrow_mut();
         match traffic {
-            Traffic::Opened(method::watch::WATCH) => {
+            StreamEvent::Opened(method::watch::WATCH) => {
                 inner.streams.insert(call, Watchers::default());
             }
-            Traffic::Opened(_) => {}
-            Traffic::Sent(message) => inner.send(call, message),
-            Traffic::Received(message) => inner.receive(now, call, message),
-            Traffic::Closed => {
+            StreamEvent::Opened(_) => {}
+            StreamEvent::Sent(message) => inner.record_watch_request(call, message),
+            StreamEvent::Received(message) => inner.record_watch_response(now, call, message),
+            StreamEvent::Closed => {
                 inner.streams.remove(&call);
             }
         }
     }
 
     /// The retained output after `since_us`.
-    pub(crate) fn printed(&self, since_us: Micros) -> String {
+    pub(crate) fn output_since(&self, since_us: Micros) -> String {
         let inner = self.inner.borrow();
         let pieces = inner.printed.iter().filter(|(time, _)| *time > since_us);
         let bytes: Vec<u8> = pieces.flat_map(|(_, bytes)| bytes.iter().copied()).collect();
@@ -96,20 +96,20 @@ impl ActivityLog {
     }
 
     /// The retained program exits after `since_us`.
-    pub(crate) fn ended(&self, since_us: Micros) -> Vec<(String, i32)> {
+    pub(crate) fn exits_since(&self, since_us: Micros) -> Vec<(String, i32)> {
         let inner = self.inner.borrow();
-        let since = inner.ended.iter().filter(|(time, ..)| *time > since_us);
+        let since = inner.exits.iter().filter(|(time, ..)| *time > since_us);
         since.map(|(_, words, status)| (words.clone(), *status)).collect()
     }
 
     /// The key ranges being watched.
-    pub(crate) fn watched(&self) -> Vec<Range> {
+    pub(crate) fn watched_ranges(&self) -> Vec<KeyRange> {
         let inner = self.inner.borrow();
         inner.streams.values().flat_map(|stream| stream.open.values().cloned()).collect()
     }
 
     /// The keys of the retained events after `since_us`.
-    pub(crate) fn events(&self, since_us: Micros) -> Vec<Vec<u8>> {
+    pub(crate) fn event_keys_since(&self, since_us: Micros) -> Vec<Vec<u8>> {
         let inner = self.inner.borrow();
         let since = inner.events.iter().filter(|(time, _)| *time > since_us);
         since.map(|(_, key)| key.clone()).collect()
@@ -117,19 +117,19 @@ impl ActivityLog {
 }
 
 impl Inner {
-    fn send(&mut self, call: u64, message: &Bytes) {
+    fn record_watch_request(&mut self, call: u64, message: &Bytes) {
         let Some(watchers) = self.streams.get_mut(&call) else { return };
         let request = WatchRequest::decode(message.clone()).unwrap_or_default();
         if let Some(RequestUnion::CreateRequest(create)) = request.request_union {
-            watchers.asked.push_back((create.key.to_vec(), create.range_end.to_vec()));
+            watchers.pending.push_back((create.key.to_vec(), create.range_end.to_vec()));
         }
     }
 
-    fn receive(&mut self, now: Micros, call: u64, message: &Bytes) {
+    fn record_watch_response(&mut self, now: Micros, call: u64, message: &Bytes) {
         let Some(watchers) = self.streams.get_mut(&call) else { return };
         let Ok(response) = WatchResponse::decode(message.clone()) else { return };
         if response.created
-            && let Some(range) = watchers.asked.pop_front()
+            && let Some(range) = watchers.pending.pop_front()
         {
             watchers.open.insert(response.watch_id, range);
         }
@@ -151,12 +151,12 @@ mod tests {
 
     #[test]
     fn only_the_end_of_the_output_is_kept() {
-        let heard = ActivityLog::default();
-        heard.print(5, b"before");
-        heard.print(6, &[b'x'; PRINTED_BYTES_MAX * 2]);
-        heard.print(7, b"after");
-        assert!(heard.printed(0).len() <= PRINTED_BYTES_MAX);
-        assert_eq!(heard.printed(6), "after");
-        assert!(!heard.printed(0).contains("before"));
+        let activity = ActivityLog::default();
+        activity.record_output(5, b"before");
+        activity.record_output(6, &[b'x'; PRINTED_BYTES_MAX * 2]);
+        activity.record_output(7, b"after");
+        assert!(activity.output_since(0).len() <= PRINTED_BYTES_MAX);
+        assert_eq!(activity.output_since(6), "after");
+        assert!(!activity.output_since(0).contains("before"));
     }
 }

@@ -6,8 +6,10 @@ use std::rc::Rc;
 
 use actor::HostOptions;
 use bash::Shell;
-use machine::{Machine, Visit};
-use posix::{Account, ByteString, Group, Io, Process, USUAL_PATH, User, account, path};
+use machine::{Machine, ServerCall};
+use posix::{
+    Account, ByteString, DEFAULT_PATH, Io, Process, ProcessGroup, User, find_account, path,
+};
 
 use crate::activity::ActivityLog;
 use crate::listeners::Listeners;
@@ -18,7 +20,7 @@ pub(crate) const FIRST_LOGIN: u16 = 100;
 
 pub(crate) struct Consoles {
     machine: Machine,
-    pub(crate) heard: Rc<ActivityLog>,
+    pub(crate) activity: Rc<ActivityLog>,
     /// Whether the consoles are interactive terminals.
     pub(crate) is_terminal: bool,
     /// Exported variables in addition to HOME, PATH, USER and so on.
@@ -29,12 +31,12 @@ pub(crate) struct Consoles {
 }
 
 /// The initial environment of every shell.
-pub(crate) fn usual_env(name: &str, account: &Account) -> BTreeMap<String, ByteString> {
+pub(crate) fn default_env(name: &str, account: &Account) -> BTreeMap<String, ByteString> {
     let pairs = [
         ("HOME", account.home.as_str()),
         ("HOSTNAME", name),
         ("LANG", "C.UTF-8"),
-        ("PATH", USUAL_PATH),
+        ("PATH", DEFAULT_PATH),
         ("SHELL", "/bin/bash"),
         ("TERM", "xterm-256color"),
         ("USER", &account.name),
@@ -43,10 +45,14 @@ pub(crate) fn usual_env(name: &str, account: &Account) -> BTreeMap<String, ByteS
 }
 
 impl Consoles {
-    pub(crate) fn new(machine: Machine, heard: Rc<ActivityLog>, options: &HostOptions) -> Consoles {
+    pub(crate) fn new(
+        machine: Machine,
+        activity: Rc<ActivityLog>,
+        options: &HostOptions,
+    ) -> Consoles {
         Consoles {
             machine,
-            heard,
+            activity,
             is_terminal: options.terminal,
             env: options.env.clone(),
             has_kubectl: options.has_kubernetes,
@@ -72,63 +78,63 @@ impl Consoles {
     }
 
     /// The local root console with this number, created on first use.
-    pub(crate) fn own(&self, number: u16, cwd: Option<&str>) -> Rc<Console> {
+    pub(crate) fn get_or_open_local(&self, number: u16, cwd: Option<&str>) -> Rc<Console> {
         if let Some(console) = self.get(number) {
             return console;
         }
-        let root = account(self.machine.kernel().files(), "root").expect("root is everywhere");
+        let root = find_account(self.machine.kernel().files(), "root").expect("root is everywhere");
         let cwd = cwd.unwrap_or(&root.home).to_string();
-        self.begin(number, &root, &cwd, None)
+        self.open_console(number, &root, &cwd, None)
     }
 
     /// Opens a console for an SSH login and returns its number.
-    pub(crate) fn login(&self, account: &Account, visit: Rc<Visit>) -> u16 {
+    pub(crate) fn open_login(&self, account: &Account, visit: Rc<ServerCall>) -> u16 {
         let number = FIRST_LOGIN + self.logins.get();
         self.logins.set(self.logins.get() + 1);
-        self.begin(number, account, &account.home, Some(visit));
+        self.open_console(number, account, &account.home, Some(visit));
         number
     }
 
-    fn begin(
+    fn open_console(
         &self,
         number: u16,
         account: &Account,
         cwd: &str,
-        visit: Option<Rc<Visit>>,
+        visit: Option<Rc<ServerCall>>,
     ) -> Rc<Console> {
-        let listeners = Rc::new(Listeners::new(self.heard.clone()));
-        let machine = self.machine.at_console(self.is_terminal, listeners.clone());
-        let machine = machine.seen_by(account.user);
+        let listeners = Rc::new(Listeners::new(self.activity.clone()));
+        let machine = self.machine.with_console(self.is_terminal, listeners.clone());
+        let machine = machine.for_user(account.user);
         // Best effort: the path is normalised, so this fails only if a non-directory such as a
         // device is in the way.
-        let (kernel, cwd) = (machine.kernel(), path::normal(b"/", cwd));
+        let (kernel, cwd) = (machine.kernel(), path::normalise(b"/", cwd));
         if account.user.is_root() {
             let _ = kernel.files().make_dirs(&cwd, User::ROOT);
         }
-        let mut env = usual_env(kernel.name(), account);
+        let mut env = default_env(kernel.name(), account);
         env.extend(self.env.iter().map(|(name, value)| (name.clone(), value.as_str().into())));
-        let shell = Shell::of(&Process {
+        let shell = Shell::for_process(&Process {
             args: vec!["bash".into()],
             env,
             cwd: cwd.clone(),
             user: account.user,
             io: Io::console(&kernel),
-            proc: kernel.add_process(0, Some(Group::Console)),
+            proc: kernel.add_process(0, Some(ProcessGroup::Console)),
             kernel,
             depth: 0,
         });
-        let mut shell = shell.at_prompt(self.is_terminal);
+        let mut shell = shell.into_interactive(self.is_terminal);
         // The machines of the CKA exam have this alias.
         if self.has_kubectl {
             shell.set_alias("k", "kubectl");
         }
-        listeners.teacher.begin(&shell, self.is_terminal);
+        listeners.tips.init(&shell, self.is_terminal);
         let user = account.name.clone();
         let console = Rc::new(Console::new(machine, listeners, cwd.into_text(), user, visit));
         if self.is_terminal {
-            self.machine.spawn(session::terminal(shell, console.clone()));
+            self.machine.spawn(session::run_terminal_loop(shell, console.clone()));
         } else {
-            self.machine.spawn(session::entries(shell, console.clone()));
+            self.machine.spawn(session::run_batch_loop(shell, console.clone()));
         }
         self.open.borrow_mut().insert(number, console.clone());
         console

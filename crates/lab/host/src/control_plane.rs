@@ -11,37 +11,40 @@ use kube_report::control_plane::{
 use posix::{Kernel, Kind, Proc};
 
 /// How long a new API server may take to connect before etcd counts as unreachable.
-const CONNECT_US: u64 = 2_000_000;
+const CONNECT_TIMEOUT_US: u64 = 2_000_000;
 /// The directories that are searched for etcd databases.
-const SEARCHED: [&str; 9] =
+const SEARCH_DIRS: [&str; 9] =
     ["/var/lib", "/var/backups", "/root", "/home", "/opt", "/srv", "/mnt", "/tmp", "/data"];
 
 /// `services` are the machine's systemd services with their states.
-pub(crate) fn report(kernel: &dyn Kernel, services: &[(String, String)]) -> MachineReport {
-    let mut processes: Vec<(String, Rc<Proc>)> =
-        kernel.alive().into_iter().map(|process| (process.program(), process)).collect();
+pub(crate) fn machine_report(kernel: &dyn Kernel, services: &[(String, String)]) -> MachineReport {
+    let mut processes: Vec<(String, Rc<Proc>)> = kernel
+        .live_processes()
+        .into_iter()
+        .map(|process| (process.program_name(), process))
+        .collect();
     processes.retain(|(name, _)| name == "etcd" || name.starts_with("kube-"));
     let (api_server, to_etcd) = apiserver::report(kernel).unzip();
     let report = |component: Component| {
         let process = processes.iter().find(|(name, _)| name == component.program());
         let process = process.map(|(_, process)| &**process);
-        let mut report = configured(kernel, services, component, process.is_some())?;
+        let mut report = configured_component(kernel, services, component, process.is_some())?;
         if let Some(process) = process {
-            (report.state, report.connection) = running(kernel, component, process, &to_etcd);
+            (report.state, report.connection) = process_state(kernel, component, process, &to_etcd);
         }
         Some(report)
     };
     MachineReport {
         components: Component::ALL.into_iter().filter_map(report).collect(),
         api_server,
-        kubelets: kubelets(kernel, services),
-        databases: databases(kernel),
+        kubelets: kubelet_reports(kernel, services),
+        databases: find_databases(kernel),
     }
 }
 
 /// How a component is started, and its state if it has no process. `None` if it does not belong on
 /// this machine.
-fn configured(
+fn configured_component(
     kernel: &dyn Kernel,
     services: &[(String, String)],
     component: Component,
@@ -87,7 +90,7 @@ fn unit_state(services: &[(String, String)], unit: &str) -> Option<RunState> {
 }
 
 /// The state and connection of a component that has a process.
-fn running(
+fn process_state(
     kernel: &dyn Kernel,
     component: Component,
     process: &Proc,
@@ -98,13 +101,13 @@ fn running(
         Component::ApiServer if to_etcd.is_some() => (RunState::Running, to_etcd.clone()),
         // An API server does not serve until it has connected to etcd.
         Component::ApiServer => {
-            let is_broken = kernel.wall_us() > process.started_us + CONNECT_US;
+            let is_broken = kernel.wall_us() > process.started_us + CONNECT_TIMEOUT_US;
             (RunState::Starting, Some(Connection { endpoints: etcd_servers(process), is_broken }))
         }
-        _ => match ClientStatus::of(kernel, component.program()) {
+        _ => match ClientStatus::for_program(kernel, component.program()) {
             Some(client) => (
                 if client.is_standby.get() { RunState::Standby } else { RunState::Running },
-                Some(client.connection(kernel.now_us())),
+                Some(client.connection_state(kernel.now_us())),
             ),
             None => (RunState::Starting, None),
         },
@@ -114,13 +117,13 @@ fn running(
 
 /// The `host:port`s of an API server's `--etcd-servers`.
 fn etcd_servers(process: &Proc) -> Vec<String> {
-    let command = process.command().replace("--etcd-servers ", "--etcd-servers=");
+    let command = process.command_line().replace("--etcd-servers ", "--etcd-servers=");
     let urls = command.split(' ').filter_map(|word| word.strip_prefix("--etcd-servers="));
     let host = |url: &str| url.split_once("://").map_or(url, |(_, host)| host).into();
     urls.flat_map(|urls| urls.split(',')).map(host).collect()
 }
 
-fn kubelets(kernel: &dyn Kernel, services: &[(String, String)]) -> Vec<KubeletReport> {
+fn kubelet_reports(kernel: &dyn Kernel, services: &[(String, String)]) -> Vec<KubeletReport> {
     let mut kubelets = kubelet::kubelets(kernel);
     if kubelets.is_empty() && kernel.exists(b"/etc/kubernetes/kubelet.conf") {
         kubelets.push(KubeletReport { node: kernel.name().into(), ..KubeletReport::default() });
@@ -133,16 +136,16 @@ fn kubelets(kernel: &dyn Kernel, services: &[(String, String)]) -> Vec<KubeletRe
 
 /// The key counts of the last report, so that a database is only parsed again when it has changed.
 #[derive(Default)]
-struct KeyCounts(RefCell<Vec<(FileVersion, Option<u64>)>>);
+struct KeyCountCache(RefCell<Vec<(FileVersion, Option<u64>)>>);
 
 /// A data directory's path, and its database's length and modification time.
 type FileVersion = (String, usize, u64);
 
-fn databases(kernel: &dyn Kernel) -> Vec<(String, Option<u64>)> {
-    let cache = kernel.residents().get_or_default::<KeyCounts>();
+fn find_databases(kernel: &dyn Kernel) -> Vec<(String, Option<u64>)> {
+    let cache = kernel.extensions().get_or_default::<KeyCountCache>();
     let (known, suffix) = (cache.0.take(), format!("/{DATABASE}"));
     let mut found = Vec::new();
-    for (path, node) in SEARCHED.iter().flat_map(|top| kernel.below(top.as_bytes())) {
+    for (path, node) in SEARCH_DIRS.iter().flat_map(|top| kernel.descendants(top.as_bytes())) {
         let (Some(dir), Kind::File(file)) = (path.strip_suffix(suffix.as_bytes()), node.kind)
         else {
             continue;

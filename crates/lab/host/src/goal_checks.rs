@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use actor::Answer;
+use actor::HostReply;
 use bolt::Db;
-use host_query::{DrillAsk, Situation, Step};
-use judge::{Certificate, FileKind, Files, Judge, Metadata};
+use host_query::{CheckContext, DrillQuery, Step};
+use judge::{Certificate, FileKind, HostState, Metadata, StepEvaluator};
 use posix::{Kernel, Kind, path};
 use primitives::Micros;
 
@@ -14,57 +14,61 @@ use crate::activity::ActivityLog;
 /// The host state that goal checks can read.
 pub(crate) struct HostFiles<'h> {
     pub(crate) kernel: &'h dyn Kernel,
-    pub(crate) heard: &'h ActivityLog,
+    pub(crate) activity: &'h ActivityLog,
     pub(crate) env: &'h BTreeMap<String, String>,
 }
 
 /// Checks a step's goals, or returns the cluster state that must be fetched first.
-pub(crate) fn judge(files: &HostFiles<'_>, step: &Step, situation: Option<&Situation>) -> Answer {
-    match (Judge::new(step), situation) {
-        (Err(text), _) => Answer::Judged(Err(text)),
-        (Ok(judge), None) => Answer::NeedLook(judge.look(), judge.elsewhere()),
-        (Ok(judge), Some(situation)) => Answer::Judged(Ok(judge.judge(situation, files))),
+pub(crate) fn evaluate_goals(
+    files: &HostFiles<'_>,
+    step: &Step,
+    situation: Option<&CheckContext>,
+) -> HostReply {
+    match (StepEvaluator::new(step), situation) {
+        (Err(text), _) => HostReply::Judged(Err(text)),
+        (Ok(judge), None) => HostReply::NeedLook(judge.key_query(), judge.remote_terms()),
+        (Ok(judge), Some(situation)) => HostReply::Judged(Ok(judge.evaluate(situation, files))),
     }
 }
 
 /// Returns a drill, or the list of drills to repeat.
-pub(crate) fn drill(ask: &DrillAsk) -> Answer {
-    Answer::Drill(drills::answer(ask).map(Box::new))
+pub(crate) fn answer_drill_query(query: &DrillQuery) -> HostReply {
+    HostReply::Drill(drills::handle_request(query).map(Box::new))
 }
 
-impl Files for HostFiles<'_> {
-    fn kind(&self, path: &str) -> Option<FileKind> {
-        match self.kernel.files().kind(&path::normal(b"/root", path)).ok()? {
+impl HostState for HostFiles<'_> {
+    fn file_kind(&self, path: &str) -> Option<FileKind> {
+        match self.kernel.files().kind(&path::normalise(b"/root", path)).ok()? {
             Kind::Directory => Some(FileKind::Directory),
             Kind::File(_) | Kind::Device(_) | Kind::Link(_) => Some(FileKind::File),
         }
     }
 
-    fn read(&self, path: &str) -> Option<Vec<u8>> {
-        self.kernel.files().read(&path::normal(b"/root", path)).ok()
+    fn read_file(&self, path: &str) -> Option<Vec<u8>> {
+        self.kernel.files().read(&path::normalise(b"/root", path)).ok()
     }
 
     fn snapshot_revision(&self, path: &str) -> Option<i64> {
-        let file = self.read(path)?;
+        let file = self.read_file(path)?;
         let status = Db::open(file.into()).ok()?.snapshot_status().ok()?;
         Some(status.revision)
     }
 
     fn metadata(&self, path: &str) -> Option<Metadata> {
         let files = self.kernel.files();
-        let node = files.node(&path::normal(b"/root", path)).ok()?;
+        let node = files.node(&path::normalise(b"/root", path)).ok()?;
         Some(Metadata {
             size_bytes: node.size(),
-            owner: posix::name_of(files, node.owner),
+            owner: posix::user_name(files, node.owner),
             group: posix::group_name(files, node.owner.group),
             mode: node.mode & 0o7777,
         })
     }
 
     fn certificate(&self, path: &str) -> Option<Certificate> {
-        let blocks = pki::pem::blocks(&self.read(path)?);
+        let blocks = pki::pem::parse_blocks(&self.read_file(path)?);
         let found = blocks.iter().find_map(|block| pki::Certificate::parse(&block.bytes).ok())?;
-        let issuer = found.issuer_name().last("CN").to_string();
+        let issuer = found.issuer_name().last_value("CN").to_string();
         Some(Certificate { subject: found.common_name, issuer, not_after_s: found.not_after_s })
     }
 
@@ -76,23 +80,23 @@ impl Files for HostFiles<'_> {
         self.env.get(name).cloned()
     }
 
-    fn commands(&self) -> Vec<String> {
-        self.kernel.alive().iter().map(|proc| proc.command()).collect()
+    fn running_commands(&self) -> Vec<String> {
+        self.kernel.live_processes().iter().map(|proc| proc.command_line()).collect()
     }
 
-    fn ended(&self, since_us: Micros) -> Vec<(String, i32)> {
-        self.heard.ended(since_us)
+    fn exits_since(&self, since_us: Micros) -> Vec<(String, i32)> {
+        self.activity.exits_since(since_us)
     }
 
-    fn printed(&self, since_us: Micros) -> String {
-        self.heard.printed(since_us)
+    fn output_since(&self, since_us: Micros) -> String {
+        self.activity.output_since(since_us)
     }
 
-    fn watched(&self) -> Vec<(Vec<u8>, Vec<u8>)> {
-        self.heard.watched()
+    fn watched_ranges(&self) -> Vec<(Vec<u8>, Vec<u8>)> {
+        self.activity.watched_ranges()
     }
 
-    fn events(&self, since_us: Micros) -> Vec<Vec<u8>> {
-        self.heard.events(since_us)
+    fn event_keys_since(&self, since_us: Micros) -> Vec<Vec<u8>> {
+        self.activity.event_keys_since(since_us)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use actor::{Actor, Answer, Ask, HostInput, HostOptions, HostOutput, Micros, Prompt};
+use actor::{Actor, HostInput, HostOptions, HostOutput, HostQuery, HostReply, Micros, Prompt};
 use bash::Commands;
 use bytes::Bytes;
 use machine::Machine;
@@ -17,9 +17,10 @@ use crate::session::Console;
 use crate::{login, upload};
 
 /// The message shown on the consoles of a lost machine.
-const LOST: &str = "This machine was lost with all its data. An empty one has replaced it.\n";
+const MACHINE_LOST_MESSAGE: &str =
+    "This machine was lost with all its data. An empty one has replaced it.\n";
 /// The exit status after SIGKILL.
-const KILLED: i32 = 137;
+const KILLED_STATUS: i32 = 137;
 
 /// A console host. See [`HostInput`] and [`HostOutput`] for its inputs and outputs.
 pub struct Host {
@@ -31,27 +32,27 @@ pub struct Host {
 
 impl Host {
     pub fn new(options: HostOptions) -> Host {
-        let heard = Rc::new(ActivityLog::default());
-        let machine = machine(&options, &heard);
+        let activity = Rc::new(ActivityLog::default());
+        let machine = build_machine(&options, &activity);
         crate::image::install(&machine);
         let init = systemd::Init::new(&machine);
-        let consoles = Rc::new(Consoles::new(machine.clone(), heard, &options));
-        consoles.own(0, Some(&options.cwd));
+        let consoles = Rc::new(Consoles::new(machine.clone(), activity, &options));
+        consoles.get_or_open_local(0, Some(&options.cwd));
         // The machine owns the login handler, so the handler needs a weak reference to avoid a
         // cycle.
         let weak_consoles = Rc::downgrade(&consoles);
-        machine.set_doorkeeper(Box::new(move |visit| {
+        machine.set_fallback_handler(Box::new(move |visit| {
             if let Some(consoles) = weak_consoles.upgrade() {
-                login::visited(&consoles, visit);
+                login::accept_connection(&consoles, visit);
             }
         }));
         let weak_consoles = Rc::downgrade(&consoles);
         let downloads = tools::Downloads::new(move |exec, name, content| {
             if let Some(consoles) = weak_consoles.upgrade() {
-                consoles.machine().output(HostOutput::Download { exec, name, content });
+                consoles.machine().push_output(HostOutput::Download { exec, name, content });
             }
         });
-        machine.kernel().residents().add(Rc::new(downloads));
+        machine.kernel().extensions().add(Rc::new(downloads));
         let mut host = Host { options, machine, consoles, init };
         #[cfg(feature = "kubernetes")]
         if host.options.has_kubernetes {
@@ -66,25 +67,25 @@ impl Host {
     }
 
     /// Replaces the machine with an empty one. Unfinished commands on local consoles end as killed.
-    fn lose(&mut self) -> Vec<HostOutput> {
+    fn lose_machine(&mut self) -> Vec<HostOutput> {
         let next = Host::new(self.options.clone());
         let own = self.consoles.all().into_iter().filter(|(at, _)| *at < consoles::FIRST_LOGIN);
-        let open: Vec<u64> = own.flat_map(|(_, console)| console.open()).collect();
-        self.machine.make_way_for(&next.machine);
+        let open: Vec<u64> = own.flat_map(|(_, console)| console.pending_execs()).collect();
+        self.machine.hand_over_to(&next.machine);
         *self = next;
         let end = |exec| {
-            let text = Bytes::from_static(LOST.as_bytes());
+            let text = Bytes::from_static(MACHINE_LOST_MESSAGE.as_bytes());
             [
                 HostOutput::Print { exec, stderr: true, text },
-                HostOutput::Done { exec, code: KILLED },
+                HostOutput::Done { exec, code: KILLED_STATUS },
             ]
         };
         open.into_iter().flat_map(end).collect()
     }
 
     /// The machine's first console.
-    fn first(&self) -> Rc<Console> {
-        self.consoles.own(0, None)
+    fn first_console(&self) -> Rc<Console> {
+        self.consoles.get_or_open_local(0, None)
     }
 
     /// Sets the jq implementation, for builds that do not include one.
@@ -95,44 +96,44 @@ impl Host {
     /// Puts a file into the host's file system, with its parent directories. The error is the C
     /// library's, such as `Is a directory`.
     pub fn write_file(&mut self, path: &str, bytes: &[u8]) -> Result<(), &'static str> {
-        let (kernel, path) = (self.machine.kernel(), self.path(path));
+        let (kernel, path) = (self.machine.kernel(), self.resolve_path(path));
         kernel.make_dirs(path::parent(&path), User::ROOT)?;
         kernel.write(&path, bytes, User::ROOT)
     }
 
     /// Reads a file of the host's file system.
     pub fn read_file(&self, path: &str) -> Result<Vec<u8>, &'static str> {
-        self.machine.kernel().read(&self.path(path))
+        self.machine.kernel().read(&self.resolve_path(path))
     }
 
-    fn path(&self, path: &str) -> ByteString {
-        path::normal(self.first().cwd.borrow().as_bytes(), path)
+    fn resolve_path(&self, path: &str) -> ByteString {
+        path::normalise(self.first_console().cwd.borrow().as_bytes(), path)
     }
 
     /// Answers a Kubernetes query from the page. The page is from the same build, so a malformed
     /// query just gets an empty reply.
-    fn ask_kubernetes(&self, question: &[u8]) -> Vec<u8> {
+    fn query_kubernetes(&self, question: &[u8]) -> Vec<u8> {
         #[cfg(feature = "kubernetes")]
         if self.options.has_kubernetes
             && let Ok(question) = primitives::decode(question)
         {
-            use kube_report::{KubeAsk, KubeTold};
-            if question == KubeAsk::ControlPlane {
-                let (kernel, services) = (self.machine.kernel(), self.init.services());
-                let report = crate::control_plane::report(&*kernel, &services);
-                return primitives::encode(&KubeTold::ControlPlane(report));
+            use kube_report::{KubeQuery, KubeReply};
+            if question == KubeQuery::ControlPlane {
+                let (kernel, services) = (self.machine.kernel(), self.init.service_states());
+                let report = crate::control_plane::machine_report(&*kernel, &services);
+                return primitives::encode(&KubeReply::ControlPlane(report));
             }
-            return primitives::encode(&apiserver::ask(&*self.machine.kernel(), question));
+            return primitives::encode(&apiserver::handle_query(&*self.machine.kernel(), question));
         }
         let _ = question;
         Vec::new()
     }
 
-    fn input(&mut self, console: &Console, input: HostInput) {
+    fn handle_input(&mut self, console: &Console, input: HostInput) {
         let keyboard = console.machine.keyboard();
         match input {
             HostInput::Exec { exec, line } if self.consoles.is_terminal => {
-                keyboard.enter(exec, &line);
+                keyboard.push_block(exec, &line);
             }
             HostInput::Exec { exec, line } => {
                 console.lines.borrow_mut().push_back((exec, line));
@@ -150,22 +151,22 @@ impl Host {
             }
             HostInput::EndOfInput => {
                 if self.consoles.is_terminal {
-                    keyboard.end();
+                    keyboard.push_eof();
                 }
             }
             HostInput::At { console, input } => {
                 // Input for a login console that has been closed is dropped.
                 let is_own = console < consoles::FIRST_LOGIN;
                 let console = if is_own {
-                    Some(self.consoles.own(console, None))
+                    Some(self.consoles.get_or_open_local(console, None))
                 } else {
                     self.consoles.get(console)
                 };
                 if let Some(console) = console {
-                    self.input(&console, *input);
+                    self.handle_input(&console, *input);
                 }
             }
-            answer => self.machine.answer(answer),
+            answer => self.machine.deliver_input(answer),
         }
     }
 }
@@ -179,11 +180,11 @@ impl Actor for Host {
         let mut outputs = Vec::new();
         for input in inputs {
             if input == HostInput::Lost {
-                outputs = self.lose();
+                outputs = self.lose_machine();
                 self.machine.advance(now);
                 continue;
             }
-            self.input(&self.first(), input);
+            self.handle_input(&self.first_console(), input);
             self.machine.run();
         }
         self.init.end_turn();
@@ -203,65 +204,71 @@ impl actor::Console for Host {
             user: console.user.clone(),
             cwd: console.cwd.borrow().clone(),
             is_busy: console.is_busy(),
-            is_reading: console.busy.get() && console.machine.keyboard().is_read(),
+            is_reading: console.busy.get() && console.machine.keyboard().has_reader(),
         };
         self.consoles.all().into_iter().map(prompt).collect()
     }
 
     fn services(&self) -> Vec<(String, String)> {
-        self.init.services()
+        self.init.service_states()
     }
 
-    fn ask(&self, question: Ask) -> Answer {
-        let (console, line, cursor, looked) = match question {
-            Ask::Complete { console, line, cursor, looked } => (console, line, cursor, looked),
-            Ask::Judge { step, situation } => {
-                let first = self.first();
-                let (env, heard) = (&first.env.borrow(), &self.consoles.heard);
-                let files = HostFiles { kernel: &*self.machine.kernel(), heard, env };
-                return goal_checks::judge(&files, &step, situation.as_deref());
+    fn ask(&self, question: HostQuery) -> HostReply {
+        let (console, line, cursor, key_reply) = match question {
+            HostQuery::Complete { console, line, cursor, looked: key_reply } => {
+                (console, line, cursor, key_reply)
             }
-            Ask::Drill(ask) => return goal_checks::drill(&ask),
-            Ask::Kubernetes(question) => return Answer::Kubernetes(self.ask_kubernetes(&question)),
+            HostQuery::Judge { step, situation } => {
+                let first = self.first_console();
+                let (env, activity) = (&first.env.borrow(), &self.consoles.activity);
+                let files = HostFiles { kernel: &*self.machine.kernel(), activity, env };
+                return goal_checks::evaluate_goals(&files, &step, situation.as_deref());
+            }
+            HostQuery::Drill(query) => return goal_checks::answer_drill_query(&query),
+            HostQuery::Kubernetes(question) => {
+                return HostReply::Kubernetes(self.query_kubernetes(&question));
+            }
         };
-        let console = self.consoles.get(console).unwrap_or_else(|| self.first());
-        let (kernel, names) = (console.machine.kernel(), console.listeners.teacher.names());
-        let (profile, files, looked) = (kernel.profile(), kernel.files(), looked.as_deref());
+        let console = self.consoles.get(console).unwrap_or_else(|| self.first_console());
+        let (kernel, names) = (console.machine.kernel(), console.listeners.tips.shell_snapshot());
+        let (profile, files, key_reply) = (kernel.profile(), kernel.files(), key_reply.as_deref());
         let has_kubernetes = self.options.has_kubernetes;
-        let state = State { profile, names: &names, files, looked, has_kubernetes };
+        let state = State { profile, names: &names, files, key_reply, has_kubernetes };
         complete(&line, cursor, &state)
     }
 }
 
 /// Looks up a program in all program crates.
-fn find(name: &str, profile: Profile) -> Option<Program> {
-    systemd::find(name).or_else(|| certs::find(name)).or_else(|| tools::find(name, profile))
+fn find_program(name: &str, profile: Profile) -> Option<Program> {
+    systemd::find_program(name)
+        .or_else(|| certs::find_program(name))
+        .or_else(|| tools::find_program(name, profile))
 }
 
-/// Like `find`, including the Kubernetes programs.
+/// Like `find_program`, including the Kubernetes programs.
 fn find_with_kubernetes(name: &str, profile: Profile) -> Option<Program> {
     #[cfg(feature = "kubernetes")]
-    if let Some(program) = kubectl::find(name)
-        .or_else(|| apiserver::find(name))
-        .or_else(|| controllers::find(name))
-        .or_else(|| kubelet::find(name))
-        .or_else(|| kubeadm::find(name))
+    if let Some(program) = kubectl::find_program(name)
+        .or_else(|| apiserver::find_program(name))
+        .or_else(|| controllers::find_program(name))
+        .or_else(|| kubelet::find_program(name))
+        .or_else(|| kubeadm::find_program(name))
     {
         return Some(program);
     }
-    find(name, profile)
+    find_program(name, profile)
 }
 
 /// A machine with this shell and these tools.
-pub(crate) fn machine(options: &HostOptions, heard: &Rc<ActivityLog>) -> Machine {
-    let ears = heard.clone();
+pub(crate) fn build_machine(options: &HostOptions, activity: &Rc<ActivityLog>) -> Machine {
+    let ears = activity.clone();
     let commands = Commands {
         profile: options.profile,
-        tools: if options.has_kubernetes { find_with_kubernetes } else { find },
-        absent: tools::NOT_IN_THIS_LAB,
-        usual: tools::ON_EVERY_MACHINE,
+        tools: if options.has_kubernetes { find_with_kubernetes } else { find_program },
+        unsupported: tools::NOT_IN_THIS_LAB,
+        unsupported_standard: tools::ON_EVERY_MACHINE,
         has_etcd: options.has_etcd,
-        ended: Rc::new(move |now_us, words, status| ears.end(now_us, words, status)),
+        on_exit: Rc::new(move |now_us, words, status| ears.record_exit(now_us, words, status)),
     };
     Machine::new(options, Box::new(commands), Rc::new(()))
 }

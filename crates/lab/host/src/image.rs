@@ -1,7 +1,7 @@
 //! The files of a fresh machine, which imitate Debian 12: accounts, `/etc/os-release`, and a stub
 //! executable for each installed program.
 
-use posix::{Kernel, Preinstalled, ProgramFile, User};
+use posix::{Kernel, PreinstalledPrograms, ProgramFile, User};
 
 const FILES: [(&str, &str); 4] = [
     (
@@ -32,7 +32,7 @@ const SYSTEM_PROGRAMS: &str = "addgroup adduser groupadd groupdel iptables iptab
 
 /// The name of every program that a machine may have.
 pub(crate) fn program_names() -> impl Iterator<Item = &'static str> {
-    let tools = tools::all().flat_map(|tool| tool.names).chain(&bash::BUILTIN_PROGRAMS);
+    let tools = tools::all_tools().flat_map(|tool| tool.names).chain(&bash::BUILTIN_PROGRAMS);
     tools.copied().chain(OTHER_PROGRAMS.split_whitespace())
 }
 
@@ -54,5 +54,5 @@ pub(crate) fn install(kernel: &dyn Kernel) {
         let _ = kernel.write(path.as_bytes(), &stub.to_bytes(), User::ROOT);
         let _ = kernel.set_mode(path.as_bytes(), 0o755);
     }
-    kernel.residents().add(std::rc::Rc::new(Preinstalled(installed)));
+    kernel.extensions().add(std::rc::Rc::new(PreinstalledPrograms(installed)));
 }

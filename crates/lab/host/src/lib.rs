@@ -22,9 +22,9 @@ mod host;
 mod image;
 mod listeners;
 mod login;
-mod names;
 mod session;
-mod teach;
+mod shell_snapshot;
+mod tips;
 pub mod transcript;
 mod upload;
 

@@ -2,35 +2,35 @@
 
 use std::rc::Rc;
 
-use machine::{Audience, Traffic};
+use machine::{Observer, StreamEvent};
 use primitives::Micros;
 
 use crate::activity::ActivityLog;
-use crate::teach::Tips;
+use crate::tips::Tips;
 
 /// Each console has its own `Tips`. `ActivityLog` is shared by the whole machine.
 pub(crate) struct Listeners {
-    pub(crate) teacher: Tips,
-    heard: Rc<ActivityLog>,
+    pub(crate) tips: Tips,
+    activity: Rc<ActivityLog>,
 }
 
 impl Listeners {
-    pub(crate) fn new(heard: Rc<ActivityLog>) -> Listeners {
-        Listeners { teacher: Tips::default(), heard }
+    pub(crate) fn new(activity: Rc<ActivityLog>) -> Listeners {
+        Listeners { tips: Tips::default(), activity }
     }
 }
 
-impl Audience for Listeners {
-    fn printed(&self, now_us: Micros, bytes: &[u8]) {
-        self.teacher.hear(bytes);
-        self.heard.print(now_us, bytes);
+impl Observer for Listeners {
+    fn on_output(&self, now_us: Micros, bytes: &[u8]) {
+        self.tips.record_output(bytes);
+        self.activity.record_output(now_us, bytes);
     }
 
-    fn stream(&self, now_us: Micros, call: u64, traffic: Traffic<'_>) {
-        self.heard.stream(now_us, call, traffic);
+    fn on_stream_event(&self, now_us: Micros, call: u64, traffic: StreamEvent<'_>) {
+        self.activity.record_traffic(now_us, call, traffic);
     }
 
-    fn waits(&self, exec: u64) -> Option<String> {
-        self.teacher.waits(exec)
+    fn on_input_wait(&self, exec: u64) -> Option<String> {
+        self.tips.waiting_for_input_tip(exec)
     }
 }

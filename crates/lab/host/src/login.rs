@@ -5,65 +5,66 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 use executor::pipe;
-use machine::Visit;
-use posix::{Account, End, Fd, Io, Process, SIGHUP, account};
+use machine::ServerCall;
+use posix::{Account, Fd, Io, Process, ProcessEnd, SIGHUP, find_account};
 use proto::{Code, Status};
-use tools::ssh::protocol::{COPY, Copied, Copy, Heard, LOGIN, Login};
-use tools::ssh::{download, upload};
+use tools::ssh::protocol::{COPY, CopyReply, CopyRequest, LOGIN, Login, ServerMessage};
+use tools::ssh::{serve_download, serve_upload};
 
-use crate::consoles::{Consoles, usual_env};
+use crate::consoles::{Consoles, default_env};
 
 const PIPE_BYTES: usize = 64 << 10;
 
 /// Handles an incoming connection.
-pub(crate) fn visited(consoles: &Rc<Consoles>, visit: Visit) {
+pub(crate) fn accept_connection(consoles: &Rc<Consoles>, visit: ServerCall) {
     let consoles = consoles.clone();
     let machine = consoles.machine().clone();
     machine.spawn(async move {
         match visit.method.as_str() {
-            LOGIN => login(&consoles, visit).await,
+            LOGIN => serve_login(&consoles, visit).await,
             COPY => {
                 let copied = visit.request.as_ref().and_then(|copy| primitives::decode(copy).ok());
                 let copied = copied.map(|copy| copy_files(&consoles, copy));
-                visit.end(copied.unwrap_or_else(|| Err(unknown("copy"))));
+                visit.end(copied.unwrap_or_else(|| Err(unknown_method_error("copy"))));
             }
-            method => visit.end(Err(unknown(method))),
+            method => visit.end(Err(unknown_method_error(method))),
         }
     });
 }
 
-fn unknown(method: &str) -> Status {
+fn unknown_method_error(method: &str) -> Status {
     Status::new(Code::Unimplemented, format!("{method} is not served here"))
 }
 
 /// The account, if it exists and may log in.
-fn known(consoles: &Consoles, name: &str) -> Result<Account, Status> {
+fn login_account(consoles: &Consoles, name: &str) -> Result<Account, Status> {
     let kernel = consoles.machine().kernel();
     let account =
-        account(kernel.files(), name).filter(|account| !account.shell.ends_with("nologin"));
+        find_account(kernel.files(), name).filter(|account| !account.shell.ends_with("nologin"));
     account.ok_or_else(|| Status::new(Code::Unauthenticated, "Permission denied (publickey)."))
 }
 
-async fn login(consoles: &Rc<Consoles>, visit: Visit) {
-    let first = visit.next().await.and_then(|message| primitives::decode::<Login>(&message).ok());
+async fn serve_login(consoles: &Rc<Consoles>, visit: ServerCall) {
+    let first =
+        visit.next_message().await.and_then(|message| primitives::decode::<Login>(&message).ok());
     let Some(Login { user, command }) = first else { return };
-    let account = match known(consoles, &user) {
+    let account = match login_account(consoles, &user) {
         Ok(account) => account,
         Err(status) => return visit.end(Err(status)),
     };
     let visit = Rc::new(visit);
     match command {
-        Some(command) => run(consoles, &account, &command, visit).await,
+        Some(command) => run_command(consoles, &account, &command, visit).await,
         None => {
-            let number = consoles.login(&account, visit.clone());
+            let number = consoles.open_login(&account, visit.clone());
             visit.send(
-                primitives::encode(&Heard::Console(
+                primitives::encode(&ServerMessage::Console(
                     consoles.machine().kernel().name().into(),
                     number,
                 ))
                 .into(),
             );
-            visit.gone().await;
+            visit.until_disconnected().await;
             if let Some(console) = consoles.get(number) {
                 console.hang_up();
             }
@@ -72,20 +73,27 @@ async fn login(consoles: &Rc<Consoles>, visit: Visit) {
     }
 }
 
-async fn run(consoles: &Rc<Consoles>, account: &Account, command: &str, visit: Rc<Visit>) {
-    let machine = consoles.machine().at_console(false, Rc::new(())).seen_by(account.user);
+async fn run_command(
+    consoles: &Rc<Consoles>,
+    account: &Account,
+    command: &str,
+    visit: Rc<ServerCall>,
+) {
+    let machine = consoles.machine().with_console(false, Rc::new(())).for_user(account.user);
     let kernel = machine.kernel();
     let (input, stdin) = pipe(PIPE_BYTES);
-    let mut io = Io::console(&kernel).with(0, Fd::Reader(stdin));
+    let mut io = Io::console(&kernel).with_fd(0, Fd::Reader(stdin));
     let mut readers = Vec::new();
-    for (fd, heard) in [(1, Heard::Out as fn(Vec<u8>) -> Heard), (2, Heard::Err)] {
+    for (fd, to_message) in
+        [(1, ServerMessage::Out as fn(Vec<u8>) -> ServerMessage), (2, ServerMessage::Err)]
+    {
         let (writer, reader) = pipe(PIPE_BYTES);
         io.set(fd, Fd::Writer(writer));
-        readers.push((reader, heard));
+        readers.push((reader, to_message));
     }
     let process = Process {
-        args: vec!["bash".into(), "-c".into(), posix::uncarry(command).into()],
-        env: usual_env(kernel.name(), account),
+        args: vec!["bash".into(), "-c".into(), posix::decode_lossless(command).into()],
+        env: default_env(kernel.name(), account),
         cwd: account.home.as_str().into(),
         user: account.user,
         io,
@@ -94,17 +102,17 @@ async fn run(consoles: &Rc<Consoles>, account: &Account, command: &str, visit: R
         depth: 0,
     };
     let (pid, group) = (process.proc.pid, process.proc.group);
-    let downloads = kernel.residents().get::<tools::Downloads>();
+    let downloads = kernel.extensions().get::<tools::Downloads>();
     if let Some(downloads) = &downloads {
         let visit = visit.clone();
         downloads.forward(group, move |name, content| {
-            visit.send(primitives::encode(&Heard::Download(name, content.into())).into());
+            visit.send(primitives::encode(&ServerMessage::Download(name, content.into())).into());
         });
     }
     let running = process.run();
     let sender = visit.clone();
     machine.spawn(async move {
-        while let Some(message) = sender.next().await {
+        while let Some(message) = sender.next_message().await {
             if input.write(&message).await.is_err() {
                 return;
             }
@@ -112,14 +120,14 @@ async fn run(consoles: &Rc<Consoles>, account: &Account, command: &str, visit: R
     });
     let (gone, watched) = (visit.clone(), kernel.clone());
     machine.spawn(async move {
-        gone.gone().await;
+        gone.until_disconnected().await;
         watched.signal_tree(pid, SIGHUP);
     });
-    let (completer, ended) = executor::completion::<End>();
+    let (completer, ended) = executor::completion::<ProcessEnd>();
     machine.spawn(async move { completer.complete(running.await) });
     // As with a real sshd, the session ends once every process has closed its outputs.
     let mut left = Vec::new();
-    for (reader, heard) in readers {
+    for (reader, to_message) in readers {
         let (completer, read) = executor::completion::<()>();
         let visit = visit.clone();
         machine.spawn(async move {
@@ -128,7 +136,7 @@ async fn run(consoles: &Rc<Consoles>, account: &Account, command: &str, visit: R
                 if bytes.is_empty() {
                     break;
                 }
-                visit.send(primitives::encode(&heard(bytes)).into());
+                visit.send(primitives::encode(&to_message(bytes)).into());
             }
             completer.complete(());
         });
@@ -137,23 +145,25 @@ async fn run(consoles: &Rc<Consoles>, account: &Account, command: &str, visit: R
     for read in left {
         read.await;
     }
-    let status = ended.await.map_or(255, End::status);
+    let status = ended.await.map_or(255, ProcessEnd::status);
     downloads.inspect(|downloads| downloads.stop_forwarding(group));
     visit.end(Ok(Bytes::copy_from_slice(&[status as u8])));
 }
 
-fn copy_files(consoles: &Consoles, copy: Copy) -> Result<Bytes, Status> {
+fn copy_files(consoles: &Consoles, copy: CopyRequest) -> Result<Bytes, Status> {
     let name = match &copy {
-        Copy::Put { user, .. } | Copy::Get { user, .. } => user,
+        CopyRequest::Put { user, .. } | CopyRequest::Get { user, .. } => user,
     };
-    let account = known(consoles, name)?;
-    let machine = consoles.machine().seen_by(account.user);
+    let account = login_account(consoles, name)?;
+    let machine = consoles.machine().for_user(account.user);
     let home = account.home.as_bytes();
-    let copied: Copied = match copy {
-        Copy::Put { to, tree, .. } => {
-            upload(&machine, home, to, &tree).err().map(Err).into_iter().collect()
+    let copied: CopyReply = match copy {
+        CopyRequest::Put { to, tree, .. } => {
+            serve_upload(&machine, home, to, &tree).err().map(Err).into_iter().collect()
         }
-        Copy::Get { from, recursive, .. } => download(&machine, home, &from, recursive),
+        CopyRequest::Get { from, recursive, .. } => {
+            serve_download(&machine, home, &from, recursive)
+        }
     };
     Ok(primitives::encode(&copied).into())
 }

@@ -13,11 +13,11 @@ use std::task::{Poll, Waker};
 
 use actor::HostOutput;
 use bash::lang::ast::List;
-use bash::lang::{Reading, Wanted};
-use bash::{Flow, Run, Shell};
+use bash::lang::{Continuation, ParsedInput};
+use bash::{Flow, RunResult, Shell};
 use bytes::Bytes;
-use machine::{Line, Machine, Visit};
-use posix::{Group, Io, Kernel, Proc, SIGHUP, SIGINT};
+use machine::{Line, Machine, ServerCall};
+use posix::{Io, Kernel, Proc, ProcessGroup, SIGHUP, SIGINT};
 
 use crate::listeners::Listeners;
 
@@ -33,7 +33,7 @@ pub(crate) struct Console {
     /// The logged-in user.
     pub(crate) user: String,
     /// The SSH connection, for a remote login.
-    pub(crate) visit: Option<Rc<Visit>>,
+    pub(crate) connection: Option<Rc<ServerCall>>,
     /// The shell's exported variables.
     pub(crate) env: RefCell<BTreeMap<String, String>>,
     pub(crate) busy: Cell<bool>,
@@ -46,7 +46,7 @@ pub(crate) struct Console {
 }
 
 /// Status of a command that Ctrl-C ended.
-const INTERRUPTED: i32 = 130;
+const INTERRUPTED_STATUS: i32 = 130;
 
 impl Console {
     pub(crate) fn new(
@@ -54,14 +54,14 @@ impl Console {
         listeners: Rc<Listeners>,
         cwd: String,
         user: String,
-        visit: Option<Rc<Visit>>,
+        connection: Option<Rc<ServerCall>>,
     ) -> Console {
         Console {
             kernel: RefCell::new(machine.kernel()),
             machine,
             listeners,
             user,
-            visit,
+            connection,
             lines: RefCell::default(),
             cwd: RefCell::new(cwd),
             env: RefCell::default(),
@@ -85,9 +85,9 @@ impl Console {
     }
 
     /// The entries that have not ended.
-    pub(crate) fn open(&self) -> Vec<u64> {
+    pub(crate) fn pending_execs(&self) -> Vec<u64> {
         let runs = self.busy.get() || self.unfinished.get();
-        let waits = self.machine.keyboard().entries();
+        let waits = self.machine.keyboard().queued_execs();
         let mut open: Vec<u64> = runs.then(|| self.exec.get()).into_iter().chain(waits).collect();
         open.extend(self.lines.borrow().iter().map(|(exec, _)| *exec));
         open.dedup();
@@ -97,10 +97,10 @@ impl Console {
     /// Ctrl-C: SIGINT to the whole foreground group. If a program there handles it the line goes on
     /// as that program decides; otherwise the line is over.
     pub(crate) fn interrupt(&self) {
-        let group = Group::Line(self.exec.get());
+        let group = ProcessGroup::Line(self.exec.get());
         let kernel = self.machine.kernel();
         let in_group = |proc: &Rc<Proc>| proc.group == group && proc.handles_interrupt();
-        let handled = kernel.alive().iter().any(in_group);
+        let handled = kernel.live_processes().iter().any(in_group);
         kernel.signal_group(group, SIGINT);
         if !handled {
             self.interrupted.set(true);
@@ -110,7 +110,7 @@ impl Console {
 
     /// Hangs up: sends SIGHUP to the foreground group.
     pub(crate) fn hang_up(&self) {
-        self.machine.kernel().signal_group(Group::Line(self.exec.get()), SIGHUP);
+        self.machine.kernel().signal_group(ProcessGroup::Line(self.exec.get()), SIGHUP);
     }
 
     async fn next_line(&self) -> (u64, String) {
@@ -125,7 +125,7 @@ impl Console {
     }
 
     /// Runs a future to its end, or drops it at an interrupt.
-    async fn interruptible<T>(&self, future: impl Future<Output = T>) -> Option<T> {
+    async fn run_interruptible<T>(&self, future: impl Future<Output = T>) -> Option<T> {
         let mut future = pin!(future);
         std::future::poll_fn(|cx| {
             if self.interrupted.replace(false) {
@@ -137,92 +137,92 @@ impl Console {
         .await
     }
 
-    fn begin(&self, shell: &mut Shell, exec: u64) {
+    fn begin_command(&self, shell: &mut Shell, exec: u64) {
         self.busy.set(true);
         self.interrupted.set(false);
         self.exec.set(exec);
-        self.machine.set_exec(exec);
-        self.listeners.teacher.reads("");
-        shell.begin_line(Group::Line(exec));
+        self.machine.set_foreground_exec(exec);
+        self.listeners.tips.record_command("");
+        shell.begin_line(ProcessGroup::Line(exec));
     }
 
     /// Finishes a command that completed or was interrupted (`None`). Returns its status.
-    fn end(&self, shell: &mut Shell, run: Option<Run>) -> i32 {
-        let code = shell.end_line(run.unwrap_or(Ok(INTERRUPTED)));
+    fn finish_command(&self, shell: &mut Shell, run: Option<RunResult>) -> i32 {
+        let code = shell.end_line(run.unwrap_or(Ok(INTERRUPTED_STATUS)));
         self.cwd.replace(shell.cwd().text().into());
         self.kernel.replace(shell.kernel().clone());
-        let exported = shell.exported().map(|(name, value)| (name.into(), value.into()));
+        let exported = shell.exported_vars().map(|(name, value)| (name.into(), value.into()));
         self.env.replace(exported.collect());
         self.busy.set(false);
-        self.listeners.teacher.after_command(shell, code);
+        self.listeners.tips.after_command(shell, code);
         code
     }
 }
 
 /// A console whose entries are read whole.
-pub(crate) async fn entries(mut shell: Shell, console: Rc<Console>) {
+pub(crate) async fn run_batch_loop(mut shell: Shell, console: Rc<Console>) {
     let io = Io::console(shell.kernel());
     loop {
         let (exec, line) = console.next_line().await;
-        console.begin(&mut shell, exec);
-        let run = console.interruptible(entry(&mut shell, &line, &io)).await;
-        let code = console.end(&mut shell, run);
-        console.machine.output(HostOutput::Done { exec, code });
+        console.begin_command(&mut shell, exec);
+        let run = console.run_interruptible(run_entry(&mut shell, &line, &io)).await;
+        let code = console.finish_command(&mut shell, run);
+        console.machine.push_output(HostOutput::Done { exec, code });
     }
 }
 
 /// A terminal.
-pub(crate) async fn terminal(mut shell: Shell, console: Rc<Console>) {
+pub(crate) async fn run_terminal_loop(mut shell: Shell, console: Rc<Console>) {
     let machine = &console.machine;
     let mut io = Io::terminal(shell.kernel());
     loop {
-        let (exec, first) = machine.first_line().await;
+        let (exec, first) = machine.read_command_line().await;
         let Line::Text { text, last } = first else { continue };
-        console.begin(&mut shell, exec);
-        let read = command(&mut shell, &console, &io, text, last).await;
-        machine.keyboard().set_running(exec);
+        console.begin_command(&mut shell, exec);
+        let read = read_command(&mut shell, &console, &io, text, last).await;
+        machine.keyboard().set_foreground(exec);
         let run = match read {
-            Ok(list) => console.interruptible(typed(&mut shell, &list, &io)).await,
+            Ok(list) => console.run_interruptible(run_command_list(&mut shell, &list, &io)).await,
             Err(status) => Some(Ok(status)),
         };
         // Discard the rest of a pasted block after `exit` or Ctrl-C.
         if matches!(run, None | Some(Err(Flow::Exit(_)))) {
-            machine.keyboard().skip(exec);
+            machine.keyboard().discard_block(exec);
         }
         // The next shell starts on the terminal again, even if `exec` redirected this one.
         if matches!(run, Some(Err(Flow::Exit(_)))) {
             io = Io::terminal(shell.kernel());
         }
-        machine.keyboard().set_running(0);
+        machine.keyboard().set_foreground(0);
         let leaves = matches!(run, Some(Err(Flow::Exit(_))));
-        let code = console.end(&mut shell, run);
-        if let Some(visit) = console.visit.as_ref().filter(|_| leaves) {
+        let code = console.finish_command(&mut shell, run);
+        if let Some(visit) = console.connection.as_ref().filter(|_| leaves) {
             // A remote login returns to the originating console, which reports the end of the line.
             let _ = io.write(2, b"logout\n").await;
-            machine.output(HostOutput::Left { exec });
+            machine.push_output(HostOutput::Left { exec });
             return visit.end(Ok(Bytes::copy_from_slice(&[code as u8])));
         }
-        if !machine.keyboard().holds(exec) {
-            let hint = console.listeners.teacher.pending_tip();
-            hint.into_iter().for_each(|text| machine.output(HostOutput::Hint { exec, text }));
-            machine.output(HostOutput::Done { exec, code });
+        if !machine.keyboard().is_next_exec(exec) {
+            let hint = console.listeners.tips.take_pending();
+            hint.into_iter().for_each(|text| machine.push_output(HostOutput::Hint { exec, text }));
+            machine.push_output(HostOutput::Done { exec, code });
         }
     }
 }
 
-async fn entry(shell: &mut Shell, text: &str, io: &Io) -> Run {
+async fn run_entry(shell: &mut Shell, text: &str, io: &Io) -> RunResult {
     // As on the terminal, a line may end with CRLF.
     let run = shell.run_script(&text.replace("\r\n", "\n"), io).await;
-    shell.end(run, io).await
+    shell.handle_exit(run, io).await
 }
 
-async fn typed(shell: &mut Shell, list: &List, io: &Io) -> Run {
+async fn run_command_list(shell: &mut Shell, list: &List, io: &Io) -> RunResult {
     let run = shell.run_list(list, io).await;
-    shell.end(run, io).await
+    shell.handle_exit(run, io).await
 }
 
 /// Reads the rest of a command. On failure, returns the exit status.
-async fn command(
+async fn read_command(
     shell: &mut Shell,
     console: &Console,
     io: &Io,
@@ -232,29 +232,29 @@ async fn command(
     let line = expand_history(shell, io, line).await?;
     let mut text = line + "\n";
     loop {
-        console.listeners.teacher.reads(&text);
-        let wanted = match shell.read(&text) {
-            Reading::Commands(list) => {
-                shell.remember(&text);
+        console.listeners.tips.record_command(&text);
+        let wanted = match shell.parse_interactive(&text) {
+            ParsedInput::Commands(list) => {
+                shell.add_history(&text);
                 return Ok(list);
             }
-            Reading::Wrong(error) => {
-                shell.remember(&text);
-                return Err(shell.wrong(&error, io).await);
+            ParsedInput::Invalid(error) => {
+                shell.add_history(&text);
+                return Err(shell.report_syntax_error(&error, io).await);
             }
-            Reading::Unfinished(wanted) => wanted,
+            ParsedInput::Unfinished(wanted) => wanted,
         };
         // Avoid reparsing for lines that cannot complete the command.
         loop {
-            shell.kernel().step().await;
-            match more(console, last).await {
-                None => return Err(INTERRUPTED),
-                Some(Line::End) => return ended(shell, io, &text, &wanted).await,
+            shell.kernel().charge_step().await;
+            match read_continuation(console, last).await {
+                None => return Err(INTERRUPTED_STATUS),
+                Some(Line::Eof) => return handle_unexpected_eof(shell, io, &text, &wanted).await,
                 Some(Line::Text { text: line, last: over }) => {
                     last = over;
                     text.push_str(&line);
                     text.push('\n');
-                    if may_finish(&wanted, &line) {
+                    if may_complete_command(&wanted, &line) {
                         break;
                     }
                 }
@@ -264,24 +264,24 @@ async fn command(
 }
 
 /// The next line of an unfinished command; None if Ctrl-C drops it.
-async fn more(console: &Console, last: bool) -> Option<Line> {
+async fn read_continuation(console: &Console, last: bool) -> Option<Line> {
     let (machine, exec) = (&console.machine, console.exec.get());
     if last {
-        machine.output(HostOutput::Unfinished { exec });
+        machine.push_output(HostOutput::Unfinished { exec });
     }
     console.unfinished.set(true);
     console.busy.set(false);
-    let line = console.interruptible(machine.further_line(exec)).await;
+    let line = console.run_interruptible(machine.read_continuation_line(exec)).await;
     console.unfinished.set(false);
     console.busy.set(true);
     line
 }
 
-fn may_finish(wanted: &Wanted, line: &str) -> bool {
+fn may_complete_command(wanted: &Continuation, line: &str) -> bool {
     match wanted {
-        Wanted::More => true,
-        Wanted::Char(c) => line.contains(*c),
-        Wanted::Line { text, strip_tabs, .. } => {
+        Continuation::AnyLine => true,
+        Continuation::Char(c) => line.contains(*c),
+        Continuation::HeredocEnd { text, strip_tabs, .. } => {
             text == if *strip_tabs { line.trim_start_matches('\t') } else { line }
         }
     }
@@ -289,16 +289,21 @@ fn may_finish(wanted: &Wanted, line: &str) -> bool {
 
 /// Handles Ctrl-D in an incomplete command with bash's error. A here-document instead ends with a
 /// warning.
-async fn ended(shell: &Shell, io: &Io, text: &str, wanted: &Wanted) -> Result<List, i32> {
-    shell.remember(text);
+async fn handle_unexpected_eof(
+    shell: &Shell,
+    io: &Io,
+    text: &str,
+    wanted: &Continuation,
+) -> Result<List, i32> {
+    shell.add_history(text);
     match shell.parse(text) {
-        Err(error) => Err(shell.wrong(&error, io).await),
+        Err(error) => Err(shell.report_syntax_error(&error, io).await),
         Ok(list) => {
-            if let Wanted::Line { text, from, .. } = wanted {
+            if let Continuation::HeredocEnd { text, from, .. } = wanted {
                 let warning = format!(
                     "warning: here-document at line {from} delimited by end-of-file (wanted `{text}')"
                 );
-                shell.complain(io, warning).await;
+                shell.print_error(io, warning).await;
             }
             Ok(list)
         }
@@ -307,14 +312,14 @@ async fn ended(shell: &Shell, io: &Io, text: &str, wanted: &Wanted) -> Result<Li
 
 /// Performs history expansion (`!!` and so on) and echoes the expanded line.
 async fn expand_history(shell: &Shell, io: &Io, line: String) -> Result<String, i32> {
-    match shell.recall(&line) {
+    match shell.expand_history(&line) {
         Ok(None) => Ok(line),
         Ok(Some(line)) => {
             let _ = io.write(2, format!("{line}\n").as_bytes()).await;
             Ok(line)
         }
         Err(event) => {
-            shell.complain(io, format!("{event}: event not found")).await;
+            shell.print_error(io, format!("{event}: event not found")).await;
             Err(1)
         }
     }

@@ -52,7 +52,7 @@ pub fn parse(text: &str) -> Result<Case, String> {
             inside = false;
             continue;
         }
-        step_line(&mut case.steps, at + 1, line)?;
+        parse_step_line(&mut case.steps, at + 1, line)?;
     }
     if inside {
         return Err("the last block has no end".into());
@@ -65,7 +65,7 @@ pub fn parse(text: &str) -> Result<Case, String> {
     Ok(case)
 }
 
-fn step_line(steps: &mut Vec<Step>, number: usize, line: &str) -> Result<(), String> {
+fn parse_step_line(steps: &mut Vec<Step>, number: usize, line: &str) -> Result<(), String> {
     if let Some(command) = line.strip_prefix("$ ") {
         steps.push(Step { line: number, command: command.to_string(), ..Step::default() });
         return Ok(());
@@ -99,7 +99,7 @@ fn step_line(steps: &mut Vec<Step>, number: usize, line: &str) -> Result<(), Str
 
 /// Splits a command's output into lines as in a recording, which does not record a missing final
 /// newline.
-pub fn lines(output: &str) -> Vec<String> {
+pub fn split_lines(output: &str) -> Vec<String> {
     let body = output.strip_suffix('\n').unwrap_or(output);
     if output.is_empty() { Vec::new() } else { body.split('\n').map(str::to_string).collect() }
 }
@@ -121,8 +121,8 @@ pub fn line_matches(expected: &str, actual: &str, cwd: &str) -> bool {
 
 /// Compares a step with the actual result. Returns `None` if they match, otherwise a diff with `-`
 /// for expected and `+` for actual lines.
-pub fn compare(step: &Step, status: i32, output: &str, cwd: &str) -> Option<String> {
-    let actual = lines(output);
+pub fn diff_step(step: &Step, status: i32, output: &str, cwd: &str) -> Option<String> {
+    let actual = split_lines(output);
     let same = step.output.len() == actual.len()
         && step.output.iter().zip(&actual).all(|(e, a)| line_matches(e, a, cwd));
     if same && step.status == status {
@@ -212,9 +212,9 @@ mod tests {
         }
         let step =
             Step { line: 3, command: "c".into(), status: 0, output: vec!["a".into(), "b".into()] };
-        assert_eq!(compare(&step, 0, "a\nb", "/"), None);
+        assert_eq!(diff_step(&step, 0, "a\nb", "/"), None);
         assert_eq!(
-            compare(&step, 1, "a\nc\n", "/").as_deref(),
+            diff_step(&step, 1, "a\nc\n", "/").as_deref(),
             Some("line 3: $ c\n-? 0\n+? 1\n a\n-b\n+c\n")
         );
     }

@@ -14,9 +14,10 @@ use crate::session::Console;
 
 /// Linux's limit on the length of a file name, in bytes.
 const NAME_MAX: usize = 255;
-const LEFT_OUT: &str = "the file's content is not part of this link or session; upload it again";
+const OMITTED_MESSAGE: &str =
+    "the file's content is not part of this link or session; upload it again";
 
-enum Written {
+enum WriteOutcome {
     New,
     Unchanged,
     Replaced { backup: ByteString },
@@ -29,10 +30,10 @@ pub(crate) fn start(console: &Console, exec: u64, name: String, content: Option<
     console.machine.spawn(async move {
         let (text, code) = match upload(&kernel, &cwd, &name, content).await {
             Ok(text) => (text, 0),
-            Err(error) => (format!("upload: {}: {error}\n", printable(name.as_bytes())), 1),
+            Err(error) => (format!("upload: {}: {error}\n", sanitise_name(name.as_bytes())), 1),
         };
-        machine.output(HostOutput::Print { exec, stderr: code != 0, text: text.into() });
-        machine.output(HostOutput::Done { exec, code });
+        machine.push_output(HostOutput::Print { exec, stderr: code != 0, text: text.into() });
+        machine.push_output(HostOutput::Done { exec, code });
     });
 }
 
@@ -43,62 +44,66 @@ async fn upload(
     name: &str,
     content: Option<Bytes>,
 ) -> Result<String, FsError> {
-    let content = content.ok_or(LEFT_OUT)?;
+    let content = content.ok_or(OMITTED_MESSAGE)?;
     if matches!(name, "" | "." | "..") || name.contains(['/', '\0']) {
         return Err("not a valid file name");
     }
     if name.len() > NAME_MAX {
         return Err("File name too long");
     }
-    let target = path::normal(cwd.as_bytes(), name);
+    let target = path::normalise(cwd.as_bytes(), name);
     kernel.fetch_data_dirs(std::slice::from_ref(&target)).await;
-    let written = write(&**kernel, &target, &content);
-    kernel.return_data_dirs();
+    let written = write_atomically(&**kernel, &target, &content);
+    kernel.write_back_data_dirs();
     // A running command may still change the directories that it has fetched.
-    kernel.touch_data_dirs();
-    let (place, size) = (format!("{}:{}", kernel.name(), printable(&target)), content.len());
+    kernel.mark_data_dirs_dirty();
+    let (place, size) = (format!("{}:{}", kernel.name(), sanitise_name(&target)), content.len());
     let saved = format!("Saved {place} ({size} byte{})\n", if size == 1 { "" } else { "s" });
     Ok(match written? {
-        Written::New => saved,
-        Written::Unchanged => format!("{place} already has this content\n"),
-        Written::Replaced { backup } => {
-            format!("{saved}The previous file is now {}\n", printable(&backup))
+        WriteOutcome::New => saved,
+        WriteOutcome::Unchanged => format!("{place} already has this content\n"),
+        WriteOutcome::Replaced { backup } => {
+            format!("{saved}The previous file is now {}\n", sanitise_name(&backup))
         }
     })
 }
 
 /// Writes the whole file, or changes nothing.
-fn write(kernel: &dyn Kernel, target: &[u8], content: &[u8]) -> Result<Written, FsError> {
-    let target = kernel.real(target)?;
+fn write_atomically(
+    kernel: &dyn Kernel,
+    target: &[u8],
+    content: &[u8],
+) -> Result<WriteOutcome, FsError> {
+    let target = kernel.real_path(target)?;
     match kernel.node(&target) {
         Ok(Node { kind: Kind::Directory, .. }) => Err(IS_DIRECTORY),
-        Ok(old @ Node { kind: Kind::File(_), .. }) => replace(kernel, &target, &old, content),
+        Ok(old @ Node { kind: Kind::File(_), .. }) => replace_file(kernel, &target, &old, content),
         Ok(_) => Err("not a regular file"),
         Err(NOT_FOUND) => {
             kernel.access(path::parent(&target), WRITE)?;
-            kernel.room_for(content.len())?;
-            kernel.write(&target, content, kernel.user()).map(|()| Written::New)
+            kernel.check_space(content.len())?;
+            kernel.write(&target, content, kernel.user()).map(|()| WriteOutcome::New)
         }
         Err(error) => Err(error),
     }
 }
 
-fn replace(
+fn replace_file(
     kernel: &dyn Kernel,
     target: &[u8],
     old: &Node,
     content: &[u8],
-) -> Result<Written, FsError> {
+) -> Result<WriteOutcome, FsError> {
     kernel.access(target, WRITE)?;
     if kernel.read(target).is_ok_and(|bytes| bytes == content) {
-        return Ok(Written::Unchanged);
+        return Ok(WriteOutcome::Unchanged);
     }
-    kernel.room_for(content.len())?;
+    kernel.check_space(content.len())?;
     let numbered = |number: u32| {
         let name = [b".", path::file_name(target), format!(".~{number}~").as_bytes()].concat();
-        path::normal(path::parent(target), name)
+        path::normalise(path::parent(target), name)
     };
-    let is_free = |path: &ByteString| !kernel.exists(path) && kernel.link(path).is_none();
+    let is_free = |path: &ByteString| !kernel.exists(path) && kernel.symlink_node(path).is_none();
     let backup = (1..).map(numbered).find(is_free).ok_or(posix::EXISTS)?;
     kernel.rename(target, &backup)?;
     kernel.write(target, content, kernel.user())?;
@@ -106,10 +111,10 @@ fn replace(
     kernel.set_mode(target, old.mode)?;
     // Only root may give a file away.
     let _ = kernel.set_owner(target, old.owner);
-    Ok(Written::Replaced { backup })
+    Ok(WriteOutcome::Replaced { backup })
 }
 
 /// Replaces control characters with `?` as `ls` does, so that a name cannot clear the screen.
-fn printable(name: &[u8]) -> String {
+fn sanitise_name(name: &[u8]) -> String {
     String::from_utf8_lossy(name).replace(char::is_control, "?")
 }

@@ -9,7 +9,7 @@ use test_support::mutations;
 const TURNS_MAX: usize = 30;
 
 /// Runs a line, and returns its status unless it had to be interrupted.
-fn run(host: &mut Host, now: &mut u64, line: &str) -> Option<i32> {
+fn run_line(host: &mut Host, now: &mut u64, line: &str) -> Option<i32> {
     let mut inputs = vec![HostInput::Exec { exec: *now + 1, line: line.into() }];
     for turn in 0..2 * TURNS_MAX {
         inputs.extend((turn == TURNS_MAX).then_some(HostInput::Interrupt));
@@ -23,20 +23,20 @@ fn run(host: &mut Host, now: &mut u64, line: &str) -> Option<i32> {
 }
 
 /// Runs `line` on the file `/tmp/f` that `setup` writes, and on `count` damaged versions of it.
-fn check(setup: &str, line: &str, count: usize) {
+fn check_mutations(setup: &str, line: &str, count: usize) {
     let (mut host, mut now) = (Host::new(HostOptions::default()), 0);
-    assert_eq!(run(&mut host, &mut now, &format!("cd /tmp\n{setup}")), Some(0));
+    assert_eq!(run_line(&mut host, &mut now, &format!("cd /tmp\n{setup}")), Some(0));
     let valid = host.read_file("/tmp/f").expect("the setup writes it");
-    assert_eq!(run(&mut host, &mut now, line), Some(0), "the valid file works");
+    assert_eq!(run_line(&mut host, &mut now, line), Some(0), "the valid file works");
     for variant in mutations(&valid, count) {
         host.write_file("/tmp/f", &variant).expect("the file is writable");
         println!("{}", variant.escape_ascii());
-        run(&mut host, &mut now, line);
+        run_line(&mut host, &mut now, line);
     }
 }
 
 fn check_text(text: &str, line: &str, count: usize) {
-    check(&format!("cat > f <<'END'\n{text}\nEND\nchmod +x f"), line, count);
+    check_mutations(&format!("cat > f <<'END'\n{text}\nEND\nchmod +x f"), line, count);
 }
 
 #[test]
@@ -82,8 +82,8 @@ fn perl_regular_expressions() {
 #[test]
 fn tar_and_gzip_files() {
     let files = "mkdir -p d/sub out; seq 300 > d/sub/a; ln -s sub/a d/$(printf %0120d 0)";
-    check(&format!("{files}; tar cf f d"), "tar tvf f && tar xf f -C out", 200);
-    check(&format!("{files}; tar czf f d"), "gzip -t f; zcat f | wc -c; tar tzf f", 200);
+    check_mutations(&format!("{files}; tar cf f d"), "tar tvf f && tar xf f -C out", 200);
+    check_mutations(&format!("{files}; tar czf f d"), "gzip -t f; zcat f | wc -c; tar tzf f", 200);
 }
 
 #[test]

@@ -68,8 +68,8 @@ proptest! {
         let mut host = Host::new(HostOptions { terminal, ..HostOptions::default() });
         let single = |word: &String| format!("'{}'", word.replace('\'', "'\\''"));
         let quoted: Vec<String> = words.iter().map(single).collect();
-        let first = run(&mut host, 1, &format!("printf '%q ' {}", quoted.join(" ")));
-        let second = run(&mut host, 2, &format!("printf '<%s>' {first}"));
+        let first = run_line(&mut host, 1, &format!("printf '%q ' {}", quoted.join(" ")));
+        let second = run_line(&mut host, 2, &format!("printf '<%s>' {first}"));
         let expected: String = words.iter().map(|word| format!("<{word}>")).collect();
         prop_assert_eq!(second, expected);
     }
@@ -95,7 +95,7 @@ proptest! {
 }
 
 /// Runs a line and returns its output.
-fn run(host: &mut Host, exec: u64, line: &str) -> String {
+fn run_line(host: &mut Host, exec: u64, line: &str) -> String {
     let mut text = String::new();
     let mut inputs = vec![HostInput::Exec { exec, line: line.into() }];
     loop {

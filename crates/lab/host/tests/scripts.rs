@@ -5,7 +5,7 @@ use actor::{Actor, Console as _, HostInput, HostOutput};
 use host::{Host, HostOptions, transcript};
 
 /// Runs a line to its end and gives its status and merged output.
-fn run(host: &mut Host, now: &mut u64, exec: u64, line: &str) -> (i32, String) {
+fn run_line(host: &mut Host, now: &mut u64, exec: u64, line: &str) -> (i32, String) {
     let mut inputs = vec![HostInput::Exec { exec, line: line.into() }];
     let mut text = Vec::new();
     for _ in 0..100_000 {
@@ -37,14 +37,14 @@ fn run(host: &mut Host, now: &mut u64, exec: u64, line: &str) -> (i32, String) {
     panic!("no end: {line}");
 }
 
-fn check(name: &str, text: &str) {
+fn check_transcript(name: &str, text: &str) {
     let case = transcript::parse(text).expect(name);
     assert!(!case.steps.is_empty(), "{name} has commands");
     let mut host = Host::new(HostOptions::default());
     let (mut now, mut failures) = (0, String::new());
     for (at, step) in case.steps.iter().enumerate() {
-        let (status, output) = run(&mut host, &mut now, at as u64 + 1, &step.command);
-        if let Some(diff) = transcript::compare(step, status, &output, &host.cwd()) {
+        let (status, output) = run_line(&mut host, &mut now, at as u64 + 1, &step.command);
+        if let Some(diff) = transcript::diff_step(step, status, &output, &host.cwd()) {
             failures.push_str(&diff);
         }
     }
@@ -55,7 +55,7 @@ macro_rules! scripts {
     ($($name:ident)*) => {$(
         #[test]
         fn $name() {
-            check(stringify!($name), include_str!(concat!("scripts/", stringify!($name), ".txt")));
+            check_transcript(stringify!($name), include_str!(concat!("scripts/", stringify!($name), ".txt")));
         }
     )*};
 }
@@ -75,7 +75,7 @@ fn an_external_jq_is_called_and_a_missing_one_is_an_error() {
         program => {
             let seen = format!("{program} {} {}", request.input.len(), request.options.raw);
             let err = format!("{}\n", request.env.iter().any(|(name, _)| name == "HOME"));
-            Ok(jq::Answer { out: seen.into(), err, status: 5 })
+            Ok(jq::Response { out: seen.into(), err, status: 5 })
         }
     }));
     let mut now = 0;
@@ -87,7 +87,7 @@ fn an_external_jq_is_called_and_a_missing_one_is_an_error() {
     ];
     for (at, (line, (status, output))) in lines.into_iter().enumerate() {
         assert_eq!(
-            run(&mut host, &mut now, at as u64 + 1, line),
+            run_line(&mut host, &mut now, at as u64 + 1, line),
             (status, output.into()),
             "{line}"
         );
@@ -195,13 +195,13 @@ fn ctrl_c_reaches_every_foreground_process_and_no_background_job() {
         let outputs = run_until(&mut host, 2_000_000, vec![HostInput::Interrupt]);
         assert_eq!(outputs, [HostOutput::Done { exec: 2, code: status }], "{line}");
         let outputs = run_until(&mut host, 9_000_000, vec![exec(3, "wait; echo $X$Y")]);
-        let text: String = outputs.iter().map(printed).collect();
+        let text: String = outputs.iter().map(output_text).collect();
         assert_eq!(text, "lives\n1\n", "{line}");
         assert_eq!(host.next_wake(), None, "{line}: no timer is left behind");
     }
 }
 
-fn printed(output: &HostOutput) -> String {
+fn output_text(output: &HostOutput) -> String {
     match output {
         HostOutput::Print { text, .. } => String::from_utf8_lossy(text).into_owned(),
         _ => String::new(),

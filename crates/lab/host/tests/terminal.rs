@@ -20,7 +20,7 @@ impl Terminal {
         Terminal { host: Host::new(options), now: 0, exec: 0, log: Vec::new() }
     }
 
-    fn turn(&mut self, inputs: Vec<HostInput>) {
+    fn run_turn(&mut self, inputs: Vec<HostInput>) {
         for output in self.host.turn(self.now, inputs) {
             match output {
                 HostOutput::Print { exec, text, .. } => {
@@ -42,16 +42,16 @@ impl Terminal {
     }
 
     /// Sends an input and runs for ten seconds.
-    fn input(&mut self, input: HostInput) -> &mut Terminal {
-        self.turn(vec![input]);
-        self.run(10_000_000)
+    fn send_input(&mut self, input: HostInput) -> &mut Terminal {
+        self.run_turn(vec![input]);
+        self.run_for(10_000_000)
     }
 
-    fn run(&mut self, us: u64) -> &mut Terminal {
+    fn run_for(&mut self, us: u64) -> &mut Terminal {
         let until = self.now + us;
         while let Some(wake) = self.host.next_wake().filter(|wake| *wake <= until) {
             self.now = wake;
-            self.turn(vec![]);
+            self.run_turn(vec![]);
         }
         self.now = until;
         self
@@ -60,54 +60,54 @@ impl Terminal {
     fn enter(&mut self, line: &str) -> &mut Terminal {
         self.exec += 1;
         let exec = self.exec;
-        self.input(HostInput::Exec { exec, line: line.into() })
+        self.send_input(HostInput::Exec { exec, line: line.into() })
     }
 
     /// Takes the log since the last call.
-    fn took(&mut self) -> String {
+    fn take_log(&mut self) -> String {
         self.log.drain(..).map(|text| text.replace('\n', "|")).collect::<Vec<_>>().join(" ")
     }
 }
 
 /// Enters the lines one by one (`^C` and `^D` are keys) and compares the whole log.
-fn check(name: &str, lines: &[&str], expected: &str) {
+fn check_log(name: &str, lines: &[&str], expected: &str) {
     let mut term = Terminal::new();
     for line in lines {
         match *line {
-            "^C" => drop(term.input(HostInput::Interrupt)),
-            "^D" => drop(term.input(HostInput::EndOfInput)),
+            "^C" => drop(term.send_input(HostInput::Interrupt)),
+            "^D" => drop(term.send_input(HostInput::EndOfInput)),
             line => drop(term.enter(line)),
         }
     }
-    assert_eq!(term.took(), expected, "{name}");
+    assert_eq!(term.take_log(), expected, "{name}");
 }
 
 #[test]
 fn a_program_reads_the_lines_that_follow_it() {
-    check("cat", &["cat", "a", "b", "^D", "echo c"], "2>1 1:a| 3>1 1:b| 1=0 4:c| 4=0");
-    check("read", &["read x y", "one two three", "echo $y"], "2>1 1=0 3:two three| 3=0");
-    check(
+    check_log("cat", &["cat", "a", "b", "^D", "echo c"], "2>1 1:a| 3>1 1:b| 1=0 4:c| 4=0");
+    check_log("read", &["read x y", "one two three", "echo $y"], "2>1 1=0 3:two three| 3=0");
+    check_log(
         "read -p prompts at a terminal only",
         &["read -p 'name? ' x; echo hi $x", "Bob"],
         "1:name?  2>1 1:hi Bob| 1=0",
     );
-    check("read -t", &["read -t 2 x; echo $?"], "1:142| 1=0");
-    check("file", &["cat > f", "x", "^D", "cat f"], "2>1 1=0 3:x| 3=0");
-    check("head takes one", &["head -n 1", "a", "echo b"], "2>1 1:a| 1=0 3:b| 3=0");
-    check(
+    check_log("read -t", &["read -t 2 x; echo $?"], "1:142| 1=0");
+    check_log("file", &["cat > f", "x", "^D", "cat f"], "2>1 1=0 3:x| 3=0");
+    check_log("head takes one", &["head -n 1", "a", "echo b"], "2>1 1:a| 1=0 3:b| 3=0");
+    check_log(
         "while read",
         &["while read l; do echo [$l]; done", "a", "b", "^D"],
         "2>1 1:[a]| 3>1 1:[b]| 1=0",
     );
-    check("pipe", &["cat | tr a-z A-Z", "abc", "^D"], "2>1 1:ABC| 1=0");
-    check("substitution", &["x=$(cat); echo \"<$x>\"", "q", "^D"], "2>1 1:<q>| 1=0");
-    check("end of file is for one read", &["cat; cat", "^D", "b", "^D"], "2>1 1:b| 1=0");
-    check("-t", &["test -t 0 && echo yes; [ -t 0 ] < /dev/null || echo no"], "1:yes|no| 1=0");
+    check_log("pipe", &["cat | tr a-z A-Z", "abc", "^D"], "2>1 1:ABC| 1=0");
+    check_log("substitution", &["x=$(cat); echo \"<$x>\"", "q", "^D"], "2>1 1:<q>| 1=0");
+    check_log("end of file is for one read", &["cat; cat", "^D", "b", "^D"], "2>1 1:b| 1=0");
+    check_log("-t", &["test -t 0 && echo yes; [ -t 0 ] < /dev/null || echo no"], "1:yes|no| 1=0");
 }
 
 #[test]
 fn a_nested_interactive_shell_runs_each_line() {
-    check(
+    check_log(
         "sh",
         &[
             "sh",
@@ -124,24 +124,24 @@ fn a_nested_interactive_shell_runs_each_line() {
         "1:sh-5.2#  2>1 1:a| 1:sh-5.2#  3>1 1:>  4>1 1:b| 1:sh-5.2#  5>1 6>1 1:c| 1:sh-5.2#  \
          7>1 1:bash: syntax error near unexpected token `fi'|sh-5.2#  8>1 1:exit| 1=3 9:3| 9=0",
     );
-    check("its end", &["bash", "^D", "echo $?"], "1:bash-5.2#  1:exit| 1=0 2:0| 2=0");
+    check_log("its end", &["bash", "^D", "echo $?"], "1:bash-5.2#  1:exit| 1=0 2:0| 2=0");
 }
 
 #[test]
 fn exec_redirects_the_shell_but_the_prompt_still_reads_the_keyboard() {
-    check("input", &["exec < /dev/null", "cat", "echo b"], "1=0 2=0 3:b| 3=0");
-    check(
+    check_log("input", &["exec < /dev/null", "cat", "echo b"], "1=0 2=0 3:b| 3=0");
+    check_log(
         "back",
         &["exec < /dev/null", "exec < /dev/tty", "cat", "a", "^D"],
         "1=0 2=0 4>3 3:a| 3=0",
     );
-    check(
+    check_log(
         "output",
         &["exec > f", "echo a", "nosuch", "exec > /dev/tty", "cat f"],
         "1=0 2=0 3:bash: nosuch: command not found| 3=127 4=0 5:a| 5=0",
     );
-    check("a new shell", &["exec > f 2>&1", "exit 3", "cat f"], "1=0 2=3 3=0");
-    check(
+    check_log("a new shell", &["exec > f 2>&1", "exit 3", "cat f"], "1=0 2=3 3=0");
+    check_log(
         "a program",
         &["X=1; exec cat", "a", "^D", "echo b $X\nexec sh -c 'exit 5'\necho c", "echo d"],
         "2>1 1:a| 1=0 3:b 1| 3=5 4:d| 4=0",
@@ -150,7 +150,7 @@ fn exec_redirects_the_shell_but_the_prompt_still_reads_the_keyboard() {
 
 #[test]
 fn background_jobs_read_end_of_file_and_leave_the_lines_alone() {
-    check("job", &["cat > f &", "echo x", "wait; wc -c < f"], "1=0 2:x| 2=0 3:0| 3=0");
+    check_log("job", &["cat > f &", "echo x", "wait; wc -c < f"], "1=0 2:x| 2=0 3:0| 3=0");
 }
 
 #[test]
@@ -158,38 +158,38 @@ fn unread_type_ahead_becomes_commands() {
     let mut term = Terminal::new();
     term.exec = 3;
     let exec = |exec, line: &str| HostInput::Exec { exec, line: line.into() };
-    term.turn(vec![exec(1, "sleep 1"), exec(2, "echo b"), exec(3, "read x"), exec(4, "y")]);
+    term.run_turn(vec![exec(1, "sleep 1"), exec(2, "echo b"), exec(3, "read x"), exec(4, "y")]);
     assert!(term.host.is_busy());
-    assert_eq!(term.run(5_000_000).took(), "1=0 2:b| 2=0 4>3 3=0");
+    assert_eq!(term.run_for(5_000_000).take_log(), "1=0 2:b| 2=0 4>3 3=0");
     assert!(!term.host.is_busy());
 }
 
 #[test]
 fn a_pasted_block_feeds_the_programs_that_it_starts() {
-    check("input in a paste", &["head -n 2\na\nb"], "1:a|b| 1=0");
-    check("commands print as they go", &["echo a\nsleep 1\necho b\nfalse"], "1:a| 1:b| 1=1");
-    check(
+    check_log("input in a paste", &["head -n 2\na\nb"], "1:a|b| 1=0");
+    check_log("commands print as they go", &["echo a\nsleep 1\necho b\nfalse"], "1:a| 1:b| 1=1");
+    check_log(
         "the rest of a paste is the next commands",
         &["read x\nhello\necho got $x"],
         "1:got hello| 1=0",
     );
-    check(
+    check_log(
         "function, loop, here-document",
         &["f() {\n  echo f$1\n}\nfor i in 1 2\ndo\n  f $i\ndone\ncat <<E\nx$(f 3)\nE\n"],
         "1:f1|f2| 1:xf3| 1=0",
     );
-    check(
+    check_log(
         "a wrong line ends only itself",
         &["echo a; )\necho b"],
         "1:bash: syntax error near unexpected token `)'| 1:b| 1=0",
     );
-    check("exit ends the paste", &["echo a\nexit 3\necho b", "echo c"], "1:a| 1=3 2:c| 2=0");
-    check(
+    check_log("exit ends the paste", &["echo a\nexit 3\necho b", "echo c"], "1:a| 1=3 2:c| 2=0");
+    check_log(
         "a paste that waits for more takes it from the next entry",
         &["cat\na", "b", "^D"],
         "1:a| 2>1 1:b| 1=0",
     );
-    check("an entry can be input and commands", &["read x", "in\necho $x"], "1=0 2:in| 2=0");
+    check_log("an entry can be input and commands", &["read x", "in\necho $x"], "1=0 2:in| 2=0");
 }
 
 #[test]
@@ -212,18 +212,22 @@ fn an_unfinished_line_waits_for_the_next_one() {
         (&["[[ a == a &&", "b == b ]]; echo $?"], "1... 2>1 1:0| 1=0"),
         (&["# it's", "echo a #'"], "1=0 2:a| 2=0"),
     ] {
-        check("unfinished", lines, expected);
+        check_log("unfinished", lines, expected);
     }
-    check("what follows in the same entry", &["{ echo a", "}\necho b"], "1... 1:a| 1=0 2:b| 2=0");
+    check_log(
+        "what follows in the same entry",
+        &["{ echo a", "}\necho b"],
+        "1... 1:a| 1=0 2:b| 2=0",
+    );
 }
 
 #[test]
 fn ctrl_c_discards_incomplete_commands_and_unread_input() {
-    check("unfinished", &["echo 'a", "^C", "echo $?"], "1... 1=130 2:130| 2=0");
-    check("nothing at the idle prompt", &["^C", "echo a"], "1:a| 1=0");
-    check("reader", &["cat; echo no", "a", "^C", "echo b"], "2>1 1:a| 1=130 3:b| 3=0");
-    check("the rest of a paste", &["sleep 100\necho no", "^C", "echo b"], "1=130 2:b| 2=0");
-    check("type-ahead", &["sleep 100", "echo no", "^C", "echo b"], "2=130 1=130 3:b| 3=0");
+    check_log("unfinished", &["echo 'a", "^C", "echo $?"], "1... 1=130 2:130| 2=0");
+    check_log("nothing at the idle prompt", &["^C", "echo a"], "1:a| 1=0");
+    check_log("reader", &["cat; echo no", "a", "^C", "echo b"], "2>1 1:a| 1=130 3:b| 3=0");
+    check_log("the rest of a paste", &["sleep 100\necho no", "^C", "echo b"], "1=130 2:b| 2=0");
+    check_log("type-ahead", &["sleep 100", "echo no", "^C", "echo b"], "2=130 1=130 3:b| 3=0");
 }
 
 #[test]
@@ -238,27 +242,27 @@ fn ctrl_d_in_the_middle_of_a_command_is_bash_s_error() {
         ("f()", "syntax error: unexpected end of file"),
     ] {
         let expected = format!("1... 1:bash: {expected}| 1=2 2:2| 2=0");
-        check(line, &[line, "^D", "echo $?"], &expected);
+        check_log(line, &[line, "^D", "echo $?"], &expected);
     }
-    check(
+    check_log(
         "here-document",
         &["cat <<E", "foo", "^D"],
         "1... 2>1 1... 1:bash: warning: here-document at line 1 delimited by end-of-file (wanted \
          `E')| 1:foo| 1=0",
     );
-    check("idle", &["^D", "echo a"], "1:a| 1=0");
+    check_log("idle", &["^D", "echo a"], "1:a| 1=0");
 }
 
 #[test]
 fn history_is_listed_and_expanded() {
-    check(
+    check_log(
         "events",
         &["echo a", "!!", "echo b", "!1", "!echo; echo c", "!nope", "history 3"],
         "1:a| 1=0 2:echo a| 2:a| 2=0 3:b| 3=0 4:echo a| 4:a| 4=0 5:echo a; echo c| 5:a|c| 5=0 \
          6:bash: !nope: event not found| 6=1 7:    4  echo a|    5  echo a; echo c|    6  history \
          3| 7=0",
     );
-    check(
+    check_log(
         "quotes",
         &[
             "echo a",
@@ -276,16 +280,26 @@ fn history_is_listed_and_expanded() {
 #[test]
 fn an_open_editor_reads_and_writes_files_until_its_process_ends() {
     let mut term = Terminal::new();
-    let ask = |request| HostInput::Editor { edit: 1, request };
-    let write =
-        |name: &str, mode| ask(Request::Write { name: name.into(), text: "a".into(), mode });
-    term.enter("touch other; vi f").took();
-    assert_eq!(term.input(write("f", WriteMode::Overwrite)).took(), "Created");
-    assert_eq!(term.input(write("./f", WriteMode::Create)).took(), "Done");
-    assert_eq!(term.input(write("other", WriteMode::Create)).took(), "Error(\"File exists\")");
-    assert_eq!(term.input(ask(Request::Read { name: "f".into() })).took(), "Text(\"a\")");
-    assert_eq!(term.input(HostInput::Interrupt).took(), "1=130");
-    assert_eq!(term.input(write("f", WriteMode::Force)).took(), "Error(\"No such process\")");
+    let editor_input = |request| HostInput::Editor { edit: 1, request };
+    let write = |name: &str, mode| {
+        editor_input(Request::Write { name: name.into(), text: "a".into(), mode })
+    };
+    term.enter("touch other; vi f").take_log();
+    assert_eq!(term.send_input(write("f", WriteMode::Overwrite)).take_log(), "Created");
+    assert_eq!(term.send_input(write("./f", WriteMode::Create)).take_log(), "Done");
+    assert_eq!(
+        term.send_input(write("other", WriteMode::Create)).take_log(),
+        "Error(\"File exists\")"
+    );
+    assert_eq!(
+        term.send_input(editor_input(Request::Read { name: "f".into() })).take_log(),
+        "Text(\"a\")"
+    );
+    assert_eq!(term.send_input(HostInput::Interrupt).take_log(), "1=130");
+    assert_eq!(
+        term.send_input(write("f", WriteMode::Force)).take_log(),
+        "Error(\"No such process\")"
+    );
 }
 
 #[test]
@@ -293,20 +307,20 @@ fn the_editor_opens_a_file_and_writes_what_was_saved() {
     let mut term = Terminal::new();
     let saved = |edit, text: &str| HostInput::Edited { edit, text: Some(text.to_string().into()) };
     term.enter("vi new.txt");
-    assert_eq!(term.took(), "1 edits 1 /root/new.txt \"\"");
+    assert_eq!(term.take_log(), "1 edits 1 /root/new.txt \"\"");
     assert!(term.host.is_busy());
-    assert_eq!(term.input(saved(1, "one\n")).took(), "1=0");
+    assert_eq!(term.send_input(saved(1, "one\n")).take_log(), "1=0");
     term.enter("nano +3 new.txt; cat new.txt");
-    assert_eq!(term.took(), "2 edits 2 /root/new.txt \"one|\"".replace('|', "\\n"));
+    assert_eq!(term.take_log(), "2 edits 2 /root/new.txt \"one|\"".replace('|', "\\n"));
     let closed = HostInput::Edited { edit: 2, text: None };
-    assert_eq!(term.input(closed).took(), "2:one| 2=0");
+    assert_eq!(term.send_input(closed).take_log(), "2:one| 2=0");
     term.enter("vim new.txt");
-    term.took();
-    assert_eq!(term.input(HostInput::Interrupt).took(), "3=130");
-    assert_eq!(term.input(saved(3, "late")).took(), "");
+    term.take_log();
+    assert_eq!(term.send_input(HostInput::Interrupt).take_log(), "3=130");
+    assert_eq!(term.send_input(saved(3, "late")).take_log(), "");
     term.enter("cat new.txt; mkdir d; vi d; printf '\\0' > z; vi z; vi no/file; vi");
     assert_eq!(
-        term.took(),
+        term.take_log(),
         "4:one| 4:vi: d: Is a directory| 4:vi: z: not a text file| 4:vi: no/file: No such file or \
          directory| 4:vi: a file name is required in this lab| 4=1"
     );
@@ -326,20 +340,20 @@ fn watch_shows_an_output_again_when_it_differs() {
     let mut term = Terminal::new();
     term.enter("echo a > f; (sleep 5.2; echo b > f) & watch -n1 cat f; echo $?");
     assert_eq!(
-        term.took(),
+        term.take_log(),
         "1:Every 1.0s: cat f                               client: Thu Jan  1 00:00:00 1970||a| \
          1:Every 1.0s: cat f                               client: Thu Jan  1 00:00:06 1970||b|"
     );
     assert!(term.host.is_busy());
-    assert_eq!(term.input(HostInput::Interrupt).took(), "1:0| 1=0");
+    assert_eq!(term.send_input(HostInput::Interrupt).take_log(), "1:0| 1=0");
 }
 
 #[test]
 fn tail_follows_a_file_until_ctrl_c() {
     let mut term = Terminal::new();
     term.enter("echo a > f; (sleep 3; echo b >> f) & tail -f f");
-    assert_eq!(term.took(), "1:a| 1:b|");
-    assert_eq!(term.input(HostInput::Interrupt).took(), "1=130");
+    assert_eq!(term.take_log(), "1:a| 1:b|");
+    assert_eq!(term.send_input(HostInput::Interrupt).take_log(), "1=130");
 }
 
 #[test]
@@ -347,5 +361,5 @@ fn a_long_here_document_is_not_reparsed_for_every_line() {
     let mut term = Terminal::new();
     let body = "some line of text that is long enough to matter\n".repeat(20_000);
     term.enter(&format!("wc -l <<'E'\n{body}E"));
-    assert_eq!(term.took(), "1:20000| 1=0");
+    assert_eq!(term.take_log(), "1:20000| 1=0");
 }

@@ -18,11 +18,11 @@ pub struct Answers {
     /// The command that ended last. Background jobs still print below it.
     last: Option<(u64, u64)>,
     /// Calls that complete when time is paused.
-    at_hold: Vec<u64>,
+    awaiting_pause: Vec<u64>,
     /// Calls that end when that member's process has ended.
-    at_end: Vec<(u64, u16)>,
+    awaiting_exit: Vec<(u64, u16)>,
     /// Calls that complete when the member at that port, or every running member, is healthy.
-    at_health: Vec<(u64, Option<u16>)>,
+    awaiting_health: Vec<(u64, Option<u16>)>,
 }
 
 impl Answers {
@@ -73,34 +73,36 @@ impl Answers {
     }
 
     pub fn at_hold(&mut self, call: u64) {
-        self.at_hold.push(call);
+        self.awaiting_pause.push(call);
     }
 
     pub fn held(&mut self) {
-        for call in std::mem::take(&mut self.at_hold) {
+        for call in std::mem::take(&mut self.awaiting_pause) {
             self.acted(call, Ok(String::new()));
         }
     }
 
     pub fn at_end(&mut self, call: u64, actor: u16) {
-        self.at_end.push((call, actor));
+        self.awaiting_exit.push((call, actor));
     }
 
     pub fn ended(&mut self, actor: u16) {
-        for (call, _) in self.at_end.extract_if(.., |(_, a)| *a == actor).collect::<Vec<_>>() {
+        for (call, _) in self.awaiting_exit.extract_if(.., |(_, a)| *a == actor).collect::<Vec<_>>()
+        {
             self.acted(call, Ok(String::new()));
         }
     }
 
     pub fn at_health(&mut self, call: u64, port: Option<u16>) {
-        self.at_health.push((call, port));
+        self.awaiting_health.push((call, port));
     }
 
     pub fn check_health(&mut self, is_settled: impl Fn(Option<u16>) -> bool) {
-        if self.at_health.is_empty() {
+        if self.awaiting_health.is_empty() {
             return;
         }
-        let settled: Vec<_> = self.at_health.extract_if(.., |(_, m)| is_settled(*m)).collect();
+        let settled: Vec<_> =
+            self.awaiting_health.extract_if(.., |(_, m)| is_settled(*m)).collect();
         for (call, _) in settled {
             self.acted(call, Ok(String::new()));
         }
@@ -108,8 +110,10 @@ impl Answers {
 
     /// Whether the page is waiting for a command or an action to finish.
     pub fn is_pending(&self) -> bool {
-        let has_none = self.execs.is_empty() && self.at_hold.is_empty() && self.at_end.is_empty();
-        !(has_none && self.at_health.is_empty())
+        let has_none = self.execs.is_empty()
+            && self.awaiting_pause.is_empty()
+            && self.awaiting_exit.is_empty();
+        !(has_none && self.awaiting_health.is_empty())
     }
 
     pub fn is_waiting_for_frame(&self) -> bool {

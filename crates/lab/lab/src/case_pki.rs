@@ -22,30 +22,35 @@ pub(crate) struct CasePki {
 }
 
 /// A key and its certificate.
-struct Owner {
+struct CertifiedKey {
     key: PrivateKey,
     certificate: Certificate,
 }
 
-impl Owner {
+impl CertifiedKey {
     /// `issuer` is `None` for a self-signed certificate.
-    fn new(name: &str, common_name: &str, usage: Usage, issuer: Option<&Owner>) -> Owner {
+    fn new(
+        name: &str,
+        common_name: &str,
+        usage: Usage,
+        issuer: Option<&CertifiedKey>,
+    ) -> CertifiedKey {
         let key = PrivateKey::from_seed(format!("recorded case {name}").as_bytes());
         let start_s = (EPOCH_US / 1_000_000) as i64;
         let subject = Subject {
             common_name,
             organization: "",
-            hosts: if usage == Usage::Both { &["localhost", "127.0.0.1"] } else { &[] },
+            hosts: if usage == Usage::ServerAndClient { &["localhost", "127.0.0.1"] } else { &[] },
             usage,
             not_before_s: start_s - DAY_S,
             not_after_s: start_s + 3_650 * DAY_S,
         };
-        let signer = issuer.map_or(Issuer::Own(&key), |issuer| {
+        let signer = issuer.map_or(Issuer::SelfSigned(&key), |issuer| {
             Issuer::Authority(&issuer.certificate, &issuer.key)
         });
         let der = issue(&subject, &key.public_key(), signer);
         let certificate = Certificate::parse(&der).expect("what was issued is a certificate");
-        Owner { key, certificate }
+        CertifiedKey { key, certificate }
     }
 
     fn cert_pem(&self) -> Vec<u8> {
@@ -59,11 +64,11 @@ impl Owner {
 
 impl CasePki {
     pub(crate) fn new() -> CasePki {
-        let ca = Owner::new("ca", "lab-ca", Usage::Authority, None);
-        let other = Owner::new("other-ca", "other-ca", Usage::Authority, None);
-        let server = Owner::new("server", "m1", Usage::Both, Some(&ca));
+        let ca = CertifiedKey::new("ca", "lab-ca", Usage::Authority, None);
+        let other = CertifiedKey::new("other-ca", "other-ca", Usage::Authority, None);
+        let server = CertifiedKey::new("server", "m1", Usage::ServerAndClient, Some(&ca));
         let client = |name, common_name, issuer| {
-            (name, Owner::new(name, common_name, Usage::Client, Some(issuer)))
+            (name, CertifiedKey::new(name, common_name, Usage::Client, Some(issuer)))
         };
         let owners = [
             client("client", "lab-client", &ca),

@@ -5,16 +5,16 @@
 //! therefore serves every branch with that prefix, and the cache needs no notion of branches.
 
 use frame::SessionOptions;
-use frame::session::{Moment, Recorded};
+use frame::session::{Moment, RecordedInput};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 use crate::Micros;
 
 /// The simulation events between two checkpoints, which bound the work of a seek.
-const EVENTS_APART: u64 = 400;
+const INTERVAL_EVENTS: u64 = 400;
 /// A burst of requests is many events in little time, and users rarely seek into one.
-const APART_US_MIN: Micros = 1_000_000;
+const INTERVAL_US_MIN: Micros = 1_000_000;
 const BYTES_MAX: u64 = 190_000_000;
 const COUNT_MAX: usize = 600;
 /// These many are kept however large they are.
@@ -33,14 +33,14 @@ pub struct Lineage {
 }
 
 impl Lineage {
-    pub fn new(options: &SessionOptions, inputs: &[Recorded]) -> Lineage {
+    pub fn new(options: &SessionOptions, inputs: &[RecordedInput]) -> Lineage {
         let hashes = vec![xxh3_64(&frame::encode(options))];
         let mut lineage = Lineage { hashes, times_us: Vec::new() };
         inputs.iter().for_each(|input| lineage.push(input));
         lineage
     }
 
-    pub fn push(&mut self, input: &Recorded) {
+    pub fn push(&mut self, input: &RecordedInput) {
         let before = self.hashes[self.times_us.len()];
         self.hashes.push(xxh3_64_with_seed(&frame::encode(input), before));
         self.times_us.push(input.time_us);
@@ -107,8 +107,8 @@ impl Checkpoints {
     /// window, so it searches only when the last answer has expired.
     pub fn is_due(&mut self, lineage: &Lineage, now: &Position) -> bool {
         let is_near = |before: &Position| {
-            now.events < before.events + EVENTS_APART
-                || now.moment.time_us < before.moment.time_us + APART_US_MIN
+            now.events < before.events + INTERVAL_EVENTS
+                || now.moment.time_us < before.moment.time_us + INTERVAL_US_MIN
         };
         if !self.preceding.as_ref().is_some_and(is_near) {
             self.preceding = self.nearest(lineage, now.moment).map(|(_, position)| position);
@@ -185,16 +185,16 @@ impl Checkpoints {
 
 #[cfg(test)]
 mod tests {
-    use frame::session::What;
+    use frame::session::SessionInput;
 
     use super::*;
 
     const SECOND: Micros = 1_000_000;
 
     fn lineage(lines: &[(u64, &str)]) -> Lineage {
-        let input = |(time_s, line): &(u64, &str)| Recorded {
+        let input = |(time_s, line): &(u64, &str)| RecordedInput {
             time_us: time_s * SECOND,
-            what: What::Exec { host: "client".into(), line: (*line).into() },
+            what: SessionInput::Exec { host: "client".into(), line: (*line).into() },
         };
         Lineage::new(&SessionOptions::default(), &lines.iter().map(input).collect::<Vec<_>>())
     }

@@ -1,11 +1,28 @@
-//! The parts of the stable API that have a successor: methods whose errors are text.
+//! The parts of the stable API that have a successor: former names, and methods whose errors are text.
 
 use cluster::{Console, HostOptions};
 use member::MemberConfig;
 
 use crate::{
-    Action, Applied, EPOCH_US, Lab, LabConfig, Micros, SessionOptions, What, WorldOptions,
+    Action, Applied, EPOCH_US, Lab, LabConfig, Micros, SessionInput, SessionOptions, WorldOptions,
 };
+
+#[deprecated(note = "renamed to `InjectedBug`")]
+pub use crate::InjectedBug as Planted;
+#[deprecated(note = "renamed to `MemberBug`")]
+pub use crate::MemberBug as PlantedBug;
+#[deprecated(note = "renamed to `ProcessAction`")]
+pub use crate::ProcessAction as Kind;
+#[deprecated(note = "renamed to `SessionInput`")]
+pub use crate::SessionInput as What;
+#[deprecated(note = "renamed to `StepTarget`")]
+pub use crate::StepTarget as StepWhat;
+#[deprecated(note = "renamed to `CommandEnd`")]
+pub type After = crate::CommandEnd;
+#[deprecated(note = "renamed to `SessionLog`")]
+pub type Log = crate::SessionLog;
+#[deprecated(note = "renamed to `RecordedInput`")]
+pub type Recorded = crate::RecordedInput;
 
 impl Lab {
     /// A new session with its members starting. The error names the invalid option.
@@ -54,8 +71,8 @@ impl Lab {
     }
 
     /// [`Lab::try_apply`] with the error as text.
-    pub fn apply(&mut self, what: What) -> Result<Applied, String> {
-        self.try_apply(what).map_err(|error| error.message)
+    pub fn apply(&mut self, input: SessionInput) -> Result<Applied, String> {
+        self.try_apply(input).map_err(|error| error.message)
     }
 
     /// [`Lab::try_act`] with the error as text.

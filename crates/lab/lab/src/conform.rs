@@ -21,9 +21,9 @@ use crate::{InProcess, Lab, Micros, SessionOptions, WorldOptions};
 /// A command may take this much virtual time.
 const COMMAND_US_MAX: Micros = 600_000_000;
 /// Runs before a recording's first command, so that all members are healthy.
-const HEALTHY: &str = "sleep 1";
+const WAIT_HEALTHY: &str = "sleep 1";
 /// `warm: true`: etcd refuses membership changes before its peers were connected for 5 s.
-const WARM: &str = "sleep 6";
+const WARM_UP: &str = "sleep 6";
 /// Seeds to look through for one whose first leader is m1.
 const SEEDS_MAX: u64 = 1000;
 /// `auth: true`: creates user root with role root and password root, and enables authentication.
@@ -59,12 +59,12 @@ impl CasePlan {
     /// Reads the setup from a recording's header for a profile (`3.4`). The error names the
     /// unsupported or unparsable setting.
     pub fn read(case: &Case, profile: &str) -> Result<CasePlan, String> {
-        let wanted = Wanted::read(case, profile)?;
-        if let Some(name) = &wanted.flags.beyond_options {
+        let wanted = CaseSettings::from_case(case, profile)?;
+        if let Some(name) = &wanted.flags.unsupported_flag {
             return Err(format!("'etcd-args: --{name}' is not an option of a session"));
         }
-        let options = with_m1_leading(&wanted)?.lab().options().clone();
-        Ok(CasePlan { options, preparation: wanted.preparation(), tls: wanted.tls })
+        let options = start_with_m1_leading(&wanted)?.lab().options().clone();
+        Ok(CasePlan { options, preparation: wanted.setup_lines(), tls: wanted.tls })
     }
 }
 
@@ -74,11 +74,11 @@ pub fn run_case(text: &str, profile: &str) -> CaseOutcome {
         Ok(case) => case,
         Err(error) => return CaseOutcome::CannotRun(format!("not a recording: {error}")),
     };
-    let wanted = match Wanted::read(&case, profile) {
+    let wanted = match CaseSettings::from_case(&case, profile) {
         Ok(wanted) => wanted,
         Err(reason) => return CaseOutcome::CannotRun(reason),
     };
-    let mut session = match prepare(&wanted) {
+    let mut session = match prepare_session(&wanted) {
         Ok(session) => session,
         Err(reason) => return CaseOutcome::CannotRun(reason),
     };
@@ -88,7 +88,7 @@ pub fn run_case(text: &str, profile: &str) -> CaseOutcome {
         let cwd = session.lab().prompt(&wanted.host).1.cwd;
         match session.exec_on(&wanted.host, &step.command, until) {
             Some((status, output)) => {
-                diffs.extend(transcript::compare(step, status, &output, &cwd));
+                diffs.extend(transcript::diff_step(step, status, &output, &cwd));
             }
             None => {
                 let seconds = COMMAND_US_MAX / 1_000_000;
@@ -114,7 +114,7 @@ pub fn known_difference<'a>(list: &'a str, profile: &str, case: &str) -> Option<
 }
 
 /// The settings in a case's header.
-struct Wanted {
+struct CaseSettings {
     profile: Profile,
     members: u32,
     /// Number of machines besides the client (`controller-0` and so on), with no member running
@@ -130,54 +130,54 @@ struct Wanted {
     /// The members listen on `https` and require a client certificate from `pki/`.
     tls: bool,
     flags: MemberFlags,
-    kube: Option<Kube>,
+    kube: Option<KubeServer>,
 }
 
 /// Which server kubectl finds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kube {
+enum KubeServer {
     /// None at all.
     Client,
     /// A fake server that knows the resource kinds and stores objects unchanged.
-    StandIn,
+    Fake,
     /// A real server backed by etcd that serves only custom resources.
     CustomResources,
     /// A whole control plane with two nodes.
     Cluster,
 }
 
-impl Kube {
-    fn read(case: &Case) -> Result<Option<Kube>, String> {
+impl KubeServer {
+    fn from_case(case: &Case) -> Result<Option<KubeServer>, String> {
         let header = |key: &str| case.header.get(key).map(String::as_str);
         match (header("kube"), header("kinds")) {
             (None, None) => Ok(None),
-            (Some("client"), None | Some("false")) => Ok(Some(Kube::Client)),
-            (Some("client"), Some("true")) => Ok(Some(Kube::StandIn)),
-            (Some("crd"), None) => Ok(Some(Kube::CustomResources)),
-            (Some("cluster"), None) => Ok(Some(Kube::Cluster)),
+            (Some("client"), None | Some("false")) => Ok(Some(KubeServer::Client)),
+            (Some("client"), Some("true")) => Ok(Some(KubeServer::Fake)),
+            (Some("crd"), None) => Ok(Some(KubeServer::CustomResources)),
+            (Some("cluster"), None) => Ok(Some(KubeServer::Cluster)),
             (kube, kinds) => Err(format!("'kube: {kube:?}, kinds: {kinds:?}' is not known")),
         }
     }
 
     /// The lines that start the server and add it to the `lab` command.
-    fn preparation(self) -> &'static [&'static str] {
+    fn setup_lines(self) -> &'static [&'static str] {
         match self {
-            Kube::Client => &[],
+            KubeServer::Client => &[],
             // The recorded objects date from the spring before the recordings were made.
-            Kube::StandIn => &[
+            KubeServer::Fake => &[
                 "date -s 2026-10-01 > /dev/null; kube-stand-in > /dev/null 2>&1 & disown; sleep 0.1",
                 WORLD_IN_LAB,
             ],
-            Kube::CustomResources => {
+            KubeServer::CustomResources => {
                 &["export TMPDIR=$PWD", API_IN_LAB, "lab start api; lab wait api"]
             }
-            Kube::Cluster => &[CLUSTER],
+            KubeServer::Cluster => &[CLUSTER],
         }
     }
 
     /// Initial files on the machine, by path.
-    fn files(self) -> Option<(String, Bytes)> {
-        let has_context = matches!(self, Kube::CustomResources | Kube::Cluster);
+    fn initial_files(self) -> Option<(String, Bytes)> {
+        let has_context = matches!(self, KubeServer::CustomResources | KubeServer::Cluster);
         has_context
             .then(|| ("/root/.kube/config".into(), Bytes::from_static(KUBECONFIG.as_bytes())))
     }
@@ -225,9 +225,9 @@ const API_IN_LAB: &str = r#"lab() {
   esac
 }"#;
 
-impl Wanted {
+impl CaseSettings {
     /// The error names the unsupported or unparsable setting.
-    fn read(case: &Case, profile: &str) -> Result<Wanted, String> {
+    fn from_case(case: &Case, profile: &str) -> Result<CaseSettings, String> {
         let profile = Profile::parse(profile).ok_or_else(|| {
             format!("profile '{profile}' is not in this lab: {}", Profile::names())
         })?;
@@ -243,7 +243,7 @@ impl Wanted {
         let members = case.header.get("members").map_or(Ok(1), |text| text.parse::<u32>());
         let machines = case.header.get("machines").map_or(Ok(0), |text| text.parse::<u32>());
         let args = case.header.get("etcd-args").map_or("", String::as_str);
-        Ok(Wanted {
+        Ok(CaseSettings {
             profile,
             members: members.map_err(|_| "'members' is not a number".to_string())?,
             machines: machines.map_err(|_| "'machines' is not a number".to_string())?,
@@ -252,20 +252,20 @@ impl Wanted {
             auth: flag("auth"),
             v2: flag("v2"),
             tls: flag("tls"),
-            flags: MemberFlags::read(profile, args)?,
-            kube: Kube::read(case)?,
+            flags: MemberFlags::parse(profile, args)?,
+            kube: KubeServer::from_case(case)?,
         })
     }
 
     /// The lines that come before the recording's own.
-    fn preparation(&self) -> Vec<String> {
-        let mut lines = vec![if self.warm { WARM } else { HEALTHY }.to_string()];
+    fn setup_lines(&self) -> Vec<String> {
+        let mut lines = vec![if self.warm { WARM_UP } else { WAIT_HEALTHY }.to_string()];
         if self.auth {
             let etcdctl = if self.tls { TLS_ETCDCTL } else { "etcdctl" };
             lines.extend(AUTH_COMMANDS.map(|command| format!("{etcdctl} {command}")));
         }
         if let Some(kube) = self.kube {
-            lines.extend(kube.preparation().iter().map(ToString::to_string));
+            lines.extend(kube.setup_lines().iter().map(ToString::to_string));
         }
         lines
     }
@@ -275,16 +275,16 @@ impl Wanted {
 struct MemberFlags {
     config: MemberConfig,
     /// The first flag that [`SessionOptions`] cannot express.
-    beyond_options: Option<String>,
+    unsupported_flag: Option<String>,
 }
 
 impl MemberFlags {
-    fn read(profile: Profile, args: &str) -> Result<MemberFlags, String> {
+    fn parse(profile: Profile, args: &str) -> Result<MemberFlags, String> {
         let words: Vec<String> = args.split_whitespace().map(str::to_string).collect();
         let flags = EtcdFlags::parse(profile, &words, &BTreeMap::new(), &|path| Err(path.into()))
             .map_err(|error| format!("'etcd-args: {args}' cannot be read: {error:?}"))?;
         let small = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
-        let (mut config, mut beyond_options) = (MemberConfig::default(), None);
+        let (mut config, mut unsupported_flag) = (MemberConfig::default(), None);
         let names = words.iter().filter_map(|word| word.strip_prefix("--"));
         for name in names.map(|word| word.split('=').next().unwrap_or(word)) {
             match name.trim_start_matches("experimental-") {
@@ -315,16 +315,16 @@ impl MemberFlags {
                 }
                 _ => return Err(format!("'etcd-args: --{name}' is not in this lab yet")),
             }
-            beyond_options.get_or_insert_with(|| name.to_string());
+            unsupported_flag.get_or_insert_with(|| name.to_string());
         }
-        Ok(MemberFlags { config, beyond_options })
+        Ok(MemberFlags { config, unsupported_flag })
     }
 }
 
 /// Creates a session as the case's header specifies.
-fn prepare(wanted: &Wanted) -> Result<InProcess, String> {
-    let mut session = with_m1_leading(wanted)?;
-    for line in wanted.preparation() {
+fn prepare_session(wanted: &CaseSettings) -> Result<InProcess, String> {
+    let mut session = start_with_m1_leading(wanted)?;
+    for line in wanted.setup_lines() {
         let until = session.lab().now() + COMMAND_US_MAX;
         match session.exec(&line, until) {
             Some((0, _)) => {}
@@ -335,7 +335,7 @@ fn prepare(wanted: &Wanted) -> Result<InProcess, String> {
     Ok(session)
 }
 
-fn with_m1_leading(wanted: &Wanted) -> Result<InProcess, String> {
+fn start_with_m1_leading(wanted: &CaseSettings) -> Result<InProcess, String> {
     let pki = wanted.tls.then(CasePki::new);
     for seed in 1..=SEEDS_MAX {
         let profile = wanted.profile.minor_version().to_string();
@@ -357,7 +357,7 @@ fn with_m1_leading(wanted: &Wanted) -> Result<InProcess, String> {
         // The recordings were made with nothing to read on standard input.
         let console = |mut options: HostOptions| -> Box<dyn cluster::Console> {
             options.files.extend(files.clone());
-            options.files.extend(wanted.kube.and_then(Kube::files));
+            options.files.extend(wanted.kube.and_then(KubeServer::initial_files));
             options.has_kubernetes = wanted.kube.is_some();
             Box::new(Host::new(HostOptions { terminal: false, ..options }))
         };
@@ -387,9 +387,9 @@ fn empty_machines(controllers: u32) -> Vec<MachineOptions> {
 mod tests {
     use super::*;
 
-    fn read(header: &str) -> Result<Wanted, String> {
+    fn parse_header(header: &str) -> Result<CaseSettings, String> {
         let text = format!("# t\n{header}\n```console\n$ true\n\n```\n");
-        Wanted::read(&transcript::parse(&text).expect("well formed"), "3.5")
+        CaseSettings::from_case(&transcript::parse(&text).expect("well formed"), "3.5")
     }
 
     #[test]
@@ -403,14 +403,14 @@ mod tests {
 
     #[test]
     fn headers_are_parsed_or_named_in_the_error() {
-        let wanted = read(
+        let wanted = parse_header(
             "<!-- members: 3 -->\n<!-- warm: true -->\n<!-- auth: true -->\n<!-- mask: x(.*) -->\n\
              <!-- v2: false -->\n<!-- etcd-args: --quota-backend-bytes=2097152 --max-request-bytes 900 -->",
         )
         .expect("known");
         assert_eq!((wanted.members, wanted.warm, wanted.auth), (3, true, true));
         assert_eq!(
-            wanted.preparation(),
+            wanted.setup_lines(),
             [
                 "sleep 6",
                 "etcdctl user add root:root",
@@ -418,8 +418,8 @@ mod tests {
                 "etcdctl auth enable"
             ]
         );
-        assert!(!wanted.tls && read("<!-- tls: true -->").expect("known").tls);
-        assert!(!wanted.v2 && read("<!-- v2: true -->").expect("known").v2);
+        assert!(!wanted.tls && parse_header("<!-- tls: true -->").expect("known").tls);
+        assert!(!wanted.v2 && parse_header("<!-- v2: true -->").expect("known").v2);
         assert_eq!(wanted.profile, Profile::V3_5);
         let config = &wanted.flags.config;
         assert_eq!((config.quota_backend_bytes, config.max_request_bytes), (2_097_152, 900));
@@ -431,7 +431,7 @@ mod tests {
                 "'etcd-args: --enable-pprof' is not in this lab yet",
             ),
         ] {
-            assert_eq!(read(header).err().as_deref(), Some(error));
+            assert_eq!(parse_header(header).err().as_deref(), Some(error));
         }
     }
 }

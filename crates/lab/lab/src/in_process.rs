@@ -1,8 +1,8 @@
 //! A session with all members in the caller's process, for native tests and `etcd-lab`.
 
-use cluster::{Answer, Batch, Turn, run_member};
-use frame::session::Log;
-use frame::{Completion, Look, Looked};
+use cluster::{Batch, HostReply, Turn, run_member};
+use frame::session::SessionLog;
+use frame::{Completion, KeyQuery, KeyReply};
 use member::{Input, Member, MemberStatus};
 
 use crate::{Lab, LabEvent, Micros, stepping};
@@ -11,16 +11,16 @@ pub struct InProcess {
     lab: Lab,
     members: Vec<Option<Member>>,
     /// Each member's last status, shown after its process has ended.
-    last: Vec<MemberStatus>,
+    last_statuses: Vec<MemberStatus>,
     /// Inputs of each running member since its start, when they are wanted.
     recorded: Option<Vec<Vec<Turn<Input>>>>,
     /// Width of a window; the lookahead bounds it.
     width_us: Micros,
     events: Vec<LabEvent>,
     /// The last window brought a member a message.
-    pub(crate) brought_message: bool,
+    pub(crate) delivered_message: bool,
     /// A console paused the simulation. See [`InProcess::enter`].
-    pub(crate) held: bool,
+    pub(crate) is_paused: bool,
 }
 
 impl InProcess {
@@ -29,14 +29,14 @@ impl InProcess {
         let mut this = InProcess {
             lab,
             members: (0..count).map(|_| None).collect(),
-            last: vec![MemberStatus::default(); count],
+            last_statuses: vec![MemberStatus::default(); count],
             recorded: None,
             width_us: Micros::MAX,
             events: Vec::new(),
-            brought_message: false,
-            held: false,
+            delivered_message: false,
+            is_paused: false,
         };
-        this.take_events_in();
+        this.process_lab_events();
         this
     }
 
@@ -71,7 +71,7 @@ impl InProcess {
 
     /// Applies the inputs of a log with this session's options, and runs to its end. Returns the index
     /// of the first command line whose result differs from the recorded one.
-    pub fn replay(&mut self, log: &Log) -> Option<u32> {
+    pub fn replay(&mut self, log: &SessionLog) -> Option<u32> {
         for input in log.inputs.iter().skip(self.lab.record().len()) {
             self.run_until(input.time_us);
             // The effect of a refused input shows in the results of later lines.
@@ -89,10 +89,10 @@ impl InProcess {
 
     /// The same with a window of at most `width_us`: 1 runs a single instant.
     pub(crate) fn run_narrow_window(&mut self, until: Micros, width_us: Micros) -> bool {
-        self.take_events_in();
+        self.process_lab_events();
         let Some(mut window) = self.lab.plan(until, width_us) else { return false };
-        self.take_events_in();
-        self.brought_message = stepping::brings_message(&window);
+        self.process_lab_events();
+        self.delivered_message = stepping::brings_message(&window);
         let mut answers = Vec::with_capacity(window.members.len());
         for batch in std::mem::take(&mut window.members) {
             answers.push(self.run_batch(batch));
@@ -100,7 +100,7 @@ impl InProcess {
         let hosts = self.lab.run_hosts(&mut window);
         self.lab.absorb(&window, answers, hosts);
         self.lab.catch_up();
-        self.take_events_in();
+        self.process_lab_events();
         true
     }
 
@@ -115,7 +115,7 @@ impl InProcess {
         }
     }
 
-    fn take_events_in(&mut self) {
+    fn process_lab_events(&mut self) {
         for event in self.lab.take_events() {
             match event {
                 LabEvent::MemberStarted { actor } => {
@@ -127,7 +127,7 @@ impl InProcess {
                 }
                 LabEvent::MemberEnded { actor } => {
                     if let Some(member) = self.members[usize::from(actor)].take() {
-                        self.last[usize::from(actor)] = member.status();
+                        self.last_statuses[usize::from(actor)] = member.status();
                     }
                 }
                 event => self.events.push(event),
@@ -139,7 +139,7 @@ impl InProcess {
     fn ensure_actor_slot(&mut self, actor: u16) {
         let count = self.members.len().max(usize::from(actor) + 1);
         self.members.resize_with(count, || None);
-        self.last.resize_with(count, MemberStatus::default);
+        self.last_statuses.resize_with(count, MemberStatus::default);
         if let Some(recorded) = &mut self.recorded {
             recorded.resize_with(count, Vec::new);
         }
@@ -148,7 +148,7 @@ impl InProcess {
     /// Takes the events since the last call, except members' starts and exits, which are handled
     /// here.
     pub fn take_events(&mut self) -> Vec<LabEvent> {
-        self.take_events_in();
+        self.process_lab_events();
         std::mem::take(&mut self.events)
     }
 
@@ -195,7 +195,7 @@ impl InProcess {
 
     /// Reads the stored state of the leader or, without one, of the running member with the highest
     /// applied index. `None` while no member runs. Has no side effects.
-    pub fn look(&self, look: &Look) -> Option<Looked> {
+    pub fn look(&self, look: &KeyQuery) -> Option<KeyReply> {
         let running =
             |actor: u16| self.members.get(usize::from(actor)).is_some_and(Option::is_some);
         let from = self.lab.world().best_informed(running)?;
@@ -222,13 +222,13 @@ impl InProcess {
 
     /// The same at another console.
     pub fn complete_at(&self, host: &str, line: &str, cursor: u32) -> Completion {
-        let ask = |looked| self.lab.ask_complete(host, line.to_string(), cursor, looked);
-        let answer = match ask(None) {
-            Answer::Need(look) => ask(Some(Box::new(self.look(&look).unwrap_or_default()))),
+        let query = |key_reply| self.lab.ask_complete(host, line.to_string(), cursor, key_reply);
+        let answer = match query(None) {
+            HostReply::Need(look) => query(Some(Box::new(self.look(&look).unwrap_or_default()))),
             answer => answer,
         };
         match answer {
-            Answer::Completion(completion) => completion,
+            HostReply::Completion(completion) => completion,
             _ => Completion::default(),
         }
     }
@@ -236,7 +236,7 @@ impl InProcess {
     pub fn statuses(&self) -> Vec<MemberStatus> {
         self.members
             .iter()
-            .zip(&self.last)
+            .zip(&self.last_statuses)
             .map(|(member, last)| member.as_ref().map_or_else(|| last.clone(), Member::status))
             .collect()
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use cluster::HostInput;
 use frame::Action;
-use frame::session::{LineResult, Log, Recorded, What};
+use frame::session::{LineResult, RecordedInput, SessionInput, SessionLog};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::consoles::ConsoleId;
@@ -12,7 +12,7 @@ use crate::{Lab, LabError, Micros};
 
 #[derive(Default)]
 pub(crate) struct InputLog {
-    inputs: Vec<Recorded>,
+    inputs: Vec<RecordedInput>,
     /// The index in `inputs` of each line. Exec numbers start at 1.
     lines: Vec<u32>,
     results: BTreeMap<u32, LineResult>,
@@ -24,7 +24,7 @@ impl InputLog {
     }
 
     /// Keeps a line's first result: a login ends once at the remote prompt and again later.
-    pub(crate) fn line_ended(&mut self, exec: u64, code: i32, output: &str, ended_us: Micros) {
+    pub(crate) fn record_result(&mut self, exec: u64, code: i32, output: &str, ended_us: Micros) {
         let Some(index) = self.index_of(exec) else { return };
         let output_hash = xxh3_64(output.as_bytes()) as u16;
         self.results.entry(index).or_insert(LineResult { code, output_hash, ended_us });
@@ -55,62 +55,62 @@ impl Lab {
     ///
     /// # Errors
     /// If the terminal does not exist or the action is refused. Nothing is recorded then.
-    pub fn try_apply(&mut self, what: What) -> Result<Applied, LabError> {
-        let applied = self.deliver(&what)?;
-        if what != What::Act(Action::Status) {
-            self.record_input(what);
+    pub fn try_apply(&mut self, input: SessionInput) -> Result<Applied, LabError> {
+        let applied = self.deliver_input(&input)?;
+        if input != SessionInput::Act(Action::Status) {
+            self.record_input(input);
         }
         Ok(applied)
     }
 
     /// Applies a recorded input now. A refused one is still recorded, so that later inputs keep their
     /// indexes if this build no longer accepts it.
-    pub fn apply_recorded(&mut self, what: What) -> Result<Applied, String> {
-        let applied = self.deliver(&what);
-        self.record_input(what);
+    pub fn apply_recorded(&mut self, session_input: SessionInput) -> Result<Applied, String> {
+        let applied = self.deliver_input(&session_input);
+        self.record_input(session_input);
         applied.map_err(|error| error.message)
     }
 
-    fn record_input(&mut self, what: What) {
-        self.inputs.inputs.push(Recorded { time_us: self.world.now(), what });
+    fn record_input(&mut self, session_input: SessionInput) {
+        self.inputs.inputs.push(RecordedInput { time_us: self.world.now(), what: session_input });
     }
 
-    fn deliver(&mut self, what: &What) -> Result<Applied, LabError> {
-        let began = what.host().map(|host| self.console_named(host)).transpose()?;
+    fn deliver_input(&mut self, session_input: &SessionInput) -> Result<Applied, LabError> {
+        let began = session_input.host().map(|host| self.console_named(host)).transpose()?;
         let began = began.unwrap_or_default();
-        let (machine, _) = self.consoles.present(began);
-        match what {
-            What::Act(action) => {
+        let (machine, _) = self.consoles.current_console(began);
+        match session_input {
+            SessionInput::Act(action) => {
                 let result = self.world.try_act(action);
-                self.take_notices();
+                self.process_notices();
                 return result.map(Applied::Done);
             }
-            What::Exec { line, .. }
-            | What::HiddenExec { line, .. }
-            | What::Opening { script: line } => {
+            SessionInput::Exec { line, .. }
+            | SessionInput::HiddenExec { line, .. }
+            | SessionInput::Opening { script: line } => {
                 let exec = self.start_line(began);
                 if let Some(step) = &mut self.step {
-                    step.entered(exec, line);
+                    step.record_line(exec, line);
                 }
                 self.send_to_console(began, HostInput::Exec { exec, line: line.clone() });
                 return Ok(Applied::Started(exec));
             }
-            What::Upload { name, content, .. } => {
+            SessionInput::Upload { name, content, .. } => {
                 let (exec, name, content) = (self.start_line(began), name.clone(), content.clone());
                 self.send_to_console(began, HostInput::Upload { exec, name, content });
                 return Ok(Applied::Started(exec));
             }
-            What::Interrupt { .. } => self.send_to_console(began, HostInput::Interrupt),
-            What::EndOfInput { .. } => self.send_to_console(began, HostInput::EndOfInput),
-            What::Edited { edit, text, .. } => {
+            SessionInput::Interrupt { .. } => self.send_to_console(began, HostInput::Interrupt),
+            SessionInput::EndOfInput { .. } => self.send_to_console(began, HostInput::EndOfInput),
+            SessionInput::Edited { edit, text, .. } => {
                 let text = text.clone().map(|text| text.into_bytes().into());
                 self.world.tell_host(machine, HostInput::Edited { edit: *edit, text });
             }
-            What::Editor { edit, request, .. } => {
+            SessionInput::Editor { edit, request, .. } => {
                 let input = HostInput::Editor { edit: *edit, request: request.clone() };
                 self.world.tell_host(machine, input);
             }
-            What::StepBegins { .. } | What::StepPassed => {}
+            SessionInput::StepBegins { .. } | SessionInput::StepPassed => {}
         }
         Ok(Applied::Done(String::new()))
     }
@@ -121,13 +121,13 @@ impl Lab {
         let exec = self.inputs.lines.len() as u64;
         self.outputs.insert(exec, Vec::new());
         self.entered_us.insert(exec, self.world.now());
-        self.consoles.enter(exec, began);
+        self.consoles.record_line(exec, began);
         exec
     }
 
     /// Sends input to the current console of the user who started at `began`.
     fn send_to_console(&mut self, began: ConsoleId, input: HostInput) {
-        let (machine, console) = self.consoles.present(began);
+        let (machine, console) = self.consoles.current_console(began);
         let input = match console {
             0 => input,
             console => HostInput::At { console, input: Box::new(input) },
@@ -137,29 +137,29 @@ impl Lab {
 
     /// Runs a user's action on the cluster. Returns the output of the `lab` command.
     pub fn try_act(&mut self, action: &Action) -> Result<String, LabError> {
-        self.try_apply(What::Act(action.clone())).map(Applied::into_output)
+        self.try_apply(SessionInput::Act(action.clone())).map(Applied::into_output)
     }
 
     /// Enters a line at a console: that of a machine, by its name, or another of its consoles, as in
     /// `controller-0:1`. Output and end come as events with the number returned.
     pub fn try_exec(&mut self, host: &str, line: &str) -> Result<u64, LabError> {
-        self.try_apply(What::Exec { host: host.into(), line: line.into() })?;
+        self.try_apply(SessionInput::Exec { host: host.into(), line: line.into() })?;
         Ok(self.inputs.lines.len() as u64)
     }
 
     /// Ctrl-C at a console.
     pub fn interrupt(&mut self, host: &str) -> Result<(), String> {
-        self.apply(What::Interrupt { host: host.into() }).map(drop)
+        self.apply(SessionInput::Interrupt { host: host.into() }).map(drop)
     }
 
     /// Ctrl-D on an empty line of a console.
     pub fn end_of_input(&mut self, host: &str) -> Result<(), String> {
-        self.apply(What::EndOfInput { host: host.into() }).map(drop)
+        self.apply(SessionInput::EndOfInput { host: host.into() }).map(drop)
     }
 
     /// The editor that [`crate::LabEvent::Edit`] opened was closed; without a text nothing is saved.
     pub fn edited(&mut self, host: &str, edit: u64, text: Option<String>) -> Result<(), String> {
-        self.apply(What::Edited { host: host.into(), edit, text }).map(drop)
+        self.apply(SessionInput::Edited { host: host.into(), edit, text }).map(drop)
     }
 
     /// Sends a request from the open editor. It is answered with [`crate::LabEvent::Editor`].
@@ -169,11 +169,11 @@ impl Lab {
         edit: u64,
         request: frame::editor::Request,
     ) -> Result<(), String> {
-        self.apply(What::Editor { host: host.into(), edit, request }).map(drop)
+        self.apply(SessionInput::Editor { host: host.into(), edit, request }).map(drop)
     }
 
     /// The user inputs up to now, in order.
-    pub fn record(&self) -> &[Recorded] {
+    pub fn record(&self) -> &[RecordedInput] {
         &self.inputs.inputs
     }
 
@@ -188,8 +188,8 @@ impl Lab {
     }
 
     /// The session up to now, for [`crate::InProcess::replay`].
-    pub fn log(&self) -> Log {
-        Log {
+    pub fn log(&self) -> SessionLog {
+        SessionLog {
             options: self.options().clone(),
             inputs: self.record().to_vec(),
             results: self.results().clone(),

@@ -2,7 +2,7 @@
 //!
 //! This is the only pure crate that the front ends call. [`Lab`] is the session. [`InProcess`] runs
 //! it with all members in the caller's process, and crate `lab-wasm` runs it with one worker per
-//! member. A run is fully determined by its options and the user's inputs ([`Recorded`]), which
+//! member. A run is fully determined by its options and the user's inputs ([`RecordedInput`]), which
 //! [`Lab::trace_hash`] verifies.
 //!
 //! Module `step` runs the steps of lessons. Not in this crate: memory images, branches and links.
@@ -35,16 +35,18 @@ mod typing;
 
 pub use clients::{ClientReport, OpCount, SimulatedClients};
 pub use cluster::{
-    ActorTrace, Batch, DiskTally, HostAnswer, LabError, LabErrorKind, MemberAnswer, Micros,
-    NetworkOptions, Planted, Turn, Window, WorldOptions, run_member,
+    ActorTrace, Batch, DiskTally, HostAnswer, InjectedBug, LabError, LabErrorKind, MemberAnswer,
+    Micros, NetworkOptions, Turn, Window, WorldOptions, run_member,
 };
+pub use compat::*;
 #[cfg(feature = "host")]
 pub use conform::{CaseOutcome, CasePlan, known_difference, run_case};
 #[cfg(feature = "host")]
 pub use drills::{DrillCase, begin_drill, check_drill};
-pub use frame::session::{LineResult, Log, Moment, Recorded, What};
+pub use frame::session::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 pub use frame::{
-    Action, After, Frame, Kind, LoadKind, Measurement, SessionOptions, Speed, StepWhat,
+    Action, CommandEnd, Frame, LoadKind, Measurement, ProcessAction, SessionOptions, Speed,
+    StepTarget,
 };
 pub use in_process::InProcess;
 pub use inputs::Applied;
@@ -52,7 +54,7 @@ pub use load::{
     KEYS as LOAD_KEYS, Load, PutLoad, VALUE_BYTES as LOAD_VALUE_BYTES, WATCHERS as LOAD_WATCHERS,
     load_request, load_watch,
 };
-pub use member::{Input, Member, MemberStatus, Output, PlantedBug};
+pub use member::{Input, Member, MemberBug, MemberStatus, Output};
 pub use pace::Pace;
 pub use script::{Script, ScriptLine, parse_time_us};
 pub use session::{EPOCH_US, Lab, LabConfig, LabEvent, RawOutput};

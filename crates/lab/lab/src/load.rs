@@ -49,7 +49,7 @@ pub struct Load {
     failed: u64,
     /// Setup responses still needed before measuring starts: puts of the keys to read, or watch
     /// creations.
-    missing: u64,
+    setup_pending: u64,
     events: u64,
     retry_us: Option<Micros>,
     stopped: bool,
@@ -65,7 +65,7 @@ impl Load {
     /// The same with other requests. Before those that read, each key is put once.
     pub fn of(kind: LoadKind, endpoints: Vec<String>, in_flight: u32) -> Self {
         assert!(!endpoints.is_empty(), "a load needs an endpoint");
-        let missing = match kind {
+        let setup_pending = match kind {
             LoadKind::Put => 0,
             LoadKind::Get | LoadKind::SerializableGet | LoadKind::Txn => KEYS,
             LoadKind::Watch => WATCHERS,
@@ -80,7 +80,7 @@ impl Load {
             next_call: 0,
             acknowledged: 0,
             failed: 0,
-            missing,
+            setup_pending,
             events: 0,
             retry_us: None,
             stopped: false,
@@ -90,7 +90,7 @@ impl Load {
 
     /// Whether setup is complete and requests are being counted.
     pub fn is_ready(&self) -> bool {
-        self.missing == 0
+        self.setup_pending == 0
     }
 
     /// Requests acknowledged since it is ready; for watches, the events that watchers got.
@@ -107,12 +107,12 @@ impl Load {
         self.stopped = true;
     }
 
-    fn fill(&mut self, out: &mut Vec<HostOutput>) {
+    fn send_requests(&mut self, out: &mut Vec<HostOutput>) {
         if self.kind == LoadKind::Watch && self.next_call < WATCH_STREAMS {
             self.open_watches(out);
         }
         // Do not write the key before all watchers exist.
-        if self.kind == LoadKind::Watch && self.missing > 0 {
+        if self.kind == LoadKind::Watch && self.setup_pending > 0 {
             return;
         }
         while !self.stopped
@@ -121,7 +121,7 @@ impl Load {
             self.next_call += 1;
             let call = self.next_call;
             self.open.insert(call, client);
-            let (method, request) = self.request(call);
+            let (method, request) = self.build_request(call);
             out.push(HostOutput::Call {
                 call,
                 address: self.endpoints[self.clients[client]].clone(),
@@ -132,8 +132,8 @@ impl Load {
         }
     }
 
-    fn request(&self, call: u64) -> (&'static str, Vec<u8>) {
-        let kind = if self.missing > 0 { LoadKind::Put } else { self.kind };
+    fn build_request(&self, call: u64) -> (&'static str, Vec<u8>) {
+        let kind = if self.setup_pending > 0 { LoadKind::Put } else { self.kind };
         load_request(kind, call, &self.value)
     }
 
@@ -154,7 +154,7 @@ impl Load {
         }
     }
 
-    fn answered(&mut self, call: u64, is_ok: bool) {
+    fn handle_reply(&mut self, call: u64, is_ok: bool) {
         if let Some(client) = self.open.remove(&call) {
             self.idle.push_back(client);
             if !is_ok {
@@ -163,18 +163,18 @@ impl Load {
         }
         if !is_ok {
             self.failed += 1;
-        } else if self.missing > 0 && self.kind != LoadKind::Watch {
-            self.missing -= 1;
+        } else if self.setup_pending > 0 && self.kind != LoadKind::Watch {
+            self.setup_pending -= 1;
         } else {
             self.acknowledged += 1;
         }
     }
 
-    fn watched(&mut self, message: Bytes) {
+    fn handle_watch_response(&mut self, message: Bytes) {
         // A member's response always decodes. If it did not, the watcher would count as missing.
         let Ok(response) = WatchResponse::decode(message) else { return };
         if response.created {
-            self.missing = self.missing.saturating_sub(1);
+            self.setup_pending = self.setup_pending.saturating_sub(1);
         }
         self.events += response.events.len() as u64;
     }
@@ -227,14 +227,14 @@ impl Actor for Load {
         for input in inputs {
             match input {
                 HostInput::Reply { call, result } => {
-                    self.answered(call, result.is_ok());
+                    self.handle_reply(call, result.is_ok());
                     backing_off |= result.is_err();
                 }
                 HostInput::Refused { call } | HostInput::ConnectionLost { call } => {
-                    self.answered(call, false);
+                    self.handle_reply(call, false);
                     backing_off = true;
                 }
-                HostInput::Message { message, .. } => self.watched(message),
+                HostInput::Message { message, .. } => self.handle_watch_response(message),
                 _ => {}
             }
         }
@@ -242,7 +242,7 @@ impl Actor for Load {
             self.retry_us = Some(self.retry_us.filter(|r| *r > now).unwrap_or(now + BACK_OFF_US));
         } else {
             self.retry_us = None;
-            self.fill(&mut out);
+            self.send_requests(&mut out);
         }
         out
     }

@@ -20,7 +20,7 @@ pub(crate) struct Machine {
 }
 
 /// The files under `/etc` of every machine in a network.
-fn files(own: &MachineOptions, all: &[MachineOptions]) -> BTreeMap<String, Bytes> {
+fn etc_files(own: &MachineOptions, all: &[MachineOptions]) -> BTreeMap<String, Bytes> {
     let line = |machine: &MachineOptions| format!("{}\t{}\n", machine.address, machine.name);
     let hosts = format!("127.0.0.1\tlocalhost\n\n{}", all.iter().map(line).collect::<String>());
     let files = [("/etc/hosts", hosts), ("/etc/hostname", format!("{}\n", own.name))];
@@ -38,7 +38,7 @@ pub(crate) fn build(
     world: &mut World,
     mut console: impl FnMut(HostOptions) -> Box<dyn Console>,
 ) -> Result<Vec<Machine>, String> {
-    let usual = HostOptions {
+    let defaults = HostOptions {
         seed: options.seed,
         epoch_us,
         profile,
@@ -53,7 +53,7 @@ pub(crate) fn build(
             name: name.clone(),
             env: [("LAB".to_string(), crate::session::DATA_ROOT.to_string())].into(),
             data_dirs: (1..=options.members).map(crate::session::data_dir).collect(),
-            ..usual
+            ..defaults
         };
         return Ok(vec![Machine { name, console: console(host) }]);
     }
@@ -67,9 +67,9 @@ pub(crate) fn build(
         let host = HostOptions {
             name: machine.name.clone(),
             address: Some(address),
-            files: files(machine, &options.machines),
+            files: etc_files(machine, &options.machines),
             has_etcd: machine.has_etcd,
-            ..usual.clone()
+            ..defaults.clone()
         };
         all.push(Machine { name: machine.name.clone(), console: console(host) });
     }

@@ -3,8 +3,11 @@
 //! A new message that needs only the session is answered here. Any other gets a required method of
 //! [`PageServer`], so that neither server can overlook it. This module is not part of the stable API.
 
-use frame::session::{CheckpointReport, Seek, What};
-use frame::{Action, After, DrillAsk, FromLab, Kind, LoadKind, Look, Step, ToLab, WorkerReport};
+use frame::session::{CheckpointReport, Seek, SessionInput};
+use frame::{
+    Action, CommandEnd, DrillQuery, FromLab, KeyQuery, LoadKind, ProcessAction, Step, ToLab,
+    WorkerReport,
+};
 use member::history;
 
 use crate::answers::Answers;
@@ -18,7 +21,7 @@ pub trait PageServer {
     fn workers(&self) -> Vec<WorkerReport>;
     fn checkpoints(&self) -> CheckpointReport;
     /// Applies and records a new input.
-    fn apply_input(&mut self, input: What) -> Result<Applied, String>;
+    fn apply_input(&mut self, input: SessionInput) -> Result<Applied, String>;
 
     fn on_start(&mut self);
     fn on_resume(&mut self);
@@ -26,9 +29,9 @@ pub trait PageServer {
     fn on_want_frame(&mut self, at_rest: bool);
     fn on_time_action(&mut self, call: u64, action: &Action);
     fn on_complete(&mut self, call: u64, host: String, line: String, cursor: u32);
-    fn on_key_query(&mut self, call: u64, query: &Look);
+    fn on_key_query(&mut self, call: u64, query: &KeyQuery);
     fn on_history_query(&mut self, call: u64, query: &history::Query);
-    fn on_drill_query(&mut self, call: u64, query: DrillAsk);
+    fn on_drill_query(&mut self, call: u64, query: DrillQuery);
     /// With an id, the step's beginning is recorded.
     fn on_begin_step(&mut self, call: u64, id: Option<String>, step: Step);
     fn on_evaluate_step(&mut self, call: u64);
@@ -43,18 +46,20 @@ pub trait PageServer {
             // No message is dispatched during a seek, so it has already ended.
             ToLab::CancelSeek => {}
             ToLab::WantFrame { at_rest } => self.on_want_frame(at_rest),
-            ToLab::Input { call, what } => _ = self.handle_input(call, what),
+            ToLab::Input { call, input } => _ = self.handle_input(call, input),
             ToLab::Act { call, action } => self.handle_action(call, &action),
             ToLab::Exec { call, host, line } => {
-                _ = self.handle_input(call, What::Exec { host, line })
+                _ = self.handle_input(call, SessionInput::Exec { host, line })
             }
-            ToLab::Interrupt { host } => _ = self.handle_input(0, What::Interrupt { host }),
-            ToLab::EndOfInput { host } => _ = self.handle_input(0, What::EndOfInput { host }),
+            ToLab::Interrupt { host } => _ = self.handle_input(0, SessionInput::Interrupt { host }),
+            ToLab::EndOfInput { host } => {
+                _ = self.handle_input(0, SessionInput::EndOfInput { host })
+            }
             ToLab::Edited { host, edit, text } => {
-                self.handle_input(0, What::Edited { host, edit, text });
+                self.handle_input(0, SessionInput::Edited { host, edit, text });
             }
             ToLab::Editor { host, edit, request } => {
-                self.handle_input(0, What::Editor { host, edit, request });
+                self.handle_input(0, SessionInput::Editor { host, edit, request });
             }
             ToLab::TraceHash { call } => {
                 let hash = self.session().0.trace_hash();
@@ -80,11 +85,11 @@ pub trait PageServer {
             ToLab::Complete { call, host, line, cursor } => {
                 self.on_complete(call, host, line, cursor)
             }
-            ToLab::Look { call, look } => self.on_key_query(call, &look),
-            ToLab::Drill { call, ask } => self.on_drill_query(call, ask),
+            ToLab::KeyQuery { call, query: look } => self.on_key_query(call, &look),
+            ToLab::Drill { call, query: ask } => self.on_drill_query(call, ask),
             ToLab::Step { call, step } => self.on_begin_step(call, None, *step),
             ToLab::NamedStep { call, id, step } => self.on_begin_step(call, Some(id), *step),
-            ToLab::Judge { call } => self.on_evaluate_step(call),
+            ToLab::EvaluateStep { call } => self.on_evaluate_step(call),
             ToLab::Measure { call, load, warm_ms, wall_ms, in_flight } => {
                 self.on_measure(call, load, warm_ms, wall_ms, in_flight)
             }
@@ -93,12 +98,12 @@ pub trait PageServer {
     }
 
     /// Returns the exec number if the input started a line.
-    fn handle_input(&mut self, call: u64, input: What) -> Option<u64> {
-        if let What::Act(action) = &input {
+    fn handle_input(&mut self, call: u64, input: SessionInput) -> Option<u64> {
+        if let SessionInput::Act(action) = &input {
             self.handle_action(call, action);
             return None;
         }
-        let is_line = input.command().is_some() || matches!(input, What::Upload { .. });
+        let is_line = input.command().is_some() || matches!(input, SessionInput::Upload { .. });
         let applied = self.apply_input(input);
         let (_, answers) = self.session();
         match applied {
@@ -112,7 +117,7 @@ pub trait PageServer {
                     call,
                     code: 1,
                     output,
-                    after: After::default(),
+                    after: CommandEnd::default(),
                 });
             }
             // Keys for an unknown terminal are ignored.
@@ -135,12 +140,12 @@ pub trait PageServer {
             Action::Status => answers.acted(call, lab.act(action)),
             _ => {
                 let ending = match action {
-                    Action::Member { kind: Kind::Stop | Kind::Trap, member } => {
+                    Action::Member { kind: ProcessAction::Stop | ProcessAction::Trap, member } => {
                         lab.world().member_named(member).ok()
                     }
                     _ => None,
                 };
-                let applied = self.apply_input(What::Act(action.clone()));
+                let applied = self.apply_input(SessionInput::Act(action.clone()));
                 let (_, answers) = self.session();
                 match (applied, ending) {
                     (Ok(_), Some(actor)) => answers.at_end(call, actor),

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use cluster::LabErrorKind::{InvalidMachine, InvalidMemberCount, UnknownHost, UnknownRelease};
 use cluster::{
-    ActorId, Answer, Ask, Console, HostAnswer, HostInput, HostOptions, HostOutput, LabError,
-    MemberAnswer, Notice, Prompt, Window, World, WorldOptions, run_host,
+    ActorId, Console, HostAnswer, HostInput, HostOptions, HostOutput, HostQuery, HostReply,
+    LabError, MemberAnswer, Prompt, Window, World, WorldEvent, WorldOptions, run_host,
 };
-use frame::{Action, After, Frame, HostView, Kind, Looked, MEMBERS_MAX, SessionOptions};
+use frame::{
+    Action, CommandEnd, Frame, HostView, KeyReply, MEMBERS_MAX, ProcessAction, SessionOptions,
+};
 #[cfg(feature = "host")]
 use host::Host;
 use member::{MemberConfig, MemberStatus, PeerConfig, Profile};
@@ -23,7 +25,7 @@ pub const EPOCH_US: Micros = 1_767_225_600_000_000;
 /// The machine that `client` refers to: the first one, whatever its name.
 const CLIENT: u16 = 0;
 /// Maximum local consoles per machine.
-const OWN_CONSOLES_MAX: u16 = 16;
+const LOCAL_CONSOLES_MAX: u16 = 16;
 /// Cluster token of the default cluster, as in the recorded transcripts.
 const TOKEN: &str = "etcd-lab";
 
@@ -49,7 +51,7 @@ pub enum LabEvent {
         exec: u64,
         code: i32,
         output: String,
-        after: After,
+        after: CommandEnd,
     },
     /// See [`HostOutput`] for these.
     Unfinished {
@@ -189,14 +191,14 @@ impl Lab {
         if !has_machines {
             lab.add_members(&MemberConfig { profile, epoch_us, ..flags }, &client_ports);
         }
-        lab.take_notices();
+        lab.process_notices();
         Ok(lab)
     }
 
     fn add_members(&mut self, flags: &MemberConfig, ports: &[u16]) {
         let peer_port = |number| {
-            let usual = client_port(number) + 1;
-            (usual..u16::MAX).find(|port| !ports.contains(port)).unwrap_or(usual)
+            let default_port = client_port(number) + 1;
+            (default_port..u16::MAX).find(|port| !ports.contains(port)).unwrap_or(default_port)
         };
         let peers: Vec<PeerConfig> = (1..=self.options.members)
             .map(|number| PeerConfig {
@@ -206,8 +208,8 @@ impl Lab {
             .collect();
         let scheme = if flags.client_tls.is_some() { "https" } else { "http" };
         for number in 1..=self.options.members {
-            let usual = client_port(number);
-            let port = ports.get(number as usize - 1).copied().unwrap_or(usual);
+            let default_port = client_port(number);
+            let port = ports.get(number as usize - 1).copied().unwrap_or(default_port);
             let own = &peers[(number - 1) as usize];
             let id = member::id::member_id(&own.peer_urls, TOKEN, None);
             let config = MemberConfig {
@@ -226,13 +228,13 @@ impl Lab {
                 ..flags.clone()
             };
             let actor = self.world.add_member(id, config, port);
-            if port != usual && !ports.contains(&usual) {
-                self.world.add_client_port(actor, usual);
+            if port != default_port && !ports.contains(&default_port) {
+                self.world.add_client_port(actor, default_port);
             }
             self.world.set_data_dir(actor, &data_dir(number));
         }
         for number in 1..=self.options.members {
-            let start = Action::Member { kind: Kind::Start, member: format!("m{number}") };
+            let start = Action::Member { kind: ProcessAction::Start, member: format!("m{number}") };
             self.world.act(&start).expect("a new member can be started");
         }
     }
@@ -262,7 +264,7 @@ impl Lab {
         };
         let at = self.machines.iter().position(|machine| machine.name == name);
         let at = at.map(|at| at as u16).or((name == "client").then_some(CLIENT));
-        at.zip(console).filter(|(_, console)| *console < OWN_CONSOLES_MAX).ok_or_else(|| {
+        at.zip(console).filter(|(_, console)| *console < LOCAL_CONSOLES_MAX).ok_or_else(|| {
             let names: Vec<&str> = self.machines.iter().map(|it| it.name.as_str()).collect();
             UnknownHost.error(format!("no host named '{host}'; there is {}", names.join(", ")))
         })
@@ -302,7 +304,7 @@ impl Lab {
     /// Builds the next window (see [`World::plan`]). The caller runs its members' batches.
     pub fn plan(&mut self, limit: Micros, width_us: Micros) -> Option<Window> {
         let window = self.world.plan(limit, width_us);
-        self.take_notices();
+        self.process_notices();
         window
     }
 
@@ -332,7 +334,7 @@ impl Lab {
         if self.first_leader_us.is_none() && self.world.leader().is_some() {
             self.first_leader_us = Some(self.world.now());
         }
-        self.take_notices();
+        self.process_notices();
     }
 
     /// Advances the clock to `time`. No event may be due by then.
@@ -340,18 +342,20 @@ impl Lab {
         self.world.idle_until(time);
     }
 
-    pub(crate) fn take_notices(&mut self) {
+    pub(crate) fn process_notices(&mut self) {
         for notice in self.world.take_notices() {
             match notice {
-                Notice::Started { actor } => self.events.push(LabEvent::MemberStarted { actor }),
-                Notice::Ended { actor } => self.events.push(LabEvent::MemberEnded { actor }),
-                Notice::Time(action) => self.events.push(LabEvent::Time(action)),
-                Notice::Console(output) => self.take_console(output),
+                WorldEvent::Started { actor } => {
+                    self.events.push(LabEvent::MemberStarted { actor })
+                }
+                WorldEvent::Ended { actor } => self.events.push(LabEvent::MemberEnded { actor }),
+                WorldEvent::Time(action) => self.events.push(LabEvent::Time(action)),
+                WorldEvent::Console(output) => self.handle_host_output(output),
             }
         }
     }
 
-    fn take_console(&mut self, output: HostOutput) {
+    fn handle_host_output(&mut self, output: HostOutput) {
         let event = match output {
             HostOutput::Print { exec, stderr, text } => {
                 let exec = self.consoles.output_owner(exec);
@@ -361,27 +365,27 @@ impl Lab {
                 if let Some(raw) = &mut self.raw_output {
                     raw.push(RawOutput { stderr, bytes: text.clone() });
                 }
-                LabEvent::Output { exec, stderr, text: to_text(&text) }
+                LabEvent::Output { exec, stderr, text: decode_lossy(&text) }
             }
             HostOutput::Done { exec, code } => {
-                let exec = self.consoles.end(exec);
-                self.done(exec, code)
+                let exec = self.consoles.finish_line(exec);
+                self.finish_line(exec, code)
             }
             HostOutput::Follow { exec, machine, console } => {
                 let at = self.machines.iter().position(|it| it.name == machine);
                 let to = (at.unwrap_or_default() as u16, console);
-                if !self.consoles.follow(exec, to) {
+                if !self.consoles.record_login(exec, to) {
                     return;
                 }
                 // There is a prompt again, and the next line may be entered.
-                let event = self.done(exec, 0);
+                let event = self.finish_line(exec, 0);
                 self.outputs.insert(exec, Vec::new());
                 event
             }
-            HostOutput::Left { exec } => return self.consoles.leave(exec),
+            HostOutput::Left { exec } => return self.consoles.record_logout(exec),
             HostOutput::Unfinished { exec } => {
                 if let Some(step) = &mut self.step {
-                    step.unfinished(exec);
+                    step.mark_incomplete(exec);
                 }
                 LabEvent::Unfinished { exec }
             }
@@ -391,7 +395,7 @@ impl Lab {
                 LabEvent::Taken { exec, by }
             }
             HostOutput::Edit { exec, edit, path, text } => {
-                LabEvent::Edit { exec, edit, path, text: to_text(&text) }
+                LabEvent::Edit { exec, edit, path, text: decode_lossy(&text) }
             }
             HostOutput::Editor { exec, edit, event } => LabEvent::Editor { exec, edit, event },
             HostOutput::Download { exec, name, content } => {
@@ -405,23 +409,23 @@ impl Lab {
         self.events.push(event);
     }
 
-    fn done(&mut self, exec: u64, code: i32) -> LabEvent {
-        let output = to_text(&self.outputs.remove(&exec).unwrap_or_default());
+    fn finish_line(&mut self, exec: u64, code: i32) -> LabEvent {
+        let output = decode_lossy(&self.outputs.remove(&exec).unwrap_or_default());
         if let Some(step) = &mut self.step {
-            step.ended(exec, code, &output);
+            step.record_result(exec, code, &output);
         }
-        self.inputs.line_ended(exec, code, &output, self.world.now());
-        LabEvent::Done { exec, code, output, after: self.after(exec) }
+        self.inputs.record_result(exec, code, &output, self.world.now());
+        LabEvent::Done { exec, code, output, after: self.state_after_line(exec) }
     }
 
     /// The cluster's state at the end of a line.
-    fn after(&mut self, exec: u64) -> After {
+    fn state_after_line(&mut self, exec: u64) -> CommandEnd {
         let time_us = self.world.now();
         // A line that was entered early began when the one before it ended.
         let began_us = self.entered_us.remove(&exec).unwrap_or(0).max(self.ended_us);
         self.ended_us = time_us;
         let leader = self.world.leader().map(|actor| self.world.name(ActorId::Member(actor)));
-        After {
+        CommandEnd {
             time_us,
             took_us: time_us.saturating_sub(began_us),
             leader: leader.unwrap_or_default().to_string(),
@@ -456,20 +460,21 @@ impl Lab {
     }
 
     /// The console host of a machine.
-    pub(crate) fn console_of(&self, name: &str) -> Option<&dyn Console> {
+    pub(crate) fn machine_console(&self, name: &str) -> Option<&dyn Console> {
         let machine = self.machines.iter().find(|machine| machine.name == name)?;
         Some(machine.console.as_ref())
     }
 
-    /// Asks every machine a [`frame::kubernetes::KubeAsk`], and gives their answers. The
+    /// Asks every machine a [`frame::kubernetes::KubeQuery`], and gives their answers. The
     /// answers about the control plane are followed by the members' data directories.
     pub fn ask_kubernetes(&self, question: &[u8]) -> Vec<Vec<u8>> {
-        let ask = |machine: &Machine| match machine.console.ask(Ask::Kubernetes(question.into())) {
-            Answer::Kubernetes(told) => told,
-            _ => Vec::new(),
-        };
-        let mut answers: Vec<Vec<u8>> = self.machines.iter().map(ask).collect();
-        if matches!(frame::decode(question), Ok(frame::kubernetes::KubeAsk::ControlPlane)) {
+        let query =
+            |machine: &Machine| match machine.console.ask(HostQuery::Kubernetes(question.into())) {
+                HostReply::Kubernetes(reply) => reply,
+                _ => Vec::new(),
+            };
+        let mut answers: Vec<Vec<u8>> = self.machines.iter().map(query).collect();
+        if matches!(frame::decode(question), Ok(frame::kubernetes::KubeQuery::ControlPlane)) {
             answers.push(frame::encode(&self.world.data_dir_reports()));
         }
         answers
@@ -481,11 +486,11 @@ impl Lab {
         host: &str,
         line: String,
         cursor: u32,
-        looked: Option<Box<Looked>>,
-    ) -> Answer {
+        key_reply: Option<Box<KeyReply>>,
+    ) -> HostReply {
         let began = self.console_named(host).unwrap_or((CLIENT, 0));
-        let (machine, console) = self.consoles.present(began);
-        let question = Ask::Complete { console, line, cursor, looked };
+        let (machine, console) = self.consoles.current_console(began);
+        let question = HostQuery::Complete { console, line, cursor, looked: key_reply };
         self.machines[usize::from(machine)].console.ask(question)
     }
 
@@ -496,7 +501,7 @@ impl Lab {
     }
 
     fn prompt_of(&self, began: ConsoleId) -> (String, Prompt) {
-        let (machine, console) = self.consoles.present(began);
+        let (machine, console) = self.consoles.current_console(began);
         let machine = &self.machines[usize::from(machine)];
         (machine.name.clone(), machine.console.prompt(console))
     }
@@ -536,7 +541,7 @@ impl Lab {
     /// A machine's own consoles.
     fn host_views(&self, machine: u16, it: &Machine) -> Vec<HostView> {
         let own = it.console.prompts().into_iter().map(|prompt| prompt.console);
-        own.filter(|console| *console < OWN_CONSOLES_MAX)
+        own.filter(|console| *console < LOCAL_CONSOLES_MAX)
             .map(|console| self.host_view(machine, it, console))
             .collect()
     }
@@ -564,7 +569,7 @@ impl Lab {
 }
 
 /// Decodes console output, replacing invalid UTF-8.
-fn to_text(bytes: &[u8]) -> String {
+fn decode_lossy(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
@@ -577,5 +582,5 @@ pub(crate) fn data_dir(number: u32) -> String {
 }
 
 fn client_port(number: u32) -> u16 {
-    cluster::usual_client_port(number as u16)
+    cluster::default_client_port(number as u16)
 }

@@ -1,7 +1,7 @@
 //! When a single step (`lab step`) ends. The caller runs event by event and checks here after each.
 
-use cluster::{Facts, Window, World};
-use frame::StepWhat;
+use cluster::{RaftState, Window, World};
+use frame::StepTarget;
 use member::Input;
 
 use crate::Micros;
@@ -11,7 +11,7 @@ pub const STEP_US_MAX: Micros = 60_000_000;
 
 /// The state compared before and after a window: each live member's latest raft state. Ended
 /// members are left out, so a leader's exit does not count as a role change.
-pub fn facts(world: &World) -> Vec<Option<Facts>> {
+pub fn facts(world: &World) -> Vec<Option<RaftState>> {
     let facts = |actor| world.process(actor).is_alive().then(|| world.facts(actor));
     (0..world.member_count() as u16).map(facts).collect()
 }
@@ -26,20 +26,20 @@ pub fn brings_message(window: &Window) -> bool {
 
 /// Whether a step ends with the window that led from `before` to `after`.
 pub fn is_reached(
-    what: StepWhat,
+    step_kind: StepTarget,
     message: bool,
-    before: &[Option<Facts>],
-    after: &[Option<Facts>],
+    before: &[Option<RaftState>],
+    after: &[Option<RaftState>],
 ) -> bool {
-    let moved = |differs: fn(Facts, Facts) -> bool| {
+    let moved = |differs: fn(RaftState, RaftState) -> bool| {
         let pairs =
             before.iter().zip(after).filter_map(|(before, after)| Some((*before)?).zip(*after));
         pairs.into_iter().any(|(before, after)| differs(before, after))
     };
-    match what {
-        StepWhat::Event => true,
-        StepWhat::Message => message,
-        StepWhat::Commit => moved(|before, after| after.commit > before.commit),
-        StepWhat::Role => moved(|a, b| (a.role, a.term) != (b.role, b.term)),
+    match step_kind {
+        StepTarget::Event => true,
+        StepTarget::Message => message,
+        StepTarget::Commit => moved(|before, after| after.commit > before.commit),
+        StepTarget::Role => moved(|a, b| (a.role, a.term) != (b.role, b.term)),
     }
 }

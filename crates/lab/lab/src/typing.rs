@@ -4,7 +4,7 @@
 //! `lab hold`, `lab run` and `lab step` pause time as they do in the page. There the user resumes
 //! before typing, whereas here the next line resumes.
 
-use frame::{Action, CTRL_C, CTRL_D, KEY_US, StepWhat};
+use frame::{Action, CONTROL_KEY_DELAY_US, CTRL_C, CTRL_D, StepTarget};
 
 use crate::stepping::{self, STEP_US_MAX};
 use crate::{InProcess, LabEvent, Micros};
@@ -16,23 +16,29 @@ const LINGER_US: Micros = 100_000;
 
 /// A requested pause.
 #[derive(Clone, Copy)]
-struct Stop {
+struct PendingPause {
     /// The step to complete. With `None`, pause at `until_us`.
-    step: Option<StepWhat>,
+    step: Option<StepTarget>,
     /// The latest time to pause.
     until_us: Micros,
 }
 
-impl Stop {
+impl PendingPause {
     /// The pending pause after an action on time.
-    fn asked(action: &Action, now: Micros, before: Option<Stop>) -> Option<Stop> {
+    fn after_action(
+        action: &Action,
+        now: Micros,
+        before: Option<PendingPause>,
+    ) -> Option<PendingPause> {
         let at = |until_us: Micros| {
-            Some(Stop { step: None, until_us: until_us.max(now).next_multiple_of(1000) })
+            Some(PendingPause { step: None, until_us: until_us.max(now).next_multiple_of(1000) })
         };
         match action {
             Action::Hold => at(now),
             Action::Run { until_ms } => at(until_ms.saturating_mul(1000)),
-            Action::Step { what } => Some(Stop { step: Some(*what), until_us: now + STEP_US_MAX }),
+            Action::Step { what } => {
+                Some(PendingPause { step: Some(*what), until_us: now + STEP_US_MAX })
+            }
             Action::Play => None,
             _ => before,
         }
@@ -54,11 +60,11 @@ impl InProcess {
         drop(self.take_events());
         for (at, line) in lines.iter().enumerate() {
             let is_key = |line: &String| line == CTRL_C || line == CTRL_D;
-            let until = lines.get(at + 1).filter(|next| is_key(next)).map(|_| KEY_US);
-            code = self.enter_one(line, until)?.unwrap_or(code);
+            let until = lines.get(at + 1).filter(|next| is_key(next)).map(|_| CONTROL_KEY_DELAY_US);
+            code = self.enter_line(line, until)?.unwrap_or(code);
             look(self)?;
         }
-        if !self.held {
+        if !self.is_paused {
             self.run_until(self.lab().now() + LINGER_US);
             look(self)?;
         }
@@ -67,13 +73,13 @@ impl InProcess {
 
     /// Whether the last line paused time.
     pub fn is_held(&self) -> bool {
-        self.held
+        self.is_paused
     }
 
     /// Enters a line and runs until the next can be entered, or for `until_us` before a key press.
     /// Returns its status if it has ended.
-    fn enter_one(&mut self, line: &str, until_us: Option<Micros>) -> Result<Option<i32>, String> {
-        self.held = false;
+    fn enter_line(&mut self, line: &str, until_us: Option<Micros>) -> Result<Option<i32>, String> {
+        self.is_paused = false;
         let is_read = self.lab().prompt("client").1.is_reading;
         let exec = match line {
             CTRL_C => self.lab_mut().interrupt("client").map(|()| None)?,
@@ -92,12 +98,14 @@ impl InProcess {
                     LabEvent::Taken { exec: taken, .. } => is_taken |= Some(taken) == exec,
                     LabEvent::Unfinished { .. } if exec.is_some() => return Ok(code),
                     LabEvent::Edit { .. } => return Err("an editor needs the page".into()),
-                    LabEvent::Time(action) => stop = Stop::asked(&action, self.lab().now(), stop),
+                    LabEvent::Time(action) => {
+                        stop = PendingPause::after_action(&action, self.lab().now(), stop)
+                    }
                     _ => {}
                 }
             }
             if let Some(stop) = stop {
-                if self.goes_to(stop) {
+                if self.advance_to_pause(stop) {
                     return Ok(code);
                 }
                 continue;
@@ -118,19 +126,19 @@ impl InProcess {
     }
 
     /// Runs one window towards a pause. Returns true once paused.
-    fn goes_to(&mut self, stop: Stop) -> bool {
+    fn advance_to_pause(&mut self, stop: PendingPause) -> bool {
         let before = stepping::facts(self.lab().world());
         let width_us = if stop.step.is_some() { 1 } else { Micros::MAX };
         let is_due = self.run_narrow_window(stop.until_us, width_us);
-        let reached = is_due.then_some(stop.step).flatten().is_some_and(|what| {
+        let reached = is_due.then_some(stop.step).flatten().is_some_and(|step_kind| {
             let after = stepping::facts(self.lab().world());
-            stepping::is_reached(what, self.brought_message, &before, &after)
+            stepping::is_reached(step_kind, self.delivered_message, &before, &after)
         });
         if reached || !is_due {
             let until = if reached { self.lab().now() } else { stop.until_us };
             self.run_until(until.next_multiple_of(1000));
-            self.held = true;
+            self.is_paused = true;
         }
-        self.held
+        self.is_paused
     }
 }

@@ -14,17 +14,24 @@ const DAY_S: i64 = 86_400;
 
 /// Certificates by file, with their keys.
 #[derive(Default)]
-struct Files(BTreeMap<String, Bytes>);
+struct PkiFiles(BTreeMap<String, Bytes>);
 
-type Owner = (Certificate, PrivateKey);
+type CertifiedKey = (Certificate, PrivateKey);
 
-impl Files {
-    /// `who` is a common name, optionally followed by `/` and an organization.
-    fn add(&mut self, name: &str, who: &str, usage: Usage, issuer: Option<&Owner>) -> Owner {
+impl PkiFiles {
+    /// `identity` is a common name, optionally followed by `/` and an organization.
+    fn issue(
+        &mut self,
+        name: &str,
+        identity: &str,
+        usage: Usage,
+        issuer: Option<&CertifiedKey>,
+    ) -> CertifiedKey {
         let key = PrivateKey::from_seed(name.as_bytes());
-        let signer = issuer.map_or(Issuer::Own(&key), |(by, key)| Issuer::Authority(by, key));
-        let (common_name, organization) = who.split_once('/').unwrap_or((who, ""));
-        let hosts: &[&str] = if usage == Usage::Both { &["127.0.0.1"] } else { &[] };
+        let signer =
+            issuer.map_or(Issuer::SelfSigned(&key), |(by, key)| Issuer::Authority(by, key));
+        let (common_name, organization) = identity.split_once('/').unwrap_or((identity, ""));
+        let hosts: &[&str] = if usage == Usage::ServerAndClient { &["127.0.0.1"] } else { &[] };
         let not_after_s = if name == "old" { START_S - 1 } else { START_S + DAY_S };
         let not_before_s = START_S - DAY_S;
         let subject =
@@ -59,17 +66,17 @@ clusters:
 users: [{name: admin, user: {client-certificate: admin.crt, client-key: admin.key}}]
 ";
 
-fn files() -> BTreeMap<String, Bytes> {
-    let mut files = Files::default();
-    let ca = files.add("ca", "kubernetes", Usage::Authority, None);
-    let etcd_ca = files.add("etcd-ca", "etcd-ca", Usage::Authority, None);
-    files.add("apiserver", "kube-apiserver", Usage::Both, Some(&ca));
-    files.add("admin", "kubernetes-admin/system:masters", Usage::Client, Some(&ca));
-    files.add("alice", "alice", Usage::Client, Some(&ca));
-    files.add("manager", "system:kube-controller-manager", Usage::Client, Some(&ca));
-    files.add("old", "kubernetes-admin/system:masters", Usage::Client, Some(&ca));
-    files.add("etcd", "t1", Usage::Both, Some(&etcd_ca));
-    files.add("client", "kube-apiserver-etcd-client", Usage::Client, Some(&etcd_ca));
+fn initial_files() -> BTreeMap<String, Bytes> {
+    let mut files = PkiFiles::default();
+    let ca = files.issue("ca", "kubernetes", Usage::Authority, None);
+    let etcd_ca = files.issue("etcd-ca", "etcd-ca", Usage::Authority, None);
+    files.issue("apiserver", "kube-apiserver", Usage::ServerAndClient, Some(&ca));
+    files.issue("admin", "kubernetes-admin/system:masters", Usage::Client, Some(&ca));
+    files.issue("alice", "alice", Usage::Client, Some(&ca));
+    files.issue("manager", "system:kube-controller-manager", Usage::Client, Some(&ca));
+    files.issue("old", "kubernetes-admin/system:masters", Usage::Client, Some(&ca));
+    files.issue("etcd", "t1", Usage::ServerAndClient, Some(&etcd_ca));
+    files.issue("client", "kube-apiserver-etcd-client", Usage::Client, Some(&etcd_ca));
     files.0.insert("enc.yaml".into(), ENCRYPTION.into());
     files.0.insert("admin.conf".into(), KUBECONFIG.into());
     files.0
@@ -83,19 +90,19 @@ impl Session {
         let options =
             SessionOptions { members: 1, profile: "3.7".into(), ..SessionOptions::default() };
         let lab = Lab::with_console(options, WorldOptions::new(1), MemberConfig::default(), |it| {
-            Box::new(Host::new(HostOptions { files: files(), has_kubernetes: true, ..it }))
+            Box::new(Host::new(HostOptions { files: initial_files(), has_kubernetes: true, ..it }))
         });
         let mut session = InProcess::new(lab.expect("good options"));
         session.run_to_first_leader(60_000_000).expect("a leader");
         let mut session = Session(session);
-        session.ok(
+        session.run_ok(
             "etcd --name t1 --listen-client-urls https://127.0.0.1:42379 --advertise-client-urls \
              https://127.0.0.1:42379 --listen-peer-urls http://127.0.0.1:42380 \
              --initial-advertise-peer-urls http://127.0.0.1:42380 --initial-cluster \
              t1=http://127.0.0.1:42380 --cert-file=etcd.crt --key-file=etcd.key \
              --trusted-ca-file=etcd-ca.crt --client-cert-auth > t1.log 2>&1 &",
         );
-        session.ok("lab wait http://127.0.0.1:42379");
+        session.run_ok("lab wait http://127.0.0.1:42379");
         session
     }
 
@@ -106,20 +113,20 @@ impl Session {
     }
 
     /// The output of a line that must succeed.
-    fn ok(&mut self, line: &str) -> String {
+    fn run_ok(&mut self, line: &str) -> String {
         let (status, output) = self.run(line);
         assert_eq!(status, 0, "{line}: {output}");
         output
     }
 
     /// Starts the server and waits until it is ready.
-    fn serve(&mut self, more: &str) {
-        self.ok(&format!("{SERVER} {more} > api.log 2>&1 & API=$!"));
+    fn start_server(&mut self, more: &str) {
+        self.run_ok(&format!("{SERVER} {more} > api.log 2>&1 & API=$!"));
         let ready = format!(
             "for n in $(seq 50); do {KUBECTL} get --raw=/readyz > ready.txt 2>&1 && break; sleep 0.1; done; grep -q ^ok \
              ready.txt || {{ cat ready.txt api.log; false; }}"
         );
-        self.ok(&ready);
+        self.run_ok(&ready);
     }
 }
 
@@ -133,11 +140,11 @@ const ETCDCTL: &str = "etcdctl --endpoints=https://127.0.0.1:42379 --cacert=etcd
 #[test]
 fn clients_and_server_authenticate_with_certificates() {
     let mut lab = Session::new();
-    lab.serve("");
-    assert!(lab.ok(&format!("{KUBECTL} get ns default")).contains("default   Active"));
+    lab.start_server("");
+    assert!(lab.run_ok(&format!("{KUBECTL} get ns default")).contains("default   Active"));
     let plain = "kubectl --server=https://127.0.0.1:6443";
     let admin = "--client-certificate=admin.crt --client-key=admin.key";
-    for (line, said) in [
+    for (line, expected) in [
         (
             format!("{plain} --certificate-authority=etcd-ca.crt {admin} get ns"),
             "tls: failed to verify certificate: x509: certificate signed by unknown authority",
@@ -157,9 +164,9 @@ fn clients_and_server_authenticate_with_certificates() {
         ("curl -si http://127.0.0.1:6443/readyz; false".into(), "400 Bad Request"),
     ] {
         let (status, output) = lab.run(&line);
-        assert!(status != 0 && output.contains(said), "{line}: {output}");
+        assert!(status != 0 && output.contains(expected), "{line}: {output}");
     }
-    let text = lab.ok("curl -s http://127.0.0.1:6443/readyz");
+    let text = lab.run_ok("curl -s http://127.0.0.1:6443/readyz");
     assert_eq!(text, "Client sent an HTTP request to an HTTPS server.\n");
 }
 
@@ -167,20 +174,20 @@ fn clients_and_server_authenticate_with_certificates() {
 #[test]
 fn clients_reconnect_after_a_server_restart() {
     let mut lab = Session::new();
-    lab.serve("");
-    lab.ok("kube-controller-manager --leader-elect=false --kubeconfig=admin.conf > manager.log 2>&1 & disown");
+    lab.start_server("");
+    lab.run_ok("kube-controller-manager --leader-elect=false --kubeconfig=admin.conf > manager.log 2>&1 & disown");
     let account = |name: &str| {
-        let there = format!("{KUBECTL} get sa default -n {name} > /dev/null 2>&1");
-        format!("{KUBECTL} create ns {name} && until {there}; do sleep 0.1; done")
+        let probe = format!("{KUBECTL} get sa default -n {name} > /dev/null 2>&1");
+        format!("{KUBECTL} create ns {name} && until {probe}; do sleep 0.1; done")
     };
-    lab.ok(&account("before"));
-    lab.ok("kill $API; wait $API; true");
-    lab.serve("");
-    lab.ok(&account("after-the-server"));
-    lab.ok("lab kill t1; sleep 1; lab start t1; lab wait http://127.0.0.1:42379");
-    lab.ok(&account("after-etcd"));
-    assert_eq!(lab.ok("cat manager.log"), "");
-    assert!(lab.ok(&format!("{KUBECTL} get cs")).contains("controller-manager   Healthy"));
+    lab.run_ok(&account("before"));
+    lab.run_ok("kill $API; wait $API; true");
+    lab.start_server("");
+    lab.run_ok(&account("after-the-server"));
+    lab.run_ok("lab kill t1; sleep 1; lab start t1; lab wait http://127.0.0.1:42379");
+    lab.run_ok(&account("after-etcd"));
+    assert_eq!(lab.run_ok("cat manager.log"), "");
+    assert!(lab.run_ok(&format!("{KUBECTL} get cs")).contains("controller-manager   Healthy"));
 }
 
 #[test]
@@ -223,24 +230,25 @@ fn the_log_reports_why_etcd_is_unreachable() {
 #[test]
 fn secrets_are_encrypted_and_old_ones_when_they_are_written_again() {
     let mut lab = Session::new();
-    lab.serve("");
+    lab.start_server("");
     let create =
         |name: &str| format!("{KUBECTL} create secret generic {name} --from-literal=a=s3cr3t");
     let raw =
         |name: &str| format!("{ETCDCTL} get /registry/secrets/default/{name} --print-value-only");
-    lab.ok(&create("old"));
-    lab.ok("kill $API; wait $API; true");
-    lab.serve("--encryption-provider-config=enc.yaml");
-    lab.ok(&create("new"));
-    assert!(lab.ok(&raw("old")).contains("s3cr3t"));
-    assert!(lab.ok(&raw("new")).starts_with("k8s:enc:aescbc:v1:key1:"));
-    lab.ok(&format!("{KUBECTL} get secrets -A -o json | {KUBECTL} replace -f -"));
-    assert!(lab.ok(&raw("old")).starts_with("k8s:enc:aescbc:v1:key1:"));
-    let value = lab.ok(&format!("{KUBECTL} get secret old -o jsonpath='{{.data.a}}' | base64 -d"));
+    lab.run_ok(&create("old"));
+    lab.run_ok("kill $API; wait $API; true");
+    lab.start_server("--encryption-provider-config=enc.yaml");
+    lab.run_ok(&create("new"));
+    assert!(lab.run_ok(&raw("old")).contains("s3cr3t"));
+    assert!(lab.run_ok(&raw("new")).starts_with("k8s:enc:aescbc:v1:key1:"));
+    lab.run_ok(&format!("{KUBECTL} get secrets -A -o json | {KUBECTL} replace -f -"));
+    assert!(lab.run_ok(&raw("old")).starts_with("k8s:enc:aescbc:v1:key1:"));
+    let value =
+        lab.run_ok(&format!("{KUBECTL} get secret old -o jsonpath='{{.data.a}}' | base64 -d"));
     assert_eq!(value, "s3cr3t");
     // It cannot be read without its key.
-    lab.ok("kill $API; wait $API; sed -i s/key1/key2/ enc.yaml");
-    lab.ok(&format!("{SERVER} --encryption-provider-config=enc.yaml > api.log 2>&1 & sleep 3"));
+    lab.run_ok("kill $API; wait $API; sed -i s/key1/key2/ enc.yaml");
+    lab.run_ok(&format!("{SERVER} --encryption-provider-config=enc.yaml > api.log 2>&1 & sleep 3"));
     let (_, output) = lab.run(&format!("{KUBECTL} get --raw=/readyz"));
     assert!(output.contains("[-]informer-sync failed"), "{output}");
     let (status, output) = lab.run(&format!("{KUBECTL} get secret old"));
@@ -251,24 +259,24 @@ fn secrets_are_encrypted_and_old_ones_when_they_are_written_again() {
 #[test]
 fn a_server_without_etcd_is_not_ready() {
     let mut lab = Session::new();
-    lab.serve("");
-    let all = lab.ok(&format!("{KUBECTL} get --raw='/readyz?verbose'"));
+    lab.start_server("");
+    let all = lab.run_ok(&format!("{KUBECTL} get --raw='/readyz?verbose'"));
     assert!(all.starts_with("[+]ping ok\n[+]log ok\n[+]etcd ok\n"), "{all}");
     assert!(all.ends_with("[+]shutdown ok\nreadyz check passed\n"), "{all}");
     // The result of the etcd health check is cached for a second.
-    lab.ok("lab kill t1; sleep 1");
+    lab.run_ok("lab kill t1; sleep 1");
     let (_, output) = lab.run(&format!("{KUBECTL} get --raw=/readyz"));
     assert!(output.contains("[-]etcd failed: reason withheld"), "{output}");
     let (_, output) = lab.run(&format!("{KUBECTL} get --raw=/healthz/etcd"));
     assert!(output.contains("error getting data from etcd: context deadline exceeded"), "{output}");
-    lab.ok("lab start t1; lab wait http://127.0.0.1:42379; sleep 3");
-    assert_eq!(lab.ok(&format!("{KUBECTL} get --raw=/healthz/etcd")), "ok");
+    lab.run_ok("lab start t1; lab wait http://127.0.0.1:42379; sleep 3");
+    assert_eq!(lab.run_ok(&format!("{KUBECTL} get --raw=/healthz/etcd")), "ok");
 }
 
 #[test]
 fn rbac_is_enforced_when_enabled() {
     let mut lab = Session::new();
-    lab.serve("--authorization-mode=Node,RBAC");
+    lab.start_server("--authorization-mode=Node,RBAC");
     let kubectl =
         |name: &str| format!("{KUBECTL} --client-certificate={name}.crt --client-key={name}.key");
     let (status, output) = lab.run(&format!("{} get pods", kubectl("alice")));
@@ -276,36 +284,38 @@ fn rbac_is_enforced_when_enabled() {
                group \"\" in the namespace \"default\"\n";
     assert_eq!((status, output.as_str()), (1, why));
     assert_eq!(lab.run(&format!("{KUBECTL} auth can-i list pods --as=alice")), (1, "no\n".into()));
-    lab.ok(&format!("{KUBECTL} create rolebinding see --clusterrole=view --user=alice"));
+    lab.run_ok(&format!("{KUBECTL} create rolebinding see --clusterrole=view --user=alice"));
     // A controller acts with the permissions of its role.
-    lab.ok("sed 's/admin.crt/manager.crt/; s/admin.key/manager.key/' admin.conf > manager.conf");
-    lab.ok("kube-controller-manager --kubeconfig=manager.conf > manager.log 2>&1 & disown");
+    lab.run_ok(
+        "sed 's/admin.crt/manager.crt/; s/admin.key/manager.key/' admin.conf > manager.conf",
+    );
+    lab.run_ok("kube-controller-manager --kubeconfig=manager.conf > manager.log 2>&1 & disown");
     // `view` is an aggregated role, whose rules a controller fills in.
-    lab.ok(&format!("until {} get pods 2> /dev/null; do sleep 0.1; done", kubectl("alice")));
-    let there = format!("{KUBECTL} get rs -o name 2> /dev/null | grep -q web");
-    lab.ok(&format!("{KUBECTL} create deployment web --image=nginx"));
-    lab.ok(&format!("until {there}; do sleep 0.1; done"));
-    lab.ok(&format!("until {KUBECTL} get pods -o name | grep -q web; do sleep 0.1; done"));
+    lab.run_ok(&format!("until {} get pods 2> /dev/null; do sleep 0.1; done", kubectl("alice")));
+    let probe = format!("{KUBECTL} get rs -o name 2> /dev/null | grep -q web");
+    lab.run_ok(&format!("{KUBECTL} create deployment web --image=nginx"));
+    lab.run_ok(&format!("until {probe}; do sleep 0.1; done"));
+    lab.run_ok(&format!("until {KUBECTL} get pods -o name | grep -q web; do sleep 0.1; done"));
 }
 
 /// The setup of the scene `api-server`.
 #[test]
 fn without_certificates_every_request_is_allowed() {
     let mut lab = Session::new();
-    lab.ok("kube-apiserver --etcd-servers=http://127.0.0.1:2379 > api.log 2>&1 & disown");
-    lab.ok("kubectl config set-cluster own --server=https://127.0.0.1:6443 --insecure-skip-tls-verify=true");
-    lab.ok("kubectl config set-credentials admin --token=admin");
-    lab.ok(
+    lab.run_ok("kube-apiserver --etcd-servers=http://127.0.0.1:2379 > api.log 2>&1 & disown");
+    lab.run_ok("kubectl config set-cluster own --server=https://127.0.0.1:6443 --insecure-skip-tls-verify=true");
+    lab.run_ok("kubectl config set-credentials admin --token=admin");
+    lab.run_ok(
         "kubectl config set-context own --cluster=own --user=admin; kubectl config use-context own",
     );
-    lab.ok("containerd > /dev/null 2>&1 & disown");
-    lab.ok("mkdir -p /etc/cni/net.d && echo '{}' > /etc/cni/net.d/10-own.conf");
+    lab.run_ok("containerd > /dev/null 2>&1 & disown");
+    lab.run_ok("mkdir -p /etc/cni/net.d && echo '{}' > /etc/cni/net.d/10-own.conf");
     for program in
         ["kube-controller-manager", "kube-scheduler", "kubelet --hostname-override=node01"]
     {
-        lab.ok(&format!("{program} --kubeconfig=/root/.kube/config > /dev/null 2>&1 & disown"));
+        lab.run_ok(&format!("{program} --kubeconfig=/root/.kube/config > /dev/null 2>&1 & disown"));
     }
-    lab.ok("until kubectl get nodes 2> /dev/null | grep -q node01; do sleep 0.1; done");
-    lab.ok("kubectl create deployment web --image=nginx");
-    lab.ok("kubectl wait --for=condition=Available deployment/web --timeout=60s");
+    lab.run_ok("until kubectl get nodes 2> /dev/null | grep -q node01; do sleep 0.1; done");
+    lab.run_ok("kubectl create deployment web --image=nginx");
+    lab.run_ok("kubectl wait --for=condition=Available deployment/web --timeout=60s");
 }

@@ -11,7 +11,7 @@ const COMMAND_US_MAX: Micros = 120 * SECOND;
 const WAIT_US: Micros = 2 * SECOND;
 
 /// Commands that run until interrupted. They pass if they keep running.
-const WAITING: [&str; 11] = [
+const BLOCKING_COMMANDS: [&str; 11] = [
     "etcdctl watch /name",
     "etcdctl watch --recursive --forever /",
     "etcdctl exec-watch /name -- sh -c 'echo changed'",
@@ -46,11 +46,11 @@ fn commands(column: usize) -> Vec<&'static str> {
 }
 
 /// Runs a command and describes its failure, if any.
-fn failure(session: &mut InProcess, command: &str) -> Option<String> {
+fn check_command(session: &mut InProcess, command: &str) -> Option<String> {
     if command == INTERACTIVE.0 {
-        return failure(session, &format!("printf '{}' | {command}", INTERACTIVE.1));
+        return check_command(session, &format!("printf '{}' | {command}", INTERACTIVE.1));
     }
-    if WAITING.contains(&command) {
+    if BLOCKING_COMMANDS.contains(&command) {
         let until = session.lab().now() + WAIT_US;
         let ended = session.exec(command, until);
         session.lab_mut().interrupt("client").expect("a host");
@@ -72,13 +72,13 @@ fn failure(session: &mut InProcess, command: &str) -> Option<String> {
 fn run_column(column: usize, preparation: &[&str]) {
     let mut session = session();
     for line in preparation {
-        assert_eq!(failure(&mut session, line), None, "{line}");
+        assert_eq!(check_command(&mut session, line), None, "{line}");
     }
     let mut failures = Vec::new();
     let mut count = 0;
     for command in commands(column) {
         count += 1;
-        if let Some(text) = failure(&mut session, command) {
+        if let Some(text) = check_command(&mut session, command) {
             failures.push(format!("$ {command}\n{text}"));
         }
     }
@@ -101,7 +101,7 @@ fn every_command_of_v3_succeeds() {
 #[test]
 fn interactive_and_blocking_commands_are_in_the_sheet() {
     let all: Vec<&str> = [commands(0), commands(1)].concat();
-    for command in WAITING.iter().chain([&INTERACTIVE.0]) {
+    for command in BLOCKING_COMMANDS.iter().chain([&INTERACTIVE.0]) {
         assert!(all.contains(command), "{command} is not in the sheet");
     }
 }

@@ -36,7 +36,7 @@ fn complete(session: &InProcess, line: &str) -> Completion {
     session.complete(&line.replace('^', ""), cursor as u32)
 }
 
-fn texts(session: &InProcess, line: &str) -> Vec<String> {
+fn candidate_texts(session: &InProcess, line: &str) -> Vec<String> {
     complete(session, line).candidates.into_iter().map(|candidate| candidate.text).collect()
 }
 
@@ -138,7 +138,7 @@ fn each_place_has_its_candidates() {
         ("echo # et", &[]),
         ("echo $((et", &[]),
     ] {
-        let texts = texts(&session, line);
+        let texts = candidate_texts(&session, line);
         if texts != expected {
             wrong.push(format!("{line}: {texts:?}, not {expected:?}"));
         }
@@ -154,12 +154,12 @@ fn member_and_lease_ids_come_from_the_cluster() {
         list.lines().filter_map(|line| Some(format!("{} ", line.split_once(',')?.0))).collect();
     ids.sort();
     for line in ["etcdctl member remove ", "etcdctl member promote ", "etcdctl move-leader "] {
-        assert_eq!(texts(&session, line), ids, "{line}");
+        assert_eq!(candidate_texts(&session, line), ids, "{line}");
     }
     let lease = run(&mut session, "etcdctl lease list");
     let lease = lease.lines().last().expect("there is one");
     for line in ["etcdctl lease revoke ", "etcdctl put k v --lease "] {
-        assert_eq!(texts(&session, line), [format!("{lease} ")], "{line}");
+        assert_eq!(candidate_texts(&session, line), [format!("{lease} ")], "{line}");
     }
     let before = session.lab().trace_hash();
     complete(&session, "etcdctl get ");
@@ -178,8 +178,8 @@ fn flags_have_descriptions_and_lists_have_a_limit() {
     let many = complete(&session, "etcdctl get many");
     assert_eq!((many.candidates.len(), many.more), (200, true));
     run(&mut session, "lab kill m1; lab kill m2; lab kill m3");
-    assert_eq!(texts(&session, "lab start "), ["m1 ", "m2 ", "m3 "]);
-    assert_eq!(texts(&session, "etcdctl get many1"), Vec::<String>::new());
+    assert_eq!(candidate_texts(&session, "lab start "), ["m1 ", "m2 ", "m3 "]);
+    assert_eq!(candidate_texts(&session, "etcdctl get many1"), Vec::<String>::new());
 }
 
 #[test]
@@ -197,7 +197,7 @@ fn each_release_has_its_own_commands() {
     ] {
         let options = SessionOptions { profile: profile.into(), ..SessionOptions::default() };
         let session = InProcess::new(Lab::new(options).expect("good options"));
-        assert_eq!(texts(&session, line), expected, "{profile} {line}");
+        assert_eq!(candidate_texts(&session, line), expected, "{profile} {line}");
     }
 }
 
@@ -205,7 +205,7 @@ fn each_release_has_its_own_commands() {
 fn v2_commands_are_completed_too() {
     let mut session = session();
     // The v2 API is not enabled here, so there are no candidates.
-    assert_eq!(texts(&session, "ETCDCTL_API=2 etcdctl get /"), Vec::<String>::new());
+    assert_eq!(candidate_texts(&session, "ETCDCTL_API=2 etcdctl get /"), Vec::<String>::new());
     run(&mut session, "export ETCDCTL_API=2");
-    assert_eq!(texts(&session, "etcdctl cluster-h"), ["cluster-health "]);
+    assert_eq!(candidate_texts(&session, "etcdctl cluster-h"), ["cluster-health "]);
 }

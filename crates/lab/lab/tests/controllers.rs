@@ -5,11 +5,11 @@ use frame::kubernetes::WriteView;
 use crate::kubeadm::{ETCDCTL, Session};
 
 /// Prints the controller manager's errors.
-const COMPLAINTS: &str = "crictl logs $(crictl ps --name kube-controller-manager -q) 2>&1 | \
+const PRINT_ERRORS: &str = "crictl logs $(crictl ps --name kube-controller-manager -q) 2>&1 | \
                           grep 'Unhandled Error' | grep -v 'service account kube-system/coredns'";
 
 /// Writes of controllers since that revision, without leases.
-fn written(session: &Session, since: i64) -> Vec<WriteView> {
+fn controller_writes_since(session: &Session, since: i64) -> Vec<WriteView> {
     let mut writes = session.writes();
     writes.retain(|write| {
         let is_own = write.program == "kube-controller-manager" && !write.key.contains("leases/");
@@ -18,50 +18,50 @@ fn written(session: &Session, since: i64) -> Vec<WriteView> {
     writes
 }
 
-fn newest(session: &Session) -> i64 {
+fn latest_revision(session: &Session) -> i64 {
     session.writes().iter().map(|write| write.revision).max().unwrap_or(0)
 }
 
 #[test]
 fn pods_are_evicted_when_they_no_longer_tolerate_a_taint() {
     let mut session = Session::new();
-    session.ok("kubectl create deployment web --image=nginx --replicas=4");
-    session.ok("kubectl rollout status deployment web --timeout=60s");
+    session.run_ok("kubectl create deployment web --image=nginx --replicas=4");
+    session.run_ok("kubectl rollout status deployment web --timeout=60s");
     let on = |session: &mut Session, node: &str| {
-        let table = session.ok("kubectl get pods -o wide --no-headers");
+        let table = session.run_ok("kubectl get pods -o wide --no-headers");
         let rows = table.lines().filter(|row| row.contains(node));
         rows.map(|row| row.split_whitespace().nth(2).expect("a status").to_string())
             .collect::<Vec<_>>()
     };
     assert_eq!(on(&mut session, "node01"), ["Running"; 2]);
-    session.ok("kubectl taint node node01 x=y:NoExecute; sleep 40");
+    session.run_ok("kubectl taint node node01 x=y:NoExecute; sleep 40");
     assert!(on(&mut session, "node01").is_empty());
     assert_eq!(on(&mut session, "node02"), ["Running"; 4]);
-    let told = "kubectl get events | grep -c 'TaintManagerEviction.*Marking for deletion Pod default/web-'";
-    assert_eq!(session.ok(told), "2\n");
+    let count_events = "kubectl get events | grep -c 'TaintManagerEviction.*Marking for deletion Pod default/web-'";
+    assert_eq!(session.run_ok(count_events), "2\n");
     // After that there is nothing left to reconcile.
-    let before = newest(&session);
-    session.ok("sleep 60");
-    let later = written(&session, before);
+    let before = latest_revision(&session);
+    session.run_ok("sleep 60");
+    let later = controller_writes_since(&session, before);
     assert!(later.is_empty(), "{later:?}");
 
     // A node is unreachable after 50 s of silence, and its pods are evicted 300 s later.
-    session.ok("kubectl taint node node01 x-; ssh node02 systemctl stop kubelet; sleep 330");
+    session.run_ok("kubectl taint node node01 x-; ssh node02 systemctl stop kubelet; sleep 330");
     assert_eq!(on(&mut session, "node02"), ["Running"; 4]);
-    session.ok("sleep 60; kubectl wait --for=condition=Available deployment/web --timeout=60s");
+    session.run_ok("sleep 60; kubectl wait --for=condition=Available deployment/web --timeout=60s");
     assert_eq!(on(&mut session, "node01"), ["Running"; 4]);
     // No kubelet is running there to confirm their termination.
     assert_eq!(on(&mut session, "node02"), ["Terminating"; 4]);
-    assert_eq!(session.run(COMPLAINTS).1, "");
+    assert_eq!(session.run(PRINT_ERRORS).1, "");
 }
 
 #[test]
 fn a_forbidden_request_is_logged_and_retried_with_backoff() {
     let mut session = Session::new();
     let account = "system:controller:replicaset-controller";
-    session.ok(&format!("kubectl delete clusterrolebinding {account}"));
-    session.ok("kubectl create deployment web --image=nginx; sleep 120");
-    let complaints = session.ok(COMPLAINTS);
+    session.run_ok(&format!("kubectl delete clusterrolebinding {account}"));
+    session.run_ok("kubectl create deployment web --image=nginx; sleep 120");
+    let complaints = session.run_ok(PRINT_ERRORS);
     let why = "failed with pods is forbidden: User \\\"system:serviceaccount:kube-system:replicaset-controller\\\" cannot \
                create resource \\\"pods\\\"";
     assert!(
@@ -71,17 +71,18 @@ fn a_forbidden_request_is_logged_and_retried_with_backoff() {
     assert!(complaints.contains(why), "{complaints}");
     let count = complaints.lines().count();
     assert!((3..=16).contains(&count), "{count}:\n{complaints}");
-    session.ok(&format!(
+    session.run_ok(&format!(
         "kubectl create clusterrolebinding again --clusterrole={account} \
          --serviceaccount=kube-system:replicaset-controller"
     ));
-    session.ok("kubectl wait --for=condition=Available deployment/web --timeout=180s");
+    session.run_ok("kubectl wait --for=condition=Available deployment/web --timeout=180s");
 }
 
 #[test]
 fn endpoints_resolve_named_ports_and_are_deleted_with_the_service() {
     let mut session = Session::new();
-    session.ok("cat > web.yaml <<END
+    session.run_ok(
+        "cat > web.yaml <<END
 apiVersion: v1
 kind: Pod
 metadata: { name: web, labels: { app: web } }
@@ -98,59 +99,62 @@ metadata: { name: web }
 spec: { selector: { app: web }, ports: [{ port: 80, targetPort: http }] }
 END
 kubectl apply -f web.yaml
-kubectl wait --for=condition=Ready pod/web pod/old --timeout=60s; sleep 3");
+kubectl wait --for=condition=Ready pod/web pod/old --timeout=60s; sleep 3",
+    );
     let endpoints = "kubectl get endpoints web 2> /dev/null -o jsonpath='{.subsets[*].ports[*].port}' | tr ' ' '\\n' | sort";
-    assert_eq!(session.ok(endpoints).trim(), "8000\n8080");
+    assert_eq!(session.run_ok(endpoints).trim(), "8000\n8080");
     let own = "kubectl get endpointslices -l kubernetes.io/service-name=web";
     let slices = format!("{own} -o jsonpath='{{.items[*].ports[*].port}}' | tr ' ' '\\n' | sort");
-    assert_eq!(session.ok(&slices).trim(), "8000\n8080");
-    session.ok("kubectl delete pod old; sleep 3");
-    assert_eq!(session.ok(&slices).trim(), "8080");
+    assert_eq!(session.run_ok(&slices).trim(), "8000\n8080");
+    session.run_ok("kubectl delete pod old; sleep 3");
+    assert_eq!(session.run_ok(&slices).trim(), "8080");
     // An empty slice shows that the service has no endpoints.
-    session.ok("kubectl delete pod web; sleep 3");
-    assert_eq!(session.ok(&format!("{own} -o name")).lines().count(), 1);
-    assert_eq!(session.ok(&slices).trim(), "");
+    session.run_ok("kubectl delete pod web; sleep 3");
+    assert_eq!(session.run_ok(&format!("{own} -o name")).lines().count(), 1);
+    assert_eq!(session.run_ok(&slices).trim(), "");
 
-    session.ok("kubectl delete service web; sleep 3");
-    session.says("kubectl get endpoints web", "endpoints \"web\" not found");
-    session.says(own, "No resources found");
+    session.run_ok("kubectl delete service web; sleep 3");
+    session.assert_prints("kubectl get endpoints web", "endpoints \"web\" not found");
+    session.assert_prints(own, "No resources found");
     // The controller leaves the API server's own endpoints alone.
-    session.ok("kubectl get endpoints kubernetes");
+    session.run_ok("kubectl get endpoints kubernetes");
 }
 
 #[test]
 fn pods_of_a_deleted_node_are_garbage_collected() {
     let mut session = Session::new();
-    session.ok("kubectl create deployment web --image=nginx --replicas=4");
-    session.ok("kubectl rollout status deployment web --timeout=60s");
-    session.ok("ssh node02 systemctl stop kubelet; kubectl delete node node02; sleep 30");
-    let there = "kubectl get pods -A -o wide | grep -c node02";
+    session.run_ok("kubectl create deployment web --image=nginx --replicas=4");
+    session.run_ok("kubectl rollout status deployment web --timeout=60s");
+    session.run_ok("ssh node02 systemctl stop kubelet; kubectl delete node node02; sleep 30");
+    let count_pods = "kubectl get pods -A -o wide | grep -c node02";
     // The node may come back soon, so its pods are kept.
-    assert_ne!(session.ok(there), "0\n");
-    session.ok("sleep 60");
-    assert_eq!(session.run(there), (1, "0\n".into()));
-    for what in ["lease node02 -n kube-node-lease", "csinode node02"] {
-        session.says(&format!("kubectl get {what}"), "\"node02\" not found");
+    assert_ne!(session.run_ok(count_pods), "0\n");
+    session.run_ok("sleep 60");
+    assert_eq!(session.run(count_pods), (1, "0\n".into()));
+    for object in ["lease node02 -n kube-node-lease", "csinode node02"] {
+        session.assert_prints(&format!("kubectl get {object}"), "\"node02\" not found");
     }
-    session.ok("kubectl rollout status deployment web --timeout=60s");
-    session.ok("ssh node02 systemctl start kubelet; sleep 20");
-    assert_eq!(session.run(COMPLAINTS).1, "");
+    session.run_ok("kubectl rollout status deployment web --timeout=60s");
+    session.run_ok("ssh node02 systemctl start kubelet; sleep 20");
+    assert_eq!(session.run(PRINT_ERRORS).1, "");
 }
 
 #[test]
 fn a_stalled_rollout_fails_at_its_progress_deadline() {
     let mut session = Session::new();
+    session.run_ok(
+        "kubectl create deployment web --image=nginx; kubectl rollout status deployment web",
+    );
     session
-        .ok("kubectl create deployment web --image=nginx; kubectl rollout status deployment web");
-    session.ok("kubectl patch deployment web -p '{\"spec\": {\"progressDeadlineSeconds\": 100}}'");
-    session.ok("kubectl set image deployment web nginx=ngnix; sleep 30");
+        .run_ok("kubectl patch deployment web -p '{\"spec\": {\"progressDeadlineSeconds\": 100}}'");
+    session.run_ok("kubectl set image deployment web nginx=ngnix; sleep 30");
     let of_deployment = |session: &Session| {
         let mut writes = session.writes();
         writes.retain(|write| write.key == "/registry/deployments/default/web");
         writes.len()
     };
     let before = of_deployment(&session);
-    session.ok("sleep 50");
+    session.run_ok("sleep 50");
     assert_eq!(of_deployment(&session), before);
     let begun_us = session.now();
     let (status, output) = session.run("kubectl rollout status deployment web");
@@ -162,11 +166,11 @@ fn a_stalled_rollout_fails_at_its_progress_deadline() {
     assert!((10_000_000..40_000_000).contains(&(session.now() - begun_us)));
     let progressing = "-o jsonpath='{.status.conditions[?(@.type==\"Progressing\")].reason}'";
     assert_eq!(
-        session.ok(&format!("kubectl get deployment web {progressing}")),
+        session.run_ok(&format!("kubectl get deployment web {progressing}")),
         "ProgressDeadlineExceeded"
     );
     // A fix takes effect without delay.
-    session.ok("kubectl set image deployment web nginx=nginx; sleep 3; kubectl rollout status deployment web");
+    session.run_ok("kubectl set image deployment web nginx=nginx; sleep 3; kubectl rollout status deployment web");
 }
 
 #[test]
@@ -174,7 +178,7 @@ fn each_node_gets_a_pod_cidr() {
     let mut session = Session::new();
     let parts = "-o jsonpath='{range .items[*]}{.metadata.name} {.spec.podCIDR} {.spec.podCIDRs}{\"\\n\"}{end}'";
     assert_eq!(
-        session.ok(&format!("kubectl get nodes {parts}")),
+        session.run_ok(&format!("kubectl get nodes {parts}")),
         "controlplane 10.244.0.0/24 [\"10.244.0.0/24\"]\nnode01 10.244.1.0/24 [\"10.244.1.0/24\"]\n\
          node02 10.244.2.0/24 [\"10.244.2.0/24\"]\n"
     );
@@ -183,22 +187,22 @@ fn each_node_gets_a_pod_cidr() {
 #[test]
 fn each_controller_has_its_account_before_it_begins() {
     let mut session = Session::new();
-    let mut made = |key: &str| -> u64 {
+    let mut create_revision = |key: &str| -> u64 {
         let line = format!(
             "{ETCDCTL} get /registry/{key} -w fields | grep CreateRevision | grep -o '[0-9]*$'"
         );
-        session.ok(&line).trim().parse().expect("a revision")
+        session.run_ok(&line).trim().parse().expect("a revision")
     };
-    let lease = made("leases/kube-system/kube-controller-manager");
-    let first_work = made("configmaps/default/kube-root-ca.crt");
+    let lease = create_revision("leases/kube-system/kube-controller-manager");
+    let first_work = create_revision("configmaps/default/kube-root-ca.crt");
     for account in ["attachdetach-controller", "node-controller", "token-cleaner"] {
-        let account = made(&format!("serviceaccounts/kube-system/{account}"));
+        let account = create_revision(&format!("serviceaccounts/kube-system/{account}"));
         assert!(lease < account && account < first_work, "{lease} {account} {first_work}");
     }
     // The controller manager itself recreates a deleted account.
-    let before = newest(&session);
-    session.ok("kubectl delete serviceaccount node-controller -n kube-system; sleep 3");
-    let again = written(&session, before);
+    let before = latest_revision(&session);
+    session.run_ok("kubectl delete serviceaccount node-controller -n kube-system; sleep 3");
+    let again = controller_writes_since(&session, before);
     let key = "/registry/serviceaccounts/kube-system/node-controller";
     let again: Vec<&str> =
         again.iter().filter(|write| write.key == key).map(|write| write.part.as_str()).collect();
@@ -209,54 +213,56 @@ fn each_controller_has_its_account_before_it_begins() {
 fn aggregated_cluster_roles_get_their_rules() {
     let mut session = Session::new();
     let rules = "kubectl get clusterrole view -o jsonpath='{.rules[*].resources}'";
-    session.says(rules, "configmaps");
-    session.ok("kubectl create clusterrole ovens --verb=get --resource=csinodes");
+    session.assert_prints(rules, "configmaps");
+    session.run_ok("kubectl create clusterrole ovens --verb=get --resource=csinodes");
     let label = "rbac.authorization.k8s.io/aggregate-to-view=true";
-    session.ok(&format!("kubectl label clusterrole ovens {label}; sleep 1"));
-    session.says(rules, "csinodes");
+    session.run_ok(&format!("kubectl label clusterrole ovens {label}; sleep 1"));
+    session.assert_prints(rules, "csinodes");
 }
 
 #[test]
 fn a_pod_is_pending_until_a_node_fits_its_requests() {
     let mut session = Session::new();
-    assert!(!session.ok("kubectl get events -A").contains("Insufficient"));
-    assert!(!session.ok("kubectl get events -A | grep kube-proxy").contains("FailedScheduling"));
-    session.ok("kubectl create deployment big --image=nginx --replicas=0");
-    session.ok("kubectl set resources deployment big --requests=cpu=1500m");
-    session.ok("kubectl scale deployment big --replicas=3; sleep 10");
+    assert!(!session.run_ok("kubectl get events -A").contains("Insufficient"));
+    assert!(
+        !session.run_ok("kubectl get events -A | grep kube-proxy").contains("FailedScheduling")
+    );
+    session.run_ok("kubectl create deployment big --image=nginx --replicas=0");
+    session.run_ok("kubectl set resources deployment big --requests=cpu=1500m");
+    session.run_ok("kubectl scale deployment big --replicas=3; sleep 10");
     let phases = "kubectl get pods --no-headers -o custom-columns=:.status.phase | sort";
-    assert_eq!(session.ok(phases), "Pending\nRunning\nRunning\n");
-    session.says("kubectl get events", "0/3 nodes are available: 1 node(s) had untolerated taint(s), 2 Insufficient cpu. preemption: 0/3 nodes are \
+    assert_eq!(session.run_ok(phases), "Pending\nRunning\nRunning\n");
+    session.assert_prints("kubectl get events", "0/3 nodes are available: 1 node(s) had untolerated taint(s), 2 Insufficient cpu. preemption: 0/3 nodes are \
          available: 1 Preemption is not helpful for scheduling, 2 No preemption victims found for incoming pod.\n");
     let with =
         |phase: &str| format!("kubectl get pods --field-selector status.phase={phase} -o name");
-    let waiting = session.ok(&with("Pending"));
+    let waiting = session.run_ok(&with("Pending"));
     // Orphan the pods so that the deleted one is not replaced.
-    session.ok("kubectl delete deployment,replicaset --all --cascade=orphan");
-    session.ok(&format!("kubectl delete $({} | head -1); sleep 10", with("Running")));
-    session.says(&with("Running"), &waiting);
+    session.run_ok("kubectl delete deployment,replicaset --all --cascade=orphan");
+    session.run_ok(&format!("kubectl delete $({} | head -1); sleep 10", with("Running")));
+    session.assert_prints(&with("Running"), &waiting);
 }
 
 #[test]
 fn a_daemon_set_pod_stays_on_a_node_tainted_no_schedule() {
     let mut session = Session::new();
-    session.ok("kubectl create deployment logs --image=nginx --dry-run=client -o yaml | \
+    session.run_ok("kubectl create deployment logs --image=nginx --dry-run=client -o yaml | \
                 sed -e s/Deployment/DaemonSet/ -e /replicas/d -e /strategy/d | kubectl create -f -; sleep 10");
     let counts = "kubectl get ds logs -o jsonpath='{.status.desiredNumberScheduled} {.status.numberMisscheduled}'";
-    assert_eq!(session.ok(counts), "2 0");
-    let pods = session.ok("kubectl get pods -o name");
-    session.ok("kubectl taint node node01 old:NoSchedule; sleep 10");
-    assert_eq!(session.ok("kubectl get pods -o name"), pods);
-    assert_eq!(session.ok(counts), "1 1");
-    session.ok("kubectl taint node node01 old:NoExecute; sleep 10");
-    assert_eq!(session.ok(counts), "1 0");
+    assert_eq!(session.run_ok(counts), "2 0");
+    let pods = session.run_ok("kubectl get pods -o name");
+    session.run_ok("kubectl taint node node01 old:NoSchedule; sleep 10");
+    assert_eq!(session.run_ok("kubectl get pods -o name"), pods);
+    assert_eq!(session.run_ok(counts), "1 1");
+    session.run_ok("kubectl taint node node01 old:NoExecute; sleep 10");
+    assert_eq!(session.run_ok(counts), "1 0");
 }
 
 #[test]
 fn a_new_node_has_a_minute_until_it_is_unreachable() {
     let mut session = Session::new();
-    session.ok(r#"echo '{"apiVersion":"v1","kind":"Node","metadata":{"name":"new"}}' | kubectl create -f -"#);
+    session.run_ok(r#"echo '{"apiVersion":"v1","kind":"Node","metadata":{"name":"new"}}' | kubectl create -f -"#);
     let taint = "kubectl get node new -o jsonpath='{.spec.taints[0].key}'";
-    assert_eq!(session.ok(&format!("sleep 10; {taint}")), "node.kubernetes.io/not-ready");
-    assert_eq!(session.ok(&format!("sleep 60; {taint}")), "node.kubernetes.io/unreachable");
+    assert_eq!(session.run_ok(&format!("sleep 10; {taint}")), "node.kubernetes.io/not-ready");
+    assert_eq!(session.run_ok(&format!("sleep 60; {taint}")), "node.kubernetes.io/unreachable");
 }

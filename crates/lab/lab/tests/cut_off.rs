@@ -9,14 +9,14 @@ const KUBECTL: &str =
     "kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://172.30.2.2:6443";
 
 /// Asserts that the cluster is healthy and that eventually only leases are written.
-fn comes_to_rest(session: &mut Session) {
-    session.ok("kubectl wait --for=condition=Ready nodes --all --timeout=60s");
-    session.ok("kubectl wait --for=condition=Available deployments --all -A --timeout=60s");
+fn assert_quiescent(session: &mut Session) {
+    session.run_ok("kubectl wait --for=condition=Ready nodes --all --timeout=60s");
+    session.run_ok("kubectl wait --for=condition=Available deployments --all -A --timeout=60s");
     let all = " 172.30.1.2:6443,172.30.2.2:6443,172.30.3.2:6443 ";
-    session.says("kubectl get endpoints kubernetes", all);
-    session.ok("sleep 60");
+    session.assert_prints("kubectl get endpoints kubernetes", all);
+    session.run_ok("sleep 60");
     let since_us = session.now();
-    session.ok("sleep 30");
+    session.run_ok("sleep 30");
     let mut writes = session.writes();
     writes.retain(|write| write.written_us >= since_us && !write.key.contains("leases/"));
     assert!(writes.is_empty(), "{writes:?}");
@@ -24,8 +24,8 @@ fn comes_to_rest(session: &mut Session) {
 
 #[test]
 fn a_worker_fails_over_when_its_api_server_is_unreachable() {
-    let mut session = control_planes::begin();
-    session.ok("lab cut 'controlplane|controlplane02,controlplane03,node01'");
+    let mut session = control_planes::start_session();
+    session.run_ok("lab cut 'controlplane|controlplane02,controlplane03,node01'");
     let cut_us = session.now();
     let line = format!(
         "sleep 10; {KUBECTL} create deployment web --image=nginx
@@ -44,37 +44,37 @@ fn a_worker_fails_over_when_its_api_server_is_unreachable() {
     };
     assert!(is("controlplane", "NotReady") && is("node01", "Ready"), "{nodes}");
 
-    session.ok("lab heal; sleep 30");
-    comes_to_rest(&mut session);
+    session.run_ok("lab heal; sleep 30");
+    assert_quiescent(&mut session);
 }
 
 #[test]
 fn traffic_held_by_a_short_partition_arrives_afterwards() {
-    let mut session = control_planes::begin();
-    session.ok("sleep 15; lab cut 'node01|controlplane,controlplane02,controlplane03'");
-    session.ok("kubectl create deployment web --image=nginx; sleep 8; lab heal");
-    session.ok("kubectl wait --for=condition=Available deployment/web --timeout=10s");
-    session.ok("sleep 60");
-    assert!(!session.ok("kubectl get events").contains("NodeNotReady"));
+    let mut session = control_planes::start_session();
+    session.run_ok("sleep 15; lab cut 'node01|controlplane,controlplane02,controlplane03'");
+    session.run_ok("kubectl create deployment web --image=nginx; sleep 8; lab heal");
+    session.run_ok("kubectl wait --for=condition=Available deployment/web --timeout=10s");
+    session.run_ok("sleep 60");
+    assert!(!session.run_ok("kubectl get events").contains("NodeNotReady"));
 }
 
 #[test]
 fn pods_of_an_unreachable_node_are_evicted_after_five_minutes() {
-    let mut session = control_planes::begin();
-    session.ok("kubectl create deployment web --image=nginx");
-    session.ok("kubectl wait --for=condition=Available deployment/web --timeout=60s");
-    let pod = session.ok("kubectl get pods -o name");
-    session.ok("lab cut 'node01|controlplane,controlplane02,controlplane03'; sleep 35");
-    session.says("kubectl get nodes node01", " Ready ");
-    session.ok("sleep 30");
-    session.says("kubectl get nodes node01", " NotReady ");
-    session.ok("sleep 270");
-    assert_eq!(session.ok("kubectl get pods -o name"), pod);
-    session.ok("sleep 30");
-    session.says("kubectl get pods", " Terminating ");
-    session.says("kubectl get pods", " Pending ");
+    let mut session = control_planes::start_session();
+    session.run_ok("kubectl create deployment web --image=nginx");
+    session.run_ok("kubectl wait --for=condition=Available deployment/web --timeout=60s");
+    let pod = session.run_ok("kubectl get pods -o name");
+    session.run_ok("lab cut 'node01|controlplane,controlplane02,controlplane03'; sleep 35");
+    session.assert_prints("kubectl get nodes node01", " Ready ");
+    session.run_ok("sleep 30");
+    session.assert_prints("kubectl get nodes node01", " NotReady ");
+    session.run_ok("sleep 270");
+    assert_eq!(session.run_ok("kubectl get pods -o name"), pod);
+    session.run_ok("sleep 30");
+    session.assert_prints("kubectl get pods", " Terminating ");
+    session.assert_prints("kubectl get pods", " Pending ");
 
-    session.ok("lab heal; sleep 60");
-    assert!(!session.ok("kubectl get pods -o name").contains(pod.trim()));
-    comes_to_rest(&mut session);
+    session.run_ok("lab heal; sleep 60");
+    assert!(!session.run_ok("kubectl get pods -o name").contains(pod.trim()));
+    assert_quiescent(&mut session);
 }

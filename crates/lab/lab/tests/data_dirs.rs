@@ -17,14 +17,14 @@ fn run(session: &mut InProcess, line: &str) -> (i32, String) {
 }
 
 #[track_caller]
-fn prints(session: &mut InProcess, line: &str, wanted: &str) {
+fn assert_prints(session: &mut InProcess, line: &str, wanted: &str) {
     assert_eq!(run(session, line), (0, wanted.to_string()), "{line}");
 }
 
 #[test]
 fn a_redirection_into_a_data_directory_persists() {
     let mut session = session();
-    prints(&mut session, "lab kill m2; cd $LAB/m2.data", "");
+    assert_prints(&mut session, "lab kill m2; cd $LAB/m2.data", "");
     for (line, file) in [
         ("echo x > note", "x\n"),
         ("echo y >> note", "x\ny\n"),
@@ -32,10 +32,10 @@ fn a_redirection_into_a_data_directory_persists() {
         ("for n in 1 2 3; do echo $n; done > note", "1\n2\n3\n"),
         ("{ seq 1 2; echo 3; echo 4; } > note", "1\n2\n3\n4\n"),
     ] {
-        prints(&mut session, line, "");
+        assert_prints(&mut session, line, "");
         // Each read goes to the member's disk again.
-        prints(&mut session, "cat note", file);
-        prints(&mut session, "cat $LAB/m2.data/note", file);
+        assert_prints(&mut session, "cat note", file);
+        assert_prints(&mut session, "cat $LAB/m2.data/note", file);
     }
 }
 
@@ -44,66 +44,66 @@ fn a_running_members_database_has_the_latest_write() {
     let mut session = session();
     let copy =
         "cp $LAB/m1.data/member/snap/db copy; etcdctl snapshot status copy -w json | jq .revision";
-    prints(&mut session, &format!("etcdctl put a 1; {copy}"), "OK\n2\n");
-    prints(&mut session, &format!("etcdctl put b 1; {copy}"), "OK\n3\n");
+    assert_prints(&mut session, &format!("etcdctl put a 1; {copy}"), "OK\n2\n");
+    assert_prints(&mut session, &format!("etcdctl put b 1; {copy}"), "OK\n3\n");
     // The member still restarts with all its data.
-    prints(&mut session, "lab kill m1; lab start m1; lab wait m1; etcdctl get b", "b\n1\n");
+    assert_prints(&mut session, "lab kill m1; lab start m1; lab wait m1; etcdctl get b", "b\n1\n");
 }
 
 #[test]
 fn rot_under_a_running_member_shows_at_its_next_start() {
     let mut session = session();
-    prints(&mut session, "etcdctl put a 1", "OK\n");
+    assert_prints(&mut session, "etcdctl put a 1", "OK\n");
     // A bit in the middle of the database, which is the first file.
-    prints(&mut session, "lab disk m2 rot 100000", "");
-    prints(&mut session, "etcdctl --endpoints=:22379 get a", "a\n1\n");
-    prints(&mut session, "lab kill m2; lab start m2; sleep 1", "");
+    assert_prints(&mut session, "lab disk m2 rot 100000", "");
+    assert_prints(&mut session, "etcdctl --endpoints=:22379 get a", "a\n1\n");
+    assert_prints(&mut session, "lab kill m2; lab start m2; sleep 1", "");
     let (_, status) = run(&mut session, "lab status | grep ^m2");
     assert!(status.contains("crashed"), "{status}");
-    prints(&mut session, "lab disk m2 heal; lab start m2; lab wait m2", "");
-    prints(&mut session, "etcdctl --endpoints=:22379 get a", "a\n1\n");
+    assert_prints(&mut session, "lab disk m2 heal; lab start m2; lab wait m2", "");
+    assert_prints(&mut session, "etcdctl --endpoints=:22379 get a", "a\n1\n");
 }
 
 #[test]
 fn there_is_nothing_to_rot_in_an_empty_data_directory() {
     let mut session = session();
-    prints(&mut session, "lab kill m1; lab wipe m1", "");
-    let said = run(&mut session, "lab disk m1 rot");
-    assert_eq!(said, (1, "lab: m1's data directory is empty\n".into()));
-    let said = run(&mut session, "lab disk m2 rot 99999999999");
-    assert_eq!(said, (1, "lab: there is no such bit on its disk\n".into()));
+    assert_prints(&mut session, "lab kill m1; lab wipe m1", "");
+    let result = run(&mut session, "lab disk m1 rot");
+    assert_eq!(result, (1, "lab: m1's data directory is empty\n".into()));
+    let result = run(&mut session, "lab disk m2 rot 99999999999");
+    assert_eq!(result, (1, "lab: there is no such bit on its disk\n".into()));
 }
 
 #[test]
 fn a_corrupt_or_missing_wal_fails_the_start_with_etcds_error() {
     let mut session = session();
-    prints(&mut session, "etcdctl put a 1; lab kill m2; cd $LAB/m2.data/member/wal", "OK\n");
-    prints(&mut session, "cp *.wal /tmp/good; echo x > $(ls); lab start m2; sleep 1", "");
+    assert_prints(&mut session, "etcdctl put a 1; lab kill m2; cd $LAB/m2.data/member/wal", "OK\n");
+    assert_prints(&mut session, "cp *.wal /tmp/good; echo x > $(ls); lab start m2; sleep 1", "");
     let crashed = |session: &mut InProcess| {
         let members = session.lab().frame(&session.statuses(), 0).members;
         (members[1].status, members[1].reason.clone())
     };
-    let nobody = (frame::Status::Crashed, "cannot use none as id".to_string());
-    assert_eq!(crashed(&mut session), nobody);
+    let no_id_crash = (frame::Status::Crashed, "cannot use none as id".to_string());
+    assert_eq!(crashed(&mut session), no_id_crash);
     // Every further start fails in the same way.
-    prints(&mut session, "lab start m2; sleep 1", "");
-    assert_eq!(crashed(&mut session), nobody);
+    assert_prints(&mut session, "lab start m2; sleep 1", "");
+    assert_eq!(crashed(&mut session), no_id_crash);
     // A voter that lost its WAL, and so its votes, is refused whatever other files remain.
-    prints(&mut session, "rm *.wal", "");
-    let (code, said) = run(&mut session, "lab start m2");
-    assert!(code == 1 && said.ends_with(" has already been bootstrapped\n"), "{said}");
-    prints(&mut session, "cp /tmp/good 0000000000000000-0000000000000000.wal", "");
-    prints(&mut session, "lab start m2; lab wait m2", "");
-    prints(&mut session, "etcdctl --endpoints=:22379 get a", "a\n1\n");
+    assert_prints(&mut session, "rm *.wal", "");
+    let (code, result) = run(&mut session, "lab start m2");
+    assert!(code == 1 && result.ends_with(" has already been bootstrapped\n"), "{result}");
+    assert_prints(&mut session, "cp /tmp/good 0000000000000000-0000000000000000.wal", "");
+    assert_prints(&mut session, "lab start m2; lab wait m2", "");
+    assert_prints(&mut session, "etcdctl --endpoints=:22379 get a", "a\n1\n");
 }
 
 /// Members of the same name or with the same keys may be another cluster's.
 #[test]
 fn the_checkers_treat_a_restored_snapshot_as_a_new_cluster() {
     let mut session = session();
-    prints(&mut session, "for i in $(seq 9); do etcdctl put k$i v$i; done | uniq", "OK\n");
+    assert_prints(&mut session, "for i in $(seq 9); do etcdctl put k$i v$i; done | uniq", "OK\n");
     run(&mut session, "etcdctl snapshot save a.db");
-    prints(&mut session, "for i in $(seq 9); do etcdctl put k$i later; done | uniq", "OK\n");
+    assert_prints(&mut session, "for i in $(seq 9); do etcdctl put k$i later; done | uniq", "OK\n");
     let restored = "etcdctl snapshot restore a.db --name m1 --data-dir new \
         --initial-cluster m1=http://127.0.0.1:12380 \
         --initial-advertise-peer-urls http://127.0.0.1:12380";
@@ -111,9 +111,9 @@ fn the_checkers_treat_a_restored_snapshot_as_a_new_cluster() {
     let start = "etcd --name m1 --data-dir new --listen-peer-urls http://127.0.0.1:12380 \
         --listen-client-urls http://127.0.0.1:12379 --advertise-client-urls http://127.0.0.1:12379 \
         > new.log 2>&1 &";
-    prints(&mut session, start, "");
-    prints(&mut session, "sleep 3; etcdctl --endpoints=:12379 get k9", "k9\nv9\n");
-    prints(
+    assert_prints(&mut session, start, "");
+    assert_prints(&mut session, "sleep 3; etcdctl --endpoints=:12379 get k9", "k9\nv9\n");
+    assert_prints(
         &mut session,
         "etcdctl --endpoints=:12379 put k9 new; etcdctl get k9",
         "OK\nk9\nlater\n",

@@ -4,7 +4,7 @@
 
 use lab::{DrillCase, check_drill};
 
-fn check_all(profile: &str, least: usize) {
+fn check_all(profile: &str, count_min: usize) {
     let mut failed = Vec::new();
     for seed in 1..=3 {
         let mut count = 0;
@@ -14,7 +14,7 @@ fn check_all(profile: &str, least: usize) {
                 failed.push(format!("{} seed {seed}: {text}", case.drill.id));
             }
         }
-        assert!(count >= least, "{count}");
+        assert!(count >= count_min, "{count}");
     }
     assert!(failed.is_empty(), "{} fail in {profile}:\n{}", failed.len(), failed.join("\n"));
 }

@@ -19,7 +19,7 @@ fn frame(run: &InProcess) -> Frame {
     run.lab().frame(&run.statuses(), 0)
 }
 
-fn named<'a>(frame: &'a Frame, name: &str) -> &'a MemberView {
+fn member_named<'a>(frame: &'a Frame, name: &str) -> &'a MemberView {
     frame.members.iter().find(|m| m.name == name).expect("a member of that name")
 }
 
@@ -40,12 +40,12 @@ fn a_restored_member_is_in_a_separate_cluster() {
          --listen-peer-urls http://127.0.0.1:42380 > r1.log 2>&1 &\nlab wait m4",
     );
     let frame = frame(&run);
-    let (m1, r1) = (named(&frame, "m1"), named(&frame, "r1"));
+    let (m1, r1) = (member_named(&frame, "m1"), member_named(&frame, "r1"));
     assert!(m1.cluster_id != 0 && r1.cluster_id != 0 && m1.cluster_id != r1.cluster_id);
     let ids = |m: &MemberView| m.peers.iter().map(|peer| peer.id).collect::<Vec<_>>();
     assert_eq!(ids(r1), [r1.id]);
     let mut three: Vec<u64> =
-        ["m1", "m2", "m3"].iter().map(|name| named(&frame, name).id).collect();
+        ["m1", "m2", "m3"].iter().map(|name| member_named(&frame, name).id).collect();
     three.sort_unstable();
     assert_eq!(ids(m1), three);
 }

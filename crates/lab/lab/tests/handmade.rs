@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 
 use lab::{InProcess, Lab, LabEvent, SessionOptions};
 
-const MAKE: &str = r#"
+const CREATE_CERTIFICATES: &str = r#"
 echo '{"CN": "ca", "key": {"algo": "rsa", "size": 2048}, "names": [{"O": "x"}, {"O": "y"}]}' > ca.json
 cfssl gencert -initca ca.json | cfssljson -bare ca
 echo '{"CN": "m1", "hosts": ["m1", "127.0.0.1"]}' > m1.json
@@ -61,7 +61,7 @@ fn the_real_openssl_takes_what_the_lab_makes_and_reads_the_same_in_it() {
     }
     let names = ["ca.pem", "m1.pem", "m2.pem", "m3.pem", "m1-key.pem", "m2-key.pem", "m3-key.pem"];
     let show = format!("for f in {}; do echo \"== $f\"; cat $f; done", names.join(" "));
-    let printed = run(&[MAKE, &show]);
+    let printed = run(&[CREATE_CERTIFICATES, &show]);
     for part in printed.split("== ").skip(1) {
         let (name, text) = part.split_once('\n').expect("a file");
         std::fs::write(dir.join(name), text).expect("a file");
@@ -89,12 +89,12 @@ fn the_real_openssl_takes_what_the_lab_makes_and_reads_the_same_in_it() {
         let public = ran(&["pkey", "-in", &key, "-pubout"]);
         assert_eq!(ran(&["x509", "-in", &file, "-noout", "-pubkey"]), public, "{name}");
     }
-    pretty(&run(&[&script]), &expected);
+    assert_lines_eq(&run(&[&script]), &expected);
     std::fs::remove_dir_all(&dir).expect("it was there");
 }
 
 /// Compares line by line, as the first difference is easier to read than two long texts.
-fn pretty(found: &str, expected: &str) {
+fn assert_lines_eq(found: &str, expected: &str) {
     for (found, expected) in found.lines().zip(expected.lines()) {
         assert_eq!(found, expected);
     }

@@ -25,22 +25,22 @@ struct Case {
 fn session(profile: &str, members: u32, v2: bool) -> InProcess {
     let options =
         SessionOptions { profile: profile.into(), members, v2, ..SessionOptions::default() };
-    begin(Lab::new(options).expect("good options"))
+    start_session(Lab::new(options).expect("good options"))
 }
 
-fn begin(lab: Lab) -> InProcess {
+fn start_session(lab: Lab) -> InProcess {
     let mut session = InProcess::new(lab);
     session.run_to_first_leader(UNTIL_US).expect("somebody leads");
     session
 }
 
-struct Ran {
+struct LineOutcome {
     code: i32,
     output: String,
     hints: Vec<String>,
 }
 
-fn run(session: &mut InProcess, line: &str) -> Ran {
+fn run(session: &mut InProcess, line: &str) -> LineOutcome {
     let until = session.lab().now() + UNTIL_US;
     let exec = session.lab_mut().exec("client", line).expect("there is a client");
     let mut hints = Vec::new();
@@ -49,7 +49,7 @@ fn run(session: &mut InProcess, line: &str) -> Ran {
             match event {
                 LabEvent::Hint { exec: of, text } if of == exec => hints.push(text),
                 LabEvent::Done { exec: ended, code, output, .. } if ended == exec => {
-                    return Ran { code, output, hints };
+                    return LineOutcome { code, output, hints };
                 }
                 _ => {}
             }
@@ -70,9 +70,9 @@ fn check(case: &Case) -> Result<(), String> {
     // Run the good line first, as the bad one may depend on its effect.
     let good = run(&mut session, case.good);
     let bad = run(&mut session, case.bad);
-    let told = bad.hints.len() == 1 && bad.hints[0].contains(case.hint);
+    let has_tip = bad.hints.len() == 1 && bad.hints[0].contains(case.hint);
     let short = bad.hints.iter().all(|hint| hint.chars().count() <= 240 && !hint.contains('\n'));
-    if told && short && good.hints.is_empty() {
+    if has_tip && short && good.hints.is_empty() {
         return Ok(());
     }
     Err(format!(
@@ -106,7 +106,7 @@ fn the_two_apis_mixed_up() {
 
 #[test]
 fn wrong_words_for_the_right_command() {
-    check_all(cases::WORDS);
+    check_all(cases::USAGE);
 }
 
 #[test]
@@ -116,12 +116,12 @@ fn members_that_are_not_reached() {
 
 #[test]
 fn refusals_of_a_member() {
-    check_all(cases::ANSWERS);
+    check_all(cases::SERVER_ERRORS);
 }
 
 #[test]
 fn errors_of_the_v2_api() {
-    check_all(cases::OLD_API);
+    check_all(cases::V2_API);
 }
 
 #[test]
@@ -129,11 +129,11 @@ fn a_full_database() {
     let options = SessionOptions::default();
     let world = WorldOptions::new(options.seed);
     let flags = MemberConfig { quota_backend_bytes: 200_000, ..MemberConfig::default() };
-    let mut session = begin(Lab::with_flags(options, world, flags).expect("good options"));
+    let mut session = start_session(Lab::with_flags(options, world, flags).expect("good options"));
     let line =
         "for n in $(seq 1 9); do head -c 60000 /dev/zero | tr '\\0' x | etcdctl put k$n; done";
-    let told = run(&mut session, line).hints;
-    assert!(told.len() == 1 && told[0].contains("etcdctl alarm disarm"), "{told:?}");
+    let tips = run(&mut session, line).hints;
+    assert!(tips.len() == 1 && tips[0].contains("etcdctl alarm disarm"), "{tips:?}");
     assert!(run(&mut session, "etcdctl get k1 --keys-only").hints.is_empty());
 }
 

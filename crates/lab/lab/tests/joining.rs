@@ -3,7 +3,7 @@
 
 use lab::{CaseOutcome, run_case};
 
-fn check(cases: &[(&str, &str)]) {
+fn check_transcripts(cases: &[(&str, &str)]) {
     for (text, profile) in cases {
         match run_case(text, profile) {
             CaseOutcome::Passed => {}
@@ -15,7 +15,7 @@ fn check(cases: &[(&str, &str)]) {
 
 #[test]
 fn a_joining_member_queries_its_peers_first() {
-    check(&[
+    check_transcripts(&[
         (include_str!("joining/3_4.trycmd"), "3.4"),
         (include_str!("joining/3_5.trycmd"), "3.5"),
         (include_str!("joining/3_7.trycmd"), "3.7"),
@@ -24,7 +24,7 @@ fn a_joining_member_queries_its_peers_first() {
 
 #[test]
 fn a_member_cannot_join_a_cluster_of_a_later_version() {
-    check(&[
+    check_transcripts(&[
         (include_str!("joining/versions.trycmd"), "3.7"),
         (include_str!("joining/downgrade.trycmd"), "3.7"),
     ]);
@@ -32,7 +32,7 @@ fn a_member_cannot_join_a_cluster_of_a_later_version() {
 
 #[test]
 fn an_unreachable_member_does_not_block_a_join() {
-    check(&[
+    check_transcripts(&[
         (include_str!("joining/away_3_4.trycmd"), "3.4"),
         (include_str!("joining/away_3_5.trycmd"), "3.5"),
         (include_str!("joining/away_3_7.trycmd"), "3.7"),

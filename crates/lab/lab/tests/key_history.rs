@@ -148,13 +148,13 @@ fn a_large_store_is_paged_and_a_large_delete_leaves_room_for_other_keys() {
 
 #[test]
 fn querying_does_not_change_the_trace_hash() {
-    let run = |asks: bool| {
+    let run = |should_query: bool| {
         let mut session = session(&[]);
         let lease = "etcdctl put l 1 --lease $(etcdctl lease grant 3 | cut -d' ' -f2)";
         for line in ["etcdctl watch '' --prefix &", lease].into_iter().chain(WRITES) {
             exec(&mut session, line);
             wait(&mut session, 1);
-            if asks {
+            if should_query {
                 assert_eq!(report(&session, &query("")).watcher_count, 1);
             }
         }

@@ -1,7 +1,7 @@
 //! Inspecting, breaking, repairing and restoring a kubeadm control plane, in the scene `kubeadm`.
 
 use frame::MachineOptions;
-use frame::kubernetes::{KubeAsk, KubeTold, WriteView};
+use frame::kubernetes::{KubeQuery, KubeReply, WriteView};
 use host::{Host, HostOptions};
 use lab::{InProcess, Lab, LabEvent, SessionOptions, WorldOptions};
 use member::MemberConfig;
@@ -19,20 +19,20 @@ pub(crate) struct Session(InProcess);
 
 impl Session {
     pub(crate) fn new() -> Session {
-        Session::of(SCENE, &MACHINES)
+        Session::from_scene(SCENE, &MACHINES)
     }
 
     /// A scene with its machines, by name and address.
-    pub(crate) fn of(scene: &str, machines: &[(&str, &str)]) -> Session {
-        Session::begin(scene, machines, false)
+    pub(crate) fn from_scene(scene: &str, machines: &[(&str, &str)]) -> Session {
+        Session::start(scene, machines, false)
     }
 
     /// The default scene with an interactive terminal.
-    pub(crate) fn at_terminal() -> Session {
-        Session::begin(SCENE, &MACHINES, true)
+    pub(crate) fn with_terminal() -> Session {
+        Session::start(SCENE, &MACHINES, true)
     }
 
-    fn begin(scene: &str, machines: &[(&str, &str)], terminal: bool) -> Session {
+    fn start(scene: &str, machines: &[(&str, &str)], terminal: bool) -> Session {
         let start =
             scene.split("start = \"\"\"\n").nth(1).and_then(|rest| rest.split("\"\"\"").next());
         let start = start.expect("the scene has a script").to_string();
@@ -54,7 +54,7 @@ impl Session {
                 Box::new(Host::new(HostOptions { terminal, ..it }))
             });
         let mut session = Session(InProcess::new(lab.expect("good options")));
-        session.ok("source start.sh");
+        session.run_ok("source start.sh");
         session
     }
 
@@ -90,23 +90,23 @@ impl Session {
 
     /// The writes of each API server in turn.
     pub(crate) fn writes(&self) -> Vec<WriteView> {
-        let told = self.0.lab().ask_kubernetes(&frame::encode(&KubeAsk::Server));
-        let of_server = |told: &Vec<u8>| match frame::decode(told) {
-            Ok(KubeTold::Server(view)) => view.writes,
+        let replies = self.0.lab().ask_kubernetes(&frame::encode(&KubeQuery::Server));
+        let of_server = |replies: &Vec<u8>| match frame::decode(replies) {
+            Ok(KubeReply::Server(view)) => view.writes,
             _ => Vec::new(),
         };
-        told.iter().flat_map(of_server).collect()
+        replies.iter().flat_map(of_server).collect()
     }
 
     /// The output of a line that must succeed.
-    pub(crate) fn ok(&mut self, line: &str) -> String {
+    pub(crate) fn run_ok(&mut self, line: &str) -> String {
         let (status, output) = self.run(line);
         assert_eq!(status, 0, "{line}: {output}");
         output
     }
 
     /// Asserts that a line's output contains `text`, whatever its exit status.
-    pub(crate) fn says(&mut self, line: &str, text: &str) {
+    pub(crate) fn assert_prints(&mut self, line: &str, text: &str) {
         let (_, output) = self.run(line);
         assert!(output.contains(text), "{line}: {text} is missing in\n{output}");
     }
@@ -115,45 +115,45 @@ impl Session {
 #[test]
 fn etcd_is_a_pod_that_kubectl_reaches_with_certificates() {
     let mut session = Session::new();
-    let pods = session.ok("kubectl get pods -n kube-system -o name");
+    let pods = session.run_ok("kubectl get pods -n kube-system -o name");
     for name in ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"] {
         assert!(pods.contains(&format!("pod/{name}-controlplane\n")), "{pods}");
     }
     assert_eq!(
-        session.ok("kubectl get nodes -o name"),
+        session.run_ok("kubectl get nodes -o name"),
         "node/controlplane\nnode/node01\nnode/node02\n"
     );
-    let keys = session.ok(&format!("{ETCDCTL} get / --prefix --keys-only"));
+    let keys = session.run_ok(&format!("{ETCDCTL} get / --prefix --keys-only"));
     for key in ["/registry/minions/node01", "/registry/pods/kube-system/etcd-controlplane"] {
         assert!(keys.contains(&format!("{key}\n")), "{keys}");
     }
     // The current image has no shell, and the server requires a client certificate.
-    session.says(
+    session.assert_prints(
         "kubectl exec etcd-controlplane -n kube-system -- sh -c ls",
         "exec: \"sh\": executable file not found in $PATH",
     );
     let plain =
         "kubectl exec etcd-controlplane -n kube-system -- etcdctl get / --prefix --keys-only";
-    session.says(plain, "context deadline exceeded");
-    session.says(
+    session.assert_prints(plain, "context deadline exceeded");
+    session.assert_prints(
         "kubectl logs -n kube-system etcd-controlplane",
         "\"msg\":\"ready to serve client requests\"",
     );
-    session.says(
+    session.assert_prints(
         "ssh node01 journalctl -u kubelet",
         "\"Successfully registered node\" node=\"node01\"",
     );
-    session.says("kubectl get csr", "Approved,Issued");
+    session.assert_prints("kubectl get csr", "Approved,Issued");
     // The kubelet recreates a deleted mirror pod.
-    session.ok("kubectl delete pod etcd-controlplane -n kube-system; sleep 5");
-    session.ok("kubectl wait --for=condition=Ready pod/etcd-controlplane -n kube-system");
+    session.run_ok("kubectl delete pod etcd-controlplane -n kube-system; sleep 5");
+    session.run_ok("kubectl wait --for=condition=Ready pod/etcd-controlplane -n kube-system");
 }
 
 #[test]
 fn a_shell_in_a_container_is_interactive() {
-    let mut session = Session::at_terminal();
-    session.ok("kubectl run box --image=busybox --command -- sleep 1d");
-    session.ok("kubectl wait --for=condition=Ready pod/box");
+    let mut session = Session::with_terminal();
+    session.run_ok("kubectl run box --image=busybox --command -- sleep 1d");
+    session.run_ok("kubectl wait --for=condition=Ready pod/box");
     let shown = session.enter(&["kubectl exec -it box -- sh", "echo $((6 * 7))", "exit 3"]);
     assert_eq!(shown, "sh-5.2# 42\nsh-5.2# exit\ncommand terminated with exit code 3\n");
     assert_eq!(session.enter(&["echo $?"]), "3\n");
@@ -162,14 +162,20 @@ fn a_shell_in_a_container_is_interactive() {
 #[test]
 fn container_output_is_followed_to_its_end() {
     let mut session = Session::new();
-    session.ok("kubectl run count --image=busybox --restart=Never --command -- \
-                sh -c 'sleep 4; for i in 1 2 3; do echo line $i; sleep 1; done'; sleep 2");
+    session.run_ok(
+        "kubectl run count --image=busybox --restart=Never --command -- \
+                sh -c 'sleep 4; for i in 1 2 3; do echo line $i; sleep 1; done'; sleep 2",
+    );
     for follow in ["attach count --quiet", "logs -f count"] {
-        session.ok(&format!("kubectl {follow} > '{follow}' &"));
+        session.run_ok(&format!("kubectl {follow} > '{follow}' &"));
     }
-    session.ok("sleep 10");
+    session.run_ok("sleep 10");
     for follow in ["attach count --quiet", "logs -f count"] {
-        assert_eq!(session.ok(&format!("cat '{follow}'")), "line 1\nline 2\nline 3\n", "{follow}");
+        assert_eq!(
+            session.run_ok(&format!("cat '{follow}'")),
+            "line 1\nline 2\nline 3\n",
+            "{follow}"
+        );
     }
 }
 
@@ -177,49 +183,49 @@ fn container_output_is_followed_to_its_end() {
 fn the_api_server_recreates_its_service_and_lease() {
     let mut session = Session::new();
     let own = "kubectl get lease -n kube-system -l apiserver.kubernetes.io/identity -o name";
-    let lease = session.ok(own);
+    let lease = session.run_ok(own);
     assert!(lease.contains("apiserver-"), "{lease}");
-    session.ok("kubectl delete svc kubernetes; sleep 11");
-    assert!(session.ok("kubectl get svc kubernetes").contains("10.96.0.1"));
-    session.ok(&format!("kubectl delete -n kube-system {}; sleep 11", lease.trim()));
-    assert_eq!(session.ok(own), lease);
+    session.run_ok("kubectl delete svc kubernetes; sleep 11");
+    assert!(session.run_ok("kubectl get svc kubernetes").contains("10.96.0.1"));
+    session.run_ok(&format!("kubectl delete -n kube-system {}; sleep 11", lease.trim()));
+    assert_eq!(session.run_ok(own), lease);
 }
 
 #[test]
 fn an_oversized_config_map_or_secret_is_refused() {
     let mut session = Session::new();
-    session.ok("head -c 1048577 /dev/zero | tr '\\0' a > large");
-    session.says(
+    session.run_ok("head -c 1048577 /dev/zero | tr '\\0' a > large");
+    session.assert_prints(
         "kubectl create configmap a --from-file=large",
         "ConfigMap \"a\" is invalid: []: Too long: may not be more than 1048576 bytes",
     );
-    session.says(
+    session.assert_prints(
         "kubectl create secret generic a --from-file=large",
         "Secret \"a\" is invalid: data: Too long: may not be more than 1048576 bytes",
     );
-    session.ok("head -c 1048576 large > most; kubectl create configmap a --from-file=most");
+    session.run_ok("head -c 1048576 large > most; kubectl create configmap a --from-file=most");
 }
 
 #[test]
 fn a_broken_api_server_is_found_with_crictl_and_fixed() {
     let mut session = Session::new();
-    session.ok(&format!(
+    session.run_ok(&format!(
         "sed -i 's/127.0.0.1:2379/127.0.0.1:2399/' {MANIFESTS}/kube-apiserver.yaml; sleep 60"
     ));
     assert_ne!(session.run("kubectl get nodes").0, 0);
-    session.says("crictl ps -a --name kube-apiserver", "Exited");
+    session.assert_prints("crictl ps -a --name kube-apiserver", "Exited");
     let last = "crictl logs $(crictl ps -a --name kube-apiserver --state exited -q | head -1)";
-    session.says(last, "dial tcp 127.0.0.1:2399: connect: connection refused");
-    session.ok(&format!(
+    session.assert_prints(last, "dial tcp 127.0.0.1:2399: connect: connection refused");
+    session.run_ok(&format!(
         "sed -i 's/127.0.0.1:2399/127.0.0.1:2379/' {MANIFESTS}/kube-apiserver.yaml; sleep 30"
     ));
-    session.ok("kubectl wait --for=condition=Ready nodes --all");
+    session.run_ok("kubectl wait --for=condition=Ready nodes --all");
     // An invalid manifest stops its pod at the next directory scan, and the kubelet logs why.
-    session.ok(&format!("cp {MANIFESTS}/kube-scheduler.yaml .; echo ' x: [' >> {MANIFESTS}/kube-scheduler.yaml; sleep 25"));
-    session.says("journalctl -u kubelet", "Could not process manifest file");
-    session.says("crictl ps --name kube-scheduler -q | wc -l", "0");
-    session.ok(&format!("cp kube-scheduler.yaml {MANIFESTS}/; sleep 5"));
-    session.says("crictl ps --name kube-scheduler -q | wc -l", "1");
+    session.run_ok(&format!("cp {MANIFESTS}/kube-scheduler.yaml .; echo ' x: [' >> {MANIFESTS}/kube-scheduler.yaml; sleep 25"));
+    session.assert_prints("journalctl -u kubelet", "Could not process manifest file");
+    session.assert_prints("crictl ps --name kube-scheduler -q | wc -l", "0");
+    session.run_ok(&format!("cp kube-scheduler.yaml {MANIFESTS}/; sleep 5"));
+    session.assert_prints("crictl ps --name kube-scheduler -q | wc -l", "1");
 }
 
 #[test]
@@ -227,57 +233,57 @@ fn a_backup_in_the_manifest_directory_reverts_a_change() {
     let mut session = Session::new();
     let manifest = format!("{MANIFESTS}/kube-scheduler.yaml");
     // Regardless of its extension, the copy is a manifest for the same pod.
-    session.ok(&format!("cp {manifest} {manifest}.bak; sleep 30"));
-    session.ok(&format!("sed -i 's/leader-elect=true/leader-elect=false/' {manifest}"));
-    let told = "sleep 5; kubectl get pod -n kube-system kube-scheduler-controlplane -o yaml | grep leader-elect";
-    session.says(told, "leader-elect=false");
-    session.says(&format!("sleep 20; {told}"), "leader-elect=true");
-    session.ok(&format!("rm {manifest}.bak; sleep 25"));
-    session.says(told, "leader-elect=false");
-    session.says("crictl ps --name kube-scheduler -q | wc -l", "1");
+    session.run_ok(&format!("cp {manifest} {manifest}.bak; sleep 30"));
+    session.run_ok(&format!("sed -i 's/leader-elect=true/leader-elect=false/' {manifest}"));
+    let command = "sleep 5; kubectl get pod -n kube-system kube-scheduler-controlplane -o yaml | grep leader-elect";
+    session.assert_prints(command, "leader-elect=false");
+    session.assert_prints(&format!("sleep 20; {command}"), "leader-elect=true");
+    session.run_ok(&format!("rm {manifest}.bak; sleep 25"));
+    session.assert_prints(command, "leader-elect=false");
+    session.assert_prints("crictl ps --name kube-scheduler -q | wc -l", "1");
 }
 
 #[test]
 fn hostname_is_the_pod_name_unless_on_the_host_network() {
     let mut session = Session::new();
-    session.ok("kubectl run box --image=busybox -- sleep 1000");
-    session.ok("kubectl wait --for=condition=Ready pod/box --timeout=60s");
-    assert_eq!(session.ok("kubectl exec box -- hostname"), "box\n");
-    assert_eq!(session.ok("kubectl exec box -- sh -c 'echo $HOSTNAME'"), "box\n");
+    session.run_ok("kubectl run box --image=busybox -- sleep 1000");
+    session.run_ok("kubectl wait --for=condition=Ready pod/box --timeout=60s");
+    assert_eq!(session.run_ok("kubectl exec box -- hostname"), "box\n");
+    assert_eq!(session.run_ok("kubectl exec box -- sh -c 'echo $HOSTNAME'"), "box\n");
     let holder =
         "kubectl get lease -n kube-system kube-scheduler -o jsonpath={.spec.holderIdentity}";
-    session.says(holder, "controlplane_");
-    assert!(!session.ok(holder).contains("kube-scheduler"));
+    session.assert_prints(holder, "controlplane_");
+    assert!(!session.run_ok(holder).contains("kube-scheduler"));
 }
 
 #[test]
 fn a_restored_snapshot_brings_back_a_deleted_namespace() {
     let mut session = Session::new();
-    session.ok("kubectl create namespace shop; kubectl create deployment web --image=nginx -n shop; sleep 5");
-    session.ok(&format!("{ETCDCTL} snapshot save /var/lib/etcd/yesterday.db"));
-    session.ok("mv /var/lib/etcd/yesterday.db . && kubectl delete namespace shop");
-    session.says("kubectl get namespace shop", "namespaces \"shop\" not found");
-    session.ok(
+    session.run_ok("kubectl create namespace shop; kubectl create deployment web --image=nginx -n shop; sleep 5");
+    session.run_ok(&format!("{ETCDCTL} snapshot save /var/lib/etcd/yesterday.db"));
+    session.run_ok("mv /var/lib/etcd/yesterday.db . && kubectl delete namespace shop");
+    session.assert_prints("kubectl get namespace shop", "namespaces \"shop\" not found");
+    session.run_ok(
         "etcdutl snapshot restore yesterday.db --data-dir /var/lib/etcd-restored --bump-revision 1000000000 \
          --mark-compacted",
     );
     // Only the owner may read it.
-    session.says("stat -c %a /var/lib/etcd-restored", "700");
+    session.assert_prints("stat -c %a /var/lib/etcd-restored", "700");
     // The path inside the container stays the same, and only the host path changes.
-    session.ok(&format!("sed -i 's#path: /var/lib/etcd$#path: /var/lib/etcd-restored#' {MANIFESTS}/etcd.yaml; sleep 60"));
-    session.ok("kubectl wait --for=condition=Available deployment/web -n shop --timeout=60s");
-    let revision =
-        session.ok(&format!("{ETCDCTL} get / --prefix --limit 1 -w json | jq .header.revision"));
+    session.run_ok(&format!("sed -i 's#path: /var/lib/etcd$#path: /var/lib/etcd-restored#' {MANIFESTS}/etcd.yaml; sleep 60"));
+    session.run_ok("kubectl wait --for=condition=Available deployment/web -n shop --timeout=60s");
+    let revision = session
+        .run_ok(&format!("{ETCDCTL} get / --prefix --limit 1 -w json | jq .header.revision"));
     assert!(revision.trim().parse::<u64>().is_ok_and(|it| it > 1_000_000_000), "{revision}");
 }
 
 #[test]
 fn k_is_an_alias_in_every_login_and_hosts_and_units_complete() {
-    let mut session = Session::at_terminal();
-    assert_eq!(session.ok("alias; type k"), "alias k='kubectl'\nk is aliased to `kubectl'\n");
-    assert_eq!(session.ok("k get ns default -o name"), "namespace/default\n");
+    let mut session = Session::with_terminal();
+    assert_eq!(session.run_ok("alias; type k"), "alias k='kubectl'\nk is aliased to `kubectl'\n");
+    assert_eq!(session.run_ok("k get ns default -o name"), "namespace/default\n");
     let habit = "source <(kubectl completion bash) && complete -o default -F __start_kubectl k";
-    assert_eq!(session.ok(habit), "");
+    assert_eq!(session.run_ok(habit), "");
     for (line, expected) in [
         ("k ge", &["get "][..]),
         ("k -n kube-system logs et", &["etcd-controlplane "]),
@@ -303,7 +309,7 @@ fn k_is_an_alias_in_every_login_and_hosts_and_units_complete() {
 
 #[test]
 fn a_command_reports_only_its_own_calls() {
-    let mut session = Session::at_terminal();
+    let mut session = Session::with_terminal();
     let mut endpoint = |host: &str, line: &str| {
         session.0.take_events();
         let exec = session.0.lab_mut().exec(host, line).unwrap();

@@ -1,6 +1,6 @@
 //! A look shows all of the cluster's stored state and has no effect that an actor can observe.
 
-use frame::{Look, LookRange};
+use frame::{KeyQuery, KeyQueryRange};
 use lab::{InProcess, Lab, SessionOptions};
 
 const UNTIL_US: u64 = 60_000_000;
@@ -25,67 +25,68 @@ fn session() -> InProcess {
 #[test]
 fn it_shows_keys_leases_users_and_members() {
     let session = session();
-    let look = Look {
-        ranges: vec![LookRange::prefix(b"a/", 1), LookRange::all()],
+    let look = KeyQuery {
+        ranges: vec![KeyQueryRange::prefix(b"a/", 1), KeyQueryRange::all()],
         leases: true,
         auth: true,
-        ..Look::default()
+        ..KeyQuery::default()
     };
-    let looked = session.look(&look).expect("a member runs");
-    assert_eq!((looked.ranges[0].pairs.len(), looked.ranges[0].count), (1, 2));
-    let keys: Vec<_> = looked.ranges[1].pairs.iter().map(|pair| pair.key.as_slice()).collect();
+    let key_reply = session.look(&look).expect("a member runs");
+    assert_eq!((key_reply.ranges[0].pairs.len(), key_reply.ranges[0].count), (1, 2));
+    let keys: Vec<_> = key_reply.ranges[1].pairs.iter().map(|pair| pair.key.as_slice()).collect();
     assert_eq!(keys, [b"a/1".as_slice(), b"a/2", b"b", b"leased"]);
-    let pair = &looked.ranges[1].pairs[0];
+    let pair = &key_reply.ranges[1].pairs[0];
     assert_eq!((pair.value.as_slice(), pair.create_revision, pair.version), (&b"xa/1"[..], 2, 1));
-    assert_eq!(looked.leases.len(), 1);
-    assert_eq!((looked.leases[0].granted_ttl_s, looked.leases[0].keys.len()), (100, 1));
-    assert_eq!(looked.ranges[1].pairs[3].lease, looked.leases[0].id);
-    assert_eq!(looked.auth.users, [("ann".to_string(), vec!["r".to_string()])]);
-    let (role, permissions) = &looked.auth.roles[0];
+    assert_eq!(key_reply.leases.len(), 1);
+    assert_eq!((key_reply.leases[0].granted_ttl_s, key_reply.leases[0].keys.len()), (100, 1));
+    assert_eq!(key_reply.ranges[1].pairs[3].lease, key_reply.leases[0].id);
+    assert_eq!(key_reply.auth.users, [("ann".to_string(), vec!["r".to_string()])]);
+    let (role, permissions) = &key_reply.auth.roles[0];
     assert_eq!((role.as_str(), permissions[0].range_end.as_slice()), ("r", &b"a0"[..]));
-    assert_eq!(looked.members.len(), 3);
-    assert_eq!(looked.revision, 5);
+    assert_eq!(key_reply.members.len(), 3);
+    assert_eq!(key_reply.revision, 5);
 }
 
 #[test]
 fn it_shows_a_part_of_the_keys_and_draws_a_tree() {
     let session = session();
-    let part = LookRange { skip: 1, limit: 2, value_bytes_max: 3, ..LookRange::all() };
-    let tree = LookRange { as_tree: true, ..LookRange::all() };
-    let second = LookRange { skip: 1, limit: 1, ..tree.clone() };
-    let below = LookRange { as_tree: true, ..LookRange::prefix(b"a/", 0) };
+    let part = KeyQueryRange { skip: 1, limit: 2, value_bytes_max: 3, ..KeyQueryRange::all() };
+    let tree = KeyQueryRange { as_tree: true, ..KeyQueryRange::all() };
+    let second = KeyQueryRange { skip: 1, limit: 1, ..tree.clone() };
+    let below = KeyQueryRange { as_tree: true, ..KeyQueryRange::prefix(b"a/", 0) };
     let ranges = vec![part, tree, second, below];
-    let looked = session.look(&Look { ranges, ..Look::default() }).expect("a member runs");
+    let key_reply =
+        session.look(&KeyQuery { ranges, ..KeyQuery::default() }).expect("a member runs");
     let pairs = |at: usize| {
-        let pairs = looked.ranges[at].pairs.iter();
+        let pairs = key_reply.ranges[at].pairs.iter();
         pairs.map(|pair| (pair.key.as_slice(), pair.below)).collect::<Vec<_>>()
     };
     assert_eq!(pairs(0), [(&b"a/2"[..], 0), (b"b", 0)]);
     assert_eq!(pairs(1), [(&b"a/"[..], 2), (b"b", 0), (b"leased", 0)]);
     assert_eq!(pairs(2), [(&b"b"[..], 0)]);
     assert_eq!(pairs(3), [(&b"a/1"[..], 0), (b"a/2", 0)]);
-    let counts: Vec<_> = looked.ranges.iter().map(|all| (all.pair_count, all.count)).collect();
+    let counts: Vec<_> = key_reply.ranges.iter().map(|all| (all.pair_count, all.count)).collect();
     assert_eq!(counts, [(4, 4), (3, 4), (3, 4), (2, 2)]);
-    let cut = &looked.ranges[0].pairs[0];
+    let cut = &key_reply.ranges[0].pairs[0];
     assert_eq!((cut.value.as_slice(), cut.value_bytes), (&b"xa/"[..], 4));
-    assert_eq!(looked.ranges[1].pairs[0].mod_revision, 3, "the newest of both");
-    let leased = &looked.ranges[1].pairs[2];
+    assert_eq!(key_reply.ranges[1].pairs[0].mod_revision, 3, "the newest of both");
+    let leased = &key_reply.ranges[1].pairs[2];
     assert_eq!((leased.lease_ttl_s, leased.create_revision), (100, 5));
 }
 
 #[test]
 fn it_changes_nothing() {
-    let mut looked = session();
+    let mut key_reply = session();
     let mut unlooked = session();
-    let tree = LookRange { as_tree: true, ..LookRange::all() };
-    let ranges = vec![LookRange::all(), tree];
-    let everything = Look { ranges, leases: true, auth: true, v2: true, revision: 0 };
-    for session in [&mut looked, &mut unlooked] {
+    let tree = KeyQueryRange { as_tree: true, ..KeyQueryRange::all() };
+    let ranges = vec![KeyQueryRange::all(), tree];
+    let everything = KeyQuery { ranges, leases: true, auth: true, v2: true, revision: 0 };
+    for session in [&mut key_reply, &mut unlooked] {
         session.run_until(session.lab().now() + 500_000);
     }
-    assert!(looked.look(&everything).is_some());
-    for session in [&mut looked, &mut unlooked] {
+    assert!(key_reply.look(&everything).is_some());
+    for session in [&mut key_reply, &mut unlooked] {
         session.run_until(session.lab().now() + 2_000_000);
     }
-    assert_eq!(looked.lab().trace_hash(), unlooked.lab().trace_hash());
+    assert_eq!(key_reply.lab().trace_hash(), unlooked.lab().trace_hash());
 }

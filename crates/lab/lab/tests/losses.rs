@@ -3,7 +3,7 @@
 use lab::{InProcess, Lab, SessionOptions};
 
 /// Three machines with a member each, and a client; `a` is written.
-fn three() -> InProcess {
+fn three_member_session() -> InProcess {
     let machine = |name: String, last: u32| frame::MachineOptions {
         name,
         address: format!("10.240.0.{last}"),
@@ -17,10 +17,10 @@ fn three() -> InProcess {
     let mut session = InProcess::new(Lab::new(options).expect("options"));
     session.run_until(1_000);
     for at in 0..3 {
-        start(&mut session, at, "/var/lib/etcd");
+        start_member(&mut session, at, "/var/lib/etcd");
     }
-    type_at(&mut session, "client", &format!("export ETCDCTL_ENDPOINTS={}", endpoints()));
-    let put = type_at(&mut session, "client", "etcdctl put a 1");
+    run_on(&mut session, "client", &format!("export ETCDCTL_ENDPOINTS={}", endpoints()));
+    let put = run_on(&mut session, "client", "etcdctl put a 1");
     assert_eq!(put, "OK\n");
     session
 }
@@ -29,23 +29,23 @@ fn endpoints() -> String {
     [0, 1, 2].map(|at| format!("10.240.0.1{at}:2379")).join(",")
 }
 
-fn cluster() -> String {
+fn initial_cluster() -> String {
     [0, 1, 2].map(|at| format!("c{at}=http://10.240.0.1{at}:2380")).join(",")
 }
 
-fn start(session: &mut InProcess, at: u32, data_dir: &str) {
+fn start_member(session: &mut InProcess, at: u32, data_dir: &str) {
     let ip = format!("10.240.0.1{at}");
     let line = format!(
         "etcd --name c{at} --data-dir {data_dir} --listen-peer-urls http://{ip}:2380 \
          --initial-advertise-peer-urls http://{ip}:2380 --listen-client-urls http://{ip}:2379 \
          --advertise-client-urls http://{ip}:2379 --initial-cluster {} > log 2>&1 &",
-        cluster()
+        initial_cluster()
     );
-    type_at(session, &format!("controller-{at}"), &line);
+    run_on(session, &format!("controller-{at}"), &line);
 }
 
 /// Enters a line, runs for a few more seconds, and returns the line's output.
-fn type_at(session: &mut InProcess, host: &str, line: &str) -> String {
+fn run_on(session: &mut InProcess, host: &str, line: &str) -> String {
     let until = session.lab().now() + 10_000_000;
     let (_, output) =
         session.exec_on(host, line, until).unwrap_or_else(|| panic!("{line} goes on"));
@@ -60,41 +60,41 @@ fn losses(session: &InProcess) -> Vec<String> {
 
 #[test]
 fn restoring_an_old_disk_loses_writes() {
-    let mut session = three();
-    type_at(&mut session, "controller-1", "pkill -9 etcd; cp -r /var/lib/etcd old");
-    start(&mut session, 1, "/var/lib/etcd");
-    type_at(&mut session, "controller-2", "pkill -9 etcd");
-    assert_eq!(type_at(&mut session, "client", "etcdctl put name Alice"), "OK\n");
-    type_at(&mut session, "controller-0", "pkill -9 etcd");
+    let mut session = three_member_session();
+    run_on(&mut session, "controller-1", "pkill -9 etcd; cp -r /var/lib/etcd old");
+    start_member(&mut session, 1, "/var/lib/etcd");
+    run_on(&mut session, "controller-2", "pkill -9 etcd");
+    assert_eq!(run_on(&mut session, "client", "etcdctl put name Alice"), "OK\n");
+    run_on(&mut session, "controller-0", "pkill -9 etcd");
     let swap = "pkill -9 etcd; rm -rf /var/lib/etcd; cp -r old /var/lib/etcd";
-    type_at(&mut session, "controller-1", swap);
-    start(&mut session, 1, "/var/lib/etcd");
+    run_on(&mut session, "controller-1", swap);
+    start_member(&mut session, 1, "/var/lib/etcd");
     assert_eq!(losses(&session), [] as [String; 0]);
-    start(&mut session, 2, "/var/lib/etcd");
+    start_member(&mut session, 2, "/var/lib/etcd");
     // With one of three members down, the election may take a while.
-    type_at(&mut session, "client", "sleep 5");
+    run_on(&mut session, "client", "sleep 5");
     let lost = losses(&session);
     assert!(
         lost[0].ends_with("without writes that were acknowledged: name (revision 3)"),
         "{lost:?}"
     );
-    assert_eq!(type_at(&mut session, "client", "etcdctl get name; etcdctl get a"), "a\n1\n");
+    assert_eq!(run_on(&mut session, "client", "etcdctl get name; etcdctl get a"), "a\n1\n");
 }
 
 #[test]
 fn restarting_a_wiped_member_with_its_old_id_loses_writes() {
-    let mut session = three();
-    type_at(&mut session, "controller-2", "pkill -9 etcd");
+    let mut session = three_member_session();
+    run_on(&mut session, "controller-2", "pkill -9 etcd");
     let txn = r#"printf 'val("a") = "1"\n\nput name Alice\ndel a\n\n\n' | etcdctl txn"#;
-    assert!(type_at(&mut session, "client", txn).starts_with("SUCCESS"));
+    assert!(run_on(&mut session, "client", txn).starts_with("SUCCESS"));
     for at in [0, 1] {
-        type_at(&mut session, &format!("controller-{at}"), "pkill -9 etcd");
+        run_on(&mut session, &format!("controller-{at}"), "pkill -9 etcd");
     }
-    type_at(&mut session, "controller-1", "rm -rf /var/lib/etcd");
-    start(&mut session, 1, "/var/lib/etcd");
-    start(&mut session, 2, "/var/lib/etcd");
+    run_on(&mut session, "controller-1", "rm -rf /var/lib/etcd");
+    start_member(&mut session, 1, "/var/lib/etcd");
+    start_member(&mut session, 2, "/var/lib/etcd");
     // With one of three members down, the election may take a while.
-    type_at(&mut session, "client", "sleep 5");
+    run_on(&mut session, "client", "sleep 5");
     let lost = losses(&session);
     let named = "c2 leads without writes that were acknowledged: name (revision 3), the deletion of a (revision 3)";
     assert_eq!(lost, [named]);
@@ -102,26 +102,22 @@ fn restarting_a_wiped_member_with_its_old_id_loses_writes() {
 
 #[test]
 fn restoring_a_snapshot_loses_later_writes() {
-    let mut session = three();
-    type_at(
-        &mut session,
-        "client",
-        "ETCDCTL_ENDPOINTS=10.240.0.10:2379 etcdctl snapshot save s.db",
-    );
+    let mut session = three_member_session();
+    run_on(&mut session, "client", "ETCDCTL_ENDPOINTS=10.240.0.10:2379 etcdctl snapshot save s.db");
     for n in 1..=7 {
-        type_at(&mut session, "client", &format!("etcdctl put key{n} {n}"));
+        run_on(&mut session, "client", &format!("etcdctl put key{n} {n}"));
     }
     for at in 0..3 {
-        type_at(&mut session, "client", &format!("scp s.db controller-{at}:"));
+        run_on(&mut session, "client", &format!("scp s.db controller-{at}:"));
         let restore = format!(
             "pkill -9 etcd; etcdctl snapshot restore s.db --name c{at} --data-dir /var/lib/restored \
              --initial-cluster {} --initial-advertise-peer-urls http://10.240.0.1{at}:2380",
-            cluster()
+            initial_cluster()
         );
-        type_at(&mut session, &format!("controller-{at}"), &restore);
+        run_on(&mut session, &format!("controller-{at}"), &restore);
     }
     for at in 0..3 {
-        start(&mut session, at, "/var/lib/restored");
+        start_member(&mut session, at, "/var/lib/restored");
     }
     let lost = losses(&session);
     assert!(lost[0].ends_with("key1 (revision 3), key2 (revision 4), key3 (revision 5), key4 (revision 6), key5 (revision 7), +2"), "{lost:?}");
@@ -131,14 +127,14 @@ fn restoring_a_snapshot_loses_later_writes() {
 
 #[test]
 fn a_power_failure_loses_no_acknowledged_writes() {
-    let mut session = three();
-    type_at(&mut session, "client", "etcdctl put name Alice; etcdctl del a");
+    let mut session = three_member_session();
+    run_on(&mut session, "client", "etcdctl put name Alice; etcdctl del a");
     for at in 0..3 {
-        type_at(&mut session, &format!("controller-{at}"), "pkill -9 etcd");
+        run_on(&mut session, &format!("controller-{at}"), "pkill -9 etcd");
     }
     for at in 0..3 {
-        start(&mut session, at, "/var/lib/etcd");
+        start_member(&mut session, at, "/var/lib/etcd");
     }
-    assert_eq!(type_at(&mut session, "client", "etcdctl get name"), "name\nAlice\n");
+    assert_eq!(run_on(&mut session, "client", "etcdctl get name"), "name\nAlice\n");
     assert_eq!(losses(&session), [] as [String; 0]);
 }

@@ -90,7 +90,7 @@ fn su_and_sudo_switch_the_user() {
 }
 
 /// Starts a member of three on each controller.
-fn start_three(session: &mut InProcess) {
+fn start_three_members(session: &mut InProcess) {
     for at in 0..3 {
         let line = format!(
             "etcd --name c{at} --data-dir /var/lib/etcd --listen-peer-urls http://10.240.0.1{at}:2380 \
@@ -106,7 +106,7 @@ fn start_three(session: &mut InProcess) {
 #[test]
 fn members_on_three_machines_form_a_cluster() {
     let mut session = session(3);
-    start_three(&mut session);
+    start_three_members(&mut session);
     let put = enter(&mut session, "client", &["etcdctl --endpoints=controller-1:2379 put a b"]);
     assert!(put.ends_with(":OK| 4=0"), "{put}");
     let got = enter(&mut session, "controller-2", &["etcdctl get a --print-value-only"]);
@@ -128,12 +128,12 @@ fn a_frame_lists_a_machines_services_and_listeners() {
     enter(&mut session, "controller-0", &[&write, "systemctl start etcd"]);
     enter(&mut session, "controller-1", &[broken, "systemctl start etcd"]);
     let frame = session.lab().frame(&session.statuses(), 0);
-    let told =
+    let host_state =
         |at: usize| (frame.hosts[at].listens.join(" "), format!("{:?}", frame.hosts[at].services));
-    assert_eq!(told(0), ("0.0.0.0:22".into(), "[]".into()));
+    assert_eq!(host_state(0), ("0.0.0.0:22".into(), "[]".into()));
     let listens = "0.0.0.0:22 10.240.0.10:2379 127.0.0.1:2380".to_string();
-    assert_eq!(told(1), (listens, r#"[("etcd.service", "active (running)")]"#.into()));
-    assert_eq!(told(2).1, r#"[("etcd.service", "failed (failed)")]"#);
+    assert_eq!(host_state(1), (listens, r#"[("etcd.service", "active (running)")]"#.into()));
+    assert_eq!(host_state(2).1, r#"[("etcd.service", "failed (failed)")]"#);
     assert_eq!(frame.members[0].client_urls, ["http://10.240.0.10:2379"]);
 }
 
@@ -158,7 +158,7 @@ fn an_address_belongs_to_one_machine() {
 fn machines_of_one_seed_run_alike() {
     let run = || {
         let mut session = session(3);
-        start_three(&mut session);
+        start_three_members(&mut session);
         session.lab().trace_hash()
     };
     assert_eq!(run(), run());
@@ -173,11 +173,11 @@ fn a_partition_separates_whole_machines() {
     let now = session.lab().now();
     session.run_until(now + 140_000_000);
     let events = session.take_events();
-    let said = events.iter().find_map(|event| match event {
+    let message = events.iter().find_map(|event| match event {
         LabEvent::Output { text, .. } => Some(text.as_str()),
         _ => None,
     });
-    assert_eq!(said, Some("ssh: connect to host controller-0 port 22: Connection timed out\n"));
+    assert_eq!(message, Some("ssh: connect to host controller-0 port 22: Connection timed out\n"));
 }
 
 #[test]
@@ -186,8 +186,8 @@ fn each_machine_has_a_separate_clock() {
     let lines =
         ["lab clock controller-0 +1d", "date +%d; ssh controller-0 date +%d", "lab clock m1 +1d"];
     let log = enter(&mut session, "client", &lines);
-    let nobody = "lab: no machine named 'm1'; there are client, controller-0|";
-    assert_eq!(log, format!("1=0 2:01|02| 2=0 3:{nobody} 3=1"));
+    let unknown_machine = "lab: no machine named 'm1'; there are client, controller-0|";
+    assert_eq!(log, format!("1=0 2:01|02| 2=0 3:{unknown_machine} 3=1"));
 }
 
 #[test]
@@ -250,8 +250,8 @@ fn a_member_can_only_be_started_on_its_machine() {
     let mut session = session(1);
     enter(&mut session, "controller-0", &["etcd > /dev/null 2>&1 &", "pkill -9 etcd"]);
     let log = enter(&mut session, "client", &["lab start default"]);
-    let said = "lab: default is a program of controller-0: start it there, as by 'ssh controller-0 systemctl start etcd'";
-    assert!(log.starts_with(&format!("3:{said}")), "{log}");
+    let message = "lab: default is a program of controller-0: start it there, as by 'ssh controller-0 systemctl start etcd'";
+    assert!(log.starts_with(&format!("3:{message}")), "{log}");
     assert_eq!(session.lab().world().leader(), None);
 }
 

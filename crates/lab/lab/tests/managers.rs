@@ -14,19 +14,20 @@ fn a_dead_managers_lease_is_acquired_after_it_expires() {
 manager 10257; first=$!
 until grep -q Successfully 10257.log; do sleep 0.1; done
 manager 10258";
-    let mut session = registry::session_with(line, managers);
+    let mut session = registry::patched_session(line, managers);
     let mut run = |line: &str| registry::run(&mut session, line);
     let lock = "lock=\"kube-system/kube-controller-manager\"";
-    let begun = run("cat 10257.log");
+    let startup_log = run("cat 10257.log");
     assert!(
-        begun.contains(&format!(
+        startup_log.contains(&format!(
             "leaderelection.go:258] \"Attempting to acquire leader lease...\" {lock}\n"
         )),
-        "{begun}"
+        "{startup_log}"
     );
     assert!(
-        begun.contains(&format!("leaderelection.go:272] \"Successfully acquired lease\" {lock}\n")),
-        "{begun}"
+        startup_log
+            .contains(&format!("leaderelection.go:272] \"Successfully acquired lease\" {lock}\n")),
+        "{startup_log}"
     );
     run("sleep 20");
     assert!(!run("cat 10258.log").contains("Successfully"));
@@ -45,16 +46,16 @@ manager 10258";
     run("kubectl wait --for=condition=Available deployment/web --timeout=60s");
     assert_ne!(run(holder), first);
     assert!(run("cat 10258.log").contains("Successfully acquired lease"));
-    let told = run("kubectl get events -n kube-system");
+    let events = run("kubectl get events -n kube-system");
     assert!(
-        told.contains(&format!("LeaderElection   lease/{MANAGER}   {first} became leader")),
-        "{told}"
+        events.contains(&format!("LeaderElection   lease/{MANAGER}   {first} became leader")),
+        "{events}"
     );
 }
 
 /// Runs two instances of a program and sends SIGTERM to the leader. Returns its exit status, its
 /// log, and the seconds until the other acquired the lease.
-fn ended(program: &str) -> (String, String, u64) {
+fn terminate_leader(program: &str) -> (String, String, u64) {
     let line = format!(
         "{program} --leader-elect=false --kubeconfig=/root/.kube/config > /dev/null 2>&1 & disown"
     );
@@ -64,7 +65,7 @@ serve 10357 & disown
 until grep -q Successfully 10357.log; do sleep 0.1; done
 serve 10358 & disown"
     );
-    let mut session = registry::session_with(&line, &two);
+    let mut session = registry::patched_session(&line, &two);
     registry::run(&mut session, "sleep 5; pkill -TERM -f secure-port=10357");
     let since_us = session.lab().now();
     registry::run(&mut session, "until grep -q Successfully 10358.log; do sleep 0.1; done");
@@ -75,21 +76,21 @@ serve 10358 & disown"
 
 #[test]
 fn a_scheduler_releases_its_lease_and_a_manager_lets_it_expire() {
-    let (status, log, took_s) = ended("kube-scheduler");
+    let (status, log, took_s) = terminate_leader("kube-scheduler");
     assert!(took_s <= 5, "{took_s} s");
     assert_eq!(status, "0\n");
     assert!(log.ends_with("server.go:333] \"Requested to terminate, exiting\"\n"), "{log}");
-    let (status, _, took_s) = ended(MANAGER);
+    let (status, _, took_s) = terminate_leader(MANAGER);
     assert!((10..=20).contains(&took_s), "{took_s} s");
     assert_eq!(status, "143\n");
 }
 
 #[test]
 fn a_partitioned_manager_stops_before_another_begins() {
-    let mut session = control_planes::begin();
+    let mut session = control_planes::start_session();
     let holder = "kubectl get lease -n kube-system kube-controller-manager -o jsonpath={.spec.holderIdentity}";
-    assert!(session.ok(holder).starts_with("controlplane_"));
-    session.ok("lab cut 'controlplane|controlplane02,controlplane03,node01'");
+    assert!(session.run_ok(holder).starts_with("controlplane_"));
+    session.run_ok("lab cut 'controlplane|controlplane02,controlplane03,node01'");
     let kubectl =
         "kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://172.30.2.2:6443";
     // etcd must elect a new leader first, and then the managers.
@@ -101,9 +102,9 @@ for n in $(seq 60); do {kubectl} get replicasets -o name | grep web && break; sl
     assert!(output.contains("replicaset.apps/web-"), "{output}");
     let log =
         "crictl logs $(crictl ps -a --name kube-controller-manager --state exited -q | head -1)";
-    session.says(log, "\"Failed to renew lease\" lock=\"kube-system/kube-controller-manager\" err=\"context deadline exceeded\"");
-    session.says(log, "controllermanager.go:413] \"leaderelection lost/stopped\"");
-    session.ok("lab heal; sleep 30");
+    session.assert_prints(log, "\"Failed to renew lease\" lock=\"kube-system/kube-controller-manager\" err=\"context deadline exceeded\"");
+    session.assert_prints(log, "controllermanager.go:413] \"leaderelection lost/stopped\"");
+    session.run_ok("lab heal; sleep 30");
     let mut writes = session.writes();
     writes.retain(|write| write.program == MANAGER);
     let of_first = |write: &&frame::kubernetes::WriteView| write.machine == "controlplane";

@@ -13,7 +13,7 @@ fn the_page_offers_the_profiles_that_there_are() {
 }
 
 /// Runs `lab profile WORD`. Returns the status, the output and the requested profile.
-fn ask(terminal: bool, word: &str) -> (i32, String, Option<String>) {
+fn run_lab_profile(terminal: bool, word: &str) -> (i32, String, Option<String>) {
     let options = SessionOptions::default();
     let world = WorldOptions::new(options.seed);
     let lab = Lab::with_console(options, world, Default::default(), |options| {
@@ -41,13 +41,13 @@ fn ask(terminal: bool, word: &str) -> (i32, String, Option<String>) {
 
 #[test]
 fn lab_profile_asks_for_a_session_of_that_release_only_at_a_terminal() {
-    let (code, output, wanted) = ask(true, "3.5");
+    let (code, output, wanted) = run_lab_profile(true, "3.5");
     assert_eq!((code, wanted.as_deref()), (0, Some("3.5")), "{output}");
-    let (code, output, wanted) = ask(false, "3.5");
+    let (code, output, wanted) = run_lab_profile(false, "3.5");
     assert_eq!((code, wanted), (1, None));
     assert!(output.contains("etcd-lab sh --profile 3.5"), "{output}");
     for word in ["", "3.4", "9.9", "3.5 3.6"] {
-        let (code, output, wanted) = ask(true, word);
+        let (code, output, wanted) = run_lab_profile(true, word);
         assert_eq!(
             (code, wanted),
             (i32::from(!word.is_empty() && word != "3.4"), None),

@@ -23,53 +23,53 @@ done > events.yaml";
 #[test]
 fn a_store_full_of_events_is_emptied_and_nothing_else_is_lost() {
     let mut session = Session::new();
-    session.ok("kubectl create configmap kept --from-literal=v=1");
-    session.ok(&format!(
+    session.run_ok("kubectl create configmap kept --from-literal=v=1");
+    session.run_ok(&format!(
         "size=$({ETCDCTL} endpoint status -w json | jq '.[0].Status.dbSize')
 sed -i \"s/watch-progress-notify-interval=5s/quota-backend-bytes=$((size + 1000000))/\" {MANIFESTS}/etcd.yaml; sleep 30
 kubectl wait --for=condition=Ready nodes --all --timeout=60s"
     ));
     let names = "kubectl get namespaces,configmaps,secrets,serviceaccounts,deployments,pods -A -o name | sort";
-    let before = session.ok(names);
-    session.ok(EVENTS);
-    session.says(
+    let before = session.run_ok(names);
+    session.run_ok(EVENTS);
+    session.assert_prints(
         "kubectl create -f events.yaml",
         &format!("Error from server: error when creating \"events.yaml\": {FULL}"),
     );
-    session.says(&format!("{ETCDCTL} alarm list"), "alarm:NOSPACE");
-    session.says(&format!("{ETCDCTL} endpoint health"), "Active Alarm(s): NOSPACE");
-    session.says(
+    session.assert_prints(&format!("{ETCDCTL} alarm list"), "alarm:NOSPACE");
+    session.assert_prints(&format!("{ETCDCTL} endpoint health"), "Active Alarm(s): NOSPACE");
+    session.assert_prints(
         "kubectl create configmap more",
         &format!("error: failed to create configmap: {FULL}"),
     );
     // Reads are unaffected.
-    assert_eq!(session.ok("kubectl get configmap kept -o jsonpath={.data.v}"), "1");
+    assert_eq!(session.run_ok("kubectl get configmap kept -o jsonpath={.data.v}"), "1");
     let log = |name: &str| {
         format!("crictl logs $(crictl ps -a --name {name} -q | tail -1) 2>&1 | grep -v '^I'")
     };
-    session.says(
+    session.assert_prints(
         &log("kube-apiserver"),
         &format!("rpctypes.EtcdError{{code:0x8, desc:\\\"{FULL}\\\"}}: {FULL}\" logger=\"UnhandledError\""),
     );
     // Leases cannot be renewed either, so the controller manager loses its leadership.
-    session.says(
+    session.assert_prints(
         &format!("sleep 20; {}", log("kube-controller-manager")),
         &format!(
             "\"Failed to update lease\" err=\"{FULL}\" lock=\"kube-system/kube-controller-manager\""
         ),
     );
-    session.says(&log("kube-controller-manager"), "\"leaderelection lost/stopped\"");
+    session.assert_prints(&log("kube-controller-manager"), "\"leaderelection lost/stopped\"");
 
     // Requests that need no space still succeed.
-    session.ok("kubectl delete events --all > /dev/null");
-    session.ok(&format!(
+    session.run_ok("kubectl delete events --all > /dev/null");
+    session.run_ok(&format!(
         "{ETCDCTL} compact $({ETCDCTL} endpoint status -w json | jq '.[0].Status.header.revision')"
     ));
-    session.says("kubectl create configmap more", FULL);
-    session.ok(&format!("{ETCDCTL} defrag && {ETCDCTL} alarm disarm"));
-    session.ok("kubectl create configmap more && kubectl delete configmap more");
-    session.ok("sleep 60; kubectl wait --for=condition=Ready nodes --all --timeout=120s");
-    assert_eq!(session.ok(names), before);
-    session.ok("kubectl create deployment web --image=nginx");
-    session.ok("kubectl wait --for=condition=Available deployment/web --timeout=120s");
+    session.assert_prints("kubectl create configmap more", FULL);
+    session.run_ok(&format!("{ETCDCTL} defrag && {ETCDCTL} alarm disarm"));
+    session.run_ok("kubectl create configmap more && kubectl delete configmap more");
+    session.run_ok("sleep 60; kubectl wait --for=condition=Ready nodes --all --timeout=120s");
+    assert_eq!(session.run_ok(names), before);
+    session.run_ok("kubectl create deployment web --image=nginx");
+    session.run_ok("kubectl wait --for=condition=Available deployment/web --timeout=120s");
 }

@@ -15,7 +15,7 @@ const TRIES_MAX: u32 = 120;
 
 /// Creates a CA and a member certificate with cfssl, and a second CA, member and client with
 /// openssl.
-const MADE_HERE: &str = r#"
+const CREATE_CERTIFICATES: &str = r#"
 echo '{"CN": "one", "key": {"algo": "rsa", "size": 2048}}' | cfssl gencert -initca - | cfssljson -bare ca1
 echo '{"CN": "m1", "hosts": ["127.0.0.1"]}' | cfssl gencert -ca ca1.pem -ca-key ca1-key.pem - | cfssljson -bare m1
 openssl req -x509 -newkey rsa:2048 -nodes -keyout ca2-key.pem -subj /CN=two -days 30 -out ca2.pem
@@ -34,24 +34,24 @@ const FILES: [&str; 7] =
     ["both.pem", "m1.pem", "m1-key.pem", "m2.pem", "m2-key.pem", "client.pem", "client-key.pem"];
 
 /// The path of a real program: next to `ETCD_LAB_REAL_ETCD`, or else on the `PATH`.
-fn program(name: &str) -> PathBuf {
+fn program_path(name: &str) -> PathBuf {
     let named = std::env::var_os("ETCD_LAB_REAL_ETCD").map(PathBuf::from);
-    let beside = named.map(|etcd| etcd.with_file_name(name)).filter(|path| path.is_file());
-    beside.unwrap_or_else(|| name.into())
+    let sibling = named.map(|etcd| etcd.with_file_name(name)).filter(|path| path.is_file());
+    sibling.unwrap_or_else(|| name.into())
 }
 
 /// A temporary directory that is removed on drop.
-struct Folder(PathBuf);
+struct TempDir(PathBuf);
 
-impl Folder {
-    fn new(name: &str) -> Folder {
+impl TempDir {
+    fn new(name: &str) -> TempDir {
         let path = std::env::temp_dir().join(format!("etcd-lab-{name}-{}", std::process::id()));
         std::fs::create_dir_all(&path).expect("a folder");
-        Folder(path)
+        TempDir(path)
     }
 }
 
-impl Drop for Folder {
+impl Drop for TempDir {
     fn drop(&mut self) {
         let _ = std::fs::remove_dir_all(&self.0);
     }
@@ -71,22 +71,22 @@ fn now_s() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).expect("a clock").as_secs()
 }
 
-fn etcdctl(folder: &Path, words: &[&str]) -> Output {
-    let mut command = Command::new(program("etcdctl"));
+fn run_etcdctl(folder: &Path, words: &[&str]) -> Output {
+    let mut command = Command::new(program_path("etcdctl"));
     command.args(words).current_dir(folder).env("ETCDCTL_API", "3").stdin(Stdio::null());
     command.output().expect("etcdctl comes with etcd")
 }
 
 #[test]
 fn real_members_take_certificates_that_were_made_in_the_lab() {
-    if Command::new(program("etcd")).arg("--version").output().is_err() {
+    if Command::new(program_path("etcd")).arg("--version").output().is_err() {
         test_support::skip("there is no etcd on this machine");
         return;
     }
-    let folder = Folder::new("real-tls");
+    let folder = TempDir::new("real-tls");
     let clock = format!("date -s @{}", now_s() - 60);
     let show = format!("for f in {}; do echo \"== $f\"; cat $f; done", FILES.join(" "));
-    let printed = run(&[&clock, MADE_HERE, &show]);
+    let printed = run(&[&clock, CREATE_CERTIFICATES, &show]);
     for part in printed.split("== ").skip(1) {
         let (name, text) = part.split_once('\n').expect("a file");
         assert!(text.starts_with("-----BEGIN "), "{name}: {text}");
@@ -98,7 +98,7 @@ fn real_members_take_certificates_that_were_made_in_the_lab() {
     let url = |port: u16| format!("https://127.0.0.1:{port}");
     let cluster = format!("m1={},m2={}", url(ports[1]), url(ports[3]));
     let start = |name: &str, client: u16, peer: u16| {
-        let mut command = Command::new(program("etcd"));
+        let mut command = Command::new(program_path("etcd"));
         command.args(["--name", name, "--data-dir", name, "--initial-cluster", &cluster]);
         for flag in ["listen-client-urls", "advertise-client-urls"] {
             command.arg(format!("--{flag}={}", url(client)));
@@ -122,16 +122,16 @@ fn real_members_take_certificates_that_were_made_in_the_lab() {
     let known = [&trusted[..], &["--cert=client.pem", "--key=client-key.pem"]].concat();
     let is_healthy = |_: &u32| {
         std::thread::sleep(Duration::from_millis(250));
-        etcdctl(&folder.0, &[&known[..], &["endpoint", "health"]].concat()).status.success()
+        run_etcdctl(&folder.0, &[&known[..], &["endpoint", "health"]].concat()).status.success()
     };
     let log = |name: &str| std::fs::read_to_string(folder.0.join(name)).unwrap_or_default();
     let both = || format!("{}\n{}", log("m1.log"), log("m2.log"));
     assert!((0..TRIES_MAX).any(|at| is_healthy(&at)), "{}", both());
-    let put = etcdctl(&folder.0, &[&known[..], &["put", "a", "1"]].concat());
+    let put = run_etcdctl(&folder.0, &[&known[..], &["put", "a", "1"]].concat());
     assert_eq!(String::from_utf8_lossy(&put.stdout), "OK\n", "{}", both());
     // A client without a certificate is refused.
-    let stranger = [&trusted[..], &["--command-timeout=1s", "put", "a", "2"]].concat();
-    assert!(!etcdctl(&folder.0, &stranger).status.success());
+    let anonymous = [&trusted[..], &["--command-timeout=1s", "put", "a", "2"]].concat();
+    assert!(!run_etcdctl(&folder.0, &anonymous).status.success());
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn members_of_the_lab_take_certificates_of_the_real_openssl_and_cfssl() {
         test_support::skip("there is no openssl here");
         return;
     }
-    let folder = Folder::new("real-openssl");
+    let folder = TempDir::new("real-openssl");
     let script = "set -e
         for ca in ca1 ca2; do
             openssl req -x509 -newkey rsa:2048 -nodes -keyout $ca-key.pem -subj /CN=$ca -days 9 -out $ca.pem
@@ -160,9 +160,9 @@ fn members_of_the_lab_take_certificates_of_the_real_openssl_and_cfssl() {
                 cfssljson -bare m2
         fi
         cat ca1.pem ca2.pem > both.pem";
-    let made = Command::new("sh").args(["-c", script]).current_dir(&folder.0).output();
-    let made = made.expect("a shell");
-    assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
+    let created = Command::new("sh").args(["-c", script]).current_dir(&folder.0).output();
+    let created = created.expect("a shell");
+    assert!(created.status.success(), "{}", String::from_utf8_lossy(&created.stderr));
     let mut write = format!("date -s @{}\n", now_s() + 60);
     for name in FILES {
         let text = std::fs::read_to_string(folder.0.join(name)).expect(name);

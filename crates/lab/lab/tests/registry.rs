@@ -2,7 +2,7 @@
 //! `api-server`.
 
 use frame::Completion;
-use frame::kubernetes::{KubeAsk, KubeTold, ServerView, WriteKind, WriteView};
+use frame::kubernetes::{KubeQuery, KubeReply, ServerView, WriteKind, WriteView};
 use host::{Host, HostOptions};
 use lab::{InProcess, Lab, SessionOptions, WorldOptions};
 use member::MemberConfig;
@@ -18,16 +18,16 @@ pub(crate) fn run(session: &mut InProcess, line: &str) -> String {
 }
 
 fn session() -> InProcess {
-    session_of(SCENE)
+    session_from_scene(SCENE)
 }
 
 /// A session with `part` of the scene's script replaced by `other`.
-pub(crate) fn session_with(part: &str, other: &str) -> InProcess {
+pub(crate) fn patched_session(part: &str, other: &str) -> InProcess {
     assert!(SCENE.contains(part), "{part}");
-    session_of(&SCENE.replacen(part, other, 1))
+    session_from_scene(&SCENE.replacen(part, other, 1))
 }
 
-pub(crate) fn session_of(scene: &str) -> InProcess {
+pub(crate) fn session_from_scene(scene: &str) -> InProcess {
     let start = scene.split("start = \"\"\"\n").nth(1).and_then(|rest| rest.split("\"\"\"").next());
     let start = start.expect("the scene has a script").to_string();
     let options =
@@ -43,26 +43,26 @@ pub(crate) fn session_of(scene: &str) -> InProcess {
     session
 }
 
-pub(crate) fn view(session: &InProcess) -> ServerView {
-    let told = session.lab().ask_kubernetes(&frame::encode(&KubeAsk::Server));
-    match frame::decode(&told[0]) {
-        Ok(KubeTold::Server(view)) => view,
+pub(crate) fn server_view(session: &InProcess) -> ServerView {
+    let replies = session.lab().ask_kubernetes(&frame::encode(&KubeQuery::Server));
+    match frame::decode(&replies[0]) {
+        Ok(KubeReply::Server(view)) => view,
         other => panic!("no API server: {other:?}"),
     }
 }
 
 /// `replicaset-controller`, or the program where it has no parts.
-fn who(write: &WriteView) -> &str {
+fn writer_name(write: &WriteView) -> &str {
     if write.part.is_empty() { &write.program } else { &write.part }
 }
 
 #[test]
 fn a_deployment_has_the_same_writers_as_in_a_real_cluster() {
     let mut session = session();
-    let before = view(&session).writes.iter().map(|write| write.revision).max().unwrap_or(0);
+    let before = server_view(&session).writes.iter().map(|write| write.revision).max().unwrap_or(0);
     run(&mut session, "kubectl create deployment nginx --image=nginx --replicas=2");
     run(&mut session, "kubectl wait --for=condition=Available deployment/nginx; sleep 2");
-    let view = view(&session);
+    let view = server_view(&session);
     let own = |write: &&WriteView| write.revision > before && write.key.contains("/default/nginx");
     let writes: Vec<&WriteView> = view.writes.iter().filter(own).collect();
     // A real 1.36 made 30 such writes.
@@ -70,8 +70,8 @@ fn a_deployment_has_the_same_writers_as_in_a_real_cluster() {
     assert!((25..=35).contains(&writes.len()), "{} writes", writes.len());
     let of = |directory: &str, write_kind: WriteKind| -> Vec<&str> {
         let prefix = format!("/registry/{directory}/");
-        let own = writes.iter().filter(|it| it.key.starts_with(&prefix) && it.deed == write_kind);
-        own.map(|write| who(write)).collect()
+        let own = writes.iter().filter(|it| it.key.starts_with(&prefix) && it.kind == write_kind);
+        own.map(|write| writer_name(write)).collect()
     };
     assert_eq!(of("deployments", WriteKind::Create), ["kubectl"]);
     assert_eq!(of("replicasets", WriteKind::Create), ["deployment-controller"]);
@@ -81,17 +81,17 @@ fn a_deployment_has_the_same_writers_as_in_a_real_cluster() {
     // Each pod gets a node, waits for its containers, and runs.
     let pod = writes.iter().find(|it| it.key.starts_with("/registry/pods/")).expect("a pod");
     let of_pod: Vec<&str> =
-        writes.iter().filter(|it| it.key == pod.key).map(|it| who(it)).collect();
+        writes.iter().filter(|it| it.key == pod.key).map(|it| writer_name(it)).collect();
     assert_eq!(of_pod, ["replicaset-controller", "kube-scheduler", "kubelet", "kubelet"]);
     // Both kubelets run on the machine `client`, and the server checks no tokens.
     let kubelets = writes.iter().filter(|it| it.program == "kubelet");
     assert!(kubelets.map(|it| &it.machine).all(|node| node.starts_with("node0")));
     assert!(writes.iter().all(|it| it.user.is_empty()));
-    let first: Vec<&str> = writes.iter().take(2).map(|write| who(write)).collect();
+    let first: Vec<&str> = writes.iter().take(2).map(|write| writer_name(write)).collect();
     assert_eq!(first, ["kubectl", "deployment-controller"]);
     assert!(writes.is_sorted_by_key(|write| write.revision));
     assert_eq!(writes[0].request, "POST /apis/apps/v1/namespaces/default/deployments");
-    assert!(writes.iter().all(|it| it.asked_us <= it.sent_us && it.sent_us < it.written_us));
+    assert!(writes.iter().all(|it| it.received_us <= it.sent_us && it.sent_us < it.written_us));
     // The components coordinate through watches.
     let watches = |program: &str, directory: &str| {
         let prefix = format!("/registry/{directory}");
@@ -100,7 +100,7 @@ fn a_deployment_has_the_same_writers_as_in_a_real_cluster() {
     assert!(watches("kube-scheduler", "pods") && watches("kube-controller-manager", "replicasets"));
 }
 
-fn texts(session: &InProcess, line: &str) -> Vec<String> {
+fn candidate_texts(session: &InProcess, line: &str) -> Vec<String> {
     let Completion { candidates, .. } = session.complete(line, line.len() as u32);
     candidates.into_iter().map(|candidate| candidate.text).collect()
 }
@@ -133,6 +133,6 @@ fn tab_completes_kubernetes_programs_and_objects() {
         ("crictl p", &["pods ", "ps ", "pull "]),
         ("crictl ps --sta", &["--state="]),
     ] {
-        assert_eq!(texts(&session, line), expected, "{line}");
+        assert_eq!(candidate_texts(&session, line), expected, "{line}");
     }
 }

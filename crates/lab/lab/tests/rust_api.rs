@@ -1,6 +1,6 @@
 //! The example of `docs/rust-api.md`, and the causes of the errors that the API reports.
 
-use lab::{Action, InProcess, Kind, Lab, LabErrorKind, SessionOptions};
+use lab::{Action, InProcess, Lab, LabErrorKind, ProcessAction, SessionOptions};
 
 const SECOND_US: u64 = 1_000_000;
 
@@ -10,7 +10,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     run.run_to_first_leader(10 * SECOND_US)?;
     assert_eq!(run.exec("etcdctl put name Alice", 20 * SECOND_US), Some((0, "OK\n".into())));
 
-    let kill_leader = Action::Member { kind: Kind::Kill, member: "leader".into() };
+    let kill_leader = Action::Member { kind: ProcessAction::Kill, member: "leader".into() };
     run.lab_mut().try_act(&kill_leader)?;
     let again = run.lab_mut().try_act(&kill_leader);
     assert_eq!(again.map_err(|error| error.kind), Err(LabErrorKind::NoLeader));

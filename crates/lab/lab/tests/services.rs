@@ -2,7 +2,7 @@
 
 use lab::{CaseOutcome, run_case};
 
-fn passes(text: &str) {
+fn assert_transcript_passes(text: &str) {
     match run_case(text, "3.6") {
         CaseOutcome::Passed => {}
         CaseOutcome::Failed(diffs) => panic!("{}", diffs.join("\n")),
@@ -12,10 +12,10 @@ fn passes(text: &str) {
 
 #[test]
 fn services_run_fail_and_are_reported_as_by_systemd() {
-    passes(include_str!("services/as_systemd_does.trycmd"));
+    assert_transcript_passes(include_str!("services/as_systemd_does.trycmd"));
 }
 
 #[test]
 fn a_unit_whose_condition_is_not_met_is_skipped() {
-    passes(include_str!("services/skipped.trycmd"));
+    assert_transcript_passes(include_str!("services/skipped.trycmd"));
 }

@@ -52,9 +52,9 @@ fn a_value_and_a_transaction_are_typed() {
 fn passwords_are_asked_for_in_order() {
     let mut session = session();
     let log = enter(&mut session, &["etcdctl user add bob", "secret", "secret"]);
-    let asked = "1:Password of bob:  2>1 1:|Type password of bob again for confirmation:  3>1 1:| \
+    let prompts = "1:Password of bob:  2>1 1:|Type password of bob again for confirmation:  3>1 1:| \
                  1:User bob created| 1=0";
-    assert_eq!(log, asked);
+    assert_eq!(log, prompts);
     let log = enter(&mut session, &["etcdctl user add ann", "one", "two"]);
     assert!(log.ends_with("given passwords are different| 4=128"), "{log}");
 }

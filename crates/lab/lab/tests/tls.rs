@@ -14,14 +14,20 @@ const DAY_S: i64 = 86_400;
 
 /// Certificates by file, with their keys.
 #[derive(Default)]
-struct Files(BTreeMap<String, Bytes>);
+struct PkiFiles(BTreeMap<String, Bytes>);
 
-type Owner = (Certificate, PrivateKey);
+type CertifiedKey = (Certificate, PrivateKey);
 
-impl Files {
-    fn add(&mut self, name: &str, subject: Subject<'_>, issuer: Option<&Owner>) -> Owner {
+impl PkiFiles {
+    fn issue(
+        &mut self,
+        name: &str,
+        subject: Subject<'_>,
+        issuer: Option<&CertifiedKey>,
+    ) -> CertifiedKey {
         let key = PrivateKey::from_seed(name.as_bytes());
-        let signer = issuer.map_or(Issuer::Own(&key), |(by, key)| Issuer::Authority(by, key));
+        let signer =
+            issuer.map_or(Issuer::SelfSigned(&key), |(by, key)| Issuer::Authority(by, key));
         let der = issue(&subject, &key.public_key(), signer);
         self.0.insert(format!("{name}.crt"), pem::encode("CERTIFICATE", &der).into());
         self.0.insert(format!("{name}.key"), key.to_pem().into());
@@ -34,20 +40,20 @@ fn subject<'a>(common_name: &'a str, usage: Usage, hosts: &'a [&'a str]) -> Subj
     Subject { common_name, organization: "", hosts, usage, not_before_s, not_after_s }
 }
 
-fn files() -> BTreeMap<String, Bytes> {
-    let mut files = Files::default();
-    let ca = files.add("ca", subject("lab-ca", Usage::Authority, &[]), None);
-    let other = files.add("other", subject("lab-ca", Usage::Authority, &[]), None);
+fn pki_files() -> BTreeMap<String, Bytes> {
+    let mut files = PkiFiles::default();
+    let ca = files.issue("ca", subject("lab-ca", Usage::Authority, &[]), None);
+    let other = files.issue("other", subject("lab-ca", Usage::Authority, &[]), None);
     let by = Some(&ca);
-    files.add("server", subject("t1", Usage::Both, &["127.0.0.1"]), by);
+    files.issue("server", subject("t1", Usage::ServerAndClient, &["127.0.0.1"]), by);
     for name in ["root", "alice"] {
-        files.add(name, subject(name, Usage::Client, &[]), by);
+        files.issue(name, subject(name, Usage::Client, &[]), by);
     }
-    files.add("stranger", subject("root", Usage::Client, &[]), Some(&other));
-    files.add("wrong", subject("root", Usage::Server, &[]), by);
+    files.issue("stranger", subject("root", Usage::Client, &[]), Some(&other));
+    files.issue("wrong", subject("root", Usage::Server, &[]), by);
     let old =
         |usage| Subject { not_after_s: START_S - 1, ..subject("root", usage, &["127.0.0.1"]) };
-    files.add("old", old(Usage::Both), by);
+    files.issue("old", old(Usage::ServerAndClient), by);
     files.0
 }
 
@@ -59,7 +65,7 @@ impl Session {
             SessionOptions { members: 1, profile: profile.into(), ..SessionOptions::default() };
         let flags = MemberConfig::default();
         let lab = Lab::with_console(options, WorldOptions::new(1), flags, |options| {
-            Box::new(Host::new(HostOptions { files: files(), ..options }))
+            Box::new(Host::new(HostOptions { files: pki_files(), ..options }))
         });
         let mut session = InProcess::new(lab.expect("good options"));
         session.run_to_first_leader(60_000_000).expect("a leader");
@@ -73,17 +79,17 @@ impl Session {
     }
 
     /// A line's exit status, output and tips.
-    fn told(&mut self, line: &str) -> (i32, String, String) {
+    fn run_with_tips(&mut self, line: &str) -> (i32, String, String) {
         self.0.take_events();
         let exec = self.0.lab_mut().exec("client", line).expect("there is a client");
         let until = self.0.lab().now() + 60_000_000;
-        let mut said = String::new();
+        let mut tips = String::new();
         loop {
             for event in self.0.take_events() {
                 match event {
-                    LabEvent::Hint { text, .. } => said.push_str(&text),
+                    LabEvent::Hint { text, .. } => tips.push_str(&text),
                     LabEvent::Done { exec: ended, code, output, .. } if ended == exec => {
-                        return (code, output, said);
+                        return (code, output, tips);
                     }
                     _ => {}
                 }
@@ -93,20 +99,20 @@ impl Session {
     }
 
     /// The output of a line that must succeed.
-    fn ok(&mut self, line: &str) -> String {
+    fn run_ok(&mut self, line: &str) -> String {
         let (status, output) = self.run(line);
         assert_eq!(status, 0, "{line}: {output}");
         output
     }
 
     /// Starts a cluster of one with these TLS flags, as `t1`.
-    fn serve(&mut self, tls: &str) {
-        self.ok(&format!("{} {tls} > t1.log 2>&1 &", etcd("https")));
-        self.ok("lab wait http://127.0.0.1:42379");
+    fn start_etcd(&mut self, tls: &str) {
+        self.run_ok(&format!("{} {tls} > t1.log 2>&1 &", etcd_command("https")));
+        self.run_ok("lab wait http://127.0.0.1:42379");
     }
 
     /// The error in etcdctl's warning for a call that cannot connect.
-    fn refusal(&mut self, flags: &str) -> String {
+    fn connection_error(&mut self, flags: &str) -> String {
         let line = format!("etcdctl {flags} get a --command-timeout=1s");
         let (status, output) = self.run(&line);
         assert_eq!(status, 1, "{line}: {output}");
@@ -119,7 +125,7 @@ impl Session {
     }
 }
 
-fn etcd(scheme: &str) -> String {
+fn etcd_command(scheme: &str) -> String {
     format!(
         "etcd --name t1 --listen-client-urls {scheme}://127.0.0.1:42379 --advertise-client-urls \
          {scheme}://127.0.0.1:42379 --listen-peer-urls http://127.0.0.1:42380 \
@@ -128,106 +134,106 @@ fn etcd(scheme: &str) -> String {
     )
 }
 
-const SERVE: &str =
+const SERVER_FLAGS: &str =
     "--cert-file=server.crt --key-file=server.key --trusted-ca-file=ca.crt --client-cert-auth";
-const AT: &str = "--endpoints=https://127.0.0.1:42379";
+const ENDPOINT_FLAG: &str = "--endpoints=https://127.0.0.1:42379";
 
-fn flags_of(name: &str) -> String {
-    format!("{AT} --cacert=ca.crt --cert={name}.crt --key={name}.key")
+fn client_flags(name: &str) -> String {
+    format!("{ENDPOINT_FLAG} --cacert=ca.crt --cert={name}.crt --key={name}.key")
 }
 
-const FAILED: &str = "transport: authentication handshake failed: ";
-const UNKNOWN: &str = "x509: certificate signed by unknown authority";
+const HANDSHAKE_FAILED: &str = "transport: authentication handshake failed: ";
+const UNKNOWN_AUTHORITY: &str = "x509: certificate signed by unknown authority";
 
 #[test]
 fn every_failing_handshake_has_its_text() {
     let mut lab = Session::new("3.5");
-    lab.serve(SERVE);
-    assert_eq!(lab.ok(&format!("etcdctl {} put a 1", flags_of("alice"))), "OK\n");
+    lab.start_etcd(SERVER_FLAGS);
+    assert_eq!(lab.run_ok(&format!("etcdctl {} put a 1", client_flags("alice"))), "OK\n");
     let bad = "remote error: tls: bad certificate";
     let hint = format!(
-        "{UNKNOWN} (possibly because of 'x509: ECDSA verification failure' while trying to verify \
+        "{UNKNOWN_AUTHORITY} (possibly because of 'x509: ECDSA verification failure' while trying to verify \
          candidate authority certificate 'lab-ca')"
     );
     let alice = "--cert=alice.crt --key=alice.key";
     for (flags, text) in [
-        (format!("{AT} --cacert=ca.crt"), bad),
-        (flags_of("stranger"), bad),
-        (flags_of("wrong"), bad),
-        (flags_of("old"), bad),
-        (format!("{AT} {alice}"), UNKNOWN),
-        (AT.to_string(), UNKNOWN),
+        (format!("{ENDPOINT_FLAG} --cacert=ca.crt"), bad),
+        (client_flags("stranger"), bad),
+        (client_flags("wrong"), bad),
+        (client_flags("old"), bad),
+        (format!("{ENDPOINT_FLAG} {alice}"), UNKNOWN_AUTHORITY),
+        (ENDPOINT_FLAG.to_string(), UNKNOWN_AUTHORITY),
         // Without any other TLS flag, this one is ignored.
-        (format!("{AT} --insecure-skip-tls-verify"), UNKNOWN),
-        (format!("{AT} --cacert=other.crt {alice}"), &hint),
+        (format!("{ENDPOINT_FLAG} --insecure-skip-tls-verify"), UNKNOWN_AUTHORITY),
+        (format!("{ENDPOINT_FLAG} --cacert=other.crt {alice}"), &hint),
         (
             format!("--endpoints=https://localhost:42379 --cacert=ca.crt {alice}"),
             "x509: certificate is not valid for any names, but wanted to match localhost",
         ),
         (format!("--endpoints=https://127.0.0.1:2379 --cacert=ca.crt {alice}"), "EOF"),
     ] {
-        assert_eq!(lab.refusal(&flags), format!("{FAILED}{text}"), "{flags}");
+        assert_eq!(lab.connection_error(&flags), format!("{HANDSHAKE_FAILED}{text}"), "{flags}");
     }
-    assert_eq!(lab.refusal("--endpoints=http://127.0.0.1:42379"), "connection closed");
-    let skip = format!("etcdctl {AT} --insecure-skip-tls-verify {alice} get a");
-    assert_eq!(lab.ok(&skip), "a\n1\n");
+    assert_eq!(lab.connection_error("--endpoints=http://127.0.0.1:42379"), "connection closed");
+    let skip = format!("etcdctl {ENDPOINT_FLAG} --insecure-skip-tls-verify {alice} get a");
+    assert_eq!(lab.run_ok(&skip), "a\n1\n");
 }
 
 #[test]
 fn an_expired_server_certificate_is_refused() {
     let mut lab = Session::new("3.5");
-    lab.serve("--cert-file=old.crt --key-file=old.key");
-    let text = lab.refusal(&format!("{AT} --cacert=ca.crt"));
+    lab.start_etcd("--cert-file=old.crt --key-file=old.key");
+    let text = lab.connection_error(&format!("{ENDPOINT_FLAG} --cacert=ca.crt"));
     let start = "x509: certificate has expired or is not yet valid: current time 2026-01-01T00:00:";
-    assert!(text.starts_with(&format!("{FAILED}{start}")), "{text}");
+    assert!(text.starts_with(&format!("{HANDSHAKE_FAILED}{start}")), "{text}");
     assert!(text.ends_with("Z is after 2025-12-31T23:59:59Z"), "{text}");
 }
 
 #[test]
 fn a_certificates_name_is_the_user_and_a_claim_is_not() {
     let mut lab = Session::new("3.4");
-    lab.serve(SERVE);
-    let (root, alice) = (flags_of("root"), flags_of("alice"));
+    lab.start_etcd(SERVER_FLAGS);
+    let (root, alice) = (client_flags("root"), client_flags("alice"));
     for line in ["user add root:root", "user add alice:a", "role add r"] {
-        lab.ok(&format!("etcdctl {root} {line}"));
+        lab.run_ok(&format!("etcdctl {root} {line}"));
     }
-    lab.ok(&format!("etcdctl {root} role grant-permission r readwrite mine"));
-    lab.ok(&format!("etcdctl {root} user grant-role alice r"));
-    lab.ok(&format!("etcdctl {root} auth enable"));
-    assert_eq!(lab.ok(&format!("etcdctl {alice} put mine 1")), "OK\n");
+    lab.run_ok(&format!("etcdctl {root} role grant-permission r readwrite mine"));
+    lab.run_ok(&format!("etcdctl {root} user grant-role alice r"));
+    lab.run_ok(&format!("etcdctl {root} auth enable"));
+    assert_eq!(lab.run_ok(&format!("etcdctl {alice} put mine 1")), "OK\n");
     let (status, output) = lab.run(&format!("etcdctl {alice} put other 1"));
     assert_eq!(status, 1);
     assert!(output.ends_with("Error: etcdserver: permission denied\n"), "{output}");
-    assert_eq!(lab.ok(&format!("etcdctl {root} get mine")), "mine\n1\n");
+    assert_eq!(lab.run_ok(&format!("etcdctl {root} get mine")), "mine\n1\n");
     // A login takes precedence over the certificate.
-    assert_eq!(lab.ok(&format!("etcdctl {alice} --user=root:root put other 1")), "OK\n");
+    assert_eq!(lab.run_ok(&format!("etcdctl {alice} --user=root:root put other 1")), "OK\n");
 }
 
 /// A restarted server does not know the previous process's sessions, so the client reconnects.
 #[test]
 fn a_keep_alive_continues_after_a_server_restart() {
     let mut lab = Session::new("3.5");
-    lab.serve(SERVE);
-    let root = flags_of("root");
-    lab.ok(&format!("ID=$(etcdctl {root} lease grant 60 | cut -d' ' -f2)"));
-    lab.ok(&format!("etcdctl {root} lease keep-alive $ID > seen.txt 2>&1 &"));
-    lab.ok("sleep 1; lab kill t1; sleep 1; lab start t1; lab wait http://127.0.0.1:42379");
-    lab.ok("sleep 50");
-    assert_eq!(lab.ok("grep -v 'keepalived with TTL(60)' seen.txt | wc -l"), "0\n");
-    let renewals: u32 = lab.ok("wc -l < seen.txt").trim().parse().expect("a number");
+    lab.start_etcd(SERVER_FLAGS);
+    let root = client_flags("root");
+    lab.run_ok(&format!("ID=$(etcdctl {root} lease grant 60 | cut -d' ' -f2)"));
+    lab.run_ok(&format!("etcdctl {root} lease keep-alive $ID > seen.txt 2>&1 &"));
+    lab.run_ok("sleep 1; lab kill t1; sleep 1; lab start t1; lab wait http://127.0.0.1:42379");
+    lab.run_ok("sleep 50");
+    assert_eq!(lab.run_ok("grep -v 'keepalived with TTL(60)' seen.txt | wc -l"), "0\n");
+    let renewals: u32 = lab.run_ok("wc -l < seen.txt").trim().parse().expect("a number");
     assert!(renewals >= 3, "{renewals}");
 }
 
 #[test]
 fn the_v2_api_supports_tls() {
     let mut lab = Session::new("3.4");
-    lab.serve(SERVE);
-    let at = format!("ETCDCTL_API=2 etcdctl {AT} --ca-file=ca.crt");
+    lab.start_etcd(SERVER_FLAGS);
+    let at = format!("ETCDCTL_API=2 etcdctl {ENDPOINT_FLAG} --ca-file=ca.crt");
     let alice = "--cert-file=alice.crt --key-file=alice.key";
-    assert_eq!(lab.ok(&format!("{at} {alice} set /k v")), "v\n");
+    assert_eq!(lab.run_ok(&format!("{at} {alice} set /k v")), "v\n");
     for (flags, why) in [
         (at.clone(), "remote error: tls: bad certificate"),
-        (at.replace("ca.crt", "root.crt") + " " + alice, UNKNOWN),
+        (at.replace("ca.crt", "root.crt") + " " + alice, UNKNOWN_AUTHORITY),
     ] {
         let (status, output) = lab.run(&format!("{flags} get /k"));
         assert_eq!(status, 4, "{output}");
@@ -238,10 +244,10 @@ fn the_v2_api_supports_tls() {
 #[test]
 fn auto_tls_generates_a_certificate() {
     let mut lab = Session::new("3.4");
-    lab.serve("--auto-tls");
+    lab.start_etcd("--auto-tls");
     let insecure = "--insecure-transport=false --insecure-skip-tls-verify";
     let put = format!("etcdctl --endpoints=127.0.0.1:42379 {insecure} put a 1");
-    assert_eq!(lab.ok(&put), "OK\n");
+    assert_eq!(lab.run_ok(&put), "OK\n");
     let (status, output) = lab.run(&put.replace(" --insecure-skip-tls-verify", ""));
     assert_eq!(status, 1, "{output}");
 }
@@ -273,7 +279,7 @@ fn etcd_does_not_start_with_invalid_tls_files() {
             "cannot listen on TLS for 127.0.0.1:42380: KeyFile and CertFile are not presented",
         ),
     ] {
-        let (status, output) = lab.run(&format!("{} {flags}", etcd("https")));
+        let (status, output) = lab.run(&format!("{} {flags}", etcd_command("https")));
         assert_eq!(status, 1, "{flags}: {output}");
         assert!(output.ends_with(&format!(" C | etcdmain: {text}\n")), "{flags}: {output}");
     }
@@ -284,17 +290,17 @@ fn etcd_does_not_start_with_invalid_tls_files() {
 #[test]
 fn the_certificates_of_the_course_notes() {
     let mut lab = Session::new("3.5");
-    lab.serve(SERVE);
-    lab.ok("mkdir -p /etc/kubernetes/pki/etcd; cp ca.crt server.crt server.key /etc/kubernetes/pki/etcd");
-    lab.ok("export P=/etc/kubernetes/pki/etcd ETCDCTL_ENDPOINTS=https://127.0.0.1:42379");
+    lab.start_etcd(SERVER_FLAGS);
+    lab.run_ok("mkdir -p /etc/kubernetes/pki/etcd; cp ca.crt server.crt server.key /etc/kubernetes/pki/etcd");
+    lab.run_ok("export P=/etc/kubernetes/pki/etcd ETCDCTL_ENDPOINTS=https://127.0.0.1:42379");
     let all = "--cacert $P/ca.crt --cert $P/server.crt --key $P/server.key";
     for key in ["/registry/a", "/registry/b"] {
-        lab.ok(&format!("etcdctl {all} put {key} x"));
+        lab.run_ok(&format!("etcdctl {all} put {key} x"));
     }
     let keys = "/registry/a\n\n/registry/b\n\n";
     let late = "Error: context deadline exceeded\n";
     let list = "get / --prefix --keys-only";
-    for (line, status, end, said) in [
+    for (line, status, end, expected_tip) in [
         (format!("etcdctl {all} {list}"), 0, keys, ""),
         (
             format!(
@@ -359,11 +365,15 @@ fn the_certificates_of_the_course_notes() {
             "http",
         ),
     ] {
-        let (code, output, told) = lab.told(&line);
+        let (code, output, tips) = lab.run_with_tips(&line);
         assert!(code == status && output.ends_with(end), "{line}: {code} {output}");
         assert!(
-            if said.is_empty() { told.is_empty() || code != 0 } else { told.contains(said) },
-            "{line}: {told}\n{output}"
+            if expected_tip.is_empty() {
+                tips.is_empty() || code != 0
+            } else {
+                tips.contains(expected_tip)
+            },
+            "{line}: {tips}\n{output}"
         );
     }
 }

@@ -11,12 +11,12 @@ fn session() -> InProcess {
     session
 }
 
-fn begin(session: &mut InProcess) {
+fn begin_step(session: &mut InProcess) {
     session.lab_mut().begin_step(Step::default()).expect("an empty step");
 }
 
 /// Why a check fails now, or an empty string if it holds. Starts a step with that check.
-fn reason(session: &mut InProcess, check: &str) -> String {
+fn failure_reason(session: &mut InProcess, check: &str) -> String {
     let goal = Goal { check: check.into(), ..Goal::default() };
     let step = Step { goals: vec![goal], ..Step::default() };
     session.lab_mut().begin_step(step).expect(check);
@@ -41,8 +41,8 @@ fn checks_see_a_background_watch_and_its_events() {
     let goals = checks.iter().map(|check| goal(check)).collect();
     session.lab_mut().begin_step(Step { goals, ..Step::default() }).expect("a good step");
     let met = |session: &mut InProcess| {
-        let judged = session.judge().expect("it can be judged");
-        judged.goals.iter().map(|goal| goal.met).collect::<Vec<_>>()
+        let evaluation = session.judge().expect("it can be judged");
+        evaluation.goals.iter().map(|goal| goal.met).collect::<Vec<_>>()
     };
     assert_eq!(met(&mut session), [false; 4]);
     let lines = ["etcdctl watch /orders/ --prefix &", "sleep 1"];
@@ -58,34 +58,37 @@ fn checks_see_a_background_watch_and_its_events() {
     assert_eq!(met(&mut session), [true, true, true, false]);
     // A new step starts without the old step's events, but the watcher still exists.
     assert_eq!(
-        reason(&mut session, "watchers(/orders/1)==1 && !events(/orders/) && !told(/PUT/)"),
+        failure_reason(&mut session, "watchers(/orders/1)==1 && !events(/orders/) && !told(/PUT/)"),
         ""
     );
     assert_eq!(enter(&mut session, &["kill %1", "sleep 1"]), Ok(0));
-    assert_eq!(reason(&mut session, "!watchers(/orders/1) && !running(/watch/)"), "");
+    assert_eq!(failure_reason(&mut session, "!watchers(/orders/1) && !running(/watch/)"), "");
 }
 
 #[test]
 fn a_watch_without_prefix_flag_does_not_cover_longer_keys() {
     let mut session = session();
-    begin(&mut session);
+    begin_step(&mut session);
     assert_eq!(enter(&mut session, &["etcdctl watch /orders/", "^C"]), Ok(130));
-    assert_eq!(reason(&mut session, "watchers(/orders/)"), "there is no watch on /orders/");
+    assert_eq!(failure_reason(&mut session, "watchers(/orders/)"), "there is no watch on /orders/");
     assert_eq!(enter(&mut session, &["etcdctl watch /orders/ &", "sleep 1"]), Ok(0));
-    assert_eq!(reason(&mut session, "watchers(/orders/1)"), "there is no watch on /orders/1");
+    assert_eq!(
+        failure_reason(&mut session, "watchers(/orders/1)"),
+        "there is no watch on /orders/1"
+    );
 }
 
 #[test]
 fn keys_and_programs_that_read_are_entered_as_typed() {
     let mut session = session();
-    begin(&mut session);
+    begin_step(&mut session);
     let lines =
         ["cat > a.txt", "one", "two", "^D", "for i in 1 2; do", "echo $i; done", "sleep 900", "^C"];
     assert_eq!(enter(&mut session, &lines), Ok(130));
-    assert_eq!(reason(&mut session, "file(a.txt).lines==\"one two\""), "");
+    assert_eq!(failure_reason(&mut session, "file(a.txt).lines==\"one two\""), "");
     let lines = ["etcdctl txn -i", "value(\"k\") = \"x\"", "", "", "put k y", ""];
     assert_eq!(enter(&mut session, &lines), Ok(0));
-    assert_eq!(reason(&mut session, "key(k)==\"y\""), "");
+    assert_eq!(failure_reason(&mut session, "key(k)==\"y\""), "");
     let error = enter(&mut session, &["sleep 1000"]).expect_err("it is too long");
     assert_eq!(error, "does not end: sleep 1000");
 }
@@ -93,21 +96,21 @@ fn keys_and_programs_that_read_are_entered_as_typed() {
 #[test]
 fn commit_and_lag_of_members_are_known() {
     let mut session = session();
-    begin(&mut session);
+    begin_step(&mut session);
     let lines = ["lab pause m2", "etcdctl put a 1"];
     // Which of the two followers it is does not matter: if it leads, another takes over.
     assert_eq!(enter(&mut session, &lines), Ok(0));
-    assert_eq!(reason(&mut session, "lag(m1)==0 && member(m1).commit==committed()"), "");
-    assert!(reason(&mut session, "lag(m2)==0").contains("does not run"));
-    assert_eq!(reason(&mut session, "member(m2).commit<committed()"), "");
+    assert_eq!(failure_reason(&mut session, "lag(m1)==0 && member(m1).commit==committed()"), "");
+    assert!(failure_reason(&mut session, "lag(m2)==0").contains("does not run"));
+    assert_eq!(failure_reason(&mut session, "member(m2).commit<committed()"), "");
     assert_eq!(
-        reason(&mut session, "member(m1).last==committed() && member(m2).last<committed()"),
+        failure_reason(&mut session, "member(m1).last==committed() && member(m2).last<committed()"),
         ""
     );
     // Without a quorum, the leader appends an entry that cannot commit.
     let lines = ["lab kill m2; lab kill m3; etcdctl put a 2; echo done"];
     assert_eq!(enter(&mut session, &lines), Ok(0));
-    assert_eq!(reason(&mut session, "member(m1).last==committed()+1"), "");
+    assert_eq!(failure_reason(&mut session, "member(m1).last==committed()+1"), "");
 }
 
 #[test]
@@ -137,17 +140,17 @@ fn checks_see_the_end_of_long_output() {
 #[test]
 fn a_console_pauses_time_and_the_next_line_resumes() {
     let mut session = session();
-    begin(&mut session);
+    begin_step(&mut session);
     assert_eq!(enter(&mut session, &["lab hold"]), Ok(0));
     let held_us = session.lab().now();
     assert!(session.is_held() && held_us.is_multiple_of(1000));
     assert_eq!(enter(&mut session, &["lab kill leader; lab step role"]), Ok(0));
     assert!(session.is_held() && session.lab().now() > held_us + 500_000);
-    let asks = "member(m2).state==\"candidate\" || member(m3).state==\"candidate\"";
-    assert_eq!(reason(&mut session, asks), "");
+    let is_campaigning = "member(m2).state==\"candidate\" || member(m3).state==\"candidate\"";
+    assert_eq!(failure_reason(&mut session, is_campaigning), "");
     assert_eq!(enter(&mut session, &["lab settle"]), Ok(0));
     assert!(!session.is_held());
-    assert_eq!(reason(&mut session, "healthy()==2"), "");
+    assert_eq!(failure_reason(&mut session, "healthy()==2"), "");
 }
 
 /// Evaluating goals does not change a run.

@@ -11,7 +11,7 @@ mod shell;
 mod write;
 
 use primitives::Micros;
-use session_input::{Log, Moment, What};
+use session_input::{Moment, SessionInput, SessionLog};
 
 /// The format version that this build writes, and the newest that it reads.
 pub const VERSION: u8 = 1;
@@ -26,7 +26,7 @@ pub const MACHINES_MAX: usize = 8;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Session {
     /// The query string that names its scene, lesson or drill. Empty for a plain cluster.
-    pub place: String,
+    pub url_query: String,
     /// At least one. All have the same options.
     pub branches: Vec<Branch>,
     /// The branch and the moment at which it opens.
@@ -39,21 +39,21 @@ pub struct Session {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Branch {
     /// Includes the inputs that it shares with its parent.
-    pub log: Log,
+    pub log: SessionLog,
     /// The earlier branch that this one left, and where.
     pub origin: Option<(usize, Moment)>,
 }
 
 impl Session {
     /// A session with one branch that opens at its end.
-    pub fn of(place: String, log: Log) -> Session {
+    pub fn from_log(url_query: String, log: SessionLog) -> Session {
         let moment = log.end();
         let branches = vec![Branch { log, origin: None }];
-        Session { place, branches, current: 0, moment, view: Vec::new() }
+        Session { url_query, branches, current: 0, moment, view: Vec::new() }
     }
 
     /// The current branch up to the moment at which the session opens.
-    pub fn past(&self) -> Log {
+    pub fn log_until_moment(&self) -> SessionLog {
         self.branches.get(self.current).map(|it| it.log.until(self.moment)).unwrap_or_default()
     }
 
@@ -61,7 +61,7 @@ impl Session {
     pub fn missing_uploads(&self) -> Vec<&str> {
         let mut names = Vec::new();
         for input in self.branches.iter().flat_map(|branch| &branch.log.inputs) {
-            if let What::Upload { name, content: None, .. } = &input.what
+            if let SessionInput::Upload { name, content: None, .. } = &input.what
                 && !names.contains(&name.as_str())
             {
                 names.push(name);
@@ -73,7 +73,7 @@ impl Session {
 
 /// The reason why a link or a file cannot be read completely.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Problem {
+pub enum DecodeProblem {
     /// The text is neither a link to a moment nor a session file.
     Unrecognised,
     Truncated,
@@ -94,21 +94,21 @@ pub enum Limit {
 
 /// The result of reading. At least one of the fields is set.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Decoded {
+pub struct DecodeOutcome {
     /// The whole session or, after a problem, the part that can still be opened.
     pub session: Option<Session>,
-    pub problem: Option<Problem>,
+    pub problem: Option<DecodeProblem>,
 }
 
-impl From<Problem> for Decoded {
-    fn from(problem: Problem) -> Decoded {
-        Decoded { session: None, problem: Some(problem) }
+impl From<DecodeProblem> for DecodeOutcome {
+    fn from(problem: DecodeProblem) -> DecodeOutcome {
+        DecodeOutcome { session: None, problem: Some(problem) }
     }
 }
 
 /// Reads a link, its fragment or the text of a session file.
-pub fn decode(text: &str) -> Decoded {
-    if file::is_file(text) { file::decode(text) } else { link::decode(text) }
+pub fn decode(text: &str) -> DecodeOutcome {
+    if file::is_session_file(text) { file::decode(text) } else { link::decode(text) }
 }
 
 /// 32-bit FNV-1a. It detects damage, not forgery.

@@ -11,10 +11,12 @@ use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress, inflate_flags};
 use percent_encoding::percent_decode;
 
-use crate::file::Uploads;
+use crate::file::UploadPolicy;
 use crate::read::read;
 use crate::write::write;
-use crate::{Decoded, Limit, Problem, Session, TIME_MAX_US, VERSION, base64url, checksum};
+use crate::{
+    DecodeOutcome, DecodeProblem, Limit, Session, TIME_MAX_US, VERSION, base64url, checksum,
+};
 
 /// Chat programs cut or refuse URLs that are longer than this.
 pub const SAFE_LENGTH: usize = 1_900;
@@ -33,7 +35,7 @@ const DICTIONARY: &[u8] = include_bytes!("dictionary-1.bin");
 
 /// The fragment for a session, without `#`.
 pub fn encode(session: &Session) -> String {
-    let text = write(session, Uploads::Omit).text;
+    let text = write(session, UploadPolicy::Omit).text;
     let mut compressor =
         Box::new(CompressorOxide::new(create_comp_flags_from_zip_params(10, 0, 0)));
     // miniz_oxide has no preset dictionaries. Compressing one and dropping the output has the same
@@ -44,13 +46,13 @@ pub fn encode(session: &Session) -> String {
         data.extend_from_slice(bytes);
         true
     });
-    fragment(VERSION, data)
+    build_fragment(VERSION, data)
 }
 
 /// A valid but longer fragment, for a caller that has not loaded the compressor's code.
 pub fn encode_uncompressed(session: &Session) -> String {
     let mut data = Vec::new();
-    for block in write(session, Uploads::Omit).text.as_bytes().chunks(usize::from(u16::MAX)) {
+    for block in write(session, UploadPolicy::Omit).text.as_bytes().chunks(usize::from(u16::MAX)) {
         let length = block.len() as u16;
         data.push(0);
         data.extend_from_slice(&length.to_le_bytes());
@@ -58,10 +60,10 @@ pub fn encode_uncompressed(session: &Session) -> String {
         data.extend_from_slice(block);
     }
     data.extend_from_slice(&[1, 0, 0, 0xff, 0xff]);
-    fragment(VERSION, data)
+    build_fragment(VERSION, data)
 }
 
-fn fragment(version: u8, mut data: Vec<u8>) -> String {
+fn build_fragment(version: u8, mut data: Vec<u8>) -> String {
     // Whole groups of three bytes leave no unused bits in the last character.
     data.resize(data.len().next_multiple_of(3), 0);
     let mut bytes = vec![version];
@@ -73,37 +75,39 @@ fn fragment(version: u8, mut data: Vec<u8>) -> String {
 }
 
 /// Whether a URL's fragment, with its `#`, is meant to hold a session.
-pub fn is_fragment(hash: &str) -> bool {
+pub fn is_session_fragment(hash: &str) -> bool {
     ["#s=", "#s%3D", "#s%3d", "#s%25"].iter().any(|start| hash.starts_with(start))
 }
 
 /// Reads a link or its fragment. Line breaks, quoting marks, percent-encoding and any text after
 /// the link are ignored.
-pub fn decode(link: &str) -> Decoded {
+pub fn decode(link: &str) -> DecodeOutcome {
     // Link scanners in mail systems encode a URL that may already be encoded.
     let link: Vec<u8> = percent_decode(link.as_bytes()).collect();
     let mut link: Vec<u8> = percent_decode(&link).collect();
     link.retain(|byte| byte.is_ascii_graphic() && *byte != b'>' && *byte != b'\\');
     let start = link.windows(3).position(|it| it == b"#s=").map_or(0, |at| at + 1);
     let Some(text) = link[start..].strip_prefix(PREFIX.as_bytes()) else {
-        return Problem::Unrecognised.into();
+        return DecodeProblem::Unrecognised.into();
     };
     let is_digit = |byte: &&u8| byte.is_ascii_alphanumeric() || b"-_".contains(byte);
     let (text, rest) = text.split_at(text.iter().take_while(is_digit).count());
     let is_short = match rest.split(|byte| *byte == b'&').next().unwrap_or_default() {
-        rest if [text, rest].iter().any(|it| it.ends_with(TRAILER.as_bytes())) => Problem::Altered,
-        _ => Problem::Truncated,
+        rest if [text, rest].iter().any(|it| it.ends_with(TRAILER.as_bytes())) => {
+            DecodeProblem::Altered
+        }
+        _ => DecodeProblem::Truncated,
     };
     let Some((header, text)) = text.split_at_checked(HEADER_CHARS) else { return is_short.into() };
     let header = base64url::decode(header).unwrap_or_default();
     let [version, l0, l1, l2, s0, s1, s2, s3, check] = header[..] else {
-        return Problem::Altered.into();
+        return DecodeProblem::Altered.into();
     };
     match version {
-        _ if check != checksum(&header[..8]) as u8 => return Problem::Altered.into(),
-        0 => return Problem::Altered.into(),
+        _ if check != checksum(&header[..8]) as u8 => return DecodeProblem::Altered.into(),
+        0 => return DecodeProblem::Altered.into(),
         1 => {}
-        _ => return Problem::Newer.into(),
+        _ => return DecodeProblem::Newer.into(),
     }
     let length = u32::from_be_bytes([0, l0, l1, l2]) as usize * 4;
     let data = base64url::decode(&text[..length.min(text.len() / 4 * 4)]).unwrap_or_default();
@@ -114,18 +118,18 @@ pub fn decode(link: &str) -> Decoded {
         {
             None
         }
-        Some(_) => Some(Problem::Altered),
+        Some(_) => Some(DecodeProblem::Altered),
     };
     // One wrong bit can change everything after it, and the checksum does not show where it is.
-    if damage == Some(Problem::Altered) {
-        return Problem::Altered.into();
+    if damage == Some(DecodeProblem::Altered) {
+        return DecodeProblem::Altered.into();
     }
     let (text, problem) = inflate(&data);
     read(&String::from_utf8_lossy(&text), damage.or(problem), TIME_MAX_US, &|_| None)
 }
 
 /// Returns as much of the text as the data holds.
-fn inflate(data: &[u8]) -> (Vec<u8>, Option<Problem>) {
+fn inflate(data: &[u8]) -> (Vec<u8>, Option<DecodeProblem>) {
     let mut text = DICTIONARY.to_vec();
     // Deflate expands by a factor of at most 1,032.
     text.resize(DICTIONARY.len() + TEXT_BYTES_MAX.min(data.len().saturating_mul(1_032) + 1), 0);
@@ -136,8 +140,8 @@ fn inflate(data: &[u8]) -> (Vec<u8>, Option<Problem>) {
     let text = text[DICTIONARY.len()..][..length].to_vec();
     match status {
         TINFLStatus::Done => (text, None),
-        TINFLStatus::HasMoreOutput => (Vec::new(), Some(Problem::TooLarge(Limit::Bytes))),
-        _ => (text, Some(Problem::Altered)),
+        TINFLStatus::HasMoreOutput => (Vec::new(), Some(DecodeProblem::TooLarge(Limit::Bytes))),
+        _ => (text, Some(DecodeProblem::Altered)),
     }
 }
 
@@ -152,6 +156,6 @@ mod tests {
 
     #[test]
     fn a_newer_version_is_not_reported_as_damage() {
-        assert_eq!(decode(&fragment(VERSION + 1, vec![7; 40])), Problem::Newer.into());
+        assert_eq!(decode(&build_fragment(VERSION + 1, vec![7; 40])), DecodeProblem::Newer.into());
     }
 }

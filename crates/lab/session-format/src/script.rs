@@ -9,9 +9,11 @@ use std::collections::BTreeMap;
 use lesson_data::Scene;
 use primitives::Micros;
 use session_input::editor::Request;
-use session_input::{Log, Recorded, What};
+use session_input::{RecordedInput, SessionInput, SessionLog};
 
-use crate::shell::{comment, here_document, is_comment, is_incomplete, is_simple, quoted};
+use crate::shell::{
+    comment_out, format_here_document, is_comment, is_incomplete, is_simple_command, quote_word,
+};
 use crate::write::FIRST_TERMINAL;
 
 /// The name that the script's first comment assumes.
@@ -50,18 +52,18 @@ struct Shell {
 }
 
 /// `log` needs the end times of a session that has run. `scenes` are the built-in ones.
-pub fn export(log: &Log, scenes: &[Scene]) -> String {
-    let mut commands = commands(log);
+pub fn export(log: &SessionLog, scenes: &[Scene]) -> String {
+    let mut commands = group_commands(log);
     let scene = take_scene(log, scenes, &mut commands);
-    let mut script = header(log, scene);
+    let mut script = format_header(log, scene);
     let first_machine = log.options.machines.first().map_or(FIRST_TERMINAL, |it| &it.name);
     let mut terminals: BTreeMap<&str, Vec<Shell>> = BTreeMap::new();
     let mut now_us = commands.first().map_or(log.end_us, |first| first.start_us);
     for (index, command) in commands.iter().enumerate() {
-        script += &sleep(now_us, command.start_us);
+        script += &sleep_command(now_us, command.start_us);
         now_us = now_us.max(command.start_us);
         let end_us = command.end_us.unwrap_or(log.end_us);
-        let mut text = command.standalone(end_us);
+        let mut text = command.to_non_interactive(end_us);
         let mut is_main = true;
         if !command.terminal.is_empty() {
             let shells = terminals.entry(&command.terminal).or_insert_with(|| {
@@ -71,16 +73,16 @@ pub fn export(log: &Log, scenes: &[Scene]) -> String {
                 let is_main = command.terminal == FIRST_TERMINAL;
                 vec![Shell { machine, is_main, ..Shell::default() }]
             });
-            match in_shell(shells, command, &text) {
+            match wrap_for_shell(shells, command, &text) {
                 Some(wrapped) => (is_main, text) = (wrapped == text, wrapped),
-                None => text = comment(&command.text),
+                None => text = comment_out(&command.text),
             }
         }
         // Lines that were typed ahead in the same terminal waited for this command.
         let mut meanwhile = commands[index + 1..].iter().take_while(|it| it.start_us < end_us);
         let is_long = end_us.saturating_sub(command.start_us) >= SLEEP_MIN_US;
         if is_long && !is_comment(&text) && meanwhile.any(|it| it.terminal != command.terminal) {
-            let is_one_line = is_main && is_simple(&text);
+            let is_one_line = is_main && is_simple_command(&text);
             script +=
                 &if is_one_line { format!("{text} &\n") } else { format!("{{ {text}\n}} &\n") };
         } else {
@@ -89,14 +91,14 @@ pub fn export(log: &Log, scenes: &[Scene]) -> String {
         }
     }
     let last_end_us = commands.iter().map(|it| it.end_us.unwrap_or(log.end_us)).max();
-    script + &sleep(now_us, last_end_us.unwrap_or(0))
+    script + &sleep_command(now_us, last_end_us.unwrap_or(0))
 }
 
 /// Groups the inputs into commands.
-fn commands(log: &Log) -> Vec<Command> {
+fn group_commands(log: &SessionLog) -> Vec<Command> {
     let first_machine = log.options.machines.first().map(|it| it.name.as_str());
     let mut commands: Vec<Command> = Vec::new();
-    for (index, Recorded { time_us, what }) in (0..).zip(&log.inputs) {
+    for (index, RecordedInput { time_us, what }) in (0..).zip(&log.inputs) {
         let terminal = match what.host() {
             Some(name) if Some(name) == first_machine => FIRST_TERMINAL,
             name => name.unwrap_or_default(),
@@ -113,15 +115,22 @@ fn commands(log: &Log) -> Vec<Command> {
         let own = commands.iter_mut().rev().filter(|it| it.terminal == terminal);
         let open = own.take_while(|it| it.end_us.is_none_or(|end_us| end_us > *time_us)).last();
         match (what, open) {
-            (What::Act(action), _) => commands.push(new("", action.as_command())),
-            (What::Upload { name, .. }, _) => {
-                commands.push(new("", comment(&format!("Uploaded here: {name}"))));
+            (SessionInput::Act(action), _) => commands.push(new("", action.as_command())),
+            (SessionInput::Upload { name, .. }, _) => {
+                commands.push(new("", comment_out(&format!("Uploaded here: {name}"))));
             }
-            (What::Interrupt { .. }, Some(open)) => open.is_interrupted = true,
-            (What::EndOfInput { .. }, None) => commands.push(new(terminal, "logout".into())),
-            (What::Edited { text: Some(text), .. }, Some(open)) => open.save("", text),
-            (What::Editor { request: Request::Write { name, text, .. }, .. }, Some(open)) => {
-                open.save(name, text);
+            (SessionInput::Interrupt { .. }, Some(open)) => open.is_interrupted = true,
+            (SessionInput::EndOfInput { .. }, None) => {
+                commands.push(new(terminal, "logout".into()))
+            }
+            (SessionInput::Edited { text: Some(text), .. }, Some(open)) => {
+                open.record_editor_save("", text)
+            }
+            (
+                SessionInput::Editor { request: Request::Write { name, text, .. }, .. },
+                Some(open),
+            ) => {
+                open.record_editor_save(name, text);
             }
             (_, open) => {
                 let Some(line) = what.command() else { continue };
@@ -142,13 +151,13 @@ fn commands(log: &Log) -> Vec<Command> {
 }
 
 impl Command {
-    fn save(&mut self, name: &str, text: &str) {
+    fn record_editor_save(&mut self, name: &str, text: &str) {
         self.saves.retain(|(saved, _)| saved != name);
         self.saves.push((name.into(), text.into()));
     }
 
     /// The command in a form that needs no keyboard.
-    fn standalone(&self, end_us: Micros) -> String {
+    fn to_non_interactive(&self, end_us: Micros) -> String {
         let text = self.text.trim_end();
         let words: Vec<&str> = text.split_whitespace().collect();
         let program = words.strip_prefix(&["sudo"]).unwrap_or(&words);
@@ -156,16 +165,16 @@ impl Command {
             return text.into();
         }
         if is_incomplete(&self.text) {
-            return comment(text);
+            return comment_out(text);
         }
-        if is_simple(text) && program.first().is_some_and(|word| EDITORS.contains(word)) {
+        if is_simple_command(text) && program.first().is_some_and(|word| EDITORS.contains(word)) {
             let write = if program.len() < words.len() { "sudo tee > /dev/null" } else { "cat >" };
             let save = |(name, content): &(String, String)| {
                 let opened = program.last().copied().unwrap_or_default();
-                let path = if name.is_empty() { opened.into() } else { quoted(name) };
-                format!("\n{write} {path} {}", here_document(content))
+                let path = if name.is_empty() { opened.into() } else { quote_word(name) };
+                format!("\n{write} {path} {}", format_here_document(content))
             };
-            return comment(text) + &self.saves.iter().map(save).collect::<String>();
+            return comment_out(text) + &self.saves.iter().map(save).collect::<String>();
         }
         if let (["systemctl", "edit", options @ ..], Some((_, content))) =
             (program, self.saves.last())
@@ -174,38 +183,38 @@ impl Command {
             let unit = options.iter().find(|word| !word.starts_with('-')).unwrap_or(&"");
             let suffix = if unit.contains('.') { "" } else { ".service" };
             let mut path = format!("/etc/systemd/system/{unit}{suffix}");
-            let mut lines = comment(text);
+            let mut lines = comment_out(text);
             if !options.contains(&"--full") {
                 lines += &format!("\nsudo mkdir -p {path}.d");
                 path += ".d/override.conf";
             }
-            let write = format!("sudo tee > /dev/null {path} {}", here_document(content));
+            let write = format!("sudo tee > /dev/null {path} {}", format_here_document(content));
             return format!("{lines}\n{write}\nsudo systemctl daemon-reload");
         }
         if let Some((_, content)) = self.saves.last() {
             // A program such as `kubectl edit` chooses the file itself.
-            let write = format!("cat > {EDITED_FILE} {}", here_document(content));
+            let write = format!("cat > {EDITED_FILE} {}", format_here_document(content));
             return format!("{write}\n(export EDITOR='cp {EDITED_FILE}'; {text}\n)");
         }
         let mut text = text.to_string();
         if self.is_interrupted || self.end_us.is_none() {
-            let limit = seconds(end_us.saturating_sub(self.start_us).max(SLEEP_MIN_US));
+            let limit = format_seconds(end_us.saturating_sub(self.start_us).max(SLEEP_MIN_US));
             let has_assignment = words.first().is_some_and(|word| word.contains('='));
-            text = match is_simple(&text) && !has_assignment {
+            text = match is_simple_command(&text) && !has_assignment {
                 true => format!("timeout {limit} {text}"),
-                false => format!("timeout {limit} bash -c {}", quoted(&text)),
+                false => format!("timeout {limit} bash -c {}", quote_word(&text)),
             };
         }
-        match (self.stdin.is_empty(), is_simple(&text)) {
+        match (self.stdin.is_empty(), is_simple_command(&text)) {
             (true, _) => text,
-            (false, true) => format!("{text} {}", here_document(&self.stdin)),
-            (false, false) => format!("{{ {text}\n}} {}", here_document(&self.stdin)),
+            (false, true) => format!("{text} {}", format_here_document(&self.stdin)),
+            (false, false) => format!("{{ {text}\n}} {}", format_here_document(&self.stdin)),
         }
     }
 }
 
 /// Wraps a command for the terminal's innermost shell. Returns `None` for a login or a logout.
-fn in_shell(shells: &mut Vec<Shell>, command: &Command, text: &str) -> Option<String> {
+fn wrap_for_shell(shells: &mut Vec<Shell>, command: &Command, text: &str) -> Option<String> {
     let words: Vec<&str> = command.text.split_whitespace().collect();
     let shell = shells.last_mut()?;
     let login = match words[..] {
@@ -236,14 +245,14 @@ fn in_shell(shells: &mut Vec<Shell>, command: &Command, text: &str) -> Option<St
         shell.prelude += &format!("{text}\n");
     }
     Some(match &shell.machine {
-        Some(machine) => format!("ssh {} {}", quoted(machine), quoted(&whole)),
+        Some(machine) => format!("ssh {} {}", quote_word(machine), quote_word(&whole)),
         None => format!("(cd; {whole}\n)"),
     })
 }
 
 /// Finds the scene that gives `etcd-lab sh` the same cluster, and removes its script from the commands.
 fn take_scene<'s>(
-    log: &Log,
+    log: &SessionLog,
     scenes: &'s [Scene],
     commands: &mut Vec<Command>,
 ) -> Option<&'s Scene> {
@@ -266,7 +275,7 @@ fn take_scene<'s>(
     Some(scene)
 }
 
-fn header(log: &Log, scene: Option<&Scene>) -> String {
+fn format_header(log: &SessionLog, scene: Option<&Scene>) -> String {
     let it = &log.options;
     let mut flags = match scene {
         Some(scene) => format!("--scene {}", scene.name),
@@ -280,8 +289,8 @@ fn header(log: &Log, scene: Option<&Scene>) -> String {
         flags += &format!(" --quota {}", it.quota_backend_bytes);
     }
     for input in &log.inputs {
-        if let What::Upload { name, .. } = &input.what {
-            flags += &format!(" --copy-in {}", quoted(name));
+        if let SessionInput::Upload { name, .. } = &input.what {
+            flags += &format!(" --copy-in {}", quote_word(name));
         }
     }
     let mut text =
@@ -289,17 +298,17 @@ fn header(log: &Log, scene: Option<&Scene>) -> String {
     for machine in it.machines.iter().filter(|_| scene.is_none()) {
         text += &format!("\nThe scene needs the machine {} ({}).", machine.name, machine.address);
     }
-    comment(&text) + "\n\n"
+    comment_out(&text) + "\n\n"
 }
 
-fn sleep(from_us: Micros, to_us: Micros) -> String {
+fn sleep_command(from_us: Micros, to_us: Micros) -> String {
     match to_us.saturating_sub(from_us) {
         0..SLEEP_MIN_US => String::new(),
-        gap_us => format!("sleep {}\n", seconds(gap_us)),
+        gap_us => format!("sleep {}\n", format_seconds(gap_us)),
     }
 }
 
-fn seconds(time_us: Micros) -> String {
+fn format_seconds(time_us: Micros) -> String {
     let tenths = (time_us + 50_000) / 100_000;
     format!("{}.{}", tenths / 10, tenths % 10)
 }

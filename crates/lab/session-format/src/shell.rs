@@ -2,7 +2,7 @@
 //! for the page's own module.
 
 /// Whether words can be put before and after the command without changing its structure.
-pub(crate) fn is_simple(text: &str) -> bool {
+pub(crate) fn is_simple_command(text: &str) -> bool {
     !text.contains(['\n', ';', '|', '&', '#', '(', '<'])
 }
 
@@ -10,11 +10,11 @@ pub(crate) fn is_comment(text: &str) -> bool {
     text.lines().all(|line| line.starts_with('#'))
 }
 
-pub(crate) fn comment(text: &str) -> String {
+pub(crate) fn comment_out(text: &str) -> String {
     text.lines().map(|line| format!("# {line}")).collect::<Vec<_>>().join("\n")
 }
 
-pub(crate) fn quoted(text: &str) -> String {
+pub(crate) fn quote_word(text: &str) -> String {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./@:".contains(&byte);
     match !text.is_empty() && text.bytes().all(is_plain) {
         true => text.into(),
@@ -22,7 +22,7 @@ pub(crate) fn quoted(text: &str) -> String {
     }
 }
 
-pub(crate) fn here_document(text: &str) -> String {
+pub(crate) fn format_here_document(text: &str) -> String {
     let mut end = String::from("EOF");
     while text.lines().any(|line| line == end) {
         end.push('_');
@@ -58,13 +58,13 @@ pub(crate) fn is_incomplete(text: &str) -> bool {
                 (None, '#') if syntax.is_empty() || syntax.ends_with(' ') => break,
                 (None, _) => {
                     if !syntax.ends_with('<') {
-                        delimiters.extend(delimiter(&line[at..]));
+                        delimiters.extend(here_document_delimiter(&line[at..]));
                     }
                     syntax.push(character);
                 }
             }
         }
-        depth += nesting(&syntax);
+        depth += nesting_delta(&syntax);
         is_continued |=
             delimiters.is_empty() && ["|", "&&"].iter().any(|end| syntax.trim_end().ends_with(end));
     }
@@ -72,7 +72,7 @@ pub(crate) fn is_incomplete(text: &str) -> bool {
 }
 
 /// The delimiter of the here-document that starts here, if one does.
-fn delimiter(text: &str) -> Option<String> {
+fn here_document_delimiter(text: &str) -> Option<String> {
     let word = text.strip_prefix("<<")?.trim_start_matches(['-', ' ']);
     let word =
         word.split([' ', '<', '>', '|', ';', '&', ')']).next()?.replace(['\'', '"', '\\'], "");
@@ -81,7 +81,7 @@ fn delimiter(text: &str) -> Option<String> {
 }
 
 /// The number of compound commands that a line opens, minus those that it closes.
-fn nesting(syntax: &str) -> i32 {
+fn nesting_delta(syntax: &str) -> i32 {
     // The patterns of `case` have unbalanced parentheses.
     let is_pattern = syntax.contains(";;") || syntax.trim_start().starts_with("case ");
     let count = |bracket| syntax.matches(bracket).count() as i32;

@@ -4,35 +4,40 @@ use std::fmt::Display;
 
 use bytes::Bytes;
 use session_input::editor::{Request, WriteMode};
-use session_input::{LineResult, Log, Moment, Recorded, What};
+use session_input::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 
-use crate::file::Uploads;
+use crate::file::UploadPolicy;
 use crate::{Branch, Session, base64url, checksum};
 
 /// The terminal that receives inputs until a `terminal` line names another.
 pub(crate) const FIRST_TERMINAL: &str = "client";
 
-/// With [`Uploads::Reference`], contents up to this size are still written into the text.
+/// With [`UploadPolicy::Reference`], contents up to this size are still written into the text.
 const INLINE_BYTES_MAX: usize = 16 * 1024;
 
 pub(crate) struct Writer<'a> {
     pub(crate) text: String,
     /// The contents that the text refers to, with their keys.
     pub(crate) referenced: Vec<(String, Bytes)>,
-    uploads: Uploads,
+    uploads: UploadPolicy,
     terminal: &'a str,
 }
 
-pub(crate) fn write(session: &Session, uploads: Uploads) -> Writer<'_> {
+pub(crate) fn write(session: &Session, uploads: UploadPolicy) -> Writer<'_> {
     let mut writer =
         Writer { text: String::new(), referenced: Vec::new(), uploads, terminal: FIRST_TERMINAL };
     let Some(first) = session.branches.first() else { return writer };
-    writer.line(&[&"place", &session.place]);
+    writer.write_line(&[&"place", &session.url_query]);
     let options = &first.log.options;
     for machine in &options.machines {
-        writer.line(&[&"machine", &machine.name, &machine.address, &u8::from(machine.has_etcd)]);
+        writer.write_line(&[
+            &"machine",
+            &machine.name,
+            &machine.address,
+            &u8::from(machine.has_etcd),
+        ]);
     }
-    writer.line(&[
+    writer.write_line(&[
         &"options",
         &options.seed,
         &options.members,
@@ -41,22 +46,22 @@ pub(crate) fn write(session: &Session, uploads: Uploads) -> Writer<'_> {
         &options.quota_backend_bytes,
         &u8::from(options.kubernetes),
     ]);
-    writer.inputs(&first.log, 0);
+    writer.write_inputs(&first.log, 0);
     for (index, branch) in session.branches.iter().enumerate().skip(1) {
-        writer.branch(&session.branches[..index], branch);
+        writer.write_branch(&session.branches[..index], branch);
     }
     if (session.current, session.moment) != (0, first.log.end()) {
         let Moment { time_us, inputs } = session.moment;
-        writer.line(&[&"at", &session.current, &time_us, &inputs]);
+        writer.write_line(&[&"at", &session.current, &time_us, &inputs]);
     }
     for (name, value) in &session.view {
-        writer.line(&[&"view", name, value]);
+        writer.write_line(&[&"view", name, value]);
     }
     writer
 }
 
 impl<'a> Writer<'a> {
-    fn fields(&mut self, fields: &[&dyn Display]) {
+    fn write_fields(&mut self, fields: &[&dyn Display]) {
         for field in fields {
             for character in field.to_string().chars() {
                 match character {
@@ -71,95 +76,98 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn line(&mut self, fields: &[&dyn Display]) {
-        self.fields(fields);
+    fn write_line(&mut self, fields: &[&dyn Display]) {
+        self.write_fields(fields);
         self.text.pop();
         self.text.push('\n');
     }
 
     /// Writes only what distinguishes a branch from its parent.
-    fn branch(&mut self, earlier: &[Branch], branch: &'a Branch) {
+    fn write_branch(&mut self, earlier: &[Branch], branch: &'a Branch) {
         let origin = branch.origin.filter(|(parent, _)| *parent < earlier.len());
         let (index, moment) = origin.unwrap_or_default();
         let (parent, log) = (&earlier[index].log, &branch.log);
         let pairs = parent.inputs.iter().zip(&log.inputs).take(moment.inputs as usize);
-        let shared = pairs.take_while(|(a, b)| is_same(a, b)).count();
-        self.line(&[&"branch", &index, &moment.time_us, &shared]);
+        let shared = pairs.take_while(|(a, b)| is_same_input(a, b)).count();
+        self.write_line(&[&"branch", &index, &moment.time_us, &shared]);
         // A command that was running at the fork can end differently in each branch.
         for index in 0..shared as u32 {
-            let result = result_text(log.results.get(&index));
-            if result != result_text(parent.results.get(&index)) {
-                self.line(&[&"result", &index, &result]);
+            let result = format_result(log.results.get(&index));
+            if result != format_result(parent.results.get(&index)) {
+                self.write_line(&[&"result", &index, &result]);
             }
         }
-        self.inputs(log, shared);
+        self.write_inputs(log, shared);
     }
 
-    fn inputs(&mut self, log: &'a Log, shared: usize) {
+    fn write_inputs(&mut self, log: &'a SessionLog, shared: usize) {
         let mut time_us = log.inputs[..shared].last().map_or(0, |input| input.time_us);
         for (index, input) in log.inputs.iter().enumerate().skip(shared) {
             if let Some(terminal) = input.what.host().filter(|host| *host != self.terminal) {
                 self.terminal = terminal;
-                self.line(&[&"terminal", &terminal]);
+                self.write_line(&[&"terminal", &terminal]);
             }
-            self.input(index, input);
-            let result = result_text(log.results.get(&(index as u32)));
-            self.line(&[&result, &input.time_us.saturating_sub(time_us)]);
+            self.write_input(index, input);
+            let result = format_result(log.results.get(&(index as u32)));
+            self.write_line(&[&result, &input.time_us.saturating_sub(time_us)]);
             time_us = time_us.max(input.time_us);
         }
-        self.line(&[&"end", &log.end_us.saturating_sub(time_us)]);
+        self.write_line(&[&"end", &log.end_us.saturating_sub(time_us)]);
     }
 
-    fn input(&mut self, index: usize, input: &Recorded) {
+    fn write_input(&mut self, index: usize, input: &RecordedInput) {
         match &input.what {
-            What::Exec { line, .. } => self.fields(&[&"$", line]),
-            What::Act(action) => self.fields(&[&"action", &action.as_command()]),
-            What::Interrupt { .. } => self.fields(&[&"ctrl-c"]),
-            What::EndOfInput { .. } => self.fields(&[&"ctrl-d"]),
-            What::Edited { edit, text: None, .. } => self.fields(&[&"editor-close", edit]),
-            What::Edited { edit, text: Some(text), .. } => {
-                self.fields(&[&"editor-save", edit, text]);
+            SessionInput::Exec { line, .. } => self.write_fields(&[&"$", line]),
+            SessionInput::Act(action) => self.write_fields(&[&"action", &action.as_command()]),
+            SessionInput::Interrupt { .. } => self.write_fields(&[&"ctrl-c"]),
+            SessionInput::EndOfInput { .. } => self.write_fields(&[&"ctrl-d"]),
+            SessionInput::Edited { edit, text: None, .. } => {
+                self.write_fields(&[&"editor-close", edit])
             }
-            What::Editor { edit, request, .. } => match request {
+            SessionInput::Edited { edit, text: Some(text), .. } => {
+                self.write_fields(&[&"editor-save", edit, text]);
+            }
+            SessionInput::Editor { edit, request, .. } => match request {
                 Request::Write { name, text, mode } => {
                     let mode = match mode {
                         WriteMode::Create => "create",
                         WriteMode::Overwrite => "overwrite",
                         WriteMode::Force => "force",
                     };
-                    self.fields(&[&"editor-write", edit, &mode, name, text]);
+                    self.write_fields(&[&"editor-write", edit, &mode, name, text]);
                 }
-                Request::Read { name } => self.fields(&[&"editor-read", edit, name]),
-                Request::Fail => self.fields(&[&"editor-fail", edit]),
+                Request::Read { name } => self.write_fields(&[&"editor-read", edit, name]),
+                Request::Fail => self.write_fields(&[&"editor-fail", edit]),
             },
-            What::Opening { script } => self.fields(&[&"scene", script]),
-            What::HiddenExec { line, .. } => self.fields(&[&"setup", line]),
-            What::Upload { name, content, .. } => {
+            SessionInput::Opening { script } => self.write_fields(&[&"scene", script]),
+            SessionInput::HiddenExec { line, .. } => self.write_fields(&[&"setup", line]),
+            SessionInput::Upload { name, content, .. } => {
                 let content = match (content, self.uploads) {
-                    (None, _) | (_, Uploads::Omit) => String::new(),
-                    (Some(content), Uploads::Reference) if content.len() > INLINE_BYTES_MAX => {
+                    (None, _) | (_, UploadPolicy::Omit) => String::new(),
+                    (Some(content), UploadPolicy::Reference)
+                        if content.len() > INLINE_BYTES_MAX =>
+                    {
                         let key = upload_key(index, input.time_us, content);
                         self.referenced.push((key.clone(), content.clone()));
                         format!("@{key}")
                     }
                     (Some(content), _) => format!("={}", base64url::encode(content)),
                 };
-                self.fields(&[&"upload", name, &content]);
+                self.write_fields(&[&"upload", name, &content]);
             }
-            What::StepBegins { id } => self.fields(&[&"step", id]),
-            What::StepPassed => self.fields(&[&"passed"]),
+            SessionInput::StepBegins { id } => self.write_fields(&[&"step", id]),
+            SessionInput::StepPassed => self.write_fields(&[&"passed"]),
         }
     }
 }
 
 /// Like `==`, but without reading an upload that both branches share in memory.
-fn is_same(a: &Recorded, b: &Recorded) -> bool {
+fn is_same_input(a: &RecordedInput, b: &RecordedInput) -> bool {
     match (&a.what, &b.what) {
-        (What::Upload { content: Some(x), .. }, What::Upload { content: Some(y), .. })
-            if x.len() > INLINE_BYTES_MAX && x.as_ptr() == y.as_ptr() =>
-        {
-            a.time_us == b.time_us
-        }
+        (
+            SessionInput::Upload { content: Some(x), .. },
+            SessionInput::Upload { content: Some(y), .. },
+        ) if x.len() > INLINE_BYTES_MAX && x.as_ptr() == y.as_ptr() => a.time_us == b.time_us,
         _ => a == b,
     }
 }
@@ -171,6 +179,6 @@ fn upload_key(index: usize, time_us: u64, content: &[u8]) -> String {
     format!("{index}-{time_us}-{}-{head:x}-{tail:x}", content.len())
 }
 
-fn result_text(result: Option<&LineResult>) -> String {
+fn format_result(result: Option<&LineResult>) -> String {
     result.map_or_else(String::new, |it| format!("{}:{:x}", it.code, it.output_hash))
 }

@@ -14,13 +14,13 @@ pub const INDEX: &str = "index.html";
 
 /// wasm-bindgen's glue names import modules like files, so there only existing files count as
 /// references.
-const GLUE: [&str; 5] = ["console.js", "inspect.js", "kube.js", "lab.js", "ui.js"];
+const GLUE_FILES: [&str; 5] = ["console.js", "inspect.js", "kube.js", "lab.js", "ui.js"];
 
 /// Files by name, before or after hashing.
 pub type Files = BTreeMap<String, Vec<u8>>;
 
 /// The result of [`hash_names`].
-pub struct Hashed {
+pub struct HashedFiles {
     /// Contents by final name.
     pub files: Files,
     /// Final name by source name, of every file that the page needs.
@@ -34,15 +34,15 @@ pub struct Hashed {
 ///
 /// # Errors
 /// When a referenced file is missing, references form a cycle, or a text is not UTF-8.
-pub fn hash_names(sources: &Files, later: &[String]) -> Result<Hashed> {
+pub fn hash_names(sources: &Files, later: &[String]) -> Result<HashedFiles> {
     let mut order = Vec::new();
-    visit(INDEX, sources, later, &mut Vec::new(), &mut order)?;
+    visit_references(INDEX, sources, later, &mut Vec::new(), &mut order)?;
     let mut names = BTreeMap::new();
     let mut files = Files::new();
     for source in order {
         let Some(bytes) = sources.get(&source) else { bail!("{source} does not exist") };
         let bytes = match is_text(&source) {
-            true => rewrite(std::str::from_utf8(bytes)?, &names).into_bytes(),
+            true => rewrite_references(std::str::from_utf8(bytes)?, &names).into_bytes(),
             false => bytes.clone(),
         };
         let name = if source == INDEX { source.clone() } else { hashed_name(&source, &bytes) };
@@ -50,11 +50,11 @@ pub fn hash_names(sources: &Files, later: &[String]) -> Result<Hashed> {
         names.insert(source, name);
     }
     let unused = sources.keys().filter(|name| !names.contains_key(*name)).cloned().collect();
-    Ok(Hashed { files, names, unused })
+    Ok(HashedFiles { files, names, unused })
 }
 
 /// Depth first, so that a file comes after everything that it refers to.
-fn visit(
+fn visit_references(
     name: &str,
     sources: &Files,
     later: &[String],
@@ -73,10 +73,10 @@ fn visit(
     }
     path.push(name.to_owned());
     if is_text(name) {
-        let is_glue = GLUE.contains(&name);
-        let inner = references(std::str::from_utf8(bytes)?).into_iter();
+        let is_glue = GLUE_FILES.contains(&name);
+        let inner = referenced_names(std::str::from_utf8(bytes)?).into_iter();
         for inner in inner.filter(|inner| !is_glue || sources.contains_key(inner)) {
-            visit(&inner, sources, later, path, order)?;
+            visit_references(&inner, sources, later, path, order)?;
         }
     }
     path.pop();
@@ -89,12 +89,12 @@ fn is_text(name: &str) -> bool {
 }
 
 /// The names in every quoted or parenthesised `./name.ext` or `./dir/name.ext` of a text.
-fn references(text: &str) -> BTreeSet<String> {
-    literals(text).map(|(_, name)| name.to_owned()).collect()
+fn referenced_names(text: &str) -> BTreeSet<String> {
+    find_references(text).map(|(_, name)| name.to_owned()).collect()
 }
 
 /// Every literal reference with its position in the text.
-fn literals(text: &str) -> impl Iterator<Item = (usize, &str)> {
+fn find_references(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let opens = |before: &str| before.ends_with(['"', '\'', '`', '(']);
     text.match_indices("./").filter_map(move |(at, _)| {
         let rest = &text[at + 2..];
@@ -105,10 +105,10 @@ fn literals(text: &str) -> impl Iterator<Item = (usize, &str)> {
     })
 }
 
-fn rewrite(text: &str, names: &BTreeMap<String, String>) -> String {
+fn rewrite_references(text: &str, names: &BTreeMap<String, String>) -> String {
     let mut out = String::with_capacity(text.len());
     let mut copied = 0;
-    for (at, name) in literals(text) {
+    for (at, name) in find_references(text) {
         if let Some(hashed) = names.get(name) {
             out += &text[copied..at];
             out += hashed;
@@ -150,7 +150,7 @@ mod tests {
                 continue;
             }
             let text = String::from_utf8_lossy(bytes).into_owned();
-            for inner in references(&text) {
+            for inner in referenced_names(&text) {
                 assert!(hashed.files.contains_key(&inner), "{name} names {inner}");
                 assert!(is_hashed_name(&inner), "{name} names {inner}");
             }
@@ -182,7 +182,7 @@ mod tests {
             ("'./dir/'", vec![]),
             ("'./' './lab'", vec![]),
         ] {
-            assert_eq!(Vec::from_iter(references(text)), expected, "{text}");
+            assert_eq!(Vec::from_iter(referenced_names(text)), expected, "{text}");
         }
     }
 

@@ -15,7 +15,7 @@ use wasm_bindgen_cli_support::Bindgen;
 use xtask::page::Glue;
 
 /// The output of wasm-bindgen for one module.
-pub struct Bound {
+pub struct BindgenOutput {
     pub js: Vec<u8>,
     pub wasm: Vec<u8>,
 }
@@ -28,13 +28,13 @@ pub struct Bound {
 /// # Errors
 /// When wasm-bindgen rejects the module, or the module has JavaScript snippets, which are not
 /// supported.
-pub fn bind(
+pub fn run_bindgen(
     name: &str,
     input: &Path,
     scratch: &Path,
     glue: Glue,
     keep_names: bool,
-) -> Result<Bound> {
+) -> Result<BindgenOutput> {
     let mut bindgen = Bindgen::new();
     bindgen.input_path(input).out_name(name).typescript(false).omit_default_module_path(true);
     bindgen.remove_name_section(!keep_names).remove_producers_section(!keep_names);
@@ -63,7 +63,7 @@ pub fn bind(
         Glue::Module => js,
         Glue::Factory => wrap_factory(&js)?,
     };
-    Ok(Bound { js: js.into_bytes(), wasm })
+    Ok(BindgenOutput { js: js.into_bytes(), wasm })
 }
 
 /// Wraps wasm-bindgen's `no-modules` glue into `create()`.

@@ -4,7 +4,7 @@
 //! They have no comment markers inside CSS strings, and no template literals over several lines.
 
 /// The file without its comments. Other kinds of file are returned unchanged.
-pub(crate) fn without_comments(name: &str, bytes: Vec<u8>) -> Vec<u8> {
+pub(crate) fn strip_comments(name: &str, bytes: Vec<u8>) -> Vec<u8> {
     let strip = match name.rsplit('.').next() {
         Some("css") => strip_css,
         Some("js") => strip_js,
@@ -44,7 +44,7 @@ mod tests {
 
     #[test]
     fn comments_go_and_slashes_in_code_stay() {
-        let strip = |name, text: &str| String::from_utf8(without_comments(name, text.into()));
+        let strip = |name, text: &str| String::from_utf8(strip_comments(name, text.into()));
         let css = "/* One\n   two */\na { grid-area: 1 / 2; } /* three */\n";
         assert_eq!(strip("a.css", css).unwrap(), "a { grid-area: 1 / 2; }\n");
         let js = "// One\n/**\n * Two\n */\n  go('http://a',\n    2\n    * 3);\n";

@@ -58,7 +58,7 @@ mod tests {
     use super::*;
 
     /// A module that imports `module.name` as a function without parameters.
-    fn importing(module: &str, name: &str) -> Vec<u8> {
+    fn module_importing(module: &str, name: &str) -> Vec<u8> {
         let mut wasm = b"\0asm\x01\0\0\0".to_vec();
         wasm.extend([1, 4, 1, 0x60, 0, 0]);
         let mut entry = vec![1, module.len() as u8];
@@ -83,7 +83,7 @@ mod tests {
             ("env", "memory_grow", false),
             ("wasi_snapshot_preview1", "random_get", false),
         ] {
-            let wasm = importing(module, name);
+            let wasm = module_importing(module, name);
             assert_eq!(imports(&wasm).unwrap(), [(module.into(), name.into())]);
             assert_eq!(check_deterministic("m", &wasm).is_ok(), allowed, "{module}.{name}");
         }

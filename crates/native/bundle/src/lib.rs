@@ -17,7 +17,7 @@ pub mod sizes;
 mod snip;
 #[cfg(feature = "optimised")]
 mod split;
-mod words;
+mod translations;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -26,18 +26,18 @@ use anyhow::{Context, Result, anyhow, bail};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use site::CSP;
 use site::names::sha256;
-use xtask::page::{MODULES, Module, Purpose};
-use xtask::process::step;
+use xtask::page::{BuildMode, MODULES, Module};
+use xtask::process::run_step;
 use xtask::workspace::Workspace;
 
 use crate::assets::{Files, INDEX, hash_names};
-use crate::bindgen::{Bound, bind};
+use crate::bindgen::{BindgenOutput, run_bindgen};
 use crate::imports::check_deterministic;
 use crate::sizes::{Size, Sizes};
 use crate::snip::snip;
 
 /// Kinds of files that `web/` may hold beside its Rust code.
-const WEB_KINDS: [&str; 7] = ["js", "svg", "png", "tsv", "txt", "woff2", "webmanifest"];
+const WEB_EXTENSIONS: [&str; 7] = ["js", "svg", "png", "tsv", "txt", "woff2", "webmanifest"];
 
 /// Each style sheet is made of the files in one directory below `web/`, in the order of their names.
 const STYLE_SHEETS: [(&str, &str); 2] = [("style.css", "styles"), ("later.css", "styles/later")];
@@ -46,31 +46,33 @@ const STYLE_SHEETS: [(&str, &str); 2] = [("style.css", "styles"), ("later.css", 
 ///
 /// # Errors
 /// The first step that fails.
-pub fn bundle(workspace: &Workspace, purpose: Purpose, dir: &Path) -> Result<Sizes> {
-    let mut sources = step("wasm-bindgen", || sources(workspace, purpose))?;
-    let lessons = step("lessons", || lessons(&workspace.root.join("lessons"), &mut sources))?;
-    step("static files", || write(&sources, &lessons, purpose, dir))
+pub fn bundle(workspace: &Workspace, purpose: BuildMode, dir: &Path) -> Result<Sizes> {
+    let mut sources = run_step("wasm-bindgen", || collect_sources(workspace, purpose))?;
+    let lessons =
+        run_step("lessons", || build_lessons(&workspace.root.join("lessons"), &mut sources))?;
+    run_step("static files", || write_site(&sources, &lessons, purpose, dir))
 }
 
 /// Every file of the page by source name, including generated ones.
-fn sources(workspace: &Workspace, purpose: Purpose) -> Result<Files> {
-    let mut files = static_sources(&workspace.root)?;
-    files.extend(words::tables(&workspace.root)?);
+fn collect_sources(workspace: &Workspace, purpose: BuildMode) -> Result<Files> {
+    let mut files = read_static_sources(&workspace.root)?;
+    files.extend(translations::build_tables(&workspace.root)?);
     let modules = MODULES.iter().filter(|module| !module.is_deferred(purpose));
     // Each module takes seconds and they are independent, so process them in parallel.
-    let made: Vec<Result<Files>> = std::thread::scope(|scope| {
-        let started: Vec<_> =
-            modules.map(|module| scope.spawn(|| made(workspace, purpose, module))).collect();
+    let built: Vec<Result<Files>> = std::thread::scope(|scope| {
+        let started: Vec<_> = modules
+            .map(|module| scope.spawn(|| build_module(workspace, purpose, module)))
+            .collect();
         let ended = started.into_iter().map(|thread| thread.join());
-        ended.map(|made| made.unwrap_or_else(|_| Err(anyhow!("wasm-bindgen panicked")))).collect()
+        ended.map(|built| built.unwrap_or_else(|_| Err(anyhow!("wasm-bindgen panicked")))).collect()
     });
-    for made in made {
-        files.extend(made?);
+    for built in built {
+        files.extend(built?);
     }
     // The tests get the same text as visitors. Only `serve` keeps the comments, for debugging.
-    for name in sizes::FIRST_PAINT.iter().filter(|_| purpose != Purpose::Serve) {
+    for name in sizes::FIRST_PAINT.iter().filter(|_| purpose != BuildMode::Serve) {
         if let Some(bytes) = files.get_mut(*name) {
-            *bytes = comments::without_comments(name, std::mem::take(bytes));
+            *bytes = comments::strip_comments(name, std::mem::take(bytes));
         }
     }
     Ok(files)
@@ -81,37 +83,38 @@ fn sources(workspace: &Workspace, purpose: Purpose) -> Result<Files> {
 ///
 /// # Errors
 /// When there is no such module, or it cannot be written.
-pub fn add(workspace: &Workspace, file: &str, dir: &Path) -> Result<()> {
+pub fn add_deferred_module(workspace: &Workspace, file: &str, dir: &Path) -> Result<()> {
     let module = MODULES.iter().find(|module| module.file == file);
     let module = module.with_context(|| format!("there is no module {file}"))?;
-    for (name, bytes) in made(workspace, Purpose::Serve, module)? {
+    for (name, bytes) in build_module(workspace, BuildMode::Serve, module)? {
         fs::write(dir.join(name), bytes)?;
     }
     Ok(())
 }
 
 /// A module as the page fetches it, with its glue if it has any.
-fn made(workspace: &Workspace, purpose: Purpose, module: &Module) -> Result<Files> {
+fn build_module(workspace: &Workspace, purpose: BuildMode, module: &Module) -> Result<Files> {
     let mut files = Files::new();
     let Module { file, glue, .. } = *module;
     let name = file.trim_end_matches(".wasm");
-    let input = module.compiled(workspace, purpose);
+    let input = module.output_path(workspace, purpose);
     let keep_names = !purpose.is_optimised();
-    let scratch = workspace.scratch(if keep_names { "bindgen" } else { "bindgen-web" }).join(name);
+    let scratch =
+        workspace.scratch_path(if keep_names { "bindgen" } else { "bindgen-web" }).join(name);
     let input = match name {
-        "lab" if !keep_names => snipped(&input, workspace)?,
-        "ui" if !keep_names => first_half(&input, workspace, &mut files)?,
+        "lab" if !keep_names => strip_reflection(&input, workspace)?,
+        "ui" if !keep_names => split_module(&input, workspace, &mut files)?,
         _ => input,
     };
     let wasm = match glue {
         Some(glue) => {
-            let Bound { js, wasm } = bind(name, &input, &scratch, glue, keep_names)?;
-            let js = if files.is_empty() { js } else { with_loader(js)? };
+            let BindgenOutput { js, wasm } = run_bindgen(name, &input, &scratch, glue, keep_names)?;
+            let js = if files.is_empty() { js } else { inline_loader(js)? };
             files.insert(format!("{name}.js"), js);
             wasm
         }
         None if keep_names => fs::read(&input)?,
-        None => snip::without_names(&fs::read(&input)?)?,
+        None => snip::strip_custom_sections(&fs::read(&input)?)?,
     };
     if name != "ui" {
         let imports = check_deterministic(file, &wasm)?;
@@ -126,32 +129,32 @@ fn made(workspace: &Workspace, purpose: Purpose, module: &Module) -> Result<File
 
 /// Returns the part of the module needed for first paint, and adds the rest to `files`.
 #[cfg(feature = "optimised")]
-fn first_half(input: &Path, workspace: &Workspace, files: &mut Files) -> Result<PathBuf> {
+fn split_module(input: &Path, workspace: &Workspace, files: &mut Files) -> Result<PathBuf> {
     let (first, second) = split::split(input, workspace)?;
-    files.insert(split::LATER.to_owned(), second);
+    files.insert(split::DEFERRED_MODULE.to_owned(), second);
     Ok(first)
 }
 
 #[cfg(feature = "optimised")]
-fn with_loader(glue: Vec<u8>) -> Result<Vec<u8>> {
-    Ok(split::with_loader(&String::from_utf8(glue)?)?.into_bytes())
+fn inline_loader(glue: Vec<u8>) -> Result<Vec<u8>> {
+    Ok(split::inline_loader(&String::from_utf8(glue)?)?.into_bytes())
 }
 
 #[cfg(not(feature = "optimised"))]
-fn first_half(_: &Path, _: &Workspace, _: &mut Files) -> Result<PathBuf> {
+fn split_module(_: &Path, _: &Workspace, _: &mut Files) -> Result<PathBuf> {
     bail!("this build of the bundler makes no page for visitors: it lacks the feature `optimised`")
 }
 
 #[cfg(not(feature = "optimised"))]
-fn with_loader(glue: Vec<u8>) -> Result<Vec<u8>> {
+fn inline_loader(glue: Vec<u8>) -> Result<Vec<u8>> {
     Ok(glue)
 }
 
 /// Removes unused protobuf reflection code from the module.
-fn snipped(input: &Path, workspace: &Workspace) -> Result<PathBuf> {
+fn strip_reflection(input: &Path, workspace: &Workspace) -> Result<PathBuf> {
     let (wasm, count, bytes) = snip(&fs::read(input)?)?;
     println!("   left {count} functions of protobuf's reflection out of lab.wasm: {bytes} bytes");
-    let dir = workspace.scratch("snipped");
+    let dir = workspace.scratch_path("snipped");
     fs::create_dir_all(&dir)?;
     let path = dir.join("lab.wasm");
     fs::write(&path, wasm)?;
@@ -160,7 +163,7 @@ fn snipped(input: &Path, workspace: &Workspace) -> Result<PathBuf> {
 
 /// Adds the lesson index and the library to the sources, and returns the lessons as (source name,
 /// final name, bytes).
-fn lessons(dir: &Path, sources: &mut Files) -> Result<Vec<(String, String, Vec<u8>)>> {
+fn build_lessons(dir: &Path, sources: &mut Files) -> Result<Vec<(String, String, Vec<u8>)>> {
     let (bundle, problems) = publish::build(&publish::read(dir).map_err(|text| anyhow!(text))?);
     if !problems.is_empty() {
         let lines: Vec<String> = problems.iter().map(|p| format!("lessons/{p}")).collect();
@@ -179,7 +182,7 @@ fn lessons(dir: &Path, sources: &mut Files) -> Result<Vec<(String, String, Vec<u
 }
 
 /// `index.html`, the style sheets and the assets directly in `web/`.
-fn static_sources(root: &Path) -> Result<Files> {
+fn read_static_sources(root: &Path) -> Result<Files> {
     let web = root.join("web");
     let index = [root.join(INDEX), web.join(INDEX)].into_iter().find(|path| path.is_file());
     let index = fs::read(index.context("index.html does not exist")?)?;
@@ -188,18 +191,18 @@ fn static_sources(root: &Path) -> Result<Files> {
     for entry in fs::read_dir(&web)? {
         let path = entry?.path();
         let kind = path.extension().unwrap_or_default().to_string_lossy().into_owned();
-        if path.is_file() && WEB_KINDS.contains(&kind.as_str()) {
+        if path.is_file() && WEB_EXTENSIONS.contains(&kind.as_str()) {
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
             files.insert(name, fs::read(&path)?);
         }
     }
     for (name, dir) in STYLE_SHEETS {
-        files.insert(name.to_owned(), style_sheet(&web.join(dir))?);
+        files.insert(name.to_owned(), build_style_sheet(&web.join(dir))?);
     }
     Ok(files)
 }
 
-fn style_sheet(dir: &Path) -> Result<Vec<u8>> {
+fn build_style_sheet(dir: &Path) -> Result<Vec<u8>> {
     let entries = fs::read_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;
     let mut paths = entries.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>>>()?;
     paths.retain(|path| path.extension().is_some_and(|kind| kind == "css"));
@@ -234,10 +237,10 @@ fn check_index(html: &str) -> Result<()> {
 
 /// Hashes, compresses and writes the files. The old directory is replaced only when the new one is
 /// complete.
-fn write(
+fn write_site(
     sources: &Files,
     lessons: &[(String, String, Vec<u8>)],
-    purpose: Purpose,
+    purpose: BuildMode,
     dir: &Path,
 ) -> Result<Sizes> {
     let later = MODULES.iter().filter(|module| module.is_deferred(purpose));
@@ -276,10 +279,10 @@ fn write(
 
 /// Writes compressed copies beside `path`, and returns the sizes.
 #[cfg(feature = "optimised")]
-fn precompress(source: &str, path: &Path, raw: &[u8], purpose: Purpose) -> Result<Size> {
+fn precompress(source: &str, path: &Path, raw: &[u8], purpose: BuildMode) -> Result<Size> {
     use crate::compress::Effort;
     // Less effort can only overstate a size.
-    let is_quick = purpose == Purpose::Test && !sizes::has_tight_budget(source);
+    let is_quick = purpose == BuildMode::Test && !sizes::has_tight_budget(source);
     let effort = if is_quick { Effort::Quick } else { Effort::Best };
     let write = |extension: &str, bytes: Vec<u8>| {
         fs::write(path.with_added_extension(extension), &bytes).map(|()| bytes.len())
@@ -294,7 +297,7 @@ fn precompress(source: &str, path: &Path, raw: &[u8], purpose: Purpose) -> Resul
 
 /// Compression gains nothing on loopback.
 #[cfg(not(feature = "optimised"))]
-fn precompress(_: &str, _: &Path, raw: &[u8], _: Purpose) -> Result<Size> {
+fn precompress(_: &str, _: &Path, raw: &[u8], _: BuildMode) -> Result<Size> {
     Ok(Size { raw: raw.len(), ..Size::default() })
 }
 

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use anyhow::{Result, bail};
 use bundle::{bundle, sizes};
-use xtask::page::{Purpose, SIZES};
+use xtask::page::{BuildMode, SIZES};
 use xtask::workspace::Workspace;
 
 fn main() -> ExitCode {
@@ -23,34 +23,34 @@ fn run(words: &[String]) -> Result<()> {
     let (purpose, dir) = match words {
         #[cfg(feature = "release")]
         [word, page, out, program @ ..] if word == "package" => {
-            return package(Path::new(page), Path::new(out), program);
+            return write_packages(Path::new(page), Path::new(out), program);
         }
         [file, dir] if file.ends_with(".wasm") => {
-            return bundle::add(&Workspace::find()?, file, Path::new(dir));
+            return bundle::add_deferred_module(&Workspace::find()?, file, Path::new(dir));
         }
         [purpose, dir] => (purpose, dir),
         _ => bail!(
             "usage: bundle PURPOSE DIR | bundle MODULE.wasm DIR | bundle package DIR OUT [TARGET PROGRAM]"
         ),
     };
-    let Some(purpose) = Purpose::named(purpose) else { bail!("unknown purpose: {purpose}") };
+    let Some(purpose) = BuildMode::from_name(purpose) else { bail!("unknown purpose: {purpose}") };
     let workspace = Workspace::find()?;
     let sizes = bundle(&workspace, purpose, Path::new(dir))?;
-    if matches!(purpose, Purpose::Release | Purpose::Test) {
-        std::fs::write(workspace.scratch(SIZES), sizes::rows(&sizes))?;
-        println!("\n{}", sizes::table(&sizes));
-        sizes::check(&sizes)?;
+    if matches!(purpose, BuildMode::Release | BuildMode::Test) {
+        std::fs::write(workspace.scratch_path(SIZES), sizes::format_tsv(&sizes))?;
+        println!("\n{}", sizes::format_table(&sizes));
+        sizes::check_budgets(&sizes)?;
     }
     Ok(())
 }
 
 #[cfg(feature = "release")]
-fn package(page: &Path, out: &Path, program: &[String]) -> Result<()> {
+fn write_packages(page: &Path, out: &Path, program: &[String]) -> Result<()> {
     let root = Workspace::find()?.root;
-    let mut packages = bundle::package::of_page(&root, page)?;
+    let mut packages = bundle::package::package_page(&root, page)?;
     if let [target, path] = program {
-        let platform = xtask::package::Platform::named(target)?;
-        packages.extend(bundle::package::of_program(&root, platform, &std::fs::read(path)?)?);
+        let platform = xtask::package::Platform::from_target(target)?;
+        packages.extend(bundle::package::package_program(&root, platform, &std::fs::read(path)?)?);
     }
     std::fs::create_dir_all(out)?;
     for (name, bytes) in packages {

@@ -18,18 +18,18 @@ use crate::assets::Files;
 use crate::compress::{Effort, gzip};
 
 /// The version placeholder in the files of `web/package`.
-const VERSION_PLACE: &str = "0.0.0";
+const VERSION_PLACEHOLDER: &str = "0.0.0";
 
 /// The packages of the page, by file name.
 ///
 /// # Errors
 /// When a file cannot be read.
-pub fn of_page(root: &Path, page: &Path) -> Result<Files> {
+pub fn package_page(root: &Path, page: &Path) -> Result<Files> {
     let mut manifest = npm_manifest(root)?;
     let programs = PLATFORMS.map(|platform| (format!("etcd-lab-{}", platform.npm), VERSION));
     manifest["optionalDependencies"] = json!(BTreeMap::from(programs));
-    let mut site = with_licence(root, &["HOSTING.txt"])?;
-    let mut npm = with_licence(root, &["etcd-lab.js", "README.md"])?;
+    let mut site = read_with_licence(root, &["HOSTING.txt"])?;
+    let mut npm = read_with_licence(root, &["etcd-lab.js", "README.md"])?;
     npm.insert("package.json".into(), serde_json::to_vec_pretty(&manifest)?);
     for path in files_below(page)? {
         let name = path.strip_prefix(page)?.to_string_lossy().replace('\\', "/");
@@ -40,8 +40,8 @@ pub fn of_page(root: &Path, page: &Path) -> Result<Files> {
         site.insert(name, fs::read(&path)?);
     }
     Ok(Files::from([
-        (format!("etcd-lab-{VERSION}-site.tar.gz"), tar_gz("etcd-lab", &site)?),
-        (format!("etcd-lab-{VERSION}.tgz"), tar_gz("package", &npm)?),
+        (format!("etcd-lab-{VERSION}-site.tar.gz"), build_tar_gz("etcd-lab", &site)?),
+        (format!("etcd-lab-{VERSION}.tgz"), build_tar_gz("package", &npm)?),
     ]))
 }
 
@@ -49,13 +49,13 @@ pub fn of_page(root: &Path, page: &Path) -> Result<Files> {
 ///
 /// # Errors
 /// When a file cannot be read.
-pub fn of_program(root: &Path, platform: Platform, program: &[u8]) -> Result<Files> {
-    let mut files = with_licence(root, &["README.md"])?;
-    files.insert(platform.program().into(), program.to_vec());
+pub fn package_program(root: &Path, platform: Platform, program: &[u8]) -> Result<Files> {
+    let mut files = read_with_licence(root, &["README.md"])?;
+    files.insert(platform.program_name().into(), program.to_vec());
     let stem = platform.archive_stem();
     let mut packages = Files::from([
-        (format!("{stem}.tar.gz"), tar_gz(&stem, &files)?),
-        (platform.wheel_file(), wheel(root, platform, program)?),
+        (format!("{stem}.tar.gz"), build_tar_gz(&stem, &files)?),
+        (platform.wheel_file(), build_wheel(root, platform, program)?),
     ]);
     let (os, cpu) = platform.npm.split_once('-').context("not a platform of npm")?;
     let manifest = json!({
@@ -68,29 +68,30 @@ pub fn of_program(root: &Path, platform: Platform, program: &[u8]) -> Result<Fil
         "preferUnplugged": true,
     });
     files.insert("package.json".into(), serde_json::to_vec_pretty(&manifest)?);
-    packages.insert(platform.npm_file(), tar_gz("package", &files)?);
+    packages.insert(platform.npm_file(), build_tar_gz("package", &files)?);
     if platform.target.ends_with("-musl") {
-        let text = source(root, "Containerfile")?.replace(PLATFORMS[0].target, platform.target);
+        let text =
+            read_template(root, "Containerfile")?.replace(PLATFORMS[0].target, platform.target);
         packages.insert("Containerfile".into(), text.into());
     }
     Ok(packages)
 }
 
 /// Installers put the files in `NAME.data/scripts` on the `PATH`, so the wheel needs no Python code.
-fn wheel(root: &Path, platform: Platform, program: &[u8]) -> Result<Vec<u8>> {
+fn build_wheel(root: &Path, platform: Platform, program: &[u8]) -> Result<Vec<u8>> {
     let metadata = format!(
         "Metadata-Version: 2.1\nName: etcd-lab\nVersion: {VERSION}\nSummary: {}\nLicense: {}\n\
          Description-Content-Type: text/markdown\n\n{}",
         npm_manifest(root)?["description"].as_str().unwrap_or_default(),
         env!("CARGO_PKG_LICENSE"),
-        source(root, "README.md")?,
+        read_template(root, "README.md")?,
     );
     let tags: String =
         platform.wheel.split('.').map(|tag| format!("Tag: py3-none-{tag}\n")).collect();
     let format = format!("Wheel-Version: 1.0\nGenerator: etcd-lab\nRoot-Is-Purelib: false\n{tags}");
     let info = |name| format!("etcd_lab-{VERSION}.dist-info/{name}");
     let mut files = Files::from([
-        (format!("etcd_lab-{VERSION}.data/scripts/{}", platform.program()), program.to_vec()),
+        (format!("etcd_lab-{VERSION}.data/scripts/{}", platform.program_name()), program.to_vec()),
         (info("LICENSE"), fs::read(root.join("LICENSE"))?),
         (info("METADATA"), metadata.into()),
         (info("WHEEL"), format.into()),
@@ -102,40 +103,40 @@ fn wheel(root: &Path, platform: Platform, program: &[u8]) -> Result<Vec<u8>> {
     files.insert(info("RECORD"), record.into());
     let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
     for (name, bytes) in &files {
-        zip.start_file(name, SimpleFileOptions::default().unix_permissions(mode(name)))?;
+        zip.start_file(name, SimpleFileOptions::default().unix_permissions(file_mode(name)))?;
         zip.write_all(bytes)?;
     }
     Ok(zip.finish()?.into_inner())
 }
 
-fn tar_gz(dir: &str, files: &Files) -> Result<Vec<u8>> {
+fn build_tar_gz(dir: &str, files: &Files) -> Result<Vec<u8>> {
     let mut tar = tar::Builder::new(Vec::new());
     for (name, bytes) in files {
         let mut header = tar::Header::new_gnu();
         header.set_size(bytes.len() as u64);
-        header.set_mode(mode(name));
+        header.set_mode(file_mode(name));
         tar.append_data(&mut header, format!("{dir}/{name}"), &bytes[..])?;
     }
     gzip(&tar.into_inner()?, Effort::Best)
 }
 
-fn mode(name: &str) -> u32 {
+fn file_mode(name: &str) -> u32 {
     if Path::new(name).file_stem().is_some_and(|stem| stem == "etcd-lab") { 0o755 } else { 0o644 }
 }
 
-fn source(root: &Path, name: &str) -> Result<String> {
+fn read_template(root: &Path, name: &str) -> Result<String> {
     let text = fs::read_to_string(root.join("web/package").join(name));
-    Ok(text.with_context(|| format!("web/package/{name}"))?.replace(VERSION_PLACE, VERSION))
+    Ok(text.with_context(|| format!("web/package/{name}"))?.replace(VERSION_PLACEHOLDER, VERSION))
 }
 
 fn npm_manifest(root: &Path) -> Result<Value> {
-    Ok(serde_json::from_str(&source(root, "package.json")?)?)
+    Ok(serde_json::from_str(&read_template(root, "package.json")?)?)
 }
 
-fn with_licence(root: &Path, names: &[&str]) -> Result<Files> {
+fn read_with_licence(root: &Path, names: &[&str]) -> Result<Files> {
     let mut files = Files::from([("LICENSE".into(), fs::read(root.join("LICENSE"))?)]);
     for name in names {
-        files.insert((*name).into(), source(root, name)?.into());
+        files.insert((*name).into(), read_template(root, name)?.into());
     }
     Ok(files)
 }
@@ -148,7 +149,7 @@ mod tests {
     fn every_package_of_every_platform_has_an_executable_program() {
         let root = xtask::workspace::Workspace::find().unwrap().root;
         for platform in PLATFORMS {
-            let packages = of_program(&root, platform, b"program").unwrap();
+            let packages = package_program(&root, platform, b"program").unwrap();
             let stem = platform.archive_stem();
             for (file, dir) in
                 [(format!("{stem}.tar.gz"), &*stem), (platform.npm_file(), "package")]
@@ -157,11 +158,11 @@ mod tests {
                 let entries = tar.entries().unwrap().map(Result::unwrap);
                 let programs = entries.filter(|entry| entry.header().mode().unwrap() == 0o755);
                 let paths: Vec<_> = programs.map(|it| it.path().unwrap().into_owned()).collect();
-                assert_eq!(paths, [Path::new(dir).join(platform.program())]);
+                assert_eq!(paths, [Path::new(dir).join(platform.program_name())]);
             }
             let wheel = Cursor::new(&packages[&platform.wheel_file()]);
             let mut wheel = zip::ZipArchive::new(wheel).unwrap();
-            let script = format!("etcd_lab-{VERSION}.data/scripts/{}", platform.program());
+            let script = format!("etcd_lab-{VERSION}.data/scripts/{}", platform.program_name());
             assert_eq!(wheel.by_name(&script).unwrap().unix_mode(), Some(0o100755));
             assert_eq!(packages.contains_key("Containerfile"), stem.contains("musl"));
         }

@@ -3,10 +3,10 @@
 //! Browsers look for a new service worker under its old URL, so its name has no hash. The list
 //! makes its content change with every build.
 
-use xtask::page::Purpose;
+use xtask::page::BuildMode;
 
 use crate::assets::INDEX;
-use crate::sizes::is_early;
+use crate::sizes::is_needed_to_start;
 
 /// The name of the script in `web/` and in the build.
 pub(crate) const FILE: &str = "service-worker.js";
@@ -29,17 +29,17 @@ const ALSO_REQUIRED: [&str; 9] = [
 pub(crate) fn generate<'a>(
     script: &[u8],
     files: impl Iterator<Item = (&'a str, &'a str, usize)>,
-    purpose: Purpose,
+    purpose: BuildMode,
 ) -> Vec<u8> {
     let (mut sizes, mut required) = (Vec::new(), Vec::new());
     for (source, name, length) in files.filter(|(source, ..)| *source != INDEX) {
         sizes.push(format!("\"{name}\":{length}"));
-        if is_early(source) || ALSO_REQUIRED.contains(&source) {
+        if is_needed_to_start(source) || ALSO_REQUIRED.contains(&source) {
             required.push(format!("\"{name}\""));
         }
     }
     // `cargo xtask serve` adds modules later and without hashes, so stored copies would go stale.
-    let is_development = purpose == Purpose::Serve;
+    let is_development = purpose == BuildMode::Serve;
     // `web/files.js` recognises the list by its first words.
     let list = format!(
         "const BUILD = {{\"isDevelopment\":{is_development},\"required\":[{}],\"sizes\":{{{}}}}};\n",
@@ -63,10 +63,10 @@ mod tests {
         ];
         let text = |purpose| String::from_utf8(generate(b"run()", files.into_iter(), purpose));
         assert_eq!(
-            text(Purpose::Release).unwrap(),
+            text(BuildMode::Release).unwrap(),
             "const BUILD = {\"isDevelopment\":false,\"required\":[\"lab-1.wasm\",\"console-2.wasm\"],\
              \"sizes\":{\"lab-1.wasm\":2,\"console-2.wasm\":3,\"kube-3.wasm\":4}};\nrun()"
         );
-        assert!(text(Purpose::Serve).unwrap().contains("\"isDevelopment\":true"));
+        assert!(text(BuildMode::Serve).unwrap().contains("\"isDevelopment\":true"));
     }
 }

@@ -67,46 +67,46 @@ const OFFLINE: [&str; 5] =
 /// The directory of lessons, which are fetched on demand.
 const LESSONS: &str = "lessons/";
 /// The directory of translations, each fetched only when its language is chosen.
-const WORDS: &str = "words/";
+const TRANSLATIONS: &str = "words/";
 
 /// Whether the part must be loaded before the cluster can run.
-pub fn is_early(name: &str) -> bool {
+pub fn is_needed_to_start(name: &str) -> bool {
     !ON_DEMAND.contains(&name)
         && !OFFLINE.contains(&name)
         && !name.starts_with(LESSONS)
-        && !name.starts_with(WORDS)
+        && !name.starts_with(TRANSLATIONS)
 }
 
 /// Whether a test run needs the part's exact size. The other budgets leave room for a quick estimate.
 pub fn has_tight_budget(name: &str) -> bool {
-    is_early(name) || name == "jq.wasm"
+    is_needed_to_start(name) || name == "jq.wasm"
 }
 
 /// Everything up to a running cluster.
-pub fn cluster(sizes: &Sizes) -> Size {
-    let parts = sizes.iter().filter(|(name, _)| is_early(name));
+pub fn startup_size(sizes: &Sizes) -> Size {
+    let parts = sizes.iter().filter(|(name, _)| is_needed_to_start(name));
     parts.fold(Size::default(), |sum, (_, size)| sum.plus(*size))
 }
 
 /// Everything.
-pub fn all(sizes: &Sizes) -> Size {
+pub fn total_size(sizes: &Sizes) -> Size {
     sizes.values().fold(Size::default(), |sum, size| sum.plus(*size))
 }
 
 /// All lessons in all languages.
-pub fn lessons(sizes: &Sizes) -> Size {
+pub fn lessons_size(sizes: &Sizes) -> Size {
     let parts = sizes.iter().filter(|(name, _)| name.starts_with(LESSONS));
     parts.fold(Size::default(), |sum, (_, size)| sum.plus(*size))
 }
 
 /// Everything up to first paint.
-pub fn first_paint(sizes: &Sizes) -> Size {
+pub fn first_paint_size(sizes: &Sizes) -> Size {
     let parts = FIRST_PAINT.iter().filter_map(|name| sizes.get(*name));
     parts.fold(Size::default(), |sum, size| sum.plus(*size))
 }
 
 /// The extra transfer for a cluster with Kubernetes.
-fn kubernetes(sizes: &Sizes) -> Size {
+fn kubernetes_extra_size(sizes: &Sizes) -> Size {
     let [with, without] =
         ["kube.wasm", "console.wasm"].map(|name| sizes.get(name).copied().unwrap_or_default());
     Size {
@@ -117,19 +117,19 @@ fn kubernetes(sizes: &Sizes) -> Size {
 }
 
 /// The totals that have a budget: label, size and budget.
-fn budgeted(sizes: &Sizes) -> [(&'static str, Size, usize); 5] {
+fn budgeted_totals(sizes: &Sizes) -> [(&'static str, Size, usize); 5] {
     let module = |name: &str| sizes.get(name).copied().unwrap_or_default();
     [
-        ("to first paint", first_paint(sizes), PAINT_BUDGET_BYTES),
-        ("to a running cluster", cluster(sizes), CLUSTER_BUDGET_BYTES),
-        ("added by Kubernetes", kubernetes(sizes), KUBERNETES_BUDGET_BYTES),
+        ("to first paint", first_paint_size(sizes), PAINT_BUDGET_BYTES),
+        ("to a running cluster", startup_size(sizes), CLUSTER_BUDGET_BYTES),
+        ("added by Kubernetes", kubernetes_extra_size(sizes), KUBERNETES_BUDGET_BYTES),
         ("snapshot explorer", module("inspect.wasm"), MODULE_BUDGET_BYTES),
         ("jq", module("jq.wasm"), MODULE_BUDGET_BYTES),
     ]
 }
 
 /// One line a part, then the sums beside their budgets (in brotli bytes).
-pub fn table(sizes: &Sizes) -> String {
+pub fn format_table(sizes: &Sizes) -> String {
     let mut out = format!("{:<24} {:>10} {:>10} {:>10}\n", "part (bytes)", "raw", "gzip", "brotli");
     let mut line = |name: &str, size: Size, note: &str| {
         let _ = writeln!(
@@ -141,20 +141,20 @@ pub fn table(sizes: &Sizes) -> String {
     for (name, size) in sizes.iter().filter(|(name, _)| !name.starts_with(LESSONS)) {
         line(name, *size, "");
     }
-    line("lessons", lessons(sizes), "");
-    for (what, size, budget) in budgeted(sizes) {
-        line(what, size, &format!("  (budget {budget})"));
+    line("lessons", lessons_size(sizes), "");
+    for (label, size, budget) in budgeted_totals(sizes) {
+        line(label, size, &format!("  (budget {budget})"));
     }
-    line("console, jq, lessons too", all(sizes), "");
+    line("console, jq, lessons too", total_size(sizes), "");
     out
 }
 
 /// Every part and total as a tab-separated line: name, then raw, gzip and brotli bytes.
-pub fn rows(sizes: &Sizes) -> String {
-    let sums = budgeted(sizes).map(|(what, size, _)| (what, size));
+pub fn format_tsv(sizes: &Sizes) -> String {
+    let sums = budgeted_totals(sizes).map(|(label, size, _)| (label, size));
     let parts = sizes.iter().map(|(name, size)| (name.as_str(), *size));
-    let line = |(what, size): (&str, Size)| {
-        format!("{what}\t{}\t{}\t{}\n", size.raw, size.gzip, size.brotli)
+    let line = |(label, size): (&str, Size)| {
+        format!("{label}\t{}\t{}\t{}\n", size.raw, size.gzip, size.brotli)
     };
     parts.chain(sums).map(line).collect()
 }
@@ -163,11 +163,11 @@ pub fn rows(sizes: &Sizes) -> String {
 ///
 /// # Errors
 /// Names the budget and by how much it is missed.
-pub fn check(sizes: &Sizes) -> Result<()> {
-    for (what, size, budget) in budgeted(sizes) {
+pub fn check_budgets(sizes: &Sizes) -> Result<()> {
+    for (label, size, budget) in budgeted_totals(sizes) {
         if size.brotli > budget {
             let over = size.brotli - budget;
-            bail!("transfer {what} is {over} bytes over its budget of {budget} brotli bytes");
+            bail!("transfer {label} is {over} bytes over its budget of {budget} brotli bytes");
         }
     }
     Ok(())
@@ -195,7 +195,7 @@ mod tests {
             (vec![("kube.wasm", KUBERNETES_BUDGET_BYTES + 9), ("console.wasm", 9)], true),
             (vec![("kube.wasm", KUBERNETES_BUDGET_BYTES + 9), ("console.wasm", 8)], false),
         ] {
-            assert_eq!(check(&sizes(&list)).is_ok(), fits, "{list:?}");
+            assert_eq!(check_budgets(&sizes(&list)).is_ok(), fits, "{list:?}");
         }
     }
 }

@@ -27,7 +27,7 @@ const FORMAT: &str = "8protobuf11text_format3fmt";
 /// No locals, `unreachable`, `end`.
 const TRAP: [u8; 3] = [0x00, 0x00, 0x0b];
 /// No locals, `i32.const 0`, `end`: `Ok(())`.
-const NOTHING_PRINTED: [u8; 4] = [0x00, 0x41, 0x00, 0x0b];
+const RETURN_OK: [u8; 4] = [0x00, 0x41, 0x00, 0x0b];
 
 /// Returns the module without those bodies, their count and their total size.
 ///
@@ -35,7 +35,7 @@ const NOTHING_PRINTED: [u8; 4] = [0x00, 0x41, 0x00, 0x0b];
 /// When the module is malformed, or none of the names occurs, which means that their mangling has
 /// changed.
 pub(crate) fn snip(wasm: &[u8]) -> Result<(Vec<u8>, usize, usize)> {
-    let names = names(wasm)?;
+    let names = function_names(wasm)?;
     let mut imported = 0;
     let mut out = wasm[..8].to_vec();
     let (mut count, mut bytes) = (0, 0);
@@ -54,7 +54,7 @@ pub(crate) fn snip(wasm: &[u8]) -> Result<(Vec<u8>, usize, usize)> {
                 let name = names.get(imported + bodies.len()).map_or("", String::as_str);
                 let old = &wasm[body.range()];
                 let new = if name.contains(FORMAT) {
-                    &NOTHING_PRINTED[..]
+                    &RETURN_OK[..]
                 } else if NEVER_CALLED.iter().any(|part| name.contains(part)) {
                     &TRAP[..]
                 } else {
@@ -72,7 +72,7 @@ pub(crate) fn snip(wasm: &[u8]) -> Result<(Vec<u8>, usize, usize)> {
                 let Some((id, range)) = other.as_section() else { continue };
                 // The bodies come between the sections of functions and of data.
                 if id == 11 {
-                    put_code(&mut out, &std::mem::take(&mut bodies));
+                    put_code_section(&mut out, &std::mem::take(&mut bodies));
                 }
                 put_section(&mut out, id, &wasm[range]);
             }
@@ -87,7 +87,7 @@ pub(crate) fn snip(wasm: &[u8]) -> Result<(Vec<u8>, usize, usize)> {
 }
 
 /// Strips custom sections, including function names, as in the rest of a release build.
-pub(crate) fn without_names(wasm: &[u8]) -> Result<Vec<u8>> {
+pub(crate) fn strip_custom_sections(wasm: &[u8]) -> Result<Vec<u8>> {
     let mut out = wasm[..8].to_vec();
     for payload in Parser::new(0).parse_all(wasm) {
         let payload = payload?;
@@ -101,7 +101,7 @@ pub(crate) fn without_names(wasm: &[u8]) -> Result<Vec<u8>> {
 }
 
 /// Names of functions by index, imported ones included.
-fn names(wasm: &[u8]) -> Result<Vec<String>> {
+fn function_names(wasm: &[u8]) -> Result<Vec<String>> {
     let mut names = Vec::new();
     for payload in Parser::new(0).parse_all(wasm) {
         let Payload::CustomSection(section) = payload? else { continue };
@@ -119,11 +119,11 @@ fn names(wasm: &[u8]) -> Result<Vec<String>> {
     Ok(names)
 }
 
-fn put_code(out: &mut Vec<u8>, bodies: &[Vec<u8>]) {
+fn put_code_section(out: &mut Vec<u8>, bodies: &[Vec<u8>]) {
     let mut section = Vec::new();
-    put_number(&mut section, bodies.len());
+    put_leb128(&mut section, bodies.len());
     for body in bodies {
-        put_number(&mut section, body.len());
+        put_leb128(&mut section, body.len());
         section.extend_from_slice(body);
     }
     put_section(out, 10, &section);
@@ -132,12 +132,12 @@ fn put_code(out: &mut Vec<u8>, bodies: &[Vec<u8>]) {
 /// Writes a section with its ID and length.
 fn put_section(out: &mut Vec<u8>, id: u8, bytes: &[u8]) {
     out.push(id);
-    put_number(out, bytes.len());
+    put_leb128(out, bytes.len());
     out.extend_from_slice(bytes);
 }
 
 /// LEB128.
-fn put_number(out: &mut Vec<u8>, mut number: usize) {
+fn put_leb128(out: &mut Vec<u8>, mut number: usize) {
     while number >= 0x80 {
         out.push(number as u8 | 0x80);
         number >>= 7;

@@ -1,6 +1,6 @@
 //! Splits `ui.wasm` into the code needed for first paint and the code loaded later.
 //!
-//! The page marks the split point (`web/src/components/later.rs`), the linker keeps the
+//! The page marks the split point (`web/src/components/lazy.rs`), the linker keeps the
 //! relocations, and `wasm_split_cli_support` moves everything reachable only from that point into
 //! `later.wasm`. The two modules share one memory and one function table, and calls between them go
 //! through the table.
@@ -16,10 +16,10 @@ use anyhow::{Context, Result, anyhow};
 use wasm_split_cli_support::{Options, transform};
 use xtask::workspace::Workspace;
 
-use crate::snip::without_names;
+use crate::snip::strip_custom_sections;
 
 /// The second module, as the page fetches it.
-pub(crate) const LATER: &str = "later.wasm";
+pub(crate) const DEFERRED_MODULE: &str = "later.wasm";
 /// The module from which the first half imports the loader.
 const LINK: &str = "./later.js";
 /// The code that replaces that import in the glue.
@@ -31,14 +31,14 @@ const LOADER: &str = include_str!("later.js");
 /// # Errors
 /// When the module was compiled without the feature `split` or without relocations.
 pub(crate) fn split(input: &Path, workspace: &Workspace) -> Result<(PathBuf, Vec<u8>)> {
-    let dir = workspace.scratch("split");
+    let dir = workspace.scratch_path("split");
     let _ = fs::remove_dir_all(&dir);
     let (first, compiled) = (dir.join("ui.wasm"), fs::read(input)?);
     let mut options = Options::new(&compiled);
     (options.output_dir, options.main_out_path, options.link_name) = (&dir, &first, LINK);
-    let made = transform(options).map_err(|error| anyhow!("cannot split ui.wasm: {error:#}"))?;
-    let second = made.split_modules.first().context("nothing in ui.wasm is marked for later")?;
-    let second = without_names(&fs::read(second)?)?;
+    let halves = transform(options).map_err(|error| anyhow!("cannot split ui.wasm: {error:#}"))?;
+    let second = halves.split_modules.first().context("nothing in ui.wasm is marked for later")?;
+    let second = strip_custom_sections(&fs::read(second)?)?;
     Ok((first, second))
 }
 
@@ -46,7 +46,7 @@ pub(crate) fn split(input: &Path, workspace: &Workspace) -> Result<(PathBuf, Vec
 ///
 /// # Errors
 /// When the glue does not import the loader in the expected form.
-pub(crate) fn with_loader(glue: &str) -> Result<String> {
+pub(crate) fn inline_loader(glue: &str) -> Result<String> {
     let is_import = |line: &&str| line.starts_with("import * as ") && line.contains(LINK);
     let line = glue.lines().find(is_import).context("the glue imports no loader")?;
     let name = line.split(' ').nth(3).context("the glue's import has no name")?;
@@ -61,9 +61,9 @@ mod tests {
     fn the_loader_takes_the_import_s_place() {
         let glue =
             "import * as import1 from \"./later.js\"\n\nimports = { \"./later.js\": import1 };\n";
-        let with = with_loader(glue).unwrap();
+        let with = inline_loader(glue).unwrap();
         assert!(with.contains("const import1 = {") && !with.contains("LATER"), "{with}");
         assert!(with.ends_with("imports = { \"./later.js\": import1 };\n"), "{with}");
-        assert!(with_loader("let wasm;").is_err());
+        assert!(inline_loader("let wasm;").is_err());
     }
 }

@@ -30,14 +30,14 @@ pub(crate) fn option(name: &'static str, value_name: &'static str, help: &'stati
 }
 
 /// An option with a `u64` value.
-pub(crate) fn number(name: &'static str, help: &'static str) -> Arg {
+pub(crate) fn number_option(name: &'static str, help: &'static str) -> Arg {
     option(name, "N", help).allow_negative_numbers(true).value_parser(|text: &str| {
         text.parse::<u64>().or(Err("expected a whole number, 0 or more"))
     })
 }
 
 /// An option with a virtual time such as `60s`, parsed to [`Micros`].
-pub(crate) fn time(name: &'static str, help: &'static str) -> Arg {
+pub(crate) fn time_option(name: &'static str, help: &'static str) -> Arg {
     option(name, "TIME", help).value_parser(|text: &str| -> Result<Micros, &str> {
         parse_time_us(text).ok_or("expected a time such as 60s or 2500ms")
     })
@@ -75,7 +75,7 @@ pub(crate) fn attach_switch_values(words: impl Iterator<Item = OsString>) -> Vec
 
 /// `--profile`. The full version of a profile, such as `3.5.1`, is an alias for its name, `3.5`.
 /// Other values pass unchanged, because each subcommand reports an unknown profile in its own way.
-pub(crate) fn profile(help: &'static str) -> Arg {
+pub(crate) fn profile_option(help: &'static str) -> Arg {
     option("profile", "VERSION", help).value_parser(|text: &str| {
         let version = text.strip_prefix('v').unwrap_or(text);
         let mut profiles = Profile::ALL.into_iter();
@@ -84,7 +84,7 @@ pub(crate) fn profile(help: &'static str) -> Arg {
     })
 }
 
-pub(crate) fn members() -> Arg {
+pub(crate) fn members_option() -> Arg {
     option("members", "N", "Number of etcd members, 1 to 7")
         .value_parser(value_parser!(u32))
         .default_value("3")
@@ -93,9 +93,9 @@ pub(crate) fn members() -> Arg {
 /// The options that describe a new cluster. [`session_options`] reads them.
 pub(crate) fn session_args() -> [Arg; 5] {
     [
-        members(),
-        profile("etcd release, 3.3 to 3.7").default_value("3.4"),
-        number("seed", "Random seed; the same seed gives the same run").default_value("1"),
+        members_option(),
+        profile_option("etcd release, 3.3 to 3.7").default_value("3.4"),
+        number_option("seed", "Random seed; the same seed gives the same run").default_value("1"),
         switch("v2", "Enable the v2 API"),
         option("quota", "BYTES", "Backend quota of each member; 0 is etcd's default")
             .allow_negative_numbers(true)
@@ -106,22 +106,25 @@ pub(crate) fn session_args() -> [Arg; 5] {
 
 pub(crate) fn session_options(matches: &ArgMatches) -> SessionOptions {
     SessionOptions {
-        seed: value(matches, "seed"),
-        members: value(matches, "members"),
-        profile: value(matches, "profile"),
-        v2: value(matches, "v2"),
-        quota_backend_bytes: value(matches, "quota"),
+        seed: required_value(matches, "seed"),
+        members: required_value(matches, "members"),
+        profile: required_value(matches, "profile"),
+        v2: required_value(matches, "v2"),
+        quota_backend_bytes: required_value(matches, "quota"),
         ..SessionOptions::default()
     }
 }
 
 /// The value of an argument that is required or has a default.
-pub(crate) fn value<T: Clone + Send + Sync + 'static>(matches: &ArgMatches, name: &str) -> T {
+pub(crate) fn required_value<T: Clone + Send + Sync + 'static>(
+    matches: &ArgMatches,
+    name: &str,
+) -> T {
     matches.get_one::<T>(name).expect("the argument is required or has a default").clone()
 }
 
 /// The value of an optional text argument.
-pub(crate) fn text<'m>(matches: &'m ArgMatches, name: &str) -> Option<&'m str> {
+pub(crate) fn optional_text<'m>(matches: &'m ArgMatches, name: &str) -> Option<&'m str> {
     matches.get_one::<String>(name).map(String::as_str)
 }
 

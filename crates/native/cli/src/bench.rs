@@ -28,8 +28,8 @@ pub(crate) fn command() -> Command {
                 .requires("in-flight")
                 .help("Run only this load: put, get, serializable-get, txn or watch"),
             Arg::new("in-flight").value_name("IN_FLIGHT").help("Number of concurrent requests"),
-            args::number("seconds", "Duration of each measurement").default_value("2"),
-            args::members(),
+            args::number_option("seconds", "Duration of each measurement").default_value("2"),
+            args::members_option(),
         ])
         .after_help(EXAMPLES)
 }
@@ -37,8 +37,8 @@ pub(crate) fn command() -> Command {
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let chosen = [args::values(matches, "load"), args::values(matches, "in-flight")].concat();
     let loads = LoadKind::chosen(&chosen)?;
-    let seconds = args::value::<u64>(matches, "seconds") as f64;
-    let members: u32 = args::value(matches, "members");
+    let seconds = args::required_value::<u64>(matches, "seconds") as f64;
+    let members: u32 = args::required_value(matches, "members");
     let build = if cfg!(debug_assertions) { "debug" } else { "release" };
     outln!(
         "etcd-lab bench: {members} members in one process, {build} build, {LOAD_VALUE_BYTES} B values,"
@@ -49,27 +49,27 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let progress = Progress::bar(total as u64, "measurements");
     if chosen.is_empty() {
         // Memory comes first: later, memory freed by other sessions would be reused and not counted.
-        memory(&options)?;
+        measure_memory(&options)?;
         progress.advance();
-        idle(&options, seconds)?;
+        measure_idle(&options, seconds)?;
         progress.advance();
     }
     for (kind, in_flight) in loads {
-        load(&options, kind, in_flight, seconds)?;
+        measure_load(&options, kind, in_flight, seconds)?;
         progress.advance();
     }
     Ok(0)
 }
 
 /// Starts a cluster and runs it until it has a leader.
-fn start(options: &SessionOptions) -> Result<InProcess, String> {
+fn start_cluster(options: &SessionOptions) -> Result<InProcess, String> {
     let mut session = InProcess::new(Lab::new(options.clone())?);
     session.run_to_first_leader(LEADER_TIMEOUT_US)?;
     Ok(session)
 }
 
-fn idle(options: &SessionOptions, seconds: f64) -> Result<()> {
-    let mut session = start(options)?;
+fn measure_idle(options: &SessionOptions, seconds: f64) -> Result<()> {
+    let mut session = start_cluster(options)?;
     let (started, before) = (Instant::now(), session.lab().now());
     let events = session.lab().world().events();
     while started.elapsed().as_secs_f64() < seconds {
@@ -85,8 +85,13 @@ fn idle(options: &SessionOptions, seconds: f64) -> Result<()> {
     Ok(())
 }
 
-fn load(options: &SessionOptions, kind: LoadKind, in_flight: u32, seconds: f64) -> Result<()> {
-    let mut session = start(options)?;
+fn measure_load(
+    options: &SessionOptions,
+    kind: LoadKind,
+    in_flight: u32,
+    seconds: f64,
+) -> Result<()> {
+    let mut session = start_cluster(options)?;
     let endpoints = session.lab().endpoints();
     session.lab_mut().add_load(Load::of(kind, endpoints, in_flight));
     while !session.lab().load().is_some_and(Load::is_ready) {
@@ -115,8 +120,8 @@ fn load(options: &SessionOptions, kind: LoadKind, in_flight: u32, seconds: f64) 
 
 /// Measures how much the resident memory grows over many puts. This includes the stores, logs and
 /// simulated disks of all members, and the simulator's own records.
-fn memory(options: &SessionOptions) -> Result<()> {
-    let mut session = start(options)?;
+fn measure_memory(options: &SessionOptions) -> Result<()> {
+    let mut session = start_cluster(options)?;
     let endpoints = session.lab().endpoints();
     session.lab_mut().add_load(Load::of(LoadKind::Put, endpoints, 500));
     let run_to = |session: &mut InProcess, puts: u64| {

@@ -12,7 +12,7 @@ use crate::error::Result;
 use crate::output::{Progress, out, outln};
 
 /// The cases that are known to differ, one per line, each with the reason.
-const KNOWN: &str = include_str!("../../../../tests/conformance/known-differences.txt");
+const KNOWN_DIFFERENCES: &str = include_str!("../../../../tests/conformance/known-differences.txt");
 
 const EXAMPLES: &str = "\
 Examples:
@@ -24,16 +24,16 @@ pub(crate) fn command() -> Command {
     let paths = paths.action(clap::ArgAction::Append).value_hint(ValueHint::AnyPath);
     args::command("conform", "Replay transcripts of real etcd and compare the output")
         .arg(paths.help("A .trycmd file, or a directory to search for them"))
-        .arg(args::profile("etcd release to compare with").default_value("3.4"))
+        .arg(args::profile_option("etcd release to compare with").default_value("3.4"))
         .after_help(EXAMPLES)
 }
 
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let profile = &args::value::<String>(matches, "profile");
+    let profile = &args::required_value::<String>(matches, "profile");
     let mut cases = Vec::new();
     for path in &args::values(matches, "paths") {
         let before = cases.len();
-        collect(Path::new(path), &mut cases).map_err(|e| format!("{path}: {e}"))?;
+        collect_transcripts(Path::new(path), &mut cases).map_err(|e| format!("{path}: {e}"))?;
         if cases.len() == before {
             return Err(format!("{path}: no .trycmd files found").into());
         }
@@ -44,7 +44,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     for path in cases {
         let name = case_name(&path);
         let text = std::fs::read_to_string(&path).map_err(|e| format!("{name}: {e}"))?;
-        let reason = known_difference(KNOWN, profile, &name);
+        let reason = known_difference(KNOWN_DIFFERENCES, profile, &name);
         let outcome = run_case(&text, profile);
         progress.advance();
         match outcome {
@@ -73,7 +73,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
 }
 
 /// Collects the transcripts at or below a path.
-fn collect(path: &Path, cases: &mut Vec<PathBuf>) -> std::io::Result<()> {
+fn collect_transcripts(path: &Path, cases: &mut Vec<PathBuf>) -> std::io::Result<()> {
     if !path.is_dir() {
         // Report a missing path as an error.
         path.metadata()?;
@@ -83,7 +83,7 @@ fn collect(path: &Path, cases: &mut Vec<PathBuf>) -> std::io::Result<()> {
     for entry in std::fs::read_dir(path)? {
         let entry = entry?.path();
         if entry.is_dir() {
-            collect(&entry, cases)?;
+            collect_transcripts(&entry, cases)?;
         } else if entry.extension().is_some_and(|extension| extension == "trycmd") {
             cases.push(entry);
         }

@@ -31,13 +31,16 @@ pub(crate) fn command() -> Command {
     let ids = Arg::new("ids").value_name("ID").action(ArgAction::Append);
     let check = args::command("check", "Check that solutions pass and wrong answers fail")
         .arg(ids.clone().help("Drills to check [default: all]"))
-        .arg(args::profile("Check only this etcd release [default: 3.4 to 3.7]"))
-        .arg(args::number("seed", "Check only this seed [default: 1 to 3]"))
+        .arg(args::profile_option("Check only this etcd release [default: 3.4 to 3.7]"))
+        .arg(args::number_option("seed", "Check only this seed [default: 1 to 3]"))
         .after_help(CHECK_EXAMPLES);
     let practise = args::command("try", "Do one drill at a prompt, or list the drills")
         .arg(ids.help("The drill to do; without exactly one, the drills are listed"))
-        .arg(args::profile("etcd release").default_value("3.4"))
-        .arg(args::number("seed", "Selects the keys and values in the task").default_value("1"))
+        .arg(args::profile_option("etcd release").default_value("3.4"))
+        .arg(
+            args::number_option("seed", "Selects the keys and values in the task")
+                .default_value("1"),
+        )
         .after_help(TRY_EXAMPLES);
     args::command("drills", "Check the practice drills, or do one")
         .subcommand_required(true)
@@ -68,7 +71,7 @@ fn check(matches: &ArgMatches) -> Result<u8> {
         for case in DrillCase::all(*seed).filter(is_selected) {
             let id = &case.drill.id;
             for profile in case.profiles {
-                let is_wanted = match args::text(matches, "profile") {
+                let is_wanted = match args::optional_text(matches, "profile") {
                     Some(only) => only == *profile,
                     None => PROFILES_COMPARED.contains(profile),
                 };
@@ -90,24 +93,24 @@ fn check(matches: &ArgMatches) -> Result<u8> {
         }
     }
     if total > 0 && passed + failed == 0 {
-        let profile = args::text(matches, "profile").unwrap_or_default();
+        let profile = args::optional_text(matches, "profile").unwrap_or_default();
         return Err(format!("no selected drill supports profile '{profile}'").into());
     }
     if total == 0 {
-        return Err(unknown_drill(&ids.join(" ")).into());
+        return Err(unknown_drill_error(&ids.join(" ")).into());
     }
     outln!("{passed} passed, {failed} failed; {wrong} wrong answers rejected")?;
     Ok(u8::from(failed > 0))
 }
 
-fn unknown_drill(id: &str) -> String {
+fn unknown_drill_error(id: &str) -> String {
     format!("unknown drill '{id}'; 'etcd-lab drills try' lists the drills")
 }
 
 /// Runs one drill at a prompt and checks its goals after every line.
 fn practise(matches: &ArgMatches) -> Result<u8> {
-    let seed: u64 = args::value(matches, "seed");
-    let profile = &args::value::<String>(matches, "profile");
+    let seed: u64 = args::required_value(matches, "seed");
+    let profile = &args::required_value::<String>(matches, "profile");
     let [id] = &args::values(matches, "ids")[..] else {
         for case in DrillCase::all(seed) {
             outln!("{:<18} {:<28} {}", case.drill.id, case.drill.topic, case.drill.title)?;
@@ -115,7 +118,7 @@ fn practise(matches: &ArgMatches) -> Result<u8> {
         return Ok(0);
     };
     let case = DrillCase::all(seed).find(|case| case.drill.id == *id);
-    let DrillCase { drill, profiles, .. } = case.ok_or_else(|| unknown_drill(id))?;
+    let DrillCase { drill, profiles, .. } = case.ok_or_else(|| unknown_drill_error(id))?;
     // Without the option, a drill that the default release cannot run uses the newest that can.
     let is_default = matches.value_source("profile") == Some(ValueSource::DefaultValue);
     let newest = profiles.last().filter(|_| is_default && !profiles.contains(&profile.as_str()));

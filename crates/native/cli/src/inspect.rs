@@ -6,7 +6,7 @@ use std::io::{Read, Seek, SeekFrom};
 use std::path::PathBuf;
 
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
-use draw::words::{bytes, clip};
+use draw::wording::{ellipsise, format_bytes};
 use draw::{Language, snapshot};
 use inspect::{Database, Source};
 use inspect_report::Summary;
@@ -43,7 +43,7 @@ pub(crate) fn command() -> Command {
 }
 
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let path: PathBuf = args::value(matches, "file");
+    let path: PathBuf = args::required_value(matches, "file");
     let failed = |why: &dyn std::fmt::Display| format!("{}: {why}", path.display());
     // Checked before opening, because opening a named pipe blocks.
     let metadata = std::fs::metadata(&path).map_err(|error| failed(&error))?;
@@ -59,10 +59,11 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let progress = Progress::bar(100, "Reading the file");
     let source = DiskFile { file, size: metadata.len(), progress, percent: 0 };
     let summary = Database::open(source).map(|database| database.summary().clone());
-    let summary = summary.map_err(|why| failed(&snapshot::failure(&why, &Language::ENGLISH)))?;
+    let summary =
+        summary.map_err(|why| failed(&snapshot::describe_failure(&why, &Language::ENGLISH)))?;
     match matches.get_flag("json") {
-        true => outln!("{}", json(&summary).map_err(|error| error.to_string())?)?,
-        false => out!("{}", text(&summary))?,
+        true => outln!("{}", format_json(&summary).map_err(|error| error.to_string())?)?,
+        false => out!("{}", format_text(&summary))?,
     }
     Ok(if summary.problems.is_empty() { 0 } else { STATUS_DAMAGED })
 }
@@ -84,21 +85,22 @@ impl Source for DiskFile {
         sought.and_then(|_| self.file.read_exact(buffer)).map_err(|error| error.to_string())
     }
 
-    fn progress(&mut self, percent: u8) {
+    fn report_progress(&mut self, percent: u8) {
         (std::mem::replace(&mut self.percent, percent)..percent)
             .for_each(|_| self.progress.advance());
     }
 }
 
 /// The summary, with its problems as sentences.
-fn json(summary: &Summary) -> serde_json::Result<String> {
+fn format_json(summary: &Summary) -> serde_json::Result<String> {
     let mut value = serde_json::to_value(summary)?;
-    let problems = summary.problems.iter().map(|it| snapshot::problem(*it, &Language::ENGLISH));
+    let problems =
+        summary.problems.iter().map(|it| snapshot::describe_problem(*it, &Language::ENGLISH));
     value["problems"] = problems.collect();
     serde_json::to_string_pretty(&value)
 }
 
-fn text(summary: &Summary) -> String {
+fn format_text(summary: &Summary) -> String {
     let language = &Language::ENGLISH;
     let mut text = snapshot::headline(summary, language) + "\n";
     let mut section = |title: &str, lines: Vec<String>| {
@@ -109,38 +111,43 @@ fn text(summary: &Summary) -> String {
     };
     section(
         "Problems",
-        summary.problems.iter().map(|it| snapshot::problem(*it, language)).collect(),
+        summary.problems.iter().map(|it| snapshot::describe_problem(*it, language)).collect(),
     );
-    let part = |part: snapshot::Part| {
-        let share = snapshot::percent(part.bytes, summary.file_bytes);
-        format!("{:<14}{:>10}{share:>6}  {}", part.title, bytes(part.bytes), part.explanation)
+    let part = |part: snapshot::FilePart| {
+        let share = snapshot::format_percent(part.bytes, summary.file_bytes);
+        format!(
+            "{:<14}{:>10}{share:>6}  {}",
+            part.title,
+            format_bytes(part.bytes),
+            part.explanation
+        )
     };
-    section("Space", snapshot::parts(summary).into_iter().map(part).collect());
-    for saving in snapshot::savings(summary) {
+    section("Space", snapshot::file_parts(summary).into_iter().map(part).collect());
+    for saving in snapshot::estimate_savings(summary) {
         let commands = saving.commands.iter().map(|command| format!("$ {command}"));
         section(
             saving.title,
-            [format!("{} {}", saving.sentence(language), saving.caution)]
+            [format!("{} {}", saving.describe(language), saving.caution)]
                 .into_iter()
                 .chain(commands)
                 .collect(),
         );
     }
     let fact = |(label, value)| format!("{label:<18}{value}");
-    section("Database", snapshot::facts(summary, language).into_iter().map(fact).collect());
-    let status = snapshot::status(summary, language);
+    section("Database", snapshot::file_facts(summary, language).into_iter().map(fact).collect());
+    let status = snapshot::status_fields(summary, language);
     section("etcdutl snapshot status", status.into_iter().map(fact).collect());
-    for ranking in snapshot::rankings(summary, language) {
+    for ranking in snapshot::rank_keys(summary, language) {
         let rows = ranking.rows.iter().take(ROWS_MAX).map(|(usage, _, figure)| {
             let deleted = if usage.live_bytes == 0 { " (deleted)" } else { "" };
-            format!("{figure:>14}  {}{deleted}", clip(&usage.key.to_string(), KEY_CHARS_MAX))
+            format!("{figure:>14}  {}{deleted}", ellipsise(&usage.key.to_string(), KEY_CHARS_MAX))
         });
         section(ranking.title, rows.collect());
     }
     let rows = summary.prefixes.iter().take(ROWS_MAX).map(|usage| {
-        let prefix = clip(&usage.prefix.to_string(), KEY_CHARS_MAX);
+        let prefix = ellipsise(&usage.prefix.to_string(), KEY_CHARS_MAX);
         let prefix = if prefix.is_empty() { "(other keys)" } else { &prefix };
-        let (live, history) = (bytes(usage.live_bytes), bytes(usage.history_bytes));
+        let (live, history) = (format_bytes(usage.live_bytes), format_bytes(usage.history_bytes));
         format!("{:>9}{live:>11}{history:>11}  {prefix}", usage.keys)
     });
     let header =

@@ -122,8 +122,8 @@ fn main() -> ExitCode {
 fn run(matches: &ArgMatches) -> Result<u8> {
     match matches.subcommand() {
         Some(("serve", matches)) => serve::run(matches),
-        Some(("up", matches)) => up::up(matches),
-        Some(("ctl", matches)) => up::ctl(matches),
+        Some(("up", matches)) => up::run_up(matches),
+        Some(("ctl", matches)) => up::run_ctl(matches),
         Some(("export", matches)) => page::export::run(matches),
         Some(("sh", matches)) => sh::run(matches),
         Some(("trace", matches)) => trace::run(matches),
@@ -136,7 +136,7 @@ fn run(matches: &ArgMatches) -> Result<u8> {
         Some(("completions", matches)) => {
             // clap_complete panics on a write error, so it writes to memory.
             let mut script = Vec::new();
-            let shell: Shell = args::value(matches, "shell");
+            let shell: Shell = args::required_value(matches, "shell");
             clap_complete::generate(shell, &mut command(), "etcd-lab", &mut script);
             // For bash, clap_complete 4.6 encodes the hyphen in the program's name in two different
             // ways, so that nothing would be completed after a subcommand.
@@ -166,7 +166,7 @@ fn find_command(words: &[String]) -> Command {
 fn run_without_command() -> Result<u8> {
     let help = command().render_help();
     if !(page::is_embedded() && std::io::stdin().is_terminal() && std::io::stdout().is_terminal()) {
-        output::stderr(help.to_string().as_bytes())?;
+        output::write_stderr(help.to_string().as_bytes())?;
         return Ok(STATUS_ERROR);
     }
     outln!("{help}")?;

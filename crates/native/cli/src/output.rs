@@ -19,17 +19,17 @@ const REDRAW_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Like `print!`, but returns write errors.
 macro_rules! out {
-    ($($arg:tt)*) => { $crate::output::stdout(format!($($arg)*).as_bytes()) };
+    ($($arg:tt)*) => { $crate::output::write_stdout(format!($($arg)*).as_bytes()) };
 }
 
 /// Like `println!`, but returns write errors.
 macro_rules! outln {
-    ($($arg:tt)*) => { $crate::output::stdout((format!($($arg)*) + "\n").as_bytes()) };
+    ($($arg:tt)*) => { $crate::output::write_stdout((format!($($arg)*) + "\n").as_bytes()) };
 }
 
 /// Like `eprintln!`, but ignores write errors, since there is nowhere left to report them.
 macro_rules! errln {
-    ($($arg:tt)*) => { drop($crate::output::stderr((format!($($arg)*) + "\n").as_bytes())) };
+    ($($arg:tt)*) => { drop($crate::output::write_stderr((format!($($arg)*) + "\n").as_bytes())) };
 }
 
 pub(crate) use {errln, out, outln};
@@ -53,7 +53,7 @@ static SCREEN: Mutex<Screen> = Mutex::new(Screen {
     message: String::new(),
 });
 
-fn screen() -> MutexGuard<'static, Screen> {
+fn lock_screen() -> MutexGuard<'static, Screen> {
     SCREEN.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -92,16 +92,16 @@ impl Screen {
     }
 }
 
-pub(crate) fn stdout(bytes: &[u8]) -> Result<()> {
+pub(crate) fn write_stdout(bytes: &[u8]) -> Result<()> {
     write(std::io::stdout(), bytes)
 }
 
-pub(crate) fn stderr(bytes: &[u8]) -> Result<()> {
+pub(crate) fn write_stderr(bytes: &[u8]) -> Result<()> {
     write(std::io::stderr(), bytes)
 }
 
 fn write(mut stream: impl Write + IsTerminal, bytes: &[u8]) -> Result<()> {
-    let mut screen = screen();
+    let mut screen = lock_screen();
     if !bytes.is_empty() && stream.is_terminal() {
         screen.hide_bar();
         screen.last_output = Some(Instant::now());
@@ -115,18 +115,18 @@ fn write(mut stream: impl Write + IsTerminal, bytes: &[u8]) -> Result<()> {
 
 /// Moves the terminal's cursor to a new line, unless it is at the start of one.
 pub(crate) fn finish_line() -> Result<()> {
-    let mid_line = screen().mid_line;
+    let mid_line = lock_screen().mid_line;
     match (mid_line, std::io::stdout().is_terminal()) {
         (false, _) => Ok(()),
-        (true, true) => stdout(b"\n"),
-        (true, false) => stderr(b"\n"),
+        (true, true) => write_stdout(b"\n"),
+        (true, false) => write_stderr(b"\n"),
     }
 }
 
 /// Runs `work` while the progress bar's thread can neither draw nor hold a lock.
 #[cfg(unix)]
 pub(crate) fn with_progress_paused<T>(work: impl FnOnce() -> T) -> T {
-    let _screen = screen();
+    let _screen = lock_screen();
     work()
 }
 
@@ -134,7 +134,7 @@ pub(crate) fn with_progress_paused<T>(work: impl FnOnce() -> T) -> T {
 /// time. It shows nothing if standard error is not a terminal.
 pub(crate) struct Progress {
     /// The thread that draws the bar. It stops when the sender is dropped.
-    drawer: Option<(Sender<()>, JoinHandle<()>)>,
+    draw_thread: Option<(Sender<()>, JoinHandle<()>)>,
 }
 
 impl Progress {
@@ -150,36 +150,36 @@ impl Progress {
 
     fn start(total: Option<u64>, message: &str) -> Progress {
         if !std::io::stderr().is_terminal() {
-            return Progress { drawer: None };
+            return Progress { draw_thread: None };
         }
-        screen().done = 0;
-        screen().message = message.to_string();
+        lock_screen().done = 0;
+        lock_screen().message = message.to_string();
         let (sender, stop) = channel();
         let started = Instant::now();
         let thread = std::thread::spawn(move || {
             while stop.recv_timeout(REDRAW_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                screen().draw_bar(total, started);
+                lock_screen().draw_bar(total, started);
             }
-            screen().hide_bar();
+            lock_screen().hide_bar();
         });
-        Progress { drawer: Some((sender, thread)) }
+        Progress { draw_thread: Some((sender, thread)) }
     }
 
     /// Counts one item as done.
     pub(crate) fn advance(&self) {
-        screen().done += 1;
+        lock_screen().done += 1;
     }
 
     pub(crate) fn set_message(&self, message: std::fmt::Arguments<'_>) {
-        if self.drawer.is_some() {
-            screen().message = message.to_string();
+        if self.draw_thread.is_some() {
+            lock_screen().message = message.to_string();
         }
     }
 }
 
 impl Drop for Progress {
     fn drop(&mut self) {
-        if let Some((sender, thread)) = self.drawer.take() {
+        if let Some((sender, thread)) = self.draw_thread.take() {
             drop(sender);
             let _ = thread.join();
         }

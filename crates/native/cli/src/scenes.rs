@@ -30,7 +30,7 @@ pub(crate) fn is_file(name: &str) -> bool {
 ///
 /// # Errors
 /// The problems in the file, or the list of built-in scenes if the name is unknown.
-pub(crate) fn find(name: &str) -> Result<Scene, String> {
+pub(crate) fn load(name: &str) -> Result<Scene, String> {
     if !is_file(name) {
         let files = BUILT_IN.iter().map(|(path, text)| (path.to_string(), text.to_string()));
         let scenes = parse(&files.collect(), |file| format!("lessons/{file}"))?;
@@ -48,7 +48,7 @@ pub(crate) fn find(name: &str) -> Result<Scene, String> {
 
 /// Parses scene files. `path` gives a file's name in error messages.
 fn parse(files: &Files, path: impl Fn(&str) -> String) -> Result<Vec<Scene>, String> {
-    lesson::scenes(files).map_err(|problems| {
+    lesson::compile_scenes(files).map_err(|problems| {
         let line = |problem: Problem| Problem { file: path(&problem.file), ..problem }.to_string();
         problems.into_iter().map(line).collect::<Vec<_>>().join("\n")
     })
@@ -69,7 +69,7 @@ pub(crate) fn start(scene: &frame::Scene, terminal: bool) -> Result<Session, Str
         };
         // Only an interactive shell accepts a here-document or a loop line by line.
         let again = Session::boot(scene.options.clone(), true)?.cluster;
-        let failures = start_script::failures(again, &script);
+        let failures = start_script::describe_failures(again, &script);
         return Err(format!("the start script of scene {} {result}{failures}", scene.name));
     }
     Ok(session)
@@ -84,7 +84,7 @@ pub(crate) fn check(scene: &Scene) -> Result<u64, Vec<Problem>> {
     let problem = |line, text| Problem { file: scene.file(), line, text };
     let checked = start(&scene.scene, false).and_then(|Session { mut cluster, .. }| {
         let goal = |(_, check): &(u32, String)| Goal { check: check.clone(), ..Goal::default() };
-        let goals = scene.holds.iter().map(goal).collect();
+        let goals = scene.start_checks.iter().map(goal).collect();
         cluster.lab_mut().begin_step(Step { saves: Vec::new(), goals })?;
         let deadline = cluster.lab().now() + CHECK_TIMEOUT_US;
         loop {
@@ -96,7 +96,7 @@ pub(crate) fn check(scene: &Scene) -> Result<u64, Vec<Problem>> {
         }
     });
     let (result, now_us) = checked.map_err(|text| vec![problem(scene.start_line, text)])?;
-    let unmet = scene.holds.iter().zip(&result.goals).filter(|(_, goal)| !goal.met);
+    let unmet = scene.start_checks.iter().zip(&result.goals).filter(|(_, goal)| !goal.met);
     let problems: Vec<Problem> = unmet
         .map(|((line, check), goal)| {
             problem(*line, format!("{check} does not hold: {}", goal.reason))
@@ -106,9 +106,9 @@ pub(crate) fn check(scene: &Scene) -> Result<u64, Vec<Problem>> {
 }
 
 /// Prints the scene's title, description and start script.
-pub(crate) fn describe(scene: &frame::Scene) -> Result<()> {
+pub(crate) fn print_description(scene: &frame::Scene) -> Result<()> {
     if let Some(text) = scene.texts.first() {
-        outln!("{}\n{}", text.title, Inline::plain(&text.about))?;
+        outln!("{}\n{}", text.title, Inline::plain_text(&text.about))?;
     }
     scene.script.lines().try_for_each(|line| outln!("  {line}"))
 }

@@ -31,8 +31,10 @@ pub(crate) fn command() -> Command {
 
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let port = matches.get_one("port").copied().unwrap_or(DEFAULT_PORT);
-    match Page::chosen(matches) {
-        Ok(page) => serve(page, args::text(matches, "lessons"), port, !matches.get_flag("no-open")),
+    match Page::from_args(matches) {
+        Ok(page) => {
+            serve(page, args::optional_text(matches, "lessons"), port, !matches.get_flag("no-open"))
+        }
         Err(text) => {
             errln!("etcd-lab serve: {text}");
             Ok(1)

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use actor::{Actor, Answer, Ask, Console, HostInput, HostOutput, Prompt};
+use actor::{Actor, Console, HostInput, HostOutput, HostQuery, HostReply, Prompt};
 use host::{Host, HostOptions};
 use lab::{InProcess, Lab, Micros, SessionOptions, WorldOptions};
 
@@ -71,7 +71,7 @@ impl Console for SharedHost {
         self.0.borrow().services()
     }
 
-    fn ask(&self, question: Ask) -> Answer {
+    fn ask(&self, question: HostQuery) -> HostReply {
         self.0.borrow().ask(question)
     }
 }

@@ -9,7 +9,9 @@ use std::sync::{Mutex, mpsc};
 
 use clap::{ArgMatches, Command};
 use frame::Scene;
-use lab::{DiskTally, Micros, OpCount, Planted, SimOptions, SimReport, simulate, simulate_scene};
+use lab::{
+    DiskTally, InjectedBug, Micros, OpCount, SimOptions, SimReport, simulate, simulate_scene,
+};
 
 use crate::error::Result;
 use crate::output::{Progress, outln};
@@ -37,18 +39,20 @@ pub(crate) fn command() -> Command {
         .args([
             seeds("seeds", "Seeds to run, including A and B [default: 1..100]"),
             seeds("seed", "Run one seed").value_name("N"),
-            args::time("for", "Virtual time under faults for each seed").default_value("60s"),
+            args::time_option("for", "Virtual time under faults for each seed")
+                .default_value("60s"),
             args::switch("machines", "Run each member as a service on its own machine"),
             args::switch("upgrades", "Upgrade the members from 3.4, release by release"),
             args::switch("kubernetes", "Use a Kubernetes control plane and kubectl as clients"),
             args::option("scene", "NAME|FILE.toml", "Use the kubeadm cluster of this scene")
                 .allow_hyphen_values(true),
             args::option("planted", "BUG", "Inject a bug to test the checkers; 'each' tries all"),
-            args::number("each", "Print a line per seed if there are at most N seeds")
+            args::number_option("each", "Print a line per seed if there are at most N seeds")
                 .default_value("20"),
-            args::number("refusals", "List the N most frequent errors that clients got")
+            args::number_option("refusals", "List the N most frequent errors that clients got")
                 .default_value("12"),
-            args::number("log", "Print the last N log lines of a failed seed").default_value("0"),
+            args::number_option("log", "Print the last N log lines of a failed seed")
+                .default_value("0"),
         ])
         .after_help(EXAMPLES)
 }
@@ -57,23 +61,24 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let seeds = matches.get_one::<RangeInclusive<u64>>("seeds").or(matches.get_one("seed"));
     let seeds = seeds.cloned().unwrap_or(1..=100);
     let count = (seeds.end() - seeds.start()).saturating_add(1);
-    let try_each_bug = args::text(matches, "planted") == Some("each");
+    let try_each_bug = args::optional_text(matches, "planted") == Some("each");
     let options = SimOptions {
-        planted: args::text(matches, "planted")
+        planted: args::optional_text(matches, "planted")
             .filter(|_| !try_each_bug)
             .map(find_bug)
             .transpose()?,
-        upgrades: args::value(matches, "upgrades"),
-        machines: args::value(matches, "machines"),
-        kubernetes: args::value(matches, "kubernetes"),
-        ..SimOptions::new(*seeds.start(), args::value(matches, "for"))
+        upgrades: args::required_value(matches, "upgrades"),
+        machines: args::required_value(matches, "machines"),
+        kubernetes: args::required_value(matches, "kubernetes"),
+        ..SimOptions::new(*seeds.start(), args::required_value(matches, "for"))
     };
-    let scene = args::text(matches, "scene").map(|name| find_scene(name, options)).transpose()?;
+    let scene =
+        args::optional_text(matches, "scene").map(|name| find_scene(name, options)).transpose()?;
     if try_each_bug {
         return detect_each_bug(&seeds, options);
     }
-    let print_each = count <= args::value::<u64>(matches, "each");
-    let log_lines = args::value::<u64>(matches, "log") as usize;
+    let print_each = count <= args::required_value::<u64>(matches, "each");
+    let log_lines = args::required_value::<u64>(matches, "log") as usize;
     let replay = replay_options(matches, options);
     let started = std::time::Instant::now();
     let (mut totals, mut failed) = (Totals::default(), 0u64);
@@ -93,7 +98,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
         Ok(())
     })?;
     drop(progress);
-    let refusals = args::value::<u64>(matches, "refusals") as usize;
+    let refusals = args::required_value::<u64>(matches, "refusals") as usize;
     totals.print(started.elapsed().as_secs_f64(), refusals)?;
     outln!("{} passed, {failed} failed", totals.runs - failed)?;
     Ok(u8::from(failed > 0))
@@ -119,7 +124,7 @@ fn replay_options(matches: &ArgMatches, options: SimOptions) -> String {
         text.extend(on.then(|| format!(" --{name} 1")));
     }
     for name in ["planted", "scene"] {
-        text.extend(args::text(matches, name).map(|value| format!(" --{name} {value}")));
+        text.extend(args::optional_text(matches, name).map(|value| format!(" --{name} {value}")));
     }
     text
 }
@@ -170,7 +175,7 @@ struct Totals {
     snapshots: u64,
     states: u64,
     entries: u64,
-    answers: u64,
+    responses: u64,
     unchecked: u64,
     watches: u64,
     watch_events: u64,
@@ -194,7 +199,7 @@ impl Totals {
         self.snapshots += tally.snapshots_installed;
         self.states += tally.states_compared;
         self.entries += tally.judged.entries;
-        self.answers += tally.judged.answers;
+        self.responses += tally.judged.answers;
         self.unchecked += tally.judged.not_judged;
         self.watches += tally.judged.watches;
         self.watch_events += tally.judged.watch_events;
@@ -247,7 +252,7 @@ impl Totals {
             "checked: {} entries, {} responses ({} unchecked), {} watches with {} events, {} leases expired, \
              {} state digests; {} deletions lost to etcd's issue 18089",
             self.entries,
-            self.answers,
+            self.responses,
             self.unchecked,
             self.watches,
             self.watch_events,
@@ -277,7 +282,7 @@ fn parse_seeds(text: &str) -> Result<RangeInclusive<u64>, &'static str> {
 
 /// Loads a scene to simulate in place of a randomly generated cluster.
 fn find_scene(name: &str, options: SimOptions) -> Result<Scene, String> {
-    let scene = scenes::find(name)?.scene;
+    let scene = scenes::load(name)?.scene;
     let SimOptions { planted, upgrades, machines, kubernetes, .. } = options;
     if planted.is_some() || upgrades || machines || kubernetes {
         let others = "--machines, --upgrades, --kubernetes or --planted";
@@ -289,8 +294,8 @@ fn find_scene(name: &str, options: SimOptions) -> Result<Scene, String> {
     Ok(scene)
 }
 
-fn find_bug(name: &str) -> Result<Planted, String> {
-    let all = Planted::all();
+fn find_bug(name: &str) -> Result<InjectedBug, String> {
+    let all = InjectedBug::all();
     let found = all.iter().find(|(known, _)| known == name).map(|(_, bug)| *bug);
     found.ok_or_else(|| {
         let names: Vec<&str> = all.iter().map(|(name, _)| name.as_str()).collect();
@@ -300,7 +305,7 @@ fn find_bug(name: &str) -> Result<Planted, String> {
 
 /// Injects each bug in turn, and prints how many seeds the checkers needed to detect it.
 fn detect_each_bug(seeds: &RangeInclusive<u64>, options: SimOptions) -> Result<u8> {
-    let bugs = Planted::all();
+    let bugs = InjectedBug::all();
     let progress = Progress::bar(bugs.len() as u64, "bugs");
     let mut missed = false;
     for (name, bug) in bugs {

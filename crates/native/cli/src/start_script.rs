@@ -11,17 +11,17 @@ const OUTPUT_LINES_MAX: usize = 10;
 
 /// Runs a script command by command in a new session. Returns the commands that fail, with their
 /// statuses and output, as indented lines that each start with a line break.
-pub(crate) fn failures(mut session: InProcess, script: &str) -> String {
+pub(crate) fn describe_failures(mut session: InProcess, script: &str) -> String {
     let (mut failures, mut command) = (Vec::new(), Vec::new());
     for line in script.lines() {
         command.push(line);
-        let failure = match enter(&mut session, line) {
-            Entered::Incomplete => continue,
-            Entered::Ended(0, _) => None,
-            Entered::Ended(status, output) => {
+        let failure = match enter_line(&mut session, line) {
+            LineOutcome::Incomplete => continue,
+            LineOutcome::Ended(0, _) => None,
+            LineOutcome::Ended(status, output) => {
                 Some((format!("exited with status {status}"), output))
             }
-            Entered::Running => Some(("did not end".into(), String::new())),
+            LineOutcome::Running => Some(("did not end".into(), String::new())),
         };
         let first = std::mem::take(&mut command)[0];
         let Some((result, output)) = failure else { continue };
@@ -36,29 +36,29 @@ pub(crate) fn failures(mut session: InProcess, script: &str) -> String {
     failures[failures.len().saturating_sub(FAILURES_MAX)..].concat()
 }
 
-enum Entered {
+enum LineOutcome {
     /// The shell needs more lines, as in a here-document.
     Incomplete,
     Ended(i32, String),
     Running,
 }
 
-fn enter(session: &mut InProcess, line: &str) -> Entered {
+fn enter_line(session: &mut InProcess, line: &str) -> LineOutcome {
     drop(session.take_events());
     let until_us = session.lab().now() + COMMAND_TIMEOUT_US;
     if let Err(text) = session.lab_mut().exec(CONSOLE, line) {
-        return Entered::Ended(1, text);
+        return LineOutcome::Ended(1, text);
     }
     loop {
         for event in session.take_events() {
             match event {
-                LabEvent::Done { code, output, .. } => return Entered::Ended(code, output),
-                LabEvent::Unfinished { .. } => return Entered::Incomplete,
+                LabEvent::Done { code, output, .. } => return LineOutcome::Ended(code, output),
+                LabEvent::Unfinished { .. } => return LineOutcome::Incomplete,
                 _ => {}
             }
         }
         if !session.run_window(until_us) {
-            return Entered::Running;
+            return LineOutcome::Running;
         }
     }
 }

@@ -1,9 +1,11 @@
 //! `etcd-lab trace`: runs one session and prints a hash of all its events.
 
 use clap::{ArgMatches, Command, ValueHint};
-use frame::session::Log;
+use frame::session::SessionLog;
 use lab::{InProcess, Lab, Micros, Script};
-use session_format::{Decoded, INPUTS_MAX, Limit, MACHINES_MAX, Problem, TIME_MAX_US, file};
+use session_format::{
+    DecodeOutcome, DecodeProblem, INPUTS_MAX, Limit, MACHINES_MAX, TIME_MAX_US, file,
+};
 
 use crate::args;
 use crate::error::Result;
@@ -21,7 +23,7 @@ Examples:
 pub(crate) fn command() -> Command {
     args::command("trace", "Run one session and print a hash of all its events")
         .arg(
-            args::time("until", "Virtual time at which to stop, such as 60s")
+            args::time_option("until", "Virtual time at which to stop, such as 60s")
                 .required_unless_present("link"),
         )
         .args(args::session_args())
@@ -36,19 +38,19 @@ pub(crate) fn command() -> Command {
                 .conflicts_with_all(["until", "script"])
                 .value_hint(ValueHint::FilePath),
         )
-        .arg(args::time("width", "Longest scheduling window; it does not change the hash"))
+        .arg(args::time_option("width", "Longest scheduling window; it does not change the hash"))
         .after_help(EXAMPLES)
 }
 
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let script = match args::text(matches, "script") {
+    let script = match args::optional_text(matches, "script") {
         None => Script::default(),
         Some(path) => {
             let text = std::fs::read_to_string(path).map_err(|e| format!("{path}: {e}"))?;
             Script::parse(&text).map_err(|e| format!("{path}: {e}"))?
         }
     };
-    let log = args::text(matches, "link").map(read_link).transpose()?;
+    let log = args::optional_text(matches, "link").map(read_link).transpose()?;
     let options =
         log.as_ref().map_or_else(|| args::session_options(matches), |it| it.options.clone());
     let mut session = InProcess::new(Lab::new(options)?);
@@ -59,7 +61,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let diverged = match &log {
         Some(log) => session.replay(log).and_then(|index| log.inputs.get(index as usize)),
         None => {
-            script.run(&mut session, args::value(matches, "until"));
+            script.run(&mut session, args::required_value(matches, "until"));
             None
         }
     };
@@ -82,20 +84,24 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
 }
 
 /// Reads a link, its fragment, or a file that holds a session or a link.
-fn read_link(argument: &str) -> Result<Log, String> {
+fn read_link(argument: &str) -> Result<SessionLog, String> {
     let (decoded, kind) = match session_format::decode(argument) {
-        Decoded { problem: Some(Problem::Unrecognised), .. } if !argument.contains("://") => {
+        DecodeOutcome { problem: Some(DecodeProblem::Unrecognised), .. }
+            if !argument.contains("://") =>
+        {
             let bytes = std::fs::read(argument).map_err(|error| format!("{argument}: {error}"))?;
             let text = String::from_utf8_lossy(&bytes);
-            let kind = if file::is_file(&text) { "session file" } else { "link" };
+            let kind = if file::is_session_file(&text) { "session file" } else { "link" };
             (session_format::decode(&text), kind)
         }
         decoded => (decoded, "link"),
     };
     let session = match decoded {
-        Decoded { session: Some(session), problem: None } => session,
+        DecodeOutcome { session: Some(session), problem: None } => session,
         // The hash of a part of the session would be mistaken for that of the whole.
-        Decoded { problem, .. } => return Err(explain(problem.unwrap_or(Problem::Altered), kind)),
+        DecodeOutcome { problem, .. } => {
+            return Err(describe_problem(problem.unwrap_or(DecodeProblem::Altered), kind));
+        }
     };
     for name in session.missing_uploads() {
         let name = name.escape_debug();
@@ -103,26 +109,28 @@ fn read_link(argument: &str) -> Result<Log, String> {
             "etcd-lab trace: warning: the {kind} lacks the contents of the uploaded file {name}"
         );
     }
-    Ok(session.past())
+    Ok(session.log_until_moment())
 }
 
-fn explain(problem: Problem, kind: &str) -> String {
+fn describe_problem(problem: DecodeProblem, kind: &str) -> String {
     let excess = match problem {
-        Problem::Unrecognised => {
+        DecodeProblem::Unrecognised => {
             return "this is neither a link to a moment nor a session file; use Share in the page"
                 .into();
         }
-        Problem::Truncated => return format!("the {kind} is truncated: its end is missing"),
-        Problem::Altered => {
+        DecodeProblem::Truncated => return format!("the {kind} is truncated: its end is missing"),
+        DecodeProblem::Altered => {
             return format!("the {kind} was altered or damaged: it does not match its checksum");
         }
-        Problem::Newer => return format!("the {kind} was made by a newer version of etcd-lab"),
-        Problem::TooLarge(Limit::Bytes) => "more data than the lab can open".into(),
-        Problem::TooLarge(Limit::Inputs) => format!("more than {INPUTS_MAX} inputs"),
-        Problem::TooLarge(Limit::Cluster) => {
+        DecodeProblem::Newer => {
+            return format!("the {kind} was made by a newer version of etcd-lab");
+        }
+        DecodeProblem::TooLarge(Limit::Bytes) => "more data than the lab can open".into(),
+        DecodeProblem::TooLarge(Limit::Inputs) => format!("more than {INPUTS_MAX} inputs"),
+        DecodeProblem::TooLarge(Limit::Cluster) => {
             format!("more than {} members or {MACHINES_MAX} machines", frame::MEMBERS_MAX)
         }
-        Problem::TooLarge(Limit::Time) => {
+        DecodeProblem::TooLarge(Limit::Time) => {
             format!("more than {} hours of virtual time", TIME_MAX_US / 3_600_000_000)
         }
     };

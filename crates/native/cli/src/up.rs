@@ -27,7 +27,7 @@ Examples:
   etcd-lab ctl cut 'clients|m1'
   etcd-lab ctl --port 8379 status";
 
-fn port(name: &'static str, help: &'static str) -> Arg {
+fn port_option(name: &'static str, help: &'static str) -> Arg {
     args::option(name, "PORT", help).value_parser(value_parser!(u16))
 }
 
@@ -37,10 +37,13 @@ pub(crate) fn up_command() -> Command {
     let page =
         args::option("page", "DIR", "Use the built page in DIR in place of the embedded one");
     args::command("up", "Run a cluster on real ports, with the page attached")
-        .args([members, profile.default_value(frame::PROFILE_OF_TODAY)])
-        .arg(port("client-port", "The first member's port; 0 picks free ones [default: 2379]"))
-        .arg(port("port", "Port of the page and of ctl; 0 picks a free one [default: 8379]"))
-        .arg(args::number(
+        .args([members, profile.default_value(frame::RECOMMENDED_PROFILE)])
+        .arg(port_option(
+            "client-port",
+            "The first member's port; 0 picks free ones [default: 2379]",
+        ))
+        .arg(port_option("port", "Port of the page and of ctl; 0 picks a free one [default: 8379]"))
+        .arg(args::number_option(
             "seed",
             "Random seed; it makes auth tokens predictable [default: random]",
         ))
@@ -48,17 +51,17 @@ pub(crate) fn up_command() -> Command {
         .after_help(UP_EXAMPLES)
 }
 
-pub(crate) fn up(matches: &ArgMatches) -> Result<u8> {
+pub(crate) fn run_up(matches: &ArgMatches) -> Result<u8> {
     let session = SessionOptions {
         seed: matches.get_one("seed").copied().unwrap_or_else(live::random_seed),
-        members: args::value(matches, "members"),
-        profile: args::value(matches, "profile"),
-        v2: args::value(matches, "v2"),
-        quota_backend_bytes: args::value(matches, "quota"),
+        members: args::required_value(matches, "members"),
+        profile: args::required_value(matches, "profile"),
+        v2: args::required_value(matches, "v2"),
+        quota_backend_bytes: args::required_value(matches, "quota"),
         ..SessionOptions::default()
     };
     let has_page = crate::page::is_embedded() || matches.contains_id("page");
-    let page = has_page.then(|| Page::chosen(matches)).transpose()?;
+    let page = has_page.then(|| Page::from_args(matches)).transpose()?;
     // A test that reads the endpoints from a pipe does not want a browser.
     let opens = has_page && !matches.get_flag("no-open") && std::io::stdout().is_terminal();
     let options = live::Options {
@@ -67,7 +70,7 @@ pub(crate) fn up(matches: &ArgMatches) -> Result<u8> {
         page_port: matches.get_one("port").copied(),
         pages: page.map(|page| Arc::new(page) as _),
     };
-    live::run(options, |live::Ready { version, endpoints, url }| {
+    live::run(options, |live::ReadyInfo { version, endpoints, url }| {
         let members = match endpoints.len() {
             1 => "1 member".into(),
             count => format!("{count} members"),
@@ -95,7 +98,7 @@ pub(crate) fn ctl_command() -> Command {
         Arg::new("words").value_name("COMMAND").help("The command, as one argument or several");
     args::command("ctl", "Inject a fault into the cluster of a running 'etcd-lab up'")
         .arg(words.num_args(0..).trailing_var_arg(true))
-        .arg(port("port", "The port of the lab's page, if several labs are running"))
+        .arg(port_option("port", "The port of the lab's page, if several labs are running"))
         .arg(
             args::option("url", "URL", "The lab's page URL, with its token [env: ETCD_LAB_URL]")
                 .conflicts_with("port"),
@@ -103,16 +106,16 @@ pub(crate) fn ctl_command() -> Command {
         .after_help(format!("{}\n{CTL_EXAMPLES}", ctl::USAGE))
 }
 
-pub(crate) fn ctl(matches: &ArgMatches) -> Result<u8> {
-    let words = ctl::words(args::values(matches, "words"));
+pub(crate) fn run_ctl(matches: &ArgMatches) -> Result<u8> {
+    let words = ctl::command_words(args::values(matches, "words"));
     if words.first().is_none_or(|word| word == "help") {
         return out!("{}", ctl::USAGE).map(|()| 0);
     }
     let port = matches.get_one("port").copied();
     let variable =
         std::env::var(ctl::URL_VARIABLE).ok().filter(|url| !url.is_empty() && port.is_none());
-    let target = match args::text(matches, "url").or(variable.as_deref()) {
-        Some(url) => Target::of_url(url)?,
+    let target = match args::optional_text(matches, "url").or(variable.as_deref()) {
+        Some(url) => Target::from_url(url)?,
         None => Target::find(port)?,
     };
     match target.run(&words)? {

@@ -12,7 +12,7 @@ fn check(dir: &Path, words: &[&str]) -> (i32, String) {
 }
 
 /// Like [`check`], and asserts that replaying each attempt, as on Windows, gives the same result.
-fn check_both_ways(dir: &Path, words: &[&str]) -> (i32, String) {
+fn check_forked_and_replayed(dir: &Path, words: &[&str]) -> (i32, String) {
     let (code, text, _) =
         run(etcd_lab(&["lessons", "check"]).args(words).arg(dir).env("ETCD_LAB_NO_FORK", "1"));
     let forked = check(dir, words);
@@ -20,32 +20,32 @@ fn check_both_ways(dir: &Path, words: &[&str]) -> (i32, String) {
     forked
 }
 
-fn lessons() -> PathBuf {
+fn lessons_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).expect("the root").join("lessons")
 }
 
 #[test]
 fn the_lessons_and_scenes_hold() {
-    let (code, text) = check(&lessons(), &["--skip", "incidents,exams"]);
+    let (code, text) = check(&lessons_dir(), &["--skip", "incidents,exams"]);
     assert_eq!(code, 0, "{text}");
-    let dirs = std::fs::read_dir(lessons()).unwrap().map(|entry| entry.unwrap().path());
+    let dirs = std::fs::read_dir(lessons_dir()).unwrap().map(|entry| entry.unwrap().path());
     let count = dirs.filter(|dir| dir.join("lesson.toml").is_file()).count();
     assert_eq!(text.matches(" right and ").count(), count, "{text}");
 }
 
 #[test]
 fn forking_and_replaying_give_the_same_report() {
-    let (code, text) = check_both_ways(&lessons(), &["--lesson", "v1"]);
+    let (code, text) = check_forked_and_replayed(&lessons_dir(), &["--lesson", "v1"]);
     assert_eq!(code, 0, "{text}");
 }
 
 /// `cargo xtask soak lessons` runs all ways on all seeds.
 #[test]
 fn every_incident_and_exam_task_is_solved_by_its_solution() {
-    for (dir, least) in [("incidents", 10), ("exams", 15)] {
-        let (code, text) = check(&lessons(), &["--lesson", dir, "--seeds", "3", "--quick"]);
+    for (dir, count_min) in [("incidents", 10), ("exams", 15)] {
+        let (code, text) = check(&lessons_dir(), &["--lesson", dir, "--seeds", "3", "--quick"]);
         assert_eq!(code, 0, "{text}");
-        assert!(text.matches(" seed 3 ").count() >= least, "{text}");
+        assert!(text.matches(" seed 3 ").count() >= count_min, "{text}");
     }
 }
 
@@ -137,12 +137,12 @@ impl TestLesson {
         TestLesson { manifest: MANIFEST.into(), text: TEXT.into(), fixture: String::new() }
     }
 
-    fn manifest(from: &str, to: &str) -> TestLesson {
+    fn with_manifest_edit(from: &str, to: &str) -> TestLesson {
         assert!(MANIFEST.contains(from), "{from}");
         TestLesson { manifest: MANIFEST.replacen(from, to, 1), ..TestLesson::new() }
     }
 
-    fn text(from: &str, to: &str) -> TestLesson {
+    fn with_text_edit(from: &str, to: &str) -> TestLesson {
         assert!(TEXT.contains(from), "{from}");
         TestLesson { text: TEXT.replacen(from, to, 1), ..TestLesson::new() }
     }
@@ -173,7 +173,7 @@ impl TestLesson {
         ] {
             std::fs::write(dir.join(path), [0xff, 0xfe]).expect("a file");
         }
-        let (code, output) = check_both_ways(&dir, &[]);
+        let (code, output) = check_forked_and_replayed(&dir, &[]);
         std::fs::remove_dir_all(&dir).expect("the directory can be removed");
         (code, output.replace(&format!("{}/", dir.display()), ""))
     }
@@ -190,7 +190,7 @@ fn a_good_lesson_passes() {
 #[test]
 fn the_fixture_and_the_start_script_run_before_the_first_step() {
     let with = "\nmembers = 1\nfixture = \"few\"\nstart = \"etcdctl del /f/2\\nexport X=1\"\n";
-    let mut lesson = TestLesson::manifest("\nmembers = 1\n", with);
+    let mut lesson = TestLesson::with_manifest_edit("\nmembers = 1\n", with);
     let check =
         "check = 'key(a)==1 && count(/f/)==2 && key(\"/f/it_s, so\")==\"a b\" && env(X)==1'";
     lesson.manifest = lesson.manifest.replacen("check = 'key(a)==1'", check, 1);
@@ -205,12 +205,12 @@ fn mistakes_are_reported_with_file_and_line() {
     for (name, lesson, finding) in [
         (
             "start",
-            TestLesson::manifest("\nmembers = 1\n", &format!("\nmembers = 1{start}")),
+            TestLesson::with_manifest_edit("\nmembers = 1\n", &format!("\nmembers = 1{start}")),
             "x1/lesson.toml:6: step put: the step passes before anything is done",
         ),
         (
             "solution",
-            TestLesson::manifest(
+            TestLesson::with_manifest_edit(
                 "\"etcdctl put a 1\"\nright = [",
                 "\"etcdctl get a\"\nright = [\"etcdctl put a 1\", ",
             ),
@@ -218,47 +218,47 @@ fn mistakes_are_reported_with_file_and_line() {
         ),
         (
             "right",
-            TestLesson::manifest("\"etcdctl put -- a 1\"", "\"etcdctl put a 3\""),
+            TestLesson::with_manifest_edit("\"etcdctl put -- a 1\"", "\"etcdctl put a 3\""),
             "x1/lesson.toml:5: step put: a right way does not pass: etcdctl put a 3: key a is 3, not 1",
         ),
         (
             "wrong",
-            TestLesson::manifest("\"etcdctl put a 2\"", "\"etcdctl put a '1'\""),
+            TestLesson::with_manifest_edit("\"etcdctl put a 2\"", "\"etcdctl put a '1'\""),
             "x1/lesson.toml:15: a wrong way passes: etcdctl put a '1'",
         ),
         (
             "reason",
-            TestLesson::manifest("key a is 2", "the moon is full"),
+            TestLesson::with_manifest_edit("key a is 2", "the moon is full"),
             "x1/lesson.toml:15: a wrong way fails with \"key a is 2, not 1\", expected \"the moon is full\"",
         ),
         (
             "check",
-            TestLesson::manifest("'key(a)==1'", "'key(a==1'"),
+            TestLesson::with_manifest_edit("'key(a)==1'", "'key(a==1'"),
             "x1/lesson.toml:12: the check of goal stored is invalid: column 9: expected `,`",
         ),
         (
             "endless",
-            TestLesson::manifest("\"etcdctl put -- a 1\"", "\"sleep 1000\""),
+            TestLesson::with_manifest_edit("\"etcdctl put -- a 1\"", "\"sleep 1000\""),
             "x1/lesson.toml:5: step put: a right way fails: does not end: sleep 1000",
         ),
         (
             "goal",
-            TestLesson::text("### goal stored\n\nThe key `a` holds 1.\n\n", ""),
+            TestLesson::with_text_edit("### goal stored\n\nThe key `a` holds 1.\n\n", ""),
             "x1/en.md:5: goal stored of step put has no text",
         ),
         (
             "shown",
-            TestLesson::text("etcdctl get a\n", "etcdctl gte a\n"),
+            TestLesson::with_text_edit("etcdctl get a\n", "etcdctl gte a\n"),
             "x1/en.md:31: these commands exit with status 1",
         ),
         (
             "fails",
-            TestLesson::text("```run\n", "```run fails\n"),
+            TestLesson::with_text_edit("```run\n", "```run fails\n"),
             "x1/en.md:31: these commands succeed, but the block is marked `run fails`",
         ),
         (
             "quoted",
-            TestLesson::text("Store 1 under `a`.", "Try `etcdctl get b`."),
+            TestLesson::with_text_edit("Store 1 under `a`.", "Try `etcdctl get b`."),
             "x1/en.md:7: no way runs `etcdctl get b`",
         ),
     ] {
@@ -330,7 +330,7 @@ fn hints_and_dead_ends_must_hold_after_their_way_and_only_then() {
         ("dead_end", "key(a)==2", "etcdctl put a 2", "dead end x: the solution still passes"),
     ] {
         let heading = format!("### {} x\n\nLook.\n\n### after", kind.replace('_', " "));
-        let mut lesson = TestLesson::text("### after", &heading);
+        let mut lesson = TestLesson::with_text_edit("### after", &heading);
         lesson.manifest +=
             &format!("\n[[step.{kind}]]\nname = 'x'\ncheck = '{check}'\nway = '{way}'\n");
         let (_, text) = lesson.check("conditions");
@@ -340,7 +340,8 @@ fn hints_and_dead_ends_must_hold_after_their_way_and_only_then() {
 
 #[test]
 fn a_failing_start_script_is_reported_with_its_command_and_output() {
-    let lesson = TestLesson::manifest("members = 1", "members = 1\nstart = 'cat /nothing'");
+    let lesson =
+        TestLesson::with_manifest_edit("members = 1", "members = 1\nstart = 'cat /nothing'");
     let (code, text) = lesson.check("start-fails");
     let report = "x1/lesson.toml:3: warning: the start script failed\n  \
                   `cat /nothing` exited with status 1\n    cat: /nothing: No such file";
@@ -349,11 +350,11 @@ fn a_failing_start_script_is_reported_with_its_command_and_output() {
 
 #[test]
 fn an_unknown_lesson_or_step_is_an_error() {
-    let (code, _) = check(&lessons(), &["--lesson", "nothing"]);
+    let (code, _) = check(&lessons_dir(), &["--lesson", "nothing"]);
     assert_eq!(code, 2);
-    let (code, _) = check(&lessons(), &["--lesson", "v1", "--step", "nothing"]);
+    let (code, _) = check(&lessons_dir(), &["--lesson", "v1", "--step", "nothing"]);
     assert_eq!(code, 2);
-    let (code, text) = check(&lessons(), &["--lesson", "v1", "--step", "put"]);
+    let (code, text) = check(&lessons_dir(), &["--lesson", "v1", "--step", "put"]);
     assert_eq!(code, 0, "{text}");
     assert!(text.contains(" 1 steps"), "{text}");
 }

@@ -28,7 +28,7 @@ macro_rules! directories {
 
 directories! { etcd files guides kubernetes network shell systemd }
 
-fn entries(directory: &str) -> Vec<PathBuf> {
+fn list_dir(directory: &str) -> Vec<PathBuf> {
     let path = test_support::workspace_path("tests/procedures").join(directory);
     let entries = std::fs::read_dir(&path).unwrap_or_else(|why| panic!("{path:?}: {why}"));
     let mut paths: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
@@ -37,7 +37,7 @@ fn entries(directory: &str) -> Vec<PathBuf> {
 }
 
 fn check_directory(directory: &str) {
-    let mut scripts = entries(directory);
+    let mut scripts = list_dir(directory);
     scripts.retain(|path| path.extension().is_some_and(|extension| extension == "sh"));
     assert!(!scripts.is_empty(), "{directory} has no scripts");
     if let Ok(filter) = std::env::var(FILTER_VARIABLE) {
@@ -46,12 +46,12 @@ fn check_directory(directory: &str) {
     }
     let temp = TempDir::new(&format!("procedures-{directory}"));
     let failures: Vec<String> =
-        scripts.iter().filter_map(|script| failure(script, &temp)).collect();
+        scripts.iter().filter_map(|script| check_script(script, &temp)).collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 /// Runs a script, and describes the difference if its output is not the expected one.
-fn failure(script: &Path, temp: &TempDir) -> Option<String> {
+fn check_script(script: &Path, temp: &TempDir) -> Option<String> {
     let text = std::fs::read_to_string(script).expect("a script in UTF-8");
     let args = text.lines().next().and_then(|line| line.strip_prefix("# args:"));
     let args = args.unwrap_or_else(|| panic!("{script:?} must start with `# args:`"));
@@ -95,7 +95,7 @@ fn a_wildcard_matches_only_within_a_line() {
 
 #[test]
 fn every_directory_has_a_test() {
-    let found = entries("").into_iter().filter(|path| path.is_dir());
+    let found = list_dir("").into_iter().filter(|path| path.is_dir());
     let names: Vec<String> =
         found.map(|path| path.file_name().unwrap().to_string_lossy().into_owned()).collect();
     assert_eq!(names, DIRECTORIES);

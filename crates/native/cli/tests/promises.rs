@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 /// The directories of the versions that have a script and a lesson.
-fn versions() -> Vec<PathBuf> {
-    versions_with("script.sh")
+fn version_dirs() -> Vec<PathBuf> {
+    versions_with_file("script.sh")
 }
 
-pub(crate) fn versions_with(file: &str) -> Vec<PathBuf> {
+pub(crate) fn versions_with_file(file: &str) -> Vec<PathBuf> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/promises");
     let entries = fs::read_dir(root).expect("the promises are there");
     let mut dirs: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
@@ -27,7 +27,7 @@ fn etcd_lab(words: &[&str], input: Stdio) -> Output {
 
 #[test]
 fn a_script_prints_what_it_printed() {
-    for version in versions() {
+    for version in version_dirs() {
         let script = fs::File::open(version.join("script.sh")).unwrap();
         let output = etcd_lab(&["sh", "--seed", "3"], script.into());
         let printed = String::from_utf8_lossy(&output.stdout);
@@ -39,7 +39,7 @@ fn a_script_prints_what_it_printed() {
 
 #[test]
 fn old_links_and_session_files_can_be_traced() {
-    for version in versions_with("sessions.txt") {
+    for version in versions_with_file("sessions.txt") {
         let lines = fs::read_to_string(version.join("sessions.txt")).unwrap();
         let sources = lines.lines().filter_map(|line| line.split(' ').next());
         for source in sources.filter(|source| !source.ends_with(".json")) {
@@ -53,7 +53,7 @@ fn old_links_and_session_files_can_be_traced() {
 
 #[test]
 fn command_lines_end_as_they_did() {
-    for version in versions_with("commands.txt") {
+    for version in versions_with_file("commands.txt") {
         for line in fs::read_to_string(version.join("commands.txt")).unwrap().lines() {
             let mut parts = line.splitn(3, "  ");
             let (status, words) = (parts.next().expect("a status"), parts.next().expect("words"));
@@ -71,7 +71,7 @@ fn command_lines_end_as_they_did() {
 
 #[test]
 fn a_teachers_own_lesson_holds() {
-    for version in versions() {
+    for version in version_dirs() {
         let dir = version.join("lessons");
         let output = etcd_lab(&["lessons", "check", dir.to_str().unwrap()], Stdio::null());
         let text = String::from_utf8_lossy(&output.stdout);
@@ -83,7 +83,7 @@ fn a_teachers_own_lesson_holds() {
 #[test]
 fn a_script_in_a_scene_file_prints_the_same_output() {
     let with_scene: Vec<PathBuf> =
-        versions().into_iter().filter(|version| version.join("scene.sh").is_file()).collect();
+        version_dirs().into_iter().filter(|version| version.join("scene.sh").is_file()).collect();
     assert!(!with_scene.is_empty());
     for version in with_scene {
         let scene = version.join("lessons/scenes/one-down.toml");

@@ -5,7 +5,7 @@ use std::fs::{File, read_to_string};
 use std::path::Path;
 use std::process::Command;
 
-fn compare(name: &str) {
+fn compare_with_recording(name: &str) {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real");
     for profile in frame::PROFILES_COMPARED {
         let script = File::open(dir.join(format!("{name}.sh"))).expect("a script");
@@ -21,35 +21,35 @@ fn compare(name: &str) {
 
 #[test]
 fn the_grpc_gateway_matches_etcd() {
-    compare("gateway");
+    compare_with_recording("gateway");
 }
 
 #[test]
 fn users_and_permissions_match_etcd() {
-    compare("users");
+    compare_with_recording("users");
 }
 
 #[test]
 fn membership_changes_match_etcd() {
-    compare("members");
+    compare_with_recording("members");
 }
 
 #[test]
 fn downgrades_are_refused_as_in_etcd() {
-    compare("downgrades");
+    compare_with_recording("downgrades");
 }
 
 #[test]
 fn error_messages_match_etcd() {
-    compare("mistakes");
+    compare_with_recording("mistakes");
 }
 
 #[test]
 fn snapshot_and_data_files_match_etcd() {
-    compare("files");
+    compare_with_recording("files");
 }
 
 #[test]
 fn watches_and_locks_match_etcd() {
-    compare("watches");
+    compare_with_recording("watches");
 }

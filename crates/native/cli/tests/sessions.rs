@@ -1,10 +1,10 @@
 //! Links, session files and exported scripts of sessions that really ran.
 
 use frame::editor::{Request, WriteMode};
-use frame::session::{LineResult, What};
-use frame::{Action, Kind, Scene, SessionOptions};
+use frame::session::{LineResult, SessionInput};
+use frame::{Action, ProcessAction, Scene, SessionOptions};
 use lab::{InProcess, Lab, LabEvent, Micros};
-use session_format::file::{self, Uploads};
+use session_format::file::{self, UploadPolicy};
 use session_format::{Session, link, script};
 
 use crate::support::{TempDir, etcd_lab, run};
@@ -23,7 +23,7 @@ impl User {
         let mut user = User { cluster: InProcess::new(lab), pause_us, editor: Default::default() };
         user.cluster.run_to_first_leader(60_000_000).expect("a leader");
         if let Some(script) = scene.opening() {
-            user.input(What::Opening { script });
+            user.send_input(SessionInput::Opening { script });
             while user.cluster.lab().results().is_empty() {
                 user.pause();
             }
@@ -42,35 +42,38 @@ impl User {
         }
     }
 
-    fn input(&mut self, what: What) {
-        self.cluster.lab_mut().apply(what).expect("the input is accepted");
+    fn send_input(&mut self, input: SessionInput) {
+        self.cluster.lab_mut().apply(input).expect("the input is accepted");
         self.pause();
     }
 
     /// Each line is a command, `^C`, a click's `!kill MEMBER`, or an editor's `:s/OLD/NEW/FILE`.
-    fn types(&mut self, host: &str, lines: &str) {
+    fn type_lines(&mut self, host: &str, lines: &str) {
         for line in lines.lines().map(str::trim) {
             let (host, edit) = (host.to_string(), self.editor.0);
             if let Some(member) = line.strip_prefix("!kill ") {
-                self.input(What::Act(Action::Member { kind: Kind::Kill, member: member.into() }));
+                self.send_input(SessionInput::Act(Action::Member {
+                    kind: ProcessAction::Kill,
+                    member: member.into(),
+                }));
             } else if let Some(change) = line.strip_prefix(":s/") {
                 let [old, new, name] = change.splitn(3, '/').collect::<Vec<_>>()[..] else {
                     return;
                 };
                 let text = self.editor.1.replace(old, &new.replace("\\n", "\n"));
                 let request = Request::Write { name: name.into(), text, mode: WriteMode::Create };
-                self.input(What::Editor { host: host.clone(), edit, request });
-                self.input(What::Edited { host, edit, text: None });
+                self.send_input(SessionInput::Editor { host: host.clone(), edit, request });
+                self.send_input(SessionInput::Edited { host, edit, text: None });
             } else if line == "^C" {
-                self.input(What::Interrupt { host });
+                self.send_input(SessionInput::Interrupt { host });
             } else {
-                self.input(What::Exec { host, line: line.into() });
+                self.send_input(SessionInput::Exec { host, line: line.into() });
             }
         }
     }
 
     fn session(&self, place: &str) -> Session {
-        Session::of(place.into(), self.cluster.lab().log())
+        Session::from_log(place.into(), self.cluster.lab().log())
     }
 
     /// Runs the exported script and returns its standard output.
@@ -88,7 +91,7 @@ impl User {
 fn scene(name: &str) -> Scene {
     let path = format!("{}/../../../lessons/scenes/{name}.toml", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(path).expect("the scene exists");
-    let scenes = lesson::scenes(&[(format!("scenes/{name}.toml"), text)].into());
+    let scenes = lesson::compile_scenes(&[(format!("scenes/{name}.toml"), text)].into());
     scenes.ok().and_then(|mut scenes| scenes.pop()).expect("a valid scene").scene
 }
 
@@ -100,13 +103,13 @@ fn url(session: &Session) -> String {
 #[test]
 fn ten_minutes_with_a_cluster_fit_in_a_link_that_gives_the_same_hash() {
     let mut user = User::new(&Scene::default(), 10_000_000);
-    user.types("client", include_str!("sessions/cluster.txt"));
+    user.type_lines("client", include_str!("sessions/cluster.txt"));
     let (session, dir) = (user.session(""), TempDir::new("link"));
     assert!(session.moment.inputs >= 60 && session.moment.time_us > 540_000_000);
     let url = url(&session);
     println!("{} inputs, {} characters", session.moment.inputs, url.len());
     assert!(url.len() < link::SAFE_LENGTH, "{}", url.len());
-    dir.write("session.txt", file::encode(&session, Uploads::Omit).text);
+    dir.write("session.txt", file::encode(&session, UploadPolicy::Omit).text);
     for argument in [url.as_str(), "session.txt"] {
         let (status, output, errors) =
             run(etcd_lab(&["trace", "--link", argument]).current_dir(&dir.0));
@@ -118,12 +121,12 @@ fn ten_minutes_with_a_cluster_fit_in_a_link_that_gives_the_same_hash() {
 #[test]
 fn sixty_commands_with_kubernetes_fit_in_a_link() {
     let mut user = User::new(&scene("kubeadm"), 500_000);
-    user.types("client", include_str!("sessions/kubernetes.txt"));
+    user.type_lines("client", include_str!("sessions/kubernetes.txt"));
     let mut log = user.cluster.lab().log();
     // Simulating ten minutes would take too long, and only the number of digits matters.
     (0..).zip(&mut log.inputs).for_each(|(index, it)| it.time_us = it.time_us * 19 + index * index);
     log.end_us *= 20;
-    let url = url(&Session::of("scene=kubeadm".into(), log.clone()));
+    let url = url(&Session::from_log("scene=kubeadm".into(), log.clone()));
     println!("{} inputs, {} characters", log.inputs.len(), url.len());
     assert!(log.inputs.len() >= 60 && url.len() < link::SAFE_LENGTH, "{}", url.len());
 }
@@ -131,7 +134,7 @@ fn sixty_commands_with_kubernetes_fit_in_a_link() {
 #[test]
 fn trace_names_the_first_differing_command_and_refuses_a_damaged_link() {
     let mut user = User::new(&Scene::default(), 500_000);
-    user.types("client", "echo one\necho two\necho three");
+    user.type_lines("client", "echo one\necho two\necho three");
     let mut session = user.session("");
     session.branches[0].log.results.extend([1, 2].map(|index| (index, LineResult::default())));
     let url = url(&session);
@@ -151,12 +154,15 @@ fn trace_names_the_first_differing_command_and_refuses_a_damaged_link() {
 fn an_exported_script_repeats_clicks_keys_editors_and_other_terminals() {
     let options = SessionOptions { members: 5, ..SessionOptions::default() };
     let mut user = User::new(&Scene { options, ..Scene::default() }, 2_000_000);
-    user.types("client:1", "etcdctl watch name");
-    user.types("client", "NAME='it is'\netcdctl put name \"$NAME\"\n!kill m4");
-    user.types("client:1", "^C");
-    user.types("client", "for i in 1 2; do\necho loop $i\ndone\necho 'never\n^C");
-    user.types("client", "while true; do sleep 100; done\n^C\nread answer\nyes\necho $answer");
-    user.types("client", "echo old > f\nvi f\n:s/old/EOF\\nnew/f\ncat f\nlab status | grep m4");
+    user.type_lines("client:1", "etcdctl watch name");
+    user.type_lines("client", "NAME='it is'\netcdctl put name \"$NAME\"\n!kill m4");
+    user.type_lines("client:1", "^C");
+    user.type_lines("client", "for i in 1 2; do\necho loop $i\ndone\necho 'never\n^C");
+    user.type_lines("client", "while true; do sleep 100; done\n^C\nread answer\nyes\necho $answer");
+    user.type_lines(
+        "client",
+        "echo old > f\nvi f\n:s/old/EOF\\nnew/f\ncat f\nlab status | grep m4",
+    );
     let output = user.run_export("script", &[]);
     for part in ["PUT\nname\nit is\n", "loop 1\nloop 2\nyes\nEOF\nnew\n", "m4"] {
         assert!(output.contains(part), "{part:?} is not in {output}");
@@ -168,11 +174,15 @@ fn an_exported_script_repeats_clicks_keys_editors_and_other_terminals() {
 fn an_exported_script_follows_logins_and_other_machines() {
     let scenes = [scene("one-machine"), scene("three-machines")];
     let mut user = User::new(&scenes[1], 2_000_000);
-    user.types("controller-1", "cd /etc\nX=7\necho $(hostname) $PWD $X");
-    user.types("client", "ssh controller-2\nhostname\nsudo systemctl edit --full etcd");
+    user.type_lines("controller-1", "cd /etc\nX=7\necho $(hostname) $PWD $X");
+    user.type_lines("client", "ssh controller-2\nhostname\nsudo systemctl edit --full etcd");
     let text = user.editor.1.replace("Description=etcd", "Description=edited");
-    user.input(What::Edited { host: "client".into(), edit: user.editor.0, text: Some(text) });
-    user.types("client", "grep Description /etc/systemd/system/etcd.service\nexit\nhostname");
+    user.send_input(SessionInput::Edited {
+        host: "client".into(),
+        edit: user.editor.0,
+        text: Some(text),
+    });
+    user.type_lines("client", "grep Description /etc/systemd/system/etcd.service\nexit\nhostname");
     let output = user.run_export("machines", &scenes);
     assert_eq!(output, "controller-1 /etc 7\ncontroller-2\nDescription=edited\nclient\n");
 }

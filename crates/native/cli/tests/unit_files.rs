@@ -22,7 +22,7 @@ fn verify(name: &str, text: &str) -> Option<Vec<String>> {
 }
 
 /// The standard output of a script that runs in a scene.
-fn console(scene: &str, script: &str) -> String {
+fn run_in_scene(scene: &str, script: &str) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-lab"));
     command.args(["sh", "--scene", scene]).stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut running = command.stderr(Stdio::null()).spawn().expect("the program starts");
@@ -39,14 +39,14 @@ fn read(path: &str) -> String {
 }
 
 /// The commands of a transcript.
-fn entered(transcript: &str) -> String {
+fn transcript_commands(transcript: &str) -> String {
     let lines = transcript.lines();
     let lines = lines.filter_map(|line| line.strip_prefix("$ ").or(line.strip_prefix("> ")));
     lines.map(|line| format!("{line}\n")).collect()
 }
 
 /// The solutions of a lesson whose texts need no unescaping.
-fn solved(manifest: &str) -> String {
+fn lesson_solutions(manifest: &str) -> String {
     let solutions = manifest.split("\nsolution = \"\"\"\n").skip(1);
     solutions.filter_map(|rest| rest.split("\"\"\"").next()).collect()
 }
@@ -62,11 +62,11 @@ fn the_projects_unit_files_pass_systemd_analyze() {
     let notes = "crates/lab/lab/tests/course_notes";
     for (scene, script, count) in [
         ("three-machines", String::new(), 3),
-        ("one-machine", solved(&read("lessons/h1/lesson.toml")), 1),
-        ("scratch", entered(&read(&format!("{notes}/installation.trycmd"))), 1),
-        ("scratch", entered(&read(&format!("{notes}/secure.trycmd"))), 3),
+        ("one-machine", lesson_solutions(&read("lessons/h1/lesson.toml")), 1),
+        ("scratch", transcript_commands(&read(&format!("{notes}/installation.trycmd"))), 1),
+        ("scratch", transcript_commands(&read(&format!("{notes}/secure.trycmd"))), 3),
     ] {
-        let printed = console(scene, &(script + own));
+        let printed = run_in_scene(scene, &(script + own));
         let units: Vec<&str> =
             printed.split("== ").filter(|part| part.contains("\nExecStart=")).collect();
         assert!(units.len() >= count, "{scene}: {} unit files in {printed}", units.len());
@@ -123,7 +123,7 @@ fn invalid_unit_files_get_the_messages_of_systemd() {
         script += &format!("cat > /etc/systemd/system/odd-{at}.service <<'END'\n{text}END\n");
         script += &format!("systemctl status odd-{at} > /dev/null\n");
     }
-    let journal = console("scratch", &(script + "journalctl -o cat\n"));
+    let journal = run_in_scene("scratch", &(script + "journalctl -o cat\n"));
     for (at, text) in INVALID.iter().enumerate() {
         let name = format!("odd-{at}.service");
         let Some(mut real) = verify(&name, text) else {
@@ -156,11 +156,11 @@ fn calendar_expressions_are_normalised_as_by_systemd() {
     let Ok(real) = real else { return test_support::skip(SKIPPED) };
     let script = format!("systemd-analyze calendar '{}'\n", CALENDARS.replace('|', "' '"));
     let real = normalised(&String::from_utf8_lossy(&real.stdout));
-    assert_eq!(normalised(&console("one-machine", &script)), real);
+    assert_eq!(normalised(&run_in_scene("one-machine", &script)), real);
 }
 
 /// The settings that are named under a heading of the manual.
-fn documented(heading: &str) -> Vec<String> {
+fn documented_settings(heading: &str) -> Vec<String> {
     let manual = read("docs/systemd.md");
     let (_, rest) = manual.split_once(&format!("\n### {heading}\n")).expect(heading);
     let section = rest.split("\n#").next().expect("a section");
@@ -175,7 +175,7 @@ fn every_obeyed_setting_is_used_by_a_procedure() {
     let scripts = paths.filter(|path| path.extension().is_some_and(|extension| extension == "sh"));
     let text: String = scripts.map(|path| std::fs::read_to_string(path).unwrap()).collect();
     let text = text.replace("\\n", " ").replace(['\n', '\'', '"'], " ");
-    let mut unused = documented("Obeyed");
+    let mut unused = documented_settings("Obeyed");
     assert!(unused.len() > 100);
     unused.retain(|key| match key.strip_prefix("Condition").or(key.strip_prefix("Assert")) {
         // One shell function tries each check as a condition and as an assertion.
@@ -195,7 +195,7 @@ fn every_setting_of_systemd_252_is_documented_or_reported_on_the_console() {
     let Some(items) = output("--dump-configuration-items").filter(|_| is_252) else {
         return test_support::skip("there is no systemd 252 on this machine to list its settings");
     };
-    let supported = [documented("Obeyed"), documented("Without effect")].concat();
+    let supported = [documented_settings("Obeyed"), documented_settings("Without effect")].concat();
     let (mut section, mut keys) = ("", Vec::new());
     let mut script = String::from(
         "cd /etc/systemd/system; printf '[Service]\\nExecStart=/bin/true\\n' > base.service\n",
@@ -216,7 +216,7 @@ fn every_setting_of_systemd_252_is_documented_or_reported_on_the_console() {
         script += &format!("systemctl start --no-block {unit} 2>&1\n");
         keys.push((unit, key));
     }
-    let printed = console("one-machine", &(script + "journalctl -g 'Unknown key' -o cat\n"));
+    let printed = run_in_scene("one-machine", &(script + "journalctl -g 'Unknown key' -o cat\n"));
     assert!(keys.len() > 350 && !printed.contains("Unknown key"), "{printed}");
     for (unit, key) in &keys {
         let start = format!("systemctl: {unit}: {key}=");

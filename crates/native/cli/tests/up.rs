@@ -14,7 +14,7 @@ const DEADLINE: Duration = Duration::from_secs(120);
 const SILENCE: Duration = Duration::from_millis(200);
 
 /// A running `etcd-lab up`, which is killed when this is dropped.
-struct Up {
+struct UpProcess {
     child: Child,
     state: std::path::PathBuf,
     /// The members' and the page's `host:port`.
@@ -23,8 +23,8 @@ struct Up {
     token: String,
 }
 
-impl Up {
-    fn start(dir: &TempDir, flags: &[&str]) -> Up {
+impl UpProcess {
+    fn start(dir: &TempDir, flags: &[&str]) -> UpProcess {
         let (mut command, state) =
             (etcd_lab(&["up", "--client-port=0", "--port=0"]), dir.0.join("state"));
         command
@@ -42,7 +42,7 @@ impl Up {
         let members = field("Endpoints:").split(',').map(String::from).collect();
         let url = field("Page:");
         let (page, token) = url.split_once("/#token=").expect("a URL with a token");
-        Up { child, state, members, page: page.into(), token: token.into() }
+        UpProcess { child, state, members, page: page.into(), token: token.into() }
     }
 
     fn try_ctl(&self, words: &[&str]) -> (i32, String, String) {
@@ -57,14 +57,18 @@ impl Up {
     }
 
     /// Calls the first member's HTTP gateway.
-    fn call(&self, path: &str, request: &Value) -> Value {
-        let (_, body) =
-            response(send(&self.members[0], &format!("POST {path}"), "", &request.to_string()));
+    fn call_gateway(&self, path: &str, request: &Value) -> Value {
+        let (_, body) = read_response(send(
+            &self.members[0],
+            &format!("POST {path}"),
+            "",
+            &request.to_string(),
+        ));
         serde_json::from_str(&body).expect(&body)
     }
 }
 
-impl Drop for Up {
+impl Drop for UpProcess {
     fn drop(&mut self) {
         let _ = self.child.kill();
         let _ = self.child.wait();
@@ -90,7 +94,7 @@ fn send(address: &str, request: &str, headers: &str, body: &str) -> TcpStream {
     stream
 }
 
-fn response(mut stream: TcpStream) -> (u16, String) {
+fn read_response(mut stream: TcpStream) -> (u16, String) {
     let mut text = String::new();
     stream.read_to_string(&mut text).expect("a response");
     let (head, body) = text.split_once("\r\n\r\n").expect(&text);
@@ -121,7 +125,7 @@ impl Pinger {
     /// the first pong at the latest.
     fn established(address: &str) -> Pinger {
         let mut pinger = Pinger::connect(address);
-        assert!(pinger.ping().has_pong() && pinger.ping().has_pong());
+        assert!(pinger.ping().wait_for_pong() && pinger.ping().wait_for_pong());
         pinger
     }
 
@@ -131,7 +135,7 @@ impl Pinger {
     }
 
     /// Waits for a pong. False if the connection breaks instead.
-    fn has_pong(&mut self) -> bool {
+    fn wait_for_pong(&mut self) -> bool {
         loop {
             let mut head = [0; 9];
             if let Err(error) = self.0.read_exact(&mut head) {
@@ -150,29 +154,29 @@ impl Pinger {
 #[test]
 fn members_advertise_their_real_ports_and_keep_data_across_a_lost_leader() {
     let dir = TempDir::new("up-data");
-    let up = Up::start(&dir, &[]);
-    let list = up.call("/v3/cluster/member/list", &json!({})).to_string();
+    let up = UpProcess::start(&dir, &[]);
+    let list = up.call_gateway("/v3/cluster/member/list", &json!({})).to_string();
     assert!(up.members.iter().all(|it| list.contains(&format!("\"http://{it}\""))), "{list}");
-    up.call("/v3/kv/put", &json!({"key": "YQ==", "value": "Yg=="}));
+    up.call_gateway("/v3/kv/put", &json!({"key": "YQ==", "value": "Yg=="}));
     up.ctl("kill leader");
     let status = up.ctl("status");
     let killed = status.lines().find(|line| line.contains("stopped")).expect(&status);
     up.ctl(&format!("start {}", &killed[..2]));
     up.ctl("settle");
-    assert_eq!(up.call("/v3/kv/range", &json!({"key": "YQ=="}))["kvs"][0]["value"], "Yg==");
+    assert_eq!(up.call_gateway("/v3/kv/range", &json!({"key": "YQ=="}))["kvs"][0]["value"], "Yg==");
 }
 
 #[test]
 fn a_killed_member_refuses_and_breaks_connections_and_a_paused_one_hangs() {
     let dir = TempDir::new("up-process");
-    let up = Up::start(&dir, &[]);
+    let up = UpProcess::start(&dir, &[]);
     let mut open = Pinger::established(&up.members[1]);
     up.ctl("pause m2");
     assert_silent(&open.ping().0);
     up.ctl("resume m2");
-    assert!(open.has_pong());
+    assert!(open.wait_for_pong());
     up.ctl("kill m2");
-    assert!(!open.has_pong());
+    assert!(!open.wait_for_pong());
     let refused = TcpStream::connect(&up.members[1]).map(drop).map_err(|error| error.kind());
     assert_eq!(refused, Err(ErrorKind::ConnectionRefused));
     up.ctl("start m2");
@@ -182,7 +186,7 @@ fn a_killed_member_refuses_and_breaks_connections_and_a_paused_one_hangs() {
 #[test]
 fn a_blackhole_silences_old_and_new_connections_until_it_is_healed() {
     let dir = TempDir::new("up-blackhole");
-    let up = Up::start(&dir, &[]);
+    let up = UpProcess::start(&dir, &[]);
     let mut old = Pinger::established(&up.members[0]);
     up.ctl("lab cut 'clients|m1'");
     let mut new = Pinger::connect(&up.members[0]);
@@ -191,7 +195,7 @@ fn a_blackhole_silences_old_and_new_connections_until_it_is_healed() {
     Pinger::established(&up.members[1]);
     assert!(up.ctl("status").contains("cut links: clients>m1 m1>clients\n"));
     up.ctl("heal");
-    assert!(old.has_pong() && new.has_pong());
+    assert!(old.wait_for_pong() && new.wait_for_pong());
 
     // The client does not even learn that the member has died.
     let mut unaware = Pinger::established(&up.members[0]);
@@ -199,30 +203,30 @@ fn a_blackhole_silences_old_and_new_connections_until_it_is_healed() {
     up.ctl("kill m1");
     assert_silent(&unaware.0);
     up.ctl("heal");
-    assert!(!unaware.has_pong());
+    assert!(!unaware.wait_for_pong());
 }
 
 #[test]
 fn clients_are_named_by_user_agent_bounded_in_number_and_cut_off_singly() {
     let dir = TempDir::new("up-names");
-    let up = Up::start(&dir, &["--members", "1"]);
-    let ask =
+    let up = UpProcess::start(&dir, &["--members", "1"]);
+    let send_request =
         |agent: &str| send(&up.members[0], "GET /version", &format!("User-Agent: {agent}\r\n"), "");
     for agent in ["shop/1.2 grpc-go/1.70", "m1", "a'b|c"] {
-        assert_eq!(response(ask(agent)).0, 200);
+        assert_eq!(read_response(send_request(agent)).0, 200);
     }
     assert!(up.ctl("status").contains("clients: shop m1-app abc\n"));
     up.ctl("cut shop|m1");
-    let cut_off = ask("shop/2");
+    let cut_off = send_request("shop/2");
     for number in 0..30 {
-        assert_eq!(response(ask(&format!("app{number}"))).0, 200);
+        assert_eq!(read_response(send_request(&format!("app{number}"))).0, 200);
     }
     let status = up.ctl("status");
     let names = status.lines().find_map(|line| line.strip_prefix("clients: ")).unwrap();
     assert!(names.starts_with("shop ") && names.split(' ').count() <= 8, "{names}");
     assert_silent(&cut_off);
     up.ctl("heal");
-    assert_eq!(response(cut_off).0, 200);
+    assert_eq!(read_response(cut_off).0, 200);
 }
 
 #[test]
@@ -230,11 +234,11 @@ fn only_a_request_with_the_right_host_origin_and_token_controls_the_lab() {
     let dir = TempDir::new("up-guards");
     dir.write("index.html", "<html lang=\"en\">");
     dir.write("service-worker.js", "");
-    let up = Up::start(&dir, &["--page", dir.0.to_str().unwrap(), "--seed", "987654321"]);
+    let up = UpProcess::start(&dir, &["--page", dir.0.to_str().unwrap(), "--seed", "987654321"]);
     let port = up.page.rsplit(':').next().unwrap();
     let token = format!("Authorization: Bearer {}\r\n", up.token);
     let status =
-        |request, headers: &str| response(send(&up.page, request, headers, "kill\0m1\0")).0;
+        |request, headers: &str| read_response(send(&up.page, request, headers, "kill\0m1\0")).0;
     for request in ["POST /lab/command", "POST /lab/attach", "POST /lab/send/1"] {
         for (headers, expected) in [
             (String::new(), 401),
@@ -255,7 +259,7 @@ fn only_a_request_with_the_right_host_origin_and_token_controls_the_lab() {
     assert_eq!(status("POST /lab/command", &format!("{token}Origin: http://{}\r\n", up.page)), 200);
     assert!(up.ctl("status").starts_with("m1  stopped"));
 
-    let get = |request, headers: &str| response(send(&up.page, request, headers, ""));
+    let get = |request, headers: &str| read_response(send(&up.page, request, headers, ""));
     assert_eq!(get("GET /", &format!("Host: rebound.example:{port}\r\n")).0, 403);
     // Neither the token nor the seed is in a file that needs no token.
     let attached = "<html data-attached=\"members=3&amp;profile=3.7\" lang=\"en\">";
@@ -266,7 +270,8 @@ fn only_a_request_with_the_right_host_origin_and_token_controls_the_lab() {
 #[test]
 fn ctl_finds_the_lab_through_a_private_file_and_reports_as_lab_does() {
     let dir = TempDir::new("up-ctl");
-    let (first, second) = (Up::start(&dir, &[]), Up::start(&dir, &["--members", "1"]));
+    let (first, second) =
+        (UpProcess::start(&dir, &[]), UpProcess::start(&dir, &["--members", "1"]));
     #[cfg(unix)]
     for file in std::fs::read_dir(&first.state).unwrap() {
         let mode = std::os::unix::fs::MetadataExt::mode(&file.unwrap().metadata().unwrap());
@@ -310,20 +315,23 @@ fn a_port_in_use_is_one_sentence() {
 fn tokens_repeat_only_with_a_seed_and_the_clock_is_real() {
     let dir = TempDir::new("up-tokens");
     let token = |flags: &[&str]| {
-        let up = Up::start(&dir, &[&["--members=1"], flags].concat());
+        let up = UpProcess::start(&dir, &[&["--members=1"], flags].concat());
         let root = json!({"name": "root", "password": "secret"});
-        up.call("/v3/auth/user/add", &root);
-        up.call("/v3/auth/role/add", &json!({"name": "root"}));
-        up.call("/v3/auth/user/grant", &json!({"user": "root", "role": "root"}));
-        up.call("/v3/auth/enable", &json!({}));
-        up.call("/v3/auth/authenticate", &root)["token"].as_str().expect("a token").to_string()
+        up.call_gateway("/v3/auth/user/add", &root);
+        up.call_gateway("/v3/auth/role/add", &json!({"name": "root"}));
+        up.call_gateway("/v3/auth/user/grant", &json!({"user": "root", "role": "root"}));
+        up.call_gateway("/v3/auth/enable", &json!({}));
+        up.call_gateway("/v3/auth/authenticate", &root)["token"]
+            .as_str()
+            .expect("a token")
+            .to_string()
     };
     assert_ne!(token(&[]), token(&[]));
     assert_eq!(token(&["--seed=5"]), token(&["--seed=5"]));
 
     let now_s = || SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs() as f64;
-    let (before, up) = (now_s(), Up::start(&dir, &["--members=1"]));
-    let (_, metrics) = response(send(&up.members[0], "GET /metrics", "", ""));
+    let (before, up) = (now_s(), UpProcess::start(&dir, &["--members=1"]));
+    let (_, metrics) = read_response(send(&up.members[0], "GET /metrics", "", ""));
     let started = metrics.lines().find_map(|line| line.strip_prefix("process_start_time_seconds "));
     let started: f64 = started.expect(&metrics).parse().unwrap();
     assert!((before - 60.0..now_s() + 60.0).contains(&started), "{started}");
@@ -331,9 +339,9 @@ fn tokens_repeat_only_with_a_seed_and_the_clock_is_real() {
 
 #[test]
 fn the_ctl_commands_of_earlier_versions_succeed() {
-    for version in crate::promises::versions_with("ctl.txt") {
+    for version in crate::promises::versions_with_file("ctl.txt") {
         let dir = TempDir::new("up-promises");
-        let up = Up::start(&dir, &[]);
+        let up = UpProcess::start(&dir, &[]);
         for line in std::fs::read_to_string(version.join("ctl.txt")).unwrap().lines() {
             up.ctl(line);
         }

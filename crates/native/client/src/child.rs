@@ -3,23 +3,23 @@
 use std::io;
 use std::process::{ExitStatus, Stdio};
 
-use etcdctl::Ended;
+use etcdctl::ChildExit;
 use golang::quote::quote;
-use transport::os::{go_error, uncarry};
+use transport::os::{decode_path, go_error};
 
 /// Runs a program to its end. As with the real tool, its standard input is empty.
-pub(crate) async fn run(argv: &[String], env: &[(String, String)]) -> Ended {
+pub(crate) async fn run(argv: &[String], env: &[(String, String)]) -> ChildExit {
     let Some((name, args)) = argv.split_first().filter(|(name, _)| !name.is_empty()) else {
-        return Ended::NotStarted("exec: no command".into());
+        return ChildExit::NotStarted("exec: no command".into());
     };
-    let mut command = tokio::process::Command::new(uncarry(name));
-    command.args(args.iter().map(|arg| uncarry(arg))).stdin(Stdio::null());
-    command.envs(env.iter().map(|(name, value)| (name, uncarry(value))));
+    let mut command = tokio::process::Command::new(decode_path(name));
+    command.args(args.iter().map(|arg| decode_path(arg))).stdin(Stdio::null());
+    command.envs(env.iter().map(|(name, value)| (name, decode_path(value))));
     match command.status().await {
-        Ok(status) => ended(status),
-        Err(error) => Ended::NotStarted(match error.kind() {
+        Ok(status) => convert_exit_status(status),
+        Err(error) => ChildExit::NotStarted(match error.kind() {
             io::ErrorKind::NotFound | io::ErrorKind::PermissionDenied if !name.contains('/') => {
-                let name = quote(&golang::strings::uncarry(name));
+                let name = quote(&golang::strings::decode_lossless(name));
                 format!("exec: {name}: executable file not found in $PATH")
             }
             _ => format!("fork/exec {name}: {}", go_error(&error)),
@@ -27,12 +27,12 @@ pub(crate) async fn run(argv: &[String], env: &[(String, String)]) -> Ended {
     }
 }
 
-fn ended(status: ExitStatus) -> Ended {
+fn convert_exit_status(status: ExitStatus) -> ChildExit {
     #[cfg(unix)]
     if let Some(number) = std::os::unix::process::ExitStatusExt::signal(&status) {
-        return Ended::Signal(number);
+        return ChildExit::Signal(number);
     }
-    Ended::Status(status.code().unwrap_or(1))
+    ChildExit::Status(status.code().unwrap_or(1))
 }
 
 #[cfg(all(test, unix))]
@@ -41,10 +41,10 @@ mod tests {
 
     #[tokio::test]
     async fn a_program_ends_with_its_status_its_signal_or_gos_error() {
-        let not_started = |why: &str| Ended::NotStarted(why.into());
+        let not_started = |why: &str| ChildExit::NotStarted(why.into());
         for (argv, expected) in [
-            (&["sh", "-c", "exit $CODE"][..], Ended::Status(7)),
-            (&["sh", "-c", "kill -9 $$"], Ended::Signal(9)),
+            (&["sh", "-c", "exit $CODE"][..], ChildExit::Status(7)),
+            (&["sh", "-c", "kill -9 $$"], ChildExit::Signal(9)),
             (&["/no/such"], not_started("fork/exec /no/such: no such file or directory")),
             (&["no-such"], not_started("exec: \"no-such\": executable file not found in $PATH")),
         ] {

@@ -11,7 +11,7 @@ use etcdctl::dial::{self, Connection, DialError, Dialer, KeepAlive, Target, TlsS
 use proto::Profile;
 use proto::http::{Request, Response};
 use tokio::time::{Instant, timeout_at};
-use transport::os::uncarry;
+use transport::os::decode_path;
 use transport::socket::{self, Address};
 use transport::tls::{self, ClientTls, Identity, Trust};
 
@@ -35,7 +35,7 @@ impl Network {
         Network { profile, system_roots: OnceCell::new(), configs: RefCell::default() }
     }
 
-    fn tls(&self, settings: TlsSettings, alpn: &'static [u8]) -> Result<ClientTls, String> {
+    fn tls_config(&self, settings: TlsSettings, alpn: &'static [u8]) -> Result<ClientTls, String> {
         let mut configs = self.configs.borrow_mut();
         if let Some((.., config)) = configs.iter().find(|it| it.0 == settings && it.1 == alpn) {
             return Ok(config.clone());
@@ -58,11 +58,11 @@ impl Network {
         alpn: &'static [u8],
         deadline: Instant,
     ) -> impl Future<Output = Result<Link, DialError>> + use<> {
-        let tls = target.tls.map(|settings| self.tls(settings, alpn)).transpose();
+        let tls = target.tls.map(|settings| self.tls_config(settings, alpn)).transpose();
         let (network, address) = match target.address {
             dial::Address::Tcp(authority) => ("tcp", Address::Tcp(authority)),
             dial::Address::Unix(path) => {
-                ("unix", Address::Unix(uncarry(&path).to_string_lossy().into_owned()))
+                ("unix", Address::Unix(decode_path(&path).to_string_lossy().into_owned()))
             }
         };
         async move {
@@ -107,14 +107,14 @@ impl Dialer for Network {
         })
     }
 
-    fn exchange<'a>(
+    fn round_trip<'a>(
         &'a self,
         target: Target,
         request: &'a Request,
     ) -> LocalFuture<'a, Result<Response, DialError>> {
         Box::pin(async move {
             let link = self.connect(target, tls::HTTP_1, Instant::now() + CONNECT_TIMEOUT).await?;
-            http::exchange(link, request).await.map_err(DialError::Read)
+            http::round_trip(link, request).await.map_err(DialError::Read)
         })
     }
 }

@@ -11,7 +11,7 @@ use crate::link::{EOF, Link};
 const BODY_BYTES_MAX: usize = i32::MAX as usize;
 
 /// The error is Go's.
-pub(crate) async fn exchange(link: Link, request: &Request) -> Result<Response, String> {
+pub(crate) async fn round_trip(link: Link, request: &Request) -> Result<Response, String> {
     let state = link.state.clone();
     let failed = |error: hyper::Error| match state.read_error() {
         _ if error.is_parse() => {

@@ -39,7 +39,7 @@ pub fn run_etcdutl(args: &[OsString]) -> u8 {
                     "etcdutl: release {release} has no etcdutl; set {variable} to 3.5 or later\n"
                 );
                 system.print(true, line.as_bytes());
-                return BAD_SETTING.into();
+                return STATUS_BAD_SETTING.into();
             }
             etcdctl::run_etcdutl(system, args).await
         })
@@ -47,7 +47,7 @@ pub fn run_etcdutl(args: &[OsString]) -> u8 {
 }
 
 /// The status of `etcd-lab` for bad arguments.
-const BAD_SETTING: u8 = 2;
+const STATUS_BAD_SETTING: u8 = 2;
 
 type Tool = for<'a> fn(&'a dyn System, &'a [String]) -> LocalFuture<'a, i32>;
 
@@ -56,15 +56,15 @@ fn run(name: &str, args: &[OsString], tool: Tool) -> u8 {
         streams::print(true, format!("{name}: {why}\n").as_bytes());
         status
     };
-    let release = match os::release() {
+    let release = match os::release_from_env() {
         Ok(release) => release,
-        Err(why) => return fail(BAD_SETTING, why),
+        Err(why) => return fail(STATUS_BAD_SETTING, why),
     };
     let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => runtime,
         Err(error) => return fail(1, os::go_error(&error)),
     };
-    let args: Vec<String> = args.iter().map(|arg| os::carry(arg)).collect();
+    let args: Vec<String> = args.iter().map(|arg| os::encode_os_str(arg)).collect();
     let status = tokio::task::LocalSet::new()
         .block_on(&runtime, async { tool(&Process::new(release), &args).await });
     // A read of standard input or a DNS query cannot be cancelled, so do not wait for them.

@@ -59,7 +59,7 @@ impl LinkState {
     }
 
     /// Go's message for a failed read. An error of the system names the connection.
-    fn describe(&self, error: &io::Error) -> String {
+    fn describe_read_error(&self, error: &io::Error) -> String {
         if error.raw_os_error().is_none() {
             return go_error(error);
         }
@@ -75,18 +75,18 @@ impl AsyncRead for Link {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let (room, start) = (buffer.remaining(), buffer.filled().len());
+        let (capacity, start) = (buffer.remaining(), buffer.filled().len());
         let result = ready!(Pin::new(&mut self.socket).poll_read(context, buffer));
         let state = &self.state;
         match &result {
-            Ok(()) if buffer.remaining() < room => {
+            Ok(()) if buffer.remaining() < capacity => {
                 state.last_read.set(Some(Instant::now()));
                 let read = &buffer.filled()[start..];
                 state.first_bytes.get_or_init(|| read.first_chunk().copied().unwrap_or_default());
             }
-            Ok(()) if room == 0 => {}
+            Ok(()) if capacity == 0 => {}
             Ok(()) => drop(state.read_error.set(EOF.into())),
-            Err(error) => drop(state.read_error.set(state.describe(error))),
+            Err(error) => drop(state.read_error.set(state.describe_read_error(error))),
         }
         Poll::Ready(result)
     }
@@ -95,7 +95,7 @@ impl AsyncRead for Link {
 impl Link {
     /// Discards a write that failed because the server has closed the connection. The next read
     /// fails too, and may first find the reason, such as a TLS alert.
-    fn unless_closed<T>(result: Poll<io::Result<T>>, discarded: T) -> Poll<io::Result<T>> {
+    fn ignore_closed_write<T>(result: Poll<io::Result<T>>, discarded: T) -> Poll<io::Result<T>> {
         use io::ErrorKind::{BrokenPipe, ConnectionReset};
         result.map(|result| match result {
             Err(error) if matches!(error.kind(), BrokenPipe | ConnectionReset) => Ok(discarded),
@@ -110,11 +110,14 @@ impl AsyncWrite for Link {
         context: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        Link::unless_closed(Pin::new(&mut self.socket).poll_write(context, bytes), bytes.len())
+        Link::ignore_closed_write(
+            Pin::new(&mut self.socket).poll_write(context, bytes),
+            bytes.len(),
+        )
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Link::unless_closed(Pin::new(&mut self.socket).poll_flush(context), ())
+        Link::ignore_closed_write(Pin::new(&mut self.socket).poll_flush(context), ())
     }
 
     fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {

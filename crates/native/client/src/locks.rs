@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use transport::file_lock::try_lock;
-use transport::os::uncarry;
+use transport::os::decode_path;
 
 /// bbolt's pause between attempts.
 const RETRY_PAUSE: Duration = Duration::from_millis(50);
@@ -20,7 +20,7 @@ pub(crate) struct Locks(RefCell<BTreeMap<PathBuf, File>>);
 impl Locks {
     /// Waits for the lock. A file that cannot be opened or locked is left for the command to report.
     pub(crate) async fn acquire(&self, path: &str) {
-        let Ok(path) = uncarry(path).canonicalize() else { return };
+        let Ok(path) = decode_path(path).canonicalize() else { return };
         // Opening a named pipe would wait for its writer.
         if !path.is_file() || self.0.borrow().contains_key(&path) {
             return;

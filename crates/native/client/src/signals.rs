@@ -31,7 +31,7 @@ impl Signals {
         self.listeners.get_or_init(|| {
             let listeners = watch::Sender::new(Signal::Interrupt);
             let (sender, echo) = (listeners.clone(), self.echo.clone());
-            platform::catch(Rc::new(move |signal| {
+            platform::install_handler(Rc::new(move |signal| {
                 if echo.restore() {
                     std::process::exit(PROMPT_INTERRUPTED);
                 }
@@ -58,7 +58,7 @@ mod platform {
     use nix::sys::signal::{self, SigHandler};
     use tokio::signal::unix::{self, SignalKind};
 
-    pub(super) fn catch(handler: super::Handler) {
+    pub(super) fn install_handler(handler: super::Handler) {
         for (number, known) in [
             (signal::SIGINT, Some(Signal::Interrupt)),
             (signal::SIGTERM, Some(Signal::Terminate)),
@@ -71,7 +71,7 @@ mod platform {
             tokio::task::spawn_local(async move {
                 while arrivals.recv().await.is_some() {
                     if !handler(known) {
-                        die_of(number);
+                        die_of_signal(number);
                     }
                 }
             });
@@ -79,10 +79,10 @@ mod platform {
     }
 
     pub(crate) fn die_of_closed_pipe() -> ! {
-        die_of(signal::SIGPIPE)
+        die_of_signal(signal::SIGPIPE)
     }
 
-    fn die_of(number: signal::Signal) -> ! {
+    fn die_of_signal(number: signal::Signal) -> ! {
         // SAFETY: the default action runs none of this program's code.
         let _ = unsafe { signal::signal(number, SigHandler::SigDfl) };
         let _ = signal::raise(number);
@@ -95,7 +95,7 @@ mod platform {
 mod platform {
     use etcdctl::Signal;
 
-    pub(super) fn catch(handler: super::Handler) {
+    pub(super) fn install_handler(handler: super::Handler) {
         tokio::task::spawn_local(async move {
             while tokio::signal::ctrl_c().await.is_ok() {
                 if !handler(Some(Signal::Interrupt)) {

@@ -10,7 +10,7 @@ use tokio::sync::Mutex;
 pub(crate) use echo::Echo;
 
 /// The pause before another write to a full pipe that the parent has made non-blocking.
-const FULL_PAUSE: Duration = Duration::from_millis(5);
+const FULL_PIPE_PAUSE: Duration = Duration::from_millis(5);
 
 /// Writes at once. As in Go, a closed pipe ends the process and other errors are ignored.
 pub(crate) fn print(stderr: bool, text: &[u8]) {
@@ -35,7 +35,7 @@ fn write(out: &mut dyn Write, mut text: &[u8]) -> io::Result<()> {
             Ok(Some(count)) => text = &text[count..],
             Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
-                std::thread::sleep(FULL_PAUSE);
+                std::thread::sleep(FULL_PIPE_PAUSE);
             }
             Err(error) => return Err(error),
         }
@@ -55,13 +55,13 @@ impl Input {
         Input { reader, echo: Rc::default() }
     }
 
-    pub(crate) async fn all(&self) -> Vec<u8> {
+    pub(crate) async fn read_all(&self) -> Vec<u8> {
         let (reader, read) = &mut *self.reader.lock().await;
         let _ = reader.read_to_end(read).await;
         std::mem::take(read)
     }
 
-    pub(crate) async fn line(&self) -> Option<Vec<u8>> {
+    pub(crate) async fn read_line(&self) -> Option<Vec<u8>> {
         let (reader, read) = &mut *self.reader.lock().await;
         let _ = reader.read_until(b'\n', read).await;
         Some(std::mem::take(read)).filter(|line| !line.is_empty())

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use etcdctl::dial::Dialer;
-use etcdctl::{Ended, Files, LocalFuture, Signal, System};
+use etcdctl::{ChildExit, Files, LocalFuture, Signal, System};
 use proto::{Profile, Release};
 use transport::os::{self, OsFiles};
 
@@ -46,15 +46,17 @@ impl System for Process {
     }
 
     fn env(&self) -> Vec<(String, String)> {
-        std::env::vars_os().map(|(name, value)| (os::carry(&name), os::carry(&value))).collect()
+        std::env::vars_os()
+            .map(|(name, value)| (os::encode_os_str(&name), os::encode_os_str(&value)))
+            .collect()
     }
 
-    fn stdin(&self) -> LocalFuture<'_, Vec<u8>> {
-        Box::pin(self.input.all())
+    fn read_stdin(&self) -> LocalFuture<'_, Vec<u8>> {
+        Box::pin(self.input.read_all())
     }
 
     fn read_line(&self) -> LocalFuture<'_, Option<Vec<u8>>> {
-        Box::pin(self.input.line())
+        Box::pin(self.input.read_line())
     }
 
     fn is_terminal(&self) -> bool {
@@ -90,15 +92,15 @@ impl System for Process {
         Some(&self.network)
     }
 
-    fn signal(&self) -> LocalFuture<'_, Signal> {
+    fn wait_for_signal(&self) -> LocalFuture<'_, Signal> {
         Box::pin(self.signals.next())
     }
 
-    fn run<'a>(
+    fn run_program<'a>(
         &'a self,
         argv: &'a [String],
         env: &'a [(String, String)],
-    ) -> LocalFuture<'a, Ended> {
+    ) -> LocalFuture<'a, ChildExit> {
         Box::pin(child::run(argv, env))
     }
 

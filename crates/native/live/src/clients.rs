@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use cluster::{HostInput, World};
-use draw::outside::OUTSIDE;
+use draw::external_clients::OUTSIDE;
 use frame::{CallView, HostView, Micros, Outcome};
 use member::{CallId, Input};
 use proto::{Code, Status};
@@ -63,7 +63,7 @@ impl Clients {
         member: u16,
         name: &str,
     ) -> String {
-        let client = self.place(world, name);
+        let client = self.find_or_add(world, name);
         self.all[client].active_us = world.now();
         self.connections.insert(Arc::as_ptr(&connection), (connection, Route { client, member }));
         self.all[client].name.clone()
@@ -76,7 +76,7 @@ impl Clients {
     }
 
     /// The index of the client with this name, which is added if there is room.
-    fn place(&mut self, world: &mut World, name: &str) -> usize {
+    fn find_or_add(&mut self, world: &mut World, name: &str) -> usize {
         if let Some(known) = self.all.iter().position(|client| client.name == name) {
             return known;
         }
@@ -88,7 +88,7 @@ impl Clients {
         }
         let gone = (0..NAMED_MAX).filter(|at| !self.is_present(world, *at));
         let Some(oldest) = gone.min_by_key(|at| self.all[*at].active_us) else {
-            return self.place(world, OTHERS);
+            return self.find_or_add(world, OTHERS);
         };
         world.rename_outside_client(self.all[oldest].host, name);
         self.all[oldest] = new(self.all[oldest].host);
@@ -102,7 +102,7 @@ impl Clients {
     }
 
     /// Sends what a client did to its member.
-    pub(crate) fn request(&mut self, world: &mut World, request: Request) {
+    pub(crate) fn forward_request(&mut self, world: &mut World, request: Request) {
         let connection = request.client().map(|(client, _)| Arc::as_ptr(client));
         let route = connection.map(|it| self.connections.get(&it).map(|(_, route)| *route));
         // The connection has closed since, and dropping the request ends its call.
@@ -130,7 +130,7 @@ impl Clients {
         let is_cancelled = matches!(input, Input::CancelCall { .. });
         self.send(world, call, input);
         if is_cancelled {
-            self.finish(world, call, Outcome::Unknown, "gave up waiting");
+            self.finish_call(world, call, Outcome::Unknown, "gave up waiting");
         }
     }
 
@@ -141,24 +141,26 @@ impl Clients {
     }
 
     /// Hands the responses that have arrived to their connections.
-    pub(crate) fn deliver(&mut self, world: &mut World) {
+    pub(crate) fn deliver_responses(&mut self, world: &mut World) {
         for (_, response) in world.take_outside_responses() {
             match response {
                 HostInput::Message { call, message } => {
-                    if let Some(blocked) = self.calls.message(call, &message) {
+                    if let Some(blocked) = self.calls.send_message(call, &message) {
                         self.send(world, call, blocked);
                     }
                 }
                 HostInput::Reply { call, result } => {
                     match &result {
-                        Ok(_) => self.finish(world, call, Outcome::Ok, ""),
-                        Err(status) => self.finish(world, call, Outcome::Failed, &status.message),
+                        Ok(_) => self.finish_call(world, call, Outcome::Ok, ""),
+                        Err(status) => {
+                            self.finish_call(world, call, Outcome::Failed, &status.message)
+                        }
                     }
                     self.calls.reply(call, result);
                 }
                 // The connection breaks as well, so the client does not see this status.
                 HostInput::Refused { call } | HostInput::ConnectionLost { call } => {
-                    self.finish(world, call, Outcome::Unknown, "connection lost");
+                    self.finish_call(world, call, Outcome::Unknown, "connection lost");
                     let status = Status::new(Code::Unavailable, "etcdserver: server stopped");
                     self.calls.reply(call, Err(status));
                 }
@@ -167,7 +169,7 @@ impl Clients {
         }
     }
 
-    fn finish(&mut self, world: &World, call: CallId, outcome: Outcome, reason: &str) {
+    fn finish_call(&mut self, world: &World, call: CallId, outcome: Outcome, reason: &str) {
         let Some(open) = self.open.remove(&call) else { return };
         let client = &mut self.all[open.route.client];
         client.newest.take_if(|newest| *newest == call);
@@ -182,7 +184,7 @@ impl Clients {
 
     /// The clients of the last two minutes, as hosts of a frame. `listens` holds the names of the
     /// members that a client is connected to.
-    pub(crate) fn views(&self, world: &World) -> Vec<HostView> {
+    pub(crate) fn host_views(&self, world: &World) -> Vec<HostView> {
         let is_shown = |(at, client): &(usize, &Client)| {
             world.now() < client.active_us + LINGER_US || self.is_present(world, *at)
         };

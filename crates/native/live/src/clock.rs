@@ -30,7 +30,7 @@ impl Clock {
 
     /// The time to which a simulation at `now_us` should run. It is a whole millisecond, so that the
     /// requests of one millisecond reach a member together and share a proposal and a sync.
-    pub(crate) fn target(&mut self, now_us: Micros) -> Micros {
+    pub(crate) fn target_us(&mut self, now_us: Micros) -> Micros {
         let due_us = self.base_us + self.base.elapsed().as_micros() as Micros;
         if due_us > now_us + CATCH_UP_US_MAX {
             (self.base, self.base_us) = (Instant::now(), now_us + CATCH_UP_US_MAX);
@@ -38,7 +38,7 @@ impl Clock {
         (due_us.min(now_us + CATCH_UP_US_MAX) / 1000 * 1000).max(now_us)
     }
 
-    /// The instant from which [`Clock::target`] covers that time.
+    /// The instant from which [`Clock::target_us`] covers that time.
     pub(crate) fn instant_of(&self, time_us: Micros) -> Instant {
         let ahead_us = time_us.next_multiple_of(1000).saturating_sub(self.base_us);
         self.base + Duration::from_micros(ahead_us)

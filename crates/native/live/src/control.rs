@@ -18,12 +18,12 @@ use hyper::body::{Frame, Incoming};
 use hyper::server::conn::http1;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use lab::SessionOptions;
-use site::{Found, Pages};
+use site::{FileLookup, Pages};
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, oneshot};
 use transport::front::Body;
 
-use crate::driver::{Event, Events};
+use crate::driver::{Event, EventSender};
 
 /// Takes a command's words, each ended by a zero byte.
 pub(crate) const COMMAND_PATH: &str = "/lab/command";
@@ -37,29 +37,29 @@ const BODY_BYTES_MAX: usize = 256 << 20;
 const UNREAD_ROUNDS_MAX: usize = 1024;
 const NO_PAGE: &str = "This etcd-lab was built without the page. Start it with --page DIR.";
 
-type Answer = Response<Either<Body, Stream>>;
+type HttpResponse = Response<Either<Body, StreamBody>>;
 
-pub(crate) struct Control {
+pub(crate) struct ControlServer {
     port: u16,
     token: String,
-    pages: Option<Attached>,
-    events: Events,
+    pages: Option<AttachedPages>,
+    events: EventSender,
     last_page: AtomicU64,
 }
 
-impl Control {
+impl ControlServer {
     pub(crate) fn new(
         port: u16,
         session: &SessionOptions,
         pages: Option<Arc<dyn Pages>>,
-        events: Events,
-    ) -> Control {
+        events: EventSender,
+    ) -> ControlServer {
         let random = transport::os::random_u64;
         // The seed is left out: it would reveal the members' tokens.
         let query = format!("members={}&amp;profile={}", session.members, session.profile);
-        let pages = pages.map(|files| Attached { files, query });
+        let pages = pages.map(|files| AttachedPages { files, query });
         let token = format!("{:016x}{:016x}", random(), random());
-        Control { port, token, pages, events, last_page: AtomicU64::new(0) }
+        ControlServer { port, token, pages, events, last_page: AtomicU64::new(0) }
     }
 
     pub(crate) fn url(&self) -> String {
@@ -72,7 +72,7 @@ impl Control {
             let ((stream, _), control) = (crate::ports::accept(&listener).await, control.clone());
             let service = hyper::service::service_fn(move |request| {
                 let control = control.clone();
-                async move { Ok::<_, Infallible>(secured(control.handle(request).await)) }
+                async move { Ok::<_, Infallible>(with_security_headers(control.handle(request).await)) }
             });
             // With a timer, hyper closes a connection that sends no request for 30 seconds.
             let mut builder = http1::Builder::new();
@@ -81,37 +81,40 @@ impl Control {
         }
     }
 
-    async fn handle(&self, request: Request<Incoming>) -> Answer {
-        if let Some(why) = self.foreign(&request) {
-            return text(StatusCode::FORBIDDEN, why);
+    async fn handle(&self, request: Request<Incoming>) -> HttpResponse {
+        if let Some(why) = self.rejection_reason(&request) {
+            return text_response(StatusCode::FORBIDDEN, why);
         }
         let path = request.uri().path().to_string();
         if !path.starts_with("/lab/") {
-            return self.file(&request);
+            return self.serve_file(&request);
         } else if !self.has_token(&request) {
-            return text(StatusCode::UNAUTHORIZED, "the token is missing or wrong");
+            return text_response(StatusCode::UNAUTHORIZED, "the token is missing or wrong");
         } else if request.method() != Method::POST {
-            return text(StatusCode::METHOD_NOT_ALLOWED, "use POST");
+            return text_response(StatusCode::METHOD_NOT_ALLOWED, "use POST");
         }
         let Ok(body) = Limited::new(request.into_body(), BODY_BYTES_MAX).collect().await else {
-            return text(StatusCode::PAYLOAD_TOO_LARGE, "the request is too large or incomplete");
+            return text_response(
+                StatusCode::PAYLOAD_TOO_LARGE,
+                "the request is too large or incomplete",
+            );
         };
         match (path.as_str(), path.strip_prefix("/lab/send/").map(str::parse)) {
-            (COMMAND_PATH, _) => self.command(&body.to_bytes()).await,
-            ("/lab/attach", _) => self.attach(),
-            (_, Some(Ok(id))) => match messages(&body.to_bytes()) {
+            (COMMAND_PATH, _) => self.run_command(&body.to_bytes()).await,
+            ("/lab/attach", _) => self.attach_page(),
+            (_, Some(Ok(id))) => match decode_messages(&body.to_bytes()) {
                 Some(messages) => {
                     let _ = self.events.send(Event::FromPage { id, messages });
-                    text(StatusCode::OK, "")
+                    text_response(StatusCode::OK, "")
                 }
-                None => text(StatusCode::BAD_REQUEST, "the page is from another version"),
+                None => text_response(StatusCode::BAD_REQUEST, "the page is from another version"),
             },
-            _ => text(StatusCode::NOT_FOUND, "no such request"),
+            _ => text_response(StatusCode::NOT_FOUND, "no such request"),
         }
     }
 
     /// Why the request cannot be from this server's page or from `ctl`.
-    fn foreign(&self, request: &Request<Incoming>) -> Option<&'static str> {
+    fn rejection_reason(&self, request: &Request<Incoming>) -> Option<&'static str> {
         let mut hosts = request.headers().get_all(header::HOST).iter();
         let host = hosts.next().filter(|_| hosts.next().is_none());
         let host = host.and_then(|host| host.to_str().ok()).unwrap_or_default();
@@ -132,8 +135,10 @@ impl Control {
             == Some(hash(self.token.as_bytes()))
     }
 
-    fn file(&self, request: &Request<Incoming>) -> Answer {
-        let Some(attached) = &self.pages else { return text(StatusCode::NOT_FOUND, NO_PAGE) };
+    fn serve_file(&self, request: &Request<Incoming>) -> HttpResponse {
+        let Some(attached) = &self.pages else {
+            return text_response(StatusCode::NOT_FOUND, NO_PAGE);
+        };
         let path = request.uri().path();
         let (pages, path): (&dyn Pages, _) = match path.strip_prefix(STANDALONE) {
             Some(rest) if rest.starts_with('/') => (&*attached.files, rest),
@@ -144,7 +149,8 @@ impl Control {
             value.unwrap_or_default().to_string()
         };
         let file = site::server::respond(pages, request.method().as_str(), path, header);
-        let mut response = Response::new(Either::Left(Body::whole(file.body.into_owned().into())));
+        let mut response =
+            Response::new(Either::Left(Body::from_bytes(file.body.into_owned().into())));
         *response.status_mut() = StatusCode::from_u16(file.status).unwrap_or_default();
         for (name, value) in file.headers {
             if let (Ok(name), Ok(value)) = (HeaderName::try_from(name), value.try_into()) {
@@ -154,24 +160,24 @@ impl Control {
         response
     }
 
-    async fn command(&self, body: &[u8]) -> Answer {
+    async fn run_command(&self, body: &[u8]) -> HttpResponse {
         let words =
             String::from_utf8_lossy(body).split_terminator('\0').map(String::from).collect();
         let (reply, result) = oneshot::channel();
         let _ = self.events.send(Event::Command { words, reply });
         match result.await {
-            Ok(Ok(output)) => text(StatusCode::OK, output.trim_end()),
-            Ok(Err(error)) => text(StatusCode::UNPROCESSABLE_ENTITY, &error),
-            Err(_) => text(StatusCode::SERVICE_UNAVAILABLE, "the lab is stopping"),
+            Ok(Ok(output)) => text_response(StatusCode::OK, output.trim_end()),
+            Ok(Err(error)) => text_response(StatusCode::UNPROCESSABLE_ENTITY, &error),
+            Err(_) => text_response(StatusCode::SERVICE_UNAVAILABLE, "the lab is stopping"),
         }
     }
 
     /// Opens the stream of messages to a page, which replaces any earlier one.
-    fn attach(&self) -> Answer {
+    fn attach_page(&self) -> HttpResponse {
         let id = self.last_page.fetch_add(1, Ordering::Relaxed) + 1;
         let (stream, receiver) = mpsc::channel(UNREAD_ROUNDS_MAX);
         let _ = self.events.send(Event::Attached { id, stream });
-        let mut response = Response::new(Either::Right(Stream(receiver)));
+        let mut response = Response::new(Either::Right(StreamBody(receiver)));
         let headers = response.headers_mut();
         headers.insert("lab-page", id.into());
         headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/octet-stream"));
@@ -180,11 +186,11 @@ impl Control {
     }
 }
 
-fn text(status: StatusCode, text: &str) -> Answer {
-    Body::text(status, text).map(Either::Left)
+fn text_response(status: StatusCode, text: &str) -> HttpResponse {
+    Body::text_response(status, text).map(Either::Left)
 }
 
-fn secured(mut response: Answer) -> Answer {
+fn with_security_headers(mut response: HttpResponse) -> HttpResponse {
     for (name, value) in [
         (header::CONTENT_SECURITY_POLICY, site::CSP),
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
@@ -196,7 +202,7 @@ fn secured(mut response: Answer) -> Answer {
 }
 
 /// Decodes messages that each follow their length, in four little-endian bytes.
-fn messages(mut body: &[u8]) -> Option<Vec<ToLab>> {
+fn decode_messages(mut body: &[u8]) -> Option<Vec<ToLab>> {
     let mut messages = Vec::new();
     while !body.is_empty() {
         let (length, rest) = body.split_first_chunk()?;
@@ -208,20 +214,20 @@ fn messages(mut body: &[u8]) -> Option<Vec<ToLab>> {
 }
 
 /// The page's files, with an `index.html` that tells `boot.js` to attach.
-struct Attached {
+struct AttachedPages {
     files: Arc<dyn Pages>,
     /// The cluster's options, as the page's URL parameters.
     query: String,
 }
 
-impl Pages for Attached {
-    fn find(&self, name: &str, accepts: &dyn Fn(&str) -> bool) -> Found {
+impl Pages for AttachedPages {
+    fn find(&self, name: &str, accepts: &dyn Fn(&str) -> bool) -> FileLookup {
         let is_index = name == "index.html";
         match self.files.find(name, &|coding| !is_index && accepts(coding)) {
-            Found::File { body, .. } if is_index => {
+            FileLookup::File { body, .. } if is_index => {
                 let root = format!("<html data-attached=\"{}\"", self.query);
                 let html = String::from_utf8_lossy(&body).replacen("<html", &root, 1);
-                Found::File { coding: None, body: html.into_bytes().into() }
+                FileLookup::File { coding: None, body: html.into_bytes().into() }
             }
             found => found,
         }
@@ -229,9 +235,9 @@ impl Pages for Attached {
 }
 
 /// A response body that lasts as long as its sender.
-struct Stream(mpsc::Receiver<Bytes>);
+struct StreamBody(mpsc::Receiver<Bytes>);
 
-impl hyper::body::Body for Stream {
+impl hyper::body::Body for StreamBody {
     type Data = Bytes;
     type Error = Infallible;
 

@@ -49,7 +49,7 @@ impl Target {
     ///
     /// # Errors
     /// If it is not a URL that `etcd-lab up` prints.
-    pub fn of_url(url: &str) -> Result<Target, String> {
+    pub fn from_url(url: &str) -> Result<Target, String> {
         let hosts = ["http://127.0.0.1:", "http://localhost:"];
         let rest = hosts.into_iter().find_map(|host| url.trim().strip_prefix(host));
         let target = rest.and_then(|rest| rest.split_once(TOKEN_MARK)).and_then(|(port, token)| {
@@ -66,7 +66,9 @@ impl Target {
     /// # Errors
     /// If there is none, or more than one.
     pub fn find(port: Option<u16>) -> Result<Target, String> {
-        let all = state_file::running().into_iter().filter_map(|url| Target::of_url(&url).ok());
+        let all = state_file::running_lab_urls()
+            .into_iter()
+            .filter_map(|url| Target::from_url(&url).ok());
         let mut found: Vec<Target> =
             all.filter(|it| port.is_none_or(|port| it.port == port)).collect();
         found.sort_by_key(|target| target.port);
@@ -90,7 +92,7 @@ impl Target {
     pub fn run(&self, words: &[String]) -> Result<Result<String, String>, String> {
         let waits = words.first().is_some_and(|verb| verb == "wait" || verb == "settle");
         let timeout = if waits { Duration::MAX } else { TIMEOUT };
-        let sent = crate::runtime()?
+        let sent = crate::build_runtime()?
             .block_on(async { tokio::time::timeout(timeout, self.send(words)).await });
         let failed = |why: String| format!("the lab on port {} {why}", self.port);
         let (status, body) = sent
@@ -129,9 +131,9 @@ impl Target {
 
 /// The words of a command. A single argument is split as a shell would, so that the page's echo of a
 /// click can be pasted, with or without its leading `lab`.
-pub fn words(arguments: Vec<String>) -> Vec<String> {
+pub fn command_words(arguments: Vec<String>) -> Vec<String> {
     let mut words = match &arguments[..] {
-        [line] => split(line),
+        [line] => split_words(line),
         _ => arguments,
     };
     if words.first().is_some_and(|word| word == "lab") {
@@ -140,7 +142,7 @@ pub fn words(arguments: Vec<String>) -> Vec<String> {
     words
 }
 
-fn split(line: &str) -> Vec<String> {
+fn split_words(line: &str) -> Vec<String> {
     let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
     for c in line.chars() {
         match quote {

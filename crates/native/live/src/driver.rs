@@ -12,7 +12,7 @@ use lab::{InProcess, Lab, LabConfig, Micros, SessionOptions};
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
-use transport::front::{self, Front, Limits, Request};
+use transport::front::{self, FrontEnd, Limits, Request};
 
 use crate::clients::Clients;
 use crate::clock::Clock;
@@ -25,7 +25,7 @@ const BOOT_US: Micros = 5_000_000;
 const BOOT_US_MAX: Micros = 60_000_000;
 /// The most client requests between two runs, so that a flood does not hold up the responses.
 const REQUESTS_MAX: usize = 1024;
-const UPKEEP_INTERVAL: Duration = Duration::from_secs(1);
+const HOUSEKEEPING_INTERVAL: Duration = Duration::from_secs(1);
 /// The log entries that the checkers remember, and the output of a running line that is kept.
 const CHECKED_ENTRIES: usize = 10_000;
 const LINE_OUTPUT_BYTES: usize = 4 << 20;
@@ -57,7 +57,7 @@ pub(crate) enum Event {
     },
 }
 
-pub(crate) type Events = mpsc::UnboundedSender<Event>;
+pub(crate) type EventSender = mpsc::UnboundedSender<Event>;
 
 pub(crate) struct Driver {
     cluster: InProcess,
@@ -68,7 +68,7 @@ pub(crate) struct Driver {
     page: Option<Page>,
     events: mpsc::UnboundedReceiver<Event>,
     requests: mpsc::UnboundedReceiver<Request>,
-    next_upkeep: Instant,
+    next_housekeeping: Instant,
 }
 
 impl Driver {
@@ -76,7 +76,7 @@ impl Driver {
     pub(crate) fn boot(
         options: SessionOptions,
         listeners: Vec<TcpListener>,
-        sender: Events,
+        sender: EventSender,
         events: mpsc::UnboundedReceiver<Event>,
     ) -> Result<Driver, String> {
         let clock = Clock::starting_at(BOOT_US);
@@ -99,9 +99,9 @@ impl Driver {
                 return Err("the cluster elected no leader; try another --seed".into());
             }
         }
-        let (front, requests) = Front::new(Limits::default());
+        let (front, requests) = FrontEnd::new(Limits::default());
         let mut ports = Ports::new(front, sender, listeners);
-        ports.follow(cluster.lab().world());
+        ports.sync(cluster.lab().world());
         Ok(Driver {
             cluster,
             clock,
@@ -111,7 +111,7 @@ impl Driver {
             page: None,
             events,
             requests,
-            next_upkeep: Instant::now(),
+            next_housekeeping: Instant::now(),
         })
     }
 
@@ -130,14 +130,14 @@ impl Driver {
             }
             self.advance();
             while let Some(next) = event.take().or_else(|| self.events.try_recv().ok()) {
-                self.take_event(next);
+                self.handle_event(next);
             }
             let requests =
                 request.into_iter().chain(std::iter::from_fn(|| self.requests.try_recv().ok()));
             for request in requests.take(REQUESTS_MAX) {
-                self.clients.request(self.cluster.lab_mut().world_mut(), request);
+                self.clients.forward_request(self.cluster.lab_mut().world_mut(), request);
             }
-            self.report();
+            self.sync_and_reply();
             // The sockets get their turn even if more work is already due.
             tokio::task::yield_now().await;
         }
@@ -145,27 +145,27 @@ impl Driver {
 
     fn next_wake(&self) -> Instant {
         let event = self.cluster.lab().world().next_time().map(|time| self.clock.instant_of(time));
-        let frame = self.page.as_ref().and_then(Page::next_frame);
-        event.into_iter().chain(frame).fold(self.next_upkeep, Instant::min)
+        let frame = self.page.as_ref().and_then(Page::next_frame_at);
+        event.into_iter().chain(frame).fold(self.next_housekeeping, Instant::min)
     }
 
     /// Runs the simulation up to the present.
     fn advance(&mut self) {
-        let target = self.clock.target(self.cluster.lab().now());
+        let target = self.clock.target_us(self.cluster.lab().now());
         while self.cluster.run_window(target) {
             // A connection to a member that has ended must break before its calls fail.
-            self.ports.follow(self.cluster.lab().world());
-            self.clients.deliver(self.cluster.lab_mut().world_mut());
+            self.ports.sync(self.cluster.lab().world());
+            self.clients.deliver_responses(self.cluster.lab_mut().world_mut());
         }
         self.cluster.lab_mut().idle_until(target);
-        if Instant::now() >= self.next_upkeep {
-            self.next_upkeep = Instant::now() + UPKEEP_INTERVAL;
-            self.upkeep();
+        if Instant::now() >= self.next_housekeeping {
+            self.next_housekeeping = Instant::now() + HOUSEKEEPING_INTERVAL;
+            self.run_housekeeping();
         }
     }
 
     /// Bounds the memory of a long run, and keeps the simulated wall clock right.
-    fn upkeep(&mut self) {
+    fn run_housekeeping(&mut self) {
         let lab = self.cluster.lab_mut();
         lab.trim_outputs(LINE_OUTPUT_BYTES);
         lab.world_mut().trim_checkers(CHECKED_ENTRIES);
@@ -176,7 +176,7 @@ impl Driver {
         }
     }
 
-    fn take_event(&mut self, event: Event) {
+    fn handle_event(&mut self, event: Event) {
         let world = self.cluster.lab_mut().world_mut();
         match event {
             Event::Connected { client, member, name, reply } => {
@@ -190,7 +190,7 @@ impl Driver {
             }
             Event::FromPage { id, messages } => {
                 if let Some(page) = self.page.as_mut().filter(|page| page.id() == id) {
-                    messages.into_iter().for_each(|it| page.handle(&mut self.cluster, it));
+                    messages.into_iter().for_each(|it| page.handle_message(&mut self.cluster, it));
                 }
             }
             Event::Command { words, reply } => {
@@ -200,11 +200,11 @@ impl Driver {
     }
 
     /// Applies the faults to the ports, and only then tells their authors that they are done.
-    fn report(&mut self) {
-        self.ports.follow(self.cluster.lab().world());
-        self.commands.answer(self.cluster.lab().world());
+    fn sync_and_reply(&mut self) {
+        self.ports.sync(self.cluster.lab().world());
+        self.commands.send_due_replies(self.cluster.lab().world());
         let events = self.cluster.take_events();
-        let is_gone = |page: &mut Page| !page.report(&self.cluster, &self.clients, events);
+        let is_gone = |page: &mut Page| !page.send_updates(&self.cluster, &self.clients, events);
         if let Some(page) = self.page.take_if(is_gone) {
             page.detach(self.cluster.lab_mut(), false);
         }

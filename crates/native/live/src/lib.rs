@@ -25,7 +25,7 @@ use site::Pages;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 
-use control::Control;
+use control::ControlServer;
 use driver::Driver;
 use state_file::StateFile;
 
@@ -47,7 +47,7 @@ pub struct Options {
 }
 
 /// A lab that has begun to serve.
-pub struct Ready {
+pub struct ReadyInfo {
     /// The release that the members report, such as `3.7.4`.
     pub version: String,
     /// The members' client URLs.
@@ -65,9 +65,9 @@ pub fn random_seed() -> u64 {
 ///
 /// # Errors
 /// One sentence, if an option is invalid or a port cannot be bound.
-pub fn run(options: Options, on_ready: impl FnOnce(&Ready)) -> Result<(), String> {
+pub fn run(options: Options, on_ready: impl FnOnce(&ReadyInfo)) -> Result<(), String> {
     transport::os::raise_descriptor_limit();
-    runtime()?.block_on(async {
+    build_runtime()?.block_on(async {
         let stop = stop_signal().map_err(|error| format!("cannot handle signals: {error}"))?;
         serve(options, on_ready, stop).await
     })
@@ -79,30 +79,31 @@ pub fn run(options: Options, on_ready: impl FnOnce(&Ready)) -> Result<(), String
 /// As [`run`].
 pub fn serve_until(
     options: Options,
-    on_ready: impl FnOnce(&Ready),
+    on_ready: impl FnOnce(&ReadyInfo),
     stop: impl Future<Output = ()>,
 ) -> Result<(), String> {
-    runtime()?.block_on(serve(options, on_ready, stop))
+    build_runtime()?.block_on(serve(options, on_ready, stop))
 }
 
 async fn serve(
     options: Options,
-    on_ready: impl FnOnce(&Ready),
+    on_ready: impl FnOnce(&ReadyInfo),
     stop: impl Future<Output = ()>,
 ) -> Result<(), String> {
     let Options { session, client_port, page_port, pages } = options;
     let listeners: Vec<TcpListener> = client_ports(client_port, session.members)?
         .into_iter()
-        .map(|port| ports::listen(port).map_err(|error| explain(port, &error, "--client-port")))
+        .map(|port| ports::listen(port).map_err(|error| bind_error(port, &error, "--client-port")))
         .collect::<Result<_, _>>()?;
     let page_listener = match page_port {
         Some(port) => ports::listen(port),
         None => ports::listen(DEFAULT_PAGE_PORT).or_else(|_| ports::listen(0)),
     };
     let page_listener =
-        page_listener.map_err(|error| explain(page_port.unwrap_or(0), &error, "--port"))?;
+        page_listener.map_err(|error| bind_error(page_port.unwrap_or(0), &error, "--port"))?;
     let (events, receiver) = mpsc::unbounded_channel();
-    let control = Control::new(ports::port_of(&page_listener), &session, pages, events.clone());
+    let control =
+        ControlServer::new(ports::port_of(&page_listener), &session, pages, events.clone());
     let url = control.url();
     let endpoints =
         listeners.iter().map(|it| format!("http://127.0.0.1:{}", ports::port_of(it))).collect();
@@ -110,7 +111,7 @@ async fn serve(
     let _state_file = StateFile::create(&url)
         .inspect_err(|why| warn(&format!("{why}; etcd-lab ctl needs --url to find this lab")));
     tokio::spawn(control.serve(page_listener));
-    on_ready(&Ready { version: driver.version(), endpoints, url });
+    on_ready(&ReadyInfo { version: driver.version(), endpoints, url });
     tokio::select! {
         biased;
         () = stop => {}
@@ -119,7 +120,7 @@ async fn serve(
     Ok(())
 }
 
-fn runtime() -> Result<tokio::runtime::Runtime, String> {
+fn build_runtime() -> Result<tokio::runtime::Runtime, String> {
     let built = tokio::runtime::Builder::new_current_thread().enable_all().build();
     built.map_err(|error| format!("cannot start: {error}"))
 }
@@ -131,14 +132,14 @@ fn client_ports(first: u16, members: u32) -> Result<Vec<u16>, String> {
     }
     let port = |index: u16| match first {
         0 => Some(0),
-        DEFAULT_CLIENT_PORT => Some(cluster::usual_client_port(index + 1)),
+        DEFAULT_CLIENT_PORT => Some(cluster::default_client_port(index + 1)),
         _ => first.checked_add(index),
     };
     let ports: Option<Vec<u16>> = (0..members as u16).map(port).collect();
     ports.ok_or_else(|| format!("--client-port {first} leaves no room for {members} members"))
 }
 
-fn explain(port: u16, error: &io::Error, flag: &str) -> String {
+fn bind_error(port: u16, error: &io::Error, flag: &str) -> String {
     let why = match error.kind() {
         ErrorKind::AddrInUse => format!("port {port} on 127.0.0.1 is already in use"),
         _ => format!("cannot listen on 127.0.0.1:{port}: {}", transport::os::go_error(error)),

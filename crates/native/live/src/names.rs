@@ -17,13 +17,13 @@ pub(crate) const OTHERS: &str = "others";
 
 /// The name of the client at the `remote` end of a connection to `port`.
 pub(crate) async fn client_name(user_agent: &str, remote: SocketAddr, port: u16) -> String {
-    let product = product(user_agent);
+    let product = user_agent_product(user_agent);
     let program = if is_library(product) { program_name(remote, port).await } else { None };
-    program.unwrap_or_else(|| sanitised(product))
+    program.unwrap_or_else(|| sanitise(product))
 }
 
 /// The first product of a `User-Agent`, without its version.
-fn product(user_agent: &str) -> &str {
+fn user_agent_product(user_agent: &str) -> &str {
     user_agent.split(['/', ' ']).next().unwrap_or_default()
 }
 
@@ -35,7 +35,7 @@ fn is_library(product: &str) -> bool {
 }
 
 /// A short name that can be typed in a command and cannot be mistaken for a member.
-fn sanitised(text: &str) -> String {
+fn sanitise(text: &str) -> String {
     let is_plain = |c: &char| c.is_ascii_alphanumeric() || "-_.".contains(*c);
     let name: String = text.chars().filter(is_plain).take(NAME_CHARS_MAX).collect();
     let is_member = name.strip_prefix('m').is_some_and(|number| number.parse::<u32>().is_ok());
@@ -51,34 +51,34 @@ fn sanitised(text: &str) -> String {
 pub(crate) async fn program_name(remote: SocketAddr, port: u16) -> Option<String> {
     // A lookup takes milliseconds, and kube-apiserver opens a hundred connections at once. So there
     // is one lookup at a time, and its result serves all connections of that process.
-    static LAST: Mutex<Option<Owner>> = Mutex::const_new(None);
+    static LAST: Mutex<Option<SocketOwner>> = Mutex::const_new(None);
     let ports = (remote.port(), port);
     let lookup = async {
         let mut last = LAST.lock().await;
         let is_known =
-            |it: &Owner| it.found.elapsed() < LOOKUP_TIMEOUT && it.ports.contains(&ports);
+            |it: &SocketOwner| it.found_at.elapsed() < LOOKUP_TIMEOUT && it.ports.contains(&ports);
         if !last.as_ref().is_some_and(is_known) {
             // The kernel's table can skip a row if it changes while it is read.
-            let work = move || owner(ports).or_else(|| owner(ports));
+            let work = move || find_socket_owner(ports).or_else(|| find_socket_owner(ports));
             *last = tokio::task::spawn_blocking(work).await.ok()?;
         }
-        last.as_ref().map(|owner| sanitised(&owner.program))
+        last.as_ref().map(|owner| sanitise(&owner.program))
     };
     tokio::time::timeout(LOOKUP_TIMEOUT, lookup).await.ok()?
 }
 
 /// A process, and the local and remote ports of its connections.
-struct Owner {
+struct SocketOwner {
     program: String,
     ports: HashSet<(u16, u16)>,
-    found: Instant,
+    found_at: Instant,
 }
 
 /// Finds the socket's inode, then the process that has it open, as `ss -p` does.
-fn owner(ports: (u16, u16)) -> Option<Owner> {
+fn find_socket_owner(ports: (u16, u16)) -> Option<SocketOwner> {
     let (table, socket) = ["/proc/net/tcp", "/proc/net/tcp6"].into_iter().find_map(|path| {
         let text = std::fs::read_to_string(path).ok()?;
-        let table: HashMap<(u16, u16), PathBuf> = text.lines().filter_map(row).collect();
+        let table: HashMap<(u16, u16), PathBuf> = text.lines().filter_map(parse_tcp_row).collect();
         let socket = table.get(&ports)?.clone();
         Some((table, socket))
     })?;
@@ -98,11 +98,15 @@ fn owner(ports: (u16, u16)) -> Option<Owner> {
     let path = String::from_utf8_lossy(command.split(|byte| *byte == 0).next()?);
     let program = path.rsplit('/').next().filter(|name| !name.is_empty())?.into();
     let own = table.into_iter().filter(|(_, socket)| open.contains(socket));
-    Some(Owner { program, ports: own.map(|(ports, _)| ports).collect(), found: Instant::now() })
+    Some(SocketOwner {
+        program,
+        ports: own.map(|(ports, _)| ports).collect(),
+        found_at: Instant::now(),
+    })
 }
 
 /// The ports in a row of `/proc/net/tcp`, and the target of a descriptor's link to that socket.
-fn row(line: &str) -> Option<((u16, u16), PathBuf)> {
+fn parse_tcp_row(line: &str) -> Option<((u16, u16), PathBuf)> {
     let mut fields = line.split_whitespace().skip(1);
     let mut port = || u16::from_str_radix(fields.next()?.rsplit(':').next()?, 16).ok();
     let ports = (port()?, port()?);

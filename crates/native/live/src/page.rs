@@ -6,10 +6,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cluster::KEEPS_WALL_TIME;
-use frame::session::{CheckpointReport, Seek, What};
+use cluster::TIME_CONTROL_ERROR;
+use frame::session::{CheckpointReport, Seek, SessionInput};
 use frame::{
-    Action, DrillAsk, FLIGHT_LINGER_WALL_MS, FromLab, LoadKind, Look, Step, ToLab, WorkerReport,
+    Action, DrillQuery, FLIGHT_LINGER_WALL_MS, FromLab, KeyQuery, LoadKind, Step, ToLab,
+    WorkerReport,
 };
 use lab::answers::Answers;
 use lab::page_server::PageServer;
@@ -22,7 +23,7 @@ use crate::commands::NEEDS_RESTART;
 
 /// The shortest time between two frames, and that for an idle page and a quiet cluster.
 const FRAME_INTERVAL: Duration = Duration::from_millis(25);
-const CALM_FRAME_INTERVAL: Duration = Duration::from_millis(500);
+const IDLE_FRAME_INTERVAL: Duration = Duration::from_millis(500);
 /// How long the diagram shows a message.
 const FLIGHT_LINGER: Duration = Duration::from_millis(FLIGHT_LINGER_WALL_MS);
 const NOT_ATTACHED: &str = "this is not available in a page that is attached to etcd-lab up";
@@ -34,8 +35,8 @@ pub(crate) struct Page {
     unsent: Vec<u8>,
     answers: Answers,
     wants_frame: bool,
-    at_rest: bool,
-    framed: Instant,
+    is_idle: bool,
+    last_frame_at: Instant,
     /// Until when the diagram shows more than heartbeats.
     busy_until: Instant,
     /// The terminals that this page has used, and the editors that it has open.
@@ -51,8 +52,8 @@ impl Page {
             unsent: Vec::new(),
             answers: Answers::default(),
             wants_frame: false,
-            at_rest: false,
-            framed: Instant::now(),
+            is_idle: false,
+            last_frame_at: Instant::now(),
             busy_until: Instant::now(),
             terminals: BTreeSet::new(),
             edits: BTreeSet::new(),
@@ -83,39 +84,40 @@ impl Page {
         self.unsent.extend(bytes);
     }
 
-    pub(crate) fn handle(&mut self, cluster: &mut InProcess, message: ToLab) {
+    pub(crate) fn handle_message(&mut self, cluster: &mut InProcess, message: ToLab) {
         AttachedSession { page: self, cluster }.handle_message(message);
     }
 
     /// When the frame that the page has asked for is due.
-    pub(crate) fn next_frame(&self) -> Option<Instant> {
-        let is_calm = self.at_rest && self.busy_until <= self.framed;
-        let interval = if is_calm { CALM_FRAME_INTERVAL } else { FRAME_INTERVAL };
-        self.wants_frame.then(|| self.framed + interval)
+    pub(crate) fn next_frame_at(&self) -> Option<Instant> {
+        let is_calm = self.is_idle && self.busy_until <= self.last_frame_at;
+        let interval = if is_calm { IDLE_FRAME_INTERVAL } else { FRAME_INTERVAL };
+        self.wants_frame.then(|| self.last_frame_at + interval)
     }
 
     /// Sends everything that is due. Returns false if the page has gone or has stopped reading.
-    pub(crate) fn report(
+    pub(crate) fn send_updates(
         &mut self,
         cluster: &InProcess,
         clients: &Clients,
         events: Vec<LabEvent>,
     ) -> bool {
         let (world, now) = (cluster.lab().world(), Instant::now());
-        events.into_iter().for_each(|event| self.take_event(event));
+        events.into_iter().for_each(|event| self.forward_event(event));
         let members = 0..world.member_count() as u16;
         members.filter(|it| !world.process(*it).is_alive()).for_each(|it| self.answers.ended(it));
         self.answers.check_health(|port| world.is_settled(port));
-        if self.at_rest && world.has_traffic() {
+        if self.is_idle && world.has_traffic() {
             self.busy_until = now + FLIGHT_LINGER;
         }
-        if self.answers.is_waiting_for_frame() || self.next_frame().is_some_and(|due| due <= now) {
+        if self.answers.is_waiting_for_frame() || self.next_frame_at().is_some_and(|due| due <= now)
+        {
             let mut frame = cluster.lab().frame(&cluster.statuses(), FLIGHT_LINGER_WALL_MS * 1000);
             frame.rate_us = 1_000_000;
-            frame.hosts.extend(clients.views(world));
+            frame.hosts.extend(clients.host_views(world));
             frame.links.extend(world.blackhole_links());
             self.post(&FromLab::Frame(Box::new(frame)));
-            (self.wants_frame, self.framed) = (false, now);
+            (self.wants_frame, self.last_frame_at) = (false, now);
             self.answers.take_ready().iter().for_each(|answer| self.post(answer));
         }
         if self.unsent.is_empty() {
@@ -125,7 +127,7 @@ impl Page {
     }
 
     /// Passes on an event of a terminal. Those of an earlier page's lines have no call.
-    fn take_event(&mut self, event: LabEvent) {
+    fn forward_event(&mut self, event: LabEvent) {
         let call_of = |exec| self.answers.call_of(exec);
         let message = match event {
             LabEvent::Output { exec, stderr, text } => {
@@ -195,8 +197,8 @@ impl PageServer for AttachedSession<'_> {
         CheckpointReport::default()
     }
 
-    fn apply_input(&mut self, input: What) -> Result<Applied, String> {
-        if let What::Edited { edit, .. } = &input {
+    fn apply_input(&mut self, input: SessionInput) -> Result<Applied, String> {
+        if let SessionInput::Edited { edit, .. } = &input {
             self.page.edits.remove(edit);
         }
         let host = input.host().map(String::from);
@@ -221,11 +223,11 @@ impl PageServer for AttachedSession<'_> {
 
     fn on_want_frame(&mut self, at_rest: bool) {
         self.page.wants_frame = true;
-        self.page.at_rest = at_rest;
+        self.page.is_idle = at_rest;
     }
 
     fn on_time_action(&mut self, call: u64, _: &Action) {
-        self.page.answers.acted(call, Err(KEEPS_WALL_TIME.into()));
+        self.page.answers.acted(call, Err(TIME_CONTROL_ERROR.into()));
     }
 
     fn on_complete(&mut self, call: u64, host: String, line: String, cursor: u32) {
@@ -233,7 +235,7 @@ impl PageServer for AttachedSession<'_> {
         self.send(&FromLab::Completed { call, completion });
     }
 
-    fn on_key_query(&mut self, call: u64, query: &Look) {
+    fn on_key_query(&mut self, call: u64, query: &KeyQuery) {
         self.send(&FromLab::Looked { call, looked: self.cluster.look(query).map(Box::new) });
     }
 
@@ -241,7 +243,7 @@ impl PageServer for AttachedSession<'_> {
         self.send(&FromLab::Timeline { call, answer: frame::encode(&self.cluster.history(query)) });
     }
 
-    fn on_drill_query(&mut self, call: u64, _: DrillAsk) {
+    fn on_drill_query(&mut self, call: u64, _: DrillQuery) {
         self.send(&FromLab::Drill { call, reply: Err(NOT_ATTACHED.into()) });
     }
 

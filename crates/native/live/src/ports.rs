@@ -15,9 +15,9 @@ use http::header::USER_AGENT;
 use tokio::io::Interest;
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::{OnceCell, oneshot, watch};
-use transport::front::{Client, Front};
+use transport::front::{Client, FrontEnd};
 
-use crate::driver::{Event, Events};
+use crate::driver::{Event, EventSender};
 use crate::names;
 
 const ACCEPT_BACKLOG: u32 = 4096;
@@ -56,7 +56,7 @@ pub(crate) async fn accept(listener: &TcpListener) -> (TcpStream, SocketAddr) {
 
 /// A member as its clients experience it.
 #[derive(Clone, Default, PartialEq)]
-struct State {
+struct PortState {
     port: Option<u16>,
     /// Identifies its process; `None` while it has none.
     process: Option<u32>,
@@ -66,11 +66,11 @@ struct State {
     drops: Vec<String>,
 }
 
-impl State {
-    fn of(world: &World, member: u16) -> State {
+impl PortState {
+    fn for_member(world: &World, member: u16) -> PortState {
         let process = world.process(member);
         let clients = || world.blackholes().filter(|(_, to)| *to == member).map(|(from, _)| from);
-        State {
+        PortState {
             port: world.plain_client_port(member),
             process: process.is_alive().then(|| world.incarnation(member)),
             is_paused: process == Process::Paused,
@@ -91,22 +91,22 @@ impl State {
 
 /// The ports of all members, including those that are started later in the page's terminal.
 pub(crate) struct Ports {
-    front: Front,
-    events: Events,
-    states: Vec<watch::Sender<State>>,
+    front: FrontEnd,
+    events: EventSender,
+    states: Vec<watch::Sender<PortState>>,
     /// The listeners that were bound at the start, until their members take them.
     bound: std::vec::IntoIter<TcpListener>,
 }
 
 impl Ports {
-    pub(crate) fn new(front: Front, events: Events, bound: Vec<TcpListener>) -> Ports {
+    pub(crate) fn new(front: FrontEnd, events: EventSender, bound: Vec<TcpListener>) -> Ports {
         Ports { front, events, states: Vec::new(), bound: bound.into_iter() }
     }
 
     /// Brings the ports up to date. Their tasks react before any task that is woken after this call.
-    pub(crate) fn follow(&mut self, world: &World) {
+    pub(crate) fn sync(&mut self, world: &World) {
         for member in 0..world.member_count() as u16 {
-            let state = State::of(world, member);
+            let state = PortState::for_member(world, member);
             match self.states.get(usize::from(member)) {
                 Some(known) if *known.borrow() == state => {}
                 Some(known) => drop(known.send_replace(state)),
@@ -124,9 +124,9 @@ impl Ports {
 #[derive(Clone)]
 struct Port {
     member: u16,
-    front: Front,
-    events: Events,
-    state: watch::Receiver<State>,
+    front: FrontEnd,
+    events: EventSender,
+    state: watch::Receiver<PortState>,
 }
 
 impl Port {
@@ -185,7 +185,7 @@ impl Port {
             let (caller, connection) = (caller.clone(), connection.clone());
             async move {
                 let agent = request.headers().get(USER_AGENT).cloned();
-                caller.wait_for_turn(agent).await;
+                caller.wait_until_unblocked(agent).await;
                 connection.handle(request).await
             }
         };
@@ -235,7 +235,7 @@ struct Caller {
 
 impl Caller {
     /// Resolves once the client has a name and is not in a blackhole.
-    async fn wait_for_turn(self: &Arc<Self>, agent: Option<http::HeaderValue>) {
+    async fn wait_until_unblocked(self: &Arc<Self>, agent: Option<http::HeaderValue>) {
         let introduce = || async {
             let agent = agent.as_ref().and_then(|it| it.to_str().ok()).unwrap_or_default();
             let name = names::client_name(agent, self.ends.0, self.ends.1).await;
@@ -245,7 +245,7 @@ impl Caller {
             self.name.send_replace(assigned.await.ok());
         };
         self.is_known.get_or_init(introduce).await;
-        let is_open = |state: &State| !state.is_silent(self.name.borrow().as_ref());
+        let is_open = |state: &PortState| !state.is_silent(self.name.borrow().as_ref());
         let _ = self.port.state.clone().wait_for(is_open).await;
     }
 }

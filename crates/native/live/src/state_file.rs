@@ -33,14 +33,14 @@ impl StateFile {
         let write = || -> io::Result<File> {
             os::make_private_dirs(&dir)?;
             let mut file =
-                os::private_file().read(true).write(true).create_new(true).open(&path)?;
+                os::private_file_options().read(true).write(true).create_new(true).open(&path)?;
             try_lock(&file);
             file.write_all(url.as_bytes())?;
             Ok(file)
         };
         let _lock = write().map_err(|error| os::path_error("cannot write to", &dir, &error))?;
         // This also removes the files of killed labs, even if `ctl` is never used.
-        running();
+        running_lab_urls();
         Ok(StateFile { path, _lock })
     }
 }
@@ -52,7 +52,7 @@ impl Drop for StateFile {
 }
 
 /// The URLs of this user's running labs. Removes the files of those that were killed.
-pub(crate) fn running() -> Vec<String> {
+pub(crate) fn running_lab_urls() -> Vec<String> {
     let entries =
         directory().and_then(|dir| fs::read_dir(dir).ok()).into_iter().flatten().flatten();
     let url = |path: PathBuf| {

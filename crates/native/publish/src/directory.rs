@@ -43,7 +43,7 @@ pub fn list(root: &Path) -> Result<Vec<SourceFile>, String> {
                 continue;
             } else if metadata.is_dir() && dir.matches('/').count() < DEPTH_MAX {
                 dirs.push(format!("{path}/"));
-            } else if metadata.is_file() && Sources::wants(&path) {
+            } else if metadata.is_file() && Sources::is_lesson_file(&path) {
                 let (size_bytes, modified) = (metadata.len(), metadata.modified().ok());
                 files.push(SourceFile { path, size_bytes, modified });
             }

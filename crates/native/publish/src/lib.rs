@@ -19,7 +19,7 @@ pub fn compile(sources: &Sources) -> Course {
     let mut course = sources.compile();
     // A lesson with errors is missing from the library, so its keywords would be reported too.
     if course.problems.is_empty() {
-        course.problems = library::contents(&course).1;
+        course.problems = library::build_contents(&course).1;
     }
     course
 }
@@ -28,7 +28,7 @@ pub fn compile(sources: &Sources) -> Course {
 pub fn build(sources: &Sources) -> (Vec<BundleFile>, Vec<Problem>) {
     let mut course = compile(sources);
     let problems = std::mem::take(&mut course.problems);
-    let bytes = primitives::encode(&library::contents(&course).0);
+    let bytes = primitives::encode(&library::build_contents(&course).0);
     let mut files = lesson::bundle(sources, course, &hashed_name);
     files.push(BundleFile { source: LIBRARY_FILE.into(), name: LIBRARY_FILE.into(), bytes });
     (files, problems)

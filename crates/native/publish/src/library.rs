@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use draw::library::{Category, Contents, Document, DrillCard, Path};
+use draw::library::{Category, Contents, DrillCard, Path, SearchDocument};
 use drills::Pattern;
 use lesson::{Course, FIRST_LANGUAGE, Problem};
 use lesson_data::{Block, Inline, Lesson, Question, Scene, SceneText};
@@ -15,18 +15,18 @@ pub const FILE: &str = "lessons/library.bin";
 const DRILL_SEED: u64 = 1;
 
 /// The contents, and the keywords that name something that does not exist.
-pub(crate) fn contents(course: &Course) -> (Contents, Vec<Problem>) {
+pub(crate) fn build_contents(course: &Course) -> (Contents, Vec<Problem>) {
     let mut patterns: Vec<&Pattern> = drills::patterns().collect();
     patterns.sort_by_key(|pattern| pattern.topic);
-    let lessons = course.lessons.iter().flat_map(|compiled| &compiled.lessons).map(of_lesson);
+    let lessons = course.lessons.iter().flat_map(|compiled| &compiled.lessons).map(index_lesson);
     let scenes = course.index.scenes.iter();
-    let scenes = scenes.flat_map(|scene| scene.texts.iter().map(|text| of_scene(scene, text)));
-    let drills = patterns.iter().map(|pattern| of_drill(pattern));
+    let scenes = scenes.flat_map(|scene| scene.texts.iter().map(|text| index_scene(scene, text)));
+    let drills = patterns.iter().map(|pattern| index_drill(pattern));
     let incidents = course.scenarios.iter().filter_map(|scenario| {
         let (id, first) = (scenario.dir.strip_prefix("incidents/")?, scenario.variants.first()?);
-        Some(first.lessons.iter().map(move |lesson| of_incident(id, lesson)))
+        Some(first.lessons.iter().map(move |lesson| index_incident(id, lesson)))
     });
-    let mut documents: Vec<Document> =
+    let mut documents: Vec<SearchDocument> =
         lessons.chain(drills).chain(scenes).chain(incidents.flatten()).collect();
     let mut problems = Vec::new();
     for keyword in &course.outline.keywords {
@@ -37,7 +37,7 @@ pub(crate) fn contents(course: &Course) -> (Contents, Vec<Problem>) {
         ] {
             for id in ids {
                 // An item's first document is the English one, which every search reads.
-                let is_named = |it: &&mut Document| it.category == category && it.id == *id;
+                let is_named = |it: &&mut SearchDocument| it.category == category && it.id == *id;
                 let Some(document) = documents.iter_mut().find(is_named) else {
                     let text =
                         format!("keyword \"{}\" names {id}, which does not exist", keyword.text);
@@ -74,50 +74,53 @@ fn drill_card(pattern: &Pattern) -> DrillCard {
     }
 }
 
-fn of_lesson(lesson: &Lesson) -> Document {
+fn index_lesson(lesson: &Lesson) -> SearchDocument {
     let mut text = SearchText::default();
     for step in &lesson.steps {
-        text.prose(&step.title);
-        step.solution.iter().for_each(|line| text.code(line));
-        step.goals.iter().for_each(|goal| text.inlines(goal));
-        step.prediction.iter().for_each(|question| text.question(question));
-        step.hints.iter().chain([&step.text, &step.after]).for_each(|blocks| text.blocks(blocks));
+        text.add_prose(&step.title);
+        step.solution.iter().for_each(|line| text.add_code(line));
+        step.goals.iter().for_each(|goal| text.add_inlines(goal));
+        step.prediction.iter().for_each(|question| text.add_question(question));
+        step.hints
+            .iter()
+            .chain([&step.text, &step.after])
+            .for_each(|blocks| text.add_blocks(blocks));
     }
-    lesson.quiz.iter().for_each(|question| text.question(question));
-    text.blocks(&lesson.debrief);
+    lesson.quiz.iter().for_each(|question| text.add_question(question));
+    text.add_blocks(&lesson.debrief);
     let heading = format!("{} {}", lesson.title, lesson.summary);
-    text.document(Category::Lessons, &lesson.id, &lesson.language, &heading)
+    text.into_document(Category::Lessons, &lesson.id, &lesson.language, &heading)
 }
 
 /// Only the alert and the symptom are searched, since a match in the solution would reveal the cause.
-fn of_incident(id: &str, lesson: &Lesson) -> Document {
+fn index_incident(id: &str, lesson: &Lesson) -> SearchDocument {
     let mut text = SearchText::default();
     for step in &lesson.steps {
-        text.prose(&step.title);
-        text.blocks(&step.text);
+        text.add_prose(&step.title);
+        text.add_blocks(&step.text);
     }
     let heading = format!("{} {}", lesson.title, lesson.summary);
-    text.document(Category::Incidents, id, &lesson.language, &heading)
+    text.into_document(Category::Incidents, id, &lesson.language, &heading)
 }
 
-fn of_drill(pattern: &Pattern) -> Document {
-    let drill = pattern.drill(DRILL_SEED);
+fn index_drill(pattern: &Pattern) -> SearchDocument {
+    let drill = pattern.instantiate(DRILL_SEED);
     let mut text = SearchText::default();
-    text.code(&drill.solution);
-    text.prose(&drill.task);
-    text.prose(&drill.hint);
+    text.add_code(&drill.solution);
+    text.add_prose(&drill.task);
+    text.add_prose(&drill.hint);
     let heading = format!("{} {}", drill.title, drill.topic);
-    text.document(Category::Drills, pattern.id, FIRST_LANGUAGE, &heading)
+    text.into_document(Category::Drills, pattern.id, FIRST_LANGUAGE, &heading)
 }
 
-fn of_scene(scene: &Scene, words: &SceneText) -> Document {
+fn index_scene(scene: &Scene, words: &SceneText) -> SearchDocument {
     let mut text = SearchText::default();
-    text.inlines(&words.about);
+    text.add_inlines(&words.about);
     if scene.options.kubernetes {
-        text.prose("kubernetes kubectl");
+        text.add_prose("kubernetes kubectl");
     }
     let heading = format!("{} {}", words.title, scene.name);
-    text.document(Category::Scenes, &scene.name, &words.language, &heading)
+    text.into_document(Category::Scenes, &scene.name, &words.language, &heading)
 }
 
 /// Collects a text without repetitions.
@@ -128,45 +131,51 @@ struct SearchText {
 }
 
 impl SearchText {
-    fn code(&mut self, text: &str) {
+    fn add_code(&mut self, text: &str) {
         self.phrases.extend(text.lines().map(|line| line.trim().to_owned()));
     }
 
-    fn prose(&mut self, text: &str) {
+    fn add_prose(&mut self, text: &str) {
         let words = text.split_whitespace();
         let words = words.map(|word| word.trim_matches(|c: char| !c.is_alphanumeric() && c != '-'));
         // The page lower-cases only ASCII, so keep both spellings of a word such as "Änderung".
         self.words.extend(words.flat_map(|word| [word.to_lowercase(), word.to_ascii_lowercase()]));
     }
 
-    fn inlines(&mut self, inlines: &[Inline]) {
+    fn add_inlines(&mut self, inlines: &[Inline]) {
         for inline in Inline::leaves(inlines) {
             match inline {
-                Inline::Code(text) => self.code(text),
-                Inline::Text(text) | Inline::Strong(text) => self.prose(text),
+                Inline::Code(text) => self.add_code(text),
+                Inline::Text(text) | Inline::Strong(text) => self.add_prose(text),
                 _ => {}
             }
         }
     }
 
-    fn blocks(&mut self, blocks: &[Block]) {
-        blocks.iter().flat_map(Block::prose).for_each(|inlines| self.inlines(inlines));
+    fn add_blocks(&mut self, blocks: &[Block]) {
+        blocks.iter().flat_map(Block::prose).for_each(|inlines| self.add_inlines(inlines));
         for block in blocks.iter().flat_map(Block::descendants) {
             match block {
-                Block::Command(lines) => lines.iter().for_each(|line| self.code(line)),
-                Block::Verbatim(text) => self.code(text),
+                Block::Command(lines) => lines.iter().for_each(|line| self.add_code(line)),
+                Block::Verbatim(text) => self.add_code(text),
                 _ => {}
             }
         }
     }
 
-    fn question(&mut self, question: &Question) {
-        self.blocks(&question.text);
-        self.blocks(&question.why);
+    fn add_question(&mut self, question: &Question) {
+        self.add_blocks(&question.text);
+        self.add_blocks(&question.explanation);
     }
 
-    fn document(self, category: Category, id: &str, language: &str, heading: &str) -> Document {
-        Document {
+    fn into_document(
+        self,
+        category: Category,
+        id: &str,
+        language: &str,
+        heading: &str,
+    ) -> SearchDocument {
+        SearchDocument {
             category,
             id: id.into(),
             language: language.into(),

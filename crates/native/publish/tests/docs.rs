@@ -91,7 +91,7 @@ fn markdown(inline: &Inline) -> String {
     match inline {
         Inline::Code(text) => format!("`{text}`"),
         Inline::Strong(text) => format!("**{text}**"),
-        other => Inline::plain(std::slice::from_ref(other)),
+        other => Inline::plain_text(std::slice::from_ref(other)),
     }
 }
 

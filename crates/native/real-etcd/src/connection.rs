@@ -8,7 +8,7 @@ use h2::{RecvStream, SendStream};
 use http::{HeaderMap, Method, Request, Version};
 use prost::Message;
 use proto::{Code, Metadata, Status};
-use transport::grpc::{Frames, frame, status_of};
+use transport::grpc::{FrameDecoder, encode_frame, parse_status};
 use transport::socket::{self, Address, Socket};
 
 /// The flow control windows of a stream and of the connection. HTTP/2's default of 64 KiB would
@@ -16,7 +16,7 @@ use transport::socket::{self, Address, Socket};
 const STREAM_WINDOW: u32 = 4 << 20;
 const CONNECTION_WINDOW: u32 = 16 << 20;
 /// Calls that one connection may have open; h2 itself begins with 100.
-const OPEN_CALLS: usize = 100_000;
+const OPEN_CALLS_MAX: usize = 100_000;
 
 /// A connection. Clones share it, and calls on it run side by side.
 #[derive(Clone)]
@@ -32,23 +32,23 @@ impl Connection {
     /// # Errors
     /// Unavailable, with the system's text.
     pub async fn open(address: &str) -> Result<Connection, Status> {
-        let socket = socket::dial(&Address::of_url(address)).await.map_err(unavailable)?;
-        Connection::over(socket, address).await
+        let socket = socket::dial(&Address::from_url(address)).await.map_err(unavailable_error)?;
+        Connection::from_socket(socket, address).await
     }
 
     /// Like [`Connection::open`], on a socket that is already connected, for example with TLS.
     ///
     /// # Errors
     /// Unavailable, with the system's text.
-    pub async fn over(socket: Socket, address: &str) -> Result<Connection, Status> {
+    pub async fn from_socket(socket: Socket, address: &str) -> Result<Connection, Status> {
         let (requests, driver) = h2::client::Builder::new()
             .initial_window_size(STREAM_WINDOW)
             .initial_connection_window_size(CONNECTION_WINDOW)
-            .initial_max_send_streams(OPEN_CALLS)
+            .initial_max_send_streams(OPEN_CALLS_MAX)
             .max_send_buffer_size(CONNECTION_WINDOW as usize)
             .handshake(socket)
             .await
-            .map_err(unavailable)?;
+            .map_err(unavailable_error)?;
         // Connection errors are reported by each call.
         tokio::spawn(async move { drop(driver.await) });
         Ok(Connection { requests, authority: address.to_owned() })
@@ -64,7 +64,7 @@ impl Connection {
         metadata: &Metadata,
         request: &[u8],
     ) -> Result<Bytes, Status> {
-        let (mut sender, mut receiver) = self.stream(method, metadata).await?;
+        let (mut sender, mut receiver) = self.open_stream(method, metadata).await?;
         sender.send_last(request)?;
         let answer = receiver.next().await?;
         let answer = answer.ok_or_else(|| Status::new(Code::Internal, "grpc: no message"))?;
@@ -92,19 +92,20 @@ impl Connection {
     ///
     /// # Errors
     /// Unavailable when the connection is broken.
-    pub async fn stream(
+    pub async fn open_stream(
         &self,
         method: &str,
         metadata: &Metadata,
     ) -> Result<(Sender, Receiver), Status> {
-        let mut requests = self.requests.clone().ready().await.map_err(unavailable)?;
-        let head = self.head(method, metadata)?;
-        let (response, body) = requests.send_request(head, false).map_err(unavailable)?;
-        let receiver = Receiver { state: State::Head(response), frames: Frames::new(usize::MAX) };
+        let mut requests = self.requests.clone().ready().await.map_err(unavailable_error)?;
+        let head = self.request_head(method, metadata)?;
+        let (response, body) = requests.send_request(head, false).map_err(unavailable_error)?;
+        let receiver =
+            Receiver { state: State::Head(response), frames: FrameDecoder::new(usize::MAX) };
         Ok((Sender { body }, receiver))
     }
 
-    fn head(&self, method: &str, metadata: &Metadata) -> Result<Request<()>, Status> {
+    fn request_head(&self, method: &str, metadata: &Metadata) -> Result<Request<()>, Status> {
         let mut head = Request::builder()
             .method(Method::POST)
             .version(Version::HTTP_2)
@@ -132,7 +133,7 @@ impl Sender {
     /// # Errors
     /// Unavailable when the stream has ended.
     pub fn send(&mut self, message: &[u8]) -> Result<(), Status> {
-        self.body.send_data(frame(message), false).map_err(unavailable)
+        self.body.send_data(encode_frame(message), false).map_err(unavailable_error)
     }
 
     /// Sends bytes without gRPC's framing, to test a server with malformed input.
@@ -140,7 +141,7 @@ impl Sender {
     /// # Errors
     /// As [`Sender::send`].
     pub fn send_raw(&mut self, bytes: &[u8]) -> Result<(), Status> {
-        self.body.send_data(Bytes::copy_from_slice(bytes), false).map_err(unavailable)
+        self.body.send_data(Bytes::copy_from_slice(bytes), false).map_err(unavailable_error)
     }
 
     /// Sends a final message and half-closes the stream.
@@ -148,7 +149,7 @@ impl Sender {
     /// # Errors
     /// As [`Sender::send`].
     pub fn send_last(&mut self, message: &[u8]) -> Result<(), Status> {
-        self.body.send_data(frame(message), true).map_err(unavailable)
+        self.body.send_data(encode_frame(message), true).map_err(unavailable_error)
     }
 
     /// Half-closes the stream.
@@ -156,7 +157,7 @@ impl Sender {
     /// # Errors
     /// As [`Sender::send`].
     pub fn close(&mut self) -> Result<(), Status> {
-        self.body.send_data(Bytes::new(), true).map_err(unavailable)
+        self.body.send_data(Bytes::new(), true).map_err(unavailable_error)
     }
 
     /// Resets the stream, which cancels the server's context.
@@ -174,7 +175,7 @@ enum State {
 /// The server's half of a stream.
 pub struct Receiver {
     state: State,
-    frames: Frames,
+    frames: FrameDecoder,
 }
 
 impl Receiver {
@@ -184,14 +185,14 @@ impl Receiver {
     /// The status that ended the stream.
     pub async fn next(&mut self) -> Result<Option<Bytes>, Status> {
         loop {
-            if let Some(message) = self.frames.take()? {
+            if let Some(message) = self.frames.take_message()? {
                 return Ok(Some(message));
             }
             match &mut self.state {
                 State::Ended => return Ok(None),
                 State::Head(response) => {
-                    let response = response.await.map_err(unavailable)?;
-                    if let Some(status) = status_of(response.headers()) {
+                    let response = response.await.map_err(unavailable_error)?;
+                    if let Some(status) = parse_status(response.headers()) {
                         self.state = State::Ended;
                         return status.map(|()| None);
                     }
@@ -203,15 +204,20 @@ impl Receiver {
                 }
                 State::Body(body) => match body.data().await {
                     Some(piece) => {
-                        let piece = piece.map_err(unavailable)?;
+                        let piece = piece.map_err(unavailable_error)?;
                         // Release flow control capacity, or the server would stop after one window.
-                        body.flow_control().release_capacity(piece.len()).map_err(unavailable)?;
+                        body.flow_control()
+                            .release_capacity(piece.len())
+                            .map_err(unavailable_error)?;
                         self.frames.add(&piece);
                     }
                     None => {
                         let trailers = poll_fn(|context| body.poll_trailers(context)).await;
                         self.state = State::Ended;
-                        return ended(trailers.map_err(unavailable)?, self.frames.is_torn());
+                        return finish_stream(
+                            trailers.map_err(unavailable_error)?,
+                            self.frames.has_partial_message(),
+                        );
                     }
                 },
             }
@@ -219,14 +225,14 @@ impl Receiver {
     }
 }
 
-fn ended(trailers: Option<HeaderMap>, is_torn: bool) -> Result<Option<Bytes>, Status> {
-    match trailers.as_ref().and_then(status_of) {
+fn finish_stream(trailers: Option<HeaderMap>, is_torn: bool) -> Result<Option<Bytes>, Status> {
+    match trailers.as_ref().and_then(parse_status) {
         Some(Err(status)) => Err(status),
         Some(Ok(())) if !is_torn => Ok(None),
         _ => Err(Status::new(Code::Internal, "grpc: the answer ended early")),
     }
 }
 
-fn unavailable(error: impl std::fmt::Display) -> Status {
+fn unavailable_error(error: impl std::fmt::Display) -> Status {
     Status::new(Code::Unavailable, error.to_string())
 }

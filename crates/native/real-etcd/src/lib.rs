@@ -3,7 +3,7 @@
 //! Tests compare the lab's member with a real one request by request, and `cargo xtask bench`
 //! measures both in one run. The client has only the gRPC features that this needs: unary calls and
 //! streams over HTTP/2 with prior knowledge, the metadata that etcd reads, and status trailers.
-//! Left out: compression, deadlines, retries and balancing. [`Solo`] is the lab's side of a
+//! Left out: compression, deadlines, retries and balancing. [`SingleMember`] is the lab's side of a
 //! comparison: one member with its clock and its files.
 //!
 //! This crate does real I/O. It is native only and never part of a Wasm module.
@@ -12,10 +12,12 @@
 
 mod connection;
 mod load;
-mod real;
-mod solo;
+mod real_cluster;
+mod single_member;
 
 pub use connection::{Connection, Receiver, Sender};
-pub use load::{Measured, measure};
-pub use real::{ETCD_VARIABLE, RealCluster, RealMember, find_etcd, resident_bytes, scratch_dir};
-pub use solo::{Files, Solo};
+pub use load::{Measurement, measure};
+pub use real_cluster::{
+    ETCD_VARIABLE, RealCluster, RealMember, create_scratch_dir, find_etcd, resident_bytes,
+};
+pub use single_member::{Files, SingleMember};

@@ -19,11 +19,11 @@ use tokio::task::JoinSet;
 use crate::{Connection, RealCluster, Receiver, Sender};
 
 const CONNECTIONS: usize = 12;
-const WARM: Duration = Duration::from_millis(500);
+const WARM_UP: Duration = Duration::from_millis(500);
 
 /// The result of one run of a load.
 #[derive(Clone, Copy, Debug)]
-pub struct Measured {
+pub struct Measurement {
     /// Requests, or events for the load of watchers.
     pub per_second: f64,
     /// The 99th percentile of the requests' latency.
@@ -41,7 +41,7 @@ pub async fn measure(
     kind: LoadKind,
     in_flight: u32,
     duration: Duration,
-) -> Result<Measured, Status> {
+) -> Result<Measurement, Status> {
     let mut connections = Vec::new();
     for endpoint in cluster.endpoints().iter().cycle().take(CONNECTIONS) {
         connections.push(Connection::open(endpoint).await?);
@@ -55,19 +55,19 @@ pub async fn measure(
         latencies: RefCell::default(),
     });
     if kind != LoadKind::Put {
-        load.fill().await?;
+        load.preload_keys().await?;
     }
     let mut tasks = JoinSet::new();
     if kind == LoadKind::Watch {
         for connection in &load.connections {
-            let (sender, receiver) = watchers(connection).await?;
-            tasks.spawn_local(load.clone().count(sender, receiver));
+            let (sender, receiver) = create_watchers(connection).await?;
+            tasks.spawn_local(load.clone().count_events(sender, receiver));
         }
     }
     for number in 0..in_flight {
-        tasks.spawn_local(load.clone().repeat(number as usize));
+        tasks.spawn_local(load.clone().run_client(number as usize));
     }
-    tokio::time::sleep(WARM).await;
+    tokio::time::sleep(WARM_UP).await;
     load.latencies.take();
     let (started, before, cpu_before) = (Instant::now(), load.done.get(), cluster.cpu_time());
     if let Ok(Some(Ok(Err(status)))) = tokio::time::timeout(duration, tasks.join_next()).await {
@@ -78,7 +78,7 @@ pub async fn measure(
     let cpu = cluster.cpu_time().saturating_sub(cpu_before).div_f64(count.max(1.0));
     latencies.sort_unstable();
     let p99 = latencies.get(latencies.len() * 99 / 100).copied().unwrap_or(duration);
-    Ok(Measured { per_second, p99, cpu })
+    Ok(Measurement { per_second, p99, cpu })
 }
 
 struct Load {
@@ -91,7 +91,7 @@ struct Load {
 }
 
 impl Load {
-    async fn fill(&self) -> Result<(), Status> {
+    async fn preload_keys(&self) -> Result<(), Status> {
         for number in 0..LOAD_KEYS {
             let (method, put) = load_request(LoadKind::Put, number, &self.value);
             self.connections[0].call(method, &Metadata::default(), &put).await?;
@@ -100,7 +100,7 @@ impl Load {
     }
 
     /// One closed-loop client.
-    async fn repeat(self: Rc<Self>, number: usize) -> Result<(), Status> {
+    async fn run_client(self: Rc<Self>, number: usize) -> Result<(), Status> {
         let connection = &self.connections[number % CONNECTIONS];
         loop {
             let number = self.next.replace(self.next.get() + 1);
@@ -113,26 +113,30 @@ impl Load {
     }
 
     /// Counts a stream's events. The sender is kept so that the stream stays open.
-    async fn count(self: Rc<Self>, _sender: Sender, mut receiver: Receiver) -> Result<(), Status> {
+    async fn count_events(
+        self: Rc<Self>,
+        _sender: Sender,
+        mut receiver: Receiver,
+    ) -> Result<(), Status> {
         loop {
-            let events = response(&mut receiver).await?.events.len();
+            let events = next_watch_response(&mut receiver).await?.events.len();
             self.done.set(self.done.get() + events as u64);
         }
     }
 }
 
 /// A connection's share of the watchers, on one stream, all created.
-async fn watchers(connection: &Connection) -> Result<(Sender, Receiver), Status> {
-    let opened = connection.stream(method::watch::WATCH, &Metadata::default()).await?;
+async fn create_watchers(connection: &Connection) -> Result<(Sender, Receiver), Status> {
+    let opened = connection.open_stream(method::watch::WATCH, &Metadata::default()).await?;
     let (mut sender, mut receiver) = opened;
     for _ in 0..LOAD_WATCHERS.div_ceil(CONNECTIONS as u64) {
         sender.send(&load_watch())?;
-        while !response(&mut receiver).await?.created {}
+        while !next_watch_response(&mut receiver).await?.created {}
     }
     Ok((sender, receiver))
 }
 
-async fn response(receiver: &mut Receiver) -> Result<WatchResponse, Status> {
+async fn next_watch_response(receiver: &mut Receiver) -> Result<WatchResponse, Status> {
     let message = receiver.next().await?;
     let message = message.ok_or_else(|| Status::new(proto::Code::Unavailable, "it ended"))?;
     WatchResponse::decode(message)

@@ -20,7 +20,7 @@ async fn calls_streams_and_errors_of_a_real_member_are_understood() {
     let plain = Metadata::default();
 
     let (mut sender, mut receiver) =
-        connection.stream(method::watch::WATCH, &plain).await.expect("a stream");
+        connection.open_stream(method::watch::WATCH, &plain).await.expect("a stream");
     let create = WatchCreateRequest { key: "k".into(), ..WatchCreateRequest::default() };
     let create = WatchRequest { request_union: Some(RequestUnion::CreateRequest(create)) };
     sender.send(&create.encode_to_vec()).expect("it is open");
@@ -43,9 +43,9 @@ async fn calls_streams_and_errors_of_a_real_member_are_understood() {
     let empty = PutRequest::default();
     let refused = connection.unary::<_, PutResponse>(method::kv::PUT, &plain, &empty).await;
     assert_eq!(refused, Err(proto::error::empty_key()));
-    let stranger = Metadata { token: Some("of.1".into()), ..Metadata::default() };
+    let bad_token = Metadata { token: Some("of.1".into()), ..Metadata::default() };
     let list = AuthUserListRequest::default().encode_to_vec();
-    let refused = connection.call(method::auth::USER_LIST, &stranger, &list).await;
+    let refused = connection.call(method::auth::USER_LIST, &bad_token, &list).await;
     assert_eq!(refused, Err(proto::error::invalid_auth_token()));
     let nothing = connection.call("/etcdserverpb.KV/Nothing", &plain, &[]).await;
     assert_eq!(nothing.map_err(|status| status.code), Err(Code::Unimplemented));

@@ -6,17 +6,17 @@
 
 use std::time::Duration;
 
-use actor::MemberNews;
+use actor::MemberEvent;
 use etcdmain::{EtcdFlags, Exit, Log, PurgeFailure};
 use member::{
     DiskFile, Effect, Input, LogEvent, LogMessage, Member, MemberConfig, Output, TICK_US, Trace,
 };
 use tokio::sync::mpsc;
 use tokio::time::{Instant, Interval, MissedTickBehavior};
-use transport::front::{Calls, Front, Limits, Request};
+use transport::front::{Calls, FrontEnd, Limits, Request};
 
 use crate::disk::{Disk, OpenDir};
-use crate::failpoints::Turns;
+use crate::failpoints::TurnFailpoints;
 use crate::listeners::{Handler, Listeners};
 use crate::peers::{Dialer, PeerEvent, Peers};
 use crate::signals::{Signal, Signals};
@@ -38,17 +38,17 @@ pub(crate) enum Event {
     Input(Input),
     Peer(PeerEvent),
     /// A line for the log.
-    News(MemberNews),
+    Log(MemberEvent),
 }
 
 /// Sends events to the driver from any task or thread.
 #[derive(Clone)]
-pub(crate) struct Events(mpsc::UnboundedSender<Event>);
+pub(crate) struct EventSender(mpsc::UnboundedSender<Event>);
 
-impl Events {
-    pub(crate) fn channel() -> (Events, mpsc::UnboundedReceiver<Event>) {
+impl EventSender {
+    pub(crate) fn channel() -> (EventSender, mpsc::UnboundedReceiver<Event>) {
         let (sender, receiver) = mpsc::unbounded_channel();
-        (Events(sender), receiver)
+        (EventSender(sender), receiver)
     }
 
     /// An event after the member has exited is dropped.
@@ -58,7 +58,7 @@ impl Events {
 }
 
 /// Why a member exited.
-pub(crate) enum End {
+pub(crate) enum ExitReason {
     Stopped(Signal),
     Removed,
     Failed(String),
@@ -75,17 +75,17 @@ pub(crate) struct Driver<'a> {
     calls: Calls,
     peers: Peers,
     disk: Disk,
-    failpoints: Turns,
+    failpoints: TurnFailpoints,
     requests: mpsc::UnboundedReceiver<Request>,
     events: mpsc::UnboundedReceiver<Event>,
     /// The inputs of the next turn, and the lines to log after this one.
     inputs: Vec<Input>,
-    news: Vec<MemberNews>,
+    log_events: Vec<MemberEvent>,
     is_ready: bool,
     ticks: u64,
     next_commit: Instant,
-    caught: Option<Signal>,
-    end: Option<End>,
+    caught_signal: Option<Signal>,
+    exit_reason: Option<ExitReason>,
 }
 
 fn timer(first_us: u64, period_us: u64) -> Interval {
@@ -112,13 +112,13 @@ impl<'a> Driver<'a> {
         let DriverParts { flags, log, id, release, listeners, dialer, member, dir } = parts;
         let native = &flags.native;
         let keepalive = (native.keepalive_interval_us, native.keepalive_timeout_us);
-        let (front, requests) = Front::new(Limits {
+        let (front, requests) = FrontEnd::new(Limits {
             request_bytes_max: usize::try_from(flags.max_request_bytes).unwrap_or(usize::MAX),
             streams_max: native.max_concurrent_streams,
             keepalive: (keepalive.0 > 0 && keepalive.1 > 0)
                 .then(|| (Duration::from_micros(keepalive.0), Duration::from_micros(keepalive.1))),
         });
-        let (sender, events) = Events::channel();
+        let (sender, events) = EventSender::channel();
         let peers = Peers::new(id, release, dialer, sender.clone());
         Driver {
             flags,
@@ -130,16 +130,16 @@ impl<'a> Driver<'a> {
             calls: Calls::default(),
             peers,
             disk: Disk::start(dir, sender),
-            failpoints: Turns::default(),
+            failpoints: TurnFailpoints::default(),
             requests,
             events,
             inputs: Vec::new(),
-            news: Vec::new(),
+            log_events: Vec::new(),
             is_ready: false,
             ticks: 0,
             next_commit: Instant::now(),
-            caught: None,
-            end: None,
+            caught_signal: None,
+            exit_reason: None,
         }
     }
 
@@ -149,11 +149,11 @@ impl<'a> Driver<'a> {
         config: MemberConfig,
         files: Vec<DiskFile>,
         mut signals: Signals,
-    ) -> Result<End, Exit> {
+    ) -> Result<ExitReason, Exit> {
         let heartbeat_us = u64::from(config.heartbeat_interval_ms) * 1_000;
         self.peers.add(config.join.as_ref().map_or(&[], |join| &join.members));
         self.inputs.push(Input::Start { config: Box::new(config), disk: files });
-        self.turn();
+        self.run_turn();
         self.listeners.serve(false, &self.handler);
         // Members measure round trips against each other's ticks, so those follow the wall clock.
         // Raft's ticks do not, because members that tick in phase split their votes more often.
@@ -161,27 +161,27 @@ impl<'a> Driver<'a> {
         let mut raft_ticks = timer(transport::os::random_u64() % heartbeat_us, heartbeat_us);
         let end = loop {
             self.write_log().await?;
-            if let Some(end) = self.end.take() {
+            if let Some(end) = self.exit_reason.take() {
                 break end;
             }
             tokio::select! {
                 biased;
                 _ = raft_ticks.tick() => self.inputs.push(Input::RaftTick),
                 _ = ticks.tick() => self.tick(),
-                signal = signals.next(), if self.caught.is_none() => self.stop(signal).await?,
-                Some(event) = self.events.recv() => self.take_event(event),
+                signal = signals.next(), if self.caught_signal.is_none() => self.stop(signal).await?,
+                Some(event) = self.events.recv() => self.handle_event(event),
                 Some(request) = self.requests.recv() => self.inputs.extend(self.calls.accept(request)),
             }
-            self.gather();
-            self.turn();
+            self.gather_inputs();
+            self.run_turn();
         };
         Ok(self.finish(end).await)
     }
 
     /// Adds everything else that has arrived to the next turn.
-    fn gather(&mut self) {
+    fn gather_inputs(&mut self) {
         while let Ok(event) = self.events.try_recv() {
-            self.take_event(event);
+            self.handle_event(event);
         }
         for _ in 0..TURN_REQUESTS_MAX {
             let Ok(request) = self.requests.try_recv() else { break };
@@ -189,11 +189,11 @@ impl<'a> Driver<'a> {
         }
     }
 
-    fn take_event(&mut self, event: Event) {
+    fn handle_event(&mut self, event: Event) {
         match event {
             Event::Input(input) => self.inputs.push(input),
-            Event::Peer(event) => self.inputs.extend(self.peers.take(event)),
-            Event::News(news) => self.news.push(news),
+            Event::Peer(event) => self.inputs.extend(self.peers.handle_event(event)),
+            Event::Log(log_event) => self.log_events.push(log_event),
         }
     }
 
@@ -201,31 +201,31 @@ impl<'a> Driver<'a> {
         self.inputs.push(Input::Tick);
         self.ticks += 1;
         if self.ticks.is_multiple_of(PURGE_TICKS) {
-            self.end = self.disk.check_dirs().err().map(End::PurgeFailed);
+            self.exit_reason = self.disk.check_dirs().err().map(ExitReason::PurgeFailed);
         }
     }
 
     async fn stop(&mut self, signal: Signal) -> Result<(), Exit> {
-        self.caught = Some(signal);
+        self.caught_signal = Some(signal);
         self.inputs.push(Input::Stop);
         let event = LogEvent { message: LogMessage::Signal, values: vec![signal.name().into()] };
-        self.log.event(&event).await?;
-        self.log.closing(self.flags, false).await
+        self.log.write_event(&event).await?;
+        self.log.server_shutdown(self.flags, false).await
     }
 
     /// Runs a turn. Backpressure that it causes becomes the first input of the next one.
-    fn turn(&mut self) {
+    fn run_turn(&mut self) {
         let started = Instant::now();
         let commits = started >= self.next_commit;
         self.inputs.extend(commits.then_some(Input::Commit));
         let inputs = std::mem::take(&mut self.inputs);
         let effects = self.member.step(self.clock.now_us(), inputs);
-        self.failpoints.pass(&effects);
+        self.failpoints.trigger(&effects);
         for effect in effects {
             match effect {
-                Effect::Output(output) => self.carry_out(output),
-                Effect::Log(event) => self.news.push(MemberNews::Log(event)),
-                Effect::ProbePeers => self.news.extend(self.peers.failures()),
+                Effect::Output(output) => self.handle_output(output),
+                Effect::Log(event) => self.log_events.push(MemberEvent::Log(event)),
+                Effect::ProbePeers => self.log_events.extend(self.peers.dial_failures()),
                 _ => {}
             }
         }
@@ -235,47 +235,47 @@ impl<'a> Driver<'a> {
         }
     }
 
-    fn carry_out(&mut self, output: Output) {
+    fn handle_output(&mut self, output: Output) {
         match output {
             Output::Peer { to, bytes, label } => self.peers.send(to, bytes, &label),
             Output::Message { call, message } => {
-                self.inputs.extend(self.calls.message(call, &message))
+                self.inputs.extend(self.calls.send_message(call, &message))
             }
             Output::Reply { call, result, .. } => self.calls.reply(call, result),
             Output::Disk { op, ops } => self.disk.submit(op, ops),
             Output::Trace(Trace::Started { cluster_id, .. }) => self.peers.start(cluster_id),
             Output::Trace(Trace::Membership { members, .. }) => self.peers.set_members(&members),
             Output::Trace(_) => {}
-            Output::Exited => self.end = self.caught.map(End::Stopped),
-            Output::Removed => self.end = Some(End::Removed),
-            Output::Fatal { reason } => self.end = Some(End::Failed(reason)),
+            Output::Exited => self.exit_reason = self.caught_signal.map(ExitReason::Stopped),
+            Output::Removed => self.exit_reason = Some(ExitReason::Removed),
+            Output::Fatal { reason } => self.exit_reason = Some(ExitReason::Failed(reason)),
         }
     }
 
     /// Logs the events of the last turn, and opens the client ports once the member is ready.
     async fn write_log(&mut self) -> Result<(), Exit> {
-        for news in std::mem::take(&mut self.news) {
-            self.log.news(&news).await?;
+        for log_event in std::mem::take(&mut self.log_events) {
+            self.log.write_member_event(&log_event).await?;
         }
         if !self.is_ready && self.member.is_ready() {
             self.is_ready = true;
             self.listeners.serve(true, &self.handler);
-            let (id, cluster_id) = self.peers.ids();
-            self.log.ready(self.flags, id, cluster_id).await?;
+            let (id, cluster_id) = self.peers.local_ids();
+            self.log.ready_to_serve(self.flags, id, cluster_id).await?;
             crate::signals::notify_ready();
         }
         Ok(())
     }
 
     /// Fails the open calls, closes the connections and waits for the disk.
-    async fn finish(self, end: End) -> End {
+    async fn finish(self, end: ExitReason) -> ExitReason {
         let Driver { listeners, handler, calls, requests, peers, disk, .. } = self;
         drop((calls, requests));
         listeners.close().await;
         let closed = async { tokio::join!(handler.front.close(), peers.flush()) };
         let _ = tokio::time::timeout(LINGER, closed).await;
         match (disk.finish(), end) {
-            (Err(reason), End::Stopped(_)) => End::Failed(reason),
+            (Err(reason), ExitReason::Stopped(_)) => ExitReason::Failed(reason),
             (_, end) => end,
         }
     }

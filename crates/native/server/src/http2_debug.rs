@@ -14,15 +14,15 @@ fn is_enabled() -> bool {
     *IS_ENABLED
 }
 
-pub(crate) fn print<B>(request: &Request<B>) {
+pub(crate) fn print_request<B>(request: &Request<B>) {
     if is_enabled() && request.version() == Version::HTTP_2 {
-        let _ = Stream::Stderr.write_all(&lines(request, transport::os::wall_us()));
+        let _ = Stream::Stderr.write_all(&format_request(request, transport::os::wall_us()));
     }
 }
 
-fn lines<B>(request: &Request<B>, wall_us: u64) -> String {
+fn format_request<B>(request: &Request<B>, wall_us: u64) -> String {
     // Go's standard logger prints the time as `2006/01/02 15:04:05`.
-    let time = golang::time::capnslog(wall_us).replace('-', "/");
+    let time = golang::time::format_capnslog(wall_us).replace('-', "/");
     let time = time.split('.').next().unwrap_or_default();
     let uri = request.uri();
     let pseudo = [
@@ -56,6 +56,6 @@ mod tests {
             r#""te" = "trailers""#,
         ];
         let expected = fields.map(|field| format!("{start} {field}\n")).concat();
-        assert_eq!(lines(&request.unwrap(), 1_500_000), expected);
+        assert_eq!(format_request(&request.unwrap(), 1_500_000), expected);
     }
 }

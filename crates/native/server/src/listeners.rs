@@ -7,17 +7,17 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::task::Poll;
 
-use actor::{MemberNews, MemberStart};
+use actor::{MemberEvent, MemberStart};
 use etcdmain::{EtcdFlags, TlsFlags, is_secure};
 use member::{LogEvent, LogMessage, TlsInfo};
 use proto::{Connection, Listener as Role, Metadata};
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::task::JoinSet;
-use transport::front::{Client, Front};
+use transport::front::{Client, FrontEnd};
 use transport::socket::{Address, Listener, Socket};
 use transport::tls::{Rejection, ServerSettings, ServerTls};
 
-use crate::driver::{Event, Events};
+use crate::driver::{Event, EventSender};
 use crate::peers::Acceptor;
 use crate::{failpoints, http2_debug};
 
@@ -36,7 +36,7 @@ struct Port {
 #[derive(Clone)]
 struct Settings {
     role: Role,
-    at_metrics: bool,
+    is_metrics: bool,
     tls: Option<Arc<ServerTls>>,
     /// The address is listed both with and without TLS, so each client chooses.
     is_mixed: bool,
@@ -83,24 +83,25 @@ impl Listeners {
         let clients =
             if flags.listen_client_http_urls.is_empty() { Role::Clients } else { Role::Grpc };
         let mut waiting = Vec::new();
-        for (urls, role, at_metrics, tls) in [
+        for (urls, role, is_metrics, tls) in [
             (&flags.listen_peer_urls, Role::Peers, false, &peer_tls),
             (&flags.listen_client_urls, clients, false, &client_tls),
             (&flags.listen_client_http_urls, Role::Http, false, &client_tls),
             (&flags.listen_metrics_urls, Role::Http, true, &client_tls),
         ] {
-            let is_for_clients = role != Role::Peers && !at_metrics;
+            let is_for_clients = role != Role::Peers && !is_metrics;
             for (at, url) in urls.iter().enumerate() {
                 // The client URLs with one address share a socket.
-                let address = Address::of_url(url);
-                let shares = |other: &&String| is_for_clients && Address::of_url(other) == address;
+                let address = Address::from_url(url);
+                let shares =
+                    |other: &&String| is_for_clients && Address::from_url(other) == address;
                 if urls[..at].iter().any(|other| shares(&other)) {
                     continue;
                 }
                 let is_mixed = urls.iter().filter(shares).any(|it| is_secure(it) != is_secure(url));
                 let listener = Listener::bind(&address).await?;
                 let tls = tls.clone().filter(|_| is_mixed || is_secure(url));
-                let settings = Settings { role, at_metrics, tls, is_mixed };
+                let settings = Settings { role, is_metrics, tls, is_mixed };
                 waiting.push(Port { listener, settings });
             }
         }
@@ -133,7 +134,7 @@ impl Listeners {
     /// Starts to serve peers and metrics, and also clients once the member is ready.
     pub(crate) fn serve(&mut self, is_ready: bool, handler: &Handler) {
         let is_due = |port: &mut Port| {
-            is_ready || port.settings.role == Role::Peers || port.settings.at_metrics
+            is_ready || port.settings.role == Role::Peers || port.settings.is_metrics
         };
         for Port { listener, settings } in self.waiting.extract_if(.., is_due) {
             let handler = handler.clone();
@@ -155,14 +156,14 @@ impl Listeners {
 /// Where accepted connections go.
 #[derive(Clone)]
 pub(crate) struct Handler {
-    pub(crate) front: Front,
+    pub(crate) front: FrontEnd,
     pub(crate) peers: Acceptor,
-    pub(crate) events: Events,
+    pub(crate) events: EventSender,
 }
 
 impl Handler {
     async fn serve(self, settings: Settings, mut socket: Socket, remote: Option<SocketAddr>) {
-        let Settings { role, at_metrics, mut tls, is_mixed } = settings;
+        let Settings { role, is_metrics, mut tls, is_mixed } = settings;
         if is_mixed {
             let mut buffered = BufReader::with_capacity(1, socket);
             let Ok(first) = buffered.fill_buf().await else { return };
@@ -177,14 +178,15 @@ impl Handler {
             },
         };
         let connection = Connection { listener: role, is_plain: tls.is_none(), remote: None };
-        let metadata = Metadata { common_name, at_metrics, connection, ..Metadata::default() };
+        let metadata =
+            Metadata { common_name, at_metrics: is_metrics, connection, ..Metadata::default() };
         let client = Client { remote, metadata };
         match role {
             Role::Peers => self.peers.serve(&self.front, socket, client).await,
             _ => {
                 let connection = self.front.connection(client);
                 let handle = move |request| {
-                    http2_debug::print(&request);
+                    http2_debug::print_request(&request);
                     failpoints::handle_client(connection.clone(), request)
                 };
                 self.front.serve_with(socket, handle).await;
@@ -195,9 +197,9 @@ impl Handler {
     fn log_rejection(&self, role: Role, remote: Option<SocketAddr>, rejection: Rejection) {
         let address = remote.map_or("@".into(), |remote| remote.to_string());
         let Rejection { error, ips, names } = rejection;
-        self.events.send(Event::News(match role {
-            Role::Peers => MemberNews::Rejected { address, ips, names, error },
-            _ => MemberNews::Log(LogEvent {
+        self.events.send(Event::Log(match role {
+            Role::Peers => MemberEvent::Rejected { address, ips, names, error },
+            _ => MemberEvent::Log(LogEvent {
                 message: LogMessage::ClientRejected,
                 values: vec![address, error],
             }),

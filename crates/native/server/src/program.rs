@@ -7,12 +7,12 @@ use std::time::Duration;
 
 use actor::MemberStart;
 use etcdctl::Files as _;
-use etcdmain::{EtcdFlags, Exit, Log, Place, Unusable};
+use etcdmain::{DataDirError, EtcdFlags, Exit, FatalSource, Log};
 use member::{DiskFile, Member, MemberConfig};
 use transport::os::{self, OsFiles};
 
 use crate::disk::{DataDir, Locks};
-use crate::driver::{Driver, DriverParts, End};
+use crate::driver::{Driver, DriverParts, ExitReason};
 use crate::listeners::Listeners;
 use crate::peers::{self, Dialer};
 use crate::signals::Signals;
@@ -26,7 +26,7 @@ const LOCK_RETRY: Duration = Duration::from_millis(50);
 const DATA_BYTES_MAX: u64 = 8 << 30;
 
 /// Why the member did not start.
-enum Failure {
+enum StartFailure {
     Start(String),
     /// It has no WAL, and could neither bootstrap nor join a cluster.
     Bootstrap {
@@ -34,83 +34,94 @@ enum Failure {
         is_new: bool,
     },
     Serving(String),
-    Directory(Unusable),
+    Directory(DataDirError),
     Exit(Exit),
 }
 
-impl From<Exit> for Failure {
+impl From<Exit> for StartFailure {
     fn from(exit: Exit) -> Self {
-        Failure::Exit(exit)
+        StartFailure::Exit(exit)
     }
 }
 
 pub(crate) async fn run(process: &Process, args: &[OsString]) -> Result<i32, Exit> {
-    let words: Vec<String> = args.iter().map(|arg| os::carry(arg)).collect();
+    let words: Vec<String> = args.iter().map(|arg| os::encode_os_str(arg)).collect();
     let env: BTreeMap<String, String> = std::env::vars_os()
-        .map(|(name, value)| (os::carry(&name), os::carry(&value)))
+        .map(|(name, value)| (os::encode_os_str(&name), os::encode_os_str(&value)))
         .filter(|(name, _)| !name.starts_with("ETCD_LAB_"))
         .collect();
     let (flags, log) = etcdmain::configure(process, &words, &env).await?;
     match OsFiles.list_dir(&flags.data_dir) {
         Ok(names) => {
             for name in &names {
-                log.stray(&flags.data_dir, name).await?;
+                log.warn_unexpected_file(&flags.data_dir, name).await?;
             }
             if ["member", "proxy"].iter().all(|name| names.iter().any(|it| it == name)) {
-                return log.member_and_proxy().await.map(|()| 1);
+                return log.member_proxy_conflict().await.map(|()| 1);
             }
         }
-        Err(_) if matches!(os::uncarry(&flags.data_dir).try_exists(), Ok(false)) => {}
-        Err(error) => return log.unlisted(&flags.data_dir, &error).await.map(|()| 1),
+        Err(_) if matches!(os::decode_path(&flags.data_dir).try_exists(), Ok(false)) => {}
+        Err(error) => return log.list_dir_failed(&flags.data_dir, &error).await.map(|()| 1),
     }
     etcdmain::log_start(&log, &flags).await?;
-    match serve(etcdmain::member_start(process, flags.clone()), &flags, &log).await {
-        Ok(End::Stopped(signal)) => {
-            log.closing(&flags, true).await?;
+    match serve(etcdmain::build_member_start(process, flags.clone()), &flags, &log).await {
+        Ok(ExitReason::Stopped(signal)) => {
+            log.server_shutdown(&flags, true).await?;
             signal.raise();
             Ok(0)
         }
-        Ok(End::Removed) => log.removed().await.map(|()| 0),
-        Ok(End::PurgeFailed(failure)) => log.purge_failed(&failure).await.map(|()| 1),
-        Ok(End::Failed(reason)) | Err(Failure::Start(reason)) => {
-            log.fatal(Place::Start, &reason).await.map(|()| 1)
+        Ok(ExitReason::Removed) => log.member_removed().await.map(|()| 0),
+        Ok(ExitReason::PurgeFailed(failure)) => log.purge_failed(&failure).await.map(|()| 1),
+        Ok(ExitReason::Failed(reason)) | Err(StartFailure::Start(reason)) => {
+            log.fatal(FatalSource::Start, &reason).await.map(|()| 1)
         }
-        Err(Failure::Bootstrap { reason, is_new }) => {
+        Err(StartFailure::Bootstrap { reason, is_new }) => {
             log.bootstrap_failed(&reason, is_new).await.map(|()| 1)
         }
-        Err(Failure::Serving(reason)) => log.fatal(Place::Listener, &reason).await.map(|()| 1),
-        Err(Failure::Directory(error)) => log.unusable(&error).await.map(|()| 1),
-        Err(Failure::Exit(exit)) => Err(exit),
+        Err(StartFailure::Serving(reason)) => {
+            log.fatal(FatalSource::Listener, &reason).await.map(|()| 1)
+        }
+        Err(StartFailure::Directory(error)) => log.dir_not_writable(&error).await.map(|()| 1),
+        Err(StartFailure::Exit(exit)) => Err(exit),
     }
 }
 
-async fn serve(start: MemberStart, flags: &EtcdFlags, log: &Log<'_>) -> Result<End, Failure> {
+async fn serve(
+    start: MemberStart,
+    flags: &EtcdFlags,
+    log: &Log<'_>,
+) -> Result<ExitReason, StartFailure> {
     let flaws = &start.flaws;
-    flaws.listening.clone().map(Failure::Start).map_or(Ok(()), Err)?;
-    let listeners = Listeners::bind(flags, &start).await.map_err(Failure::Start)?;
+    flaws.listening.clone().map(StartFailure::Start).map_or(Ok(()), Err)?;
+    let listeners = Listeners::bind(flags, &start).await.map_err(StartFailure::Start)?;
     // etcd reports this one later, but by then it has created a data directory for nothing.
-    flaws.serving.clone().map(Failure::Serving).map_or(Ok(()), Err)?;
+    flaws.serving.clone().map(StartFailure::Serving).map_or(Ok(()), Err)?;
     let mut member = Member::new();
-    if let Some(provider) = tokens::provider(&flags.auth_token).map_err(Failure::Start)? {
+    if let Some(provider) = tokens::new_provider(&flags.auth_token).map_err(StartFailure::Start)? {
         member.set_token_provider(provider);
     }
     let dir = DataDir::new(&flags.data_dir, &flags.wal_dir);
-    let had_log = dir.has_log();
-    flaws.initial_cluster.clone().filter(|_| !had_log).map(Failure::Start).map_or(Ok(()), Err)?;
-    let is_new = dir.create().map_err(Failure::Directory)?;
-    let (mut locks, syncs) = (lock(&dir, log).await?, !flags.native.unsafe_no_fsync);
-    dir.lock_log(&mut locks, syncs).map_err(Failure::Start)?;
-    let files = dir.read().map_err(Failure::Start)?;
-    let dialer = Dialer::new(flags, start.peer_tls.as_deref()).map_err(Failure::Start)?;
+    let had_log = dir.has_wal();
+    flaws
+        .initial_cluster
+        .clone()
+        .filter(|_| !had_log)
+        .map(StartFailure::Start)
+        .map_or(Ok(()), Err)?;
+    let is_new = dir.create().map_err(StartFailure::Directory)?;
+    let (mut locks, syncs) = (lock_data_dir(&dir, log).await?, !flags.native.unsafe_no_fsync);
+    dir.lock_wal(&mut locks, syncs).map_err(StartFailure::Start)?;
+    let files = dir.read().map_err(StartFailure::Start)?;
+    let dialer = Dialer::new(flags, start.peer_tls.as_deref()).map_err(StartFailure::Start)?;
     let mut config = native_config(start.config.clone());
     let id = tokio::select! {
-        id = identify(&start, &mut config, &files, &dialer, log) => {
-            id?.map_err(|reason| Failure::Bootstrap { reason, is_new })?
+        id = resolve_member_id(&start, &mut config, &files, &dialer, log) => {
+            id?.map_err(|reason| StartFailure::Bootstrap { reason, is_new })?
         }
         never = listeners.refuse_peers() => match never {},
     };
-    let signals = Signals::catch().map_err(|error| Failure::Start(error.to_string()))?;
-    let disk = dir.open(locks, syncs).map_err(Failure::Start)?;
+    let signals = Signals::catch().map_err(|error| StartFailure::Start(error.to_string()))?;
+    let disk = dir.open(locks, syncs).map_err(StartFailure::Start)?;
     let release = config.release.unwrap_or_else(|| config.profile.release());
     let parts = DriverParts { flags, log, id, release, listeners, dialer, member, dir: disk };
     let driver = Driver::new(parts);
@@ -127,21 +138,21 @@ fn native_config(mut config: MemberConfig) -> MemberConfig {
 }
 
 /// Waits until no other process uses the directory.
-async fn lock(dir: &DataDir, log: &Log<'_>) -> Result<Locks, Failure> {
+async fn lock_data_dir(dir: &DataDir, log: &Log<'_>) -> Result<Locks, StartFailure> {
     let mut warning = Some(tokio::time::Instant::now() + LOCK_WARNING);
     loop {
-        if let Some(locks) = dir.try_lock().map_err(Failure::Directory)? {
+        if let Some(locks) = dir.try_lock().map_err(StartFailure::Directory)? {
             return Ok(locks);
         }
         if warning.take_if(|due| *due <= tokio::time::Instant::now()).is_some() {
-            log.locked(&dir.db_path().to_string_lossy()).await?;
+            log.database_locked(&dir.db_path().to_string_lossy()).await?;
         }
         tokio::time::sleep(LOCK_RETRY).await;
     }
 }
 
 /// The member's id: from its WAL, from its flags, or from the cluster that it joins.
-async fn identify(
+async fn resolve_member_id(
     start: &MemberStart,
     config: &mut MemberConfig,
     files: &[DiskFile],
@@ -158,10 +169,10 @@ async fn identify(
     if !start.joins {
         return Ok(peers::bootstrap(dialer, config).await);
     }
-    let mut news = Vec::new();
-    let join = peers::join(dialer, config, &mut news).await;
-    for news in &news {
-        log.news(news).await?;
+    let mut log_events = Vec::new();
+    let join = peers::join(dialer, config, &mut log_events).await;
+    for log_events in &log_events {
+        log.write_member_event(log_events).await?;
     }
     Ok(join.map(|join| config.join.insert(join).id))
 }

@@ -20,7 +20,7 @@ pub(crate) struct Process {
 
 impl Process {
     pub(crate) fn new() -> Result<Process, String> {
-        Ok(Process { release: os::release()?, seed: os::random_u64() })
+        Ok(Process { release: os::release_from_env()?, seed: os::random_u64() })
     }
 }
 
@@ -97,8 +97,9 @@ impl System for Process {
         &OsFiles
     }
 
-    fn absolute(&self, path: &str) -> String {
-        std::path::absolute(os::uncarry(path)).map_or(path.into(), |it| os::carry(it.as_os_str()))
+    fn absolute_path(&self, path: &str) -> String {
+        std::path::absolute(os::decode_path(path))
+            .map_or(path.into(), |it| os::encode_os_str(it.as_os_str()))
     }
 
     fn print(&self, stderr: bool, text: String) -> LocalFuture<'_, Result<(), Exit>> {
@@ -106,7 +107,7 @@ impl System for Process {
     }
 
     fn open_log(&self, path: &str) -> Result<Option<Box<dyn LogOutput>>, String> {
-        let file = File::options().create(true).append(true).open(os::uncarry(path));
+        let file = File::options().create(true).append(true).open(os::decode_path(path));
         Ok(Some(Box::new(Stream::File(file.map_err(|error| os::go_error(&error))?))))
     }
 

@@ -7,10 +7,10 @@
 use std::collections::BTreeMap;
 
 /// Files by name, each compressed with gzip.
-pub type Compressed = BTreeMap<String, Vec<u8>>;
+pub type CompressedFiles = BTreeMap<String, Vec<u8>>;
 
 /// Packs the files into one archive.
-pub fn pack(files: &Compressed) -> Vec<u8> {
+pub fn pack(files: &CompressedFiles) -> Vec<u8> {
     let number = |length: usize| u32::try_from(length).expect("a page below 4 GB").to_le_bytes();
     let mut out = number(files.len()).to_vec();
     for (name, content) in files {
@@ -46,7 +46,7 @@ mod tests {
 
     #[test]
     fn packing_round_trips_and_truncated_input_is_rejected() {
-        let files = Compressed::from([
+        let files = CompressedFiles::from([
             ("index.html".to_owned(), b"one".to_vec()),
             ("lessons/v1.en.bin".to_owned(), Vec::new()),
         ]);
@@ -57,6 +57,6 @@ mod tests {
         for end in 0..packed.len() {
             assert_eq!(unpack(&packed[..end]), None, "{end}");
         }
-        assert_eq!(unpack(pack(&Compressed::new()).leak()), None, "a page without files");
+        assert_eq!(unpack(pack(&CompressedFiles::new()).leak()), None, "a page without files");
     }
 }

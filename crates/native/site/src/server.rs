@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-use crate::folder::Folder;
+use crate::directory::DirPages;
 use crate::names::{is_hashed_name, short_hash};
 
 /// The Content-Security-Policy of the page; `index.html` repeats it in a meta tag. The hash allows
@@ -34,18 +34,18 @@ const CONNECTIONS_MAX: usize = 256;
 /// Where a server's files come from.
 pub trait Pages: Send + Sync + 'static {
     /// The file of that name, in the best of the codings (`br`, `gzip`) that the client accepts.
-    fn find(&self, name: &str, accepts: &dyn Fn(&str) -> bool) -> Found;
+    fn find(&self, name: &str, accepts: &dyn Fn(&str) -> bool) -> FileLookup;
 }
 
 /// The result of a file lookup.
-pub enum Found {
+pub enum FileLookup {
     File {
         coding: Option<&'static str>,
         body: Cow<'static, [u8]>,
     },
     /// The file is still being built.
-    Later,
-    Nothing,
+    Pending,
+    NotFound,
 }
 
 /// A running server. Dropping it stops the accepting thread and frees the port.
@@ -53,11 +53,11 @@ pub struct Server {
     addr: SocketAddr,
     stop: Arc<AtomicBool>,
     acceptor: Option<JoinHandle<()>>,
-    asked: Option<Asked>,
+    request_log: Option<RequestLog>,
 }
 
 /// Paths in the order of requests.
-type Asked = Arc<Mutex<Vec<String>>>;
+type RequestLog = Arc<Mutex<Vec<String>>>;
 
 impl Server {
     /// Serves `pages` on `listener` until the value is dropped.
@@ -71,14 +71,14 @@ impl Server {
     fn run(
         listener: TcpListener,
         pages: Arc<dyn Pages>,
-        asked: Option<Asked>,
+        request_log: Option<RequestLog>,
     ) -> io::Result<Server> {
         let addr = listener.local_addr()?;
         let stop = Arc::new(AtomicBool::new(false));
         let stopping = Arc::clone(&stop);
-        let site = Site { pages, asked: asked.clone() };
-        let acceptor = thread::spawn(move || accept(&listener, &site, &stopping));
-        Ok(Server { addr, stop, acceptor: Some(acceptor), asked })
+        let site = Site { pages, request_log: request_log.clone() };
+        let acceptor = thread::spawn(move || accept_loop(&listener, &site, &stopping));
+        Ok(Server { addr, stop, acceptor: Some(acceptor), request_log })
     }
 
     /// Serves a directory on a free port of 127.0.0.1 and records the requested paths, for tests.
@@ -87,13 +87,13 @@ impl Server {
     /// When no port can be bound.
     pub fn ephemeral(root: PathBuf) -> io::Result<Server> {
         let listener = TcpListener::bind(("127.0.0.1", 0))?;
-        Server::run(listener, Arc::new(Folder::new(root)), Some(Asked::default()))
+        Server::run(listener, Arc::new(DirPages::new(root)), Some(RequestLog::default()))
     }
 
     /// The paths requested from a [`Server::ephemeral`].
-    pub fn asked(&self) -> Vec<String> {
-        let asked = self.asked.as_ref();
-        asked.map_or(Vec::new(), |a| a.lock().unwrap_or_else(PoisonError::into_inner).clone())
+    pub fn requested_paths(&self) -> Vec<String> {
+        let request_log = self.request_log.as_ref();
+        request_log.map_or(Vec::new(), |a| a.lock().unwrap_or_else(PoisonError::into_inner).clone())
     }
 
     /// Where the server listens.
@@ -129,10 +129,10 @@ impl Drop for Server {
 #[derive(Clone)]
 struct Site {
     pages: Arc<dyn Pages>,
-    asked: Option<Asked>,
+    request_log: Option<RequestLog>,
 }
 
-fn accept(listener: &TcpListener, site: &Site, stop: &Arc<AtomicBool>) {
+fn accept_loop(listener: &TcpListener, site: &Site, stop: &Arc<AtomicBool>) {
     let open = Arc::new(AtomicUsize::new(0));
     for stream in listener.incoming() {
         if stop.load(Ordering::Relaxed) {
@@ -146,26 +146,29 @@ fn accept(listener: &TcpListener, site: &Site, stop: &Arc<AtomicBool>) {
         let (site, open) = (site.clone(), Arc::clone(&open));
         thread::spawn(move || {
             // A client disconnect is not a server error.
-            let _ = converse(&stream, &site);
+            let _ = serve_connection(&stream, &site);
             open.fetch_sub(1, Ordering::Relaxed);
         });
     }
 }
 
 /// Answers requests on one connection until either side closes it.
-fn converse(stream: &TcpStream, site: &Site) -> io::Result<()> {
+fn serve_connection(stream: &TcpStream, site: &Site) -> io::Result<()> {
     stream.set_read_timeout(Some(IDLE_TIMEOUT))?;
     stream.set_nodelay(true)?;
     let mut reader = BufReader::new(stream);
     loop {
         let (answer, head_only, close) = match read_request(&mut reader)? {
-            Head::End => return Ok(()),
-            Head::Bad(status) => (Answer::text(status), false, true),
-            Head::Request(request) => {
-                if let Some(asked) = &site.asked {
-                    asked.lock().unwrap_or_else(PoisonError::into_inner).push(request.path.clone());
+            ParsedHead::End => return Ok(()),
+            ParsedHead::Bad(status) => (FileResponse::from_status(status), false, true),
+            ParsedHead::Request(request) => {
+                if let Some(request_log) = &site.request_log {
+                    request_log
+                        .lock()
+                        .unwrap_or_else(PoisonError::into_inner)
+                        .push(request.path.clone());
                 }
-                (answer(&*site.pages, &request), request.method == "HEAD", request.close)
+                (handle_request(&*site.pages, &request), request.method == "HEAD", request.close)
             }
         };
         answer.write(stream, head_only, close)?;
@@ -180,7 +183,7 @@ fn converse(stream: &TcpStream, site: &Site) -> io::Result<()> {
 }
 
 #[derive(Debug, PartialEq)]
-enum Head {
+enum ParsedHead {
     /// The client closed the connection between two requests.
     End,
     Bad(u16),
@@ -197,13 +200,13 @@ struct Request {
     close: bool,
 }
 
-fn read_request(reader: &mut impl BufRead) -> io::Result<Head> {
+fn read_request(reader: &mut impl BufRead) -> io::Result<ParsedHead> {
     let mut head = reader.take(HEAD_BYTES_MAX);
     let (mut bytes, mut lines) = (Vec::new(), 0);
     while !bytes.ends_with(b"\n\r\n") && !bytes.ends_with(b"\n\n") {
         if head.read_until(b'\n', &mut bytes)? == 0 {
             let status = if head.limit() == 0 { 431 } else { 400 };
-            return Ok(if bytes.is_empty() { Head::End } else { Head::Bad(status) });
+            return Ok(if bytes.is_empty() { ParsedHead::End } else { ParsedHead::Bad(status) });
         }
         lines += 1;
         // A client that does not speak HTTP may never send an empty line.
@@ -211,7 +214,7 @@ fn read_request(reader: &mut impl BufRead) -> io::Result<Head> {
             break;
         }
     }
-    Ok(parse_request(&bytes, lines).map_or(Head::Bad(400), Head::Request))
+    Ok(parse_request(&bytes, lines).map_or(ParsedHead::Bad(400), ParsedHead::Request))
 }
 
 fn parse_request(bytes: &[u8], lines: usize) -> Option<Request> {
@@ -255,31 +258,31 @@ pub fn respond(
     method: &str,
     path: &str,
     header: impl Fn(&str) -> String,
-) -> Answer {
+) -> FileResponse {
     let (accept_encoding, if_none_match) = (header("accept-encoding"), header("if-none-match"));
     let (method, path) = (method.into(), path.into());
-    answer(pages, &Request { method, path, accept_encoding, if_none_match, close: false })
+    handle_request(pages, &Request { method, path, accept_encoding, if_none_match, close: false })
 }
 
-fn answer(pages: &dyn Pages, request: &Request) -> Answer {
+fn handle_request(pages: &dyn Pages, request: &Request) -> FileResponse {
     if request.method != "GET" && request.method != "HEAD" {
-        let mut answer = Answer::text(405);
+        let mut answer = FileResponse::from_status(405);
         answer.headers.push(("Allow", "GET, HEAD".into()));
         return answer;
     }
-    let Some(name) = file_name(&request.path) else { return Answer::text(400) };
-    let accepts = |coding: &str| accepts(&request.accept_encoding, coding);
+    let Some(name) = file_name(&request.path) else { return FileResponse::from_status(400) };
+    let accepts = |coding: &str| accepts_encoding(&request.accept_encoding, coding);
     let (coding, body) = match pages.find(&name, &accepts) {
-        Found::File { coding, body } => (coding, body),
-        Found::Later => return Answer::text(503),
-        Found::Nothing => return Answer::text(404),
+        FileLookup::File { coding, body } => (coding, body),
+        FileLookup::Pending => return FileResponse::from_status(503),
+        FileLookup::NotFound => return FileResponse::from_status(404),
     };
     let etag = format!("\"{}{}\"", short_hash(&body), coding.unwrap_or_default());
     // If-None-Match uses the weak comparison (RFC 9110, section 13.1.2).
     let mut tags = request.if_none_match.split(',').map(str::trim);
     let fresh = tags.any(|tag| tag == "*" || tag.strip_prefix("W/").unwrap_or(tag) == etag);
-    let mut answer = Answer { status: 200, headers: Vec::new(), body };
-    answer.headers.push(("Content-Type", mime(&name).into()));
+    let mut answer = FileResponse { status: 200, headers: Vec::new(), body };
+    answer.headers.push(("Content-Type", mime_type(&name).into()));
     if let Some(coding) = coding {
         answer.headers.push(("Content-Encoding", coding.into()));
     }
@@ -312,7 +315,7 @@ fn file_name(path: &str) -> Option<String> {
 }
 
 /// Whether a list such as `gzip;q=0.5, br` names the coding and does not refuse it.
-fn accepts(list: &str, coding: &str) -> bool {
+fn accepts_encoding(list: &str, coding: &str) -> bool {
     list.split(',').any(|item| {
         let mut parts = item.split(';');
         let named = parts.next().unwrap_or("").trim().eq_ignore_ascii_case(coding);
@@ -323,7 +326,7 @@ fn accepts(list: &str, coding: &str) -> bool {
     })
 }
 
-fn mime(name: &str) -> &'static str {
+fn mime_type(name: &str) -> &'static str {
     match name.rsplit('.').next().unwrap_or("") {
         "html" => "text/html; charset=utf-8",
         "js" => "text/javascript; charset=utf-8",
@@ -344,24 +347,24 @@ fn mime(name: &str) -> &'static str {
 }
 
 /// A response, without the headers that all responses have.
-pub struct Answer {
+pub struct FileResponse {
     pub status: u16,
     pub headers: Vec<(&'static str, String)>,
     pub body: Cow<'static, [u8]>,
 }
 
-impl Answer {
-    fn text(status: u16) -> Answer {
+impl FileResponse {
+    fn from_status(status: u16) -> FileResponse {
         let headers = vec![
             ("Content-Type", "text/plain; charset=utf-8".into()),
             ("Cache-Control", "no-store".into()),
         ];
-        let body = format!("{status} {}\n", reason(status)).into_bytes();
-        Answer { status, headers, body: body.into() }
+        let body = format!("{status} {}\n", reason_phrase(status)).into_bytes();
+        FileResponse { status, headers, body: body.into() }
     }
 
     fn write(&self, mut stream: &TcpStream, head_only: bool, close: bool) -> io::Result<()> {
-        let mut head = format!("HTTP/1.1 {} {}\r\n", self.status, reason(self.status));
+        let mut head = format!("HTTP/1.1 {} {}\r\n", self.status, reason_phrase(self.status));
         for (name, value) in &self.headers {
             head += &format!("{name}: {value}\r\n");
         }
@@ -378,7 +381,7 @@ impl Answer {
     }
 }
 
-fn reason(status: u16) -> &'static str {
+fn reason_phrase(status: u16) -> &'static str {
     match status {
         200 => "OK",
         304 => "Not Modified",

@@ -7,18 +7,18 @@ use std::path::PathBuf;
 
 use super::*;
 
-struct Served {
+struct TestSite {
     server: Server,
     root: PathBuf,
 }
 
-impl Drop for Served {
+impl Drop for TestSite {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.root);
     }
 }
 
-fn site(name: &str) -> Served {
+fn start_site(name: &str) -> TestSite {
     let root = std::env::temp_dir().join(format!("etcd-lab-{}-{name}", std::process::id()));
     let _ = fs::remove_dir_all(&root);
     fs::create_dir_all(root.join("sub")).unwrap();
@@ -32,11 +32,11 @@ fn site(name: &str) -> Served {
     ] {
         fs::write(root.join(file), text).unwrap();
     }
-    Served { server: Server::ephemeral(root.clone()).unwrap(), root }
+    TestSite { server: Server::ephemeral(root.clone()).unwrap(), root }
 }
 
 /// Sends `raw` on one connection and returns everything that comes back.
-fn send(site: &Served, raw: &str) -> String {
+fn send(site: &TestSite, raw: &str) -> String {
     let mut stream = TcpStream::connect(site.server.addr()).unwrap();
     stream.write_all(raw.as_bytes()).unwrap();
     let mut text = String::new();
@@ -44,13 +44,13 @@ fn send(site: &Served, raw: &str) -> String {
     text
 }
 
-fn get(site: &Served, path: &str, more: &str) -> String {
+fn get(site: &TestSite, path: &str, more: &str) -> String {
     send(site, &format!("GET {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n{more}\r\n"))
 }
 
 #[test]
 fn every_answer_carries_the_policy_and_nosniff() {
-    let site = site("policy");
+    let site = start_site("policy");
     for path in ["/", "/lab-0123abcd.wasm", "/missing", "/.hidden"] {
         let text = get(&site, path, "");
         assert!(text.contains(&format!("Content-Security-Policy: {CSP}\r\n")), "{path}: {text}");
@@ -60,7 +60,7 @@ fn every_answer_carries_the_policy_and_nosniff() {
 
 #[test]
 fn files_have_their_type_and_caching() {
-    let site = site("types");
+    let site = start_site("types");
     for (path, content_type, cache) in [
         ("/", "text/html; charset=utf-8", "no-cache"),
         ("/?seed=7&members=5", "text/html; charset=utf-8", "no-cache"),
@@ -77,7 +77,7 @@ fn files_have_their_type_and_caching() {
 
 #[test]
 fn the_best_accepted_encoding_is_sent() {
-    let site = site("encodings");
+    let site = start_site("encodings");
     for (accept, encoding, body) in [
         ("gzip, deflate, br", Some("br"), "brotli"),
         ("gzip", Some("gzip"), "gzip"),
@@ -97,7 +97,7 @@ fn the_best_accepted_encoding_is_sent() {
 
 #[test]
 fn an_etag_saves_the_body_and_differs_between_encodings() {
-    let site = site("etag");
+    let site = start_site("etag");
     let tag = |text: &str| {
         text.lines().find_map(|line| line.strip_prefix("ETag: ")).expect("an ETag").to_owned()
     };
@@ -115,7 +115,7 @@ fn an_etag_saves_the_body_and_differs_between_encodings() {
 
 #[test]
 fn bad_requests_are_refused_with_their_status() {
-    let site = site("bad");
+    let site = start_site("bad");
     let long = format!("GET / HTTP/1.1\r\nHost: x\r\nX: {}\r\n\r\n", "a".repeat(20_000));
     for (raw, status) in [
         ("GET /missing HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", 404),
@@ -142,13 +142,13 @@ fn bad_requests_are_refused_with_their_status() {
 fn a_header_value_may_hold_bytes_that_are_not_utf_8() {
     let read = |mut raw: &[u8]| read_request(&mut raw).unwrap();
     let cookie = read(b"GET / HTTP/1.1\r\nHost: x\r\nCookie: name=Ren\xe9\r\n\r\n");
-    assert!(matches!(cookie, Head::Request(_)), "{cookie:?}");
-    assert_eq!(read(b"GET / HTTP/1.1\r\nHost: x\r\nN\xe9: x\r\n\r\n"), Head::Bad(400));
+    assert!(matches!(cookie, ParsedHead::Request(_)), "{cookie:?}");
+    assert_eq!(read(b"GET / HTTP/1.1\r\nHost: x\r\nN\xe9: x\r\n\r\n"), ParsedHead::Bad(400));
 }
 
 #[test]
 fn head_has_the_length_but_no_body() {
-    let site = site("head");
+    let site = start_site("head");
     let text = send(&site, "HEAD / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
     assert!(text.contains("Content-Length: 15\r\n"), "{text}");
     assert!(text.ends_with("\r\n\r\n"), "{text}");
@@ -156,7 +156,7 @@ fn head_has_the_length_but_no_body() {
 
 #[test]
 fn a_connection_carries_many_requests() {
-    let site = site("alive");
+    let site = start_site("alive");
     let one = "GET /boot.js HTTP/1.1\r\nHost: x\r\n\r\n";
     let last = "GET /boot.js HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
     let text = send(&site, &format!("{one}{one}{last}"));
@@ -166,7 +166,7 @@ fn a_connection_carries_many_requests() {
 
 #[test]
 fn a_dropped_server_frees_its_port() {
-    let site = site("drop");
+    let site = start_site("drop");
     let addr = site.server.addr();
     drop(site);
     assert!(TcpListener::bind(addr).is_ok());

@@ -23,7 +23,7 @@ pub fn put_frame(out: &mut BytesMut, message: &[u8]) {
 }
 
 /// A message with its prefix.
-pub fn frame(message: &[u8]) -> Bytes {
+pub fn encode_frame(message: &[u8]) -> Bytes {
     let mut framed = BytesMut::new();
     put_frame(&mut framed, message);
     framed.freeze()
@@ -31,14 +31,14 @@ pub fn frame(message: &[u8]) -> Bytes {
 
 /// Reassembles messages from the pieces of a body.
 #[derive(Debug)]
-pub struct Frames {
+pub struct FrameDecoder {
     pending: BytesMut,
     message_bytes_max: usize,
 }
 
-impl Frames {
-    pub fn new(message_bytes_max: usize) -> Frames {
-        Frames { pending: BytesMut::new(), message_bytes_max }
+impl FrameDecoder {
+    pub fn new(message_bytes_max: usize) -> FrameDecoder {
+        FrameDecoder { pending: BytesMut::new(), message_bytes_max }
     }
 
     pub fn add(&mut self, piece: &[u8]) {
@@ -49,7 +49,7 @@ impl Frames {
     ///
     /// # Errors
     /// grpc-go's status for a compressed or oversized message, as soon as its prefix has arrived.
-    pub fn take(&mut self) -> Result<Option<Bytes>, Status> {
+    pub fn take_message(&mut self) -> Result<Option<Bytes>, Status> {
         let Some(([flag, length @ ..], rest)) = self.pending.split_first_chunk::<PREFIX_BYTES>()
         else {
             return Ok(None);
@@ -74,7 +74,7 @@ impl Frames {
     }
 
     /// Whether a message has begun but is not complete.
-    pub fn is_torn(&self) -> bool {
+    pub fn has_partial_message(&self) -> bool {
         !self.pending.is_empty()
     }
 }
@@ -113,7 +113,7 @@ pub fn put_status(headers: &mut HeaderMap, result: Result<(), &Status>) {
 }
 
 /// The outcome of a call, if these headers or trailers have one.
-pub fn status_of(headers: &HeaderMap) -> Option<Result<(), Status>> {
+pub fn parse_status(headers: &HeaderMap) -> Option<Result<(), Status>> {
     let number = headers.get(STATUS)?.to_str().ok()?;
     if number == "0" {
         return Some(Ok(()));
@@ -134,9 +134,9 @@ mod tests {
         for (prefix, code) in
             [([1, 0, 0, 0, 0], Code::Internal), ([0, 0, 0, 0, 11], Code::ResourceExhausted)]
         {
-            let mut frames = Frames::new(10);
+            let mut frames = FrameDecoder::new(10);
             frames.add(&prefix);
-            assert_eq!(frames.take().map_err(|status| status.code), Err(code));
+            assert_eq!(frames.take_message().map_err(|status| status.code), Err(code));
         }
     }
 
@@ -145,8 +145,8 @@ mod tests {
         let mut headers = HeaderMap::new();
         headers.insert(STATUS, HeaderValue::from_static("99"));
         headers.insert(MESSAGE, HeaderValue::from_static("a%20b%+1%zz%4"));
-        assert_eq!(status_of(&headers), Some(Err(Status::new(Code::Unknown, "a b%+1%zz%4"))));
-        assert_eq!(status_of(&HeaderMap::new()), None);
+        assert_eq!(parse_status(&headers), Some(Err(Status::new(Code::Unknown, "a b%+1%zz%4"))));
+        assert_eq!(parse_status(&HeaderMap::new()), None);
     }
 
     proptest! {
@@ -155,24 +155,24 @@ mod tests {
             messages in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..40), 0..8),
             cut in 1usize..20,
         ) {
-            let body: Vec<u8> = messages.iter().flat_map(|message| frame(message)).collect();
-            let mut frames = Frames::new(40);
+            let body: Vec<u8> = messages.iter().flat_map(|message| encode_frame(message)).collect();
+            let mut frames = FrameDecoder::new(40);
             let mut found: Vec<Vec<u8>> = Vec::new();
             for piece in body.chunks(cut) {
                 frames.add(piece);
-                while let Some(message) = frames.take().expect("nothing is compressed") {
+                while let Some(message) = frames.take_message().expect("nothing is compressed") {
                     found.push(message.to_vec());
                 }
             }
             prop_assert_eq!(found, messages);
-            prop_assert!(!frames.is_torn());
+            prop_assert!(!frames.has_partial_message());
         }
 
         #[test]
         fn arbitrary_bytes_never_panic(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
-            let mut frames = Frames::new(usize::MAX);
+            let mut frames = FrameDecoder::new(usize::MAX);
             frames.add(&bytes);
-            while let Ok(Some(_)) = frames.take() {}
+            while let Ok(Some(_)) = frames.take_message() {}
             let _ = percent_decode(&bytes).decode_utf8_lossy();
         }
 
@@ -180,7 +180,7 @@ mod tests {
         fn every_status_round_trips(at in 0usize..16, message in any::<String>()) {
             let (status, mut headers) = (Status::new(CODES[at], message), HeaderMap::new());
             put_status(&mut headers, Err(&status));
-            prop_assert_eq!(status_of(&headers), Some(Err(status)));
+            prop_assert_eq!(parse_status(&headers), Some(Err(status)));
         }
     }
 }

@@ -17,7 +17,7 @@ pub const PROFILE_VARIABLE: &str = "ETCD_LAB_PROFILE";
 ///
 /// # Errors
 /// The variable names no release that the lab has.
-pub fn release() -> Result<Release, String> {
+pub fn release_from_env() -> Result<Release, String> {
     let name = std::env::var_os(PROFILE_VARIABLE).unwrap_or_default();
     let name = name.to_string_lossy();
     if name.is_empty() {
@@ -77,7 +77,7 @@ pub fn path_error(operation: &str, path: impl AsRef<Path>, error: &io::Error) ->
 }
 
 /// Options for a file that only its owner can read, if it is created.
-pub fn private_file() -> OpenOptions {
+pub fn private_file_options() -> OpenOptions {
     #[cfg_attr(not(unix), expect(unused_mut))]
     let mut options = OpenOptions::new();
     #[cfg(unix)]
@@ -97,16 +97,16 @@ pub fn make_private_dirs(path: &Path) -> io::Result<()> {
 }
 
 /// An argument, variable or file name as text that keeps all its bytes.
-pub fn carry(name: &std::ffi::OsStr) -> String {
-    golang::strings::carry(name.as_encoded_bytes())
+pub fn encode_os_str(name: &std::ffi::OsStr) -> String {
+    golang::strings::encode_lossless(name.as_encoded_bytes())
 }
 
 /// The reverse of [`carry`].
-pub fn uncarry(text: &str) -> PathBuf {
+pub fn decode_path(text: &str) -> PathBuf {
     #[cfg(unix)]
     {
         use std::os::unix::ffi::OsStringExt as _;
-        std::ffi::OsString::from_vec(golang::strings::uncarry(text)).into()
+        std::ffi::OsString::from_vec(golang::strings::decode_lossless(text)).into()
     }
     #[cfg(not(unix))]
     text.into()
@@ -118,7 +118,7 @@ pub struct OsFiles;
 
 impl OsFiles {
     fn write(mut options: OpenOptions, path: &str, bytes: &[u8]) -> Result<(), String> {
-        let opened = options.write(true).create(true).truncate(true).open(uncarry(path));
+        let opened = options.write(true).create(true).truncate(true).open(decode_path(path));
         let mut file = opened.map_err(|error| path_error("open", path, &error))?;
         file.write_all(bytes).map_err(|error| path_error("write", path, &error))?;
         // A device or a pipe cannot be synced.
@@ -131,7 +131,7 @@ impl OsFiles {
 
 impl Files for OsFiles {
     fn stat(&self, path: &str) -> Result<FileKind, String> {
-        let found = fs::metadata(uncarry(path)).map_err(|it| path_error("stat", path, &it))?;
+        let found = fs::metadata(decode_path(path)).map_err(|it| path_error("stat", path, &it))?;
         Ok(match found.is_dir() {
             true => FileKind::Directory,
             false => FileKind::File { size_bytes: found.len() },
@@ -139,7 +139,7 @@ impl Files for OsFiles {
     }
 
     fn read_file(&self, path: &str) -> Result<Vec<u8>, String> {
-        let mut file = File::open(uncarry(path)).map_err(|it| path_error("open", path, &it))?;
+        let mut file = File::open(decode_path(path)).map_err(|it| path_error("open", path, &it))?;
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes).map_err(|error| path_error("read", path, &error))?;
         Ok(bytes)
@@ -150,11 +150,11 @@ impl Files for OsFiles {
     }
 
     fn write_private_file(&self, path: &str, bytes: &[u8]) -> Result<(), String> {
-        OsFiles::write(private_file(), path, bytes)
+        OsFiles::write(private_file_options(), path, bytes)
     }
 
     fn make_dirs(&self, path: &str) -> Result<(), String> {
-        make_private_dirs(&uncarry(path)).map_err(|error| match error.kind() {
+        make_private_dirs(&decode_path(path)).map_err(|error| match error.kind() {
             io::ErrorKind::AlreadyExists => format!("mkdir {path}: not a directory"),
             _ => path_error("mkdir", path, &error),
         })
@@ -165,20 +165,20 @@ impl Files for OsFiles {
             io::ErrorKind::NotADirectory => path_error("readdirent", path, &error),
             _ => path_error("open", path, &error),
         };
-        let entries = fs::read_dir(uncarry(path)).map_err(failed)?;
-        let names = entries.map(|entry| Ok(carry(&entry.map_err(failed)?.file_name())));
+        let entries = fs::read_dir(decode_path(path)).map_err(failed)?;
+        let names = entries.map(|entry| Ok(encode_os_str(&entry.map_err(failed)?.file_name())));
         let mut names = names.collect::<Result<Vec<String>, String>>()?;
         names.sort();
         Ok(names)
     }
 
     fn rename(&self, from: &str, to: &str) -> Result<(), String> {
-        let moved = fs::rename(uncarry(from), uncarry(to));
+        let moved = fs::rename(decode_path(from), decode_path(to));
         moved.map_err(|error| format!("rename {from} {to}: {}", go_error(&error)))
     }
 
     fn remove_all(&self, path: &str) -> Result<(), String> {
-        let full = uncarry(path);
+        let full = decode_path(path);
         let removed = fs::symlink_metadata(&full).and_then(|found| match found.is_dir() {
             true => fs::remove_dir_all(&full),
             false => fs::remove_file(&full),

@@ -26,7 +26,7 @@ pub enum Address {
 
 impl Address {
     /// Accepts `http`, `https`, `unix` and `unixs` URLs, and a bare `host:port`.
-    pub fn of_url(url: &str) -> Address {
+    pub fn from_url(url: &str) -> Address {
         if let Some(path) = url.strip_prefix("unix:").or_else(|| url.strip_prefix("unixs:")) {
             return Address::Unix(path.strip_prefix("//").unwrap_or(path).into());
         }
@@ -94,7 +94,7 @@ pub async fn connect(
         match TcpStream::connect(candidate).await {
             Ok(stream) => {
                 let addresses = stream.local_addr().ok().map(|local| (candidate, local));
-                return Ok((without_delay(stream), addresses));
+                return Ok((with_nodelay(stream), addresses));
             }
             Err(error) => first_error
                 .get_or_insert(format!("dial tcp {candidate}: connect: {}", go_error(&error))),
@@ -104,7 +104,7 @@ pub async fn connect(
 }
 
 /// Disables Nagle's algorithm, as Go does, so that small messages are not delayed.
-fn without_delay(stream: TcpStream) -> Socket {
+fn with_nodelay(stream: TcpStream) -> Socket {
     let _ = stream.set_nodelay(true);
     Box::new(stream)
 }
@@ -146,7 +146,7 @@ impl Listener {
         loop {
             let accepted = match &self.0 {
                 Kind::Tcp(listener) => {
-                    listener.accept().await.map(|(it, remote)| (without_delay(it), Some(remote)))
+                    listener.accept().await.map(|(it, remote)| (with_nodelay(it), Some(remote)))
                 }
                 Kind::Unix(listener) => listener.accept().await.map(|socket| (socket, None)),
             };
@@ -230,7 +230,7 @@ mod tests {
             ("unixs:///run/m1:0", Address::Unix("/run/m1:0".into()), "m1"),
             ("unix:etcd.sock", Address::Unix("etcd.sock".into()), "etcd.sock"),
         ] {
-            assert_eq!((Address::of_url(url), Address::of_url(url).host()), (address, host));
+            assert_eq!((Address::from_url(url), Address::from_url(url).host()), (address, host));
         }
     }
 }

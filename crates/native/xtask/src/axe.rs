@@ -8,7 +8,7 @@ use std::process::Command;
 use anyhow::{Context, Result, ensure};
 use sha2::{Digest, Sha256};
 
-use crate::process::{exists, output};
+use crate::process::{capture_stdout, is_on_path};
 
 /// Passes the script's path to the tests. Without it, the tests that need it are reported as
 /// skipped.
@@ -26,7 +26,7 @@ const SHA256: &str = "29348999450cdf2849a8e70b7912fc2da85a849da39c0d0d5394f51d4a
 pub fn find_or_fetch(dir: &Path) -> Result<Option<PathBuf>> {
     let script = dir.join(format!("axe-{VERSION}.min.js"));
     if !script.is_file() {
-        if !exists("npm") {
+        if !is_on_path("npm") {
             println!("   left out: npm, which axe-core comes from, is not installed");
             return Ok(None);
         }
@@ -45,9 +45,9 @@ pub fn find_or_fetch(dir: &Path) -> Result<Option<PathBuf>> {
 fn fetch(dir: &Path, script: &Path) -> Result<()> {
     std::fs::create_dir_all(dir)?;
     let package = format!("axe-core@{VERSION}");
-    output(Command::new("npm").args(["pack", "--silent", &package]).current_dir(dir))?;
+    capture_stdout(Command::new("npm").args(["pack", "--silent", &package]).current_dir(dir))?;
     let archive = format!("axe-core-{VERSION}.tgz");
-    output(Command::new("tar").args(["xzf", &archive]).current_dir(dir))?;
+    capture_stdout(Command::new("tar").args(["xzf", &archive]).current_dir(dir))?;
     std::fs::rename(dir.join("package/axe.min.js"), script)?;
     std::fs::remove_dir_all(dir.join("package"))?;
     std::fs::remove_file(dir.join(archive))?;

@@ -1,8 +1,8 @@
 //! `cargo xtask bench`: named benchmarks, printed with the machine and the mode they ran in.
 //!
-//! A benchmark is a function in [`REGISTRY`] that returns rows. No thresholds are checked.
+//! A benchmark is a function in [`BENCHMARKS`] that returns rows. No thresholds are checked.
 
-mod beside;
+mod comparison;
 mod processes;
 
 use std::fs;
@@ -12,55 +12,63 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 
-use crate::page::{Purpose, SIZES, build};
+use crate::page::{BuildMode, SIZES, build};
 use crate::process::{cargo, run};
 use crate::workspace::Workspace;
 
 /// One row of the results: the quantity, its value with unit, and the mode.
 pub struct Row {
-    pub what: String,
+    pub label: String,
     pub value: String,
     pub mode: String,
 }
 
 impl Row {
-    fn seconds(what: &str, time: Duration, mode: &str) -> Row {
+    fn from_duration(label: &str, time: Duration, mode: &str) -> Row {
         let value = format!("{:.1} s", time.as_secs_f64());
-        Row { what: what.into(), value, mode: mode.into() }
+        Row { label: label.into(), value, mode: mode.into() }
     }
 }
 
 /// Parses a benchmark program's output lines of the form `row<TAB>name<TAB>value<TAB>mode`.
-fn rows_of(text: &str, before_mode: &str) -> Vec<Row> {
+fn parse_rows(text: &str, before_mode: &str) -> Vec<Row> {
     let row = |line: &str| {
         let mut parts = line.strip_prefix("row\t")?.split('\t').map(str::to_owned);
-        let (what, value) = (parts.next()?, parts.next()?);
+        let (label, value) = (parts.next()?, parts.next()?);
         let mode = format!("{before_mode}{}", parts.next()?);
-        Some(Row { what, value, mode })
+        Some(Row { label, value, mode })
     };
     text.lines().filter_map(row).collect()
 }
 
-type Measure = fn(&Workspace) -> Result<Vec<Row>>;
+type MeasureFn = fn(&Workspace) -> Result<Vec<Row>>;
 
 /// Every benchmark's name, description and function.
-const REGISTRY: [(&str, &str, Measure); 12] = [
-    ("native", "throughput and simulation in one process", native),
-    ("browser", "the built page in headless Chromium", browser),
-    ("kubernetes", "the scene kubeadm in the page: its start, load, memory and writes", kubernetes),
-    ("idle", "the CPU use of an untouched page and of a hidden tab", idle),
-    ("seeking", "seeks, checkpoint memory, reloads, links and Reset step", seeking),
-    ("beside-etcd", "loads on real etcd, natively and in the browser, in turns", beside::measure),
+const BENCHMARKS: [(&str, &str, MeasureFn); 12] = [
+    ("native", "throughput and simulation in one process", measure_native),
+    ("browser", "the built page in headless Chromium", measure_browser),
+    (
+        "kubernetes",
+        "the scene kubeadm in the page: its start, load, memory and writes",
+        measure_kubernetes,
+    ),
+    ("idle", "the CPU use of an untouched page and of a hidden tab", measure_idle),
+    ("seeking", "seeks, checkpoint memory, reloads, links and Reset step", measure_seeking),
+    (
+        "beside-etcd",
+        "loads on real etcd, natively and in the browser, in turns",
+        comparison::measure,
+    ),
     (
         "processes",
         "three of our processes beside three of etcd 3.7, with syncs",
         processes::measure,
     ),
-    ("files", "snapshot, restore and restart with 100,000 keys, beside real etcd", files),
-    ("inspect", "the time and memory to open snapshots of 100 MB and 1 GB", inspect),
-    ("transfer", "bytes of the release build", transfer),
-    ("serve-cold", "serve from an empty cargo cache and target", serve_cold),
-    ("rebuild", "build for serve after a one-line change", rebuild),
+    ("files", "snapshot, restore and restart with 100,000 keys, beside real etcd", measure_files),
+    ("inspect", "the time and memory to open snapshots of 100 MB and 1 GB", measure_inspect),
+    ("transfer", "bytes of the release build", measure_transfer),
+    ("serve-cold", "serve from an empty cargo cache and target", measure_cold_serve),
+    ("rebuild", "build for serve after a one-line change", measure_rebuild),
 ];
 
 /// Runs the named measurements, or all of them, and prints one table.
@@ -69,29 +77,31 @@ const REGISTRY: [(&str, &str, Measure); 12] = [
 /// When a name is unknown or a measurement cannot be made.
 pub fn bench(workspace: &Workspace, names: &[&str]) -> Result<()> {
     for name in names {
-        if !REGISTRY.iter().any(|(known, ..)| known == name) {
-            let known: Vec<_> =
-                REGISTRY.iter().map(|(name, what, _)| format!("  {name:<12} {what}")).collect();
+        if !BENCHMARKS.iter().any(|(known, ..)| known == name) {
+            let known: Vec<_> = BENCHMARKS
+                .iter()
+                .map(|(name, description, _)| format!("  {name:<12} {description}"))
+                .collect();
             bail!("unknown measurement: {name}; there are\n{}", known.join("\n"));
         }
     }
     let chosen = |name: &str| names.is_empty() || names.contains(&name);
     let mut rows = Vec::new();
-    for (name, what, measure) in REGISTRY.iter().filter(|(name, ..)| chosen(name)) {
-        println!("\n== bench {name}: {what}");
+    for (name, description, measure) in BENCHMARKS.iter().filter(|(name, ..)| chosen(name)) {
+        println!("\n== bench {name}: {description}");
         let measured = measure(workspace).with_context(|| format!("bench {name}"))?;
         rows.extend(measured.into_iter().map(|row| (*name, row)));
     }
-    println!("\n{}", machine(&workspace.root));
+    println!("\n{}", describe_machine(&workspace.root));
     println!("{:<12} {:<42} {:>16}  mode", "bench", "what", "value");
-    for (name, Row { what, value, mode }) in rows {
-        println!("{name:<12} {what:<42} {value:>16}  {mode}");
+    for (name, Row { label: description, value, mode }) in rows {
+        println!("{name:<12} {description:<42} {value:>16}  {mode}");
     }
     Ok(())
 }
 
 /// Processor, cores, memory, system and compiler in one line.
-fn machine(root: &Path) -> String {
+fn describe_machine(root: &Path) -> String {
     let field = |file: &str, key: &str| {
         let text = fs::read_to_string(file).unwrap_or_default();
         let line = text.lines().find(|line| line.starts_with(key)).unwrap_or("").to_owned();
@@ -110,84 +120,88 @@ fn machine(root: &Path) -> String {
 }
 
 /// Runs the native benchmarks of `etcd-lab`.
-fn native(workspace: &Workspace) -> Result<Vec<Row>> {
-    let mut rows = native_rows(workspace, &["bench"])?;
-    rows.extend(native_rows(workspace, &["sim", "--seeds", "1..200", "--for", "30s"])?);
+fn measure_native(workspace: &Workspace) -> Result<Vec<Row>> {
+    let mut rows = run_native_bench(workspace, &["bench"])?;
+    rows.extend(run_native_bench(workspace, &["sim", "--seeds", "1..200", "--for", "30s"])?);
     Ok(rows)
 }
 
-fn files(workspace: &Workspace) -> Result<Vec<Row>> {
-    program_rows(workspace, "files-bench")
+fn measure_files(workspace: &Workspace) -> Result<Vec<Row>> {
+    run_bench_program(workspace, "files-bench")
 }
 
-fn inspect(workspace: &Workspace) -> Result<Vec<Row>> {
-    program_rows(workspace, "inspect-bench")
+fn measure_inspect(workspace: &Workspace) -> Result<Vec<Row>> {
+    run_bench_program(workspace, "inspect-bench")
 }
 
 /// Runs a program of crate `real-etcd`.
-fn program_rows(workspace: &Workspace, program: &str) -> Result<Vec<Row>> {
+fn run_bench_program(workspace: &Workspace, program: &str) -> Result<Vec<Row>> {
     let mut command = cargo(&workspace.root);
     command.args(["run", "--quiet", "--release", "--package", "real-etcd", "--bin", program]);
     let output = command.stderr(std::process::Stdio::inherit()).output()?;
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     print!("{text}");
-    Ok(rows_of(&text, ""))
+    Ok(parse_rows(&text, ""))
 }
 
-fn native_rows(workspace: &Workspace, arguments: &[&str]) -> Result<Vec<Row>> {
+fn run_native_bench(workspace: &Workspace, arguments: &[&str]) -> Result<Vec<Row>> {
     let mut command = cargo(&workspace.root);
     command.args(["run", "--quiet", "--release", "--package", "etcd-lab", "--"]);
     let output = command.args(arguments).stderr(std::process::Stdio::inherit()).output()?;
     let mut rows = Vec::new();
     for line in String::from_utf8_lossy(&output.stdout).lines() {
         println!("   | {line}");
-        if let Some((what, value)) = line.split_once(": ") {
+        if let Some((label, value)) = line.split_once(": ") {
             let mode = "native, release, one process";
-            rows.push(Row { what: what.into(), value: value.trim().into(), mode: mode.into() });
+            rows.push(Row { label: label.into(), value: value.trim().into(), mode: mode.into() });
         } else if line.contains("times real time") {
             let mode = "native, release, 3 and 5 members, all checkers";
-            rows.push(Row { what: "sim".into(), value: line.into(), mode: mode.into() });
+            rows.push(Row { label: "sim".into(), value: line.into(), mode: mode.into() });
         }
     }
     Ok(rows)
 }
 
 /// Runs `browser-bench` on the release page.
-fn browser(workspace: &Workspace) -> Result<Vec<Row>> {
+fn measure_browser(workspace: &Workspace) -> Result<Vec<Row>> {
     // Fail before spending minutes on the build.
-    crate::browser::ensure()?;
-    browser_rows(workspace, &release_page(workspace)?, &[])
+    crate::browser::ensure_installed()?;
+    collect_browser_rows(workspace, &build_release_page(workspace)?, &[])
 }
 
-fn kubernetes(workspace: &Workspace) -> Result<Vec<Row>> {
-    crate::browser::ensure()?;
-    browser_rows(workspace, &release_page(workspace)?, &["kubernetes"])
+fn measure_kubernetes(workspace: &Workspace) -> Result<Vec<Row>> {
+    crate::browser::ensure_installed()?;
+    collect_browser_rows(workspace, &build_release_page(workspace)?, &["kubernetes"])
 }
 
-fn idle(workspace: &Workspace) -> Result<Vec<Row>> {
-    crate::browser::ensure()?;
-    browser_rows(workspace, &release_page(workspace)?, &["idle"])
+fn measure_idle(workspace: &Workspace) -> Result<Vec<Row>> {
+    crate::browser::ensure_installed()?;
+    collect_browser_rows(workspace, &build_release_page(workspace)?, &["idle"])
 }
 
-fn seeking(workspace: &Workspace) -> Result<Vec<Row>> {
-    crate::browser::ensure()?;
-    browser_rows(workspace, &release_page(workspace)?, &["seeking"])
+fn measure_seeking(workspace: &Workspace) -> Result<Vec<Row>> {
+    crate::browser::ensure_installed()?;
+    collect_browser_rows(workspace, &build_release_page(workspace)?, &["seeking"])
 }
 
-fn release_page(workspace: &Workspace) -> Result<PathBuf> {
-    let dist = workspace.scratch("bench-dist");
-    build(workspace, Purpose::Release, &dist)?;
+fn build_release_page(workspace: &Workspace) -> Result<PathBuf> {
+    let dist = workspace.scratch_path("bench-dist");
+    build(workspace, BuildMode::Release, &dist)?;
     Ok(dist)
 }
 
-fn browser_rows(workspace: &Workspace, dist: &Path, arguments: &[&str]) -> Result<Vec<Row>> {
-    let text = browser_bench(workspace, dist, arguments)?;
+fn collect_browser_rows(
+    workspace: &Workspace,
+    dist: &Path,
+    arguments: &[&str],
+) -> Result<Vec<Row>> {
+    let text = run_browser_bench(workspace, dist, arguments)?;
     print!("{text}");
-    Ok(rows_of(&text, "release page, headless Chromium, "))
+    Ok(parse_rows(&text, "release page, headless Chromium, "))
 }
 
 /// Runs `browser-bench` of crate `etcd-lab-tests` and returns its output.
-fn browser_bench(workspace: &Workspace, dist: &Path, arguments: &[&str]) -> Result<String> {
+fn run_browser_bench(workspace: &Workspace, dist: &Path, arguments: &[&str]) -> Result<String> {
     let mut command = cargo(&workspace.root);
     command.args(["run", "--quiet", "--package", "etcd-lab-tests", "--bin", "browser-bench", "--"]);
     command.args(arguments);
@@ -198,15 +212,15 @@ fn browser_bench(workspace: &Workspace, dist: &Path, arguments: &[&str]) -> Resu
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-fn transfer(workspace: &Workspace) -> Result<Vec<Row>> {
-    release_page(workspace)?;
-    let text = fs::read_to_string(workspace.scratch(SIZES))?;
+fn measure_transfer(workspace: &Workspace) -> Result<Vec<Row>> {
+    build_release_page(workspace)?;
+    let text = fs::read_to_string(workspace.scratch_path(SIZES))?;
     let row = |line: &str| {
         let mut parts = line.split('\t');
-        let (what, raw, gzip, brotli) =
+        let (label, raw, gzip, brotli) =
             (parts.next()?, parts.next()?, parts.next()?, parts.next()?);
         Some(Row {
-            what: what.into(),
+            label: label.into(),
             value: format!("{brotli} B"),
             mode: format!("brotli 11; gzip {gzip} B, raw {raw} B"),
         })
@@ -216,8 +230,8 @@ fn transfer(workspace: &Workspace) -> Result<Vec<Row>> {
 
 /// Times `serve` in a fresh clone, with an empty cargo cache and target directory but an installed
 /// toolchain.
-fn serve_cold(workspace: &Workspace) -> Result<Vec<Row>> {
-    let scratch = workspace.scratch("bench-cold");
+fn measure_cold_serve(workspace: &Workspace) -> Result<Vec<Row>> {
+    let scratch = workspace.scratch_path("bench-cold");
     let _ = fs::remove_dir_all(&scratch);
     fs::create_dir_all(&scratch)?;
     let clone = scratch.join("clone");
@@ -231,14 +245,14 @@ fn serve_cold(workspace: &Workspace) -> Result<Vec<Row>> {
     }
     command.env("CARGO_HOME", scratch.join("cargo-home"));
     command.env("CARGO_TARGET_DIR", scratch.join("target"));
-    let time = until_ready(&mut command, start)?;
+    let time = time_until_ready(&mut command, start)?;
     let _ = fs::remove_dir_all(&scratch);
     let mode = "registry over the network, toolchain and target installed";
-    Ok(vec![Row::seconds("first cargo xtask serve, to the console", time, mode)])
+    Ok(vec![Row::from_duration("first cargo xtask serve, to the console", time, mode)])
 }
 
 /// Starts a `serve` command, waits until it serves the console, and kills it.
-fn until_ready(command: &mut Command, start: Instant) -> Result<Duration> {
+fn time_until_ready(command: &mut Command, start: Instant) -> Result<Duration> {
     use std::io::{BufRead, BufReader};
     let mut child = command.stdout(std::process::Stdio::piped()).spawn()?;
     let stdout = child.stdout.take().context("no standard output")?;
@@ -258,17 +272,17 @@ fn until_ready(command: &mut Command, start: Instant) -> Result<Duration> {
 }
 
 /// Times a rebuild after appending a line to a source file, then restores the file.
-fn rebuild(workspace: &Workspace) -> Result<Vec<Row>> {
-    let dir = workspace.scratch("serve");
-    build(workspace, Purpose::Serve, &dir)?;
+fn measure_rebuild(workspace: &Workspace) -> Result<Vec<Row>> {
+    let dir = workspace.scratch_path("serve");
+    build(workspace, BuildMode::Serve, &dir)?;
     let mut rows = Vec::new();
-    for (what, file) in [
+    for (label, file) in [
         ("one line in ui", "web/src/main.rs"),
         ("one line in ui", "web/src/lib.rs"),
         ("one line in member", "crates/etcd/member/src/lib.rs"),
     ] {
         let path = workspace.root.join(file);
-        if !path.is_file() || rows.iter().any(|row: &Row| row.what == what) {
+        if !path.is_file() || rows.iter().any(|row: &Row| row.label == label) {
             continue;
         }
         let before = fs::read_to_string(&path)?;
@@ -277,11 +291,11 @@ fn rebuild(workspace: &Workspace) -> Result<Vec<Row>> {
         let start = Instant::now();
         // Rebuilding xtask itself is part of the user's wait.
         let built = run(cargo(&workspace.root).args(["build", "--quiet", "--package", "xtask"]))
-            .and_then(|()| build(workspace, Purpose::Serve, &dir));
+            .and_then(|()| build(workspace, BuildMode::Serve, &dir));
         let time = start.elapsed();
         fs::write(&path, before)?;
         built?;
-        rows.push(Row::seconds(what, time, "warm target"));
+        rows.push(Row::from_duration(label, time, "warm target"));
     }
     Ok(rows)
 }

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use anyhow::{Context, Result};
 
-use crate::process::{apt_install, output, which};
+use crate::process::{apt_install, capture_stdout, which};
 
 /// Overrides the path of chromedriver.
 pub const DRIVER_VARIABLE: &str = "ETCD_LAB_CHROMEDRIVER";
@@ -35,23 +35,24 @@ const WINDOWS_ROOT_VARIABLES: [&str; 3] = ["ProgramFiles", "ProgramFiles(x86)", 
 const PACKAGES: [&str; 3] = ["chromium", "chromium-driver", "chromium-headless-shell"];
 
 /// The path of chromedriver; its bare name if it was not found.
-pub fn driver() -> PathBuf {
-    let found = variable(DRIVER_VARIABLE).or_else(|| which("chromedriver"));
+pub fn driver_path() -> PathBuf {
+    let found = path_from_env(DRIVER_VARIABLE).or_else(|| which("chromedriver"));
     found.unwrap_or_else(|| "chromedriver".into())
 }
 
 /// The path of the browser; its bare name if it was not found.
-pub fn browser() -> PathBuf {
-    let installed = || candidates(variable, which).into_iter().find(|path| path.is_file());
-    variable(BROWSER_VARIABLE).or_else(installed).unwrap_or_else(|| NAMES[0].into())
+pub fn browser_path() -> PathBuf {
+    let installed =
+        || candidate_paths(path_from_env, which).into_iter().find(|path| path.is_file());
+    path_from_env(BROWSER_VARIABLE).or_else(installed).unwrap_or_else(|| NAMES[0].into())
 }
 
-fn variable(name: &str) -> Option<PathBuf> {
+fn path_from_env(name: &str) -> Option<PathBuf> {
     std::env::var_os(name).map(PathBuf::from)
 }
 
 /// The places where a browser may be installed, best first.
-fn candidates(
+fn candidate_paths(
     variable: impl Fn(&str) -> Option<PathBuf>,
     which: impl Fn(&str) -> Option<PathBuf>,
 ) -> Vec<PathBuf> {
@@ -68,8 +69,8 @@ fn candidates(
 ///
 /// # Errors
 /// Names the programs to install by hand.
-pub fn ensure() -> Result<()> {
-    if !(driver().is_file() && browser().is_file()) {
+pub fn ensure_installed() -> Result<()> {
+    if !(driver_path().is_file() && browser_path().is_file()) {
         println!("   installing Chromium and its driver for the end-to-end tests");
         apt_install(&PACKAGES).or_else(|_| apt_install(&PACKAGES[..2])).with_context(|| {
             format!(
@@ -78,8 +79,8 @@ pub fn ensure() -> Result<()> {
             )
         })?;
     }
-    let version = output(Command::new(driver()).arg("--version"))?;
-    println!("   {}\n   {}", browser().display(), version.trim());
+    let version = capture_stdout(Command::new(driver_path()).arg("--version"))?;
+    println!("   {}\n   {}", browser_path().display(), version.trim());
     Ok(())
 }
 
@@ -89,7 +90,7 @@ mod tests {
 
     #[test]
     fn the_path_is_searched_before_the_usual_places_on_macos_and_windows() {
-        let found = candidates(
+        let found = candidate_paths(
             |name| (name == "LOCALAPPDATA").then(|| "local".into()),
             |name| (name == "google-chrome").then(|| "/opt/bin/google-chrome".into()),
         );

@@ -6,11 +6,11 @@ use std::process::Command;
 
 use anyhow::{Context, Result};
 
-use crate::process::output;
+use crate::process::capture_stdout;
 use crate::workspace::{Crate, crates, files_below};
 
 /// Files that affect every crate.
-pub(crate) const GLOBAL: [&str; 5] =
+pub(crate) const GLOBAL_FILES: [&str; 5] =
     ["Cargo.toml", "Cargo.lock", "clippy.toml", "rustfmt.toml", ".cargo/"];
 
 /// Files that a crate reads from outside its directory without naming them one by one.
@@ -26,7 +26,7 @@ const READERS: [(&str, &str); 6] = [
 /// The files that differ from `since`. By default these are the uncommitted changes or, if there are
 /// none, those of the last commit.
 pub(crate) fn files(root: &Path, since: Option<&str>) -> Result<Vec<String>> {
-    let git = |words: &[&str]| output(Command::new("git").current_dir(root).args(words));
+    let git = |words: &[&str]| capture_stdout(Command::new("git").current_dir(root).args(words));
     let base = since.unwrap_or("HEAD");
     let diff = git(&["diff", "-z", "--name-only", "--no-renames", "--end-of-options", base, "--"]);
     let mut names = diff.with_context(|| format!("cannot compare the checkout with `{base}`"))?;
@@ -40,25 +40,25 @@ pub(crate) fn files(root: &Path, since: Option<&str>) -> Result<Vec<String>> {
 }
 
 /// The packages that contain or read these files, and their dependants.
-pub(crate) fn packages(root: &Path, files: &[String]) -> Result<BTreeSet<String>> {
+pub(crate) fn affected_packages(root: &Path, files: &[String]) -> Result<BTreeSet<String>> {
     let crates = crates(root)?;
     let mut found = BTreeSet::new();
     for krate in &crates {
-        if uses(root, krate, files)? {
+        if uses_any_file(root, krate, files)? {
             found.insert(krate.name.clone());
         }
     }
     while let Some(next) =
-        crates.iter().find(|it| !found.contains(&it.name) && depends(it, &found, false))
+        crates.iter().find(|it| !found.contains(&it.name) && depends_on_any(it, &found, false))
     {
         found.insert(next.name.clone());
     }
     // A dev-dependency affects a crate's tests, but not its dependants.
-    let affected = |it: &Crate| found.contains(&it.name) || depends(it, &found, true);
+    let affected = |it: &Crate| found.contains(&it.name) || depends_on_any(it, &found, true);
     Ok(crates.into_iter().filter(affected).map(|krate| krate.name).collect())
 }
 
-fn depends(krate: &Crate, on: &BTreeSet<String>, is_dev: bool) -> bool {
+fn depends_on_any(krate: &Crate, on: &BTreeSet<String>, is_dev: bool) -> bool {
     let tables = krate.manifest.split("\n[").filter_map(|table| table.split_once(']'));
     tables
         .filter(|(name, _)| name.ends_with("dependencies") && name.contains("dev-") == is_dev)
@@ -66,9 +66,9 @@ fn depends(krate: &Crate, on: &BTreeSet<String>, is_dev: bool) -> bool {
         .any(|name| on.contains(name))
 }
 
-fn uses(root: &Path, krate: &Crate, files: &[String]) -> Result<bool> {
+fn uses_any_file(root: &Path, krate: &Crate, files: &[String]) -> Result<bool> {
     let read = READERS.iter().filter(|(_, name)| *name == krate.name).map(|(path, _)| path);
-    let mut inputs: Vec<_> = GLOBAL.iter().chain(read).map(|path| root.join(path)).collect();
+    let mut inputs: Vec<_> = GLOBAL_FILES.iter().chain(read).map(|path| root.join(path)).collect();
     inputs.push(krate.dir.clone());
     for source in files_below(&krate.dir)? {
         if source.extension().is_some_and(|it| it == "rs" || it == "toml") {
@@ -94,7 +94,7 @@ mod tests {
     #[test]
     fn a_change_selects_its_crate_its_readers_and_their_dependants() {
         let root = Workspace::find().unwrap().root;
-        for (file, selected, spared) in [
+        for (file, selected, unaffected) in [
             ("crates/os/tools/src/text/tac.rs", "tools host lab etcd-lab", "bash member ui"),
             ("crates/os/machine/src/deleted.rs", "machine apiserver", "posix"),
             ("crates/page/draw/src/lib.rs", "draw ui", "host"),
@@ -104,9 +104,12 @@ mod tests {
             ("Cargo.lock", "wal xtask", ""),
             ("README.md", "", "xtask etcd-lab"),
         ] {
-            let found = packages(&root, &[file.to_owned()]).unwrap();
+            let found = affected_packages(&root, &[file.to_owned()]).unwrap();
             assert!(selected.split_whitespace().all(|it| found.contains(it)), "{file}: {found:?}");
-            assert!(!spared.split_whitespace().any(|it| found.contains(it)), "{file}: {found:?}");
+            assert!(
+                !unaffected.split_whitespace().any(|it| found.contains(it)),
+                "{file}: {found:?}"
+            );
         }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! The browser tests run on the release build of the page, so the shipped feature sets and the size
 //! budgets are checked too. Clippy checks each crate while its tests are compiled (see
-//! [`crate::compiler`]).
+//! [`crate::rustc_wrapper`]).
 //!
 //! The browser tests run one at a time and often wait. Everything that they need is therefore built
 //! first, and the other tests are compiled and run beside them at a lower priority.
@@ -15,10 +15,12 @@ use std::time::Instant;
 use anyhow::{Context, Result, bail, ensure};
 
 use crate::dependency_cache::with_cache;
-use crate::page::{self, MODULES, Purpose};
-use crate::process::{apt_install, cargo, exists, may_apt, output, run, step, step_times};
+use crate::page::{self, BuildMode, MODULES};
+use crate::process::{
+    apt_install, can_use_apt, capture_stdout, cargo, format_step_times, is_on_path, run, run_step,
+};
 use crate::suite::{ALL_PACKAGES, BROWSER, Binary, CROSS_CRATE, Priority, STOP_VARIABLE};
-use crate::test_report::{Outcome, summary};
+use crate::test_report::{Outcome, print_summary};
 use crate::toolchain::{TARGET, ensure_target};
 use crate::workspace::{Workspace, crates};
 use crate::{axe, browser, changed, deps, suite, tidy};
@@ -27,7 +29,7 @@ use crate::{axe, browser, changed, deps, suite, tidy};
 pub const DIST_VARIABLE: &str = "ETCD_LAB_DIST";
 
 /// Overrides the step with which browser tests sample long lists. 1 runs every item.
-pub const ONE_OF_VARIABLE: &str = "ETCD_LAB_PAGE_ONE_OF";
+pub const SAMPLE_STEP_VARIABLE: &str = "ETCD_LAB_PAGE_ONE_OF";
 
 /// A fixed seed for all property tests, so that a change does not fail on an unrelated random case.
 /// `cargo xtask soak` explores new cases.
@@ -39,7 +41,7 @@ const REAL_ETCD_PACKAGES: [&str; 2] = ["etcd-server", "etcd-client"];
 
 /// Long tests of the whole product. They depend on nearly every crate, so `--changed` runs them only
 /// for a change to their subject or to themselves.
-struct EndToEnd {
+struct EndToEndTests {
     binary: &'static str,
     /// Parts of test names. The empty one matches all.
     filters: &'static [&'static str],
@@ -47,33 +49,33 @@ struct EndToEnd {
     paths: &'static [&'static str],
 }
 
-const END_TO_END: [EndToEnd; 7] = [
-    EndToEnd {
+const END_TO_END: [EndToEndTests; 7] = [
+    EndToEndTests {
         binary: BROWSER,
         filters: &[""],
         paths: &["tests/src/", "tests/tests/", "crates/native/bundle/"],
     },
-    EndToEnd {
+    EndToEndTests {
         binary: "etcd-lab-tests native",
         filters: &["simulation::", "real_etcd::", "real_files::"],
         paths: &["crates/etcd/", "crates/base/", "crates/sim/", "crates/lab/lab/", "tests/tests/"],
     },
-    EndToEnd {
+    EndToEndTests {
         binary: "etcd-lab suite",
         filters: &["lessons::the_lessons_and", "lessons::every_incident"],
         paths: &["lessons/", "crates/course/", "crates/native/cli/"],
     },
-    EndToEnd {
+    EndToEndTests {
         binary: "etcd-lab suite",
         filters: &["procedures::kubernetes"],
         paths: &["crates/k8s/", "lessons/scenes/", "tests/procedures/", "crates/native/cli/"],
     },
-    EndToEnd {
+    EndToEndTests {
         binary: "etcd-lab suite",
         filters: &["ports::"],
         paths: &["crates/etcd/", "crates/native/", "crates/os/etcdmain/"],
     },
-    EndToEnd {
+    EndToEndTests {
         binary: "lab suite",
         filters: &["control_planes::", "controllers::", "cut_off::", "kubernetes_faults::"],
         paths: &[
@@ -84,7 +86,7 @@ const END_TO_END: [EndToEnd; 7] = [
             "crates/lab/lab/",
         ],
     },
-    EndToEnd {
+    EndToEndTests {
         binary: "lab suite",
         filters: &["drills::every_drill"],
         paths: &[
@@ -112,7 +114,7 @@ struct Selection {
     /// `None` for all.
     packages: Option<BTreeSet<String>>,
     /// Binaries and filters from [`END_TO_END`].
-    left_out: Vec<(&'static str, &'static str)>,
+    excluded: Vec<(&'static str, &'static str)>,
 }
 
 impl Selection {
@@ -120,14 +122,14 @@ impl Selection {
         let mut selection = Selection::default();
         match scope {
             Scope::All => {}
-            Scope::Crate(name) => selection.packages = Some([package_named(root, name)?].into()),
+            Scope::Crate(name) => selection.packages = Some([find_package(root, name)?].into()),
             Scope::Changed(since) => {
                 let files = changed::files(root, since)?;
-                let packages = changed::packages(root, &files)?;
-                for EndToEnd { binary, filters, paths } in END_TO_END {
-                    let mut paths = paths.iter().chain(&changed::GLOBAL);
+                let packages = changed::affected_packages(root, &files)?;
+                for EndToEndTests { binary, filters, paths } in END_TO_END {
+                    let mut paths = paths.iter().chain(&changed::GLOBAL_FILES);
                     if !paths.any(|path| files.iter().any(|file| file.starts_with(path))) {
-                        selection.left_out.extend(filters.iter().map(|filter| (binary, *filter)));
+                        selection.excluded.extend(filters.iter().map(|filter| (binary, *filter)));
                     }
                 }
                 println!("   affected crates: {}", Vec::from_iter(packages.clone()).join(" "));
@@ -141,17 +143,17 @@ impl Selection {
         self.packages.is_some()
     }
 
-    fn has(&self, binary: &str) -> bool {
+    fn has_binary(&self, binary: &str) -> bool {
         self.packages.as_ref().is_none_or(|names| names.contains(package_of(binary)))
-            && !self.left_out.contains(&(binary, ""))
+            && !self.excluded.contains(&(binary, ""))
     }
 
     /// The selected binaries in cargo's messages, other than that of the browser tests.
-    fn native(&self, messages: &str) -> Vec<Binary> {
-        let mut binaries = suite::binaries(messages);
-        binaries.retain(|binary| binary.name != BROWSER && self.has(&binary.name));
+    fn native_binaries(&self, messages: &str) -> Vec<Binary> {
+        let mut binaries = suite::parse_binaries(messages);
+        binaries.retain(|binary| binary.name != BROWSER && self.has_binary(&binary.name));
         for binary in &mut binaries {
-            let left_out = self.left_out.iter().filter(|(name, _)| *name == binary.name);
+            let left_out = self.excluded.iter().filter(|(name, _)| *name == binary.name);
             binary.arguments.extend(left_out.flat_map(|(_, filter)| ["--skip", filter]));
         }
         binaries
@@ -172,32 +174,35 @@ pub fn test(workspace: &Workspace, scope: Scope<'_>) -> Result<()> {
     let selection = Selection::new(root, scope)?;
     let named = selection.packages.iter().flatten().flat_map(|name| ["--package", name]);
     let named: Vec<&str> = named.collect();
-    step("tidy", || tidy::check(root))?;
+    run_step("tidy", || tidy::check(root))?;
     if scope != Scope::All && named.is_empty() {
         println!("cargo xtask test: no crate is affected");
         return Ok(());
     }
-    step("tools", || tools(root))?;
+    run_step("tools", || ensure_lint_tools(root))?;
     let formatted = if scope == Scope::All { &["--all"] } else { &named[..] };
-    step("formatting", || run(cargo(root).args(["fmt", "--check"]).args(formatted)))?;
+    run_step("formatting", || run(cargo(root).args(["fmt", "--check"]).args(formatted)))?;
     let is_one_crate = matches!(scope, Scope::Crate(_)) && !named.contains(&CROSS_CRATE);
     if !is_one_crate {
-        step("dependencies: licences, sources, bans", || deps::check(root))?;
+        run_step("dependencies: licences, sources, bans", || deps::check(root))?;
     }
     with_cache(|cache| cache.restore(&workspace.target));
     let env = vec![(PROPERTY_SEED.0, PROPERTY_SEED.1.into())];
-    let outcomes = if selection.has(BROWSER) {
-        with_browser(workspace, &selection, env)?
+    let outcomes = if selection.has_binary(BROWSER) {
+        run_with_browser(workspace, &selection, env)?
     } else {
         let packages = if is_one_crate { &named[..] } else { &ALL_PACKAGES };
-        suite::run(selection.native(&compile_tests(workspace, &selection, packages)?), &env)
+        suite::run(
+            selection.native_binaries(&compile_tests(workspace, &selection, packages)?),
+            &env,
+        )
     };
-    println!("\n{}", step_times(start));
-    if !selection.left_out.is_empty() {
+    println!("\n{}", format_step_times(start));
+    if !selection.excluded.is_empty() {
         println!("\nLeft to the full `cargo xtask test`:");
-        selection.left_out.iter().for_each(|(binary, filter)| println!("   {binary} {filter}"));
+        selection.excluded.iter().for_each(|(binary, filter)| println!("   {binary} {filter}"));
     }
-    summary(&outcomes)?;
+    print_summary(&outcomes)?;
     println!("cargo xtask test: passed in {:.0} s", start.elapsed().as_secs_f64());
     Ok(())
 }
@@ -209,21 +214,22 @@ fn compile_tests(
 ) -> Result<String> {
     // Without `--tests`, cargo would also build every library for its doctests.
     let arguments = [&["test", "--no-run", "--tests"], packages].concat();
-    step("compile and lint the tests", || {
-        suite::compile(workspace, &arguments, Priority::Rest, selection.is_partial())
+    run_step("compile and lint the tests", || {
+        suite::compile(workspace, &arguments, Priority::Low, selection.is_partial())
     })
 }
 
 /// Builds the page, and runs the browser tests beside the native ones.
-fn with_browser(
+fn run_with_browser(
     workspace: &Workspace,
     selection: &Selection,
     mut env: Vec<(&str, PathBuf)>,
 ) -> Result<Vec<Outcome>> {
-    step("browser", browser::ensure)?;
-    step("etcd, to compare with", real_etcd)?;
-    let axe = step("accessibility checker", || axe::find_or_fetch(&workspace.scratch("axe")))?;
-    let [dist, stop] = ["test", "stop"].map(|name| workspace.scratch(name));
+    run_step("browser", browser::ensure_installed)?;
+    run_step("etcd, to compare with", ensure_real_etcd)?;
+    let axe =
+        run_step("accessibility checker", || axe::find_or_fetch(&workspace.scratch_path("axe")))?;
+    let [dist, stop] = ["test", "stop"].map(|name| workspace.scratch_path(name));
     let _ = std::fs::remove_file(&stop);
     env.extend([(DIST_VARIABLE, dist.clone()), (STOP_VARIABLE, stop.clone())]);
     env.extend(axe.map(|script| (axe::VARIABLE, script)));
@@ -232,27 +238,27 @@ fn with_browser(
     let stop_others = |_: &anyhow::Error| drop(std::fs::write(&stop, ""));
     let compile_module = |module| {
         ensure!(!stop.exists(), "the tests do not compile");
-        page::compile(workspace, module, Purpose::Test).inspect_err(stop_others)
+        page::compile(workspace, module, BuildMode::Test).inspect_err(stop_others)
     };
     std::thread::scope(|scope| {
         let modules =
             scope.spawn(|| MODULES.iter().map(compile_module).collect::<Result<String>>());
         let first =
             [&["build", "--bin=bundle", "--bin=etcd-lab", "--test=browser"][..], &ALL_PACKAGES];
-        let (first, bundler) = page::keep_bundler(workspace, Purpose::Test, || {
-            step("compile the native libraries and programs", || {
-                suite::compile(workspace, &first.concat(), Priority::First, selection.is_partial())
+        let (first, bundler) = page::build_and_copy_bundler(workspace, BuildMode::Test, || {
+            run_step("compile the native libraries and programs", || {
+                suite::compile(workspace, &first.concat(), Priority::Normal, selection.is_partial())
             })
         })
         .inspect_err(stop_others)?;
         let native = scope.spawn(|| {
             let messages =
                 compile_tests(workspace, selection, &ALL_PACKAGES).inspect_err(stop_others)?;
-            anyhow::Ok((suite::run(selection.native(&messages), &env), messages))
+            anyhow::Ok((suite::run(selection.native_binaries(&messages), &env), messages))
         });
         let modules = modules.join().expect("compiling does not panic")?;
-        page::bundle(workspace, &bundler, Purpose::Test, &dist).inspect_err(stop_others)?;
-        let mut outcomes = suite::run(suite::binaries(&first), &env);
+        page::bundle(workspace, &bundler, BuildMode::Test, &dist).inspect_err(stop_others)?;
+        let mut outcomes = suite::run(suite::parse_binaries(&first), &env);
         let (native, messages) = native.join().expect("running tests does not panic")?;
         with_cache(|cache| cache.save(&workspace.target, &(modules + &messages)));
         outcomes.extend(native);
@@ -261,7 +267,7 @@ fn with_browser(
 }
 
 /// The package with this name, or in a directory of this name.
-fn package_named(root: &Path, name: &str) -> Result<String> {
+fn find_package(root: &Path, name: &str) -> Result<String> {
     let crates = crates(root)?;
     match crates.iter().find(|krate| krate.name == name || krate.dir.ends_with(name)) {
         Some(krate) if !name.is_empty() => Ok(krate.name.clone()),
@@ -274,10 +280,10 @@ fn package_named(root: &Path, name: &str) -> Result<String> {
 
 /// Installs etcd with apt if possible. Without it, the tests against real etcd are reported as
 /// skipped.
-fn real_etcd() -> Result<()> {
-    if exists(REAL_ETCD) && exists("etcdctl") {
+fn ensure_real_etcd() -> Result<()> {
+    if is_on_path(REAL_ETCD) && is_on_path("etcdctl") {
         println!("   {REAL_ETCD} is there");
-    } else if may_apt()
+    } else if can_use_apt()
         && let Err(error) = apt_install(&REAL_ETCD_PACKAGES)
     {
         println!("   not installed, so not compared with: {error:#}");
@@ -286,10 +292,10 @@ fn real_etcd() -> Result<()> {
 }
 
 /// A minimal installation of Rust has neither rustfmt nor clippy.
-fn tools(root: &Path) -> Result<()> {
+fn ensure_lint_tools(root: &Path) -> Result<()> {
     for (subcommand, component) in [("fmt", "rustfmt"), ("clippy", "clippy")] {
-        let version = || output(cargo(root).args([subcommand, "--version"]));
-        if version().is_err() && exists("rustup") {
+        let version = || capture_stdout(cargo(root).args([subcommand, "--version"]));
+        if version().is_err() && is_on_path("rustup") {
             let mut command = Command::new("rustup");
             run(command.args(["component", "add", component]).current_dir(root))?;
         }
@@ -309,9 +315,9 @@ mod tests {
         for (name, package) in
             [("mvcc", "mvcc"), ("cli", "etcd-lab"), ("crates/os/bash/", "bash"), ("web", "ui")]
         {
-            assert_eq!(package_named(&root, name).unwrap(), package);
+            assert_eq!(find_package(&root, name).unwrap(), package);
         }
-        let error = package_named(&root, "shell").unwrap_err().to_string();
+        let error = find_package(&root, "shell").unwrap_err().to_string();
         assert!(error.starts_with("there is no crate `shell`; the crates are "), "{error}");
     }
 }

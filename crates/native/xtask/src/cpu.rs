@@ -8,7 +8,8 @@ use std::process::{Child, ExitStatus};
 #[cfg(unix)]
 pub fn total_s() -> f64 {
     // SAFETY: the pointer is valid for the call.
-    let of = |who| measure(|usage| unsafe { libc::getrusage(who, usage) }).unwrap_or_default();
+    let of =
+        |target| measure(|usage| unsafe { libc::getrusage(target, usage) }).unwrap_or_default();
     of(libc::RUSAGE_SELF) + of(libc::RUSAGE_CHILDREN)
 }
 

@@ -30,9 +30,9 @@ pub struct Cache {
 /// Uses the cache if there is one. A failure only costs time, so it is not an error.
 pub fn with_cache(work: impl FnOnce(&Cache) -> io::Result<()>) {
     let variable = |name| std::env::var_os(name).map(PathBuf::from);
-    let usual = variable("XDG_CACHE_HOME").filter(|dir| dir.is_absolute());
-    let usual = usual.or_else(|| Some(std::env::home_dir()?.join(".cache")));
-    let dir = variable(VARIABLE).or(usual.map(|dir| dir.join("etcd-lab")));
+    let default_dir = variable("XDG_CACHE_HOME").filter(|dir| dir.is_absolute());
+    let default_dir = default_dir.or_else(|| Some(std::env::home_dir()?.join(".cache")));
+    let dir = variable(VARIABLE).or(default_dir.map(|dir| dir.join("etcd-lab")));
     if let Some(dir) = dir.filter(|dir| !dir.as_os_str().is_empty())
         && let Err(error) = Cache::open(&dir).and_then(|cache| work(&cache))
     {
@@ -66,7 +66,7 @@ impl Cache {
     /// When a file cannot be copied.
     pub fn save(&self, target: &Path, messages: &str) -> io::Result<()> {
         let lines = messages.lines().filter(|line| line.contains(r#""package_id":"registry+"#));
-        let units: BTreeSet<&str> = lines.flat_map(hashes).collect();
+        let units: BTreeSet<&str> = lines.flat_map(find_unit_hashes).collect();
         let index = Vec::from_iter(units.iter().copied()).join("\n");
         if fs::read_to_string(self.dir.join(INDEX)).is_ok_and(|old| old == index) {
             return Ok(());
@@ -86,7 +86,7 @@ fn lock(dir: &Path, name: &str) -> io::Result<File> {
 }
 
 /// The words that look like the hash in cargo's `NAME-HASH`.
-fn hashes(text: &str) -> impl Iterator<Item = &str> {
+fn find_unit_hashes(text: &str) -> impl Iterator<Item = &str> {
     text.split(|it: char| !it.is_ascii_hexdigit()).filter(|word| word.len() == 16)
 }
 
@@ -100,7 +100,7 @@ fn copy_units(from: &Path, to: &Path, units: &BTreeSet<&str>) -> io::Result<()> 
             fs::create_dir_all(to.join(part))?;
             for entry in fs::read_dir(from.join(part))? {
                 let name = entry?.file_name();
-                if hashes(&name.to_string_lossy()).any(|hash| units.contains(hash)) {
+                if find_unit_hashes(&name.to_string_lossy()).any(|hash| units.contains(hash)) {
                     copy(&from.join(part).join(&name), &to.join(part).join(&name), now)?;
                 }
             }

@@ -9,7 +9,7 @@ use anyhow::{Context, Result, bail};
 use serde_json::Value;
 
 use crate::page::{MODULES, Module};
-use crate::process::{cargo, output};
+use crate::process::{capture_stdout, cargo};
 use crate::toolchain::TARGET;
 
 /// Licences that may be part of the project, by SPDX id.
@@ -61,7 +61,7 @@ const SHARING_MODULES: [&str; 3] = ["lab-wasm", "console-wasm", "kube-wasm"];
 /// # Errors
 /// Lists every finding.
 pub fn check(root: &Path) -> Result<()> {
-    let text = output(cargo(root).args(["metadata", "--format-version=1", "--locked"]))?;
+    let text = capture_stdout(cargo(root).args(["metadata", "--format-version=1", "--locked"]))?;
     let metadata: Value = serde_json::from_str(&text)?;
     let packages = metadata["packages"].as_array().context("metadata without packages")?;
     let mut findings: Vec<String> = packages.iter().flat_map(package_findings).collect();
@@ -113,7 +113,7 @@ fn package_findings(package: &Value) -> Vec<String> {
         _ => {}
     }
     match package["license"].as_str() {
-        Some(licence) if !is_allowed(licence) => {
+        Some(licence) if !is_licence_allowed(licence) => {
             found.push(format!("{title} has the licence {licence}"));
         }
         None => found.push(format!("{title} names no licence")),
@@ -130,7 +130,7 @@ fn wasm_graph(root: &Path, package: &str) -> Result<BTreeSet<String>> {
     let mut command = cargo(root);
     command.args(["tree", "--locked", "--package", package, "--target", TARGET]);
     command.args(["--edges", "normal,no-proc-macro", "--prefix", "none", "--format", "{p}|{f}"]);
-    let lines = output(&mut command)?;
+    let lines = capture_stdout(&mut command)?;
     Ok(lines.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect())
 }
 
@@ -157,37 +157,37 @@ fn wasm_findings(package: &str, graph: &BTreeSet<String>) -> Vec<String> {
 }
 
 /// Whether an SPDX expression can be satisfied with allowed licences only.
-fn is_allowed(expression: &str) -> bool {
+fn is_licence_allowed(expression: &str) -> bool {
     // `/` is the old way to write OR.
     let spaced = expression.replace('/', " OR ").replace('(', " ( ").replace(')', " ) ");
     let words: Vec<&str> = spaced.split_whitespace().collect();
-    let (verdict, rest) = any_of(&words);
+    let (verdict, rest) = eval_spdx_or(&words);
     verdict && rest.is_empty()
 }
 
-fn any_of<'a>(words: &'a [&'a str]) -> (bool, &'a [&'a str]) {
-    let (mut verdict, mut rest) = all_of(words);
+fn eval_spdx_or<'a>(words: &'a [&'a str]) -> (bool, &'a [&'a str]) {
+    let (mut verdict, mut rest) = eval_spdx_and(words);
     while let ["OR", more @ ..] = rest {
-        let (next, after) = all_of(more);
+        let (next, after) = eval_spdx_and(more);
         verdict |= next;
         rest = after;
     }
     (verdict, rest)
 }
 
-fn all_of<'a>(words: &'a [&'a str]) -> (bool, &'a [&'a str]) {
-    let (mut verdict, mut rest) = one(words);
+fn eval_spdx_and<'a>(words: &'a [&'a str]) -> (bool, &'a [&'a str]) {
+    let (mut verdict, mut rest) = eval_spdx_term(words);
     while let ["AND", more @ ..] = rest {
-        let (next, after) = one(more);
+        let (next, after) = eval_spdx_term(more);
         verdict &= next;
         rest = after;
     }
     (verdict, rest)
 }
 
-fn one<'a>(words: &'a [&'a str]) -> (bool, &'a [&'a str]) {
+fn eval_spdx_term<'a>(words: &'a [&'a str]) -> (bool, &'a [&'a str]) {
     match words {
-        ["(", inner @ ..] => match any_of(inner) {
+        ["(", inner @ ..] => match eval_spdx_or(inner) {
             (verdict, [")", rest @ ..]) => (verdict, rest),
             (_, rest) => (false, rest),
         },
@@ -237,7 +237,7 @@ mod tests {
             ("(MIT", false),
             ("", false),
         ] {
-            assert_eq!(is_allowed(expression), allowed, "{expression}");
+            assert_eq!(is_licence_allowed(expression), allowed, "{expression}");
         }
     }
 

@@ -6,10 +6,10 @@ use std::process::ExitCode;
 use anyhow::{Context, Result, bail};
 use site::listen::DEFAULT_PORT;
 use xtask::check::Scope;
-use xtask::page::{Purpose, build};
+use xtask::page::{BuildMode, build};
 use xtask::serve::{Options, serve};
 use xtask::workspace::Workspace;
-use xtask::{bench, check, compiler, deps, package, soak, tidy, upstream};
+use xtask::{bench, check, deps, package, rustc_wrapper, soak, tidy, upstream};
 
 const USAGE: &str = "\
 usage: cargo xtask COMMAND
@@ -32,36 +32,36 @@ usage: cargo xtask COMMAND
 
 fn main() -> ExitCode {
     let words: Vec<_> = std::env::args_os().skip(1).collect();
-    if let Some(folder) = compiler::asked(&words) {
-        return match compiler::compile(&words, &folder) {
+    if let Some(folder) = rustc_wrapper::clippy_dir_if_wrapper(&words) {
+        return match rustc_wrapper::compile(&words, &folder) {
             Ok(status) if status.success() => ExitCode::SUCCESS,
             Ok(_) => ExitCode::FAILURE,
-            Err(error) => failed(&error),
+            Err(error) => report_failure(&error),
         };
     }
     let words: Vec<String> =
         words.into_iter().map(|word| word.to_string_lossy().into_owned()).collect();
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    match command(&words) {
+    match run_command(&words) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(error) => failed(&error),
+        Err(error) => report_failure(&error),
     }
 }
 
-fn failed(error: &anyhow::Error) -> ExitCode {
+fn report_failure(error: &anyhow::Error) -> ExitCode {
     eprintln!("\nerror: {error:#}");
     ExitCode::FAILURE
 }
 
-fn command(words: &[&str]) -> Result<()> {
+fn run_command(words: &[&str]) -> Result<()> {
     match words {
         ["serve", options @ ..] => {
-            let options = serve_options(options)?;
+            let options = parse_serve_options(options)?;
             serve(&Workspace::find()?, options)
         }
-        ["build"] => release(&Workspace::find()?),
+        ["build"] => build_release(&Workspace::find()?),
         ["package", options @ ..] => package::package(&Workspace::find()?, options).map(drop),
-        ["pack", file] => package::pack(&Workspace::find()?, Path::new(file)),
+        ["pack", file] => package::pack_page(&Workspace::find()?, Path::new(file)),
         ["test"] => check::test(&Workspace::find()?, Scope::All),
         ["test", "--changed"] => check::test(&Workspace::find()?, Scope::Changed(None)),
         ["test", "--changed", since] => {
@@ -69,7 +69,7 @@ fn command(words: &[&str]) -> Result<()> {
         }
         ["test", name] => check::test(&Workspace::find()?, Scope::Crate(name)),
         ["soak", "upstream", option, ..] if option.starts_with('-') => {
-            upstream::upstream(&Workspace::find()?, &words[2..])
+            upstream::run_suites(&Workspace::find()?, &words[2..])
         }
         ["soak", parts @ ..] => soak::soak(&Workspace::find()?, parts),
         ["bench", names @ ..] => bench::bench(&Workspace::find()?, names),
@@ -87,8 +87,8 @@ fn command(words: &[&str]) -> Result<()> {
     }
 }
 
-fn serve_options(words: &[&str]) -> Result<Options> {
-    let mut options = Options { port: DEFAULT_PORT, purpose: Purpose::Serve, open: true };
+fn parse_serve_options(words: &[&str]) -> Result<Options> {
+    let mut options = Options { port: DEFAULT_PORT, purpose: BuildMode::Serve, open: true };
     let mut words = words.iter();
     while let Some(word) = words.next() {
         let (name, value) = match word.split_once('=') {
@@ -103,7 +103,7 @@ fn serve_options(words: &[&str]) -> Result<Options> {
                     format!("--port takes a number from 0 to 65535, not `{value}`")
                 })?;
             }
-            ("--release", None) => options.purpose = Purpose::Release,
+            ("--release", None) => options.purpose = BuildMode::Release,
             ("--no-open", None) => options.open = false,
             _ => bail!("unknown option of serve: {word}\n\n{USAGE}"),
         }
@@ -111,9 +111,9 @@ fn serve_options(words: &[&str]) -> Result<Options> {
     Ok(options)
 }
 
-fn release(workspace: &Workspace) -> Result<()> {
+fn build_release(workspace: &Workspace) -> Result<()> {
     let dir = workspace.root.join("dist");
-    build(workspace, Purpose::Release, &dir)?;
+    build(workspace, BuildMode::Release, &dir)?;
     println!("Any static host can serve {}.", dir.display());
     Ok(())
 }
@@ -124,12 +124,13 @@ mod tests {
 
     #[test]
     fn serve_accepts_options_in_any_order_and_reports_invalid_ones() {
-        let options = |words: &[&str]| serve_options(words).map_err(|error| error.to_string());
-        let usual = Options { port: DEFAULT_PORT, purpose: Purpose::Serve, open: true };
-        assert_eq!(options(&[]), Ok(usual));
-        let all = Options { port: 9000, purpose: Purpose::Release, open: false };
+        let options =
+            |words: &[&str]| parse_serve_options(words).map_err(|error| error.to_string());
+        let defaults = Options { port: DEFAULT_PORT, purpose: BuildMode::Serve, open: true };
+        assert_eq!(options(&[]), Ok(defaults));
+        let all = Options { port: 9000, purpose: BuildMode::Release, open: false };
         assert_eq!(options(&["--no-open", "--port", "9000", "--release"]), Ok(all));
-        assert_eq!(options(&["--port=9000"]), Ok(Options { port: 9000, ..usual }));
+        assert_eq!(options(&["--port=9000"]), Ok(Options { port: 9000, ..defaults }));
         for (words, message) in [
             (&["--port"][..], "--port needs a number"),
             (&["--port", "x"], "--port takes a number from 0 to 65535, not `x`"),

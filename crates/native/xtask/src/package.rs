@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result, bail, ensure};
-use site::packed::Compressed;
+use site::packed::CompressedFiles;
 
-use crate::page::{Purpose, build, bundler};
-use crate::process::{apt_install, cargo, exists, may_apt, run, step};
-use crate::toolchain::{ensure_target, host};
+use crate::page::{BuildMode, build, build_bundler};
+use crate::process::{apt_install, can_use_apt, cargo, is_on_path, run, run_step};
+use crate::toolchain::{ensure_target, host_triple};
 use crate::workspace::{Workspace, files_below};
 
 /// Gives the build script of `etcd-lab` a page to embed.
@@ -53,14 +53,14 @@ pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 impl Platform {
     /// # Errors
     /// Lists the known targets.
-    pub fn named(target: &str) -> Result<Platform> {
+    pub fn from_target(target: &str) -> Result<Platform> {
         PLATFORMS.into_iter().find(|platform| platform.target == target).with_context(|| {
             let known = PLATFORMS.map(|platform| platform.target).join(", ");
             format!("there are no packages for `{target}`; the targets are {known}")
         })
     }
 
-    pub fn program(&self) -> &'static str {
+    pub fn program_name(&self) -> &'static str {
         if self.target.contains("windows") { "etcd-lab.exe" } else { "etcd-lab" }
     }
 
@@ -78,7 +78,7 @@ impl Platform {
     }
 }
 
-/// Writes all packages into [`directory`]. Returns the platform of the program, unless this machine
+/// Writes all packages into [`output_dir`]. Returns the platform of the program, unless this machine
 /// is none of [`PLATFORMS`] and only the page was packaged.
 ///
 /// # Errors
@@ -92,7 +92,7 @@ pub fn package(workspace: &Workspace, options: &[&str]) -> Result<Option<Platfor
         .collect();
     for option in words.chunks(2) {
         match option {
-            ["--target", target] => platform = Some(Platform::named(target)?),
+            ["--target", target] => platform = Some(Platform::from_target(target)?),
             ["--page", dir] => {
                 let is_page = Path::new(dir).join("index.html.gz").is_file();
                 ensure!(is_page, "{dir} is not a page that `cargo xtask build` wrote");
@@ -102,27 +102,29 @@ pub fn package(workspace: &Workspace, options: &[&str]) -> Result<Option<Platfor
         }
     }
     if platform.is_none() {
-        let own = Platform::named(&default_target(&workspace.root)?);
+        let own = Platform::from_target(&default_target(&workspace.root)?);
         platform = own.inspect_err(|error| println!("   only the page is packaged: {error}")).ok();
     }
-    let page = given_page.clone().unwrap_or_else(|| workspace.scratch("release"));
+    let page = given_page.clone().unwrap_or_else(|| workspace.scratch_path("release"));
     if given_page.is_none() {
-        build(workspace, Purpose::Release, &page)?;
+        build(workspace, BuildMode::Release, &page)?;
     }
-    let mut command = Command::new(bundler(workspace, Purpose::Release)?);
-    command.arg("package").arg(&page).arg(directory(workspace)).current_dir(&workspace.root);
+    let mut command = Command::new(build_bundler(workspace, BuildMode::Release)?);
+    command.arg("package").arg(&page).arg(output_dir(workspace)).current_dir(&workspace.root);
     if let Some(platform) = platform {
         let title = format!("etcd-lab for {}", platform.target);
-        command.arg(platform.target).arg(step(&title, || program(workspace, platform, &page))?);
+        command
+            .arg(platform.target)
+            .arg(run_step(&title, || build_program(workspace, platform, &page))?);
     }
-    step("packages", || run(&mut command)).map(|()| platform)
+    run_step("packages", || run(&mut command)).map(|()| platform)
 }
 
 /// This machine's target, with musl in place of glibc if its C compiler can be had.
 fn default_target(root: &Path) -> Result<String> {
-    let host = host(root)?;
+    let host = host_triple(root)?;
     let Some(architecture) = host.strip_suffix("-linux-gnu") else { return Ok(host) };
-    if exists("musl-gcc") || may_apt() && apt_install(&["musl-tools"]).is_ok() {
+    if is_on_path("musl-gcc") || can_use_apt() && apt_install(&["musl-tools"]).is_ok() {
         return Ok(format!("{architecture}-linux-musl"));
     }
     println!(
@@ -133,18 +135,18 @@ fn default_target(root: &Path) -> Result<String> {
 }
 
 /// Builds `etcd-lab` with the page in it, and returns its path.
-fn program(workspace: &Workspace, platform: Platform, page: &Path) -> Result<PathBuf> {
+fn build_program(workspace: &Workspace, platform: Platform, page: &Path) -> Result<PathBuf> {
     ensure_target(&workspace.root, platform.target)?;
-    let packed = workspace.scratch("page.packed");
+    let packed = workspace.scratch_path("page.packed");
     write_packed(page, &packed)?;
     let mut command = cargo(&workspace.root);
     command.args(["build", "--release", "--locked", "--package", "etcd-lab"]);
     run(command.args(["--target", platform.target]).env(PACKED_PAGE_VARIABLE, packed))?;
-    Ok(workspace.target.join(platform.target).join("release").join(platform.program()))
+    Ok(workspace.target.join(platform.target).join("release").join(platform.program_name()))
 }
 
 /// The output directory of the packages.
-pub fn directory(workspace: &Workspace) -> PathBuf {
+pub fn output_dir(workspace: &Workspace) -> PathBuf {
     workspace.target.join("packages")
 }
 
@@ -152,14 +154,14 @@ pub fn directory(workspace: &Workspace) -> PathBuf {
 ///
 /// # Errors
 /// The first step that fails.
-pub fn pack(workspace: &Workspace, file: &Path) -> Result<()> {
-    let page = workspace.scratch("packed");
-    build(workspace, Purpose::Install, &page)?;
+pub fn pack_page(workspace: &Workspace, file: &Path) -> Result<()> {
+    let page = workspace.scratch_path("packed");
+    build(workspace, BuildMode::Install, &page)?;
     write_packed(&page, file)
 }
 
 fn write_packed(page: &Path, file: &Path) -> Result<()> {
-    let mut files = Compressed::new();
+    let mut files = CompressedFiles::new();
     for path in files_below(page)? {
         let name = path.strip_prefix(page)?.to_string_lossy().replace('\\', "/");
         if let Some(name) = name.strip_suffix(".gz") {

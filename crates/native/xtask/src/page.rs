@@ -16,13 +16,13 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 
-use crate::process::{JSON_MESSAGES, cargo, finish, output, run, step};
+use crate::process::{JSON_MESSAGES, capture_stdout, cargo, run, run_step, run_to_end};
 use crate::toolchain::{TARGET, ensure_target};
 use crate::workspace::Workspace;
 
 /// The purpose of a page build.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Purpose {
+pub enum BuildMode {
     /// `cargo xtask serve`: quick to build, and uncompressed because it is served on loopback.
     Serve,
     /// The browser tests: the files of the release build, some of them compressed less.
@@ -33,29 +33,29 @@ pub enum Purpose {
     Install,
 }
 
-impl Purpose {
-    const NAMES: [(&str, Purpose); 4] = [
-        ("serve", Purpose::Serve),
-        ("test", Purpose::Test),
-        ("release", Purpose::Release),
-        ("install", Purpose::Install),
+impl BuildMode {
+    const NAMES: [(&str, BuildMode); 4] = [
+        ("serve", BuildMode::Serve),
+        ("test", BuildMode::Test),
+        ("release", BuildMode::Release),
+        ("install", BuildMode::Install),
     ];
 
-    pub fn named(name: &str) -> Option<Purpose> {
-        Purpose::NAMES.iter().find(|(known, _)| *known == name).map(|(_, purpose)| *purpose)
+    pub fn from_name(name: &str) -> Option<BuildMode> {
+        BuildMode::NAMES.iter().find(|(known, _)| *known == name).map(|(_, purpose)| *purpose)
     }
 
     pub fn name(self) -> &'static str {
-        Purpose::NAMES.iter().find(|(_, purpose)| *purpose == self).map_or("", |(name, _)| name)
+        BuildMode::NAMES.iter().find(|(_, purpose)| *purpose == self).map_or("", |(name, _)| name)
     }
 
     /// Whether this is an optimised build, which is small and fast but takes minutes.
     pub fn is_optimised(self) -> bool {
-        self != Purpose::Serve
+        self != BuildMode::Serve
     }
 
     /// The cargo profile of the modules, and its directory name under the target directory.
-    fn profile(self) -> (&'static str, &'static str) {
+    fn cargo_profile(self) -> (&'static str, &'static str) {
         if self.is_optimised() { ("web", "web") } else { ("dev", "debug") }
     }
 }
@@ -79,34 +79,44 @@ pub struct Module {
     pub glue: Option<Glue>,
     /// Set if a cluster can start without this module, so that `cargo xtask serve` builds it after
     /// the page is up. The value is how long the server holds a request for it in the meantime.
-    pub patience: Option<Duration>,
+    pub request_timeout: Option<Duration>,
 }
 
 /// Every module, in the order in which they are compiled.
 pub const MODULES: [Module; 6] = [
-    Module { file: "lab.wasm", package: "lab-wasm", glue: Some(Glue::Factory), patience: None },
-    Module { file: "ui.wasm", package: "ui", glue: Some(Glue::Module), patience: None },
+    Module {
+        file: "lab.wasm",
+        package: "lab-wasm",
+        glue: Some(Glue::Factory),
+        request_timeout: None,
+    },
+    Module { file: "ui.wasm", package: "ui", glue: Some(Glue::Module), request_timeout: None },
     Module {
         file: "console.wasm",
         package: "console-wasm",
         glue: Some(Glue::Factory),
-        patience: Some(Duration::from_secs(600)),
+        request_timeout: Some(Duration::from_secs(600)),
     },
     // Replaces `console.wasm` in Kubernetes sessions, and adds the Kubernetes programs.
     Module {
         file: "kube.wasm",
         package: "kube-wasm",
         glue: Some(Glue::Factory),
-        patience: Some(Duration::from_secs(600)),
+        request_timeout: Some(Duration::from_secs(600)),
     },
     // Do not hold the request, because waiting for it would block the whole cluster.
-    Module { file: "jq.wasm", package: "jq-wasm", glue: None, patience: Some(Duration::ZERO) },
+    Module {
+        file: "jq.wasm",
+        package: "jq-wasm",
+        glue: None,
+        request_timeout: Some(Duration::ZERO),
+    },
     // The snapshot explorer, which has a worker of its own.
     Module {
         file: "inspect.wasm",
         package: "inspect-wasm",
         glue: Some(Glue::Factory),
-        patience: Some(Duration::from_secs(600)),
+        request_timeout: Some(Duration::from_secs(600)),
     },
 ];
 
@@ -130,24 +140,28 @@ impl Module {
     }
 
     /// Whether the page is served before this module is built.
-    pub fn is_deferred(&self, purpose: Purpose) -> bool {
-        purpose == Purpose::Serve && self.patience.is_some()
+    pub fn is_deferred(&self, purpose: BuildMode) -> bool {
+        purpose == BuildMode::Serve && self.request_timeout.is_some()
     }
 
     /// The path of cargo's output.
-    pub fn compiled(&self, workspace: &Workspace, purpose: Purpose) -> PathBuf {
+    pub fn output_path(&self, workspace: &Workspace, purpose: BuildMode) -> PathBuf {
         let file = format!("{}.wasm", self.package.replace('-', "_"));
-        workspace.target.join(TARGET).join(purpose.profile().1).join(file)
+        workspace.target.join(TARGET).join(purpose.cargo_profile().1).join(file)
     }
 }
 
 /// Compiles a module and returns cargo's JSON messages.
-pub(crate) fn compile(workspace: &Workspace, module: &Module, purpose: Purpose) -> Result<String> {
+pub(crate) fn compile(
+    workspace: &Workspace,
+    module: &Module,
+    purpose: BuildMode,
+) -> Result<String> {
     let command = |format: &str| {
         let mut command = cargo(&workspace.root);
         command.args(["rustc", format, "--locked", "--lib", "--crate-type=cdylib"]);
         command.args(["--package", module.package, "--target", TARGET]);
-        command.args(["--profile", purpose.profile().0]);
+        command.args(["--profile", purpose.cargo_profile().0]);
         if !purpose.is_optimised() {
             command.args(["--config", SERVE_PROFILE]);
         } else if module.is_split() {
@@ -156,11 +170,11 @@ pub(crate) fn compile(workspace: &Workspace, module: &Module, purpose: Purpose) 
         }
         command
     };
-    step(&format!("compile {}", module.file), || {
-        let messages = output(&mut command(JSON_MESSAGES))?;
-        if purpose == Purpose::Test {
+    run_step(&format!("compile {}", module.file), || {
+        let messages = capture_stdout(&mut command(JSON_MESSAGES))?;
+        if purpose == BuildMode::Test {
             // `-D warnings` would need artefacts of its own. Cargo repeats the warnings of these.
-            let repeated = finish(command("--quiet").stderr(Stdio::piped()))?;
+            let repeated = run_to_end(command("--quiet").stderr(Stdio::piped()))?;
             ensure!(repeated.stderr.is_empty(), "the compiler has printed warnings");
         }
         Ok(messages)
@@ -171,10 +185,10 @@ pub(crate) fn compile(workspace: &Workspace, module: &Module, purpose: Purpose) 
 pub(crate) fn bundle(
     workspace: &Workspace,
     bundler: &Path,
-    purpose: Purpose,
+    purpose: BuildMode,
     dir: &Path,
 ) -> Result<()> {
-    step("bundle the page", || {
+    run_step("bundle the page", || {
         run(Command::new(bundler).arg(purpose.name()).arg(dir).current_dir(&workspace.root))
     })
 }
@@ -183,9 +197,9 @@ pub(crate) fn bundle(
 ///
 /// # Errors
 /// The first step that fails. Compiled artefacts are kept.
-pub fn build(workspace: &Workspace, purpose: Purpose, dir: &Path) -> Result<()> {
+pub fn build(workspace: &Workspace, purpose: BuildMode, dir: &Path) -> Result<()> {
     ensure_target(&workspace.root, TARGET)?;
-    let bundler = bundler(workspace, purpose)?;
+    let bundler = build_bundler(workspace, purpose)?;
     for module in MODULES.iter().filter(|module| !module.is_deferred(purpose)) {
         compile(workspace, module, purpose)?;
     }
@@ -196,9 +210,9 @@ pub fn build(workspace: &Workspace, purpose: Purpose, dir: &Path) -> Result<()> 
 ///
 /// # Errors
 /// When it cannot be compiled.
-pub fn add(workspace: &Workspace, module: &Module, dir: &Path) -> Result<()> {
-    compile(workspace, module, Purpose::Serve)?;
-    let mut command = Command::new(bundler_path(workspace, Purpose::Serve));
+pub fn add_deferred_module(workspace: &Workspace, module: &Module, dir: &Path) -> Result<()> {
+    compile(workspace, module, BuildMode::Serve)?;
+    let mut command = Command::new(bundler_path(workspace, BuildMode::Serve));
     run(command.arg(module.file).arg(dir).current_dir(&workspace.root))
 }
 
@@ -206,28 +220,31 @@ pub fn add(workspace: &Workspace, module: &Module, dir: &Path) -> Result<()> {
 ///
 /// # Errors
 /// When cargo fails.
-pub fn bundler(workspace: &Workspace, purpose: Purpose) -> Result<PathBuf> {
+pub fn build_bundler(workspace: &Workspace, purpose: BuildMode) -> Result<PathBuf> {
     let mut command = cargo(&workspace.root);
     command.args(["build", "--locked", "--package", "bundle", "--features"]).arg(match purpose {
-        Purpose::Serve => "",
-        Purpose::Install => "optimised",
-        Purpose::Test | Purpose::Release => "release",
+        BuildMode::Serve => "",
+        BuildMode::Install => "optimised",
+        BuildMode::Test | BuildMode::Release => "release",
     });
-    Ok(keep_bundler(workspace, purpose, || step("compile the bundler", || run(&mut command)))?.1)
+    Ok(build_and_copy_bundler(workspace, purpose, || {
+        run_step("compile the bundler", || run(&mut command))
+    })?
+    .1)
 }
 
 /// Runs a build that includes the bundler, and also returns the path of a copy of it.
 ///
 /// Cargo writes the bundler to the same path whatever its features are. Each purpose keeps a copy,
 /// made under a lock, so that `serve` and `test` can run side by side.
-pub(crate) fn keep_bundler<T>(
+pub(crate) fn build_and_copy_bundler<T>(
     workspace: &Workspace,
-    purpose: Purpose,
+    purpose: BuildMode,
     build: impl FnOnce() -> Result<T>,
 ) -> Result<(T, PathBuf)> {
     let copy = bundler_path(workspace, purpose);
-    fs::create_dir_all(workspace.scratch(""))?;
-    let lock = fs::File::create(workspace.scratch("bundler.lock"))?;
+    fs::create_dir_all(workspace.scratch_path(""))?;
+    let lock = fs::File::create(workspace.scratch_path("bundler.lock"))?;
     lock.lock()?;
     let built = build()?;
     let _ = fs::remove_file(&copy);
@@ -235,6 +252,6 @@ pub(crate) fn keep_bundler<T>(
     Ok((built, copy))
 }
 
-fn bundler_path(workspace: &Workspace, purpose: Purpose) -> PathBuf {
-    workspace.scratch(&format!("bundle-{}{EXE_SUFFIX}", purpose.name()))
+fn bundler_path(workspace: &Workspace, purpose: BuildMode) -> PathBuf {
+    workspace.scratch_path(&format!("bundle-{}{EXE_SUFFIX}", purpose.name()))
 }

@@ -30,12 +30,12 @@ thread_local! {
 }
 
 /// The table of all finished steps, most expensive first, with the total since `start`.
-pub fn step_times(start: Instant) -> String {
+pub fn format_step_times(start: Instant) -> String {
     let steps = STEPS.lock().unwrap_or_else(PoisonError::into_inner).clone();
-    table(steps, Cost { wall_s: start.elapsed().as_secs_f64(), cpu_s: cpu::total_s() })
+    format_cost_table(steps, Cost { wall_s: start.elapsed().as_secs_f64(), cpu_s: cpu::total_s() })
 }
 
-fn table(mut steps: Vec<(String, Cost)>, total: Cost) -> String {
+fn format_cost_table(mut steps: Vec<(String, Cost)>, total: Cost) -> String {
     steps.sort_by(|a, b| b.1.cpu_s.total_cmp(&a.1.cpu_s));
     let rest_s = total.cpu_s - steps.iter().map(|(_, cost)| cost.cpu_s).sum::<f64>();
     let row =
@@ -45,8 +45,8 @@ fn table(mut steps: Vec<(String, Cost)>, total: Cost) -> String {
     format!("   CPU s   wall s\n{rows}{rest_s:>8.1}           compiling and running xtask\n{total}")
 }
 
-/// Does some work and adds its cost to [`step_times`].
-pub fn measured<T>(title: &str, work: impl FnOnce() -> T) -> (T, Cost) {
+/// Does some work and adds its cost to [`format_step_times`].
+pub fn record_cost<T>(title: &str, work: impl FnOnce() -> T) -> (T, Cost) {
     let start = Instant::now();
     let outer_s = STEP_CPU_S.take();
     let result = work();
@@ -59,9 +59,9 @@ pub fn measured<T>(title: &str, work: impl FnOnce() -> T) -> (T, Cost) {
 ///
 /// # Errors
 /// The step's error, with the title as context.
-pub fn step<T>(title: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
+pub fn run_step<T>(title: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
     println!("\n== {title}");
-    let (result, cost) = measured(title, work);
+    let (result, cost) = record_cost(title, work);
     let verdict = if result.is_ok() { "done" } else { "FAILED" };
     println!("== {title}: {verdict} in {:.1} s", cost.wall_s);
     result.with_context(|| format!("step failed: {title}"))
@@ -72,12 +72,13 @@ pub fn step<T>(title: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
 ///
 /// # Errors
 /// When it cannot be started.
-pub fn finish(command: &mut Command) -> Result<Output> {
+pub fn run_to_end(command: &mut Command) -> Result<Output> {
     fn read(stream: Option<impl Read>) -> io::Result<Vec<u8>> {
         let mut bytes = Vec::new();
         stream.map_or(Ok(0), |mut stream| stream.read_to_end(&mut bytes)).map(|_| bytes)
     }
-    let mut child = command.spawn().with_context(|| format!("cannot start {}", shown(command)))?;
+    let mut child =
+        command.spawn().with_context(|| format!("cannot start {}", format_command(command)))?;
     let stderr = child.stderr.take();
     let stderr = std::thread::spawn(|| read(stderr));
     let stdout = read(child.stdout.take())?;
@@ -90,13 +91,13 @@ pub fn finish(command: &mut Command) -> Result<Output> {
 pub fn cargo(root: &Path) -> Command {
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     command.current_dir(root);
-    without_package_variables(&mut command);
+    remove_package_variables(&mut command);
     command
 }
 
 /// Removes the variables in which `cargo run` describes xtask. Some build scripts watch them, so they
 /// would run again in each checkout and after each direct call of cargo.
-pub fn without_package_variables(command: &mut Command) {
+pub fn remove_package_variables(command: &mut Command) {
     for (name, _) in std::env::vars_os() {
         if ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|it| name.to_string_lossy().starts_with(it))
         {
@@ -110,10 +111,10 @@ pub fn without_package_variables(command: &mut Command) {
 /// # Errors
 /// When it cannot be started or does not succeed.
 pub fn run(command: &mut Command) -> Result<()> {
-    println!("   $ {}", shown(command));
-    let status = finish(command)?.status;
+    println!("   $ {}", format_command(command));
+    let status = run_to_end(command)?.status;
     if !status.success() {
-        bail!("`{}` ended with {status}", shown(command));
+        bail!("`{}` ended with {status}", format_command(command));
     }
     Ok(())
 }
@@ -122,10 +123,10 @@ pub fn run(command: &mut Command) -> Result<()> {
 ///
 /// # Errors
 /// When it cannot be started or does not succeed; its standard error is shown.
-pub fn output(command: &mut Command) -> Result<String> {
-    let out = finish(command.stdin(Stdio::null()).stdout(Stdio::piped()))?;
+pub fn capture_stdout(command: &mut Command) -> Result<String> {
+    let out = run_to_end(command.stdin(Stdio::null()).stdout(Stdio::piped()))?;
     if !out.status.success() {
-        bail!("`{}` ended with {}", shown(command), out.status);
+        bail!("`{}` ended with {}", format_command(command), out.status);
     }
     Ok(String::from_utf8_lossy(&out.stdout).into_owned())
 }
@@ -138,7 +139,7 @@ pub fn which(name: &str) -> Option<PathBuf> {
 }
 
 /// Whether a program is on the `PATH`.
-pub fn exists(name: &str) -> bool {
+pub fn is_on_path(name: &str) -> bool {
     which(name).is_some()
 }
 
@@ -149,8 +150,8 @@ pub fn is_root() -> bool {
 }
 
 /// Whether this process may install system packages: root on a system with apt.
-pub fn may_apt() -> bool {
-    exists("apt-get") && is_root()
+pub fn can_use_apt() -> bool {
+    is_on_path("apt-get") && is_root()
 }
 
 /// Installs Debian packages non-interactively.
@@ -160,7 +161,7 @@ pub fn may_apt() -> bool {
 /// hand.
 pub fn apt_install(packages: &[&str]) -> Result<()> {
     let by_hand = format!("apt-get install {}", packages.join(" "));
-    if !may_apt() {
+    if !can_use_apt() {
         bail!("please install as root: {by_hand}   (or the same programs of your system)");
     }
     run(Command::new("apt-get").args(["update", "-q"]))?;
@@ -170,7 +171,7 @@ pub fn apt_install(packages: &[&str]) -> Result<()> {
     run(&mut command).with_context(|| format!("please install by hand: {by_hand}"))
 }
 
-fn shown(command: &Command) -> String {
+fn format_command(command: &Command) -> String {
     let words: Vec<_> = std::iter::once(command.get_program())
         .chain(command.get_args())
         .map(|word| word.to_string_lossy().into_owned())
@@ -186,7 +187,8 @@ mod tests {
     #[test]
     fn the_rows_add_up_to_the_total() {
         let cost = |cpu_s| Cost { wall_s: 1.0, cpu_s };
-        let text = table(vec![("a".into(), cost(2.0)), ("b".into(), cost(5.0))], cost(10.0));
+        let text =
+            format_cost_table(vec![("a".into(), cost(2.0)), ("b".into(), cost(5.0))], cost(10.0));
         let cpu: Vec<_> = text.lines().filter_map(|line| line.split_whitespace().next()).collect();
         assert_eq!(cpu, ["CPU", "5.0", "2.0", "3.0", "10.0"]);
     }
@@ -195,8 +197,8 @@ mod tests {
     #[test]
     fn a_program_counts_only_for_the_innermost_step() {
         let script = "i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; exit 3";
-        let work = || finish(Command::new("sh").args(["-c", script])).unwrap().status.code();
-        let ((status, inner), outer) = measured("outer", || measured("inner", work));
+        let work = || run_to_end(Command::new("sh").args(["-c", script])).unwrap().status.code();
+        let ((status, inner), outer) = record_cost("outer", || record_cost("inner", work));
         assert_eq!((status, inner.cpu_s > 0.0, outer.cpu_s), (Some(3), true, 0.0));
     }
 }

@@ -4,9 +4,9 @@ use std::time::Instant;
 
 use anyhow::{Result, anyhow};
 use site::listen::{listen, open_browser};
-use site::{Folder, Server};
+use site::{DirPages, Server};
 
-use crate::page::{MODULES, Purpose, add, build};
+use crate::page::{BuildMode, MODULES, add_deferred_module, build};
 use crate::workspace::Workspace;
 
 /// The options of `serve`.
@@ -14,7 +14,7 @@ use crate::workspace::Workspace;
 pub struct Options {
     /// 0 takes any free port.
     pub port: u16,
-    pub purpose: Purpose,
+    pub purpose: BuildMode,
     pub open: bool,
 }
 
@@ -27,14 +27,17 @@ pub fn serve(workspace: &Workspace, options: Options) -> Result<()> {
     let listener = listen(options.port).map_err(|text| anyhow!(text))?;
     let start = Instant::now();
     println!("Building the lab; the first time takes some minutes, then some seconds.");
-    let dir =
-        workspace.scratch(if options.purpose == Purpose::Serve { "serve" } else { "release" });
+    let dir = workspace.scratch_path(if options.purpose == BuildMode::Serve {
+        "serve"
+    } else {
+        "release"
+    });
     build(workspace, options.purpose, &dir)?;
-    let pages = Folder::new(dir.clone());
+    let pages = DirPages::new(dir.clone());
     let later = || MODULES.iter().filter(|module| module.is_deferred(options.purpose));
     for module in later() {
-        let patience = module.patience.unwrap_or_default();
-        module.files().iter().for_each(|file| pages.later(file, patience));
+        let timeout = module.request_timeout.unwrap_or_default();
+        module.files().iter().for_each(|file| pages.mark_pending(file, timeout));
     }
     let server = Server::start(listener, pages.clone())?;
     let url = server.url();
@@ -47,12 +50,12 @@ pub fn serve(workspace: &Workspace, options: Options) -> Result<()> {
         open_browser(&url);
     }
     for module in later() {
-        if let Err(error) = add(workspace, module, &dir) {
+        if let Err(error) = add_deferred_module(workspace, module, &dir) {
             println!("{} is missing, and the page says so: {error:#}", module.file);
         } else {
             println!("{} is ready after {:.1} s.", module.file, start.elapsed().as_secs_f64());
         }
-        module.files().iter().for_each(|file| pages.arrived(file));
+        module.files().iter().for_each(|file| pages.mark_finished(file));
     }
     server.wait();
     Ok(())

@@ -7,11 +7,11 @@ use std::process::Command;
 
 use anyhow::{Context, Result, bail};
 
-use crate::check::{DIST_VARIABLE, ONE_OF_VARIABLE};
-use crate::compiler::environment;
+use crate::check::{DIST_VARIABLE, SAMPLE_STEP_VARIABLE};
 use crate::package::VERSION;
-use crate::page::{MODULES, Purpose, build};
-use crate::process::{cargo, exists, output, run, step, step_times, which};
+use crate::page::{BuildMode, MODULES, build};
+use crate::process::{capture_stdout, cargo, format_step_times, is_on_path, run, run_step, which};
+use crate::rustc_wrapper::wrapper_env;
 use crate::suite::{ALL_PACKAGES, GENERATOR};
 use crate::toolchain::{TARGET, ensure_target};
 use crate::upstream::programs::{REAL_ETCD_VARIABLE, build_etcd};
@@ -22,11 +22,11 @@ use crate::{axe, browser, package, real_clients, upstream};
 const SEEDS: &str = "1..1000";
 /// The number of additional seeds that are derived from the commit, so each commit tries new ones.
 const FRESH_SEEDS: u64 = 1_000;
-const SIMULATED: &str = "30s";
+const SIMULATED_TIME: &str = "30s";
 /// Seeds for rolling upgrades on machines.
-const UPGRADES: &str = "1..300";
+const UPGRADE_SEEDS: &str = "1..300";
 /// Seeds for Kubernetes simulations, which are slower.
-const KUBERNETES: &str = "1..40";
+const KUBERNETES_SEEDS: &str = "1..40";
 /// Seeds for the kubeadm clusters in [`SCENES`].
 const KUBEADM_SEEDS: &str = "1..12";
 const SCENES: [&str; 2] = ["kubeadm", "kubeadm-ha"];
@@ -35,42 +35,46 @@ const PROPERTY_LIBRARY: &str = "proptest";
 /// covers new cases.
 const PROPERTY_CASES: &str = "5000";
 
-type Part = fn(&Workspace) -> Result<()>;
+type PartFn = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, Part); 14] = [
+const PARTS: [(&str, &str, PartFn); 14] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
-        simulation,
+        run_simulation,
     ),
     (
         "lessons",
         "every step of every lesson, and every variant of the incidents and exams",
-        lessons,
+        check_lessons,
     ),
-    ("kills", "kill -9 of real processes under load, 100 times", kills),
-    ("generator", "the generator of the protobuf code", generator),
-    ("wasm-lints", "clippy on the few lines that only the wasm target compiles", wasm_lints),
+    ("kills", "kill -9 of real processes under load, 100 times", run_kill_tests),
+    ("generator", "the generator of the protobuf code", check_codegen),
+    ("wasm-lints", "clippy on the few lines that only the wasm target compiles", lint_wasm),
     ("semver", "the stable Rust API, compared with the commit that fixed it", semver),
-    ("properties", "many cases of each property test", properties),
-    ("page", "all browser tests on the release build, with every lesson and recording", page),
-    ("firefox", "the smoke tests in Firefox", firefox),
-    ("releases", "requests and files compared with real etcd 3.6 and 3.7", releases),
+    ("properties", "many cases of each property test", run_property_tests),
+    (
+        "page",
+        "all browser tests on the release build, with every lesson and recording",
+        run_browser_tests,
+    ),
+    ("firefox", "the smoke tests in Firefox", run_firefox_tests),
+    ("releases", "requests and files compared with real etcd 3.6 and 3.7", compare_etcd_releases),
     ("upstream", "etcd's own test suites, against our server and our tools", |workspace| {
-        upstream::upstream(workspace, &[])
+        upstream::run_suites(workspace, &[])
     }),
     (
         "clients",
         "the client examples, and the tests of three client libraries",
-        real_clients::clients,
+        real_clients::test_clients,
     ),
     (
         "kubernetes-real",
         "a real control plane on three members, and envtest",
-        real_clients::kubernetes,
+        real_clients::test_kubernetes,
     ),
-    ("install", "`cargo install` and every package, outside the checkout", install),
+    ("install", "`cargo install` and every package, outside the checkout", test_installation),
 ];
 
 /// Runs the named parts, or all of them.
@@ -81,36 +85,39 @@ pub fn soak(workspace: &Workspace, names: &[&str]) -> Result<()> {
     let start = std::time::Instant::now();
     for name in names {
         if !PARTS.iter().any(|(known, ..)| known == name) {
-            let known: Vec<_> =
-                PARTS.iter().map(|(name, what, _)| format!("  {name:<16} {what}")).collect();
+            let known: Vec<_> = PARTS
+                .iter()
+                .map(|(name, description, _)| format!("  {name:<16} {description}"))
+                .collect();
             bail!("unknown part: {name}; there are\n{}", known.join("\n"));
         }
     }
-    for (name, what, part) in PARTS {
+    for (name, description, part) in PARTS {
         if names.is_empty() || names.contains(&name) {
-            step(&format!("{name}: {what}"), || part(workspace))?;
+            run_step(&format!("{name}: {description}"), || part(workspace))?;
         }
     }
-    println!("\n{}", step_times(start));
+    println!("\n{}", format_step_times(start));
     Ok(())
 }
 
 /// A failed seed prints the command that replays it.
-fn simulation(workspace: &Workspace) -> Result<()> {
+fn run_simulation(workspace: &Workspace) -> Result<()> {
     let simulate = |options: &[&str]| {
         let mut command = cargo(&workspace.root);
         command.args(["run", "--release", "--locked", "--package", "etcd-lab", "--", "sim"]);
-        run(command.args(["--for", SIMULATED]).args(options))
+        run(command.args(["--for", SIMULATED_TIME]).args(options))
     };
     simulate(&["--seeds", SEEDS])?;
     simulate(&["--seeds", SEEDS, "--machines", "1"])?;
-    let commit =
-        output(Command::new("git").args(["rev-parse", "HEAD"]).current_dir(&workspace.root))?;
+    let commit = capture_stdout(
+        Command::new("git").args(["rev-parse", "HEAD"]).current_dir(&workspace.root),
+    )?;
     let fresh = fresh_seeds(&commit)?;
     simulate(&["--seeds", &fresh])?;
     simulate(&["--seeds", &fresh, "--machines", "1"])?;
-    simulate(&["--seeds", UPGRADES, "--machines", "1", "--upgrades", "1"])?;
-    simulate(&["--seeds", KUBERNETES, "--kubernetes", "1"])?;
+    simulate(&["--seeds", UPGRADE_SEEDS, "--machines", "1", "--upgrades", "1"])?;
+    simulate(&["--seeds", KUBERNETES_SEEDS, "--kubernetes", "1"])?;
     SCENES.iter().try_for_each(|scene| simulate(&["--seeds", KUBEADM_SEEDS, "--scene", scene]))
 }
 
@@ -123,7 +130,7 @@ fn fresh_seeds(commit: &str) -> Result<String> {
 }
 
 /// `cargo xtask test` proves every lesson, but only one solution of each scenario.
-fn lessons(workspace: &Workspace) -> Result<()> {
+fn check_lessons(workspace: &Workspace) -> Result<()> {
     let mut command = cargo(&workspace.root);
     run(command.args([
         "run",
@@ -139,15 +146,15 @@ fn lessons(workspace: &Workspace) -> Result<()> {
 }
 
 /// `cargo xtask test` runs the same tests with a few rounds.
-fn kills(workspace: &Workspace) -> Result<()> {
+fn run_kill_tests(workspace: &Workspace) -> Result<()> {
     let mut command = cargo(&workspace.root);
     command.args(["test", "--locked", "--package", "etcd-lab", "--test", "suite", "--"]);
     command.args(["--nocapture", "ports::crashes::kill_9"]).env("ETCD_LAB_KILL_ROUNDS", "100");
-    run(command.envs(environment(workspace)?))
+    run(command.envs(wrapper_env(workspace)?))
 }
 
 /// Lints and tests the code generator, which `cargo xtask test` does not compile.
-fn generator(workspace: &Workspace) -> Result<()> {
+fn check_codegen(workspace: &Workspace) -> Result<()> {
     let mut clippy = cargo(&workspace.root);
     clippy.args(["clippy", "--locked", "--package", GENERATOR, "--all-targets"]);
     run(clippy.args(["--", "-D", "warnings"]))?;
@@ -156,7 +163,7 @@ fn generator(workspace: &Workspace) -> Result<()> {
 }
 
 /// `cargo xtask test` lints the same crates natively.
-fn wasm_lints(workspace: &Workspace) -> Result<()> {
+fn lint_wasm(workspace: &Workspace) -> Result<()> {
     ensure_target(&workspace.root, TARGET)?;
     let mut clippy = cargo(&workspace.root);
     clippy.args(["clippy", "--locked", "--target", TARGET, "--features=ui/split", "--no-deps"]);
@@ -170,7 +177,7 @@ const API_BASELINE: &str = "aee4e1aa";
 const SEMVER_CHECKS: &str = "cargo-semver-checks@0.49.0";
 
 fn semver(workspace: &Workspace) -> Result<()> {
-    let tools = workspace.scratch("semver");
+    let tools = workspace.scratch_path("semver");
     // Optimising the tool would take longer than its one run.
     let mut install = cargo(&workspace.root);
     install.args(["install", "--locked", "--debug", SEMVER_CHECKS, "--root"]).arg(&tools);
@@ -182,40 +189,40 @@ fn semver(workspace: &Workspace) -> Result<()> {
 }
 
 /// The command that runs a test binary of `tests/`, with the artefacts of `cargo xtask test`.
-fn cross_crate_tests(workspace: &Workspace, binary: &str) -> Result<Command> {
+fn cross_crate_test_command(workspace: &Workspace, binary: &str) -> Result<Command> {
     let mut command = cargo(&workspace.root);
     command.args(["test", "--locked", "--test", binary]).args(ALL_PACKAGES);
-    command.args(["--", "--test-threads=1", "--nocapture"]).envs(environment(workspace)?);
+    command.args(["--", "--test-threads=1", "--nocapture"]).envs(wrapper_env(workspace)?);
     Ok(command)
 }
 
 /// Compiles only crates with property tests, because an optimised build of the others would take
 /// longer than running all cases.
-fn properties(workspace: &Workspace) -> Result<()> {
+fn run_property_tests(workspace: &Workspace) -> Result<()> {
     let mut command = cargo(&workspace.root);
     command.args(["test", "--release", "--locked", "--no-fail-fast"]);
-    for krate in with_properties(&workspace.root)? {
+    for krate in crates_with_proptest(&workspace.root)? {
         command.args(["--package", &krate.name]);
     }
     run(command.env("PROPTEST_CASES", PROPERTY_CASES))
 }
 
 /// The crates that depend on `proptest`.
-fn with_properties(root: &Path) -> Result<Vec<Crate>> {
+fn crates_with_proptest(root: &Path) -> Result<Vec<Crate>> {
     let has_some =
         |krate: &Crate| krate.manifest.lines().any(|line| line.starts_with(PROPERTY_LIBRARY));
     Ok(crates(root)?.into_iter().filter(has_some).collect())
 }
 
 /// Runs all browser tests on the release build, without sampling.
-fn page(workspace: &Workspace) -> Result<()> {
-    browser::ensure()?;
-    let page = workspace.scratch("release");
-    build(workspace, Purpose::Release, &page)?;
-    let mut env = vec![(DIST_VARIABLE, page.into_os_string()), (ONE_OF_VARIABLE, "1".into())];
-    let axe = axe::find_or_fetch(&workspace.scratch("axe"))?;
+fn run_browser_tests(workspace: &Workspace) -> Result<()> {
+    browser::ensure_installed()?;
+    let page = workspace.scratch_path("release");
+    build(workspace, BuildMode::Release, &page)?;
+    let mut env = vec![(DIST_VARIABLE, page.into_os_string()), (SAMPLE_STEP_VARIABLE, "1".into())];
+    let axe = axe::find_or_fetch(&workspace.scratch_path("axe"))?;
     env.extend(axe.map(|script| (axe::VARIABLE, script.into_os_string())));
-    run(cross_crate_tests(workspace, "browser")?.envs(env))
+    run(cross_crate_test_command(workspace, "browser")?.envs(env))
 }
 
 /// The browser tests that also run in Firefox. The others need Chromium's DevTools protocol, or add
@@ -229,15 +236,15 @@ const SMOKE_TESTS: [&str; 6] = [
     "layout::a_menu",
 ];
 
-fn firefox(workspace: &Workspace) -> Result<()> {
+fn run_firefox_tests(workspace: &Workspace) -> Result<()> {
     let driver = std::env::var_os(browser::GECKODRIVER_VARIABLE).map(Into::into);
     let Some(driver) = driver.or_else(|| which("geckodriver")) else {
         println!("   skipped: Firefox's geckodriver is not installed");
         return Ok(());
     };
-    let page = workspace.scratch("test");
-    build(workspace, Purpose::Test, &page)?;
-    let mut command = cross_crate_tests(workspace, "browser")?;
+    let page = workspace.scratch_path("test");
+    build(workspace, BuildMode::Test, &page)?;
+    let mut command = cross_crate_test_command(workspace, "browser")?;
     run(command
         .args(SMOKE_TESTS)
         .env(DIST_VARIABLE, page)
@@ -249,14 +256,16 @@ fn firefox(workspace: &Workspace) -> Result<()> {
 const BUILT_RELEASES: [&str; 2] = ["v3.6.17", "v3.7.4"];
 
 /// Runs the comparisons with real etcd against each of [`BUILT_RELEASES`].
-fn releases(workspace: &Workspace) -> Result<()> {
-    if !exists("go") {
+fn compare_etcd_releases(workspace: &Workspace) -> Result<()> {
+    if !is_on_path("go") {
         println!("   skipped: no go is installed, so there is no etcd 3.6 and 3.7");
         return Ok(());
     }
     for release in BUILT_RELEASES {
         let etcd = build_etcd(workspace, release)?;
-        run(cross_crate_tests(workspace, "native")?.arg("real_").env(REAL_ETCD_VARIABLE, etcd))?;
+        run(cross_crate_test_command(workspace, "native")?
+            .arg("real_")
+            .env(REAL_ETCD_VARIABLE, etcd))?;
     }
     Ok(())
 }
@@ -266,16 +275,18 @@ const CHECKOUT_VARIABLE: &str = "ETCD_LAB_CHECKOUT";
 
 /// Installs the last commit with cargo and the checkout's packages with their own tools, and runs the
 /// `installed` tests on the results.
-fn install(workspace: &Workspace) -> Result<()> {
-    if let Some(tool) = ["npm", "python3", "tar"].into_iter().find(|tool| !exists(tool)) {
+fn test_installation(workspace: &Workspace) -> Result<()> {
+    if let Some(tool) = ["npm", "python3", "tar"].into_iter().find(|tool| !is_on_path(tool)) {
         bail!("{tool} is not installed, and one of the packages needs it");
     }
-    browser::ensure()?;
+    browser::ensure_installed()?;
     let dir = std::env::temp_dir().join(format!("etcd-lab-installed-{}", std::process::id()));
     fs::create_dir(&dir)?;
     println!("   installing into {}, which is kept if a check fails", dir.display());
     let test = |filters: &[&str]| {
-        run(cross_crate_tests(workspace, "browser")?.args(filters).env("ETCD_LAB_INSTALLED", &dir))
+        run(cross_crate_test_command(workspace, "browser")?
+            .args(filters)
+            .env("ETCD_LAB_INSTALLED", &dir))
     };
     install_packages(workspace, &dir)?;
     test(&["installed::", "--skip", "cargo"])?;
@@ -290,8 +301,8 @@ fn install_packages(workspace: &Workspace, dir: &Path) -> Result<()> {
     let install = |line: &str, files: &[String]| {
         let mut words = line.split(' ');
         let mut command = Command::new(words.next().unwrap_or_default());
-        let files = files.iter().map(|file| package::directory(workspace).join(file));
-        step(line, || run(command.args(words).args(files).current_dir(dir)))
+        let files = files.iter().map(|file| package::output_dir(workspace).join(file));
+        run_step(line, || run(command.args(words).args(files).current_dir(dir)))
     };
     install("tar -xzf", &[platform.archive_stem() + ".tar.gz"])?;
     fs::rename(dir.join(platform.archive_stem()), dir.join("archive"))?;
@@ -317,10 +328,10 @@ fn install_with_cargo(root: &Path, folder: &Path) -> Result<()> {
         command.env_remove(CHECKOUT_VARIABLE);
         command
     };
-    step("cargo install", || run(&mut cargo_install()))?;
+    run_step("cargo install", || run(&mut cargo_install()))?;
     let program = folder.join("bin").join(format!("etcd-lab{}", std::env::consts::EXE_SUFFIX));
     println!("   {} bytes", fs::metadata(&program).context("the installed program")?.len());
-    step("cargo install where the checkout was built", || {
+    run_step("cargo install where the checkout was built", || {
         let mut build = cargo(root);
         build.args(["build", "--release", "--locked", "--package", "etcd-lab", "--target-dir"]);
         run(build.arg(&target))?;
@@ -347,7 +358,7 @@ mod tests {
     #[test]
     fn every_crate_with_property_tests_is_found() {
         let root = Workspace::find().unwrap().root;
-        let found = with_properties(&root).unwrap();
+        let found = crates_with_proptest(&root).unwrap();
         let has_some = |krate: &Crate| {
             let files = crate::workspace::files_below(&krate.dir).unwrap();
             let sources = files.iter().filter(|file| file.extension().is_some_and(|e| e == "rs"));

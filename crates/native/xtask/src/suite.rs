@@ -11,15 +11,16 @@ use std::sync::{Mutex, PoisonError};
 use anyhow::Result;
 use serde::Deserialize;
 
-use crate::compiler;
 use crate::process::{
-    JSON_MESSAGES, cargo, exists, finish, measured, output, without_package_variables,
+    JSON_MESSAGES, capture_stdout, cargo, is_on_path, record_cost, remove_package_variables,
+    run_to_end,
 };
+use crate::rustc_wrapper;
 use crate::test_report::Outcome;
 use crate::workspace::{Workspace, package_name};
 
 /// Test binaries that run at once, besides the browser tests. Each uses all cores.
-const LANES: usize = 2;
+const PARALLEL_BINARIES: usize = 2;
 /// The binary with the browser tests, which run one at a time.
 pub(crate) const BROWSER: &str = "etcd-lab-tests browser";
 /// Names a file. Once it exists, no other binary starts and the remaining browser tests fail at once.
@@ -37,16 +38,16 @@ pub const ALL_PACKAGES: [&str; 3] = ["--workspace", "--exclude", GENERATOR];
 /// The CPU priority of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Priority {
-    First,
+    Normal,
     /// Runs under `nice`.
-    Rest,
+    Low,
 }
 
 impl Priority {
     /// A command that runs in `dir` with this priority.
     fn command(self, program: &OsStr, dir: &Path) -> Command {
         let mut command = match self {
-            Priority::Rest if exists("nice") => {
+            Priority::Low if is_on_path("nice") => {
                 let mut nice = Command::new("nice");
                 nice.args(["-n", "15"]).arg(program);
                 nice
@@ -97,10 +98,10 @@ pub(crate) fn compile(
     is_incremental: bool,
 ) -> Result<String> {
     let mut command = priority.command(cargo(&workspace.root).get_program(), &workspace.root);
-    without_package_variables(&mut command);
+    remove_package_variables(&mut command);
     command.args(arguments).args(["--locked", JSON_MESSAGES]);
-    command.envs(is_incremental.then_some((compiler::INCREMENTAL_VARIABLE, "1")));
-    output(command.envs(compiler::environment(workspace)?))
+    command.envs(is_incremental.then_some((rustc_wrapper::INCREMENTAL_VARIABLE, "1")));
+    capture_stdout(command.envs(rustc_wrapper::wrapper_env(workspace)?))
 }
 
 /// Runs the binaries, and prints the result of each when it ends.
@@ -110,15 +111,15 @@ pub(crate) fn run(mut binaries: Vec<Binary>, env: &[(&str, PathBuf)]) -> Vec<Out
     let is_stopped = || env.iter().any(|(name, path)| *name == STOP_VARIABLE && path.exists());
     let queue = Mutex::new(binaries.iter().take_while(|_| !is_stopped()));
     let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).next();
-    let lane = || Vec::from_iter(std::iter::from_fn(next).map(|binary| execute(binary, env)));
+    let lane = || Vec::from_iter(std::iter::from_fn(next).map(|binary| run_binary(binary, env)));
     std::thread::scope(|scope| {
-        let lanes = [(); LANES].map(|()| scope.spawn(lane));
+        let lanes = [(); PARALLEL_BINARIES].map(|()| scope.spawn(lane));
         lanes.into_iter().flat_map(|lane| lane.join().expect("a lane does not panic")).collect()
     })
 }
 
 /// The test binaries in cargo's messages, without the placeholders of targets that have no tests.
-pub(crate) fn binaries(messages: &str) -> Vec<Binary> {
+pub(crate) fn parse_binaries(messages: &str) -> Vec<Binary> {
     let binary = |line: &str| {
         let artifact: Artifact = serde_json::from_str(line).ok()?;
         artifact.profile.filter(|profile| profile.test)?;
@@ -126,15 +127,15 @@ pub(crate) fn binaries(messages: &str) -> Vec<Binary> {
         let manifest = std::fs::read_to_string(dir.join("Cargo.toml")).unwrap_or_default();
         let package = package_name(&manifest).unwrap_or_default();
         let name = format!("{package} {}", artifact.target?.name);
-        let program = artifact.executable.filter(|path| !compiler::is_placeholder(path))?;
+        let program = artifact.executable.filter(|path| !rustc_wrapper::is_placeholder(path))?;
         Some(Binary { name, arguments: Vec::new(), program, dir })
     };
     messages.lines().filter_map(binary).collect()
 }
 
-fn execute(binary: &Binary, env: &[(&str, PathBuf)]) -> Outcome {
+fn run_binary(binary: &Binary, env: &[(&str, PathBuf)]) -> Outcome {
     let is_browser = binary.name == BROWSER;
-    let priority = if is_browser { Priority::First } else { Priority::Rest };
+    let priority = if is_browser { Priority::Normal } else { Priority::Low };
     let mut command = priority.command(binary.program.as_os_str(), &binary.dir);
     command.env("CARGO_MANIFEST_DIR", &binary.dir);
     command.envs(env.iter().map(|(name, value)| (name, value)));
@@ -145,7 +146,7 @@ fn execute(binary: &Binary, env: &[(&str, PathBuf)]) -> Outcome {
     }
     command.args(&binary.arguments);
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let (output, cost) = measured(&format!("run {}", binary.name), || finish(&mut command));
+    let (output, cost) = record_cost(&format!("run {}", binary.name), || run_to_end(&mut command));
     let outcome = match output {
         Ok(output) => {
             let [stdout, stderr] =
@@ -175,7 +176,7 @@ mod tests {
             )
         };
         let messages = [message(true), message(false), "{\"reason\":\"build-finished\"}".into()];
-        let found = binaries(&messages.join("\n"));
+        let found = parse_binaries(&messages.join("\n"));
         let names: Vec<&str> = found.iter().map(|binary| binary.name.as_str()).collect();
         assert_eq!(names, ["xtask suite"]);
     }

@@ -33,18 +33,18 @@ impl Outcome {
         }
         Outcome {
             binary: binary.to_owned(),
-            finished: stdout.lines().filter_map(finished).collect(),
+            finished: stdout.lines().filter_map(parse_finished_test).collect(),
             skipped,
             failure: (!is_success).then(|| format!("{stdout}{stderr}")),
         }
     }
 
-    fn passed(&self) -> usize {
+    fn passed_count(&self) -> usize {
         self.finished.iter().filter(|(test, _)| !self.skipped.contains_key(test)).count()
     }
 
     /// A binary that crashed without naming a test counts as one failure.
-    fn failed(&self) -> usize {
+    fn failed_count(&self) -> usize {
         let is_failed = |line: &&str| line.starts_with("test ") && line.contains(" ... FAILED");
         self.failure.as_ref().map_or(0, |text| text.lines().filter(is_failed).count().max(1))
     }
@@ -59,7 +59,10 @@ impl Outcome {
         match &self.failure {
             None if self.finished.is_empty() => {}
             None => {
-                println!("   {binary:<40} {:>4} passed{skipped} in {seconds:.1} s", self.passed())
+                println!(
+                    "   {binary:<40} {:>4} passed{skipped} in {seconds:.1} s",
+                    self.passed_count()
+                )
             }
             Some(text) => println!("   {binary} FAILED after {seconds:.1} s\n{text}"),
         }
@@ -67,7 +70,7 @@ impl Outcome {
 }
 
 /// The name and seconds in `test a::b ... ok <0.123s>`.
-fn finished(line: &str) -> Option<(String, f64)> {
+fn parse_finished_test(line: &str) -> Option<(String, f64)> {
     let (name, rest) = line.strip_prefix("test ")?.split_once(" ... ")?;
     let seconds = rest.strip_prefix("ok <")?.strip_suffix("s>")?.parse().ok()?;
     Some((name.to_owned(), seconds))
@@ -77,7 +80,7 @@ fn finished(line: &str) -> Option<(String, f64)> {
 ///
 /// # Errors
 /// Names the binaries that failed.
-pub(crate) fn summary(outcomes: &[Outcome]) -> Result<()> {
+pub(crate) fn print_summary(outcomes: &[Outcome]) -> Result<()> {
     println!("{}", summary_text(outcomes));
     let failed = outcomes.iter().filter(|outcome| outcome.failure.is_some());
     let failed: Vec<&str> = failed.map(|outcome| outcome.binary.as_str()).collect();
@@ -108,7 +111,7 @@ fn summary_text(outcomes: &[Outcome]) -> String {
             writeln!(text, "\nSkipped, wholly or in part: {reason}\n   {}", tests.join("\n   "));
     }
     let total = |count: fn(&Outcome) -> usize| outcomes.iter().map(count).sum::<usize>();
-    let (passed, failed) = (total(Outcome::passed), total(Outcome::failed));
+    let (passed, failed) = (total(Outcome::passed_count), total(Outcome::failed_count));
     let skipped = total(|outcome| outcome.skipped.len());
     format!("{text}\n{passed} passed, {failed} failed, {skipped} skipped")
 }
@@ -137,10 +140,10 @@ mod tests {
 
     #[test]
     fn a_failure_in_any_binary_fails_the_run() {
-        assert!(summary(&[outcome(true, TWO_OK, "")]).is_ok());
+        assert!(print_summary(&[outcome(true, TWO_OK, "")]).is_ok());
         let mixed = [outcome(true, TWO_OK, ""), outcome(false, "test b ... FAILED <1s>", "")];
         assert!(summary_text(&mixed).ends_with("2 passed, 1 failed, 0 skipped"));
-        assert_eq!(summary(&mixed).unwrap_err().to_string(), "tests failed in x");
-        assert!(summary(&[outcome(false, "", "")]).is_err(), "a crash without output");
+        assert_eq!(print_summary(&mixed).unwrap_err().to_string(), "tests failed in x");
+        assert!(print_summary(&[outcome(false, "", "")]).is_err(), "a crash without output");
     }
 }

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
 
-use crate::process::{exists, output, run};
+use crate::process::{capture_stdout, is_on_path, run};
 
 /// The target triple of everything that runs in the page.
 pub const TARGET: &str = "wasm32-unknown-unknown";
@@ -22,7 +22,7 @@ pub fn ensure_target(root: &Path, target: &str) -> Result<()> {
         "the Rust target {target} is missing: run `rustup target add {target}`, or install your \
          system's package for it"
     );
-    if !is_installed() && exists("rustup") {
+    if !is_installed() && is_on_path("rustup") {
         println!("   adding {target} with rustup (20 to 40 MB, once)");
         run(Command::new("rustup").args(["target", "add", target]).current_dir(root))
             .context(advice.clone())?;
@@ -35,11 +35,11 @@ pub fn ensure_target(root: &Path, target: &str) -> Result<()> {
 ///
 /// # Errors
 /// When rustc fails.
-pub fn host(root: &Path) -> Result<String> {
+pub fn host_triple(root: &Path) -> Result<String> {
     rustc(root, &["--print", "host-tuple"])
 }
 
 fn rustc(root: &Path, arguments: &[&str]) -> Result<String> {
     let rustc = std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
-    Ok(output(Command::new(rustc).current_dir(root).args(arguments))?.trim().to_owned())
+    Ok(capture_stdout(Command::new(rustc).current_dir(root).args(arguments))?.trim().to_owned())
 }

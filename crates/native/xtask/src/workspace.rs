@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result};
 use serde::Deserialize;
 
-use crate::process::{cargo, output};
+use crate::process::{capture_stdout, cargo};
 
 /// The fields of `cargo metadata` that are needed here.
 #[derive(Deserialize)]
@@ -37,7 +37,7 @@ impl Workspace {
             .find(|dir| dir.join("Cargo.lock").is_file())
             .context("no Cargo.lock above crates/native/xtask")?
             .to_path_buf();
-        let text = output(cargo(&root).args([
+        let text = capture_stdout(cargo(&root).args([
             "metadata",
             "--format-version=1",
             "--no-deps",
@@ -48,7 +48,7 @@ impl Workspace {
     }
 
     /// A path for xtask's own output, under the target directory.
-    pub fn scratch(&self, name: &str) -> PathBuf {
+    pub fn scratch_path(&self, name: &str) -> PathBuf {
         self.target.join("xtask").join(name)
     }
 }
@@ -116,7 +116,7 @@ pub fn files_below(dir: &Path) -> Result<Vec<PathBuf>> {
 ///
 /// # Errors
 /// When a file cannot be read or is not UTF-8.
-pub fn texts_below(dir: &Path) -> Result<BTreeMap<String, String>> {
+pub fn read_files_below(dir: &Path) -> Result<BTreeMap<String, String>> {
     let mut texts = BTreeMap::new();
     for path in files_below(dir)? {
         let name = path.strip_prefix(dir)?.to_string_lossy().replace('\\', "/");

@@ -14,7 +14,7 @@ pub(crate) fn with_command_prefix(command: &str, error: String) -> String {
     if error.contains(ERROR_TOKEN) { format!("{command}: {error}") } else { error }
 }
 
-const BINARY: [(&str, u8); 19] = [
+const BINARY_OPERATORS: [(&str, u8); 19] = [
     ("||", 1),
     ("&&", 2),
     ("==", 6),
@@ -36,43 +36,44 @@ const BINARY: [(&str, u8); 19] = [
     ("%", 10),
 ];
 
-const ASSIGN: [&str; 11] = ["<<=", ">>=", "+=", "-=", "*=", "/=", "%=", "&=", "^=", "|=", "="];
+const ASSIGN_OPERATORS: [&str; 11] =
+    ["<<=", ">>=", "+=", "-=", "*=", "/=", "%=", "&=", "^=", "|=", "="];
 
 /// Maximum nesting depth, including variables that refer to other variables.
 const DEPTH_MAX: u32 = posix::limits::ARITHMETIC_NESTING.max as u32;
 
 /// Evaluates; the error is bash's text.
 pub(crate) fn evaluate(text: &str, variables: &mut dyn Variables) -> Result<i64, String> {
-    evaluate_in(text, variables, 0)
+    evaluate_at_depth(text, variables, 0)
 }
 
-fn evaluate_in(text: &str, variables: &mut dyn Variables, depth: u32) -> Result<i64, String> {
-    let mut parser = Arith { text, at: 0, depth, operator_at: 0, skipped: 0, variables };
-    parser.blanks();
+fn evaluate_at_depth(text: &str, variables: &mut dyn Variables, depth: u32) -> Result<i64, String> {
+    let mut parser = Evaluator { text, at: 0, depth, operator_at: 0, skipped: 0, variables };
+    parser.skip_blanks();
     if parser.rest().is_empty() {
         return Ok(0);
     }
-    let value = parser.comma().and_then(|value| match parser.rest() {
+    let value = parser.eval_comma().and_then(|value| match parser.rest() {
         "" => Ok(value),
-        _ => Err(parser.unexpected()),
+        _ => Err(parser.unexpected_token_error()),
     });
     value.map_err(|error| match error {
-        Fault::Here(why, token) => {
+        ArithError::AtToken(why, token) => {
             format!("{}: {why} ({ERROR_TOKEN} \"{token}\")", text.trim_start())
         }
-        Fault::Plain(why) => why,
+        ArithError::Message(why) => why,
     })
 }
 
 /// An error: a reason with the offending token, or a complete message.
-enum Fault {
-    Here(String, String),
-    Plain(String),
+enum ArithError {
+    AtToken(String, String),
+    Message(String),
 }
 
-type Evaluated = Result<i64, Fault>;
+type EvalResult = Result<i64, ArithError>;
 
-struct Arith<'a> {
+struct Evaluator<'a> {
     text: &'a str,
     at: usize,
     depth: u32,
@@ -85,57 +86,58 @@ struct Arith<'a> {
 }
 
 /// An assignment target.
-struct Place {
+struct Lvalue {
     name: String,
     index: Option<String>,
 }
 
-fn is_word(c: char) -> bool {
+fn is_word_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '_'
 }
 
-impl<'a> Arith<'a> {
+impl<'a> Evaluator<'a> {
     fn rest(&self) -> &'a str {
         &self.text[self.at..]
     }
 
-    fn blanks(&mut self) {
+    fn skip_blanks(&mut self) {
         self.at += self.rest().len() - self.rest().trim_start().len();
     }
 
     fn eat(&mut self, token: &str) -> bool {
-        self.blanks();
+        self.skip_blanks();
         let found = self.rest().starts_with(token);
         if found {
             self.at += token.len();
-            self.blanks();
+            self.skip_blanks();
         }
         found
     }
 
-    fn fault(&self, why: &str, at: usize) -> Fault {
-        Fault::Here(why.into(), self.text[at..].into())
+    fn token_error(&self, why: &str, at: usize) -> ArithError {
+        ArithError::AtToken(why.into(), self.text[at..].into())
     }
 
-    fn operand_expected(&self) -> Fault {
+    fn missing_operand_error(&self) -> ArithError {
         // At the end bash points at the operator that lacks its right side.
         let at = if self.rest().is_empty() { self.operator_at } else { self.at };
-        self.fault("syntax error: operand expected", at)
+        self.token_error("syntax error: operand expected", at)
     }
 
-    fn unexpected(&self) -> Fault {
-        match self.rest().starts_with(|c: char| is_word(c) || "()+-*/%<>=!&|^~?:,".contains(c)) {
+    fn unexpected_token_error(&self) -> ArithError {
+        match self.rest().starts_with(|c: char| is_word_char(c) || "()+-*/%<>=!&|^~?:,".contains(c))
+        {
             true if self.rest().starts_with('=') => {
-                self.fault("attempted assignment to non-variable", self.at)
+                self.token_error("attempted assignment to non-variable", self.at)
             }
-            true => self.fault("syntax error in expression", self.at),
-            false => self.fault("syntax error: invalid arithmetic operator", self.at),
+            true => self.token_error("syntax error in expression", self.at),
+            false => self.token_error("syntax error: invalid arithmetic operator", self.at),
         }
     }
 
-    fn deeper(&mut self, read: impl FnOnce(&mut Self) -> Evaluated) -> Evaluated {
+    fn eval_nested(&mut self, read: impl FnOnce(&mut Self) -> EvalResult) -> EvalResult {
         if self.depth > DEPTH_MAX {
-            return Err(self.fault("expression recursion level exceeded", self.at));
+            return Err(self.token_error("expression recursion level exceeded", self.at));
         }
         self.depth += 1;
         let value = read(self);
@@ -143,62 +145,68 @@ impl<'a> Arith<'a> {
         value
     }
 
-    fn comma(&mut self) -> Evaluated {
-        let mut value = self.deeper(Self::ternary)?;
+    fn eval_comma(&mut self) -> EvalResult {
+        let mut value = self.eval_nested(Self::eval_ternary)?;
         while self.rest().starts_with(',') {
             self.operator_at = self.at;
             self.eat(",");
-            value = self.deeper(Self::ternary)?;
+            value = self.eval_nested(Self::eval_ternary)?;
         }
         Ok(value)
     }
 
     /// Parses an operand, suppressing its assignments unless `counts` is set.
-    fn side(&mut self, counts: bool, read: impl FnOnce(&mut Self) -> Evaluated) -> Evaluated {
+    fn eval_branch(
+        &mut self,
+        counts: bool,
+        read: impl FnOnce(&mut Self) -> EvalResult,
+    ) -> EvalResult {
         self.skipped += u32::from(!counts);
         let value = read(self);
         self.skipped -= u32::from(!counts);
         value
     }
 
-    fn ternary(&mut self) -> Evaluated {
-        let condition = self.binary(1)?;
+    fn eval_ternary(&mut self) -> EvalResult {
+        let condition = self.eval_binary(1)?;
         if !self.rest().starts_with('?') {
             return Ok(condition);
         }
         self.eat("?");
-        let yes = self.side(condition != 0, |parser| parser.deeper(Self::comma))?;
+        let yes =
+            self.eval_branch(condition != 0, |parser| parser.eval_nested(Self::eval_comma))?;
         if !self.rest().starts_with(':') {
             let why = "`:' expected for conditional expression";
-            let at = if self.rest().is_empty() { last_word(self.text) } else { self.at };
-            return Err(self.fault(why, at));
+            let at = if self.rest().is_empty() { last_word_start(self.text) } else { self.at };
+            return Err(self.token_error(why, at));
         }
         let colon = self.at;
         self.eat(":");
         if self.rest().is_empty() {
-            return Err(self.fault("expression expected", colon));
+            return Err(self.token_error("expression expected", colon));
         }
-        let no = self.side(condition == 0, |parser| parser.deeper(Self::ternary))?;
+        let no =
+            self.eval_branch(condition == 0, |parser| parser.eval_nested(Self::eval_ternary))?;
         Ok(if condition != 0 { yes } else { no })
     }
 
-    fn operator(&mut self) -> Option<(&'static str, u8)> {
-        self.blanks();
-        let found = BINARY.into_iter().find(|(op, _)| self.rest().starts_with(op));
+    fn peek_operator(&mut self) -> Option<(&'static str, u8)> {
+        self.skip_blanks();
+        let found = BINARY_OPERATORS.into_iter().find(|(op, _)| self.rest().starts_with(op));
         // Compound assignments such as `+=` are parsed with their variable.
-        found.filter(|_| !ASSIGN[..10].iter().any(|op| self.rest().starts_with(op)))
+        found.filter(|_| !ASSIGN_OPERATORS[..10].iter().any(|op| self.rest().starts_with(op)))
     }
 
     /// Precedence climbing.
-    fn binary(&mut self, least: u8) -> Evaluated {
-        let mut left = self.unary()?;
-        while let Some((op, level)) = self.operator() {
-            if level < least {
+    fn eval_binary(&mut self, precedence_min: u8) -> EvalResult {
+        let mut left = self.eval_unary()?;
+        while let Some((op, level)) = self.peek_operator() {
+            if level < precedence_min {
                 break;
             }
             self.operator_at = self.at;
             self.at += op.len();
-            self.blanks();
+            self.skip_blanks();
             let from = self.at;
             let counts = match op {
                 "&&" => left != 0,
@@ -206,50 +214,52 @@ impl<'a> Arith<'a> {
                 _ => true,
             };
             let next = if op == "**" { level } else { level + 1 };
-            let right = self.side(counts, |parser| parser.deeper(|parser| parser.binary(next)))?;
-            left = self.apply(op, left, right, from)?;
+            let right = self.eval_branch(counts, |parser| {
+                parser.eval_nested(|parser| parser.eval_binary(next))
+            })?;
+            left = self.apply_operator(op, left, right, from)?;
         }
         Ok(left)
     }
 
     /// `from` is where the right side begins.
-    fn apply(&self, op: &str, left: i64, right: i64, from: usize) -> Evaluated {
-        let truth = i64::from;
+    fn apply_operator(&self, op: &str, left: i64, right: i64, from: usize) -> EvalResult {
+        let bool_to_int = i64::from;
         let live = self.skipped == 0;
         Ok(match op {
             "+" => left.wrapping_add(right),
             "-" => left.wrapping_sub(right),
             "*" => left.wrapping_mul(right),
-            "/" | "%" if right == 0 && live => return Err(self.fault("division by 0", from)),
+            "/" | "%" if right == 0 && live => return Err(self.token_error("division by 0", from)),
             "/" => left.checked_div(right).unwrap_or(if right == 0 { 0 } else { left }),
             "%" => left.checked_rem(right).unwrap_or(0),
-            "**" if right < 0 && live => return Err(self.fault("exponent less than 0", from)),
+            "**" if right < 0 && live => return Err(self.token_error("exponent less than 0", from)),
             "**" => power(left, right),
             "<<" => left.wrapping_shl(right as u32),
             ">>" => left.wrapping_shr(right as u32),
             "&" => left & right,
             "|" => left | right,
             "^" => left ^ right,
-            "&&" => truth(left != 0 && right != 0),
-            "||" => truth(left != 0 || right != 0),
-            "==" => truth(left == right),
-            "!=" => truth(left != right),
-            "<" => truth(left < right),
-            ">" => truth(left > right),
-            "<=" => truth(left <= right),
-            _ => truth(left >= right),
+            "&&" => bool_to_int(left != 0 && right != 0),
+            "||" => bool_to_int(left != 0 || right != 0),
+            "==" => bool_to_int(left == right),
+            "!=" => bool_to_int(left != right),
+            "<" => bool_to_int(left < right),
+            ">" => bool_to_int(left > right),
+            "<=" => bool_to_int(left <= right),
+            _ => bool_to_int(left >= right),
         })
     }
 
-    fn unary(&mut self) -> Evaluated {
-        self.blanks();
+    fn eval_unary(&mut self) -> EvalResult {
+        self.skip_blanks();
         for (sign, by) in [("++", 1), ("--", -1)] {
             let named = self.rest().strip_prefix(sign).map(str::trim_start);
             if named.is_some_and(|n| n.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')) {
                 self.eat(sign);
-                let place = self.place()?;
-                let value = self.value(&place)?.wrapping_add(by);
-                self.store(&place, value)?;
+                let place = self.parse_lvalue()?;
+                let value = self.load_variable(&place)?.wrapping_add(by);
+                self.store_variable(&place, value)?;
                 return Ok(value);
             }
         }
@@ -257,7 +267,7 @@ impl<'a> Arith<'a> {
             if self.rest().starts_with(sign) {
                 self.operator_at = self.at;
                 self.eat(sign);
-                let value = self.deeper(Self::unary)?;
+                let value = self.eval_nested(Self::eval_unary)?;
                 return Ok(match sign {
                     "-" => value.wrapping_neg(),
                     "!" => i64::from(value == 0),
@@ -269,35 +279,36 @@ impl<'a> Arith<'a> {
         if self.rest().starts_with('(') {
             self.operator_at = self.at;
             self.eat("(");
-            let value = self.deeper(Self::comma)?;
+            let value = self.eval_nested(Self::eval_comma)?;
             if self.eat(")") {
                 return Ok(value);
             }
-            let at = if self.rest().is_empty() { last_word(self.text) } else { self.at };
-            return Err(self.fault("missing `)'", at));
+            let at = if self.rest().is_empty() { last_word_start(self.text) } else { self.at };
+            return Err(self.token_error("missing `)'", at));
         }
         let rest = self.rest();
         match rest.chars().next() {
             Some(c) if c.is_ascii_digit() => {
                 let end =
-                    rest.find(|c| !(is_word(c) || c == '#' || c == '@')).unwrap_or(rest.len());
+                    rest.find(|c| !(is_word_char(c) || c == '#' || c == '@')).unwrap_or(rest.len());
                 self.at += end;
-                self.blanks();
-                number(&rest[..end]).map_err(|why| Fault::Here(why.into(), rest[..end].into()))
+                self.skip_blanks();
+                parse_number(&rest[..end])
+                    .map_err(|why| ArithError::AtToken(why.into(), rest[..end].into()))
             }
-            Some(c) if is_word(c) => {
-                let place = self.place()?;
-                self.variable(&place)
+            Some(c) if is_word_char(c) => {
+                let place = self.parse_lvalue()?;
+                self.eval_variable(&place)
             }
-            _ => Err(self.operand_expected()),
+            _ => Err(self.missing_operand_error()),
         }
     }
 
     /// Parses a variable name and its optional subscript.
-    fn place(&mut self) -> Result<Place, Fault> {
+    fn parse_lvalue(&mut self) -> Result<Lvalue, ArithError> {
         let rest = self.rest();
-        let end = rest.find(|c| !is_word(c)).unwrap_or(rest.len());
-        let mut place = Place { name: rest[..end].into(), index: None };
+        let end = rest.find(|c| !is_word_char(c)).unwrap_or(rest.len());
+        let mut place = Lvalue { name: rest[..end].into(), index: None };
         self.at += end;
         if rest[end..].starts_with('[') {
             let (mut depth, mut close) = (0, None);
@@ -308,60 +319,64 @@ impl<'a> Arith<'a> {
                     break;
                 }
             }
-            let Some(close) = close else { return Err(self.fault("bad array subscript", self.at)) };
+            let Some(close) = close else {
+                return Err(self.token_error("bad array subscript", self.at));
+            };
             place.index = Some(rest[end + 1..end + close].into());
             self.at += close + 1;
         }
-        self.blanks();
+        self.skip_blanks();
         Ok(place)
     }
 
-    fn store(&mut self, place: &Place, value: i64) -> Result<(), Fault> {
+    fn store_variable(&mut self, place: &Lvalue, value: i64) -> Result<(), ArithError> {
         if self.skipped > 0 {
             return Ok(());
         }
-        self.variables.set(&place.name, place.index.as_deref(), value).map_err(Fault::Plain)
+        self.variables.set(&place.name, place.index.as_deref(), value).map_err(ArithError::Message)
     }
 
     /// The value of a variable, whose text is an expression itself.
-    fn value(&mut self, place: &Place) -> Evaluated {
+    fn load_variable(&mut self, place: &Lvalue) -> EvalResult {
         if self.skipped > 0 {
             return Ok(0);
         }
-        let text = self.variables.get(&place.name, place.index.as_deref()).map_err(Fault::Plain)?;
-        if let Ok(value) = number(text.trim()) {
+        let text =
+            self.variables.get(&place.name, place.index.as_deref()).map_err(ArithError::Message)?;
+        if let Ok(value) = parse_number(text.trim()) {
             return Ok(value);
         }
         if self.depth > DEPTH_MAX {
             let why = "expression recursion level exceeded";
-            return Err(Fault::Plain(format!("{text}: {why} ({ERROR_TOKEN} \"{text}\")")));
+            return Err(ArithError::Message(format!("{text}: {why} ({ERROR_TOKEN} \"{text}\")")));
         }
-        evaluate_in(&text, self.variables, self.depth + 10).map_err(Fault::Plain)
+        evaluate_at_depth(&text, self.variables, self.depth + 10).map_err(ArithError::Message)
     }
 
-    fn variable(&mut self, place: &Place) -> Evaluated {
+    fn eval_variable(&mut self, place: &Lvalue) -> EvalResult {
         let is_equal = self.rest().starts_with("==");
-        let assign = ASSIGN.into_iter().find(|op| !is_equal && self.rest().starts_with(op));
+        let assign =
+            ASSIGN_OPERATORS.into_iter().find(|op| !is_equal && self.rest().starts_with(op));
         if let Some(op) = assign {
             self.operator_at = self.at;
             self.eat(op);
             let from = self.at;
-            let right = self.deeper(Self::ternary)?;
+            let right = self.eval_nested(Self::eval_ternary)?;
             let value = match op {
                 "=" => right,
                 _ => {
-                    let old = self.value(place)?;
-                    self.apply(&op[..op.len() - 1], old, right, from)?
+                    let old = self.load_variable(place)?;
+                    self.apply_operator(&op[..op.len() - 1], old, right, from)?
                 }
             };
-            self.store(place, value)?;
+            self.store_variable(place, value)?;
             return Ok(value);
         }
-        let old = self.value(place)?;
+        let old = self.load_variable(place)?;
         for (sign, by) in [("++", 1), ("--", -1)] {
             if self.rest().starts_with(sign) {
                 self.eat(sign);
-                self.store(place, old.wrapping_add(by))?;
+                self.store_variable(place, old.wrapping_add(by))?;
                 break;
             }
         }
@@ -369,7 +384,7 @@ impl<'a> Arith<'a> {
     }
 }
 
-fn last_word(text: &str) -> usize {
+fn last_word_start(text: &str) -> usize {
     text.trim_end().rfind(' ').map_or(0, |at| at + 1)
 }
 
@@ -386,7 +401,7 @@ fn power(mut base: i64, mut exponent: i64) -> i64 {
 }
 
 /// `10`, `0x1f`, `017` and `2#101`.
-fn number(text: &str) -> Result<i64, &'static str> {
+fn parse_number(text: &str) -> Result<i64, &'static str> {
     let (digits, radix) = match text.split_once('#') {
         Some((radix, digits)) => {
             let radix = radix.parse().ok().filter(|radix| (2..=64).contains(radix));

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use posix::limits::{self, Limit};
 
-use crate::lang::ast::{Part, Word};
+use crate::lang::ast::{Word, WordPart};
 
 const WORDS_MAX: usize = limits::BRACE_WORDS.max;
 const DEPTH_MAX: u32 = limits::SYNTAX_NESTING.max as u32;
@@ -13,61 +13,61 @@ const DEPTH_MAX: u32 = limits::SYNTAX_NESTING.max as u32;
 #[derive(Clone)]
 enum Atom {
     Char(char),
-    Part(Part),
+    Part(WordPart),
 }
 
 /// Expands a word. A word without braces expands to itself.
 pub(crate) fn expand(word: &Word) -> Result<Vec<Cow<'_, Word>>, Limit> {
-    let braces = |part: &Part| matches!(part, Part::Literal(text) if text.contains('{'));
+    let braces = |part: &WordPart| matches!(part, WordPart::Literal(text) if text.contains('{'));
     if !word.iter().any(braces) {
         return Ok(vec![Cow::Borrowed(word)]);
     }
     let mut atoms = Vec::new();
     for part in word {
         match part {
-            Part::Literal(text) => atoms.extend(text.chars().map(Atom::Char)),
+            WordPart::Literal(text) => atoms.extend(text.chars().map(Atom::Char)),
             part => atoms.push(Atom::Part(part.clone())),
         }
     }
-    let words = alternatives(&atoms, 0)?;
-    Ok(match same(&words, &atoms) {
+    let words = expand_atoms(&atoms, 0)?;
+    Ok(match is_unexpanded(&words, &atoms) {
         true => vec![Cow::Borrowed(word)],
-        false => words.into_iter().map(|atoms| Cow::Owned(word_of(atoms))).collect(),
+        false => words.into_iter().map(|atoms| Cow::Owned(atoms_to_word(atoms))).collect(),
     })
 }
 
-fn same(words: &[Vec<Atom>], atoms: &[Atom]) -> bool {
+fn is_unexpanded(words: &[Vec<Atom>], atoms: &[Atom]) -> bool {
     matches!(words, [only] if only.len() == atoms.len())
 }
 
-fn word_of(atoms: Vec<Atom>) -> Word {
+fn atoms_to_word(atoms: Vec<Atom>) -> Word {
     let mut word = Word::new();
     for atom in atoms {
         match (atom, word.last_mut()) {
-            (Atom::Char(c), Some(Part::Literal(text))) => text.push(c),
-            (Atom::Char(c), _) => word.push(Part::Literal(c.into())),
+            (Atom::Char(c), Some(WordPart::Literal(text))) => text.push(c),
+            (Atom::Char(c), _) => word.push(WordPart::Literal(c.into())),
             (Atom::Part(part), _) => word.push(part),
         }
     }
     word
 }
 
-fn is(atom: &Atom, wanted: char) -> bool {
+fn is_char(atom: &Atom, wanted: char) -> bool {
     matches!(atom, Atom::Char(c) if *c == wanted)
 }
 
 /// All expansions of the atoms.
-fn alternatives(atoms: &[Atom], depth: u32) -> Result<Vec<Vec<Atom>>, Limit> {
+fn expand_atoms(atoms: &[Atom], depth: u32) -> Result<Vec<Vec<Atom>>, Limit> {
     if depth > DEPTH_MAX {
         return Err(limits::SYNTAX_NESTING);
     }
     let mut start = 0;
-    while let Some(open) = atoms[start..].iter().position(|atom| is(atom, '{')) {
+    while let Some(open) = atoms[start..].iter().position(|atom| is_char(atom, '{')) {
         let open = start + open;
-        if let Some((close, commas)) = group(atoms, open)
-            && let Some(middles) = middles(&atoms[open + 1..close], open + 1, &commas, depth)?
+        if let Some((close, commas)) = find_group(atoms, open)
+            && let Some(middles) = expand_group(&atoms[open + 1..close], open + 1, &commas, depth)?
         {
-            let tails = alternatives(&atoms[close + 1..], depth + 1)?;
+            let tails = expand_atoms(&atoms[close + 1..], depth + 1)?;
             if middles.len().saturating_mul(tails.len()) > WORDS_MAX {
                 return Err(limits::BRACE_WORDS);
             }
@@ -85,7 +85,7 @@ fn alternatives(atoms: &[Atom], depth: u32) -> Result<Vec<Vec<Atom>>, Limit> {
 }
 
 /// The positions of the closing brace and the top-level commas of the group that starts at `open`.
-fn group(atoms: &[Atom], open: usize) -> Option<(usize, Vec<usize>)> {
+fn find_group(atoms: &[Atom], open: usize) -> Option<(usize, Vec<usize>)> {
     let (mut depth, mut commas) = (0, Vec::new());
     for (at, atom) in atoms.iter().enumerate().skip(open) {
         match atom {
@@ -100,7 +100,7 @@ fn group(atoms: &[Atom], open: usize) -> Option<(usize, Vec<usize>)> {
 }
 
 /// Expands the list or sequence between braces. `None` means that it is plain text.
-fn middles(
+fn expand_group(
     inner: &[Atom],
     offset: usize,
     commas: &[usize],
@@ -112,7 +112,7 @@ fn middles(
             let Atom::Char(c) = atom else { return Ok(None) };
             text.push(*c);
         }
-        let words = sequence(&text);
+        let words = expand_sequence(&text);
         if words.as_ref().is_some_and(|words| words.len() > WORDS_MAX) {
             return Err(limits::BRACE_WORDS);
         }
@@ -122,7 +122,7 @@ fn middles(
     }
     let (mut words, mut from) = (Vec::new(), 0);
     for comma in commas.iter().map(|at| at - offset).chain([inner.len()]) {
-        words.extend(alternatives(&inner[from..comma], depth + 1)?);
+        words.extend(expand_atoms(&inner[from..comma], depth + 1)?);
         from = comma + 1;
         if words.len() > WORDS_MAX {
             return Err(limits::BRACE_WORDS);
@@ -132,7 +132,7 @@ fn middles(
 }
 
 /// `1..9`, `09..1..2` or `a..e`.
-fn sequence(text: &str) -> Option<Vec<String>> {
+fn expand_sequence(text: &str) -> Option<Vec<String>> {
     let mut ends = text.split("..");
     let (first, last) = (ends.next()?, ends.next()?);
     let step: i64 = ends.next().map_or(Some(1), |step| step.parse().ok())?;
@@ -147,7 +147,7 @@ fn sequence(text: &str) -> Option<Vec<String>> {
         };
         let wide = padded(first) || padded(last);
         let width = if wide { first.len().max(last.len()) } else { 0 };
-        return Some(steps(from, to, step)?.map(|n| format!("{n:0width$}")).collect());
+        return Some(stepped_range(from, to, step)?.map(|n| format!("{n:0width$}")).collect());
     }
     let letter = |text: &str| {
         let mut chars = text.chars();
@@ -155,12 +155,12 @@ fn sequence(text: &str) -> Option<Vec<String>> {
         c.filter(|_| chars.next().is_none())
     };
     let (from, to) = (letter(first)?, letter(last)?);
-    let letters = steps(i64::from(u32::from(from)), i64::from(u32::from(to)), step)?;
+    let letters = stepped_range(i64::from(u32::from(from)), i64::from(u32::from(to)), step)?;
     Some(letters.map(|n| char::from(n as u8).to_string()).collect())
 }
 
 /// Stops at one value more than the limit allows.
-fn steps(from: i64, to: i64, step: i64) -> Option<impl Iterator<Item = i64>> {
+fn stepped_range(from: i64, to: i64, step: i64) -> Option<impl Iterator<Item = i64>> {
     let count = from.abs_diff(to) / step.unsigned_abs();
     let sign = if to < from { -1 } else { 1 };
     let count = i64::try_from(count.min(WORDS_MAX as u64)).ok()?;

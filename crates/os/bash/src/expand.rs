@@ -7,7 +7,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 
 use executor::pipe;
-use posix::{Fd, Io, carry, limits, path, pattern, uncarry};
+use posix::{Fd, Io, decode_lossless, encode_lossless, limits, path, pattern};
 
 use crate::flags::{
     BRACEEXPAND, DOTGLOB, ERREXIT, FAILGLOB, INHERIT_ERREXIT, NOCASEGLOB, NOGLOB, NULLGLOB,
@@ -26,62 +26,66 @@ pub(crate) struct Piece {
     /// Came from an unquoted expansion, so it is split into fields.
     pub(crate) split: bool,
     /// A field ends after this piece (`"$@"`).
-    pub(crate) last: bool,
+    pub(crate) ends_field: bool,
 }
 
-pub(crate) fn piece(text: impl Into<String>, quoted: bool, split: bool) -> Piece {
-    Piece { text: text.into(), quoted, split, last: false }
+pub(crate) fn new_piece(text: impl Into<String>, quoted: bool, split: bool) -> Piece {
+    Piece { text: text.into(), quoted, split, ends_field: false }
 }
 
 pub(crate) type Pieces = Result<Vec<Piece>, Flow>;
 
 /// Descriptors of process substitutions count down from here, as in bash.
-const FIRST_PROCESS: u32 = 63;
+const FIRST_SUBSTITUTION_FD: u32 = 63;
 
 impl Shell {
     /// Words of a command: split and globbed.
-    pub(crate) async fn fields(&mut self, words: &[Word], io: &Io) -> Result<Vec<String>, Flow> {
+    pub(crate) async fn expand_words(
+        &mut self,
+        words: &[Word],
+        io: &Io,
+    ) -> Result<Vec<String>, Flow> {
         let (mut fields, mut bytes) = (Vec::new(), 0);
-        let braces = self.switches.has(BRACEEXPAND);
+        let braces = self.options.has(BRACEEXPAND);
         for word in words {
             let words = if braces { braces::expand(word) } else { Ok(vec![Cow::Borrowed(word)]) };
             let words = match words {
                 Ok(words) => words,
-                Err(limit) => return Err(self.over_limit(limit.exceeded(), io).await),
+                Err(limit) => return Err(self.report_over_limit(limit.exceeded_error(), io).await),
             };
             for word in words {
                 let before = fields.len();
-                self.word_fields(&word, io, &mut fields).await?;
+                self.expand_word(&word, io, &mut fields).await?;
                 bytes += fields[before..].iter().map(String::len).sum::<usize>();
                 let checked = limits::WORDS.check(fields.len()).and(limits::VARIABLES.check(bytes));
                 if let Err(error) = checked {
-                    return Err(self.over_limit(error, io).await);
+                    return Err(self.report_over_limit(error, io).await);
                 }
             }
         }
         Ok(fields)
     }
 
-    async fn word_fields(
+    async fn expand_word(
         &mut self,
         word: &Word,
         io: &Io,
         fields: &mut Vec<String>,
     ) -> Result<(), Flow> {
-        let pieces = self.pieces(word, false, io).await?;
-        for field in split(&pieces, self.ifs()) {
-            if !field.glob || self.switches.has(NOGLOB) {
+        let pieces = self.expand_parts(word, false, io).await?;
+        for field in split_fields(&pieces, self.ifs()) {
+            if !field.glob || self.options.has(NOGLOB) {
                 fields.push(field.text);
                 continue;
             }
             let found = self.glob(&field.pattern).await;
             match found.is_empty() {
                 false => fields.extend(found),
-                true if self.switches.has(FAILGLOB) => {
-                    self.complain(io, format!("no match: {}", field.text)).await;
-                    return Err(self.abandon());
+                true if self.options.has(FAILGLOB) => {
+                    self.print_error(io, format!("no match: {}", field.text)).await;
+                    return Err(self.abort_flow());
                 }
-                true if self.switches.has(NULLGLOB) => {}
+                true if self.options.has(NULLGLOB) => {}
                 true => fields.push(field.text),
             }
         }
@@ -91,23 +95,23 @@ impl Shell {
     async fn glob(&self, pattern: &str) -> Vec<String> {
         let plain = pattern.find(['*', '?', '[']).map_or(pattern, |at| &pattern[..at]);
         let directory = plain.rfind('/').map_or("", |at| &plain[..at]);
-        let directory = uncarry(if directory.is_empty() { plain } else { directory });
-        self.kernel.fetch_data_dirs(&[path::normal(&self.cwd, directory)]).await;
+        let directory = decode_lossless(if directory.is_empty() { plain } else { directory });
+        self.kernel.fetch_data_dirs(&[path::normalise(&self.cwd, directory)]).await;
         let settings = glob::Settings {
-            hidden: self.switches.has(DOTGLOB),
-            fold: self.switches.has(NOCASEGLOB),
+            include_hidden: self.options.has(DOTGLOB),
+            ignore_case: self.options.has(NOCASEGLOB),
         };
         glob::expand(self.kernel.files(), &self.cwd, pattern, settings)
     }
 
     /// A word as one string, as in assignments and redirections.
-    pub(crate) async fn text(&mut self, word: &Word, io: &Io) -> Result<String, Flow> {
+    pub(crate) async fn expand_to_string(&mut self, word: &Word, io: &Io) -> Result<String, Flow> {
         let mut text = String::new();
-        let pieces = self.pieces(word, false, io).await?;
+        let pieces = self.expand_parts(word, false, io).await?;
         let count = pieces.len();
         for (at, piece) in pieces.into_iter().enumerate() {
             text.push_str(&piece.text);
-            if piece.last && at + 1 < count {
+            if piece.ends_field && at + 1 < count {
                 text.push(' ');
             }
         }
@@ -115,8 +119,8 @@ impl Shell {
     }
 
     /// A word as a shell pattern, quoted characters protected.
-    pub(crate) async fn pattern(&mut self, word: &Word, io: &Io) -> Result<String, Flow> {
-        let pieces = self.pieces(word, false, io).await?;
+    pub(crate) async fn expand_to_pattern(&mut self, word: &Word, io: &Io) -> Result<String, Flow> {
+        let pieces = self.expand_parts(word, false, io).await?;
         Ok(pieces
             .into_iter()
             .map(|piece| if piece.quoted { pattern::escape(&piece.text) } else { piece.text })
@@ -124,9 +128,9 @@ impl Shell {
     }
 
     /// A word as an extended regular expression, quoted characters protected.
-    pub(crate) async fn expression(&mut self, word: &Word, io: &Io) -> Result<String, Flow> {
+    pub(crate) async fn expand_to_regex(&mut self, word: &Word, io: &Io) -> Result<String, Flow> {
         let mut text = String::new();
-        for piece in self.pieces(word, false, io).await? {
+        for piece in self.expand_parts(word, false, io).await? {
             for c in piece.text.chars() {
                 if piece.quoted && "\\.[]{}()*+?^$|".contains(c) {
                     text.push('\\');
@@ -137,9 +141,9 @@ impl Shell {
         Ok(text)
     }
 
-    pub(crate) fn pieces<'a>(
+    pub(crate) fn expand_parts<'a>(
         &'a mut self,
-        word: &'a [Part],
+        word: &'a [WordPart],
         quoted: bool,
         io: &'a Io,
     ) -> Pin<Box<dyn Future<Output = Pieces> + 'a>> {
@@ -148,45 +152,48 @@ impl Shell {
             for part in word {
                 let before = pieces.len();
                 match part {
-                    Part::Literal(text) => pieces.push(piece(text, quoted, false)),
-                    Part::Quoted(text) => pieces.push(piece(text, true, false)),
-                    Part::Tilde => {
-                        pieces.push(piece(self.var("HOME").unwrap_or("~"), true, false));
+                    WordPart::Literal(text) => pieces.push(new_piece(text, quoted, false)),
+                    WordPart::Quoted(text) => pieces.push(new_piece(text, true, false)),
+                    WordPart::Tilde => {
+                        pieces.push(new_piece(self.var("HOME").unwrap_or("~"), true, false));
                     }
-                    Part::Double(inner) => {
-                        let inner_pieces = self.pieces(inner, true, io).await?;
-                        let only_list = matches!(inner.as_slice(), [Part::Param(p)] if p.is_list());
+                    WordPart::DoubleQuoted(inner) => {
+                        let inner_pieces = self.expand_parts(inner, true, io).await?;
+                        let only_list =
+                            matches!(inner.as_slice(), [WordPart::Param(p)] if p.is_list());
                         if inner_pieces.is_empty() && !only_list {
-                            pieces.push(piece("", true, false));
+                            pieces.push(new_piece("", true, false));
                         }
                         pieces.extend(inner_pieces);
                     }
-                    Part::Command(list) => {
-                        let text = self.substitute(list.clone(), io).await?;
-                        pieces.push(piece(text, quoted, !quoted));
+                    WordPart::Command(list) => {
+                        let text = self.substitute_command(list.clone(), io).await?;
+                        pieces.push(new_piece(text, quoted, !quoted));
                     }
-                    Part::Arith(word) => {
-                        let value = self.number(word, io).await?;
-                        pieces.push(piece(value.to_string(), quoted, !quoted));
+                    WordPart::Arith(word) => {
+                        let value = self.expand_to_number(word, io).await?;
+                        pieces.push(new_piece(value.to_string(), quoted, !quoted));
                     }
-                    Part::Param(param) => pieces.extend(self.param(param, quoted, io).await?),
-                    Part::Process { list, writes } => {
+                    WordPart::Param(param) => {
+                        pieces.extend(self.expand_param(param, quoted, io).await?)
+                    }
+                    WordPart::Process { list, writes } => {
                         self.check_fork(1, true, io).await?;
-                        pieces.push(piece(
-                            self.process_file(list.clone(), *writes, io),
+                        pieces.push(new_piece(
+                            self.substitute_process(list.clone(), *writes, io),
                             true,
                             false,
                         ));
                     }
-                    Part::Assign(assign) => pieces.push(piece(&assign.text, true, false)),
-                    Part::Bad(text) => {
-                        self.complain(io, format!("{text}: bad substitution")).await;
-                        return Err(self.abandon());
+                    WordPart::Assign(assign) => pieces.push(new_piece(&assign.text, true, false)),
+                    WordPart::BadSubstitution(text) => {
+                        self.print_error(io, format!("{text}: bad substitution")).await;
+                        return Err(self.abort_flow());
                     }
                 }
                 bytes += pieces[before..].iter().map(|piece| piece.text.len()).sum::<usize>();
                 if let Err(error) = limits::STRING.check(bytes) {
-                    return Err(self.over_limit(error, io).await);
+                    return Err(self.report_over_limit(error, io).await);
                 }
             }
             Ok(pieces)
@@ -194,75 +201,77 @@ impl Shell {
     }
 
     /// `$(...)`: output of a subshell without its last newlines.
-    async fn substitute(&mut self, list: Rc<List>, io: &Io) -> Result<String, Flow> {
-        if let Some(file) = only_read(&list) {
-            return self.file_text(file, io).await;
+    async fn substitute_command(&mut self, list: Rc<List>, io: &Io) -> Result<String, Flow> {
+        if let Some(file) = substituted_file(&list) {
+            return self.substitute_file(file, io).await;
         }
         self.check_fork(1, false, io).await?;
         let (writer, reader) = pipe(PIPE_BYTES);
-        let child_io = io.with(1, Fd::Writer(writer));
+        let child_io = io.with_fd(1, Fd::Writer(writer));
         let mut shell = self.subshell();
-        shell.nested += 1;
-        if !shell.switches.has(INHERIT_ERREXIT) {
-            shell.switches.turn(ERREXIT, false);
+        shell.eval_depth += 1;
+        if !shell.options.has(INHERIT_ERREXIT) {
+            shell.options.set(ERREXIT, false);
         }
         let child = interp::spawn_list(shell, list, child_io);
         let bytes = match Fd::Reader(reader).read_to_end(limits::STRING).await {
             Ok(bytes) => bytes,
             Err(error) => {
                 drop(child);
-                return Err(self.over_limit(format!("command substitution: {error}"), io).await);
+                return Err(self
+                    .report_over_limit(format!("command substitution: {error}"), io)
+                    .await);
             }
         };
-        self.status = self.wait_for(child).await?;
-        self.substituted = Some(self.status);
-        Ok(output_text(&bytes))
+        self.status = self.wait_for_subshell(child).await?;
+        self.substitution_status = Some(self.status);
+        Ok(output_to_word(&bytes))
     }
 
     /// `$(< FILE)`.
-    async fn file_text(&mut self, file: &Word, io: &Io) -> Result<String, Flow> {
-        let name = self.text(file, io).await?;
-        let path = path::normal(&self.cwd, uncarry(&name));
+    async fn substitute_file(&mut self, file: &Word, io: &Io) -> Result<String, Flow> {
+        let name = self.expand_to_string(file, io).await?;
+        let path = path::normalise(&self.cwd, decode_lossless(&name));
         self.kernel.fetch_data_dirs(std::slice::from_ref(&path)).await;
         let read = match name.strip_prefix("/dev/fd/").and_then(|fd| io.get(fd.parse().ok()?)) {
             Some(fd) => fd.read_to_end(limits::STRING).await,
             None => self.kernel.files().read(&path).map_err(String::from),
         };
         self.status = i32::from(read.is_err());
-        self.substituted = Some(self.status);
+        self.substitution_status = Some(self.status);
         match read {
-            Ok(bytes) => Ok(output_text(&bytes)),
+            Ok(bytes) => Ok(output_to_word(&bytes)),
             Err(error) => {
-                self.complain(io, format!("{name}: {error}")).await;
+                self.print_error(io, format!("{name}: {error}")).await;
                 Ok(String::new())
             }
         }
     }
 
     /// `<(...)` and `>(...)`: starts a concurrent process and returns the path of a pipe to it.
-    fn process_file(&mut self, list: Rc<List>, writes: bool, io: &Io) -> String {
+    fn substitute_process(&mut self, list: Rc<List>, writes: bool, io: &Io) -> String {
         let (writer, reader) = pipe(PIPE_BYTES);
         let (own, io) = match writes {
-            true => (Fd::Writer(writer), io.with(0, Fd::Reader(reader))),
-            false => (Fd::Reader(reader), io.with(1, Fd::Writer(writer))),
+            true => (Fd::Writer(writer), io.with_fd(0, Fd::Reader(reader))),
+            false => (Fd::Reader(reader), io.with_fd(1, Fd::Writer(writer))),
         };
-        let number = FIRST_PROCESS.saturating_sub(self.opened.len() as u32);
-        self.opened.push((number, own));
+        let number = FIRST_SUBSTITUTION_FD.saturating_sub(self.substitution_fds.len() as u32);
+        self.substitution_fds.push((number, own));
         self.last_background = Some(interp::spawn_detached(self.subshell(), list, io));
         format!("/dev/fd/{number}")
     }
 
-    pub(crate) async fn number(&mut self, word: &Word, io: &Io) -> Result<i64, Flow> {
-        let text = self.text(word, io).await?;
-        self.evaluate(&text, io).await
+    pub(crate) async fn expand_to_number(&mut self, word: &Word, io: &Io) -> Result<i64, Flow> {
+        let text = self.expand_to_string(word, io).await?;
+        self.eval_arith(&text, io).await
     }
 
-    pub(crate) async fn evaluate(&mut self, text: &str, io: &Io) -> Result<i64, Flow> {
-        self.evaluate_for(None, text, io).await
+    pub(crate) async fn eval_arith(&mut self, text: &str, io: &Io) -> Result<i64, Flow> {
+        self.eval_arith_in_command(None, text, io).await
     }
 
-    /// Like `evaluate`, but prefixes errors in the expression with the command's name.
-    pub(crate) async fn evaluate_for(
+    /// Like `eval_arith`, but prefixes errors in the expression with the command's name.
+    pub(crate) async fn eval_arith_in_command(
         &mut self,
         command: Option<&str>,
         text: &str,
@@ -276,7 +285,7 @@ impl Shell {
                     Some(command) => arith::with_command_prefix(command, error),
                     None => error,
                 };
-                self.complain(io, error).await;
+                self.print_error(io, error).await;
                 Err(if is_fatal { Flow::Fatal(self.fatal_status) } else { Flow::Abort(1) })
             }
         }
@@ -284,12 +293,12 @@ impl Shell {
 }
 
 /// The file of `$(< FILE)`.
-fn only_read(list: &List) -> Option<&Word> {
+fn substituted_file(list: &List) -> Option<&Word> {
     let [Item { and_or, background: false }] = list.as_slice() else { return None };
     let ([command], []) = (and_or.first.commands.as_slice(), and_or.rest.as_slice()) else {
         return None;
     };
-    let Kind::Simple { assigns, words } = &command.kind else { return None };
+    let CommandKind::Simple { assigns, words } = &command.kind else { return None };
     match command.redirects.as_slice() {
         [Redirect { fd: 0, kind: RedirectKind::Read(file) }]
             if assigns.is_empty() && words.is_empty() =>
@@ -301,11 +310,13 @@ fn only_read(list: &List) -> Option<&Word> {
 }
 
 /// Converts a command's output to a word, dropping NULs and trailing newlines.
-fn output_text(bytes: &[u8]) -> String {
+fn output_to_word(bytes: &[u8]) -> String {
     let end = bytes.iter().rposition(|byte| *byte != b'\n').map_or(0, |at| at + 1);
     match bytes[..end].contains(&0) {
-        true => carry(&bytes[..end].iter().copied().filter(|byte| *byte != 0).collect::<Vec<_>>()),
-        false => carry(&bytes[..end]),
+        true => encode_lossless(
+            &bytes[..end].iter().copied().filter(|byte| *byte != 0).collect::<Vec<_>>(),
+        ),
+        false => encode_lossless(&bytes[..end]),
     }
 }
 
@@ -319,7 +330,7 @@ struct Field {
 }
 
 /// Field splitting by `IFS`. It stops early once there are more fields than a command may have.
-fn split(pieces: &[Piece], ifs: &str) -> Vec<Field> {
+fn split_fields(pieces: &[Piece], ifs: &str) -> Vec<Field> {
     let new = || Field { text: String::new(), pattern: String::new(), glob: false, keep: false };
     let mut fields = Vec::new();
     let mut field = new();
@@ -364,7 +375,7 @@ fn split(pieces: &[Piece], ifs: &str) -> Vec<Field> {
                 }
             }
         }
-        if piece.last && (open || piece.quoted) {
+        if piece.ends_field && (open || piece.quoted) {
             fields.push(std::mem::replace(&mut field, new()));
             open = false;
         }

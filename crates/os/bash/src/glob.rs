@@ -1,14 +1,14 @@
 //! Globbing: names in the file system that match a pattern, in byte order.
 
-use posix::{Files, carry, path, pattern, uncarry};
+use posix::{Files, decode_lossless, encode_lossless, path, pattern};
 
 /// The `shopt` options that affect globbing.
 #[derive(Clone, Copy)]
 pub(crate) struct Settings {
     /// Names that begin with a dot are found too.
-    pub(crate) hidden: bool,
+    pub(crate) include_hidden: bool,
     /// Ignore case.
-    pub(crate) fold: bool,
+    pub(crate) ignore_case: bool,
 }
 
 /// The names that match; none if nothing does.
@@ -18,7 +18,7 @@ pub(crate) fn expand(
     pattern: &str,
     settings: Settings,
 ) -> Vec<String> {
-    let fits = |part: &str, name: &str| match settings.fold {
+    let fits = |part: &str, name: &str| match settings.ignore_case {
         true => pattern::matches(&part.to_lowercase(), &name.to_lowercase()),
         false => pattern::matches(part, name),
     };
@@ -31,26 +31,30 @@ pub(crate) fn expand(
         let last = at + 1 == parts.len();
         let mut next = Vec::new();
         for prefix in found {
-            let dir = path::normal(cwd, uncarry(if prefix.is_empty() { "." } else { &prefix }));
+            let dir = path::normalise(
+                cwd,
+                decode_lossless(if prefix.is_empty() { "." } else { &prefix }),
+            );
             if !part.contains(['*', '?', '[']) {
                 let plain: String = part.replace('\\', "");
                 let path = format!("{prefix}{plain}");
-                let full = path::normal(cwd, uncarry(&path));
-                if part.is_empty() || files.exists(&full) || files.link(&full).is_some() {
+                let full = path::normalise(cwd, decode_lossless(&path));
+                if part.is_empty() || files.exists(&full) || files.symlink_node(&full).is_some() {
                     next.push(if last { path } else { format!("{path}/") });
                 }
                 continue;
             }
             for name in files.list(&dir) {
-                let name = carry(&name);
-                let hidden = name.starts_with('.') && !settings.hidden && !part.starts_with('.');
+                let name = encode_lossless(&name);
+                let hidden =
+                    name.starts_with('.') && !settings.include_hidden && !part.starts_with('.');
                 if hidden || !fits(part, &name) {
                     continue;
                 }
                 let path = format!("{prefix}{name}");
                 if last {
                     next.push(path);
-                } else if files.is_dir(&path::normal(cwd, uncarry(&path))) {
+                } else if files.is_dir(&path::normalise(cwd, decode_lossless(&path))) {
                     next.push(format!("{path}/"));
                 }
             }

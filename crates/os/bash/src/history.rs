@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 #[derive(Debug, Default)]
 pub(crate) struct History {
     /// The number of lines dropped from the front.
-    gone: usize,
+    dropped_lines: usize,
     lines: VecDeque<String>,
 }
 
@@ -20,14 +20,14 @@ impl History {
         }
         if self.lines.len() == LINES_MAX {
             self.lines.pop_front();
-            self.gone += 1;
+            self.dropped_lines += 1;
         }
         self.lines.push_back(text.trim_end_matches('\n').to_string());
     }
 
     /// Lines with their numbers, from 1.
-    pub(crate) fn numbered(&self) -> impl DoubleEndedIterator<Item = (usize, &str)> {
-        self.lines.iter().enumerate().map(|(at, text)| (self.gone + at + 1, text.as_str()))
+    pub(crate) fn numbered_lines(&self) -> impl DoubleEndedIterator<Item = (usize, &str)> {
+        self.lines.iter().enumerate().map(|(at, text)| (self.dropped_lines + at + 1, text.as_str()))
     }
 
     pub(crate) fn clear(&mut self) {
@@ -48,9 +48,9 @@ impl History {
                     1
                 }
                 '\\' => 1 + rest[1..].chars().next().map_or(0, char::len_utf8),
-                '\'' if !double => single_quoted(rest, out.ends_with('$')),
+                '\'' if !double => single_quoted_len(rest, out.ends_with('$')),
                 '!' => {
-                    if let Some(event) = event(rest, out.trim().is_empty()) {
+                    if let Some(event) = parse_event(rest, out.trim().is_empty()) {
                         out.push_str(self.find(&event[1..]).ok_or(event)?);
                         rest = &rest[event.len()..];
                         changed = true;
@@ -74,7 +74,9 @@ impl History {
             return self.lines.get(self.lines.len().checked_sub(back)?).map(String::as_str);
         }
         match event.parse::<usize>() {
-            Ok(number) => self.lines.get(number.checked_sub(self.gone + 1)?).map(String::as_str),
+            Ok(number) => {
+                self.lines.get(number.checked_sub(self.dropped_lines + 1)?).map(String::as_str)
+            }
             Err(_) => self.lines.iter().rev().find(|line| line.starts_with(event)).map(|l| &**l),
         }
     }
@@ -82,7 +84,7 @@ impl History {
 
 /// Bytes of the single-quoted text that begins here, with its quotes; all that is left if it does not
 /// end. Only in `$'…'` a backslash quotes the next character.
-fn single_quoted(text: &str, backslashes: bool) -> usize {
+fn single_quoted_len(text: &str, backslashes: bool) -> usize {
     let mut escaped = false;
     let end = text[1..].find(|c| {
         let ends = c == '\'' && !escaped;
@@ -93,7 +95,7 @@ fn single_quoted(text: &str, backslashes: bool) -> usize {
 }
 
 /// The event that begins here, with its `!`.
-fn event(text: &str, first: bool) -> Option<&str> {
+fn parse_event(text: &str, first: bool) -> Option<&str> {
     let rest = &text[1..];
     if rest.starts_with('!') {
         return Some(&text[..2]);

@@ -12,21 +12,23 @@ use std::rc::Rc;
 use std::task::Poll;
 
 use executor::{TaskId, pipe};
-use posix::{End, Fd, Group, Io, Kernel, Process, SIGINT, SIGTERM, limits, path, pattern};
+use posix::{
+    Fd, Io, Kernel, Process, ProcessEnd, ProcessGroup, SIGINT, SIGTERM, limits, path, pattern,
+};
 
 use crate::arith::ERROR_TOKEN;
 use crate::flags::{ERREXIT, FUNCTRACE, NOCASEMATCH, NOEXEC, PIPEFAIL, XTRACE};
 use crate::lang::ast::*;
-use crate::lang::is_name;
-use crate::shell::{Flow, Job, Run, Shell};
+use crate::lang::is_variable_name;
+use crate::shell::{Flow, Job, RunResult, Shell};
 use crate::traps::RETURN;
-use crate::variables::{Item as ListItem, Variable};
+use crate::variables::{ArrayItem as ListItem, Variable};
 use crate::{builtins, quote, redirect};
 
 /// Capacity of a pipe, as on Linux.
 pub(crate) const PIPE_BYTES: usize = 1 << 16;
 
-type Running<'a> = Pin<Box<dyn Future<Output = Run> + 'a>>;
+type RunFuture<'a> = Pin<Box<dyn Future<Output = RunResult> + 'a>>;
 
 /// A subshell's task, which is killed when this handle is dropped.
 pub(crate) struct Child {
@@ -36,7 +38,7 @@ pub(crate) struct Child {
 }
 
 impl Child {
-    pub(crate) async fn wait(self) -> End {
+    pub(crate) async fn wait(self) -> ProcessEnd {
         self.job.wait().await
     }
 }
@@ -48,23 +50,23 @@ impl Drop for Child {
 }
 
 /// Marks a job as terminated when its task is dropped before its end.
-struct Finish(Rc<Job>);
+struct JobGuard(Rc<Job>);
 
-impl Drop for Finish {
+impl Drop for JobGuard {
     fn drop(&mut self) {
-        self.0.finish(End::Signal(SIGTERM));
+        self.0.finish(ProcessEnd::Signal(SIGTERM));
     }
 }
 
 /// The code that a subshell runs.
-enum Work {
+enum SubshellBody {
     List(Rc<List>),
     Command(Rc<Command>),
     AndOr(Rc<AndOr>),
 }
 
 /// The status with which a subshell ends.
-pub(crate) fn finish(run: Run, shell: &Shell) -> i32 {
+pub(crate) fn subshell_status(run: RunResult, shell: &Shell) -> i32 {
     match run {
         Ok(status)
         | Err(
@@ -76,17 +78,17 @@ pub(crate) fn finish(run: Run, shell: &Shell) -> i32 {
 
 /// Runs a list in a subshell.
 pub(crate) fn spawn_list(shell: Shell, list: Rc<List>, io: Io) -> Child {
-    spawn_child(shell, Work::List(list), io)
+    spawn_child(shell, SubshellBody::List(list), io)
 }
 
 /// Runs a list concurrently without waiting for it. Returns its pid.
 pub(crate) fn spawn_detached(shell: Shell, list: Rc<List>, io: Io) -> u32 {
     let pid = shell.proc.pid;
-    spawn(shell, Work::List(list), io, Job::new(0, pid, String::new()));
+    spawn(shell, SubshellBody::List(list), io, Job::new(0, pid, String::new()));
     pid
 }
 
-fn spawn_child(shell: Shell, work: Work, io: Io) -> Child {
+fn spawn_child(shell: Shell, work: SubshellBody, io: Io) -> Child {
     let kernel = shell.kernel.clone();
     let job = Job::new(0, shell.proc.pid, String::new());
     let task = spawn(shell, work, io, job.clone());
@@ -94,21 +96,21 @@ fn spawn_child(shell: Shell, work: Work, io: Io) -> Child {
 }
 
 /// Starts a subshell as a task and records its exit status in `job`.
-fn spawn(mut shell: Shell, work: Work, io: Io, job: Rc<Job>) -> TaskId {
+fn spawn(mut shell: Shell, work: SubshellBody, io: Io, job: Rc<Job>) -> TaskId {
     let (kernel, proc) = (shell.kernel.clone(), shell.proc.clone());
-    let done = Finish(job);
-    let process = proc.watch(Box::pin(async move {
+    let done = JobGuard(job);
+    let process = proc.run_main(Box::pin(async move {
         shell.exec = match &work {
-            Work::List(_) => true,
-            Work::Command(command) => matches!(command.kind, Kind::Simple { .. }),
-            Work::AndOr(and_or) => is_simple(and_or),
+            SubshellBody::List(_) => true,
+            SubshellBody::Command(command) => matches!(command.kind, CommandKind::Simple { .. }),
+            SubshellBody::AndOr(and_or) => is_simple_command(and_or),
         };
         let run = match &work {
-            Work::List(list) => shell.list(list, &io).await,
-            Work::Command(command) => shell.element(command, &io).await,
-            Work::AndOr(and_or) => shell.and_or(and_or, &io).await,
+            SubshellBody::List(list) => shell.execute_list(list, &io).await,
+            SubshellBody::Command(command) => shell.run_pipeline_element(command, &io).await,
+            SubshellBody::AndOr(and_or) => shell.run_and_or(and_or, &io).await,
         };
-        shell.leave(run, &io).await
+        shell.run_exit_trap(run, &io).await
     }));
     kernel.executor().spawn(async move {
         let end = process.await;
@@ -117,36 +119,41 @@ fn spawn(mut shell: Shell, work: Work, io: Io, job: Rc<Job>) -> TaskId {
 }
 
 /// Whether this is a single simple command, which can replace a shell that has nothing else to do.
-fn is_simple(and_or: &AndOr) -> bool {
+fn is_simple_command(and_or: &AndOr) -> bool {
     let [command] = and_or.first.commands.as_slice() else { return false };
-    let simple = matches!(command.kind, Kind::Simple { .. });
+    let simple = matches!(command.kind, CommandKind::Simple { .. });
     simple && and_or.rest.is_empty() && !and_or.first.negated
 }
 
 /// Whether the pipeline's failure triggers `set -e`. Other compound commands trigger it only
 /// through the commands inside them.
-fn can_fail(pipeline: &Pipeline) -> bool {
+fn can_trigger_errexit(pipeline: &Pipeline) -> bool {
     let [command] = pipeline.commands.as_slice() else { return !pipeline.commands.is_empty() };
-    matches!(command.kind, Kind::Simple { .. } | Kind::Subshell(_) | Kind::Arith(_) | Kind::Test(_))
+    matches!(
+        command.kind,
+        CommandKind::Simple { .. }
+            | CommandKind::Subshell(_)
+            | CommandKind::Arith(_)
+            | CommandKind::Test(_)
+    )
 }
 
 impl Shell {
-    pub(crate) fn list<'a>(&'a mut self, list: &'a List, io: &'a Io) -> Running<'a> {
+    pub(crate) fn execute_list<'a>(&'a mut self, list: &'a List, io: &'a Io) -> RunFuture<'a> {
         Box::pin(async move {
-            let lone =
-                matches!(list.as_slice(), [item] if !item.background && is_simple(&item.and_or));
-            self.exec = self.exec && lone && self.traps.is_empty();
+            let is_single_command = matches!(list.as_slice(), [item] if !item.background && is_simple_command(&item.and_or));
+            self.exec = self.exec && is_single_command && self.traps.is_empty();
             let mut status = self.status;
             for item in list {
-                if self.switches.has(NOEXEC) {
+                if self.options.has(NOEXEC) {
                     break;
                 }
                 if item.background {
                     Box::pin(self.check_fork(1, true, io)).await?;
-                    self.background(item.and_or.clone(), io);
+                    self.spawn_background(item.and_or.clone(), io);
                     status = 0;
                 } else {
-                    status = self.and_or(&item.and_or, io).await?;
+                    status = self.run_and_or(&item.and_or, io).await?;
                 }
                 self.status = status;
             }
@@ -154,34 +161,34 @@ impl Shell {
         })
     }
 
-    fn background(&mut self, and_or: Rc<AndOr>, io: &Io) {
+    fn spawn_background(&mut self, and_or: Rc<AndOr>, io: &Io) {
         let number = self.jobs.iter().map(|job| job.number).max().unwrap_or(0) + 1;
         let shell = self.job_shell();
         let job = Job::new(number, shell.proc.pid, and_or.text.clone());
-        spawn(shell, Work::AndOr(and_or), io.with(0, Fd::Null), job.clone());
+        spawn(shell, SubshellBody::AndOr(and_or), io.with_fd(0, Fd::Null), job.clone());
         self.last_background = Some(job.pid);
         self.jobs.push(job);
         // Like bash, remember only as many finished jobs as there can be processes.
-        if self.jobs.len() + self.ended.len() > limits::PROCESSES.max
-            && self.ended.pop_first().is_none()
+        if self.jobs.len() + self.finished_jobs.len() > limits::PROCESSES.max
+            && self.finished_jobs.pop_first().is_none()
             && let Some(at) = self.jobs.iter().position(|job| job.end.get().is_some())
         {
             self.jobs.remove(at);
         }
     }
 
-    async fn and_or(&mut self, and_or: &AndOr, io: &Io) -> Run {
+    async fn run_and_or(&mut self, and_or: &AndOr, io: &Io) -> RunResult {
         self.line = and_or.line;
         let count = and_or.rest.len();
-        let mut status = self.asked(&and_or.first, io, count > 0).await?;
+        let mut status = self.run_tested_pipeline(&and_or.first, io, count > 0).await?;
         for (at, (connector, pipeline)) in and_or.rest.iter().enumerate() {
             self.status = status;
             if (*connector == Connector::And) == (status == 0) {
-                status = self.asked(pipeline, io, at + 1 < count).await?;
+                status = self.run_tested_pipeline(pipeline, io, at + 1 < count).await?;
             }
         }
         self.status = status;
-        if self.proc.next_trapped().is_some() {
+        if self.proc.peek_trapped().is_some() {
             Box::pin(self.run_pending_traps(io)).await?;
         }
         Ok(status)
@@ -189,53 +196,58 @@ impl Shell {
 
     /// Runs a pipeline. If its status is tested or negated, a failure does not trigger `set -e` or
     /// the ERR trap.
-    async fn asked(&mut self, pipeline: &Pipeline, io: &Io, is_asked: bool) -> Run {
-        let before = self.asked;
-        self.asked |= is_asked || pipeline.negated;
-        let run = self.pipeline(pipeline, io).await;
-        self.asked = before;
+    async fn run_tested_pipeline(
+        &mut self,
+        pipeline: &Pipeline,
+        io: &Io,
+        is_tested: bool,
+    ) -> RunResult {
+        let before = self.is_status_tested;
+        self.is_status_tested |= is_tested || pipeline.negated;
+        let run = self.run_pipeline(pipeline, io).await;
+        self.is_status_tested = before;
         run
     }
 
-    async fn pipeline(&mut self, pipeline: &Pipeline, io: &Io) -> Run {
+    async fn run_pipeline(&mut self, pipeline: &Pipeline, io: &Io) -> RunResult {
         let began_us = self.kernel.now_us();
         // A timed command cannot replace the shell, which must print the time afterwards.
         self.exec &= pipeline.timed.is_none();
         let status = match pipeline.commands.as_slice() {
             [] => 0,
             [command] => {
-                let status = self.command(command, io).await?;
-                self.set_statuses(&[status]);
+                let status = self.run_command(command, io).await?;
+                self.set_pipestatus(&[status]);
                 status
             }
-            commands => Box::pin(self.pipe(commands, io)).await?,
+            commands => Box::pin(self.run_piped_commands(commands, io)).await?,
         };
         self.status = status;
         if let Some(posix) = pipeline.timed {
             let took_us = self.kernel.now_us() - began_us;
-            let _ = io.write(2, timed(took_us, posix).as_bytes()).await;
+            let _ = io.write(2, format_times(took_us, posix).as_bytes()).await;
         }
         if pipeline.negated {
             return Ok(i32::from(status == 0));
         }
-        if status != 0 && !self.asked && can_fail(pipeline) {
-            return Box::pin(self.failed(status, io)).await;
+        if status != 0 && !self.is_status_tested && can_trigger_errexit(pipeline) {
+            return Box::pin(self.handle_failure(status, io)).await;
         }
         Ok(status)
     }
 
     /// `PIPESTATUS`.
-    fn set_statuses(&mut self, statuses: &[i32]) {
+    fn set_pipestatus(&mut self, statuses: &[i32]) {
         self.set_list("PIPESTATUS", statuses.iter().map(i32::to_string));
     }
 
     /// Starts all elements, waits for all, and gives the last one's status.
-    async fn pipe(&mut self, commands: &[Rc<Command>], io: &Io) -> Run {
+    async fn run_piped_commands(&mut self, commands: &[Rc<Command>], io: &Io) -> RunResult {
         self.check_fork(commands.len(), false, io).await?;
         let mut children = Vec::new();
         let mut stdin = io.get(0).unwrap_or(Fd::Null);
         for (at, command) in commands.iter().enumerate() {
-            let mut child_io = io.with(0, stdin.clone());
+            let mut child_io = io.with_fd(0, stdin.clone());
             if at + 1 < commands.len() {
                 let (writer, reader) = pipe(PIPE_BYTES);
                 child_io.set(1, Fd::Writer(writer));
@@ -244,7 +256,7 @@ impl Shell {
                 stdin = Fd::Null;
             }
             // A redirection such as `2>&1` of an element sees its own pipe.
-            let work = Work::Command(command.clone());
+            let work = SubshellBody::Command(command.clone());
             children.push(spawn_child(self.subshell(), work, child_io));
         }
         drop(stdin);
@@ -253,38 +265,39 @@ impl Shell {
             for child in children {
                 ends.push(child.wait().await);
             }
-            ends.last().copied().unwrap_or(End::Status(0))
+            ends.last().copied().unwrap_or(ProcessEnd::Status(0))
         };
-        let end = self.proc.waiting(all).await;
-        let status = self.after(end).await?;
-        let statuses: Vec<i32> = ends.into_iter().map(End::status).collect();
-        self.set_statuses(&statuses);
-        match self.switches.has(PIPEFAIL) {
+        let end = self.proc.wait_foreground(all).await;
+        let status = self.handle_foreground_exit(end).await?;
+        let statuses: Vec<i32> = ends.into_iter().map(ProcessEnd::status).collect();
+        self.set_pipestatus(&statuses);
+        match self.options.has(PIPEFAIL) {
             true => Ok(statuses.into_iter().rev().find(|status| *status != 0).unwrap_or(0)),
             false => Ok(status),
         }
     }
 
     /// An element of a pipeline in its own process.
-    async fn element(&mut self, command: &Command, io: &Io) -> Run {
-        let status = self.command(command, io).await?;
-        let lone = matches!(command.kind, Kind::Subshell(_) | Kind::Simple { .. });
-        if status != 0 && !self.asked && lone && !self.exec {
-            return self.failed(status, io).await;
+    async fn run_pipeline_element(&mut self, command: &Command, io: &Io) -> RunResult {
+        let status = self.run_command(command, io).await?;
+        let is_single_command =
+            matches!(command.kind, CommandKind::Subshell(_) | CommandKind::Simple { .. });
+        if status != 0 && !self.is_status_tested && is_single_command && !self.exec {
+            return self.handle_failure(status, io).await;
         }
         Ok(status)
     }
 
     /// The status of a program that ran in the foreground. If Ctrl-C ended it, it ends the shell
     /// too, or the console's line.
-    async fn after(&self, end: End) -> Run {
-        let interrupted = self.proc.take_deferred();
-        if end == End::Signal(SIGINT) {
-            if self.proc.group == Group::Console {
+    async fn handle_foreground_exit(&self, end: ProcessEnd) -> RunResult {
+        let interrupted = self.proc.take_deferred_sigint();
+        if end == ProcessEnd::Signal(SIGINT) {
+            if self.proc.group == ProcessGroup::Console {
                 return Err(Flow::Fatal(end.status()));
             }
             if interrupted {
-                self.proc.die(SIGINT).await;
+                self.proc.die_by_signal(SIGINT).await;
             }
         }
         Ok(end.status())
@@ -292,7 +305,7 @@ impl Shell {
 
     /// Waits for a foreground program. Returns early on a fatal signal if the shell has an EXIT
     /// trap to run.
-    async fn waits(&self, program: impl Future<Output = End>) -> End {
+    async fn wait_for_program(&self, program: impl Future<Output = ProcessEnd>) -> ProcessEnd {
         let (mut program, mut signal) = (pin!(program), pin!(self.proc.until_trapped()));
         let has_exit_trap = self.traps.contains_key(&crate::traps::EXIT);
         std::future::poll_fn(|cx| {
@@ -300,11 +313,11 @@ impl Shell {
                 return Poll::Ready(end);
             }
             let number = match has_exit_trap && signal.as_mut().poll(cx).is_ready() {
-                true => self.proc.next_trapped(),
+                true => self.proc.peek_trapped(),
                 false => None,
             };
             match number.filter(|number| !self.traps.contains_key(number)) {
-                Some(number) => Poll::Ready(End::Signal(number)),
+                Some(number) => Poll::Ready(ProcessEnd::Signal(number)),
                 None => Poll::Pending,
             }
         })
@@ -312,17 +325,17 @@ impl Shell {
     }
 
     /// Waits for a subshell in the foreground.
-    pub(crate) async fn wait_for(&self, child: Child) -> Run {
-        let end = self.proc.waiting(self.waits(child.wait())).await;
-        self.after(end).await
+    pub(crate) async fn wait_for_subshell(&self, child: Child) -> RunResult {
+        let end = self.proc.wait_foreground(self.wait_for_program(child.wait())).await;
+        self.handle_foreground_exit(end).await
     }
 
-    pub(crate) fn command<'a>(&'a mut self, command: &'a Command, io: &'a Io) -> Running<'a> {
+    pub(crate) fn run_command<'a>(&'a mut self, command: &'a Command, io: &'a Io) -> RunFuture<'a> {
         Box::pin(async move {
-            if let Kind::Simple { assigns, words } = &command.kind {
-                return self.simple(assigns, words, &command.redirects, io).await;
+            if let CommandKind::Simple { assigns, words } = &command.kind {
+                return self.run_simple_command(assigns, words, &command.redirects, io).await;
             }
-            if let Kind::Function { name, body } = &command.kind {
+            if let CommandKind::Function { name, body } = &command.kind {
                 self.functions.insert(name.clone(), body.clone());
                 return Ok(0);
             }
@@ -332,27 +345,27 @@ impl Shell {
             };
             Box::pin(self.check_depth(&io)).await?;
             self.depth += 1;
-            let run = Box::pin(self.compound(&command.kind, &io)).await;
+            let run = Box::pin(self.run_compound(&command.kind, &io)).await;
             self.depth -= 1;
             if !command.redirects.is_empty() {
-                self.kernel.touch_data_dirs();
-                self.kernel.return_data_dirs();
+                self.kernel.mark_data_dirs_dirty();
+                self.kernel.write_back_data_dirs();
             }
             run
         })
     }
 
     /// Prints a trace line, as `set -x` does.
-    pub(crate) async fn trace(&self, text: &str, io: &Io) {
+    pub(crate) async fn print_xtrace(&self, text: &str, io: &Io) {
         let prompt = self.var("PS4").unwrap_or("+ ");
         let first = prompt.chars().next().unwrap_or('+').to_string();
-        let deeper = first.repeat(self.nested as usize);
-        let _ = io.write(2, &posix::uncarry(&format!("{deeper}{prompt}{text}\n"))).await;
+        let deeper = first.repeat(self.eval_depth as usize);
+        let _ = io.write(2, &posix::decode_lossless(&format!("{deeper}{prompt}{text}\n"))).await;
     }
 }
 
 /// The output of `time`. Programs take virtual time but no CPU time.
-fn timed(took_us: u64, posix: bool) -> String {
+fn format_times(took_us: u64, posix: bool) -> String {
     let (seconds, ms) = (took_us / 1_000_000, took_us / 1_000 % 1_000);
     if posix {
         return format!("real {seconds}.{:02}\nuser 0.00\nsys 0.00\n", ms / 10);

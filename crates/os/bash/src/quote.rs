@@ -8,12 +8,12 @@ fn is_control(c: char) -> bool {
 }
 
 /// `'...'`.
-pub(crate) fn single(text: &str) -> String {
+pub(crate) fn single_quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', "'\\''"))
 }
 
 /// `$'...'`.
-fn ansi(text: &str) -> String {
+fn ansi_c_quote(text: &str) -> String {
     let mut out = String::from("$'");
     for c in text.chars() {
         match c {
@@ -34,33 +34,33 @@ fn ansi(text: &str) -> String {
     out + "'"
 }
 
-fn is_special(text: &str) -> bool {
+fn needs_quoting(text: &str) -> bool {
     text.contains(|c| SPECIAL.contains(c)) || text.starts_with(['~', '#'])
 }
 
 /// As `set -x` shows a word, and `set` a value: quoted where it must be.
-pub(crate) fn word(text: &str) -> String {
+pub(crate) fn quote_if_needed(text: &str) -> String {
     match text {
-        _ if text.contains(is_control) => ansi(text),
-        _ if is_special(text) => single(text),
+        _ if text.contains(is_control) => ansi_c_quote(text),
+        _ if needs_quoting(text) => single_quote(text),
         _ => text.into(),
     }
 }
 
-/// Like [`word`], but also quotes an empty word.
-pub(crate) fn word_or_empty(text: &str) -> String {
-    if text.is_empty() { "''".into() } else { word(text) }
+/// Like [`quote_if_needed`], but also quotes an empty word.
+pub(crate) fn quote_argument(text: &str) -> String {
+    if text.is_empty() { "''".into() } else { quote_if_needed(text) }
 }
 
 /// `${name@Q}`: always quoted.
-pub(crate) fn always(text: &str) -> String {
-    if text.contains(is_control) { ansi(text) } else { single(text) }
+pub(crate) fn quote_always(text: &str) -> String {
+    if text.contains(is_control) { ansi_c_quote(text) } else { single_quote(text) }
 }
 
 /// `"..."`, as `declare -p` shows a value.
-pub(crate) fn double(text: &str) -> String {
+pub(crate) fn double_quote(text: &str) -> String {
     if text.contains(is_control) {
-        return ansi(text);
+        return ansi_c_quote(text);
     }
     let mut out = String::from("\"");
     for c in text.chars() {
@@ -73,20 +73,20 @@ pub(crate) fn double(text: &str) -> String {
 }
 
 /// Quotes the key of an associative array.
-pub(crate) fn key(text: &str) -> String {
-    if text.is_empty() || is_special(text) || text.contains(is_control) {
-        return double(text);
+pub(crate) fn quote_array_key(text: &str) -> String {
+    if text.is_empty() || needs_quoting(text) || text.contains(is_control) {
+        return double_quote(text);
     }
     text.into()
 }
 
 /// `%q` of `printf`: with backslashes.
-pub(crate) fn backslashes(text: &str) -> String {
+pub(crate) fn backslash_quote(text: &str) -> String {
     if text.is_empty() {
         return "''".into();
     }
     if text.contains(is_control) {
-        return ansi(text);
+        return ansi_c_quote(text);
     }
     let (mut out, mut before) = (String::new(), None);
     for c in text.chars() {

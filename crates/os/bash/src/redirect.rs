@@ -5,7 +5,9 @@ use std::pin::pin;
 use std::task::Poll;
 
 use executor::pipe;
-use posix::{CallResult, Fd, FsError, IS_DIRECTORY, Io, Kind, NO_DEVICE, NOT_FOUND, path, uncarry};
+use posix::{
+    CallResult, Fd, FsError, IS_DIRECTORY, Io, Kind, NO_DEVICE, NOT_FOUND, decode_lossless, path,
+};
 
 use crate::flags::NOCLOBBER;
 use crate::lang::ast::*;
@@ -16,7 +18,7 @@ const CONNECT_TIMEOUT_US: u64 = 127_000_000;
 
 /// How a file is opened.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Mode {
+enum OpenMode {
     Read,
     /// `<>`: creates the file if it is missing and does not truncate it.
     ReadWrite,
@@ -32,50 +34,57 @@ pub(crate) async fn apply(
     redirects: &[Redirect],
     io: &Io,
 ) -> Result<Result<Io, i32>, Flow> {
-    let mut io = io.over();
+    let mut io = io.with_new_layer();
     for redirect in redirects {
         let outer = io.clone();
         let (target, mode) = match &redirect.kind {
             RedirectKind::Text(word) => {
-                let text = shell.text(word, &outer).await?;
-                io.set(redirect.fd, text_fd(uncarry(&text)));
+                let text = shell.expand_to_string(word, &outer).await?;
+                io.set(redirect.fd, heredoc_fd(decode_lossless(&text)));
                 continue;
             }
             RedirectKind::Duplicate(word) => {
-                let text = shell.text(word, &outer).await?;
+                let text = shell.expand_to_string(word, &outer).await?;
                 let is_number = text.trim_end_matches('-').bytes().all(|b| b.is_ascii_digit());
                 if !is_number && redirect.fd == 1 {
                     // `>&$file` is `&>$file`.
-                    (word, Mode::Write { forced: false })
-                } else if duplicate(&mut io, redirect.fd, &text) {
+                    (word, OpenMode::Write { forced: false })
+                } else if duplicate_fd(&mut io, redirect.fd, &text) {
                     continue;
                 } else {
                     let why = if is_number { "Bad file descriptor" } else { "ambiguous redirect" };
-                    shell.complain(&outer, format!("{text}: {why}")).await;
+                    shell.print_error(&outer, format!("{text}: {why}")).await;
                     return Ok(Err(1));
                 }
             }
-            RedirectKind::Read(word) => (word, Mode::Read),
-            RedirectKind::ReadWrite(word) => (word, Mode::ReadWrite),
-            RedirectKind::Write { target, forced } => (target, Mode::Write { forced: *forced }),
-            RedirectKind::Append(word) => (word, Mode::Append),
-            RedirectKind::Both { target, append: true } => (target, Mode::Append),
-            RedirectKind::Both { target, append: false } => (target, Mode::Write { forced: false }),
+            RedirectKind::Read(word) => (word, OpenMode::Read),
+            RedirectKind::ReadWrite(word) => (word, OpenMode::ReadWrite),
+            RedirectKind::Write { target, forced } => (target, OpenMode::Write { forced: *forced }),
+            RedirectKind::Append(word) => (word, OpenMode::Append),
+            RedirectKind::Both { target, append: true } => (target, OpenMode::Append),
+            RedirectKind::Both { target, append: false } => {
+                (target, OpenMode::Write { forced: false })
+            }
         };
-        let names = shell.fields(std::slice::from_ref(target), &outer).await?;
+        let names = shell.expand_words(std::slice::from_ref(target), &outer).await?;
         let [name] = names.as_slice() else {
-            shell.complain(&outer, format!("{}: ambiguous redirect", source(target))).await;
+            shell.print_error(&outer, format!("{}: ambiguous redirect", source_text(target))).await;
             return Ok(Err(1));
         };
-        for (fd, to) in shell.opened.drain(..) {
+        for (fd, to) in shell.substitution_fds.drain(..) {
             io.set(fd, to);
         }
-        let opened = match special(shell, &io, name) {
+        let opened = match open_special_file(shell, &io, name) {
             Some(opened) => opened,
             None if name.starts_with("/dev/udp/") => Err("not in this lab"),
-            None if name.starts_with("/dev/tcp/") => Box::pin(connect(shell, name, &outer)).await,
+            None if name.starts_with("/dev/tcp/") => {
+                Box::pin(connect_tcp(shell, name, &outer)).await
+            }
             None => {
-                shell.kernel.fetch_data_dirs(&[path::normal(&shell.cwd, uncarry(name))]).await;
+                shell
+                    .kernel
+                    .fetch_data_dirs(&[path::normalise(&shell.cwd, decode_lossless(name))])
+                    .await;
                 open(shell, name, mode)
             }
         };
@@ -87,20 +96,20 @@ pub(crate) async fn apply(
                 io.set(redirect.fd, fd);
             }
             Err(error) => {
-                shell.complain(&outer, format!("{name}: {error}")).await;
+                shell.print_error(&outer, format!("{name}: {error}")).await;
                 return Ok(Err(1));
             }
         }
     }
     // Add the descriptors of the command's process substitutions.
-    for (fd, to) in shell.opened.drain(..) {
+    for (fd, to) in shell.substitution_fds.drain(..) {
         io.set(fd, to);
     }
     Ok(Ok(io))
 }
 
 /// Resolves paths that refer to an open descriptor or the terminal.
-fn special(shell: &Shell, io: &Io, name: &str) -> Option<Result<Fd, FsError>> {
+fn open_special_file(shell: &Shell, io: &Io, name: &str) -> Option<Result<Fd, FsError>> {
     let fd = match name {
         "/dev/stdin" => 0,
         "/dev/stdout" => 1,
@@ -118,7 +127,7 @@ fn special(shell: &Shell, io: &Io, name: &str) -> Option<Result<Fd, FsError>> {
 }
 
 /// Opens `/dev/tcp/HOST/PORT`.
-async fn connect(shell: &Shell, name: &str, io: &Io) -> Result<Fd, FsError> {
+async fn connect_tcp(shell: &Shell, name: &str, io: &Io) -> Result<Fd, FsError> {
     let (host, port) = name.trim_start_matches("/dev/tcp/").split_once('/').ok_or(NOT_FOUND)?;
     let address = match (shell.kernel.resolve(host), port.parse::<u16>()) {
         (Some(address), Ok(port)) if address.contains(':') && !address.starts_with('[') => {
@@ -126,11 +135,11 @@ async fn connect(shell: &Shell, name: &str, io: &Io) -> Result<Fd, FsError> {
         }
         (Some(address), Ok(port)) => format!("{address}:{port}"),
         (_, Ok(_)) => {
-            shell.complain(io, format!("{host}: Name or service not known")).await;
+            shell.print_error(io, format!("{host}: Name or service not known")).await;
             return Err("Invalid argument");
         }
         (_, Err(_)) => {
-            shell.complain(io, format!("{port}: Servname not supported for ai_socktype")).await;
+            shell.print_error(io, format!("{port}: Servname not supported for ai_socktype")).await;
             return Err("Invalid argument");
         }
     };
@@ -144,13 +153,13 @@ async fn connect(shell: &Shell, name: &str, io: &Io) -> Result<Fd, FsError> {
     })
     .await;
     if let Err(error) = connected {
-        shell.complain(io, format!("connect: {error}")).await;
+        shell.print_error(io, format!("connect: {error}")).await;
     }
     connected
 }
 
 /// `2>&1`, `2>&-` and, to move a descriptor, `2>&3-`.
-fn duplicate(io: &mut Io, fd: u32, text: &str) -> bool {
+fn duplicate_fd(io: &mut Io, fd: u32, text: &str) -> bool {
     if text == "-" {
         io.close(fd);
         return true;
@@ -168,16 +177,16 @@ fn duplicate(io: &mut Io, fd: u32, text: &str) -> bool {
     true
 }
 
-fn open(shell: &Shell, name: &str, mode: Mode) -> Result<Fd, FsError> {
+fn open(shell: &Shell, name: &str, mode: OpenMode) -> Result<Fd, FsError> {
     if name.is_empty() {
         return Err(NOT_FOUND);
     }
-    let path = path::normal(&shell.cwd, uncarry(name));
+    let path = path::normalise(&shell.cwd, decode_lossless(name));
     let files = shell.kernel.files();
     let kind = match mode {
-        Mode::Read => files.readable(&path)?,
-        Mode::Write { forced: false }
-            if shell.switches.has(NOCLOBBER) && matches!(files.kind(&path), Ok(Kind::File(_))) =>
+        OpenMode::Read => files.open_for_read(&path)?,
+        OpenMode::Write { forced: false }
+            if shell.options.has(NOCLOBBER) && matches!(files.kind(&path), Ok(Kind::File(_))) =>
         {
             return Err("cannot overwrite existing file");
         }
@@ -190,18 +199,18 @@ fn open(shell: &Shell, name: &str, mode: Mode) -> Result<Fd, FsError> {
         // Opening follows links, so this is never one.
         Kind::Link(_) => Err(posix::NOT_FOUND),
         Kind::File(file) => {
-            if matches!(mode, Mode::Write { .. }) {
+            if matches!(mode, OpenMode::Write { .. }) {
                 let mut data = file.borrow_mut();
                 data.bytes.clear();
                 data.modified_us = shell.kernel.wall_us();
             }
-            Ok(Fd::file(&shell.kernel, file, mode == Mode::Append))
+            Ok(Fd::file(&shell.kernel, file, mode == OpenMode::Append))
         }
     }
 }
 
 /// A here-document is a pipe that holds all of its text and has no writer left.
-fn text_fd(text: Vec<u8>) -> Fd {
+fn heredoc_fd(text: Vec<u8>) -> Fd {
     let (writer, reader) = pipe(text.len().max(1));
     // The pipe is large enough, so the write is done at its first poll.
     let mut write = Box::pin(async move { writer.write(&text).await });
@@ -211,11 +220,11 @@ fn text_fd(text: Vec<u8>) -> Fd {
     Fd::Reader(reader)
 }
 
-fn source(word: &Word) -> String {
+fn source_text(word: &Word) -> String {
     word.iter()
         .map(|part| match part {
-            Part::Literal(text) | Part::Quoted(text) => text.clone(),
-            Part::Param(param) => format!("${}", param.name),
+            WordPart::Literal(text) | WordPart::Quoted(text) => text.clone(),
+            WordPart::Param(param) => format!("${}", param.name),
             _ => String::new(),
         })
         .collect()

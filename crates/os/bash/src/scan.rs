@@ -6,16 +6,16 @@
 //! [`crate::lang`] does, but never fails. Words that are known only at run time have no value.
 
 /// Looks a variable up.
-pub type Lookup<'a> = &'a dyn Fn(&str) -> Option<String>;
+pub type VariableLookup<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 /// A simple command. A word without a value is one that depends on more than variables.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Simple {
+pub struct SimpleCommand {
     pub assigns: Vec<(String, Option<String>)>,
     pub words: Vec<Option<String>>,
 }
 
-impl Simple {
+impl SimpleCommand {
     fn is_empty(&self) -> bool {
         self.assigns.is_empty() && self.words.is_empty()
     }
@@ -30,10 +30,10 @@ pub enum Quote {
 
 /// The last word, which may be empty. Positions are in bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Current {
+pub struct LastWord {
     pub start: usize,
     /// The end of the word, excluding a trailing backslash that has nothing to quote.
-    pub kept: usize,
+    pub end: usize,
     pub value: Option<String>,
     /// The quote that is open.
     pub quote: Quote,
@@ -41,35 +41,35 @@ pub struct Current {
 
 /// The syntactic context at the end of the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum EndContext {
     /// The name of a command, or an assignment before one.
     Command,
     Argument,
     /// The file of a redirection.
-    Target,
+    RedirectTarget,
     /// A variable's name, which begins at this byte.
-    Name {
+    VariableName {
         from: usize,
         braces: bool,
     },
     /// A comment, arithmetic, the text of a here-document and the like.
-    Nothing,
+    Other,
 }
 
 /// The result of a scan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Scan {
     /// The commands that are finished, in the order in which they end.
-    pub commands: Vec<Simple>,
+    pub commands: Vec<SimpleCommand>,
     /// The command at the end, without its last word.
-    pub last: Simple,
-    pub word: Current,
-    pub place: Place,
+    pub last: SimpleCommand,
+    pub word: LastWord,
+    pub context: EndContext,
 }
 
 /// The simple commands of a whole line.
-pub fn commands(line: &str, lookup: Lookup<'_>) -> Vec<Simple> {
-    let mut reader = Reader::new(line, lookup);
+pub fn simple_commands(line: &str, lookup: VariableLookup<'_>) -> Vec<SimpleCommand> {
+    let mut reader = Scanner::new(line, lookup);
     reader.run();
     while let Some(mut level) = reader.levels.pop() {
         level.end_command(&mut reader.done, &mut reader.heredocs);
@@ -78,27 +78,27 @@ pub fn commands(line: &str, lookup: Lookup<'_>) -> Vec<Simple> {
 }
 
 /// Scans a text and reports the context at its end.
-pub fn scan(text: &str, lookup: Lookup<'_>) -> Scan {
-    let mut reader = Reader::new(text, lookup);
+pub fn scan(text: &str, lookup: VariableLookup<'_>) -> Scan {
+    let mut reader = Scanner::new(text, lookup);
     reader.run();
     let end = text.len();
     let level = reader.levels.pop().unwrap_or_default();
-    let place = match (reader.end, level.redirect) {
-        (Some(place), _) => place,
-        _ if matches!(level.kind, Kind::Arithmetic(_)) => Place::Nothing,
-        (None, Some(Redirect::File)) => Place::Target,
-        (None, Some(_)) => Place::Nothing,
-        (None, None) if level.at_command => Place::Command,
-        (None, None) => Place::Argument,
+    let context = match (reader.end, level.redirect) {
+        (Some(context), _) => context,
+        _ if matches!(level.kind, NestingKind::Arithmetic(_)) => EndContext::Other,
+        (None, Some(Redirect::File)) => EndContext::RedirectTarget,
+        (None, Some(_)) => EndContext::Other,
+        (None, None) if level.at_command => EndContext::Command,
+        (None, None) => EndContext::Argument,
     };
-    let word = level.word.unwrap_or_else(|| Word::at(end));
+    let word = level.word.unwrap_or_else(|| Word::starting_at(end));
     let (start, value, quote) = (word.start, word.value, word.quote);
-    let word = Current { start, kept: reader.kept.unwrap_or(end), value, quote };
-    Scan { commands: reader.done, last: level.simple, word, place }
+    let word = LastWord { start, end: reader.word_end.unwrap_or(end), value, quote };
+    Scan { commands: reader.done, last: level.simple, word, context }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
+enum NestingKind {
     Top,
     /// `( )` or `$( )`; a substitution is part of a word around it.
     Parenthesis {
@@ -131,7 +131,7 @@ struct Word {
 }
 
 impl Word {
-    fn at(start: usize) -> Word {
+    fn starting_at(start: usize) -> Word {
         Word { start, value: Some(String::new()), quote: Quote::None, quoted: false }
     }
 
@@ -144,17 +144,17 @@ impl Word {
 
 /// One nesting of commands.
 #[derive(Debug)]
-struct Level {
-    kind: Kind,
-    simple: Simple,
+struct NestingLevel {
+    kind: NestingKind,
+    simple: SimpleCommand,
     at_command: bool,
     word: Option<Word>,
     redirect: Option<Redirect>,
 }
 
-impl Default for Level {
+impl Default for NestingLevel {
     fn default() -> Self {
-        Level::new(Kind::Top)
+        NestingLevel::new(NestingKind::Top)
     }
 }
 
@@ -162,9 +162,15 @@ impl Default for Level {
 const KEYWORDS: &[&str] =
     &["if", "then", "else", "elif", "fi", "do", "done", "while", "until", "!", "{", "}", "time"];
 
-impl Level {
-    fn new(kind: Kind) -> Level {
-        Level { kind, simple: Simple::default(), at_command: true, word: None, redirect: None }
+impl NestingLevel {
+    fn new(kind: NestingKind) -> NestingLevel {
+        NestingLevel {
+            kind,
+            simple: SimpleCommand::default(),
+            at_command: true,
+            word: None,
+            redirect: None,
+        }
     }
 
     fn end_word(&mut self, heredocs: &mut Vec<(String, bool)>) {
@@ -174,14 +180,14 @@ impl Level {
                 heredocs.push((word.value.unwrap_or_default(), tabs));
             }
             Some(_) => {}
-            None if self.at_command => self.first_word(word),
+            None if self.at_command => self.push_first_word(word),
             None => self.simple.words.push(word.value),
         }
     }
 
-    fn first_word(&mut self, word: Word) {
+    fn push_first_word(&mut self, word: Word) {
         let text = word.value.as_deref().unwrap_or_default();
-        if let Some((name, value)) = assignment(text) {
+        if let Some((name, value)) = split_assignment(text) {
             let value = word.value.is_some().then(|| value.to_string());
             self.simple.assigns.push((name.to_string(), value));
         } else if word.quoted || !KEYWORDS.contains(&text) {
@@ -190,7 +196,7 @@ impl Level {
         }
     }
 
-    fn end_command(&mut self, done: &mut Vec<Simple>, heredocs: &mut Vec<(String, bool)>) {
+    fn end_command(&mut self, done: &mut Vec<SimpleCommand>, heredocs: &mut Vec<(String, bool)>) {
         self.end_word(heredocs);
         self.redirect = None;
         let simple = std::mem::take(&mut self.simple);
@@ -202,33 +208,33 @@ impl Level {
 }
 
 /// Splits `NAME=value`.
-pub fn assignment(text: &str) -> Option<(&str, &str)> {
-    text.split_once('=').filter(|(name, _)| crate::lang::is_name(name))
+pub fn split_assignment(text: &str) -> Option<(&str, &str)> {
+    text.split_once('=').filter(|(name, _)| crate::lang::is_variable_name(name))
 }
 
-struct Reader<'a> {
+struct Scanner<'a> {
     text: &'a str,
     at: usize,
-    lookup: Lookup<'a>,
-    levels: Vec<Level>,
-    done: Vec<Simple>,
+    lookup: VariableLookup<'a>,
+    levels: Vec<NestingLevel>,
+    done: Vec<SimpleCommand>,
     heredocs: Vec<(String, bool)>,
     /// Set when the text ends inside something that is no word.
-    end: Option<Place>,
-    kept: Option<usize>,
+    end: Option<EndContext>,
+    word_end: Option<usize>,
 }
 
-impl<'a> Reader<'a> {
-    fn new(text: &'a str, lookup: Lookup<'a>) -> Reader<'a> {
-        Reader {
+impl<'a> Scanner<'a> {
+    fn new(text: &'a str, lookup: VariableLookup<'a>) -> Scanner<'a> {
+        Scanner {
             text,
             at: 0,
             lookup,
-            levels: vec![Level::default()],
+            levels: vec![NestingLevel::default()],
             done: Vec::new(),
             heredocs: Vec::new(),
             end: None,
-            kept: None,
+            word_end: None,
         }
     }
 
@@ -240,41 +246,41 @@ impl<'a> Reader<'a> {
         &self.text[self.at..]
     }
 
-    fn take(&mut self, prefix: &str) -> bool {
-        let there = self.rest().starts_with(prefix);
-        if there {
+    fn eat(&mut self, prefix: &str) -> bool {
+        let is_match = self.rest().starts_with(prefix);
+        if is_match {
             self.at += prefix.len();
         }
-        there
+        is_match
     }
 
-    fn level(&mut self) -> &mut Level {
+    fn current_level(&mut self) -> &mut NestingLevel {
         self.levels.last_mut().expect("the top level is never left before the end")
     }
 
-    fn word(&mut self) -> &mut Word {
+    fn current_word(&mut self) -> &mut Word {
         let at = self.at;
-        self.level().word.get_or_insert_with(|| Word::at(at))
+        self.current_level().word.get_or_insert_with(|| Word::starting_at(at))
     }
 
     fn run(&mut self) {
         while self.end.is_none()
             && let Some(c) = self.peek()
         {
-            let level = self.level();
-            if let Kind::Arithmetic(depth) = level.kind {
-                self.arithmetic(c, depth);
+            let level = self.current_level();
+            if let NestingKind::Arithmetic(depth) = level.kind {
+                self.scan_arithmetic(c, depth);
                 continue;
             }
             match level.word.as_ref().map_or(Quote::None, |word| word.quote) {
-                Quote::Single => self.in_single(c),
-                Quote::Double => self.in_double(c),
-                Quote::None => self.bare(c),
+                Quote::Single => self.scan_single_quoted(c),
+                Quote::Double => self.scan_double_quoted(c),
+                Quote::None => self.scan_unquoted(c),
             }
         }
     }
 
-    fn arithmetic(&mut self, c: char, depth: u32) {
+    fn scan_arithmetic(&mut self, c: char, depth: u32) {
         self.at += c.len_utf8();
         let depth = match c {
             '(' => depth + 1,
@@ -284,13 +290,13 @@ impl<'a> Reader<'a> {
         if depth == 0 {
             self.levels.pop();
         } else {
-            self.level().kind = Kind::Arithmetic(depth);
+            self.current_level().kind = NestingKind::Arithmetic(depth);
         }
     }
 
-    fn in_single(&mut self, c: char) {
+    fn scan_single_quoted(&mut self, c: char) {
         self.at += c.len_utf8();
-        let word = self.word();
+        let word = self.current_word();
         if c == '\'' {
             word.quote = Quote::None;
         } else {
@@ -298,38 +304,38 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn in_double(&mut self, c: char) {
+    fn scan_double_quoted(&mut self, c: char) {
         match c {
             '"' => {
                 self.at += 1;
-                self.word().quote = Quote::None;
+                self.current_word().quote = Quote::None;
             }
-            '\\' => self.backslash("$`\"\\"),
-            '$' => self.dollar(true),
-            '`' => self.backquote(),
+            '\\' => self.scan_backslash("$`\"\\"),
+            '$' => self.scan_dollar(true),
+            '`' => self.scan_backquote(),
             c => self.push(c),
         }
     }
 
     fn push(&mut self, c: char) {
-        self.word().push(c.encode_utf8(&mut [0; 4]));
+        self.current_word().push(c.encode_utf8(&mut [0; 4]));
         self.at += c.len_utf8();
     }
 
     /// A backslash; it quotes all characters if `only` is empty.
-    fn backslash(&mut self, only: &str) {
+    fn scan_backslash(&mut self, only: &str) {
         let at = self.at;
         let next = self.text[at + 1..].chars().next();
         match next {
             None => {
-                self.word();
-                self.kept = Some(at);
+                self.current_word();
+                self.word_end = Some(at);
                 self.at += 1;
             }
             Some('\n') => self.at += 2,
             Some(c) => {
                 let quotes = only.is_empty() || only.contains(c);
-                let word = self.word();
+                let word = self.current_word();
                 word.quoted = true;
                 if !quotes {
                     word.push("\\");
@@ -340,32 +346,33 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn bare(&mut self, c: char) {
+    fn scan_unquoted(&mut self, c: char) {
         match c {
             ' ' | '\t' | '\r' => {
                 self.at += 1;
                 let Some(level) = self.levels.last_mut() else { return };
                 level.end_word(&mut self.heredocs);
             }
-            '\n' => self.newline(),
-            ';' | '|' | '&' => self.operator(),
-            '<' | '>' => self.redirection(),
+            '\n' => self.scan_newline(),
+            ';' | '|' | '&' => self.scan_operator(),
+            '<' | '>' => self.scan_redirection(),
             '(' => {
                 self.at += 1;
-                self.levels.push(Level::new(Kind::Parenthesis { substitution: false }));
+                self.levels
+                    .push(NestingLevel::new(NestingKind::Parenthesis { substitution: false }));
             }
-            ')' => self.closing(),
-            '#' if self.level().word.is_none() => self.comment(),
+            ')' => self.scan_close_paren(),
+            '#' if self.current_level().word.is_none() => self.skip_comment(),
             '\'' | '"' => {
                 let quote = if c == '"' { Quote::Double } else { Quote::Single };
-                let word = self.word();
+                let word = self.current_word();
                 (word.quote, word.quoted) = (quote, true);
                 self.at += 1;
             }
-            '\\' => self.backslash(""),
-            '$' => self.dollar(false),
-            '`' => self.backquote(),
-            '~' if self.level().word.is_none() => self.tilde(),
+            '\\' => self.scan_backslash(""),
+            '$' => self.scan_dollar(false),
+            '`' => self.scan_backquote(),
+            '~' if self.current_level().word.is_none() => self.scan_tilde(),
             c => self.push(c),
         }
     }
@@ -375,14 +382,14 @@ impl<'a> Reader<'a> {
         level.end_command(&mut self.done, &mut self.heredocs);
     }
 
-    fn newline(&mut self) {
+    fn scan_newline(&mut self) {
         self.at += 1;
         self.end_command();
         for (end, tabs) in std::mem::take(&mut self.heredocs) {
             loop {
                 let Some(length) = self.rest().find('\n') else {
                     self.at = self.text.len();
-                    self.end = Some(Place::Nothing);
+                    self.end = Some(EndContext::Other);
                     return;
                 };
                 let line = &self.rest()[..length];
@@ -395,17 +402,17 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn operator(&mut self) {
+    fn scan_operator(&mut self) {
         if self.rest().starts_with("&>") {
             self.at += 1;
-            return self.redirection();
+            return self.scan_redirection();
         }
         self.at += 1;
         self.end_command();
     }
 
-    fn redirection(&mut self) {
-        let level = self.level();
+    fn scan_redirection(&mut self) {
+        let level = self.current_level();
         let is_number = |word: &Word| {
             let digits = |text: &String| text.bytes().all(|byte| byte.is_ascii_digit());
             !word.quoted && word.value.as_ref().is_some_and(digits)
@@ -428,95 +435,95 @@ impl<'a> Reader<'a> {
             (">", Redirect::File),
             ("<", Redirect::File),
         ];
-        let kind = kinds.into_iter().find(|(sign, _)| self.take(sign));
-        self.level().redirect = kind.map(|(_, kind)| kind);
+        let kind = kinds.into_iter().find(|(sign, _)| self.eat(sign));
+        self.current_level().redirect = kind.map(|(_, kind)| kind);
     }
 
-    fn comment(&mut self) {
+    fn skip_comment(&mut self) {
         match self.rest().find('\n') {
             Some(length) => self.at += length,
             None => {
                 self.at = self.text.len();
-                self.end = Some(Place::Nothing);
+                self.end = Some(EndContext::Other);
             }
         }
     }
 
-    fn closing(&mut self) {
+    fn scan_close_paren(&mut self) {
         self.at += 1;
         self.end_command();
         // Without an open parenthesis it ends the pattern of a `case`.
-        if matches!(self.level().kind, Kind::Parenthesis { .. }) {
-            self.leave();
+        if matches!(self.current_level().kind, NestingKind::Parenthesis { .. }) {
+            self.pop_level();
         }
     }
 
     /// Leaves a nesting level. A word that contains a substitution is known only at run time.
-    fn leave(&mut self) {
+    fn pop_level(&mut self) {
         self.end_command();
         let kind = self.levels.pop().map(|level| level.kind);
-        if kind == Some(Kind::Parenthesis { substitution: false }) {
+        if kind == Some(NestingKind::Parenthesis { substitution: false }) {
             // Only a redirection or an operator can follow; `name()` names a function.
-            let level = self.level();
-            (level.word, level.simple) = (None, Simple::default());
+            let level = self.current_level();
+            (level.word, level.simple) = (None, SimpleCommand::default());
         }
     }
 
-    fn backquote(&mut self) {
-        if self.level().kind == Kind::Backquote {
+    fn scan_backquote(&mut self) {
+        if self.current_level().kind == NestingKind::Backquote {
             self.at += 1;
-            return self.leave();
+            return self.pop_level();
         }
-        self.word().value = None;
+        self.current_word().value = None;
         self.at += 1;
-        self.levels.push(Level::new(Kind::Backquote));
+        self.levels.push(NestingLevel::new(NestingKind::Backquote));
     }
 
-    fn tilde(&mut self) {
+    fn scan_tilde(&mut self) {
         let rest = &self.rest()[1..];
         let home = rest.is_empty() || rest.starts_with(['/', ' ', '\n', ';']);
         match (self.lookup)("HOME").filter(|_| home) {
             Some(home) => {
-                self.word().push(&home);
+                self.current_word().push(&home);
                 self.at += 1;
             }
             None => self.push('~'),
         }
     }
 
-    fn dollar(&mut self, quoted: bool) {
+    fn scan_dollar(&mut self, quoted: bool) {
         let start = self.at;
-        self.word();
+        self.current_word();
         self.at += 1;
         match self.peek() {
-            None => self.end = Some(Place::Name { from: self.at, braces: false }),
+            None => self.end = Some(EndContext::VariableName { from: self.at, braces: false }),
             Some('(') => {
-                self.word().value = None;
-                let arithmetic = self.take("((");
+                self.current_word().value = None;
+                let arithmetic = self.eat("((");
                 self.at += usize::from(!arithmetic);
-                let kind = Kind::Parenthesis { substitution: true };
-                let kind = if arithmetic { Kind::Arithmetic(2) } else { kind };
-                self.levels.push(Level::new(kind));
+                let kind = NestingKind::Parenthesis { substitution: true };
+                let kind = if arithmetic { NestingKind::Arithmetic(2) } else { kind };
+                self.levels.push(NestingLevel::new(kind));
             }
-            Some('{') => self.braces(quoted),
-            Some('\'') if !quoted => self.ansi(),
+            Some('{') => self.scan_braced_param(quoted),
+            Some('\'') if !quoted => self.scan_ansi_quoted(),
             Some('"') if !quoted => {}
             Some(c) if c.is_ascii_alphabetic() || c == '_' => {
-                let name = self.name();
+                let name = self.scan_name();
                 if self.peek().is_none() {
-                    self.end = Some(Place::Name { from: start + 1, braces: false });
+                    self.end = Some(EndContext::VariableName { from: start + 1, braces: false });
                 }
-                self.expand(name, quoted);
+                self.expand_variable(name, quoted);
             }
             Some(c) if c.is_ascii_digit() || "?$!#@*-".contains(c) => {
-                self.word().value = None;
+                self.current_word().value = None;
                 self.at += 1;
             }
-            Some(_) => self.word().push("$"),
+            Some(_) => self.current_word().push("$"),
         }
     }
 
-    fn name(&mut self) -> &'a str {
+    fn scan_name(&mut self) -> &'a str {
         let rest = self.rest();
         let ends = |c: char| !(c.is_ascii_alphanumeric() || c == '_');
         let name = &rest[..rest.find(ends).unwrap_or(rest.len())];
@@ -525,33 +532,33 @@ impl<'a> Reader<'a> {
     }
 
     /// Appends a variable's value. The word becomes unknown if the shell would split or glob it.
-    fn expand(&mut self, name: &str, quoted: bool) {
+    fn expand_variable(&mut self, name: &str, quoted: bool) {
         let value = (self.lookup)(name).unwrap_or_default();
         let plain = quoted || !value.contains(|c: char| c.is_whitespace() || "*?[".contains(c));
         match plain {
-            true => self.word().push(&value),
-            false => self.word().value = None,
+            true => self.current_word().push(&value),
+            false => self.current_word().value = None,
         }
-        self.word().quoted |= quoted;
+        self.current_word().quoted |= quoted;
     }
 
-    fn braces(&mut self, quoted: bool) {
+    fn scan_braced_param(&mut self, quoted: bool) {
         self.at += 1;
         let from = self.at;
-        let name = self.name();
+        let name = self.scan_name();
         match self.peek() {
-            None => self.end = Some(Place::Name { from, braces: true }),
+            None => self.end = Some(EndContext::VariableName { from, braces: true }),
             Some('}') => {
                 self.at += 1;
-                self.expand(name, quoted);
+                self.expand_variable(name, quoted);
             }
             Some(_) => {
-                self.word().value = None;
+                self.current_word().value = None;
                 match self.rest().find('}') {
                     Some(length) => self.at += length + 1,
                     None => {
                         self.at = self.text.len();
-                        self.end = Some(Place::Nothing);
+                        self.end = Some(EndContext::Other);
                     }
                 }
             }
@@ -559,9 +566,9 @@ impl<'a> Reader<'a> {
     }
 
     /// `$'...'`, whose escapes are not read here.
-    fn ansi(&mut self) {
+    fn scan_ansi_quoted(&mut self) {
         self.at += 1;
-        self.word().value = None;
+        self.current_word().value = None;
         while let Some(c) = self.peek() {
             self.at += c.len_utf8();
             match c {
@@ -570,7 +577,7 @@ impl<'a> Reader<'a> {
                 _ => {}
             }
         }
-        self.end = Some(Place::Nothing);
+        self.end = Some(EndContext::Other);
     }
 }
 
@@ -588,10 +595,10 @@ mod tests {
         Some(value.to_string())
     }
 
-    fn words(line: &str) -> Vec<Vec<String>> {
+    fn scan_words(line: &str) -> Vec<Vec<String>> {
         let word = |word: Option<String>| word.unwrap_or_else(|| "?".into());
-        let simple = |simple: Simple| simple.words.into_iter().map(word).collect();
-        commands(line, &lookup).into_iter().map(simple).collect()
+        let simple = |simple: SimpleCommand| simple.words.into_iter().map(word).collect();
+        simple_commands(line, &lookup).into_iter().map(simple).collect()
     }
 
     #[test]
@@ -612,42 +619,42 @@ mod tests {
             ("a $((1 + (2))) ${X:-y} b", vec![vec!["a", "?", "?", "b"]]),
             ("(a b); f() { c; }", vec![vec!["a", "b"], vec!["c"]]),
         ] {
-            assert_eq!(words(line), expected, "{line}");
+            assert_eq!(scan_words(line), expected, "{line}");
         }
     }
 
     #[test]
     fn the_context_at_the_end_of_a_line_is_reported() {
-        let name = |from, braces| Place::Name { from, braces };
+        let name = |from, braces| EndContext::VariableName { from, braces };
         for (text, place, start, value) in [
-            ("", Place::Command, 0, Some("")),
-            ("et", Place::Command, 0, Some("et")),
-            ("a b", Place::Argument, 2, Some("b")),
-            ("a b ", Place::Argument, 4, Some("")),
-            ("a | ", Place::Command, 4, Some("")),
-            ("X=1 b", Place::Command, 4, Some("b")),
-            ("a >", Place::Target, 3, Some("")),
-            ("a > x", Place::Target, 4, Some("x")),
-            ("a $(b", Place::Command, 4, Some("b")),
-            ("a $(b) c", Place::Argument, 7, Some("c")),
-            ("a $(b)", Place::Argument, 2, None),
-            ("a \"b c", Place::Argument, 2, Some("b c")),
-            ("a 'b", Place::Argument, 2, Some("b")),
+            ("", EndContext::Command, 0, Some("")),
+            ("et", EndContext::Command, 0, Some("et")),
+            ("a b", EndContext::Argument, 2, Some("b")),
+            ("a b ", EndContext::Argument, 4, Some("")),
+            ("a | ", EndContext::Command, 4, Some("")),
+            ("X=1 b", EndContext::Command, 4, Some("b")),
+            ("a >", EndContext::RedirectTarget, 3, Some("")),
+            ("a > x", EndContext::RedirectTarget, 4, Some("x")),
+            ("a $(b", EndContext::Command, 4, Some("b")),
+            ("a $(b) c", EndContext::Argument, 7, Some("c")),
+            ("a $(b)", EndContext::Argument, 2, None),
+            ("a \"b c", EndContext::Argument, 2, Some("b c")),
+            ("a 'b", EndContext::Argument, 2, Some("b")),
             ("a $E", name(3, false), 2, Some("127.0.0.1:2379")),
             ("a ${E", name(4, true), 2, Some("")),
-            ("a # b", Place::Nothing, 5, Some("")),
-            ("a $((1", Place::Nothing, 6, Some("")),
-            ("a <<E\nb", Place::Nothing, 7, Some("")),
-            ("a\nb", Place::Command, 2, Some("b")),
+            ("a # b", EndContext::Other, 5, Some("")),
+            ("a $((1", EndContext::Other, 6, Some("")),
+            ("a <<E\nb", EndContext::Other, 7, Some("")),
+            ("a\nb", EndContext::Command, 2, Some("b")),
         ] {
             let scan = scan(text, &lookup);
             assert_eq!(
-                (scan.place, scan.word.start, scan.word.value.as_deref()),
+                (scan.context, scan.word.start, scan.word.value.as_deref()),
                 (place, start, value),
                 "{text}"
             );
         }
         let open = scan("a b\\", &lookup);
-        assert_eq!((open.word.kept, open.word.value.as_deref()), (3, Some("b")));
+        assert_eq!((open.word.end, open.word.value.as_deref()), (3, Some("b")));
     }
 }

@@ -1,9 +1,11 @@
 //! `sh` and `bash` as programs, and scripts.
 
-use posix::{DEPTH_MAX, Effect, Exit, Process, ToolResult, carry, limits, uncarry};
+use posix::{
+    DEPTH_MAX, Exit, OptionSupport, Process, ToolResult, decode_lossless, encode_lossless, limits,
+};
 
-use crate::dialog;
 use crate::flags;
+use crate::interactive;
 use crate::shell::Shell;
 
 const USAGE: &str = "Usage:\tbash [GNU long option] [option] ...\n\tbash [GNU long option] [option] script-file ...\n";
@@ -13,10 +15,10 @@ const SCRIPT_DEPTH: u32 = 3;
 
 /// `sh [-OPTIONS] -c TEXT [NAME ARGS...]`, `sh FILE [ARGS...]`, or commands from standard input.
 pub(crate) async fn sh(process: Process) -> ToolResult {
-    let words: Vec<String> = process.words().iter().map(|word| carry(word)).collect();
+    let words: Vec<String> = process.arguments().iter().map(|word| encode_lossless(word)).collect();
     let mut words = words.as_slice();
     let (mut is_text, mut reads_stdin) = (false, false);
-    let mut shell = Shell::of(&process);
+    let mut shell = Shell::for_process(&process);
     let has_terminal = process.io.get(0).is_some_and(|stdin| stdin.is_terminal());
     while let [word, rest @ ..] = words
         && let Some(sign) = word.chars().next().filter(|c| "-+".contains(*c) && word.len() > 1)
@@ -31,7 +33,7 @@ pub(crate) async fn sh(process: Process) -> ToolResult {
                 if known.contains(&long) || ["--help", "--version", "--verbose"].contains(&long) {
                     return process.fail(2, format!("{long}: not in this lab")).await;
                 }
-                process.err(format!("bash: {long}: invalid option\n{USAGE}")).await?;
+                process.eprint(format!("bash: {long}: invalid option\n{USAGE}")).await?;
                 return Ok(2);
             }
             letters => &letters[1..],
@@ -52,16 +54,18 @@ pub(crate) async fn sh(process: Process) -> ToolResult {
                 'o' => {
                     let Some((name, rest)) = words.split_first() else { continue };
                     words = rest;
-                    flags::by_name(name, true)
+                    flags::find_by_name(name, true)
                 }
-                letter => flags::by_letter(letter),
+                letter => flags::find_by_letter(letter),
             };
             match switch {
-                Some((switch, row)) if row.effect != Effect::Absent => {
-                    shell.switches.turn(switch, on)
+                Some((switch, row)) if row.support != OptionSupport::Unsupported => {
+                    shell.options.set(switch, on)
                 }
                 None if !"ilrD".contains(letter) => {
-                    process.err(format!("bash: {sign}{letter}: invalid option\n{USAGE}")).await?;
+                    process
+                        .eprint(format!("bash: {sign}{letter}: invalid option\n{USAGE}"))
+                        .await?;
                     return Ok(2);
                 }
                 _ => return process.fail(2, format!("{sign}{letter}: not in this lab")).await,
@@ -72,40 +76,47 @@ pub(crate) async fn sh(process: Process) -> ToolResult {
         [] if is_text => process.fail(2, "-c: option requires an argument").await,
         [text, rest @ ..] if is_text => {
             let name = rest.first().cloned().unwrap_or_else(|| process.name().into_owned());
-            (shell.how, shell.fatal_status) = ("c", 127);
+            (shell.invocation_flags, shell.fatal_status) = ("c", 127);
             Ok(run(shell, &process, &name, rest.get(1..).unwrap_or_default(), text).await)
         }
-        [file, rest @ ..] if !reads_stdin && file != "-" => match process.open(uncarry(file)) {
-            Ok(mut reader) => {
-                let bytes = reader.all().await;
-                drop(reader);
-                shell.set_list("BASH_SOURCE", [file]);
-                Ok(run(shell, &process, file, rest, &carry(&bytes)).await)
+        [file, rest @ ..] if !reads_stdin && file != "-" => {
+            match process.open(decode_lossless(file)) {
+                Ok(mut reader) => {
+                    let bytes = reader.read_to_end().await;
+                    drop(reader);
+                    shell.set_list("BASH_SOURCE", [file]);
+                    Ok(run(shell, &process, file, rest, &encode_lossless(&bytes)).await)
+                }
+                Err(error) => process.fail(127, format!("{file}: {error}")).await,
             }
-            Err(error) => process.fail(127, format!("{file}: {error}")).await,
-        },
+        }
         rest if has_terminal => {
             let name = process.name().into_owned();
-            begin(&mut shell, &process, &name, rest);
+            init_shell(&mut shell, &process, &name, rest);
             match shell.depth < DEPTH_MAX {
-                true => Ok(dialog::run(shell, &process).await),
-                false => Ok(too_deep(&process).await),
+                true => Ok(interactive::run(shell, &process).await),
+                false => Ok(report_too_deep(&process).await),
             }
         }
         rest => {
             let rest = if rest.first().is_some_and(|word| word == "-") { &rest[1..] } else { rest };
-            let bytes = process.stdin().all().await;
+            let bytes = process.stdin().read_to_end().await;
             let name = process.name().into_owned();
-            shell.how = "s";
-            Ok(run(shell, &process, &name, rest, &carry(&bytes)).await)
+            shell.invocation_flags = "s";
+            Ok(run(shell, &process, &name, rest, &encode_lossless(&bytes)).await)
         }
     }
 }
 
 /// Runs an executable text file with the interpreter that its `#!` line names, or else with bash.
-pub(crate) async fn script(process: &Process, name: &str, args: &[String], text: &str) -> i32 {
+pub(crate) async fn run_script_file(
+    process: &Process,
+    name: &str,
+    args: &[String],
+    text: &str,
+) -> i32 {
     let Some(line) = text.split('\n').next().and_then(|line| line.strip_prefix("#!")) else {
-        let mut shell = Shell::of(process);
+        let mut shell = Shell::for_process(process);
         shell.set_list("BASH_SOURCE", [name]);
         return run(shell, process, name, args, text).await;
     };
@@ -122,7 +133,7 @@ pub(crate) async fn script(process: &Process, name: &str, args: &[String], text:
         words[0] = "bash";
     }
     let words = words.into_iter().chain([name]).chain(args.iter().map(String::as_str));
-    let args = words.map(|word| uncarry(word).into()).collect();
+    let args = words.map(|word| decode_lossless(word).into()).collect();
     let mut interpreter = Process { args, ..process.clone() };
     if is_shell {
         let (Ok(status) | Err(Exit(status))) = Box::pin(sh(interpreter)).await;
@@ -131,34 +142,35 @@ pub(crate) async fn script(process: &Process, name: &str, args: &[String], text:
     interpreter.depth += SCRIPT_DEPTH;
     let programs = process.kernel.programs();
     if interpreter.depth >= DEPTH_MAX {
-        return too_deep(process).await;
+        return report_too_deep(process).await;
     }
-    if programs.startable(&interpreter).is_err() {
-        let _ =
-            process.err(format!("bash: {name}: cannot execute: required file not found\n")).await;
+    if programs.check_startable(&interpreter).is_err() {
+        let _ = process
+            .eprint(format!("bash: {name}: cannot execute: required file not found\n"))
+            .await;
         return 127;
     }
     programs.run(interpreter).await
 }
 
-fn begin(shell: &mut Shell, process: &Process, name: &str, args: &[String]) {
+fn init_shell(shell: &mut Shell, process: &Process, name: &str, args: &[String]) {
     shell.name = name.to_string();
     shell.positional = args.to_vec();
     shell.depth = process.depth + SCRIPT_DEPTH;
     shell.base_depth = shell.depth;
 }
 
-async fn too_deep(process: &Process) -> i32 {
-    let _ = process.err(format!("bash: {}\n", limits::NESTING.exceeded())).await;
+async fn report_too_deep(process: &Process) -> i32 {
+    let _ = process.eprint(format!("bash: {}\n", limits::NESTING.exceeded_error())).await;
     254
 }
 
 async fn run(mut shell: Shell, process: &Process, name: &str, args: &[String], text: &str) -> i32 {
-    begin(&mut shell, process, name, args);
+    init_shell(&mut shell, process, name, args);
     shell.exec = true;
     if shell.depth >= DEPTH_MAX {
-        return too_deep(process).await;
+        return report_too_deep(process).await;
     }
     let run = shell.run_script(text, &process.io).await;
-    shell.leave(run, &process.io).await
+    shell.run_exit_trap(run, &process.io).await
 }

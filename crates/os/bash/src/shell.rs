@@ -6,16 +6,17 @@ use std::rc::Rc;
 use std::task::Waker;
 
 use posix::{
-    ByteString, End, Exit, Fd, Group, Io, Kernel, Proc, Process, Trap, User, carry, uncarry,
+    ByteString, Disposition, Exit, Fd, Io, Kernel, Proc, Process, ProcessEnd, ProcessGroup, User,
+    decode_lossless, encode_lossless,
 };
 
 use crate::arith::Variables;
-use crate::flags::{ERREXIT, EXPAND_ALIASES, HISTEXPAND, NOUNSET, Switches};
+use crate::flags::{ERREXIT, EXPAND_ALIASES, HISTEXPAND, NOUNSET, ShellOptions};
 use crate::history::History;
 use crate::interp;
 use crate::lang::ast::{Command, List};
-use crate::lang::{self, Aliases, Reading, SyntaxError};
-use crate::variables::{Item, Variable};
+use crate::lang::{self, Aliases, ParsedInput, SyntaxError};
+use crate::variables::{ArrayItem, Variable};
 
 /// Why the interpreter leaves a command early.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +32,7 @@ pub enum Flow {
     Fatal(i32),
 }
 
-pub type Run = Result<i32, Flow>;
+pub type RunResult = Result<i32, Flow>;
 
 impl From<Exit> for Flow {
     fn from(exit: Exit) -> Self {
@@ -61,7 +62,7 @@ pub struct Shell {
     /// The process that this shell is.
     pub(crate) proc: Rc<Proc>,
     /// The group of the processes that it starts in its foreground.
-    pub(crate) group: Group,
+    pub(crate) group: ProcessGroup,
     /// Run the next program in the shell's own process, as bash does for the last command.
     pub(crate) exec: bool,
     /// `$!`.
@@ -70,7 +71,7 @@ pub struct Shell {
     /// Jobs of the shell around a subshell: it may list them, but they are not its children.
     pub(crate) outer_jobs: Vec<Rc<Job>>,
     /// How the background jobs ended that are no longer listed, by pid.
-    pub(crate) ended: BTreeMap<u32, End>,
+    pub(crate) finished_jobs: BTreeMap<u32, ProcessEnd>,
     /// The nesting of the running command, for [`posix::limits::NESTING`].
     pub(crate) depth: u32,
     /// The nesting at which this shell was started.
@@ -82,29 +83,29 @@ pub struct Shell {
     /// The time from which `SECONDS` counts.
     pub(crate) started_us: i64,
     /// The options of `set` and `shopt`.
-    pub(crate) switches: Switches,
+    pub(crate) options: ShellOptions,
     /// The options at startup.
-    initial_switches: Switches,
+    initial_options: ShellOptions,
     /// How it reads its commands, as `$-` ends: `c` for `-c`.
-    pub(crate) how: &'static str,
+    pub(crate) invocation_flags: &'static str,
     /// The exit status after a fatal error.
     pub(crate) fatal_status: i32,
     /// The current command's status is being tested, so a failure does not trigger `set -e`.
-    pub(crate) asked: bool,
+    pub(crate) is_status_tested: bool,
     /// Nesting depth of substitutions and `eval`.
-    pub(crate) nested: u32,
+    pub(crate) eval_depth: u32,
     /// Line of the command that runs.
     pub(crate) line: u32,
     /// Loops around the command that runs, in its function.
-    pub(crate) loops: u32,
+    pub(crate) loop_depth: u32,
     /// Nesting depth of `source`.
-    pub(crate) sourcing: u32,
+    pub(crate) source_depth: u32,
     /// Directories of `pushd`, the next one last.
-    pub(crate) stack: Vec<ByteString>,
-    /// The number of arguments of the command that [`Shell::lists`] belongs to.
-    pub(crate) words_given: usize,
+    pub(crate) dir_stack: Vec<ByteString>,
+    /// The number of arguments of the command that [`Shell::array_operands`] belongs to.
+    pub(crate) arg_count: usize,
     /// The function call stack, innermost last.
-    pub(crate) calls: Vec<String>,
+    pub(crate) call_stack: Vec<String>,
     /// For each active function, the values that its local variables shadow.
     pub(crate) locals: Vec<BTreeMap<String, Option<Variable>>>,
     /// Trap commands by event number.
@@ -112,13 +113,13 @@ pub struct Shell {
     /// The parent shell's traps, which a subshell lists until it sets one.
     pub(crate) outer_traps: BTreeMap<i32, String>,
     /// The traps currently running.
-    pub(crate) trapping: Vec<i32>,
+    pub(crate) running_traps: Vec<i32>,
     /// Status of the last substitution of the command that is being expanded.
-    pub(crate) substituted: Option<i32>,
+    pub(crate) substitution_status: Option<i32>,
     /// Descriptors of its process substitutions.
-    pub(crate) opened: Vec<(u32, Fd)>,
+    pub(crate) substitution_fds: Vec<(u32, Fd)>,
     /// Array operands of `declare` and its variants, by argument position.
-    pub(crate) lists: Vec<(usize, Vec<Item>)>,
+    pub(crate) array_operands: Vec<(usize, Vec<ArrayItem>)>,
     /// Where `getopts` is within a word of several options, and the `OPTIND` that it left.
     pub(crate) getopts: (usize, usize),
     /// Shared with subshells until one of them changes them.
@@ -132,30 +133,30 @@ pub(crate) struct Job {
     pub(crate) number: u32,
     pub(crate) pid: u32,
     pub(crate) text: String,
-    pub(crate) end: Cell<Option<End>>,
-    waiting: RefCell<Vec<Waker>>,
+    pub(crate) end: Cell<Option<ProcessEnd>>,
+    wakers: RefCell<Vec<Waker>>,
 }
 
 impl Job {
     pub(crate) fn new(number: u32, pid: u32, text: String) -> Rc<Job> {
-        let (end, waiting) = (Cell::new(None), RefCell::default());
-        Rc::new(Job { number, pid, text, end, waiting })
+        let (end, wakers) = (Cell::new(None), RefCell::default());
+        Rc::new(Job { number, pid, text, end, wakers })
     }
 
     /// Records how the job ended. Only the first call has an effect.
-    pub(crate) fn finish(&self, end: End) {
+    pub(crate) fn finish(&self, end: ProcessEnd) {
         if self.end.get().is_none() {
             self.end.set(Some(end));
-            let waiting = std::mem::take(&mut *self.waiting.borrow_mut());
+            let waiting = std::mem::take(&mut *self.wakers.borrow_mut());
             waiting.into_iter().for_each(Waker::wake);
         }
     }
 
-    pub(crate) async fn wait(&self) -> End {
+    pub(crate) async fn wait(&self) -> ProcessEnd {
         std::future::poll_fn(|cx| match self.end.get() {
             Some(end) => std::task::Poll::Ready(end),
             None => {
-                self.waiting.borrow_mut().push(cx.waker().clone());
+                self.wakers.borrow_mut().push(cx.waker().clone());
                 std::task::Poll::Pending
             }
         })
@@ -165,8 +166,8 @@ impl Job {
 
 impl Shell {
     /// Creates a shell for a process, with its environment and working directory.
-    pub fn of(process: &Process) -> Shell {
-        let exported = |value: &ByteString| Variable::of(carry(value), true);
+    pub fn for_process(process: &Process) -> Shell {
+        let exported = |value: &ByteString| Variable::from_text(encode_lossless(value), true);
         let mut shell = Shell {
             kernel: process.kernel.clone(),
             vars: process.env.iter().map(|(name, value)| (name.clone(), exported(value))).collect(),
@@ -183,31 +184,31 @@ impl Shell {
             last_background: None,
             jobs: Vec::new(),
             outer_jobs: Vec::new(),
-            ended: BTreeMap::new(),
+            finished_jobs: BTreeMap::new(),
             depth: 0,
             base_depth: 0,
             charged_bytes: 0,
             copies: Rc::default(),
             started_us: process.kernel.now_us() as i64,
-            switches: Switches::default(),
-            initial_switches: Switches::default(),
-            how: "",
+            options: ShellOptions::default(),
+            initial_options: ShellOptions::default(),
+            invocation_flags: "",
             fatal_status: 1,
-            asked: false,
-            nested: 0,
+            is_status_tested: false,
+            eval_depth: 0,
             line: 1,
-            loops: 0,
-            sourcing: 0,
-            stack: Vec::new(),
-            words_given: 0,
-            calls: Vec::new(),
+            loop_depth: 0,
+            source_depth: 0,
+            dir_stack: Vec::new(),
+            arg_count: 0,
+            call_stack: Vec::new(),
             locals: Vec::new(),
             traps: BTreeMap::new(),
             outer_traps: BTreeMap::new(),
-            trapping: Vec::new(),
-            substituted: None,
-            opened: Vec::new(),
-            lists: Vec::new(),
+            running_traps: Vec::new(),
+            substitution_status: None,
+            substitution_fds: Vec::new(),
+            array_operands: Vec::new(),
             getopts: (0, 0),
             aliases: Rc::default(),
             history: Rc::default(),
@@ -221,10 +222,10 @@ impl Shell {
             ("HOSTTYPE", "x86_64"),
             ("OSTYPE", "linux-gnu"),
         ] {
-            shell.vars.entry(name.into()).or_insert(Variable::of(value, false));
+            shell.vars.entry(name.into()).or_insert(Variable::from_text(value, false));
         }
         shell.set_list("BASH_VERSINFO", ["5", "2", "15", "1", "release", "x86_64-pc-linux-gnu"]);
-        for number in process.proc.ignored() {
+        for number in process.proc.ignored_signals() {
             shell.traps.insert(number, String::new());
         }
         shell
@@ -234,27 +235,30 @@ impl Shell {
         self.var("IFS").unwrap_or(" \t\n")
     }
 
-    pub fn exported(&self) -> impl Iterator<Item = (&str, &str)> {
+    pub fn exported_vars(&self) -> impl Iterator<Item = (&str, &str)> {
         let exported = self.variables().filter(|(.., is_exported)| *is_exported);
         exported.map(|(name, value, _)| (name, value))
     }
 
     /// A process of this shell, ready to run.
-    pub(crate) fn process(&self, args: Vec<String>, io: &Io) -> Process {
+    pub(crate) fn new_process(&self, args: Vec<String>, io: &Io) -> Process {
         let proc = if self.exec {
             self.proc.clone()
         } else {
             self.kernel.add_process(self.proc.pid, Some(self.group))
         };
-        self.proc.ignored().into_iter().for_each(|number| proc.trap(number, Some(Trap::Ignored)));
+        self.proc
+            .ignored_signals()
+            .into_iter()
+            .for_each(|number| proc.set_disposition(number, Some(Disposition::Ignored)));
         Process {
             // With `exec`, this is the shell's own pid.
             kernel: self.kernel.as_process(proc.pid),
             proc,
-            args: args.iter().map(|word| uncarry(word).into()).collect(),
+            args: args.iter().map(|word| decode_lossless(word).into()).collect(),
             env: self
-                .exported()
-                .map(|(name, value)| (name.into(), uncarry(value).into()))
+                .exported_vars()
+                .map(|(name, value)| (name.into(), decode_lossless(value).into()))
                 .collect(),
             cwd: self.cwd.clone(),
             user: self.user,
@@ -264,9 +268,9 @@ impl Shell {
     }
 
     /// Prints `bash: text`.
-    pub async fn complain(&self, io: &Io, text: impl AsRef<str>) {
+    pub async fn print_error(&self, io: &Io, text: impl AsRef<str>) {
         // As in bash, the message is lost if standard error is closed.
-        let _ = io.write(2, &uncarry(&format!("bash: {}\n", text.as_ref()))).await;
+        let _ = io.write(2, &decode_lossless(&format!("bash: {}\n", text.as_ref()))).await;
     }
 
     /// A copy for `( )`, pipelines and `$( )`, as a process of this shell's group.
@@ -279,18 +283,18 @@ impl Shell {
         self.fork(None)
     }
 
-    fn fork(&self, group: Option<Group>) -> Shell {
+    fn fork(&self, group: Option<ProcessGroup>) -> Shell {
         let mut shell = self.clone();
         shell.proc = self.kernel.add_process(self.proc.pid, group);
         shell.group = shell.proc.group;
-        for number in self.proc.ignored() {
-            shell.proc.trap(number, Some(Trap::Ignored));
+        for number in self.proc.ignored_signals() {
+            shell.proc.set_disposition(number, Some(Disposition::Ignored));
         }
-        shell.without_traps();
+        shell.reset_traps();
         shell.fatal_status = 1;
         shell.exec = false;
         shell.outer_jobs = std::mem::take(&mut shell.jobs);
-        shell.ended.clear();
+        shell.finished_jobs.clear();
         shell.depth += 1;
         shell
     }
@@ -299,47 +303,48 @@ impl Shell {
 /// The interface for the prompt and for code that inspects the shell between lines.
 impl Shell {
     /// Makes the shell interactive: enables aliases and, on a terminal, history expansion.
-    pub fn at_prompt(mut self, is_terminal: bool) -> Shell {
-        self.switches.turn(EXPAND_ALIASES, true);
-        self.switches.turn(HISTEXPAND, is_terminal);
-        self.initial_switches = self.switches;
+    pub fn into_interactive(mut self, is_terminal: bool) -> Shell {
+        self.options.set(EXPAND_ALIASES, true);
+        self.options.set(HISTEXPAND, is_terminal);
+        self.initial_options = self.options;
         self
     }
 
     /// Starts a new line, whose programs run in `group`.
-    pub fn begin_line(&mut self, group: Group) {
+    pub fn begin_line(&mut self, group: ProcessGroup) {
         self.group = group;
         self.depth = 0;
         // Reset any state that an interrupted line left behind.
-        (self.asked, self.nested, self.loops, self.sourcing) = (false, 0, 0, 0);
+        (self.is_status_tested, self.eval_depth, self.loop_depth, self.source_depth) =
+            (false, 0, 0, 0);
         while !self.locals.is_empty() {
             self.leave_scope();
         }
-        self.calls.clear();
-        self.trapping.clear();
-        self.opened.clear();
-        self.lists.clear();
+        self.call_stack.clear();
+        self.running_traps.clear();
+        self.substitution_fds.clear();
+        self.array_operands.clear();
     }
 
     /// Parses the input typed so far. Its last line ends with a newline.
-    pub fn read(&self, text: &str) -> Reading {
-        lang::read(text, &self.aliases)
+    pub fn parse_interactive(&self, text: &str) -> ParsedInput {
+        lang::parse_interactive(text, &self.aliases)
     }
 
     /// Parses input that is complete.
     pub fn parse(&self, text: &str) -> Result<List, SyntaxError> {
-        lang::parse_with(text, &self.aliases)
+        lang::parse_with_aliases(text, &self.aliases)
     }
 
     /// Adds a line to the history.
-    pub fn remember(&self, text: &str) {
+    pub fn add_history(&self, text: &str) {
         self.history.borrow_mut().add(text);
     }
 
     /// Applies history expansion, such as `!!`; `None` if the line has none. The error is the event
     /// that was not found.
-    pub fn recall(&self, line: &str) -> Result<Option<String>, String> {
-        match self.switches.has(HISTEXPAND) {
+    pub fn expand_history(&self, line: &str) -> Result<Option<String>, String> {
+        match self.options.has(HISTEXPAND) {
             true => self.history.borrow().expand(line),
             false => Ok(None),
         }
@@ -347,21 +352,21 @@ impl Shell {
 
     /// Finishes a line and returns its status. `exit` ends only the line, not the host, because
     /// there is no way to log in again.
-    pub fn end_line(&mut self, run: Run) -> i32 {
+    pub fn end_line(&mut self, run: RunResult) -> i32 {
         if matches!(run, Err(Flow::Exit(_))) {
             // Reset options and traps, as a new shell would.
-            self.switches = self.initial_switches;
+            self.options = self.initial_options;
             let traps: Vec<i32> = self.traps.keys().copied().collect();
             traps.into_iter().for_each(|number| self.set_trap(number, None));
         }
-        self.status = interp::finish(run, self);
+        self.status = interp::subshell_status(run, self);
         self.status
     }
 
     /// Runs the EXIT trap if the shell is exiting.
-    pub async fn end(&mut self, run: Run, io: &Io) -> Run {
+    pub async fn handle_exit(&mut self, run: RunResult, io: &Io) -> RunResult {
         match run {
-            Err(Flow::Exit(_)) => Err(Flow::Exit(self.leave(run, io).await)),
+            Err(Flow::Exit(_)) => Err(Flow::Exit(self.run_exit_trap(run, io).await)),
             run => run,
         }
     }
@@ -399,19 +404,19 @@ impl Shell {
 impl Shell {
     /// The control flow for an error that aborts the line. With `set -e` the shell exits, even if
     /// the status is being tested. Arithmetic errors never make it exit.
-    pub(crate) fn abandon(&self) -> Flow {
-        if self.switches.has(ERREXIT) { Flow::Exit(1) } else { Flow::Abort(1) }
+    pub(crate) fn abort_flow(&self) -> Flow {
+        if self.options.has(ERREXIT) { Flow::Exit(1) } else { Flow::Abort(1) }
     }
 }
 
 impl Variables for Shell {
     fn get(&mut self, name: &str, index: Option<&str>) -> Result<String, String> {
         let value = match index {
-            Some(index) => self.item(name, index)?,
-            None => self.value(name),
+            Some(index) => self.array_element(name, index)?,
+            None => self.scalar_value(name),
         };
         match value {
-            None if self.switches.has(NOUNSET) => Err(format!("{name}{UNBOUND}")),
+            None if self.options.has(NOUNSET) => Err(format!("{name}{UNBOUND}")),
             value => Ok(value.unwrap_or_default()),
         }
     }

@@ -17,20 +17,20 @@ pub(crate) enum Value {
     Unset,
     Text(String),
     List(BTreeMap<i64, String>),
-    Map(Map),
+    Map(AssocArray),
 }
 
 pub(crate) const BAD_SUBSCRIPT: &str = "bad array subscript";
 
 /// An associative array.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Map {
+pub(crate) struct AssocArray {
     /// Each value with its insertion order.
     values: BTreeMap<String, (u32, String)>,
     next: u32,
 }
 
-impl Map {
+impl AssocArray {
     fn insert(&mut self, key: String, value: String) {
         let number = self.next;
         self.next += 1;
@@ -38,7 +38,7 @@ impl Map {
     }
 
     /// In the order in which bash shows them: by the bucket of its hash table, the newest first.
-    fn sorted(&self) -> Vec<(&String, &String)> {
+    fn entries_in_bash_order(&self) -> Vec<(&String, &String)> {
         let bucket = |key: &String| {
             let step = |hash: u32, byte: u8| hash.wrapping_mul(16_777_619) ^ u32::from(byte);
             key.bytes().fold(2_166_136_261, step) & 1023
@@ -51,7 +51,7 @@ impl Map {
 
 /// Case conversion on assignment (`declare -l` and `-u`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Letters {
+pub(crate) enum CaseConversion {
     Lower,
     Upper,
 }
@@ -62,13 +62,13 @@ pub(crate) struct Variable {
     pub(crate) exported: bool,
     pub(crate) readonly: bool,
     pub(crate) integer: bool,
-    pub(crate) letters: Option<Letters>,
+    pub(crate) case_conversion: Option<CaseConversion>,
     /// An array that was declared but never assigned, which `set -u` treats as unset.
-    pub(crate) is_bare: bool,
+    pub(crate) is_unassigned: bool,
 }
 
 impl Variable {
-    pub(crate) fn of(text: impl Into<String>, exported: bool) -> Variable {
+    pub(crate) fn from_text(text: impl Into<String>, exported: bool) -> Variable {
         Variable { value: Value::Text(text.into()), exported, ..Variable::default() }
     }
 
@@ -87,7 +87,7 @@ impl Variable {
     }
 
     /// The approximate memory that it uses.
-    pub(crate) fn bytes(&self) -> usize {
+    pub(crate) fn memory_bytes(&self) -> usize {
         let cost = |text: &String| text.len() + posix::limits::VALUE_OVERHEAD_BYTES;
         match &self.value {
             Value::Unset => 0,
@@ -98,44 +98,48 @@ impl Variable {
     }
 
     /// The variable as `declare -p` prints it, without the leading `declare`.
-    pub(crate) fn shown(&self, name: &str) -> String {
+    pub(crate) fn format_declaration(&self, name: &str) -> String {
         let mut letters = String::new();
         let marks = [
             ('a', matches!(self.value, Value::List(_))),
             ('A', matches!(self.value, Value::Map(_))),
             ('i', self.integer),
-            ('l', self.letters == Some(Letters::Lower)),
+            ('l', self.case_conversion == Some(CaseConversion::Lower)),
             ('r', self.readonly),
-            ('u', self.letters == Some(Letters::Upper)),
+            ('u', self.case_conversion == Some(CaseConversion::Upper)),
             ('x', self.exported),
         ];
         letters.extend(marks.into_iter().filter(|(_, on)| *on).map(|(letter, _)| letter));
         if letters.is_empty() {
             letters.push('-');
         }
-        match self.assigned() {
+        match self.quoted_value() {
             None => format!("-{letters} {name}"),
             Some(value) => format!("-{letters} {name}={value}"),
         }
     }
 
     /// The value as it can be assigned again, in double quotes.
-    pub(crate) fn assigned(&self) -> Option<String> {
-        if self.is_bare {
+    pub(crate) fn quoted_value(&self) -> Option<String> {
+        if self.is_unassigned {
             return None;
         }
         Some(match &self.value {
             Value::Unset => return None,
-            Value::Text(text) => quote::double(text),
+            Value::Text(text) => quote::double_quote(text),
             Value::List(list) => {
-                let one = |(at, value): (&i64, &String)| format!("[{at}]={}", quote::double(value));
+                let one =
+                    |(at, value): (&i64, &String)| format!("[{at}]={}", quote::double_quote(value));
                 format!("({})", list.iter().map(one).collect::<Vec<_>>().join(" "))
             }
             Value::Map(map) => {
                 let one = |(key, value): (&String, &String)| {
-                    format!("[{}]={} ", quote::key(key), quote::double(value))
+                    format!("[{}]={} ", quote::quote_array_key(key), quote::double_quote(value))
                 };
-                format!("({})", map.sorted().into_iter().map(one).collect::<String>())
+                format!(
+                    "({})",
+                    map.entries_in_bash_order().into_iter().map(one).collect::<String>()
+                )
             }
         })
     }
@@ -143,7 +147,7 @@ impl Variable {
 
 /// One value of an array that is being assigned.
 #[derive(Clone, Debug)]
-pub(crate) struct Item {
+pub(crate) struct ArrayItem {
     /// As typed, expanded.
     pub(crate) index: Option<String>,
     pub(crate) append: bool,
@@ -157,7 +161,7 @@ impl Shell {
 
     /// Sets a variable that the shell maintains, ignoring its attributes.
     pub(crate) fn set_var(&mut self, name: &str, value: impl Into<String>) {
-        let exports = self.switches.has(ALLEXPORT);
+        let exports = self.options.has(ALLEXPORT);
         let variable = self.vars.entry(name.to_string()).or_default();
         variable.value = Value::Text(value.into());
         variable.exported |= exports;
@@ -170,25 +174,31 @@ impl Shell {
     }
 
     /// All indices of an array with their values; a text is an array of one.
-    pub(crate) fn items(&self, name: &str) -> Vec<(String, String)> {
+    pub(crate) fn array_entries(&self, name: &str) -> Vec<(String, String)> {
         match self.vars.get(name).map(|variable| &variable.value) {
             None | Some(Value::Unset) => Vec::new(),
             Some(Value::Text(text)) => vec![("0".into(), text.clone())],
             Some(Value::List(list)) => {
                 list.iter().map(|(at, value)| (at.to_string(), value.clone())).collect()
             }
-            Some(Value::Map(map)) => {
-                map.sorted().into_iter().map(|(key, value)| (key.clone(), value.clone())).collect()
-            }
+            Some(Value::Map(map)) => map
+                .entries_in_bash_order()
+                .into_iter()
+                .map(|(key, value)| (key.clone(), value.clone()))
+                .collect(),
         }
     }
 
     /// `name[index]`; the error is bash's text.
-    pub(crate) fn item(&mut self, name: &str, index: &str) -> Result<Option<String>, String> {
+    pub(crate) fn array_element(
+        &mut self,
+        name: &str,
+        index: &str,
+    ) -> Result<Option<String>, String> {
         if let Some(Variable { value: Value::Map(map), .. }) = self.vars.get(name) {
             return Ok(map.values.get(index).map(|(_, value)| value.clone()));
         }
-        let at = self.place(name, index)?;
+        let at = self.eval_index(name, index)?;
         Ok(match self.vars.get(name).map(|variable| &variable.value) {
             Some(Value::List(list)) => list.get(&at).cloned(),
             Some(Value::Text(text)) if at == 0 => Some(text.clone()),
@@ -197,7 +207,7 @@ impl Shell {
     }
 
     /// Evaluates an array index. Negative indices count from the end.
-    fn place(&mut self, name: &str, index: &str) -> Result<i64, String> {
+    fn eval_index(&mut self, name: &str, index: &str) -> Result<i64, String> {
         let bad = || format!("{name}[{index}]: {BAD_SUBSCRIPT}");
         if index.is_empty() {
             return Err(bad());
@@ -236,21 +246,21 @@ impl Shell {
             return Err(format!("{name}[]: {BAD_SUBSCRIPT}"));
         }
         let at = match index {
-            Some(index) if !is_map => Some(self.place(name, index)?),
+            Some(index) if !is_map => Some(self.eval_index(name, index)?),
             _ => None,
         };
         let old = match (append, index) {
             (false, _) => None,
-            (true, Some(index)) => self.item(name, index)?,
+            (true, Some(index)) => self.array_element(name, index)?,
             (true, None) => self.var(name).map(String::from),
         };
-        let value = self.made(name, value, old)?;
+        let value = self.apply_attributes(name, value, old)?;
         self.charged_bytes += index.filter(|_| is_map).map_or(0, str::len);
-        self.charge(&value, index.is_some()).map_err(|error| format!("{name}: {error}"))?;
-        let exports = self.switches.has(ALLEXPORT);
+        self.charge_memory(&value, index.is_some()).map_err(|error| format!("{name}: {error}"))?;
+        let exports = self.options.has(ALLEXPORT);
         let variable = self.vars.entry(name.to_string()).or_default();
         variable.exported |= exports;
-        variable.is_bare = false;
+        variable.is_unassigned = false;
         match (&mut variable.value, index, at) {
             (Value::Map(map), index, _) => map.insert(index.unwrap_or("0").into(), value),
             (Value::List(list), _, at) => drop(list.insert(at.unwrap_or(0), value)),
@@ -268,14 +278,19 @@ impl Shell {
     }
 
     /// Applies the variable's attributes to a new value.
-    fn made(&mut self, name: &str, value: String, old: Option<String>) -> Result<String, String> {
+    fn apply_attributes(
+        &mut self,
+        name: &str,
+        value: String,
+        old: Option<String>,
+    ) -> Result<String, String> {
         let Some(variable) = self.vars.get(name) else {
             return Ok(old.unwrap_or_default() + &value);
         };
         if variable.readonly {
             return Err(format!("{name}: readonly variable"));
         }
-        let letters = variable.letters;
+        let letters = variable.case_conversion;
         if variable.integer {
             let old = old.map_or(Ok(0), |old| arith::evaluate(&old, self))?;
             return Ok(old.wrapping_add(arith::evaluate(&value, self)?).to_string());
@@ -283,8 +298,8 @@ impl Shell {
         let value = old.unwrap_or_default() + &value;
         Ok(match letters {
             None => value,
-            Some(Letters::Lower) => value.to_lowercase(),
-            Some(Letters::Upper) => value.to_uppercase(),
+            Some(CaseConversion::Lower) => value.to_lowercase(),
+            Some(CaseConversion::Upper) => value.to_uppercase(),
         })
     }
 
@@ -292,20 +307,20 @@ impl Shell {
     pub(crate) fn assign_list(
         &mut self,
         name: &str,
-        items: Vec<Item>,
+        items: Vec<ArrayItem>,
         append: bool,
     ) -> Result<(), String> {
-        let exports = self.switches.has(ALLEXPORT);
+        let exports = self.options.has(ALLEXPORT);
         let variable = self.vars.entry(name.to_string()).or_default();
         if variable.readonly {
             return Err(format!("{name}: readonly variable"));
         }
         variable.exported |= exports;
-        variable.is_bare = false;
+        variable.is_unassigned = false;
         let is_map = matches!(variable.value, Value::Map(_));
         variable.value = match std::mem::take(&mut variable.value) {
             Value::Map(map) if append => Value::Map(map),
-            Value::Map(_) => Value::Map(Map::default()),
+            Value::Map(_) => Value::Map(AssocArray::default()),
             Value::List(list) if append => Value::List(list),
             Value::Text(text) if append => Value::List(BTreeMap::from([(0, text)])),
             _ => Value::List(BTreeMap::new()),
@@ -328,7 +343,7 @@ impl Shell {
                 continue;
             }
             if let Some(index) = &item.index {
-                next = self.place(name, index)?;
+                next = self.eval_index(name, index)?;
             }
             self.assign(name, Some(&next.to_string()), item.value, item.append)?;
             next = next.saturating_add(1);
@@ -347,7 +362,7 @@ impl Shell {
         }
         let Some(index) = index else { return Ok(self.vars.remove(name).is_some()) };
         let is_map = matches!(self.vars.get(name), Some(Variable { value: Value::Map(_), .. }));
-        let at = if is_map { 0 } else { self.place(name, index)? };
+        let at = if is_map { 0 } else { self.eval_index(name, index)? };
         match self.vars.get_mut(name).map(|variable| &mut variable.value) {
             Some(Value::Map(map)) => drop(map.values.remove(index)),
             Some(Value::List(list)) => drop(list.remove(&at)),
@@ -374,11 +389,11 @@ impl Shell {
     /// Closes a function's scope and restores the variables that it shadowed.
     pub(crate) fn leave_scope(&mut self) {
         for (name, variable) in self.locals.pop().unwrap_or_default() {
-            self.restore(name, variable);
+            self.restore_variable(name, variable);
         }
     }
 
-    pub(crate) fn restore(&mut self, name: String, variable: Option<Variable>) {
+    pub(crate) fn restore_variable(&mut self, name: String, variable: Option<Variable>) {
         match variable {
             Some(variable) => drop(self.vars.insert(name, variable)),
             None => drop(self.vars.remove(&name)),

@@ -16,7 +16,7 @@ const CIPHERS: [(&str, &str); 7] = [
 ];
 
 /// Each suite's name in OpenSSL and at IANA.
-fn suites() -> impl Iterator<Item = (String, String)> {
+fn suite_names() -> impl Iterator<Item = (String, String)> {
     KEY_EXCHANGES.iter().flat_map(|exchange| {
         CIPHERS.map(|cipher| ([exchange.0, cipher.0].concat(), [exchange.1, cipher.1].concat()))
     })
@@ -24,12 +24,12 @@ fn suites() -> impl Iterator<Item = (String, String)> {
 
 /// The IANA names of a list such as `AES128-SHA:AES256-SHA`. `None` if it has an unknown name or a
 /// class such as `HIGH`.
-pub fn cipher_suites(list: &str) -> Option<Vec<String>> {
-    let iana = |name| suites().find(|(own, _)| own == name).map(|(_, iana)| iana);
+pub fn parse_cipher_list(list: &str) -> Option<Vec<String>> {
+    let iana = |name| suite_names().find(|(own, _)| own == name).map(|(_, iana)| iana);
     list.split([':', ',', ' ']).map(iana).collect()
 }
 
 /// OpenSSL's name of a suite. The suites of TLS 1.3 have only one name.
 pub(crate) fn openssl_name(iana: &str) -> String {
-    suites().find(|(_, own)| own == iana).map_or_else(|| iana.into(), |(name, _)| name)
+    suite_names().find(|(_, own)| own == iana).map_or_else(|| iana.into(), |(name, _)| name)
 }

@@ -1,21 +1,21 @@
 //! A TLS client for programs other than etcdctl: fetches the server's chain and establishes a
 //! session.
 
-use pki::handshake::{ClientConfig, Greeting, RANDOM_BYTES, Server};
+use pki::handshake::{ClientConfig, ClientHandshake, RANDOM_BYTES, RemoteServer};
 use pki::{Certificate, ExtKeyUsage, VerifyOptions, verify};
 use posix::{CallResult, Process};
 use prost::Message as _;
 use proto::tls::{FINISHED, HELLO, Negotiated, Offer, TLS_1_2, TLS_1_3, closed};
 use proto::{Code, Metadata};
 
-use crate::openssl::verdict;
-use crate::{now_s, random};
+use crate::openssl::verification_error;
+use crate::{now_s, random_bytes};
 
 /// A server that has sent its certificate chain, which is not verified yet.
 #[derive(Clone, Debug)]
-pub struct Greeted {
+pub struct PendingHandshake {
     address: String,
-    server: Server,
+    server: RemoteServer,
     /// The chain as received, leaf first. Never empty.
     pub chain: Vec<Certificate>,
     pub(crate) negotiated: Negotiated,
@@ -48,18 +48,21 @@ pub fn openssl_alert(alert: &str) -> (String, &'static str, u32) {
 }
 
 /// Starts a handshake with an IP address and port.
-pub async fn greet(process: &Process, address: &str) -> Result<Greeted, ConnectError> {
-    greet_with(process, address, &Offer::default()).await
+pub async fn start_handshake(
+    process: &Process,
+    address: &str,
+) -> Result<PendingHandshake, ConnectError> {
+    start_handshake_with(process, address, &Offer::default()).await
 }
 
 /// The same, but offers only some versions or cipher suites.
-pub async fn greet_with(
+pub async fn start_handshake_with(
     process: &Process,
     address: &str,
     offer: &Offer,
-) -> Result<Greeted, ConnectError> {
-    let greeting = Greeting::new(random(process, RANDOM_BYTES));
-    let hello = [greeting.message(), offer.encode_to_vec()].concat().into();
+) -> Result<PendingHandshake, ConnectError> {
+    let greeting = ClientHandshake::new(random_bytes(process, RANDOM_BYTES));
+    let hello = [greeting.hello_message(), offer.encode_to_vec()].concat().into();
     let answer = match process.kernel.call(address, HELLO, Metadata::default(), hello).await {
         CallResult::Reply(Ok(answer)) => answer,
         CallResult::Reply(Err(status)) if status.code == Code::Unauthenticated => {
@@ -69,7 +72,7 @@ pub async fn greet_with(
         CallResult::Refused => return Err(ConnectError::Refused),
         CallResult::ConnectionLost => return Err(ConnectError::Lost),
     };
-    let server = greeting.answered(&answer).ok_or(ConnectError::NoTls)?;
+    let server = greeting.read_server_hello(&answer).ok_or(ConnectError::NoTls)?;
     // Servers other than etcd do not negotiate. They accept TLS 1.2 and 1.3.
     let negotiated = Negotiated::decode(answer).ok().filter(|it| it.version != 0);
     let negotiated = match (negotiated, offer.max_version) {
@@ -78,10 +81,10 @@ pub async fn greet_with(
             return Err(ConnectError::Alert("tls: protocol version not supported".into()));
         }
         (None, TLS_1_2) => {
-            let usual = || "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256".into();
+            let default_suite = || "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256".into();
             Negotiated {
                 version: TLS_1_2,
-                cipher_suite: offer.cipher_suites.first().cloned().unwrap_or_else(usual),
+                cipher_suite: offer.cipher_suites.first().cloned().unwrap_or_else(default_suite),
             }
         }
         (None, _) => Negotiated { version: TLS_1_3, cipher_suite: "TLS_AES_128_GCM_SHA256".into() },
@@ -90,21 +93,26 @@ pub async fn greet_with(
         server.chain.iter().filter_map(|der| Certificate::parse(der).ok()).collect();
     match chain.is_empty() {
         true => Err(ConnectError::Lost),
-        false => Ok(Greeted { address: address.into(), server, chain, negotiated }),
+        false => Ok(PendingHandshake { address: address.into(), server, chain, negotiated }),
     }
 }
 
-impl Greeted {
+impl PendingHandshake {
     /// OpenSSL's reason for rejecting the server as `host`, if there is one.
-    pub fn distrust(&self, process: &Process, roots: &[Certificate], host: &str) -> Option<String> {
-        verdict(&self.chain, roots, host, now_s(process))
+    pub fn verification_error(
+        &self,
+        process: &Process,
+        roots: &[Certificate],
+        host: &str,
+    ) -> Option<String> {
+        verification_error(&self.chain, roots, host, now_s(process))
     }
 
     /// Verifies the chain against `roots` at the current time, without checking the host name.
     ///
     /// # Errors
     /// If the chain is not valid.
-    pub fn judge(&self, process: &Process, roots: &[Certificate]) -> Result<(), pki::Error> {
+    pub fn verify_chain(&self, process: &Process, roots: &[Certificate]) -> Result<(), pki::Error> {
         let usage = ExtKeyUsage::ServerAuth;
         let options = VerifyOptions { roots, host: None, now_s: now_s(process), usage };
         verify(&self.chain, &options)
@@ -117,7 +125,7 @@ impl Greeted {
         process: &Process,
         config: &ClientConfig,
     ) -> Result<u64, ConnectError> {
-        let finished = self.server.finish(config).into();
+        let finished = self.server.finished_message(config).into();
         let call = process.kernel.call(&self.address, FINISHED, Metadata::default(), finished);
         match call.await {
             CallResult::Reply(Ok(_)) => Ok(self.server.session),

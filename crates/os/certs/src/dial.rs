@@ -10,7 +10,7 @@ use std::rc::Rc;
 use std::task::Poll;
 
 use bytes::Bytes;
-use pki::handshake::{ClientConfig, Greeting, RANDOM_BYTES};
+use pki::handshake::{ClientConfig, ClientHandshake, RANDOM_BYTES};
 use posix::{CallResult, Kernel, Stream};
 use proto::Metadata;
 use proto::tls::{FINISHED, HELLO, closed};
@@ -27,7 +27,7 @@ pub enum DialError {
     /// The TCP connection failed: `dial tcp 127.0.0.1:2379: connect: connection refused`.
     Dial(String),
     /// The client does not trust the server: `tls: failed to verify certificate: x509: ...`.
-    Distrust(String),
+    Untrusted(String),
     /// The server rejected the client: `remote error: tls: bad certificate`.
     Alert(String),
     /// The server does not speak TLS.
@@ -39,7 +39,7 @@ pub enum DialError {
 impl std::fmt::Display for DialError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            DialError::Dial(text) | DialError::Distrust(text) => f.write_str(text),
+            DialError::Dial(text) | DialError::Untrusted(text) => f.write_str(text),
             DialError::Alert(text) => write!(f, "remote error: {text}"),
             DialError::NoTls => f.write_str("tls: first record does not look like a TLS handshake"),
             DialError::Eof => f.write_str("EOF"),
@@ -54,13 +54,13 @@ pub struct Peer {
     /// None for a connection without TLS.
     tls: Option<Rc<ClientConfig>>,
     /// Also accept a server without TLS.
-    takes_plain: bool,
+    allows_plaintext: bool,
     /// The dial timeout for all addresses together; `None` if the caller applies its own.
-    dial_us: Option<u64>,
+    dial_timeout_us: Option<u64>,
     /// The connected IP address and its session.
     session: RefCell<Option<(String, Session)>>,
     /// The index of the address that answered last.
-    turn: Cell<usize>,
+    last_address: Cell<usize>,
 }
 
 /// The server's ID for a TLS session; `None` without TLS.
@@ -69,24 +69,31 @@ type Session = Option<u64>;
 impl Peer {
     /// Creates an unconnected peer. `tls` is `None` for plain connections.
     pub fn new(host: impl Into<String>, tls: Option<Rc<ClientConfig>>) -> Peer {
-        let (session, turn) = Default::default();
-        Peer { host: host.into(), tls, takes_plain: false, dial_us: None, session, turn }
+        let (session, last_address) = Default::default();
+        Peer {
+            host: host.into(),
+            tls,
+            allows_plaintext: false,
+            dial_timeout_us: None,
+            session,
+            last_address,
+        }
     }
 
     /// Sets a dial timeout (`net.Dialer`'s `Timeout`).
     #[must_use]
-    pub fn dialing_for(self, dial_us: u64) -> Peer {
-        Peer { dial_us: Some(dial_us), ..self }
+    pub fn with_dial_timeout(self, dial_us: u64) -> Peer {
+        Peer { dial_timeout_us: Some(dial_us), ..self }
     }
 
     /// Falls back to a plain connection if the server does not speak TLS.
     #[must_use]
-    pub fn or_plain(self) -> Peer {
-        Peer { takes_plain: true, ..self }
+    pub fn with_plaintext_fallback(self) -> Peer {
+        Peer { allows_plaintext: true, ..self }
     }
 
     /// Resolves the host to one or more IP addresses with the port.
-    fn addresses(&self, kernel: &dyn Kernel) -> Result<Vec<String>, DialError> {
+    fn resolve_addresses(&self, kernel: &dyn Kernel) -> Result<Vec<String>, DialError> {
         let (name, port) = self.host.rsplit_once(':').unwrap_or((&self.host, "443"));
         let all = kernel.addresses(name.trim_matches(['[', ']']));
         match all.is_empty() {
@@ -96,14 +103,14 @@ impl Peer {
     }
 
     /// Tries the address that has answered last, then all in their order. The error is that of the first.
-    async fn at_any<T>(
+    async fn try_addresses<T>(
         &self,
         kernel: &dyn Kernel,
         attempt: impl AsyncFn(String, Option<u64>) -> Result<T, DialError>,
     ) -> Result<T, DialError> {
-        let addresses = self.addresses(kernel)?;
-        let last = self.turn.get().min(addresses.len() - 1);
-        let end_us = self.dial_us.map(|dial_us| kernel.now_us() + dial_us);
+        let addresses = self.resolve_addresses(kernel)?;
+        let last = self.last_address.get().min(addresses.len() - 1);
+        let end_us = self.dial_timeout_us.map(|dial_us| kernel.now_us() + dial_us);
         let mut first = None;
         let turns = std::iter::once(last).chain((0..addresses.len()).filter(|turn| *turn != last));
         for (tried, turn) in turns.enumerate() {
@@ -114,17 +121,17 @@ impl Peer {
             match attempt(addresses[turn].clone(), until_us).await {
                 Err(why @ DialError::Dial(_)) => drop(first.get_or_insert(why)),
                 done => {
-                    self.turn.set(turn);
+                    self.last_address.set(turn);
                     return done;
                 }
             }
         }
-        self.turn.set(0);
+        self.last_address.set(0);
         Err(first.unwrap_or(DialError::Eof))
     }
 
     /// Adds the TLS session to a call's metadata, performing the handshake if necessary.
-    async fn metadata(
+    async fn session_metadata(
         &self,
         kernel: &dyn Kernel,
         address: &str,
@@ -132,10 +139,11 @@ impl Peer {
         metadata: &Metadata,
     ) -> Result<Metadata, DialError> {
         let Some(config) = &self.tls else { return Ok(metadata.clone()) };
-        let session = match self.known(address) {
+        let session = match self.cached_session(address) {
             Some(session) => session,
             None => {
-                before(kernel, address, until_us, self.handshake(kernel, address, config)).await?
+                with_deadline(kernel, address, until_us, self.handshake(kernel, address, config))
+                    .await?
             }
         };
         self.session.replace(Some((address.into(), session)));
@@ -150,11 +158,11 @@ impl Peer {
         let connect = async |address: String, until_us| {
             if self.tls.is_some() {
                 let none = Metadata::default();
-                return self.metadata(kernel, &address, until_us, &none).await.map(drop);
+                return self.session_metadata(kernel, &address, until_us, &none).await.map(drop);
             }
-            before(kernel, &address, until_us, greet(kernel, &address)).await
+            with_deadline(kernel, &address, until_us, probe_plaintext(kernel, &address)).await
         };
-        self.at_any(kernel, connect).await
+        self.try_addresses(kernel, connect).await
     }
 
     /// Checks that the connection is alive; `None` if there is none. A restarted server does not
@@ -162,9 +170,9 @@ impl Peer {
     pub fn ping(&self, kernel: &dyn Kernel) -> Option<impl Future<Output = bool> + use<>> {
         let (address, tls_session) = self.session.borrow().clone()?;
         let metadata = Metadata { tls_session, ..Metadata::default() };
-        let asked = kernel.call(&address, PING, metadata, Bytes::new());
+        let reply = kernel.call(&address, PING, metadata, Bytes::new());
         Some(async move {
-            match asked.await {
+            match reply.await {
                 CallResult::Reply(Err(status)) => status != closed(),
                 CallResult::Reply(Ok(_)) => true,
                 CallResult::Refused | CallResult::ConnectionLost => false,
@@ -178,11 +186,11 @@ impl Peer {
         address: &str,
         config: &ClientConfig,
     ) -> Result<Session, DialError> {
-        let greeting = greeting(kernel);
-        let say = |method: &'static str, message: Vec<u8>| async move {
+        let greeting = client_hello(kernel);
+        let send = |method: &'static str, message: Vec<u8>| async move {
             match kernel.call(address, method, Metadata::default(), message.into()).await {
                 CallResult::Reply(Ok(answer)) => Ok(answer),
-                CallResult::Refused => Err(refused(address)),
+                CallResult::Refused => Err(refused_error(address)),
                 CallResult::Reply(Err(status)) if method == FINISHED && status != closed() => {
                     Err(DialError::Alert(status.message))
                 }
@@ -190,17 +198,17 @@ impl Peer {
                 CallResult::Reply(Err(_)) | CallResult::ConnectionLost => Err(DialError::Eof),
             }
         };
-        let answer = match say(HELLO, greeting.message()).await {
-            Err(DialError::NoTls) if self.takes_plain => return Ok(None),
+        let answer = match send(HELLO, greeting.hello_message()).await {
+            Err(DialError::NoTls) if self.allows_plaintext => return Ok(None),
             answer => answer?,
         };
-        let server = greeting.answered(&answer).ok_or(DialError::Eof)?;
+        let server = greeting.read_server_hello(&answer).ok_or(DialError::Eof)?;
         let name = self.host.rsplit_once(':').map_or(&*self.host, |(name, _)| name);
         let now_s = i64::try_from(kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX);
-        server.check(config, name, now_s).map_err(|error| {
-            DialError::Distrust(format!("tls: failed to verify certificate: {error}"))
+        server.verify(config, name, now_s).map_err(|error| {
+            DialError::Untrusted(format!("tls: failed to verify certificate: {error}"))
         })?;
-        say(FINISHED, server.finish(config)).await?;
+        send(FINISHED, server.finished_message(config)).await?;
         Ok(Some(server.session))
     }
 
@@ -216,12 +224,12 @@ impl Peer {
         request: Bytes,
     ) -> Result<CallResult, DialError> {
         let call = async |address, until_us| {
-            self.call_at(kernel, address, until_us, method, metadata, request.clone()).await
+            self.call_address(kernel, address, until_us, method, metadata, request.clone()).await
         };
-        self.at_any(kernel, call).await
+        self.try_addresses(kernel, call).await
     }
 
-    async fn call_at(
+    async fn call_address(
         &self,
         kernel: &dyn Kernel,
         address: String,
@@ -231,18 +239,18 @@ impl Peer {
         request: Bytes,
     ) -> Result<CallResult, DialError> {
         loop {
-            let was_known = self.known(&address).is_some();
-            let own = self.metadata(kernel, &address, until_us, metadata).await?;
+            let was_known = self.cached_session(&address).is_some();
+            let own = self.session_metadata(kernel, &address, until_us, metadata).await?;
             match kernel.call(&address, method, own, request.clone()).await {
                 CallResult::Reply(Err(status)) if self.tls.is_some() && status == closed() => {
-                    self.forget();
+                    self.disconnect();
                     if !was_known {
                         return Err(DialError::Eof);
                     }
                 }
                 CallResult::Refused => {
-                    self.forget();
-                    return Err(refused(&address));
+                    self.disconnect();
+                    return Err(refused_error(&address));
                 }
                 result => return Ok(result),
             }
@@ -250,45 +258,55 @@ impl Peer {
     }
 
     /// Opens a stream on the current connection. Without a valid one the stream ends at once; call
-    /// [`Peer::forget`] and [`Peer::connect`] before retrying.
-    pub fn open(&self, kernel: &dyn Kernel, method: &str, metadata: Metadata) -> Box<dyn Stream> {
+    /// [`Peer::disconnect`] and [`Peer::connect`] before retrying.
+    pub fn open_stream(
+        &self,
+        kernel: &dyn Kernel,
+        method: &str,
+        metadata: Metadata,
+    ) -> Box<dyn Stream> {
         if let Some((address, session)) = &*self.session.borrow() {
-            return kernel.open(address, method, Metadata { tls_session: *session, ..metadata });
+            return kernel.open_stream(
+                address,
+                method,
+                Metadata { tls_session: *session, ..metadata },
+            );
         }
-        let mut addresses = self.addresses(kernel).unwrap_or_else(|_| vec![self.host.clone()]);
-        let address = addresses.swap_remove(self.turn.get().min(addresses.len() - 1));
-        kernel.open(&address, method, metadata)
+        let mut addresses =
+            self.resolve_addresses(kernel).unwrap_or_else(|_| vec![self.host.clone()]);
+        let address = addresses.swap_remove(self.last_address.get().min(addresses.len() - 1));
+        kernel.open_stream(&address, method, metadata)
     }
 
     /// Discards the connection.
-    pub fn forget(&self) {
+    pub fn disconnect(&self) {
         self.session.take();
     }
 
     /// The session with that address.
-    fn known(&self, address: &str) -> Option<Session> {
+    fn cached_session(&self, address: &str) -> Option<Session> {
         let session = self.session.borrow();
         session.as_ref().filter(|(own, _)| own == address).map(|(_, session)| *session)
     }
 }
 
-fn greeting(kernel: &dyn Kernel) -> Greeting {
+fn client_hello(kernel: &dyn Kernel) -> ClientHandshake {
     let words = std::iter::repeat_with(|| kernel.random_u64().to_le_bytes());
-    Greeting::new(words.flatten().take(RANDOM_BYTES).collect())
+    ClientHandshake::new(words.flatten().take(RANDOM_BYTES).collect())
 }
 
 /// Checks that a plain server is listening. Such a server answers a TLS hello with an error.
-async fn greet(kernel: &dyn Kernel, address: &str) -> Result<(), DialError> {
-    let hello = greeting(kernel).message().into();
+async fn probe_plaintext(kernel: &dyn Kernel, address: &str) -> Result<(), DialError> {
+    let hello = client_hello(kernel).hello_message().into();
     match kernel.call(address, HELLO, Metadata::default(), hello).await {
         CallResult::Reply(Err(_)) => Ok(()),
-        CallResult::Refused => Err(refused(address)),
+        CallResult::Refused => Err(refused_error(address)),
         CallResult::Reply(Ok(_)) | CallResult::ConnectionLost => Err(DialError::Eof),
     }
 }
 
 /// Runs a connection attempt, failing with a timeout at `until_us`.
-async fn before<T>(
+async fn with_deadline<T>(
     kernel: &dyn Kernel,
     address: &str,
     until_us: Option<u64>,
@@ -307,6 +325,6 @@ async fn before<T>(
     .await
 }
 
-fn refused(address: &str) -> DialError {
+fn refused_error(address: &str) -> DialError {
     DialError::Dial(format!("dial tcp {address}: connect: connection refused"))
 }

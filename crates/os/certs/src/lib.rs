@@ -14,17 +14,19 @@ mod dial;
 mod openssl;
 
 use pki::PublicKey;
-use posix::{Effect, Exit, Process, Program};
+use posix::{Exit, OptionSupport, Process, Program};
 use sha1::{Digest as _, Sha1};
 
-pub use ciphers::cipher_suites;
-pub use connection::{ConnectError, Greeted, greet, greet_with, openssl_alert};
+pub use ciphers::parse_cipher_list;
+pub use connection::{
+    ConnectError, PendingHandshake, openssl_alert, start_handshake, start_handshake_with,
+};
 pub use dial::{DialError, Peer};
 pub use openssl::DEFAULT_CONFIG;
 
 /// Looks up this crate's programs by name.
 #[inline(never)]
-pub fn find(name: &str) -> Option<Program> {
+pub fn find_program(name: &str) -> Option<Program> {
     match name {
         "openssl" => Some(|process| Box::pin(openssl::openssl(process))),
         "cfssl" => Some(|process| Box::pin(cfssl::cfssl(process))),
@@ -35,44 +37,44 @@ pub fn find(name: &str) -> Option<Program> {
 
 /// How a program handles an option, given without its dash. `command` is the subcommand, if any.
 /// Returns `None` if the real program does not have the option either.
-pub fn option_of(program: &str, command: &str, option: &str) -> Option<Effect> {
+pub fn option_effect(program: &str, command: &str, option: &str) -> Option<OptionSupport> {
     match program {
-        "openssl" => openssl::effect(command, option),
-        "cfssl" => cfssl::effect(option),
-        _ => ["bare", "f", "stdout"].contains(&option).then_some(Effect::Obeyed),
+        "openssl" => openssl::option_effect(command, option),
+        "cfssl" => cfssl::flag_effect(option),
+        _ => ["bare", "f", "stdout"].contains(&option).then_some(OptionSupport::Implemented),
     }
 }
 
 /// Why a program ends early.
-enum Stop {
+enum EarlyExit {
     Exit(Exit),
     /// Print this on standard error and exit with status 1.
-    Said(String),
+    Message(String),
 }
 
-impl From<Exit> for Stop {
-    fn from(exit: Exit) -> Stop {
-        Stop::Exit(exit)
+impl From<Exit> for EarlyExit {
+    fn from(exit: Exit) -> EarlyExit {
+        EarlyExit::Exit(exit)
     }
 }
 
-impl From<String> for Stop {
-    fn from(text: String) -> Stop {
-        Stop::Said(text)
+impl From<String> for EarlyExit {
+    fn from(text: String) -> EarlyExit {
+        EarlyExit::Message(text)
     }
 }
 
-type Outcome<T = i32> = Result<T, Stop>;
+type Outcome<T = i32> = Result<T, EarlyExit>;
 
 /// Random bytes from the machine's generator.
-fn random(process: &Process, length: usize) -> Vec<u8> {
+fn random_bytes(process: &Process, length: usize) -> Vec<u8> {
     let words = std::iter::repeat_with(|| process.kernel.random_u64().to_be_bytes());
     words.flatten().take(length).collect()
 }
 
 /// A random, non-negative serial number of 20 bytes.
 fn random_serial(process: &Process) -> Vec<u8> {
-    let mut serial = random(process, 20);
+    let mut serial = random_bytes(process, 20);
     serial[0] &= 0x7f;
     serial
 }
@@ -84,5 +86,5 @@ fn now_s(process: &Process) -> i64 {
 
 /// The key identifier: the SHA-1 hash of the public key.
 fn key_id(key: &PublicKey) -> Vec<u8> {
-    Sha1::digest(key.bits()).to_vec()
+    Sha1::digest(key.raw_bytes()).to_vec()
 }

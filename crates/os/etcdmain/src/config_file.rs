@@ -9,9 +9,9 @@ use golang::unmarshal::Value;
 use proto::{Profile, Release};
 use yaml_tree::{Node, ScalarStyle, ScanError, load_first};
 
-use super::given::FlagError;
+use super::raw_flags::FlagError;
 use super::table;
-use super::values::{Kind, parse_integer, urls};
+use super::values::{Kind, parse_integer, parse_urls};
 
 type Values = BTreeMap<String, String>;
 
@@ -82,12 +82,12 @@ pub(crate) fn read(release: Release, bytes: &[u8]) -> Result<Values, FlagError> 
     let text = String::from_utf8_lossy(bytes);
     let (root, _) = load_first(text.trim_start_matches('\u{feff}')).map_err(|error| {
         let why = error.go_message(syntax_error);
-        FlagError::Early(format!("error converting YAML to JSON: {why}"))
+        FlagError::EarlyConfig(format!("error converting YAML to JSON: {why}"))
     })?;
     let pairs = match to_json(&root) {
         Value::Object(pairs) => pairs,
         Value::Null | Value::Array(_) => Vec::new(),
-        other => return Err(mistyped(json_type(&other), "value", "embed.configYAML")),
+        other => return Err(type_error(json_type(&other), "value", "embed.configYAML")),
     };
     let mut values = Values::new();
     for (key, node) in &pairs {
@@ -97,15 +97,15 @@ pub(crate) fn read(release: Release, bytes: &[u8]) -> Result<Values, FlagError> 
             Value::Object(pairs) => &pairs[..],
             Value::Null => continue,
             _ if key.ends_with("-transport-security") => {
-                let place = field(release.profile, &key);
-                return Err(mistyped(json_type(node), &place, "embed.securityConfig"));
+                let place = go_field_name(release.profile, &key);
+                return Err(type_error(json_type(node), &place, "embed.securityConfig"));
             }
             _ => &[],
         };
-        add(release, &mut values, &key, top_level_flag(&key), node)?;
+        set_flag(release, &mut values, &key, top_level_flag(&key), node)?;
         for (name, node) in block {
             let flag = nested_flag(release, &key, &name.to_ascii_lowercase());
-            add(release, &mut values, &format!("{key}.{name}"), flag, node)?;
+            set_flag(release, &mut values, &format!("{key}.{name}"), flag, node)?;
         }
     }
     // An empty string leaves these at their defaults.
@@ -121,12 +121,12 @@ pub(crate) fn read(release: Release, bytes: &[u8]) -> Result<Values, FlagError> 
         check_urls(&values, name)?;
     }
     if let Some(gates) = values.get("feature-gates") {
-        Kind::Gates.check(release.profile, gates).map_err(FlagError::Early)?;
+        Kind::Gates.check(release.profile, gates).map_err(FlagError::EarlyConfig)?;
     }
     if let Some(state) = values.get("initial-cluster-state")
         && !["", "new", "existing"].contains(&state.as_str())
     {
-        return Err(FlagError::Early(format!("unexpected clusterState {state:?}")));
+        return Err(FlagError::EarlyConfig(format!("unexpected clusterState {state:?}")));
     }
     Ok(values)
 }
@@ -159,22 +159,25 @@ fn nested_flag(release: Release, block: &str, key: &str) -> &'static str {
 fn check_urls(values: &Values, name: &str) -> Result<(), FlagError> {
     let Some(text) = values.get(name).filter(|text| !text.is_empty()) else { return Ok(()) };
     // etcd's message names the wrong flag for `advertise-client-urls`.
-    let told = if name == "advertise-client-urls" { "advertise-peer-urls" } else { name };
-    let said = |why| FlagError::Plain(format!("unexpected error setting up {told}: {why}\n"));
-    urls(text).map(drop).map_err(said)
+    let reported_flag = if name == "advertise-client-urls" { "advertise-peer-urls" } else { name };
+    let setup_error =
+        |why| FlagError::Plain(format!("unexpected error setting up {reported_flag}: {why}\n"));
+    parse_urls(text).map(drop).map_err(setup_error)
 }
 
 /// Checks the type of a key's value, and stores it as the value of `flag`.
-fn add(
+fn set_flag(
     release: Release,
     values: &mut Values,
     key: &str,
     flag: &str,
     node: &Value,
 ) -> Result<(), FlagError> {
-    let Some(found) = table::find(release, flag) else { return Ok(()) };
+    let Some(found) = table::find_flag(release, flag) else { return Ok(()) };
     let go_type = go_type(release.profile, found);
-    let wrong = |what: &str, go_type: &str| mistyped(what, &field(release.profile, key), go_type);
+    let wrong = |found_type: &str, go_type: &str| {
+        type_error(found_type, &go_field_name(release.profile, key), go_type)
+    };
     let value = match (go_type, node) {
         (_, Value::Null) => return Ok(()),
         ("bool", Value::Bool(on)) => on.to_string(),
@@ -219,7 +222,7 @@ fn go_type(profile: Profile, flag: table::Flag) -> &'static str {
 }
 
 /// The name of the Go struct field in error messages. From 3.6 it includes the embedded struct.
-fn field(profile: Profile, key: &str) -> String {
+fn go_field_name(profile: Profile, key: &str) -> String {
     let is_text = key.ends_with("-urls") && key != "listen-metrics-urls"
         || key.contains("-transport-security")
         || ["cors", "host-whitelist", "feature-gates"].contains(&key);
@@ -232,8 +235,8 @@ fn field(profile: Profile, key: &str) -> String {
     format!("struct field {owner}.{within}{key}")
 }
 
-fn mistyped(kind: &str, place: &str, go_type: &str) -> FlagError {
-    FlagError::Early(format!(
+fn type_error(kind: &str, place: &str, go_type: &str) -> FlagError {
+    FlagError::EarlyConfig(format!(
         "error unmarshaling JSON: while decoding JSON: json: cannot unmarshal {kind} into Go {place} \
          of type {go_type}"
     ))
@@ -285,10 +288,10 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn told(text: &str) -> String {
+    fn error_message(text: &str) -> String {
         match read(Profile::V3_4.release(), text.as_bytes()) {
             Ok(values) => format!("{values:?}"),
-            Err(FlagError::Early(why) | FlagError::Plain(why)) => why,
+            Err(FlagError::EarlyConfig(why) | FlagError::Plain(why)) => why,
             Err(other) => format!("{other:?}"),
         }
     }
@@ -330,7 +333,7 @@ mod tests {
                 "unexpected error setting up listen-client-urls: parse \"http://a:1x\": invalid port \":1x\" after host\n".into(),
             ),
         ] {
-            assert_eq!(told(text), expected, "{text}");
+            assert_eq!(error_message(text), expected, "{text}");
         }
     }
 

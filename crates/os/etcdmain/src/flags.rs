@@ -7,15 +7,15 @@ use golang::duration::parse_ns;
 use member::{MemberConfig, ServerOptions};
 use proto::{Profile, Release};
 
-pub use super::given::FlagError;
-use super::given::Given;
-use super::log::{LogFlags, Note};
+use super::log::{LogFlags, StartupNote};
 use super::native::NativeFlags;
 use super::options;
+pub use super::raw_flags::FlagError;
+use super::raw_flags::RawFlags;
 use super::system::Host;
 use super::table::{self, Effect};
 use super::tls::{self, TlsFlags};
-use super::values::{duration_us, parse_integer, urls};
+use super::values::{parse_duration_us, parse_integer, parse_urls};
 
 /// The flag values of one `etcd` process, with etcd's defaults for the rest.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,7 +36,7 @@ pub struct EtcdFlags {
     /// deferred, because etcd reads this flag only on a member's first start.
     pub initial_cluster: Result<Vec<(String, String)>, String>,
     /// `--initial-cluster-state existing`: join, instead of making a new cluster.
-    pub existing: bool,
+    pub joins_existing: bool,
     pub initial_cluster_token: String,
     /// Zero means etcd's default of 2 GiB; a negative value means no limit.
     pub quota_backend_bytes: i64,
@@ -69,7 +69,7 @@ pub struct EtcdFlags {
     pub options: ServerOptions,
     pub native: NativeFlags,
     pub(crate) log: LogFlags,
-    pub(crate) notes: Vec<Note>,
+    pub(crate) notes: Vec<StartupNote>,
 }
 
 /// The combination of `--auto-compaction-mode` and `--auto-compaction-retention`.
@@ -88,8 +88,8 @@ pub enum AutoCompaction {
 
 /// The names of the flags of a release, each with whether it is a switch.
 pub fn flag_names(profile: Profile) -> impl Iterator<Item = (&'static str, bool)> {
-    let there = table::all().filter(move |flag| flag.is_in(profile.release()));
-    there.map(|flag| (flag.name, flag.kind.is_bool()))
+    let available = table::all_flags().filter(move |flag| flag.is_in_release(profile.release()));
+    available.map(|flag| (flag.name, flag.kind.is_bool()))
 }
 
 const DEFAULT_NAME: &str = "default";
@@ -106,25 +106,25 @@ impl EtcdFlags {
         env: &BTreeMap<String, String>,
         read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
     ) -> Result<EtcdFlags, FlagError> {
-        EtcdFlags::parse_for(profile.release(), Host::Simulated, words, env, read)
+        EtcdFlags::parse_for_release(profile.release(), Host::Simulated, words, env, read)
     }
 
     /// The same for a particular patch, which may have more flags than its profile.
-    pub(crate) fn parse_for(
+    pub(crate) fn parse_for_release(
         release: Release,
         host: Host,
         words: &[String],
         env: &BTreeMap<String, String>,
         read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
     ) -> Result<EtcdFlags, FlagError> {
-        let (given, profile) = (Given::read(release, host, words, env, read)?, release.profile);
-        let log = LogFlags::read(profile, &given)?;
-        check(release, &given)?;
-        Ok(collect(profile, given, log))
+        let (given, profile) = (RawFlags::read(release, host, words, env, read)?, release.profile);
+        let log = LogFlags::from_raw(profile, &given)?;
+        validate(release, &given)?;
+        Ok(build_flags(profile, given, log))
     }
 }
 
-fn collect(profile: Profile, given: Given, log: LogFlags) -> EtcdFlags {
+fn build_flags(profile: Profile, given: RawFlags, log: LogFlags) -> EtcdFlags {
     let text = |name: &str, default: &str| given.text(name).unwrap_or(default).to_string();
     let number = |name: &str| given.text(name).and_then(parse_integer);
     let unsigned = |name: &str| number(name).and_then(|number| u64::try_from(number).ok());
@@ -144,9 +144,9 @@ fn collect(profile: Profile, given: Given, log: LogFlags) -> EtcdFlags {
         advertise_client_urls: url_list(&given, "advertise-client-urls", CLIENT_URL),
         listen_peer_urls: url_list(&given, "listen-peer-urls", PEER_URL),
         listen_metrics_urls: url_list(&given, "listen-metrics-urls", ""),
-        initial_cluster: initial_cluster(&given, &name, &advertised),
+        initial_cluster: parse_initial_cluster(&given, &name, &advertised),
         initial_advertise_peer_urls: advertised,
-        existing: given.text("initial-cluster-state") == Some("existing"),
+        joins_existing: given.text("initial-cluster-state") == Some("existing"),
         initial_cluster_token: text("initial-cluster-token", "etcd-cluster"),
         quota_backend_bytes: number("quota-backend-bytes")
             .and_then(|number| i64::try_from(number).ok())
@@ -157,7 +157,7 @@ fn collect(profile: Profile, given: Given, log: LogFlags) -> EtcdFlags {
         election_timeout_ms: unsigned("election-timeout").unwrap_or(1_000),
         initial_election_tick_advance: given.bool("initial-election-tick-advance", true),
         max_learners: unsigned("max-learners").unwrap_or(1),
-        auto_compaction: auto_compaction(&given),
+        auto_compaction: parse_auto_compaction(&given),
         max_txn_ops: unsigned("max-txn-ops").unwrap_or(128),
         max_request_bytes: unsigned("max-request-bytes").unwrap_or(1_572_864),
         auth_token: text("auth-token", "simple"),
@@ -168,29 +168,29 @@ fn collect(profile: Profile, given: Given, log: LogFlags) -> EtcdFlags {
         grpc_gateway: given.bool("enable-grpc-gateway", true),
         enable_v2: given.bool("enable-v2", MemberConfig::serves_v2_by_default(profile)),
         lease_checkpoint: options::is_enabled(profile, &given, options::LEASE_CHECKPOINT),
-        client_tls: TlsFlags::of_clients(&given),
-        peer_tls: TlsFlags::of_peers(&given),
+        client_tls: TlsFlags::for_clients(&given),
+        peer_tls: TlsFlags::for_peers(&given),
         watch_progress_notify_us: progress
             .into_iter()
-            .find_map(|name| duration_us(given.text(name)?))
+            .find_map(|name| parse_duration_us(given.text(name)?))
             .and_then(|us| u64::try_from(us).ok())
             .filter(|us| *us > 0),
-        options: options::collect(profile, &given),
-        native: NativeFlags::read(&given),
+        options: options::build_server_options(profile, &given),
+        native: NativeFlags::from_raw(&given),
         log,
         name,
         notes: given.notes,
     }
 }
 
-fn url_list(given: &Given, name: &str, default: &str) -> Vec<String> {
+fn url_list(given: &RawFlags, name: &str, default: &str) -> Vec<String> {
     match given.text(name).unwrap_or(default) {
         "" => Vec::new(),
-        text => urls(text).unwrap_or_default(),
+        text => parse_urls(text).unwrap_or_default(),
     }
 }
 
-fn check(release: Release, given: &Given) -> Result<(), FlagError> {
+fn validate(release: Release, given: &RawFlags) -> Result<(), FlagError> {
     let profile = release.profile;
     let error = |text: String| Err(FlagError::Config(text));
     let listeners = [
@@ -200,13 +200,13 @@ fn check(release: Release, given: &Given) -> Result<(), FlagError> {
         "listen-metrics-urls",
     ];
     for url in listeners.into_iter().flat_map(|name| url_list(given, name, "")) {
-        if !listens_at_address(&url) {
+        if !is_valid_listen_url(&url) {
             return error(format!("expected IP in URL for binding ({url})"));
         }
     }
     for name in ["initial-advertise-peer-urls", "advertise-client-urls"] {
         let urls = url_list(given, name, "");
-        if let Some(url) = urls.iter().find(|url| host(url).is_some_and(str::is_empty)) {
+        if let Some(url) = urls.iter().find(|url| url_host(url).is_some_and(str::is_empty)) {
             let all = urls.join(",");
             let why = format!("unexpected empty host ({url})");
             return error(format!("--{name} {all:?} must be \"host:port\" ({why})"));
@@ -217,22 +217,24 @@ fn check(release: Release, given: &Given) -> Result<(), FlagError> {
     // A file keeps the default of the advertised URL, whereas the flags clear it.
     if !given.is_from_file && given.has("listen-client-urls") && !given.has("advertise-client-urls")
     {
-        return Err(FlagError::Unadvertised);
+        return Err(FlagError::MissingAdvertiseUrls);
     }
     match given.text("auto-compaction-mode").unwrap_or("periodic") {
         "" if profile >= Profile::V3_6 => return error("undefined auto-compaction-mode".into()),
         "" | "periodic" | "revision" => {}
         mode => return error(format!("unknown auto-compaction-mode {mode:?}")),
     }
-    options::check(profile, given).and_then(|()| tls::check_versions(given)).or_else(error)?;
-    match given.with_effect(release, Effect::Refused).into_iter().next() {
-        Some(flag) => Err(FlagError::Absent(flag)),
+    options::check_conflicts(profile, given)
+        .and_then(|()| tls::check_versions(given))
+        .or_else(error)?;
+    match given.flags_with_effect(release, Effect::Refused).into_iter().next() {
+        Some(flag) => Err(FlagError::Unsupported(flag)),
         None => Ok(()),
     }
 }
 
 /// At most one bootstrap or discovery flag may be set.
-fn check_discovery(profile: Profile, given: &Given) -> Result<(), FlagError> {
+fn check_discovery(profile: Profile, given: &RawFlags) -> Result<(), FlagError> {
     let ways = ["initial-cluster", "discovery", "discovery-srv", "discovery-endpoints"];
     let is_set = |name: &&str| given.text(name).is_some_and(|text| !text.is_empty());
     if ways.iter().filter(|name| is_set(name)).count() > 1 {
@@ -245,13 +247,13 @@ fn check_discovery(profile: Profile, given: &Given) -> Result<(), FlagError> {
             }
             Profile::V3_7 => r#""initial-cluster", "discovery-endpoints" or "discovery-srv""#,
         };
-        let what = "multiple discovery or bootstrap flags are set. Choose one of";
-        return Err(FlagError::Config(format!("{what} {names}")));
+        let message = "multiple discovery or bootstrap flags are set. Choose one of";
+        return Err(FlagError::Config(format!("{message} {names}")));
     }
     Ok(())
 }
 
-fn check_ticks(given: &Given) -> Result<(), FlagError> {
+fn check_ticks(given: &RawFlags) -> Result<(), FlagError> {
     let error = |text: String| Err(FlagError::Config(text));
     let ms = |name: &str, default: u64| {
         let number = given.text(name).and_then(parse_integer);
@@ -279,7 +281,7 @@ fn check_ticks(given: &Given) -> Result<(), FlagError> {
 }
 
 /// The host of a URL; none for a socket file.
-fn host(url: &str) -> Option<&str> {
+fn url_host(url: &str) -> Option<&str> {
     let (scheme, rest) = url.split_once("://")?;
     let host = rest.rsplit_once(':').map_or(rest, |(host, _)| host);
     let host = host.trim_start_matches('[').trim_end_matches(']');
@@ -287,14 +289,14 @@ fn host(url: &str) -> Option<&str> {
 }
 
 /// A listen URL must name an IP address, `localhost` or a Unix socket.
-fn listens_at_address(url: &str) -> bool {
+fn is_valid_listen_url(url: &str) -> bool {
     let is_address = |host: &str| host == "localhost" || host.parse::<core::net::IpAddr>().is_ok();
-    host(url).is_none_or(is_address)
+    url_host(url).is_none_or(is_address)
 }
 
 /// `parseCompactionRetention`: a number means hours or revisions, depending on the mode. Anything
 /// else is a duration, whose nanoseconds the `revision` mode uses as a revision count.
-fn auto_compaction(given: &Given) -> Result<AutoCompaction, String> {
+fn parse_auto_compaction(given: &RawFlags) -> Result<AutoCompaction, String> {
     let by_revision = given.text("auto-compaction-mode") == Some("revision");
     let text = match given.text("auto-compaction-retention").unwrap_or_default() {
         "" => "0",
@@ -319,8 +321,8 @@ fn auto_compaction(given: &Given) -> Result<AutoCompaction, String> {
 
 /// Parses `m1=http://a:1,m2=http://b:2`. The default is a single-member cluster, which uses the
 /// advertised peer URLs only if the member has a non-default name.
-fn initial_cluster(
-    given: &Given,
+fn parse_initial_cluster(
+    given: &RawFlags,
     name: &str,
     advertised: &[String],
 ) -> Result<Vec<(String, String)>, String> {
@@ -332,7 +334,7 @@ fn initial_cluster(
     let mut members = Vec::new();
     for pair in text.split(',').filter(|pair| !pair.is_empty()) {
         let (name, url) = pair.split_once('=').unwrap_or((pair, ""));
-        urls(url).map_err(|why| format!("error setting up initial cluster: {why}"))?;
+        parse_urls(url).map_err(|why| format!("error setting up initial cluster: {why}"))?;
         members.push((name.to_string(), url.trim().to_string()));
     }
     Ok(members)
@@ -343,7 +345,7 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn parse_in(
+    fn parse_with_env(
         profile: Profile,
         text: &str,
         env: &[(&str, &str)],
@@ -358,7 +360,7 @@ mod tests {
     }
 
     fn parse(text: &str) -> Result<EtcdFlags, FlagError> {
-        parse_in(Profile::V3_4, text, &[])
+        parse_with_env(Profile::V3_4, text, &[])
     }
 
     #[test]
@@ -376,21 +378,21 @@ mod tests {
         assert_eq!((flags.name.as_str(), flags.data_dir.as_str()), ("m4", "m4.data"));
         let cluster = flags.initial_cluster.expect("a good cluster");
         assert_eq!(cluster[1], ("m4".into(), "http://127.0.0.1:42380".into()));
-        assert!(flags.existing && flags.pre_vote == Some(true) && !flags.enable_v2);
+        assert!(flags.joins_existing && flags.pre_vote == Some(true) && !flags.enable_v2);
         assert_eq!(flags.quota_backend_bytes, 2 << 20);
         let retention_us = 1_800_000_000;
         assert_eq!(flags.auto_compaction, Ok(AutoCompaction::Periodic { retention_us }));
-        assert_eq!(flags.notes, [Note::Absent(vec!["--enable-pprof".into()])]);
+        assert_eq!(flags.notes, [StartupNote::Unsupported(vec!["--enable-pprof".into()])]);
         let default = parse("").expect("no flags are good flags");
         assert_eq!(default.data_dir, "default.etcd");
-        let alone = |name: &str, url: &str| Ok(vec![(name.to_string(), url.to_string())]);
-        assert_eq!(default.initial_cluster, alone("default", "http://localhost:2380"));
+        let single_member = |name: &str, url: &str| Ok(vec![(name.to_string(), url.to_string())]);
+        assert_eq!(default.initial_cluster, single_member("default", "http://localhost:2380"));
         // A common mistake: the advertised URL is used only if `--name` is set too.
         let elsewhere = "--initial-advertise-peer-urls http://127.0.0.1:1";
         let default = parse(elsewhere).expect("good flags").initial_cluster;
-        assert_eq!(default, alone("default", "http://localhost:2380"));
+        assert_eq!(default, single_member("default", "http://localhost:2380"));
         let named = parse(&format!("{elsewhere} --name a")).expect("good flags").initial_cluster;
-        assert_eq!(named, alone("a", "http://127.0.0.1:1"));
+        assert_eq!(named, single_member("a", "http://127.0.0.1:1"));
     }
 
     #[test]
@@ -431,9 +433,15 @@ mod tests {
         ] {
             assert_eq!(parse(words), Err(FlagError::Config(text.into())), "{words}");
         }
-        assert_eq!(parse("start"), Err(FlagError::Early("'start' is not a valid flag".into())));
-        assert_eq!(parse("--listen-client-urls http://127.0.0.1:1"), Err(FlagError::Unadvertised));
-        assert_eq!(parse("gateway start"), Err(FlagError::Absent("gateway".into())));
+        assert_eq!(
+            parse("start"),
+            Err(FlagError::EarlyConfig("'start' is not a valid flag".into()))
+        );
+        assert_eq!(
+            parse("--listen-client-urls http://127.0.0.1:1"),
+            Err(FlagError::MissingAdvertiseUrls)
+        );
+        assert_eq!(parse("gateway start"), Err(FlagError::Unsupported("gateway".into())));
         assert_eq!(parse("-h"), Err(FlagError::Help));
         assert_eq!(parse("--version"), Err(FlagError::Version));
     }
@@ -441,22 +449,22 @@ mod tests {
     #[test]
     fn variables_set_flags_and_a_conflict_is_fatal_since_3_4() {
         let env = [("ETCD_NAME", "variable"), ("ETCD_SNAPSHOT_COUNT", "7"), ("ETCD_NOSUCH", "1")];
-        let flags = parse_in(Profile::V3_5, "", &env).expect("good");
+        let flags = parse_with_env(Profile::V3_5, "", &env).expect("good");
         assert_eq!((flags.name.as_str(), flags.snapshot_count), ("variable", 7));
-        assert!(flags.notes.contains(&Note::Unknown("ETCD_NOSUCH=1".into())));
-        let shadowed = parse_in(Profile::V3_5, "--name=flag", &env);
+        assert!(flags.notes.contains(&StartupNote::Unknown("ETCD_NOSUCH=1".into())));
+        let shadowed = parse_with_env(Profile::V3_5, "--name=flag", &env);
         assert_eq!(shadowed, Err(FlagError::Shadowed("ETCD_NAME".into())));
-        let old = parse_in(Profile::V3_3, "--name=flag", &env).expect("3.3 only wonders");
+        let old = parse_with_env(Profile::V3_3, "--name=flag", &env).expect("3.3 only wonders");
         assert_eq!(old.name, "flag");
     }
 
     #[test]
     fn a_configuration_file_overrides_all_flags_and_variables() {
         let env = [("ETCD_CONFIG_FILE", "there.yml"), ("ETCD_SNAPSHOT_COUNT", "7")];
-        let flags = parse_in(Profile::V3_6, "--name flag", &env).expect("good");
+        let flags = parse_with_env(Profile::V3_6, "--name flag", &env).expect("good");
         assert_eq!((flags.name.as_str(), flags.snapshot_count), ("file", 0));
         let missing = "open gone.yml: no such file or directory".to_string();
-        assert_eq!(parse("--config-file gone.yml"), Err(FlagError::Early(missing)));
+        assert_eq!(parse("--config-file gone.yml"), Err(FlagError::EarlyConfig(missing)));
     }
 
     proptest! {

@@ -1,22 +1,22 @@
 //! The `etcd` program without its host (`etcdmain`, `embed`): flags, configuration and the log.
 //!
 //! The simulated machines and the native server both start a member with this code. [`configure`]
-//! reads and validates the command line, [`member_start`] turns it into a member's settings, and
+//! reads and validates the command line, [`build_member_start`] turns it into a member's settings, and
 //! [`Log`] writes etcd's lines. An invalid flag exits with status 2, an invalid configuration with 1.
-//! Errors that etcd detects only once it listens or finds no WAL are returned as [`actor::Flaws`].
+//! Errors that etcd detects only once it listens or finds no WAL are returned as [`actor::DeferredFlagErrors`].
 //!
-//! `given` reads flags, variables and the configuration file, `flags` validates them, `options` and
+//! `raw_flags` reads flags, variables and the configuration file, `flags` validates them, `options` and
 //! `tls` interpret groups of them, and `table` lists every flag of every release.
 //!
 //! Left out: `gateway`, `grpc-proxy`, discovery and the full `--help` text.
 
 mod config_file;
 mod flags;
-mod given;
 mod log;
 mod native;
 mod options;
 mod program;
+mod raw_flags;
 mod start;
 mod system;
 mod table;
@@ -24,10 +24,10 @@ mod tls;
 mod values;
 
 pub use flags::{AutoCompaction, EtcdFlags, FlagError, flag_names};
-pub use log::{Log, Place, PurgeFailure, Unusable};
+pub use log::{DataDirError, FatalSource, Log, PurgeFailure};
 pub use native::NativeFlags;
 pub use posix::Exit;
 pub use program::{configure, log_start};
-pub use start::member_start;
+pub use start::build_member_start;
 pub use system::{Host, LocalFuture, LogOutput, System};
 pub use tls::{TlsFlags, is_secure};

@@ -12,24 +12,24 @@ mod peers;
 
 use std::cell::RefCell;
 
-use golang::quote::log_string as json_string;
-use golang::time::{capnslog, iso8601_ms, iso8601_us, seconds};
-use golang::zap::{Fields, console_line, json_line};
+use golang::quote::quote_for_log as json_string;
+use golang::time::{format_capnslog, format_iso8601_ms, format_iso8601_us, format_seconds};
+use golang::zap::{Fields, format_console_line, format_json_line};
 use posix::Exit;
 use proto::Profile;
 
 use super::EtcdFlags;
 use crate::system::{LogOutput, System};
 
-pub use directory::{PurgeFailure, Unusable};
+pub use directory::{DataDirError, PurgeFailure};
 pub(crate) use flags::LogFlags;
 
 /// A message to log before the member starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Note {
+pub(crate) enum StartupNote {
     /// An obsolete flag from early etcd.
     Ignored(String),
-    Used {
+    UsedVariable {
         variable: String,
         value: String,
     },
@@ -38,14 +38,14 @@ pub(crate) enum Note {
     /// `NAME=value` of a variable that matches no flag.
     Unknown(String),
     /// Flags that the lab does not support.
-    Absent(Vec<String>),
+    Unsupported(Vec<String>),
     /// The path of the configuration file.
     ConfigFile(String),
 }
 
 /// Where in etcd a fatal error comes up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum FatalSource {
     Start,
     Listener,
 }
@@ -63,11 +63,11 @@ pub struct Log<'p> {
 }
 
 /// The stack trace that zap adds to fatal messages.
-pub(crate) const TRACE: &str = "go.etcd.io/etcd/server/v3/etcdmain.Main";
+pub(crate) const STACK_TRACE: &str = "go.etcd.io/etcd/server/v3/etcdmain.Main";
 
 impl<'p> Log<'p> {
     /// The log before the flags have configured it.
-    pub(crate) fn of(system: &'p dyn System) -> Self {
+    pub(crate) fn unconfigured(system: &'p dyn System) -> Self {
         let flags = LogFlags::new(system.release().profile);
         let outputs = system.standard_log(true).into_iter().collect();
         Log { system, flags, outputs, db: String::new(), ids: RefCell::default() }
@@ -90,7 +90,7 @@ impl<'p> Log<'p> {
             flags: flags.log.clone(),
             outputs: outputs.into_iter().flatten().collect(),
             db: format!("{}/member/snap/db", flags.data_dir.trim_end_matches('/')),
-            ..Log::of(system)
+            ..Log::unconfigured(system)
         })
     }
 
@@ -105,12 +105,12 @@ impl<'p> Log<'p> {
         self.system.release().profile
     }
 
-    pub(crate) fn is_old(&self) -> bool {
+    pub(crate) fn is_capnslog(&self) -> bool {
         !self.flags.is_zap
     }
 
     /// The line number in 3.5, 3.6 and 3.7.
-    pub(crate) fn line(&self, [v3_5, v3_6, v3_7]: [u32; 3]) -> u32 {
+    pub(crate) fn source_line(&self, [v3_5, v3_6, v3_7]: [u32; 3]) -> u32 {
         match self.profile() {
             Profile::V3_3 | Profile::V3_4 | Profile::V3_5 => v3_5,
             Profile::V3_6 => v3_6,
@@ -118,17 +118,22 @@ impl<'p> Log<'p> {
         }
     }
 
-    pub(crate) async fn old(&self, level: char, package: &str, text: &str) -> Result<(), Exit> {
-        if !self.flags.shows_old(level, package) {
+    pub(crate) async fn write_capnslog(
+        &self,
+        level: char,
+        package: &str,
+        text: &str,
+    ) -> Result<(), Exit> {
+        if !self.flags.is_capnslog_level_enabled(level, package) {
             return Ok(());
         }
-        let time = capnslog(self.system.wall_us());
+        let time = format_capnslog(self.system.wall_us());
         self.write(format!("{time} {level} | {package}: {text}\n")).await
     }
 
     /// Logs a zap line. `early` means before etcd has set up its logger, so that the log flags do
     /// not apply and 3.5 prints the time as a number.
-    pub(crate) async fn zap(
+    pub(crate) async fn write_zap(
         &self,
         level: &str,
         early: bool,
@@ -137,13 +142,13 @@ impl<'p> Log<'p> {
         fields: Fields<'_>,
     ) -> Result<(), Exit> {
         if early {
-            let line = json_line(level, &self.zap_time(true), "", caller, text, fields);
+            let line = format_json_line(level, &self.zap_time(true), "", caller, text, fields);
             return self.system.print(true, line).await;
         }
-        self.zap_named(level, "", caller, text, fields).await
+        self.write_zap_named(level, "", caller, text, fields).await
     }
 
-    async fn zap_named(
+    async fn write_zap_named(
         &self,
         level: &str,
         logger: &str,
@@ -151,14 +156,14 @@ impl<'p> Log<'p> {
         text: &str,
         fields: Fields<'_>,
     ) -> Result<(), Exit> {
-        if !self.flags.shows(level) {
+        if !self.flags.is_level_enabled(level) {
             return Ok(());
         }
         let line = if self.flags.is_console {
             let caller = format!("{logger}\t{caller}");
-            console_line(self.system.wall_us(), level, caller.trim_start(), text, fields)
+            format_console_line(self.system.wall_us(), level, caller.trim_start(), text, fields)
         } else {
-            json_line(level, &self.zap_time(false), logger, caller, text, fields)
+            format_json_line(level, &self.zap_time(false), logger, caller, text, fields)
         };
         self.write(line).await
     }
@@ -166,15 +171,15 @@ impl<'p> Log<'p> {
     fn zap_time(&self, early: bool) -> String {
         let wall_us = self.system.wall_us();
         match self.profile() {
-            Profile::V3_5 if early => seconds(wall_us),
-            Profile::V3_4 | Profile::V3_5 => json_string(&iso8601_ms(wall_us)),
-            _ => json_string(&iso8601_us(wall_us)),
+            Profile::V3_5 if early => format_seconds(wall_us),
+            Profile::V3_4 | Profile::V3_5 => json_string(&format_iso8601_ms(wall_us)),
+            _ => json_string(&format_iso8601_us(wall_us)),
         }
     }
 
     /// Prints the deprecation warning that 3.4 starts with.
-    pub(crate) async fn greet(&self) -> Result<(), Exit> {
-        if self.profile() != Profile::V3_4 || !self.is_old() {
+    pub(crate) async fn warn_deprecation(&self) -> Result<(), Exit> {
+        if self.profile() != Profile::V3_4 || !self.is_capnslog() {
             return Ok(());
         }
         let text =
@@ -182,113 +187,116 @@ impl<'p> Log<'p> {
         self.system.print(true, format!("{text}\n")).await
     }
 
-    pub(crate) async fn note(&self, note: &Note) -> Result<(), Exit> {
-        let flags = format!("flags/flag.go:{}", self.line([93, 94, 94]));
+    pub(crate) async fn startup_note(&self, note: &StartupNote) -> Result<(), Exit> {
+        let flags = format!("flags/flag.go:{}", self.source_line([93, 94, 94]));
         match note {
             // This is the lab's own line, so no log setting hides it.
-            Note::Absent(names) => {
+            StartupNote::Unsupported(names) => {
                 self.system
                     .print(true, format!("etcd: {}: not in this lab\n", names.join(" ")))
                     .await
             }
-            Note::ConfigFile(path) if self.is_old() => {
+            StartupNote::ConfigFile(path) if self.is_capnslog() => {
                 let text = format!(
                     "Loading server configuration from {path:?}. Other configuration command line \
                      flags and environment variables will be ignored if provided."
                 );
-                self.old('I', "etcdmain", &text).await
+                self.write_capnslog('I', "etcdmain", &text).await
             }
-            Note::ConfigFile(path) => {
-                let place = format!("etcdmain/config.go:{}", self.line([337, 171, 141]));
+            StartupNote::ConfigFile(path) => {
+                let place = format!("etcdmain/config.go:{}", self.source_line([337, 171, 141]));
                 let text = "loaded server configuration, other configuration command line flags and \
                             environment variables will be ignored if provided";
-                self.zap("info", false, &place, text, &[("path", json_string(path))]).await
+                self.write_zap("info", false, &place, text, &[("path", json_string(path))]).await
             }
-            Note::Ignored(name) if self.is_old() => {
+            StartupNote::Ignored(name) if self.is_capnslog() => {
                 let text = format!("flag \"-{name}\" is no longer supported - ignoring.");
-                self.old('W', "pkg/flags", &text).await
+                self.write_capnslog('W', "pkg/flags", &text).await
             }
-            Note::Ignored(_) => Ok(()),
-            Note::Used { variable, value } if self.is_old() => {
+            StartupNote::Ignored(_) => Ok(()),
+            StartupNote::UsedVariable { variable, value } if self.is_capnslog() => {
                 let text = format!("recognized and used environment variable {variable}={value}");
-                self.old('I', "pkg/flags", &text).await
+                self.write_capnslog('I', "pkg/flags", &text).await
             }
-            Note::Used { variable, value } => {
-                let place = format!("flags/flag.go:{}", self.line([113, 114, 114]));
+            StartupNote::UsedVariable { variable, value } => {
+                let place = format!("flags/flag.go:{}", self.source_line([113, 114, 114]));
                 let fields = [
                     ("variable-name", json_string(variable)),
                     ("variable-value", json_string(value)),
                 ];
                 let text = "recognized and used environment variable";
-                self.zap("info", true, &place, text, &fields).await
+                self.write_zap("info", true, &place, text, &fields).await
             }
-            Note::Shadowed(variable) => {
+            StartupNote::Shadowed(variable) => {
                 let text = format!(
                     "recognized environment variable {variable}, but unused: shadowed by corresponding \
                      flag"
                 );
-                self.old('W', "pkg/flags", &text).await
+                self.write_capnslog('W', "pkg/flags", &text).await
             }
-            Note::Unknown(pair) if self.is_old() => {
+            StartupNote::Unknown(pair) if self.is_capnslog() => {
                 let text = format!("unrecognized environment variable {pair}");
-                self.old('W', "pkg/flags", &text).await
+                self.write_capnslog('W', "pkg/flags", &text).await
             }
-            Note::Unknown(pair) => {
+            StartupNote::Unknown(pair) => {
                 let fields = [("environment-variable", json_string(pair))];
-                self.zap("warn", true, &flags, "unrecognized environment variable", &fields).await
+                self.write_zap("warn", true, &flags, "unrecognized environment variable", &fields)
+                    .await
             }
         }
     }
 
     /// Logs an invalid configuration.
-    pub(crate) async fn unfit(&self, text: &str, early: bool) -> Result<(), Exit> {
-        if self.is_old() {
+    pub(crate) async fn invalid_config(&self, text: &str, early: bool) -> Result<(), Exit> {
+        if self.is_capnslog() {
             let text = format!("error verifying flags, {text}. See 'etcd --help'.");
-            return self.old('E', "etcdmain", &text).await;
+            return self.write_capnslog('E', "etcdmain", &text).await;
         }
-        let place = format!("etcdmain/etcd.go:{}", self.line([74, 66, 65]));
+        let place = format!("etcdmain/etcd.go:{}", self.source_line([74, 66, 65]));
         let fields = [("error", json_string(text))];
-        self.zap("warn", early, &place, "failed to verify flags", &fields).await
+        self.write_zap("warn", early, &place, "failed to verify flags", &fields).await
     }
 
     /// Logs that `--advertise-client-urls` is missing, with a hint.
-    pub(crate) async fn unadvertised(&self) -> Result<(), Exit> {
+    pub(crate) async fn missing_advertise_urls(&self) -> Result<(), Exit> {
         let text =
             "--advertise-client-urls is required when --listen-client-urls is set explicitly";
-        self.unfit(text, false).await?;
-        if self.is_old() {
+        self.invalid_config(text, false).await?;
+        if self.is_capnslog() {
             let text = "When listening on specific address(es), this etcd process must advertise \
                         accessible url(s) to each connected client.";
-            return self.old('E', "etcdmain", text).await;
+            return self.write_capnslog('E', "etcdmain", text).await;
         }
-        let place = format!("etcdmain/etcd.go:{}", self.line([77, 69, 67]));
+        let place = format!("etcdmain/etcd.go:{}", self.source_line([77, 69, 67]));
         let fields = [("error", json_string(text))];
-        self.zap("warn", false, &place, "advertise client URLs are not set", &fields).await
+        self.write_zap("warn", false, &place, "advertise client URLs are not set", &fields).await
     }
 
     /// Logs that both a flag and its environment variable are set.
-    pub(crate) async fn shadowed(&self, variable: &str) -> Result<(), Exit> {
+    pub(crate) async fn shadowed_variable(&self, variable: &str) -> Result<(), Exit> {
         let why = "is shadowed by corresponding command-line flag (either unset environment variable or \
                    disable flag)";
-        if self.is_old() {
+        if self.is_capnslog() {
             let text = format!("conflicting environment variable {variable:?} {why}");
-            return self.old('C', "pkg/flags", &text).await;
+            return self.write_capnslog('C', "pkg/flags", &text).await;
         }
-        let place = format!("flags/flag.go:{}", self.line([85, 86, 86]));
-        let fields =
-            [("environment-variable", json_string(variable)), ("stacktrace", json_string(TRACE))];
+        let place = format!("flags/flag.go:{}", self.source_line([85, 86, 86]));
+        let fields = [
+            ("environment-variable", json_string(variable)),
+            ("stacktrace", json_string(STACK_TRACE)),
+        ];
         // The unbalanced parenthesis is in etcd's message.
         let text = format!("conflicting environment variable {why})");
-        self.zap("fatal", true, &place, &text, &fields).await
+        self.write_zap("fatal", true, &place, &text, &fields).await
     }
 
     /// Logs the release and the main settings.
-    pub(crate) async fn version(&self, flags: &EtcdFlags) -> Result<(), Exit> {
+    pub(crate) async fn startup_banner(&self, flags: &EtcdFlags) -> Result<(), Exit> {
         let version = self.system.release().to_string();
-        if self.is_old() {
-            return self.old('I', "etcdmain", &format!("etcd Version: {version}")).await;
+        if self.is_capnslog() {
+            return self.write_capnslog('I', "etcdmain", &format!("etcd Version: {version}")).await;
         }
-        let place = format!("embed/etcd.go:{}", self.line([308, 323, 321]));
+        let place = format!("embed/etcd.go:{}", self.source_line([308, 323, 321]));
         let duration = |ms: u64| json_string(&golang::duration::format_ns(ms as i64 * 1_000_000));
         let fields = [
             ("etcd-version", json_string(&version)),
@@ -299,47 +307,47 @@ impl<'p> Log<'p> {
             ("listen-peer-urls", json_list(&flags.listen_peer_urls)),
             ("listen-client-urls", json_list(&flags.listen_client_urls)),
         ];
-        self.zap("info", false, &place, "starting an etcd server", &fields).await
+        self.write_zap("info", false, &place, "starting an etcd server", &fields).await
     }
 
     /// Logs the error that stopped the member or kept it from starting.
-    pub async fn fatal(&self, place: Place, text: &str) -> Result<(), Exit> {
+    pub async fn fatal(&self, place: FatalSource, text: &str) -> Result<(), Exit> {
         if let Some((_, version)) = text.split_once("determined cluster version: ") {
-            return self.too_old(text, version.trim_end_matches([')', '.'])).await;
+            return self.version_too_old(text, version.trim_end_matches([')', '.'])).await;
         }
         if let Some(error) = text.strip_prefix("recovering backend from snapshot error: ") {
             return self.backend_missing(text, error).await;
         }
-        if self.is_old() {
-            return self.old('C', "etcdmain", text).await;
+        if self.is_capnslog() {
+            return self.write_capnslog('C', "etcdmain", text).await;
         }
         if text.ends_with("found data inconsistency with peers") {
-            let place = format!("embed/etcd.go:{}", self.line([258, 276, 274]));
+            let place = format!("embed/etcd.go:{}", self.source_line([258, 276, 274]));
             let fields = [("error", json_string(text))];
-            self.zap("error", false, &place, "checkInitialHashKV failed", &fields).await?;
+            self.write_zap("error", false, &place, "checkInitialHashKV failed", &fields).await?;
         }
-        let (line, what) = match place {
-            Place::Start => (self.line([203, 183, 157]), "discovery failed"),
-            Place::Listener => (self.line([218, 198, 172]), "listener failed"),
+        let (line, message) = match place {
+            FatalSource::Start => (self.source_line([203, 183, 157]), "discovery failed"),
+            FatalSource::Listener => (self.source_line([218, 198, 172]), "listener failed"),
         };
-        let fields = [("error", json_string(text)), ("stacktrace", json_string(TRACE))];
-        self.zap("fatal", false, &format!("etcdmain/etcd.go:{line}"), what, &fields).await
+        let fields = [("error", json_string(text)), ("stacktrace", json_string(STACK_TRACE))];
+        self.write_zap("fatal", false, &format!("etcdmain/etcd.go:{line}"), message, &fields).await
     }
 
     /// Logs the panic for a database that is older than the newest snapshot, and exits with Go's
     /// status for a panic.
     async fn backend_missing(&self, text: &str, error: &str) -> Result<(), Exit> {
         let message =
-            if self.is_old() { text } else { "failed to recover v3 backend from snapshot" };
-        if self.is_old() {
-            self.old('C', "etcdserver", text).await?;
+            if self.is_capnslog() { text } else { "failed to recover v3 backend from snapshot" };
+        if self.is_capnslog() {
+            self.write_capnslog('C', "etcdserver", text).await?;
         } else {
-            let place = match self.line([0, 424, 446]) {
+            let place = match self.source_line([0, 424, 446]) {
                 0 => "etcdserver/server.go:515".into(),
                 line => format!("etcdserver/bootstrap.go:{line}"),
             };
-            let fields = [("error", json_string(error)), ("stacktrace", json_string(TRACE))];
-            self.zap("panic", false, &place, message, &fields).await?;
+            let fields = [("error", json_string(error)), ("stacktrace", json_string(STACK_TRACE))];
+            self.write_zap("panic", false, &place, message, &fields).await?;
         }
         self.system.print(true, format!("panic: {message}\n")).await?;
         Err(Exit(2))
@@ -347,24 +355,24 @@ impl<'p> Log<'p> {
 
     /// Logs a bootstrap failure. 3.5 omits its warning unless the data directory is new.
     pub async fn bootstrap_failed(&self, text: &str, is_new: bool) -> Result<(), Exit> {
-        let fields = [("error", json_string(text)), ("stacktrace", json_string(TRACE))];
+        let fields = [("error", json_string(text)), ("stacktrace", json_string(STACK_TRACE))];
         // Warnings have no trace.
         let count = if self.profile() == Profile::V3_5 { 1 } else { 2 };
-        let (level, place, what) = match self.profile() {
-            Profile::V3_3 | Profile::V3_4 => return self.fatal(Place::Start, text).await,
-            Profile::V3_5 if !is_new => return self.fatal(Place::Start, text).await,
+        let (level, place, message) = match self.profile() {
+            Profile::V3_3 | Profile::V3_4 => return self.fatal(FatalSource::Start, text).await,
+            Profile::V3_5 if !is_new => return self.fatal(FatalSource::Start, text).await,
             Profile::V3_5 => ("warn", "etcdmain/etcd.go:145", "failed to start etcd"),
             Profile::V3_6 => ("error", "etcdserver/server.go:309", "bootstrap failed"),
             Profile::V3_7 => ("error", "etcdserver/server.go:298", "bootstrap failed"),
         };
-        self.zap(level, false, place, what, &fields[..count]).await?;
-        self.fatal(Place::Start, text).await
+        self.write_zap(level, false, place, message, &fields[..count]).await?;
+        self.fatal(FatalSource::Start, text).await
     }
 
     /// The cluster has a later version than this member.
-    async fn too_old(&self, text: &str, cluster: &str) -> Result<(), Exit> {
-        if self.is_old() {
-            return self.old('C', "etcdserver/membership", text).await;
+    async fn version_too_old(&self, text: &str, cluster: &str) -> Result<(), Exit> {
+        if self.is_capnslog() {
+            return self.write_capnslog('C', "etcdserver/membership", text).await;
         }
         let release = self.system.release();
         let (level, own) = match self.profile() {
@@ -378,36 +386,43 @@ impl<'p> Log<'p> {
         let fields = [
             ("current-server-version", json_string(&own)),
             ("determined-cluster-version", json_string(cluster)),
-            ("stacktrace", json_string(TRACE)),
+            ("stacktrace", json_string(STACK_TRACE)),
         ];
         let text = "invalid downgrade; server version is lower than determined cluster version";
-        self.zap(level, false, place, text, &fields).await
+        self.write_zap(level, false, place, text, &fields).await
     }
 
     /// Logs that another process holds the database lock.
-    pub async fn locked(&self, db: &str) -> Result<(), Exit> {
-        if self.is_old() {
+    pub async fn database_locked(&self, db: &str) -> Result<(), Exit> {
+        if self.is_capnslog() {
             let text = format!(
                 "another etcd process is using {db:?} and holds the file lock, or loading backend file is taking >10 seconds"
             );
-            self.old('W', "etcdserver", &text).await?;
-            return self.old('W', "etcdserver", "waiting for it to exit before starting...").await;
+            self.write_capnslog('W', "etcdserver", &text).await?;
+            return self
+                .write_capnslog('W', "etcdserver", "waiting for it to exit before starting...")
+                .await;
         }
-        let place = format!("storage/backend.go:{}", self.line([76, 89, 89]));
+        let place = format!("storage/backend.go:{}", self.source_line([76, 89, 89]));
         let fields = [("path", json_string(db)), ("took", json_string("10s"))];
         let text = "db file is flocked by another process, or taking too long";
-        self.zap("info", false, &place, text, &fields).await
+        self.write_zap("info", false, &place, text, &fields).await
     }
 
     /// Logs that the member is ready to serve clients.
-    pub async fn ready(&self, flags: &EtcdFlags, id: u64, cluster_id: u64) -> Result<(), Exit> {
+    pub async fn ready_to_serve(
+        &self,
+        flags: &EtcdFlags,
+        id: u64,
+        cluster_id: u64,
+    ) -> Result<(), Exit> {
         let (name, advertised) = (&flags.name, &flags.advertise_client_urls);
         let place = |line: u32| format!("embed/serve.go:{line}");
         let attributes = format!("{{Name:{name} ClientURLs:[{}]}}", advertised.join(" "));
-        if self.is_old() {
+        if self.is_capnslog() {
             let text = format!("published {attributes} to cluster {cluster_id:x}");
-            self.old('I', "etcdserver", &text).await?;
-            self.old('I', "embed", "ready to serve client requests").await?;
+            self.write_capnslog('I', "etcdserver", &text).await?;
+            self.write_capnslog('I', "embed", "ready to serve client requests").await?;
         } else {
             let fields = [
                 ("local-member-id", json_string(&format!("{id:x}"))),
@@ -421,13 +436,13 @@ impl<'p> Log<'p> {
                 .into_iter()
                 .filter(|(key, _)| !skips_path || *key != "request-path")
                 .collect();
-            let server = format!("etcdserver/server.go:{}", self.line([2027, 1834, 1828]));
+            let server = format!("etcdserver/server.go:{}", self.source_line([2027, 1834, 1828]));
             let text = "published local member to cluster through raft";
-            self.zap("info", false, &server, text, &fields).await?;
-            self.zap(
+            self.write_zap("info", false, &server, text, &fields).await?;
+            self.write_zap(
                 "info",
                 false,
-                &place(self.line([98, 139, 139])),
+                &place(self.source_line([98, 139, 139])),
                 "ready to serve client requests",
                 &[],
             )
@@ -437,63 +452,67 @@ impl<'p> Log<'p> {
             let url = &url.replace("//localhost:", "//127.0.0.1:");
             let (scheme, address) = url.split_once("://").unwrap_or(("http", url));
             let is_secure = scheme == "https";
-            if self.is_old() {
+            if self.is_capnslog() {
                 match is_secure {
                     true => {
-                        self.old('I', "embed", &format!("serving client requests on {address}"))
-                            .await?
+                        self.write_capnslog(
+                            'I',
+                            "embed",
+                            &format!("serving client requests on {address}"),
+                        )
+                        .await?
                     }
                     false => {
                         let text = format!(
                             "serving insecure client requests on {address}, this is strongly discouraged!"
                         );
-                        self.old('N', "embed", &text).await?;
+                        self.write_capnslog('N', "embed", &text).await?;
                     }
                 }
                 continue;
             }
             let (line, text) = match is_secure {
-                true => (self.line([188, 294, 288]), "serving client traffic securely"),
+                true => (self.source_line([188, 294, 288]), "serving client traffic securely"),
                 false => (
-                    self.line([140, 222, 219]),
+                    self.source_line([140, 222, 219]),
                     "serving client traffic insecurely; this is strongly discouraged!",
                 ),
             };
             let fields = [("address", json_string(address))];
-            self.zap("info", false, &place(line), text, &fields).await?;
+            self.write_zap("info", false, &place(line), text, &fields).await?;
         }
         Ok(())
     }
 
     /// Logs that the member was removed from the cluster.
-    pub async fn removed(&self) -> Result<(), Exit> {
+    pub async fn member_removed(&self) -> Result<(), Exit> {
         let why = "the member has been permanently removed from the cluster";
         let hint = "data-dir used by this member must be removed";
-        if self.is_old() {
-            self.old('E', "etcdserver", why).await?;
-            return self.old('I', "etcdserver", &format!("the {hint}.")).await;
+        if self.is_capnslog() {
+            self.write_capnslog('E', "etcdserver", why).await?;
+            return self.write_capnslog('I', "etcdserver", &format!("the {hint}.")).await;
         }
         let place = |line: u32| format!("etcdserver/server.go:{line}");
-        let line = self.line([1142, 860, 849]);
+        let line = self.source_line([1142, 860, 849]);
         let fields = [("error", json_string(why))];
-        self.zap("warn", false, &place(line), "server error", &fields).await?;
-        self.zap("warn", false, &place(line + 1), hint, &[]).await
+        self.write_zap("warn", false, &place(line), "server error", &fields).await?;
+        self.write_zap("warn", false, &place(line + 1), hint, &[]).await
     }
 
     /// Logs the beginning or the end of a graceful shutdown.
-    pub async fn closing(&self, flags: &EtcdFlags, is_done: bool) -> Result<(), Exit> {
-        if self.is_old() {
+    pub async fn server_shutdown(&self, flags: &EtcdFlags, is_done: bool) -> Result<(), Exit> {
+        if self.is_capnslog() {
             return Ok(());
         }
         let (text, lines_below) = if is_done { ("closed", 2) } else { ("closing", 0) };
-        let place = format!("embed/etcd.go:{}", self.line([367, 426, 422]) + lines_below);
+        let place = format!("embed/etcd.go:{}", self.source_line([367, 426, 422]) + lines_below);
         let fields = [
             ("name", json_string(&flags.name)),
             ("data-dir", json_string(&flags.data_dir)),
             ("advertise-peer-urls", json_list(&flags.initial_advertise_peer_urls)),
             ("advertise-client-urls", json_list(&flags.advertise_client_urls)),
         ];
-        self.zap("info", false, &place, &format!("{text} etcd server"), &fields).await
+        self.write_zap("info", false, &place, &format!("{text} etcd server"), &fields).await
     }
 }
 

@@ -1,8 +1,8 @@
 //! The flags that have an effect only on real sockets and files.
 
-use crate::given::Given;
+use crate::raw_flags::RawFlags;
 use crate::system::Host;
-use crate::values::{duration_us, parse_integer};
+use crate::values::{parse_duration_us, parse_integer};
 
 /// The native server obeys these, whatever `table` says for the simulation.
 pub(crate) const FLAGS: [&str; 7] = [
@@ -31,11 +31,11 @@ pub struct NativeFlags {
 }
 
 impl NativeFlags {
-    pub(crate) fn read(given: &Given) -> NativeFlags {
-        let simulated = Given::default();
+    pub(crate) fn from_raw(given: &RawFlags) -> NativeFlags {
+        let simulated = RawFlags::default();
         let given = if given.host == Host::Native { given } else { &simulated };
         let duration = |name: &str, default_us: u64| {
-            given.text(name).and_then(duration_us).map_or(default_us, |us| us.max(0) as u64)
+            given.text(name).and_then(parse_duration_us).map_or(default_us, |us| us.max(0) as u64)
         };
         let streams = given.text("max-concurrent-streams").and_then(parse_integer);
         let text = |name: &str| given.text(name).unwrap_or_default().to_string();

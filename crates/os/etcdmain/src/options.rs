@@ -6,9 +6,9 @@
 use member::ServerOptions;
 use proto::Profile;
 
-use super::given::Given;
+use super::raw_flags::RawFlags;
 use super::table;
-use super::values::{duration_us, gates, parse_integer};
+use super::values::{parse_duration_us, parse_feature_gates, parse_integer};
 
 /// An alpha feature gate and the flag that it replaces.
 #[derive(Debug, Clone, Copy)]
@@ -31,23 +31,24 @@ const COMPACT_CHECK: Feature =
 /// The default of `--compact-hash-check-time`.
 const COMPACT_HASH_CHECK_US: u64 = 60_000_000;
 
-fn gate(profile: Profile, given: &Given, wanted: &str) -> Option<bool> {
-    let gates = gates(profile, given.text("feature-gates").unwrap_or_default()).ok()?;
+fn feature_gate_value(profile: Profile, given: &RawFlags, wanted: &str) -> Option<bool> {
+    let gates =
+        parse_feature_gates(profile, given.text("feature-gates").unwrap_or_default()).ok()?;
     gates.into_iter().rfind(|(name, _)| *name == wanted).map(|(_, on)| on)
 }
 
-pub(crate) fn is_enabled(profile: Profile, given: &Given, feature: Feature) -> bool {
+pub(crate) fn is_enabled(profile: Profile, given: &RawFlags, feature: Feature) -> bool {
     let Feature { name, flag } = feature;
-    let all = gate(profile, given, "AllAlpha").unwrap_or(false);
-    gate(profile, given, name).unwrap_or_else(|| given.bool(flag, all))
+    let all = feature_gate_value(profile, given, "AllAlpha").unwrap_or(false);
+    feature_gate_value(profile, given, name).unwrap_or_else(|| given.bool(flag, all))
 }
 
 /// Returns etcd's error for flags that contradict each other.
-pub(crate) fn check(profile: Profile, given: &Given) -> Result<(), String> {
+pub(crate) fn check_conflicts(profile: Profile, given: &RawFlags) -> Result<(), String> {
     for feature @ Feature { name, flag } in
         [LEASE_CHECKPOINT, CHECKPOINT_PERSIST, INITIAL_CHECK, COMPACT_CHECK]
     {
-        if given.has(flag) && gate(profile, given, name).is_some() {
+        if given.has(flag) && feature_gate_value(profile, given, name).is_some() {
             let gate = format!("--feature-gates={name}={}", is_enabled(profile, given, feature));
             return Err(format!(
                 "cannot specify both flags: --{flag}={} and {gate} at the same time, please just use {gate}",
@@ -55,7 +56,7 @@ pub(crate) fn check(profile: Profile, given: &Given) -> Result<(), String> {
             ));
         }
     }
-    for old in table::all().map(|flag| flag.name).filter(|name| given.has(name)) {
+    for old in table::all_flags().map(|flag| flag.name).filter(|name| given.has(name)) {
         if let Some(new) = old.strip_prefix("experimental-").filter(|new| given.has(new)) {
             return Err(format!(
                 "cannot set --{old} and --{new} at the same time, please use --{new} only"
@@ -74,7 +75,7 @@ pub(crate) fn check(profile: Profile, given: &Given) -> Result<(), String> {
             false => format!("setting {persist_flag} requires {flag}"),
         });
     }
-    match given.graduated("compact-hash-check-time").and_then(duration_us) {
+    match given.stable_or_experimental("compact-hash-check-time").and_then(parse_duration_us) {
         Some(us @ ..=0) => {
             let time = golang::duration::format_ns(us * 1_000);
             Err(format!("--compact-hash-check-time must be >0 (set to {time})"))
@@ -83,14 +84,17 @@ pub(crate) fn check(profile: Profile, given: &Given) -> Result<(), String> {
     }
 }
 
-pub(crate) fn collect(profile: Profile, given: &Given) -> ServerOptions {
+pub(crate) fn build_server_options(profile: Profile, given: &RawFlags) -> ServerOptions {
     let defaults = ServerOptions::default();
     let duration = |name: &str, default_us: u64| {
-        let us = given.graduated(name).and_then(duration_us).and_then(|us| u64::try_from(us).ok());
+        let us = given
+            .stable_or_experimental(name)
+            .and_then(parse_duration_us)
+            .and_then(|us| u64::try_from(us).ok());
         us.filter(|us| *us > 0).unwrap_or(default_us)
     };
     let number = |name: &str, default: u32| {
-        let number = given.graduated(name).and_then(parse_integer);
+        let number = given.stable_or_experimental(name).and_then(parse_integer);
         number.map_or(default, |number| u32::try_from(number).unwrap_or(u32::MAX))
     };
     ServerOptions {

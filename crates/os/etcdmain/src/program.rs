@@ -20,20 +20,23 @@ pub async fn configure<'s>(
     env: &BTreeMap<String, String>,
 ) -> Result<(EtcdFlags, Log<'s>), Exit> {
     let read = |path: &str| system.files().read_file(path);
-    let flags = match EtcdFlags::parse_for(system.release(), system.host(), words, env, &read) {
-        Ok(flags) => flags,
-        Err(error) => return Err(Exit(report(system, error).await?)),
-    };
+    let flags =
+        match EtcdFlags::parse_for_release(system.release(), system.host(), words, env, &read) {
+            Ok(flags) => flags,
+            Err(error) => return Err(Exit(report_flag_error(system, error).await?)),
+        };
     let log = match Log::open(system, &flags) {
         Ok(log) => log,
-        Err(text) => return Err(Exit(report(system, FlagError::Early(text)).await?)),
+        Err(text) => {
+            return Err(Exit(report_flag_error(system, FlagError::EarlyConfig(text)).await?));
+        }
     };
-    log.greet().await?;
+    log.warn_deprecation().await?;
     for note in &flags.notes {
-        log.note(note).await?;
+        log.startup_note(note).await?;
     }
-    if log.is_old() {
-        log.version(&flags).await?;
+    if log.is_capnslog() {
+        log.startup_banner(&flags).await?;
     }
     Ok((flags, log))
 }
@@ -43,34 +46,34 @@ pub async fn configure<'s>(
 /// # Errors
 /// The log's pipe is closed.
 pub async fn log_start(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
-    tls::warn(log, flags).await?;
-    if !log.is_old() {
-        log.version(flags).await?;
+    tls::warn_ignored_settings(log, flags).await?;
+    if !log.is_capnslog() {
+        log.startup_banner(flags).await?;
     }
     Ok(())
 }
 
 /// Prints why no member starts, and returns the exit status.
-async fn report(system: &dyn System, error: FlagError) -> Result<i32, Exit> {
-    let (log, release) = (Log::of(system), system.release());
+async fn report_flag_error(system: &dyn System, error: FlagError) -> Result<i32, Exit> {
+    let (log, release) = (Log::unconfigured(system), system.release());
     match error {
-        FlagError::Help => system.print(false, usage(release.profile)).await.map(|()| 0),
-        FlagError::Version => system.print(false, version(release)).await.map(|()| 0),
+        FlagError::Help => system.print(false, format_usage(release.profile)).await.map(|()| 0),
+        FlagError::Version => system.print(false, format_version(release)).await.map(|()| 0),
         FlagError::Syntax(text) => system.print(true, format!("{text}\n{USAGE}")).await.map(|()| 2),
-        FlagError::Config(text) => log.unfit(&text, false).await.map(|()| 1),
-        FlagError::Early(text) => log.unfit(&text, true).await.map(|()| 1),
-        FlagError::Unadvertised => log.unadvertised().await.map(|()| 1),
-        FlagError::Shadowed(variable) => log.shadowed(&variable).await.map(|()| 1),
+        FlagError::Config(text) => log.invalid_config(&text, false).await.map(|()| 1),
+        FlagError::EarlyConfig(text) => log.invalid_config(&text, true).await.map(|()| 1),
+        FlagError::MissingAdvertiseUrls => log.missing_advertise_urls().await.map(|()| 1),
+        FlagError::Shadowed(variable) => log.shadowed_variable(&variable).await.map(|()| 1),
         FlagError::Plain(text) => {
             let is_panic = text.starts_with("panic");
             if is_panic {
-                log.greet().await?;
+                log.warn_deprecation().await?;
             }
             let status = if is_panic { 2 } else { 1 };
             system.print(true, text).await.map(|()| status)
         }
-        FlagError::Absent(what) => {
-            system.print(true, format!("etcd: {what}: not in this lab\n")).await.map(|()| 1)
+        FlagError::Unsupported(feature) => {
+            system.print(true, format!("etcd: {feature}: not in this lab\n")).await.map(|()| 1)
         }
     }
 }
@@ -87,7 +90,7 @@ Usage:
 ";
 
 /// The usage text, listing every flag of the release.
-fn usage(profile: Profile) -> String {
+fn format_usage(profile: Profile) -> String {
     let flag = |(name, is_switch): (&str, bool)| match is_switch {
         true => format!("  --{name}\n"),
         false => format!("  --{name} VALUE\n"),
@@ -96,7 +99,7 @@ fn usage(profile: Profile) -> String {
     format!("{USAGE}Flags:\n\n{flags}\n")
 }
 
-fn version(release: Release) -> String {
+fn format_version(release: Release) -> String {
     let go = match release.profile {
         Profile::V3_3 => "go1.12.17",
         Profile::V3_4 => "go1.19.8",

@@ -1,14 +1,14 @@
 //! Turns validated flags into the settings with which a host starts a member.
 
-use actor::{Flaws, MemberStart};
+use actor::{DeferredFlagErrors, MemberStart};
 use member::{Bootstrap, MemberConfig, PeerConfig, ServerOptions};
 
 use crate::flags::{AutoCompaction, EtcdFlags};
 use crate::system::{Host, System};
-use crate::tls::{self, Listener};
+use crate::tls::{self, ListenerTls};
 
 /// Builds the member's configuration from the flags, including deferred errors.
-pub fn member_start(system: &dyn System, flags: EtcdFlags) -> MemberStart {
+pub fn build_member_start(system: &dyn System, flags: EtcdFlags) -> MemberStart {
     let profile = system.release().profile;
     let mut initial_cluster: Vec<PeerConfig> = Vec::new();
     for (name, url) in flags.initial_cluster.iter().flatten() {
@@ -24,8 +24,8 @@ pub fn member_start(system: &dyn System, flags: EtcdFlags) -> MemberStart {
         advertised: &flags.initial_advertise_peer_urls,
         profile,
     };
-    let verified = if flags.existing { bootstrap.verify_join() } else { bootstrap.verify() };
-    let mut flaws = Flaws {
+    let verified = if flags.joins_existing { bootstrap.verify_join() } else { bootstrap.verify() };
+    let mut flaws = DeferredFlagErrors {
         listening: flags.auto_compaction.as_ref().err().cloned(),
         initial_cluster: flags.initial_cluster.as_ref().err().cloned(),
         bootstrap: verified.err(),
@@ -38,14 +38,14 @@ pub fn member_start(system: &dyn System, flags: EtcdFlags) -> MemberStart {
             false => "auth: invalid auth options".into(),
         });
     }
-    let client_tls = match tls::listener(system, system.files(), &flags) {
-        Listener::Plain => None,
-        Listener::Secure(tls) => Some(Box::new(tls)),
-        Listener::Unbound(text) => {
+    let client_tls = match tls::load_client_listener(system, system.files(), &flags) {
+        ListenerTls::Plain => None,
+        ListenerTls::Secure(tls) => Some(Box::new(tls)),
+        ListenerTls::ListenError(text) => {
             flaws.listening = Some(text);
             None
         }
-        Listener::Unfit(text) => {
+        ListenerTls::ServeError(text) => {
             flaws.serving = Some(text);
             None
         }
@@ -58,18 +58,18 @@ pub fn member_start(system: &dyn System, flags: EtcdFlags) -> MemberStart {
         };
         urls.iter().filter_map(address).collect()
     };
-    let dir = |dir: &str| system.absolute(dir);
+    let dir = |dir: &str| system.absolute_path(dir);
     let clients = [&flags.listen_client_urls[..], &flags.listen_client_http_urls].concat();
     let mut plain = [&clients[..], &flags.listen_peer_urls, &flags.listen_metrics_urls].concat();
     plain.retain(|url| !tls::is_secure(url));
-    let peer_tls = tls::peers(system.files(), &flags);
+    let peer_tls = tls::load_peer_tls(system.files(), &flags);
     let options = ServerOptions {
-        peer_tls: tls::peer_listener(system, &flags, peer_tls.as_deref()),
+        peer_tls: tls::peer_listener_info(system, &flags, peer_tls.as_deref()),
         peer_client_cert_auth: flags.peer_tls.client_cert_auth,
         ..flags.options.clone()
     };
     MemberStart {
-        joins: flags.existing,
+        joins: flags.joins_existing,
         peer_addresses: addresses(&flags.listen_peer_urls),
         client_addresses: addresses(&clients),
         http_addresses: addresses(&flags.listen_client_http_urls),
@@ -83,11 +83,19 @@ pub fn member_start(system: &dyn System, flags: EtcdFlags) -> MemberStart {
         files: None,
         wal_files: None,
         names: Default::default(),
-        config: MemberConfig { client_tls, options, ..config(system, flags, initial_cluster) },
+        config: MemberConfig {
+            client_tls,
+            options,
+            ..build_member_config(system, flags, initial_cluster)
+        },
     }
 }
 
-fn config(system: &dyn System, flags: EtcdFlags, initial_cluster: Vec<PeerConfig>) -> MemberConfig {
+fn build_member_config(
+    system: &dyn System,
+    flags: EtcdFlags,
+    initial_cluster: Vec<PeerConfig>,
+) -> MemberConfig {
     let auto_compaction = match flags.auto_compaction {
         Ok(AutoCompaction::Periodic { retention_us }) => {
             member::AutoCompaction::Periodic { retention_us }

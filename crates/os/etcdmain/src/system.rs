@@ -25,7 +25,7 @@ pub trait System {
     fn seed(&self) -> u64;
     fn files(&self) -> &dyn Files;
     /// The absolute form of a path.
-    fn absolute(&self, path: &str) -> String;
+    fn absolute_path(&self, path: &str) -> String;
     /// Writes to standard output or standard error. A closed pipe ends the program.
     fn print(&self, stderr: bool, text: String) -> LocalFuture<'_, Result<(), Exit>>;
     /// Opens a log file for appending. The error is Go's, such as `permission denied`.

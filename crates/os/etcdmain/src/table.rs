@@ -9,11 +9,11 @@ use super::values::Kind;
 /// How a flag is handled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Effect {
-    Obeyed,
+    Implemented,
     /// Accepted, but has no effect in the lab.
-    Idle,
+    Ignored,
     /// Not supported. The program prints this and starts without it.
-    Absent,
+    Unsupported,
     /// Not supported, and a member without it would be misleading, so the program does not start.
     Refused,
 }
@@ -29,7 +29,7 @@ pub(crate) struct Flag {
 }
 
 impl Flag {
-    pub(crate) fn is_in(&self, release: Release) -> bool {
+    pub(crate) fn is_in_release(&self, release: Release) -> bool {
         let (_, minor) = release.profile.minor_version().split_at(2);
         let is_backported = |(name, profile, patch): &(&str, Profile, u16)| {
             (*name, *profile) == (self.name, release.profile)
@@ -40,18 +40,18 @@ impl Flag {
 }
 
 /// The flag of that name in a release.
-pub(crate) fn find(release: Release, name: &str) -> Option<Flag> {
-    all().find(|flag| flag.name == name && flag.is_in(release))
+pub(crate) fn find_flag(release: Release, name: &str) -> Option<Flag> {
+    all_flags().find(|flag| flag.name == name && flag.is_in_release(release))
 }
 
 /// All flags of all releases.
-pub(crate) fn all() -> impl Iterator<Item = Flag> {
+pub(crate) fn all_flags() -> impl Iterator<Item = Flag> {
     let flag = |(name, kind, releases, effect)| Flag { name, kind, releases, effect };
     FLAGS.iter().copied().map(flag)
 }
 
 /// Obsolete flags from early etcd, which all releases accept and ignore.
-pub(crate) const IGNORED: [&str; 13] = [
+pub(crate) const OBSOLETE_FLAGS: [&str; 13] = [
     "cluster-active-size",
     "cluster-remove-delay",
     "cluster-sync-interval",
@@ -85,163 +85,163 @@ const BACKPORTS: [(&str, Profile, u16); 14] = [
     ("tls-min-version", Profile::V3_5, 8),
 ];
 
-const OBEYED: Effect = Effect::Obeyed;
-const IDLE: Effect = Effect::Idle;
-const ABSENT: Effect = Effect::Absent;
+const IMPLEMENTED: Effect = Effect::Implemented;
+const NO_EFFECT: Effect = Effect::Ignored;
+const UNSUPPORTED: Effect = Effect::Unsupported;
 const REFUSED: Effect = Effect::Refused;
 
 const FLAGS: &[(&str, Kind, &str, Effect)] = &[
-    ("advertise-client-urls", Kind::Urls, "34567", OBEYED),
-    ("auth-token", Kind::Text, "34567", OBEYED),
-    ("auth-token-ttl", Kind::Unsigned, "34567", OBEYED),
-    ("auto-compaction-mode", Kind::Text, "34567", OBEYED),
-    ("auto-compaction-retention", Kind::Text, "34567", OBEYED),
-    ("auto-tls", Kind::Bool, "34567", OBEYED),
-    ("backend-batch-interval", Kind::Duration, "4567", IDLE),
-    ("backend-batch-limit", Kind::Signed, "4567", IDLE),
-    ("backend-bbolt-freelist-type", Kind::Text, "567", IDLE),
-    ("bcrypt-cost", Kind::Unsigned, "4567", IDLE),
-    ("bootstrap-defrag-threshold-megabytes", Kind::Unsigned, "67", OBEYED),
-    ("ca-file", Kind::Text, "3", OBEYED),
-    ("cert-file", Kind::Text, "34567", OBEYED),
-    ("cipher-suites", Kind::Text, "34567", OBEYED),
-    ("client-cert-allowed-hostname", Kind::Text, "4567", OBEYED),
-    ("client-cert-auth", Kind::Bool, "34567", OBEYED),
-    ("client-cert-file", Kind::Text, "567", IDLE),
+    ("advertise-client-urls", Kind::Urls, "34567", IMPLEMENTED),
+    ("auth-token", Kind::Text, "34567", IMPLEMENTED),
+    ("auth-token-ttl", Kind::Unsigned, "34567", IMPLEMENTED),
+    ("auto-compaction-mode", Kind::Text, "34567", IMPLEMENTED),
+    ("auto-compaction-retention", Kind::Text, "34567", IMPLEMENTED),
+    ("auto-tls", Kind::Bool, "34567", IMPLEMENTED),
+    ("backend-batch-interval", Kind::Duration, "4567", NO_EFFECT),
+    ("backend-batch-limit", Kind::Signed, "4567", NO_EFFECT),
+    ("backend-bbolt-freelist-type", Kind::Text, "567", NO_EFFECT),
+    ("bcrypt-cost", Kind::Unsigned, "4567", NO_EFFECT),
+    ("bootstrap-defrag-threshold-megabytes", Kind::Unsigned, "67", IMPLEMENTED),
+    ("ca-file", Kind::Text, "3", IMPLEMENTED),
+    ("cert-file", Kind::Text, "34567", IMPLEMENTED),
+    ("cipher-suites", Kind::Text, "34567", IMPLEMENTED),
+    ("client-cert-allowed-hostname", Kind::Text, "4567", IMPLEMENTED),
+    ("client-cert-auth", Kind::Bool, "34567", IMPLEMENTED),
+    ("client-cert-file", Kind::Text, "567", NO_EFFECT),
     ("client-crl-file", Kind::Text, "34567", REFUSED),
-    ("client-key-file", Kind::Text, "567", IDLE),
-    ("compact-hash-check-time", Kind::Duration, "67", OBEYED),
-    ("compaction-batch-limit", Kind::Signed, "67", IDLE),
-    ("compaction-sleep-interval", Kind::Duration, "67", IDLE),
-    ("config-file", Kind::Text, "34567", OBEYED),
-    ("corrupt-check-time", Kind::Duration, "67", OBEYED),
-    ("cors", Kind::Cors, "34567", OBEYED),
-    ("data-dir", Kind::Text, "34567", OBEYED),
-    ("debug", Kind::Bool, "34", OBEYED),
+    ("client-key-file", Kind::Text, "567", NO_EFFECT),
+    ("compact-hash-check-time", Kind::Duration, "67", IMPLEMENTED),
+    ("compaction-batch-limit", Kind::Signed, "67", NO_EFFECT),
+    ("compaction-sleep-interval", Kind::Duration, "67", NO_EFFECT),
+    ("config-file", Kind::Text, "34567", IMPLEMENTED),
+    ("corrupt-check-time", Kind::Duration, "67", IMPLEMENTED),
+    ("cors", Kind::Cors, "34567", IMPLEMENTED),
+    ("data-dir", Kind::Text, "34567", IMPLEMENTED),
+    ("debug", Kind::Bool, "34", IMPLEMENTED),
     ("discovery", Kind::Text, "3456", REFUSED),
-    ("discovery-cacert", Kind::Text, "67", IDLE),
-    ("discovery-cert", Kind::Text, "67", IDLE),
-    ("discovery-dial-timeout", Kind::Duration, "67", IDLE),
+    ("discovery-cacert", Kind::Text, "67", NO_EFFECT),
+    ("discovery-cert", Kind::Text, "67", NO_EFFECT),
+    ("discovery-dial-timeout", Kind::Duration, "67", NO_EFFECT),
     ("discovery-endpoints", Kind::Text, "67", REFUSED),
-    ("discovery-fallback", Kind::Choice(&["exit", "proxy"]), "34567", IDLE),
-    ("discovery-insecure-skip-tls-verify", Kind::Bool, "67", IDLE),
-    ("discovery-insecure-transport", Kind::Bool, "67", IDLE),
-    ("discovery-keepalive-time", Kind::Duration, "67", IDLE),
-    ("discovery-keepalive-timeout", Kind::Duration, "67", IDLE),
-    ("discovery-key", Kind::Text, "67", IDLE),
-    ("discovery-password", Kind::Text, "67", IDLE),
-    ("discovery-proxy", Kind::Text, "3456", IDLE),
-    ("discovery-request-timeout", Kind::Duration, "67", IDLE),
+    ("discovery-fallback", Kind::Choice(&["exit", "proxy"]), "34567", NO_EFFECT),
+    ("discovery-insecure-skip-tls-verify", Kind::Bool, "67", NO_EFFECT),
+    ("discovery-insecure-transport", Kind::Bool, "67", NO_EFFECT),
+    ("discovery-keepalive-time", Kind::Duration, "67", NO_EFFECT),
+    ("discovery-keepalive-timeout", Kind::Duration, "67", NO_EFFECT),
+    ("discovery-key", Kind::Text, "67", NO_EFFECT),
+    ("discovery-password", Kind::Text, "67", NO_EFFECT),
+    ("discovery-proxy", Kind::Text, "3456", NO_EFFECT),
+    ("discovery-request-timeout", Kind::Duration, "67", NO_EFFECT),
     ("discovery-srv", Kind::Text, "34567", REFUSED),
-    ("discovery-srv-name", Kind::Text, "4567", IDLE),
-    ("discovery-token", Kind::Text, "67", IDLE),
-    ("discovery-user", Kind::Text, "67", IDLE),
-    ("distributed-tracing-address", Kind::Text, "67", IDLE),
-    ("distributed-tracing-instance-id", Kind::Text, "67", IDLE),
-    ("distributed-tracing-sampling-rate", Kind::Signed, "67", IDLE),
-    ("distributed-tracing-service-name", Kind::Text, "67", IDLE),
-    ("downgrade-check-time", Kind::Duration, "67", ABSENT),
-    ("election-timeout", Kind::Unsigned, "34567", OBEYED),
-    ("enable-distributed-tracing", Kind::Bool, "67", ABSENT),
-    ("enable-grpc-gateway", Kind::Bool, "4567", OBEYED),
-    ("enable-log-rotation", Kind::Bool, "567", ABSENT),
-    ("enable-pprof", Kind::Bool, "34567", ABSENT),
-    ("enable-v2", Kind::Bool, "345", OBEYED),
-    ("experimental-bootstrap-defrag-threshold-megabytes", Kind::Unsigned, "56", OBEYED),
-    ("experimental-compact-hash-check-enabled", Kind::Bool, "6", OBEYED),
-    ("experimental-compact-hash-check-time", Kind::Duration, "6", OBEYED),
-    ("experimental-compaction-batch-limit", Kind::Signed, "456", IDLE),
-    ("experimental-compaction-sleep-interval", Kind::Duration, "6", IDLE),
-    ("experimental-corrupt-check-time", Kind::Duration, "3456", OBEYED),
-    ("experimental-distributed-tracing-address", Kind::Text, "56", IDLE),
-    ("experimental-distributed-tracing-instance-id", Kind::Text, "56", IDLE),
-    ("experimental-distributed-tracing-sampling-rate", Kind::Signed, "6", IDLE),
-    ("experimental-distributed-tracing-service-name", Kind::Text, "56", IDLE),
-    ("experimental-downgrade-check-time", Kind::Duration, "56", ABSENT),
-    ("experimental-enable-distributed-tracing", Kind::Bool, "56", ABSENT),
-    ("experimental-enable-lease-checkpoint", Kind::Bool, "456", OBEYED),
-    ("experimental-enable-lease-checkpoint-persist", Kind::Bool, "46", IDLE),
-    ("experimental-enable-v2v3", Kind::Text, "345", ABSENT),
-    ("experimental-initial-corrupt-check", Kind::Bool, "3456", OBEYED),
-    ("experimental-memory-mlock", Kind::Bool, "56", IDLE),
-    ("experimental-peer-skip-client-san-verification", Kind::Bool, "3456", OBEYED),
-    ("experimental-snapshot-catchup-entries", Kind::Unsigned, "6", OBEYED),
-    ("experimental-stop-grpc-service-on-defrag", Kind::Bool, "6", IDLE),
-    ("experimental-txn-mode-write-with-shared-buffer", Kind::Bool, "56", IDLE),
-    ("experimental-warning-apply-duration", Kind::Duration, "456", OBEYED),
-    ("experimental-warning-unary-request-duration", Kind::Duration, "6", OBEYED),
-    ("experimental-watch-progress-notify-interval", Kind::Duration, "456", OBEYED),
-    ("feature-gates", Kind::Gates, "67", OBEYED),
-    ("force-new-cluster", Kind::Bool, "34567", OBEYED),
-    ("grpc-keepalive-interval", Kind::Duration, "34567", IDLE),
-    ("grpc-keepalive-min-time", Kind::Duration, "34567", IDLE),
-    ("grpc-keepalive-timeout", Kind::Duration, "34567", IDLE),
-    ("heartbeat-interval", Kind::Unsigned, "34567", OBEYED),
-    ("host-whitelist", Kind::Text, "4567", OBEYED),
-    ("initial-advertise-peer-urls", Kind::Urls, "34567", OBEYED),
-    ("initial-cluster", Kind::Text, "34567", OBEYED),
-    ("initial-cluster-state", Kind::Choice(&["new", "existing"]), "34567", OBEYED),
-    ("initial-cluster-token", Kind::Text, "34567", OBEYED),
-    ("initial-election-tick-advance", Kind::Bool, "34567", OBEYED),
-    ("key-file", Kind::Text, "34567", OBEYED),
-    ("listen-client-http-urls", Kind::UrlsOrNone, "67", OBEYED),
-    ("listen-client-urls", Kind::Urls, "34567", OBEYED),
-    ("listen-metrics-urls", Kind::UrlsOrNone, "34567", OBEYED),
-    ("listen-peer-urls", Kind::Urls, "34567", OBEYED),
-    ("log-format", Kind::Text, "67", OBEYED),
-    ("log-level", Kind::Text, "4567", OBEYED),
-    ("log-output", Kind::Text, "34", OBEYED),
-    ("log-outputs", Kind::Text, "4567", OBEYED),
-    ("log-package-levels", Kind::Text, "34", OBEYED),
-    ("log-rotation-config-json", Kind::Text, "567", IDLE),
-    ("logger", Kind::Text, "4567", OBEYED),
-    ("max-concurrent-streams", Kind::Streams, "467", IDLE),
-    ("max-learners", Kind::Signed, "67", OBEYED),
-    ("max-request-bytes", Kind::Unsigned, "34567", OBEYED),
-    ("max-snapshots", Kind::Unsigned, "34567", OBEYED),
-    ("max-txn-ops", Kind::Unsigned, "34567", OBEYED),
-    ("max-wals", Kind::Unsigned, "34567", OBEYED),
-    ("memory-mlock", Kind::Bool, "67", IDLE),
-    ("metrics", Kind::Text, "34567", OBEYED),
-    ("name", Kind::Text, "34567", OBEYED),
-    ("peer-auto-tls", Kind::Bool, "34567", OBEYED),
-    ("peer-ca-file", Kind::Text, "3", OBEYED),
-    ("peer-cert-allowed-cn", Kind::Text, "34567", OBEYED),
-    ("peer-cert-allowed-hostname", Kind::Text, "4567", OBEYED),
-    ("peer-cert-file", Kind::Text, "34567", OBEYED),
-    ("peer-client-cert-auth", Kind::Bool, "34567", OBEYED),
-    ("peer-client-cert-file", Kind::Text, "567", OBEYED),
-    ("peer-client-key-file", Kind::Text, "567", OBEYED),
+    ("discovery-srv-name", Kind::Text, "4567", NO_EFFECT),
+    ("discovery-token", Kind::Text, "67", NO_EFFECT),
+    ("discovery-user", Kind::Text, "67", NO_EFFECT),
+    ("distributed-tracing-address", Kind::Text, "67", NO_EFFECT),
+    ("distributed-tracing-instance-id", Kind::Text, "67", NO_EFFECT),
+    ("distributed-tracing-sampling-rate", Kind::Signed, "67", NO_EFFECT),
+    ("distributed-tracing-service-name", Kind::Text, "67", NO_EFFECT),
+    ("downgrade-check-time", Kind::Duration, "67", UNSUPPORTED),
+    ("election-timeout", Kind::Unsigned, "34567", IMPLEMENTED),
+    ("enable-distributed-tracing", Kind::Bool, "67", UNSUPPORTED),
+    ("enable-grpc-gateway", Kind::Bool, "4567", IMPLEMENTED),
+    ("enable-log-rotation", Kind::Bool, "567", UNSUPPORTED),
+    ("enable-pprof", Kind::Bool, "34567", UNSUPPORTED),
+    ("enable-v2", Kind::Bool, "345", IMPLEMENTED),
+    ("experimental-bootstrap-defrag-threshold-megabytes", Kind::Unsigned, "56", IMPLEMENTED),
+    ("experimental-compact-hash-check-enabled", Kind::Bool, "6", IMPLEMENTED),
+    ("experimental-compact-hash-check-time", Kind::Duration, "6", IMPLEMENTED),
+    ("experimental-compaction-batch-limit", Kind::Signed, "456", NO_EFFECT),
+    ("experimental-compaction-sleep-interval", Kind::Duration, "6", NO_EFFECT),
+    ("experimental-corrupt-check-time", Kind::Duration, "3456", IMPLEMENTED),
+    ("experimental-distributed-tracing-address", Kind::Text, "56", NO_EFFECT),
+    ("experimental-distributed-tracing-instance-id", Kind::Text, "56", NO_EFFECT),
+    ("experimental-distributed-tracing-sampling-rate", Kind::Signed, "6", NO_EFFECT),
+    ("experimental-distributed-tracing-service-name", Kind::Text, "56", NO_EFFECT),
+    ("experimental-downgrade-check-time", Kind::Duration, "56", UNSUPPORTED),
+    ("experimental-enable-distributed-tracing", Kind::Bool, "56", UNSUPPORTED),
+    ("experimental-enable-lease-checkpoint", Kind::Bool, "456", IMPLEMENTED),
+    ("experimental-enable-lease-checkpoint-persist", Kind::Bool, "46", NO_EFFECT),
+    ("experimental-enable-v2v3", Kind::Text, "345", UNSUPPORTED),
+    ("experimental-initial-corrupt-check", Kind::Bool, "3456", IMPLEMENTED),
+    ("experimental-memory-mlock", Kind::Bool, "56", NO_EFFECT),
+    ("experimental-peer-skip-client-san-verification", Kind::Bool, "3456", IMPLEMENTED),
+    ("experimental-snapshot-catchup-entries", Kind::Unsigned, "6", IMPLEMENTED),
+    ("experimental-stop-grpc-service-on-defrag", Kind::Bool, "6", NO_EFFECT),
+    ("experimental-txn-mode-write-with-shared-buffer", Kind::Bool, "56", NO_EFFECT),
+    ("experimental-warning-apply-duration", Kind::Duration, "456", IMPLEMENTED),
+    ("experimental-warning-unary-request-duration", Kind::Duration, "6", IMPLEMENTED),
+    ("experimental-watch-progress-notify-interval", Kind::Duration, "456", IMPLEMENTED),
+    ("feature-gates", Kind::Gates, "67", IMPLEMENTED),
+    ("force-new-cluster", Kind::Bool, "34567", IMPLEMENTED),
+    ("grpc-keepalive-interval", Kind::Duration, "34567", NO_EFFECT),
+    ("grpc-keepalive-min-time", Kind::Duration, "34567", NO_EFFECT),
+    ("grpc-keepalive-timeout", Kind::Duration, "34567", NO_EFFECT),
+    ("heartbeat-interval", Kind::Unsigned, "34567", IMPLEMENTED),
+    ("host-whitelist", Kind::Text, "4567", IMPLEMENTED),
+    ("initial-advertise-peer-urls", Kind::Urls, "34567", IMPLEMENTED),
+    ("initial-cluster", Kind::Text, "34567", IMPLEMENTED),
+    ("initial-cluster-state", Kind::Choice(&["new", "existing"]), "34567", IMPLEMENTED),
+    ("initial-cluster-token", Kind::Text, "34567", IMPLEMENTED),
+    ("initial-election-tick-advance", Kind::Bool, "34567", IMPLEMENTED),
+    ("key-file", Kind::Text, "34567", IMPLEMENTED),
+    ("listen-client-http-urls", Kind::UrlsOrNone, "67", IMPLEMENTED),
+    ("listen-client-urls", Kind::Urls, "34567", IMPLEMENTED),
+    ("listen-metrics-urls", Kind::UrlsOrNone, "34567", IMPLEMENTED),
+    ("listen-peer-urls", Kind::Urls, "34567", IMPLEMENTED),
+    ("log-format", Kind::Text, "67", IMPLEMENTED),
+    ("log-level", Kind::Text, "4567", IMPLEMENTED),
+    ("log-output", Kind::Text, "34", IMPLEMENTED),
+    ("log-outputs", Kind::Text, "4567", IMPLEMENTED),
+    ("log-package-levels", Kind::Text, "34", IMPLEMENTED),
+    ("log-rotation-config-json", Kind::Text, "567", NO_EFFECT),
+    ("logger", Kind::Text, "4567", IMPLEMENTED),
+    ("max-concurrent-streams", Kind::Streams, "467", NO_EFFECT),
+    ("max-learners", Kind::Signed, "67", IMPLEMENTED),
+    ("max-request-bytes", Kind::Unsigned, "34567", IMPLEMENTED),
+    ("max-snapshots", Kind::Unsigned, "34567", IMPLEMENTED),
+    ("max-txn-ops", Kind::Unsigned, "34567", IMPLEMENTED),
+    ("max-wals", Kind::Unsigned, "34567", IMPLEMENTED),
+    ("memory-mlock", Kind::Bool, "67", NO_EFFECT),
+    ("metrics", Kind::Text, "34567", IMPLEMENTED),
+    ("name", Kind::Text, "34567", IMPLEMENTED),
+    ("peer-auto-tls", Kind::Bool, "34567", IMPLEMENTED),
+    ("peer-ca-file", Kind::Text, "3", IMPLEMENTED),
+    ("peer-cert-allowed-cn", Kind::Text, "34567", IMPLEMENTED),
+    ("peer-cert-allowed-hostname", Kind::Text, "4567", IMPLEMENTED),
+    ("peer-cert-file", Kind::Text, "34567", IMPLEMENTED),
+    ("peer-client-cert-auth", Kind::Bool, "34567", IMPLEMENTED),
+    ("peer-client-cert-file", Kind::Text, "567", IMPLEMENTED),
+    ("peer-client-key-file", Kind::Text, "567", IMPLEMENTED),
     ("peer-crl-file", Kind::Text, "34567", REFUSED),
-    ("peer-key-file", Kind::Text, "34567", OBEYED),
-    ("peer-skip-client-san-verification", Kind::Bool, "67", OBEYED),
-    ("peer-trusted-ca-file", Kind::Text, "34567", OBEYED),
-    ("pre-vote", Kind::Bool, "4567", OBEYED),
+    ("peer-key-file", Kind::Text, "34567", IMPLEMENTED),
+    ("peer-skip-client-san-verification", Kind::Bool, "67", IMPLEMENTED),
+    ("peer-trusted-ca-file", Kind::Text, "34567", IMPLEMENTED),
+    ("pre-vote", Kind::Bool, "4567", IMPLEMENTED),
     ("proxy", Kind::Choice(&["off", "readonly", "on"]), "345", REFUSED),
-    ("proxy-dial-timeout", Kind::Unsigned, "345", IDLE),
-    ("proxy-failure-wait", Kind::Unsigned, "345", IDLE),
-    ("proxy-read-timeout", Kind::Unsigned, "345", IDLE),
-    ("proxy-refresh-interval", Kind::Unsigned, "345", IDLE),
-    ("proxy-write-timeout", Kind::Unsigned, "345", IDLE),
-    ("quota-backend-bytes", Kind::Signed, "34567", OBEYED),
-    ("raft-read-timeout", Kind::Duration, "567", ABSENT),
-    ("raft-write-timeout", Kind::Duration, "567", ABSENT),
-    ("self-signed-cert-validity", Kind::Unsigned, "567", OBEYED),
-    ("snapshot-catchup-entries", Kind::Unsigned, "67", OBEYED),
-    ("snapshot-count", Kind::Unsigned, "34567", OBEYED),
-    ("socket-reuse-address", Kind::Bool, "567", IDLE),
-    ("socket-reuse-port", Kind::Bool, "567", ABSENT),
-    ("strict-reconfig-check", Kind::Bool, "34567", OBEYED),
-    ("tls-max-version", Kind::Text, "67", OBEYED),
-    ("tls-min-version", Kind::Text, "67", OBEYED),
-    ("trusted-ca-file", Kind::Text, "34567", OBEYED),
-    ("unsafe-no-fsync", Kind::Bool, "4567", ABSENT),
-    ("v2-deprecation", Kind::V2Deprecation, "567", ABSENT),
-    ("version", Kind::Bool, "34567", OBEYED),
-    ("wal-dir", Kind::Text, "34567", OBEYED),
-    ("warning-apply-duration", Kind::Duration, "67", OBEYED),
-    ("warning-unary-request-duration", Kind::Duration, "67", OBEYED),
-    ("watch-progress-notify-interval", Kind::Duration, "67", OBEYED),
+    ("proxy-dial-timeout", Kind::Unsigned, "345", NO_EFFECT),
+    ("proxy-failure-wait", Kind::Unsigned, "345", NO_EFFECT),
+    ("proxy-read-timeout", Kind::Unsigned, "345", NO_EFFECT),
+    ("proxy-refresh-interval", Kind::Unsigned, "345", NO_EFFECT),
+    ("proxy-write-timeout", Kind::Unsigned, "345", NO_EFFECT),
+    ("quota-backend-bytes", Kind::Signed, "34567", IMPLEMENTED),
+    ("raft-read-timeout", Kind::Duration, "567", UNSUPPORTED),
+    ("raft-write-timeout", Kind::Duration, "567", UNSUPPORTED),
+    ("self-signed-cert-validity", Kind::Unsigned, "567", IMPLEMENTED),
+    ("snapshot-catchup-entries", Kind::Unsigned, "67", IMPLEMENTED),
+    ("snapshot-count", Kind::Unsigned, "34567", IMPLEMENTED),
+    ("socket-reuse-address", Kind::Bool, "567", NO_EFFECT),
+    ("socket-reuse-port", Kind::Bool, "567", UNSUPPORTED),
+    ("strict-reconfig-check", Kind::Bool, "34567", IMPLEMENTED),
+    ("tls-max-version", Kind::Text, "67", IMPLEMENTED),
+    ("tls-min-version", Kind::Text, "67", IMPLEMENTED),
+    ("trusted-ca-file", Kind::Text, "34567", IMPLEMENTED),
+    ("unsafe-no-fsync", Kind::Bool, "4567", UNSUPPORTED),
+    ("v2-deprecation", Kind::V2Deprecation, "567", UNSUPPORTED),
+    ("version", Kind::Bool, "34567", IMPLEMENTED),
+    ("wal-dir", Kind::Text, "34567", IMPLEMENTED),
+    ("warning-apply-duration", Kind::Duration, "67", IMPLEMENTED),
+    ("warning-unary-request-duration", Kind::Duration, "67", IMPLEMENTED),
+    ("watch-progress-notify-interval", Kind::Duration, "67", IMPLEMENTED),
 ];
 
 #[cfg(test)]
@@ -249,11 +249,11 @@ mod tests {
     use std::collections::BTreeMap;
 
     use super::*;
-    use crate::log::Note;
+    use crate::log::StartupNote;
     use crate::{EtcdFlags, FlagError};
 
     /// A value of the flag that differs from its default, and the flags that it needs.
-    fn sample(flag: Flag) -> (&'static str, &'static str) {
+    fn sample_value(flag: Flag) -> (&'static str, &'static str) {
         let name = flag.name.trim_start_matches("experimental-");
         let value = match (name, flag.kind) {
             ("auto-compaction-mode", _) => return ("revision", "--auto-compaction-retention=1"),
@@ -305,7 +305,7 @@ mod tests {
         for release in Profile::ALL.map(Profile::release).into_iter().chain(patched) {
             let parse = |line: &str| {
                 let words: Vec<String> = line.split_whitespace().map(String::from).collect();
-                EtcdFlags::parse_for(
+                EtcdFlags::parse_for_release(
                     release,
                     crate::Host::Simulated,
                     &words,
@@ -313,28 +313,28 @@ mod tests {
                     &|_| Err("unreadable".into()),
                 )
             };
-            for flag in all().filter(|flag| flag.is_in(release)) {
-                let (name, (value, others)) = (flag.name, sample(flag));
+            for flag in all_flags().filter(|flag| flag.is_in_release(release)) {
+                let (name, (value, others)) = (flag.name, sample_value(flag));
                 let value = match (name, release.profile) {
                     ("enable-v2", Profile::V3_3) => "false",
                     ("logger", Profile::V3_4) => "zap",
                     _ => value,
                 };
                 let (without, with) = (parse(others), parse(&format!("{others} --{name}={value}")));
-                let note = Note::Absent(vec![format!("--{name}")]);
+                let note = StartupNote::Unsupported(vec![format!("--{name}")]);
                 let (holds, title) = match flag.effect {
                     // Both of these end the program, and `--logger` has only one value since 3.5.
-                    Effect::Obeyed if ["version", "config-file", "logger"].contains(&name) => {
+                    Effect::Implemented if ["version", "config-file", "logger"].contains(&name) => {
                         (with != without, None)
                     }
-                    Effect::Obeyed => (with.is_ok() && with != without, None),
-                    Effect::Idle => (with == without, Some("### Flags without effect")),
-                    Effect::Absent => {
+                    Effect::Implemented => (with.is_ok() && with != without, None),
+                    Effect::Ignored => (with == without, Some("### Flags without effect")),
+                    Effect::Unsupported => {
                         let is_reported = with.as_ref().is_ok_and(|it| it.notes.contains(&note));
                         (is_reported, Some("### Flags that are not in this lab"))
                     }
                     Effect::Refused => (
-                        with == Err(FlagError::Absent(format!("--{name}"))),
+                        with == Err(FlagError::Unsupported(format!("--{name}"))),
                         Some("### Flags that are not in this lab"),
                     ),
                 };
@@ -349,9 +349,11 @@ mod tests {
     fn each_release_has_as_many_flags_as_upstream() {
         // The counts come from `fs.*Var` in each release's `etcdmain/config.go` and
         // `embed/config.go`, and from the flags that real binaries accept.
-        let count = |profile: Profile| all().filter(|flag| flag.is_in(profile.release())).count();
+        let count = |profile: Profile| {
+            all_flags().filter(|flag| flag.is_in_release(profile.release())).count()
+        };
         assert_eq!(Profile::ALL.map(count), [68, 85, 101, 138, 113]);
-        let names: Vec<&str> = all().map(|flag| flag.name).collect();
+        let names: Vec<&str> = all_flags().map(|flag| flag.name).collect();
         let mut sorted = names.clone();
         sorted.sort_unstable();
         sorted.dedup();

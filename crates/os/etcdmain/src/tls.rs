@@ -7,16 +7,16 @@
 
 use actor::{KeyPaths, PeerTls};
 use etcdctl::Files;
-use golang::quote::log_string as json_string;
+use golang::quote::quote_for_log as json_string;
 use member::{KeyUse, TlsInfo};
-use pki::{Issuer, KeyPair, PrivateKey, Subject, Usage, issue, pem, pool};
+use pki::{Issuer, KeyPair, PrivateKey, Subject, Usage, issue, parse_cert_pool, pem};
 use posix::Exit;
 use proto::Profile;
 use proto::tls::{TLS_1_2, TLS_1_3};
 
 use super::EtcdFlags;
-use super::given::Given;
 use super::log::Log;
+use super::raw_flags::RawFlags;
 use super::system::System;
 use super::values::{parse_bool, parse_integer};
 
@@ -57,7 +57,7 @@ pub struct TlsFlags {
 }
 
 /// The protocol number of `--tls-min-version` or `--tls-max-version`.
-fn version(given: &Given, flag: &str) -> Result<u32, String> {
+fn parse_version(given: &RawFlags, flag: &str) -> Result<u32, String> {
     match given.text(flag).unwrap_or_default() {
         "" => Ok(0),
         "TLS1.2" => Ok(TLS_1_2),
@@ -67,8 +67,8 @@ fn version(given: &Given, flag: &str) -> Result<u32, String> {
 }
 
 /// Returns etcd's error for invalid TLS versions.
-pub(crate) fn check_versions(given: &Given) -> Result<(), String> {
-    match (version(given, "tls-min-version")?, version(given, "tls-max-version")?) {
+pub(crate) fn check_versions(given: &RawFlags) -> Result<(), String> {
+    match (parse_version(given, "tls-min-version")?, parse_version(given, "tls-max-version")?) {
         (TLS_1_3, TLS_1_2) => {
             Err("min version (TLS1.3) is greater than max version (TLS1.2)".into())
         }
@@ -90,27 +90,28 @@ fn is_cipher_suite(name: &str) -> bool {
 
 impl TlsFlags {
     /// The flags of the client listener.
-    pub(crate) fn of_clients(given: &Given) -> TlsFlags {
+    pub(crate) fn for_clients(given: &RawFlags) -> TlsFlags {
         let allowed_hostname =
             given.text("client-cert-allowed-hostname").unwrap_or_default().into();
-        TlsFlags { allowed_hostname, ..TlsFlags::named(given, "") }
+        TlsFlags { allowed_hostname, ..TlsFlags::with_prefix(given, "") }
     }
 
     /// The flags of the peer listener.
-    pub(crate) fn of_peers(given: &Given) -> TlsFlags {
+    pub(crate) fn for_peers(given: &RawFlags) -> TlsFlags {
         let text = |name: &str| given.text(name).unwrap_or_default().to_string();
-        let skips = given.graduated("peer-skip-client-san-verification").and_then(parse_bool);
+        let skips =
+            given.stable_or_experimental("peer-skip-client-san-verification").and_then(parse_bool);
         TlsFlags {
             client_cert_file: text("peer-client-cert-file"),
             client_key_file: text("peer-client-key-file"),
             allowed_hostname: text("peer-cert-allowed-hostname"),
             allowed_cn: text("peer-cert-allowed-cn"),
             skip_client_san_verification: skips.unwrap_or(false),
-            ..TlsFlags::named(given, "peer-")
+            ..TlsFlags::with_prefix(given, "peer-")
         }
     }
 
-    fn named(given: &Given, prefix: &str) -> TlsFlags {
+    fn with_prefix(given: &RawFlags, prefix: &str) -> TlsFlags {
         let flag =
             |name: &str| given.text(&format!("{prefix}{name}")).unwrap_or_default().to_string();
         let on = |name: &str| given.is_on(&format!("{prefix}{name}"));
@@ -124,8 +125,8 @@ impl TlsFlags {
                 .unwrap_or_else(|| flag("ca-file")),
             client_cert_auth: on("client-cert-auth"),
             auto_tls: on("auto-tls"),
-            min_version: version(given, "tls-min-version").unwrap_or(0),
-            max_version: version(given, "tls-max-version").unwrap_or(0),
+            min_version: parse_version(given, "tls-min-version").unwrap_or(0),
+            max_version: parse_version(given, "tls-max-version").unwrap_or(0),
             cipher_suites: given.list("cipher-suites"),
             self_signed_years: years.map_or(1, |years| years.clamp(1, 1_000) as i64),
             ..TlsFlags::default()
@@ -133,7 +134,7 @@ impl TlsFlags {
     }
 
     /// The settings without any files.
-    fn info(&self) -> TlsInfo {
+    fn info_without_files(&self) -> TlsInfo {
         TlsInfo {
             allowed_hostname: self.allowed_hostname.clone(),
             allowed_cn: self.allowed_cn.clone(),
@@ -158,7 +159,7 @@ impl TlsFlags {
             ));
         }
         let (cert, key) = read_pair(files, cert, key)?;
-        self.load_dialer(files)?;
+        self.load_client_pair(files)?;
         let (cn, hostname) = (&self.allowed_cn, &self.allowed_hostname);
         if !cn.is_empty() && !hostname.is_empty() {
             return Err(format!(
@@ -169,12 +170,13 @@ impl TlsFlags {
             "" => None,
             path => Some(files.read_file(path)?),
         };
-        pool(trusted_ca.as_deref().unwrap_or_default()).map_err(|error| error.to_string())?;
-        Ok(TlsInfo { cert, key, trusted_ca, ..self.info() })
+        parse_cert_pool(trusted_ca.as_deref().unwrap_or_default())
+            .map_err(|error| error.to_string())?;
+        Ok(TlsInfo { cert, key, trusted_ca, ..self.info_without_files() })
     }
 
     /// Reads the separate certificate and key for outgoing connections, if there are any.
-    fn load_dialer(&self, files: &dyn Files) -> Result<Option<Pair>, String> {
+    fn load_client_pair(&self, files: &dyn Files) -> Result<Option<PemPair>, String> {
         let (cert, key) = (&self.client_cert_file, &self.client_key_file);
         match (cert.is_empty(), key.is_empty()) {
             (true, true) => Ok(None),
@@ -188,9 +190,9 @@ impl TlsFlags {
 }
 
 /// A certificate and its key, as PEM.
-type Pair = (Vec<u8>, Vec<u8>);
+type PemPair = (Vec<u8>, Vec<u8>);
 
-fn read_pair(files: &dyn Files, cert: &str, key: &str) -> Result<Pair, String> {
+fn read_pair(files: &dyn Files, cert: &str, key: &str) -> Result<PemPair, String> {
     let (cert, key) = (files.read_file(cert)?, files.read_file(key)?);
     KeyPair::parse(&cert, &key).map_err(|error| error.to_string())?;
     Ok((cert, key))
@@ -204,7 +206,7 @@ pub(crate) fn key_paths(system: &dyn System, flags: &EtcdFlags) -> Vec<KeyPaths>
         (KeyUse::PeerListener, &peer.cert_file, &peer.key_file),
         (KeyUse::PeerDialer, &peer.client_cert_file, &peer.client_key_file),
     ];
-    let full = |path: &str| system.absolute(path);
+    let full = |path: &str| system.absolute_path(path);
     let given = pairs.into_iter().filter(|(_, cert, _)| !cert.is_empty());
     given
         .map(|(used_for, cert, key)| KeyPaths { used_for, cert: full(cert), key: full(key) })
@@ -212,18 +214,18 @@ pub(crate) fn key_paths(system: &dyn System, flags: &EtcdFlags) -> Vec<KeyPaths>
 }
 
 /// Logs etcd's warnings for TLS settings on URLs that are not `https`.
-pub(crate) async fn warn(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
+pub(crate) async fn warn_ignored_settings(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
     let listeners = [
         ("peer", &flags.listen_peer_urls, &flags.peer_tls),
         ("client", &flags.listen_client_urls, &flags.client_tls),
     ];
-    for (who, urls, tls) in listeners {
+    for (listener_kind, urls, tls) in listeners {
         for url in urls.iter().filter(|url| !is_secure(url)) {
             if !tls.is_empty() {
-                log.unused(who, url, false).await?;
+                log.warn_tls_ignored(listener_kind, url, false).await?;
             }
             if tls.client_cert_auth {
-                log.unused(who, url, true).await?;
+                log.warn_tls_ignored(listener_kind, url, true).await?;
             }
         }
     }
@@ -232,10 +234,15 @@ pub(crate) async fn warn(log: &Log<'_>, flags: &EtcdFlags) -> Result<(), Exit> {
 
 impl Log<'_> {
     /// Warns that the key files, or `--client-cert-auth`, are ignored on a plain HTTP URL.
-    async fn unused(&self, who: &str, url: &str, auth: bool) -> Result<(), Exit> {
-        let is_peer = who == "peer";
+    async fn warn_tls_ignored(
+        &self,
+        listener_kind: &str,
+        url: &str,
+        auth: bool,
+    ) -> Result<(), Exit> {
+        let is_peer = listener_kind == "peer";
         let flag = if is_peer { "--peer-client-cert-auth" } else { "--client-cert-auth" };
-        if self.is_old() {
+        if self.is_capnslog() {
             let ignored = if is_peer { "peer key/cert" } else { "key/cert" };
             let text = match auth {
                 false => {
@@ -246,12 +253,16 @@ impl Log<'_> {
                 ),
             };
             return self
-                .old('W', "embed", &format!("The scheme of {who} url {url} is HTTP {text}"))
+                .write_capnslog(
+                    'W',
+                    "embed",
+                    &format!("The scheme of {listener_kind} url {url} is HTTP {text}"),
+                )
                 .await;
         }
         let line = if is_peer { [507, 573, 569] } else { [606, 665, 661] };
-        let place = format!("embed/etcd.go:{}", self.line(line) + if auth { 3 } else { 0 });
-        let scheme = match is_peer || self.line([0, 1, 1]) == 0 {
+        let place = format!("embed/etcd.go:{}", self.source_line(line) + if auth { 3 } else { 0 });
+        let scheme = match is_peer || self.source_line([0, 1, 1]) == 0 {
             true => "scheme is HTTP",
             false => "scheme is http or unix",
         };
@@ -263,55 +274,57 @@ impl Log<'_> {
                 format!("{scheme} while {flag} is enabled; ignoring client cert auth for this URL")
             }
         };
-        let (name, url) = (format!("{who}-url"), json_string(url));
-        self.zap("warn", false, &place, &text, &[(&name, url)]).await
+        let (name, url) = (format!("{listener_kind}-url"), json_string(url));
+        self.write_zap("warn", false, &place, &text, &[(&name, url)]).await
     }
 }
 
 /// The client listener's TLS configuration, or its error.
-pub(crate) enum Listener {
+pub(crate) enum ListenerTls {
     /// `http`.
     Plain,
     Secure(TlsInfo),
     /// Fails before listening, with etcd's message.
-    Unbound(String),
+    ListenError(String),
     /// Listens but fails to serve, with etcd's message.
-    Unfit(String),
+    ServeError(String),
 }
 
-pub(crate) fn listener(system: &dyn System, files: &dyn Files, flags: &EtcdFlags) -> Listener {
+pub(crate) fn load_client_listener(
+    system: &dyn System,
+    files: &dyn Files,
+    flags: &EtcdFlags,
+) -> ListenerTls {
     let tls = &flags.client_tls;
     if let Some(name) = tls.cipher_suites.iter().find(|name| !is_cipher_suite(name)) {
-        return Listener::Unbound(format!("unexpected TLS cipher suite {name:?}"));
+        return ListenerTls::ListenError(format!("unexpected TLS cipher suite {name:?}"));
     }
     if let Err(text) = check_peers(files, flags) {
-        return Listener::Unbound(text);
+        return ListenerTls::ListenError(text);
     }
-    if let Some(url) = flags
-        .listen_client_http_urls
-        .iter()
-        .find(|url| flags.listen_client_urls.iter().any(|other| authority(other) == authority(url)))
-    {
-        return Listener::Unbound(format!(
+    if let Some(url) = flags.listen_client_http_urls.iter().find(|url| {
+        flags.listen_client_urls.iter().any(|other| url_authority(other) == url_authority(url))
+    }) {
+        return ListenerTls::ListenError(format!(
             "cannot bind both --listen-client-urls and --listen-client-http-urls on the same url {url}"
         ));
     }
     let lists =
         [&flags.listen_client_urls, &flags.listen_client_http_urls, &flags.listen_metrics_urls];
     let Some(url) = lists.into_iter().flatten().find(|url| is_secure(url)) else {
-        return Listener::Plain;
+        return ListenerTls::Plain;
     };
     let scheme = if system.release().profile == Profile::V3_3 { "HTTPs" } else { "HTTPS" };
     match (tls.is_empty(), tls.auto_tls) {
-        (false, _) => tls.load(files).map_or_else(Listener::Unfit, Listener::Secure),
+        (false, _) => tls.load(files).map_or_else(ListenerTls::ServeError, ListenerTls::Secure),
         (true, true) => {
-            Listener::Secure(self_signed(system, flags, tls, &flags.listen_client_urls))
+            ListenerTls::Secure(generate_self_signed(system, flags, tls, &flags.listen_client_urls))
         }
-        (true, false) if flags.listen_metrics_urls.contains(url) => Listener::Unbound(
+        (true, false) if flags.listen_metrics_urls.contains(url) => ListenerTls::ListenError(
             "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url"
                 .into(),
         ),
-        (true, false) => Listener::Unbound(format!(
+        (true, false) => ListenerTls::ListenError(format!(
             "TLS key/cert (--cert-file, --key-file) must be provided for client url {url} with \
              {scheme} scheme"
         )),
@@ -328,30 +341,39 @@ fn check_peers(files: &dyn Files, flags: &EtcdFlags) -> Result<(), String> {
         (true, true) => Ok(()),
         (true, false) => Err(format!(
             "cannot listen on TLS for {}: KeyFile and CertFile are not presented",
-            authority(url)
+            url_authority(url)
         )),
     }
 }
 
 /// The TLS configuration for peer connections. Invalid files have already been reported.
-pub(crate) fn peers(files: &dyn Files, flags: &EtcdFlags) -> Option<Box<PeerTls>> {
+pub(crate) fn load_peer_tls(files: &dyn Files, flags: &EtcdFlags) -> Option<Box<PeerTls>> {
     let tls = &flags.peer_tls;
     let listens = flags.listen_peer_urls.iter().any(|url| is_secure(url));
     let loaded = if tls.is_empty() { None } else { tls.load(files).ok() };
-    let asks = tls.client_cert_auth || loaded.as_ref().is_some_and(|tls| tls.trusted_ca.is_some());
+    let requires_client_cert =
+        tls.client_cert_auth || loaded.as_ref().is_some_and(|tls| tls.trusted_ca.is_some());
     let is_plain = !listens && loaded.is_none();
     let (dialer, skips_names) =
-        (tls.load_dialer(files).ok().flatten(), tls.skip_client_san_verification);
-    (!is_plain).then(|| Box::new(PeerTls { listens, files: loaded, asks, dialer, skips_names }))
+        (tls.load_client_pair(files).ok().flatten(), tls.skip_client_san_verification);
+    (!is_plain).then(|| {
+        Box::new(PeerTls {
+            listens,
+            files: loaded,
+            asks: requires_client_cert,
+            dialer,
+            skips_names,
+        })
+    })
 }
 
 /// The certificate that the peer listener presents to an HTTP client, if it uses TLS.
-pub(crate) fn peer_listener(
+pub(crate) fn peer_listener_info(
     system: &dyn System,
     flags: &EtcdFlags,
     peers: Option<&PeerTls>,
 ) -> Option<Box<TlsInfo>> {
-    let own = || self_signed(system, flags, &flags.peer_tls, &flags.listen_peer_urls);
+    let own = || generate_self_signed(system, flags, &flags.peer_tls, &flags.listen_peer_urls);
     peers.filter(|tls| tls.listens).map(|tls| Box::new(tls.files.clone().unwrap_or_else(own)))
 }
 
@@ -361,17 +383,22 @@ pub fn is_secure(url: &str) -> bool {
 }
 
 /// Host and port of a URL.
-fn authority(url: &str) -> &str {
+fn url_authority(url: &str) -> &str {
     url.split_once("://").map_or(url, |(_, rest)| rest)
 }
 
 /// `transport.SelfCert`: a self-signed certificate, with no client certificate required.
-fn self_signed(system: &dyn System, flags: &EtcdFlags, tls: &TlsFlags, urls: &[String]) -> TlsInfo {
+fn generate_self_signed(
+    system: &dyn System,
+    flags: &EtcdFlags,
+    tls: &TlsFlags,
+    urls: &[String],
+) -> TlsInfo {
     let seed = format!("auto-tls {} {} {}", system.seed(), flags.name, flags.data_dir);
     let key = PrivateKey::from_seed(seed.as_bytes());
     let hosts: Vec<&str> = urls
         .iter()
-        .filter_map(|url| authority(url).rsplit_once(':'))
+        .filter_map(|url| url_authority(url).rsplit_once(':'))
         .map(|(host, _)| host.trim_start_matches('[').trim_end_matches(']'))
         .collect();
     let now_s = i64::try_from(system.wall_us() / 1_000_000).unwrap_or(0);
@@ -383,7 +410,7 @@ fn self_signed(system: &dyn System, flags: &EtcdFlags, tls: &TlsFlags, urls: &[S
         not_before_s: now_s,
         not_after_s: now_s + tls.self_signed_years * YEAR_S,
     };
-    let cert = issue(&subject, &key.public_key(), Issuer::Own(&key));
+    let cert = issue(&subject, &key.public_key(), Issuer::SelfSigned(&key));
     let cert = pem::encode("CERTIFICATE", &cert).into_bytes();
-    TlsInfo { cert, key: key.to_pem().into_bytes(), ..tls.info() }
+    TlsInfo { cert, key: key.to_pem().into_bytes(), ..tls.info_without_files() }
 }

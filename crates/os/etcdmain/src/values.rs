@@ -39,15 +39,15 @@ impl Kind {
         match self {
             Kind::Text => Ok(()),
             Kind::Bool => parse_bool(value).map(drop).ok_or("parse error".into()),
-            Kind::Unsigned => integer(value, 0, u64::MAX.into()),
-            Kind::Signed => integer(value, i64::MIN.into(), i64::MAX.into()),
-            Kind::Duration => duration_us(value).map(drop).ok_or("parse error".into()),
+            Kind::Unsigned => check_integer(value, 0, u64::MAX.into()),
+            Kind::Signed => check_integer(value, i64::MIN.into(), i64::MAX.into()),
+            Kind::Duration => parse_duration_us(value).map(drop).ok_or("parse error".into()),
             Kind::UrlsOrNone if value.is_empty() => Ok(()),
-            Kind::Urls | Kind::UrlsOrNone => urls(value).map(drop),
+            Kind::Urls | Kind::UrlsOrNone => parse_urls(value).map(drop),
             Kind::Choice(words) if words.contains(&value) => Ok(()),
             Kind::Choice(_) => Err("invalid value".into()),
             Kind::Cors if ["", "*"].contains(&value) => Ok(()),
-            Kind::Cors => urls(value).map(drop),
+            Kind::Cors => parse_urls(value).map(drop),
             Kind::Streams => match parse_integer(value).map(u32::try_from) {
                 Some(Ok(_)) => Ok(()),
                 found => {
@@ -55,7 +55,7 @@ impl Kind {
                     Err(format!("strconv.ParseUint: parsing {value:?}: {why}"))
                 }
             },
-            Kind::Gates => gates(profile, value).map(drop),
+            Kind::Gates => parse_feature_gates(profile, value).map(drop),
             Kind::V2Deprecation if V2_DEPRECATIONS.contains(&value) => Ok(()),
             Kind::V2Deprecation => Err(format!("invalid value {value:?}")),
         }
@@ -80,7 +80,10 @@ const GATES: [&str; 9] = [
 const GATES_3_7: [&str; 2] = ["FastLeaseKeepAlive", "PriorityRequest"];
 
 /// Parses `--feature-gates` (`pkg/featuregate`).
-pub(crate) fn gates(profile: Profile, value: &str) -> Result<Vec<(&str, bool)>, String> {
+pub(crate) fn parse_feature_gates(
+    profile: Profile,
+    value: &str,
+) -> Result<Vec<(&str, bool)>, String> {
     let mut gates = Vec::new();
     for pair in value.split(',').filter(|pair| !pair.is_empty()) {
         let Some((name, on)) = pair.split_once('=') else {
@@ -110,7 +113,7 @@ pub(crate) fn parse_bool(value: &str) -> Option<bool> {
     }
 }
 
-fn integer(value: &str, min: i128, max: i128) -> Result<(), String> {
+fn check_integer(value: &str, min: i128, max: i128) -> Result<(), String> {
     let number = parse_integer(value).ok_or("parse error")?;
     if number == i128::MIN || !(min..=max).contains(&number) {
         // Go's unsigned numbers cannot have a sign.
@@ -153,12 +156,12 @@ pub(crate) fn parse_integer(value: &str) -> Option<i128> {
 }
 
 /// Parses a Go duration (`1h30m`, `100ms`, `0`), truncated to microseconds.
-pub(crate) fn duration_us(value: &str) -> Option<i64> {
+pub(crate) fn parse_duration_us(value: &str) -> Option<i64> {
     golang::duration::parse_ns(value).ok().map(|ns| ns / 1_000)
 }
 
 /// Parses a comma-separated list of listen or advertise URLs.
-pub(crate) fn urls(value: &str) -> Result<Vec<String>, String> {
+pub(crate) fn parse_urls(value: &str) -> Result<Vec<String>, String> {
     let mut urls: Vec<String> = value.split(',').map(|url| url.trim().to_string()).collect();
     check_urls(&urls)?;
     // Sort and deduplicate, because member IDs are derived from these URLs.
@@ -201,8 +204,8 @@ mod tests {
             let got = kind.check(Profile::V3_6, value).err().unwrap_or_default();
             assert_eq!(got, error, "{kind:?} {value}");
         }
-        assert_eq!(duration_us("1h0m0.5s"), Some(3_600_500_000));
-        assert_eq!(duration_us("-3ms"), Some(-3_000));
+        assert_eq!(parse_duration_us("1h0m0.5s"), Some(3_600_500_000));
+        assert_eq!(parse_duration_us("-3ms"), Some(-3_000));
     }
 
     proptest! {
@@ -218,7 +221,7 @@ mod tests {
         #[test]
         fn numbers_and_durations_round_trip(number in any::<i64>(), seconds in 0i64..1_000_000) {
             prop_assert_eq!(parse_integer(&number.to_string()), Some(i128::from(number)));
-            prop_assert_eq!(duration_us(&format!("{seconds}s")), Some(seconds * 1_000_000));
+            prop_assert_eq!(parse_duration_us(&format!("{seconds}s")), Some(seconds * 1_000_000));
         }
     }
 }

@@ -24,7 +24,7 @@ impl DataT for Jq {
 #[derive(Clone, Copy)]
 pub(crate) struct Data<'a> {
     pub(crate) lut: &'a Lut<Jq>,
-    pub(crate) run: &'a Run,
+    pub(crate) run: &'a RunState,
 }
 
 impl<'a> HasLut<'a, Jq> for Data<'a> {
@@ -41,10 +41,10 @@ pub(crate) enum LimitExceeded {
 }
 
 /// One run of a program.
-pub(crate) struct Run {
+pub(crate) struct RunState {
     steps: Cell<u32>,
     stack: usize,
-    pub(crate) spent: Cell<Option<LimitExceeded>>,
+    pub(crate) exceeded_limit: Cell<Option<LimitExceeded>>,
     pub(crate) err: RefCell<String>,
     pub(crate) now_s: f64,
     pub(crate) env: Val,
@@ -57,12 +57,12 @@ pub(crate) struct Run {
 /// The stack budget of a program. A native thread has 2 MB of stack, the WebAssembly module 1 MB.
 const STACK_BYTES_MAX: usize = if cfg!(target_arch = "wasm32") { 512 << 10 } else { 1200 << 10 };
 
-impl Run {
-    pub(crate) fn new(now_us: u64, env: Val) -> Run {
-        Run {
+impl RunState {
+    pub(crate) fn new(now_us: u64, env: Val) -> RunState {
+        RunState {
             steps: Cell::new(0),
-            stack: stack(),
-            spent: Cell::new(None),
+            stack: stack_pointer(),
+            exceeded_limit: Cell::new(None),
             err: RefCell::default(),
             now_s: now_us as f64 / 1e6,
             env,
@@ -72,21 +72,21 @@ impl Run {
     }
 
     /// Counts a step with this value. The exception is one that no program can catch.
-    fn step<'a>(&self, value: &Val) -> Result<(), Exn<'a, Val>> {
-        self.steps.set(self.steps.get().saturating_add(1).saturating_add(weight(value)));
+    fn count_step<'a>(&self, value: &Val) -> Result<(), Exn<'a, Val>> {
+        self.steps.set(self.steps.get().saturating_add(1).saturating_add(step_cost(value)));
         let spent = if self.steps.get() >= STEPS_MAX {
             LimitExceeded::Steps
-        } else if self.stack.abs_diff(stack()) > STACK_BYTES_MAX {
+        } else if self.stack.abs_diff(stack_pointer()) > STACK_BYTES_MAX {
             LimitExceeded::Depth
         } else {
             return Ok(());
         };
-        self.spent.set(Some(spent));
+        self.exceeded_limit.set(Some(spent));
         Err(Exn::halt(5))
     }
 
     /// Appends to standard error, up to the output limit.
-    pub(crate) fn say(&self, text: &str) {
+    pub(crate) fn write_stderr(&self, text: &str) {
         let mut err = self.err.borrow_mut();
         if err.len() + text.len() <= OUT_BYTES_MAX {
             err.push_str(text);
@@ -95,7 +95,7 @@ impl Run {
 }
 
 /// Extra steps charged for a value's size, since a filter may copy all of it.
-fn weight(value: &Val) -> u32 {
+fn step_cost(value: &Val) -> u32 {
     let size = match value {
         Val::Arr(items) => items.len() >> 6,
         Val::Obj(pairs) => pairs.len() >> 5,
@@ -109,7 +109,7 @@ fn weight(value: &Val) -> u32 {
 
 /// The approximate stack pointer. Used only to stop unbounded recursion.
 #[inline(never)]
-fn stack() -> usize {
+fn stack_pointer() -> usize {
     let here = 0u8;
     std::ptr::from_ref(std::hint::black_box(&here)).addr()
 }
@@ -130,7 +130,7 @@ const REPLACED: [&str; 10] = [
 ];
 
 /// All native filters.
-pub(crate) fn funs() -> impl Iterator<Item = Fun<Jq>> {
+pub(crate) fn native_filters() -> impl Iterator<Item = Fun<Jq>> {
     let theirs = jaq_core::funs().chain(jaq_std::funs()).chain(jaq_json::funs());
     let ours: [(&'static str, usize, RunPtr<Jq>); 8] = [
         ("input", 0, |cv| {
@@ -140,32 +140,33 @@ pub(crate) fn funs() -> impl Iterator<Item = Fun<Jq>> {
         ("now", 0, |cv| bome(Ok(Val::from(cv.0.data().run.now_s)))),
         ("env", 0, |cv| bome(Ok(cv.0.data().run.env.clone()))),
         ("debug_empty", 0, |cv| {
-            cv.0.data().run.say(&format!("[\"DEBUG:\",{}]\n", cv.1));
+            cv.0.data().run.write_stderr(&format!("[\"DEBUG:\",{}]\n", cv.1));
             Box::new(std::iter::empty())
         }),
         ("stderr_empty", 0, |cv| {
-            cv.0.data().run.say(&cv.1.to_string());
+            cv.0.data().run.write_stderr(&cv.1.to_string());
             Box::new(std::iter::empty())
         }),
         ("range", 3, range),
-        ("__without", 1, without),
+        ("__without", 1, remove_key),
         ("fromjson", 0, |cv| match &cv.1 {
-            Val::TStr(text) => bome(read::value(text).map_err(Error::str)),
+            Val::TStr(text) => bome(read::parse_value(text).map_err(Error::str)),
             _ => bome(Err(Error::typ(cv.1, "string"))),
         }),
     ];
-    let step = Native::new(|cv: Cv<'_, Jq>| box_once(cv.0.data().run.step(&cv.1).map(|()| cv.1)))
-        .with_paths(|cv| box_once(cv.0.data().run.step(&cv.1.0).map(|()| cv.1)))
-        .with_update(|cv, update| match cv.0.data().run.step(&cv.1) {
-            Ok(()) => update(cv.1),
-            Err(spent) => box_once(Err(spent)),
-        });
+    let step =
+        Native::new(|cv: Cv<'_, Jq>| box_once(cv.0.data().run.count_step(&cv.1).map(|()| cv.1)))
+            .with_paths(|cv| box_once(cv.0.data().run.count_step(&cv.1.0).map(|()| cv.1)))
+            .with_update(|cv, update| match cv.0.data().run.count_step(&cv.1) {
+                Ok(()) => update(cv.1),
+                Err(spent) => box_once(Err(spent)),
+            });
     let ours = ours.into_iter().map(|(name, arity, pointer)| run::<Jq>((name, v(arity), pointer)));
     theirs.filter(|(name, ..)| !REPLACED.contains(name)).chain(ours).chain([(STEP, v(0), step)])
 }
 
 /// An object without one of its keys. The others keep their order.
-fn without(mut cv: Cv<'_, Jq>) -> BoxIter<'_, ValX<'_, Val>> {
+fn remove_key(mut cv: Cv<'_, Jq>) -> BoxIter<'_, ValX<'_, Val>> {
     let key = cv.0.pop_var();
     if let Val::Obj(pairs) = &mut cv.1 {
         Rc::make_mut(pairs).shift_remove(&key);
@@ -194,6 +195,6 @@ fn range(mut cv: Cv<'_, Jq>) -> BoxIter<'_, ValX<'_, Val>> {
             return None;
         }
         next = Some((value.clone() + by.clone()).map_err(Exn::from));
-        Some(run.step(&value).map(|()| value))
+        Some(run.count_step(&value).map(|()| value))
     }))
 }

@@ -9,10 +9,10 @@ use jaq_core::load::{Arena, File, Lexer, Loader, parse};
 use jaq_core::{Compiler, Ctx, Filter, Vars};
 use jaq_json::Val;
 
-use crate::funs::{Data, Jq, LimitExceeded, Run, funs};
+use crate::funs::{Data, Jq, LimitExceeded, RunState, native_filters};
 use crate::print::print;
-use crate::steps::Steps;
-use crate::{Answer, OUT_BYTES_MAX, Options, PROGRAM_BYTES_MAX, Request, read};
+use crate::steps::Instrumenter;
+use crate::{OUT_BYTES_MAX, Options, PROGRAM_BYTES_MAX, Request, Response, read};
 
 /// Definitions that jaq lacks, written in jq. Times are in UTC, the only zone on the lab's
 /// machines. Deletion is redefined because jaq's is faster but reorders the remaining keys.
@@ -49,41 +49,41 @@ const DEPTH_MAX: usize = 200;
 const TOKENS_MAX: usize = 1_000;
 
 /// Runs a program over its input.
-pub fn run(request: &Request) -> Answer {
+pub fn run(request: &Request) -> Response {
     // jaq panics on some inputs, such as a string too long to allocate. In WebAssembly this traps.
-    let caught = catch_unwind(AssertUnwindSafe(|| answer(request)));
-    caught.unwrap_or_else(|_| Answer {
+    let caught = catch_unwind(AssertUnwindSafe(|| compile_and_run(request)));
+    caught.unwrap_or_else(|_| Response {
         err: "jq: error: the program asks for more than there can be\n".into(),
         status: 5,
-        ..Answer::default()
+        ..Response::default()
     })
 }
 
-fn answer(request: &Request) -> Answer {
+fn compile_and_run(request: &Request) -> Response {
     let mut named = Vec::new();
     for (name, json) in &request.named {
-        match read::value(json.as_bytes()) {
+        match read::parse_value(json.as_bytes()) {
             Ok(value) => named.push((name, value)),
             Err(_) => {
                 let err = "jq: Invalid JSON text passed to --argjson\nUse jq --help for help with command-line options\n".into();
-                return Answer { err, status: 2, ..Answer::default() };
+                return Response { err, status: 2, ..Response::default() };
             }
         }
     }
     let mut positional = Vec::new();
     for json in &request.positional {
-        match read::value(json.as_bytes()) {
+        match read::parse_value(json.as_bytes()) {
             Ok(value) => positional.push(value),
             Err(_) => {
                 let err = "jq: Invalid JSON text passed to --jsonargs\nUse jq --help for help with command-line options\n";
-                return Answer { err: err.into(), status: 2, ..Answer::default() };
+                return Response { err: err.into(), status: 2, ..Response::default() };
             }
         }
     }
     let names: Vec<String> = named.iter().map(|(name, _)| format!("${name}")).collect();
     let filter = match compile(&request.program, &names) {
         Ok(filter) => filter,
-        Err(err) => return Answer { err, status: 3, ..Answer::default() },
+        Err(err) => return Response { err, status: 3, ..Response::default() },
     };
     let text = |text: &str| Val::utf8_str(text.to_owned());
     let env = request.env.iter().map(|(name, value)| (text(name), text(value))).collect();
@@ -92,64 +92,66 @@ fn answer(request: &Request) -> Answer {
         (text("positional"), positional.into_iter().collect::<Val>()),
         (text("named"), Val::obj(named_values)),
     ];
-    let mut run = Run::new(request.now_us, Val::obj(env));
+    let mut run = RunState::new(request.now_us, Val::obj(env));
     run.vars = [run.env.clone(), Val::obj(args.into_iter().collect())].into();
     run.vars.extend(named.into_iter().map(|(_, value)| value));
-    let mut done = Done::default();
-    done.run(&filter, &run, request);
-    let status = done.status.unwrap_or(match done.last {
+    let mut done = RunOutput::default();
+    done.process_inputs(&filter, &run, request);
+    let status = done.status.unwrap_or(match done.last_is_truthy {
         _ if !request.options.exit_status => 0,
         None => 4,
         Some(true) => 0,
         Some(false) => 1,
     });
-    Answer { out: done.out, err: run.err.take(), status }
+    Response { out: done.out, err: run.err.take(), status }
 }
 
 fn compile(program: &str, names: &[String]) -> Result<Filter<Jq>, String> {
     if program.len() > PROGRAM_BYTES_MAX {
         return Err(format!("jq: error: a program has at most {PROGRAM_BYTES_MAX} bytes\n"));
     }
-    if depth(program) > DEPTH_MAX {
+    if nesting_depth(program) > DEPTH_MAX {
         return Err(format!(
             "jq: error: a program has at most {DEPTH_MAX} brackets in each other\n"
         ));
     }
     let syntax_error = || "jq: error: syntax error in program\n".to_string();
     let tokens = Lexer::new(program).lex().map_err(|_| syntax_error())?;
-    if count(&tokens) > TOKENS_MAX {
+    if count_tokens(&tokens) > TOKENS_MAX {
         return Err(format!("jq: error: a program has at most {TOKENS_MAX} words and signs\n"));
     }
     let body = match program.trim().is_empty() {
         true => jaq_core::load::parse::Term::Id,
         false => parse(program, |parser| parser.term()).ok_or_else(syntax_error)?,
     };
-    let combine = funs().filter(|(_, arguments, _)| arguments.len() > 1).map(|(name, ..)| name);
-    let steps = Steps { natives: combine.collect() };
+    let combine =
+        native_filters().filter(|(_, arguments, _)| arguments.len() > 1).map(|(name, ..)| name);
+    let steps = Instrumenter { natives: combine.collect() };
     let more = parse(MORE_DEFS, |parser| parser.defs()).unwrap_or_default();
     let main = Def { name: MAIN, args: Vec::new(), body };
     let theirs = jaq_core::defs().chain(jaq_std::defs()).chain(jaq_json::defs()).chain(more);
     let mut defs: Vec<Def<&str>> = Vec::new();
     for def in theirs {
-        defs.push(steps.in_definition(def));
+        defs.push(steps.instrument_definition(def));
     }
-    defs.push(steps.in_definition(main));
+    defs.push(steps.instrument_definition(main));
     let arena = Arena::default();
     let loaded = Loader::new(defs).load(&arena, File { code: MAIN, path: () });
     let modules = loaded.map_err(|_| syntax_error())?;
     let compiler = Compiler::default()
-        .with_funs(funs())
+        .with_funs(native_filters())
         .with_global_vars([ENV, ARGS].into_iter().chain(names.iter().map(String::as_str)));
     compiler.compile(modules).map_err(|errors| {
         let names = errors.into_iter().flat_map(|(_, names)| names);
-        let text = names.map(|(name, kind)| undefined(name, &kind, program)).collect::<Vec<_>>();
+        let text =
+            names.map(|(name, kind)| undefined_error(name, &kind, program)).collect::<Vec<_>>();
         let several = if text.len() == 1 { "" } else { "s" };
         format!("{}jq: {} compile error{several}\n", text.concat(), text.len())
     })
 }
 
 /// The maximum bracket depth, counting brackets in strings too.
-fn depth(program: &str) -> usize {
+fn nesting_depth(program: &str) -> usize {
     let (mut open, mut deepest) = (0usize, 0);
     for byte in program.bytes() {
         match byte {
@@ -163,7 +165,7 @@ fn depth(program: &str) -> usize {
 }
 
 /// Tokens, those in brackets and in texts included.
-fn count(tokens: &[Token<&str>]) -> usize {
+fn count_tokens(tokens: &[Token<&str>]) -> usize {
     let (mut count, mut open) = (0, vec![tokens]);
     while let Some(tokens) = open.pop() {
         count += tokens.len();
@@ -181,32 +183,32 @@ fn count(tokens: &[Token<&str>]) -> usize {
     count
 }
 
-fn undefined(name: &str, kind: &Undefined, program: &str) -> String {
-    let what = match kind {
+fn undefined_error(name: &str, kind: &Undefined, program: &str) -> String {
+    let symbol = match kind {
         Undefined::Filter(arity) => format!("{name}/{arity}"),
         Undefined::Label => format!("$*label-{}", name.trim_start_matches('$')),
         _ => name.to_owned(),
     };
-    format!("jq: error: {what} is not defined at <top-level>, line 1:\n{program}\n")
+    format!("jq: error: {symbol} is not defined at <top-level>, line 1:\n{program}\n")
 }
 
 #[derive(Default)]
-struct Done {
+struct RunOutput {
     out: Vec<u8>,
     /// Whether the last value counts as true.
-    last: Option<bool>,
+    last_is_truthy: Option<bool>,
     /// An exit status that overrides the one derived from the last value.
     status: Option<i32>,
 }
 
-impl Done {
-    fn run(&mut self, filter: &Filter<Jq>, run: &Run, request: &Request) {
+impl RunOutput {
+    fn process_inputs(&mut self, filter: &Filter<Jq>, run: &RunState, request: &Request) {
         let place = match request.options.null_input {
             true => "<unknown>".to_string(),
             false => format!("<stdin>:{}", request.input.iter().filter(|b| **b == b'\n').count()),
         };
         let mut inputs = match (request.options.raw_input, request.options.slurp) {
-            (false, _) => read::values(&request.input),
+            (false, _) => read::parse_values(&request.input),
             (true, true) => {
                 vec![Ok(Val::utf8_str(String::from_utf8_lossy(&request.input).into_owned()))]
             }
@@ -227,42 +229,47 @@ impl Done {
             };
             let Some(input) = first.take().or_else(next) else { return };
             let end = match input {
-                Ok(input) => self.run_one(filter, run, input, &request.options),
-                Err(text) => Err(End::At(2, format!(": {text}"))),
+                Ok(input) => self.process_value(filter, run, input, &request.options),
+                Err(text) => Err(EarlyExit::Error(2, format!(": {text}"))),
             };
             match end {
                 Ok(()) => {}
-                Err(End::At(status, text)) => {
-                    run.say(&format!("jq: error (at {place}){text}\n"));
+                Err(EarlyExit::Error(status, text)) => {
+                    run.write_stderr(&format!("jq: error (at {place}){text}\n"));
                     self.status = Some(status);
                 }
-                Err(End::Halt(status)) => return self.status = Some(status),
+                Err(EarlyExit::Halt(status)) => return self.status = Some(status),
             }
         }
     }
 
     /// Runs the filter on one value and prints the results.
-    fn run_one(
+    fn process_value(
         &mut self,
         filter: &Filter<Jq>,
-        run: &Run,
+        run: &RunState,
         input: Val,
         options: &Options,
-    ) -> Result<(), End> {
+    ) -> Result<(), EarlyExit> {
         let ctx =
             Ctx::<Jq>::new(Data { lut: &filter.lut, run }, Vars::new(run.vars.iter().cloned()));
         for value in filter.id.run((ctx, input)) {
             let value = match value.map_err(|end| end.get_err()) {
                 Ok(value) => value,
-                Err(Ok(error)) => return Err(End::At(5, words(&error.into_val()))),
-                Err(Err(end)) => return Err(End::Halt(halted(run, end.get_halt().unwrap_or(5)))),
+                Err(Ok(error)) => return Err(EarlyExit::Error(5, format_error(&error.into_val()))),
+                Err(Err(end)) => {
+                    return Err(EarlyExit::Halt(halt_status(run, end.get_halt().unwrap_or(5))));
+                }
             };
-            self.last = Some(!matches!(value, Val::Null | Val::Bool(false)));
+            self.last_is_truthy = Some(!matches!(value, Val::Null | Val::Bool(false)));
             print(&mut self.out, &value, options);
             if self.out.len() > OUT_BYTES_MAX {
                 self.out.truncate(OUT_BYTES_MAX);
-                run.say(&format!("jq: error: it prints more than {} MiB\n", OUT_BYTES_MAX >> 20));
-                return Err(End::Halt(5));
+                run.write_stderr(&format!(
+                    "jq: error: it prints more than {} MiB\n",
+                    OUT_BYTES_MAX >> 20
+                ));
+                return Err(EarlyExit::Halt(5));
             }
         }
         Ok(())
@@ -270,33 +277,35 @@ impl Done {
 }
 
 /// Why a run over one value ended early.
-enum End {
+enum EarlyExit {
     /// An error, reported with the input position. Later inputs are still processed.
-    At(i32, String),
+    Error(i32, String),
     /// Stop the whole run with this status.
     Halt(i32),
 }
 
 /// The exit status after a halt. If a limit caused it, reports that and returns 5.
-fn halted(run: &Run, status: i32) -> i32 {
-    match run.spent.get() {
+fn halt_status(run: &RunState, status: i32) -> i32 {
+    match run.exceeded_limit.get() {
         None => return status & 0xff,
-        Some(LimitExceeded::Steps) => run.say("jq: error: the program takes too many steps\n"),
-        Some(LimitExceeded::Depth) => run.say("jq: error: the program nests too deeply\n"),
+        Some(LimitExceeded::Steps) => {
+            run.write_stderr("jq: error: the program takes too many steps\n")
+        }
+        Some(LimitExceeded::Depth) => run.write_stderr("jq: error: the program nests too deeply\n"),
     }
     5
 }
 
 /// Formats an error as jq does, for both strings and other values.
-fn words(error: &Val) -> String {
+fn format_error(error: &Val) -> String {
     match error {
-        Val::TStr(text) => format!(": {}", jq_words(&String::from_utf8_lossy(text))),
+        Val::TStr(text) => format!(": {}", translate_error(&String::from_utf8_lossy(text))),
         value => format!(" (not a string): {value}"),
     }
 }
 
 /// Translates jaq's most common errors to jq's messages.
-fn jq_words(text: &str) -> String {
+fn translate_error(text: &str) -> String {
     let kind = |value: &str| match value.chars().next() {
         Some('{') => "object",
         Some('[') => "array",

@@ -1,4 +1,4 @@
-//! The jq language, as one function from a [`Request`] to an [`Answer`].
+//! The jq language, as one function from a [`Request`] to an [`Response`].
 //!
 //! [`run`] wraps the jaq crates with the options, output layout and most common errors of jq 1.6.
 //! It is a pure function: the clock, environment and time zone are part of the request or left out,
@@ -80,7 +80,7 @@ pub struct Options {
 
 /// The result of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Answer {
+pub struct Response {
     /// Standard output.
     pub out: Vec<u8>,
     /// Standard error.

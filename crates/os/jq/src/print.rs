@@ -12,7 +12,7 @@ pub(crate) fn print(out: &mut Vec<u8>, value: &Val, options: &Options) {
         Val::TStr(text) if raw => out.extend_from_slice(String::from_utf8_lossy(text).as_bytes()),
         value => {
             let text = match options.sort_keys {
-                true => sorted(value).to_string(),
+                true => sort_keys(value).to_string(),
                 false => value.to_string(),
             };
             let unit = match (options.tab, options.indent) {
@@ -22,7 +22,7 @@ pub(crate) fn print(out: &mut Vec<u8>, value: &Val, options: &Options) {
             };
             let is_compact = options.compact || unit.is_empty();
             let text = if is_compact { text } else { indent(&text, &unit) };
-            let text = if options.ascii { escaped(&text) } else { text };
+            let text = if options.ascii { escape_non_ascii(&text) } else { text };
             out.extend_from_slice(text.as_bytes());
         }
     }
@@ -32,11 +32,11 @@ pub(crate) fn print(out: &mut Vec<u8>, value: &Val, options: &Options) {
 }
 
 /// The value with the keys of all objects in it in order.
-fn sorted(value: &Val) -> Val {
+fn sort_keys(value: &Val) -> Val {
     match value {
-        Val::Arr(items) => Val::Arr(Rc::new(items.iter().map(sorted).collect())),
+        Val::Arr(items) => Val::Arr(Rc::new(items.iter().map(sort_keys).collect())),
         Val::Obj(map) => {
-            let mut pairs: Vec<_> = map.iter().map(|(k, v)| (k.clone(), sorted(v))).collect();
+            let mut pairs: Vec<_> = map.iter().map(|(k, v)| (k.clone(), sort_keys(v))).collect();
             pairs.sort_by(|(a, _), (b, _)| a.cmp(b));
             Val::obj(pairs.into_iter().collect())
         }
@@ -45,7 +45,7 @@ fn sorted(value: &Val) -> Val {
 }
 
 /// JSON in which everything is ASCII.
-fn escaped(text: &str) -> String {
+fn escape_non_ascii(text: &str) -> String {
     let mut out = String::new();
     for c in text.chars() {
         if c.is_ascii() {

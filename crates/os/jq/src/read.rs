@@ -8,9 +8,9 @@ const DEPTH_MAX: u32 = 256;
 const VALUES_MAX: usize = 1_000_000;
 
 /// The values of a text, up to and including the first error.
-pub(crate) fn values(bytes: &[u8]) -> Vec<Result<Val, String>> {
+pub(crate) fn parse_values(bytes: &[u8]) -> Vec<Result<Val, String>> {
     let text = round_numbers(&String::from_utf8_lossy(bytes));
-    let whole = deep_at(text.as_bytes()).unwrap_or(text.len());
+    let whole = find_excess_nesting(text.as_bytes()).unwrap_or(text.len());
     let mut values = Vec::new();
     for value in read::parse_many(&text.as_bytes()[..whole]) {
         if values.len() == VALUES_MAX {
@@ -33,15 +33,15 @@ pub(crate) fn values(bytes: &[u8]) -> Vec<Result<Val, String>> {
 }
 
 /// The one value of a text that a program made.
-pub(crate) fn value(bytes: &[u8]) -> Result<Val, String> {
-    if deep_at(bytes).is_some() {
+pub(crate) fn parse_value(bytes: &[u8]) -> Result<Val, String> {
+    if find_excess_nesting(bytes).is_some() {
         return Err("Exceeds depth limit for parsing".into());
     }
     read::parse_single(bytes).map_err(|error| error.to_string())
 }
 
 /// Where a text is nested too deeply to be read.
-fn deep_at(bytes: &[u8]) -> Option<usize> {
+fn find_excess_nesting(bytes: &[u8]) -> Option<usize> {
     let (mut depth, mut quoted, mut escaped) = (0u32, false, false);
     for (at, byte) in bytes.iter().enumerate() {
         if quoted {

@@ -17,110 +17,135 @@ pub(crate) const STEP: &str = "!step";
 type Ast<'s> = Term<&'s str>;
 
 /// Puts steps into a program. `natives` are filters without a body that combine their arguments.
-pub(crate) struct Steps {
+pub(crate) struct Instrumenter {
     pub(crate) natives: BTreeSet<&'static str>,
 }
 
-impl Steps {
-    pub(crate) fn in_definition<'s>(&self, def: Def<&'s str>) -> Def<&'s str> {
-        Def { body: before(self.within(def.body)), ..def }
+impl Instrumenter {
+    pub(crate) fn instrument_definition<'s>(&self, def: Def<&'s str>) -> Def<&'s str> {
+        Def { body: prepend_step(self.instrument_term(def.body)), ..def }
     }
 
-    fn boxed<'s>(&self, term: Ast<'s>) -> Box<Ast<'s>> {
-        Box::new(self.within(term))
+    fn instrument_boxed<'s>(&self, term: Ast<'s>) -> Box<Ast<'s>> {
+        Box::new(self.instrument_term(term))
     }
 
-    fn each<'s>(&self, terms: Vec<Ast<'s>>) -> Vec<Ast<'s>> {
-        terms.into_iter().map(|term| self.within(term)).collect()
+    fn instrument_all<'s>(&self, terms: Vec<Ast<'s>>) -> Vec<Ast<'s>> {
+        terms.into_iter().map(|term| self.instrument_term(term)).collect()
     }
 
-    fn within<'s>(&self, term: Ast<'s>) -> Ast<'s> {
+    fn instrument_term<'s>(&self, term: Ast<'s>) -> Ast<'s> {
         match term {
             Term::Id | Term::Recurse | Term::Num(_) | Term::Break(_) | Term::Var(_) => term,
-            Term::Str(format, parts) => self.text(format, parts),
-            Term::Arr(inner) => Term::Arr(inner.map(|inner| self.boxed(*inner))),
+            Term::Str(format, parts) => self.instrument_string(format, parts),
+            Term::Arr(inner) => Term::Arr(inner.map(|inner| self.instrument_boxed(*inner))),
             Term::Obj(pairs) => {
                 let several = pairs.len() > 1;
-                let pair = |(k, v): (_, Option<_>)| (self.within(k), v.map(|v| self.within(v)));
+                let pair = |(k, v): (_, Option<_>)| {
+                    (self.instrument_term(k), v.map(|v| self.instrument_term(v)))
+                };
                 let object = Term::Obj(pairs.into_iter().map(pair).collect());
-                if several { after(object) } else { object }
+                if several { append_step(object) } else { object }
             }
-            Term::Neg(inner) => Term::Neg(self.boxed(*inner)),
-            Term::BinOp(left, op, right) => self.operator(*left, op, *right),
-            Term::Label(name, inner) => Term::Label(name, self.boxed(*inner)),
+            Term::Neg(inner) => Term::Neg(self.instrument_boxed(*inner)),
+            Term::BinOp(left, op, right) => self.instrument_operator(*left, op, *right),
+            Term::Label(name, inner) => Term::Label(name, self.instrument_boxed(*inner)),
             Term::Fold(name, values, pattern, arguments) => {
-                let values = Box::new(after(self.within(*values)));
-                Term::Fold(name, values, self.pattern(pattern), self.each(arguments))
+                let values = Box::new(append_step(self.instrument_term(*values)));
+                Term::Fold(
+                    name,
+                    values,
+                    self.instrument_pattern(pattern),
+                    self.instrument_all(arguments),
+                )
             }
-            Term::TryCatch(inner, caught) => {
-                Term::TryCatch(self.boxed(*inner), caught.map(|caught| self.boxed(*caught)))
-            }
+            Term::TryCatch(inner, caught) => Term::TryCatch(
+                self.instrument_boxed(*inner),
+                caught.map(|caught| self.instrument_boxed(*caught)),
+            ),
             Term::IfThenElse(cases, otherwise) => {
-                let case = |(when, then)| (self.within(when), self.within(then));
+                let case = |(when, then)| (self.instrument_term(when), self.instrument_term(then));
                 let cases = cases.into_iter().map(case).collect();
-                Term::IfThenElse(cases, otherwise.map(|otherwise| self.boxed(*otherwise)))
+                Term::IfThenElse(
+                    cases,
+                    otherwise.map(|otherwise| self.instrument_boxed(*otherwise)),
+                )
             }
             Term::Def(defs, inner) => {
-                let defs = defs.into_iter().map(|def| self.in_definition(def)).collect();
-                Term::Def(defs, self.boxed(*inner))
+                let defs = defs.into_iter().map(|def| self.instrument_definition(def)).collect();
+                Term::Def(defs, self.instrument_boxed(*inner))
             }
             Term::Call(name, arguments) => {
                 let combines = self.natives.contains(name);
-                let call = Term::Call(name, self.each(arguments));
-                if combines { after(call) } else { call }
+                let call = Term::Call(name, self.instrument_all(arguments));
+                if combines { append_step(call) } else { call }
             }
-            Term::Path(inner, path) => self.path(*inner, path),
+            Term::Path(inner, path) => self.instrument_path(*inner, path),
         }
     }
 
-    fn text<'s>(&self, format: Option<&'s str>, parts: Vec<StrPart<&'s str, Ast<'s>>>) -> Ast<'s> {
+    fn instrument_string<'s>(
+        &self,
+        format: Option<&'s str>,
+        parts: Vec<StrPart<&'s str, Ast<'s>>>,
+    ) -> Ast<'s> {
         let fixed = parts.iter().all(|part| !matches!(part, StrPart::Term(_)));
         let part = |part| match part {
-            StrPart::Term(term) => StrPart::Term(self.within(term)),
+            StrPart::Term(term) => StrPart::Term(self.instrument_term(term)),
             part => part,
         };
         let text = Term::Str(format, parts.into_iter().map(part).collect());
-        if fixed { text } else { after(text) }
+        if fixed { text } else { append_step(text) }
     }
 
-    fn operator<'s>(&self, left: Ast<'s>, op: BinaryOp<&'s str>, right: Ast<'s>) -> Ast<'s> {
-        let (left, right) = (self.within(left), self.within(right));
+    fn instrument_operator<'s>(
+        &self,
+        left: Ast<'s>,
+        op: BinaryOp<&'s str>,
+        right: Ast<'s>,
+    ) -> Ast<'s> {
+        let (left, right) = (self.instrument_term(left), self.instrument_term(right));
         let join = |left, op, right| Term::BinOp(Box::new(left), op, Box::new(right));
         match op {
             BinaryOp::Pipe(pattern) => {
-                let pattern = pattern.map(|pattern| self.pattern(pattern));
-                join(left, BinaryOp::Pipe(pattern), before(right))
+                let pattern = pattern.map(|pattern| self.instrument_pattern(pattern));
+                join(left, BinaryOp::Pipe(pattern), prepend_step(right))
             }
             BinaryOp::Comma | BinaryOp::Alt => join(left, op, right),
             BinaryOp::Math(_) | BinaryOp::Cmp(_) | BinaryOp::Or | BinaryOp::And => {
-                after(join(left, op, right))
+                append_step(join(left, op, right))
             }
             // Count the paths being updated, not the results.
             BinaryOp::Assign | BinaryOp::Update | BinaryOp::UpdateMath(_) | BinaryOp::UpdateAlt => {
-                join(after(left), op, right)
+                join(append_step(left), op, right)
             }
         }
     }
 
-    fn pattern<'s>(&self, pattern: Pattern<&'s str>) -> Pattern<&'s str> {
+    fn instrument_pattern<'s>(&self, pattern: Pattern<&'s str>) -> Pattern<&'s str> {
         match pattern {
             Pattern::Var(_) => pattern,
             Pattern::Arr(items) => {
-                Pattern::Arr(items.into_iter().map(|item| self.pattern(item)).collect())
+                Pattern::Arr(items.into_iter().map(|item| self.instrument_pattern(item)).collect())
             }
             Pattern::Obj(pairs) => {
-                let pair = |(key, value)| (self.within(key), self.pattern(value));
+                let pair =
+                    |(key, value)| (self.instrument_term(key), self.instrument_pattern(value));
                 Pattern::Obj(pairs.into_iter().map(pair).collect())
             }
         }
     }
 
-    fn path<'s>(&self, inner: Ast<'s>, mut path: jaq_core::path::Path<Ast<'s>>) -> Ast<'s> {
+    fn instrument_path<'s>(
+        &self,
+        inner: Ast<'s>,
+        mut path: jaq_core::path::Path<Ast<'s>>,
+    ) -> Ast<'s> {
         let fixed = |term: &Ast| matches!(term, Term::Num(_) | Term::Var(_) | Term::Str(..));
         let mut all_fixed = true;
         let mut visit = |term: &mut Ast<'s>| {
             all_fixed &= fixed(term);
-            *term = self.within(std::mem::take(term));
+            *term = self.instrument_term(std::mem::take(term));
         };
         for (part, _) in &mut path.0 {
             match part {
@@ -128,19 +153,19 @@ impl Steps {
                 Part::Range(from, to) => from.iter_mut().chain(to).for_each(&mut visit),
             }
         }
-        let path = Term::Path(Box::new(self.within(inner)), path);
-        if all_fixed { path } else { after(path) }
+        let path = Term::Path(Box::new(self.instrument_term(inner)), path);
+        if all_fixed { path } else { append_step(path) }
     }
 }
 
-fn step<'s>() -> Box<Ast<'s>> {
+fn step_call<'s>() -> Box<Ast<'s>> {
     Box::new(Term::Call(STEP, Vec::new()))
 }
 
-fn before(term: Ast<'_>) -> Ast<'_> {
-    Term::BinOp(step(), BinaryOp::Pipe(None), Box::new(term))
+fn prepend_step(term: Ast<'_>) -> Ast<'_> {
+    Term::BinOp(step_call(), BinaryOp::Pipe(None), Box::new(term))
 }
 
-fn after(term: Ast<'_>) -> Ast<'_> {
-    Term::BinOp(Box::new(term), BinaryOp::Pipe(None), step())
+fn append_step(term: Ast<'_>) -> Ast<'_> {
+    Term::BinOp(Box::new(term), BinaryOp::Pipe(None), step_call())
 }

@@ -2,9 +2,9 @@
 
 #![cfg(feature = "language")]
 
-use jq::{Answer, OUT_BYTES_MAX, Options, Request, run};
+use jq::{OUT_BYTES_MAX, Options, Request, Response, run};
 
-fn ask(options: &str, program: &str, input: &str) -> Answer {
+fn run_jq(options: &str, program: &str, input: &str) -> Response {
     let has = |letter| options.contains(letter);
     run(&Request {
         program: program.into(),
@@ -29,8 +29,8 @@ fn ask(options: &str, program: &str, input: &str) -> Answer {
 }
 
 /// Output, errors and status in one text.
-fn told(options: &str, program: &str, input: &str) -> String {
-    let Answer { out, err, status } = ask(options, program, input);
+fn combined_output(options: &str, program: &str, input: &str) -> String {
+    let Response { out, err, status } = run_jq(options, program, input);
     let out = String::from_utf8(out).expect("text");
     if status == 0 { format!("{out}{err}") } else { format!("{out}{err}? {status}") }
 }
@@ -93,7 +93,7 @@ fn programs_answer_as_jq_does() {
             "[1,2]\n2\n",
         ),
     ] {
-        assert_eq!(told(options, program, input), expected, "jq -{options} {program:?}");
+        assert_eq!(combined_output(options, program, input), expected, "jq -{options} {program:?}");
     }
 }
 
@@ -111,7 +111,7 @@ fn time_and_environment_come_from_the_request() {
         ("halt(7)", "? 7"),
         ("\"why\" | halt_error", "\"why\"? 5"),
     ] {
-        assert_eq!(told("n", program, ""), expected, "{program}");
+        assert_eq!(combined_output("n", program, ""), expected, "{program}");
     }
 }
 
@@ -149,7 +149,7 @@ fn error_messages_match_jq() {
         ("e", "empty", "1", "? 4"),
         ("n", "include \"x\"; .", "", "jq: error: syntax error in program\n? 3"),
     ] {
-        assert_eq!(told(options, program, input), expected, "jq -{options} {program:?}");
+        assert_eq!(combined_output(options, program, input), expected, "jq -{options} {program:?}");
     }
 }
 
@@ -186,9 +186,9 @@ fn runaway_programs_are_stopped() {
         ("[1] | until(false; . + .)", steps),
         ("def d: ., .; def e: d | d | d | d; reduce (e | e | e | e | e | e) as $x (0; 1)", steps),
     ] {
-        assert_eq!(told("n", program, ""), expected, "{program}");
+        assert_eq!(combined_output("n", program, ""), expected, "{program}");
     }
-    let Answer { out, err, status } = ask("n", "repeat(\"0123456789\" * 1000)", "");
+    let Response { out, err, status } = run_jq("n", "repeat(\"0123456789\" * 1000)", "");
     let last = "jq: error: it prints more than 16 MiB\n";
     assert_eq!((out.len(), err.as_str(), status), (OUT_BYTES_MAX, last, 5));
 }
@@ -196,13 +196,13 @@ fn runaway_programs_are_stopped() {
 #[test]
 fn nesting_limits_apply_to_programs_and_input() {
     let nested = |depth| format!("{}{}", "[".repeat(depth), "]".repeat(depth));
-    assert_eq!(told("c", "[..] | length", &nested(256)), "256\n");
+    assert_eq!(combined_output("c", "[..] | length", &nested(256)), "256\n");
     let deep = "jq: error (at <stdin>:0): Exceeds depth limit for parsing\n? 2";
-    assert_eq!(told("c", ".", &nested(257)), deep);
-    assert_eq!(told("c", ".", &format!("1 {}", nested(100_000))), format!("1\n{deep}"));
+    assert_eq!(combined_output("c", ".", &nested(257)), deep);
+    assert_eq!(combined_output("c", ".", &format!("1 {}", nested(100_000))), format!("1\n{deep}"));
     let input = format!("\"{}\"", nested(100_000));
     let deep = "jq: error (at <stdin>:0): Exceeds depth limit for parsing\n? 5";
-    assert_eq!(told("c", "fromjson", &input), deep);
+    assert_eq!(combined_output("c", "fromjson", &input), deep);
     for part in [
         "(",
         "[",
@@ -230,15 +230,18 @@ fn nesting_limits_apply_to_programs_and_input() {
     ] {
         for count in [300, 500, jq::PROGRAM_BYTES_MAX / part.len()] {
             let program = part.repeat(count) + ".";
-            assert!([0, 3, 5].contains(&ask("n", &program, "").status), "{count} times {part}");
+            assert!([0, 3, 5].contains(&run_jq("n", &program, "").status), "{count} times {part}");
         }
     }
     let few = "jq: error: a program has at most 1000 words and signs\n? 3";
-    assert_eq!(told("n", &format!("{}.", ".|".repeat(500)), ""), few);
+    assert_eq!(combined_output("n", &format!("{}.", ".|".repeat(500)), ""), few);
     let deep = "jq: error: a program has at most 200 brackets in each other\n? 3";
-    assert_eq!(told("n", &format!("{}1{}", "(".repeat(201), ")".repeat(201)), ""), deep);
-    assert_eq!(told("n", &format!("{}1{}", "(".repeat(200), ")".repeat(200)), ""), "1\n");
-    assert_eq!(told("n", &format!("{}1", "1+".repeat(200)), ""), "201\n");
+    assert_eq!(combined_output("n", &format!("{}1{}", "(".repeat(201), ")".repeat(201)), ""), deep);
+    assert_eq!(
+        combined_output("n", &format!("{}1{}", "(".repeat(200), ")".repeat(200)), ""),
+        "1\n"
+    );
+    assert_eq!(combined_output("n", &format!("{}1", "1+".repeat(200)), ""), "201\n");
     let long = " ".repeat(jq::PROGRAM_BYTES_MAX + 1);
-    assert_eq!(told("n", &long, ""), "jq: error: a program has at most 8192 bytes\n? 3");
+    assert_eq!(combined_output("n", &long, ""), "jq: error: a program has at most 8192 bytes\n? 3");
 }

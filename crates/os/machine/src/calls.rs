@@ -14,28 +14,29 @@ use actor::{HostOutput, MemberEnd, OpenSocket};
 use bytes::Bytes;
 use executor::{Completer, Completion, completion};
 use posix::{
-    BindError, CallResult, Group, Kernel, Listener, LocalFuture, Socket, Sockets, Stream, Time,
+    BindError, CallResult, Kernel, Listener, LocalFuture, ProcessGroup, Socket, Sockets, Stream,
+    Time,
 };
 use proto::Metadata;
 
 use crate::Machine;
-use crate::audience::{Audience, Traffic};
-use crate::members::News;
+use crate::members::MemberEvents;
+use crate::observer::{Observer, StreamEvent};
 
 /// How long a call to a private loopback takes to be refused.
 const REFUSAL_US: u64 = 100;
 
 /// The exit notification and event queue of a member started on this machine.
-type RunsHere = (Completer<MemberEnd>, Rc<News>);
+type LocalMember = (Completer<MemberEnd>, Rc<MemberEvents>);
 
 /// Outstanding calls, streams and other requests.
 #[derive(Default)]
-pub(crate) struct Calls {
-    last: Cell<u64>,
+pub(crate) struct PendingCalls {
+    last_id: Cell<u64>,
     unary: RefCell<BTreeMap<u64, Completer<CallResult>>>,
     streams: RefCell<BTreeMap<u64, Rc<StreamState>>>,
-    pub(crate) acts: RefCell<BTreeMap<u64, Completer<Result<String, String>>>>,
-    pub(crate) members: RefCell<BTreeMap<u64, RunsHere>>,
+    pub(crate) actions: RefCell<BTreeMap<u64, Completer<Result<String, String>>>>,
+    pub(crate) members: RefCell<BTreeMap<u64, LocalMember>>,
     pub(crate) last_edit: Cell<u64>,
     pub(crate) edits: RefCell<BTreeMap<u64, crate::members::OpenEditor>>,
     pub(crate) sockets: RefCell<BTreeMap<u64, Completer<Vec<OpenSocket>>>>,
@@ -43,22 +44,22 @@ pub(crate) struct Calls {
     pub(crate) owners: RefCell<BTreeMap<u64, u32>>,
 }
 
-impl Calls {
+impl PendingCalls {
     /// Allocates a call ID.
-    pub(crate) fn number(&self) -> u64 {
-        self.last.set(self.last.get() + 1);
-        self.last.get()
+    pub(crate) fn next_id(&self) -> u64 {
+        self.last_id.set(self.last_id.get() + 1);
+        self.last_id.get()
     }
 
-    pub(crate) fn continue_ids_from(&self, before: &Calls) {
-        self.last.set(before.last.get());
+    pub(crate) fn continue_ids_from(&self, before: &PendingCalls) {
+        self.last_id.set(before.last_id.get());
         self.last_edit.set(before.last_edit.get());
     }
 }
 
 struct StreamState {
     /// The observer of the console where the stream was opened.
-    audience: Rc<dyn Audience>,
+    observer: Rc<dyn Observer>,
     messages: RefCell<VecDeque<Bytes>>,
     end: RefCell<Option<CallResult>>,
     wakers: RefCell<Vec<Waker>>,
@@ -94,19 +95,19 @@ impl Sockets for Machine {
                 CallResult::Refused
             });
         }
-        let call = self.parts.calls.number();
+        let call = self.shared.calls.next_id();
         let (completer, waiting) = completion();
-        self.parts.calls.unary.borrow_mut().insert(call, completer);
+        self.shared.calls.unary.borrow_mut().insert(call, completer);
         self.record_owner(call);
         let (address, method) = (address.to_string(), method.to_string());
-        self.output(HostOutput::Call { call, address, method, metadata, request });
+        self.push_output(HostOutput::Call { call, address, method, metadata, request });
         Box::pin(Call { machine: self.clone(), call, waiting, done: false })
     }
 
-    fn open(&self, address: &str, method: &str, metadata: Metadata) -> Box<dyn Stream> {
-        let call = self.parts.calls.number();
+    fn open_stream(&self, address: &str, method: &str, metadata: Metadata) -> Box<dyn Stream> {
+        let call = self.shared.calls.next_id();
         let state = Rc::new(StreamState {
-            audience: self.console_state.audience.clone(),
+            observer: self.console_state.observer.clone(),
             messages: RefCell::default(),
             end: RefCell::default(),
             wakers: RefCell::default(),
@@ -116,11 +117,11 @@ impl Sockets for Machine {
             let closed = Cell::new(true);
             return Box::new(OpenStream { machine: self.clone(), call, state, closed });
         }
-        self.parts.calls.streams.borrow_mut().insert(call, state.clone());
+        self.shared.calls.streams.borrow_mut().insert(call, state.clone());
         self.record_owner(call);
-        state.audience.stream(self.clock().now_us(), call, Traffic::Opened(method));
+        state.observer.on_stream_event(self.clock().now_us(), call, StreamEvent::Opened(method));
         let (address, method) = (address.to_string(), method.to_string());
-        self.output(HostOutput::Open { call, address, method, metadata });
+        self.push_output(HostOutput::Open { call, address, method, metadata });
         Box::new(OpenStream { machine: self.clone(), call, state, closed: Cell::new(false) })
     }
 
@@ -129,7 +130,7 @@ impl Sockets for Machine {
     }
 
     fn set_firewall(&self, firewall: Firewall) {
-        self.output(HostOutput::Firewall { firewall });
+        self.push_output(HostOutput::Firewall { firewall });
     }
 
     fn sockets(&self) -> LocalFuture<'_, Vec<Socket>> {
@@ -141,10 +142,15 @@ impl Machine {
     /// Records which process makes a call, and reports the call if that process is in the
     /// foreground of its console.
     fn record_owner(&self, call: u64) {
-        self.parts.calls.owners.borrow_mut().insert(call, self.pid);
+        self.shared.calls.owners.borrow_mut().insert(call, self.pid);
         let exec = self.console_state.exec.get();
-        if self.parts.table.get(self.pid).is_some_and(|proc| proc.group == Group::Line(exec)) {
-            self.output(HostOutput::LineCall { exec, call });
+        if self
+            .shared
+            .process_table
+            .get(self.pid)
+            .is_some_and(|proc| proc.group == ProcessGroup::Line(exec))
+        {
+            self.push_output(HostOutput::LineCall { exec, call });
         }
     }
 
@@ -154,15 +160,15 @@ impl Machine {
         self.attributes().has_private_network && actor::Socket::parse(address).is_some_and(is_local)
     }
 
-    fn notify_observers(&self, call: u64, state: &StreamState, heard: Traffic<'_>) {
-        state.audience.stream(self.clock().now_us(), call, heard);
+    fn notify_observers(&self, call: u64, state: &StreamState, event: StreamEvent<'_>) {
+        state.observer.on_stream_event(self.clock().now_us(), call, event);
     }
 
     /// A message of an open stream came.
-    pub(crate) fn stream_message(&self, call: u64, message: Bytes) {
-        let state = self.parts.calls.streams.borrow().get(&call).cloned();
+    pub(crate) fn on_stream_message(&self, call: u64, message: Bytes) {
+        let state = self.shared.calls.streams.borrow().get(&call).cloned();
         if let Some(state) = state {
-            self.notify_observers(call, &state, Traffic::Received(&message));
+            self.notify_observers(call, &state, StreamEvent::Received(&message));
             state.messages.borrow_mut().push_back(message);
             state.wake();
         }
@@ -171,14 +177,14 @@ impl Machine {
     /// A call was answered, or a stream ended.
     pub(crate) fn end_call(&self, call: u64, result: CallResult) {
         // The borrows end before anything is woken or dropped.
-        let completer = self.parts.calls.unary.borrow_mut().remove(&call);
+        let completer = self.shared.calls.unary.borrow_mut().remove(&call);
         if let Some(completer) = completer {
             completer.complete(result);
             return;
         }
-        let state = self.parts.calls.streams.borrow_mut().remove(&call);
+        let state = self.shared.calls.streams.borrow_mut().remove(&call);
         if let Some(state) = state {
-            self.notify_observers(call, &state, Traffic::Closed);
+            self.notify_observers(call, &state, StreamEvent::Closed);
             state.end.replace(Some(result));
             state.wake();
         }
@@ -205,10 +211,10 @@ impl Future for Call {
 
 impl Drop for Call {
     fn drop(&mut self) {
-        self.machine.parts.calls.owners.borrow_mut().remove(&self.call);
-        let open = self.machine.parts.calls.unary.borrow_mut().remove(&self.call);
+        self.machine.shared.calls.owners.borrow_mut().remove(&self.call);
+        let open = self.machine.shared.calls.unary.borrow_mut().remove(&self.call);
         if open.is_some() && !self.done {
-            self.machine.output(HostOutput::CancelCall { call: self.call });
+            self.machine.push_output(HostOutput::CancelCall { call: self.call });
         }
     }
 }
@@ -221,22 +227,22 @@ struct OpenStream {
 }
 
 impl OpenStream {
-    fn ended(&self) -> bool {
+    fn has_ended(&self) -> bool {
         self.state.end.borrow().is_some()
     }
 }
 
 impl Stream for OpenStream {
     fn send(&self, message: Bytes) {
-        if !self.ended() && !self.closed.get() {
-            self.machine.notify_observers(self.call, &self.state, Traffic::Sent(&message));
-            self.machine.output(HostOutput::Message { call: self.call, message });
+        if !self.has_ended() && !self.closed.get() {
+            self.machine.notify_observers(self.call, &self.state, StreamEvent::Sent(&message));
+            self.machine.push_output(HostOutput::Message { call: self.call, message });
         }
     }
 
     fn close_send(&self) {
-        if !self.ended() && !self.closed.replace(true) {
-            self.machine.output(HostOutput::CloseSend { call: self.call });
+        if !self.has_ended() && !self.closed.replace(true) {
+            self.machine.push_output(HostOutput::CloseSend { call: self.call });
         }
     }
 
@@ -259,11 +265,11 @@ impl Stream for OpenStream {
 
 impl Drop for OpenStream {
     fn drop(&mut self) {
-        self.machine.parts.calls.owners.borrow_mut().remove(&self.call);
-        let open = self.machine.parts.calls.streams.borrow_mut().remove(&self.call);
-        self.machine.notify_observers(self.call, &self.state, Traffic::Closed);
+        self.machine.shared.calls.owners.borrow_mut().remove(&self.call);
+        let open = self.machine.shared.calls.streams.borrow_mut().remove(&self.call);
+        self.machine.notify_observers(self.call, &self.state, StreamEvent::Closed);
         if open.is_some() {
-            self.machine.output(HostOutput::CancelCall { call: self.call });
+            self.machine.push_output(HostOutput::CancelCall { call: self.call });
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
-use posix::Root;
+use posix::ContainerRoot;
 
 /// Where the mounts of deleted directories point. Nothing can be created there.
 const DELETED: &[u8] = b"/dev/deleted/directory";
@@ -11,8 +11,8 @@ const DELETED: &[u8] = b"/dev/deleted/directory";
 /// The root file system that a container's processes share.
 pub(crate) struct Container {
     /// As the container was created.
-    pub(crate) created: Rc<Root>,
-    pub(crate) current: RefCell<Root>,
+    pub(crate) created: Rc<ContainerRoot>,
+    pub(crate) current: RefCell<ContainerRoot>,
 }
 
 #[derive(Default)]
@@ -20,7 +20,7 @@ pub(crate) struct Containers(RefCell<Vec<Weak<Container>>>);
 
 impl Containers {
     /// Joins the running container with this root, or creates it.
-    pub(crate) fn enter(&self, root: Rc<Root>) -> Rc<Container> {
+    pub(crate) fn enter(&self, root: Rc<ContainerRoot>) -> Rc<Container> {
         let mut all = self.0.borrow_mut();
         all.retain(|container| container.strong_count() > 0);
         let running =

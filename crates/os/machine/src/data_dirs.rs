@@ -58,9 +58,9 @@ const RENAMED: &str = "/..";
 
 impl DataDirs for Machine {
     fn add_data_dir(&self, path: &[u8]) -> Option<Vec<DiskFile>> {
-        let path = self.physical(path).into_text();
-        let files = self.whole().files_of(&path);
-        let mut known = self.parts.data_dirs.known.borrow_mut();
+        let path = self.physical_path(path).into_text();
+        let files = self.root_view().member_files(&path);
+        let mut known = self.shared.data_dirs.known.borrow_mut();
         let copy = known.entry(path).or_default();
         if !copy.in_use {
             copy.owner = Some(self.user());
@@ -72,101 +72,102 @@ impl DataDirs for Machine {
     }
 
     fn fetch_data_dirs<'a>(&'a self, paths: &'a [ByteString]) -> LocalFuture<'a, ()> {
-        Box::pin(self.fetch(paths))
+        Box::pin(self.fetch_dir_copies(paths))
     }
 
-    fn data_dir_is_free<'a>(&'a self, path: &'a [u8]) -> LocalFuture<'a, ()> {
+    fn until_data_dir_unlocked<'a>(&'a self, path: &'a [u8]) -> LocalFuture<'a, ()> {
         Box::pin(async move {
-            self.fetch(&[path.into()]).await;
-            while self.is_locked(&self.physical(path)) {
+            self.fetch_dir_copies(&[path.into()]).await;
+            while self.is_locked(&self.physical_path(path)) {
                 let until_us = self.clock().now_us().saturating_add(LOCK_POLL_US);
                 self.clock().sleep_until_us(until_us).await;
-                self.fetch(&[path.into()]).await;
+                self.fetch_dir_copies(&[path.into()]).await;
             }
         })
     }
 
     fn volumes(&self) -> LocalFuture<'_, Vec<Volume>> {
-        let ((completer, waiting), call) = (completion(), self.parts.calls.number());
-        self.parts.data_dirs.waiting_for_volumes.borrow_mut().insert(call, completer);
-        self.output(HostOutput::ReadVolumes { call });
+        let ((completer, waiting), call) = (completion(), self.shared.calls.next_id());
+        self.shared.data_dirs.waiting_for_volumes.borrow_mut().insert(call, completer);
+        self.push_output(HostOutput::ReadVolumes { call });
         Box::pin(
             async move { [vec![self.root_volume()], waiting.await.unwrap_or_default()].concat() },
         )
     }
 
-    fn touch_data_dirs(&self) {
-        let dirs = &self.parts.data_dirs;
+    fn mark_data_dirs_dirty(&self) {
+        let dirs = &self.shared.data_dirs;
         dirs.touched.borrow_mut().extend(dirs.known.borrow().keys().cloned());
     }
 
-    fn return_data_dirs(&self) {
-        let touched = std::mem::take(&mut *self.parts.data_dirs.touched.borrow_mut());
-        self.write_back(&touched);
+    fn write_back_data_dirs(&self) {
+        let touched = std::mem::take(&mut *self.shared.data_dirs.touched.borrow_mut());
+        self.write_back_dirs(&touched);
     }
 }
 
 impl Machine {
-    async fn fetch(&self, paths: &[ByteString]) {
-        let dirs = &self.parts.data_dirs;
+    async fn fetch_dir_copies(&self, paths: &[ByteString]) {
+        let dirs = &self.shared.data_dirs;
         if dirs.known.borrow().is_empty() {
             return;
         }
-        let paths: Vec<ByteString> = paths.iter().map(|path| self.physical(path)).collect();
-        let is_named = |dir: &&String| paths.iter().any(|path| concerns(dir, path));
+        let paths: Vec<ByteString> = paths.iter().map(|path| self.physical_path(path)).collect();
+        let is_named = |dir: &&String| paths.iter().any(|path| overlaps_dir(dir, path));
         let named = || dirs.known.borrow().keys().filter(is_named).cloned().collect::<Vec<_>>();
         if named().is_empty() {
             return;
         }
         // Send earlier changes first, or the fetched files would overwrite them.
         let changed = dirs.touched.borrow().iter().cloned().chain(named()).collect();
-        self.write_back(&changed);
+        self.write_back_dirs(&changed);
         let (completer, waiting) = completion();
-        let call = self.parts.calls.number();
+        let call = self.shared.calls.next_id();
         dirs.waiting.borrow_mut().insert(call, completer);
-        self.output(HostOutput::ReadDataDirs { call, paths: named() });
+        self.push_output(HostOutput::ReadDataDirs { call, paths: named() });
         for dir in waiting.await.unwrap_or_default() {
             dirs.touched.borrow_mut().insert(dir.path.clone());
-            self.whole().show_data_dir(dir);
+            self.root_view().update_dir_copy(dir);
         }
     }
 
     /// Whether a running member has its database at or below this path.
     fn is_locked(&self, path: &[u8]) -> bool {
-        let known = self.parts.data_dirs.known.borrow();
+        let known = self.shared.data_dirs.known.borrow();
         known.iter().any(|(dir, copy)| {
-            let is_open =
-                |(name, file): &(String, FileRef)| name == DATABASE && self.is_at(file, dir, name);
+            let is_open = |(name, file): &(String, FileRef)| {
+                name == DATABASE && self.is_file_at(file, dir, name)
+            };
             is_within(&file_path(dir, DATABASE), path) && copy.open.iter().any(is_open)
         })
     }
 
-    pub(crate) fn data_dirs_read(&self, call: u64, dirs: Vec<DataDir>) {
-        let completer = self.parts.data_dirs.waiting.borrow_mut().remove(&call);
+    pub(crate) fn on_data_dirs_read(&self, call: u64, dirs: Vec<DataDir>) {
+        let completer = self.shared.data_dirs.waiting.borrow_mut().remove(&call);
         if let Some(completer) = completer {
             completer.complete(dirs);
         }
     }
 
-    pub(crate) fn volumes_read(&self, call: u64, volumes: Vec<Volume>) {
-        let completer = self.parts.data_dirs.waiting_for_volumes.borrow_mut().remove(&call);
+    pub(crate) fn on_volumes_read(&self, call: u64, volumes: Vec<Volume>) {
+        let completer = self.shared.data_dirs.waiting_for_volumes.borrow_mut().remove(&call);
         if let Some(completer) = completer {
             completer.complete(volumes);
         }
     }
 
     /// Sends the changes in these directories to the world.
-    fn write_back(&self, paths: &BTreeSet<String>) {
+    fn write_back_dirs(&self, paths: &BTreeSet<String>) {
         // Moves come first, because one directory may have taken the place of another.
-        paths.iter().for_each(|path| self.follow_open_files(path));
+        paths.iter().for_each(|path| self.track_open_files(path));
         for path in paths {
-            let files = self.whole().files_of(path);
-            let mut known = self.parts.data_dirs.known.borrow_mut();
+            let files = self.root_view().member_files(path);
+            let mut known = self.shared.data_dirs.known.borrow_mut();
             let Some(copy) = known.get_mut(path).filter(|copy| copy.files != files) else {
                 continue;
             };
             let (before, path) = (std::mem::replace(&mut copy.files, files.clone()), path.clone());
-            self.output(match copy.in_use {
+            self.push_output(match copy.in_use {
                 false => HostOutput::WriteDataDir { dir: DataDir { path, files, in_use: false } },
                 true => {
                     let is_gone = |old: &&DiskFile| files.iter().all(|file| file.path != old.path);
@@ -181,17 +182,17 @@ impl Machine {
     }
 
     /// Reports it if none of a running member's open files is in its directory any more.
-    fn follow_open_files(&self, path: &str) {
-        let mut known = self.parts.data_dirs.known.borrow_mut();
+    fn track_open_files(&self, path: &str) {
+        let mut known = self.shared.data_dirs.known.borrow_mut();
         let Some(copy) = known.get_mut(path) else { return };
         let database = copy.open.iter().find(|(name, _)| name == DATABASE).map(|(_, file)| file);
         // With a separate WAL directory, only a part of the open files is here.
         let Some(database) = database.filter(|_| copy.open.len() > 1) else { return };
-        if copy.open.iter().any(|(name, file)| self.is_at(file, path, name)) {
+        if copy.open.iter().any(|(name, file)| self.is_file_at(file, path, name)) {
             return;
         }
         let has_all =
-            |dir: &String| copy.open.iter().all(|(name, file)| self.is_at(file, dir, name));
+            |dir: &String| copy.open.iter().all(|(name, file)| self.is_file_at(file, dir, name));
         let moved_to = self.path_of(database).and_then(|path| data_dir_of(&path)).filter(has_all);
         let copy = std::mem::take(copy);
         let change = match moved_to {
@@ -201,27 +202,27 @@ impl Machine {
             }
             None => OpenFileChange::Unlinked,
         };
-        self.output(HostOutput::ChangeOpenFiles { path: path.into(), change });
+        self.push_output(HostOutput::ChangeOpenFiles { path: path.into(), change });
     }
 
     /// Whether a data directory has this very file under that name.
-    fn is_at(&self, file: &FileRef, dir: &str, name: &str) -> bool {
-        let found = self.whole().kind(&file_path(dir, name));
+    fn is_file_at(&self, file: &FileRef, dir: &str, name: &str) -> bool {
+        let found = self.root_view().kind(&file_path(dir, name));
         matches!(found, Ok(Kind::File(found)) if Rc::ptr_eq(&found, file))
     }
 
     fn path_of(&self, file: &FileRef) -> Option<String> {
-        let tree = self.parts.tree.borrow();
+        let tree = self.shared.tree.borrow();
         let is_it = |kind: &Kind| matches!(kind, Kind::File(found) if Rc::ptr_eq(found, file));
         tree.nodes.iter().find(|(_, node)| is_it(&node.kind)).map(|(path, _)| path.text().into())
     }
 
     /// Updates the local directory to match the fetched files.
-    fn show_data_dir(&self, dir: DataDir) {
+    fn update_dir_copy(&self, dir: DataDir) {
         let DataDir { path: name, files, in_use } = dir;
-        let mut known = self.parts.data_dirs.known.borrow_mut();
+        let mut known = self.shared.data_dirs.known.borrow_mut();
         let copy = known.entry(name.clone()).or_default();
-        let present = self.files_of(&name);
+        let present = self.member_files(&name);
         // A program changed them while they were being fetched. Its change is written back later.
         if present != copy.files {
             return;
@@ -247,7 +248,7 @@ impl Machine {
                     .and_then(|()| self.set_mode(directory, DIR_MODE));
             }
             if self.is_dir(path::parent(&path)) {
-                self.replace(&path, &file.bytes, owner, FILE_MODE);
+                self.write_unchecked(&path, &file.bytes, owner, FILE_MODE);
             }
             if let Ok(Kind::File(data)) = self.kind(&path)
                 && in_use
@@ -263,10 +264,10 @@ impl Machine {
 
     /// The member's regular files in a data directory, sorted by relative path. Excludes files that
     /// users have put there, such as a snapshot.
-    fn files_of(&self, dir: &str) -> Vec<DiskFile> {
+    fn member_files(&self, dir: &str) -> Vec<DiskFile> {
         let (top, prefix) = dir.strip_suffix(RENAMED).map_or((dir, ""), |top| (top, "member/"));
         let mut files = Vec::new();
-        for (path, node) in self.below(top.as_bytes()) {
+        for (path, node) in self.descendants(top.as_bytes()) {
             let path = format!("{prefix}{}", String::from_utf8_lossy(&path[top.len() + 1..]));
             if let Kind::File(file) = node.kind
                 && is_etcd_file(&path)
@@ -298,7 +299,7 @@ fn is_etcd_file(path: &str) -> bool {
     path.starts_with("member/") || in_log && !path.contains('/')
 }
 
-fn concerns(dir: &str, path: &[u8]) -> bool {
+fn overlaps_dir(dir: &str, path: &[u8]) -> bool {
     let dir = dir.strip_suffix(RENAMED).unwrap_or(dir).as_bytes();
     path != b"/" && (is_within(path, dir) || is_within(dir, path))
 }
@@ -318,7 +319,7 @@ mod tests {
             ("/", false),
             ("/root", false),
         ] {
-            assert_eq!(concerns(dir, path.as_bytes()), yes, "{path}");
+            assert_eq!(overlaps_dir(dir, path.as_bytes()), yes, "{path}");
         }
     }
 

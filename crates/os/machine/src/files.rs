@@ -6,14 +6,14 @@
 use actor::Volume;
 use posix::path::{ancestors, file_name, is_within, parent};
 use posix::{
-    Access, ByteString, DENIED, EXISTS, FileData, Files, FsError, IS_DIRECTORY, Kernel, Kind,
-    NO_SPACE, NOT_DIRECTORY, NOT_EMPTY, NOT_FOUND, NOT_PERMITTED, Node, READ, READ_ONLY, RUN, User,
-    WRITE,
+    Access, ByteString, DENIED, EXECUTE, EXISTS, FileData, Files, FsError, IS_DIRECTORY, Kernel,
+    Kind, NO_SPACE, NOT_DIRECTORY, NOT_EMPTY, NOT_FOUND, NOT_PERMITTED, Node, READ, READ_ONLY,
+    User, WRITE,
 };
 
 use crate::Machine;
 use crate::procfs::PROC;
-use crate::tree::{LINK_MODE, Tree, file};
+use crate::tree::{FileTree, LINK_MODE, new_file};
 
 const CAPACITY_BYTES: usize = posix::limits::FILES.max;
 /// Modes of new nodes, before the umask is applied.
@@ -23,15 +23,15 @@ const STICKY: u32 = 0o1000;
 const SET_GROUP: u32 = 0o2000;
 
 /// A resolved path.
-struct Place {
+struct ResolvedPath {
     /// The path in the machine's tree.
     path: ByteString,
     access: Access,
 }
 
-impl Place {
+impl ResolvedPath {
     /// Checks that the mount allows changes.
-    fn writable(self) -> Result<ByteString, FsError> {
+    fn into_writable(self) -> Result<ByteString, FsError> {
         match self.access {
             Access::ReadWrite if !is_within(&self.path, PROC) => Ok(self.path),
             Access::ReadOnly => Err(READ_ONLY),
@@ -46,46 +46,51 @@ fn node_bytes(node: &Node) -> usize {
 
 impl Machine {
     /// Resolves a path. A link in its last component is followed only if `follows` is set.
-    fn resolve_path(&self, path: &[u8], follows: bool) -> Result<Place, FsError> {
-        let mut outside = self.outside(path);
+    fn resolve_path(&self, path: &[u8], follows: bool) -> Result<ResolvedPath, FsError> {
+        let mut outside = self.to_host_path(path);
         if is_within(&outside, PROC) {
             outside = self.refresh_procfs(&outside);
         }
-        let tree = self.parts.tree.borrow();
-        let real = tree.real(&outside, follows)?;
+        let tree = self.shared.tree.borrow();
+        let real = tree.real_path(&outside, follows)?;
         if !self.user().is_root()
-            && ancestors(&real).any(|up| tree.nodes.get(up).is_some_and(|it| !self.may(it, RUN)))
+            && ancestors(&real)
+                .any(|up| tree.nodes.get(up).is_some_and(|it| !self.can_access(it, EXECUTE)))
         {
             return Err(DENIED);
         }
         // One directory can be mounted twice, so prefer the name that the caller used.
         let access = match real == outside {
             true => self.attributes().access(path),
-            false => self.attributes().access(&self.inside(&real)),
+            false => self.attributes().access(&self.to_container_path(&real)),
         };
         match access {
             Access::Inaccessible => Err(DENIED),
-            access => Ok(Place { path: real, access }),
+            access => Ok(ResolvedPath { path: real, access }),
         }
     }
 
     /// Translates a container path to the machine's path.
-    pub(crate) fn outside(&self, path: &[u8]) -> ByteString {
-        self.root.as_ref().map_or_else(|| path.into(), |root| root.current.borrow().outside(path))
+    pub(crate) fn to_host_path(&self, path: &[u8]) -> ByteString {
+        self.root
+            .as_ref()
+            .map_or_else(|| path.into(), |root| root.current.borrow().to_host_path(path))
     }
 
-    fn inside(&self, path: &[u8]) -> ByteString {
-        self.root.as_ref().map_or_else(|| path.into(), |root| root.current.borrow().inside(path))
+    fn to_container_path(&self, path: &[u8]) -> ByteString {
+        self.root
+            .as_ref()
+            .map_or_else(|| path.into(), |root| root.current.borrow().to_container_path(path))
     }
 
     /// The machine's path for a path in this view, with all links resolved.
-    pub(crate) fn physical(&self, path: &[u8]) -> ByteString {
-        let outside = self.outside(path);
-        self.parts.tree.borrow().real(&outside, true).unwrap_or(outside)
+    pub(crate) fn physical_path(&self, path: &[u8]) -> ByteString {
+        let outside = self.to_host_path(path);
+        self.shared.tree.borrow().real_path(&outside, true).unwrap_or(outside)
     }
 
     fn used_bytes(&self) -> usize {
-        self.parts.tree.borrow().nodes.values().map(node_bytes).sum()
+        self.shared.tree.borrow().nodes.values().map(node_bytes).sum()
     }
 
     pub(crate) fn root_volume(&self) -> Volume {
@@ -94,23 +99,23 @@ impl Machine {
         Volume { path: "/".into(), used_bytes: used as u64, free_bytes }
     }
 
-    fn may(&self, node: &Node, access: u32) -> bool {
-        node.lets(self.user(), &self.attributes().groups, access)
+    fn can_access(&self, node: &Node, access: u32) -> bool {
+        node.permits(self.user(), &self.attributes().groups, access)
     }
 
-    fn owns(&self, node: &Node) -> bool {
+    fn is_owner(&self, node: &Node) -> bool {
         self.user().is_root() || node.owner.id == self.user().id
     }
 
     /// Checks that this user may create, remove or rename the directory entry.
-    fn check_entry(&self, tree: &Tree, path: &[u8]) -> Result<(), FsError> {
+    fn check_entry_writable(&self, tree: &FileTree, path: &[u8]) -> Result<(), FsError> {
         let directory = tree.node(parent(path))?;
-        if !self.may(directory, WRITE | RUN) {
+        if !self.can_access(directory, WRITE | EXECUTE) {
             return Err(DENIED);
         }
         // In a sticky directory, users cannot remove each other's files.
-        let is_foreign = tree.nodes.get(path).is_some_and(|node| !self.owns(node));
-        match directory.mode & STICKY != 0 && is_foreign && !self.owns(directory) {
+        let is_foreign = tree.nodes.get(path).is_some_and(|node| !self.is_owner(node));
+        match directory.mode & STICKY != 0 && is_foreign && !self.is_owner(directory) {
             true => Err(NOT_PERMITTED),
             false => Ok(()),
         }
@@ -119,27 +124,27 @@ impl Machine {
     /// Creates a node where there is none.
     fn add_node(
         &self,
-        place: Place,
+        place: ResolvedPath,
         kind: Kind,
         mut mode: u32,
-        maker: User,
+        creator: User,
     ) -> Result<(), FsError> {
-        let mut tree = self.parts.tree.borrow_mut();
+        let mut tree = self.shared.tree.borrow_mut();
         match tree.node(&place.path) {
             Ok(_) => return Err(EXISTS),
             Err(NOT_FOUND) if tree.is_dir(parent(&place.path)) => {}
             Err(error) => return Err(error),
         }
-        let path = place.writable()?;
-        self.check_entry(&tree, &path)?;
-        let (directory, mut owner) = (tree.node(parent(&path))?, maker);
+        let path = place.into_writable()?;
+        self.check_entry_writable(&tree, &path)?;
+        let (directory, mut owner) = (tree.node(parent(&path))?, creator);
         if directory.mode & SET_GROUP != 0 {
             owner.group = directory.owner.group;
             mode |= if matches!(kind, Kind::Directory) { SET_GROUP } else { 0 };
         }
         let changed_us = self.wall_now_us();
         tree.has_links |= matches!(kind, Kind::Link(_));
-        tree.changed(&path, changed_us);
+        tree.touch_parent(&path, changed_us);
         tree.nodes.insert(path, Node { kind, owner, mode, changed_us });
         Ok(())
     }
@@ -147,12 +152,12 @@ impl Machine {
     /// Changes the metadata of a node that this user owns.
     fn change_node(
         &self,
-        place: Place,
+        place: ResolvedPath,
         change: &dyn Fn(&mut Node) -> Result<(), FsError>,
     ) -> Result<(), FsError> {
-        let mut tree = self.parts.tree.borrow_mut();
+        let mut tree = self.shared.tree.borrow_mut();
         tree.node(&place.path)?;
-        let node = tree.nodes.get_mut(&place.writable()?).filter(|node| self.owns(node));
+        let node = tree.nodes.get_mut(&place.into_writable()?).filter(|node| self.is_owner(node));
         change(node.ok_or(NOT_PERMITTED)?)
     }
 
@@ -163,35 +168,36 @@ impl Machine {
         check: fn(&Kind, bool) -> Result<(), FsError>,
     ) -> Result<(), FsError> {
         let place = self.resolve_path(path, false)?;
-        let mut tree = self.parts.tree.borrow_mut();
-        check(&tree.node(&place.path)?.kind, tree.below(&place.path).next().is_some())?;
-        let path = place.writable()?;
+        let mut tree = self.shared.tree.borrow_mut();
+        check(&tree.node(&place.path)?.kind, tree.descendants(&place.path).next().is_some())?;
+        let path = place.into_writable()?;
         if *path == *b"/" || is_within(&path, b"/dev") {
             return Err(DENIED);
         }
-        self.check_entry(&tree, &path)?;
-        tree.below(&path).try_for_each(|(inner, _)| self.check_entry(&tree, inner))?;
+        self.check_entry_writable(&tree, &path)?;
+        tree.descendants(&path)
+            .try_for_each(|(inner, _)| self.check_entry_writable(&tree, inner))?;
         if tree.is_dir(&path) {
-            self.parts.containers.directory_removed(&path);
-            tree.take_below(&path);
+            self.shared.containers.directory_removed(&path);
+            tree.take_descendants(&path);
         }
         tree.nodes.remove(&path);
-        tree.changed(&path, self.wall_now_us());
+        tree.touch_parent(&path, self.wall_now_us());
         Ok(())
     }
 
     /// Writes a file without any checks. Its directory must exist. A new file gets this owner and
     /// mode.
-    pub(crate) fn replace(&self, path: &[u8], bytes: &[u8], owner: User, mode: u32) {
+    pub(crate) fn write_unchecked(&self, path: &[u8], bytes: &[u8], owner: User, mode: u32) {
         let changed_us = self.wall_now_us();
-        let mut tree = self.parts.tree.borrow_mut();
+        let mut tree = self.shared.tree.borrow_mut();
         match tree.nodes.get(path).map(|node| &node.kind) {
             Some(Kind::File(file)) if file.borrow().bytes == bytes => {}
             Some(Kind::File(file)) => {
                 file.replace(FileData { bytes: bytes.to_vec(), modified_us: changed_us });
             }
             _ => {
-                let kind = file(bytes, changed_us);
+                let kind = new_file(bytes, changed_us);
                 tree.nodes.insert(path.into(), Node { kind, owner, mode, changed_us });
             }
         }
@@ -199,76 +205,81 @@ impl Machine {
 }
 
 impl Files for Machine {
-    fn real(&self, path: &[u8]) -> Result<ByteString, FsError> {
-        let real = self.parts.tree.borrow().real(&self.outside(path), true)?;
-        Ok(self.inside(&real))
+    fn real_path(&self, path: &[u8]) -> Result<ByteString, FsError> {
+        let real = self.shared.tree.borrow().real_path(&self.to_host_path(path), true)?;
+        Ok(self.to_container_path(&real))
     }
 
     fn node(&self, path: &[u8]) -> Result<Node, FsError> {
         let place = self.resolve_path(path, true)?;
-        self.parts.tree.borrow().node(&place.path).cloned()
+        self.shared.tree.borrow().node(&place.path).cloned()
     }
 
     fn access(&self, path: &[u8], access: u32) -> Result<(), FsError> {
         let place = self.resolve_path(path, true)?;
-        let tree = self.parts.tree.borrow();
+        let tree = self.shared.tree.borrow();
         let node = tree.node(&place.path)?;
         if access & WRITE != 0 && !matches!(node.kind, Kind::Device(_)) {
-            place.writable()?;
+            place.into_writable()?;
         }
-        if self.may(node, access) { Ok(()) } else { Err(DENIED) }
+        if self.can_access(node, access) { Ok(()) } else { Err(DENIED) }
     }
 
-    fn below(&self, path: &[u8]) -> Vec<(ByteString, Node)> {
-        let Ok(Place { path: real, .. }) = self.resolve_path(path, true) else { return Vec::new() };
-        let tree = self.parts.tree.borrow();
-        let is_searchable = |up: &[u8]| tree.nodes.get(up).is_none_or(|node| self.may(node, RUN));
+    fn descendants(&self, path: &[u8]) -> Vec<(ByteString, Node)> {
+        let Ok(ResolvedPath { path: real, .. }) = self.resolve_path(path, true) else {
+            return Vec::new();
+        };
+        let tree = self.shared.tree.borrow();
+        let is_searchable =
+            |up: &[u8]| tree.nodes.get(up).is_none_or(|node| self.can_access(node, EXECUTE));
         let is_visible =
             |inner: &[u8]| self.user().is_root() || ancestors(inner).all(is_searchable);
-        let below = tree.below(&real).filter(|(inner, _)| is_visible(inner));
+        let below = tree.descendants(&real).filter(|(inner, _)| is_visible(inner));
         // Report paths under the name that the caller used for the directory.
         let named = |inner: &ByteString| ByteString::from([path, &inner[real.len()..]].concat());
         below.map(|(inner, node)| (named(inner), node.clone())).collect()
     }
 
     fn list(&self, path: &[u8]) -> Vec<ByteString> {
-        let Ok(Place { path, .. }) = self.resolve_path(path, true) else { return Vec::new() };
-        let tree = self.parts.tree.borrow();
-        if !tree.nodes.get(&path).is_some_and(|node| self.may(node, READ)) {
+        let Ok(ResolvedPath { path, .. }) = self.resolve_path(path, true) else {
+            return Vec::new();
+        };
+        let tree = self.shared.tree.borrow();
+        if !tree.nodes.get(&path).is_some_and(|node| self.can_access(node, READ)) {
             return Vec::new();
         }
-        let children = tree.below(&path).filter(|(inner, _)| *parent(inner) == *path);
+        let children = tree.descendants(&path).filter(|(inner, _)| *parent(inner) == *path);
         children.map(|(inner, _)| file_name(inner).into()).collect()
     }
 
-    fn room_for(&self, more: usize) -> Result<(), FsError> {
+    fn check_space(&self, more: usize) -> Result<(), FsError> {
         if self.used_bytes().saturating_add(more) > CAPACITY_BYTES { Err(NO_SPACE) } else { Ok(()) }
     }
 
-    fn readable(&self, path: &[u8]) -> Result<Kind, FsError> {
+    fn open_for_read(&self, path: &[u8]) -> Result<Kind, FsError> {
         let node = self.node(path)?;
-        if self.may(&node, READ) { Ok(node.kind) } else { Err(DENIED) }
+        if self.can_access(&node, READ) { Ok(node.kind) } else { Err(DENIED) }
     }
 
-    fn create(&self, path: &[u8], maker: User) -> Result<Kind, FsError> {
+    fn create(&self, path: &[u8], creator: User) -> Result<Kind, FsError> {
         match self.node(path) {
             Ok(Node { kind: Kind::Directory, .. }) => Err(IS_DIRECTORY),
             Ok(node) => self.access(path, WRITE).map(|()| node.kind),
             Err(NOT_FOUND) => {
-                let kind = file(&[], self.wall_now_us());
+                let kind = new_file(&[], self.wall_now_us());
                 let mode = FILE_MODE & !self.attributes().umask;
-                self.add_node(self.resolve_path(path, true)?, kind.clone(), mode, maker)?;
+                self.add_node(self.resolve_path(path, true)?, kind.clone(), mode, creator)?;
                 Ok(kind)
             }
             Err(error) => Err(error),
         }
     }
 
-    fn write(&self, path: &[u8], bytes: &[u8], maker: User) -> Result<(), FsError> {
-        if let Kind::File(file) = self.create(path, maker)? {
+    fn write(&self, path: &[u8], bytes: &[u8], creator: User) -> Result<(), FsError> {
+        if let Kind::File(file) = self.create(path, creator)? {
             let growth = bytes.len().saturating_sub(file.borrow().bytes.len());
             if growth > 0 {
-                self.room_for(growth)?;
+                self.check_space(growth)?;
             }
             let mut file = file.borrow_mut();
             file.bytes = bytes.to_vec();
@@ -277,12 +288,12 @@ impl Files for Machine {
         Ok(())
     }
 
-    fn make_dir(&self, path: &[u8], maker: User) -> Result<(), FsError> {
+    fn make_dir(&self, path: &[u8], creator: User) -> Result<(), FsError> {
         let mode = DIRECTORY_MODE & !self.attributes().umask;
-        self.add_node(self.resolve_path(path, false)?, Kind::Directory, mode, maker)
+        self.add_node(self.resolve_path(path, false)?, Kind::Directory, mode, creator)
     }
 
-    fn set_time(&self, path: &[u8], modified_us: u64) -> Result<(), FsError> {
+    fn set_mtime(&self, path: &[u8], modified_us: u64) -> Result<(), FsError> {
         self.change_node(self.resolve_path(path, true)?, &|node| {
             node.changed_us = modified_us;
             if let Kind::File(file) = &node.kind {
@@ -299,14 +310,19 @@ impl Files for Machine {
         })
     }
 
-    fn link(&self, path: &[u8]) -> Option<Node> {
+    fn symlink_node(&self, path: &[u8]) -> Option<Node> {
         let place = self.resolve_path(path, false).ok()?;
-        let node = self.parts.tree.borrow().node(&place.path).ok()?.clone();
+        let node = self.shared.tree.borrow().node(&place.path).ok()?.clone();
         matches!(node.kind, Kind::Link(_)).then_some(node)
     }
 
-    fn make_link(&self, path: &[u8], target: &[u8], maker: User) -> Result<(), FsError> {
-        self.add_node(self.resolve_path(path, false)?, Kind::Link(target.into()), LINK_MODE, maker)
+    fn make_symlink(&self, path: &[u8], target: &[u8], creator: User) -> Result<(), FsError> {
+        self.add_node(
+            self.resolve_path(path, false)?,
+            Kind::Link(target.into()),
+            LINK_MODE,
+            creator,
+        )
     }
 
     fn set_owner(&self, path: &[u8], owner: User) -> Result<(), FsError> {
@@ -344,7 +360,7 @@ impl Files for Machine {
 
     fn rename(&self, from: &[u8], to: &[u8]) -> Result<(), FsError> {
         let (from, to) = (self.resolve_path(from, false)?, self.resolve_path(to, false)?);
-        let mut tree = self.parts.tree.borrow_mut();
+        let mut tree = self.shared.tree.borrow_mut();
         let node = tree.node(&from.path)?.clone();
         if !tree.is_dir(parent(&to.path)) {
             return Err(NOT_FOUND);
@@ -352,26 +368,26 @@ impl Files for Machine {
         if from.path == to.path {
             return Ok(());
         }
-        let (from, to) = (from.writable()?, to.writable()?);
-        self.check_entry(&tree, &from)?;
-        self.check_entry(&tree, &to)?;
+        let (from, to) = (from.into_writable()?, to.into_writable()?);
+        self.check_entry_writable(&tree, &from)?;
+        self.check_entry_writable(&tree, &to)?;
         match (tree.is_dir(&from), tree.is_dir(&to)) {
             _ if is_within(&to, &from) => return Err("Invalid argument"),
             (false, true) => return Err(IS_DIRECTORY),
             (true, false) if tree.nodes.contains_key(&to) => return Err(NOT_DIRECTORY),
-            _ if tree.below(&to).next().is_some() => return Err(NOT_EMPTY),
+            _ if tree.descendants(&to).next().is_some() => return Err(NOT_EMPTY),
             _ => {}
         }
         if tree.is_dir(&from) {
-            self.parts.containers.directory_renamed(&from, &to);
+            self.shared.containers.directory_renamed(&from, &to);
         }
-        for (path, node) in tree.take_below(&from) {
+        for (path, node) in tree.take_descendants(&from) {
             tree.nodes.insert([&to[..], &path[from.len()..]].concat().into(), node);
         }
         tree.nodes.remove(&from);
         tree.has_links |= matches!(node.kind, Kind::Link(_));
-        tree.changed(&from, self.wall_now_us());
-        tree.changed(&to, self.wall_now_us());
+        tree.touch_parent(&from, self.wall_now_us());
+        tree.touch_parent(&to, self.wall_now_us());
         tree.nodes.insert(to, node);
         Ok(())
     }
@@ -382,19 +398,19 @@ mod tests {
     use std::rc::Rc;
 
     use actor::HostOptions;
-    use posix::{Attributes, LocalFuture, NotStarted, Process, Programs, TOO_MANY_LINKS};
+    use posix::{Attributes, LocalFuture, Process, Programs, SpawnError, TOO_MANY_LINKS};
 
     use super::*;
 
-    struct Nothing;
+    struct NoPrograms;
 
-    impl Programs for Nothing {
+    impl Programs for NoPrograms {
         fn locate(&self, _: &dyn Kernel, _: &str, _: &str) -> Option<String> {
             None
         }
 
-        fn startable(&self, _: &Process) -> Result<(), NotStarted> {
-            Err(NotStarted::NotInPath)
+        fn check_startable(&self, _: &Process) -> Result<(), SpawnError> {
+            Err(SpawnError::NotInPath)
         }
 
         fn run(&self, _: Process) -> LocalFuture<'static, i32> {
@@ -404,16 +420,16 @@ mod tests {
 
     #[test]
     fn names_are_bytes_files_have_owners_and_machines_share_none() {
-        let machine = || Machine::new(&HostOptions::default(), Box::new(Nothing), Rc::new(()));
+        let machine = || Machine::new(&HostOptions::default(), Box::new(NoPrograms), Rc::new(()));
         let (first, second) = (machine(), machine());
-        let (path, maker) = (b"/home/\xff/f", User { id: 1000, group: 1000 });
-        assert_eq!(first.write(path, b"x", maker), Err(NOT_FOUND));
+        let (path, creator) = (b"/home/\xff/f", User { id: 1000, group: 1000 });
+        assert_eq!(first.write(path, b"x", creator), Err(NOT_FOUND));
         assert_eq!(first.make_dirs(parent(path), User::ROOT), Ok(()));
-        assert_eq!(first.write(path, b"x", maker), Ok(()));
+        assert_eq!(first.write(path, b"x", creator), Ok(()));
         assert_eq!(first.write(path, b"xy", User::ROOT), Ok(()));
         assert_eq!(first.list(b"/home"), [ByteString::from(b"\xff".as_slice())]);
         let node = first.node(path).expect("it was written");
-        assert_eq!((node.owner, node.mode), (maker, 0o644));
+        assert_eq!((node.owner, node.mode), (creator, 0o644));
         let folder = first.node(parent(path)).expect("it was made");
         assert_eq!((folder.owner, folder.mode), (User::ROOT, 0o755));
         assert!(!second.exists(path));
@@ -421,25 +437,25 @@ mod tests {
 
     #[test]
     fn links_are_followed_and_removing_one_keeps_its_target() {
-        let machine = Machine::new(&HostOptions::default(), Box::new(Nothing), Rc::new(()));
+        let machine = Machine::new(&HostOptions::default(), Box::new(NoPrograms), Rc::new(()));
         let root = User::ROOT;
         assert_eq!(machine.make_dirs(b"/opt/etcd-3.4/bin", root), Ok(()));
-        assert_eq!(machine.make_link(b"/opt/etcd", b"etcd-3.4", root), Ok(()));
+        assert_eq!(machine.make_symlink(b"/opt/etcd", b"etcd-3.4", root), Ok(()));
         assert_eq!(machine.write(b"/opt/etcd/bin/x", b"1", root), Ok(()));
         assert_eq!(machine.read(b"/opt/etcd-3.4/bin/x"), Ok(b"1".to_vec()));
-        assert_eq!(machine.make_link(b"/usr/local/bin/x", b"/opt/etcd/bin/x", root), Ok(()));
+        assert_eq!(machine.make_symlink(b"/usr/local/bin/x", b"/opt/etcd/bin/x", root), Ok(()));
         assert_eq!(machine.read(b"/usr/local/bin/x"), Ok(b"1".to_vec()));
-        assert_eq!(machine.below(b"/opt/etcd")[1].0, ByteString::from("/opt/etcd/bin/x"));
+        assert_eq!(machine.descendants(b"/opt/etcd")[1].0, ByteString::from("/opt/etcd/bin/x"));
         assert_eq!(machine.remove_file(b"/usr/local/bin/x"), Ok(()));
-        assert!(machine.exists(b"/opt/etcd/bin/x") && machine.link(b"/opt/etcd").is_some());
-        assert_eq!(machine.make_link(b"/tmp/a", b"b", root), Ok(()));
-        assert_eq!(machine.make_link(b"/tmp/b", b"a", root), Ok(()));
+        assert!(machine.exists(b"/opt/etcd/bin/x") && machine.symlink_node(b"/opt/etcd").is_some());
+        assert_eq!(machine.make_symlink(b"/tmp/a", b"b", root), Ok(()));
+        assert_eq!(machine.make_symlink(b"/tmp/b", b"a", root), Ok(()));
         assert_eq!(machine.read(b"/tmp/a"), Err(TOO_MANY_LINKS));
     }
 
     #[test]
     fn permissions_are_enforced_for_users_other_than_root() {
-        let machine = Machine::new(&HostOptions::default(), Box::new(Nothing), Rc::new(()));
+        let machine = Machine::new(&HostOptions::default(), Box::new(NoPrograms), Rc::new(()));
         let (ann, bob) = (User { id: 1000, group: 1000 }, User { id: 1001, group: 1001 });
         let (as_ann, as_bob) = (machine.as_user(ann), machine.as_user(bob));
         assert_eq!(as_ann.write(b"/etc/x", b"", ann), Err(DENIED));
@@ -457,7 +473,7 @@ mod tests {
 
     #[test]
     fn the_longest_restriction_applies_even_to_root() {
-        let machine = Machine::new(&HostOptions::default(), Box::new(Nothing), Rc::new(()));
+        let machine = Machine::new(&HostOptions::default(), Box::new(NoPrograms), Rc::new(()));
         let restrictions = vec![
             ("/".into(), Access::ReadOnly),
             ("/var/lib".into(), Access::ReadWrite),

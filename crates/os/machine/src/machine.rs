@@ -8,8 +8,8 @@ use actor::{HostInput, HostOptions, HostOutput};
 use bytes::Bytes;
 use executor::{Clock, Executor};
 use posix::{
-    Attributes, CallResult, DataDirs, Jq, Kernel, Lab, LocalFuture, Programs, Residents, Root,
-    Time, User,
+    Attributes, CallResult, ContainerRoot, DataDirs, Extensions, Jq, Kernel, LabServices,
+    LocalFuture, Programs, Time, User,
 };
 use primitives::Micros;
 use proto::{Profile, Release};
@@ -18,19 +18,19 @@ use rand_chacha::rand_core::{RngCore, SeedableRng};
 use session_input::Action;
 use session_input::editor::{Launch, Reply, Request};
 
-use crate::audience::Audience;
-use crate::calls::Calls;
+use crate::calls::PendingCalls;
 use crate::containers::{Container, Containers};
 use crate::data_dirs::DirCopies;
-use crate::served::Served;
-use crate::table::Table;
+use crate::incoming::IncomingCalls;
+use crate::observer::Observer;
+use crate::process_table::ProcessTable;
 use crate::terminal::Keyboard;
-use crate::tree::Tree;
+use crate::tree::FileTree;
 
 /// A handle to a machine. All handles share its state but may differ in user, console and root.
 #[derive(Clone)]
 pub struct Machine {
-    pub(crate) parts: Rc<Parts>,
+    pub(crate) shared: Rc<MachineState>,
     /// The user's console.
     pub(crate) console_state: Rc<ConsoleState>,
     user: User,
@@ -48,18 +48,18 @@ pub(crate) struct ConsoleState {
     /// The exec whose output it shows.
     pub(crate) exec: Cell<u64>,
     pub(crate) keyboard: Keyboard,
-    pub(crate) audience: Rc<dyn Audience>,
+    pub(crate) observer: Rc<dyn Observer>,
 }
 
 impl ConsoleState {
-    fn new(is_terminal: bool, audience: Rc<dyn Audience>) -> Rc<ConsoleState> {
+    fn new(is_terminal: bool, observer: Rc<dyn Observer>) -> Rc<ConsoleState> {
         let keyboard = Keyboard::default();
-        Rc::new(ConsoleState { is_terminal, exec: Cell::new(0), keyboard, audience })
+        Rc::new(ConsoleState { is_terminal, exec: Cell::new(0), keyboard, observer })
     }
 }
 
 /// The machine's state: one field per subsystem, managed by the module of the same name.
-pub(crate) struct Parts {
+pub(crate) struct MachineState {
     name: String,
     pub(crate) address: Option<Ipv4Addr>,
     seed: u64,
@@ -71,19 +71,19 @@ pub(crate) struct Parts {
     /// Outputs of the current turn.
     outputs: RefCell<Vec<HostOutput>>,
     pub(crate) printed_bytes: Cell<usize>,
-    pub(crate) tree: RefCell<Tree>,
-    pub(crate) table: Rc<Table>,
-    pub(crate) calls: Calls,
-    pub(crate) served: Served,
+    pub(crate) tree: RefCell<FileTree>,
+    pub(crate) process_table: Rc<ProcessTable>,
+    pub(crate) calls: PendingCalls,
+    pub(crate) incoming: IncomingCalls,
     pub(crate) containers: Containers,
     pub(crate) data_dirs: DirCopies,
-    residents: Residents,
+    extensions: Extensions,
     programs: Box<dyn Programs>,
     jq: OnceCell<Jq>,
 }
 
-impl Parts {
-    pub(crate) fn output(&self, output: HostOutput) {
+impl MachineState {
+    pub(crate) fn push_output(&self, output: HostOutput) {
         self.outputs.borrow_mut().push(output);
     }
 }
@@ -98,7 +98,7 @@ impl Machine {
     pub fn new(
         options: &HostOptions,
         programs: Box<dyn Programs>,
-        audience: Rc<dyn Audience>,
+        audience: Rc<dyn Observer>,
     ) -> Machine {
         let mut key = [0; 32];
         key[..8].copy_from_slice(&options.seed.to_le_bytes());
@@ -106,7 +106,7 @@ impl Machine {
         for (slot, byte) in key[8..].iter_mut().zip(purpose.bytes()) {
             *slot = byte;
         }
-        let parts = Parts {
+        let parts = MachineState {
             name: options.name.clone(),
             address: options.address,
             seed: options.seed,
@@ -117,18 +117,18 @@ impl Machine {
             steps: Cell::new(0),
             outputs: RefCell::default(),
             printed_bytes: Cell::new(0),
-            tree: RefCell::new(Tree::new(options.epoch_us)),
-            table: Rc::default(),
-            calls: Calls::default(),
-            served: Served::default(),
+            tree: RefCell::new(FileTree::new(options.epoch_us)),
+            process_table: Rc::default(),
+            calls: PendingCalls::default(),
+            incoming: IncomingCalls::default(),
             containers: Containers::default(),
             data_dirs: DirCopies::default(),
-            residents: Residents::default(),
+            extensions: Extensions::default(),
             programs,
             jq: OnceCell::new(),
         };
         let machine = Machine {
-            parts: Rc::new(parts),
+            shared: Rc::new(parts),
             console_state: ConsoleState::new(options.terminal, audience),
             user: User::ROOT,
             attributes: Rc::default(),
@@ -146,29 +146,29 @@ impl Machine {
 
     /// Drops all tasks and pending outputs before `next` replaces this machine. `next` continues
     /// the call IDs, so that a late reply cannot match a new call.
-    pub fn make_way_for(&self, next: &Machine) {
-        self.parts.executor.clear();
+    pub fn hand_over_to(&self, next: &Machine) {
+        self.shared.executor.clear();
         self.take_outputs();
-        next.parts.calls.continue_ids_from(&self.parts.calls);
-        if let Some(jq) = self.parts.jq.get() {
+        next.shared.calls.continue_ids_from(&self.shared.calls);
+        if let Some(jq) = self.shared.jq.get() {
             next.set_jq(jq.clone());
         }
     }
 
     /// The same machine with a new console.
-    pub fn at_console(&self, is_terminal: bool, audience: Rc<dyn Audience>) -> Machine {
+    pub fn with_console(&self, is_terminal: bool, audience: Rc<dyn Observer>) -> Machine {
         Machine { console_state: ConsoleState::new(is_terminal, audience), ..self.clone() }
     }
 
     /// The same machine as that user sees it.
-    pub fn seen_by(&self, user: User) -> Machine {
+    pub fn for_user(&self, user: User) -> Machine {
         let groups = posix::supplementary_groups(self, user);
         let attributes = Rc::new(Attributes { groups, ..(*self.attributes).clone() });
         Machine { user, attributes, ..self.clone() }
     }
 
     /// The whole machine as root sees it, outside any container.
-    pub(crate) fn whole(&self) -> Machine {
+    pub(crate) fn root_view(&self) -> Machine {
         Machine { user: User::ROOT, attributes: Rc::default(), root: None, ..self.clone() }
     }
 
@@ -183,47 +183,47 @@ impl Machine {
 
     /// Advances the clock and runs the tasks that are due.
     pub fn advance(&self, now_us: Micros) {
-        self.parts.clock.advance(now_us);
+        self.shared.clock.advance(now_us);
         self.run();
     }
 
     /// Adds a task.
     pub fn spawn(&self, task: impl Future<Output = ()> + 'static) {
-        self.parts.executor.spawn(task);
+        self.shared.executor.spawn(task);
     }
 
     /// Runs its tasks until each of them waits.
     pub fn run(&self) {
-        self.parts.executor.run_until_stalled();
+        self.shared.executor.run_until_stalled();
     }
 
     /// The deadline of the next timer.
     pub fn next_due_us(&self) -> Option<Micros> {
-        self.parts.clock.next_due_us()
+        self.shared.clock.next_due_us()
     }
 
     /// Delivers a reply or event to the program that is waiting for it.
-    pub fn answer(&self, input: HostInput) {
+    pub fn deliver_input(&self, input: HostInput) {
         match input {
-            HostInput::Message { call, message } => self.stream_message(call, message),
+            HostInput::Message { call, message } => self.on_stream_message(call, message),
             HostInput::Reply { call, result } => self.end_call(call, CallResult::Reply(result)),
             HostInput::Refused { call } => self.end_call(call, CallResult::Refused),
             HostInput::ConnectionLost { call } => self.end_call(call, CallResult::ConnectionLost),
-            HostInput::MemberEnded { process, end } => self.member_ended(process, end),
-            HostInput::MemberSaid { process, news } => self.member_said(process, news),
+            HostInput::MemberEnded { process, end } => self.on_member_ended(process, end),
+            HostInput::MemberSaid { process, news } => self.on_member_event(process, news),
             HostInput::MemberPaused { process, is_paused } => {
-                self.member_paused(process, is_paused)
+                self.on_member_paused(process, is_paused)
             }
-            HostInput::Clock { by_us } => self.move_clock(by_us),
-            HostInput::DataDirs { call, dirs } => self.data_dirs_read(call, dirs),
-            HostInput::Volumes { call, volumes } => self.volumes_read(call, volumes),
-            HostInput::Sockets { call, sockets } => self.sockets_read(call, sockets),
-            HostInput::LabReply { call, result } => self.end_act(call, result),
-            HostInput::Edited { edit, text } => self.edited(edit, text),
-            HostInput::Editor { edit, request } => self.editor_request(edit, request),
+            HostInput::Clock { by_us } => self.adjust_wall_clock(by_us),
+            HostInput::DataDirs { call, dirs } => self.on_data_dirs_read(call, dirs),
+            HostInput::Volumes { call, volumes } => self.on_volumes_read(call, volumes),
+            HostInput::Sockets { call, sockets } => self.on_sockets_read(call, sockets),
+            HostInput::LabReply { call, result } => self.finish_action(call, result),
+            HostInput::Edited { edit, text } => self.on_editor_closed(edit, text),
+            HostInput::Editor { edit, request } => self.on_editor_request(edit, request),
             HostInput::Served { .. }
             | HostInput::ServedMessage { .. }
-            | HostInput::ServedEnd { .. } => self.visited(input),
+            | HostInput::ServedEnd { .. } => self.handle_incoming(input),
             // The console handles these.
             HostInput::Lost
             | HostInput::Exec { .. }
@@ -234,14 +234,14 @@ impl Machine {
         }
     }
 
-    pub fn output(&self, output: HostOutput) {
-        self.parts.output(output);
+    pub fn push_output(&self, output: HostOutput) {
+        self.shared.push_output(output);
     }
 
     /// Appends bytes to the console output of the current exec.
-    pub(crate) fn show(&self, stderr: bool, bytes: &[u8]) {
+    pub(crate) fn write_console(&self, stderr: bool, bytes: &[u8]) {
         let present = self.console_state.exec.get();
-        let mut outputs = self.parts.outputs.borrow_mut();
+        let mut outputs = self.shared.outputs.borrow_mut();
         if let Some(HostOutput::Print { exec, stderr: to, text }) = outputs.last_mut()
             && (*exec, *to) == (present, stderr)
         {
@@ -254,30 +254,30 @@ impl Machine {
 
     /// Ends the turn and returns its outputs.
     pub fn take_outputs(&self) -> Vec<HostOutput> {
-        self.parts.printed_bytes.set(0);
+        self.shared.printed_bytes.set(0);
         // A new certificate must reach its member before any call of this turn does.
-        let mut outputs = self.changed_keys();
-        outputs.append(&mut self.parts.outputs.borrow_mut());
+        let mut outputs = self.changed_key_files();
+        outputs.append(&mut self.shared.outputs.borrow_mut());
         outputs
     }
 
     /// Sets the jq module. Later calls have no effect.
     pub fn set_jq(&self, module: Jq) {
-        let _ = self.parts.jq.set(module);
+        let _ = self.shared.jq.set(module);
     }
 }
 
 impl Kernel for Machine {
     fn name(&self) -> &str {
-        self.root.as_ref().map_or(&self.parts.name, |root| &root.created.host_name)
+        self.root.as_ref().map_or(&self.shared.name, |root| &root.created.host_name)
     }
 
     fn programs(&self) -> &dyn Programs {
-        &*self.parts.programs
+        &*self.shared.programs
     }
 
-    fn residents(&self) -> &Residents {
-        &self.parts.residents
+    fn extensions(&self) -> &Extensions {
+        &self.shared.extensions
     }
 
     fn user(&self) -> User {
@@ -285,7 +285,7 @@ impl Kernel for Machine {
     }
 
     fn as_user(&self, user: User) -> Rc<dyn Kernel> {
-        Rc::new(self.seen_by(user))
+        Rc::new(self.for_user(user))
     }
 
     fn attributes(&self) -> &Attributes {
@@ -304,8 +304,8 @@ impl Kernel for Machine {
         Rc::new(Machine { release, ..self.clone() })
     }
 
-    fn as_container(&self, root: Rc<Root>) -> Rc<dyn Kernel> {
-        Rc::new(Machine { root: Some(self.parts.containers.enter(root)), ..self.clone() })
+    fn as_container(&self, root: Rc<ContainerRoot>) -> Rc<dyn Kernel> {
+        Rc::new(Machine { root: Some(self.shared.containers.enter(root)), ..self.clone() })
     }
 
     fn as_process(&self, pid: u32) -> Rc<dyn Kernel> {
@@ -315,49 +315,49 @@ impl Kernel for Machine {
 
 impl Time for Machine {
     fn executor(&self) -> &Executor {
-        &self.parts.executor
+        &self.shared.executor
     }
 
     fn clock(&self) -> &Clock {
-        &self.parts.clock
+        &self.shared.clock
     }
 
     fn epoch_us(&self) -> u64 {
-        self.parts.epoch_us.get()
+        self.shared.epoch_us.get()
     }
 
-    fn move_clock(&self, by_us: i64) {
-        let epoch_us = self.parts.epoch_us.get().saturating_add_signed(by_us);
-        self.parts.epoch_us.set(epoch_us);
-        self.output(HostOutput::Clock { epoch_us });
+    fn adjust_wall_clock(&self, by_us: i64) {
+        let epoch_us = self.shared.epoch_us.get().saturating_add_signed(by_us);
+        self.shared.epoch_us.set(epoch_us);
+        self.push_output(HostOutput::Clock { epoch_us });
     }
 
     fn random_u64(&self) -> u64 {
-        self.parts.rng.borrow_mut().next_u64()
+        self.shared.rng.borrow_mut().next_u64()
     }
 
-    fn step_us(&self) -> Micros {
-        let steps = self.parts.steps.get() + 1;
-        self.parts.steps.set(steps % STEPS_PER_MS);
+    fn charge_step_us(&self) -> Micros {
+        let steps = self.shared.steps.get() + 1;
+        self.shared.steps.set(steps % STEPS_PER_MS);
         if steps == STEPS_PER_MS { 1_000 } else { 0 }
     }
 }
 
-impl Lab for Machine {
+impl LabServices for Machine {
     fn seed(&self) -> u64 {
-        self.parts.seed
+        self.shared.seed
     }
 
     fn release(&self) -> Release {
         self.release
     }
 
-    fn want_profile(&self, profile: Profile) {
-        self.output(HostOutput::Profile { profile: profile.minor_version().into() });
+    fn request_profile(&self, profile: Profile) {
+        self.push_output(HostOutput::Profile { profile: profile.minor_version().into() });
     }
 
-    fn act(&self, action: Action) -> LocalFuture<'_, Result<String, String>> {
-        Box::pin(self.lab(action))
+    fn run_action(&self, action: Action) -> LocalFuture<'_, Result<String, String>> {
+        Box::pin(self.run_lab_action(action))
     }
 
     fn edit(
@@ -371,6 +371,6 @@ impl Lab for Machine {
     }
 
     fn jq(&self) -> Option<&Jq> {
-        self.parts.jq.get()
+        self.shared.jq.get()
     }
 }

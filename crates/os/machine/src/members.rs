@@ -6,7 +6,7 @@ use std::pin::Pin;
 use std::rc::{Rc, Weak};
 use std::task::{Context, Poll, Waker};
 
-use actor::{HostOutput, KeyFiles, KeyPaths, MemberEnd, MemberNews, MemberStart, Socket};
+use actor::{HostOutput, KeyFiles, KeyPaths, MemberEnd, MemberEvent, MemberStart, Socket};
 use bytes::Bytes;
 use executor::{Completer, Completion, completion};
 use posix::{Files as _, Kernel, Members, NO_SUCH_ADDRESS, Proc, RunningMember, SIGKILL};
@@ -14,7 +14,7 @@ use session_input::Action;
 use session_input::editor::{Event, Launch, Reply, Request};
 
 use crate::Machine;
-use crate::machine::Parts;
+use crate::machine::MachineState;
 
 /// An editor that a process is waiting for.
 pub(crate) struct OpenEditor {
@@ -26,28 +26,32 @@ pub(crate) struct OpenEditor {
 
 impl Members for Machine {
     fn start_member(&self, mut start: MemberStart) -> Box<dyn RunningMember> {
-        let process = self.parts.calls.number();
+        let process = self.shared.calls.next_id();
         let (completer, ended) = completion();
-        start.names = self.all_names();
+        start.names = self.host_addresses();
         if self.attributes().has_private_network {
             listen_privately(&mut start);
         }
-        start.data_dir = self.outside_text(&start.data_dir);
-        start.wal_dir = start.wal_dir.map(|dir| self.outside_text(&dir));
+        start.data_dir = self.host_path_string(&start.data_dir);
+        start.wal_dir = start.wal_dir.map(|dir| self.host_path_string(&dir));
         let addresses = [&start.peer_addresses, &start.client_addresses, &start.metrics_addresses];
         let sockets = addresses.into_iter().flatten().filter_map(|it| Socket::parse(it));
         let watch = |paths: &KeyPaths| {
             // Links are followed at every read, because renewal often replaces one.
-            let outside = |path: &str| self.outside(path.as_bytes()).text().into_owned();
+            let outside = |path: &str| self.to_host_path(path.as_bytes()).text().into_owned();
             let paths = KeyPaths { cert: outside(&paths.cert), key: outside(&paths.key), ..*paths };
-            (self.read_keys(&paths), paths)
+            (self.read_key_files(&paths), paths)
         };
         let keys = RefCell::new(start.key_paths.iter().map(watch).collect());
-        let news = Rc::new(News { listens: sockets.collect(), keys, ..News::default() });
-        self.parts.calls.members.borrow_mut().insert(process, (completer, news.clone()));
-        self.parts.calls.owners.borrow_mut().insert(process, self.pid);
-        self.output(HostOutput::StartMember { process, start: Box::new(start) });
-        Box::new(Running { machine: self.clone(), process, news, ended })
+        let events = Rc::new(MemberEvents {
+            listen_sockets: sockets.collect(),
+            keys,
+            ..MemberEvents::default()
+        });
+        self.shared.calls.members.borrow_mut().insert(process, (completer, events.clone()));
+        self.shared.calls.owners.borrow_mut().insert(process, self.pid);
+        self.push_output(HostOutput::StartMember { process, start: Box::new(start) });
+        Box::new(MemberHandle { machine: self.clone(), process, events, ended })
     }
 }
 
@@ -67,23 +71,23 @@ fn listen_privately(start: &mut MemberStart) {
 
 impl Machine {
     /// The machine's path for a path in this view.
-    fn outside_text(&self, path: &str) -> String {
-        self.physical(path.as_bytes()).text().into_owned()
+    fn host_path_string(&self, path: &str) -> String {
+        self.physical_path(path.as_bytes()).text().into_owned()
     }
 
-    fn read_keys(&self, paths: &KeyPaths) -> KeyFiles {
-        let machine = self.whole();
+    fn read_key_files(&self, paths: &KeyPaths) -> KeyFiles {
+        let machine = self.root_view();
         let read = |path: &str| machine.read(path.as_bytes()).unwrap_or_default();
         KeyFiles { used_for: paths.used_for, cert: read(&paths.cert), key: read(&paths.key) }
     }
 
     /// Reports the members' certificates and keys that have changed, because etcd reads them for
     /// every handshake.
-    pub(crate) fn changed_keys(&self) -> Vec<HostOutput> {
+    pub(crate) fn changed_key_files(&self) -> Vec<HostOutput> {
         let mut outputs = Vec::new();
-        for (process, (_, news)) in self.parts.calls.members.borrow().iter() {
-            for (known, paths) in news.keys.borrow_mut().iter_mut() {
-                let files = self.read_keys(paths);
+        for (process, (_, events)) in self.shared.calls.members.borrow().iter() {
+            for (known, paths) in events.keys.borrow_mut().iter_mut() {
+                let files = self.read_key_files(paths);
                 if files != *known {
                     known.clone_from(&files);
                     outputs
@@ -94,16 +98,16 @@ impl Machine {
         outputs
     }
 
-    pub(crate) async fn lab(&self, action: Action) -> Result<String, String> {
-        let call = self.parts.calls.number();
+    pub(crate) async fn run_lab_action(&self, action: Action) -> Result<String, String> {
+        let call = self.shared.calls.next_id();
         let (completer, waiting) = completion();
-        self.parts.calls.acts.borrow_mut().insert(call, completer);
-        self.output(HostOutput::Lab { call, action });
+        self.shared.calls.actions.borrow_mut().insert(call, completer);
+        self.push_output(HostOutput::Lab { call, action });
         waiting.await.unwrap_or_else(|| Err("no answer".into()))
     }
 
-    pub(crate) fn end_act(&self, call: u64, result: Result<String, String>) {
-        let completer = self.parts.calls.acts.borrow_mut().remove(&call);
+    pub(crate) fn finish_action(&self, call: u64, result: Result<String, String>) {
+        let completer = self.shared.calls.actions.borrow_mut().remove(&call);
         if let Some(completer) = completer {
             completer.complete(result);
         }
@@ -116,81 +120,81 @@ impl Machine {
         launch: Launch,
         serve: Rc<dyn Fn(Request) -> Reply>,
     ) -> Option<Bytes> {
-        let edit = self.parts.calls.last_edit.get() + 1;
-        self.parts.calls.last_edit.set(edit);
+        let edit = self.shared.calls.last_edit.get() + 1;
+        self.shared.calls.last_edit.set(edit);
         let (closed, waiting) = completion();
         let exec = self.console_state.exec.get();
         let editor = OpenEditor { exec, closed, serve: Rc::downgrade(&serve) };
-        self.parts.calls.edits.borrow_mut().insert(edit, editor);
-        self.output(HostOutput::Editor { exec, edit, event: Event::Launched(launch) });
-        self.output(HostOutput::Edit { exec, edit, path, text });
+        self.shared.calls.edits.borrow_mut().insert(edit, editor);
+        self.push_output(HostOutput::Editor { exec, edit, event: Event::Launched(launch) });
+        self.push_output(HostOutput::Edit { exec, edit, path, text });
         waiting.await.flatten()
     }
 
-    pub(crate) fn editor_request(&self, edit: u64, request: Request) {
-        let edits = &self.parts.calls.edits;
+    pub(crate) fn on_editor_request(&self, edit: u64, request: Request) {
+        let edits = &self.shared.calls.edits;
         let found = edits.borrow().get(&edit).map(|editor| (editor.exec, editor.serve.upgrade()));
         let Some((exec, serve)) = found else { return };
         let reply = serve.map_or(Reply::Error("No such process".into()), |serve| serve(request));
-        self.output(HostOutput::Editor { exec, edit, event: Event::Replied(reply) });
+        self.push_output(HostOutput::Editor { exec, edit, event: Event::Replied(reply) });
     }
 
     /// The editor was closed.
-    pub(crate) fn edited(&self, edit: u64, text: Option<Bytes>) {
-        let editor = self.parts.calls.edits.borrow_mut().remove(&edit);
+    pub(crate) fn on_editor_closed(&self, edit: u64, text: Option<Bytes>) {
+        let editor = self.shared.calls.edits.borrow_mut().remove(&edit);
         if let Some(editor) = editor {
             editor.closed.complete(text);
         }
     }
 
-    pub(crate) fn member_ended(&self, process: u64, end: MemberEnd) {
+    pub(crate) fn on_member_ended(&self, process: u64, end: MemberEnd) {
         let was_killed = end == MemberEnd::Killed;
-        let member = self.parts.calls.members.borrow_mut().remove(&process);
+        let member = self.shared.calls.members.borrow_mut().remove(&process);
         if let Some((completer, _)) = member {
             completer.complete(end);
         }
         // A stopped process is not polled, so it would not notice that its member was killed.
-        let stopped = self.process_of(process).filter(|proc| was_killed && proc.is_stopped());
+        let stopped = self.member_process(process).filter(|proc| was_killed && proc.is_stopped());
         if let Some(proc) = stopped {
             proc.signal(SIGKILL);
         }
     }
 
     /// The member was paused or resumed from outside. Stops or continues its process to match.
-    pub(crate) fn member_paused(&self, process: u64, is_paused: bool) {
-        if let Some(proc) = self.process_of(process) {
+    pub(crate) fn on_member_paused(&self, process: u64, is_paused: bool) {
+        if let Some(proc) = self.member_process(process) {
             proc.set_stopped(is_paused);
         }
     }
 
     /// Whether a member started here listens on an address that conflicts with `at`.
-    pub(crate) fn members_listen(&self, at: Socket) -> bool {
-        let members = self.parts.calls.members.borrow();
-        members.values().any(|(_, news)| news.listens.iter().any(|own| own.collides(at)))
+    pub(crate) fn has_member_listener(&self, at: Socket) -> bool {
+        let members = self.shared.calls.members.borrow();
+        members.values().any(|(_, events)| events.listen_sockets.iter().any(|own| own.collides(at)))
     }
 
-    fn process_of(&self, member: u64) -> Option<Rc<Proc>> {
-        let pid = self.parts.calls.owners.borrow().get(&member).copied();
-        pid.and_then(|pid| self.parts.table.get(pid))
+    fn member_process(&self, member: u64) -> Option<Rc<Proc>> {
+        let pid = self.shared.calls.owners.borrow().get(&member).copied();
+        pid.and_then(|pid| self.shared.process_table.get(pid))
     }
 
-    pub(crate) fn member_said(&self, process: u64, said: MemberNews) {
-        let member = self.parts.calls.members.borrow();
-        if let Some((_, news)) = member.get(&process) {
-            news.queue.borrow_mut().push_back(said);
-            let wakers = std::mem::take(&mut *news.wakers.borrow_mut());
+    pub(crate) fn on_member_event(&self, process: u64, event: MemberEvent) {
+        let member = self.shared.calls.members.borrow();
+        if let Some((_, events)) = member.get(&process) {
+            events.queue.borrow_mut().push_back(event);
+            let wakers = std::mem::take(&mut *events.wakers.borrow_mut());
             wakers.into_iter().for_each(Waker::wake);
         }
     }
 }
 
-impl Parts {
+impl MachineState {
     /// Pauses or resumes the members that belong to a process.
     pub(crate) fn pause_members(&self, pid: u32, is_paused: bool) {
         let owners = self.calls.owners.borrow();
         for process in self.calls.members.borrow().keys() {
             if owners.get(process) == Some(&pid) {
-                self.output(HostOutput::PauseMember { process: *process, is_paused });
+                self.push_output(HostOutput::PauseMember { process: *process, is_paused });
             }
         }
     }
@@ -198,37 +202,37 @@ impl Parts {
 
 /// A member's events that its program has not consumed yet.
 #[derive(Default)]
-pub(crate) struct News {
+pub(crate) struct MemberEvents {
     /// Where it listens.
-    listens: Vec<Socket>,
+    listen_sockets: Vec<Socket>,
     /// The certificates and keys as the member last got them, with their paths on the machine.
     keys: RefCell<Vec<(KeyFiles, KeyPaths)>>,
-    queue: RefCell<VecDeque<MemberNews>>,
+    queue: RefCell<VecDeque<MemberEvent>>,
     wakers: RefCell<Vec<Waker>>,
 }
 
-struct Running {
+struct MemberHandle {
     machine: Machine,
     process: u64,
-    news: Rc<News>,
+    events: Rc<MemberEvents>,
     ended: Completion<MemberEnd>,
 }
 
-impl RunningMember for Running {
-    fn poll_news(&self, cx: &Context<'_>) -> Poll<MemberNews> {
-        if let Some(news) = self.news.queue.borrow_mut().pop_front() {
-            return Poll::Ready(news);
+impl RunningMember for MemberHandle {
+    fn poll_event(&self, cx: &Context<'_>) -> Poll<MemberEvent> {
+        if let Some(events) = self.events.queue.borrow_mut().pop_front() {
+            return Poll::Ready(events);
         }
-        self.news.wakers.borrow_mut().push(cx.waker().clone());
+        self.events.wakers.borrow_mut().push(cx.waker().clone());
         Poll::Pending
     }
 
     fn stop(&self) {
-        self.machine.output(HostOutput::SignalMember { process: self.process, kill: false });
+        self.machine.push_output(HostOutput::SignalMember { process: self.process, kill: false });
     }
 }
 
-impl Future for Running {
+impl Future for MemberHandle {
     type Output = MemberEnd;
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<MemberEnd> {
@@ -237,12 +241,13 @@ impl Future for Running {
     }
 }
 
-impl Drop for Running {
+impl Drop for MemberHandle {
     fn drop(&mut self) {
-        self.machine.parts.calls.owners.borrow_mut().remove(&self.process);
-        let running = self.machine.parts.calls.members.borrow_mut().remove(&self.process);
+        self.machine.shared.calls.owners.borrow_mut().remove(&self.process);
+        let running = self.machine.shared.calls.members.borrow_mut().remove(&self.process);
         if running.is_some() {
-            self.machine.output(HostOutput::SignalMember { process: self.process, kill: true });
+            self.machine
+                .push_output(HostOutput::SignalMember { process: self.process, kill: true });
         }
     }
 }

@@ -7,7 +7,7 @@ use posix::path::{is_within, join};
 use posix::{ByteString, Kind, Node, Proc, Processes, User};
 
 use crate::Machine;
-use crate::tree::file;
+use crate::tree::new_file;
 
 pub(crate) const PROC: &[u8] = b"/proc";
 const SELF: &[u8] = b"/proc/self";
@@ -18,14 +18,14 @@ impl Machine {
     /// Brings `/proc` up to date. Returns `path` with `/proc/self` resolved.
     pub(crate) fn refresh_procfs(&self, path: &[u8]) -> ByteString {
         let now_us = self.wall_now_us();
-        let mut tree = self.parts.tree.borrow_mut();
-        tree.take_below(PROC);
-        for proc in self.alive() {
+        let mut tree = self.shared.tree.borrow_mut();
+        tree.take_descendants(PROC);
+        for proc in self.live_processes() {
             let directory = join(PROC, proc.pid.to_string());
             let node =
                 |kind, mode| Node { kind, owner: proc.user(), mode, changed_us: proc.started_us };
-            for (name, mode, bytes) in files(&proc) {
-                tree.nodes.insert(join(&directory, name), node(file(&bytes, now_us), mode));
+            for (name, mode, bytes) in process_files(&proc) {
+                tree.nodes.insert(join(&directory, name), node(new_file(&bytes, now_us), mode));
             }
             tree.nodes.insert(directory, node(Kind::Directory, 0o555));
         }
@@ -37,15 +37,15 @@ impl Machine {
 }
 
 /// The name, mode and content of each file of a process.
-fn files(proc: &Proc) -> [(&'static str, u32, Vec<u8>); 4] {
+fn process_files(proc: &Proc) -> [(&'static str, u32, Vec<u8>); 4] {
     let (mut cmdline, mut environ) = (Vec::new(), Vec::new());
-    for word in proc.words() {
+    for word in proc.argv() {
         cmdline.extend([&word[..], b"\0"].concat());
     }
     for (name, value) in proc.env() {
         environ.extend([name.as_bytes(), b"=", &value, b"\0"].concat());
     }
-    let name: String = proc.program().chars().take(COMM_CHARS_MAX).collect();
+    let name: String = proc.program_name().chars().take(COMM_CHARS_MAX).collect();
     let state = if proc.is_stopped() { "T (stopped)" } else { "S (sleeping)" };
     let User { id, group } = proc.user();
     let status = format!(

@@ -9,26 +9,26 @@ use crate::Machine;
 impl Machine {
     pub(crate) async fn all_sockets(&self) -> Vec<Socket> {
         let (completer, waiting) = completion();
-        let call = self.parts.calls.number();
-        self.parts.calls.sockets.borrow_mut().insert(call, completer);
-        self.output(HostOutput::ReadSockets { call });
+        let call = self.shared.calls.next_id();
+        self.shared.calls.sockets.borrow_mut().insert(call, completer);
+        self.push_output(HostOutput::ReadSockets { call });
         let found = waiting.await.unwrap_or_default().into_iter();
-        found.map(|socket| self.owned(socket)).collect()
+        found.map(|socket| self.resolve_socket_owner(socket)).collect()
     }
 
-    pub(crate) fn sockets_read(&self, call: u64, sockets: Vec<OpenSocket>) {
-        let completer = self.parts.calls.sockets.borrow_mut().remove(&call);
+    pub(crate) fn on_sockets_read(&self, call: u64, sockets: Vec<OpenSocket>) {
+        let completer = self.shared.calls.sockets.borrow_mut().remove(&call);
         if let Some(completer) = completer {
             completer.complete(sockets);
         }
     }
 
-    fn owned(&self, socket: OpenSocket) -> Socket {
+    fn resolve_socket_owner(&self, socket: OpenSocket) -> Socket {
         let OpenSocket { local, peer, owner } = socket;
         let pid = match owner {
-            SocketOwner::Listener(at) => self.parts.served.owner(at),
+            SocketOwner::Listener(at) => self.shared.incoming.listener_pid(at),
             SocketOwner::Call(number) | SocketOwner::Process(number) => {
-                self.parts.calls.owners.borrow().get(&number).copied()
+                self.shared.calls.owners.borrow().get(&number).copied()
             }
             SocketOwner::Lab => None,
         };

@@ -21,17 +21,17 @@ use crate::Machine;
 const CONSOLE_BYTES_PER_MS: usize = 1 << 18;
 
 /// A block of lines entered at once.
-struct Entry {
+struct InputBlock {
     exec: u64,
     lines: VecDeque<String>,
     /// The exec whose command has read some of it. None once a line of it is a command.
     taken_by: Option<u64>,
 }
 
-enum Typed {
-    Entry(Entry),
+enum KeyboardInput {
+    Block(InputBlock),
     /// Ctrl-D.
-    End,
+    Eof,
 }
 
 /// Input for the prompt.
@@ -39,13 +39,13 @@ pub enum Line {
     /// A line, and whether its entry is over.
     Text { text: String, last: bool },
     /// Ctrl-D.
-    End,
+    Eof,
 }
 
 /// Unread input.
 #[derive(Default)]
 pub struct Keyboard {
-    typed: RefCell<VecDeque<Typed>>,
+    queue: RefCell<VecDeque<KeyboardInput>>,
     /// The remainder of a partly read line.
     rest: RefCell<Vec<u8>>,
     /// The exec whose command runs in the foreground; 0 while the prompt reads.
@@ -57,52 +57,52 @@ pub struct Keyboard {
 
 impl Keyboard {
     /// A block of lines was entered.
-    pub fn enter(&self, exec: u64, text: &str) {
+    pub fn push_block(&self, exec: u64, text: &str) {
         let text = text.strip_suffix('\n').unwrap_or(text);
         let lines = text.split('\n').map(|line| line.strip_suffix('\r').unwrap_or(line).into());
-        let entry = Entry { exec, lines: lines.collect(), taken_by: None };
-        self.typed.borrow_mut().push_back(Typed::Entry(entry));
+        let entry = InputBlock { exec, lines: lines.collect(), taken_by: None };
+        self.queue.borrow_mut().push_back(KeyboardInput::Block(entry));
         self.wake();
     }
 
     /// Ctrl-D.
-    pub fn end(&self) {
-        self.typed.borrow_mut().push_back(Typed::End);
+    pub fn push_eof(&self) {
+        self.queue.borrow_mut().push_back(KeyboardInput::Eof);
         self.wake();
     }
 
     /// Throws away the lines of an entry that are left.
-    pub fn skip(&self, exec: u64) {
-        let other = |typed: &Typed| !matches!(typed, Typed::Entry(entry) if entry.exec == exec);
-        self.typed.borrow_mut().retain(other);
+    pub fn discard_block(&self, exec: u64) {
+        let other = |typed: &KeyboardInput| !matches!(typed, KeyboardInput::Block(entry) if entry.exec == exec);
+        self.queue.borrow_mut().retain(other);
     }
 
     /// Whether this exec's entry is next in the queue.
-    pub fn holds(&self, exec: u64) -> bool {
-        let typed = self.typed.borrow();
-        matches!(typed.front(), Some(Typed::Entry(entry)) if entry.exec == exec)
+    pub fn is_next_exec(&self, exec: u64) -> bool {
+        let typed = self.queue.borrow();
+        matches!(typed.front(), Some(KeyboardInput::Block(entry)) if entry.exec == exec)
     }
 
     /// The execs that have unread lines.
-    pub fn entries(&self) -> Vec<u64> {
-        let exec = |typed: &Typed| match typed {
-            Typed::Entry(entry) => Some(entry.exec),
-            Typed::End => None,
+    pub fn queued_execs(&self) -> Vec<u64> {
+        let exec = |typed: &KeyboardInput| match typed {
+            KeyboardInput::Block(entry) => Some(entry.exec),
+            KeyboardInput::Eof => None,
         };
-        self.typed.borrow().iter().filter_map(exec).collect()
+        self.queue.borrow().iter().filter_map(exec).collect()
     }
 
     pub fn is_empty(&self) -> bool {
-        self.typed.borrow().is_empty()
+        self.queue.borrow().is_empty()
     }
 
     /// A program waits for a line.
-    pub fn is_read(&self) -> bool {
+    pub fn has_reader(&self) -> bool {
         self.readers.get() > 0
     }
 
     /// Directs input to the programs of `exec`, or to the prompt if it is 0.
-    pub fn set_running(&self, exec: u64) {
+    pub fn set_foreground(&self, exec: u64) {
         self.rest.borrow_mut().clear();
         self.running.set(exec);
     }
@@ -112,7 +112,7 @@ impl Keyboard {
         wakers.into_iter().for_each(Waker::wake);
     }
 
-    fn wait(&self, cx: &Context<'_>) {
+    fn register_waker(&self, cx: &Context<'_>) {
         let mut wakers = self.wakers.borrow_mut();
         if !wakers.iter().any(|waker| waker.will_wake(cx.waker())) {
             wakers.push(cx.waker().clone());
@@ -121,11 +121,11 @@ impl Keyboard {
 
     /// Takes the next line, either to start a command or as input for the command of `by`. Also
     /// returns the output to emit if that command has consumed the whole entry.
-    fn take(&self, by: Option<u64>) -> Option<(Line, Option<HostOutput>)> {
-        let mut typed = self.typed.borrow_mut();
-        let Typed::Entry(entry) = typed.front_mut()? else {
+    fn take_line(&self, by: Option<u64>) -> Option<(Line, Option<HostOutput>)> {
+        let mut typed = self.queue.borrow_mut();
+        let KeyboardInput::Block(entry) = typed.front_mut()? else {
             typed.pop_front();
-            return Some((Line::End, None));
+            return Some((Line::Eof, None));
         };
         let (exec, text) = (entry.exec, entry.lines.pop_front().unwrap_or_default());
         entry.taken_by = by.filter(|by| *by != exec);
@@ -147,10 +147,10 @@ impl Terminal for Machine {
         if bytes.is_empty() {
             return 0;
         }
-        self.console_state.audience.printed(self.clock().now_us(), bytes);
-        self.show(stderr, bytes);
-        let printed = self.parts.printed_bytes.get() + bytes.len();
-        self.parts.printed_bytes.set(printed);
+        self.console_state.observer.on_output(self.clock().now_us(), bytes);
+        self.write_console(stderr, bytes);
+        let printed = self.shared.printed_bytes.get() + bytes.len();
+        self.shared.printed_bytes.set(printed);
         if printed > CONSOLE_BYTES_PER_MS { 1_000 } else { 0 }
     }
 
@@ -158,9 +158,9 @@ impl Terminal for Machine {
         Box::pin(self.read_keyboard(max_bytes))
     }
 
-    fn follow(&self, machine: &str, console: u16) {
+    fn attach_console(&self, machine: &str, console: u16) {
         let (exec, machine) = (self.console_state.exec.get(), machine.to_string());
-        self.output(HostOutput::Follow { exec, machine, console });
+        self.push_output(HostOutput::Follow { exec, machine, console });
     }
 }
 
@@ -170,20 +170,20 @@ impl Machine {
     }
 
     /// From here on this exec's command runs in the foreground.
-    pub fn set_exec(&self, exec: u64) {
+    pub fn set_foreground_exec(&self, exec: u64) {
         self.console_state.exec.set(exec);
     }
 
     /// Discards unread input and completes every entry except that of the running command.
     pub fn flush_keyboard(&self, running: u64) {
         self.keyboard().rest.borrow_mut().clear();
-        for typed in std::mem::take(&mut *self.keyboard().typed.borrow_mut()) {
+        for typed in std::mem::take(&mut *self.keyboard().queue.borrow_mut()) {
             match typed {
-                Typed::Entry(Entry { exec, taken_by: Some(by), .. }) => {
-                    self.output(HostOutput::Taken { exec, by });
+                KeyboardInput::Block(InputBlock { exec, taken_by: Some(by), .. }) => {
+                    self.push_output(HostOutput::Taken { exec, by });
                 }
-                Typed::Entry(Entry { exec, .. }) if exec != running => {
-                    self.output(HostOutput::Done { exec, code: 130 });
+                KeyboardInput::Block(InputBlock { exec, .. }) if exec != running => {
+                    self.push_output(HostOutput::Done { exec, code: 130 });
                 }
                 _ => {}
             }
@@ -191,13 +191,13 @@ impl Machine {
     }
 
     fn take_line(&self, cx: &Context<'_>, by: Option<u64>) -> Poll<Line> {
-        match self.keyboard().take(by) {
+        match self.keyboard().take_line(by) {
             Some((line, taken)) => {
-                taken.into_iter().for_each(|taken| self.output(taken));
+                taken.into_iter().for_each(|taken| self.push_output(taken));
                 Poll::Ready(line)
             }
             None => {
-                self.keyboard().wait(cx);
+                self.keyboard().register_waker(cx);
                 Poll::Pending
             }
         }
@@ -205,15 +205,15 @@ impl Machine {
 
     /// The exec and the line of the prompt's next command. Ctrl-D does nothing here: a real shell
     /// would end.
-    pub async fn first_line(&self) -> (u64, Line) {
+    pub async fn read_command_line(&self) -> (u64, Line) {
         std::future::poll_fn(|cx| {
             loop {
-                let exec = match self.keyboard().typed.borrow().front() {
-                    Some(Typed::Entry(entry)) => entry.exec,
+                let exec = match self.keyboard().queue.borrow().front() {
+                    Some(KeyboardInput::Block(entry)) => entry.exec,
                     _ => 0,
                 };
                 match self.take_line(cx, None) {
-                    Poll::Ready(Line::End) => {}
+                    Poll::Ready(Line::Eof) => {}
                     Poll::Ready(line) => return Poll::Ready((exec, line)),
                     Poll::Pending => return Poll::Pending,
                 }
@@ -223,28 +223,28 @@ impl Machine {
     }
 
     /// The next line for the unfinished command of `by`.
-    pub async fn further_line(&self, by: u64) -> Line {
+    pub async fn read_continuation_line(&self, by: u64) -> Line {
         std::future::poll_fn(|cx| self.take_line(cx, Some(by))).await
     }
 
     async fn read_keyboard(&self, max_bytes: usize) -> Vec<u8> {
         let keyboard = self.keyboard();
-        let _reading = Reading::new(keyboard);
+        let _reading = ReaderGuard::new(keyboard);
         if keyboard.is_empty() && keyboard.rest.borrow().is_empty() {
             let exec = keyboard.running.get();
-            let hint = self.console_state.audience.waits(exec);
-            hint.into_iter().for_each(|text| self.output(HostOutput::Hint { exec, text }));
+            let hint = self.console_state.observer.on_input_wait(exec);
+            hint.into_iter().for_each(|text| self.push_output(HostOutput::Hint { exec, text }));
         }
         std::future::poll_fn(|cx| {
             if keyboard.rest.borrow().is_empty() {
                 let running = keyboard.running.get();
                 if running == 0 {
                     // Left over from a command that has ended.
-                    keyboard.wait(cx);
+                    keyboard.register_waker(cx);
                     return Poll::Pending;
                 }
                 match std::task::ready!(self.take_line(cx, Some(running))) {
-                    Line::End => return Poll::Ready(Vec::new()),
+                    Line::Eof => return Poll::Ready(Vec::new()),
                     Line::Text { text, .. } => {
                         keyboard.rest.replace((text + "\n").into_bytes());
                     }
@@ -259,16 +259,16 @@ impl Machine {
 }
 
 /// Counts a reader for as long as it reads.
-struct Reading<'a>(&'a Keyboard);
+struct ReaderGuard<'a>(&'a Keyboard);
 
-impl<'a> Reading<'a> {
+impl<'a> ReaderGuard<'a> {
     fn new(keyboard: &'a Keyboard) -> Self {
         keyboard.readers.set(keyboard.readers.get() + 1);
-        Reading(keyboard)
+        ReaderGuard(keyboard)
     }
 }
 
-impl Drop for Reading<'_> {
+impl Drop for ReaderGuard<'_> {
     fn drop(&mut self) {
         self.0.readers.set(self.0.readers.get().saturating_sub(1));
     }

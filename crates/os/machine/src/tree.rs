@@ -19,27 +19,27 @@ const DIRECTORIES: &str = "/ /dev /etc /etc/default /etc/systemd /etc/systemd/sy
     /run /srv /tmp /usr /usr/bin /usr/lib /usr/local /usr/local/bin /usr/local/sbin /usr/sbin /var \
     /var/backups /var/lib /var/log /var/tmp";
 /// As on Debian 12, these are links to the directories of the same name in `/usr`.
-const MERGED: [&str; 3] = ["/bin", "/lib", "/sbin"];
+const USR_MERGED_DIRS: [&str; 3] = ["/bin", "/lib", "/sbin"];
 /// Maximum number of links followed in one path.
 const LINKS_MAX: u32 = 40;
 pub(crate) const LINK_MODE: u32 = 0o777;
 
 /// All nodes by absolute, normal path; parents always exist.
 #[derive(Debug)]
-pub(crate) struct Tree {
+pub(crate) struct FileTree {
     pub(crate) nodes: BTreeMap<ByteString, Node>,
-    /// Whether there may be links other than [`MERGED`]. If not, most paths need no resolution.
+    /// Whether there may be links other than [`USR_MERGED_DIRS`]. If not, most paths need no resolution.
     pub(crate) has_links: bool,
 }
 
 /// A regular file with this content.
-pub(crate) fn file(bytes: &[u8], now_us: u64) -> Kind {
+pub(crate) fn new_file(bytes: &[u8], now_us: u64) -> Kind {
     Kind::File(Rc::new(RefCell::new(FileData { bytes: bytes.to_vec(), modified_us: now_us })))
 }
 
-impl Tree {
+impl FileTree {
     /// A machine's files when it starts.
-    pub(crate) fn new(now_us: u64) -> Tree {
+    pub(crate) fn new(now_us: u64) -> FileTree {
         let mut nodes = BTreeMap::new();
         let mut add = |path: &str, kind, mode| {
             nodes.insert(path.into(), Node { kind, owner: User::ROOT, mode, changed_us: now_us });
@@ -53,7 +53,7 @@ impl Tree {
             };
             add(path, Kind::Directory, mode);
         }
-        for path in MERGED {
+        for path in USR_MERGED_DIRS {
             add(path, Kind::Link(format!("usr{path}").as_str().into()), LINK_MODE);
         }
         let devices = [
@@ -66,22 +66,22 @@ impl Tree {
         for (path, device) in devices {
             add(path, Kind::Device(device), 0o666);
         }
-        Tree { nodes, has_links: false }
+        FileTree { nodes, has_links: false }
     }
 
     /// Updates the modification time of the parent directory.
-    pub(crate) fn changed(&mut self, path: &[u8], now_us: u64) {
+    pub(crate) fn touch_parent(&mut self, path: &[u8], now_us: u64) {
         if let Some(node) = self.nodes.get_mut(parent(path)) {
             node.changed_us = now_us;
         }
     }
 
     /// Resolves links in a path. The last component is resolved only if `follows` is set.
-    pub(crate) fn real(&self, path: &[u8], follows: bool) -> Result<ByteString, FsError> {
+    pub(crate) fn real_path(&self, path: &[u8], follows: bool) -> Result<ByteString, FsError> {
         let mut path = ByteString::from(path);
         for _ in 0..LINKS_MAX {
-            let may_have_links =
-                self.has_links || MERGED.iter().any(|link| is_within(&path, link.as_bytes()));
+            let may_have_links = self.has_links
+                || USR_MERGED_DIRS.iter().any(|link| is_within(&path, link.as_bytes()));
             // A node's ancestors are all directories.
             let is_resolved = |node: &Node| !follows || !matches!(node.kind, Kind::Link(_));
             if !may_have_links || self.nodes.get(&path).is_some_and(is_resolved) {
@@ -95,8 +95,8 @@ impl Tree {
             let parts = ancestors(&path).chain(follows.then_some(&path[..]));
             let first = parts.filter_map(link).min_by_key(|(part, _)| part.len());
             let Some((link, target)) = first else { return Ok(path) };
-            let target = path::normal(parent(&link), target);
-            path = path::normal(b"/", [&target[..], b"/", &path[link.len()..]].concat());
+            let target = path::normalise(parent(&link), target);
+            path = path::normalise(b"/", [&target[..], b"/", &path[link.len()..]].concat());
         }
         Err(TOO_MANY_LINKS)
     }
@@ -112,7 +112,7 @@ impl Tree {
     }
 
     /// A directory's descendants in path order.
-    pub(crate) fn below(&self, path: &[u8]) -> impl Iterator<Item = (&ByteString, &Node)> {
+    pub(crate) fn descendants(&self, path: &[u8]) -> impl Iterator<Item = (&ByteString, &Node)> {
         let prefix = if path == b"/" { b"/".to_vec() } else { [path, b"/"].concat() };
         let from = (Bound::Excluded(prefix.as_slice()), Bound::Unbounded);
         let below = self.nodes.range::<[u8], _>(from);
@@ -120,8 +120,8 @@ impl Tree {
     }
 
     /// Removes a directory's descendants and returns them.
-    pub(crate) fn take_below(&mut self, path: &[u8]) -> Vec<(ByteString, Node)> {
-        let paths: Vec<ByteString> = self.below(path).map(|(path, _)| path.clone()).collect();
+    pub(crate) fn take_descendants(&mut self, path: &[u8]) -> Vec<(ByteString, Node)> {
+        let paths: Vec<ByteString> = self.descendants(path).map(|(path, _)| path.clone()).collect();
         paths.iter().filter_map(|path| self.nodes.remove_entry(path)).collect()
     }
 }

@@ -24,7 +24,7 @@ pub struct GroupAccount {
 pub const GROUP: &str = "/etc/group";
 pub const PASSWD: &str = "/etc/passwd";
 /// Every user's initial `PATH`.
-pub const USUAL_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+pub const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /// All accounts. Includes root even if the file does not.
 pub fn accounts(files: &dyn Files) -> Vec<Account> {
@@ -45,13 +45,13 @@ pub fn accounts(files: &dyn Files) -> Vec<Account> {
 }
 
 /// Looks up an account by name or user ID.
-pub fn account(files: &dyn Files, name: &str) -> Option<Account> {
+pub fn find_account(files: &dyn Files, name: &str) -> Option<Account> {
     let mut all = accounts(files).into_iter();
     all.find(|account| account.name == name || account.user.id.to_string() == name)
 }
 
 /// The user's name as `ls` and `id` show it, or the ID if there is no such account.
-pub fn name_of(files: &dyn Files, user: User) -> String {
+pub fn user_name(files: &dyn Files, user: User) -> String {
     let known = accounts(files).into_iter().find(|account| account.user.id == user.id);
     known.map_or_else(|| user.id.to_string(), |account| account.name)
 }
@@ -74,7 +74,7 @@ pub fn groups(files: &dyn Files) -> Vec<GroupAccount> {
 }
 
 /// Looks up a group by name or group ID.
-pub fn group(files: &dyn Files, name: &str) -> Option<GroupAccount> {
+pub fn find_group(files: &dyn Files, name: &str) -> Option<GroupAccount> {
     groups(files).into_iter().find(|group| group.name == name || group.id.to_string() == name)
 }
 
@@ -86,7 +86,7 @@ pub fn group_name(files: &dyn Files, id: u32) -> String {
 
 /// The supplementary groups that a user gets at login, as `initgroups` finds them.
 pub fn supplementary_groups(files: &dyn Files, user: User) -> Vec<u32> {
-    let name = name_of(files, user);
+    let name = user_name(files, user);
     let own = groups(files).into_iter().filter(|group| group.members.contains(&name));
     own.map(|group| group.id).collect()
 }

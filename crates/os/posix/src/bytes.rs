@@ -6,7 +6,7 @@ use std::borrow::{Borrow, Cow};
 use std::fmt;
 use std::ops::Deref;
 
-pub use golang::strings::{carry, uncarry};
+pub use golang::strings::{decode_lossless, encode_lossless};
 
 /// A word of a command, a name or a path.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -94,11 +94,11 @@ impl fmt::Debug for ByteString {
 }
 
 /// Words as text.
-pub fn texts(words: &[ByteString]) -> Vec<String> {
+pub fn to_strings(words: &[ByteString]) -> Vec<String> {
     words.iter().map(|word| word.text().into_owned()).collect()
 }
 
 /// Joins words with spaces.
-pub fn joined(words: &[ByteString]) -> String {
+pub fn join_words(words: &[ByteString]) -> String {
     words.iter().map(ByteString::text).collect::<Vec<_>>().join(" ")
 }

@@ -5,7 +5,7 @@ use crate::process::Process;
 
 impl Process {
     /// The editor command in the first of `variables` that is set.
-    pub fn editor(&self, variables: &[&str]) -> Option<String> {
+    pub fn editor_command(&self, variables: &[&str]) -> Option<String> {
         let values = variables.iter().filter_map(|name| self.env.get(*name));
         values.map(|value| value.text().into_owned()).find(|value| !value.trim().is_empty())
     }
@@ -23,7 +23,7 @@ impl Process {
 
     /// Lets the user edit `text` in a temporary file whose name ends in `name`, with `vi` unless
     /// one of `variables` is set. Returns `None` if the file was not saved.
-    pub async fn edit_copy(
+    pub async fn edit_temp_file(
         &self,
         variables: &[&str],
         name: &str,
@@ -35,7 +35,7 @@ impl Process {
         files.write(&path, text, self.user).map_err(|error| format!("{path}: {error}"))?;
         let modified = || files.node(&path).map(|node| node.modified_us());
         let before = modified();
-        let editor = self.editor(variables).unwrap_or("vi".into());
+        let editor = self.editor_command(variables).unwrap_or("vi".into());
         let status = self.run_editor(&editor, &path).await;
         let saved = files.read(&path).ok().filter(|saved| saved != text || modified() != before);
         // The editor may have removed the file.

@@ -1,6 +1,6 @@
 //! Backslash escapes of `printf` formats, `echo -e`, `%b` and `$'...'`.
 
-use crate::bytes::uncarry;
+use crate::bytes::decode_lossless;
 
 /// The escape dialect. Dialects differ in octal escapes and in the meaning of `\c`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub struct Unescaped {
 
 /// Decodes escapes. Unknown ones are left unchanged.
 pub fn unescape(text: &str, style: Style) -> Unescaped {
-    let bytes = &uncarry(text);
+    let bytes = &decode_lossless(text);
     let (mut out, mut at) = (Vec::new(), 0);
     while at < bytes.len() {
         if bytes[at] != b'\\' || at + 1 == bytes.len() {
@@ -45,14 +45,14 @@ pub fn unescape(text: &str, style: Style) -> Unescaped {
             b'"' if style != Style::Echo => out.push(b'"'),
             b'\'' if style == Style::Ansi => out.push(b'\''),
             b'c' if style == Style::Echo => return Unescaped { bytes: out, stop: true },
-            b'x' => match digits(&bytes[at..], 16, 2) {
+            b'x' => match parse_digits(&bytes[at..], 16, 2) {
                 Some((value, used)) => {
                     out.push(value as u8);
                     at += used;
                 }
                 None => out.extend(b"\\x"),
             },
-            b'u' | b'U' => match digits(&bytes[at..], 16, if c == b'u' { 4 } else { 8 }) {
+            b'u' | b'U' => match parse_digits(&bytes[at..], 16, if c == b'u' { 4 } else { 8 }) {
                 Some((value, used)) => {
                     let c = char::from_u32(value).unwrap_or(char::REPLACEMENT_CHARACTER);
                     out.extend(c.encode_utf8(&mut [0; 4]).as_bytes());
@@ -62,7 +62,7 @@ pub fn unescape(text: &str, style: Style) -> Unescaped {
             },
             b'0'..=b'7' => {
                 let from = if c == b'0' && style == Style::Echo { at } else { at - 1 };
-                match digits(&bytes[from..], 8, 3) {
+                match parse_digits(&bytes[from..], 8, 3) {
                     Some((value, used)) => {
                         out.push(value as u8);
                         at = from + used;
@@ -76,8 +76,9 @@ pub fn unescape(text: &str, style: Style) -> Unescaped {
     Unescaped { bytes: out, stop: false }
 }
 
-fn digits(bytes: &[u8], radix: u32, most: usize) -> Option<(u32, usize)> {
-    let used = bytes.iter().take(most).take_while(|b| char::from(**b).is_digit(radix)).count();
+fn parse_digits(bytes: &[u8], radix: u32, digits_max: usize) -> Option<(u32, usize)> {
+    let used =
+        bytes.iter().take(digits_max).take_while(|b| char::from(**b).is_digit(radix)).count();
     let text = std::str::from_utf8(&bytes[..used]).ok()?;
     Some((u32::from_str_radix(text, radix).ok()?, used))
 }

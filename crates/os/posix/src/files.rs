@@ -40,11 +40,11 @@ impl Node {
     }
 
     /// Whether the mode gives `user`, who is also in `groups`, all of [`READ`], [`WRITE`] and
-    /// [`RUN`] in `access`. Programs use [`Files::access`].
-    pub fn lets(&self, user: User, groups: &[u32], access: u32) -> bool {
+    /// [`EXECUTE`] in `access`. Programs use [`Files::access`].
+    pub fn permits(&self, user: User, groups: &[u32], access: u32) -> bool {
         let is_directory = matches!(self.kind, Kind::Directory);
         if user.is_root() {
-            return access & RUN == 0 || is_directory || self.mode & 0o111 != 0;
+            return access & EXECUTE == 0 || is_directory || self.mode & 0o111 != 0;
         }
         let is_in_group = user.group == self.owner.group || groups.contains(&self.owner.group);
         let shift = if user.id == self.owner.id { 6 } else { 3 * u32::from(is_in_group) };
@@ -64,14 +64,14 @@ impl Node {
 
 pub const READ: u32 = 4;
 pub const WRITE: u32 = 2;
-pub const RUN: u32 = 1;
+pub const EXECUTE: u32 = 1;
 
 #[derive(Clone, Debug)]
 pub enum Kind {
     Directory,
     File(FileRef),
     Device(Device),
-    /// A symbolic link with its unresolved target. Only [`Files::below`] and [`Files::link`] return
+    /// A symbolic link with its unresolved target. Only [`Files::descendants`] and [`Files::symlink_node`] return
     /// links; the other methods follow them.
     Link(ByteString),
 }
@@ -103,43 +103,43 @@ pub const TOO_MANY_LINKS: FsError = "Too many levels of symbolic links";
 pub const NO_DEVICE: FsError = "No such device or address";
 
 /// The files of a machine, as far as its user may see and change them. All paths are absolute and normal
-/// ([`crate::path::normal`]).
+/// ([`crate::path::normalise`]).
 pub trait Files {
     fn node(&self, path: &[u8]) -> Result<Node, FsError>;
 
-    /// Checks for all of [`READ`], [`WRITE`] and [`RUN`] in `access`, like `access(2)`.
+    /// Checks for all of [`READ`], [`WRITE`] and [`EXECUTE`] in `access`, like `access(2)`.
     fn access(&self, path: &[u8], access: u32) -> Result<(), FsError>;
 
     /// Everything below a directory, in order of paths.
-    fn below(&self, path: &[u8]) -> Vec<(ByteString, Node)>;
+    fn descendants(&self, path: &[u8]) -> Vec<(ByteString, Node)>;
 
     /// Names in a directory, in byte order.
     fn list(&self, path: &[u8]) -> Vec<ByteString>;
 
     /// Checks that there is space for `more` bytes.
-    fn room_for(&self, more: usize) -> Result<(), FsError>;
+    fn check_space(&self, more: usize) -> Result<(), FsError>;
 
-    /// Opens a regular file or device for writing. A missing file is created, owned by `maker`.
-    fn create(&self, path: &[u8], maker: User) -> Result<Kind, FsError>;
+    /// Opens a regular file or device for writing. A missing file is created, owned by `creator`.
+    fn create(&self, path: &[u8], creator: User) -> Result<Kind, FsError>;
 
     /// Creates a file with these bytes, or overwrites the existing one.
-    fn write(&self, path: &[u8], bytes: &[u8], maker: User) -> Result<(), FsError>;
+    fn write(&self, path: &[u8], bytes: &[u8], creator: User) -> Result<(), FsError>;
 
-    fn make_dir(&self, path: &[u8], maker: User) -> Result<(), FsError>;
+    fn make_dir(&self, path: &[u8], creator: User) -> Result<(), FsError>;
 
     /// Sets when a path was changed last, microseconds since 1970.
-    fn set_time(&self, path: &[u8], modified_us: u64) -> Result<(), FsError>;
+    fn set_mtime(&self, path: &[u8], modified_us: u64) -> Result<(), FsError>;
 
     fn set_mode(&self, path: &[u8], mode: u32) -> Result<(), FsError>;
 
     /// Resolves symbolic links. The target need not exist.
-    fn real(&self, path: &[u8]) -> Result<ByteString, FsError>;
+    fn real_path(&self, path: &[u8]) -> Result<ByteString, FsError>;
 
     /// The symbolic link at `path`, if there is one, without following it.
-    fn link(&self, path: &[u8]) -> Option<Node>;
+    fn symlink_node(&self, path: &[u8]) -> Option<Node>;
 
     /// Makes a symbolic link.
-    fn make_link(&self, path: &[u8], target: &[u8], maker: User) -> Result<(), FsError>;
+    fn make_symlink(&self, path: &[u8], target: &[u8], creator: User) -> Result<(), FsError>;
 
     /// Sets the owner and the group. A link in the last component is not followed.
     fn set_owner(&self, path: &[u8], owner: User) -> Result<(), FsError>;
@@ -169,10 +169,10 @@ pub trait Files {
     }
 
     /// Opens a path for reading.
-    fn readable(&self, path: &[u8]) -> Result<Kind, FsError>;
+    fn open_for_read(&self, path: &[u8]) -> Result<Kind, FsError>;
 
     fn read(&self, path: &[u8]) -> Result<Vec<u8>, FsError> {
-        match self.readable(path)? {
+        match self.open_for_read(path)? {
             Kind::Directory => Err(IS_DIRECTORY),
             Kind::File(file) => Ok(file.borrow().bytes.clone()),
             Kind::Device(_) | Kind::Link(_) => Ok(Vec::new()),
@@ -180,16 +180,16 @@ pub trait Files {
     }
 
     /// Makes a directory and its parents.
-    fn make_dirs(&self, path: &[u8], maker: User) -> Result<(), FsError> {
+    fn make_dirs(&self, path: &[u8], creator: User) -> Result<(), FsError> {
         let mut missing: Vec<&[u8]> = ancestors(path).filter(|path| !self.exists(path)).collect();
         missing.reverse();
         for dir in missing {
-            self.make_dir(dir, maker)?;
+            self.make_dir(dir, creator)?;
         }
         match self.kind(path) {
             Ok(Kind::Directory) => Ok(()),
             Ok(_) => Err(EXISTS),
-            Err(_) => self.make_dir(path, maker),
+            Err(_) => self.make_dir(path, creator),
         }
     }
 }

@@ -29,13 +29,13 @@ impl Spec {
             self.alternate |= c == '#';
             text = &text[1..];
         }
-        let (width, rest) = Self::number(text, args);
+        let (width, rest) = Self::parse_number(text, args);
         let width = width.unwrap_or(0);
         self.left |= width < 0;
         self.width = usize::try_from(width.unsigned_abs()).map_or(WIDTH_MAX, |w| w.min(WIDTH_MAX));
         text = rest;
         if let Some(rest) = text.strip_prefix('.') {
-            let (precision, rest) = Self::number(rest, args);
+            let (precision, rest) = Self::parse_number(rest, args);
             let precision = usize::try_from(precision.unwrap_or(0)).ok();
             self.precision = precision.map(|precision| precision.min(WIDTH_MAX));
             text = rest;
@@ -43,7 +43,7 @@ impl Spec {
         text.trim_start_matches(['l', 'h', 'j', 'z', 't', 'L'])
     }
 
-    fn number<'a>(text: &'a str, args: &mut &[String]) -> (Option<i64>, &'a str) {
+    fn parse_number<'a>(text: &'a str, args: &mut &[String]) -> (Option<i64>, &'a str) {
         if let Some(rest) = text.strip_prefix('*') {
             let value = args.split_first().and_then(|(first, others)| {
                 *args = others;
@@ -56,7 +56,7 @@ impl Spec {
     }
 
     /// A text, cut to the precision and padded to the width.
-    pub fn pad(&self, text: &[u8], out: &mut Vec<u8>) {
+    pub fn write_text(&self, text: &[u8], out: &mut Vec<u8>) {
         let text = &text[..self.precision.unwrap_or(text.len()).min(text.len())];
         let fill = self.width.saturating_sub(text.len());
         if !self.left {
@@ -69,10 +69,11 @@ impl Spec {
     }
 
     /// Writes the sign and digits, padded to the width, with leading zeros if `zeros` is set.
-    fn filled(&self, sign: &str, digits: &str, zeros: bool, out: &mut Vec<u8>) {
-        let least = if zeros && !self.left { self.width.saturating_sub(sign.len()) } else { 0 };
+    fn write_padded_number(&self, sign: &str, digits: &str, zeros: bool, out: &mut Vec<u8>) {
+        let digits_min =
+            if zeros && !self.left { self.width.saturating_sub(sign.len()) } else { 0 };
         let spec = Spec { precision: None, ..self.clone() };
-        spec.pad(format!("{sign}{}", zero_padded(digits, least)).as_bytes(), out);
+        spec.write_text(format!("{sign}{}", pad_with_zeros(digits, digits_min)).as_bytes(), out);
     }
 
     fn sign(&self, is_negative: bool) -> &'static str {
@@ -84,7 +85,7 @@ impl Spec {
         }
     }
 
-    pub fn integer(&self, conversion: char, value: i64, out: &mut Vec<u8>) {
+    pub fn write_integer(&self, conversion: char, value: i64, out: &mut Vec<u8>) {
         let prefix = |text| if self.alternate && value != 0 { text } else { "" };
         let (sign, digits) = match conversion {
             'x' => (prefix("0x"), format!("{value:x}")),
@@ -93,13 +94,18 @@ impl Spec {
             'u' => ("", (value as u64).to_string()),
             _ => (self.sign(value < 0), value.unsigned_abs().to_string()),
         };
-        let least = self.precision.unwrap_or(0);
+        let digits_min = self.precision.unwrap_or(0);
         let digits = if value == 0 && self.precision == Some(0) { String::new() } else { digits };
-        self.filled(sign, &zero_padded(&digits, least), self.zero && self.precision.is_none(), out);
+        self.write_padded_number(
+            sign,
+            &pad_with_zeros(&digits, digits_min),
+            self.zero && self.precision.is_none(),
+            out,
+        );
     }
 
     /// `f`, `e` and `g`, in both cases.
-    pub fn float(&self, conversion: char, value: f64, out: &mut Vec<u8>) {
+    pub fn write_float(&self, conversion: char, value: f64, out: &mut Vec<u8>) {
         let digits = self.precision.unwrap_or(6).min(DIGITS_MAX);
         let sign = self.sign(value.is_sign_negative() && !value.is_nan());
         let size = value.abs();
@@ -108,17 +114,17 @@ impl Spec {
         } else {
             match conversion.to_ascii_lowercase() {
                 'f' => format!("{size:.digits$}"),
-                'e' => scientific(size, digits),
-                _ => self.general(size, digits.max(1)),
+                'e' => format_scientific(size, digits),
+                _ => self.format_general(size, digits.max(1)),
             }
         };
         let text = if conversion.is_ascii_uppercase() { text.to_uppercase() } else { text };
-        self.filled(sign, &text, self.zero && size.is_finite(), out);
+        self.write_padded_number(sign, &text, self.zero && size.is_finite(), out);
     }
 
     /// `%g`: `digits` significant digits in fixed or scientific notation, without trailing zeros.
-    fn general(&self, size: f64, digits: usize) -> String {
-        let exponent: i32 = match scientific(size, digits - 1).rsplit_once('e') {
+    fn format_general(&self, size: f64, digits: usize) -> String {
+        let exponent: i32 = match format_scientific(size, digits - 1).rsplit_once('e') {
             Some((_, exponent)) => exponent.parse().unwrap_or(0),
             None => 0,
         };
@@ -127,7 +133,7 @@ impl Spec {
             false => text,
         };
         if exponent < -4 || exponent >= digits as i32 {
-            let text = scientific(size, digits - 1);
+            let text = format_scientific(size, digits - 1);
             let (number, exponent) = text.split_once('e').unwrap_or((&text, "+00"));
             return format!("{}e{exponent}", trimmed(number.into()));
         }
@@ -137,7 +143,7 @@ impl Spec {
 }
 
 /// `1.500000e+00`.
-fn scientific(size: f64, digits: usize) -> String {
+fn format_scientific(size: f64, digits: usize) -> String {
     let text = format!("{size:.digits$e}");
     let (number, exponent) = text.split_once('e').unwrap_or((&text, "0"));
     let (sign, exponent) = exponent.strip_prefix('-').map_or(('+', exponent), |rest| ('-', rest));
@@ -145,8 +151,8 @@ fn scientific(size: f64, digits: usize) -> String {
 }
 
 /// Rust's own padding panics beyond 65,535 characters.
-fn zero_padded(digits: &str, least: usize) -> String {
-    "0".repeat(least.saturating_sub(digits.len())) + digits
+fn pad_with_zeros(digits: &str, digits_min: usize) -> String {
+    "0".repeat(digits_min.saturating_sub(digits.len())) + digits
 }
 
 #[cfg(test)]
@@ -171,7 +177,7 @@ mod tests {
         ] {
             let (mut spec, mut out) = (Spec::default(), Vec::new());
             let rest = spec.parse(format, &mut &[][..]);
-            spec.float(rest.chars().next().unwrap_or('f'), value, &mut out);
+            spec.write_float(rest.chars().next().unwrap_or('f'), value, &mut out);
             assert_eq!(String::from_utf8_lossy(&out), expected, "{format} {value}");
         }
         for (format, value, expected) in [
@@ -184,7 +190,7 @@ mod tests {
         ] {
             let (mut spec, mut out) = (Spec::default(), Vec::new());
             let rest = spec.parse(format, &mut &[][..]);
-            spec.integer(rest.chars().next().unwrap_or('d'), value, &mut out);
+            spec.write_integer(rest.chars().next().unwrap_or('d'), value, &mut out);
             assert_eq!(String::from_utf8_lossy(&out), expected, "{format} {value}");
         }
     }

@@ -26,7 +26,7 @@ pub enum Fd {
     Keyboard(Rc<dyn Kernel>),
     Reader(PipeReader),
     /// A pipe that counts as a terminal: the input of a remote interactive session.
-    Typed(PipeReader),
+    TerminalPipe(PipeReader),
     Writer(PipeWriter),
     File(Rc<OpenFile>),
     /// A connection from `/dev/tcp`. It only shows that the port is open, and carries no data.
@@ -66,7 +66,7 @@ impl Fd {
     /// Like `isatty`.
     pub fn is_terminal(&self) -> bool {
         match self {
-            Fd::Keyboard(_) | Fd::Typed(_) => true,
+            Fd::Keyboard(_) | Fd::TerminalPipe(_) => true,
             Fd::Console { kernel, .. } => kernel.is_terminal(),
             _ => false,
         }
@@ -99,7 +99,7 @@ impl Fd {
                 words.take(max_bytes).collect()
             }
             Fd::Keyboard(kernel) => kernel.read_line(max_bytes).await,
-            Fd::Reader(pipe) | Fd::Typed(pipe) => pipe.read(max_bytes).await,
+            Fd::Reader(pipe) | Fd::TerminalPipe(pipe) => pipe.read(max_bytes).await,
             Fd::File(open) => {
                 let file = open.file.borrow();
                 let start = open.offset.get().min(file.bytes.len());
@@ -114,7 +114,7 @@ impl Fd {
         match self {
             Fd::Null | Fd::Zero | Fd::Random(_) => Ok(()),
             Fd::Full => Err(WriteError::NoSpace),
-            Fd::Reader(_) | Fd::Typed(_) => Err(WriteError::BadDescriptor),
+            Fd::Reader(_) | Fd::TerminalPipe(_) => Err(WriteError::BadDescriptor),
             Fd::Console { kernel, stderr } => {
                 print(&**kernel, *stderr, bytes).await;
                 Ok(())
@@ -145,7 +145,7 @@ async fn print(kernel: &dyn Kernel, stderr: bool, bytes: &[u8]) {
 
 impl OpenFile {
     fn write(&self, bytes: &[u8]) -> Result<(), WriteError> {
-        self.kernel.room_for(bytes.len()).map_err(|_| WriteError::NoSpace)?;
+        self.kernel.check_space(bytes.len()).map_err(|_| WriteError::NoSpace)?;
         let mut file = self.file.borrow_mut();
         let start = if self.append { file.bytes.len() } else { self.offset.get() };
         let end = start + bytes.len();
@@ -162,33 +162,33 @@ impl OpenFile {
 /// The file descriptors of a process, or of one command within a shell.
 ///
 /// A command's redirections form a layer over those of the enclosing commands, and `exec` writes
-/// through to the layer below ([`Io::keep`]). A clone is an independent table, as after `fork`.
+/// through to the layer below ([`Io::persist_redirections`]). A clone is an independent table, as after `fork`.
 pub struct Io {
-    layer: Rc<Layer>,
+    layer: Rc<FdLayer>,
 }
 
 #[derive(Default)]
-struct Layer {
+struct FdLayer {
     /// `None` marks a closed descriptor.
     fds: RefCell<BTreeMap<u32, Option<Fd>>>,
-    below: Option<Rc<Layer>>,
+    parent: Option<Rc<FdLayer>>,
 }
 
-impl Layer {
+impl FdLayer {
     /// Adds the descriptors visible from this layer that `fds` does not have yet.
-    fn collect(&self, fds: &mut BTreeMap<u32, Option<Fd>>) {
+    fn collect_fds(&self, fds: &mut BTreeMap<u32, Option<Fd>>) {
         for (fd, to) in self.fds.borrow().iter() {
             fds.entry(*fd).or_insert_with(|| to.clone());
         }
-        if let Some(below) = &self.below {
-            below.collect(fds);
+        if let Some(below) = &self.parent {
+            below.collect_fds(fds);
         }
     }
 
     /// Changes a descriptor where it was last redirected, or for the whole process.
-    fn change(&self, fd: u32, to: Option<Fd>) {
-        match &self.below {
-            Some(below) if !self.fds.borrow().contains_key(&fd) => below.change(fd, to),
+    fn set_fd(&self, fd: u32, to: Option<Fd>) {
+        match &self.parent {
+            Some(below) if !self.fds.borrow().contains_key(&fd) => below.set_fd(fd, to),
             _ => drop(self.fds.borrow_mut().insert(fd, to)),
         }
     }
@@ -197,8 +197,8 @@ impl Layer {
 impl Clone for Io {
     fn clone(&self) -> Io {
         let mut fds = BTreeMap::new();
-        self.layer.collect(&mut fds);
-        Io { layer: Rc::new(Layer { fds: RefCell::new(fds), below: None }) }
+        self.layer.collect_fds(&mut fds);
+        Io { layer: Rc::new(FdLayer { fds: RefCell::new(fds), parent: None }) }
     }
 }
 
@@ -214,31 +214,31 @@ impl Io {
 
     /// Like [`Io::console`], with the keyboard as standard input.
     pub fn terminal(kernel: &Rc<dyn Kernel>) -> Io {
-        Io::console(kernel).with(0, Fd::Keyboard(kernel.clone()))
+        Io::console(kernel).with_fd(0, Fd::Keyboard(kernel.clone()))
     }
 
     /// Adds a layer for a command's redirections.
-    pub fn over(&self) -> Io {
-        let below = Some(self.layer.clone());
-        Io { layer: Rc::new(Layer { fds: RefCell::default(), below }) }
+    pub fn with_new_layer(&self) -> Io {
+        let parent = Some(self.layer.clone());
+        Io { layer: Rc::new(FdLayer { fds: RefCell::default(), parent }) }
     }
 
     /// Applies this command's redirections permanently to its shell, as `exec` does.
-    pub fn keep(&self) {
-        if let Some(below) = &self.layer.below {
+    pub fn persist_redirections(&self) {
+        if let Some(below) = &self.layer.parent {
             for (fd, to) in self.layer.fds.take() {
-                below.change(fd, to);
+                below.set_fd(fd, to);
             }
         }
     }
 
     /// Closes all descriptors of the command and its shell after a program has replaced the shell.
     /// Otherwise the unused copies would keep pipe readers from seeing end of file.
-    pub fn forget(&self) {
+    pub fn close_all(&self) {
         let mut layer = Some(&self.layer);
         while let Some(this) = layer {
             this.fds.borrow_mut().clear();
-            layer = this.below.as_ref();
+            layer = this.parent.as_ref();
         }
     }
 
@@ -248,7 +248,7 @@ impl Io {
             if let Some(to) = layer.fds.borrow().get(&fd) {
                 return to.clone();
             }
-            layer = layer.below.as_ref()?;
+            layer = layer.parent.as_ref()?;
         }
     }
 
@@ -261,7 +261,7 @@ impl Io {
     }
 
     /// A copy for another process, with one descriptor replaced.
-    pub fn with(&self, fd: u32, to: Fd) -> Io {
+    pub fn with_fd(&self, fd: u32, to: Fd) -> Io {
         let mut io = self.clone();
         io.set(fd, to);
         io

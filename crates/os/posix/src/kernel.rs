@@ -8,7 +8,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll};
 
 use actor::firewall::Firewall;
-use actor::{MemberEnd, MemberNews, MemberStart, Volume};
+use actor::{MemberEnd, MemberEvent, MemberStart, Volume};
 use bytes::Bytes;
 use executor::{Clock, Executor, TaskId};
 use member_config::DiskFile;
@@ -19,18 +19,20 @@ use session_input::editor::{Launch, Reply, Request};
 
 use crate::attributes::Attributes;
 use crate::bytes::ByteString;
+use crate::extensions::Extensions;
 use crate::files::Files;
 use crate::future::LocalFuture;
 use crate::process::Process;
-use crate::residents::Residents;
-use crate::root::Root;
+use crate::root::ContainerRoot;
 use crate::signals::Processes;
 use crate::user::User;
 
 /// A view of a machine, combining all subsystems.
 ///
 /// A view is specific to a user, a terminal and a program release, so one machine has many kernels.
-pub trait Kernel: Files + Processes + Time + Terminal + Sockets + DataDirs + Members + Lab {
+pub trait Kernel:
+    Files + Processes + Time + Terminal + Sockets + DataDirs + Members + LabServices
+{
     /// The name that `hostname` prints.
     fn name(&self) -> &str;
 
@@ -38,7 +40,7 @@ pub trait Kernel: Files + Processes + Time + Terminal + Sockets + DataDirs + Mem
     fn programs(&self) -> &dyn Programs;
 
     /// The machine's long-lived components, such as the service manager.
-    fn residents(&self) -> &Residents;
+    fn extensions(&self) -> &Extensions;
 
     /// The user of this view.
     fn user(&self) -> User;
@@ -58,7 +60,7 @@ pub trait Kernel: Files + Processes + Time + Terminal + Sockets + DataDirs + Mem
     fn as_release(&self, release: Release) -> Rc<dyn Kernel>;
 
     /// The same machine with a container's root file system.
-    fn as_container(&self, root: Rc<Root>) -> Rc<dyn Kernel>;
+    fn as_container(&self, root: Rc<ContainerRoot>) -> Rc<dyn Kernel>;
 
     /// The view for process `pid`, which owns the ports and connections opened through it.
     fn as_process(&self, pid: u32) -> Rc<dyn Kernel>;
@@ -76,13 +78,13 @@ pub trait Time {
     fn epoch_us(&self) -> u64;
 
     /// Adjusts the wall clock. Timers are not affected.
-    fn move_clock(&self, by_us: i64);
+    fn adjust_wall_clock(&self, by_us: i64);
 
     fn random_u64(&self) -> u64;
 
     /// Accounts for one loop iteration. Returns the CPU time to charge for it and earlier
     /// iterations.
-    fn step_us(&self) -> Micros;
+    fn charge_step_us(&self) -> Micros;
 }
 
 /// The terminal, or the console of a machine without one.
@@ -97,7 +99,7 @@ pub trait Terminal {
     fn read_line(&self, max_bytes: usize) -> LocalFuture<'_, Vec<u8>>;
 
     /// Switches the user to a console of `machine` until that console exits.
-    fn follow(&self, machine: &str, console: u16);
+    fn attach_console(&self, machine: &str, console: u16);
 }
 
 /// How a call or a stream can end.
@@ -126,7 +128,7 @@ pub trait Sockets {
     ) -> LocalFuture<'static, CallResult>;
 
     /// Opens a stream. Dropping it cancels it.
-    fn open(&self, address: &str, method: &str, metadata: Metadata) -> Box<dyn Stream>;
+    fn open_stream(&self, address: &str, method: &str, metadata: Metadata) -> Box<dyn Stream>;
 
     /// Listens on `address` until the listener is dropped. `127.0.0.1:10248` binds one address and
     /// `:6443` all.
@@ -163,13 +165,13 @@ pub struct Socket {
 /// A port at which a program listens.
 pub trait Listener {
     /// Accepts the next incoming call.
-    fn accept(&self) -> LocalFuture<'_, Box<dyn Caller>>;
+    fn accept(&self) -> LocalFuture<'_, Box<dyn IncomingCall>>;
 }
 
 /// An incoming call or stream. Dropping it ends it.
-pub trait Caller {
+pub trait IncomingCall {
     /// The name of the machine that it comes from.
-    fn from(&self) -> &str;
+    fn peer_name(&self) -> &str;
 
     fn method(&self) -> &str;
 
@@ -182,10 +184,10 @@ pub trait Caller {
     fn send(&self, message: Bytes);
 
     /// The next message of a stream; None once there will be no more.
-    fn next(&self) -> LocalFuture<'_, Option<Bytes>>;
+    fn next_message(&self) -> LocalFuture<'_, Option<Bytes>>;
 
     /// Resolves when the caller has disconnected.
-    fn gone(&self) -> LocalFuture<'_, ()>;
+    fn until_disconnected(&self) -> LocalFuture<'_, ()>;
 
     /// Answers the call, or ends the stream.
     fn end(&self, result: Result<Bytes, Status>);
@@ -215,16 +217,16 @@ pub trait DataDirs {
     fn fetch_data_dirs<'a>(&'a self, paths: &'a [ByteString]) -> LocalFuture<'a, ()>;
 
     /// Marks all data directories as possibly changed, for redirections shared by several commands.
-    fn touch_data_dirs(&self);
+    fn mark_data_dirs_dirty(&self);
 
     /// Writes back a command's changes.
-    fn return_data_dirs(&self);
+    fn write_back_data_dirs(&self);
 
     /// The root file system, followed by the data directories that have limited space.
     fn volumes(&self) -> LocalFuture<'_, Vec<Volume>>;
 
     /// Resolves once no running member has locked the database at or below `path`.
-    fn data_dir_is_free<'a>(&'a self, path: &'a [u8]) -> LocalFuture<'a, ()>;
+    fn until_data_dir_unlocked<'a>(&'a self, path: &'a [u8]) -> LocalFuture<'a, ()>;
 }
 
 /// Members of etcd that run as processes of this machine.
@@ -236,17 +238,17 @@ pub trait Members {
 /// A member started by a process. Resolves when the member exits.
 pub trait RunningMember: Future<Output = MemberEnd> + Unpin {
     /// Polls for the member's next event.
-    fn poll_news(&self, cx: &Context<'_>) -> Poll<MemberNews>;
+    fn poll_event(&self, cx: &Context<'_>) -> Poll<MemberEvent>;
 
     /// SIGTERM.
     fn stop(&self);
 }
 
 /// The jq interpreter in an external module. An error explains why the module is unavailable.
-pub type Jq = std::rc::Rc<dyn Fn(&jq::Request) -> Result<jq::Answer, String>>;
+pub type Jq = std::rc::Rc<dyn Fn(&jq::Request) -> Result<jq::Response, String>>;
 
 /// Facilities that a real machine lacks: the surrounding lab and its user.
-pub trait Lab {
+pub trait LabServices {
     /// The session's seed, which its members share.
     fn seed(&self) -> u64;
 
@@ -259,10 +261,10 @@ pub trait Lab {
     }
 
     /// Asks for a session of another release in place of this one.
-    fn want_profile(&self, profile: Profile);
+    fn request_profile(&self, profile: Profile);
 
     /// Runs a `lab` command. Returns its output or a one-line error.
-    fn act(&self, action: Action) -> LocalFuture<'_, Result<String, String>>;
+    fn run_action(&self, action: Action) -> LocalFuture<'_, Result<String, String>>;
 
     /// Opens `text` in the editor, whose requests go to `serve` while it is open. Returns the text
     /// to save, if the editor closed with one.
@@ -280,7 +282,7 @@ pub trait Lab {
 
 /// Why a program cannot be started at all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NotStarted {
+pub enum SpawnError {
     /// No such name in PATH.
     NotInPath,
     /// The path does not exist or is not a file. Holds the C library's message.
@@ -293,7 +295,7 @@ pub trait Programs {
     fn locate(&self, kernel: &dyn Kernel, path: &str, name: &str) -> Option<String>;
 
     /// Checks that the process's arguments name a program that can be started.
-    fn startable(&self, process: &Process) -> Result<(), NotStarted>;
+    fn check_startable(&self, process: &Process) -> Result<(), SpawnError>;
 
     /// Runs the program and returns its exit status, or reports why it cannot be started.
     fn run(&self, process: Process) -> LocalFuture<'static, i32>;
@@ -312,8 +314,8 @@ impl dyn Kernel + '_ {
     pub fn spawn(&self, work: impl Future<Output = ()> + 'static) -> TaskId {
         // Box first: the wrapper would store the future twice, and a server's is tens of kilobytes.
         let work: LocalFuture<'static, ()> = Box::pin(work);
-        match self.own() {
-            Some(proc) => self.executor().spawn(proc.thread(work)),
+        match self.current_process() {
+            Some(proc) => self.executor().spawn(proc.run_thread(work)),
             None => self.executor().spawn(work),
         }
     }
@@ -334,8 +336,8 @@ impl dyn Kernel + '_ {
     }
 
     /// Accounts for one step of a loop.
-    pub async fn step(&self) {
-        let took_us = self.step_us();
+    pub async fn charge_step(&self) {
+        let took_us = self.charge_step_us();
         if took_us > 0 {
             self.sleep_us(took_us).await;
         }

@@ -4,7 +4,7 @@
 //! A program is a function of a [`Process`]: arguments, environment, working directory, user, file
 //! descriptors and machine. It sees the machine as a [`Kernel`], which has one small trait per
 //! subsystem: [`Files`], [`Processes`], [`Time`], [`Terminal`], [`Sockets`], [`DataDirs`],
-//! [`Members`], [`Lab`]. It starts other programs through [`Programs`], so tools depend neither on
+//! [`Members`], [`LabServices`]. It starts other programs through [`Programs`], so tools depend neither on
 //! each other nor on the shell.
 //!
 //! Words, arguments and paths are bytes ([`ByteString`]); tools that work on text convert them.
@@ -14,16 +14,17 @@
 
 mod accounts;
 mod attributes;
-mod bell;
 mod bytes;
 mod editor;
 pub mod escape;
+mod extensions;
 mod files;
 mod format;
 mod future;
 mod io;
 mod kernel;
 pub mod limits;
+mod notify;
 mod options;
 pub mod path;
 pub mod pattern;
@@ -31,7 +32,6 @@ mod process;
 mod program_file;
 mod reader;
 pub mod regex;
-mod residents;
 mod root;
 mod signals;
 mod units;
@@ -39,26 +39,30 @@ mod user;
 pub mod ustar;
 
 pub use accounts::{
-    Account, GROUP, GroupAccount, PASSWD, USUAL_PATH, account, accounts, group, group_name, groups,
-    name_of, supplementary_groups,
+    Account, DEFAULT_PATH, GROUP, GroupAccount, PASSWD, accounts, find_account, find_group,
+    group_name, groups, supplementary_groups, user_name,
 };
 pub use attributes::{Access, Attributes};
-pub use bell::Bell;
-pub use bytes::{ByteString, carry, joined, texts, uncarry};
+pub use bytes::{ByteString, decode_lossless, encode_lossless, join_words, to_strings};
+pub use extensions::Extensions;
 pub use files::*;
 pub use format::Spec;
 pub use future::LocalFuture;
 pub use io::{Fd, Io, WriteError};
 pub use kernel::{
-    ADDRESS_IN_USE, BindError, CallResult, Caller, DataDirs, Jq, Kernel, Lab, Listener, Members,
-    NO_SUCH_ADDRESS, NotStarted, Programs, RunningMember, Socket, Sockets, Stream, Terminal, Time,
+    ADDRESS_IN_USE, BindError, CallResult, DataDirs, IncomingCall, Jq, Kernel, LabServices,
+    Listener, Members, NO_SUCH_ADDRESS, Programs, RunningMember, Socket, Sockets, SpawnError,
+    Stream, Terminal, Time,
 };
-pub use options::{Effect, Given, Opt, Options, Refused, Takes, flag, maybe, usual_refusal, value};
+pub use notify::Notify;
+pub use options::{
+    HasArg, Opt, OptionError, OptionSupport, Options, ParsedArgs, coreutils_option_error, flag,
+    optional_value, value,
+};
 pub use process::{DEPTH_MAX, Env, Exit, Process, Program, ToolResult};
-pub use program_file::{Preinstalled, ProgramFile, is_foreign_program};
+pub use program_file::{PreinstalledPrograms, ProgramFile, is_foreign_program};
 pub use reader::Reader;
-pub use residents::Residents;
-pub use root::{Mount, Root};
+pub use root::{ContainerRoot, Mount};
 pub use signals::*;
-pub use units::{byte_count, duration_us, format_date, format_time};
+pub use units::{format_date, format_time, parse_byte_count, parse_duration_us};
 pub use user::User;

@@ -14,7 +14,7 @@ pub struct Limit {
 
 impl Limit {
     /// The maximum as the manual writes it: `64 MiB`, `100,000`.
-    pub fn shown(self) -> String {
+    pub fn format_max(self) -> String {
         match self.max {
             max if self.is_bytes && max >= 1 << 20 => format!("{} MiB", max >> 20),
             max if self.is_bytes => format!("{} KiB", max >> 10),
@@ -23,14 +23,14 @@ impl Limit {
     }
 
     /// The error message, without the program's name.
-    pub fn exceeded(self) -> String {
-        format!("the lab's limit on {} ({}) was reached", self.name, self.shown())
+    pub fn exceeded_error(self) -> String {
+        format!("the lab's limit on {} ({}) was reached", self.name, self.format_max())
     }
 
     /// # Errors
     /// The message, if `amount` is more than the maximum.
     pub fn check(self, amount: usize) -> Result<(), String> {
-        if amount > self.max { Err(self.exceeded()) } else { Ok(()) }
+        if amount > self.max { Err(self.exceeded_error()) } else { Ok(()) }
     }
 }
 
@@ -41,11 +41,11 @@ fn with_commas(number: usize) -> String {
     }
 }
 
-const fn count(name: &'static str, max: usize) -> Limit {
+const fn count_limit(name: &'static str, max: usize) -> Limit {
     Limit { name, max, is_bytes: false }
 }
 
-const fn bytes(name: &'static str, max: usize) -> Limit {
+const fn byte_limit(name: &'static str, max: usize) -> Limit {
     Limit { name, max, is_bytes: true }
 }
 
@@ -59,50 +59,50 @@ macro_rules! limits {
 
 limits! {
     /// Includes any data directory that a command has read. Further writes fail with `ENOSPC`.
-    FILES = bytes("the size of all files on a machine", 64 << 20);
+    FILES = byte_limit("the size of all files on a machine", 64 << 20);
     /// Each takes about half a megabyte of the page's memory.
-    PODS = count("pods", 500);
+    PODS = count_limit("pods", 500);
     /// The shell checks it whenever it forks. Other programs run one child at a time.
-    PROCESSES = count("processes on a machine", 2_000);
+    PROCESSES = count_limit("processes on a machine", 2_000);
     /// Each compound command, `eval`, subshell and script counts. Nested futures are polled
     /// recursively, so this must fit the 1 MiB stack of a wasm module.
-    NESTING = count("nested commands and scripts", 52);
+    NESTING = count_limit("nested commands and scripts", 52);
     /// Deep calls run in further tasks, so they do not depend on the size of the stack.
-    FUNCTION_CALLS = count("nested function calls", 1_000);
+    FUNCTION_CALLS = count_limit("nested function calls", 1_000);
     /// For the recursive parsers of the shell and awk.
-    SYNTAX_NESTING = count("nested syntax", 40);
+    SYNTAX_NESTING = count_limit("nested syntax", 40);
     /// Includes variables that refer to other variables.
-    ARITHMETIC_NESTING = count("nested arithmetic", 100);
+    ARITHMETIC_NESTING = count_limit("nested arithmetic", 100);
     /// Aliases can refer to each other.
-    ALIASES = count("alias expansions in one text", 100);
+    ALIASES = count_limit("alias expansions in one text", 100);
     /// One word, variable or command substitution, awk's strings and sed's buffers.
-    STRING = bytes("the size of one string", 16 << 20);
+    STRING = byte_limit("the size of one string", 16 << 20);
     /// Of a shell or of awk. Each value counts as [`VALUE_OVERHEAD_BYTES`] more than its length.
-    VARIABLES = bytes("the size of all variables", 64 << 20);
+    VARIABLES = byte_limit("the size of all variables", 64 << 20);
     /// A fork copies the variables.
-    SUBSHELL_VARIABLES = bytes("the size of the variables of all subshells", 256 << 20);
-    WORDS = count("words in one command", 1_000_000);
-    BRACE_WORDS = count("words from one brace expansion", 100_000);
+    SUBSHELL_VARIABLES = byte_limit("the size of the variables of all subshells", 256 << 20);
+    WORDS = count_limit("words in one command", 1_000_000);
+    BRACE_WORDS = count_limit("words from one brace expansion", 100_000);
     /// bash's default.
-    HISTORY = count("lines in the history", 500);
+    HISTORY = count_limit("lines in the history", 500);
     /// For a program that needs all of a pipe's data, or a whole line, at once.
-    INPUT = bytes("input held in memory", 64 << 20);
+    INPUT = byte_limit("input held in memory", 64 << 20);
     /// Each line costs far more memory than a short line's text.
-    LINES = count("lines held in memory", 1_000_000);
+    LINES = count_limit("lines held in memory", 1_000_000);
     /// A sed script can loop for ever without reading a line.
-    SED_STEPS = count("sed commands for one line", 1_000_000);
-    AWK_FIELDS = count("awk fields", 100_000);
+    SED_STEPS = count_limit("sed commands for one line", 1_000_000);
+    AWK_FIELDS = count_limit("awk fields", 100_000);
     /// The syntax tree is evaluated recursively.
-    OPERATORS = count("operators in one awk or yq expression", 100);
+    OPERATORS = count_limit("operators in one awk or yq expression", 100);
     /// For `grep -P`, which backtracks.
-    REGEX_STEPS = count("Perl regex steps for one match", 1_000_000);
-    YAML_NESTING = count("nested YAML in yq", 100);
+    REGEX_STEPS = count_limit("Perl regex steps for one match", 1_000_000);
+    YAML_NESTING = count_limit("nested YAML in yq", 100);
     /// The jq crate defines these three, because it is also built alone as a wasm module.
-    JQ_PROGRAM = bytes("the size of a jq program", jq::PROGRAM_BYTES_MAX);
-    JQ_STEPS = count("jq steps", jq::STEPS_MAX as usize);
-    JQ_OUTPUT = bytes("jq output", jq::OUT_BYTES_MAX);
+    JQ_PROGRAM = byte_limit("the size of a jq program", jq::PROGRAM_BYTES_MAX);
+    JQ_STEPS = count_limit("jq steps", jq::STEPS_MAX as usize);
+    JQ_OUTPUT = byte_limit("jq output", jq::OUT_BYTES_MAX);
     /// Keeps an endless command from blocking `etcd-lab sh` for ever.
-    SCRIPT_HOURS = count("hours of virtual time for one script", 25);
+    SCRIPT_HOURS = count_limit("hours of virtual time for one script", 25);
 }
 
 /// The approximate memory that a variable or an array element needs besides its text.
@@ -116,7 +116,7 @@ mod tests {
     fn the_manual_states_every_limit() {
         let manual = include_str!("../../../../docs/limits.md");
         for limit in ALL {
-            let row = format!("| {} | {} |", limit.name, limit.shown());
+            let row = format!("| {} | {} |", limit.name, limit.format_max());
             assert!(manual.to_lowercase().contains(&row.to_lowercase()), "{row}");
         }
     }

@@ -3,7 +3,7 @@
 use crate::bytes::ByteString;
 
 /// Makes a path absolute and removes `.`, `..` and doubled slashes.
-pub fn normal(cwd: &[u8], path: impl AsRef<[u8]>) -> ByteString {
+pub fn normalise(cwd: &[u8], path: impl AsRef<[u8]>) -> ByteString {
     let path = path.as_ref();
     let above = if path.starts_with(b"/") { &[] } else { cwd };
     let mut parts: Vec<&[u8]> = Vec::new();
@@ -50,15 +50,15 @@ pub fn is_within(path: &[u8], directory: &[u8]) -> bool {
 
 /// The paths that a command's arguments may refer to. Includes the working directory if there are
 /// no operands.
-pub fn meant(cwd: &[u8], words: &[ByteString]) -> Vec<ByteString> {
+pub fn referenced_paths(cwd: &[u8], words: &[ByteString]) -> Vec<ByteString> {
     let word = |word: &ByteString| {
         // `--data-dir=x` and `VAR=x`.
         let value = word.rsplit(|byte| *byte == b'=').next().unwrap_or(word);
-        normal(cwd, value)
+        normalise(cwd, value)
     };
     let mut paths: Vec<ByteString> = words.iter().map(word).collect();
     if words.iter().all(|word| word.starts_with(b"-")) {
-        paths.push(normal(cwd, "."));
+        paths.push(normalise(cwd, "."));
     }
     paths
 }
@@ -69,12 +69,12 @@ mod tests {
 
     #[test]
     fn arguments_resolve_to_candidate_paths() {
-        let meant = |words: &[&str]| {
+        let paths_of = |words: &[&str]| {
             let words: Vec<ByteString> = words.iter().map(|word| (*word).into()).collect();
-            super::meant(b"/root", &words)
+            super::referenced_paths(b"/root", &words)
         };
-        let paths = meant(&["--data-dir=x", "snap.db", "-w"]);
+        let paths = paths_of(&["--data-dir=x", "snap.db", "-w"]);
         assert_eq!(paths, ["/root/x", "/root/snap.db", "/root/-w"]);
-        assert_eq!(meant(&["-l"]), ["/root/-l", "/root"]);
+        assert_eq!(paths_of(&["-l"]), ["/root/-l", "/root"]);
     }
 }

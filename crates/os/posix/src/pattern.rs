@@ -38,7 +38,7 @@ fn matches_chars(pattern: &[char], text: &[char]) -> bool {
 fn matches_one(pattern: &[char], c: char) -> Option<usize> {
     match *pattern.first()? {
         '?' => Some(1),
-        '[' => match bracket(pattern) {
+        '[' => match parse_bracket(pattern) {
             Some((set, used)) => set_contains(set, c).then_some(used),
             None => (c == '[').then_some(1),
         },
@@ -48,7 +48,7 @@ fn matches_one(pattern: &[char], c: char) -> Option<usize> {
 }
 
 /// The inside of `[...]` and the length with brackets.
-fn bracket(pattern: &[char]) -> Option<(&[char], usize)> {
+fn parse_bracket(pattern: &[char]) -> Option<(&[char], usize)> {
     let mut at = 1;
     if matches!(pattern.get(at), Some('!' | '^')) {
         at += 1;
@@ -156,7 +156,7 @@ pub enum Anchor {
 }
 
 /// Byte ranges of the longest match at each position, for `${v/p/r}` and its variants.
-pub fn places(text: &str, pattern: &str, anchor: Anchor) -> Vec<Range<usize>> {
+pub fn find_matches(text: &str, pattern: &str, anchor: Anchor) -> Vec<Range<usize>> {
     let pattern: Vec<char> = pattern.chars().collect();
     let chars: Vec<char> = text.chars().collect();
     let starts: Vec<usize> = text.char_indices().map(|(at, _)| at).chain([text.len()]).collect();
@@ -165,7 +165,7 @@ pub fn places(text: &str, pattern: &str, anchor: Anchor) -> Vec<Range<usize>> {
         let at = (0..=chars.len()).find(|at| matches_chars(&pattern, &chars[*at..]));
         return at.map(|at| bytes(at, chars.len())).into_iter().collect();
     }
-    let width = width(&pattern);
+    let width = fixed_width(&pattern);
     let longest = |at: usize| {
         let ends = match width {
             Some(width) => at + width..=at + width,
@@ -177,9 +177,9 @@ pub fn places(text: &str, pattern: &str, anchor: Anchor) -> Vec<Range<usize>> {
     if anchor == Anchor::Start {
         return longest(0).map(|end| bytes(0, end)).into_iter().collect();
     }
-    let Anchor::Times(most) = anchor else { return Vec::new() };
+    let Anchor::Times(matches_max) = anchor else { return Vec::new() };
     let (mut found, mut at) = (Vec::new(), 0);
-    while at < chars.len() && found.len() < most && !pattern.is_empty() {
+    while at < chars.len() && found.len() < matches_max && !pattern.is_empty() {
         match longest(at).filter(|end| *end > at) {
             Some(end) => {
                 found.push(bytes(at, end));
@@ -192,12 +192,12 @@ pub fn places(text: &str, pattern: &str, anchor: Anchor) -> Vec<Range<usize>> {
 }
 
 /// How many characters a pattern matches, if that is always the same number.
-fn width(pattern: &[char]) -> Option<usize> {
+fn fixed_width(pattern: &[char]) -> Option<usize> {
     let (mut at, mut count) = (0, 0);
     while at < pattern.len() {
         at += match pattern[at] {
             '*' => return None,
-            '[' => bracket(&pattern[at..]).map_or(1, |(_, used)| used),
+            '[' => parse_bracket(&pattern[at..]).map_or(1, |(_, used)| used),
             '\\' if at + 1 < pattern.len() => 2,
             _ => 1,
         };
@@ -213,7 +213,7 @@ mod tests {
     #[test]
     fn matches_are_the_longest_at_their_place() {
         let found = |text, pattern, anchor| {
-            places(text, pattern, anchor).into_iter().map(|at| &text[at]).collect::<Vec<_>>()
+            find_matches(text, pattern, anchor).into_iter().map(|at| &text[at]).collect::<Vec<_>>()
         };
         let all = Anchor::Times(usize::MAX);
         assert_eq!(found("aXbXXc", "X", all), ["X", "X", "X"]);

@@ -4,16 +4,16 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use crate::bytes::{ByteString, texts};
+use crate::bytes::{ByteString, to_strings};
 use crate::files::{Files, FsError, IS_DIRECTORY, Kind, NO_SPACE, NOT_FOUND};
 use crate::future::LocalFuture;
 use crate::io::{Fd, Io, WriteError};
 use crate::kernel::Kernel;
 use crate::limits;
-use crate::options::{Refused, usual_refusal};
+use crate::options::{OptionError, coreutils_option_error};
 use crate::path;
 use crate::reader::Reader;
-use crate::signals::{Proc, Watch};
+use crate::signals::{Proc, ProcessFuture};
 use crate::user::User;
 
 /// A program: an async function from a process to its exit status.
@@ -60,10 +60,10 @@ pub struct Process {
 
 impl Process {
     /// Runs the program named by `args` until it exits or a signal kills it.
-    pub fn run(self) -> Watch {
+    pub fn run(self) -> ProcessFuture {
         let proc = self.proc.clone();
         let kernel = self.kernel.as_process(proc.pid);
-        proc.watch(kernel.programs().run(Process { kernel: kernel.clone(), ..self }))
+        proc.run_main(kernel.programs().run(Process { kernel: kernel.clone(), ..self }))
     }
 
     /// Creates a child process with other arguments. It inherits everything else.
@@ -89,21 +89,21 @@ impl Process {
     }
 
     /// The command's first word without its directory, for programs that have several names.
-    pub fn program(&self) -> Cow<'_, str> {
+    pub fn program_name(&self) -> Cow<'_, str> {
         String::from_utf8_lossy(self.args.first().map_or(&[], |word| path::file_name(word)))
     }
 
     /// The arguments after the command name.
-    pub fn words(&self) -> &[ByteString] {
+    pub fn arguments(&self) -> &[ByteString] {
         self.args.get(1..).unwrap_or_default()
     }
 
     /// The arguments after the command name, as text.
-    pub fn texts(&self) -> Vec<String> {
-        texts(self.words())
+    pub fn text_arguments(&self) -> Vec<String> {
+        to_strings(self.arguments())
     }
 
-    pub async fn out(&self, bytes: impl AsRef<[u8]>) -> Result<(), Exit> {
+    pub async fn print(&self, bytes: impl AsRef<[u8]>) -> Result<(), Exit> {
         match self.io.write(1, bytes.as_ref()).await {
             Ok(()) => Ok(()),
             Err(WriteError::BrokenPipe) => Err(Exit(141)),
@@ -117,7 +117,7 @@ impl Process {
         }
     }
 
-    pub async fn err(&self, text: impl AsRef<[u8]>) -> Result<(), Exit> {
+    pub async fn eprint(&self, text: impl AsRef<[u8]>) -> Result<(), Exit> {
         match self.io.write(2, text.as_ref()).await {
             Err(WriteError::BrokenPipe) => Err(Exit(141)),
             _ => Ok(()),
@@ -126,13 +126,13 @@ impl Process {
 
     /// Prints `NAME: text` on standard error and returns `status`.
     pub async fn fail(&self, status: i32, text: impl AsRef<str>) -> ToolResult {
-        self.err(format!("{}: {}\n", self.name(), text.as_ref())).await?;
+        self.eprint(format!("{}: {}\n", self.name(), text.as_ref())).await?;
         Ok(status)
     }
 
     /// Reports a rejected option as most of coreutils do, and returns `status`.
-    pub async fn refuse(&self, status: i32, refused: &Refused) -> ToolResult {
-        self.err(usual_refusal(&self.name(), refused)).await?;
+    pub async fn report_option_error(&self, status: i32, refused: &OptionError) -> ToolResult {
+        self.eprint(coreutils_option_error(&self.name(), refused)).await?;
         Ok(status)
     }
 
@@ -150,14 +150,14 @@ impl Process {
         self.env.get("HOSTNAME").map_or_else(|| self.kernel.name().into(), ToString::to_string)
     }
 
-    pub fn path(&self, name: impl AsRef<[u8]>) -> ByteString {
-        path::normal(&self.cwd, name)
+    pub fn absolute_path(&self, name: impl AsRef<[u8]>) -> ByteString {
+        path::normalise(&self.cwd, name)
     }
 
     /// The paths that the arguments may refer to. Includes the working directory if there are no
     /// operands.
-    pub fn paths(&self) -> Vec<ByteString> {
-        path::meant(&self.cwd, self.words())
+    pub fn referenced_paths(&self) -> Vec<ByteString> {
+        path::referenced_paths(&self.cwd, self.arguments())
     }
 
     /// Opens a file for reading; `-` is standard input.
@@ -167,16 +167,16 @@ impl Process {
             return Ok(self.stdin());
         }
         if let Some(fd) = self.open_fd(name) {
-            return fd.map(|fd| Reader::of(self, fd));
+            return fd.map(|fd| Reader::for_process(self, fd));
         }
         if name.is_empty() {
             return Err(NOT_FOUND);
         }
-        match self.kernel.readable(&self.path(name))? {
+        match self.kernel.open_for_read(&self.absolute_path(name))? {
             Kind::Directory => Err(IS_DIRECTORY),
-            Kind::File(file) => Ok(Reader::of(self, Fd::file(&self.kernel, file, false))),
-            Kind::Device(device) => Ok(Reader::of(self, Fd::device(&self.kernel, device))),
-            // `readable` follows links, so it never returns one.
+            Kind::File(file) => Ok(Reader::for_process(self, Fd::file(&self.kernel, file, false))),
+            Kind::Device(device) => Ok(Reader::for_process(self, Fd::device(&self.kernel, device))),
+            // `open_for_read` follows links, so it never returns one.
             Kind::Link(_) => Err(NOT_FOUND),
         }
     }
@@ -196,7 +196,7 @@ impl Process {
     }
 
     pub fn stdin(&self) -> Reader {
-        Reader::of(self, self.io.get(0).unwrap_or(Fd::Null))
+        Reader::for_process(self, self.io.get(0).unwrap_or(Fd::Null))
     }
 
     /// Everything in the named files (standard input if none), with errors reported as coreutils
@@ -207,13 +207,13 @@ impl Process {
         for name in if names.is_empty() { &stdin } else { names } {
             match self.open(name) {
                 Ok(mut reader) => {
-                    all.extend(reader.all().await);
+                    all.extend(reader.read_to_end().await);
                     if let Err(error) = limits::INPUT.check(all.len()) {
                         return Err(Exit(self.fail(1, error).await?));
                     }
                 }
                 Err(error) => {
-                    self.err(format!("{}: {name}: {error}\n", self.name())).await?;
+                    self.eprint(format!("{}: {name}: {error}\n", self.name())).await?;
                     fine = false;
                 }
             }

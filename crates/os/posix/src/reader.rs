@@ -18,11 +18,11 @@ pub struct Reader {
     buffer: Vec<u8>,
     start: usize,
     chunks_read: u64,
-    owner: Option<Owner>,
+    owner: Option<OwningProcess>,
 }
 
 /// The process that reads.
-struct Owner {
+struct OwningProcess {
     name: String,
     proc: Rc<Proc>,
     kernel: Rc<dyn Kernel>,
@@ -35,14 +35,14 @@ const CHUNK_BYTES: usize = 1 << 14;
 const DEVICE_CHUNKS_PER_MS: u64 = 16;
 
 impl Reader {
-    /// A reader without a limit, for a source of known size. Programs use [`Reader::of`].
+    /// A reader without a limit, for a source of known size. Programs use [`Reader::for_process`].
     pub fn new(fd: Fd) -> Reader {
         Reader { fd, buffer: Vec::new(), start: 0, chunks_read: 0, owner: None }
     }
 
     /// A reader for `process`, which is killed if it holds too much input.
-    pub fn of(process: &Process, fd: Fd) -> Reader {
-        let owner = Owner {
+    pub fn for_process(process: &Process, fd: Fd) -> Reader {
+        let owner = OwningProcess {
             name: process.name().into_owned(),
             proc: process.proc.clone(),
             kernel: process.kernel.clone(),
@@ -51,7 +51,7 @@ impl Reader {
         Reader { owner: Some(owner), ..Reader::new(fd) }
     }
 
-    async fn chunk(&mut self) -> Vec<u8> {
+    async fn read_chunk(&mut self) -> Vec<u8> {
         self.chunks_read += 1;
         if let (Fd::Zero | Fd::Full | Fd::Random(_), Some(owner)) = (&self.fd, &self.owner)
             && self.chunks_read.is_multiple_of(DEVICE_CHUNKS_PER_MS)
@@ -63,53 +63,53 @@ impl Reader {
 
     /// Kills the process if `held_bytes` of this input are more than it may hold. A regular file
     /// is in memory already and has no limit.
-    pub async fn hold(&self, held_bytes: usize) {
+    pub async fn enforce_input_limit(&self, held_bytes: usize) {
         if let (Err(error), Some(owner)) = (limits::INPUT.check(held_bytes), &self.owner)
             && !matches!(self.fd, Fd::File(_))
         {
             if let Some(stderr) = &owner.stderr {
                 let _ = stderr.write(format!("{}: {error}\n", owner.name).as_bytes()).await;
             }
-            owner.proc.die(SIGKILL).await;
+            owner.proc.die_by_signal(SIGKILL).await;
         }
     }
 
     /// Some bytes; empty at end of file.
-    pub async fn some(&mut self) -> Vec<u8> {
+    pub async fn read_some(&mut self) -> Vec<u8> {
         if self.start < self.buffer.len() {
             let rest = self.buffer.split_off(self.start);
             self.buffer.clear();
             self.start = 0;
             return rest;
         }
-        self.chunk().await
+        self.read_chunk().await
     }
 
     /// Buffered bytes that have not been consumed yet.
-    pub fn ahead(&self) -> &[u8] {
+    pub fn buffered(&self) -> &[u8] {
         &self.buffer[self.start..]
     }
 
     /// Everything up to the end of file.
-    pub async fn all(&mut self) -> Vec<u8> {
+    pub async fn read_to_end(&mut self) -> Vec<u8> {
         let mut all = Vec::new();
         loop {
-            let bytes = self.some().await;
+            let bytes = self.read_some().await;
             if bytes.is_empty() {
                 return all;
             }
-            self.hold(all.len() + bytes.len()).await;
+            self.enforce_input_limit(all.len() + bytes.len()).await;
             all.extend(bytes);
         }
     }
 
     /// The next line without its newline, and whether it had one.
-    pub async fn line(&mut self) -> Option<(Vec<u8>, bool)> {
-        self.record(b'\n').await
+    pub async fn read_line(&mut self) -> Option<(Vec<u8>, bool)> {
+        self.read_until(b'\n').await
     }
 
     /// The bytes up to the next `terminator`, and whether there was one.
-    pub async fn record(&mut self, terminator: u8) -> Option<(Vec<u8>, bool)> {
+    pub async fn read_until(&mut self, terminator: u8) -> Option<(Vec<u8>, bool)> {
         let mut searched = self.start;
         loop {
             // `contains` is far faster than `position` on long lines.
@@ -125,12 +125,12 @@ impl Reader {
             self.buffer.drain(..self.start);
             self.start = 0;
             searched = self.buffer.len();
-            let bytes = self.chunk().await;
+            let bytes = self.read_chunk().await;
             if bytes.is_empty() {
                 let line = std::mem::take(&mut self.buffer);
                 return (!line.is_empty()).then_some((line, false));
             }
-            self.hold(searched + bytes.len()).await;
+            self.enforce_input_limit(searched + bytes.len()).await;
             self.buffer.extend(bytes);
         }
     }

@@ -53,9 +53,9 @@ pub fn decode_escapes(text: &str) -> String {
 }
 
 /// The character for the escape at the start of `text`, which follows a backslash, and the
-/// escape's length. A byte above 127 is encoded as by [`crate::carry`].
+/// escape's length. A byte above 127 is encoded as by [`crate::encode_lossless`].
 pub fn decode_escape(text: &str) -> Option<(char, usize)> {
-    let (radix, most) = match text.chars().next()? {
+    let (radix, digits_max) = match text.chars().next()? {
         'x' => (16, 2),
         'o' => (8, 3),
         'd' => (10, 3),
@@ -64,18 +64,22 @@ pub fn decode_escape(text: &str) -> Option<(char, usize)> {
             return Some((char::from(b"\x07\x0c\n\r\t\x0b"[at]), 1));
         }
     };
-    let length = text[1..].chars().take(most).take_while(|c| c.is_digit(radix)).count();
+    let length = text[1..].chars().take(digits_max).take_while(|c| c.is_digit(radix)).count();
     let byte = u8::from_str_radix(&text[1..=length], radix).ok()?;
-    Some((crate::carry(&[byte]).chars().next()?, 1 + length))
+    Some((crate::encode_lossless(&[byte]).chars().next()?, 1 + length))
 }
 
 /// Whether an extended expression is found in a text.
-pub fn finds(expression: &str, text: &str) -> Result<bool, String> {
+pub fn is_match(expression: &str, text: &str) -> Result<bool, String> {
     compile(expression, Dialect::Extended, false).map(|regex| regex.is_match(text))
 }
 
 /// The match of an extended expression, followed by its capture groups. Empty if there is no match.
-pub fn groups(expression: &str, text: &str, ignore_case: bool) -> Result<Vec<String>, String> {
+pub fn match_groups(
+    expression: &str,
+    text: &str,
+    ignore_case: bool,
+) -> Result<Vec<String>, String> {
     let regex = compile(expression, Dialect::Extended, ignore_case)?;
     let Some(captures) = regex.captures(text) else { return Ok(Vec::new()) };
     let group = |at| captures.get(at).map_or("", |group| group.as_str()).to_string();
@@ -113,11 +117,11 @@ fn translate(text: &str, extended: bool) -> Result<String, String> {
                         return Err("back-references: not in this lab".into());
                     }
                     '1'..='9' => return Err("Invalid back reference".into()),
-                    next => push_plain(&mut out, next),
+                    next => push_literal(&mut out, next),
                 }
             }
-            '[' => at = bracket(&chars, at, &mut out)?,
-            '*' if was_start => push_plain(&mut out, '*'),
+            '[' => at = translate_bracket(&chars, at, &mut out)?,
+            '*' if was_start => push_literal(&mut out, '*'),
             '^' if !extended && !was_start => out.push_str("\\^"),
             '^' => {
                 out.push('^');
@@ -126,7 +130,7 @@ fn translate(text: &str, extended: bool) -> Result<String, String> {
             '$' if !extended && at < chars.len() && chars[at] != '\\' => out.push_str("\\$"),
             '(' | ')' | '{' | '}' | '|' | '+' | '?' => {
                 if !extended {
-                    push_plain(&mut out, c);
+                    push_literal(&mut out, c);
                 } else if c == '{' && chars.get(at) == Some(&',') {
                     out.push_str("{0");
                 } else if c == '{' && !chars.get(at).is_some_and(char::is_ascii_digit) {
@@ -138,7 +142,7 @@ fn translate(text: &str, extended: bool) -> Result<String, String> {
                 }
             }
             '.' | '*' | '$' => out.push(c),
-            c => push_plain(&mut out, c),
+            c => push_literal(&mut out, c),
         }
         if depth < 0 {
             return Err("Unmatched ) or \\)".into());
@@ -147,7 +151,7 @@ fn translate(text: &str, extended: bool) -> Result<String, String> {
     if depth > 0 { Err("Unmatched ( or \\(".into()) } else { Ok(out) }
 }
 
-fn push_plain(out: &mut String, c: char) {
+fn push_literal(out: &mut String, c: char) {
     if c.is_ascii_punctuation() && !"\"'/,;:<>=@!%_`".contains(c) {
         out.push('\\');
     }
@@ -155,7 +159,7 @@ fn push_plain(out: &mut String, c: char) {
 }
 
 /// A bracket expression, where a backslash is plain.
-fn bracket(chars: &[char], mut at: usize, out: &mut String) -> Result<usize, String> {
+fn translate_bracket(chars: &[char], mut at: usize, out: &mut String) -> Result<usize, String> {
     out.push('[');
     if chars.get(at) == Some(&'^') {
         out.push('^');

@@ -7,54 +7,58 @@ use crate::bytes::ByteString;
 /// A bind mount of one of the machine's directories or files.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mount {
-    pub inside: ByteString,
-    pub outside: ByteString,
+    pub container_path: ByteString,
+    pub host_path: ByteString,
 }
 
 /// All paths are absolute and normal.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Root {
+pub struct ContainerRoot {
     /// The machine's directory that is the container's `/`.
-    pub folder: ByteString,
+    pub dir: ByteString,
     pub mounts: Vec<Mount>,
     /// The container's host name.
     pub host_name: String,
 }
 
 /// The rest of `path` after the directory, if `path` is inside it.
-fn below<'p>(path: &'p [u8], folder: &[u8]) -> Option<&'p [u8]> {
+fn strip_dir_prefix<'p>(path: &'p [u8], folder: &[u8]) -> Option<&'p [u8]> {
     let rest = path.strip_prefix(folder)?;
     (rest.is_empty() || rest.starts_with(b"/")).then_some(rest)
 }
 
-impl Root {
+impl ContainerRoot {
     /// Updates the mounts after the machine's directory `from` was renamed. A bind mount stays
     /// attached to its directory, not to the path.
     pub fn follow_rename(&mut self, from: &[u8], to: &[u8]) {
         for mount in &mut self.mounts {
-            if let Some(rest) = below(&mount.outside, from) {
-                mount.outside = [to, rest].concat().into();
+            if let Some(rest) = strip_dir_prefix(&mount.host_path, from) {
+                mount.host_path = [to, rest].concat().into();
             }
         }
     }
 
     /// Translates a container path to the machine's path.
-    pub fn outside(&self, path: &[u8]) -> ByteString {
-        let found = self.mounts.iter().filter_map(|it| Some((it, below(path, &it.inside)?)));
-        match found.max_by_key(|(it, _)| it.inside.len()) {
-            Some((mount, rest)) => [&mount.outside, rest].concat().into(),
-            None if path == b"/" => self.folder.clone(),
-            None => [&self.folder, path].concat().into(),
+    pub fn to_host_path(&self, path: &[u8]) -> ByteString {
+        let found = self
+            .mounts
+            .iter()
+            .filter_map(|it| Some((it, strip_dir_prefix(path, &it.container_path)?)));
+        match found.max_by_key(|(it, _)| it.container_path.len()) {
+            Some((mount, rest)) => [&mount.host_path, rest].concat().into(),
+            None if path == b"/" => self.dir.clone(),
+            None => [&self.dir, path].concat().into(),
         }
     }
 
     /// Translates a machine path to the container's. A path outside the container is returned
     /// unchanged.
-    pub fn inside(&self, path: &[u8]) -> ByteString {
-        let found = self.mounts.iter().filter_map(|it| Some((it, below(path, &it.outside)?)));
-        match found.max_by_key(|(it, _)| it.outside.len()) {
-            Some((mount, rest)) => [&mount.inside, rest].concat().into(),
-            None => match below(path, &self.folder) {
+    pub fn to_container_path(&self, path: &[u8]) -> ByteString {
+        let found =
+            self.mounts.iter().filter_map(|it| Some((it, strip_dir_prefix(path, &it.host_path)?)));
+        match found.max_by_key(|(it, _)| it.host_path.len()) {
+            Some((mount, rest)) => [&mount.container_path, rest].concat().into(),
+            None => match strip_dir_prefix(path, &self.dir) {
                 Some(b"") => "/".into(),
                 Some(rest) => rest.into(),
                 None => path.into(),
@@ -69,11 +73,13 @@ mod tests {
 
     #[test]
     fn the_innermost_mount_wins_and_paths_round_trip() {
-        let mount =
-            |inside: &str, outside: &str| Mount { inside: inside.into(), outside: outside.into() };
+        let mount = |inside: &str, outside: &str| Mount {
+            container_path: inside.into(),
+            host_path: outside.into(),
+        };
         let mounts =
             vec![mount("/var/lib/etcd", "/var/lib/etcd-restored"), mount("/var", "/srv/var")];
-        let root = Root { folder: "/run/c1/rootfs".into(), mounts, host_name: String::new() };
+        let root = ContainerRoot { dir: "/run/c1/rootfs".into(), mounts, host_name: String::new() };
         for (inside, outside) in [
             ("/var/lib/etcd/member", "/var/lib/etcd-restored/member"),
             ("/var/lib/etcd", "/var/lib/etcd-restored"),
@@ -81,8 +87,8 @@ mod tests {
             ("/usr/local/bin/etcd", "/run/c1/rootfs/usr/local/bin/etcd"),
             ("/", "/run/c1/rootfs"),
         ] {
-            assert_eq!(root.outside(inside.as_bytes()).text(), outside, "{inside}");
-            assert_eq!(root.inside(outside.as_bytes()).text(), inside, "{outside}");
+            assert_eq!(root.to_host_path(inside.as_bytes()).text(), outside, "{inside}");
+            assert_eq!(root.to_container_path(outside.as_bytes()).text(), inside, "{outside}");
         }
     }
 }

@@ -1,13 +1,13 @@
 //! The kernel's side of processes: pids, process groups, signals and exit statuses.
 //!
-//! A process is a future under [`Proc::watch`]. An unhandled signal drops that future and
-//! everything running in it. A program handles SIGINT and SIGTERM with [`Proc::catch`]; a shell
-//! traps or ignores signals with [`Proc::trap`].
+//! A process is a future under [`Proc::run_main`]. An unhandled signal drops that future and
+//! everything running in it. A program handles SIGINT and SIGTERM with [`Proc::catch_signals`]; a shell
+//! traps or ignores signals with [`Proc::set_disposition`].
 //!
 //! Ctrl-C goes to every process of the foreground group. As in bash, a shell that is waiting for a
 //! program defers SIGINT and dies only if the program did.
 //!
-//! Stopping a process suspends its threads ([`Proc::thread`]) and its etcd members. Unlike on
+//! Stopping a process suspends its threads ([`Proc::run_thread`]) and its etcd members. Unlike on
 //! Linux, it also suspends its foreground children.
 //!
 //! Left out: sessions, orphaned groups, core dumps, Ctrl-Z and real-time signals.
@@ -19,7 +19,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
-use crate::bytes::{ByteString, joined};
+use crate::bytes::{ByteString, join_words};
 use crate::future::LocalFuture;
 use crate::path::file_name;
 use crate::process::{Env, Process};
@@ -73,10 +73,10 @@ const IGNORED: [i32; 4] = [17, SIGCONT, 23, 28];
 
 /// A process's disposition for a signal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Trap {
+pub enum Disposition {
     Ignored,
     /// The signal is queued until the process takes it.
-    Heard,
+    Caught,
 }
 
 /// The number of `9`, `KILL` or `SIGKILL`.
@@ -91,7 +91,7 @@ pub fn signal_number(word: &str) -> Option<i32> {
 
 /// A process group, the target of Ctrl-C and of `kill %1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Group {
+pub enum ProcessGroup {
     /// The console's own shell.
     Console,
     /// The foreground processes of the line with this exec number.
@@ -102,27 +102,27 @@ pub enum Group {
 
 /// A process state change that the machine must be notified of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Change {
+pub enum StateChange {
     /// By a signal.
     Stopped,
     Continued,
-    Gone,
+    Exited,
 }
 
 /// How a process ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
+pub enum ProcessEnd {
     Status(i32),
     /// Killed by the signal of this number.
     Signal(i32),
 }
 
-impl End {
+impl ProcessEnd {
     /// As `$?` shows it.
     pub fn status(self) -> i32 {
         match self {
-            End::Status(status) => status,
-            End::Signal(number) => 128 + number,
+            ProcessEnd::Status(status) => status,
+            ProcessEnd::Signal(number) => 128 + number,
         }
     }
 }
@@ -130,26 +130,27 @@ impl End {
 /// The processes of a machine, in the order of their pids.
 pub trait Processes {
     /// Creates a process. Without a group, it becomes the leader of a new job.
-    fn add_process(&self, parent: u32, group: Option<Group>) -> Rc<Proc>;
+    fn add_process(&self, parent: u32, group: Option<ProcessGroup>) -> Rc<Proc>;
 
     /// All that have not ended.
-    fn alive(&self) -> Vec<Rc<Proc>>;
+    fn live_processes(&self) -> Vec<Rc<Proc>>;
 
     /// The process whose view of the machine this is; None for a view that is no process's.
-    fn own(&self) -> Option<Rc<Proc>>;
+    fn current_process(&self) -> Option<Rc<Proc>>;
 
     /// Sends a signal to a process; false if there is none.
     fn signal(&self, pid: u32, number: i32) -> bool {
-        self.signal_those(&|proc| proc.pid == pid, number)
+        self.signal_matching(&|proc| proc.pid == pid, number)
     }
 
     /// Sends a signal to all processes of a group; false if it has none.
-    fn signal_group(&self, group: Group, number: i32) -> bool {
-        self.signal_those(&|proc| proc.group == group, number)
+    fn signal_group(&self, group: ProcessGroup, number: i32) -> bool {
+        self.signal_matching(&|proc| proc.group == group, number)
     }
 
-    fn signal_those(&self, wanted: &dyn Fn(&Proc) -> bool, number: i32) -> bool {
-        let found = self.alive().into_iter().filter(|proc| wanted(proc)).collect::<Vec<_>>();
+    fn signal_matching(&self, wanted: &dyn Fn(&Proc) -> bool, number: i32) -> bool {
+        let found =
+            self.live_processes().into_iter().filter(|proc| wanted(proc)).collect::<Vec<_>>();
         found.iter().for_each(|proc| proc.signal(number));
         !found.is_empty()
     }
@@ -158,7 +159,7 @@ pub trait Processes {
     fn signal_tree(&self, pid: u32, number: i32) {
         let mut tree = vec![pid];
         // A child's pid is larger than its parent's, so one pass in the order of pids finds all.
-        for proc in self.alive() {
+        for proc in self.live_processes() {
             if tree.contains(&proc.parent) {
                 tree.push(proc.pid);
             }
@@ -173,26 +174,26 @@ pub trait Processes {
 pub struct Proc {
     pub pid: u32,
     pub parent: u32,
-    pub group: Group,
+    pub group: ProcessGroup,
     /// Wall clock, microseconds since 1970.
     pub started_us: u64,
     user: Cell<User>,
     /// The command line.
-    words: RefCell<Vec<ByteString>>,
+    argv: RefCell<Vec<ByteString>>,
     /// The environment that its program was started with.
     env: RefCell<Env>,
     /// Notifies the machine of state changes.
-    on_change: Box<dyn Fn(Change)>,
-    /// How many [`Catch`]es there are.
+    on_change: Box<dyn Fn(StateChange)>,
+    /// How many [`SignalHandler`]es there are.
     handlers: Cell<u32>,
     /// How many programs it waits for, as a shell.
-    waits: Cell<u32>,
+    foreground_waits: Cell<u32>,
     /// SIGINT came while it waited.
-    deferred: Cell<bool>,
+    has_deferred_sigint: Cell<bool>,
     caught: RefCell<VecDeque<i32>>,
-    traps: RefCell<BTreeMap<i32, Trap>>,
+    traps: RefCell<BTreeMap<i32, Disposition>>,
     trapped: RefCell<VecDeque<i32>>,
-    death: Cell<Option<i32>>,
+    fatal_signal: Cell<Option<i32>>,
     stopped: Cell<bool>,
     /// The process has reported readiness (`sd_notify`).
     ready: Cell<bool>,
@@ -205,10 +206,10 @@ impl Proc {
     pub fn new(
         pid: u32,
         parent: u32,
-        group: Group,
+        group: ProcessGroup,
         user: User,
         started_us: u64,
-        on_change: Box<dyn Fn(Change)>,
+        on_change: Box<dyn Fn(StateChange)>,
     ) -> Proc {
         Proc {
             pid,
@@ -216,16 +217,16 @@ impl Proc {
             group,
             started_us,
             user: Cell::new(user),
-            words: RefCell::new(vec!["bash".into()]),
+            argv: RefCell::new(vec!["bash".into()]),
             env: RefCell::default(),
             on_change,
             handlers: Cell::new(0),
-            waits: Cell::new(0),
-            deferred: Cell::new(false),
+            foreground_waits: Cell::new(0),
+            has_deferred_sigint: Cell::new(false),
             caught: RefCell::default(),
             traps: RefCell::default(),
             trapped: RefCell::default(),
-            death: Cell::new(None),
+            fatal_signal: Cell::new(None),
             stopped: Cell::new(false),
             ready: Cell::new(false),
             wakers: RefCell::default(),
@@ -233,7 +234,7 @@ impl Proc {
     }
 
     /// Reports readiness, like `sd_notify`.
-    pub fn tell_ready(&self) {
+    pub fn notify_ready(&self) {
         self.ready.set(true);
         self.wake();
     }
@@ -245,20 +246,20 @@ impl Proc {
 
     pub async fn until_ready(&self) {
         std::future::poll_fn(|cx| {
-            self.wait_for_signal(cx);
+            self.register_waker(cx);
             if self.ready.get() { Poll::Ready(()) } else { Poll::Pending }
         })
         .await;
     }
 
     /// Sets the command line, as `exec` does.
-    pub fn becomes(&self, words: &[ByteString]) {
-        self.words.replace(words.to_vec());
+    pub fn set_argv(&self, words: &[ByteString]) {
+        self.argv.replace(words.to_vec());
     }
 
     /// Records the command line, user and environment of the program that now runs in it.
     pub fn exec(&self, process: &Process) {
-        self.becomes(&process.args);
+        self.set_argv(&process.args);
         self.user.set(process.user);
         self.env.replace(process.env.clone());
     }
@@ -267,8 +268,8 @@ impl Proc {
         self.user.get()
     }
 
-    pub fn words(&self) -> Vec<ByteString> {
-        self.words.borrow().clone()
+    pub fn argv(&self) -> Vec<ByteString> {
+        self.argv.borrow().clone()
     }
 
     pub fn env(&self) -> Env {
@@ -276,13 +277,13 @@ impl Proc {
     }
 
     /// The command line.
-    pub fn command(&self) -> String {
-        joined(&self.words.borrow())
+    pub fn command_line(&self) -> String {
+        join_words(&self.argv.borrow())
     }
 
     /// The program's name in its command.
-    pub fn program(&self) -> String {
-        let words = self.words.borrow();
+    pub fn program_name(&self) -> String {
+        let words = self.argv.borrow();
         String::from_utf8_lossy(words.first().map_or(&[], |word| file_name(word))).into()
     }
 
@@ -296,10 +297,14 @@ impl Proc {
         self.wake();
     }
 
-    fn change(&self, is_stopped: bool) {
+    fn set_stopped_and_notify(&self, is_stopped: bool) {
         if self.stopped.get() != is_stopped {
             self.set_stopped(is_stopped);
-            (self.on_change)(if is_stopped { Change::Stopped } else { Change::Continued });
+            (self.on_change)(if is_stopped {
+                StateChange::Stopped
+            } else {
+                StateChange::Continued
+            });
         }
     }
 
@@ -314,19 +319,19 @@ impl Proc {
         let trap = self.traps.borrow().get(&number).copied();
         if number == SIGCONT {
             // SIGCONT resumes the process even if it is ignored.
-            self.change(false);
+            self.set_stopped_and_notify(false);
         }
         match number {
             0 => return,
-            _ if trap == Some(Trap::Ignored) => return,
-            _ if trap == Some(Trap::Heard) => self.trapped.borrow_mut().push_back(number),
+            _ if trap == Some(Disposition::Ignored) => return,
+            _ if trap == Some(Disposition::Caught) => self.trapped.borrow_mut().push_back(number),
             // A console's shell ignores fatal signals.
-            _ if self.group == Group::Console => return,
-            SIGSTOP..=22 => self.change(true),
+            _ if self.group == ProcessGroup::Console => return,
+            SIGSTOP..=22 => self.set_stopped_and_notify(true),
             _ if IGNORED.contains(&number) => return,
             SIGINT | SIGTERM if handled => self.caught.borrow_mut().push_back(number),
-            SIGINT if self.waits.get() > 0 => self.deferred.set(true),
-            _ if self.death.get() != Some(SIGKILL) => self.death.set(Some(number)),
+            SIGINT if self.foreground_waits.get() > 0 => self.has_deferred_sigint.set(true),
+            _ if self.fatal_signal.get() != Some(SIGKILL) => self.fatal_signal.set(Some(number)),
             _ => {}
         }
         self.wake();
@@ -334,7 +339,7 @@ impl Proc {
 
     /// Sets a signal's disposition; `None` restores the default. SIGKILL and SIGSTOP cannot be
     /// changed.
-    pub fn trap(&self, number: i32, trap: Option<Trap>) {
+    pub fn set_disposition(&self, number: i32, trap: Option<Disposition>) {
         match trap.filter(|_| ![SIGKILL, SIGSTOP].contains(&number)) {
             Some(trap) => self.traps.borrow_mut().insert(number, trap),
             None => self.traps.borrow_mut().remove(&number),
@@ -342,9 +347,9 @@ impl Proc {
     }
 
     /// The ignored signals, which children inherit.
-    pub fn ignored(&self) -> Vec<i32> {
+    pub fn ignored_signals(&self) -> Vec<i32> {
         let traps = self.traps.borrow();
-        let ignored = traps.iter().filter(|(_, trap)| **trap == Trap::Ignored);
+        let ignored = traps.iter().filter(|(_, trap)| **trap == Disposition::Ignored);
         ignored.map(|(number, _)| *number).collect()
     }
 
@@ -354,23 +359,23 @@ impl Proc {
     }
 
     /// Peeks at the next pending trapped signal.
-    pub fn next_trapped(&self) -> Option<i32> {
+    pub fn peek_trapped(&self) -> Option<i32> {
         self.trapped.borrow().front().copied()
     }
 
     /// Waits until a trapped signal is pending, without taking it.
     pub async fn until_trapped(&self) {
         std::future::poll_fn(|cx| {
-            self.wait_for_signal(cx);
+            self.register_waker(cx);
             if self.trapped.borrow().is_empty() { Poll::Pending } else { Poll::Ready(()) }
         })
         .await;
     }
 
     /// Ends by a signal, like a program that raises one on itself.
-    pub async fn die(&self, number: i32) -> ! {
+    pub async fn die_by_signal(&self, number: i32) -> ! {
         self.handlers.set(0);
-        self.waits.set(0);
+        self.foreground_waits.set(0);
         self.traps.borrow_mut().clear();
         self.signal(number);
         loop {
@@ -379,12 +384,12 @@ impl Proc {
     }
 
     /// Never resolves if a signal has killed the process, and waits while it is stopped.
-    pub async fn survive(&self) {
-        let is_held = || self.death.get().is_some() || self.stopped.get();
+    pub async fn until_runnable(&self) {
+        let is_held = || self.fatal_signal.get().is_some() || self.stopped.get();
         std::future::poll_fn(|_| if is_held() { Poll::Pending } else { Poll::Ready(()) }).await;
     }
 
-    fn wait_for_signal(&self, cx: &Context<'_>) {
+    fn register_waker(&self, cx: &Context<'_>) {
         let mut wakers = self.wakers.borrow_mut();
         if !wakers.iter().any(|waker| waker.will_wake(cx.waker())) {
             wakers.push(cx.waker().clone());
@@ -392,16 +397,16 @@ impl Proc {
     }
 
     /// The process itself: runs until it ends or a signal ends it.
-    pub fn watch(self: &Rc<Self>, work: LocalFuture<'static, i32>) -> Watch {
-        Watch { proc: self.clone(), work: Some(work) }
+    pub fn run_main(self: &Rc<Self>, work: LocalFuture<'static, i32>) -> ProcessFuture {
+        ProcessFuture { proc: self.clone(), work: Some(work) }
     }
 
     /// Runs `work` like a thread of this process: it is suspended while the process is stopped.
-    pub async fn thread(self: Rc<Self>, work: impl Future<Output = ()>) {
+    pub async fn run_thread(self: Rc<Self>, work: impl Future<Output = ()>) {
         let mut work = std::pin::pin!(work);
         std::future::poll_fn(|cx| {
             if self.stopped.get() {
-                self.wait_for_signal(cx);
+                self.register_waker(cx);
                 return Poll::Pending;
             }
             work.as_mut().poll(cx)
@@ -410,84 +415,87 @@ impl Proc {
     }
 
     /// Installs a handler for SIGINT and SIGTERM.
-    pub fn catch(self: &Rc<Self>) -> Catch {
+    pub fn catch_signals(self: &Rc<Self>) -> SignalHandler {
         self.handlers.set(self.handlers.get() + 1);
-        Catch(self.clone())
+        SignalHandler(self.clone())
     }
 
     /// Waits, as a shell does, for a program that runs in its foreground.
-    pub async fn waiting(self: &Rc<Self>, program: impl Future<Output = End>) -> End {
-        self.waits.set(self.waits.get() + 1);
-        let waiting = Waiting(self.clone());
+    pub async fn wait_foreground(
+        self: &Rc<Self>,
+        program: impl Future<Output = ProcessEnd>,
+    ) -> ProcessEnd {
+        self.foreground_waits.set(self.foreground_waits.get() + 1);
+        let waiting = WaitGuard(self.clone());
         let end = program.await;
         drop(waiting);
         end
     }
 
     /// Returns and clears the flag that SIGINT arrived while waiting.
-    pub fn take_deferred(&self) -> bool {
-        self.deferred.replace(false)
+    pub fn take_deferred_sigint(&self) -> bool {
+        self.has_deferred_sigint.replace(false)
     }
 }
 
-struct Waiting(Rc<Proc>);
+struct WaitGuard(Rc<Proc>);
 
-impl Drop for Waiting {
+impl Drop for WaitGuard {
     fn drop(&mut self) {
-        self.0.waits.set(self.0.waits.get().saturating_sub(1));
+        self.0.foreground_waits.set(self.0.foreground_waits.get().saturating_sub(1));
     }
 }
 
-/// Future of [`Proc::watch`]. Once it is done or dropped the process is gone.
-pub struct Watch {
+/// Future of [`Proc::run_main`]. Once it is done or dropped the process is gone.
+pub struct ProcessFuture {
     proc: Rc<Proc>,
     work: Option<LocalFuture<'static, i32>>,
 }
 
-impl Future for Watch {
-    type Output = End;
+impl Future for ProcessFuture {
+    type Output = ProcessEnd;
 
-    fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<End> {
+    fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<ProcessEnd> {
         let this = &mut *self;
         loop {
-            let (death, stopped) = (this.proc.death.get(), this.proc.stopped.get());
+            let (death, stopped) = (this.proc.fatal_signal.get(), this.proc.stopped.get());
             if let Some(number) = death
                 && (!stopped || number == SIGKILL)
             {
                 this.work = None;
-                return Poll::Ready(End::Signal(number));
+                return Poll::Ready(ProcessEnd::Signal(number));
             }
-            this.proc.wait_for_signal(cx);
+            this.proc.register_waker(cx);
             let Some(work) = this.work.as_mut().filter(|_| !stopped) else { return Poll::Pending };
             if let Poll::Ready(status) = work.as_mut().poll(cx) {
                 this.work = None;
-                return Poll::Ready(End::Status(status));
+                return Poll::Ready(ProcessEnd::Status(status));
             }
             // It may have killed itself just now.
-            if this.proc.death.get().is_none() {
+            if this.proc.fatal_signal.get().is_none() {
                 return Poll::Pending;
             }
         }
     }
 }
 
-impl Drop for Watch {
+impl Drop for ProcessFuture {
     fn drop(&mut self) {
         // It is off the table before the work is dropped: that may end other processes.
-        (self.proc.on_change)(Change::Gone);
+        (self.proc.on_change)(StateChange::Exited);
         drop(self.work.take());
     }
 }
 
 /// A handler for SIGINT and SIGTERM. Dropping it restores the default action.
-pub struct Catch(Rc<Proc>);
+pub struct SignalHandler(Rc<Proc>);
 
-impl Catch {
+impl SignalHandler {
     pub fn poll_next(&self, cx: &Context<'_>) -> Poll<i32> {
         match self.0.caught.borrow_mut().pop_front() {
             Some(number) => Poll::Ready(number),
             None => {
-                self.0.wait_for_signal(cx);
+                self.0.register_waker(cx);
                 Poll::Pending
             }
         }
@@ -499,7 +507,7 @@ impl Catch {
     }
 }
 
-impl Drop for Catch {
+impl Drop for SignalHandler {
     fn drop(&mut self) {
         let handlers = self.0.handlers.get().saturating_sub(1);
         self.0.handlers.set(handlers);

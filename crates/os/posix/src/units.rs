@@ -1,7 +1,7 @@
 //! Numbers with units, and dates, as coreutils read and write them.
 
 /// `5`, `0.5s`, `1m`, `2h`, `1d`, in microseconds.
-pub fn duration_us(text: &str) -> Option<u64> {
+pub fn parse_duration_us(text: &str) -> Option<u64> {
     let (number, unit_us) = match text.char_indices().last()? {
         (at, 's') => (&text[..at], 1_000_000),
         (at, 'm') => (&text[..at], 60_000_000),
@@ -22,7 +22,7 @@ pub fn duration_us(text: &str) -> Option<u64> {
 }
 
 /// A number with a unit, as coreutils read it.
-pub fn byte_count(text: &str) -> Option<usize> {
+pub fn parse_byte_count(text: &str) -> Option<usize> {
     let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
     let unit = match &text[digits.len()..] {
         "" => 1,
@@ -59,7 +59,7 @@ pub fn format_date(wall_us: u64, format: &str) -> String {
 }
 
 /// The parts of a date that conversions need.
-struct Parts {
+struct DateParts {
     seconds: i64,
     nanos: i64,
     year: i64,
@@ -74,19 +74,19 @@ struct Parts {
     second: i64,
 }
 
-impl Parts {
-    fn of(wall_us: i64) -> Parts {
+impl DateParts {
+    fn from_wall_us(wall_us: i64) -> DateParts {
         let seconds = wall_us.div_euclid(1_000_000);
         let (days, second) = (seconds.div_euclid(86_400), seconds.rem_euclid(86_400));
-        let (year, month, day) = golang::date::civil(days);
-        Parts {
+        let (year, month, day) = golang::date::civil_from_days(days);
+        DateParts {
             seconds,
             nanos: wall_us.rem_euclid(1_000_000) * 1_000,
             year,
             month,
             day,
             weekday: (days + 4).rem_euclid(7),
-            yearday: days - golang::date::days(year, 1, 1) + 1,
+            yearday: days - golang::date::days_from_civil(year, 1, 1) + 1,
             hour: second / 3_600,
             minute: second / 60 % 60,
             second: second % 60,
@@ -95,16 +95,16 @@ impl Parts {
 
     /// Year and number of the week by ISO 8601: a week belongs to the year of its Thursday.
     fn iso_week(&self) -> (i64, i64) {
-        let today = golang::date::days(self.year, self.month, self.day);
+        let today = golang::date::days_from_civil(self.year, self.month, self.day);
         let thursday = today - (self.weekday + 6) % 7 + 3;
-        let (year, ..) = golang::date::civil(thursday);
-        (year, (thursday - golang::date::days(year, 1, 1)) / 7 + 1)
+        let (year, ..) = golang::date::civil_from_days(thursday);
+        (year, (thursday - golang::date::days_from_civil(year, 1, 1)) / 7 + 1)
     }
 }
 
 /// Like [`format_date`], for a time that may be before 1970.
 pub fn format_time(wall_us: i64, format: &str) -> String {
-    let parts = Parts::of(wall_us);
+    let parts = DateParts::from_wall_us(wall_us);
     let mut out = String::new();
     let mut rest = format;
     while let Some(at) = rest.find('%') {
@@ -121,9 +121,16 @@ pub fn format_time(wall_us: i64, format: &str) -> String {
             return out;
         };
         rest = &after[letter.len_utf8()..];
-        match convert(&parts, letter, colons) {
-            Some((text, pad, least)) => {
-                out.push_str(&padded(&text, pad, least, flags, width.parse().ok(), letter));
+        match format_conversion(&parts, letter, colons) {
+            Some((text, pad, default_width)) => {
+                out.push_str(&pad_field(
+                    &text,
+                    pad,
+                    default_width,
+                    flags,
+                    width.parse().ok(),
+                    letter,
+                ));
             }
             None => {
                 let typed = format!("%{flags}{width}{}{letter}", ":".repeat(colons));
@@ -135,7 +142,11 @@ pub fn format_time(wall_us: i64, format: &str) -> String {
 }
 
 /// A conversion's text, padding character and default width.
-fn convert(parts: &Parts, letter: char, colons: usize) -> Option<(String, char, usize)> {
+fn format_conversion(
+    parts: &DateParts,
+    letter: char,
+    colons: usize,
+) -> Option<(String, char, usize)> {
     let number = |value: i64, width: usize| Some((value.to_string(), '0', width));
     let blank = |value: i64, width: usize| Some((value.to_string(), ' ', width));
     let text = |text: &str| Some((text.to_string(), ' ', 0));
@@ -191,10 +202,10 @@ fn convert(parts: &Parts, letter: char, colons: usize) -> Option<(String, char, 
     }
 }
 
-fn padded(
+fn pad_field(
     text: &str,
     pad: char,
-    least: usize,
+    default_width: usize,
     flags: &str,
     width: Option<usize>,
     letter: char,
@@ -217,6 +228,6 @@ fn padded(
     if pad == '-' {
         return text;
     }
-    let fill = width.unwrap_or(least).min(1_000).saturating_sub(text.chars().count());
+    let fill = width.unwrap_or(default_width).min(1_000).saturating_sub(text.chars().count());
     pad.to_string().repeat(fill) + &text
 }

@@ -35,22 +35,22 @@ const ACCOUNT_BYTES: usize = 32;
 
 /// Why an archive cannot be read, in the categories that tar reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Damage {
+pub enum ArchiveError {
     NotTar,
     Truncated,
 }
 
-fn number(field: &[u8]) -> Option<u64> {
+fn parse_octal(field: &[u8]) -> Option<u64> {
     let text = std::str::from_utf8(field).ok()?.trim_matches(['\0', ' ']);
     if text.is_empty() { Some(0) } else { u64::from_str_radix(text, 8).ok() }
 }
 
-fn until_zero(field: &[u8]) -> &[u8] {
+fn trim_at_nul(field: &[u8]) -> &[u8] {
     field.split(|byte| *byte == 0).next().unwrap_or_default()
 }
 
 /// The header checksum, computed with the checksum field set to spaces.
-fn sum(header: &[u8]) -> u64 {
+fn header_checksum(header: &[u8]) -> u64 {
     let byte =
         |(at, byte): (usize, &u8)| if (148..156).contains(&at) { 32 } else { u64::from(*byte) };
     header.iter().enumerate().map(byte).sum()
@@ -60,36 +60,40 @@ fn sum(header: &[u8]) -> u64 {
 ///
 /// # Errors
 /// If the input is not a tar archive or is truncated.
-pub fn read(mut bytes: &[u8]) -> Result<Vec<Entry>, Damage> {
+pub fn read(mut bytes: &[u8]) -> Result<Vec<Entry>, ArchiveError> {
     let (mut entries, mut long, mut long_target) = (Vec::new(), None, None);
     while let Some((header, rest)) = bytes.split_at_checked(BLOCK) {
         if header.iter().all(|byte| *byte == 0) {
             return Ok(entries);
         }
-        if number(&header[148..156]) != Some(sum(header)) {
-            return Err(if entries.is_empty() { Damage::NotTar } else { Damage::Truncated });
+        if parse_octal(&header[148..156]) != Some(header_checksum(header)) {
+            return Err(if entries.is_empty() {
+                ArchiveError::NotTar
+            } else {
+                ArchiveError::Truncated
+            });
         }
-        let size = number(&header[124..136]).and_then(|size| usize::try_from(size).ok());
-        let size = size.ok_or(Damage::NotTar)?;
-        let (data, padded) = rest.split_at_checked(size).ok_or(Damage::Truncated)?;
+        let size = parse_octal(&header[124..136]).and_then(|size| usize::try_from(size).ok());
+        let size = size.ok_or(ArchiveError::NotTar)?;
+        let (data, padded) = rest.split_at_checked(size).ok_or(ArchiveError::Truncated)?;
         bytes = padded.get(size.next_multiple_of(BLOCK) - size..).unwrap_or_default();
         match header[156] {
-            b'L' => long = Some(until_zero(data).to_vec()),
-            b'K' => long_target = Some(until_zero(data).to_vec()),
+            b'L' => long = Some(trim_at_nul(data).to_vec()),
+            b'K' => long_target = Some(trim_at_nul(data).to_vec()),
             _ => {}
         }
         if b"LK".contains(&header[156]) {
             continue;
         }
-        let target = long_target.take().unwrap_or_else(|| until_zero(&header[157..257]).to_vec());
+        let target = long_target.take().unwrap_or_else(|| trim_at_nul(&header[157..257]).to_vec());
         let account = |at: usize| {
-            String::from_utf8_lossy(until_zero(&header[at..at + ACCOUNT_BYTES])).into_owned()
+            String::from_utf8_lossy(trim_at_nul(&header[at..at + ACCOUNT_BYTES])).into_owned()
         };
         let prefix = match &header[257..262] {
-            b"ustar" if header[263] != b' ' => until_zero(&header[345..500]),
+            b"ustar" if header[263] != b' ' => trim_at_nul(&header[345..500]),
             _ => b"",
         };
-        let short = until_zero(&header[..NAME_BYTES]);
+        let short = trim_at_nul(&header[..NAME_BYTES]);
         let name = match (long.take(), prefix) {
             (Some(name), _) => name,
             (None, b"") => short.to_vec(),
@@ -97,12 +101,12 @@ pub fn read(mut bytes: &[u8]) -> Result<Vec<Entry>, Damage> {
         };
         let entry = Entry {
             name,
-            mode: number(&header[100..108]).unwrap_or(0o644) as u32 & 0o7777,
-            owner: number(&header[108..116]).unwrap_or(0) as u32,
-            group: number(&header[116..124]).unwrap_or(0) as u32,
+            mode: parse_octal(&header[100..108]).unwrap_or(0o644) as u32 & 0o7777,
+            owner: parse_octal(&header[108..116]).unwrap_or(0) as u32,
+            group: parse_octal(&header[116..124]).unwrap_or(0) as u32,
             owner_name: account(265),
             group_name: account(297),
-            modified_s: number(&header[136..148]).unwrap_or(0),
+            modified_s: parse_octal(&header[136..148]).unwrap_or(0),
             bytes: None,
             link: None,
         };
@@ -120,8 +124,8 @@ pub fn read(mut bytes: &[u8]) -> Result<Vec<Entry>, Damage> {
     // GNU tar accepts an archive without the end-of-archive blocks.
     match (bytes.is_empty(), entries.is_empty()) {
         (true, _) => Ok(entries),
-        (false, true) => Err(Damage::NotTar),
-        (false, false) => Err(Damage::Truncated),
+        (false, true) => Err(ArchiveError::NotTar),
+        (false, false) => Err(ArchiveError::Truncated),
     }
 }
 
@@ -138,21 +142,21 @@ pub fn write(entries: &[Entry]) -> Vec<u8> {
         for (long_kind, text) in [(b'K', target), (b'L', &entry.name)] {
             if text.len() > NAME_BYTES {
                 let (name, bytes) = (LONG_NAME.to_vec(), Some([text, b"\0"].concat()));
-                add(&mut all, &Entry { name, bytes, ..Entry::default() }, long_kind, b"");
+                append_entry(&mut all, &Entry { name, bytes, ..Entry::default() }, long_kind, b"");
             }
         }
-        add(&mut all, entry, kind, target);
+        append_entry(&mut all, entry, kind, target);
     }
     // Two empty blocks, then zero padding to a record of twenty blocks.
     all.resize((all.len() + 2 * BLOCK).next_multiple_of(20 * BLOCK), 0);
     all
 }
 
-fn add(all: &mut Vec<u8>, entry: &Entry, kind: u8, target: &[u8]) {
+fn append_entry(all: &mut Vec<u8>, entry: &Entry, kind: u8, target: &[u8]) {
     let data = entry.bytes.as_deref().unwrap_or_default();
     let mut header = [0; BLOCK];
-    let mut put = |at: usize, most: usize, text: &[u8]| {
-        let text = &text[..text.len().min(most)];
+    let mut put = |at: usize, bytes_max: usize, text: &[u8]| {
+        let text = &text[..text.len().min(bytes_max)];
         header[at..at + text.len()].copy_from_slice(text);
     };
     put(0, NAME_BYTES, &entry.name);
@@ -166,7 +170,7 @@ fn add(all: &mut Vec<u8>, entry: &Entry, kind: u8, target: &[u8]) {
     put(265, ACCOUNT_BYTES, entry.owner_name.as_bytes());
     put(297, ACCOUNT_BYTES, entry.group_name.as_bytes());
     header[156] = kind;
-    let sum = format!("{:06o}\0 ", sum(&header));
+    let sum = format!("{:06o}\0 ", header_checksum(&header));
     header[148..156].copy_from_slice(sum.as_bytes());
     all.extend_from_slice(&header);
     all.extend_from_slice(data);

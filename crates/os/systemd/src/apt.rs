@@ -4,52 +4,52 @@
 //! is one version of each package, so nothing is ever upgraded and a hold changes nothing.
 
 use posix::{
-    Exit, Files, Given, Options, Process, ProgramFile, ToolResult, USUAL_PATH, User, flag, maybe,
-    path, value,
+    DEFAULT_PATH, Exit, Files, Options, ParsedArgs, Process, ProgramFile, ToolResult, User, flag,
+    optional_value, path, value,
 };
 use proto::Release;
 
-use crate::config::search::list;
+use crate::config::search::list_dir;
 use crate::{fail, is_listed};
 
 const APT: Options = Options::new(&[
     flag('y', "yes"),
     flag('y', "assume-yes"),
-    maybe('q', "quiet"),
+    optional_value('q', "quiet"),
     flag('p', "purge").long_only(),
     flag('r', "reinstall").long_only(),
     // No package has recommendations, broken dependencies or a second version.
-    flag('f', "fix-broken").idle(),
-    flag('m', "fix-missing").idle(),
-    flag('\u{1}', "no-install-recommends").long_only().idle(),
-    flag('\u{2}', "auto-remove").long_only().idle(),
-    flag('\u{2}', "autoremove").long_only().idle(),
-    flag('\u{3}', "allow-change-held-packages").long_only().idle(),
-    flag('\u{4}', "allow-downgrades").long_only().idle(),
-    flag('\u{5}', "allow-unauthenticated").long_only().idle(),
-    value('o', "option").idle(),
+    flag('f', "fix-broken").ignored(),
+    flag('m', "fix-missing").ignored(),
+    flag('\u{1}', "no-install-recommends").long_only().ignored(),
+    flag('\u{2}', "auto-remove").long_only().ignored(),
+    flag('\u{2}', "autoremove").long_only().ignored(),
+    flag('\u{3}', "allow-change-held-packages").long_only().ignored(),
+    flag('\u{4}', "allow-downgrades").long_only().ignored(),
+    flag('\u{5}', "allow-unauthenticated").long_only().ignored(),
+    value('o', "option").ignored(),
 ])
-.without(
+.with_unsupported(
     "s --simulate --dry-run d --download-only --only-upgrade t --target-release --installed \
      --upgradable a --all-versions v h",
 )
-.with_status(ERROR)
-.refusing(crate::refusal);
+.with_status(ERROR_STATUS)
+.with_error_format(crate::option_error);
 
 /// apt's exit status for any error.
-const ERROR: i32 = 100;
+const ERROR_STATUS: i32 = 100;
 const ETCD_RELEASE: &str = "3.4.23";
 const ETCD_VERSION: &str = "3.4.23-4+b4";
 
 /// One file per installed or held package. A removed package's file is empty until it is purged.
-const INSTALLED: &str = "/var/lib/dpkg/info";
-const HELD: &str = "/var/lib/dpkg/held";
+const INSTALLED_DIR: &str = "/var/lib/dpkg/info";
+const HELD_DIR: &str = "/var/lib/dpkg/held";
 
-const READING: &str = "Reading package lists...\nBuilding dependency tree...\n\
+const READING_LISTS_TEXT: &str = "Reading package lists...\nBuilding dependency tree...\n\
     Reading state information...\n";
 
 /// Packages that count as installed if the machine has the program after `:`, or of their name.
-const PRESENT: &str = "apt apt-transport-https:apt bash binutils:strings ca-certificates:openssl \
+const PREINSTALLED_PACKAGES: &str = "apt apt-transport-https:apt bash binutils:strings ca-certificates:openssl \
     containerd containerd.io:containerd coreutils:ls cri-tools:crictl cron:crontab curl \
     diffutils:diff findutils:find gawk:awk golang-cfssl:cfssl grep gzip iproute2:ss iptables jq \
     kubeadm kubectl kubelet less nano net-tools:netstat openssh-client:ssh openssh-server:ssh \
@@ -123,8 +123,8 @@ Alias=etcd2.service
 const DEFAULTS: &str = "## Environment variables for etcd.service, such as ETCD_NAME=default\n";
 
 impl Package {
-    fn record(&self) -> Vec<u8> {
-        format!("{INSTALLED}/{}.list", self.name).into()
+    fn list_file_path(&self) -> Vec<u8> {
+        format!("{INSTALLED_DIR}/{}.list", self.name).into()
     }
 
     fn program_path(&self) -> Vec<u8> {
@@ -132,7 +132,7 @@ impl Package {
     }
 
     fn is_installed(&self, files: &dyn Files) -> bool {
-        files.read(&self.record()).is_ok_and(|paths| !paths.is_empty())
+        files.read(&self.list_file_path()).is_ok_and(|paths| !paths.is_empty())
     }
 
     fn unpack(&self, files: &dyn Files) -> Result<(), posix::FsError> {
@@ -151,7 +151,7 @@ impl Package {
                 write(path.as_bytes(), text.as_bytes())?;
             }
         }
-        write(&self.record(), &[&program[..], b"\n"].concat())
+        write(&self.list_file_path(), &[&program[..], b"\n"].concat())
     }
 }
 
@@ -161,40 +161,48 @@ fn etcd_packages(name: &str) -> impl Iterator<Item = &'static Package> + use<'_>
     PACKAGES.iter().filter(move |package| name == "etcd" || name == package.name)
 }
 
-fn is_present(process: &Process, name: &str) -> bool {
-    let mut all = PRESENT.split(' ').map(|entry| entry.split_once(':').unwrap_or((entry, entry)));
+fn is_preinstalled(process: &Process, name: &str) -> bool {
+    let mut all = PREINSTALLED_PACKAGES
+        .split(' ')
+        .map(|entry| entry.split_once(':').unwrap_or((entry, entry)));
     let kernel = &*process.kernel;
-    all.find(|(package, _)| *package == name)
-        .is_some_and(|(_, program)| kernel.programs().locate(kernel, USUAL_PATH, program).is_some())
+    all.find(|(package, _)| *package == name).is_some_and(|(_, program)| {
+        kernel.programs().locate(kernel, DEFAULT_PATH, program).is_some()
+    })
 }
 
 async fn require_root(process: &Process) -> Result<(), Exit> {
     let text = "E: Could not open lock file /var/lib/dpkg/lock-frontend - open (13: Permission denied)\n\
         E: Unable to acquire the dpkg frontend lock (/var/lib/dpkg/lock-frontend), are you root?";
-    if process.user.is_root() { Ok(()) } else { Err(Exit(fail(process, ERROR, text).await?)) }
+    if process.user.is_root() {
+        Ok(())
+    } else {
+        Err(Exit(fail(process, ERROR_STATUS, text).await?))
+    }
 }
 
-fn summary(installed: usize, removed: usize) -> String {
+fn format_summary(installed: usize, removed: usize) -> String {
     format!("0 upgraded, {installed} newly installed, {removed} to remove and 0 not upgraded.\n")
 }
 
 struct Apt {
     process: Process,
-    options: Given,
+    options: ParsedArgs,
 }
 
 pub(crate) async fn apt(process: Process) -> ToolResult {
-    let options = process.options(&APT).await?;
-    let words = posix::texts(&options.operands);
+    let options = process.parse_options(&APT).await?;
+    let words = posix::to_strings(&options.operands);
     let Some((verb, names)) = words.split_first() else {
-        return fail(&process, 1, &format!("Usage: {} [options] command", process.program())).await;
+        return fail(&process, 1, &format!("Usage: {} [options] command", process.program_name()))
+            .await;
     };
     let idle = "upgrade dist-upgrade full-upgrade autoremove clean autoclean";
     if !is_listed("update install reinstall remove purge", verb) && !is_listed(idle, verb) {
         let real = "list search show policy source build-dep download check changelog satisfy";
         return match is_listed(real, verb) {
-            true => process.fail(ERROR, format!("{verb}: not in this lab")).await,
-            false => fail(&process, ERROR, &format!("E: Invalid operation {verb}")).await,
+            true => process.fail(ERROR_STATUS, format!("{verb}: not in this lab")).await,
+            false => fail(&process, ERROR_STATUS, &format!("E: Invalid operation {verb}")).await,
         };
     }
     require_root(&process).await?;
@@ -202,7 +210,7 @@ pub(crate) async fn apt(process: Process) -> ToolResult {
     match verb.as_str() {
         "clean" | "autoclean" => return Ok(0),
         "update" => return apt.print("Reading package lists...\n").await.map(|()| 0),
-        _ => apt.print(READING).await?,
+        _ => apt.print(READING_LISTS_TEXT).await?,
     }
     let is_installing = !is_listed("remove purge autoremove", verb);
     let mut packages: Vec<&Package> = names.iter().flat_map(|name| etcd_packages(name)).collect();
@@ -210,7 +218,7 @@ pub(crate) async fn apt(process: Process) -> ToolResult {
     packages.dedup_by_key(|package| package.name);
     let mut missing = Vec::new();
     for name in names.iter().filter(|name| etcd_packages(name).next().is_none()) {
-        match is_installing && is_present(&apt.process, name) {
+        match is_installing && is_preinstalled(&apt.process, name) {
             true => apt.print(&format!("{name} is already the newest version.\n")).await?,
             false => missing.push(name.as_str()),
         }
@@ -223,7 +231,9 @@ pub(crate) async fn apt(process: Process) -> ToolResult {
     match missing.is_empty() {
         true => Ok(0),
         false => {
-            apt.process.fail(ERROR, format!("{verb} {}: not in this lab", missing.join(" "))).await
+            apt.process
+                .fail(ERROR_STATUS, format!("{verb} {}: not in this lab", missing.join(" ")))
+                .await
         }
     }
 }
@@ -231,24 +241,24 @@ pub(crate) async fn apt(process: Process) -> ToolResult {
 impl Apt {
     fn is_silent(&self) -> bool {
         let count = self.options.flags().iter().filter(|flag| **flag == 'q').count();
-        count > 1 || self.options.all('q').any(|level| level.contains(['q', '2']))
+        count > 1 || self.options.all_values('q').any(|level| level.contains(['q', '2']))
     }
 
     async fn print(&self, text: &str) -> Result<(), Exit> {
-        if self.is_silent() { Ok(()) } else { self.process.out(text).await }
+        if self.is_silent() { Ok(()) } else { self.process.print(text).await }
     }
 
-    async fn script(&self, text: &str) {
+    async fn run_maintainer_script(&self, text: &str) {
         if !text.is_empty() {
             let mut shell = self.process.child(["/bin/sh", "-c", text]);
-            shell.env = [("PATH".into(), USUAL_PATH.into())].into();
+            shell.env = [("PATH".into(), DEFAULT_PATH.into())].into();
             shell.run().await;
         }
     }
 
-    async fn list(&self, what: &str, packages: &[&Package]) -> Result<(), Exit> {
+    async fn print_packages(&self, heading: &str, packages: &[&Package]) -> Result<(), Exit> {
         let names: Vec<&str> = packages.iter().map(|package| package.name).collect();
-        let text = format!("The following {what}:\n  {}\n", names.join(" "));
+        let text = format!("The following {heading}:\n  {}\n", names.join(" "));
         self.print(if names.is_empty() { "" } else { &text }).await
     }
 
@@ -259,16 +269,16 @@ impl Apt {
                 .await?;
         }
         packages.retain(|package| again || !package.is_installed(files));
-        self.list("NEW packages will be installed", &packages).await?;
-        self.print(&summary(packages.len(), 0)).await?;
+        self.print_packages("NEW packages will be installed", &packages).await?;
+        self.print(&format_summary(packages.len(), 0)).await?;
         for package in packages {
             let name = format!("{} ({ETCD_VERSION})", package.name);
-            self.process.out(format!("Unpacking {name} ...\nSetting up {name} ...\n")).await?;
+            self.process.print(format!("Unpacking {name} ...\nSetting up {name} ...\n")).await?;
             if let Err(why) = package.unpack(files) {
                 let text = format!("dpkg: error processing package {}: {why}", package.name);
-                return Err(Exit(fail(&self.process, ERROR, &text).await?));
+                return Err(Exit(fail(&self.process, ERROR_STATUS, &text).await?));
             }
-            self.script(package.after_install).await;
+            self.run_maintainer_script(package.after_install).await;
         }
         Ok(())
     }
@@ -276,61 +286,63 @@ impl Apt {
     async fn remove(&self, mut packages: Vec<&Package>, purges: bool) -> Result<(), Exit> {
         let files = self.process.files();
         let is_there =
-            |it: &Package| it.is_installed(files) || purges && files.exists(&it.record());
+            |it: &Package| it.is_installed(files) || purges && files.exists(&it.list_file_path());
         for Package { name, .. } in packages.iter().filter(|package| !is_there(package)) {
             self.print(&format!("Package '{name}' is not installed, so not removed\n")).await?;
         }
         packages.retain(|package| is_there(package));
-        self.list("packages will be REMOVED", &packages).await?;
-        self.print(&summary(0, packages.len())).await?;
+        self.print_packages("packages will be REMOVED", &packages).await?;
+        self.print(&format_summary(0, packages.len())).await?;
         // In `-qy`, the second letter is parsed as the value of `-q`.
-        let is_agreed = self.options.has('y') || self.options.all('q').any(|rest| rest == "y");
+        let is_agreed =
+            self.options.has('y') || self.options.all_values('q').any(|rest| rest == "y");
         if !packages.is_empty() && !is_agreed && !self.is_silent() {
-            self.process.out("Do you want to continue? [Y/n] ").await?;
-            let answer = self.process.stdin().line().await;
+            self.process.print("Do you want to continue? [Y/n] ").await?;
+            let answer = self.process.stdin().read_line().await;
             if !answer.is_some_and(|(line, _)| matches!(line[..], [] | [b'y' | b'Y', ..])) {
-                self.process.out("Abort.\n").await?;
+                self.process.print("Abort.\n").await?;
                 return Err(Exit(1));
             }
         }
         for package in packages {
             let name = format!("{} ({ETCD_VERSION})", package.name);
             if package.is_installed(files) {
-                self.process.out(format!("Removing {name} ...\n")).await?;
-                self.script(package.before_remove).await;
+                self.process.print(format!("Removing {name} ...\n")).await?;
+                self.run_maintainer_script(package.before_remove).await;
                 let _ = files.remove_file(&package.program_path());
-                let _ = files.write(&package.record(), b"", User::ROOT);
+                let _ = files.write(&package.list_file_path(), b"", User::ROOT);
             }
             for (path, _) in package.files.iter().filter(|it| purges || !it.0.starts_with("/etc/"))
             {
                 let _ = files.remove_file(path.as_bytes());
             }
             if purges {
-                self.process.out(format!("Purging configuration files for {name} ...\n")).await?;
-                self.script(package.after_purge).await;
-                let _ = files.remove_file(&package.record());
+                self.process.print(format!("Purging configuration files for {name} ...\n")).await?;
+                self.run_maintainer_script(package.after_purge).await;
+                let _ = files.remove_file(&package.list_file_path());
             }
-            self.script(package.after_remove).await;
+            self.run_maintainer_script(package.after_remove).await;
         }
         Ok(())
     }
 }
 
 pub(crate) async fn apt_mark(process: Process) -> ToolResult {
-    let (words, files) = (process.texts(), process.files());
+    let (words, files) = (process.text_arguments(), process.files());
     let (verb, names) = words.split_first().map_or(("", &[][..]), |(verb, names)| (verb, names));
     if verb == "showhold" {
-        let held: String = list(files, HELD).into_iter().map(|name| name + "\n").collect();
-        return process.out(held).await.map(|()| 0);
+        let held: String = list_dir(files, HELD_DIR).into_iter().map(|name| name + "\n").collect();
+        return process.print(held).await.map(|()| 0);
     }
-    let is_known = |name: &&String| etcd_packages(name).count() > 0 || is_present(&process, name);
+    let is_known =
+        |name: &&String| etcd_packages(name).count() > 0 || is_preinstalled(&process, name);
     if !is_listed("hold unhold", verb) || names.iter().any(|name| !is_known(&name)) {
-        return process.fail(ERROR, format!("{}: not in this lab", words.join(" "))).await;
+        return process.fail(ERROR_STATUS, format!("{}: not in this lab", words.join(" "))).await;
     }
     require_root(&process).await?;
-    let _ = files.make_dirs(HELD.as_bytes(), User::ROOT);
+    let _ = files.make_dirs(HELD_DIR.as_bytes(), User::ROOT);
     for name in names {
-        let mark = path::join(HELD, name);
+        let mark = path::join(HELD_DIR, name);
         let text = match (verb, files.remove_file(&mark).is_ok()) {
             ("hold", true) => format!("{name} was already set on hold.\n"),
             ("hold", false) => format!("{name} set on hold.\n"),
@@ -340,7 +352,7 @@ pub(crate) async fn apt_mark(process: Process) -> ToolResult {
         if verb == "hold" {
             let _ = files.write(&mark, b"", User::ROOT);
         }
-        process.out(text).await?;
+        process.print(text).await?;
     }
     Ok(0)
 }

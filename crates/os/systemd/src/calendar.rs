@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use golang::date::{DAY_S, civil, days};
+use golang::date::{DAY_S, civil_from_days, days_from_civil};
 
 use crate::time::SECOND_US;
 
@@ -142,13 +142,13 @@ impl Calendar {
     }
 
     /// The first matching second after `wall_us`.
-    pub(crate) fn next(&self, wall_us: u64) -> Option<u64> {
+    pub(crate) fn next_elapse(&self, wall_us: u64) -> Option<u64> {
         let start = (wall_us / SECOND_US + 1) as i64;
         let [years, months, month_days, hours, minutes, seconds] = &self.fields;
         let mut day = start / DAY_S;
-        while day < days(LAST_YEAR + 1, 1, 1) {
-            let (year, month, month_day) = civil(day);
-            let next_month = days(year + month / 12, month % 12 + 1, 1);
+        while day < days_from_civil(LAST_YEAR + 1, 1, 1) {
+            let (year, month, month_day) = civil_from_days(day);
+            let next_month = days_from_civil(year + month / 12, month % 12 + 1, 1);
             if !years.matches(year, false) || !months.matches(month, false) {
                 day = next_month;
                 continue;
@@ -220,10 +220,10 @@ mod tests {
             ("*-02-29 1..5/2:0:7", "2028-02-29 01:00:07"),
             ("Mon *-05~07/1", "2026-05-25 00:00:00"),
         ] {
-            let found = Calendar::parse(text).unwrap().next(NOW_US).unwrap();
+            let found = Calendar::parse(text).unwrap().next_elapse(NOW_US).unwrap();
             assert_eq!(posix::format_date(found, "%F %T"), next, "{text}");
         }
-        assert_eq!(Calendar::parse("*-02-30").unwrap().next(NOW_US), None);
+        assert_eq!(Calendar::parse("*-02-30").unwrap().next_elapse(NOW_US), None);
     }
 
     #[test]
@@ -231,9 +231,12 @@ mod tests {
         let valid = b"Mon..Wed,Sat 2026..2030/2-1,6~03 0/6:05,35:00 UTC";
         for bytes in test_support::mutations(valid, 1000) {
             if let Some(calendar) = Calendar::parse(&String::from_utf8_lossy(&bytes)) {
-                let next = calendar.next(NOW_US);
+                let next = calendar.next_elapse(NOW_US);
                 assert!(next.is_none_or(|next| next > NOW_US));
-                assert_eq!(Calendar::parse(&calendar.to_string()).unwrap().next(NOW_US), next);
+                assert_eq!(
+                    Calendar::parse(&calendar.to_string()).unwrap().next_elapse(NOW_US),
+                    next
+                );
             }
         }
     }

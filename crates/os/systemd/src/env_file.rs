@@ -4,7 +4,7 @@
 use std::str::Chars;
 
 /// The assignments in order. Their names may be invalid.
-pub(crate) fn read(text: &str) -> Vec<(String, String)> {
+pub(crate) fn parse(text: &str) -> Vec<(String, String)> {
     let (mut all, mut chars, mut name) = (Vec::new(), text.chars(), String::new());
     while let Some(c) = chars.next() {
         match c {
@@ -19,7 +19,7 @@ pub(crate) fn read(text: &str) -> Vec<(String, String)> {
                 }
             }
             '=' if !name.is_empty() => {
-                all.push((name.trim_end_matches([' ', '\t']).into(), value(&mut chars)));
+                all.push((name.trim_end_matches([' ', '\t']).into(), parse_value(&mut chars)));
                 name.clear();
             }
             c => name.push(c),
@@ -29,7 +29,7 @@ pub(crate) fn read(text: &str) -> Vec<(String, String)> {
 }
 
 /// Reads a value to the end of its last line.
-fn value(chars: &mut Chars<'_>) -> String {
+fn parse_value(chars: &mut Chars<'_>) -> String {
     let mut text = String::new();
     // Quotes count only before the first unquoted character. Unquoted blanks at the end are cut.
     let (mut is_bare, mut kept) = (false, 0);
@@ -72,7 +72,7 @@ mod tests {
 
     #[test]
     fn quotes_escapes_and_continued_lines_are_read() {
-        let found = read(VALID);
+        let found = parse(VALID);
         let found: Vec<_> = found.iter().map(|(name, value)| format!("{name}={value}")).collect();
         assert_eq!(found, ["A=m1=x,m2=y", "B=a \"b\"\\n", "C=x\ny# c", "export D=1", "E=a\"b\""]);
     }
@@ -80,7 +80,7 @@ mod tests {
     #[test]
     fn damaged_environment_files_never_panic() {
         for bytes in test_support::mutations(VALID.as_bytes(), 2000) {
-            let found = read(&String::from_utf8_lossy(&bytes));
+            let found = parse(&String::from_utf8_lossy(&bytes));
             assert!(found.iter().all(|(name, _)| !name.is_empty()));
         }
     }

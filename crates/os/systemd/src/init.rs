@@ -27,7 +27,7 @@ impl Init {
     pub fn new(kernel: &dyn Kernel) -> Init {
         let _ = kernel.files().make_dirs(LIB.as_bytes(), User::ROOT);
         cron::install(kernel.files());
-        let (manager, epoch_us) = (Manager::of(kernel), kernel.epoch_us());
+        let (manager, epoch_us) = (Manager::for_machine(kernel), kernel.epoch_us());
         Init { manager, epoch_us, minute: 0, next_wake: None }
     }
 
@@ -35,7 +35,7 @@ impl Init {
     pub fn end_turn(&mut self) {
         let kernel = &*self.manager.kernel;
         if std::mem::replace(&mut self.epoch_us, kernel.epoch_us()) != self.epoch_us {
-            self.manager.notify();
+            self.manager.wake_waiters();
         }
         let wall_us = kernel.wall_us().saturating_sub(CRON_OFFSET_US);
         let (minute, past_us) = (wall_us / MINUTE_US, wall_us % MINUTE_US);
@@ -57,10 +57,13 @@ impl Init {
 
     /// The services that the user has dealt with, each with its state: `etcd.service`,
     /// `active (running)`.
-    pub fn services(&self) -> Vec<(String, String)> {
+    pub fn service_states(&self) -> Vec<(String, String)> {
         let mut units = self.manager.units();
         units.retain(|unit| unit.name.ends_with(".service") && unit.name != cron::UNIT);
         let describe = |(state, sub): (&str, &str)| format!("{state} ({sub})");
-        units.iter().map(|unit| (unit.name.clone(), describe(unit.active().names()))).collect()
+        units
+            .iter()
+            .map(|unit| (unit.name.clone(), describe(unit.active_state().names())))
+            .collect()
     }
 }

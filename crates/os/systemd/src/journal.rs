@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::collections::VecDeque;
 
-use posix::Bell;
+use posix::Notify;
 
 use crate::config::settings::LOG_LEVELS;
 
@@ -13,7 +13,7 @@ pub(crate) const NOTICE: u8 = 5;
 pub(crate) const INFO: u8 = 6;
 
 /// Parses a syslog priority, given by name or number.
-pub(crate) fn priority(text: &str) -> Option<u8> {
+pub(crate) fn parse_priority(text: &str) -> Option<u8> {
     let named = LOG_LEVELS.split(' ').position(|name| name == text).map(|at| at as u8);
     named.or(text.parse().ok().filter(|number| *number < 8))
 }
@@ -42,7 +42,7 @@ pub(crate) struct Entry {
 
 impl Entry {
     /// The line that `journalctl` prints after `prefix`, which holds the time and the host name.
-    pub(crate) fn line(&self, prefix: &str) -> String {
+    pub(crate) fn format_line(&self, prefix: &str) -> String {
         format!("{prefix} {}[{}]: {}\n", self.identifier, self.pid, self.text)
     }
 }
@@ -50,7 +50,7 @@ impl Entry {
 #[derive(Default)]
 pub(crate) struct Journal {
     entries: RefCell<VecDeque<Entry>>,
-    bell: Bell,
+    notify: Notify,
 }
 
 impl Journal {
@@ -62,25 +62,25 @@ impl Journal {
             entries.pop_front();
         }
         entries.push_back(Entry { number, ..entry });
-        self.bell.ring();
+        self.notify.notify_all();
     }
 
     /// Number of the last entry, 0 if there is none.
-    pub(crate) fn last(&self) -> u64 {
+    pub(crate) fn last_number(&self) -> u64 {
         self.entries.borrow().back().map_or(0, |last| last.number)
     }
 
     /// The matching entries after `number`, oldest first.
-    pub(crate) fn after(&self, number: u64, wants: impl Fn(&Entry) -> bool) -> Vec<Entry> {
+    pub(crate) fn entries_after(&self, number: u64, wants: impl Fn(&Entry) -> bool) -> Vec<Entry> {
         let entries = self.entries.borrow();
         let wanted = entries.iter().filter(|entry| entry.number > number && wants(entry));
         wanted.cloned().collect()
     }
 
     /// Resolves when there is an entry after `number`.
-    pub(crate) async fn beyond(&self, number: u64) {
-        while self.last() <= number {
-            self.bell.next().await;
+    pub(crate) async fn until_entry_after(&self, number: u64) {
+        while self.last_number() <= number {
+            self.notify.notified().await;
         }
     }
 }

@@ -3,7 +3,9 @@
 use std::ops::RangeInclusive;
 
 use posix::regex::{self, Dialect};
-use posix::{ByteString, Given, Options, Process, ToolResult, flag, format_date, maybe, value};
+use posix::{
+    ByteString, Options, ParsedArgs, Process, ToolResult, flag, format_date, optional_value, value,
+};
 
 use crate::journal::{self, Entry};
 use crate::manager::Manager;
@@ -21,45 +23,45 @@ pub(crate) static JOURNALCTL: Options = Options::new(&[
     value('t', "identifier"),
     value('p', "priority"),
     value('g', "grep"),
-    maybe('n', "lines"),
+    optional_value('n', "lines"),
     value('o', "output"),
     value(SINCE, "since"),
     value(UNTIL, "until"),
     flag('f', "follow"),
     flag('r', "reverse"),
     flag('q', "quiet"),
-    maybe('b', "boot"),
+    optional_value('b', "boot"),
     flag('e', "pager-end"),
     flag(NO_HOSTNAME, "no-hostname").long_only(),
     flag(NO_TAIL, "no-tail").long_only(),
     flag(LIST_BOOTS, "list-boots").long_only(),
     // There is no pager and no catalogue of explanations, and lines are never shortened.
-    flag('x', "catalog").idle(),
-    flag('a', "all").idle(),
-    flag('l', "full").idle(),
-    flag('m', "merge").idle(),
-    flag('\u{2}', "no-pager").long_only().idle(),
-    flag('\u{3}', "system").long_only().idle(),
-    flag('\u{5}', "utc").long_only().idle(),
-    flag('\u{6}', "no-full").long_only().idle(),
+    flag('x', "catalog").ignored(),
+    flag('a', "all").ignored(),
+    flag('l', "full").ignored(),
+    flag('m', "merge").ignored(),
+    flag('\u{2}', "no-pager").long_only().ignored(),
+    flag('\u{3}', "system").long_only().ignored(),
+    flag('\u{5}', "utc").long_only().ignored(),
+    flag('\u{6}', "no-full").long_only().ignored(),
 ])
-.without(
+.with_unsupported(
     "--user M --machine D --directory --file --root --image --namespace c --cursor --after-cursor --cursor-file \
      --user-unit --facility --case-sensitive k --dmesg --output-fields --show-cursor --interval --verify-key \
      --force N --fields F --field --disk-usage --vacuum-size --vacuum-files --vacuum-time --verify \
      --sync --relinquish-var --smart-relinquish-var --flush --rotate --header --list-catalog --dump-catalog \
      --update-catalog --setup-keys",
 )
-.refusing(crate::refusal);
+.with_error_format(crate::option_error);
 
 /// Lines that `-n` shows without a number, and `-f` before it waits.
-const LINES: usize = 10;
+const DEFAULT_LINES: usize = 10;
 /// Lines that `-e` shows.
 const END_LINES: usize = 1000;
 
 const OUTPUTS: &str =
     "short short-iso short-iso-precise short-full short-unix short-precise cat json json-pretty";
-const ABSENT_OUTPUTS: &str =
+const UNSUPPORTED_OUTPUTS: &str =
     "short-monotonic short-delta verbose export json-sse json-seq with-unit";
 
 const NOT_PERMITTED: &str = "\
@@ -71,7 +73,7 @@ Hint: You are currently not seeing messages from other users and the system.
 /// Attaches the optional values of `-n` and `-b`, which may also be separate arguments.
 fn attach_values(words: &[ByteString]) -> Vec<ByteString> {
     let mut all: Vec<String> = Vec::new();
-    for word in posix::texts(words) {
+    for word in posix::to_strings(words) {
         let is_value = word == "all" || word.parse::<i64>().is_ok();
         match all.last_mut().filter(|_| is_value) {
             Some(last) if last == "--lines" || last == "--boot" => *last += &format!("={word}"),
@@ -88,53 +90,56 @@ fn is_short_group(word: &str) -> bool {
 }
 
 pub(crate) async fn journalctl(process: Process) -> ToolResult {
-    let options = process.options_of(&attach_values(process.words()), &JOURNALCTL).await?;
-    let manager = Manager::of(&*process.kernel);
-    let query = match Query::of(&manager, &options) {
+    let options =
+        process.parse_options_from(&attach_values(process.arguments()), &JOURNALCTL).await?;
+    let manager = Manager::for_machine(&*process.kernel);
+    let query = match Query::from_options(&manager, &options) {
         Ok(query) => query,
         Err(text) => return fail(&process, 1, &text).await,
     };
     if options.has(LIST_BOOTS) {
-        return process.out(list_boots(&manager)).await.map(|()| 0);
+        return process.print(list_boots(&manager)).await.map(|()| 0);
     }
     let is_quiet = options.has('q') || !query.output.starts_with("short");
     let is_member = |name: &&str| {
         let own = &process.kernel.attributes().groups;
-        posix::group(process.files(), name).is_some_and(|group| own.contains(&group.id))
+        posix::find_group(process.files(), name).is_some_and(|group| own.contains(&group.id))
     };
     let may_read = process.user.is_root() || ["adm", "systemd-journal"].iter().any(is_member);
     if !may_read && !options.has('q') {
-        process.err(NOT_PERMITTED).await?;
+        process.eprint(NOT_PERMITTED).await?;
     }
-    let wants = |entry: &Entry| may_read && query.wants(&manager, entry);
-    let (mut entries, mut last) = (manager.journal.after(0, wants), manager.journal.last());
+    let wants = |entry: &Entry| may_read && query.matches_entry(&manager, entry);
+    let (mut entries, mut last) =
+        (manager.journal.entries_after(0, wants), manager.journal.last_number());
     entries.drain(..entries.len().saturating_sub(query.lines));
     if options.has('r') {
         entries.reverse();
     }
     if entries.is_empty() && !options.has('f') {
-        process.out(if is_quiet { "" } else { "-- No entries --\n" }).await?;
+        process.print(if is_quiet { "" } else { "-- No entries --\n" }).await?;
         return Ok(i32::from(options.has('g')));
     }
     let mut boot = None;
     loop {
         for entry in &entries {
             if boot.replace(entry.boot).is_some_and(|boot| boot != entry.boot) && !is_quiet {
-                process.out(format!("-- Boot {} --\n", manager.boot_id(entry.boot))).await?;
+                process.print(format!("-- Boot {} --\n", manager.boot_id(entry.boot))).await?;
             }
-            process.out(line(&manager, &options, &query.output, entry)).await?;
+            process.print(format_entry(&manager, &options, &query.output, entry)).await?;
         }
         if !options.has('f') {
             return Ok(0);
         }
-        manager.journal.beyond(last).await;
-        (entries, last) = (manager.journal.after(last, wants), manager.journal.last());
+        manager.journal.until_entry_after(last).await;
+        (entries, last) =
+            (manager.journal.entries_after(last, wants), manager.journal.last_number());
     }
 }
 
 fn list_boots(manager: &Manager) -> String {
     let mut text = format!("IDX {:32} {:27} LAST ENTRY\n", "BOOT ID", "FIRST ENTRY");
-    for entries in manager.journal.after(0, |_| true).chunk_by(|a, b| a.boot == b.boot) {
+    for entries in manager.journal.entries_after(0, |_| true).chunk_by(|a, b| a.boot == b.boot) {
         let (first, last) = (&entries[0], &entries[entries.len() - 1]);
         let index = i64::from(first.boot) - i64::from(manager.boot.get());
         let [from, to] = [first, last].map(|entry| format_timestamp(entry.wall_us));
@@ -144,7 +149,7 @@ fn list_boots(manager: &Manager) -> String {
 }
 
 /// An entry's fields, for matches and for JSON.
-fn fields(manager: &Manager, entry: &Entry) -> [(&'static str, String); 8] {
+fn entry_fields(manager: &Manager, entry: &Entry) -> [(&'static str, String); 8] {
     [
         ("__REALTIME_TIMESTAMP", entry.wall_us.to_string()),
         ("_BOOT_ID", manager.boot_id(entry.boot)),
@@ -166,14 +171,14 @@ fn json_string(text: &str) -> String {
     format!("\"{}\"", escaped.collect::<String>())
 }
 
-fn line(manager: &Manager, options: &Given, output: &str, entry: &Entry) -> String {
+fn format_entry(manager: &Manager, options: &ParsedArgs, output: &str, entry: &Entry) -> String {
     let (date, us) = (|format| format_date(entry.wall_us, format), entry.wall_us % SECOND_US);
     let time = match output {
         "cat" => return format!("{}\n", entry.text),
         "json" | "json-pretty" => {
             let (indent, colon, end) =
                 if output == "json" { ("", ":", "") } else { ("\n\t", " : ", "\n") };
-            let pairs = fields(manager, entry)
+            let pairs = entry_fields(manager, entry)
                 .map(|(name, value)| format!("{indent}\"{name}\"{colon}{}", json_string(&value)));
             return format!("{{{}{end}}}\n", pairs.join(","));
         }
@@ -185,8 +190,8 @@ fn line(manager: &Manager, options: &Given, output: &str, entry: &Entry) -> Stri
         _ => date("%b %d %T"),
     };
     match options.has(NO_HOSTNAME) {
-        true => entry.line(&time),
-        false => entry.line(&format!("{time} {}", manager.kernel.name())),
+        true => entry.format_line(&time),
+        false => entry.format_line(&format!("{time} {}", manager.kernel.name())),
     }
 }
 
@@ -208,18 +213,18 @@ struct Query {
 
 impl Query {
     /// The error is journalctl's.
-    fn of(manager: &Manager, options: &Given) -> Result<Query, String> {
-        let time = |letter: char, usual: u64| match options.value(letter) {
-            None => Ok(usual),
+    fn from_options(manager: &Manager, options: &ParsedArgs) -> Result<Query, String> {
+        let time = |letter: char, default_us: u64| match options.value(letter) {
+            None => Ok(default_us),
             Some(text) => parse_timestamp(&text, manager.kernel.wall_us())
                 .ok_or(format!("Failed to parse timestamp: {text}")),
         };
         let text = options.value('p').unwrap_or("7".into());
         let (from, to) = text.split_once("..").unwrap_or(("0", &text));
-        let levels = journal::priority(from).zip(journal::priority(to));
+        let levels = journal::parse_priority(from).zip(journal::parse_priority(to));
         let (from, to) = levels.ok_or(format!("Unknown log level {text}"))?;
         let output = options.value('o').unwrap_or("short".into());
-        if is_listed(ABSENT_OUTPUTS, &output) {
+        if is_listed(UNSUPPORTED_OUTPUTS, &output) {
             return Err(format!("journalctl: -o {output}: not in this lab"));
         } else if !is_listed(OUTPUTS, &output) {
             return Err(format!("Unknown output format '{output}'."));
@@ -228,7 +233,7 @@ impl Query {
             _ if options.has(NO_TAIL) => usize::MAX,
             Some("all") => usize::MAX,
             Some(text) => text.parse().map_err(|_| format!("Failed to parse lines '{text}'"))?,
-            None if options.has('n') || (options.has('f') && !options.has(SINCE)) => LINES,
+            None if options.has('n') || (options.has('f') && !options.has(SINCE)) => DEFAULT_LINES,
             None if options.has('e') => END_LINES,
             None => usize::MAX,
         };
@@ -239,8 +244,8 @@ impl Query {
             let compiled = compiled.map_err(|why| format!("Bad pattern \"{pattern}\": {why}"))?;
             Ok::<Matcher, String>(Box::new(move |text| compiled.is_match(text)))
         });
-        let matches =
-            posix::texts(&options.operands).into_iter().map(|word| match word.split_once('=') {
+        let matches = posix::to_strings(&options.operands).into_iter().map(|word| {
+            match word.split_once('=') {
                 Some((name, value))
                     if is_listed(
                         "PRIORITY SYSLOG_IDENTIFIER _PID UNIT _SYSTEMD_UNIT _BOOT_ID",
@@ -253,27 +258,28 @@ impl Query {
                     Err(format!("Failed to add match '{word}': Invalid argument"))
                 }
                 _ => Err(format!("journalctl: {word}: not in this lab")),
-            });
+            }
+        });
         Ok(Query {
-            units: options.all('u').map(|name| names::complete(&name)).collect(),
-            identifiers: options.all('t').collect(),
+            units: options.all_values('u').map(|name| names::with_default_suffix(&name)).collect(),
+            identifiers: options.all_values('t').collect(),
             matches: matches.collect::<Result<_, String>>()?,
             priorities: from.min(to)..=from.max(to),
             grep: grep.transpose()?,
             times: time(SINCE, 0)?..=time(UNTIL, u64::MAX)?,
-            boot: boot(manager, options)?,
+            boot: selected_boot(manager, options)?,
             lines,
             output,
         })
     }
 
-    fn wants(&self, manager: &Manager, entry: &Entry) -> bool {
+    fn matches_entry(&self, manager: &Manager, entry: &Entry) -> bool {
         let is_unit = |pattern: &String| posix::pattern::matches(pattern, &entry.unit);
         let has_field = |(name, _): &(String, String)| {
             let is_wanted = |(own, value): &(&str, String)| {
                 own == name && self.matches.iter().any(|it| (&it.0, &it.1) == (name, value))
             };
-            fields(manager, entry).iter().any(is_wanted)
+            entry_fields(manager, entry).iter().any(is_wanted)
         };
         (self.units.is_empty()
             || self.units.contains(&entry.unit)
@@ -289,7 +295,7 @@ impl Query {
 
 /// The boot that `-b` selects. Offsets from 0 down count back from this one, and those from 1 up
 /// count from the first.
-fn boot(manager: &Manager, options: &Given) -> Result<Option<u32>, String> {
+fn selected_boot(manager: &Manager, options: &ParsedArgs) -> Result<Option<u32>, String> {
     let present = manager.boot.get();
     let text = match options.value('b') {
         None => return Ok((options.has('b') || options.has('e')).then_some(present)),

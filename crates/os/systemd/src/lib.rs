@@ -3,7 +3,7 @@
 //!
 //! [`config`] loads a unit from its files. The [`manager`] runs services, timers and targets in the
 //! order of their dependencies, and the output of services goes to the [`journal`]. The manager is
-//! stored in the machine's [`posix::Residents`], so the machine does not depend on this crate.
+//! stored in the machine's [`posix::Extensions`], so the machine does not depend on this crate.
 //!
 //! Left out: other unit types, user units and resource limits. When a unit with an unsupported
 //! setting starts, `systemctl` reports the setting as `not in this lab`.
@@ -25,7 +25,7 @@ mod unit_file;
 mod words;
 mod wrappers;
 
-use posix::{End, Files, Options, Process, Program, Refused, ToolResult};
+use posix::{Files, OptionError, Options, Process, ProcessEnd, Program, ToolResult};
 
 pub use init::Init;
 
@@ -33,7 +33,7 @@ const PIPE_BYTES: usize = 64 << 10;
 
 /// Looks up this crate's programs by name.
 #[inline(never)]
-pub fn find(name: &str) -> Option<Program> {
+pub fn find_program(name: &str) -> Option<Program> {
     Some(match name {
         "apt" | "apt-get" => |process| Box::pin(apt::apt(process)),
         "apt-mark" => |process| Box::pin(apt::apt_mark(process)),
@@ -50,7 +50,7 @@ pub fn find(name: &str) -> Option<Program> {
 }
 
 /// All options of `systemctl` or `journalctl`.
-pub fn options(name: &str) -> Option<&'static Options> {
+pub fn program_options(name: &str) -> Option<&'static Options> {
     match name {
         "systemctl" => Some(&systemctl::SYSTEMCTL),
         "journalctl" => Some(&journalctl::JOURNALCTL),
@@ -60,7 +60,7 @@ pub fn options(name: &str) -> Option<&'static Options> {
 
 /// The names of a machine's unit files, sorted.
 pub fn unit_files(files: &dyn Files) -> Vec<String> {
-    config::search::installed(files)
+    config::search::installed_units(files)
 }
 
 /// Whether a list of words, separated by spaces, contains `word`.
@@ -69,14 +69,14 @@ fn is_listed(list: &str, word: &str) -> bool {
 }
 
 /// Unlike coreutils, systemd's programs print no `--help` hint.
-fn refusal(name: &str, refused: &Refused) -> String {
-    let text = posix::usual_refusal(name, refused);
+fn option_error(name: &str, refused: &OptionError) -> String {
+    let text = posix::coreutils_option_error(name, refused);
     text.split_inclusive('\n').next().unwrap_or_default().into()
 }
 
 /// Prints a line on standard error, without the program's name, and returns `status`.
 async fn fail(process: &Process, status: i32, text: &str) -> ToolResult {
-    process.err(format!("{text}\n")).await?;
+    process.eprint(format!("{text}\n")).await?;
     Ok(status)
 }
 
@@ -110,13 +110,13 @@ fn status_number(name: &str) -> Option<i32> {
 }
 
 /// `exited` or `killed`, with the number and the name of the status or signal.
-fn describe_end(end: End) -> (&'static str, i32, &'static str) {
+fn describe_exit(end: ProcessEnd) -> (&'static str, i32, &'static str) {
     match end {
-        End::Status(status) => {
+        ProcessEnd::Status(status) => {
             let known = STATUSES.iter().find(|(number, _)| *number == status);
             ("exited", status, known.map_or("n/a", |(_, name)| name))
         }
-        End::Signal(signal) => {
+        ProcessEnd::Signal(signal) => {
             let known = posix::SIGNALS.iter().find(|(_, number)| *number == signal);
             ("killed", signal, known.map_or("n/a", |(name, _)| name))
         }

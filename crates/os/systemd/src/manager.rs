@@ -1,7 +1,7 @@
 //! The service manager: the loaded units and their states.
 //!
 //! Each unit runs as one task from its start until it is inactive or has failed permanently. Other
-//! tasks make requests by updating its state and calling [`Manager::notify`].
+//! tasks make requests by updating its state and calling [`Manager::wake_waiters`].
 
 mod boot;
 mod conditions;
@@ -18,12 +18,12 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Poll, Waker};
 
-use posix::{Attributes, Files, Group, Kernel, Proc, User};
+use posix::{Attributes, Files, Kernel, Proc, ProcessGroup, User};
 
-pub(crate) use self::jobs::{Job, JobResult, Refusal};
+pub(crate) use self::jobs::{Job, JobError, JobResult};
 pub(crate) use self::spawn::Child;
-use crate::config::search::{self, Source};
-use crate::config::{Config, Load};
+use crate::config::search::{self, SourceFile};
+use crate::config::{Config, LoadState};
 use crate::journal::{Entry, Journal};
 use crate::names::{self, Specifiers};
 use crate::time::NEVER;
@@ -45,7 +45,7 @@ pub(crate) fn is_built_in(unit: &str) -> bool {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Active {
+pub(crate) enum ActiveState {
     #[default]
     Inactive,
     Activating,
@@ -65,20 +65,20 @@ pub(crate) enum Active {
     Failed,
 }
 
-impl Active {
+impl ActiveState {
     /// systemd's names for the state and sub-state.
     pub(crate) fn names(self) -> (&'static str, &'static str) {
         match self {
-            Active::Inactive => ("inactive", "dead"),
-            Active::Activating => ("activating", "start"),
-            Active::AutoRestart => ("activating", "auto-restart"),
-            Active::Running => ("active", "running"),
-            Active::Exited => ("active", "exited"),
-            Active::Waiting => ("active", "waiting"),
-            Active::Elapsed => ("active", "elapsed"),
-            Active::Reached => ("active", "active"),
-            Active::Deactivating => ("deactivating", "stop-sigterm"),
-            Active::Failed => ("failed", "failed"),
+            ActiveState::Inactive => ("inactive", "dead"),
+            ActiveState::Activating => ("activating", "start"),
+            ActiveState::AutoRestart => ("activating", "auto-restart"),
+            ActiveState::Running => ("active", "running"),
+            ActiveState::Exited => ("active", "exited"),
+            ActiveState::Waiting => ("active", "waiting"),
+            ActiveState::Elapsed => ("active", "elapsed"),
+            ActiveState::Reached => ("active", "active"),
+            ActiveState::Deactivating => ("deactivating", "stop-sigterm"),
+            ActiveState::Failed => ("failed", "failed"),
         }
     }
 
@@ -87,13 +87,13 @@ impl Active {
     }
 
     pub(crate) fn is_down(self) -> bool {
-        matches!(self, Active::Inactive | Active::Failed)
+        matches!(self, ActiveState::Inactive | ActiveState::Failed)
     }
 }
 
 /// How the last run went.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Outcome {
+pub(crate) enum UnitResult {
     #[default]
     Success,
     /// `ExecCondition=` was not met.
@@ -108,35 +108,35 @@ pub(crate) enum Outcome {
     StartLimit,
 }
 
-impl Outcome {
+impl UnitResult {
     pub(crate) fn name(self) -> &'static str {
         match self {
-            Outcome::Success => "success",
-            Outcome::Skipped => "exec-condition",
-            Outcome::ExitCode => "exit-code",
-            Outcome::Signal => "signal",
-            Outcome::Timeout => "timeout",
-            Outcome::Protocol => "protocol",
-            Outcome::Resources => "resources",
-            Outcome::StartLimit => "start-limit-hit",
+            UnitResult::Success => "success",
+            UnitResult::Skipped => "exec-condition",
+            UnitResult::ExitCode => "exit-code",
+            UnitResult::Signal => "signal",
+            UnitResult::Timeout => "timeout",
+            UnitResult::Protocol => "protocol",
+            UnitResult::Resources => "resources",
+            UnitResult::StartLimit => "start-limit-hit",
         }
     }
 
     /// The first failure of a run decides its outcome.
-    fn or(self, later: Outcome) -> Outcome {
-        if self == Outcome::Success { later } else { self }
+    fn first_failure(self, later: UnitResult) -> UnitResult {
+        if self == UnitResult::Success { later } else { self }
     }
 }
 
 #[derive(Default)]
-pub(crate) struct State {
-    pub(crate) active: Active,
+pub(crate) struct UnitState {
+    pub(crate) active: ActiveState,
     /// Wall clock of the last change of state; 0 if there was none.
     pub(crate) since_us: u64,
     /// Wall clock at which it last became active, and for how long it was.
     pub(crate) began_us: u64,
     pub(crate) lasted_us: u64,
-    pub(crate) outcome: Outcome,
+    pub(crate) outcome: UnitResult,
     /// The processes that the manager started in the present or last run.
     pub(crate) children: Vec<Rc<Child>>,
     pub(crate) restarts: u32,
@@ -155,12 +155,12 @@ pub(crate) struct State {
     start_job: Option<Rc<Job>>,
     stop_job: Option<Rc<Job>>,
     /// Its task must stop it.
-    stops: bool,
+    should_stop: bool,
     /// The present run has been active.
     was_up: bool,
 }
 
-impl State {
+impl UnitState {
     /// The process of the last `ExecStart=` command.
     pub(crate) fn main(&self) -> Option<Rc<Child>> {
         self.children.iter().rfind(|child| child.is_main()).cloned()
@@ -169,8 +169,9 @@ impl State {
     /// `reset-failed`.
     pub(crate) fn reset_failed(&mut self) {
         self.starts.clear();
-        if self.active == Active::Failed {
-            (self.active, self.outcome, self.restarts) = (Active::Inactive, Outcome::Success, 0);
+        if self.active == ActiveState::Failed {
+            (self.active, self.outcome, self.restarts) =
+                (ActiveState::Inactive, UnitResult::Success, 0);
         }
     }
 }
@@ -178,7 +179,7 @@ impl State {
 pub(crate) struct Unit {
     pub(crate) name: String,
     config: RefCell<Rc<Config>>,
-    pub(crate) state: RefCell<State>,
+    pub(crate) state: RefCell<UnitState>,
 }
 
 impl Unit {
@@ -190,22 +191,25 @@ impl Unit {
         self.config.borrow().clone()
     }
 
-    pub(crate) fn active(&self) -> Active {
+    pub(crate) fn active_state(&self) -> ActiveState {
         self.state.borrow().active
     }
 
-    fn stops(&self) -> bool {
-        self.state.borrow().stops
+    fn should_stop(&self) -> bool {
+        self.state.borrow().should_stop
     }
 
     /// Whether it is neither running nor about to start.
     fn is_idle(&self) -> bool {
-        self.active().is_down() && self.state.borrow().start_job.is_none()
+        self.active_state().is_down() && self.state.borrow().start_job.is_none()
     }
 
     pub(crate) fn description(&self) -> String {
         let config = self.config();
-        Some(config.text("Description")).filter(|it| !it.is_empty()).unwrap_or(&self.name).into()
+        Some(config.text_value("Description"))
+            .filter(|it| !it.is_empty())
+            .unwrap_or(&self.name)
+            .into()
     }
 
     /// `etcd.service - etcd`.
@@ -217,16 +221,16 @@ impl Unit {
     }
 }
 
-/// The manager's state, which is stored in the machine's [`posix::Residents`].
+/// The manager's state, which is stored in the machine's [`posix::Extensions`].
 #[derive(Default)]
-pub(crate) struct Shared {
+pub(crate) struct ManagerState {
     pub(crate) journal: Journal,
     /// The number of reboots.
     pub(crate) boot: Cell<u32>,
     /// The virtual time of the last boot.
     booted_us: Cell<u64>,
     pub(crate) is_rebooting: Cell<bool>,
-    pub(crate) cron: cron::Seen,
+    pub(crate) cron: cron::CronState,
     units: RefCell<BTreeMap<String, Rc<Unit>>>,
     wakers: RefCell<Vec<Waker>>,
 }
@@ -236,23 +240,23 @@ pub(crate) struct Shared {
 pub(crate) struct Manager {
     /// The machine as process 1 sees it.
     pub(crate) kernel: Rc<dyn Kernel>,
-    shared: Rc<Shared>,
+    shared: Rc<ManagerState>,
 }
 
 impl Deref for Manager {
-    type Target = Shared;
+    type Target = ManagerState;
 
-    fn deref(&self) -> &Shared {
+    fn deref(&self) -> &ManagerState {
         &self.shared
     }
 }
 
 impl Manager {
     /// The machine's service manager, created on first use.
-    pub(crate) fn of(kernel: &dyn Kernel) -> Manager {
-        let shared = kernel.residents().get::<Shared>().unwrap_or_else(|| {
-            let shared = Rc::new(Shared::default());
-            kernel.residents().add(shared.clone());
+    pub(crate) fn for_machine(kernel: &dyn Kernel) -> Manager {
+        let shared = kernel.extensions().get::<ManagerState>().unwrap_or_else(|| {
+            let shared = Rc::new(ManagerState::default());
+            kernel.extensions().add(shared.clone());
             shared
         });
         let kernel = kernel.as_user(User::ROOT).with_attributes(Attributes::default());
@@ -263,13 +267,13 @@ impl Manager {
         self.kernel.files()
     }
 
-    /// Wakes the tasks that wait in [`Manager::until`].
-    pub(crate) fn notify(&self) {
+    /// Wakes the tasks that wait in [`Manager::wait_until`].
+    pub(crate) fn wake_waiters(&self) {
         self.wakers.take().into_iter().for_each(Waker::wake);
     }
 
     /// Waits until the condition holds or a virtual time has come. Returns whether it holds.
-    pub(crate) async fn until(&self, deadline_us: u64, holds: &dyn Fn() -> bool) -> bool {
+    pub(crate) async fn wait_until(&self, deadline_us: u64, holds: &dyn Fn() -> bool) -> bool {
         let mut timer = self.kernel.clock().sleep_until_us(deadline_us);
         std::future::poll_fn(|cx| {
             let holds = holds();
@@ -286,7 +290,7 @@ impl Manager {
     }
 
     /// The virtual time after a span from now.
-    fn after(&self, span_us: u64) -> u64 {
+    fn deadline_after(&self, span_us: u64) -> u64 {
         self.kernel.now_us().saturating_add(span_us)
     }
 
@@ -298,25 +302,26 @@ impl Manager {
         if is_built_in(name) {
             let unit = Unit::new(name);
             unit.config.replace(Rc::new(Config::built_in()));
-            unit.state.borrow_mut().active = Active::Reached;
+            unit.state.borrow_mut().active = ActiveState::Reached;
             return Some(unit);
         }
         if name == cron::UNIT && !self.cron.has_unit.replace(true) {
-            self.adopt_cron();
+            self.install_cron_unit();
         }
-        let name = &match self.known(name) {
+        let name = &match self.cached_unit(name) {
             Some(_) => name.into(),
-            None => search::real_name(self.files(), name),
+            None => search::resolve_alias(self.files(), name),
         };
-        let unit = self.known(name).unwrap_or_else(|| Unit::new(name));
-        let is_kept = self.is_kept(&unit);
+        let unit = self.cached_unit(name).unwrap_or_else(|| Unit::new(name));
+        let is_kept = self.should_stay_loaded(&unit);
         if !is_kept {
             unit.state.take();
         }
-        if !is_kept || unit.config().load == Load::NotFound {
-            self.load(&unit);
+        if !is_kept || unit.config().load == LoadState::NotFound {
+            self.load_unit(&unit);
         }
-        if unit.config().load == Load::NotFound && unit.active() == Active::Inactive {
+        if unit.config().load == LoadState::NotFound && unit.active_state() == ActiveState::Inactive
+        {
             self.units.borrow_mut().remove(name);
             return None;
         }
@@ -325,7 +330,7 @@ impl Manager {
     }
 
     /// A unit that was looked up before.
-    pub(crate) fn known(&self, name: &str) -> Option<Rc<Unit>> {
+    pub(crate) fn cached_unit(&self, name: &str) -> Option<Rc<Unit>> {
         self.units.borrow().get(name).cloned()
     }
 
@@ -335,19 +340,20 @@ impl Manager {
     }
 
     /// Whether systemd would keep the unit in memory.
-    pub(crate) fn is_kept(&self, unit: &Unit) -> bool {
+    pub(crate) fn should_stay_loaded(&self, unit: &Unit) -> bool {
         let is_used = |it: &Unit| {
-            it.active() != Active::Inactive
+            it.active_state() != ActiveState::Inactive
                 || !it.is_idle()
                 || search::is_enabled(self.files(), &it.name)
         };
-        let refers = |other: &Unit| other.config().lists(REFERENCES).any(|it| *it == unit.name);
+        let refers =
+            |other: &Unit| other.config().list_values(REFERENCES).any(|it| *it == unit.name);
         is_used(unit) || self.units().iter().any(|other| refers(other) && is_used(other))
     }
 
-    fn load(&self, unit: &Unit) {
-        let is_new = self.is_stale(unit);
-        let config = self.read(&unit.name);
+    fn load_unit(&self, unit: &Unit) {
+        let is_new = self.needs_daemon_reload(unit);
+        let config = self.read_config(&unit.name);
         for (priority, text) in config.problems.iter().filter(|_| is_new) {
             self.log(unit, *priority, text);
         }
@@ -355,24 +361,24 @@ impl Manager {
     }
 
     /// A unit's configuration as it is on disk now.
-    pub(crate) fn read(&self, name: &str) -> Config {
-        let mut config = self.parse(name, search::sources(self.files(), name));
+    pub(crate) fn read_config(&self, name: &str) -> Config {
+        let mut config = self.parse_config(name, search::read_sources(self.files(), name));
         for (key, suffix) in [("Wants", "wants"), ("Requires", "requires")] {
-            for other in search::linked(self.files(), name, suffix) {
-                config.add(key, other);
+            for other in search::linked_units(self.files(), name, suffix) {
+                config.append_value(key, other);
             }
         }
         config
     }
 
-    pub(crate) fn parse(&self, name: &str, sources: Vec<Source>) -> Config {
+    pub(crate) fn parse_config(&self, name: &str, sources: Vec<SourceFile>) -> Config {
         let specifiers = Specifiers {
             unit: name.into(),
             fragment: sources.first().map(|source| source.path.clone()).unwrap_or_default(),
             host: self.kernel.name().into(),
             machine_id: match self.files().read(b"/etc/machine-id") {
                 Ok(bytes) => String::from_utf8_lossy(bytes.trim_ascii()).into(),
-                Err(_) => names::id(&*self.kernel, "machine"),
+                Err(_) => names::derive_id128(&*self.kernel, "machine"),
             },
             boot_id: self.boot_id(self.boot.get()),
         };
@@ -380,33 +386,34 @@ impl Manager {
     }
 
     pub(crate) fn boot_id(&self, boot: u32) -> String {
-        names::id(&*self.kernel, &format!("boot {boot}"))
+        names::derive_id128(&*self.kernel, &format!("boot {boot}"))
     }
 
     /// `daemon-reload`.
     pub(crate) fn reload_all(&self) {
         for unit in self.units() {
-            self.load(&unit);
+            self.load_unit(&unit);
             unit.state.borrow_mut().starts.clear();
             // Drops the unit if its file is gone.
             self.unit(&unit.name);
         }
-        self.notify();
+        self.wake_waiters();
     }
 
     /// Whether the unit's files have changed since it was loaded.
-    pub(crate) fn is_stale(&self, unit: &Unit) -> bool {
-        unit.config().sources != search::sources(self.files(), &unit.name)
+    pub(crate) fn needs_daemon_reload(&self, unit: &Unit) -> bool {
+        unit.config().sources != search::read_sources(self.files(), &unit.name)
     }
 
     /// The living processes of a unit: those that the manager started, and their descendants.
-    pub(crate) fn processes(&self, unit: &Unit) -> Vec<Rc<Proc>> {
+    pub(crate) fn unit_processes(&self, unit: &Unit) -> Vec<Rc<Proc>> {
         let mut pids: Vec<u32> = unit.state.borrow().children.iter().map(|it| it.pid).collect();
-        let mut all = self.kernel.alive();
+        let mut all = self.kernel.live_processes();
         // A parent has a smaller pid than its children, so one pass finds all.
         all.retain(|proc| {
-            let is_related =
-                |pid: &u32| [proc.pid, proc.parent].contains(pid) || proc.group == Group::Job(*pid);
+            let is_related = |pid: &u32| {
+                [proc.pid, proc.parent].contains(pid) || proc.group == ProcessGroup::Job(*pid)
+            };
             let is_own = pids.iter().any(is_related);
             pids.extend(is_own.then_some(proc.pid));
             is_own
@@ -415,7 +422,7 @@ impl Manager {
     }
 
     /// Adds a line to the journal.
-    pub(crate) fn record(&self, unit: &str, by: (&str, u32), priority: u8, text: &str) {
+    pub(crate) fn write_journal(&self, unit: &str, by: (&str, u32), priority: u8, text: &str) {
         self.journal.add(Entry {
             number: 0,
             boot: self.boot.get(),
@@ -430,21 +437,21 @@ impl Manager {
 
     /// Logs a message from systemd itself.
     fn log(&self, unit: &Unit, priority: u8, text: &str) {
-        self.record(&unit.name, ("systemd", OWN_PID), priority, text);
+        self.write_journal(&unit.name, ("systemd", OWN_PID), priority, text);
     }
 
     /// Like [`Manager::log`], after the unit's name.
-    pub(crate) fn report(&self, unit: &Unit, priority: u8, text: &str) {
+    pub(crate) fn log_with_unit_name(&self, unit: &Unit, priority: u8, text: &str) {
         self.log(unit, priority, &format!("{}: {text}", unit.name));
     }
 
     /// Logs a line such as `Started etcd.service - etcd.`
-    fn announce(&self, unit: &Unit, priority: u8, verb: &str) {
+    fn log_job_status(&self, unit: &Unit, priority: u8, verb: &str) {
         let end = if verb.ends_with("ing") { "..." } else { "." };
         self.log(unit, priority, &format!("{verb} {}{end}", unit.title()));
     }
 
-    fn set(&self, unit: &Unit, active: Active) {
+    fn set_active_state(&self, unit: &Unit, active: ActiveState) {
         let (now_us, wall_us) = (self.kernel.now_us(), self.kernel.wall_us());
         let mut state = unit.state.borrow_mut();
         let before = std::mem::replace(&mut state.active, active);
@@ -463,7 +470,7 @@ impl Manager {
             state.since_us = wall_us;
         }
         if before != active {
-            self.notify();
+            self.wake_waiters();
         }
     }
 }

@@ -8,7 +8,7 @@ const TYPES: &str = "service timer target socket mount automount swap path slice
 const LENGTH_MAX: usize = 255;
 
 /// The prefix, the instance and the type. A template's instance is empty.
-pub(crate) fn parts(name: &str) -> (&str, Option<&str>, &str) {
+pub(crate) fn split_name(name: &str) -> (&str, Option<&str>, &str) {
     let (stem, kind) = name.rsplit_once('.').unwrap_or((name, ""));
     match stem.split_once('@') {
         Some((prefix, instance)) => (prefix, Some(instance), kind),
@@ -17,31 +17,31 @@ pub(crate) fn parts(name: &str) -> (&str, Option<&str>, &str) {
 }
 
 /// The unit type: `service`, `timer` and so on.
-pub(crate) fn kind(name: &str) -> &str {
-    parts(name).2
+pub(crate) fn unit_type(name: &str) -> &str {
+    split_name(name).2
 }
 
 pub(crate) fn is_valid(name: &str) -> bool {
-    let (prefix, _, kind) = parts(name);
+    let (prefix, _, kind) = split_name(name);
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || ":-_.\\@".contains(c);
     let has_shape = !prefix.is_empty() && is_listed(TYPES, kind);
     has_shape && name.len() <= LENGTH_MAX && name.chars().all(is_allowed)
 }
 
 pub(crate) fn is_template(name: &str) -> bool {
-    parts(name).1 == Some("")
+    split_name(name).1 == Some("")
 }
 
 /// The name with another instance. An empty one gives the template.
 pub(crate) fn with_instance(name: &str, instance: &str) -> String {
-    let (prefix, _, kind) = parts(name);
+    let (prefix, _, kind) = split_name(name);
     format!("{prefix}@{instance}.{kind}")
 }
 
 /// Appends `.service` to a name that has no unit type and is not a pattern.
-pub(crate) fn complete(name: &str) -> String {
+pub(crate) fn with_default_suffix(name: &str) -> String {
     let name = name.rsplit('/').next().unwrap_or(name);
-    let is_complete = is_listed(TYPES, kind(name)) || is_pattern(name);
+    let is_complete = is_listed(TYPES, unit_type(name)) || is_pattern(name);
     if is_complete { name.into() } else { format!("{name}.service") }
 }
 
@@ -51,7 +51,7 @@ pub(crate) fn is_pattern(name: &str) -> bool {
 
 /// A number that depends only on the seed, the machine and `purpose`. It takes nothing from the
 /// machine's random numbers, so asking for it does not change a run.
-pub(crate) fn hash(kernel: &dyn Kernel, purpose: &str) -> u64 {
+pub(crate) fn machine_hash(kernel: &dyn Kernel, purpose: &str) -> u64 {
     let bytes = purpose.bytes().chain(kernel.name().bytes());
     bytes.fold(kernel.seed(), |sum, byte| {
         (sum ^ u64::from(byte)).wrapping_mul(0x9e37_79b9_7f4a_7c15).rotate_left(29)
@@ -59,8 +59,12 @@ pub(crate) fn hash(kernel: &dyn Kernel, purpose: &str) -> u64 {
 }
 
 /// A 128-bit ID in hexadecimal, such as a machine ID or a boot ID.
-pub(crate) fn id(kernel: &dyn Kernel, purpose: &str) -> String {
-    format!("{:016x}{:016x}", hash(kernel, purpose), hash(kernel, &format!("{purpose} low")))
+pub(crate) fn derive_id128(kernel: &dyn Kernel, purpose: &str) -> String {
+    format!(
+        "{:016x}{:016x}",
+        machine_hash(kernel, purpose),
+        machine_hash(kernel, &format!("{purpose} low"))
+    )
 }
 
 /// The values of specifiers that depend on more than the unit's name.
@@ -76,7 +80,7 @@ pub(crate) struct Specifiers {
 impl Specifiers {
     /// Expands specifiers such as `%n`. Returns `None` if one is unknown.
     pub(crate) fn expand(&self, text: &str) -> Option<String> {
-        let (prefix, instance, _) = parts(&self.unit);
+        let (prefix, instance, _) = split_name(&self.unit);
         let last = prefix.rsplit('-').next().unwrap_or(prefix);
         let unescaped = |part: &str| part.replace('-', "/").replace("\\x2d", "-");
         let unescaped_parts = [prefix, instance.unwrap_or(""), last].map(unescaped);

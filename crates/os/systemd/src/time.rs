@@ -1,6 +1,6 @@
 //! Time spans and timestamps, in the syntax of `systemd.time(7)`.
 
-use golang::date::{DAY_S, civil, days};
+use golang::date::{DAY_S, civil_from_days, days_from_civil};
 use posix::format_date;
 
 pub(crate) const SECOND_US: u64 = 1_000_000;
@@ -66,7 +66,7 @@ pub(crate) fn format_span(mut us: u64) -> String {
 }
 
 /// `3s ago` or `1h 5min left`, as systemd rounds it.
-pub(crate) fn relative(wall_us: u64, now_us: u64) -> String {
+pub(crate) fn format_relative(wall_us: u64, now_us: u64) -> String {
     let us = wall_us.abs_diff(now_us);
     let (s, minutes, hours) = (us / SECOND_US, us / MINUTE_US, us / HOUR_US);
     let span = match minutes {
@@ -121,7 +121,8 @@ pub(crate) fn parse_timestamp(text: &str, now_us: u64) -> Option<u64> {
         None => (today_us / DAY_US) as i64,
         Some(date) => {
             let [year, month @ 1..=12, day] = numbers(date, '-')?[..] else { return None };
-            Some(days(year, month, day)).filter(|number| civil(*number) == (year, month, day))?
+            Some(days_from_civil(year, month, day))
+                .filter(|number| civil_from_days(*number) == (year, month, day))?
         }
     };
     let seconds = match numbers(time, ':')?[..] {

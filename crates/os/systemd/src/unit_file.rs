@@ -19,11 +19,11 @@ pub(crate) enum Line {
 }
 
 /// Parses a file that may have these sections. Each item has the number of its last line.
-pub(crate) fn read(bytes: &[u8], sections: &[&'static str]) -> Vec<(usize, Line)> {
+pub(crate) fn parse(bytes: &[u8], sections: &[&'static str]) -> Vec<(usize, Line)> {
     let mut all = Vec::new();
     // The outer option is empty before the first header, the inner one in an ignored section.
     let mut section: Option<Option<&'static str>> = None;
-    for (number, bytes) in joined_lines(bytes) {
+    for (number, bytes) in logical_lines(bytes) {
         let text = String::from_utf8_lossy(&bytes);
         let text = text.trim_matches(BLANKS);
         let ignored = |why: &str| Line::Ignored(why.into());
@@ -64,7 +64,7 @@ pub(crate) fn read(bytes: &[u8], sections: &[&'static str]) -> Vec<(usize, Line)
 
 /// Drops comments and joins continued lines. A line continues only if its very last character is a
 /// backslash that is not itself escaped.
-fn joined_lines(bytes: &[u8]) -> Vec<(usize, Vec<u8>)> {
+fn logical_lines(bytes: &[u8]) -> Vec<(usize, Vec<u8>)> {
     let mut rest = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
     let (mut all, mut whole, mut number) = (Vec::new(), Vec::new(), 0);
     while !rest.is_empty() {
@@ -98,13 +98,13 @@ mod tests {
         let text = "[Service]\r\n# why\rExecStart=etcd \\\n --name a \\\r\n  # not this\n -x\n";
         let (key, value) = ("ExecStart".into(), "etcd   --name a   -x".into());
         let setting = Line::Setting { section: "Service", key, value };
-        assert_eq!(read(text.as_bytes(), &SECTIONS), [(6, setting)]);
+        assert_eq!(parse(text.as_bytes(), &SECTIONS), [(6, setting)]);
     }
 
     #[test]
     fn invalid_lines_are_reported_with_their_line_number() {
         let text = "Type=x\n[Service]\nnonsense\n[Unit\nA=b\n[X-Own]\nB=c\n[Instal]\nWantedBy=d\n";
-        let mut lines = read(text.as_bytes(), &SECTIONS);
+        let mut lines = parse(text.as_bytes(), &SECTIONS);
         lines.retain(|(_, line)| !matches!(line, Line::Setting { .. }));
         assert_eq!(lines.iter().map(|(number, _)| *number).collect::<Vec<_>>(), [1, 3, 4, 8]);
     }

@@ -15,7 +15,7 @@ pub(crate) struct Word {
 
 /// Takes the first word from `rest`. Without `c_escapes`, a backslash only quotes the next
 /// character.
-pub(crate) fn first_word(rest: &mut &str, c_escapes: bool) -> Option<Word> {
+pub(crate) fn extract_first_word(rest: &mut &str, c_escapes: bool) -> Option<Word> {
     let mut chars = rest.trim_start_matches(BLANKS).chars();
     chars.clone().next()?;
     let (mut word, mut quote) = (Word::default(), None);
@@ -63,11 +63,11 @@ fn unescape(text: &str) -> Option<(char, &str)> {
 
 /// Splits a list at blanks outside quotes.
 pub(crate) fn split(mut text: &str) -> Vec<String> {
-    std::iter::from_fn(|| first_word(&mut text, false)).map(|word| word.text).collect()
+    std::iter::from_fn(|| extract_first_word(&mut text, false)).map(|word| word.text).collect()
 }
 
 /// Expands variables: `${NAME}` anywhere, and `$NAME` only as a whole word, which is then split.
-pub(crate) fn expanded(words: &[String], env: &BTreeMap<String, String>) -> Vec<String> {
+pub(crate) fn expand_variables(words: &[String], env: &BTreeMap<String, String>) -> Vec<String> {
     let value = |name: &str| env.get(name).map_or("", String::as_str);
     let mut all = Vec::new();
     for word in words {
@@ -93,7 +93,7 @@ pub(crate) fn expanded(words: &[String], env: &BTreeMap<String, String>) -> Vec<
 }
 
 /// Whether the text is a valid name for an environment variable.
-pub(crate) fn is_variable(text: &str) -> bool {
+pub(crate) fn is_variable_name(text: &str) -> bool {
     let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_';
     text.chars().all(is_part) && text.starts_with(|c: char| !c.is_ascii_digit())
 }
@@ -106,14 +106,14 @@ mod tests {
     fn variables_are_expanded_as_in_systemd() {
         let env = [("A", "1 '2 x'"), ("B", "3")].map(|(name, value)| (name.into(), value.into()));
         let words = split("/bin/x $A --b=${B} \"-$A ${B} $$\" ${C} $C x$B ${B:-4}");
-        let all = expanded(&words, &env.into());
+        let all = expand_variables(&words, &env.into());
         assert_eq!(all, ["/bin/x", "1", "2 x", "--b=3", "-$A 3 $", "", "x$B", "${B:-4}"]);
     }
 
     #[test]
     fn unknown_escapes_are_kept_and_open_quotes_noticed() {
         let mut rest = r"'\x41\s\101' \$a 'b";
-        let words: Vec<Word> = std::iter::from_fn(|| first_word(&mut rest, true)).collect();
+        let words: Vec<Word> = std::iter::from_fn(|| extract_first_word(&mut rest, true)).collect();
         let found: Vec<_> =
             words.iter().map(|it| (&*it.text, it.has_unknown_escape, it.is_unbalanced)).collect();
         assert_eq!(found, [("A A", false, false), (r"\$a", true, false), ("b", false, true)]);

@@ -1,7 +1,7 @@
 //! Small programs on top of the service manager and the journal: `service`, `reboot`, `shutdown`
 //! and `logger`.
 
-use posix::{Group, Options, Process, ToolResult, flag, name_of, value};
+use posix::{Options, Process, ProcessGroup, ToolResult, flag, user_name, value};
 
 use crate::journal::{self, NOTICE};
 use crate::manager::Manager;
@@ -13,9 +13,9 @@ const LOGGER: Options = Options::new(&[
     value('p', "priority"),
     flag('s', "stderr"),
     // The journal records the process ID anyway.
-    flag('i', "").idle(),
+    flag('i', "").ignored(),
 ])
-.without(
+.with_unsupported(
     "--id f --file e --skip-empty --no-act --octet-count --prio-prefix S --size n --server P --port \
      T --tcp d --udp --rfc3164 --rfc5424 --sd-id --sd-param --msgid u --socket --socket-errors \
      --journald",
@@ -24,7 +24,7 @@ const LOGGER: Options = Options::new(&[
 /// `service NAME VERB`.
 pub(crate) async fn service(process: Process) -> ToolResult {
     let verbs = "start stop restart try-restart reload force-reload status";
-    match process.words() {
+    match process.arguments() {
         [name, verb] if is_listed(verbs, &verb.text()) => {
             let args = vec!["systemctl".into(), verb.clone(), name.clone()];
             systemctl::systemctl(Process { args, ..process }).await
@@ -36,8 +36,8 @@ pub(crate) async fn service(process: Process) -> ToolResult {
 
 /// `reboot` and `shutdown -r now`.
 pub(crate) async fn reboot(process: Process) -> ToolResult {
-    let words = process.texts().join(" ");
-    match (&*process.program(), &*words) {
+    let words = process.text_arguments().join(" ");
+    match (&*process.program_name(), &*words) {
         ("reboot", "" | "now") | ("shutdown", "-r now" | "now -r" | "-r +0" | "-r 0") => {
             reboot_machine(&process).await
         }
@@ -55,20 +55,20 @@ pub(crate) async fn reboot_machine(process: &Process) -> ToolResult {
     if !process.user.is_root() {
         return fail(process, 1, "Call to Reboot failed: Access denied").await;
     }
-    let manager = Manager::of(&*process.kernel);
-    let line = Some(process.proc.group).filter(|group| matches!(group, Group::Line(_)));
+    let manager = Manager::for_machine(&*process.kernel);
+    let line = Some(process.proc.group).filter(|group| matches!(group, ProcessGroup::Line(_)));
     manager.reboot(line);
     if line.is_some() {
-        manager.until(NEVER, &|| !manager.is_rebooting.get()).await;
+        manager.wait_until(NEVER, &|| !manager.is_rebooting.get()).await;
         if process.kernel.is_terminal() {
-            process.err("The machine has rebooted. This console stayed connected.\n").await?;
+            process.eprint("The machine has rebooted. This console stayed connected.\n").await?;
         }
     }
     Ok(0)
 }
 
 pub(crate) async fn logger(process: Process) -> ToolResult {
-    let options = process.options(&LOGGER).await?;
+    let options = process.parse_options(&LOGGER).await?;
     let priority = match options.value('p') {
         None => NOTICE,
         Some(text) => {
@@ -78,28 +78,34 @@ pub(crate) async fn logger(process: Process) -> ToolResult {
                 "warn" => "warning",
                 name => name,
             };
-            match journal::priority(name) {
+            match journal::parse_priority(name) {
                 Some(priority) => priority,
                 None => return process.fail(1, format!("unknown priority name: {level}")).await,
             }
         }
     };
-    let (manager, pid) = (Manager::of(&*process.kernel), process.proc.pid);
-    let tag = options.value('t').unwrap_or(name_of(process.files(), process.user));
+    let (manager, pid) = (Manager::for_machine(&*process.kernel), process.proc.pid);
+    let tag = options.value('t').unwrap_or(user_name(process.files(), process.user));
     let mut units = manager.units().into_iter();
-    let unit = units.find(|unit| manager.processes(unit).iter().any(|proc| proc.pid == pid));
-    let mut message = Some(posix::joined(&options.operands)).filter(|text| !text.is_empty());
+    let unit = units.find(|unit| manager.unit_processes(unit).iter().any(|proc| proc.pid == pid));
+    let mut message = Some(posix::join_words(&options.operands)).filter(|text| !text.is_empty());
     let mut input = options.operands.is_empty().then(|| process.stdin());
     loop {
         if let Some(input) = &mut input {
-            message = input.line().await.map(|(line, _)| String::from_utf8_lossy(&line).into());
+            message =
+                input.read_line().await.map(|(line, _)| String::from_utf8_lossy(&line).into());
         }
         let Some(text) = message.take() else { return Ok(0) };
-        manager.record(unit.as_ref().map_or("", |unit| &unit.name), (&tag, pid), priority, &text);
+        manager.write_journal(
+            unit.as_ref().map_or("", |unit| &unit.name),
+            (&tag, pid),
+            priority,
+            &text,
+        );
         if options.has('s') {
             let time = posix::format_date(process.kernel.wall_us(), "%b %e %T");
-            process.err(format!("<{}>{time} {tag}: {text}\n", 8 + priority)).await?;
+            process.eprint(format!("<{}>{time} {tag}: {text}\n", 8 + priority)).await?;
         }
-        process.kernel.step().await;
+        process.kernel.charge_step().await;
     }
 }

@@ -8,7 +8,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use bytes::Bytes;
-use posix::{Group, IS_DIRECTORY, Kind, NOT_FOUND, Process, ToolResult, path};
+use posix::{IS_DIRECTORY, Kind, NOT_FOUND, Process, ProcessGroup, ToolResult, path};
 
 const USAGE: &str = "usage: lab download FILE...\n";
 
@@ -19,7 +19,7 @@ type Receiver = Rc<dyn Fn(String, Bytes)>;
 pub struct Downloads {
     to_user: Box<dyn Fn(u64, String, Bytes)>,
     /// The process groups of commands that run over `ssh`.
-    remote: RefCell<Vec<(Group, Receiver)>>,
+    remote: RefCell<Vec<(ProcessGroup, Receiver)>>,
 }
 
 impl Downloads {
@@ -29,11 +29,11 @@ impl Downloads {
     }
 
     /// Passes the downloads of a process group to `receiver`, until [`Downloads::stop_forwarding`].
-    pub fn forward(&self, group: Group, receiver: impl Fn(String, Bytes) + 'static) {
+    pub fn forward(&self, group: ProcessGroup, receiver: impl Fn(String, Bytes) + 'static) {
         self.remote.borrow_mut().push((group, Rc::new(receiver)));
     }
 
-    pub fn stop_forwarding(&self, group: Group) {
+    pub fn stop_forwarding(&self, group: ProcessGroup) {
         self.remote.borrow_mut().retain(|(other, _)| *other != group);
     }
 }
@@ -41,9 +41,9 @@ impl Downloads {
 /// Sends a file towards the user.
 pub(crate) fn send(process: &Process, name: String, content: Bytes) -> Result<(), &'static str> {
     const NO_TERMINAL: &str = "only a foreground command in a terminal can download files";
-    let downloads = process.kernel.residents().get::<Downloads>().ok_or(NO_TERMINAL)?;
+    let downloads = process.kernel.extensions().get::<Downloads>().ok_or(NO_TERMINAL)?;
     match process.proc.group {
-        Group::Line(exec) => (downloads.to_user)(exec, name, content),
+        ProcessGroup::Line(exec) => (downloads.to_user)(exec, name, content),
         group => {
             let remote = downloads.remote.borrow();
             let (_, receiver) = remote.iter().find(|(it, _)| *it == group).ok_or(NO_TERMINAL)?;
@@ -54,20 +54,20 @@ pub(crate) fn send(process: &Process, name: String, content: Bytes) -> Result<()
 }
 
 pub(crate) async fn download(process: &Process) -> ToolResult {
-    let names = match &process.words()[1..] {
+    let names = match &process.arguments()[1..] {
         [first, rest @ ..] if **first == *b"--" => rest,
         [only] if ["-h", "--help"].contains(&&*only.text()) => {
-            return process.out(USAGE).await.map(|()| 0);
+            return process.print(USAGE).await.map(|()| 0);
         }
         names => names,
     };
     if names.is_empty() {
-        return process.err(USAGE).await.map(|()| 1);
+        return process.eprint(USAGE).await.map(|()| 1);
     }
     let mut status = 0;
     for name in names {
         match download_file(process, name) {
-            Ok(text) => process.out(text).await?,
+            Ok(text) => process.print(text).await?,
             Err(error) => status = process.fail(1, format!("download: {name}: {error}")).await?,
         }
     }
@@ -79,8 +79,8 @@ fn download_file(process: &Process, name: &[u8]) -> Result<String, String> {
     if name.is_empty() {
         return Err(NOT_FOUND.into());
     }
-    let path = process.path(name);
-    let content = match process.files().readable(&path)? {
+    let path = process.absolute_path(name);
+    let content = match process.files().open_for_read(&path)? {
         Kind::File(file) => Bytes::copy_from_slice(&file.borrow().bytes),
         Kind::Directory => return Err(format!("{IS_DIRECTORY}; pack it with tar first")),
         Kind::Device(_) | Kind::Link(_) => return Err("not a regular file".into()),

@@ -9,12 +9,12 @@ use std::future::Future;
 use std::pin::pin;
 use std::task::Poll;
 
-use ::etcdctl::{CallError, Ended, Files, LocalFuture, Signal, Stream, System};
+use ::etcdctl::{CallError, ChildExit, Files, LocalFuture, Signal, Stream, System};
 use bytes::Bytes;
 use executor::completion;
 use posix::{
-    CallResult, End, Exit, NotStarted, Process, Reader, SIGINT, SIGKILL, SIGPIPE, ToolResult,
-    carry, uncarry,
+    CallResult, Exit, Process, ProcessEnd, Reader, SIGINT, SIGKILL, SIGPIPE, SpawnError,
+    ToolResult, decode_lossless, encode_lossless,
 };
 use proto::{Metadata, Profile, Release};
 
@@ -24,29 +24,29 @@ struct Adapter {
     process: Process,
     files: GoFiles,
     stdin: RefCell<Option<Reader>>,
-    printed: RefCell<VecDeque<(bool, Vec<u8>)>>,
+    output_queue: RefCell<VecDeque<(bool, Vec<u8>)>>,
     /// A write is in progress.
     writing: Cell<bool>,
 }
 
 pub(super) async fn etcdctl(process: Process) -> ToolResult {
-    let (adapter, args) = adapter(process);
-    drive(&adapter, ::etcdctl::run(&adapter, &args)).await
+    let (adapter, args) = adapter_and_args(process);
+    run_with_output(&adapter, ::etcdctl::run(&adapter, &args)).await
 }
 
 pub(super) async fn etcdutl(process: Process) -> ToolResult {
-    let (adapter, args) = adapter(process);
-    drive(&adapter, ::etcdctl::run_etcdutl(&adapter, &args)).await
+    let (adapter, args) = adapter_and_args(process);
+    run_with_output(&adapter, ::etcdctl::run_etcdutl(&adapter, &args)).await
 }
 
-fn adapter(process: Process) -> (Adapter, Vec<String>) {
-    let args = process.words().iter().map(|word| carry(word)).collect();
+fn adapter_and_args(process: Process) -> (Adapter, Vec<String>) {
+    let args = process.arguments().iter().map(|word| encode_lossless(word)).collect();
     let stdin = process.stdin();
     (Adapter::new(process, Some(stdin)), args)
 }
 
 /// Runs the program and concurrently writes its queued output.
-async fn drive(adapter: &Adapter, running: impl Future<Output = i32>) -> ToolResult {
+async fn run_with_output(adapter: &Adapter, running: impl Future<Output = i32>) -> ToolResult {
     let mut running = pin!(running);
     let mut writing: Option<LocalFuture<'_, Result<(), Exit>>> = None;
     let mut status = None;
@@ -58,7 +58,7 @@ async fn drive(adapter: &Adapter, running: impl Future<Output = i32>) -> ToolRes
                 status = Some(code);
             }
             if writing.is_none() {
-                let next = adapter.printed.borrow_mut().pop_front();
+                let next = adapter.output_queue.borrow_mut().pop_front();
                 writing = next.map(|(stderr, bytes)| adapter.write(stderr, bytes));
                 adapter.writing.set(writing.is_some());
             }
@@ -82,26 +82,32 @@ async fn drive(adapter: &Adapter, running: impl Future<Output = i32>) -> ToolRes
 
 impl Adapter {
     fn new(process: Process, stdin: Option<Reader>) -> Adapter {
-        let (files, stdin) = (GoFiles::of(&process), RefCell::new(stdin));
-        Adapter { process, files, stdin, printed: RefCell::default(), writing: Cell::new(false) }
+        let (files, stdin) = (GoFiles::for_process(&process), RefCell::new(stdin));
+        Adapter {
+            process,
+            files,
+            stdin,
+            output_queue: RefCell::default(),
+            writing: Cell::new(false),
+        }
     }
 
     fn write(&self, stderr: bool, bytes: Vec<u8>) -> LocalFuture<'_, Result<(), Exit>> {
         Box::pin(async move {
-            if stderr { self.process.err(bytes).await } else { self.process.out(bytes).await }
+            if stderr { self.process.eprint(bytes).await } else { self.process.print(bytes).await }
         })
     }
 
     /// Resolves the host in an address, if this machine knows the name.
-    fn numbered(&self, address: &str) -> String {
+    fn resolve_address(&self, address: &str) -> String {
         let number = |(name, port): (&str, &str)| Some(format!("{}:{port}", self.resolve(name)?));
         address.rsplit_once(':').and_then(number).unwrap_or_else(|| address.into())
     }
 
     /// Waits until all queued output has been written.
-    async fn flushed(&self) {
+    async fn wait_for_flush(&self) {
         std::future::poll_fn(|_| {
-            let quiet = self.printed.borrow().is_empty() && !self.writing.get();
+            let quiet = self.output_queue.borrow().is_empty() && !self.writing.get();
             if quiet { Poll::Ready(()) } else { Poll::Pending }
         })
         .await
@@ -109,18 +115,18 @@ impl Adapter {
 }
 
 /// Borrows standard input for one read and returns it on drop, even if the read is cancelled.
-struct Borrowed<'a> {
+struct StdinGuard<'a> {
     cell: &'a RefCell<Option<Reader>>,
     reader: Option<Reader>,
 }
 
-impl Drop for Borrowed<'_> {
+impl Drop for StdinGuard<'_> {
     fn drop(&mut self) {
         self.cell.replace(self.reader.take());
     }
 }
 
-fn call_error(result: CallResult) -> Result<Bytes, CallError> {
+fn convert_call_result(result: CallResult) -> Result<Bytes, CallError> {
     match result {
         CallResult::Reply(reply) => reply.map_err(CallError::Status),
         CallResult::Refused => Err(CallError::Refused),
@@ -129,9 +135,9 @@ fn call_error(result: CallResult) -> Result<Bytes, CallError> {
 }
 
 /// Adapts a machine's stream to etcdctl's interface.
-struct Wire(Box<dyn posix::Stream>);
+struct StreamAdapter(Box<dyn posix::Stream>);
 
-impl Stream for Wire {
+impl Stream for StreamAdapter {
     fn send(&self, message: Bytes) {
         self.0.send(message);
     }
@@ -144,7 +150,7 @@ impl Stream for Wire {
         Box::pin(async move {
             match self.0.next().await {
                 Ok(message) => Ok(Some(message)),
-                Err(end) => call_error(end).map(|_| None),
+                Err(end) => convert_call_result(end).map(|_| None),
             }
         })
     }
@@ -160,13 +166,17 @@ impl System for Adapter {
     }
 
     fn env(&self) -> Vec<(String, String)> {
-        self.process.env.iter().map(|(name, value)| (name.clone(), carry(value))).collect()
+        self.process
+            .env
+            .iter()
+            .map(|(name, value)| (name.clone(), encode_lossless(value)))
+            .collect()
     }
 
-    fn stdin(&self) -> LocalFuture<'_, Vec<u8>> {
+    fn read_stdin(&self) -> LocalFuture<'_, Vec<u8>> {
         Box::pin(async move {
             let Some(mut reader) = self.stdin.take() else { return Vec::new() };
-            reader.all().await
+            reader.read_to_end().await
         })
     }
 
@@ -177,8 +187,8 @@ impl System for Adapter {
 
     fn read_line(&self) -> LocalFuture<'_, Option<Vec<u8>>> {
         Box::pin(async move {
-            let mut borrowed = Borrowed { cell: &self.stdin, reader: self.stdin.take() };
-            let line = borrowed.reader.as_mut()?.line().await;
+            let mut borrowed = StdinGuard { cell: &self.stdin, reader: self.stdin.take() };
+            let line = borrowed.reader.as_mut()?.read_line().await;
             line.map(|(mut line, newline)| {
                 if newline {
                     line.push(b'\n');
@@ -189,7 +199,7 @@ impl System for Adapter {
     }
 
     fn print(&self, stderr: bool, text: &[u8]) {
-        self.printed.borrow_mut().push_back((stderr, text.to_vec()));
+        self.output_queue.borrow_mut().push_back((stderr, text.to_vec()));
     }
 
     fn now_us(&self) -> u64 {
@@ -215,58 +225,66 @@ impl System for Adapter {
         metadata: Metadata,
         request: Bytes,
     ) -> LocalFuture<'a, Result<Bytes, CallError>> {
-        let address = self.numbered(address);
+        let address = self.resolve_address(address);
         let call = self.process.kernel.call(&address, method, metadata, request);
-        Box::pin(async move { call_error(call.await) })
+        Box::pin(async move { convert_call_result(call.await) })
     }
 
-    fn open<'a>(
+    fn open_stream<'a>(
         &'a self,
         address: &str,
         method: &'static str,
         metadata: Metadata,
     ) -> Box<dyn Stream + 'a> {
-        Box::new(Wire(self.process.kernel.open(&self.numbered(address), method, metadata)))
+        Box::new(StreamAdapter(self.process.kernel.open_stream(
+            &self.resolve_address(address),
+            method,
+            metadata,
+        )))
     }
 
-    fn signal(&self) -> LocalFuture<'_, Signal> {
+    fn wait_for_signal(&self) -> LocalFuture<'_, Signal> {
         Box::pin(async move {
-            let number = self.process.proc.catch().next().await;
+            let number = self.process.proc.catch_signals().next().await;
             if number == SIGINT { Signal::Interrupt } else { Signal::Terminate }
         })
     }
 
     /// The program is a separate process in the foreground group: it survives if etcdctl is killed,
     /// but receives Ctrl-C.
-    fn run<'a>(
+    fn run_program<'a>(
         &'a self,
         argv: &'a [String],
         env: &'a [(String, String)],
-    ) -> LocalFuture<'a, Ended> {
+    ) -> LocalFuture<'a, ChildExit> {
         Box::pin(async move {
-            self.flushed().await;
-            let mut child = self.process.child(argv.iter().map(|word| uncarry(word)));
-            child.env.extend(env.iter().map(|(name, value)| (name.clone(), uncarry(value).into())));
+            self.wait_for_flush().await;
+            let mut child = self.process.child(argv.iter().map(|word| decode_lossless(word)));
+            child.env.extend(
+                env.iter().map(|(name, value)| (name.clone(), decode_lossless(value).into())),
+            );
             let name = child.name().into_owned();
-            match child.kernel.programs().startable(&child) {
+            match child.kernel.programs().check_startable(&child) {
                 Ok(()) => {}
-                Err(NotStarted::NotInPath) => {
+                Err(SpawnError::NotInPath) => {
                     let quoted = format!("{name:?}");
                     let why = format!("exec: {quoted}: executable file not found in $PATH");
-                    return Ended::NotStarted(why);
+                    return ChildExit::NotStarted(why);
                 }
-                Err(NotStarted::Path(error)) => {
-                    return Ended::NotStarted(format!("fork/exec {name}: {}", go_error(error)));
+                Err(SpawnError::Path(error)) => {
+                    return ChildExit::NotStarted(format!("fork/exec {name}: {}", go_error(error)));
                 }
             }
             let (completer, ended) = completion();
             let running = child.run();
             self.process.kernel.executor().spawn(async move { completer.complete(running.await) });
             match ended.await {
-                Some(End::Status(status)) if status == 128 + SIGPIPE => Ended::Signal(SIGPIPE),
-                Some(End::Status(status)) => Ended::Status(status),
-                Some(End::Signal(number)) => Ended::Signal(number),
-                None => Ended::Signal(SIGKILL),
+                Some(ProcessEnd::Status(status)) if status == 128 + SIGPIPE => {
+                    ChildExit::Signal(SIGPIPE)
+                }
+                Some(ProcessEnd::Status(status)) => ChildExit::Status(status),
+                Some(ProcessEnd::Signal(number)) => ChildExit::Signal(number),
+                None => ChildExit::Signal(SIGKILL),
             }
         })
     }
@@ -277,9 +295,9 @@ impl System for Adapter {
 
     fn lock_file<'a>(&'a self, path: &'a str) -> LocalFuture<'a, ()> {
         Box::pin(async move {
-            let path = self.process.path(uncarry(path));
-            let path = self.process.files().real(&path).unwrap_or(path);
-            self.process.kernel.data_dir_is_free(&path).await;
+            let path = self.process.absolute_path(decode_lossless(path));
+            let path = self.process.files().real_path(&path).unwrap_or(path);
+            self.process.kernel.until_data_dir_unlocked(&path).await;
         })
     }
 
@@ -295,23 +313,29 @@ mod tests {
     use actor::{HostInput, HostOptions, HostOutput};
     use bash::Commands;
     use machine::Machine;
-    use posix::{Env, Group, Io, Proc, SIGTERM, User};
+    use posix::{Env, Io, Proc, ProcessGroup, SIGTERM, User};
 
     use super::*;
 
     type Program = for<'a> fn(&'a Adapter) -> LocalFuture<'a, i32>;
 
     /// Starts a test program as a process on a new machine.
-    fn start(program: Program) -> (Machine, Rc<Proc>, Rc<Cell<Option<End>>>) {
+    fn start(program: Program) -> (Machine, Rc<Proc>, Rc<Cell<Option<ProcessEnd>>>) {
         let profile = Profile::V3_5;
-        let (tools, absent, ended) =
-            (crate::find, crate::NOT_IN_THIS_LAB, Rc::new(|_, _: &_, _| {}));
-        let commands =
-            Box::new(Commands { profile, tools, absent, usual: &[], has_etcd: true, ended });
+        let (tools, unsupported, on_exit) =
+            (crate::find_program, crate::NOT_IN_THIS_LAB, Rc::new(|_, _: &_, _| {}));
+        let commands = Box::new(Commands {
+            profile,
+            tools,
+            unsupported,
+            unsupported_standard: &[],
+            has_etcd: true,
+            on_exit,
+        });
         let options = HostOptions { profile, ..HostOptions::default() };
         let machine = Machine::new(&options, commands, Rc::new(()));
         let kernel = machine.kernel();
-        let proc = kernel.add_process(0, Some(Group::Line(1)));
+        let proc = kernel.add_process(0, Some(ProcessGroup::Line(1)));
         let process = Process {
             args: vec!["etcdctl".into()],
             env: Env::new(),
@@ -323,8 +347,8 @@ mod tests {
             depth: 0,
         };
         let adapter = Adapter::new(process, None);
-        let watch = proc.watch(Box::pin(async move {
-            match drive(&adapter, program(&adapter)).await {
+        let watch = proc.run_main(Box::pin(async move {
+            match run_with_output(&adapter, program(&adapter)).await {
                 Ok(status) | Err(Exit(status)) => status,
             }
         }));
@@ -357,31 +381,31 @@ mod tests {
             Box::pin(async move {
                 system.print(false, b"first\n");
                 let argv = ["sh", "-c", "echo $X; exit 3"].map(String::from);
-                let ended = system.run(&argv, &[("X".into(), "second".into())]).await;
-                assert_eq!(ended, Ended::Status(3));
+                let ended = system.run_program(&argv, &[("X".into(), "second".into())]).await;
+                assert_eq!(ended, ChildExit::Status(3));
                 for (name, error) in [
                     ("nope", "exec: \"nope\": executable file not found in $PATH"),
                     ("/no/such/program", "fork/exec /no/such/program: no such file or directory"),
                     ("/tmp", "fork/exec /tmp: permission denied"),
                 ] {
-                    let ended = system.run(&[name.to_string()], &[]).await;
-                    assert_eq!(ended, Ended::NotStarted(error.into()));
+                    let ended = system.run_program(&[name.to_string()], &[]).await;
+                    assert_eq!(ended, ChildExit::NotStarted(error.into()));
                 }
                 let argv = ["sh", "-c", "kill -9 $$"].map(String::from);
-                assert_eq!(system.run(&argv, &[]).await, Ended::Signal(9));
+                assert_eq!(system.run_program(&argv, &[]).await, ChildExit::Signal(9));
                 system.print(false, b"third\n");
                 7
             })
         });
         assert_eq!(run_until(&machine, 1_000_000), "first\nsecond\nthird\n");
-        assert_eq!(end.get(), Some(End::Status(7)));
+        assert_eq!(end.get(), Some(ProcessEnd::Status(7)));
     }
 
     #[test]
     fn a_signal_is_handled_while_it_is_waited_for_and_fatal_afterwards() {
         let program: Program = |system| {
             Box::pin(async move {
-                let signal = system.signal().await;
+                let signal = system.wait_for_signal().await;
                 system.print(false, format!("{signal:?}\n").as_bytes());
                 system.sleep_us(1_000_000).await;
                 5
@@ -395,12 +419,12 @@ mod tests {
         assert_eq!(end.get(), None);
         proc.signal(SIGTERM);
         machine.run();
-        assert_eq!(end.get(), Some(End::Signal(SIGTERM)));
+        assert_eq!(end.get(), Some(ProcessEnd::Signal(SIGTERM)));
         let (machine, proc, end) = start(program);
         proc.signal(SIGTERM);
         machine.run();
         assert_eq!(run_until(&machine, 2_000_000), "Terminate\n");
-        assert_eq!(end.get(), Some(End::Status(5)));
+        assert_eq!(end.get(), Some(ProcessEnd::Status(5)));
         assert!(!machine.kernel().signal(proc.pid, 0), "it is gone");
     }
 
@@ -409,22 +433,22 @@ mod tests {
         let program: Program = |system| {
             Box::pin(async move {
                 let argv = ["sh", "-c", "sleep 1; echo survived"].map(String::from);
-                system.run(&argv, &[]).await;
+                system.run_program(&argv, &[]).await;
                 0
             })
         };
         let (machine, proc, end) = start(program);
         proc.signal(SIGTERM);
         machine.run();
-        assert_eq!(end.get(), Some(End::Signal(SIGTERM)));
+        assert_eq!(end.get(), Some(ProcessEnd::Signal(SIGTERM)));
         assert_eq!(run_until(&machine, 3_000_000), "survived\n");
         let (machine, _, end) = start(program);
         run_until(&machine, 100_000);
-        assert!(machine.kernel().signal_group(Group::Line(1), SIGINT));
+        assert!(machine.kernel().signal_group(ProcessGroup::Line(1), SIGINT));
         machine.run();
         assert_eq!(
             (end.get(), run_until(&machine, 3_000_000)),
-            (Some(End::Signal(SIGINT)), "".into())
+            (Some(ProcessEnd::Signal(SIGINT)), "".into())
         );
     }
 
@@ -433,7 +457,7 @@ mod tests {
         let (machine, _, end) = start(|system| {
             Box::pin(async move {
                 let metadata = Metadata { token: Some("t".into()), ..Metadata::default() };
-                let stream = system.open("a:1", "/x/Watch", metadata.clone());
+                let stream = system.open_stream("a:1", "/x/Watch", metadata.clone());
                 stream.send(Bytes::from_static(b"up"));
                 assert_eq!(stream.next().await, Ok(Some(Bytes::from_static(b"m1"))));
                 assert_eq!(stream.next().await, Ok(Some(Bytes::from_static(b"m2"))));
@@ -441,9 +465,9 @@ mod tests {
                 assert_eq!(stream.next().await, Ok(None));
                 stream.send(Bytes::from_static(b"too late"));
                 drop(stream);
-                let refused = system.open("a:1", "/x/Watch", metadata.clone());
+                let refused = system.open_stream("a:1", "/x/Watch", metadata.clone());
                 assert_eq!(refused.next().await, Err(CallError::Refused));
-                drop(system.open("a:1", "/x/Watch", metadata));
+                drop(system.open_stream("a:1", "/x/Watch", metadata));
                 0
             })
         });
@@ -460,17 +484,17 @@ mod tests {
             outputs.iter().map(name).collect()
         };
         assert_eq!(names(machine.take_outputs()), ["open 1 a:1 Some(\"t\")", "message 1 b\"up\""]);
-        machine.answer(HostInput::Message { call: 1, message: Bytes::from_static(b"m1") });
-        machine.answer(HostInput::Message { call: 1, message: Bytes::from_static(b"m2") });
+        machine.deliver_input(HostInput::Message { call: 1, message: Bytes::from_static(b"m1") });
+        machine.deliver_input(HostInput::Message { call: 1, message: Bytes::from_static(b"m2") });
         machine.run();
         assert_eq!(names(machine.take_outputs()), ["close 1"]);
-        machine.answer(HostInput::Reply { call: 1, result: Ok(Bytes::new()) });
+        machine.deliver_input(HostInput::Reply { call: 1, result: Ok(Bytes::new()) });
         machine.run();
         assert_eq!(names(machine.take_outputs()), ["open 2 a:1 Some(\"t\")"]);
-        machine.answer(HostInput::Refused { call: 2 });
+        machine.deliver_input(HostInput::Refused { call: 2 });
         machine.run();
         assert_eq!(names(machine.take_outputs()), ["open 3 a:1 Some(\"t\")", "cancel 3"]);
-        assert_eq!(end.get(), Some(End::Status(0)));
+        assert_eq!(end.get(), Some(ProcessEnd::Status(0)));
     }
 
     #[test]
@@ -486,6 +510,6 @@ mod tests {
                 0
             })
         });
-        assert_eq!(end.get(), Some(End::Status(0)));
+        assert_eq!(end.get(), Some(ProcessEnd::Status(0)));
     }
 }

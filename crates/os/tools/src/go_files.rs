@@ -4,7 +4,8 @@ use std::rc::Rc;
 
 use ::etcdctl::{FileKind, Files};
 use posix::{
-    ByteString, FsError, IS_DIRECTORY, Kernel, Kind, NOT_FOUND, Process, User, carry, path, uncarry,
+    ByteString, FsError, IS_DIRECTORY, Kernel, Kind, NOT_FOUND, Process, User, decode_lossless,
+    encode_lossless, path,
 };
 
 const DIR_MODE: u32 = 0o700;
@@ -18,13 +19,13 @@ pub(crate) struct GoFiles {
 }
 
 impl GoFiles {
-    pub(crate) fn of(process: &Process) -> GoFiles {
+    pub(crate) fn for_process(process: &Process) -> GoFiles {
         let (kernel, cwd) = (process.kernel.clone(), process.cwd.clone());
         GoFiles { kernel, cwd, user: process.user }
     }
 
-    fn path(&self, name: &str) -> ByteString {
-        path::normal(&self.cwd, uncarry(name))
+    fn resolve_path(&self, name: &str) -> ByteString {
+        path::normalise(&self.cwd, decode_lossless(name))
     }
 }
 
@@ -40,7 +41,7 @@ fn path_error(verb: &str, path: &str, error: FsError) -> String {
 
 impl Files for GoFiles {
     fn stat(&self, path: &str) -> Result<FileKind, String> {
-        match self.kernel.files().kind(&self.path(path)) {
+        match self.kernel.files().kind(&self.resolve_path(path)) {
             Ok(Kind::Directory) => Ok(FileKind::Directory),
             Ok(Kind::File(file)) => {
                 Ok(FileKind::File { size_bytes: file.borrow().bytes.len() as u64 })
@@ -51,19 +52,19 @@ impl Files for GoFiles {
     }
 
     fn read_file(&self, path: &str) -> Result<Vec<u8>, String> {
-        let read = self.kernel.files().read(&self.path(path));
+        let read = self.kernel.files().read(&self.resolve_path(path));
         read.map_err(|error| {
             path_error(if error == IS_DIRECTORY { "read" } else { "open" }, path, error)
         })
     }
 
     fn write_file(&self, path: &str, bytes: &[u8]) -> Result<(), String> {
-        let written = self.kernel.files().write(&self.path(path), bytes, self.user);
+        let written = self.kernel.files().write(&self.resolve_path(path), bytes, self.user);
         written.map_err(|error| path_error("open", path, error))
     }
 
     fn write_private_file(&self, path: &str, bytes: &[u8]) -> Result<(), String> {
-        let (files, full) = (self.kernel.files(), self.path(path));
+        let (files, full) = (self.kernel.files(), self.resolve_path(path));
         let is_new = !files.exists(&full);
         self.write_file(path, bytes)?;
         let closed = if is_new { files.set_mode(&full, PRIVATE_FILE_MODE) } else { Ok(()) };
@@ -71,38 +72,42 @@ impl Files for GoFiles {
     }
 
     fn make_dirs(&self, path: &str) -> Result<(), String> {
-        let (files, full) = (self.kernel.files(), self.path(path));
+        let (files, full) = (self.kernel.files(), self.resolve_path(path));
         let mut new: Vec<&[u8]> = Vec::new();
         let mut folder: &[u8] = &full;
         while !files.exists(folder) {
             new.push(folder);
             folder = path::parent(folder);
         }
-        let made = files.make_dirs(&full, self.user);
-        made.map_err(|error| path_error("mkdir", path, error))?;
+        let created = files.make_dirs(&full, self.user);
+        created.map_err(|error| path_error("mkdir", path, error))?;
         // etcd's programs create directories with access for the owner only.
         let closed = new.into_iter().try_for_each(|folder| files.set_mode(folder, DIR_MODE));
         closed.map_err(|error| path_error("chmod", path, error))
     }
 
     fn list_dir(&self, path: &str) -> Result<Vec<String>, String> {
-        let full = self.path(path);
+        let full = self.resolve_path(path);
         match self.kernel.files().kind(&full) {
-            Ok(Kind::Directory) => {
-                Ok(self.kernel.files().list(&full).iter().map(|name| carry(name)).collect())
-            }
+            Ok(Kind::Directory) => Ok(self
+                .kernel
+                .files()
+                .list(&full)
+                .iter()
+                .map(|name| encode_lossless(name))
+                .collect()),
             Ok(_) => Err(format!("readdirent {path}: not a directory")),
             Err(error) => Err(path_error("open", path, error)),
         }
     }
 
     fn rename(&self, from: &str, to: &str) -> Result<(), String> {
-        let moved = self.kernel.files().rename(&self.path(from), &self.path(to));
+        let moved = self.kernel.files().rename(&self.resolve_path(from), &self.resolve_path(to));
         moved.map_err(|error| format!("rename {from} {to}: {}", go_error(error)))
     }
 
     fn remove_all(&self, path: &str) -> Result<(), String> {
-        match self.kernel.files().remove_all(&self.path(path)) {
+        match self.kernel.files().remove_all(&self.resolve_path(path)) {
             Ok(()) | Err(NOT_FOUND) => Ok(()),
             Err(error) => Err(path_error("unlinkat", path, error)),
         }

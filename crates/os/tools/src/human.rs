@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 /// `4.0K`, `12M`: rounded up.
-pub(crate) fn human(bytes: usize) -> String {
+pub(crate) fn format_size(bytes: usize) -> String {
     let (mut tenths, mut unit) = (bytes as u64 * 10, 0);
     while tenths >= 10_240 && unit < 4 {
         tenths = tenths.div_ceil(1024);
@@ -17,7 +17,7 @@ pub(crate) fn human(bytes: usize) -> String {
 }
 
 /// `1.9` before `1.10`: runs of digits are numbers.
-pub(crate) fn version_order(a: &[u8], b: &[u8]) -> Ordering {
+pub(crate) fn compare_versions(a: &[u8], b: &[u8]) -> Ordering {
     let (mut a, mut b) = (a, b);
     loop {
         let split = |text: &[u8], digits: bool| {

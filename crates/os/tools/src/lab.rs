@@ -5,22 +5,22 @@ use posix::{Process, ToolResult};
 use proto::Profile;
 
 pub(super) async fn lab(process: Process) -> ToolResult {
-    let words = process.texts();
+    let words = process.text_arguments();
     if words.is_empty() || ["help", "--help", "-h"].contains(&words[0].as_str()) {
-        process.out(session_input::LAB_USAGE).await?;
+        process.print(session_input::LAB_USAGE).await?;
         return Ok(0);
     }
     if words[0] == "profile" {
-        return profile(&process).await;
+        return show_or_switch_profile(&process).await;
     }
     if words[0] == "answer" {
-        return answer(&process).await;
+        return print_answer(&process).await;
     }
     if words[0] == "download" {
         return crate::download::download(&process).await;
     }
     let result = match session_input::parse_lab_words(&words) {
-        Ok(action) => process.kernel.act(action).await,
+        Ok(action) => process.kernel.run_action(action).await,
         Err(error) => Err(error),
     };
     match result {
@@ -28,7 +28,7 @@ pub(super) async fn lab(process: Process) -> ToolResult {
             if !text.is_empty() && !text.ends_with('\n') {
                 text.push('\n');
             }
-            process.out(text).await?;
+            process.print(text).await?;
             Ok(0)
         }
         Err(error) => process.fail(1, error).await,
@@ -36,22 +36,22 @@ pub(super) async fn lab(process: Process) -> ToolResult {
 }
 
 /// Prints a typed answer, which the check `answer(NAME)` then finds in the command's output.
-async fn answer(process: &Process) -> ToolResult {
-    let words = process.texts();
+async fn print_answer(process: &Process) -> ToolResult {
+    let words = process.text_arguments();
     let [_, name, _, ..] = &words[..] else {
         return process.fail(1, "answer takes a name and a value".to_string()).await;
     };
     let value: Vec<&str> = words[2..].iter().flat_map(|word| word.split_whitespace()).collect();
-    process.out(format!("answer {name}: {}\n", value.join(" "))).await?;
+    process.print(format!("answer {name}: {}\n", value.join(" "))).await?;
     Ok(0)
 }
 
 /// Prints the current release or requests a session with another. A running cluster cannot switch,
 /// so a terminal user gets a new session and a script gets instructions.
-async fn profile(process: &Process) -> ToolResult {
+async fn show_or_switch_profile(process: &Process) -> ToolResult {
     let present = process.kernel.profile();
     let (name, version) = (present.minor_version(), present.version());
-    let wanted = match &process.texts()[1..] {
+    let wanted = match &process.text_arguments()[1..] {
         [] => {
             let compared = match present.is_compared() {
                 true => "compared with a real binary",
@@ -59,7 +59,7 @@ async fn profile(process: &Process) -> ToolResult {
             };
             let all = Profile::names();
             let text = format!("profile {name} (etcd {version}, {compared})\nthere are: {all}\n");
-            process.out(text).await?;
+            process.print(text).await?;
             return Ok(0);
         }
         [wanted] => Profile::parse(wanted),
@@ -68,20 +68,20 @@ async fn profile(process: &Process) -> ToolResult {
     match wanted {
         None => process.fail(1, format!("no such profile; there are {}", Profile::names())).await,
         Some(wanted) if wanted == present => {
-            process.out(format!("this is profile {name}\n")).await?;
+            process.print(format!("this is profile {name}\n")).await?;
             Ok(0)
         }
         Some(wanted) if process.kernel.is_terminal() => {
             let name = wanted.minor_version();
             let text = format!("profile {name}: a new cluster starts, and this one ends\n");
-            process.out(text).await?;
-            process.kernel.want_profile(wanted);
+            process.print(text).await?;
+            process.kernel.request_profile(wanted);
             Ok(0)
         }
         Some(wanted) => {
             let wanted = wanted.minor_version();
-            let how = format!("profile {wanted}: reload with ?profile={wanted}");
-            process.fail(1, format!("{how}, or start etcd-lab sh --profile {wanted}")).await
+            let message = format!("profile {wanted}: reload with ?profile={wanted}");
+            process.fail(1, format!("{message}, or start etcd-lab sh --profile {wanted}")).await
         }
     }
 }

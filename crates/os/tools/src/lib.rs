@@ -7,7 +7,7 @@
 //! A table ([`posix::Options`]) lists all options of the real tool as implemented, ignored or
 //! unsupported. Tools that parse their own arguments have a comment in their `TOOLS` table that explains why.
 
-mod absent;
+mod date_parser;
 mod download;
 pub mod etcd;
 mod etcdctl;
@@ -20,30 +20,30 @@ mod operands;
 mod start;
 mod system;
 mod text;
-mod when;
+mod unsupported;
 
 pub use network::ssh;
 use posix::{Options, Program};
 use proto::Profile;
 
-pub use absent::{NOT_IN_THIS_LAB, ON_EVERY_MACHINE};
 pub use download::Downloads;
+pub use unsupported::{NOT_IN_THIS_LAB, ON_EVERY_MACHINE};
 
 /// A tool of the machine.
 pub struct Tool {
     /// The names that invoke it.
     pub names: &'static [&'static str],
     pub program: Program,
-    pub words: Words,
+    pub arg_parser: ArgParser,
 }
 
 /// How a tool parses its arguments.
 #[derive(Clone, Copy)]
-pub enum Words {
+pub enum ArgParser {
     /// By a table, as most do.
     Options(&'static Options),
     /// With a custom parser. Holds the real tool's options that are not supported.
-    Own(&'static [&'static str]),
+    Custom(&'static [&'static str]),
 }
 
 macro_rules! tool {
@@ -51,14 +51,14 @@ macro_rules! tool {
         $crate::Tool {
             names: &$names,
             program: |process| Box::pin($function(process)),
-            words: $crate::Words::Options(&$options),
+            words: $crate::ArgParser::Options(&$options),
         }
     };
     ($names:expr, $function:path, own $absent:expr) => {
         $crate::Tool {
             names: &$names,
             program: |process| Box::pin($function(process)),
-            words: $crate::Words::Own($absent),
+            words: $crate::ArgParser::Custom($absent),
         }
     };
 }
@@ -75,16 +75,16 @@ static TOOLS: &[Tool] = &[
 ];
 
 /// All tools.
-pub fn all() -> impl Iterator<Item = &'static Tool> {
+pub fn all_tools() -> impl Iterator<Item = &'static Tool> {
     [TOOLS, files::TOOLS, network::TOOLS, system::TOOLS, text::TOOLS].into_iter().flatten()
 }
 
 /// The program of that name on a machine with this release of etcd.
 #[inline(never)]
-pub fn find(name: &str, profile: Profile) -> Option<Program> {
+pub fn find_program(name: &str, profile: Profile) -> Option<Program> {
     // etcdutl was added in 3.5.
     let is_there = name != "etcdutl" || profile >= Profile::V3_5;
-    let tool = all().find(|tool| is_there && tool.names.contains(&name));
+    let tool = all_tools().find(|tool| is_there && tool.names.contains(&name));
     tool.map(|tool| tool.program)
 }
 
@@ -95,12 +95,15 @@ mod tests {
     #[test]
     fn an_option_is_declared_once_and_in_one_way() {
         let mut wrong = Vec::new();
-        for tool in all() {
-            let Words::Options(Options { all: options, .. }) = tool.words else { continue };
+        for tool in all_tools() {
+            let ArgParser::Options(Options { all: options, .. }) = tool.arg_parser else {
+                continue;
+            };
             for (at, option) in options.iter().enumerate() {
                 for other in &options[..at] {
                     let same_name = !option.long.is_empty() && option.long == other.long;
-                    let same_way = (option.takes, option.effect) == (other.takes, other.effect);
+                    let same_way =
+                        (option.has_arg, option.support) == (other.has_arg, other.support);
                     if same_name || option.letter == other.letter && !same_way {
                         wrong.push(format!("{} {option:?}", tool.names[0]));
                     }

@@ -8,10 +8,10 @@
 
 #![deny(clippy::unwrap_used)]
 
+#[path = "../../lab-wasm/src/memory_reserve.rs"]
+mod memory_reserve;
 #[path = "../../lab-wasm/src/random.rs"]
 mod random;
-#[path = "../../lab-wasm/src/room.rs"]
-mod room;
 
 use std::cell::RefCell;
 
@@ -30,7 +30,7 @@ thread_local! {
 // Globals, because a checkpoint copies this instance's memory, which must hold no JavaScript object.
 #[wasm_bindgen(js_namespace = etcdlabJq)]
 extern "C" {
-    /// Maps an encoded [`jq::Request`] to a [`jq::Answer`]. It is pure and synchronous.
+    /// Maps an encoded [`jq::Request`] to a [`jq::Response`]. It is pure and synchronous.
     #[wasm_bindgen(js_name = run)]
     fn run_jq(request: &[u8]) -> Option<Vec<u8>>;
 
@@ -57,7 +57,7 @@ pub fn console_init(options: &[u8]) {
 pub fn console_turn(bytes: &[u8]) -> Vec<u8> {
     let (now, inputs): (Micros, Vec<HostInput>) =
         primitives::decode(bytes).expect("the lab of this very build wrote it");
-    room::make();
+    memory_reserve::reserve_ahead();
     HOST.with_borrow_mut(|host| {
         let Some(host) = host else { return Vec::new() };
         let outputs = host.turn(now, inputs);
@@ -69,7 +69,7 @@ pub fn console_turn(bytes: &[u8]) -> Vec<u8> {
 /// Answers a query outside the turns: [`actor::Ask`] in, [`actor::Answer`] out.
 #[wasm_bindgen]
 pub fn console_ask(bytes: &[u8]) -> Vec<u8> {
-    let question: actor::Ask =
+    let question: actor::HostQuery =
         primitives::decode(bytes).expect("the lab of this very build wrote it");
     HOST.with_borrow(|host| {
         let Some(host) = host else { return Vec::new() };

@@ -1,9 +1,12 @@
 //! The client: a box with the state of its last call, and a dashed line to the member it called.
 
-use crate::flight::request;
+use crate::flight::request_text;
+use crate::geometry::{Rect, rounded_rect_path};
 use crate::measure::Style;
-use crate::place::{Cell, rounded};
-use crate::{Context, Group, Item, Language, Sign, fitted, group, outline, text, texts, words};
+use crate::{
+    Context, Entity, Group, Item, Language, fitted_text, group, path_item, text_item, texts,
+    wording,
+};
 use frame::{CallView, MemberView, MessageKind, Outcome};
 
 /// The endpoint that etcdctl uses unless told otherwise.
@@ -14,19 +17,19 @@ pub(crate) fn draw(context: &Context) -> Option<Group> {
     let (host, cell) = (frame.hosts.first()?, layout.client?);
     let call = host.last_call.as_ref();
     let endpoint = call.map_or(DEFAULT_ENDPOINT, |call| &call.endpoint);
-    let target = frame.members.iter().find(|member| serves(member, endpoint));
+    let target = frame.members.iter().find(|member| serves_endpoint(member, endpoint));
     let mut items = Vec::new();
     if let Some(route) = target.and_then(|member| layout.route(None, Some(&member.name))) {
-        items.push(outline("connection", route.path(1.0)));
+        items.push(path_item("connection", route.svg_path(1.0)));
         // While a replayed request waits for its response, it labels a straight, level line.
         let is_open = call.is_some_and(|call| call.outcome == Outcome::Open);
         let sent = frame.flights.iter().find(|flight| flight.kind == MessageKind::Call);
         let sent = sent.filter(|sent| is_open && sent.arrives_us < frame.time_us);
         if let Some(label) =
-            sent.and_then(request).filter(|_| (route.via.y - route.from.y).abs() < 1.0)
+            sent.and_then(request_text).filter(|_| (route.via.y - route.from.y).abs() < 1.0)
         {
             let width = route.from.distance(route.to) - 24.0;
-            items.extend(fitted(
+            items.extend(fitted_text(
                 "payload request",
                 route.via.x,
                 route.via.y - 8.0,
@@ -37,22 +40,22 @@ pub(crate) fn draw(context: &Context) -> Option<Group> {
     }
     let is_etcdctl = !view.kubernetes && call.is_none_or(|call| call.method != "http");
     let name = if is_etcdctl { "etcdctl" } else { "client" };
-    let title = boxed(name, call, cell, language, &mut items)
+    let title = draw_box(name, call, cell, language, &mut items)
         .unwrap_or_else(|| language.say("The client. Commands in the terminal run here").into());
-    Some(group(Sign::Client { name: host.name.clone() }, title, items))
+    Some(group(Entity::Client { name: host.name.clone() }, title, items))
 }
 
 /// Adds a client's box, with its name and the state of its last call. Returns that call in words.
-pub(crate) fn boxed(
+pub(crate) fn draw_box(
     name: &str,
     call: Option<&CallView>,
-    cell: Cell,
+    cell: Rect,
     language: &Language,
     items: &mut Vec<Item>,
 ) -> Option<String> {
-    items.push(outline("client-box", rounded(cell, 8.0)));
+    items.push(path_item("client-box", rounded_rect_path(cell, 8.0)));
     let (centre, width) = (cell.centre(), cell.width - 6.0);
-    items.extend(fitted("client-name", centre.x, centre.y - 3.0, width, &[name.into()]));
+    items.extend(fitted_text("client-name", centre.x, centre.y - 3.0, width, &[name.into()]));
     let (class, variants): (_, &[&'static str]) = match call.map(|call| call.outcome) {
         None => ("call", &texts(["no request yet", "idle"])),
         Some(Outcome::Open) => ("call open", &texts(["sent a {0}", "waiting"])),
@@ -60,23 +63,26 @@ pub(crate) fn boxed(
         Some(Outcome::Failed) => ("call bad", &texts(["{0} failed", "failed"])),
         Some(Outcome::Unknown) => ("call unknown", &texts(["{0}: no answer", "no answer", "?"])),
     };
-    let (method, took) = (call.map_or("", verb), words::span(call.map_or(0, |call| call.took_us)));
+    let (method, took) = (
+        call.map_or("", etcdctl_verb),
+        wording::format_duration(call.map_or(0, |call| call.took_us)),
+    );
     let variants: Vec<String> =
         variants.iter().map(|v| language.fill(v, &[&method, &took])).collect();
-    let state = Style::of(class).choose(width, &variants);
-    items.extend(state.map(|state| text(class, centre.x, centre.y + 12.0, state)));
+    let state = Style::for_class(class).first_fitting(width, &variants);
+    items.extend(state.map(|state| text_item(class, centre.x, centre.y + 12.0, state)));
     let CallView { method, endpoint, reason, .. } = call?;
     let result = if reason.is_empty() { &variants[0] } else { reason };
     Some(language.fill("The client's last call: {0} to {1} ({2})", &[method, endpoint, result]))
 }
 
-fn serves(member: &MemberView, endpoint: &str) -> bool {
+fn serves_endpoint(member: &MemberView, endpoint: &str) -> bool {
     let address = endpoint.rsplit('/').next().unwrap_or(endpoint).replace("localhost", "127.0.0.1");
     member.client_endpoint == address
 }
 
 /// etcdctl's word for a call.
-pub(crate) fn verb(call: &CallView) -> &'static str {
+pub(crate) fn etcdctl_verb(call: &CallView) -> &'static str {
     match call.method.as_str() {
         "Put" => "put",
         "Range" => "get",

@@ -25,7 +25,7 @@ pub struct Cluster<'a> {
 
 /// One side of a partition: a connected component of a cluster's members.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Side<'a> {
+pub struct PartitionSide<'a> {
     pub members: Vec<&'a MemberView>,
     /// The number of running voters on this side.
     pub(crate) votes: usize,
@@ -34,7 +34,7 @@ pub struct Side<'a> {
 
 /// A member's role in the cluster configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum ConfigRole {
     Voter,
     Learner,
     /// No longer in the configuration.
@@ -45,7 +45,7 @@ pub enum Standing {
 pub fn clusters(frame: &Frame) -> Vec<Cluster<'_>> {
     let mut found: Vec<Cluster> = Vec::new();
     for member in &frame.members {
-        let id = home(member, frame);
+        let id = infer_cluster_id(member, frame);
         match found.iter_mut().find(|cluster| cluster.id == id) {
             Some(cluster) => cluster.members.push(member),
             None => {
@@ -55,7 +55,8 @@ pub fn clusters(frame: &Frame) -> Vec<Cluster<'_>> {
         }
     }
     for cluster in &mut found {
-        cluster.peers = cluster.best_informed().map(|m| m.peers.as_slice()).unwrap_or_default();
+        cluster.peers =
+            cluster.authoritative_member().map(|m| m.peers.as_slice()).unwrap_or_default();
     }
     found
 }
@@ -67,11 +68,11 @@ pub fn cluster_of<'a>(frame: &'a Frame, member: &MemberView) -> Option<Cluster<'
 }
 
 /// A member's cluster ID. If it has not reported one, that of a member which lists it as a peer.
-fn home(member: &MemberView, frame: &Frame) -> u64 {
-    let knows =
+fn infer_cluster_id(member: &MemberView, frame: &Frame) -> u64 {
+    let lists_member =
         |other: &&MemberView| member.id != 0 && other.peers.iter().any(|peer| peer.id == member.id);
     match member.cluster_id {
-        0 => frame.members.iter().find(knows).map_or(0, |other| other.cluster_id),
+        0 => frame.members.iter().find(lists_member).map_or(0, |other| other.cluster_id),
         id => id,
     }
 }
@@ -80,41 +81,42 @@ impl<'a> Cluster<'a> {
     /// The leader that reaches a quorum, or else the running leader with the highest term. A stale
     /// leader may not have stepped down yet.
     pub fn leader(&self) -> Option<&'a MemberView> {
-        self.leading().or_else(|| self.on_top(|role| role == Role::Leader))
+        self.leader_with_quorum().or_else(|| self.highest_term_in_role(|role| role == Role::Leader))
     }
 
     /// The leader that reaches a quorum, and so can write.
-    pub fn leading(&self) -> Option<&'a MemberView> {
-        let leaders = self.live(|role| role == Role::Leader);
-        leaders.filter(|m| self.reach(m) >= self.quorum()).max_by_key(|m| m.term)
+    pub fn leader_with_quorum(&self) -> Option<&'a MemberView> {
+        let leaders = self.running_in_role(|role| role == Role::Leader);
+        leaders.filter(|m| self.reachable_voters(m) >= self.quorum()).max_by_key(|m| m.term)
     }
 
     /// The current term: the effective leader's, or else the highest of any known entry or leader.
     /// A candidate's own term does not count yet.
     pub fn term(&self) -> u64 {
         let known = |m: &&MemberView| {
-            let led = if m.role == Role::Leader || !m.leader.is_empty() { m.term } else { 0 };
-            m.cells.last().map_or(0, |cell| cell.term).max(led)
+            let leader_term =
+                if m.role == Role::Leader || !m.leader.is_empty() { m.term } else { 0 };
+            m.cells.last().map_or(0, |cell| cell.term).max(leader_term)
         };
         let newest = || self.members.iter().map(known).max().unwrap_or(0);
-        self.leading().map_or_else(newest, |leader| leader.term)
+        self.leader_with_quorum().map_or_else(newest, |leader| leader.term)
     }
 
     /// The quorum size.
     pub(crate) fn quorum(&self) -> usize {
-        self.voters().len() / 2 + 1
+        self.voter_names().len() / 2 + 1
     }
 
     /// The number of voters that can work together: those that the effective leader reaches, or
     /// else those on the largest side.
-    pub(crate) fn available(&self) -> usize {
-        let largest = || self.sides().iter().map(|side| side.votes).max().unwrap_or(0);
-        self.leading().map_or_else(largest, |leader| self.reach(leader))
+    pub(crate) fn available_voters(&self) -> usize {
+        let largest = || self.partition_sides().iter().map(|side| side.votes).max().unwrap_or(0);
+        self.leader_with_quorum().map_or_else(largest, |leader| self.reachable_voters(leader))
     }
 
     /// The number of voters that have granted a candidate their vote.
     pub(crate) fn votes_for(&self, candidate: &MemberView) -> usize {
-        let voters = self.voters();
+        let voters = self.voter_names();
         candidate.votes_granted.iter().filter(|name| voters.contains(&name.as_str())).count()
     }
 
@@ -124,15 +126,15 @@ impl<'a> Cluster<'a> {
     }
 
     /// How many voters run.
-    pub(crate) fn running(&self) -> usize {
-        self.members.iter().filter(|m| self.votes(m)).count()
+    pub(crate) fn running_voters(&self) -> usize {
+        self.members.iter().filter(|m| self.is_running_voter(m)).count()
     }
 
     /// The number of running voters with working links both to and from a member, including itself.
-    pub(crate) fn reach(&self, from: &MemberView) -> usize {
+    pub(crate) fn reachable_voters(&self, from: &MemberView) -> usize {
         let is_cut = |to: &str| self.is_cut(&from.name, to) || self.is_cut(to, &from.name);
-        let hears = |m: &&&MemberView| m.name == from.name || !is_cut(&m.name);
-        self.members.iter().filter(|m| self.votes(m)).filter(hears).count()
+        let is_reachable = |m: &&&MemberView| m.name == from.name || !is_cut(&m.name);
+        self.members.iter().filter(|m| self.is_running_voter(m)).filter(is_reachable).count()
     }
 
     pub(crate) fn is_cut(&self, from: &str, to: &str) -> bool {
@@ -140,7 +142,7 @@ impl<'a> Cluster<'a> {
     }
 
     /// The sides of a network partition. There is one if the members are still connected.
-    pub fn sides(&self) -> Vec<Side<'a>> {
+    pub fn partition_sides(&self) -> Vec<PartitionSide<'a>> {
         let mut left = self.members.clone();
         let mut sides = Vec::new();
         while !left.is_empty() {
@@ -155,47 +157,51 @@ impl<'a> Cluster<'a> {
                 members.extend(near);
                 at += 1;
             }
-            sides.push(self.side(members));
+            sides.push(self.build_side(members));
         }
         sides
     }
 
-    fn side(&self, found: Vec<&MemberView>) -> Side<'a> {
+    fn build_side(&self, found: Vec<&MemberView>) -> PartitionSide<'a> {
         let is_here = |m: &&&MemberView| found.iter().any(|other| other.name == m.name);
         let members: Vec<&MemberView> = self.members.iter().filter(is_here).copied().collect();
-        let votes = members.iter().filter(|m| self.votes(m)).count();
-        let leader = self.leading().filter(|l| members.iter().any(|m| m.name == l.name));
-        Side { members, votes, leader }
+        let votes = members.iter().filter(|m| self.is_running_voter(m)).count();
+        let leader = self.leader_with_quorum().filter(|l| members.iter().any(|m| m.name == l.name));
+        PartitionSide { members, votes, leader }
     }
 
     /// Whether the member is a running voter.
-    pub(crate) fn votes(&self, member: &MemberView) -> bool {
-        member.status == Status::Running && self.standing(member) == Standing::Voter
+    pub(crate) fn is_running_voter(&self, member: &MemberView) -> bool {
+        member.status == Status::Running && self.config_role(member) == ConfigRole::Voter
     }
 
     /// The running member of the highest term in such a role.
-    pub(crate) fn on_top(&self, is: fn(Role) -> bool) -> Option<&'a MemberView> {
-        self.live(is).max_by_key(|m| m.term)
+    pub(crate) fn highest_term_in_role(&self, is: fn(Role) -> bool) -> Option<&'a MemberView> {
+        self.running_in_role(is).max_by_key(|m| m.term)
     }
 
     /// Its running members in such a role.
-    fn live(&self, is: fn(Role) -> bool) -> impl Iterator<Item = &'a MemberView> {
+    fn running_in_role(&self, is: fn(Role) -> bool) -> impl Iterator<Item = &'a MemberView> {
         let live = move |m: &&MemberView| m.status == Status::Running && is(m.role);
-        self.members.iter().copied().filter(live).filter(|m| self.standing(m) != Standing::Removed)
+        self.members
+            .iter()
+            .copied()
+            .filter(live)
+            .filter(|m| self.config_role(m) != ConfigRole::Removed)
     }
 
-    pub fn standing(&self, member: &MemberView) -> Standing {
+    pub fn config_role(&self, member: &MemberView) -> ConfigRole {
         match self.peers.iter().find(|peer| peer.id == member.id) {
-            Some(peer) if peer.learner => Standing::Learner,
-            Some(_) => Standing::Voter,
-            None if !self.peers.is_empty() && member.id != 0 => Standing::Removed,
-            None if member.role == Role::Learner => Standing::Learner,
-            None => Standing::Voter,
+            Some(peer) if peer.learner => ConfigRole::Learner,
+            Some(_) => ConfigRole::Voter,
+            None if !self.peers.is_empty() && member.id != 0 => ConfigRole::Removed,
+            None if member.role == Role::Learner => ConfigRole::Learner,
+            None => ConfigRole::Voter,
         }
     }
 
     /// The voters' names. A member that was added but never started has an empty name.
-    pub(crate) fn voters(&self) -> Vec<&'a str> {
+    pub(crate) fn voter_names(&self) -> Vec<&'a str> {
         if self.peers.is_empty() {
             let voters = self.members.iter().filter(|m| m.role != Role::Learner);
             return voters.map(|m| m.name.as_str()).collect();
@@ -206,16 +212,16 @@ impl<'a> Cluster<'a> {
     }
 
     /// Members that are in the configuration but were never started.
-    pub(crate) fn absent(&self) -> impl Iterator<Item = &'a PeerView> {
+    pub(crate) fn unstarted_peers(&self) -> impl Iterator<Item = &'a PeerView> {
         self.peers.iter().filter(|peer| self.member(peer.id).is_none())
     }
 
     /// Whether a learner is too far behind to be promoted: etcd requires its match index to be at
     /// least 90% of the leader's.
-    pub(crate) fn catches_up(&self, member: &MemberView) -> bool {
+    pub(crate) fn is_catching_up(&self, member: &MemberView) -> bool {
         let Some(leader) = self.leader() else { return false };
-        self.standing(member) == Standing::Learner
-            && matched(leader, member).saturating_mul(10) < leader.last_index.saturating_mul(9)
+        self.config_role(member) == ConfigRole::Learner
+            && match_index(leader, member).saturating_mul(10) < leader.last_index.saturating_mul(9)
     }
 
     pub(crate) fn member(&self, id: u64) -> Option<&'a MemberView> {
@@ -224,18 +230,18 @@ impl<'a> Cluster<'a> {
 
     /// The member whose configuration to trust: the leader, else a running member, else any. Ties
     /// go to the highest applied index.
-    fn best_informed(&self) -> Option<&'a MemberView> {
-        let told = self.members.iter().filter(|m| !m.peers.is_empty());
+    fn authoritative_member(&self) -> Option<&'a MemberView> {
+        let with_peers = self.members.iter().filter(|m| !m.peers.is_empty());
         let rank = |m: &&&MemberView| {
             let runs = m.status == Status::Running;
             (runs, if runs && m.role == Role::Leader { m.term } else { 0 }, m.applied)
         };
-        told.max_by_key(rank).copied()
+        with_peers.max_by_key(rank).copied()
     }
 }
 
 /// A leader's match index for a member.
-pub(crate) fn matched(leader: &MemberView, member: &MemberView) -> u64 {
+pub(crate) fn match_index(leader: &MemberView, member: &MemberView) -> u64 {
     let known = leader.matches.iter().find(|(name, _)| *name == member.name);
     known.map_or(0, |(_, index)| *index)
 }

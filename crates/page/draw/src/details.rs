@@ -1,11 +1,14 @@
 //! The details beside each member: its log tail, and notes such as its votes or why it is down.
 
 use crate::cluster::Cluster;
+use crate::geometry::{Point, Rect};
 use crate::measure::Style;
-use crate::member::Look;
-use crate::place::{Cell, Point};
-use crate::ring::{Beside, LINE, LOG_HEIGHT, Slot};
-use crate::{Context, Group, Item, Sign, fitted, group, is_slow, log, text, texts, words};
+use crate::member::Appearance;
+use crate::ring::{DetailsSide, LINE_HEIGHT, LOG_HEIGHT, Slot};
+use crate::{
+    Context, Entity, Group, Item, fitted_text, group, is_slow_motion, log, text_item, texts,
+    wording,
+};
 use frame::{MemberView, Role};
 
 /// One line: its CSS class, and its variants from longest to shortest.
@@ -18,7 +21,7 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
     for cluster in context.clusters.iter().filter(|_| !view.starting) {
         for member in &cluster.members {
             let Some(slot) = layout.slot(&member.name) else { continue };
-            let (look, size) = (Look::of(member, cluster), layout.size);
+            let (look, size) = (Appearance::for_member(member, cluster), layout.size);
             let is_selected = view.selected.as_ref() == Some(&member.name);
             let mut all = member_notes(member, look, cluster, context);
             if is_selected {
@@ -28,16 +31,16 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
             let shows_log = size.has_log && !(is_selected && all.len() > size.lines as usize);
             let mut is_labelled = false;
             let mut items =
-                if shows_log { log::tail(member, cluster, slot, layout) } else { Vec::new() };
+                if shows_log { log::draw_tail(member, cluster, slot, layout) } else { Vec::new() };
             if labels_log && !items.is_empty() {
                 let label = [("note", vec![language.say("Raft log").to_string()])];
-                let y = slot.details.y - LINE - 2.0;
-                let above = Cell { y, height: LINE, ..slot.details };
-                if slot.beside != Beside::Below
-                    && y >= slot.at.y - size.outer() - 0.1
+                let y = slot.details.y - LINE_HEIGHT - 2.0;
+                let above = Rect { y, height: LINE_HEIGHT, ..slot.details };
+                if slot.details_side != DetailsSide::Below
+                    && y >= slot.at.y - size.outer_radius() - 0.1
                     && layout.is_free(above)
                 {
-                    items.extend(notes(&label, slot, y, 1));
+                    items.extend(draw_notes(&label, slot, y, 1));
                     (labels_log, is_labelled) = (false, true);
                 } else if all.is_empty() {
                     all.extend(label);
@@ -45,33 +48,40 @@ pub(crate) fn draw(context: &Context, groups: &mut Vec<Group>) {
                 }
             }
             let y = slot.details.y + if shows_log { LOG_HEIGHT } else { 0.0 };
-            items.extend(notes(&all, slot, y, size.lines + u32::from(size.has_log && !shows_log)));
-            if labels_timer && look == Look::Follower && !is_labelled {
-                let label = timer_label(slot, context);
+            items.extend(draw_notes(
+                &all,
+                slot,
+                y,
+                size.lines + u32::from(size.has_log && !shows_log),
+            ));
+            if labels_timer && look == Appearance::Follower && !is_labelled {
+                let label = draw_timer_label(slot, context);
                 labels_timer = label.is_empty();
                 items.extend(label);
             }
             let title = language.fill("Raft log of {0}", &[&member.name]);
-            groups.push(group(Sign::Details { name: member.name.clone() }, title, items));
+            groups.push(group(Entity::Details { name: member.name.clone() }, title, items));
         }
     }
 }
 
 /// The first `lines` notes that fit, starting at `top`. A number is never truncated.
-pub(crate) fn notes(all: &[Note], slot: Slot, top: f64, lines: u32) -> Vec<Item> {
+pub(crate) fn draw_notes(all: &[Note], slot: Slot, top: f64, lines: u32) -> Vec<Item> {
     let space = slot.details;
-    let (x, anchor) = match slot.beside {
-        Beside::Below => (space.centre().x, ""),
-        Beside::Left => (space.right(), " west"),
-        Beside::Right => (space.x, " east"),
+    let (x, anchor) = match slot.details_side {
+        DetailsSide::Below => (space.centre().x, ""),
+        DetailsSide::Left => (space.right(), " west"),
+        DetailsSide::Right => (space.x, " east"),
     };
     let mut items = Vec::new();
     for (class, variants) in all {
-        let (class, y) = (format!("{class}{anchor}"), top + 11.5 + LINE * items.len() as f64);
+        let (class, y) =
+            (format!("{class}{anchor}"), top + 11.5 + LINE_HEIGHT * items.len() as f64);
         let has_number = variants.last().is_some_and(|last| last.contains(char::is_numeric));
-        let is_lost = has_number && Style::of(&class).choose(space.width, variants).is_none();
+        let is_lost =
+            has_number && Style::for_class(&class).first_fitting(space.width, variants).is_none();
         if items.len() < lines as usize && !is_lost {
-            items.extend(fitted(&class, x, y, space.width, variants));
+            items.extend(fitted_text(&class, x, y, space.width, variants));
         }
     }
     items
@@ -80,7 +90,7 @@ pub(crate) fn notes(all: &[Note], slot: Slot, top: f64, lines: u32) -> Vec<Item>
 /// All notes about a member, the most important first.
 fn member_notes(
     member: &MemberView,
-    look: Look,
+    look: Appearance,
     cluster: &Cluster,
     context: &Context,
 ) -> Vec<Note> {
@@ -93,10 +103,10 @@ fn member_notes(
                 let mut joined: Vec<String> =
                     variants.iter().map(|note| format!("{label}: {note}")).collect();
                 // The colour already says that it is a candidate, and the votes matter more.
-                if look == Look::PreCandidate {
+                if look == Appearance::PreCandidate {
                     joined.clear();
                 }
-                if matches!(look, Look::Candidate | Look::PreCandidate) {
+                if matches!(look, Appearance::Candidate | Appearance::PreCandidate) {
                     joined.append(variants);
                 }
                 joined.push(label);
@@ -105,13 +115,13 @@ fn member_notes(
             None => all.insert(0, ("note", vec![label])),
         }
     }
-    if member.term != cluster.term() && member.term > 0 && look != Look::Removed {
+    if member.term != cluster.term() && member.term > 0 && look != Appearance::Removed {
         all.push(("note", vec![language.fill("term {0}", &[&member.term])]));
     }
     if cluster.members.iter().any(|other| other.version != member.version) {
         all.push(("service", vec![format!("etcd {}", member.version)]));
     }
-    let name = Style::of(if size.is_small() { "short-name" } else { "name" });
+    let name = Style::for_class(if size.is_small() { "short-name" } else { "name" });
     if member.name != member.machine && name.width(&member.name) > 2.0 * size.radius - 2.0 {
         all.push(("service", vec![member.name.clone()]));
     }
@@ -121,33 +131,44 @@ fn member_notes(
 /// The note on anything unusual about a member.
 fn state_note(
     member: &MemberView,
-    look: Look,
+    look: Appearance,
     cluster: &Cluster,
     context: &Context,
 ) -> Option<Note> {
     let language = context.language;
-    let leader = cluster.leading();
+    let leader = cluster.leader_with_quorum();
     let behind = leader.map_or(0, |leader| leader.last_index.saturating_sub(member.last_index));
-    let (votes, voters) = (cluster.votes_for(member), cluster.voters().len());
+    let (votes, voters) = (cluster.votes_for(member), cluster.voter_names().len());
     // At real speed an entry is uncommitted for milliseconds, and a note on that would flicker.
     let is_waiting =
-        member.last_index > member.commit && (is_slow(context.frame) || leader.is_none());
+        member.last_index > member.commit && (is_slow_motion(context.frame) || leader.is_none());
     let (class, variants): (_, &[&'static str]) = match look {
-        Look::Stopped | Look::Crashed if words::has_reason(member) => {
-            let reasons = [words::reason(member, language), words::short_reason(member, language)];
-            return Some(("note bad", reasons.map(|reason| words::clip(reason, 40)).into()));
+        Appearance::Stopped | Appearance::Crashed if wording::has_down_reason(member) => {
+            let reasons = [
+                wording::down_reason(member, language),
+                wording::short_down_reason(member, language),
+            ];
+            return Some(("note bad", reasons.map(|reason| wording::ellipsise(reason, 40)).into()));
         }
-        Look::Candidate => ("note votes", &texts(["{0} of {1} votes", "{0}/{1} votes"])),
-        Look::PreCandidate => ("note votes", &texts(["{0} of {1} pre-votes", "{0}/{1} votes"])),
-        Look::StaleLeader => {
+        Appearance::Candidate => ("note votes", &texts(["{0} of {1} votes", "{0}/{1} votes"])),
+        Appearance::PreCandidate => {
+            ("note votes", &texts(["{0} of {1} pre-votes", "{0}/{1} votes"]))
+        }
+        Appearance::StaleLeader => {
             ("note bad", &texts(["stale: cannot commit", "stale leader", "stale"]))
         }
-        Look::Paused if member.role == Role::Leader => ("note", &texts(["was the leader"])),
-        Look::Learner if cluster.catches_up(member) => ("note warn", &texts(["catching up"])),
-        Look::Learner => ("note", &texts(["does not vote", "no vote"])),
-        Look::Leader if leader.is_none() => ("note bad", &texts(["no quorum"])),
-        Look::Leader if is_waiting => ("note good", &texts(["not committed yet", "uncommitted"])),
-        Look::Follower if behind > 2 => ("note warn", &texts(["{2} entries behind", "{2} behind"])),
+        Appearance::Paused if member.role == Role::Leader => ("note", &texts(["was the leader"])),
+        Appearance::Learner if cluster.is_catching_up(member) => {
+            ("note warn", &texts(["catching up"]))
+        }
+        Appearance::Learner => ("note", &texts(["does not vote", "no vote"])),
+        Appearance::Leader if leader.is_none() => ("note bad", &texts(["no quorum"])),
+        Appearance::Leader if is_waiting => {
+            ("note good", &texts(["not committed yet", "uncommitted"]))
+        }
+        Appearance::Follower if behind > 2 => {
+            ("note warn", &texts(["{2} entries behind", "{2} behind"]))
+        }
         _ => return None,
     };
     let fill = |variant: &&'static str| language.fill(variant, &[&votes, &voters, &behind]);
@@ -160,7 +181,7 @@ fn with_indexes(all: Vec<Note>, member: &MemberView, slot: Slot, context: &Conte
     let [term, commit, applied] = texts(["term {0}", "commit {1}", "applied {2}"])
         .map(|text| context.language.fill(text, &[term, commit, applied]));
     let indexes = format!("{commit}, {applied}");
-    let fits = |text: &str| Style::of("note").width(text) <= slot.details.width;
+    let fits = |text: &str| Style::for_class("note").width(text) <= slot.details.width;
     if !fits(&indexes) {
         let both = format!("{term}, {commit}");
         let lines = match context.layout.size.lines {
@@ -175,29 +196,31 @@ fn with_indexes(all: Vec<Note>, member: &MemberView, slot: Slot, context: &Conte
 }
 
 /// The words "election timeout" next to a member's ring, on a side where no link passes.
-fn timer_label(slot: Slot, context: &Context) -> Vec<Item> {
+fn draw_timer_label(slot: Slot, context: &Context) -> Vec<Item> {
     let layout = context.layout;
     let label = context.language.say("election timeout");
     let lines: Vec<&str> = label.splitn(2, ' ').collect();
-    let width = lines.iter().map(|line| Style::of("note").width(line)).fold(0.0, f64::max);
+    let width = lines.iter().map(|line| Style::for_class("note").width(line)).fold(0.0, f64::max);
     let Point { x, y } = slot.at;
     let others = || layout.slots.iter().map(|(_, other)| other.at.x);
-    let reach = layout.size.outer() + 7.0;
+    let reach = layout.size.outer_radius() + 7.0;
     let (class, anchor, left) = if others().all(|other| other <= x + 1.0) {
         ("note east", x + reach, x + reach)
-    } else if others().all(|other| other >= x - 1.0) && slot.beside == Beside::Below {
+    } else if others().all(|other| other >= x - 1.0) && slot.details_side == DetailsSide::Below {
         ("note west", x - reach, x - reach - width)
     } else {
         return Vec::new();
     };
     // Level with the disc, or else above the member's log.
-    let spaces = [y - 16.0, y - 46.0].map(|y| Cell { x: left, y, width, height: 2.0 * LINE });
-    let is_free = |space: &Cell| {
+    let spaces =
+        [y - 16.0, y - 46.0].map(|y| Rect { x: left, y, width, height: 2.0 * LINE_HEIGHT });
+    let is_free = |space: &Rect| {
         let is_level = layout.client.is_some_and(|client| client.centre().y == y) && left < x;
         !is_level && layout.is_free(*space) && layout.cells.iter().any(|cell| cell.contains(*space))
     };
     let Some(space) = spaces.into_iter().find(is_free) else { return Vec::new() };
-    let line =
-        |(at, line): (usize, &str)| text(class, anchor, space.y + 12.0 + 14.0 * at as f64, line);
+    let line = |(at, line): (usize, &str)| {
+        text_item(class, anchor, space.y + 12.0 + 14.0 * at as f64, line)
+    };
     lines.into_iter().enumerate().map(line).collect()
 }

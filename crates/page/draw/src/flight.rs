@@ -4,11 +4,14 @@
 //! which frames keep it, as the legend notes. When time is paused or slow enough, the position is
 //! exact.
 
-use crate::client::verb;
+use crate::client::etcdctl_verb;
+use crate::geometry::{Point, Rect, Route, cross_path, dot_path, rounded_rect_path, sin_cos};
 use crate::link::is_across_partition;
 use crate::measure::Style;
-use crate::place::{Cell, Point, Route, cross, dot, rounded, sin_cos};
-use crate::{Context, Group, Item, Sign, group, is_slow, outline, plural, text, texts, words};
+use crate::{
+    Context, Entity, Group, Item, group, is_slow_motion, path_item, plural, text_item, texts,
+    wording,
+};
 use frame::{FLIGHT_LINGER_WALL_MS, Flight, Frame, MessageKind as K, Micros, Speed};
 
 /// Only this many of the newest messages are drawn. At high speed more would be a blur.
@@ -20,7 +23,7 @@ const LOST_AT: f64 = 0.5;
 const PILL_HEIGHT: f64 = 21.0;
 
 /// All heartbeats as one path, so that a frame of a quiet cluster changes a single attribute.
-pub(crate) fn heartbeats(context: &Context) -> Option<Group> {
+pub(crate) fn draw_heartbeats(context: &Context) -> Option<Group> {
     let Context { frame, view, .. } = context;
     let is_shown = |flight: &&Flight| match flight.kind {
         K::LinkHeartbeat => view.keepalives,
@@ -35,18 +38,18 @@ pub(crate) fn heartbeats(context: &Context) -> Option<Group> {
             continue;
         }
         let Some(route) = context.layout.route(Some(&link.from), Some(&link.to)) else { continue };
-        if view.still && !is_slow(frame) {
-            dots += &dot(route.at(0.35));
+        if view.still && !is_slow_motion(frame) {
+            dots += &dot_path(route.point_at(0.35));
             continue;
         }
         for flight in flights {
             if let Some(Phase::Moving(part)) = phase(flight, frame) {
-                dots += &dot(route.at(if flight.lost { part * LOST_AT } else { part }));
+                dots += &dot_path(route.point_at(if flight.lost { part * LOST_AT } else { part }));
             }
         }
     }
     let title = context.language.say("Heartbeats").into();
-    (!dots.is_empty()).then(|| group(Sign::Heartbeats, title, vec![outline("beat", dots)]))
+    (!dots.is_empty()).then(|| group(Entity::Heartbeats, title, vec![path_item("beat", dots)]))
 }
 
 /// All other messages. One whose pill would cover another pill is drawn as a dot.
@@ -55,7 +58,8 @@ pub(crate) fn draw(context: &Context) -> Vec<Group> {
     let flights: Vec<&Flight> = context.frame.flights.iter().filter(is_shown).collect();
     let newest = &flights[flights.len().saturating_sub(FLIGHTS_MAX)..];
     let mut pills = Vec::new();
-    let groups = newest.iter().filter_map(|flight| one(flight, newest, &mut pills, context));
+    let groups =
+        newest.iter().filter_map(|flight| draw_message(flight, newest, &mut pills, context));
     // Dots go behind pills.
     let (mut dots, pills): (Vec<Group>, _) = groups.partition(|group| group.items.len() == 1);
     dots.extend(pills);
@@ -73,10 +77,10 @@ fn route(flight: &Flight, context: &Context) -> Option<Route> {
     }
 }
 
-fn one(
+fn draw_message(
     flight: &Flight,
     all: &[&Flight],
-    pills: &mut Vec<Cell>,
+    pills: &mut Vec<Rect>,
     context: &Context,
 ) -> Option<Group> {
     let Context { frame, language, layout, .. } = context;
@@ -92,11 +96,13 @@ fn one(
         "payload" => {
             let start = label.split([' ', '=']).next().unwrap_or_default().to_string();
             let space = f64::max(route.from.distance(route.to), 44.0);
-            Style::of(label_class).fit(space, &[words::clip(&label, 18), start]).unwrap_or_default()
+            Style::for_class(label_class)
+                .fit_or_truncate(space, &[wording::ellipsise(&label, 18), start])
+                .unwrap_or_default()
         }
         _ => label,
     };
-    let width = Style::of(label_class).width(&label) + 16.0;
+    let width = Style::for_class(label_class).width(&label) + 16.0;
     // A pill starts and ends next to a disc instead of on it.
     let (sin, cos) = sin_cos(route.angle());
     let clearance = (width / 2.0 * cos.abs() + PILL_HEIGHT / 2.0 * sin.abs()) + 6.0;
@@ -109,39 +115,41 @@ fn one(
             && other.sent_us < flight.arrives_us
             && flight.sent_us < other.arrives_us
     };
-    let at = route.shifted(if all.iter().any(is_oncoming) { 12.0 } else { 0.0 }).at(part);
-    let inside = Cell::around(
+    let at = route.shifted(if all.iter().any(is_oncoming) { 12.0 } else { 0.0 }).point_at(part);
+    let inside = Rect::from_centre(
         layout.pane.centre(),
         layout.pane.width - width,
         layout.pane.height - PILL_HEIGHT,
     );
-    let cell = Cell::around(inside.nearest(at), width, PILL_HEIGHT);
+    let cell = Rect::from_centre(inside.nearest_point(at), width, PILL_HEIGHT);
     // Stretched flights overlap in time, so routine ones would crowd out those that matter.
-    let is_stretched = !is_exact(frame) && !is_slow(frame);
+    let is_stretched = !has_exact_timing(frame) && !is_slow_motion(frame);
     let is_empty =
         matches!(flight.kind, K::AppendReply | K::Append | K::Reply) && flight.entries == 0;
     let is_routine = is_stretched && (is_empty || flight.lost);
     let mut items = Vec::new();
     if flight.lost && opacity < 1.0 {
-        items.push(outline("cut-mark", cross(at, 6.0)));
+        items.push(path_item("cut-mark", cross_path(at, 6.0)));
     } else if is_routine || pills.iter().any(|other| other.overlaps(cell.inset(-4.0))) {
-        items.push(outline(format!("dot {tone}"), dot(at)));
+        items.push(path_item(format!("dot {tone}"), dot_path(at)));
     } else {
         // A fading pill gives way to the message that it has caused.
         pills.extend((opacity == 1.0).then_some(cell));
-        items.extend((!is_stretched).then(|| outline(format!("trail {tone}"), route.path(part))));
-        items.extend(pill(tone, label_class, &label, cell.centre()));
+        items.extend(
+            (!is_stretched).then(|| path_item(format!("trail {tone}"), route.svg_path(part))),
+        );
+        items.extend(draw_pill(tone, label_class, &label, cell.centre()));
     }
     let title = language.fill("{0} to {1}: {2}", &[&flight.from, &flight.to, &flight.text]);
-    let sign = Sign::Flight { id: flight.id, kind: flight.kind };
-    Some(Group { sign, title, opacity: (opacity * 100.0).round() / 100.0, items })
+    let entity = Entity::Flight { id: flight.id, kind: flight.kind };
+    Some(Group { entity, title, opacity: (opacity * 100.0).round() / 100.0, items })
 }
 
-pub(crate) fn pill(tone: &str, class: &str, label: &str, at: Point) -> [Item; 2] {
-    let cell = Cell::around(at, Style::of(class).width(label) + 16.0, PILL_HEIGHT);
+pub(crate) fn draw_pill(tone: &str, class: &str, label: &str, at: Point) -> [Item; 2] {
+    let cell = Rect::from_centre(at, Style::for_class(class).width(label) + 16.0, PILL_HEIGHT);
     [
-        outline(format!("pill {tone}"), rounded(cell, PILL_HEIGHT)),
-        text(class, at.x, at.y + 4.0, label),
+        path_item(format!("pill {tone}"), rounded_rect_path(cell, PILL_HEIGHT)),
+        text_item(class, at.x, at.y + 4.0, label),
     ]
 }
 
@@ -150,10 +158,12 @@ fn label(flight: &Flight, context: &Context) -> (&'static str, &'static str, Str
     let Context { frame, language, .. } = context;
     let data = match flight.kind {
         K::Append if flight.entries == 1 => entry_label(flight, frame),
-        K::Propose => request(flight),
-        K::Call => {
-            request(flight).or(frame.hosts.first().and_then(|h| h.last_call.as_ref()).map(verb))
-        }
+        K::Propose => request_text(flight),
+        K::Call => request_text(flight).or(frame
+            .hosts
+            .first()
+            .and_then(|h| h.last_call.as_ref())
+            .map(etcdctl_verb)),
         _ => None,
     };
     if let Some(data) = data {
@@ -184,7 +194,7 @@ fn label(flight: &Flight, context: &Context) -> (&'static str, &'static str, Str
 }
 
 /// The request that a replay has appended to a message's text.
-pub(crate) fn request(flight: &Flight) -> Option<&str> {
+pub(crate) fn request_text(flight: &Flight) -> Option<&str> {
     flight.text.split_once(": ").map(|(_, request)| request)
 }
 
@@ -204,7 +214,7 @@ fn entry_label<'f>(append: &Flight, frame: &'f Frame) -> Option<&'f str> {
 }
 
 /// Whether flights take their real time. At automatic speed, time slows down for them.
-fn is_exact(frame: &Frame) -> bool {
+fn has_exact_timing(frame: &Frame) -> bool {
     frame.held || frame.speed == Speed::Auto
 }
 
@@ -217,7 +227,7 @@ enum Phase {
 
 fn phase(flight: &Flight, frame: &Frame) -> Option<Phase> {
     let since = frame.time_us.checked_sub(flight.sent_us)?;
-    let stretch = if is_exact(frame) {
+    let stretch = if has_exact_timing(frame) {
         0
     } else {
         frame.rate_us.saturating_mul(FLIGHT_LINGER_WALL_MS) / 1000

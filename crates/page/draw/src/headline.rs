@@ -2,10 +2,10 @@
 //!
 //! A leader with a quorum always takes precedence over members on the other side of a partition.
 
-use crate::cluster::{Cluster, Standing, clusters, matched};
+use crate::cluster::{Cluster, ConfigRole, clusters, match_index};
 use crate::member::peer_name;
-use crate::quorum::tolerance;
-use crate::{Language, is_slow, machines, plural, texts};
+use crate::quorum::describe_fault_tolerance;
+use crate::{Language, is_slow_motion, machines, plural, texts};
 use frame::{Frame, MemberView, Micros, Role, Status};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,7 +22,7 @@ const LOSS_US: Micros = 30_000_000;
 
 /// The headline for a frame.
 pub fn headline(frame: &Frame, language: &Language) -> Headline {
-    let headline = of_all(frame, language);
+    let headline = summarise_clusters(frame, language);
     let lost = frame.losses.last().filter(|loss| frame.time_us < loss.time_us + LOSS_US);
     match lost {
         Some(loss) => Headline {
@@ -34,18 +34,19 @@ pub fn headline(frame: &Frame, language: &Language) -> Headline {
     }
 }
 
-fn of_all(frame: &Frame, language: &Language) -> Headline {
+fn summarise_clusters(frame: &Frame, language: &Language) -> Headline {
     let clusters = clusters(frame);
     match clusters.as_slice() {
-        [cluster] => summary(cluster, is_slow(frame), language),
-        [] if machines::are_empty(frame) => Headline {
+        [cluster] => summarise_cluster(cluster, is_slow_motion(frame), language),
+        [] if machines::have_no_members(frame) => Headline {
             text: language.say("etcd is not running yet").into(),
             detail: language.say("Start it on a machine to see its member here.").into(),
             is_bad: false,
         },
         [] => Headline { text: language.say("Starting\u{2026}").into(), ..Headline::default() },
         several => {
-            let all: Vec<Headline> = several.iter().map(|c| summary(c, false, language)).collect();
+            let all: Vec<Headline> =
+                several.iter().map(|c| summarise_cluster(c, false, language)).collect();
             let texts: Vec<&str> = all.iter().map(|one| one.text.as_str()).collect();
             Headline {
                 text: language.fill("{0} separate clusters", &[&several.len()]),
@@ -58,21 +59,23 @@ fn of_all(frame: &Frame, language: &Language) -> Headline {
 
 /// The headline for one cluster. At real speed an entry is uncommitted too briefly to read about
 /// it, so that is only reported if `is_slow`.
-pub(crate) fn summary(cluster: &Cluster, is_slow: bool, language: &Language) -> Headline {
-    let (voters, needed, up) = (cluster.voters().len(), cluster.quorum(), cluster.available());
-    if let Some(leader) = cluster.leading() {
+pub(crate) fn summarise_cluster(cluster: &Cluster, is_slow: bool, language: &Language) -> Headline {
+    let (voters, needed, up) =
+        (cluster.voter_names().len(), cluster.quorum(), cluster.available_voters());
+    if let Some(leader) = cluster.leader_with_quorum() {
         let text = language.fill("{0} is the leader (term {1})", &[&leader.name, &leader.term]);
-        let detail = uncommitted(leader, cluster, language).filter(|_| is_slow);
-        let detail = detail.unwrap_or_else(|| health(leader, cluster, language));
+        let detail = describe_uncommitted(leader, cluster, language).filter(|_| is_slow);
+        let detail = detail.unwrap_or_else(|| describe_health(leader, cluster, language));
         return Headline { text, detail, is_bad: false };
     }
-    let candidate = cluster.on_top(|role| matches!(role, Role::Candidate | Role::PreCandidate));
-    let subject = candidate.or(cluster.on_top(|role| role == Role::Leader));
+    let candidate =
+        cluster.highest_term_in_role(|role| matches!(role, Role::Candidate | Role::PreCandidate));
+    let subject = candidate.or(cluster.highest_term_in_role(|role| role == Role::Leader));
     let [text, detail] = texts(match subject {
-        _ if up < needed && is_new(cluster) => {
+        _ if up < needed && is_new_cluster(cluster) => {
             ["Waiting for a quorum", "The first election needs {2} of the {3} members."]
         }
-        _ if cluster.running() < needed => {
+        _ if cluster.running_voters() < needed => {
             ["Quorum lost", "Writes fail until {2} of the {3} voters are running."]
         }
         _ if up < needed => {
@@ -96,11 +99,15 @@ pub(crate) fn summary(cluster: &Cluster, is_slow: bool, language: &Language) -> 
     let (name, term) = subject.map_or(("", 0), |member| (&member.name, member.term));
     let votes = subject.map_or(0, |member| cluster.votes_for(member));
     let fill = |text| language.fill(text, &[&name, &term, &needed, &voters, &votes]);
-    Headline { text: fill(text), detail: fill(detail), is_bad: up < needed && !is_new(cluster) }
+    Headline {
+        text: fill(text),
+        detail: fill(detail),
+        is_bad: up < needed && !is_new_cluster(cluster),
+    }
 }
 
 /// Whether the cluster has never had a leader: its logs hold only the bootstrap membership entries.
-pub(crate) fn is_new(cluster: &Cluster) -> bool {
+pub(crate) fn is_new_cluster(cluster: &Cluster) -> bool {
     let mut cells = cluster.members.iter().flat_map(|member| &member.cells).peekable();
     cells.peek().is_some() && cells.all(|cell| cell.term <= 1)
 }
@@ -108,18 +115,22 @@ pub(crate) fn is_new(cluster: &Cluster) -> bool {
 /// Whether the votes of this candidate's term are split so that no candidate can reach a quorum.
 fn is_split_vote(cluster: &Cluster, candidate: &MemberView) -> bool {
     let is_rival = |m: &&&MemberView| {
-        cluster.votes(m) && m.role == Role::Candidate && m.term == candidate.term
+        cluster.is_running_voter(m) && m.role == Role::Candidate && m.term == candidate.term
     };
     let votes = || cluster.members.iter().filter(is_rival).map(|m| cluster.votes_for(m).max(1));
-    let open = cluster.running().saturating_sub(votes().sum());
+    let open = cluster.running_voters().saturating_sub(votes().sum());
     votes().count() > 1 && votes().all(|own| own + open < cluster.quorum())
 }
 
 /// The progress of the leader's newest entry, unless a quorum has it.
-fn uncommitted(leader: &MemberView, cluster: &Cluster, language: &Language) -> Option<String> {
+fn describe_uncommitted(
+    leader: &MemberView,
+    cluster: &Cluster,
+    language: &Language,
+) -> Option<String> {
     let has_it = |m: &&&MemberView| {
-        let is_voter = cluster.standing(m) == Standing::Voter;
-        is_voter && (m.name == leader.name || matched(leader, m) >= leader.last_index)
+        let is_voter = cluster.config_role(m) == ConfigRole::Voter;
+        is_voter && (m.name == leader.name || match_index(leader, m) >= leader.last_index)
     };
     let (copies, needed) = (cluster.members.iter().filter(has_it).count(), cluster.quorum());
     let text = texts("Entry {0} is not committed yet: {1} of the {2} copies needed.");
@@ -127,20 +138,20 @@ fn uncommitted(leader: &MemberView, cluster: &Cluster, language: &Language) -> O
 }
 
 /// The most notable problem of a cluster that has a leader, and its fault tolerance.
-fn health(leader: &MemberView, cluster: &Cluster, language: &Language) -> String {
+fn describe_health(leader: &MemberView, cluster: &Cluster, language: &Language) -> String {
     let named = |names: Vec<String>, one, several| {
         let text = plural(names.len() as u64, one, several);
         (!names.is_empty()).then(|| language.fill(text, &[&names.join(", ")]))
     };
     let members = |is: &dyn Fn(&MemberView) -> bool| {
-        let voters = cluster.members.iter().filter(|m| cluster.standing(m) == Standing::Voter);
+        let voters = cluster.members.iter().filter(|m| cluster.config_role(m) == ConfigRole::Voter);
         voters.filter(|m| is(m)).map(|m| m.name.clone()).collect()
     };
     let is_cut_off = |m: &MemberView| {
         let (a, b) = (&m.name, &leader.name);
         m.status == Status::Running && (cluster.is_cut(a, b) || cluster.is_cut(b, a))
     };
-    let unstarted = cluster.absent().filter(|peer| !peer.learner).map(peer_name).collect();
+    let unstarted = cluster.unstarted_peers().filter(|peer| !peer.learner).map(peer_name).collect();
     let [cut_off, down, paused, absent] = texts([
         ["{0} is cut off from the leader.", "{0} are cut off from the leader."],
         ["{0} is down.", "{0} are down."],
@@ -152,12 +163,12 @@ fn health(leader: &MemberView, cluster: &Cluster, language: &Language) -> String
         .or(named(members(&is_down), down[0], down[1]))
         .or(named(members(&|m| m.status == Status::Paused), paused[0], paused[1]))
         .or(named(unstarted, absent[0], absent[1]));
-    let tolerance = tolerance(cluster, language);
-    match (problem, cluster.members.iter().find(|m| cluster.catches_up(m))) {
+    let tolerance = describe_fault_tolerance(cluster, language);
+    match (problem, cluster.members.iter().find(|m| cluster.is_catching_up(m))) {
         (Some(problem), _) => format!("{problem} {tolerance}"),
         (None, Some(learner)) => language.fill(
             "Learner {0} is catching up: {1} of {2} entries.",
-            &[&learner.name, &matched(leader, learner), &leader.last_index],
+            &[&learner.name, &match_index(leader, learner), &leader.last_index],
         ),
         (None, None) => tolerance,
     }

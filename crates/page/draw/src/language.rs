@@ -27,7 +27,7 @@ impl Language {
 
     /// Parses lines of English text, a tab and the translation, sorted by the English bytes. The
     /// table is leaked.
-    pub fn read(text: &'static str) -> Language {
+    pub fn parse(text: &'static str) -> Language {
         let pairs: Vec<_> = text.lines().filter_map(|line| line.split_once('\t')).collect();
         Language { pairs: pairs.leak() }
     }
@@ -67,7 +67,7 @@ pub const fn texts<T>(texts: T) -> T {
 
 /// Pseudo-localises a text for tests: bracketed, accented and about 40% longer. Text in braces or
 /// backquotes is unchanged.
-pub fn pseudo(english: &str) -> String {
+pub fn pseudo_localise(english: &str) -> String {
     const LETTERS: [(char, char); 11] = [
         ('a', 'á'),
         ('c', 'ç'),
@@ -108,23 +108,23 @@ mod tests {
 
     #[test]
     fn missing_translations_fall_back_to_english() {
-        let german = Language::read(GERMAN);
-        for (language, english, said) in [
+        let german = Language::parse(GERMAN);
+        for (language, english, translated) in [
             (german, "Close", "Schließen"),
             (german, "Clos", "Clos"),
             (german, "Open", "Open"),
             (german, "no pair", "no pair"),
             (Language::default(), "Close", "Close"),
         ] {
-            assert_eq!(language.say(english), said);
+            assert_eq!(language.say(english), translated);
         }
     }
 
     #[test]
     fn translations_can_reorder_placeholders() {
-        let german = Language::read(GERMAN);
+        let german = Language::parse(GERMAN);
         let values: [&dyn Display; 2] = [&2, &"five"];
-        for (language, english, said) in [
+        for (language, english, translated) in [
             (Language::default(), "{0} of {1} steps", "2 of five steps"),
             (german, "{0} of {1} steps", "von five Schritten 2"),
             (german, "{1}{1}", "fivefive"),
@@ -132,18 +132,18 @@ mod tests {
             (german, "{2} is not there", " is not there"),
             (german, "open {0", "open 2"),
         ] {
-            assert_eq!(language.fill(english, &values), said);
+            assert_eq!(language.fill(english, &values), translated);
         }
     }
 
     #[test]
     fn the_pseudo_locale_pads_text_and_keeps_placeholders_and_code() {
-        for (english, said) in [
+        for (english, translated) in [
             ("Close", "⟦Çlösé õ⟧"),
             ("{0} of {1}", "⟦{0} öf {1} õõõ⟧"),
             ("Try `etcdctl get`", "⟦Trý `etcdctl get` õõõõõ⟧"),
         ] {
-            assert_eq!(pseudo(english), said);
+            assert_eq!(pseudo_localise(english), translated);
         }
     }
 }

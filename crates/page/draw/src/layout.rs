@@ -5,37 +5,37 @@
 //! same aspect ratio, and the page's view box scales it to the real one.
 
 use crate::View;
+use crate::geometry::{Point, Rect, Route};
 use crate::machines::Machine;
-use crate::place::{Cell, Point, Route};
 use crate::region::Region;
-use crate::ring::{Beside, Size, Slot, Space};
+use crate::ring::{DetailsSide, GroupArea, MemberSize, Slot};
 use std::f64::consts::PI;
 
 /// The levels of detail, largest first. The last is only for very low panes and crowded diagrams.
-const SIZES: [Size; 6] = [
-    Size { radius: 38.0, width: 112.0, lines: 2, has_log: true },
-    Size { radius: 31.0, width: 104.0, lines: 2, has_log: true },
-    Size { radius: 31.0, width: 104.0, lines: 1, has_log: true },
-    Size { radius: 21.0, width: 92.0, lines: 1, has_log: true },
-    Size { radius: 19.0, width: 66.0, lines: 1, has_log: true },
-    Size { radius: 17.0, width: 58.0, lines: 1, has_log: false },
+const SIZES: [MemberSize; 6] = [
+    MemberSize { radius: 38.0, width: 112.0, lines: 2, has_log: true },
+    MemberSize { radius: 31.0, width: 104.0, lines: 2, has_log: true },
+    MemberSize { radius: 31.0, width: 104.0, lines: 1, has_log: true },
+    MemberSize { radius: 21.0, width: 92.0, lines: 1, has_log: true },
+    MemberSize { radius: 19.0, width: 66.0, lines: 1, has_log: true },
+    MemberSize { radius: 17.0, width: 58.0, lines: 1, has_log: false },
 ];
 /// Panes larger than this in both directions are drawn enlarged.
 const UNSCALED: (f64, f64) = (560.0, 380.0);
 /// Panes at least this high show three or more members as a ring if possible.
 const RING_HEIGHT: f64 = 205.0;
 /// The height of one caption of a region.
-pub(crate) const CAPTION: f64 = 19.0;
+pub(crate) const CAPTION_HEIGHT: f64 = 19.0;
 /// The height of one line at the bottom of a machine's box.
 pub(crate) const FOOTER_LINE: f64 = 17.0;
 
 #[derive(Clone)]
 pub(crate) struct Layout {
-    pub(crate) pane: Cell,
-    pub(crate) size: Size,
+    pub(crate) pane: Rect,
+    pub(crate) size: MemberSize,
     /// One rectangle per machine or, without machines, per region.
-    pub(crate) cells: Vec<Cell>,
-    pub(crate) client: Option<Cell>,
+    pub(crate) cells: Vec<Rect>,
+    pub(crate) client: Option<Rect>,
     /// Whether the left edge is kept free for a column of clients, in place of the one client.
     pub(crate) has_column: bool,
     /// Keyed by member name. There are few, and a map would add 6 KB of code.
@@ -60,7 +60,7 @@ impl Layout {
             slots: vec![],
         };
         loop {
-            let pane = Cell { x: 0.0, y: 0.0, width: width * scale, height: height * scale };
+            let pane = Rect { x: 0.0, y: 0.0, width: width * scale, height: height * scale };
             let is_tight = pane.height < 150.0 || scale > 1.3;
             let wants_ring = machines.is_empty() && pane.height >= RING_HEIGHT;
             // A row is a poor substitute for a ring, so first try rings at every size.
@@ -96,7 +96,8 @@ impl Layout {
         let is_low = self.pane.height < RING_HEIGHT;
         let mut free = self.pane.inset(if self.pane.height < 150.0 { 2.0 } else { 8.0 });
         let margin = if self.pane.width > 520.0 { 16.0 } else { 4.0 };
-        let mut client = Cell { x: margin, y: free.y + size.outer() - height / 2.0, width, height };
+        let mut client =
+            Rect { x: margin, y: free.y + size.outer_radius() - height / 2.0, width, height };
         let is_ring = !rows && matches!(regions, [only] if only.names.len() > 2);
         let is_above = regions.len() > 1 && self.pane.width < 2.2 * self.pane.height;
         if self.has_column {
@@ -104,7 +105,7 @@ impl Layout {
             client.x = -width;
         } else if size.has_log && is_above {
             // Above the partition line, since the client reaches both sides.
-            client = Cell { x: free.centre().x - width / 2.0, y: 4.0, width, height };
+            client = Rect { x: free.centre().x - width / 2.0, y: 4.0, width, height };
             let top = client.bottom() + 8.0;
             (free.y, free.height) = (top, free.bottom() - top);
         } else if size.has_log && !is_ring {
@@ -119,21 +120,23 @@ impl Layout {
             _ => 2.1,
         };
         let weights: Vec<f64> = regions.iter().map(weight).collect();
-        self.cells = divide(free, &weights, is_stacked, 14.0);
+        self.cells = divide_rect(free, &weights, is_stacked, 14.0);
         if is_above && !is_stacked && !self.has_column {
             client.x = self.cells[0].right() + 7.0 - width / 2.0;
         }
         for (region, cell) in regions.iter().zip(self.cells.clone()) {
             let mut cell =
                 if regions.len() > 1 { cell.inset(if is_low { 2.0 } else { 7.0 }) } else { cell };
-            cell.height -= CAPTION * region.captions.len() as f64;
+            cell.height -= CAPTION_HEIGHT * region.captions.len() as f64;
             let is_left = is_above && cell.centre().x < client.x + width / 2.0 - 1.0;
-            let side = if is_left { Beside::Left } else { Beside::Right };
-            let space = Space { cell, size, client: is_ring.then_some(client), side };
+            let side = if is_left { DetailsSide::Left } else { DetailsSide::Right };
+            let space = GroupArea { cell, size, client: is_ring.then_some(client), side };
             let slots = match region.names.len() {
-                count if count > 2 && !rows => space.ring(count),
-                2 if cell.height > cell.width => space.column().or_else(|| space.row(2, true)),
-                count => space.row(count, count > 1 || regions.len() > 1),
+                count if count > 2 && !rows => space.place_ring(count),
+                2 if cell.height > cell.width => {
+                    space.place_column().or_else(|| space.place_row(2, true))
+                }
+                count => space.place_row(count, count > 1 || regions.len() > 1),
             };
             self.slots.extend(region.names.iter().cloned().zip(slots?));
         }
@@ -147,38 +150,38 @@ impl Layout {
     }
 
     /// The height of the name and service state at the bottom of a machine's box.
-    pub(crate) fn footer(&self) -> f64 {
+    pub(crate) fn footer_height(&self) -> f64 {
         let is_wide = self.cells.last().is_some_and(|cell| cell.width >= 215.0);
         if self.size.has_log && !is_wide { 2.0 * FOOTER_LINE } else { FOOTER_LINE + 3.0 }
     }
 
     /// Machines are always in one row and in the same order, whatever happens to their members.
     fn place_machines(&mut self, machines: &[Machine]) -> Option<()> {
-        let weights: Vec<f64> = machines.iter().map(Machine::weight).collect();
+        let weights: Vec<f64> = machines.iter().map(Machine::relative_width).collect();
         let total: f64 = weights.iter().sum();
-        let is_crowded = machines.iter().any(|machine| machine.weight() > 2.0);
+        let is_crowded = machines.iter().any(|machine| machine.relative_width() > 2.0);
         let margin = if self.pane.width > 520.0 { 16.0 } else { 4.0 };
         let width = (self.pane.width - 2.0 * margin).min(350.0 * total);
         let top = if self.pane.height < 150.0 { 2.0 } else { 11.0 };
         let height = (self.pane.height - top - 5.0).min(if is_crowded { 400.0 } else { 250.0 });
-        let mut row = Cell::around(self.pane.centre(), width, height);
+        let mut row = Rect::from_centre(self.pane.centre(), width, height);
         row.y += (top - 5.0) / 2.0;
-        self.cells = divide(row, &weights, false, margin * 0.75);
+        self.cells = divide_rect(row, &weights, false, margin * 0.75);
         for (machine, cell) in machines.iter().zip(self.cells.clone()) {
-            let height = cell.height - self.footer() - 3.0;
-            let cell = Cell { x: cell.x + 3.0, y: cell.y + 3.0, width: cell.width - 6.0, height };
-            let space = Space { cell, size: self.size, client: None, side: Beside::Right };
+            let height = cell.height - self.footer_height() - 3.0;
+            let cell = Rect { x: cell.x + 3.0, y: cell.y + 3.0, width: cell.width - 6.0, height };
+            let space = GroupArea { cell, size: self.size, client: None, side: DetailsSide::Right };
             let count = machine.members.len();
-            let ring = (count > 2).then(|| space.ring(count)).flatten();
+            let ring = (count > 2).then(|| space.place_ring(count)).flatten();
             // An empty machine must have space for a member too, or starting one would move it.
             let slots = match machine.is_client() {
                 true => Vec::new(),
-                false => ring.or_else(|| space.row(count.max(1), true))?,
+                false => ring.or_else(|| space.place_row(count.max(1), true))?,
             };
             self.slots.extend(machine.members.iter().cloned().zip(slots));
             if machine.is_client() {
                 let (width, height) = self.client_size();
-                self.client = Some(Cell::around(cell.centre(), width.min(cell.width), height));
+                self.client = Some(Rect::from_centre(cell.centre(), width.min(cell.width), height));
             }
         }
         if let (Some(client), Some((_, first))) = (&mut self.client, self.slots.first()) {
@@ -192,9 +195,9 @@ impl Layout {
     }
 
     /// Whether a rectangle is inside the pane and covers neither a member nor the client.
-    pub(crate) fn is_free(&self, cell: Cell) -> bool {
+    pub(crate) fn is_free(&self, cell: Rect) -> bool {
         let covers = |(_, slot): &(String, Slot)| {
-            cell.overlaps(slot.details) || cell.touches_circle(slot.at, self.size.outer())
+            cell.overlaps(slot.details) || cell.touches_circle(slot.at, self.size.outer_radius())
         };
         self.pane.contains(cell)
             && !self.slots.iter().any(covers)
@@ -205,7 +208,7 @@ impl Layout {
     pub(crate) fn route(&self, from: Option<&str>, to: Option<&str>) -> Option<Route> {
         let centre = |end: Option<&str>| match end {
             Some(name) => self.slot(name).map(|slot| slot.at),
-            None => self.client.map(Cell::centre),
+            None => self.client.map(Rect::centre),
         };
         let (a, b) = (centre(from)?, centre(to)?);
         let is_between = |(_, slot): &&(String, Slot)| {
@@ -215,15 +218,17 @@ impl Layout {
         // In a row, a route arcs over the members between its ends.
         let skipped = self.slots.iter().filter(is_between).count();
         let edge = |end: Option<&str>, own: Point, other: Point| match (end, self.client) {
-            (None, Some(client)) if skipped > 0 => client.nearest(Point { y: 0.0, ..own }),
-            (None, Some(client)) => client.nearest(own.toward(other, 60.0 / own.distance(other))),
-            _ if skipped == 0 => own.along(own.angle_to(other), self.size.radius),
-            _ => own.along(PI * if other.x > own.x { -0.3 } else { -0.7 }, self.size.radius),
+            (None, Some(client)) if skipped > 0 => client.nearest_point(Point { y: 0.0, ..own }),
+            (None, Some(client)) => {
+                client.nearest_point(own.lerp(other, 60.0 / own.distance(other)))
+            }
+            _ if skipped == 0 => own.offset_polar(own.angle_to(other), self.size.radius),
+            _ => own.offset_polar(PI * if other.x > own.x { -0.3 } else { -0.7 }, self.size.radius),
         };
         let (from, to) = (edge(from, a, b), edge(to, b, a));
-        let mut via = from.toward(to, 0.5);
+        let mut via = from.lerp(to, 0.5);
         if skipped > 0 {
-            let apex = (a.y - self.size.outer() - 6.0 - 12.0 * skipped as f64).max(2.0);
+            let apex = (a.y - self.size.outer_radius() - 6.0 - 12.0 * skipped as f64).max(2.0);
             via.y = 2.0 * apex - via.y;
         }
         Some(Route { from, via, to })
@@ -231,7 +236,7 @@ impl Layout {
 }
 
 /// Divides a rectangle into columns, or rows if `is_stacked`, in proportion to `weights`.
-fn divide(whole: Cell, weights: &[f64], is_stacked: bool, gap: f64) -> Vec<Cell> {
+fn divide_rect(whole: Rect, weights: &[f64], is_stacked: bool, gap: f64) -> Vec<Rect> {
     let length = if is_stacked { whole.height } else { whole.width };
     let unit = (length - gap * (weights.len() as f64 - 1.0)) / weights.iter().sum::<f64>();
     let mut offset = 0.0;
@@ -239,8 +244,8 @@ fn divide(whole: Cell, weights: &[f64], is_stacked: bool, gap: f64) -> Vec<Cell>
         let (start, length) = (offset, weight * unit);
         offset += length + gap;
         match is_stacked {
-            true => Cell { y: whole.y + start, height: length, ..whole },
-            false => Cell { x: whole.x + start, width: length, ..whole },
+            true => Rect { y: whole.y + start, height: length, ..whole },
+            false => Rect { x: whole.x + start, width: length, ..whole },
         }
     };
     weights.iter().map(part).collect()

@@ -1,43 +1,48 @@
 //! The diagram's legend, drawn by the same code as the diagram.
 
-use crate::member::{Look, disc, timer};
-use crate::place::{Cell, Point, Route, dot};
-use crate::ring::Size;
-use crate::{Item, Language, flight, link, log, outline, texts};
-use frame::Lock;
+use crate::geometry::{Point, Rect, Route, dot_path};
+use crate::member::{Appearance, draw_disc, draw_timer};
+use crate::ring::MemberSize;
+use crate::{Item, Language, flight, link, log, path_item, texts};
+use frame::LinkTls;
 
 /// One line of the legend: shapes in an area of 88 by 44 around (0, 0), and their meaning.
-pub struct Legend {
+pub struct LegendEntry {
     pub items: Vec<Item>,
-    pub words: &'static str,
+    pub meaning: &'static str,
 }
 
 /// Every colour and symbol of the diagram.
-pub fn legend(language: &Language) -> Vec<Legend> {
+pub fn legend(language: &Language) -> Vec<LegendEntry> {
     let at = |x: f64| Point { x, y: 0.0 };
-    let size = Size { radius: 15.0, width: 0.0, lines: 0, has_log: false };
-    let member = |look: Look| {
-        let ring = look.has_timer().then(|| timer(at(0.0), size, 0.7)).into_iter().flatten();
-        ring.chain(disc(look, at(0.0), size, 0, 0)).collect()
+    let size = MemberSize { radius: 15.0, width: 0.0, lines: 0, has_log: false };
+    let member = |look: Appearance| {
+        let ring = look.has_timer().then(|| draw_timer(at(0.0), size, 0.7)).into_iter().flatten();
+        ring.chain(draw_disc(look, at(0.0), size, 0, 0)).collect()
     };
     let cells = |classes: [&str; 2], first: u64| {
-        let cell = |class, index, x| log::entry_cell(class, index, Cell::around(at(x), 20.0, 20.0));
+        let cell = |class, index, x| {
+            log::draw_entry_cell(class, index, Rect::from_centre(at(x), 20.0, 20.0))
+        };
         [cell(classes[0], first, -12.0), cell(classes[1], first + 1, 12.0)].concat()
     };
-    let pill = |tone, class, label| flight::pill(tone, class, label, at(0.0)).into();
+    let pill = |tone, class, label| flight::draw_pill(tone, class, label, at(0.0)).into();
     let line = Route { from: at(-40.0), via: at(0.0), to: at(40.0) };
-    let on_line = |items: Vec<Item>| [vec![outline("lane", line.path(1.0))], items].concat();
-    let beats = outline("beat", dot(at(-18.0)) + &dot(at(18.0)));
+    let on_line = |items: Vec<Item>| [vec![path_item("lane", line.svg_path(1.0))], items].concat();
+    let beats = path_item("beat", dot_path(at(-18.0)) + &dot_path(at(18.0)));
     let lines: [(Vec<Item>, &'static str); 13] = [
-        (member(Look::Leader), texts("The leader. A stale leader is pale.")),
+        (member(Appearance::Leader), texts("The leader. A stale leader is pale.")),
         (
-            member(Look::Follower),
+            member(Appearance::Follower),
             texts("A follower. The ring is its election timeout, which each heartbeat resets."),
         ),
-        (member(Look::Candidate), texts("A candidate. It is pale while it asks for pre-votes.")),
-        (member(Look::Learner), texts("A learner. It receives the log but does not vote.")),
-        (member(Look::Stopped), texts("A stopped or crashed member.")),
-        (member(Look::Paused), texts("A paused member.")),
+        (
+            member(Appearance::Candidate),
+            texts("A candidate. It is pale while it asks for pre-votes."),
+        ),
+        (member(Appearance::Learner), texts("A learner. It receives the log but does not vote.")),
+        (member(Appearance::Stopped), texts("A stopped or crashed member.")),
+        (member(Appearance::Paused), texts("A paused member.")),
         (
             cells(["earlier", "committed"], 7),
             texts("Committed log entries. Those of an earlier term are pale."),
@@ -56,13 +61,16 @@ pub fn legend(language: &Language) -> Vec<Legend> {
         ),
         (on_line(vec![beats]), texts("Heartbeats and their responses.")),
         (
-            link::cut_marks(line, false).into(),
+            link::draw_cut_marks(line, false).into(),
             texts("A cut link. An arrow means that only that direction is cut."),
         ),
         (
-            on_line(link::padlock(Lock::Closed, at(0.0))),
+            on_line(link::draw_padlock(LinkTls::Closed, at(0.0))),
             texts("A link with TLS. The lock is red if a certificate is rejected."),
         ),
     ];
-    lines.into_iter().map(|(items, words)| Legend { items, words: language.say(words) }).collect()
+    lines
+        .into_iter()
+        .map(|(items, words)| LegendEntry { items, meaning: language.say(words) })
+        .collect()
 }

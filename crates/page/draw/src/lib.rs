@@ -3,7 +3,7 @@
 //!
 //! Nothing here depends on a browser. [`draw`] is a function of the frame and the [`View`] (pane
 //! size, selection, language), and the page renders each [`Group`] as one SVG group. [`legend`]
-//! lists every symbol. [`words`] is the diagram's text alternative, for screen readers and users
+//! lists every symbol. [`wording`] is the diagram's text alternative, for screen readers and users
 //! who prefer text.
 //!
 //! Coordinates are pane pixels. They are `f64` because they are only displayed and never affect the
@@ -13,7 +13,9 @@ pub mod byte_text;
 mod client;
 mod cluster;
 mod details;
+pub mod external_clients;
 mod flight;
+mod geometry;
 mod headline;
 pub mod history;
 pub mod kubernetes;
@@ -28,8 +30,6 @@ mod measure;
 mod member;
 mod membership;
 pub mod metrics;
-pub mod outside;
-mod place;
 mod print;
 mod quorum;
 mod region;
@@ -39,22 +39,22 @@ mod ring;
 pub mod sequence;
 pub mod snapshot;
 pub mod timeline;
-pub mod words;
+pub mod wording;
 
-pub use cluster::{Cluster, Side, Standing, cluster_of, clusters};
+pub use cluster::{Cluster, ConfigRole, PartitionSide, cluster_of, clusters};
+pub use geometry::format_coordinate;
 pub use headline::{Headline, headline};
-pub use language::{Language, plural, pseudo, texts};
-pub use legend::{Legend, legend};
+pub use language::{Language, plural, pseudo_localise, texts};
+pub use legend::{LegendEntry, legend};
 pub use log::entry_class;
 pub use measure::TextBox;
 pub use membership::MembershipChange;
-pub use place::num;
 pub use quorum::{Gauge, gauge};
 pub use replay::{Caption, Replay};
 
 use frame::{Frame, MemberView, MessageKind, Role, Status};
+use geometry::Point;
 use measure::Style;
-use place::Point;
 
 /// The display options set by the page.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -84,7 +84,7 @@ pub struct View {
 /// pane's aspect ratio. They are smaller than the pane if the diagram can be scaled up, and larger
 /// if it must be scaled down.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Scene {
+pub struct Drawing {
     pub width: f64,
     pub height: f64,
     pub groups: Vec<Group>,
@@ -93,7 +93,7 @@ pub struct Scene {
 /// Shapes that belong together and have one name.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Group {
-    pub sign: Sign,
+    pub entity: Entity,
     /// The accessible name and tooltip.
     pub title: String,
     /// 0 to 1.
@@ -103,7 +103,7 @@ pub struct Group {
 
 /// The entity that a group represents.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Sign {
+pub enum Entity {
     /// One of several clusters, or one side of a partition, with its captions. Its first member
     /// identifies it.
     Region {
@@ -116,7 +116,7 @@ pub enum Sign {
     /// All heartbeats.
     Heartbeats,
     /// The placeholder for a member that was added but never started.
-    Absent {
+    Unstarted {
         id: u64,
     },
     Link {
@@ -144,19 +144,19 @@ pub enum Sign {
     },
 }
 
-impl Sign {
+impl Entity {
     /// A key that is stable from frame to frame.
     pub fn key(&self) -> String {
         match self {
-            Sign::Region { first } => format!("region-{first}"),
-            Sign::Details { name } => format!("details-{name}"),
-            Sign::Heartbeats => "heartbeats".into(),
-            Sign::Absent { id } => format!("absent-{id:x}"),
-            Sign::Link { from, to, .. } => format!("link-{from}-{to}"),
-            Sign::Client { name } => format!("client-{name}"),
-            Sign::Machine { name } => format!("machine-{name}"),
-            Sign::Member { name, .. } => format!("member-{name}"),
-            Sign::Flight { id, .. } => format!("flight-{id}"),
+            Entity::Region { first } => format!("region-{first}"),
+            Entity::Details { name } => format!("details-{name}"),
+            Entity::Heartbeats => "heartbeats".into(),
+            Entity::Unstarted { id } => format!("absent-{id:x}"),
+            Entity::Link { from, to, .. } => format!("link-{from}-{to}"),
+            Entity::Client { name } => format!("client-{name}"),
+            Entity::Machine { name } => format!("machine-{name}"),
+            Entity::Member { name, .. } => format!("member-{name}"),
+            Entity::Flight { id, .. } => format!("flight-{id}"),
         }
     }
 }
@@ -194,15 +194,15 @@ struct Context<'a> {
 }
 
 /// Draws one frame.
-pub fn draw(frame: &Frame, view: &View) -> Scene {
-    scene(frame, view, None)
+pub fn draw(frame: &Frame, view: &View) -> Drawing {
+    draw_with_column(frame, view, None)
 }
 
 /// Draws a column of clients: the groups behind the members, and those in front of them.
-type Column = fn(&Context) -> (Vec<Group>, Vec<Group>);
+type DrawColumnFn = fn(&Context) -> (Vec<Group>, Vec<Group>);
 
 /// `column` is a parameter so that its code stays out of the page's first download.
-fn scene(frame: &Frame, view: &View, column: Option<Column>) -> Scene {
+fn draw_with_column(frame: &Frame, view: &View, column: Option<DrawColumnFn>) -> Drawing {
     let clusters = &clusters(frame);
     let language = &view.language;
     let regions = region::regions(clusters, language);
@@ -215,24 +215,26 @@ fn scene(frame: &Frame, view: &View, column: Option<Column>) -> Scene {
     groups.extend(boxes);
     groups.extend(client::draw(context));
     groups.extend(frame.links.iter().filter_map(|link| link::draw(link, context)));
-    groups.extend(flight::heartbeats(context));
+    groups.extend(flight::draw_heartbeats(context));
     details::draw(context, &mut groups);
     for cluster in clusters {
-        groups.extend(cluster.absent().filter_map(|peer| member::absent(peer, context)));
+        groups.extend(
+            cluster.unstarted_peers().filter_map(|peer| member::draw_unstarted(peer, context)),
+        );
         groups.extend(cluster.members.iter().filter_map(|m| member::draw(m, cluster, context)));
     }
     groups.extend(flight::draw(context));
     groups.extend(calls);
-    Scene { width: layout.pane.width, height: layout.pane.height, groups }
+    Drawing { width: layout.pane.width, height: layout.pane.height, groups }
 }
 
 /// Whether time passes slowly enough to read a text about a state that lasts milliseconds.
-fn is_slow(frame: &Frame) -> bool {
+fn is_slow_motion(frame: &Frame) -> bool {
     frame.held || frame.rate_us < 1_000_000
 }
 
 /// A frame to show before the first one arrives: the right number of members, with unknown state.
-pub fn placeholder(members: u32) -> Frame {
+pub fn placeholder_frame(members: u32) -> Frame {
     let names: Vec<String> = (1..=members).map(|n| format!("m{n}")).collect();
     let links = names.iter().flat_map(|from| {
         names.iter().filter(move |to| *to != from).map(move |to| frame::LinkView {
@@ -254,7 +256,7 @@ pub fn placeholder(members: u32) -> Frame {
 }
 
 /// Formats an ID as in etcd's log.
-fn hex(id: u64) -> String {
+fn format_id(id: u64) -> String {
     format!("{id:x}")
 }
 
@@ -262,11 +264,11 @@ fn item(class: impl Into<String>, shape: Shape) -> Item {
     Item { class: class.into(), shape }
 }
 
-fn text(class: &str, x: f64, y: f64, text: impl Into<String>) -> Item {
+fn text_item(class: &str, x: f64, y: f64, text: impl Into<String>) -> Item {
     item(class, Shape::Text { x, y, text: text.into() })
 }
 
-fn outline(class: impl Into<String>, path: String) -> Item {
+fn path_item(class: impl Into<String>, path: String) -> Item {
     item(class, Shape::Path(path))
 }
 
@@ -275,10 +277,12 @@ fn circle(class: impl Into<String>, at: Point, r: f64) -> Item {
 }
 
 /// The first of `texts` that fits into `width`, or else the last one truncated.
-fn fitted(class: &str, x: f64, y: f64, width: f64, texts: &[String]) -> Option<Item> {
-    Style::of(class).fit(width, texts).map(|fitting| text(class, x, y, fitting))
+fn fitted_text(class: &str, x: f64, y: f64, width: f64, texts: &[String]) -> Option<Item> {
+    Style::for_class(class)
+        .fit_or_truncate(width, texts)
+        .map(|fitting| text_item(class, x, y, fitting))
 }
 
-fn group(sign: Sign, title: String, items: Vec<Item>) -> Group {
-    Group { sign, title, opacity: 1.0, items }
+fn group(entity: Entity, title: String, items: Vec<Item>) -> Group {
+    Group { entity, title, opacity: 1.0, items }
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 pub type Translations = Vec<(String, String)>;
 
 /// The audience that marks a lesson as a class demonstration.
-pub const TEACHER: &str = "teacher";
+pub const TEACHER_AUDIENCE: &str = "teacher";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Contents {
@@ -19,7 +19,7 @@ pub struct Contents {
     pub subtitles: Vec<(String, Translations)>,
     /// Sorted by topic.
     pub drills: Vec<DrillCard>,
-    pub documents: Vec<Document>,
+    pub documents: Vec<SearchDocument>,
 }
 
 /// A recommended sequence of lessons, across tracks.
@@ -55,7 +55,7 @@ pub enum Category {
 
 /// The searchable text of a lesson, drill or scene in one language.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Document {
+pub struct SearchDocument {
     pub category: Category,
     pub id: String,
     pub language: String,
@@ -69,7 +69,7 @@ pub struct Document {
 
 /// A search result.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Hit<'c> {
+pub struct SearchHit<'c> {
     pub category: Category,
     pub id: &'c str,
     /// The shortest command or message that contains the whole query.
@@ -79,7 +79,7 @@ pub struct Hit<'c> {
 impl Contents {
     /// The items that contain every word of the query, best first. English is always searched,
     /// because commands and error messages are English in every language.
-    pub fn search(&self, query: &str, language: &str) -> Vec<Hit<'_>> {
+    pub fn search(&self, query: &str, language: &str) -> Vec<SearchHit<'_>> {
         // Unicode lower-casing would add its tables to the page's download.
         let query = query.to_ascii_lowercase();
         // Pasted error messages have quotes and colons around their words.
@@ -87,8 +87,8 @@ impl Contents {
         let terms: Vec<&str> = terms.filter(|term| !term.is_empty()).collect();
         let documents =
             self.documents.iter().filter(|it| [language, "en"].contains(&&*it.language));
-        let ranked: Vec<(u8, Hit<'_>)> = documents.filter_map(|it| it.rank(&terms)).collect();
-        let mut hits: Vec<Hit<'_>> = Vec::new();
+        let ranked: Vec<(u8, SearchHit<'_>)> = documents.filter_map(|it| it.rank(&terms)).collect();
+        let mut hits: Vec<SearchHit<'_>> = Vec::new();
         for wanted in 0..=RANK_WORDS {
             for (_, hit) in ranked.iter().filter(|(rank, _)| *rank == wanted) {
                 if !hits.iter().any(|it| (it.category, it.id) == (hit.category, hit.id)) {
@@ -101,7 +101,7 @@ impl Contents {
 
     /// The lesson after `id`: the next one on the learner's chosen path, else in its track, else
     /// on any path. Only a class demonstration leads to another one.
-    pub fn following<'i>(
+    pub fn next_lesson<'i>(
         &self,
         index: &'i LessonIndex,
         id: &str,
@@ -129,8 +129,8 @@ const PUNCTUATION: [char; 7] = ['"', '\'', '`', ':', ',', '.', '?'];
 /// The worst rank: the words are scattered over the text.
 const RANK_WORDS: u8 = 3;
 
-impl Document {
-    fn rank(&self, terms: &[&str]) -> Option<(u8, Hit<'_>)> {
+impl SearchDocument {
+    fn rank(&self, terms: &[&str]) -> Option<(u8, SearchHit<'_>)> {
         let phrases = self.phrases.to_ascii_lowercase();
         let texts = [&self.heading, &phrases, &self.words];
         if !terms.iter().all(|term| texts.iter().any(|text| text.contains(term))) {
@@ -147,12 +147,12 @@ impl Document {
             (false, Some(_)) => 2,
             (false, None) => RANK_WORDS,
         };
-        Some((rank, Hit { category: self.category, id: &self.id, phrase }))
+        Some((rank, SearchHit { category: self.category, id: &self.id, phrase }))
     }
 }
 
 pub fn is_demonstration(card: &LessonCard) -> bool {
-    card.audience.iter().any(|audience| audience == TEACHER)
+    card.audience.iter().any(|audience| audience == TEACHER_AUDIENCE)
 }
 
 /// The indices of a question's options in display order. Authors tend to put the right answer
@@ -177,14 +177,15 @@ mod tests {
 
     #[test]
     fn search_needs_every_word_and_ranks_titles_above_commands_above_prose() {
-        let document = |id: &str, language: &str, [heading, phrases, words]: [&str; 3]| Document {
-            id: id.into(),
-            language: language.into(),
-            heading: heading.into(),
-            phrases: phrases.into(),
-            words: words.into(),
-            ..Document::default()
-        };
+        let document =
+            |id: &str, language: &str, [heading, phrases, words]: [&str; 3]| SearchDocument {
+                id: id.into(),
+                language: language.into(),
+                heading: heading.into(),
+                phrases: phrases.into(),
+                words: words.into(),
+                ..SearchDocument::default()
+            };
         let documents = vec![
             document("prose", "en", ["", "", "restore a snapshot"]),
             document("command", "en", ["", "ls\netcdutl Snapshot restore a.db", ""]),
@@ -215,8 +216,8 @@ mod tests {
             ("v1", "keys", "cka"),
             ("v2", "keys", "cka"),
             ("d2", "backup", "cka"),
-            ("c1", "class", TEACHER),
-            ("c2", "class", TEACHER),
+            ("c1", "class", TEACHER_AUDIENCE),
+            ("c2", "class", TEACHER_AUDIENCE),
         ];
         let index = LessonIndex { lessons: lessons.map(card).into(), ..LessonIndex::default() };
         let path = |id: &str, lessons: [&str; 3]| Path {
@@ -234,7 +235,7 @@ mod tests {
             ("d2", None, None),
             ("c1", None, Some("c2")),
         ] {
-            let found = contents.following(&index, id, chosen).map(|card| card.id.as_str());
+            let found = contents.next_lesson(&index, id, chosen).map(|card| card.id.as_str());
             assert_eq!(found, next, "{id} {chosen:?}");
         }
     }

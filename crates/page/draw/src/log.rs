@@ -1,11 +1,11 @@
 //! The tail of a member's Raft log, as a row of numbered cells.
 
 use crate::cluster::Cluster;
+use crate::geometry::{Rect, rounded_rect_path};
 use crate::layout::Layout;
 use crate::measure::Style;
-use crate::place::{Cell, rounded};
-use crate::ring::{Beside, Slot};
-use crate::{Item, outline, text};
+use crate::ring::{DetailsSide, Slot};
+use crate::{Item, path_item, text_item};
 use frame::{LogCell, MemberView};
 
 const CELLS_MAX: usize = 5;
@@ -28,12 +28,12 @@ pub fn entry_class(entry: &LogCell, member: &MemberView, cluster: &Cluster) -> &
         let is_beyond = entry.index > leader.last_index && entry.term < leader.term;
         own.map_or(is_beyond, |own| own.term != entry.term)
     };
-    if cluster.leading().is_some_and(conflicts) { "conflict" } else { "pending" }
+    if cluster.leader_with_quorum().is_some_and(conflicts) { "conflict" } else { "pending" }
 }
 
 /// The newest entries of a member. Empty cells follow for the leader's entries that it lacks, so
 /// equal indexes are in the same position for all members unless one is far behind.
-pub(crate) fn tail(
+pub(crate) fn draw_tail(
     member: &MemberView,
     cluster: &Cluster,
     slot: Slot,
@@ -42,34 +42,34 @@ pub(crate) fn tail(
     let Some(last) = member.cells.last() else { return Vec::new() };
     let newest = cluster.leader().map_or(0, |leader| leader.last_index).max(last.index);
     let digits = "0".repeat(newest.to_string().len());
-    let width = f64::max(HEIGHT, Style::of("index").width(&digits) + 5.0);
+    let width = f64::max(HEIGHT, Style::for_class("index").width(&digits) + 5.0);
     let space = slot.details;
     let narrowest = layout.slots.iter().map(|(_, slot)| slot.details.width).fold(140.0, f64::min);
     let count = (((narrowest + GAP) / (width + GAP)) as usize).min(CELLS_MAX);
     let missing = (newest - last.index).min(count as u64 / 2) as usize;
     let entries = &member.cells[member.cells.len().saturating_sub(count - missing)..];
     let whole = (entries.len() + missing) as f64 * (width + GAP) - GAP;
-    let left = match slot.beside {
-        Beside::Below => space.centre().x - whole / 2.0,
-        Beside::Left => space.right() - whole,
-        Beside::Right => space.x,
+    let left = match slot.details_side {
+        DetailsSide::Below => space.centre().x - whole / 2.0,
+        DetailsSide::Left => space.right() - whole,
+        DetailsSide::Right => space.x,
     };
     let cell =
-        |at: usize| Cell { x: left + at as f64 * (width + GAP), y: space.y, width, height: HEIGHT };
+        |at: usize| Rect { x: left + at as f64 * (width + GAP), y: space.y, width, height: HEIGHT };
     let mut items = Vec::new();
     for (at, entry) in entries.iter().enumerate() {
-        items.extend(entry_cell(entry_class(entry, member, cluster), entry.index, cell(at)));
+        items.extend(draw_entry_cell(entry_class(entry, member, cluster), entry.index, cell(at)));
     }
-    let empty =
-        (entries.len()..entries.len() + missing).map(|at| rounded(cell(at).inset(0.5), 4.0));
-    items.extend((missing > 0).then(|| outline("cell missing", empty.collect())));
+    let empty = (entries.len()..entries.len() + missing)
+        .map(|at| rounded_rect_path(cell(at).inset(0.5), 4.0));
+    items.extend((missing > 0).then(|| path_item("cell missing", empty.collect())));
     items
 }
 
-pub(crate) fn entry_cell(class: &str, index: u64, cell: Cell) -> [Item; 2] {
+pub(crate) fn draw_entry_cell(class: &str, index: u64, cell: Rect) -> [Item; 2] {
     let centre = cell.centre();
     [
-        outline(format!("cell {class}"), rounded(cell.inset(0.5), 4.0)),
-        text(&format!("index {class}"), centre.x, centre.y + 4.0, index.to_string()),
+        path_item(format!("cell {class}"), rounded_rect_path(cell.inset(0.5), 4.0)),
+        text_item(&format!("index {class}"), centre.x, centre.y + 4.0, index.to_string()),
     ]
 }

@@ -2,13 +2,15 @@
 //!
 //! The tooltip lists all of a machine's services and listening addresses.
 
-use crate::cluster::{Cluster, Standing};
+use crate::cluster::{Cluster, ConfigRole};
+use crate::geometry::{Point, Rect, dot_path, relative_path, rounded_rect_path};
 use crate::layout::FOOTER_LINE;
 use crate::measure::Style;
 use crate::member::initials;
-use crate::place::{Cell, Point, dot, figure, rounded};
 use crate::region::Region;
-use crate::{Context, Group, Item, Language, Sign, fitted, group, hex, outline, text};
+use crate::{
+    Context, Entity, Group, Item, Language, fitted_text, format_id, group, path_item, text_item,
+};
 use frame::{Frame, HostView};
 
 pub(crate) struct Machine<'a> {
@@ -26,7 +28,7 @@ impl Machine<'_> {
     }
 
     /// The relative width of its box.
-    pub(crate) fn weight(&self) -> f64 {
+    pub(crate) fn relative_width(&self) -> f64 {
         if self.is_client() { 0.66 } else { self.started.max(1) as f64 }
     }
 
@@ -43,7 +45,7 @@ fn hosts(frame: &Frame) -> impl Iterator<Item = &HostView> {
 }
 
 /// Whether the frame has machines but no members.
-pub(crate) fn are_empty(frame: &Frame) -> bool {
+pub(crate) fn have_no_members(frame: &Frame) -> bool {
     frame.members.is_empty() && hosts(frame).next().is_some()
 }
 
@@ -59,14 +61,14 @@ pub(crate) fn machines<'a>(frame: &'a Frame, clusters: &[Cluster]) -> Vec<Machin
     for cluster in clusters {
         let is_vacant = |machine: &Machine| {
             let mut own = cluster.members.iter().filter(|m| m.machine == machine.host.name);
-            !machine.is_client() && own.all(|m| cluster.standing(m) == Standing::Removed)
+            !machine.is_client() && own.all(|m| cluster.config_role(m) == ConfigRole::Removed)
         };
-        for peer in cluster.absent() {
+        for peer in cluster.unstarted_peers() {
             let named = all.iter().position(|machine| machine.host.name == peer.name);
             let is_clear = all.iter().filter(|machine| is_vacant(machine)).count() == 1;
             let vacant = all.iter().position(is_vacant).filter(|_| is_clear);
             if let Some(index) = named.or(vacant).or((all.len() == 1).then_some(0)) {
-                all[index].members.push(hex(peer.id));
+                all[index].members.push(format_id(peer.id));
             }
         }
     }
@@ -75,45 +77,51 @@ pub(crate) fn machines<'a>(frame: &'a Frame, clusters: &[Cluster]) -> Vec<Machin
 
 pub(crate) fn draw(machines: &[Machine], regions: &[Region], context: &Context) -> Vec<Group> {
     let layout = context.layout;
-    let one = |(machine, cell): (&Machine, &Cell)| {
+    let one = |(machine, cell): (&Machine, &Rect)| {
         let name = &machine.host.name;
-        let writes = machine.region(regions).is_some_and(|region| region.writes == Some(true));
+        let writes = machine.region(regions).is_some_and(|region| region.can_write == Some(true));
         let is_current = context.frame.hosts.first().is_some_and(|first| first.at == *name);
         let class = format!(
             "hull{}{}",
             if writes { " writes" } else { "" },
             if is_current { " current" } else { "" }
         );
-        let mut items = vec![outline(class, rounded(*cell, 10.0))];
-        let (x, top) = (cell.centre().x, cell.bottom() - layout.footer());
+        let mut items = vec![path_item(class, rounded_rect_path(*cell, 10.0))];
+        let (x, top) = (cell.centre().x, cell.bottom() - layout.footer_height());
         if machine.members.is_empty() && !machine.is_client() {
-            items.extend(server(Point { x, y: (cell.y + top) / 2.0 }));
+            items.extend(draw_server_icon(Point { x, y: (cell.y + top) / 2.0 }));
         }
-        items.extend(footer(machine.host, Cell { y: top, height: layout.footer(), ..*cell }));
-        group(Sign::Machine { name: name.clone() }, title(machine.host, context.language), items)
+        items.extend(draw_footer(
+            machine.host,
+            Rect { y: top, height: layout.footer_height(), ..*cell },
+        ));
+        group(Entity::Machine { name: name.clone() }, title(machine.host, context.language), items)
     };
     machines.iter().zip(&layout.cells).map(one).collect()
 }
 
 /// The machine's name, and its address and service state as far as they fit, on one or two lines.
-fn footer(host: &HostView, cell: Cell) -> Vec<Item> {
+fn draw_footer(host: &HostView, cell: Rect) -> Vec<Item> {
     let HostView { name, address, .. } = host;
-    let (class, mut states) = service(host).unwrap_or(("address", Vec::new()));
+    let (class, mut states) = service_status(host).unwrap_or(("address", Vec::new()));
     let both = states.first().map(|state| format!("{address} \u{b7} {state}"));
     states.insert(0, both.unwrap_or_else(|| address.clone()));
-    let (style, names, y) = (Style::of(class), [name.clone(), initials(name)], cell.y + 12.0);
+    let (style, names, y) =
+        (Style::for_class(class), [name.clone(), initials(name)], cell.y + 12.0);
     let (x, width) = (cell.centre().x, cell.width - 6.0);
-    let beside = style.choose(cell.width - 30.0 - Style::of("client-name").width(name), &states);
-    let lines = match beside.filter(|_| cell.height < 2.0 * FOOTER_LINE) {
+    let inline_state = style
+        .first_fitting(cell.width - 30.0 - Style::for_class("client-name").width(name), &states);
+    let lines = match inline_state.filter(|_| cell.height < 2.0 * FOOTER_LINE) {
         Some(state) => [
-            Some(text("client-name east", cell.x + 10.0, y, name)),
-            Some(text(&format!("{class} west"), cell.right() - 10.0, y, state)),
+            Some(text_item("client-name east", cell.x + 10.0, y, name)),
+            Some(text_item(&format!("{class} west"), cell.right() - 10.0, y, state)),
         ],
         None => {
-            let state = style.choose(width, &states).filter(|_| cell.height >= 2.0 * FOOTER_LINE);
+            let state =
+                style.first_fitting(width, &states).filter(|_| cell.height >= 2.0 * FOOTER_LINE);
             [
-                fitted("client-name", x, y, width, &names),
-                state.map(|state| text(class, x, y + 15.0, state)),
+                fitted_text("client-name", x, y, width, &names),
+                state.map(|state| text_item(class, x, y + 15.0, state)),
             ]
         }
     };
@@ -121,15 +129,18 @@ fn footer(host: &HostView, cell: Cell) -> Vec<Item> {
 }
 
 /// The icon of a machine without a member.
-fn server(at: Point) -> [Item; 2] {
+fn draw_server_icon(at: Point) -> [Item; 2] {
     let unit = |dy: f64| Point { x: at.x, y: at.y + dy };
-    let case = |dy| rounded(Cell::around(unit(dy), 44.0, 16.0), 4.0);
-    let front = |dy| figure(unit(dy), 1.0, &[(-14, 0), (2, 0)]) + &dot(unit(dy).along(0.0, 13.0));
-    [outline("case", case(-10.0) + &case(10.0)), outline("front", front(-10.0) + &front(10.0))]
+    let case = |dy| rounded_rect_path(Rect::from_centre(unit(dy), 44.0, 16.0), 4.0);
+    let front = |dy| {
+        relative_path(unit(dy), 1.0, &[(-14, 0), (2, 0)])
+            + &dot_path(unit(dy).offset_polar(0.0, 13.0))
+    };
+    [path_item("case", case(-10.0) + &case(10.0)), path_item("front", front(-10.0) + &front(10.0))]
 }
 
 /// The class and texts for the most notable service: a failed one, else etcd, else a starting one.
-fn service(host: &HostView) -> Option<(&'static str, Vec<String>)> {
+fn service_status(host: &HostView) -> Option<(&'static str, Vec<String>)> {
     let rank = |(name, state): &&(String, String)| {
         let is = |word| state.starts_with(word);
         (is("failed"), name.starts_with("etcd"), is("activating"), is("active"))

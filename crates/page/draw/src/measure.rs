@@ -28,7 +28,7 @@ impl Item {
     /// An upper bound on the text's bounding box. `None` for other shapes.
     pub fn text_box(&self) -> Option<TextBox> {
         let Shape::Text { x, y, text } = &self.shape else { return None };
-        let style = Style::of(&self.class);
+        let style = Style::for_class(&self.class);
         let width = style.width(text);
         let left = match style.anchor {
             Anchor::Start => *x,
@@ -65,7 +65,7 @@ enum Anchor {
 }
 
 impl Style {
-    pub(crate) fn of(class: &str) -> Style {
+    pub(crate) fn for_class(class: &str) -> Style {
         let (size, font) = match class.split(' ').next().unwrap_or_default() {
             "name" => (18.0, Font::Bold),
             "side" | "short-name" => (14.0, Font::Bold),
@@ -86,19 +86,19 @@ impl Style {
 
     /// An upper bound on the text's width in pixels.
     pub(crate) fn width(self, text: &str) -> f64 {
-        let hundredths: u32 = text.chars().map(|c| u32::from(advance(c, self.font))).sum();
+        let hundredths: u32 = text.chars().map(|c| u32::from(advance_width(c, self.font))).sum();
         f64::from(hundredths) * self.size / 100.0
     }
 
     /// The first text that fits. Never truncates, because a truncated number would be misread.
-    pub(crate) fn choose(self, width: f64, texts: &[String]) -> Option<String> {
+    pub(crate) fn first_fitting(self, width: f64, texts: &[String]) -> Option<String> {
         texts.iter().find(|text| self.width(text) <= width).cloned()
     }
 
     /// The first text that fits, or else the last one truncated. `None` if too few characters would
     /// remain.
-    pub(crate) fn fit(self, width: f64, texts: &[String]) -> Option<String> {
-        if let Some(text) = self.choose(width, texts) {
+    pub(crate) fn fit_or_truncate(self, width: f64, texts: &[String]) -> Option<String> {
+        if let Some(text) = self.first_fitting(width, texts) {
             return Some(text);
         }
         let mut kept = texts.last()?.clone();
@@ -129,7 +129,7 @@ const BOLD: [u8; 95] = [
 ];
 
 /// A character's width in hundredths of an em.
-fn advance(c: char, font: Font) -> u8 {
+fn advance_width(c: char, font: Font) -> u8 {
     let ascii = (c as usize).wrapping_sub(32);
     match (font, c) {
         (Font::Mono, ' '..='\u{ff}' | '\u{2026}') => 60,

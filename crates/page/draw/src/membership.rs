@@ -16,7 +16,7 @@ pub struct MembershipChange {
 
 impl MembershipChange {
     /// The change that the first cluster has applied between two frames, if any.
-    pub fn between(before: &Frame, after: &Frame) -> Option<MembershipChange> {
+    pub fn between_frames(before: &Frame, after: &Frame) -> Option<MembershipChange> {
         let (old, new) = (clusters(before), clusters(after));
         let (old, new) = (old.first()?, new.first()?);
         // Without a leader, member lists only differ because members replay their logs.

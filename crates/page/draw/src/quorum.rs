@@ -1,7 +1,7 @@
 //! The quorum gauge beside the headline, and the sentence on fault tolerance.
 
 use crate::cluster::{Cluster, clusters};
-use crate::headline::is_new;
+use crate::headline::is_new_cluster;
 use crate::{Language, plural, texts};
 use frame::Frame;
 
@@ -22,8 +22,9 @@ pub struct Gauge {
 pub fn gauge(frame: &Frame, language: &Language) -> Option<Gauge> {
     let clusters = clusters(frame);
     let [cluster] = clusters.as_slice() else { return None };
-    let (up, voters, needed) = (cluster.available(), cluster.voters().len(), cluster.quorum());
-    let started = voters - cluster.absent().filter(|peer| !peer.learner).count();
+    let (up, voters, needed) =
+        (cluster.available_voters(), cluster.voter_names().len(), cluster.quorum());
+    let started = voters - cluster.unstarted_peers().filter(|peer| !peer.learner).count();
     let segment = |index: usize| match index {
         _ if index < up => "up",
         _ if index < started => "down",
@@ -32,10 +33,10 @@ pub fn gauge(frame: &Frame, language: &Language) -> Option<Gauge> {
     };
     let level = match up {
         _ if up > needed => "good",
-        _ if up == needed || is_new(cluster) => "warn",
+        _ if up == needed || is_new_cluster(cluster) => "warn",
         _ => "bad",
     };
-    let [text, short_text] = texts(match up < cluster.running() {
+    let [text, short_text] = texts(match up < cluster.running_voters() {
         true => ["Quorum: {0} of {1} connected, {2} needed", "{0} of {1}"],
         false => ["Quorum: {0} of {1} up, {2} needed", "{0} of {1} up"],
     })
@@ -45,10 +46,10 @@ pub fn gauge(frame: &Frame, language: &Language) -> Option<Gauge> {
 }
 
 /// How many more failures a cluster with a quorum can survive, as a sentence.
-pub(crate) fn tolerance(cluster: &Cluster, language: &Language) -> String {
-    let spare = cluster.available().saturating_sub(cluster.quorum()) as u64;
+pub(crate) fn describe_fault_tolerance(cluster: &Cluster, language: &Language) -> String {
+    let spare = cluster.available_voters().saturating_sub(cluster.quorum()) as u64;
     let text = match spare {
-        0 if cluster.voters().len() == 1 => {
+        0 if cluster.voter_names().len() == 1 => {
             texts("With one voter, the cluster cannot survive a failure.")
         }
         0 => texts("One more failure loses quorum."),

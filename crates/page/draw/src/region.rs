@@ -1,12 +1,15 @@
 //! Regions of the diagram: one per cluster, or one per side of a network partition.
 
-use crate::cluster::{Cluster, Side};
-use crate::headline::summary;
-use crate::layout::CAPTION;
+use crate::cluster::{Cluster, PartitionSide};
+use crate::geometry::{Point, Rect, polyline_path, rounded_rect_path};
+use crate::headline::summarise_cluster;
+use crate::layout::CAPTION_HEIGHT;
 use crate::machines::Machine;
 use crate::measure::Style;
-use crate::place::{Cell, Point, path, rounded};
-use crate::{Context, Group, Item, Language, Sign, fitted, group, outline, text, texts, words};
+use crate::{
+    Context, Entity, Group, Item, Language, fitted_text, group, path_item, text_item, texts,
+    wording,
+};
 
 /// A part of the diagram with its own group of members.
 pub(crate) struct Region {
@@ -18,20 +21,20 @@ pub(crate) struct Region {
     /// shortest. Empty if there is only one region.
     pub(crate) captions: Vec<(&'static str, Vec<String>)>,
     /// In a partition, whether this side can commit writes.
-    pub(crate) writes: Option<bool>,
+    pub(crate) can_write: Option<bool>,
 }
 
 pub(crate) fn regions(clusters: &[Cluster], language: &Language) -> Vec<Region> {
     let mut regions = Vec::new();
     for (index, cluster) in clusters.iter().enumerate() {
-        let sides = cluster.sides();
+        let sides = cluster.partition_sides();
         let is_partitioned = sides.len() > 1;
         // Members that never started are shown on the leader's side.
         let home = sides.iter().position(|side| side.leader.is_some()).unwrap_or(0);
         for (place, side) in sides.iter().enumerate() {
             let mut names: Vec<String> = side.members.iter().map(|m| m.name.clone()).collect();
             if place == home {
-                names.extend(cluster.absent().map(|peer| crate::hex(peer.id)));
+                names.extend(cluster.unstarted_peers().map(|peer| crate::format_id(peer.id)));
             }
             let mut captions = Vec::new();
             if is_partitioned {
@@ -42,28 +45,28 @@ pub(crate) fn regions(clusters: &[Cluster], language: &Language) -> Vec<Region> 
                 };
                 captions.push((class, side_caption(side, cluster, language)));
             } else if clusters.len() > 1 {
-                let (up, voters) = (cluster.available(), cluster.voters().len());
+                let (up, voters) = (cluster.available_voters(), cluster.voter_names().len());
                 let up = language.fill("{0} of {1} up", &[&up, &voters]);
-                let state = summary(cluster, false, language).text;
+                let state = summarise_cluster(cluster, false, language).text;
                 captions.push(("side", vec![format!("{state}, {up}"), state, up]));
             }
             if clusters.len() > 1 {
-                captions.push(("note", vec![words::cluster_name(cluster, language)]));
+                captions.push(("note", vec![wording::cluster_name(cluster, language)]));
             }
-            let writes = is_partitioned.then_some(side.leader.is_some());
-            regions.push(Region { cluster: index, names, captions, writes });
+            let can_write = is_partitioned.then_some(side.leader.is_some());
+            regions.push(Region { cluster: index, names, captions, can_write });
         }
     }
     regions
 }
 
-fn side_caption(side: &Side, cluster: &Cluster, language: &Language) -> Vec<String> {
+fn side_caption(side: &PartitionSide, cluster: &Cluster, language: &Language) -> Vec<String> {
     let variants = texts(match side.leader {
         Some(_) => ["{0} of {1}: writes work", "writes work"],
         None if side.votes >= cluster.quorum() => ["{0} of {1}: can elect a leader", "has quorum"],
         None => ["{0} of {1}: no writes", "no writes"],
     });
-    let voters = cluster.voters().len();
+    let voters = cluster.voter_names().len();
     variants.map(|variant| language.fill(variant, &[&side.votes, &voters])).into()
 }
 
@@ -73,10 +76,10 @@ pub(crate) fn draw(regions: &[Region], machines: &[Machine], context: &Context) 
         return Vec::new();
     }
     // Machines keep their places, so a side can consist of several runs of adjacent machines.
-    let mut areas: Vec<(&Region, &str, Cell)> = Vec::new();
+    let mut areas: Vec<(&Region, &str, Rect)> = Vec::new();
     for (index, cell) in context.layout.cells.iter().enumerate() {
         let found = match machines.get(index) {
-            Some(machine) => machine.region(regions).filter(|region| region.writes.is_some()),
+            Some(machine) => machine.region(regions).filter(|region| region.can_write.is_some()),
             None => regions.get(index),
         };
         let Some(region) = found else { continue };
@@ -89,51 +92,52 @@ pub(crate) fn draw(regions: &[Region], machines: &[Machine], context: &Context) 
     let mut groups = Vec::new();
     for (index, (region, first, cell)) in areas.iter().enumerate() {
         let mut items = match machines.is_empty() {
-            true => background(region, *cell),
-            false => badge(region, *cell, context),
+            true => draw_background(region, *cell),
+            false => draw_badge(region, *cell, context),
         };
         let before = index.checked_sub(1).map(|before| &areas[before]);
         if let Some((_, _, other)) = before.filter(|before| before.0.cluster == region.cluster) {
-            items.push(outline("partition", line_between(*other, *cell)));
+            items.push(path_item("partition", divider_path(*other, *cell)));
         }
         let captions: Vec<&str> = region.captions.iter().map(|(_, all)| all[0].as_str()).collect();
-        groups.push(group(Sign::Region { first: (*first).into() }, captions.join(". "), items));
+        groups.push(group(Entity::Region { first: (*first).into() }, captions.join(". "), items));
     }
     groups
 }
 
-fn line_between(before: Cell, after: Cell) -> String {
+fn divider_path(before: Rect, after: Rect) -> String {
     let (x, y) = ((before.right() + after.x) / 2.0, (before.bottom() + after.y) / 2.0);
     let ends = match after.x > before.x {
         true => [Point { x, y: after.y }, Point { x, y: after.bottom() }],
         false => [Point { x: after.x, y }, Point { x: after.right(), y }],
     };
-    path(&ends, false)
+    polyline_path(&ends, false)
 }
 
-fn background(region: &Region, cell: Cell) -> Vec<Item> {
-    let class = if region.writes == Some(true) { "hull writes" } else { "hull" };
-    let mut items = vec![outline(class, rounded(cell, 12.0))];
-    let mut y = cell.bottom() - CAPTION * region.captions.len() as f64 + 12.0;
+fn draw_background(region: &Region, cell: Rect) -> Vec<Item> {
+    let class = if region.can_write == Some(true) { "hull writes" } else { "hull" };
+    let mut items = vec![path_item(class, rounded_rect_path(cell, 12.0))];
+    let mut y = cell.bottom() - CAPTION_HEIGHT * region.captions.len() as f64 + 12.0;
     for (class, variants) in &region.captions {
-        items.extend(fitted(class, cell.centre().x, y, cell.width - 6.0, variants));
-        y += CAPTION;
+        items.extend(fitted_text(class, cell.centre().x, y, cell.width - 6.0, variants));
+        y += CAPTION_HEIGHT;
     }
     items
 }
 
 /// A side's caption on the top edge of its machines. A very low pane has no space for it.
-fn badge(region: &Region, run: Cell, context: &Context) -> Vec<Item> {
-    let style = Style::of("role");
+fn draw_badge(region: &Region, run: Rect, context: &Context) -> Vec<Item> {
+    let style = Style::for_class("role");
     let caption = region.captions.first().filter(|_| run.y >= 10.0 && context.layout.size.has_log);
-    let Some(caption) = caption.and_then(|(_, all)| style.choose(run.width - 16.0, all)) else {
+    let Some(caption) = caption.and_then(|(_, all)| style.first_fitting(run.width - 16.0, all))
+    else {
         return Vec::new();
     };
     let at = Point { x: run.centre().x, y: run.y - 1.0 };
-    let tone = if region.writes == Some(true) { "good" } else { "bad" };
-    let pill = rounded(Cell::around(at, style.width(&caption) + 16.0, 19.0), 10.0);
+    let tone = if region.can_write == Some(true) { "good" } else { "bad" };
+    let pill = rounded_rect_path(Rect::from_centre(at, style.width(&caption) + 16.0, 19.0), 10.0);
     vec![
-        outline(format!("badge {tone}"), pill),
-        text(&format!("role {tone}"), at.x, at.y + 4.5, caption),
+        path_item(format!("badge {tone}"), pill),
+        text_item(&format!("role {tone}"), at.x, at.y + 4.5, caption),
     ]
 }

@@ -2,12 +2,12 @@
 //!
 //! At real speed a write takes 25 ms, so the request, appends, acknowledgements and response appear
 //! at once. A replay consists only of recorded messages. It groups them into the protocol's steps,
-//! which all take equally long. [`Replay::frame`] is one moment of it: the final state with every
+//! which all take equally long. [`Replay::frame_at`] is one moment of it: the final state with every
 //! effect of a later message taken back. It is drawn like any other frame.
 //!
 //! Left out: unrelated heartbeats, concurrent requests, and lost messages.
 
-use crate::client::verb;
+use crate::client::etcdctl_verb;
 use crate::cluster::clusters;
 use crate::flight::{FADE_US, first_index};
 use crate::{Language, MembershipChange, texts};
@@ -52,7 +52,7 @@ pub struct Caption {
 }
 
 /// For each of `causes`, the first message of a kind that its receiver sent back afterwards.
-fn responses<'f>(flights: &'f [Flight], causes: &[&Flight], kind: K) -> Vec<&'f Flight> {
+fn find_responses<'f>(flights: &'f [Flight], causes: &[&Flight], kind: K) -> Vec<&'f Flight> {
     let response = |cause: &&Flight| {
         let is_back = |f: &&Flight| f.from == cause.to && f.to == cause.from && f.kind == kind;
         flights.iter().filter(is_back).find(|f| f.sent_us >= cause.arrives_us && !f.lost)
@@ -61,7 +61,7 @@ fn responses<'f>(flights: &'f [Flight], causes: &[&Flight], kind: K) -> Vec<&'f 
 }
 
 /// The first of the messages to each receiver.
-fn one_each<'f>(flights: &mut dyn Iterator<Item = &'f Flight>) -> Vec<&'f Flight> {
+fn first_per_receiver<'f>(flights: &mut dyn Iterator<Item = &'f Flight>) -> Vec<&'f Flight> {
     let mut first: Vec<&Flight> = Vec::new();
     for flight in flights.filter(|flight| !flight.lost) {
         if first.iter().all(|other| other.to != flight.to) {
@@ -78,7 +78,7 @@ impl Replay {
     }
 
     /// Adds a step, unless it has no messages.
-    fn step(&mut self, flights: &[&Flight], caption: &'static str) {
+    fn add_step(&mut self, flights: &[&Flight], caption: &'static str) {
         let sent_us = self.captions.len() as u64 * STEP_US;
         for flight in flights {
             self.flights.push(Flight {
@@ -92,7 +92,7 @@ impl Replay {
 
     /// The replay of a finished call, or `None` if it was neither a read nor a write. `flights` are
     /// the recent messages in send order, and `change` is a membership change made during the call.
-    pub fn of_call(
+    pub fn for_call(
         flights: &[Flight],
         call: &CallView,
         change: Option<&MembershipChange>,
@@ -114,7 +114,7 @@ impl Replay {
         let Flight { to: leader, arrives_us: reached_us, .. } = forward.unwrap_or(request);
         let from_leader = |is: &dyn Fn(&Flight) -> bool| {
             let is_caused = |f: &&Flight| f.from == *leader && f.sent_us >= *reached_us && is(f);
-            one_each(&mut flights.iter().filter(during).filter(is_caused))
+            first_per_receiver(&mut flights.iter().filter(during).filter(is_caused))
         };
         // A linearizable read makes the leader send heartbeats at once, not at its next tick.
         let checks = from_leader(&|f| f.kind == K::Heartbeat && f.sent_us == *reached_us);
@@ -124,18 +124,19 @@ impl Replay {
             call.method == "Range" || (!is_write && appends.is_empty() && !checks.is_empty());
         let forward = forward.as_slice();
         let mut replay = Replay::new(member, leader, Subject::Read, end);
-        let mut label = verb(call);
+        let mut label = etcdctl_verb(call);
         if is_read {
-            let confirmations = responses(flights, &checks, K::HeartbeatReply);
-            replay.step(&[request], texts("The client sends a read to {0}."));
-            replay.step(forward, texts("{0} asks the leader, {1}, for its commit index."));
-            replay.step(&checks, texts("{1} checks that it is still the leader."));
-            replay.step(&confirmations, texts("The followers confirm it. {1} needs {2} of {3}."));
-            replay.step(
-                &responses(flights, forward, K::ReadIndexReply),
+            let confirmations = find_responses(flights, &checks, K::HeartbeatReply);
+            replay.add_step(&[request], texts("The client sends a read to {0}."));
+            replay.add_step(forward, texts("{0} asks the leader, {1}, for its commit index."));
+            replay.add_step(&checks, texts("{1} checks that it is still the leader."));
+            replay
+                .add_step(&confirmations, texts("The followers confirm it. {1} needs {2} of {3}."));
+            replay.add_step(
+                &find_responses(flights, forward, K::ReadIndexReply),
                 texts("{1} sends its commit index to {0}."),
             );
-            replay.step(
+            replay.add_step(
                 &[reply],
                 texts(match checks.is_empty() && forward.is_empty() {
                     _ if reply.rejected => "{0} answers with an error.",
@@ -147,27 +148,29 @@ impl Replay {
             let own = end.members.iter().find(|m| m.name == *leader)?;
             // A single voter commits without sending anything.
             let is_alone = own.peers.iter().filter(|peer| !peer.learner).count() == 1;
-            let alone = Some(own.last_index).filter(|_| is_alone && is_write && !reply.rejected);
-            let index = appends.first().and_then(|append| first_index(append)).or(alone)?;
+            let single_member_index =
+                Some(own.last_index).filter(|_| is_alone && is_write && !reply.rejected);
+            let index =
+                appends.first().and_then(|append| first_index(append)).or(single_member_index)?;
             label =
                 own.cells.iter().find(|cell| cell.index == index).map_or(label, |cell| &cell.label);
-            let acks = responses(flights, &appends, K::AppendReply);
-            let mut commits = responses(flights, &acks, K::Append);
+            let acks = find_responses(flights, &appends, K::AppendReply);
+            let mut commits = find_responses(flights, &acks, K::Append);
             commits.retain(|commit| commit.entries == 0);
             replay.subject = Subject::Write { index, change: change.cloned() };
-            replay.step(
+            replay.add_step(
                 &[request],
                 texts(match change {
                     Some(_) => "The client asks {0} to change the membership.",
                     None => "The client sends a write to {0}.",
                 }),
             );
-            replay.step(forward, texts("{0} forwards it to the leader, {1}."));
-            replay.step(&appends, texts("{1} sends the new entry to its followers."));
-            replay.step(&acks, texts("The followers confirm. A commit needs {2} of {3}."));
+            replay.add_step(forward, texts("{0} forwards it to the leader, {1}."));
+            replay.add_step(&appends, texts("{1} sends the new entry to its followers."));
+            replay.add_step(&acks, texts("The followers confirm. A commit needs {2} of {3}."));
             if forward.is_empty() {
                 commits.push(reply);
-                replay.step(
+                replay.add_step(
                     &commits,
                     texts(match acks.is_empty() {
                         true => "{0} is the only voter, so it commits and answers at once.",
@@ -175,8 +178,9 @@ impl Replay {
                     }),
                 );
             } else {
-                replay.step(&commits, texts("The entry is committed. {1} tells its followers."));
-                replay.step(&[reply], texts("{0} applies the entry and answers the client."));
+                replay
+                    .add_step(&commits, texts("The entry is committed. {1} tells its followers."));
+                replay.add_step(&[reply], texts("{0} applies the entry and answers the client."));
             }
         }
         for flight in replay.flights.iter_mut().filter(|f| matches!(f.kind, K::Call | K::Propose)) {
@@ -189,41 +193,50 @@ impl Replay {
     }
 
     /// The replay of a member's election in a term, or `None` if no other member voted for it.
-    pub fn of_election(flights: &[Flight], winner: &str, term: u64, end: &Frame) -> Option<Replay> {
+    pub fn for_election(
+        flights: &[Flight],
+        winner: &str,
+        term: u64,
+        end: &Frame,
+    ) -> Option<Replay> {
         // Pre-votes are repeated with the same term, so take the last round.
         let sent = |kind: K| {
             let is_own = |f: &&Flight| f.kind == kind && f.from == winner && f.term == term;
             let mut own = flights.iter().filter(is_own);
-            if kind == K::Append { one_each(&mut own) } else { one_each(&mut own.rev()) }
+            if kind == K::Append {
+                first_per_receiver(&mut own)
+            } else {
+                first_per_receiver(&mut own.rev())
+            }
         };
         let (pre_votes, requests) = (sent(K::PreVote), sent(K::Vote));
-        let votes = responses(flights, &requests, K::VoteReply);
+        let votes = find_responses(flights, &requests, K::VoteReply);
         votes.iter().find(|vote| !vote.rejected)?;
         let is_transfer =
             |f: &&Flight| f.kind == K::TimeoutNow && f.to == winner && f.term + 1 == term;
         let transfer = flights.iter().rfind(is_transfer);
         let old = transfer.map_or("", |transfer| &transfer.from);
         let mut replay = Replay::new(winner, old, Subject::Election { term }, end);
-        replay.step(transfer.as_slice(), texts("{1} transfers its leadership to {0}."));
-        replay.step(&pre_votes, texts("{0} times out and asks whether it could win."));
-        replay.step(
-            &responses(flights, &pre_votes, K::PreVoteReply),
+        replay.add_step(transfer.as_slice(), texts("{1} transfers its leadership to {0}."));
+        replay.add_step(&pre_votes, texts("{0} times out and asks whether it could win."));
+        replay.add_step(
+            &find_responses(flights, &pre_votes, K::PreVoteReply),
             texts("{0} needs {2} of {3} pre-votes to start an election."),
         );
-        replay.step(
+        replay.add_step(
             &requests,
             texts(match replay.captions.is_empty() {
                 true => "{0} times out, starts a new term and asks for votes.",
                 false => "{0} starts a new term and asks for votes.",
             }),
         );
-        replay.step(&votes, texts("The others vote. {0} needs {2} of {3}."));
-        replay.step(&sent(K::Append), texts("{0} is elected and sends its first entry."));
+        replay.add_step(&votes, texts("The others vote. {0} needs {2} of {3}."));
+        replay.add_step(&sent(K::Append), texts("{0} is elected and sends its first entry."));
         Some(replay)
     }
 
     /// The replay's duration in real time.
-    pub fn length_ms(&self) -> f64 {
+    pub fn duration_ms(&self) -> f64 {
         self.captions.len() as f64 * STEP_MS
     }
 
@@ -251,11 +264,11 @@ impl Replay {
         }
         let clusters = clusters(&self.end);
         let own = clusters.iter().find(|c| c.members.iter().any(|m| m.name == self.member));
-        own.map_or((1, 1), |cluster| (cluster.quorum(), cluster.voters().len()))
+        own.map_or((1, 1), |cluster| (cluster.quorum(), cluster.voter_names().len()))
     }
 
     /// The frame at `part` of the replay, from 0 to 1.
-    pub fn frame(&self, part: f64) -> Frame {
+    pub fn frame_at(&self, part: f64) -> Frame {
         let time_us = (part * (self.captions.len() as u64 * STEP_US) as f64) as Micros;
         let flights = self.flights.iter().filter(|flight| flight.sent_us <= time_us);
         let mut frame =
@@ -308,14 +321,14 @@ impl Replay {
             .filter(|m| cluster.is_some_and(|l| l.cluster_id == m.cluster_id))
         {
             if member.name == self.leader {
-                truncate(member, until(is_appended), until(is_committed));
+                truncate_log(member, until(is_appended), until(is_committed));
                 for (name, matched) in &mut member.matches {
                     *matched = until(has_acked(name)).min(*matched);
                 }
             } else {
-                let (has, knows) =
+                let (has, knows_commit) =
                     (has_received(&member.name, true), has_received(&member.name, false));
-                truncate(member, until(has), until(knows));
+                truncate_log(member, until(has), until(knows_commit));
             }
         }
         is_committed
@@ -348,7 +361,7 @@ impl Replay {
             if !has_entry {
                 let last =
                     member.cells.iter().rfind(|cell| cell.term < term).map_or(0, |cell| cell.index);
-                truncate(member, last, last);
+                truncate_log(member, last, last);
                 member.leader.clear();
             }
             let has_term = match is_winner {
@@ -369,7 +382,7 @@ impl Replay {
 }
 
 /// Hides a member's entries after `last`, and its commits after `commit`.
-fn truncate(member: &mut MemberView, last: u64, commit: u64) {
+fn truncate_log(member: &mut MemberView, last: u64, commit: u64) {
     member.cells.retain(|cell| cell.index <= last);
     member.last_index = member.last_index.min(last);
     member.commit = member.commit.min(commit);

@@ -3,16 +3,16 @@
 //! Each member gets a [`Slot`]: a disc, and a rectangle for its log tail and notes. Slots depend
 //! only on sizes and the number of members, so nothing moves when a text changes.
 
-use crate::place::{Cell, Point, sin_cos};
+use crate::geometry::{Point, Rect, sin_cos};
 use std::f64::consts::PI;
 
 /// The height of the log tail with the gap below it, and of one line of notes.
 pub(crate) const LOG_HEIGHT: f64 = 23.0;
-pub(crate) const LINE: f64 = 15.0;
+pub(crate) const LINE_HEIGHT: f64 = 15.0;
 
 /// The dimensions of a member at one level of detail.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Size {
+pub(crate) struct MemberSize {
     pub(crate) radius: f64,
     /// The minimum width of the log tail and notes.
     pub(crate) width: f64,
@@ -22,19 +22,19 @@ pub(crate) struct Size {
     pub(crate) has_log: bool,
 }
 
-impl Size {
+impl MemberSize {
     /// A small disc holds only the name; the role is then a note.
     pub(crate) fn is_small(self) -> bool {
         self.radius < 30.0
     }
 
     /// The radius including the election timeout ring.
-    pub(crate) fn outer(self) -> f64 {
+    pub(crate) fn outer_radius(self) -> f64 {
         self.radius + if self.is_small() { 6.0 } else { 9.0 }
     }
 
     fn details_height(self) -> f64 {
-        f64::from(self.lines) * LINE + if self.has_log { LOG_HEIGHT } else { 0.0 }
+        f64::from(self.lines) * LINE_HEIGHT + if self.has_log { LOG_HEIGHT } else { 0.0 }
     }
 
     /// The gap between a member's ring and its details.
@@ -43,14 +43,14 @@ impl Size {
     }
 
     /// The height of the details below a disc, including the gap.
-    fn below(self) -> f64 {
+    fn height_below(self) -> f64 {
         self.gap() + self.details_height()
     }
 }
 
 /// The position of a member's details relative to its disc.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Beside {
+pub(crate) enum DetailsSide {
     Below,
     Left,
     Right,
@@ -60,30 +60,30 @@ pub(crate) enum Beside {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Slot {
     pub(crate) at: Point,
-    pub(crate) beside: Beside,
-    pub(crate) details: Cell,
+    pub(crate) details_side: DetailsSide,
+    pub(crate) details: Rect,
 }
 
 impl Slot {
-    fn new(at: Point, beside: Beside, size: Size) -> Slot {
+    fn new(at: Point, details_side: DetailsSide, size: MemberSize) -> Slot {
         let (width, height) = (size.width, size.details_height());
-        let reach = size.outer() + size.gap();
+        let reach = size.outer_radius() + size.gap();
         // Beside a disc, the log is level with the disc's centre if the notes then still fit.
-        let level = at.y - f64::max(10.0, height - size.outer());
-        let (x, y) = match beside {
-            Beside::Below => (at.x - width / 2.0, at.y + reach),
-            Beside::Left => (at.x - reach - 3.0 - width, level),
-            Beside::Right => (at.x + reach + 3.0, level),
+        let level = at.y - f64::max(10.0, height - size.outer_radius());
+        let (x, y) = match details_side {
+            DetailsSide::Below => (at.x - width / 2.0, at.y + reach),
+            DetailsSide::Left => (at.x - reach - 3.0 - width, level),
+            DetailsSide::Right => (at.x + reach + 3.0, level),
         };
-        Slot { at, beside, details: Cell { x, y, width, height } }
+        Slot { at, details_side, details: Rect { x, y, width, height } }
     }
 
     fn widened(mut self, by: f64) -> Slot {
         self.details.width += by;
-        self.details.x -= match self.beside {
-            Beside::Below => by / 2.0,
-            Beside::Left => by,
-            Beside::Right => 0.0,
+        self.details.x -= match self.details_side {
+            DetailsSide::Below => by / 2.0,
+            DetailsSide::Left => by,
+            DetailsSide::Right => 0.0,
         };
         self
     }
@@ -91,92 +91,99 @@ impl Slot {
 
 /// The space for one group of members.
 #[derive(Clone, Copy)]
-pub(crate) struct Space {
-    pub(crate) cell: Cell,
-    pub(crate) size: Size,
+pub(crate) struct GroupArea {
+    pub(crate) cell: Rect,
+    pub(crate) size: MemberSize,
     /// A rectangle to keep clear.
-    pub(crate) client: Option<Cell>,
+    pub(crate) client: Option<Rect>,
     /// The side for the details of the top member: the one that the client's line does not cross.
-    pub(crate) side: Beside,
+    pub(crate) side: DetailsSide,
 }
 
-impl Space {
+impl GroupArea {
     /// The slots of the first kind of ring that fits.
-    pub(crate) fn ring(self, count: usize) -> Option<Vec<Slot>> {
+    pub(crate) fn place_ring(self, count: usize) -> Option<Vec<Slot>> {
         // Details go below the members whose direction from the centre points down at least this
         // much, and beside the others. Beside is better, because no link passes there.
         let thresholds: &[f64] =
             if self.size.is_small() { &[0.45, 2.0, -0.9] } else { &[0.45, 2.0] };
-        thresholds.iter().find_map(|below_from| self.checked(self.ellipse(count, *below_from)?))
+        thresholds
+            .iter()
+            .find_map(|below_from| self.fit_slots(self.place_ellipse(count, *below_from)?))
     }
 
-    fn ellipse(self, count: usize, below_from: f64) -> Option<Vec<Slot>> {
-        let Space { cell, size, .. } = self;
+    fn place_ellipse(self, count: usize, below_from: f64) -> Option<Vec<Slot>> {
+        let GroupArea { cell, size, .. } = self;
         let direction = |index: usize| {
             let (y, x) = sin_cos(2.0 * PI * index as f64 / count as f64 - PI / 2.0);
-            let beside = match y >= below_from {
-                true => Beside::Below,
+            let details_side = match y >= below_from {
+                true => DetailsSide::Below,
                 false if index == 0 => self.side,
-                false if x < -0.1 || (x < 0.1 && y > 0.0) => Beside::Left,
-                false => Beside::Right,
+                false if x < -0.1 || (x < 0.1 && y > 0.0) => DetailsSide::Left,
+                false => DetailsSide::Right,
             };
-            (Point { x, y }, beside)
+            (Point { x, y }, details_side)
         };
         let (mut rx, mut ry, mut lowest) = (f64::MAX, f64::MAX, 0.0_f64);
-        for (out, beside) in (1..count).map(direction) {
-            let details = Slot::new(Point { x: 0.0, y: 0.0 }, beside, size).details;
-            let wide = details.right().max(-details.x).max(size.outer());
+        for (out, details_side) in (1..count).map(direction) {
+            let details = Slot::new(Point { x: 0.0, y: 0.0 }, details_side, size).details;
+            let wide = details.right().max(-details.x).max(size.outer_radius());
             rx = rx.min((cell.width / 2.0 - wide) / out.x.abs().max(0.01));
-            let high = size.outer() + details.bottom().max(size.outer());
+            let high = size.outer_radius() + details.bottom().max(size.outer_radius());
             ry = ry.min((cell.height - high) / (1.0 + out.y));
             lowest = lowest.max(out.y);
         }
         // In a flatter ring, links would run through the top member's details.
-        if ry * (1.0 + lowest) < 3.0 * size.outer() {
+        if ry * (1.0 + lowest) < 3.0 * size.outer_radius() {
             return None;
         }
         rx = rx.min(ry * if count > 3 { 2.2 } else { 1.65 });
         let slack = (ry - rx * 1.35).max(0.0);
         ry -= slack;
-        let y = cell.y + size.outer() + ry + slack * (1.0 + lowest) / 2.0;
-        let slot = |(out, beside): (Point, Beside)| {
-            Slot::new(Point { x: cell.centre().x + out.x * rx, y: y + out.y * ry }, beside, size)
+        let y = cell.y + size.outer_radius() + ry + slack * (1.0 + lowest) / 2.0;
+        let slot = |(out, details_side): (Point, DetailsSide)| {
+            Slot::new(
+                Point { x: cell.centre().x + out.x * rx, y: y + out.y * ry },
+                details_side,
+                size,
+            )
         };
         let mut slots: Vec<Slot> = (0..count).map(direction).map(slot).collect();
         if count > 3 {
             // The top member's links leave it sideways, so its details move up.
-            let label = if size.lines > 1 { LINE + 2.0 } else { 0.0 };
-            slots[0].details.y = slots[0].at.y - size.outer() + label;
+            let label = if size.lines > 1 { LINE_HEIGHT + 2.0 } else { 0.0 };
+            slots[0].details.y = slots[0].at.y - size.outer_radius() + label;
         }
         Some(slots)
     }
 
     /// Two members above each other.
-    pub(crate) fn column(self) -> Option<Vec<Slot>> {
-        let Space { cell, size, .. } = self;
+    pub(crate) fn place_column(self) -> Option<Vec<Slot>> {
+        let GroupArea { cell, size, .. } = self;
         let Point { x, y } = cell.centre();
-        let half = (cell.height / 2.0 - size.outer()).min(100.0);
-        let shift = (size.width / 2.0 + 4.0) * if self.side == Beside::Left { 1.0 } else { -1.0 };
+        let half = (cell.height / 2.0 - size.outer_radius()).min(100.0);
+        let shift =
+            (size.width / 2.0 + 4.0) * if self.side == DetailsSide::Left { 1.0 } else { -1.0 };
         let slot = |y| Slot::new(Point { x: x + shift, y }, self.side, size);
-        self.checked(vec![slot(y - half), slot(y + half)])
+        self.fit_slots(vec![slot(y - half), slot(y + half)])
     }
 
     /// Members side by side. `has_arcs` leaves space above them for links that skip a member.
-    pub(crate) fn row(self, count: usize, has_arcs: bool) -> Option<Vec<Slot>> {
-        let Space { cell, size, .. } = self;
-        let spare = cell.height - 2.0 * size.outer() - size.below();
+    pub(crate) fn place_row(self, count: usize, has_arcs: bool) -> Option<Vec<Slot>> {
+        let GroupArea { cell, size, .. } = self;
+        let spare = cell.height - 2.0 * size.outer_radius() - size.height_below();
         let arcs = if has_arcs { f64::min(spare * 0.6, 50.0) } else { 0.0 };
-        let y = cell.y + arcs + (spare - arcs).max(0.0) / 2.0 + size.outer();
+        let y = cell.y + arcs + (spare - arcs).max(0.0) / 2.0 + size.outer_radius();
         let pitch = (cell.width / count as f64).min(280.0);
         let slot = |index: usize| {
             let x = cell.centre().x + (index as f64 - (count as f64 - 1.0) / 2.0) * pitch;
-            Slot::new(Point { x, y }, Beside::Below, size)
+            Slot::new(Point { x, y }, DetailsSide::Below, size)
         };
-        self.checked((0..count).map(slot).collect())
+        self.fit_slots((0..count).map(slot).collect())
     }
 
     /// The slots with their details as wide as possible, or `None` if they do not fit.
-    fn checked(self, mut slots: Vec<Slot>) -> Option<Vec<Slot>> {
+    fn fit_slots(self, mut slots: Vec<Slot>) -> Option<Vec<Slot>> {
         if !(0..slots.len()).all(|index| self.is_clear(&slots, index)) {
             return None;
         }
@@ -194,7 +201,7 @@ impl Space {
 
     /// Whether a slot is inside the cell and keeps its distance from everything else.
     fn is_clear(self, slots: &[Slot], index: usize) -> bool {
-        let (Slot { at, details, .. }, outer) = (slots[index], self.size.outer());
+        let (Slot { at, details, .. }, outer) = (slots[index], self.size.outer_radius());
         let padded = details.inset(-3.0);
         let link = if self.size.is_small() { 8.0 } else { 40.0 };
         let is_apart = |(other_index, other): (usize, &Slot)| {
@@ -203,11 +210,11 @@ impl Space {
                     && !padded.overlaps(other.details)
                     && !padded.touches_circle(other.at, outer))
         };
-        let meets =
-            |client: Cell| padded.overlaps(client) || client.touches_circle(at, outer + 8.0);
+        let collides =
+            |client: Rect| padded.overlaps(client) || client.touches_circle(at, outer + 8.0);
         self.cell.contains(details)
-            && self.cell.contains(Cell::around(at, 2.0 * outer, 2.0 * outer))
-            && !self.client.is_some_and(meets)
+            && self.cell.contains(Rect::from_centre(at, 2.0 * outer, 2.0 * outer))
+            && !self.client.is_some_and(collides)
             && slots.iter().enumerate().all(is_apart)
     }
 }

@@ -30,28 +30,28 @@ fn frame(members: &[(&str, Role, u64)], cuts: &[(&str, &str)]) -> Frame {
     }
 }
 
-fn says(frame: &Frame, expected: Expect) {
-    let said = headline(frame, &Language::ENGLISH);
-    let tone = if said.is_bad { " !" } else { "" };
+fn assert_headline(frame: &Frame, expected: Expect) {
+    let actual = headline(frame, &Language::ENGLISH);
+    let tone = if actual.is_bad { " !" } else { "" };
     let gauge = gauge(frame, &Language::ENGLISH);
     let gauge = gauge.map(|g| format!("\n{} ({}: {})", g.text, g.level, g.segments.join(" ")));
     let gauge = gauge.unwrap_or_default();
-    expected.assert_eq(&format!("{}{tone}\n{}{gauge}", said.text, said.detail));
+    expected.assert_eq(&format!("{}{tone}\n{}{gauge}", actual.text, actual.detail));
 }
 
-const LEADS: Role = Role::Leader;
-const FOLLOWS: Role = Role::Follower;
-const ASKS: Role = Role::Candidate;
+const LEADER: Role = Role::Leader;
+const FOLLOWER: Role = Role::Follower;
+const CANDIDATE: Role = Role::Candidate;
 
 /// All pairs between these two groups.
-fn between<'n>(left: &[&'n str], right: &[&'n str]) -> Vec<(&'n str, &'n str)> {
+fn pairs_between<'n>(left: &[&'n str], right: &[&'n str]) -> Vec<(&'n str, &'n str)> {
     left.iter().flat_map(|a| right.iter().map(move |b| (*a, *b))).collect()
 }
 
 #[test]
 fn a_healthy_cluster_shows_its_leader_and_fault_tolerance() {
-    let calm = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &[]);
-    says(
+    let calm = frame(&[("m1", LEADER, 2), ("m2", FOLLOWER, 2), ("m3", FOLLOWER, 2)], &[]);
+    assert_headline(
         &calm,
         expect![[r#"
             m1 is the leader (term 2)
@@ -62,25 +62,25 @@ fn a_healthy_cluster_shows_its_leader_and_fault_tolerance() {
 
 #[test]
 fn the_leader_with_a_quorum_keeps_the_headline_in_a_partition() {
-    let cuts = between(&["m1", "m2"], &["m3", "m4", "m5"]);
-    for (role, term) in [(ASKS, 11), (Role::PreCandidate, 11), (FOLLOWS, 2), (LEADS, 2)] {
-        let minority = [("m1", FOLLOWS, 2), ("m2", role, term)];
-        let majority = [("m3", LEADS, 3), ("m4", FOLLOWS, 3), ("m5", FOLLOWS, 3)];
-        let said =
+    let cuts = pairs_between(&["m1", "m2"], &["m3", "m4", "m5"]);
+    for (role, term) in [(CANDIDATE, 11), (Role::PreCandidate, 11), (FOLLOWER, 2), (LEADER, 2)] {
+        let minority = [("m1", FOLLOWER, 2), ("m2", role, term)];
+        let majority = [("m3", LEADER, 3), ("m4", FOLLOWER, 3), ("m5", FOLLOWER, 3)];
+        let actual =
             headline(&frame(&[&minority[..], &majority].concat(), &cuts), &Language::ENGLISH);
         let expected = (
             "m3 is the leader (term 3)",
             "m1, m2 are cut off from the leader. One more failure loses quorum.",
         );
-        assert_eq!((said.text.as_str(), said.detail.as_str()), expected, "{role:?} {term}");
+        assert_eq!((actual.text.as_str(), actual.detail.as_str()), expected, "{role:?} {term}");
     }
 }
 
 #[test]
 fn a_leader_that_lost_its_majority_does_not_lead() {
-    let cuts = between(&["m1"], &["m2", "m3"]);
-    let mut frame = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &cuts);
-    says(
+    let cuts = pairs_between(&["m1"], &["m2", "m3"]);
+    let mut frame = frame(&[("m1", LEADER, 2), ("m2", FOLLOWER, 2), ("m3", FOLLOWER, 2)], &cuts);
+    assert_headline(
         &frame,
         expect![[r#"
             m1 has lost its quorum
@@ -88,9 +88,9 @@ fn a_leader_that_lost_its_majority_does_not_lead() {
             Quorum: 2 of 3 connected, 2 needed (warn: up up down)"#]],
     );
     // Until the others elect one.
-    frame.members[2].role = ASKS;
+    frame.members[2].role = CANDIDATE;
     frame.members[2].term = 3;
-    says(
+    assert_headline(
         &frame,
         expect![[r#"
             m3 is a candidate (term 3)
@@ -101,8 +101,8 @@ fn a_leader_that_lost_its_majority_does_not_lead() {
 
 #[test]
 fn a_split_vote_is_reported_once_no_candidate_can_win() {
-    let mut frame = frame(&[("m1", FOLLOWS, 2), ("m2", ASKS, 3), ("m3", ASKS, 3)], &[]);
-    says(
+    let mut frame = frame(&[("m1", FOLLOWER, 2), ("m2", CANDIDATE, 3), ("m3", CANDIDATE, 3)], &[]);
+    assert_headline(
         &frame,
         expect![[r#"
             m3 is a candidate (term 3)
@@ -110,7 +110,7 @@ fn a_split_vote_is_reported_once_no_candidate_can_win() {
             Quorum: 3 of 3 up, 2 needed (good: up up up)"#]],
     );
     frame.members[0].status = Status::Stopped;
-    says(
+    assert_headline(
         &frame,
         expect![[r#"
             Split vote in term 3
@@ -121,13 +121,13 @@ fn a_split_vote_is_reported_once_no_candidate_can_win() {
 
 #[test]
 fn a_cluster_that_never_had_a_leader_has_lost_none() {
-    let mut first = frame(&[("m1", FOLLOWS, 1), ("m2", FOLLOWS, 1), ("m3", FOLLOWS, 1)], &[]);
+    let mut first = frame(&[("m1", FOLLOWER, 1), ("m2", FOLLOWER, 1), ("m3", FOLLOWER, 1)], &[]);
     for member in &mut first.members[1..] {
         member.status = Status::Stopped;
     }
     let cell = |term| frame::LogCell { index: 3, term, label: "add m3".into() };
     first.members[0].cells = vec![cell(1)];
-    says(
+    assert_headline(
         &first,
         expect![[r#"
             Waiting for a quorum
@@ -140,11 +140,11 @@ fn a_cluster_that_never_had_a_leader_has_lost_none() {
 
 #[test]
 fn quorum_loss_by_failures_and_by_partition_are_distinguished() {
-    let mut lost = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &[]);
+    let mut lost = frame(&[("m1", LEADER, 2), ("m2", FOLLOWER, 2), ("m3", FOLLOWER, 2)], &[]);
     for member in &mut lost.members[1..] {
         member.status = Status::Crashed;
     }
-    says(
+    assert_headline(
         &lost,
         expect![[r#"
             Quorum lost !
@@ -152,9 +152,9 @@ fn quorum_loss_by_failures_and_by_partition_are_distinguished() {
             Quorum: 1 of 3 up, 2 needed (bad: up down down)"#]],
     );
     let cuts = [("m1", "m2"), ("m2", "m3"), ("m1", "m3")];
-    let alone = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &cuts);
-    says(
-        &alone,
+    let isolated = frame(&[("m1", LEADER, 2), ("m2", FOLLOWER, 2), ("m3", FOLLOWER, 2)], &cuts);
+    assert_headline(
+        &isolated,
         expect![[r#"
             Quorum lost !
             Writes fail: no side of the partition has 2 voters.
@@ -164,9 +164,9 @@ fn quorum_loss_by_failures_and_by_partition_are_distinguished() {
 
 #[test]
 fn down_members_and_lagging_learners_appear_in_the_detail() {
-    let mut frame = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2), ("m3", FOLLOWS, 2)], &[]);
+    let mut frame = frame(&[("m1", LEADER, 2), ("m2", FOLLOWER, 2), ("m3", FOLLOWER, 2)], &[]);
     frame.members[2].status = Status::Stopped;
-    says(
+    assert_headline(
         &frame,
         expect![[r#"
             m1 is the leader (term 2)
@@ -177,7 +177,7 @@ fn down_members_and_lagging_learners_appear_in_the_detail() {
     frame.members[2].role = Role::Learner;
     frame.members[0].last_index = 400;
     frame.members[0].matches = vec![("m2".into(), 400), ("m3".into(), 120)];
-    says(
+    assert_headline(
         &frame,
         expect![[r#"
             m1 is the leader (term 2)
@@ -186,7 +186,7 @@ fn down_members_and_lagging_learners_appear_in_the_detail() {
     );
     // An uncommitted entry takes precedence.
     frame.members[0].matches = vec![("m2".into(), 399), ("m3".into(), 120)];
-    says(
+    assert_headline(
         &frame,
         expect![[r#"
             m1 is the leader (term 2)
@@ -197,9 +197,9 @@ fn down_members_and_lagging_learners_appear_in_the_detail() {
 
 #[test]
 fn two_clusters_are_reported_separately() {
-    let mut frame = frame(&[("m1", LEADS, 2), ("r1", LEADS, 4)], &[]);
+    let mut frame = frame(&[("m1", LEADER, 2), ("r1", LEADER, 4)], &[]);
     (frame.members[0].cluster_id, frame.members[1].cluster_id) = (7, 8);
-    says(
+    assert_headline(
         &frame,
         expect![[r#"
             2 separate clusters
@@ -214,9 +214,9 @@ fn lost_writes_are_reported_for_a_limited_time() {
         leader: "m1".into(),
         writes: (1..=number).map(|n| format!("key{n} (revision {n})")).collect(),
     };
-    let mut after = frame(&[("m1", LEADS, 2), ("m2", FOLLOWS, 2)], &[]);
+    let mut after = frame(&[("m1", LEADER, 2), ("m2", FOLLOWER, 2)], &[]);
     (after.time_us, after.losses) = (2_000_000, vec![loss(6)]);
-    says(
+    assert_headline(
         &after,
         expect![[r#"
             m1 is the leader (term 2) !

@@ -1,7 +1,7 @@
 //! The History view's layout and text.
 
 use draw::history::{
-    Diagram, Direction, View, get_command, layout, notes, parse_prefix, revisions_for,
+    Diagram, Direction, View, footnotes, get_command, layout, parse_prefix, revisions_for_width,
 };
 use draw::{Item, Language, Shape};
 use mvcc_report::{Key, Report, Revision, Version, Watcher};
@@ -21,7 +21,7 @@ fn watcher(start: i64, reached: i64, is_cancelled: bool) -> Watcher {
 }
 
 /// Compacted at 6. Revision 7 puts one key and deletes the other.
-fn compacted() -> Report {
+fn compacted_report() -> Report {
     let revisions = [(4, 1), (5, 1), (6, 0), (7, 2), (9, 1)];
     Report {
         revision: 9,
@@ -52,7 +52,7 @@ fn texts(items: &[Item]) -> Vec<&str> {
 
 #[test]
 fn a_version_lasts_until_the_next_change_and_a_transaction_is_one_column() {
-    let diagram = diagram(&compacted(), 740.0);
+    let diagram = diagram(&compacted_report(), 740.0);
     let (x, y) = (&diagram.keys[0], &diagram.keys[1]);
     assert_eq!(x.bars[0].right, x.bars[1].left);
     assert_eq!(x.bars[1].left, y.bars[1].left, "both changed at revision 7");
@@ -78,7 +78,7 @@ fn a_version_lasts_until_the_next_change_and_a_transaction_is_one_column() {
 #[test]
 fn no_text_overlaps_or_leaves_the_diagram_at_any_width() {
     for width in [284.0, 372.0, 545.0, 747.0, 1300.0] {
-        let count = i64::from(revisions_for(width));
+        let count = i64::from(revisions_for_width(width));
         let first = 12_345_678;
         let names: [&[u8]; 3] = [
             b"/registry/events/kube-system/kube-apiserver-controlplane.17f3a9c2e1b04d55",
@@ -98,7 +98,7 @@ fn no_text_overlaps_or_leaves_the_diagram_at_any_width() {
             watchers: vec![watcher(1, first + count - 1, false), watcher(i64::MAX, first, false)],
             ..Report::default()
         };
-        for report in [large, compacted(), Report::default()] {
+        for report in [large, compacted_report(), Report::default()] {
             let diagram = diagram(&report, width);
             let bars = diagram.keys.iter().flat_map(|row| &row.bars).flat_map(|bar| &bar.items);
             let names = diagram.keys.iter().flat_map(|row| &row.items);
@@ -120,8 +120,9 @@ fn no_text_overlaps_or_leaves_the_diagram_at_any_width() {
 
 #[test]
 fn the_arrow_keys_move_between_versions_and_stop_at_the_edges() {
-    let diagram = diagram(&compacted(), 740.0);
-    let from = |key: &[u8], rev, to| diagram.neighbour(diagram.find(key, rev), to).map(|it| it.1);
+    let diagram = diagram(&compacted_report(), 740.0);
+    let from =
+        |key: &[u8], rev, to| diagram.neighbour(diagram.find_version(key, rev), to).map(|it| it.1);
     assert_eq!(from(b"nothing", 0, Direction::Left), Some(7));
     assert_eq!(from(b"/a/x", 7, Direction::Left), Some(4));
     assert_eq!(from(b"/a/y", 9, Direction::Up), Some(7));
@@ -139,7 +140,7 @@ fn the_command_quotes_any_key_and_reads_a_kept_version_at_the_compaction_revisio
         (b"\xff'\n", 7, r"etcdctl get --rev=7 $'\xff\'\x0a'"),
         (b"a\0b", 7, "etcdctl get --rev=7 --prefix a"),
     ] {
-        assert_eq!(get_command(key, &put(rev, 1, b""), &compacted(), ""), command);
+        assert_eq!(get_command(key, &put(rev, 1, b""), &compacted_report(), ""), command);
     }
 }
 
@@ -147,5 +148,5 @@ fn the_command_quotes_any_key_and_reads_a_kept_version_at_the_compaction_revisio
 fn a_prefix_may_hold_bytes_and_an_empty_result_names_it() {
     assert_eq!(parse_prefix(r"a\xff\x0\xzz"), b"a\xff\\x0\\xzz");
     let report = Report { prefix: parse_prefix(r"\xff"), ..Report::default() };
-    assert_eq!(notes(&report, &Language::default()), [r"No stored key starts with \xff"]);
+    assert_eq!(footnotes(&report, &Language::default()), [r"No stored key starts with \xff"]);
 }

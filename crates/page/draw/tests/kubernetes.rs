@@ -75,14 +75,18 @@ impl Session {
             let name = format!("controlplane0{number}");
             let own =
                 Component::ALL.into_iter().filter(|it| external == 0 || *it != Component::Etcd);
-            session.add(&name, own.map(component).collect(), vec![kubelet(&name, 5)]);
+            session.add_machine(&name, own.map(component).collect(), vec![kubelet(&name, 5)]);
         }
         for number in 1..=external {
-            session.add(&format!("etcd-{number}"), vec![component(Component::Etcd)], Vec::new());
+            session.add_machine(
+                &format!("etcd-{number}"),
+                vec![component(Component::Etcd)],
+                Vec::new(),
+            );
         }
         for number in 1..=workers {
             let name = format!("node0{number}");
-            session.add(&name, Vec::new(), vec![kubelet(&name, pods)]);
+            session.add_machine(&name, Vec::new(), vec![kubelet(&name, pods)]);
         }
         let (machines, members) = (&mut session.reports.machines, &mut session.frame.members);
         let nodes = machines.iter().flat_map(|it| &it.kubelets).map(|it| (it.node.clone(), true));
@@ -94,7 +98,12 @@ impl Session {
         session
     }
 
-    fn add(&mut self, name: &str, components: Vec<ComponentReport>, kubelets: Vec<KubeletReport>) {
+    fn add_machine(
+        &mut self,
+        name: &str,
+        components: Vec<ComponentReport>,
+        kubelets: Vec<KubeletReport>,
+    ) {
         let index = self.frame.hosts.len() as u16;
         let address = format!("172.30.{}.2", index + 1);
         self.frame.hosts.push(HostView { name: name.into(), address, ..HostView::default() });
@@ -145,15 +154,15 @@ impl Session {
         dirs[0].empty_start = Some(EmptyStart { keys_before: Some(345) });
         session.frame.members[0].keys = 14;
         session.reports.machines[0].databases = vec![("/var/lib/etcd-restored".into(), Some(351))];
-        session.server(|server| server.is_cache_stale = true);
+        session.edit_api_server(|server| server.is_cache_stale = true);
         session
     }
 
-    fn server(&mut self, change: impl Fn(&mut ApiServerReport)) {
+    fn edit_api_server(&mut self, change: impl Fn(&mut ApiServerReport)) {
         self.reports.machines.iter_mut().flat_map(|it| &mut it.api_server).for_each(change);
     }
 
-    fn set(&mut self, machine: usize, component: Component, state: RunState) {
+    fn set_run_state(&mut self, machine: usize, component: Component, state: RunState) {
         let machine = &mut self.reports.machines[machine];
         if component == Component::ApiServer {
             machine.api_server = None;
@@ -163,10 +172,10 @@ impl Session {
         }
     }
 
-    fn lose(&mut self, machine: usize) {
+    fn lose_machine(&mut self, machine: usize) {
         self.reports.machines[machine] = MachineReport::default();
         let member = &mut self.frame.members[machine];
-        (member.status, member.reason) = (Status::Stopped, frame::LOST.into());
+        (member.status, member.reason) = (Status::Stopped, frame::MACHINE_LOST_REASON.into());
     }
 
     fn model(&self) -> Model {
@@ -195,11 +204,11 @@ fn the_headline_reports_the_most_important_problem() {
     );
     session.reports.machines[1].kubelets[0].state = RunState::Down;
     assert!(session.headline().starts_with("The kubelet on node01 is down"));
-    session.server(|server| server.nodes.iter_mut().for_each(|nodes| nodes[1].1 = false));
+    session.edit_api_server(|server| server.nodes.iter_mut().for_each(|nodes| nodes[1].1 = false));
     assert_eq!(session.headline(), "node01 is not ready / Its kubelet is not running");
-    session.set(0, Component::Scheduler, RunState::Down);
+    session.set_run_state(0, Component::Scheduler, RunState::Down);
     assert_eq!(session.headline(), "The scheduler is down / New pods stay Pending");
-    session.set(0, Component::ApiServer, RunState::Waiting("CrashLoopBackOff".into()));
+    session.set_run_state(0, Component::ApiServer, RunState::Waiting("CrashLoopBackOff".into()));
     assert_eq!(
         session.headline(),
         "The API server is down / kubectl will fail; running pods keep running"
@@ -209,19 +218,19 @@ fn the_headline_reports_the_most_important_problem() {
             .iter()
             .any(|it| it.starts_with("CrashLoopBackOff") && it.contains('4'))
     );
-    session.set(0, Component::Etcd, RunState::Down);
+    session.set_run_state(0, Component::Etcd, RunState::Down);
     session.frame.members[0].status = Status::Stopped;
     assert!(session.headline().starts_with("etcd is down"));
-    session.lose(0);
+    session.lose_machine(0);
     assert!(session.headline().starts_with("The control plane is lost"));
 }
 
 #[test]
 fn three_control_planes_survive_one_failure_but_not_two() {
     let mut session = Session::new(3, 0, 1, 3);
-    session.set(1, Component::Scheduler, RunState::Standby);
+    session.set_run_state(1, Component::Scheduler, RunState::Standby);
     assert_eq!(session.model().headline.tone, Tone::Good);
-    session.lose(2);
+    session.lose_machine(2);
     assert!(
         session
             .headline()
@@ -255,7 +264,7 @@ fn an_empty_etcd_is_reported_until_the_keys_are_back() {
     session.frame.members[0].keys = 340;
     session.reports.data_dirs[0].path = Some("/var/lib/etcd-restored".into());
     assert!(session.headline().starts_with("The API server's cache is stale"));
-    session.server(|server| server.is_cache_stale = false);
+    session.edit_api_server(|server| server.is_cache_stale = false);
     assert_eq!(session.model().headline.tone, Tone::Good);
 }
 
@@ -272,7 +281,7 @@ fn contains(outer: &Rect, inner: &Rect) -> bool {
 }
 
 /// Descriptions of everything that is cut off, or covered by something else.
-fn defects(diagram: &Diagram) -> Vec<String> {
+fn layout_defects(diagram: &Diagram) -> Vec<String> {
     let pane = Rect { x: 0.0, y: 0.0, width: diagram.width, height: diagram.height };
     let (mut found, mut boxes, mut tiles, mut marks, mut lines) =
         (vec![], vec![], vec![], vec![], vec![]);
@@ -325,8 +334,8 @@ fn defects(diagram: &Diagram) -> Vec<String> {
 #[test]
 fn nothing_overlaps_or_is_cut_off_in_any_topology_or_pane() {
     let mut broken = Session::new(3, 0, 1, 3);
-    broken.lose(2);
-    broken.set(0, Component::ApiServer, RunState::Waiting("CrashLoopBackOff".into()));
+    broken.lose_machine(2);
+    broken.set_run_state(0, Component::ApiServer, RunState::Waiting("CrashLoopBackOff".into()));
     broken.reports.machines[0].components[2].source = Source::MissingManifest(String::new());
     broken.reports.machines[3].kubelets[0].state = RunState::Restarting;
     let mut bare = Session::new(0, 0, 3, 0);
@@ -349,7 +358,7 @@ fn nothing_overlaps_or_is_cut_off_in_any_topology_or_pane() {
         for (width, height) in SIZES {
             let diagram = layout(&session.model(), width, height);
             assert!(!diagram.groups.is_empty());
-            let defects = defects(&diagram).into_iter().take(3);
+            let defects = layout_defects(&diagram).into_iter().take(3);
             found.extend(defects.map(|it| format!("{name} at {width}x{height}: {it:?}")));
         }
     }

@@ -1,7 +1,7 @@
 //! Checks that text never overlaps other text, a member's disc or the edge, for each member count
 //! and state, at desktop and phone sizes, in each language and the pseudo-locale.
 
-use draw::{Item, Language, Scene, Shape, Sign, TextBox, View, draw, pseudo};
+use draw::{Drawing, Entity, Item, Language, Shape, TextBox, View, draw, pseudo_localise};
 use frame::{
     CallView, Frame, HostView, LinkView, LogCell, MemberView, Outcome, PeerView, Role, Status,
 };
@@ -78,14 +78,14 @@ fn member(name: &str, id: u64, cluster_id: u64, state: (Role, Status, &str)) -> 
 }
 
 /// Clusters of the given sizes. Members cycle through the states starting at `turn`, or all have
-/// the same state if `alike`. If `absent`, each cluster has one more member that never started.
-fn frame(sizes: &[u32], turn: usize, alike: bool, absent: bool) -> Frame {
+/// the same state if `same_state`. If `absent`, each cluster has one more member that never started.
+fn frame(sizes: &[u32], turn: usize, same_state: bool, absent: bool) -> Frame {
     let mut members: Vec<MemberView> = Vec::new();
     for (cluster_id, size) in (0xef37_ad9d_c622_a7c4..).zip(sizes) {
         let from = members.len();
         for index in 0..*size as usize {
             let letter = ["m", "r", "s", "t"][(cluster_id & 3) as usize];
-            let state = STATES[(turn + if alike { 0 } else { index }) % STATES.len()];
+            let state = STATES[(turn + if same_state { 0 } else { index }) % STATES.len()];
             let id = (members.len() + 1) as u64;
             members.push(member(&format!("{letter}{}", index + 1), id, cluster_id, state));
         }
@@ -128,36 +128,36 @@ static LANGUAGES: LazyLock<[(&str, Language); 3]> = LazyLock::new(|| {
     let lines: Vec<&str> = german.lines().filter(|line| !line.starts_with('#')).collect();
     let pairs = || lines.windows(2).filter(|pair| pair[1].starts_with(' '));
     let german = pairs().map(|pair| format!("{}\t{}", pair[0], pair[1].trim()));
-    let longer = pairs().map(|pair| format!("{}\t{}", pair[0], pseudo(pair[0])));
+    let longer = pairs().map(|pair| format!("{}\t{}", pair[0], pseudo_localise(pair[0])));
     [
         ("English", Language::ENGLISH),
-        ("German", sorted(german.collect())),
-        ("longer words", sorted(longer.collect())),
+        ("German", language_from_lines(german.collect())),
+        ("longer words", language_from_lines(longer.collect())),
     ]
 });
 
-fn sorted(mut lines: Vec<String>) -> Language {
+fn language_from_lines(mut lines: Vec<String>) -> Language {
     lines.sort();
     assert!(lines.len() > 100, "a language has texts");
-    Language::read(lines.join("\n").leak())
+    Language::parse(lines.join("\n").leak())
 }
 
-fn scene(frame: &Frame, (width, height): (f64, f64)) -> Scene {
-    scene_in(frame, (width, height), Language::default())
+fn render(frame: &Frame, (width, height): (f64, f64)) -> Drawing {
+    render_in_language(frame, (width, height), Language::default())
 }
 
-fn scene_in(frame: &Frame, (width, height): (f64, f64), language: Language) -> Scene {
+fn render_in_language(frame: &Frame, (width, height): (f64, f64), language: Language) -> Drawing {
     let selected = Some("m2".into());
     draw(frame, &View { width, height, language, selected, ..View::default() })
 }
 
 /// A text item with its group and bounding box.
-type Words<'a> = (usize, &'a Item, TextBox);
+type PlacedText<'a> = (usize, &'a Item, TextBox);
 /// A disc's group, middle and radius.
 type Disc = (usize, f64, f64, f64);
 
 /// All words of a scene and all discs.
-fn parts(scene: &Scene) -> (Vec<Words<'_>>, Vec<Disc>) {
+fn texts_and_discs(scene: &Drawing) -> (Vec<PlacedText<'_>>, Vec<Disc>) {
     let (mut words, mut discs) = (Vec::new(), Vec::new());
     for (group, item) in
         scene.groups.iter().enumerate().flat_map(|(i, g)| g.items.iter().map(move |x| (i, x)))
@@ -172,36 +172,37 @@ fn parts(scene: &Scene) -> (Vec<Words<'_>>, Vec<Disc>) {
     (words, discs)
 }
 
-fn check(frame: &Frame, size: (f64, f64), what: &str) {
+fn check_layout(frame: &Frame, size: (f64, f64), case: &str) {
     for (name, language) in LANGUAGES.iter() {
-        let scene = scene_in(frame, size, *language);
-        let members = scene.groups.iter().filter(|group| matches!(group.sign, Sign::Member { .. }));
-        assert_eq!(members.count(), frame.members.len(), "{what} at {size:?}");
-        check_scene(&scene, size, &format!("{what}, {name}"));
+        let scene = render_in_language(frame, size, *language);
+        let members =
+            scene.groups.iter().filter(|group| matches!(group.entity, Entity::Member { .. }));
+        assert_eq!(members.count(), frame.members.len(), "{case} at {size:?}");
+        check_drawing(&scene, size, &format!("{case}, {name}"));
     }
 }
 
-pub(crate) fn check_scene(scene: &Scene, size: (f64, f64), what: &str) {
-    let (words, discs) = parts(scene);
+pub(crate) fn check_drawing(scene: &Drawing, size: (f64, f64), case: &str) {
+    let (words, discs) = texts_and_discs(scene);
     for (index, (_, x, y, r)) in discs.iter().enumerate() {
-        let meets = |(_, cx, cy, other): &Disc| (cx - x).hypot(cy - y) < r + other;
-        assert!(!discs[index + 1..].iter().any(meets), "{what} at {size:?}: discs overlap");
+        let overlaps = |(_, cx, cy, other): &Disc| (cx - x).hypot(cy - y) < r + other;
+        assert!(!discs[index + 1..].iter().any(overlaps), "{case} at {size:?}: discs overlap");
     }
     for (index, (group, item, found)) in words.iter().enumerate() {
         let inside = found.left >= 0.0
             && found.top >= 0.0
             && found.right <= scene.width
             && found.bottom <= scene.height;
-        assert!(inside, "{what} at {size:?}: {item:?} leaves the pane: {found:?}");
+        assert!(inside, "{case} at {size:?}: {item:?} leaves the pane: {found:?}");
         for (_, other, of_other) in &words[index + 1..] {
             let over = found.overlaps(of_other);
-            assert!(!over, "{what} at {size:?}: {item:?} over {other:?}: {found:?} {of_other:?}");
+            assert!(!over, "{case} at {size:?}: {item:?} over {other:?}: {found:?} {of_other:?}");
         }
         for (_, cx, cy, r) in discs.iter().filter(|disc| disc.0 != *group) {
             let dx = cx - cx.clamp(found.left, found.right);
             let dy = cy - cy.clamp(found.top, found.bottom);
             let over = dx.hypot(dy) < *r;
-            assert!(!over, "{what} at {size:?}: {item:?} over a disc: {found:?} {cx} {cy} {r}");
+            assert!(!over, "{case} at {size:?}: {item:?} over a disc: {found:?} {cx} {cy} {r}");
         }
     }
 }
@@ -211,10 +212,10 @@ fn text_never_overlaps_with_one_cluster_in_any_state() {
     for size in SIZES {
         for count in 1..=frame::MEMBERS_MAX {
             for turn in 0..STATES.len() {
-                for alike in [false, true] {
+                for same_state in [false, true] {
                     for absent in [false, true] {
-                        let what = format!("{count} from state {turn} {alike} {absent}");
-                        check(&frame(&[count], turn, alike, absent), size, &what);
+                        let case = format!("{count} from state {turn} {same_state} {absent}");
+                        check_layout(&frame(&[count], turn, same_state, absent), size, &case);
                     }
                 }
             }
@@ -229,9 +230,9 @@ fn text_never_overlaps_with_several_clusters() {
     for size in SIZES {
         for sizes in several {
             for turn in 0..STATES.len() {
-                for alike in [false, true] {
-                    let what = format!("{sizes:?} from state {turn} {alike}");
-                    check(&frame(sizes, turn, alike, false), size, &what);
+                for same_state in [false, true] {
+                    let case = format!("{sizes:?} from state {turn} {same_state}");
+                    check_layout(&frame(sizes, turn, same_state, false), size, &case);
                 }
             }
         }
@@ -248,14 +249,14 @@ fn long_names_and_numbers_are_cut_short() {
                 (m.term, m.last_index) = (123_456, 123_456_789);
                 (m.commit, m.applied) = (123_456_789, 123_456_780);
             }
-            check(&frame, size, &format!("{count} with long names"));
+            check_layout(&frame, size, &format!("{count} with long names"));
         }
     }
 }
 
 /// The texts of a member's disc and details, in lower case.
-fn texts_of(scene: &Scene, name: &str) -> String {
-    let own = scene.groups.iter().filter(|group| group.sign.key().ends_with(&format!("-{name}")));
+fn member_texts(scene: &Drawing, name: &str) -> String {
+    let own = scene.groups.iter().filter(|group| group.entity.key().ends_with(&format!("-{name}")));
     let texts = own.flat_map(|group| &group.items).filter(|item| item.text_box().is_some());
     texts.map(|item| item.shape.to_string().to_lowercase()).collect()
 }
@@ -282,7 +283,7 @@ fn roles_and_logs_are_readable_at_the_usual_sizes() {
                     (status, _) => status.as_str(),
                 };
                 for member in &frame.members {
-                    let read = texts_of(&scene, &member.name);
+                    let read = member_texts(&scene, &member.name);
                     let is_complete = read.contains(word) && read.contains("1240");
                     assert!(is_complete, "{sizes:?} {size:?}: {read} for {word}");
                 }
@@ -294,7 +295,7 @@ fn roles_and_logs_are_readable_at_the_usual_sizes() {
 #[test]
 fn the_selected_member_shows_its_term_and_indexes() {
     for size in &SIZES[..7] {
-        let read = texts_of(&scene(&frame(&[3], 0, false, false), *size), "m2");
+        let read = member_texts(&render(&frame(&[3], 0, false, false), *size), "m2");
         for number in ["term 12", "commit 1234", "applied 1230"] {
             assert!(read.contains(number), "{size:?}: {read}");
         }
@@ -303,12 +304,12 @@ fn the_selected_member_shows_its_term_and_indexes() {
 
 #[test]
 fn a_reason_loses_its_signal_before_it_is_cut_short() {
-    let read = texts_of(&scene(&frame(&[3], 10, true, false), (372.0, 240.0)), "m3");
+    let read = member_texts(&render(&frame(&[3], 10, true, false), (372.0, 240.0)), "m3");
     assert!(read.contains("\"stopped: killed\""), "{read}");
 }
 
 /// All links between the first `count` members and the others are cut.
-fn cut(mut frame: Frame, count: usize) -> Frame {
+fn partition(mut frame: Frame, count: usize) -> Frame {
     let names: Vec<String> = frame.members.iter().map(|m| m.name.clone()).collect();
     let pairs =
         names.iter().enumerate().flat_map(|a| names.iter().enumerate().map(move |b| (a, b)));
@@ -330,8 +331,8 @@ fn text_never_overlaps_in_a_partition() {
             [(&[3][..], 1), (&[3], 2), (&[5], 2), (&[5], 4), (&[7], 3), (&[3, 1], 1)]
         {
             for turn in 0..STATES.len() {
-                let what = format!("{sizes:?} cut after {first} from state {turn}");
-                check(&cut(frame(sizes, turn, false, false), first), size, &what);
+                let case = format!("{sizes:?} cut after {first} from state {turn}");
+                check_layout(&partition(frame(sizes, turn, false, false), first), size, &case);
             }
         }
     }
@@ -340,7 +341,7 @@ fn text_never_overlaps_in_a_partition() {
 #[test]
 fn a_larger_pane_is_drawn_larger() {
     let frame = frame(&[3], 0, false, false);
-    let zoom = |width, height| width / scene(&frame, (width, height)).width;
+    let zoom = |width, height| width / render(&frame, (width, height)).width;
     assert_eq!(zoom(390.0, 300.0), 1.0);
     assert!(zoom(760.0, 560.0) > 1.3);
     assert!(zoom(1600.0, 900.0) > 2.2);

@@ -1,7 +1,7 @@
 //! Drawing machines with members, without members, and with failing services.
 
-use crate::layout::{SIZES, check_scene};
-use draw::{Item, Language, Scene, Shape, Sign, View, draw, words};
+use crate::layout::{SIZES, check_drawing};
+use draw::{Drawing, Entity, Item, Language, Shape, View, draw, wording};
 use expect_test::expect;
 use frame::{Frame, HostView, LinkView, MemberView, Role, Status};
 
@@ -18,7 +18,7 @@ fn host(at: usize, service: &str) -> HostView {
     }
 }
 
-fn machines(services: [&str; 4]) -> Frame {
+fn frame_with_services(services: [&str; 4]) -> Frame {
     let hosts = services.iter().enumerate().map(|(at, service)| host(at, service)).collect();
     Frame { hosts, ..Frame::default() }
 }
@@ -40,13 +40,13 @@ fn with_members(mut frame: Frame, count: usize) -> Frame {
     frame
 }
 
-fn picture(frame: &Frame, width: f64, height: f64) -> Scene {
+fn render(frame: &Frame, width: f64, height: f64) -> Drawing {
     draw(frame, &View { width, height, ..View::default() })
 }
 
 /// All text in the machines' boxes.
-fn written(scene: &Scene) -> Vec<String> {
-    let places = scene.groups.iter().filter(|group| matches!(group.sign, Sign::Machine { .. }));
+fn machine_texts(scene: &Drawing) -> Vec<String> {
+    let places = scene.groups.iter().filter(|group| matches!(group.entity, Entity::Machine { .. }));
     let line = |item: &Item| match &item.shape {
         Shape::Text { text, .. } => Some(format!("{}: {text}", item.class)),
         _ => None,
@@ -56,7 +56,12 @@ fn written(scene: &Scene) -> Vec<String> {
 
 #[test]
 fn a_failing_service_is_shown_on_its_machine() {
-    let frame = machines(["", "failed (failed)", "activating (auto-restart)", "active (running)"]);
+    let frame = frame_with_services([
+        "",
+        "failed (failed)",
+        "activating (auto-restart)",
+        "active (running)",
+    ]);
     expect![[r#"
         client-name: client
         address: 10.240.0.9
@@ -66,17 +71,17 @@ fn a_failing_service_is_shown_on_its_machine() {
         service warn: etcd: activating
         client-name: controller-2
         service good: etcd: active"#]]
-    .assert_eq(&written(&picture(&frame, 700.0, 460.0)).join("\n"));
+    .assert_eq(&machine_texts(&render(&frame, 700.0, 460.0)).join("\n"));
     expect![[r#"
         client at 10.240.0.9. Listens on 0.0.0.0:22
         controller-0 at 10.240.0.10. etcd.service: failed (failed). Listens on 0.0.0.0:22
         controller-1 at 10.240.0.11. etcd.service: activating (auto-restart). Listens on 0.0.0.0:22
         controller-2 at 10.240.0.12. etcd.service: active (running). Listens on 0.0.0.0:22"#]]
-    .assert_eq(&words::describe(&frame, &Language::ENGLISH).join("\n"));
+    .assert_eq(&wording::describe(&frame, &Language::ENGLISH).join("\n"));
 }
 
 /// The outline of each machine's box, and the centre of each member's disc.
-fn places(scene: &Scene) -> (Vec<String>, Vec<f64>) {
+fn outlines_and_centres(scene: &Drawing) -> (Vec<String>, Vec<f64>) {
     let items = || scene.groups.iter().flat_map(|group| &group.items);
     let boxes = items().filter(|item| item.class.starts_with("hull"));
     let centre = |item: &Item| match item.shape {
@@ -100,29 +105,30 @@ fn partitioned(mut frame: Frame) -> Frame {
 
 #[test]
 fn a_machine_keeps_its_place_with_its_member_inside() {
-    let empty = machines(["", "active (running)", "failed (failed)", ""]);
+    let empty = frame_with_services(["", "active (running)", "failed (failed)", ""]);
     // The members are listed in the order in which they started.
     let mut full = with_members(empty.clone(), 3);
     full.members.reverse();
     for (width, height) in SIZES {
-        let (boxes, _) = places(&picture(&empty, width, height));
+        let (boxes, _) = outlines_and_centres(&render(&empty, width, height));
         let left = |at: usize| boxes[at][1..].split(' ').next()?.parse::<f64>().ok();
         for frame in [&full, &partitioned(full.clone())] {
-            let (now, centres) = places(&picture(frame, width, height));
+            let (now, centres) = outlines_and_centres(&render(frame, width, height));
             assert_eq!(now, boxes, "{width} x {height}");
             let order =
                 [left(1), Some(centres[2]), left(2), Some(centres[1]), left(3), Some(centres[0])];
             assert!(order.is_sorted(), "{width} x {height}: {order:?}");
         }
     }
-    let drawn = picture(&partitioned(full), 960.0, 190.0).to_string();
+    let drawn = render(&partitioned(full), 960.0, 190.0).to_string();
     assert_eq!(drawn.matches("partition |").count(), 2, "{drawn}");
     assert!(drawn.contains("\"1 of 3: no writes\""), "{drawn}");
 }
 
 #[test]
 fn a_member_that_is_down_has_its_service_below_it() {
-    let mut frame = with_members(machines(["", "active (running)", "failed (failed)", ""]), 2);
+    let mut frame =
+        with_members(frame_with_services(["", "active (running)", "failed (failed)", ""]), 2);
     let down = &mut frame.members[1];
     (down.status, down.reason) = (Status::Stopped, "controller-1 was stopped".into());
     expect![[r#"
@@ -134,21 +140,21 @@ fn a_member_that_is_down_has_its_service_below_it() {
         service bad: etcd: failed
         client-name: controller-2
         address: 10.240.0.12"#]]
-    .assert_eq(&written(&picture(&frame, 700.0, 460.0)).join("\n"));
-    let said = words::member(&frame.members[1], &frame, &Language::ENGLISH);
-    assert_eq!(said, "controller-1 is stopped. Last known term 2, commit index 9");
+    .assert_eq(&machine_texts(&render(&frame, 700.0, 460.0)).join("\n"));
+    let description = wording::describe_member(&frame.members[1], &frame, &Language::ENGLISH);
+    assert_eq!(description, "controller-1 is stopped. Last known term 2, commit index 9");
 }
 
 #[test]
 fn machine_and_member_text_never_overlap() {
     let services = ["", "active (running)", "active (running)", "activating (start)"];
-    let whole = |count| with_members(machines(services), count);
+    let whole = |count| with_members(frame_with_services(services), count);
     for (index, frame) in (0..=3).map(whole).chain([partitioned(whole(3))]).enumerate() {
         for (width, height) in SIZES {
-            let scene = picture(&frame, width, height);
+            let scene = render(&frame, width, height);
             let ratio = scene.width / scene.height * height / width;
             assert!((ratio - 1.0).abs() < 0.01, "{index} at {width} x {height}: {ratio}");
-            check_scene(&scene, (width, height), &format!("machines {index}"));
+            check_drawing(&scene, (width, height), &format!("machines {index}"));
         }
     }
 }

@@ -3,14 +3,14 @@
 use draw::metrics::alerts::{self, State};
 use draw::metrics::{Chart, Plot, plot};
 use draw::{Language, Shape};
-use timeline::metrics::{Alert, Metrics, Point, Range, Rule, Sample, Series};
+use timeline::metrics::{Alert, AlertRule, Metrics, Point, Sample, Series, TimeRange};
 
 const MIB: u64 = 1 << 20;
 const ENGLISH: &Language = &Language::ENGLISH;
 
 /// Members that commit three proposals a second. The first is down from 30 s to 40 s, and the second
 /// has a slow disk.
-fn metrics(members: usize, range: Range, end_s: u64, quota_bytes: u64) -> Metrics {
+fn metrics(members: usize, range: TimeRange, end_s: u64, quota_bytes: u64) -> Metrics {
     let mut metrics = Metrics { end_s, range, ..Metrics::default() };
     let len = (end_s.min(range.seconds()) / range.step_s()) as usize + 1;
     for index in 0..members {
@@ -27,7 +27,7 @@ fn metrics(members: usize, range: Range, end_s: u64, quota_bytes: u64) -> Metric
                 ..Point::default()
             }),
         };
-        let samples = (0..len).rev().map(|newer| sample(metrics.second_of(newer))).collect();
+        let samples = (0..len).rev().map(|newer| sample(metrics.sample_end_s(newer))).collect();
         let name = format!("controller-{index}");
         metrics.members.push(Series { name, samples, latest: sample(end_s) });
     }
@@ -44,10 +44,10 @@ fn paths<'p>(plot: &'p Plot, class: &str) -> Vec<&'p str> {
 #[test]
 fn text_stays_inside_a_chart_and_never_overlaps() {
     for (members, range, end_s) in [
-        (1, Range::FiveMinutes, 0),
-        (3, Range::FiveMinutes, 75),
-        (5, Range::HalfHour, 2_000),
-        (9, Range::FourHours, 20_000),
+        (1, TimeRange::FiveMinutes, 0),
+        (3, TimeRange::FiveMinutes, 75),
+        (5, TimeRange::HalfHour, 2_000),
+        (9, TimeRange::FourHours, 20_000),
     ] {
         let metrics = metrics(members, range, end_s, 4 * MIB);
         for size in [(200.0, 54.0), (360.0, 110.0), (700.0, 300.0)] {
@@ -68,7 +68,7 @@ fn text_stays_inside_a_chart_and_never_overlaps() {
 
 #[test]
 fn a_member_that_is_down_is_a_gap() {
-    let metrics = metrics(3, Range::FiveMinutes, 75, 0);
+    let metrics = metrics(3, TimeRange::FiveMinutes, 75, 0);
     let plot = plot(&metrics, Chart::Database, 300.0, 100.0, ENGLISH);
     let pieces = |class| paths(&plot, class)[0].matches('M').count();
     assert_eq!((pieces("line series-0"), pieces("line series-1")), (2, 1));
@@ -78,10 +78,10 @@ fn a_member_that_is_down_is_a_gap() {
 
 #[test]
 fn the_commit_rate_is_per_second_in_every_range_and_does_not_span_a_gap() {
-    for range in Range::ALL {
+    for range in TimeRange::ALL {
         assert_eq!(Chart::Committed.summary(&metrics(3, range, 1_003, 0), ENGLISH), "3/s");
     }
-    let metrics = metrics(1, Range::FiveMinutes, 75, 0);
+    let metrics = metrics(1, TimeRange::FiveMinutes, 75, 0);
     let rate = |second| Chart::Committed.readings(&metrics, Some(second), ENGLISH)[0].value;
     assert_eq!([40, 41, 50].map(rate), [None, Some(300), Some(3_000)]);
 }
@@ -94,7 +94,7 @@ fn the_quota_is_drawn_only_when_the_database_is_near_it() {
         (2048 * MIB, 0, "3.0 MiB, quota 2.00 GiB"),
         (0, 0, "3.0 MiB"),
     ] {
-        let metrics = metrics(3, Range::FiveMinutes, 75, quota);
+        let metrics = metrics(3, TimeRange::FiveMinutes, 75, quota);
         let plot = plot(&metrics, Chart::Database, 300.0, 100.0, ENGLISH);
         assert_eq!(paths(&plot, "limit").len(), lines);
         assert_eq!(Chart::Database.summary(&metrics, ENGLISH), summary);
@@ -104,7 +104,7 @@ fn the_quota_is_drawn_only_when_the_database_is_near_it() {
 #[test]
 fn the_fsync_summary_names_a_single_slow_member() {
     let summary =
-        |members| Chart::Fsync.summary(&metrics(members, Range::FiveMinutes, 75, 0), ENGLISH);
+        |members| Chart::Fsync.summary(&metrics(members, TimeRange::FiveMinutes, 75, 0), ENGLISH);
     assert_eq!([summary(1), summary(3)], ["7.9 ms", "900 ms on controller-1"]);
 }
 
@@ -118,21 +118,21 @@ fn firing_alerts_come_first_and_a_critical_alert_hides_its_warning() {
         since_s,
     };
     let alerts = vec![
-        alert(Rule::MembersDown, "m1", 10),
-        alert(Rule::NoLeader, "m2", 15),
-        alert(Rule::NoLeader, "m3", 16),
-        alert(Rule::SlowFsync, "m2", 20),
-        alert(Rule::SlowFsyncCritical, "m2", 30),
+        alert(AlertRule::MembersDown, "m1", 10),
+        alert(AlertRule::NoLeader, "m2", 15),
+        alert(AlertRule::NoLeader, "m3", 16),
+        alert(AlertRule::SlowFsync, "m2", 20),
+        alert(AlertRule::SlowFsyncCritical, "m2", 30),
     ];
     let rows = alerts::rows(&Metrics { end_s: 75, alerts, ..Metrics::default() }, ENGLISH);
     let active = rows.iter().filter(|row| row.state < State::Inactive && !row.is_inhibited);
     let active: Vec<_> = active.map(|it| (it.rule, &it.status[..], it.members.join(" "))).collect();
     let expected = [
-        (Rule::NoLeader, "firing", "m2".into()),
-        (Rule::SlowFsyncCritical, "pending 0:45/10:00", "m2".into()),
-        (Rule::MembersDown, "pending 1:05/20:00", "m1".into()),
+        (AlertRule::NoLeader, "firing", "m2".into()),
+        (AlertRule::SlowFsyncCritical, "pending 0:45/10:00", "m2".into()),
+        (AlertRule::MembersDown, "pending 1:05/20:00", "m1".into()),
     ];
     assert_eq!(active, expected);
     assert_eq!(alerts::summary(&rows, ENGLISH).1, "1 firing, 2 pending");
-    assert_eq!((rows[14].rule, rows[14].state), (Rule::SlowRequests, State::NotEvaluated));
+    assert_eq!((rows[14].rule, rows[14].state), (AlertRule::SlowRequests, State::NotEvaluated));
 }

@@ -1,8 +1,8 @@
 //! Snapshot tests of the diagram and its text alternative in typical situations.
 
-use draw::{Language, Sign, View, draw, words};
+use draw::{Entity, Language, View, draw, wording};
 use expect_test::expect;
-use frame::{Flight, Frame, LinkView, Lock, LogCell, MemberView, MessageKind, Role, Status};
+use frame::{Flight, Frame, LinkTls, LinkView, LogCell, MemberView, MessageKind, Role, Status};
 
 fn entry(index: u64, term: u64) -> LogCell {
     LogCell { index, term, label: "put name=Alice".into() }
@@ -26,7 +26,7 @@ fn member(name: &str, role: Role) -> MemberView {
 }
 
 /// Three members, m1 leads, all agree on entry 5.
-fn calm() -> Frame {
+fn healthy_frame() -> Frame {
     let names = ["m1", "m2", "m3"];
     let mut m1 = member("m1", Role::Leader);
     m1.matches = vec![("m2".into(), 5), ("m3".into(), 5)];
@@ -53,9 +53,9 @@ fn view() -> View {
 }
 
 /// The diagram's groups whose key starts with `key`, as text.
-fn part(frame: &Frame, key: &str) -> String {
+fn format_groups(frame: &Frame, key: &str) -> String {
     let mut scene = draw(frame, &view());
-    scene.groups.retain(|g| g.sign.key().starts_with(key));
+    scene.groups.retain(|g| g.entity.key().starts_with(key));
     scene.to_string()
 }
 
@@ -70,7 +70,7 @@ fn a_leader_is_gold_with_a_crown_and_has_no_election_timer() {
           name | "m1" 285 61
           disc-role | "Leader" 285 75
     "#]]
-    .assert_eq(&part(&calm(), "member-m1"));
+    .assert_eq(&format_groups(&healthy_frame(), "member-m1"));
 }
 
 #[test]
@@ -85,13 +85,13 @@ fn a_follower_shows_its_timer_and_randomised_timeout() {
           name | "m2" 487 270
           disc-role | "Follower" 487 284
     "#]]
-    .assert_eq(&part(&calm(), "member-m2"));
+    .assert_eq(&format_groups(&healthy_frame(), "member-m2"));
 }
 
 /// The texts of a group, each with its class.
 fn labels(frame: &Frame, key: &str) -> Vec<String> {
     let scene = draw(frame, &view());
-    let items = scene.groups.iter().filter(|g| g.sign.key() == key).flat_map(|g| &g.items);
+    let items = scene.groups.iter().filter(|g| g.entity.key() == key).flat_map(|g| &g.items);
     let label = |item: &draw::Item| match &item.shape {
         draw::Shape::Text { text, .. } => Some(format!("{}: {text}", item.class)),
         _ => None,
@@ -101,7 +101,7 @@ fn labels(frame: &Frame, key: &str) -> Vec<String> {
 
 #[test]
 fn log_tails_distinguish_committed_uncommitted_and_conflicting_entries() {
-    let mut frame = calm();
+    let mut frame = healthy_frame();
     frame.held = true;
     for (member, term) in frame.members.iter_mut().zip([3, 2]) {
         member.cells.push(entry(6, term));
@@ -113,12 +113,12 @@ fn log_tails_distinguish_committed_uncommitted_and_conflicting_entries() {
         index earlier: 4, index earlier: 5, index pending: 6, note east: Raft log, note good east: not committed yet
         index earlier: 4, index earlier: 5, index conflict: 6
         index earlier: 4, index earlier: 5"#]].assert_eq(&all.join("\n"));
-    assert!(part(&frame, "details-m3").contains("cell missing"));
+    assert!(format_groups(&frame, "details-m3").contains("cell missing"));
 }
 
 #[test]
 fn messages_are_labelled() {
-    let mut frame = calm();
+    let mut frame = healthy_frame();
     frame.held = true;
     for (kind, entries, rejected, label) in [
         (MessageKind::Append, 1, false, "payload: name=Alice"),
@@ -137,7 +137,7 @@ fn messages_are_labelled() {
 
 #[test]
 fn a_candidate_shows_its_votes_and_a_crashed_member_a_cross() {
-    let mut frame = calm();
+    let mut frame = healthy_frame();
     frame.members[0].status = Status::Crashed;
     frame.members[0].reason = "panicked at 'index out of bounds: the len is 3'".into();
     let candidate = &mut frame.members[1];
@@ -157,7 +157,7 @@ fn a_candidate_shows_its_votes_and_a_crashed_member_a_cross() {
           name | "m2" 487 270
           disc-role | "Candidate" 487 284
     "#]]
-    .assert_eq(&part(&frame, "member-m2"));
+    .assert_eq(&format_groups(&frame, "member-m2"));
     expect![[r#"
         570 x 380
         member-m1 [1] m1 has crashed: panicked at 'index out of bounds: the len is 3'. Last known term 2, commit index 5
@@ -166,13 +166,13 @@ fn a_candidate_shows_its_votes_and_a_crashed_member_a_cross() {
           symbol | M279.2 26.4L290.8 38M290.8 26.4L279.2 38
           name | "m1" 285 61
           disc-role | "Crashed" 285 75
-    "#]].assert_eq(&part(&frame, "member-m1"));
+    "#]].assert_eq(&format_groups(&frame, "member-m1"));
     assert!(labels(&frame, "details-m2").contains(&"note votes: 1 of 3 votes".to_string()));
 }
 
 #[test]
 fn one_cut_direction_is_marked_and_the_other_is_not() {
-    let mut frame = calm();
+    let mut frame = healthy_frame();
     frame.links[0].cut = true;
     expect![[r#"
         570 x 380
@@ -181,14 +181,14 @@ fn one_cut_direction_is_marked_and_the_other_is_not() {
           lane cut | M306.9 86.7Q344.3 125.9 381.6 165.1
           cut-mark | M376.6 160.1L386.6 170.1M386.6 160.1L376.6 170.1M366.2 155.7L374 157.2L373 149.2
     "#]]
-    .assert_eq(&part(&frame, "link-m1-m2"));
+    .assert_eq(&format_groups(&frame, "link-m1-m2"));
     expect![[r#"
         570 x 380
         link-m2-m1 [1] Link from m2 to m1. Click to cut it, or Shift-click to cut only this direction
           hit | M465.1 235.3Q390.3 156.9 315.6 78.4
           lane | M460.7 239.5Q386 161 311.2 82.5
     "#]]
-    .assert_eq(&part(&frame, "link-m2-m1"));
+    .assert_eq(&format_groups(&frame, "link-m2-m1"));
 }
 
 fn flight(lost: bool) -> Flight {
@@ -208,43 +208,43 @@ fn flight(lost: bool) -> Flight {
 }
 
 /// The drawn message's progress along its path, from 0 (sender) to 1 (receiver).
-fn progress(frame: &Frame) -> Option<f64> {
+fn flight_progress(frame: &Frame) -> Option<f64> {
     let at = |time_us: u64| {
         let exact = Frame { time_us, held: true, ..frame.clone() };
-        shape_place(&exact)
+        flight_label_x(&exact)
     };
     let (start, end) = (at(1_998_000)?, at(2_003_000)?);
-    let now = shape_place(frame)?;
+    let now = flight_label_x(frame)?;
     Some((now - start) / (end - start))
 }
 
 /// The x coordinate of the flight's label.
-fn shape_place(frame: &Frame) -> Option<f64> {
+fn flight_label_x(frame: &Frame) -> Option<f64> {
     let scene = draw(frame, &view());
-    let group = scene.groups.into_iter().find(|g| matches!(g.sign, Sign::Flight { .. }))?;
+    let group = scene.groups.into_iter().find(|g| matches!(g.entity, Entity::Flight { .. }))?;
     group.items.iter().find_map(draw::Item::text_box).map(|label| label.left)
 }
 
 #[test]
 fn messages_are_exact_when_paused_and_stretched_at_speed() {
-    let mut frame = calm();
+    let mut frame = healthy_frame();
     frame.flights = vec![flight(false)];
     frame.held = true;
-    let held = progress(&frame).expect("a message under way is drawn");
+    let held = flight_progress(&frame).expect("a message under way is drawn");
     assert!((held - 0.4).abs() < 0.01, "{held}");
     frame.held = false;
     // At real speed, 2 ms into a flight that is stretched to 450 ms.
-    let fast = progress(&frame).expect("a message under way is drawn");
+    let fast = flight_progress(&frame).expect("a message under way is drawn");
     assert!((fast - 2.0 / 450.0).abs() < 0.01, "{fast}");
     // A hundredth of real time shows five milliseconds for half a second: no need to stretch.
     frame.rate_us = 10_000;
-    let slow = progress(&frame).expect("a message under way is drawn");
+    let slow = flight_progress(&frame).expect("a message under way is drawn");
     assert!((slow - 0.4).abs() < 0.05, "{slow}");
 }
 
 #[test]
 fn a_lost_message_ends_in_a_cross() {
-    let mut frame = calm();
+    let mut frame = healthy_frame();
     frame.held = true;
     frame.flights = vec![flight(true)];
     frame.time_us = 2_004_000;
@@ -253,9 +253,9 @@ fn a_lost_message_ends_in_a_cross() {
         flight-9 [0.75] m1 to m2: MsgApp term 2 after index 4 (term 1)
           cut-mark | M380 155L392 167M392 155L380 167
     "#]]
-    .assert_eq(&part(&frame, "flight"));
+    .assert_eq(&format_groups(&frame, "flight"));
     frame.time_us = 2_100_000;
-    assert_eq!(shape_place(&frame), None, "it is gone");
+    assert_eq!(flight_label_x(&frame), None, "it is gone");
 }
 
 #[test]
@@ -263,7 +263,7 @@ fn every_size_keeps_every_member_inside_the_picture() {
     for count in 1..=frame::MEMBERS_MAX {
         for (width, height) in [(320.0, 300.0), (390.0, 460.0), (760.0, 430.0), (1600.0, 900.0)] {
             let view = View { width, height, starting: true, ..View::default() };
-            let scene = draw(&draw::placeholder(count), &view);
+            let scene = draw(&draw::placeholder_frame(count), &view);
             let (width, height) = (scene.width, scene.height);
             for group in scene.groups {
                 for item in group.items {
@@ -281,7 +281,7 @@ fn every_size_keeps_every_member_inside_the_picture() {
 
 #[test]
 fn the_text_alternative_matches_the_diagram() {
-    let mut frame = calm();
+    let mut frame = healthy_frame();
     frame.members[2].status = Status::Crashed;
     frame.members[2].reason = "trap".into();
     frame.members[1].commit = 3;
@@ -294,17 +294,17 @@ fn the_text_alternative_matches_the_diagram() {
         m2 is a follower of m1 (term 2). Commit index 3 (2 behind), applied index 5.
         m3 has crashed: trap. Last known term 2, commit index 5.
         The link from m1 to m2 is cut. The other direction works."#]]
-    .assert_eq(&words::describe(&frame, &Language::default()).join("\n"));
+    .assert_eq(&wording::describe(&frame, &Language::default()).join("\n"));
 }
 
 #[test]
 fn commits_are_announced_only_while_paused() {
-    let before = calm();
-    let mut after = calm();
+    let before = healthy_frame();
+    let mut after = healthy_frame();
     after.members[0].commit = 6;
-    assert_eq!(words::news(&before, &after, &Language::default()), Vec::<String>::new());
+    assert_eq!(wording::announcements(&before, &after, &Language::default()), Vec::<String>::new());
     after.held = true;
-    assert_eq!(words::news(&before, &after, &Language::default()).len(), 1);
+    assert_eq!(wording::announcements(&before, &after, &Language::default()).len(), 1);
 }
 
 #[test]
@@ -315,14 +315,14 @@ fn still_mode_draws_a_quiet_cluster_the_same_in_every_frame() {
             let kind = MessageKind::Heartbeat;
             Flight { id: sent_us, kind, sent_us, arrives_us: sent_us + 5_000, ..flight(false) }
         };
-        let mut frame = Frame { time_us, flights: vec![beat(2), beat(1)], ..calm() };
+        let mut frame = Frame { time_us, flights: vec![beat(2), beat(1)], ..healthy_frame() };
         frame.members[1].election_elapsed_ticks = (time_us / 50_000 % 2) as u32;
         draw(&frame, &View { still, ..view() })
     };
     assert_eq!(at(2_000_000, true), at(2_550_000, true));
     assert_ne!(at(2_000_000, false), at(2_550_000, false));
-    let dots = |scene: draw::Scene| {
-        let beats = scene.groups.into_iter().find(|group| group.sign == Sign::Heartbeats);
+    let dots = |scene: draw::Drawing| {
+        let beats = scene.groups.into_iter().find(|group| group.entity == Entity::Heartbeats);
         beats.map(|group| group.items[0].shape.to_string().matches('M').count())
     };
     assert_eq!([true, false].map(|still| dots(at(2_000_000, still))), [Some(1), Some(2)]);
@@ -330,11 +330,11 @@ fn still_mode_draws_a_quiet_cluster_the_same_in_every_frame() {
 
 #[test]
 fn members_that_refuse_each_others_certificates_have_an_open_lock_between_them() {
-    let mut frame = calm();
+    let mut frame = healthy_frame();
     for (lock, class, count) in [
-        (Lock::None, "lock", 0),
-        (Lock::Closed, "lock bow", 3),
-        (Lock::Broken, "lock broken bow", 3),
+        (LinkTls::None, "lock", 0),
+        (LinkTls::Closed, "lock bow", 3),
+        (LinkTls::Broken, "lock broken bow", 3),
     ] {
         frame.links.iter_mut().for_each(|link| link.lock = lock);
         assert_eq!(draw(&frame, &view()).to_string().matches(class).count(), count, "{lock:?}");

@@ -26,7 +26,7 @@ fn flight(kind: K, from: &str, to: &str, sent_us: u64, arrives_us: u64) -> Fligh
 }
 
 /// A put through the follower m2, as the lab records it. m3's acknowledgement is late.
-fn put() -> Vec<Flight> {
+fn put_flights() -> Vec<Flight> {
     vec![
         flight(K::Heartbeat, "m1", "m2", 900, 5_900),
         flight(K::Call, "client", "m2", 1_000, 6_000),
@@ -43,7 +43,7 @@ fn put() -> Vec<Flight> {
 }
 
 /// m1 leads and all have entry 9, which was put last.
-fn after() -> Frame {
+fn final_frame() -> Frame {
     let names = ["m1", "m2", "m3"];
     let member = |name: &str| MemberView {
         name: name.into(),
@@ -69,18 +69,18 @@ fn after() -> Frame {
 fn replay_of(method: &str, flights: &[Flight]) -> Option<Replay> {
     let (method, outcome) = (method.into(), Outcome::Ok);
     let call = CallView { method, outcome, sent_us: 1_000, took_us: 32_000, ..CallView::default() };
-    Replay::of_call(flights, &call, None, &after())
+    Replay::for_call(flights, &call, None, &final_frame())
 }
 
 /// The frames of a replay, in fine steps.
-fn moments(replay: &Replay) -> Vec<Frame> {
-    (0..=1000).map(|at| replay.frame(f64::from(at) / 1000.0)).collect()
+fn sample_frames(replay: &Replay) -> Vec<Frame> {
+    (0..=1000).map(|at| replay.frame_at(f64::from(at) / 1000.0)).collect()
 }
 
 /// Each step's caption, with the headline and each member's last and commit index in mid-step.
-fn steps(replay: &Replay) -> String {
+fn format_steps(replay: &Replay) -> String {
     let step = |at: u32| {
-        let frame = replay.frame(replay.middle_of_step(f64::from(at) / 100.0));
+        let frame = replay.frame_at(replay.middle_of_step(f64::from(at) / 100.0));
         let caption = replay.caption(&frame, &Language::ENGLISH);
         let logs: Vec<_> = frame.members.iter().map(|m| (m.last_index, m.commit)).collect();
         let headline = headline(&frame, &Language::ENGLISH).text;
@@ -101,8 +101,8 @@ fn outcome(frame: &Frame) -> Outcome {
 
 #[test]
 fn a_write_is_replayed_from_request_to_response() {
-    let replay = replay_of("Put", &put()).expect("a replay");
-    let last = replay.frame(1.0);
+    let replay = replay_of("Put", &put_flights()).expect("a replay");
+    let last = replay.frame_at(1.0);
     let shown: Vec<(K, &str, &str)> =
         last.flights.iter().map(|f| (f.kind, f.from.as_str(), f.to.as_str())).collect();
     let expected = [
@@ -116,7 +116,7 @@ fn a_write_is_replayed_from_request_to_response() {
         (K::Reply, "m2", "client"),
     ];
     assert_eq!(shown, expected);
-    assert_eq!(last.members, after().members, "it ends as things are");
+    assert_eq!(last.members, final_frame().members, "it ends as things are");
     expect![[r#"
         1/6 The client sends a write to m2.
             m1 is the leader (term 2) [(8, 8), (8, 8), (8, 8)]
@@ -131,13 +131,14 @@ fn a_write_is_replayed_from_request_to_response() {
         6/6 m2 applies the entry and answers the client.
             m1 is the leader (term 2) [(9, 9), (9, 9), (9, 8)]
     "#]]
-    .assert_eq(&steps(&replay));
+    .assert_eq(&format_steps(&replay));
 }
 
 #[test]
 fn no_message_is_replayed_before_its_cause_arrives() {
-    let last = replay_of("Put", &put()).expect("a replay").frame(1.0);
-    let recorded = |shown: &Flight| put().into_iter().find(|f| f.id == shown.id).expect("recorded");
+    let last = replay_of("Put", &put_flights()).expect("a replay").frame_at(1.0);
+    let recorded =
+        |shown: &Flight| put_flights().into_iter().find(|f| f.id == shown.id).expect("recorded");
     let mut pairs = 0;
     for effect in &last.flights {
         for cause in last.flights.iter().filter(|cause| cause.to == effect.from) {
@@ -152,7 +153,7 @@ fn no_message_is_replayed_before_its_cause_arrives() {
 
 #[test]
 fn quorum_is_reached_before_the_client_gets_its_ok() {
-    let moments = moments(&replay_of("Put", &put()).expect("a replay"));
+    let moments = sample_frames(&replay_of("Put", &put_flights()).expect("a replay"));
     assert!(has_quorum(&moments[0]), "all agree on the entry before");
     let opens = moments.iter().position(|frame| !has_quorum(frame)).expect("a new entry");
     let closes = opens + moments[opens..].iter().position(has_quorum).expect("a majority");
@@ -185,8 +186,8 @@ fn a_read_replays_the_heartbeats_that_confirm_leadership() {
         4/4 m1 answers with up-to-date data.
             m1 is the leader (term 2) [(9, 9), (9, 9), (9, 9)]
     "#]]
-    .assert_eq(&steps(&replay));
-    let last = replay.frame(1.0);
+    .assert_eq(&format_steps(&replay));
+    let last = replay.frame_at(1.0);
     assert_eq!(last.flights.len(), 5, "{:?}", last.flights);
     assert_eq!(last.flights[0].kind, K::Call);
 }
@@ -201,7 +202,7 @@ fn an_election_is_won_when_a_quorum_has_voted() {
         flight(K::Append, "m2", "m3", 23_000, 28_000),
     ];
     let votes: Vec<Flight> = votes.into_iter().map(|f| Flight { term: 3, ..f }).collect();
-    let mut now = after();
+    let mut now = final_frame();
     now.members[0].status = Status::Stopped;
     for (member, role) in now.members[1..].iter_mut().zip([Role::Leader, Role::Follower]) {
         (member.role, member.term, member.leader) = (role, 3, "m2".into());
@@ -210,7 +211,7 @@ fn an_election_is_won_when_a_quorum_has_voted() {
         member.cells.push(LogCell { index: 10, term: 3, label: "empty".into() });
         member.last_index = 10;
     }
-    let replay = Replay::of_election(&votes, "m2", 3, &now).expect("a replay");
+    let replay = Replay::for_election(&votes, "m2", 3, &now).expect("a replay");
     expect![[r#"
         1/5 m2 times out and asks whether it could win.
             m2 asks for pre-votes [(9, 9), (9, 9), (9, 9)]
@@ -223,14 +224,14 @@ fn an_election_is_won_when_a_quorum_has_voted() {
         5/5 m2 is elected and sends its first entry.
             m2 is the leader (term 3) [(9, 9), (10, 9), (9, 9)]
     "#]]
-    .assert_eq(&steps(&replay));
-    assert_eq!(Replay::of_election(&votes, "m3", 3, &now), None);
+    .assert_eq(&format_steps(&replay));
+    assert_eq!(Replay::for_election(&votes, "m3", 3, &now), None);
 }
 
 #[test]
 fn an_unanswered_call_or_a_status_request_has_no_replay() {
     assert_eq!(replay_of("Put", &[]), None);
-    assert_eq!(replay_of("Put", &put()[..9]), None);
+    assert_eq!(replay_of("Put", &put_flights()[..9]), None);
     let status = [
         flight(K::Call, "client", "m2", 1_000, 6_000),
         flight(K::Reply, "m2", "client", 6_000, 11_000),

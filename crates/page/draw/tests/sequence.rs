@@ -4,13 +4,13 @@ use draw::sequence::elections::{Election, election_after, histogram, percentile}
 use draw::sequence::{Diagram, View, ZOOMS, escape_xml, layout};
 use draw::{Item, Language, Shape};
 use frame::{MessageKind as K, Role};
-use timeline::sequence::{Change, Lane, Message, Partition, Process, Sequence};
+use timeline::sequence::{Lane, Message, Partition, ProcessState, Sequence, StateChange};
 
 const FAULT_US: u64 = 5_000_000;
 const VOTE_US: u64 = 6_405_000;
 
-fn change(time_us: u64, lane: u16, role: Role, term: u64) -> Change {
-    Change { time_us, lane, process: Process::Running, role, term }
+fn change(time_us: u64, lane: u16, role: Role, term: u64) -> StateChange {
+    StateChange { time_us, lane, process: ProcessState::Running, role, term }
 }
 
 /// A put, a partition of the leader m1, and the election of the last member.
@@ -129,7 +129,8 @@ fn a_run_that_has_not_begun_has_an_empty_diagram() {
 #[test]
 fn an_election_has_a_split_vote_only_if_rivals_shared_a_term_that_nobody_won() {
     let mut sequence = failover(3);
-    let won = Election { took_us: 1_420_000, leader: "m3".into(), term: 3, has_split_vote: false };
+    let won =
+        Election { duration_us: 1_420_000, leader: "m3".into(), term: 3, has_split_vote: false };
     assert_eq!(election_after(&sequence, FAULT_US), Some(won));
     sequence.changes.truncate(4);
     sequence.changes.push(change(VOTE_US, 1, Role::Candidate, 3));
@@ -144,9 +145,9 @@ fn an_election_has_a_split_vote_only_if_rivals_shared_a_term_that_nobody_won() {
 fn every_run_has_its_own_dot_and_runs_without_a_leader_count_in_percentiles() {
     for failures in [0, 20, 200] {
         let run = |at: u64| {
-            let took_us = 1_020_000 + at % 9 * 100_000 + at / 190 * 4_000_000;
+            let duration_us = 1_020_000 + at % 9 * 100_000 + at / 190 * 4_000_000;
             (at >= failures).then(|| Election {
-                took_us,
+                duration_us,
                 leader: "m2".into(),
                 term: 3,
                 has_split_vote: false,

@@ -1,34 +1,44 @@
 //! The timeline's layout: lanes, titles, markers and the axis.
 
-use ::timeline::overview::{Mark, MarkKind, Overview, Span};
-use draw::timeline::{Branch, LANES_MAX, Layout, Origin, divergence};
+use ::timeline::overview::{LeaderSpan, Mark, MarkKind, Overview};
+use draw::timeline::{Branch, ForkPoint, LANES_MAX, Layout, last_common_moment};
 use draw::{Item, Language};
-use frame::session::{Log, Moment, Recorded, What};
+use frame::session::{Moment, RecordedInput, SessionInput, SessionLog};
 
 const SECOND_US: u64 = 1_000_000;
 const END_US: u64 = 1800 * SECOND_US;
 
-fn log(lines: &[(u64, &str)]) -> Log {
-    let input = |&(time_s, line): &(u64, &str)| Recorded {
+fn log(lines: &[(u64, &str)]) -> SessionLog {
+    let input = |&(time_s, line): &(u64, &str)| RecordedInput {
         time_us: time_s * SECOND_US,
-        what: What::Exec { host: "client".into(), line: line.into() },
+        what: SessionInput::Exec { host: "client".into(), line: line.into() },
     };
-    Log { inputs: lines.iter().map(input).collect(), end_us: END_US, ..Log::default() }
+    SessionLog {
+        inputs: lines.iter().map(input).collect(),
+        end_us: END_US,
+        ..SessionLog::default()
+    }
 }
 
-fn origin(parent: usize, time_s: u64, inputs: u32) -> Origin {
+fn origin(parent: usize, time_s: u64, inputs: u32) -> ForkPoint {
     Some((parent, Moment { time_us: time_s * SECOND_US, inputs }))
 }
 
 /// A new leader and a fault every three seconds.
-fn eventful() -> Overview {
+fn eventful_overview() -> Overview {
     let times = || (0..600).map(|at| at * 3 * SECOND_US);
-    let span = |from_us| Span { from_us, leader: "m1".into(), term: from_us, has_quorum: true };
+    let span =
+        |from_us| LeaderSpan { from_us, leader: "m1".into(), term: from_us, has_quorum: true };
     let mark = |at_us| Mark { at_us, kind: MarkKind::Fault, text: "m1 killed".into() };
     Overview { spans: times().map(span).collect(), marks: times().map(mark).collect() }
 }
 
-fn layout(all: &[(Log, Origin)], overview: &Overview, current: usize, width: f64) -> Layout {
+fn layout(
+    all: &[(SessionLog, ForkPoint)],
+    overview: &Overview,
+    current: usize,
+    width: f64,
+) -> Layout {
     let mut branches = Vec::new();
     for (name, (log, origin)) in ('A'..).zip(all) {
         let (name, origin) = (name.to_string(), *origin);
@@ -37,7 +47,7 @@ fn layout(all: &[(Log, Origin)], overview: &Overview, current: usize, width: f64
     Layout::new(&branches, current, None, width, &Language::ENGLISH)
 }
 
-fn kill_or_partition() -> Vec<(Log, Origin)> {
+fn kill_or_partition() -> Vec<(SessionLog, ForkPoint)> {
     let put = (5, "etcdctl --command-timeout=2s put name Alice");
     vec![
         (log(&[put, (1791, "lab kill m1")]), None),
@@ -60,18 +70,21 @@ fn branches_are_titled_by_their_first_own_command_and_get_most_of_the_width() {
 
 #[test]
 fn crowded_markers_are_merged_and_clicks_reach_each_of_their_events() {
-    let layout = layout(&[(log(&[]), None)], &eventful(), 0, 300.0);
+    let layout = layout(&[(log(&[]), None)], &eventful_overview(), 0, 300.0);
     assert!(layout.markers.windows(2).all(|pair| pair[1].x - pair[0].x >= 12.0));
     assert!(layout.spans.len() <= 300);
     let mut visited = Vec::new();
     for marker in &layout.markers {
         let mut shown = Moment { time_us: END_US, inputs: 0 };
         for _ in &marker.events {
-            shown = marker.target(shown);
+            shown = marker.seek_target(shown);
             visited.push(shown.time_us);
         }
     }
-    assert_eq!(visited, eventful().marks.iter().map(|mark| mark.at_us).collect::<Vec<_>>());
+    assert_eq!(
+        visited,
+        eventful_overview().marks.iter().map(|mark| mark.at_us).collect::<Vec<_>>()
+    );
 }
 
 #[test]
@@ -80,7 +93,8 @@ fn many_branches_show_the_current_one_and_its_parent_without_overlapping_text() 
     for time_s in 1792..1800 {
         all.push((log(&[(5, "ls"), (time_s, "etcdctl put a-long-key x")]), origin(0, time_s, 1)));
     }
-    let span = Span { leader: "m1".into(), term: 2, has_quorum: true, ..Span::default() };
+    let span =
+        LeaderSpan { leader: "m1".into(), term: 2, has_quorum: true, ..LeaderSpan::default() };
     let overview = Overview { spans: vec![span], ..Overview::default() };
     for (current, width) in (1..all.len()).flat_map(|at| [(at, 260.0), (at, 900.0)]) {
         let layout = layout(&all, &overview, current, width);
@@ -100,6 +114,6 @@ fn many_branches_show_the_current_one_and_its_parent_without_overlapping_text() 
 #[test]
 fn a_fork_before_the_parents_own_origin_shares_only_that_much() {
     let origins = [None, origin(0, 10, 2), origin(1, 4, 1), origin(1, 20, 3)];
-    let shared_s = |one, other| divergence(&origins, one, other).time_us / SECOND_US;
+    let shared_s = |one, other| last_common_moment(&origins, one, other).time_us / SECOND_US;
     assert_eq!([shared_s(0, 2), shared_s(0, 3), shared_s(1, 3), shared_s(2, 3)], [4, 10, 20, 4]);
 }

@@ -30,7 +30,7 @@ struct Splice {
 }
 
 /// One undo step, with the state on its other side.
-struct Change {
+struct UndoStep {
     splices: Vec<Splice>,
     cursor: Pos,
     number: u64,
@@ -50,11 +50,11 @@ pub(crate) struct Buffer {
     pub(crate) pending_lines: Vec<usize>,
     /// Where undo puts the cursor if the next splice starts a change.
     pub(crate) undo_cursor: Pos,
-    open: Option<Change>,
-    undo: Vec<Change>,
-    redo: Vec<Change>,
+    open_step: Option<UndoStep>,
+    undo: Vec<UndoStep>,
+    redo: Vec<UndoStep>,
     /// Identifies the current state in the undo history.
-    number: u64,
+    change_number: u64,
     last_number: u64,
     saved_number: u64,
     version: u64,
@@ -75,7 +75,7 @@ pub(crate) fn join_lines(lines: &[Line]) -> String {
     text
 }
 
-pub(crate) fn size_of(lines: &[Line]) -> usize {
+pub(crate) fn char_count(lines: &[Line]) -> usize {
     lines.iter().map(|line| line.len() + 1).sum()
 }
 
@@ -83,7 +83,7 @@ pub(crate) fn is_blank(c: char) -> bool {
     c == ' ' || c == '\t'
 }
 
-pub(crate) fn is_word(c: char) -> bool {
+pub(crate) fn is_word_char(c: char) -> bool {
     c.is_alphanumeric() || c == '_'
 }
 
@@ -96,17 +96,17 @@ impl Buffer {
     pub(crate) fn new(text: &str) -> Buffer {
         let lines = if text.is_empty() { vec![Line::new()] } else { file_lines(text) };
         Buffer {
-            size: size_of(&lines),
+            size: char_count(&lines),
             lines,
             is_empty: text.is_empty(),
             has_open_end: false,
             marks: Vec::new(),
             pending_lines: Vec::new(),
             undo_cursor: Pos::default(),
-            open: None,
+            open_step: None,
             undo: Vec::new(),
             redo: Vec::new(),
-            number: 0,
+            change_number: 0,
             last_number: 0,
             saved_number: 0,
             version: 0,
@@ -116,7 +116,7 @@ impl Buffer {
     pub(crate) fn with_open_end(text: &str) -> Buffer {
         let mut lines = file_lines(text);
         lines.push(Line::new());
-        Buffer { size: size_of(&lines), lines, has_open_end: true, ..Buffer::new("") }
+        Buffer { size: char_count(&lines), lines, has_open_end: true, ..Buffer::new("") }
     }
 
     pub(crate) fn text(&self) -> String {
@@ -138,7 +138,7 @@ impl Buffer {
         self.size.saturating_add(chars) <= SIZE_MAX
     }
 
-    pub(crate) fn last(&self) -> usize {
+    pub(crate) fn last_line_index(&self) -> usize {
         self.lines.len() - 1
     }
 
@@ -156,12 +156,12 @@ impl Buffer {
     }
 
     /// The position after the last character of a line.
-    pub(crate) fn end_of(&self, line: usize) -> Pos {
+    pub(crate) fn line_end(&self, line: usize) -> Pos {
         Pos::new(line, self.line(line).len())
     }
 
     pub(crate) fn clamp(&self, pos: Pos) -> Pos {
-        let line = pos.line.min(self.last());
+        let line = pos.line.min(self.last_line_index());
         Pos::new(line, pos.col.min(self.line(line).len()))
     }
 
@@ -198,10 +198,10 @@ impl Buffer {
     pub(crate) fn splice(&mut self, first: usize, count: usize, mut lines: Vec<Line>) {
         let first = first.min(self.lines.len());
         let count = count.min(self.lines.len() - first);
-        let mut change = self.open.take().unwrap_or_else(|| {
-            let change = self.state(self.undo_cursor);
+        let mut change = self.open_step.take().unwrap_or_else(|| {
+            let change = self.new_undo_step(self.undo_cursor);
             self.last_number += 1;
-            self.number = self.last_number;
+            self.change_number = self.last_number;
             self.redo.clear();
             change
         });
@@ -209,27 +209,27 @@ impl Buffer {
         if self.is_empty {
             lines.push(Line::new());
         }
-        let undo = self.apply(Splice { first, count, lines });
+        let undo = self.apply_splice(Splice { first, count, lines });
         // Typing changes the same line again and again; its first version is enough.
         let is_covered =
             |last: &Splice| (last.first, last.count, count, undo.count) == (first, 1, 1, 1);
         if !change.splices.last().is_some_and(is_covered) {
             change.splices.push(undo);
         }
-        self.open = Some(change);
+        self.open_step = Some(change);
     }
 
-    fn state(&self, cursor: Pos) -> Change {
-        let (number, is_empty, marks) = (self.number, self.is_empty, self.marks.clone());
-        Change { splices: Vec::new(), cursor, number, is_empty, marks }
+    fn new_undo_step(&self, cursor: Pos) -> UndoStep {
+        let (number, is_empty, marks) = (self.change_number, self.is_empty, self.marks.clone());
+        UndoStep { splices: Vec::new(), cursor, number, is_empty, marks }
     }
 
     /// Returns the inverse.
-    fn apply(&mut self, Splice { first, count, lines }: Splice) -> Splice {
+    fn apply_splice(&mut self, Splice { first, count, lines }: Splice) -> Splice {
         let added = lines.len();
-        self.size += size_of(&lines);
+        self.size += char_count(&lines);
         let old: Vec<Line> = self.lines.splice(first..first + count, lines).collect();
-        self.size -= size_of(&old);
+        self.size -= char_count(&old);
         self.version += 1;
         // Returns false if the line was deleted.
         let adjust = |line: &mut usize| match *line >= first + count {
@@ -247,18 +247,18 @@ impl Buffer {
     }
 
     /// Ends the current undo step.
-    pub(crate) fn commit(&mut self) {
-        self.undo.extend(self.open.take());
+    pub(crate) fn end_undo_step(&mut self) {
+        self.undo.extend(self.open_step.take());
         if self.undo.len() > UNDO_LEVELS {
             self.undo.remove(0);
         }
     }
 
     /// Undoes or redoes one step. Returns the new cursor, chosen as in vim's `u_undoredo`.
-    pub(crate) fn step(&mut self, is_redo: bool) -> Option<Pos> {
-        self.commit();
+    pub(crate) fn undo_or_redo(&mut self, is_redo: bool) -> Option<Pos> {
+        self.end_undo_step();
         let change = if is_redo { self.redo.pop() } else { self.undo.pop() }?;
-        let mut inverse = self.state(change.cursor);
+        let mut inverse = self.new_undo_step(change.cursor);
         let mut top: Option<usize> = None;
         let total = change.splices.len();
         for (index, splice) in change.splices.into_iter().rev().enumerate() {
@@ -274,9 +274,9 @@ impl Buffer {
                     top = Some(first);
                 }
             }
-            inverse.splices.push(self.apply(splice));
+            inverse.splices.push(self.apply_splice(splice));
         }
-        (self.number, self.is_empty) = (change.number, change.is_empty);
+        (self.change_number, self.is_empty) = (change.number, change.is_empty);
         for (name, pos) in change.marks.into_iter().filter(|(name, _)| name.is_alphabetic()) {
             self.set_mark(name, pos);
         }
@@ -284,7 +284,7 @@ impl Buffer {
         let line = top.unwrap_or(change.cursor.line);
         Some(self.clamp(match line == change.cursor.line || line == change.cursor.line + 1 {
             true => change.cursor,
-            false => Pos::new(line, indent_len(self.line(line.min(self.last())))),
+            false => Pos::new(line, indent_len(self.line(line.min(self.last_line_index())))),
         }))
     }
 
@@ -292,15 +292,15 @@ impl Buffer {
         self.version
     }
 
-    pub(crate) fn number(&self) -> u64 {
-        self.number
+    pub(crate) fn change_number(&self) -> u64 {
+        self.change_number
     }
 
     pub(crate) fn is_modified(&self) -> bool {
-        self.number != self.saved_number
+        self.change_number != self.saved_number
     }
 
-    /// Records that the state with that [`Buffer::number`] is in the file.
+    /// Records that the state with that [`Buffer::change_number`] is in the file.
     pub(crate) fn set_saved(&mut self, number: u64) {
         self.saved_number = number;
     }

@@ -54,7 +54,7 @@ impl Key {
         let mut keys = Vec::new();
         while let Some(first) = text.chars().next() {
             let named = text.strip_prefix('<').and_then(|rest| rest.split_once('>'));
-            let named = named.and_then(|(name, rest)| Some((Key::named(name)?, rest)));
+            let named = named.and_then(|(name, rest)| Some((Key::from_name(name)?, rest)));
             let (key, rest) = named.unwrap_or((Key::Char(first), &text[first.len_utf8()..]));
             keys.push(key);
             text = rest;
@@ -62,7 +62,7 @@ impl Key {
         keys
     }
 
-    fn named(name: &str) -> Option<Key> {
+    fn from_name(name: &str) -> Option<Key> {
         match name.as_bytes() {
             [b'C', b'-', key] => Some(Key::Ctrl(char::from(*key))),
             [b'M', b'-', key] => Some(Key::Alt(char::from(*key))),

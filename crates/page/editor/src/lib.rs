@@ -27,7 +27,7 @@ use window::Window;
 /// Something that the editor needs from its process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// Must be answered with [`Editor::reply`]. Keys are queued until then.
+    /// Must be answered with [`Editor::handle_reply`]. Keys are queued until then.
     Request(Request),
     Close,
 }
@@ -50,7 +50,7 @@ trait Program {
     fn mode(&self) -> Mode;
     fn press(&mut self, key: Key);
     fn paste(&mut self, text: &str);
-    fn reply(&mut self, reply: Reply);
+    fn handle_reply(&mut self, reply: Reply);
     fn take_effect(&mut self) -> Option<Effect>;
     /// Leaves any mode, prompt or selection.
     fn cancel(&mut self);
@@ -89,37 +89,37 @@ impl Editor {
         let mut editor =
             Editor { program, typeahead, effects, is_waiting: false, is_closed: false };
         editor.resize(80, 24);
-        editor.run();
+        editor.process_typeahead();
         editor
     }
 
     pub fn press(&mut self, key: Key) {
         self.typeahead.push_back(Input::Key(key));
-        self.run();
+        self.process_typeahead();
     }
 
     /// Inserts text verbatim, like a terminal's bracketed paste.
     pub fn paste(&mut self, text: &str) {
         let text = text.replace("\r\n", "\n").replace('\0', "");
         self.typeahead.push_back(Input::Paste(text));
-        self.run();
+        self.process_typeahead();
     }
 
     /// Writes the file, and closes unless that fails.
     pub fn save_and_close(&mut self) {
         self.typeahead.push_back(Input::SaveAndClose);
-        self.run();
+        self.process_typeahead();
     }
 
     /// Answers the pending [`Effect::Request`].
-    pub fn reply(&mut self, reply: Reply) {
+    pub fn handle_reply(&mut self, reply: Reply) {
         if std::mem::take(&mut self.is_waiting) {
-            self.program.reply(reply);
-            self.run();
+            self.program.handle_reply(reply);
+            self.process_typeahead();
         }
     }
 
-    fn run(&mut self) {
+    fn process_typeahead(&mut self) {
         while !self.is_waiting && !self.is_closed {
             if let Some(effect) = self.program.take_effect() {
                 self.is_closed = effect == Effect::Close;
@@ -133,9 +133,9 @@ impl Editor {
                 Some(Input::SaveAndClose) => self.program.save_and_close(),
                 None => break,
             }
-            self.program.window_mut().show_cursor();
+            self.program.window_mut().scroll_to_cursor();
         }
-        self.program.window_mut().show_cursor();
+        self.program.window_mut().scroll_to_cursor();
     }
 
     pub fn take_effects(&mut self) -> Vec<Effect> {
@@ -152,9 +152,9 @@ impl Editor {
         self.program.cancel();
         let window = self.program.window_mut();
         window.buffer.set_text(text);
-        window.buffer.commit();
+        window.buffer.end_undo_step();
         self.program.move_to(Pos::default(), false);
-        self.program.window_mut().show_cursor();
+        self.program.window_mut().scroll_to_cursor();
     }
 
     /// The text as it would be written.
@@ -198,11 +198,11 @@ impl Editor {
         let window = self.program.window_mut();
         window.width = columns.clamp(20, 1000);
         window.height = rows.saturating_sub(above + below).clamp(1, 1000);
-        window.show_cursor();
+        window.scroll_to_cursor();
     }
 
     /// Moves the cursor to a cell of the screen, for a mouse click or, with `select`, a drag.
-    pub fn point(&mut self, column: usize, row: usize, select: bool) {
+    pub fn move_to_cell(&mut self, column: usize, row: usize, select: bool) {
         let row = row.saturating_sub(self.program.margins().0);
         let pos = self.program.window().pos_at(column, row);
         if self.mode() != Mode::Prompt {
@@ -228,6 +228,6 @@ impl Editor {
 }
 
 /// `1 line` or `2 lines`.
-fn plural(count: usize, noun: &str) -> String {
+fn format_count(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

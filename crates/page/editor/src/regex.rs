@@ -3,7 +3,7 @@
 //! Supported: `. * ^ $ [] \+ \= \? \{n,m} \{-} \( \) \%( \| \< \> \1 \zs \ze`, the character
 //! classes, and `\c \C \v \V \m`. Anything else is an error, never a literal.
 
-use crate::buffer::{is_blank, is_word};
+use crate::buffer::{is_blank, is_word_char};
 use regex_backtrack::{Class, Matcher, Op, alternate, capture, repeat};
 use std::cell::Cell;
 
@@ -36,7 +36,7 @@ impl Match {
 }
 
 fn in_word(c: Option<&char>) -> bool {
-    c.copied().is_some_and(is_word)
+    c.copied().is_some_and(is_word_char)
 }
 
 const CLASSES: [(char, &str, Class); 11] = [
@@ -73,7 +73,7 @@ struct Parser<'a> {
 const MAGIC: &str = ".*[^$~";
 const VERY_MAGIC: &str = ".*[^$~()|+=?{<>@%&";
 
-fn unsupported(item: &str) -> String {
+fn unsupported_error(item: &str) -> String {
     format!("{item} in a pattern: not in this lab")
 }
 
@@ -107,27 +107,27 @@ impl Parser<'_> {
         matches!(self.peek().0, Token::End | Token::Special('|' | ')'))
     }
 
-    fn alternatives(&mut self, depth: usize) -> Result<Vec<Op>, String> {
+    fn parse_alternatives(&mut self, depth: usize) -> Result<Vec<Op>, String> {
         if depth > NESTING_MAX {
             return Err("E339: Pattern too long".into());
         }
         let mut ops = Vec::new();
         while !self.is_branch_end() {
-            let atom = self.atom(ops.is_empty(), depth)?;
+            let atom = self.parse_atom(ops.is_empty(), depth)?;
             let is_anchor = matches!(atom[..], [] | [Op::Start]);
-            ops.extend(if is_anchor { atom } else { self.repeated(atom)? });
+            ops.extend(if is_anchor { atom } else { self.parse_quantifier(atom)? });
             if ops.len() > PROGRAM_MAX {
                 return Err("E339: Pattern too long".into());
             }
         }
         if self.peek().0 == Token::Special('|') {
             self.next();
-            ops = alternate(ops, self.alternatives(depth + 1)?);
+            ops = alternate(ops, self.parse_alternatives(depth + 1)?);
         }
         Ok(ops)
     }
 
-    fn atom(&mut self, is_first: bool, depth: usize) -> Result<Vec<Op>, String> {
+    fn parse_atom(&mut self, is_first: bool, depth: usize) -> Result<Vec<Op>, String> {
         let class =
             |class: Class, is_negated| Op::Set { ranges: vec![], classes: vec![class], is_negated };
         let c = match self.next() {
@@ -145,16 +145,19 @@ impl Parser<'_> {
             't' => Op::Char('\t'),
             'r' => Op::Char('\r'),
             'e' => Op::Char('\x1b'),
-            '[' => self.set().unwrap_or(Op::Char('[')),
+            '[' => self.parse_set().unwrap_or(Op::Char('[')),
             '(' if self.groups == 9 => return Err("E872: (NFA regexp) Too many '('".into()),
             '(' => {
                 self.groups += 1;
                 let slot = 2 * self.groups;
-                return Ok(
-                    [vec![Op::Save(slot)], self.group(depth)?, vec![Op::Save(slot + 1)]].concat()
-                );
+                return Ok([
+                    vec![Op::Save(slot)],
+                    self.parse_group(depth)?,
+                    vec![Op::Save(slot + 1)],
+                ]
+                .concat());
             }
-            '%' if self.eat('(') => return self.group(depth),
+            '%' if self.eat('(') => return self.parse_group(depth),
             'z' if self.eat('s') => Op::Save(0),
             'z' if self.eat('e') => Op::Save(1),
             '1'..='9' => {
@@ -172,18 +175,18 @@ impl Parser<'_> {
             '+' | '=' | '?' | '{' => return Err(format!("E866: (NFA regexp) Misplaced {c}")),
             _ => match CLASSES.iter().find(|(name, ..)| *name == c.to_ascii_lowercase()) {
                 Some((_, _, test)) => class(*test, c.is_ascii_uppercase()),
-                None => return Err(unsupported(&format!("\\{c}"))),
+                None => return Err(unsupported_error(&format!("\\{c}"))),
             },
         }])
     }
 
-    fn group(&mut self, depth: usize) -> Result<Vec<Op>, String> {
-        let ops = self.alternatives(depth + 1)?;
+    fn parse_group(&mut self, depth: usize) -> Result<Vec<Op>, String> {
+        let ops = self.parse_alternatives(depth + 1)?;
         if self.next() == Token::End { Err("E54: Unmatched \\(".into()) } else { Ok(ops) }
     }
 
     /// Parses the rest of `[...]`. Without a closing bracket it is not a set.
-    fn set(&mut self) -> Option<Op> {
+    fn parse_set(&mut self) -> Option<Op> {
         let is_negated = self.rest.first() == Some(&'^');
         let mut rest = &self.rest[usize::from(is_negated)..];
         let (mut ranges, mut classes) = (Vec::new(), Vec::new());
@@ -217,14 +220,14 @@ impl Parser<'_> {
         Some(Op::Set { ranges, classes, is_negated })
     }
 
-    fn number(&mut self) -> Option<usize> {
+    fn parse_number(&mut self) -> Option<usize> {
         let digits: String = self.rest.iter().take_while(|c| c.is_ascii_digit()).collect();
         self.rest = &self.rest[digits.len()..];
         digits.parse().ok()
     }
 
     /// Applies the quantifier after an atom, if there is one.
-    fn repeated(&mut self, atom: Vec<Op>) -> Result<Vec<Op>, String> {
+    fn parse_quantifier(&mut self, atom: Vec<Op>) -> Result<Vec<Op>, String> {
         let Token::Special(c @ ('*' | '+' | '=' | '?' | '{')) = self.peek().0 else {
             return Ok(atom);
         };
@@ -234,8 +237,8 @@ impl Parser<'_> {
             '*' => (0, None),
             '+' => (1, None),
             '{' => {
-                let min = self.number();
-                let max = if self.eat(',') { self.number() } else { min };
+                let min = self.parse_number();
+                let max = if self.eat(',') { self.parse_number() } else { min };
                 self.eat('\\');
                 if !self.eat('}') {
                     return Err("E554: Syntax error in \\{...}".into());
@@ -257,7 +260,7 @@ impl Regex {
     pub(crate) fn new(pattern: &str, ignores_case: bool) -> Result<Regex, String> {
         let chars: Vec<char> = pattern.chars().collect();
         let mut parser = Parser { rest: &chars, magic: MAGIC, groups: 0, slots: 20, ignores_case };
-        let program = parser.alternatives(0)?;
+        let program = parser.parse_alternatives(0)?;
         if !parser.rest.is_empty() {
             return Err("E55: Unmatched \\)".into());
         }
@@ -271,7 +274,7 @@ impl Regex {
     }
 
     /// Fails if matching was abandoned, in which case missing matches mean nothing.
-    pub(crate) fn check_limit(&self) -> Result<(), String> {
+    pub(crate) fn check_step_limit(&self) -> Result<(), String> {
         match self.steps.get() > STEPS_MAX {
             true => Err("E363: Pattern uses more memory than 'maxmempattern'".into()),
             false => Ok(()),

@@ -49,7 +49,7 @@ pub struct Screen {
 }
 
 /// The number of cells that a printable character takes.
-pub(crate) fn cells(c: char) -> usize {
+pub(crate) fn cell_width(c: char) -> usize {
     match u32::from(c) {
         0x300..=0x36f | 0x200b..=0x200d | 0xfe00..=0xfe0f => 0,
         0x1100..=0x115f | 0x2e80..=0xa4cf | 0xac00..=0xd7a3 | 0xf900..=0xfaff => 2,
@@ -59,9 +59,9 @@ pub(crate) fn cells(c: char) -> usize {
 }
 
 impl Row {
-    pub(crate) fn of(text: &str, style: Style) -> Row {
+    pub(crate) fn from_text(text: &str, style: Style) -> Row {
         let mut row = Row::default();
-        row.add(text, style);
+        row.push_str(text, style);
         row
     }
 
@@ -75,20 +75,20 @@ impl Row {
 
     pub(crate) fn push(&mut self, c: char, style: Style, highlight: Highlight) {
         let c = if c.is_control() { ' ' } else { c };
-        self.width += cells(c);
+        self.width += cell_width(c);
         match self.spans.last_mut() {
             Some(last) if (last.style, last.highlight) == (style, highlight) => last.text.push(c),
             _ => self.spans.push(Span { text: c.into(), style, highlight }),
         }
     }
 
-    pub(crate) fn add(&mut self, text: &str, style: Style) {
+    pub(crate) fn push_str(&mut self, text: &str, style: Style) {
         text.chars().for_each(|c| self.push(c, style, Highlight::None));
     }
 
     /// Adds spaces up to that column.
     pub(crate) fn pad(&mut self, column: usize, style: Style) {
-        self.add(&" ".repeat(column.saturating_sub(self.width)), style);
+        self.push_str(&" ".repeat(column.saturating_sub(self.width)), style);
     }
 }
 
@@ -96,7 +96,7 @@ impl Row {
 pub(crate) fn wrap(text: &str, style: Style, cursor: Option<usize>, width: usize) -> Vec<Row> {
     let (mut rows, mut row) = (Vec::new(), Row::default());
     for (at, c) in text.chars().chain(cursor.map(|_| ' ')).enumerate() {
-        if row.width + cells(c) > width {
+        if row.width + cell_width(c) > width {
             rows.push(std::mem::take(&mut row));
         }
         row.push(c, style, if cursor == Some(at) { Highlight::Cursor } else { Highlight::None });
@@ -107,14 +107,14 @@ pub(crate) fn wrap(text: &str, style: Style, cursor: Option<usize>, width: usize
 
 /// The text typed at a prompt.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Field {
+pub(crate) struct PromptField {
     pub(crate) chars: Vec<char>,
     pub(crate) cursor: usize,
 }
 
-impl Field {
-    pub(crate) fn new(text: &str) -> Field {
-        Field { chars: text.chars().collect(), cursor: text.chars().count() }
+impl PromptField {
+    pub(crate) fn new(text: &str) -> PromptField {
+        PromptField { chars: text.chars().collect(), cursor: text.chars().count() }
     }
 
     pub(crate) fn text(&self) -> String {

@@ -11,25 +11,25 @@ pub(crate) enum Syntax {
 }
 
 impl Syntax {
-    pub(crate) fn of(name: &str, text: &str) -> Syntax {
+    pub(crate) fn detect(name: &str, text: &str) -> Syntax {
         let is_yaml = name.ends_with(".yaml") || name.ends_with(".yml");
         if is_yaml || text.starts_with("apiVersion:") { Syntax::Yaml } else { Syntax::Comments }
     }
 
     /// The style of each character.
-    pub(crate) fn styles(self, line: &[char]) -> Vec<Style> {
+    pub(crate) fn highlight_line(self, line: &[char]) -> Vec<Style> {
         let mut styles = vec![Style::Plain; line.len()];
         let start = indent_len(line);
         if self != Syntax::Off && line.get(start) == Some(&'#') {
             styles[start..].fill(Style::Comment);
         } else if self == Syntax::Yaml {
-            yaml(line, start, &mut styles);
+            highlight_yaml(line, start, &mut styles);
         }
         styles
     }
 }
 
-fn yaml(line: &[char], mut start: usize, styles: &mut [Style]) {
+fn highlight_yaml(line: &[char], mut start: usize, styles: &mut [Style]) {
     let is_indicator = |at: usize, c: char| {
         line.get(at) == Some(&c) && line.get(at + 1).is_none_or(|next| is_blank(*next))
     };

@@ -2,14 +2,14 @@
 
 use crate::buffer::{Buffer, Pos};
 use crate::regex::Regex;
-use crate::screen::{Highlight, Row, Style, cells};
+use crate::screen::{Highlight, Row, Style, cell_width};
 use crate::syntax::Syntax;
 
 pub(crate) struct Window {
     pub(crate) buffer: Buffer,
     pub(crate) cursor: Pos,
     /// The screen column that vertical moves aim for. `usize::MAX` is the end of the line.
-    pub(crate) goal: usize,
+    pub(crate) goal_column: usize,
     /// The first line on the screen.
     pub(crate) top: usize,
     /// `scrolloff` does not apply while the cursor stays on this line.
@@ -39,7 +39,7 @@ impl Window {
         Window {
             buffer: Buffer::new(text),
             cursor: Pos::default(),
-            goal: 0,
+            goal_column: 0,
             top: 0,
             pinned: None,
             width: 80,
@@ -49,12 +49,12 @@ impl Window {
             number: false,
             relative_number: false,
             list: false,
-            syntax: Syntax::of(name, text),
+            syntax: Syntax::detect(name, text),
         }
     }
 
     /// The cursor's line.
-    pub(crate) fn line(&self) -> &[char] {
+    pub(crate) fn cursor_line(&self) -> &[char] {
         self.buffer.line(self.cursor.line)
     }
 
@@ -63,7 +63,7 @@ impl Window {
         match c {
             '\t' if !self.list => self.tabstop - column % self.tabstop,
             _ if c.is_ascii_control() => 2,
-            _ => cells(c),
+            _ => cell_width(c),
         }
     }
 
@@ -78,7 +78,7 @@ impl Window {
     }
 
     /// The position that covers a screen column, or the end of the line.
-    pub(crate) fn at_column(&self, line: usize, column: usize) -> Pos {
+    pub(crate) fn pos_at_column(&self, line: usize, column: usize) -> Pos {
         let mut end = 0;
         let before = self.buffer.line(line).iter().take_while(|c| {
             end += self.char_width(**c, end);
@@ -87,71 +87,71 @@ impl Window {
         Pos::new(line, before.count())
     }
 
-    fn gutter(&self) -> usize {
-        let digits = (self.buffer.last() + 1).ilog10() as usize + 1;
+    fn gutter_width(&self) -> usize {
+        let digits = (self.buffer.last_line_index() + 1).ilog10() as usize + 1;
         if self.number || self.relative_number { digits.max(3) + 1 } else { 0 }
     }
 
     /// The width of the window without the line numbers.
     pub(crate) fn text_columns(&self) -> usize {
-        self.width - self.gutter()
+        self.width - self.gutter_width()
     }
 
-    fn rows_of(&self, line: usize) -> usize {
+    fn line_height(&self, line: usize) -> usize {
         let text = self.buffer.line(line);
-        let has_end_cell = self.list || self.cursor == self.buffer.end_of(line);
+        let has_end_cell = self.list || self.cursor == self.buffer.line_end(line);
         let width = self.text_width(text) + usize::from(has_end_cell);
         width.div_ceil(self.text_columns()).max(1)
     }
 
     /// The first line of `rows` rows that end with the line `last`.
-    pub(crate) fn top_for(&self, last: usize, rows: usize) -> usize {
+    pub(crate) fn top_line_for(&self, last: usize, rows: usize) -> usize {
         let mut used = 0;
         let fitting = (0..=last).rev().take_while(|line| {
-            used += self.rows_of(*line);
+            used += self.line_height(*line);
             used <= rows
         });
         fitting.last().unwrap_or(last)
     }
 
     /// The last line that is completely on the screen.
-    pub(crate) fn bottom(&self) -> usize {
+    pub(crate) fn bottom_line(&self) -> usize {
         let mut used = 0;
-        let fitting = (self.top..=self.buffer.last()).take_while(|line| {
-            used += self.rows_of(*line);
+        let fitting = (self.top..=self.buffer.last_line_index()).take_while(|line| {
+            used += self.line_height(*line);
             used <= self.height
         });
         fitting.last().unwrap_or(self.top)
     }
 
-    fn margin(&self) -> usize {
+    fn scroll_margin(&self) -> usize {
         self.scrolloff.min((self.height - 1) / 2)
     }
 
     /// The first and last line where the cursor can be without scrolling.
     pub(crate) fn cursor_range(&self) -> (usize, usize) {
-        let (bottom, last) = (self.bottom(), self.buffer.last());
-        let first = if self.top == 0 { 0 } else { (self.top + self.margin()).min(bottom) };
-        let end = if bottom >= last { last } else { bottom.saturating_sub(self.margin()) };
+        let (bottom, last) = (self.bottom_line(), self.buffer.last_line_index());
+        let first = if self.top == 0 { 0 } else { (self.top + self.scroll_margin()).min(bottom) };
+        let end = if bottom >= last { last } else { bottom.saturating_sub(self.scroll_margin()) };
         (first.min(last), end.max(first).min(last))
     }
 
-    pub(crate) fn centre(&mut self) {
-        self.top = self.top_for(self.cursor.line, self.height.div_ceil(2));
+    pub(crate) fn centre_cursor(&mut self) {
+        self.top = self.top_line_for(self.cursor.line, self.height.div_ceil(2));
     }
 
     /// Scrolls the cursor into view. After a long jump it is centred.
-    pub(crate) fn show_cursor(&mut self) {
+    pub(crate) fn scroll_to_cursor(&mut self) {
         self.cursor = self.buffer.clamp(self.cursor);
-        let (line, last) = (self.cursor.line, self.buffer.last());
+        let (line, last) = (self.cursor.line, self.buffer.last_line_index());
         self.pinned = self.pinned.filter(|pinned| *pinned == line);
-        let margin = if self.pinned.is_some() { 0 } else { self.margin() };
+        let margin = if self.pinned.is_some() { 0 } else { self.scroll_margin() };
         let highest = line.saturating_sub(margin);
-        let lowest = self.top_for((line + margin).min(last), self.height).min(line);
+        let lowest = self.top_line_for((line + margin).min(last), self.height).min(line);
         let top = self.top.min(highest).max(lowest);
         if top.abs_diff(self.top) > self.height / 2 {
-            self.centre();
-            self.top = self.top.min(self.top_for(last, self.height));
+            self.centre_cursor();
+            self.top = self.top.min(self.top_line_for(last, self.height));
         } else {
             self.top = top;
         }
@@ -159,11 +159,11 @@ impl Window {
 
     /// Scrolls, and returns the position nearest to the cursor that is then on the screen.
     pub(crate) fn scroll(&mut self, lines: isize) -> Pos {
-        self.top = self.top.saturating_add_signed(lines).min(self.buffer.last());
+        self.top = self.top.saturating_add_signed(lines).min(self.buffer.last_line_index());
         let (first, last) = self.cursor_range();
         match self.cursor.line.clamp(first, last) {
             line if line == self.cursor.line => self.cursor,
-            line => self.at_column(line, self.goal),
+            line => self.pos_at_column(line, self.goal_column),
         }
     }
 
@@ -176,31 +176,31 @@ impl Window {
     /// The position shown in a cell of the window.
     pub(crate) fn pos_at(&self, column: usize, row: usize) -> Pos {
         let (mut line, mut row) = (self.top, row.min(self.height - 1) + self.skipped_rows());
-        while line < self.buffer.last() && row >= self.rows_of(line) {
-            row -= self.rows_of(line);
+        while line < self.buffer.last_line_index() && row >= self.line_height(line) {
+            row -= self.line_height(line);
             line += 1;
         }
-        let gutter = self.gutter();
-        self.at_column(line, row * self.text_columns() + column.saturating_sub(gutter))
+        let gutter = self.gutter_width();
+        self.pos_at_column(line, row * self.text_columns() + column.saturating_sub(gutter))
     }
 
     /// Exactly `height` rows. Lines outside the window are not looked at.
-    pub(crate) fn rows(&self, overlay: &Overlay) -> Vec<Row> {
+    pub(crate) fn draw_rows(&self, overlay: &Overlay) -> Vec<Row> {
         let (mut rows, skipped) = (Vec::new(), self.skipped_rows());
-        for line in self.top..=self.buffer.last() {
+        for line in self.top..=self.buffer.last_line_index() {
             if rows.len() >= skipped + self.height {
                 break;
             }
             self.draw_line(line, overlay, &mut rows, skipped + self.height);
         }
         rows.drain(..skipped.min(rows.len()));
-        rows.resize(self.height, Row::of(overlay.filler, Style::Muted));
+        rows.resize(self.height, Row::from_text(overlay.filler, Style::Muted));
         rows
     }
 
     fn draw_line(&self, line: usize, overlay: &Overlay, rows: &mut Vec<Row>, rows_max: usize) {
-        let (text, gutter) = (self.buffer.line(line), self.gutter());
-        let styles = self.syntax.styles(text);
+        let (text, gutter) = (self.buffer.line(line), self.gutter_width());
+        let styles = self.syntax.highlight_line(text);
         let mut highlights = vec![Highlight::None; text.len() + 1];
         for found in overlay.matches.map(|regex| regex.find_all(text)).unwrap_or_default() {
             highlights[found.start..found.end].fill(Highlight::Match);
@@ -213,7 +213,7 @@ impl Window {
         if gutter > 0 {
             let is_absolute = !self.relative_number || self.number && line == self.cursor.line;
             let number = if is_absolute { line + 1 } else { line.abs_diff(self.cursor.line) };
-            row.add(&format!("{number:>0$} ", gutter - 1), Style::Muted);
+            row.push_str(&format!("{number:>0$} ", gutter - 1), Style::Muted);
         }
         let mut column = 0;
         for (col, highlight) in highlights.into_iter().enumerate() {
@@ -234,14 +234,14 @@ impl Window {
                 None => break,
             };
             for (index, c) in shown.chars().enumerate() {
-                if row.width() + cells(c) > self.width {
+                if row.width() + cell_width(c) > self.width {
                     rows.push(std::mem::take(&mut row));
                     if rows.len() >= rows_max {
                         return;
                     }
                     row.pad(gutter, Style::Muted);
                 }
-                column += cells(c);
+                column += cell_width(c);
                 row.push(
                     c,
                     style,

@@ -4,7 +4,7 @@ use crate::{launch, rows, status, type_keys, vi};
 use editor::{Editor, Effect};
 use session_input::editor::{Launch, Reply, Request, WriteMode};
 
-fn write(name: &str, text: &str, mode: WriteMode) -> Vec<Effect> {
+fn write_effects(name: &str, text: &str, mode: WriteMode) -> Vec<Effect> {
     vec![Effect::Request(Request::Write { name: name.into(), text: text.into(), mode })]
 }
 
@@ -13,12 +13,12 @@ fn a_write_keeps_the_editor_open_and_later_keys_wait_for_it() {
     let mut editor = vi("one\ntwo\n");
     assert_eq!(status(&editor), "\"f\" 2L, 8B");
     type_keys(&mut editor, "x:w<CR>");
-    assert_eq!(editor.take_effects(), write("f", "ne\ntwo\n", WriteMode::Overwrite));
-    editor.reply(Reply::Done);
+    assert_eq!(editor.take_effects(), write_effects("f", "ne\ntwo\n", WriteMode::Overwrite));
+    editor.handle_reply(Reply::Done);
     assert_eq!((status(&editor).as_str(), editor.is_modified()), ("\"f\" 2L, 7B written", false));
     type_keys(&mut editor, "u:w<CR>:q<CR>");
-    assert_eq!(editor.take_effects(), write("f", "one\ntwo\n", WriteMode::Overwrite));
-    editor.reply(Reply::Done);
+    assert_eq!(editor.take_effects(), write_effects("f", "one\ntwo\n", WriteMode::Overwrite));
+    editor.handle_reply(Reply::Done);
     assert_eq!(editor.take_effects(), [Effect::Close]);
 }
 
@@ -40,7 +40,7 @@ fn each_way_to_quit_writes_only_if_vim_does() {
     ] {
         let mut editor = vi("one\n");
         type_keys(&mut editor, keys);
-        editor.reply(Reply::Done);
+        editor.handle_reply(Reply::Done);
         assert_eq!(editor.take_effects()[requests..], [Effect::Close], "{keys}");
     }
 }
@@ -54,12 +54,12 @@ fn a_failed_write_shows_the_error_and_keeps_the_text() {
     type_keys(&mut editor, ":wq<CR>");
     assert_eq!(status(&editor), "E45: 'readonly' option is set (add ! to override)");
     type_keys(&mut editor, ":wq!<CR>");
-    assert_eq!(editor.take_effects(), write("f", "ne\n", WriteMode::Force));
-    editor.reply(Reply::Error("Permission denied".into()));
+    assert_eq!(editor.take_effects(), write_effects("f", "ne\n", WriteMode::Force));
+    editor.handle_reply(Reply::Error("Permission denied".into()));
     assert_eq!(status(&editor), "\"f\" E212: Can't open file for writing");
     type_keys(&mut editor, ":w /tmp/%<CR>");
-    assert_eq!(editor.take_effects(), write("/tmp/f", "ne\n", WriteMode::Create));
-    editor.reply(Reply::Created);
+    assert_eq!(editor.take_effects(), write_effects("/tmp/f", "ne\n", WriteMode::Create));
+    editor.handle_reply(Reply::Created);
     assert_eq!(status(&editor), "\"/tmp/f\" [New] 1L, 3B written");
     assert!(editor.is_modified());
 }
@@ -68,9 +68,9 @@ fn a_failed_write_shows_the_error_and_keeps_the_text() {
 fn files_are_reloaded_and_read_from_the_machine() {
     let mut editor = vi("one\n");
     type_keys(&mut editor, "x:e!<CR>:r other<CR>");
-    editor.reply(Reply::Text("changed\n".into()));
+    editor.handle_reply(Reply::Text("changed\n".into()));
     assert!(!editor.is_modified());
-    editor.reply(Reply::Text("more\n".into()));
+    editor.handle_reply(Reply::Text("more\n".into()));
     assert_eq!(editor.text(), "changed\nmore\n");
 }
 

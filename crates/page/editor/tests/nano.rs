@@ -40,10 +40,10 @@ fn exit_asks_before_it_saves_and_stays_open_if_the_write_fails() {
     let write =
         Request::Write { name: "f".into(), text: "three two\n".into(), mode: WriteMode::Overwrite };
     assert_eq!(editor.take_effects(), [Effect::Request(write)]);
-    editor.reply(Reply::Error("Permission denied".into()));
+    editor.handle_reply(Reply::Error("Permission denied".into()));
     assert_eq!(status(&editor), "[ Error writing f: Permission denied ]");
     type_keys(&mut editor, "<C-o><CR>");
-    editor.reply(Reply::Done);
+    editor.handle_reply(Reply::Done);
     assert_eq!(status(&editor), "[ Wrote 1 line ]");
     type_keys(&mut editor, "<C-x>");
     assert_eq!(editor.take_effects()[1..], [Effect::Close]);

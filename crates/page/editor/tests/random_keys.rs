@@ -51,7 +51,7 @@ impl Random {
     }
 }
 
-fn check(program: &str, seed: u64, undo: &str) {
+fn check_random_input(program: &str, seed: u64, undo: &str) {
     let (keys, mut random) = (Key::parse_all(KEYS), Random(seed));
     let text = if seed.is_multiple_of(10) { "" } else { TEXT };
     let mut editor = Editor::new(&launch(program, "f"), text);
@@ -61,13 +61,13 @@ fn check(program: &str, seed: u64, undo: &str) {
         match random.below(60) {
             0..=5 => type_keys(&mut editor, PHRASES[random.below(PHRASES.len())]),
             6 => editor.paste("ü\n\t日"),
-            7 => editor.point(random.below(50), random.below(20), random.below(2) == 0),
+            7 => editor.move_to_cell(random.below(50), random.below(20), random.below(2) == 0),
             8 => editor.scroll(random.below(9) as isize - 4),
             _ => editor.press(keys[random.below(keys.len())]),
         }
         match editor.take_effects()[..] {
             [Effect::Close] => return,
-            [Effect::Request(_)] => editor.reply(Reply::Error("Permission denied".into())),
+            [Effect::Request(_)] => editor.handle_reply(Reply::Error("Permission denied".into())),
             _ => {}
         }
         if step % 5 == 0 {
@@ -86,12 +86,12 @@ fn check(program: &str, seed: u64, undo: &str) {
 
 #[test]
 fn random_keys_never_panic_and_undo_restores_the_text_in_vi() {
-    (1..=500).for_each(|seed| check("vi", seed, "999u"));
+    (1..=500).for_each(|seed| check_random_input("vi", seed, "999u"));
 }
 
 #[test]
 fn random_keys_never_panic_and_undo_restores_the_text_in_nano() {
-    (1..=150).for_each(|seed| check("nano", seed, &"<M-u>".repeat(250)));
+    (1..=150).for_each(|seed| check_random_input("nano", seed, &"<M-u>".repeat(250)));
 }
 
 #[test]

@@ -16,7 +16,7 @@ fn long_lines_wrap_and_the_last_row_has_the_mode_and_the_ruler() {
     let wrapped = format!("  1 {}", "a".repeat(32));
     let last = "-- INSERT --      2,3-10        All";
     assert_eq!(rows(&editor), [&wrapped, "    aaaaaaaa", "  2         b", "~", last]);
-    editor.point(6, 1, false);
+    editor.move_to_cell(6, 1, false);
     assert_eq!(editor.cursor(), Pos { line: 0, col: 34 });
 }
 

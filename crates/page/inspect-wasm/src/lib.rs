@@ -8,7 +8,7 @@
 mod object;
 
 use inspect::{Database, Source};
-use inspect_report::Failure;
+use inspect_report::OpenError;
 use inspect_report::messages::{ListedKey, Request, Response};
 use wasm_bindgen::prelude::*;
 
@@ -19,7 +19,7 @@ static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_all
 /// The most keys that the page lists, at about 100 bytes each.
 const LISTED_KEYS_MAX: usize = 1_000_000;
 /// The number of keys listed if there are more, in which case the index needs the memory.
-const LISTED_KEYS_OF_MORE: usize = 200_000;
+const TRUNCATED_LISTING_KEYS: usize = 200_000;
 /// The keys in one response. The page stays responsive while it adds that many.
 const BATCH_KEYS: usize = 10_000;
 const BATCH_REVISIONS: usize = 50;
@@ -48,7 +48,7 @@ impl Source for File {
         read(offset as f64, buffer).map_or(Ok(()), Err)
     }
 
-    fn progress(&mut self, percent: u8) {
+    fn report_progress(&mut self, percent: u8) {
         send(&Response::Progress { percent });
     }
 }
@@ -74,19 +74,19 @@ impl Explorer {
     /// Responds to an encoded [`Request`].
     pub fn handle(&mut self, request: &[u8]) {
         let request = primitives::decode(request).expect("the page of the same build encoded it");
-        send(&self.answer(request).unwrap_or_else(Response::Failed));
+        send(&self.build_response(request).unwrap_or_else(Response::Failed));
     }
 }
 
 impl Explorer {
-    fn answer(&mut self, request: Request) -> Result<Response, Failure> {
+    fn build_response(&mut self, request: Request) -> Result<Response, OpenError> {
         Ok(match request {
             Request::Keys { with_history, from } => {
                 if from == 0 {
                     let summary = self.database.summary();
                     let fits = summary.keys + summary.deleted_keys <= LISTED_KEYS_MAX as u64;
-                    let limit = if fits { LISTED_KEYS_MAX } else { LISTED_KEYS_OF_MORE };
-                    self.unsent = self.database.list(with_history, limit)?.into_iter();
+                    let limit = if fits { LISTED_KEYS_MAX } else { TRUNCATED_LISTING_KEYS };
+                    self.unsent = self.database.list_keys(with_history, limit)?.into_iter();
                 }
                 let total = from + self.unsent.len() as u32;
                 let keys = self.unsent.by_ref().take(BATCH_KEYS).collect();

@@ -2,14 +2,14 @@
 
 use apimachinery::{Value, protobuf, yaml};
 use inspect::Pair;
-use inspect_report::messages::Object;
+use inspect_report::messages::DecodedObject;
 use key_query::PairView;
-use key_query::{DecodedValue, Piece};
+use key_query::{DecodedValue, ValueSegment};
 
 /// It is not valid base64, so the API server rejects a masked Secret instead of storing this.
 const MASK: &str = "<masked>";
 /// The start of a value that is encrypted at rest: `k8s:enc:PROVIDER:VERSION:KEY:`.
-const ENCRYPTED: &[u8] = b"k8s:enc:";
+const ENCRYPTED_PREFIX: &[u8] = b"k8s:enc:";
 const ENCRYPTED_PREFIX_PARTS: usize = 5;
 
 /// The fields of `metadata` that the API server sets.
@@ -25,11 +25,11 @@ const SERVER_METADATA: [&str; 8] = [
 ];
 const JOB_UID_LABELS: [&str; 2] = ["controller-uid", "batch.kubernetes.io/controller-uid"];
 
-pub(crate) fn decode(key: &[u8], pair: Pair, reveals: bool) -> Object {
+pub(crate) fn decode(key: &[u8], pair: Pair, reveals: bool) -> DecodedObject {
     let Pair { mut value, create_revision, mod_revision, version, lease, lease_ttl_s } = pair;
     let value_bytes = value.len() as u64;
-    let (pieces, parsed) = parse(key, &value);
-    let is_secret = !value.starts_with(ENCRYPTED)
+    let (segments, parsed) = parse(key, &value);
+    let is_secret = !value.starts_with(ENCRYPTED_PREFIX)
         && (contains(key, b"/secrets/")
             || match &parsed {
                 Ok(object) => object["kind"] == "Secret",
@@ -40,13 +40,13 @@ pub(crate) fn decode(key: &[u8], pair: Pair, reveals: bool) -> Object {
             });
     let is_masked = is_secret && !reveals;
     let (mut decoded, mut manifest) =
-        (DecodedValue { pieces, ..Default::default() }, String::new());
+        (DecodedValue { segments, ..Default::default() }, String::new());
     match parsed {
         Ok(mut object) => {
             if is_masked {
-                mask(&mut object);
+                mask_secret(&mut object);
             }
-            manifest = yaml::write(&for_apply(object.clone()));
+            manifest = yaml::write(&strip_server_fields(object.clone()));
             if let Some(metadata) = object.get_mut("metadata").and_then(Value::as_object_mut) {
                 // As in `kubectl get`, which would otherwise bury the object.
                 metadata.remove("managedFields");
@@ -61,8 +61,8 @@ pub(crate) fn decode(key: &[u8], pair: Pair, reveals: bool) -> Object {
                 |text: &&str| !text.chars().any(|it| it.is_control() && !it.is_whitespace());
             let text = std::str::from_utf8(&value).ok().filter(is_text);
             decoded.yaml =
-                text.filter(|_| !value.starts_with(ENCRYPTED)).unwrap_or_default().into();
-            decoded.why = why.chars().take(300).collect();
+                text.filter(|_| !value.starts_with(ENCRYPTED_PREFIX)).unwrap_or_default().into();
+            decoded.error = why.chars().take(300).collect();
         }
     }
     if is_masked {
@@ -80,17 +80,17 @@ pub(crate) fn decode(key: &[u8], pair: Pair, reveals: bool) -> Object {
         value_bytes,
         below: 0,
     };
-    Object { pair, decoded, is_secret, manifest }
+    DecodedObject { pair, decoded, is_secret, manifest }
 }
 
 /// The segments of a value, and its object. The error is empty unless an object was expected.
-fn parse(key: &[u8], value: &[u8]) -> (Vec<(Piece, u32)>, Result<Value, String>) {
+fn parse(key: &[u8], value: &[u8]) -> (Vec<(ValueSegment, u32)>, Result<Value, String>) {
     let length = value.len() as u32;
-    if value.starts_with(ENCRYPTED) {
+    if value.starts_with(ENCRYPTED_PREFIX) {
         let parts = value.split_inclusive(|byte| *byte == b':').take(ENCRYPTED_PREFIX_PARTS);
         let prefix = parts.map(|part| part.len() as u32).sum();
         return (
-            vec![(Piece::Cipher, prefix), (Piece::Sealed, length - prefix)],
+            vec![(ValueSegment::Cipher, prefix), (ValueSegment::Ciphertext, length - prefix)],
             Err(String::new()),
         );
     }
@@ -100,14 +100,14 @@ fn parse(key: &[u8], value: &[u8]) -> (Vec<(Piece, u32)>, Result<Value, String>)
         let is_expected = is_protobuf || key.starts_with(b"/registry/");
         custom.ok_or(if is_expected { why } else { String::new() })
     });
-    let pieces = match protobuf::envelope(value) {
-        _ if parsed.is_err() => vec![(Piece::Unknown, length)],
+    let pieces = match protobuf::object_range(value) {
+        _ if parsed.is_err() => vec![(ValueSegment::Unknown, length)],
         Some(object) => vec![
-            (Piece::Magic, protobuf::PREFIX.len() as u32),
-            (Piece::Kind, (object.start - protobuf::PREFIX.len()) as u32),
-            (Piece::Object, object.len() as u32),
+            (ValueSegment::Magic, protobuf::PREFIX.len() as u32),
+            (ValueSegment::Kind, (object.start - protobuf::PREFIX.len()) as u32),
+            (ValueSegment::Object, object.len() as u32),
         ],
-        None => vec![(Piece::Object, length)],
+        None => vec![(ValueSegment::Object, length)],
     };
     (pieces, parsed)
 }
@@ -118,7 +118,7 @@ fn contains(bytes: &[u8], part: &[u8]) -> bool {
 
 /// Masks everything but the type and identity. That includes all annotations, because kubectl and
 /// other tools copy the data into them.
-fn mask(object: &mut Value) {
+fn mask_secret(object: &mut Value) {
     fn mask_all(value: &mut Value) {
         match value {
             Value::Object(fields) => fields.values_mut().for_each(|it| *it = MASK.into()),
@@ -135,7 +135,7 @@ fn mask(object: &mut Value) {
 }
 
 /// Removes what the cluster assigned, so that `kubectl apply` can create the object again.
-fn for_apply(mut object: Value) -> Value {
+fn strip_server_fields(mut object: Value) -> Value {
     fn remove(object: &mut Value, path: &str, names: &[&str]) {
         if let Some(fields) = object.pointer_mut(path).and_then(Value::as_object_mut) {
             fields.retain(|name, _| !names.contains(&name.as_str()));
@@ -164,7 +164,7 @@ mod tests {
         "metadata":{"name":"db","uid":"u1","annotations":{
         "kubectl.kubernetes.io/last-applied-configuration":"{\"password\":\"hunter2\"}"}}}"#;
 
-    fn decoded(key: &str, value: &[u8], reveals: bool) -> Object {
+    fn decoded(key: &str, value: &[u8], reveals: bool) -> DecodedObject {
         decode(key.as_bytes(), Pair { value: value.into(), ..Pair::default() }, reveals)
     }
 
@@ -194,9 +194,12 @@ mod tests {
         let manifest = decoded("/registry/x.io/ovens/o", custom, false).manifest;
         assert_eq!(manifest, "apiVersion: x.io/v1\nkind: Oven\nmetadata:\n  name: o\n");
         let text = decoded("greeting", b"hello", false);
-        assert_eq!((&*text.decoded.yaml, &*text.decoded.why, &*text.manifest), ("hello", "", ""));
+        assert_eq!((&*text.decoded.yaml, &*text.decoded.error, &*text.manifest), ("hello", "", ""));
         let sealed = decoded("/registry/secrets/a/b", b"k8s:enc:aescbc:v1:key1:\x01:", false);
-        assert_eq!(sealed.decoded.pieces, [(Piece::Cipher, 23), (Piece::Sealed, 2)]);
+        assert_eq!(
+            sealed.decoded.segments,
+            [(ValueSegment::Cipher, 23), (ValueSegment::Ciphertext, 2)]
+        );
         assert!(!sealed.is_secret && sealed.decoded.yaml.is_empty());
     }
 }

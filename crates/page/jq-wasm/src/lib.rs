@@ -1,7 +1,7 @@
 //! `jq.wasm`: the jq language as a separate Wasm instance, fetched on first use.
 //!
 //! It imports nothing and needs no generated bindings. `web/machines.js` writes a [`jq::Request`] to
-//! the address that [`jq_input`] returns, calls [`jq_run`] and reads the [`jq::Answer`] at
+//! the address that [`jq_input`] returns, calls [`jq_run`] and reads the [`jq::Response`] at
 //! [`jq_output`]. A trap (stack overflow or out of memory) ends only this instance, and the next jq
 //! gets a new one. A failed fetch fails that jq command, and the next one retries. This crate has
 //! no logic beyond the exports.

@@ -4,14 +4,14 @@
 //! their own cost as well as by the work that they save.
 
 use frame::ToLab;
-use frame::session::{Moment, What};
+use frame::session::{Moment, SessionInput};
 use lab::Micros;
 use lab::checkpoints::{Checkpoints, Lineage, Position};
 use serde::{Deserialize, Serialize};
 
 use crate::conductor::{Conductor, Phase};
 use crate::hooks;
-use crate::opening::OpeningState;
+use crate::startup::StartupState;
 
 /// A checkpoint waits until the wall time since the previous one is this many times its cost.
 const COST_FACTOR_BUSY: f64 = 4.0;
@@ -27,11 +27,11 @@ const STORED_EVENTS_APART_MAX: u64 = 40_000;
 const STORED_IDLE_US_MAX: Micros = 300_000_000;
 
 #[derive(Default, Serialize, Deserialize)]
-pub(crate) struct Cache {
+pub(crate) struct CheckpointCache {
     pub(crate) index: Checkpoints,
     /// When the last checkpoint was requested or finished, and how long it took.
     taken_ms: f64,
-    took_ms: f64,
+    duration_ms: f64,
     /// The wall time and the event count of the last stored checkpoint.
     stored: Option<(f64, u64)>,
     /// The virtual time of the last new input. Sessions that only replay are not stored.
@@ -47,10 +47,10 @@ impl Conductor {
     }
 
     /// Extends the lineage by the input that was just recorded.
-    pub(crate) fn recorded(&mut self) {
+    pub(crate) fn extend_lineage(&mut self) {
         if let Some(input) = self.lab.record().last() {
             self.lineage.push(input);
-            self.is_at_step_start |= matches!(input.what, What::StepBegins { .. });
+            self.is_at_step_start |= matches!(input.what, SessionInput::StepBegins { .. });
         }
     }
 
@@ -59,7 +59,7 @@ impl Conductor {
         let is_step_start = std::mem::take(&mut self.is_at_step_start);
         // A benchmark's load is not an input, so its state must not be mistaken for the log's.
         // The user is waiting for a scene's set-up, and rarely seeks into it.
-        if self.lab.load().is_some() || matches!(self.opening, OpeningState::Runs(_)) {
+        if self.lab.load().is_some() || matches!(self.startup, StartupState::Running(_)) {
             return false;
         }
         let is_due = is_step_start || self.is_storing_due(now_ms) || self.is_checkpoint_due(now_ms);
@@ -70,11 +70,11 @@ impl Conductor {
     }
 
     fn is_checkpoint_due(&mut self, now_ms: f64) -> bool {
-        let is_idle = (self.control.at_rest || self.is_hidden()) && !self.is_at_max_speed();
+        let is_idle = (self.control.is_page_idle || self.is_hidden()) && !self.is_at_max_speed();
         let factor = if is_idle { COST_FACTOR_IDLE } else { COST_FACTOR_BUSY };
         let position = self.position();
         let cache = &mut self.control.cache;
-        now_ms - cache.taken_ms >= factor * cache.took_ms
+        now_ms - cache.taken_ms >= factor * cache.duration_ms
             && cache.index.is_due(&self.lineage, &position)
     }
 
@@ -101,11 +101,11 @@ impl Conductor {
                 self.phase = Phase::Checkpoint { id };
                 hooks::take_checkpoint(id);
             }
-            None => self.store_if_due(),
+            None => self.store_checkpoint_if_due(),
         }
     }
 
-    pub(crate) fn checkpointed(&mut self, is_complete: bool) {
+    pub(crate) fn finish_checkpoint(&mut self, is_complete: bool) {
         let Phase::Checkpoint { id } = std::mem::replace(&mut self.phase, Phase::Idle) else {
             unreachable!("a checkpoint that was not requested")
         };
@@ -117,14 +117,14 @@ impl Conductor {
             hooks::drop_checkpoint(id);
         }
         let now_ms = hooks::now_ms();
-        (cache.took_ms, cache.taken_ms) = (now_ms - cache.taken_ms, now_ms);
-        self.store_if_due();
+        (cache.duration_ms, cache.taken_ms) = (now_ms - cache.taken_ms, now_ms);
+        self.store_checkpoint_if_due();
         // Yield, because checkpoints in a row would never let the page's messages in.
         hooks::later(0.0);
     }
 
     /// Stores the nearest checkpoint.
-    fn store_if_due(&mut self) {
+    fn store_checkpoint_if_due(&mut self) {
         let (now_ms, present) = (hooks::now_ms(), self.position());
         if self.is_storing_due(now_ms) {
             let cache = &mut self.control.cache;
@@ -136,21 +136,21 @@ impl Conductor {
     }
 
     /// The lineage and target of the seek that waits for a stored checkpoint.
-    fn first_seek(&self) -> Option<(Lineage, Moment)> {
+    fn first_seek_target(&self) -> Option<(Lineage, Moment)> {
         let ToLab::Seek(seek) = self.control.inbox.front()? else { return None };
         Some((Lineage::new(self.lab.options(), &seek.inputs), seek.to))
     }
 
     /// The events that a stored checkpoint saves the first seek, if it can serve it.
-    pub(crate) fn saved_events(&self, position: &Position) -> Option<u64> {
-        let (lineage, to) = self.first_seek()?;
+    pub(crate) fn skippable_events(&self, position: &Position) -> Option<u64> {
+        let (lineage, to) = self.first_seek_target()?;
         lineage.leads_to(position, to).then_some(position.events)
     }
 
     /// Ends the search in the browser's storage, and returns the id for the checkpoint that it found.
-    pub(crate) fn stored_loaded(&mut self, found: Option<Position>) -> Option<u32> {
+    pub(crate) fn finish_checkpoint_load(&mut self, found: Option<Position>) -> Option<u32> {
         self.control.cache.is_loading = false;
-        let ((lineage, _), position) = (self.first_seek()?, found?);
+        let ((lineage, _), position) = (self.first_seek_target()?, found?);
         self.control.cache.stored = Some((hooks::now_ms(), position.events));
         self.control.cache.index.add(&lineage, position, false)
     }

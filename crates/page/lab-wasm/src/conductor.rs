@@ -19,20 +19,20 @@ use std::rc::Rc;
 use bytes::Bytes;
 use cluster::{HostAnswer, MemberAnswer, Turn, Window, WorldOptions};
 use frame::{
-    FLIGHT_LINGER_US, FLIGHT_LINGER_WALL_MS, FromLab, Look, Looked, SessionOptions, StepWhat,
-    WorkerReport,
+    FLIGHT_LINGER_US, FLIGHT_LINGER_WALL_MS, FromLab, KeyQuery, KeyReply, SessionOptions,
+    StepTarget, WorkerReport,
 };
 use lab::answers::Answers;
 use lab::checkpoints::Lineage;
 use lab::{Lab, Micros, stepping};
 use member::{Input, MemberConfig, MemberStatus};
 
+use crate::event_loop::{BarrierBenchmark, LoadBenchmark};
 use crate::hooks;
-use crate::opening::OpeningState;
-use crate::pump::{Barrier, Measuring};
-use crate::remote::{self, RemoteConsole};
-use crate::seat::{FromSeat, ToSeatRef};
-use crate::seek::Control;
+use crate::member_instance::{BatchRef, BatchReply};
+use crate::remote_console::{self, RemoteConsole};
+use crate::seek::ControlState;
+use crate::startup::StartupState;
 use crate::transcript::Transcript;
 
 pub(crate) fn post(message: &FromLab) {
@@ -42,10 +42,10 @@ pub(crate) fn post(message: &FromLab) {
 /// The conductor's record of a member's instance.
 #[derive(Default)]
 struct MemberInstance {
-    sent: u64,
+    batches_sent: u64,
     report: WorkerReport,
     /// The trap message, if the instance has died.
-    dead: Option<String>,
+    trap: Option<String>,
 }
 
 pub(crate) enum Phase {
@@ -62,9 +62,9 @@ pub(crate) enum Phase {
         open: Vec<u16>,
     },
     /// Waiting for a read of a member's stored state.
-    Look {
+    KeyQuery {
         from: u16,
-        wanted: Wanted,
+        purpose: QueryPurpose,
     },
     /// Waiting for the members' parts of the History view's report.
     History(Box<crate::history::PendingHistory>),
@@ -77,25 +77,25 @@ pub(crate) enum Phase {
 }
 
 /// The purpose of a state read.
-pub(crate) enum Wanted {
-    Look {
+pub(crate) enum QueryPurpose {
+    KeyQuery {
         call: u64,
     },
     /// Cluster contents for tab completion.
-    Complete {
+    Completion {
         call: u64,
         host: String,
         line: String,
         cursor: u32,
     },
     /// State for checking a step's goals. The first check of a replayed step has no call.
-    Judge {
+    Evaluation {
         call: Option<u64>,
     },
 }
 
 pub(crate) struct Conductor {
-    pub(crate) control: Control,
+    pub(crate) control: ControlState,
     pub(crate) lab: Lab,
     /// Identifies the inputs that `lab` has applied.
     pub(crate) lineage: Lineage,
@@ -110,30 +110,30 @@ pub(crate) struct Conductor {
     instances: Vec<Option<MemberInstance>>,
     statuses: Vec<MemberStatus>,
     pub(crate) phase: Phase,
-    pub(crate) step: Option<(StepWhat, Micros)>,
+    pub(crate) step: Option<(StepTarget, Micros)>,
     pub(crate) answers: Answers,
     pub(crate) dirty: bool,
-    pub(crate) looked_ms: f64,
+    pub(crate) clock_read_ms: f64,
     /// When the last frame was posted, and whether it showed nothing but heartbeats.
     pub(crate) posted_ms: f64,
-    pub(crate) was_calm: bool,
+    pub(crate) was_quiet: bool,
     /// Whether the automatic speed was slowed down for a message when time last advanced.
     pub(crate) had_traffic: bool,
     /// Whether the last frame reported that the console is loading.
-    pub(crate) said_loading: bool,
+    pub(crate) has_reported_loading: bool,
     /// A reusable buffer for encoding batches.
     batch: Vec<u8>,
     /// Whether a message or call reaches a member in the current window.
     message_in_window: bool,
-    pub(crate) measuring: Option<Measuring>,
-    pub(crate) barrier: Option<Barrier>,
-    pub(crate) opening: OpeningState,
+    pub(crate) load_benchmark: Option<LoadBenchmark>,
+    pub(crate) barrier_benchmark: Option<BarrierBenchmark>,
+    pub(crate) startup: StartupState,
 }
 
 impl Conductor {
     /// A session at time zero, with its members in local instances.
     pub(crate) fn new(options: SessionOptions, workers: bool) -> Result<Conductor, String> {
-        let mut control = Control::default();
+        let mut control = ControlState::default();
         // An API server calls etcd sequentially, so there is no parallelism to gain and each worker
         // round trip only adds latency.
         (control.workers, control.want_frame) = (workers && !options.kubernetes, true);
@@ -160,18 +160,18 @@ impl Conductor {
             step: None,
             answers: Answers::default(),
             dirty: true,
-            looked_ms: hooks::now_ms(),
+            clock_read_ms: hooks::now_ms(),
             posted_ms: 0.0,
-            was_calm: false,
+            was_quiet: false,
             had_traffic: false,
-            said_loading: false,
+            has_reported_loading: false,
             batch: Vec::new(),
             message_in_window: false,
-            measuring: None,
-            barrier: None,
-            opening: OpeningState::Over,
+            load_benchmark: None,
+            barrier_benchmark: None,
+            startup: StartupState::Done,
         };
-        conductor.take_lab_events();
+        conductor.handle_lab_events();
         Ok(conductor)
     }
 
@@ -190,8 +190,8 @@ impl Conductor {
             return self.answers.ended(actor);
         };
         // A stopped member is shown with its last status, and a seek has not asked for any.
-        if self.members_are_local && instance.dead.is_none() {
-            self.ask_status(actor);
+        if self.members_are_local && instance.trap.is_none() {
+            self.request_status(actor);
         }
         self.instances[usize::from(actor)] = None;
         hooks::end_member(actor);
@@ -207,8 +207,8 @@ impl Conductor {
         }
     }
 
-    fn ask_status(&mut self, actor: u16) {
-        let batch = ToSeatRef { want_status: true, ..ToSeatRef::default() };
+    fn request_status(&mut self, actor: u16) {
+        let batch = BatchRef { want_status: true, ..BatchRef::default() };
         frame::encode_into(&batch, &mut self.batch);
         self.send_batch(actor);
     }
@@ -216,40 +216,40 @@ impl Conductor {
     /// Sends the encoded batch to a member's instance. A local instance replies before this
     /// returns.
     fn send_batch(&mut self, actor: u16) {
-        let Some(seat) = &mut self.instances[usize::from(actor)] else {
+        let Some(instance) = &mut self.instances[usize::from(actor)] else {
             unreachable!("a batch for a member without an instance")
         };
-        seat.sent += 1;
-        if let Some(text) = seat.dead.clone() {
-            return self.take_answer(actor, Bytes::new(), Some(text));
+        instance.batches_sent += 1;
+        if let Some(text) = instance.trap.clone() {
+            return self.handle_member_reply(actor, Bytes::new(), Some(text));
         }
         if let Some(bytes) = hooks::run_member(actor, &self.batch) {
-            self.take_answer(actor, bytes.into(), hooks::member_trap());
+            self.handle_member_reply(actor, bytes.into(), hooks::member_trap());
         }
     }
 
     /// A member's answer from its worker.
-    pub(crate) fn answer(&mut self, actor: u16, bytes: Bytes, trap: Option<String>) {
-        self.take_answer(actor, bytes, trap);
+    pub(crate) fn receive_worker_reply(&mut self, actor: u16, bytes: Bytes, trap: Option<String>) {
+        self.handle_member_reply(actor, bytes, trap);
         if self.finish_phase() {
-            self.pump();
+            self.run_event_loop();
         }
     }
 
-    fn take_answer(&mut self, actor: u16, bytes: Bytes, trap: Option<String>) {
-        let Some(seat) = &mut self.instances[usize::from(actor)] else { return };
-        let answer: FromSeat = if bytes.is_empty() {
-            FromSeat::default()
+    fn handle_member_reply(&mut self, actor: u16, bytes: Bytes, trap: Option<String>) {
+        let Some(instance) = &mut self.instances[usize::from(actor)] else { return };
+        let answer: BatchReply = if bytes.is_empty() {
+            BatchReply::default()
         } else {
-            FromSeat::read(&bytes).expect("an instance of this very module wrote it")
+            BatchReply::decode(&bytes).expect("an instance of this very module wrote it")
         };
         if let Some(text) = &trap {
-            seat.dead = Some(text.clone());
+            instance.trap = Some(text.clone());
         } else {
-            seat.report.name = answer.name;
-            seat.report.instance = answer.instance;
-            seat.report.batches_handled = answer.batches;
-            seat.report.memory_bytes = answer.memory_bytes;
+            instance.report.name = answer.name;
+            instance.report.instance = answer.instance;
+            instance.report.batches_handled = answer.batches;
+            instance.report.memory_bytes = answer.memory_bytes;
         }
         if let Some(status) = answer.status {
             self.statuses[usize::from(actor)] = status;
@@ -266,13 +266,13 @@ impl Conductor {
                     self.phase = Phase::Idle;
                 }
             }
-            Phase::Look { from, .. } if *from == actor => {
+            Phase::KeyQuery { from, .. } if *from == actor => {
                 let phase = std::mem::replace(&mut self.phase, Phase::Idle);
-                if let Phase::Look { wanted, .. } = phase {
-                    self.looked(wanted, answer.looked);
+                if let Phase::KeyQuery { purpose, .. } = phase {
+                    self.handle_key_reply(purpose, answer.key_reply);
                 }
             }
-            Phase::Look { .. } | Phase::Idle | Phase::Checkpoint { .. } | Phase::Restore => {}
+            Phase::KeyQuery { .. } | Phase::Idle | Phase::Checkpoint { .. } | Phase::Restore => {}
         }
     }
 
@@ -283,13 +283,13 @@ impl Conductor {
             Phase::Window { batches, .. } if batches.is_empty() => {
                 let phase = std::mem::replace(&mut self.phase, Phase::Idle);
                 if let Phase::Window { window, hosts, answers, .. } = phase {
-                    self.absorb(window, answers, hosts);
+                    self.finish_window(window, answers, hosts);
                 }
             }
             Phase::Statuses { open } if open.is_empty() => {
                 self.phase = Phase::Idle;
                 // A benchmark round posts no frame.
-                if self.barrier.is_none() {
+                if self.barrier_benchmark.is_none() {
                     self.post_frame();
                 }
             }
@@ -298,18 +298,23 @@ impl Conductor {
         true
     }
 
-    fn absorb(&mut self, window: Window, answers: Vec<MemberAnswer>, hosts: Vec<HostAnswer>) {
+    fn finish_window(
+        &mut self,
+        window: Window,
+        answers: Vec<MemberAnswer>,
+        hosts: Vec<HostAnswer>,
+    ) {
         let before = self.lab.now();
         let facts_before = self.step.is_some().then(|| stepping::facts(self.lab.world()));
         self.lab.absorb(&window, answers, hosts);
         self.dirty = true;
-        if let (Some((what, _)), Some(facts)) = (self.step, facts_before) {
+        if let (Some((step_kind, _)), Some(facts)) = (self.step, facts_before) {
             let now = stepping::facts(self.lab.world());
-            if stepping::is_reached(what, self.message_in_window, &facts, &now) {
+            if stepping::is_reached(step_kind, self.message_in_window, &facts, &now) {
                 self.end_step();
             }
         }
-        self.took_time(before);
+        self.update_pacer(before);
         let lab = &self.lab;
         self.answers.check_health(|port| lab.world().is_settled(port));
     }
@@ -318,12 +323,12 @@ impl Conductor {
     pub(crate) fn run_window(&mut self, limit: Micros, width_us: Micros) -> bool {
         let window = self.lab.plan(limit, width_us);
         // Processes that start or end at this instant need their instances first.
-        self.take_lab_events();
-        window.map(|window| self.dispatch(window)).is_some()
+        self.handle_lab_events();
+        window.map(|window| self.dispatch_window(window)).is_some()
     }
 
     /// Runs a window's batches: at once in local instances, else until the workers answer.
-    fn dispatch(&mut self, mut window: Window) {
+    fn dispatch_window(&mut self, mut window: Window) {
         self.message_in_window = stepping::brings_message(&window);
         let members = std::mem::take(&mut window.members);
         let mut batches: Vec<(u16, Vec<Turn<Input>>)> =
@@ -338,7 +343,7 @@ impl Conductor {
             // A local instance replies immediately, which removes its batch.
             let Phase::Window { batches, .. } = &self.phase else { break };
             let Some((_, turns)) = batches.iter().find(|(to, _)| *to == actor) else { continue };
-            let batch = ToSeatRef { turns, ..ToSeatRef::default() };
+            let batch = BatchRef { turns, ..BatchRef::default() };
             frame::encode_into(&batch, &mut self.batch);
             self.send_batch(actor);
         }
@@ -351,13 +356,13 @@ impl Conductor {
     }
 
     /// Requests every member's status. The frame is posted when all have replied.
-    pub(crate) fn ask_statuses(&mut self) {
+    pub(crate) fn request_statuses(&mut self) {
         let open: Vec<u16> = (0..self.instances.len() as u16)
             .filter(|actor| self.instances[usize::from(*actor)].is_some())
             .collect();
         self.phase = Phase::Statuses { open: open.clone() };
         for actor in open {
-            self.ask_status(actor);
+            self.request_status(actor);
         }
         self.lab.catch_up();
         self.finish_phase();
@@ -372,11 +377,11 @@ impl Conductor {
             .clamp(FLIGHT_LINGER_US, 2_000_000);
         let mut frame = self.lab.frame(&self.statuses, linger_us);
         frame.held = self.control.pace.is_held();
-        frame.console_loads = remote::is_loading();
-        self.said_loading = frame.console_loads;
+        frame.console_loads = remote_console::is_loading();
+        self.has_reported_loading = frame.console_loads;
         frame.speed = self.control.pace.speed();
         frame.rate_us = rate_us;
-        self.was_calm = frame.flights.iter().all(|flight| flight.kind.is_heartbeat());
+        self.was_quiet = frame.flights.iter().all(|flight| flight.kind.is_heartbeat());
         self.posted_ms = hooks::now_ms();
         post(&FromLab::Frame(Box::new(frame)));
         self.control.want_frame = false;
@@ -387,42 +392,42 @@ impl Conductor {
     }
 
     /// Reads stored state from the leader of the lab's own cluster or, without one, from the
-    /// running member with the highest applied index. The result goes to [`Conductor::looked`].
-    pub(crate) fn ask_look(&mut self, look: &Look, wanted: Wanted) {
+    /// running member with the highest applied index. The result goes to [`Conductor::handle_key_reply`].
+    pub(crate) fn send_key_query(&mut self, look: &KeyQuery, purpose: QueryPurpose) {
         self.lab.catch_up();
         let running = |actor| self.has_live_instance(actor);
         let Some(from) = self.lab.world().best_informed(running) else {
-            return self.looked(wanted, None);
+            return self.handle_key_reply(purpose, None);
         };
-        self.phase = Phase::Look { from, wanted };
-        self.send_query(from, &ToSeatRef { look: Some(look), ..ToSeatRef::default() });
+        self.phase = Phase::KeyQuery { from, purpose };
+        self.send_query(from, &BatchRef { key_query: Some(look), ..BatchRef::default() });
     }
 
     pub(crate) fn has_live_instance(&self, actor: u16) -> bool {
         let instance = self.instances.get(usize::from(actor)).and_then(Option::as_ref);
-        instance.is_some_and(|instance| instance.dead.is_none())
+        instance.is_some_and(|instance| instance.trap.is_none())
     }
 
     /// Sends a batch without inputs.
-    pub(crate) fn send_query(&mut self, actor: u16, batch: &ToSeatRef<'_>) {
+    pub(crate) fn send_query(&mut self, actor: u16, batch: &BatchRef<'_>) {
         frame::encode_into(batch, &mut self.batch);
         self.send_batch(actor);
     }
 
-    fn looked(&mut self, wanted: Wanted, looked: Option<Looked>) {
+    fn handle_key_reply(&mut self, wanted: QueryPurpose, key_reply: Option<KeyReply>) {
         match wanted {
-            Wanted::Look { call } => {
-                post(&FromLab::Looked { call, looked: looked.map(Box::new) });
+            QueryPurpose::KeyQuery { call } => {
+                post(&FromLab::Looked { call, looked: key_reply.map(Box::new) });
             }
-            Wanted::Judge { call } => {
-                let judged = self.lab.judge_step(looked);
+            QueryPurpose::Evaluation { call } => {
+                let evaluation = self.lab.judge_step(key_reply);
                 if let Some(call) = call {
-                    post(&FromLab::Judged { call, judged });
+                    post(&FromLab::Judged { call, judged: evaluation });
                 }
             }
-            Wanted::Complete { call, host, line, cursor } => {
-                let looked = looked.unwrap_or_default();
-                self.complete(call, host, line, cursor, Some(Box::new(looked)));
+            QueryPurpose::Completion { call, host, line, cursor } => {
+                let key_reply = key_reply.unwrap_or_default();
+                self.complete_line(call, host, line, cursor, Some(Box::new(key_reply)));
             }
         }
     }
@@ -434,7 +439,10 @@ impl Conductor {
     pub(crate) fn worker_reports(&self) -> Vec<WorkerReport> {
         let instances = self.instances.iter().flatten();
         instances
-            .map(|seat| WorkerReport { batches_sent: seat.sent, ..seat.report.clone() })
+            .map(|instance| WorkerReport {
+                batches_sent: instance.batches_sent,
+                ..instance.report.clone()
+            })
             .collect()
     }
 }

@@ -1,13 +1,13 @@
 //! Collects the History view's report from the members.
 //!
-//! Keys and leases come from the member that `ToLab::Look` would read. Watchers are not replicated,
+//! Keys and leases come from the member that `ToLab::KeyQuery` would read. Watchers are not replicated,
 //! so every running member is asked for its own.
 
 use frame::FromLab;
 use mvcc_report::{Query, Report};
 
 use crate::conductor::{Conductor, Phase, post};
-use crate::seat::ToSeatRef;
+use crate::member_instance::BatchRef;
 
 /// A query that waits for the members' replies.
 pub(crate) struct PendingHistory {
@@ -44,7 +44,7 @@ impl PendingHistory {
 
 impl Conductor {
     /// Answers with an encoded `Option<Report>`, which is `None` if no member is running.
-    pub(crate) fn ask_history(&mut self, call: u64, query: &Query) {
+    pub(crate) fn request_history(&mut self, call: u64, query: &Query) {
         self.lab.catch_up();
         let count = self.lab.world().member_count() as u16;
         let open: Vec<u16> = (0..count).filter(|actor| self.has_live_instance(*actor)).collect();
@@ -59,7 +59,7 @@ impl Conductor {
         for actor in open {
             let query = if source == Some(actor) { query } else { &watchers_only };
             let history = Some((query, self.lab.now()));
-            self.send_query(actor, &ToSeatRef { history, ..ToSeatRef::default() });
+            self.send_query(actor, &BatchRef { history, ..BatchRef::default() });
         }
     }
 }

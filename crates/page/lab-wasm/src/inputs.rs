@@ -1,88 +1,91 @@
 //! Applies inputs, new or replayed, and reports their output to the page and the transcript.
 
-use frame::session::{Event, REPLAYED_CALL_MIN, Recorded, What};
-use frame::{After, FromLab, Step};
+use frame::session::{Event, REPLAYED_CALL_MIN, RecordedInput, SessionInput};
+use frame::{CommandEnd, FromLab, Step};
 use lab::{Applied, Lab, LabEvent};
 
 use crate::conductor::{Conductor, post};
-use crate::opening::OpeningState;
-use crate::remote;
+use crate::remote_console;
+use crate::startup::StartupState;
 
 /// The call id under which the transcript holds the output of a line.
-pub(crate) fn replayed_call(lab: &Lab, exec: u64) -> u64 {
+pub(crate) fn replayed_call_id(lab: &Lab, exec: u64) -> u64 {
     lab.input_of_exec(exec).map_or(0, |index| REPLAYED_CALL_MIN + u64::from(index))
 }
 
 impl Conductor {
     /// Applies and records a new input. It replaces any inputs that were still to be replayed.
-    pub(crate) fn apply_new(&mut self, what: What) -> Result<Applied, String> {
-        if let Some(text) = what.host().and_then(|_| remote::failure()) {
+    pub(crate) fn apply_new_input(&mut self, new_input: SessionInput) -> Result<Applied, String> {
+        if let Some(text) = new_input.host().and_then(|_| remote_console::load_error()) {
             return Err(text);
         }
         let index = self.lab.record().len() as u32;
-        let entry = self.transcript_entry(&what);
-        let applied = self.lab.apply(what.clone())?;
-        self.control.future.clear();
+        let entry = self.transcript_entry(&new_input);
+        let applied = self.lab.apply(new_input.clone())?;
+        self.control.pending_inputs.clear();
         self.control.replayed_inputs = self.control.replayed_inputs.min(index);
         self.transcript.push(entry);
-        if let What::Act(_) = what {
+        if let SessionInput::Act(_) = new_input {
             let call = REPLAYED_CALL_MIN + u64::from(index);
             self.transcript
                 .push(FromLab::Acted { call, result: Ok(applied.clone().into_output()) });
         }
-        self.recorded();
+        self.extend_lineage();
         (self.control.is_live, self.control.cache.input_us) = (true, Some(self.lab.now()));
-        let input = Recorded { time_us: self.lab.now(), what };
+        let input = RecordedInput { time_us: self.lab.now(), what: new_input };
         post(&FromLab::Session(Event::Recorded { index, input }));
         Ok(applied)
     }
 
     /// Applies the next input of the branch that is being replayed.
     pub(crate) fn apply_next_recorded(&mut self) {
-        let Some(Recorded { what, .. }) = self.control.future.pop_front() else { return };
+        let Some(RecordedInput { what: input, .. }) = self.control.pending_inputs.pop_front()
+        else {
+            return;
+        };
         let call = REPLAYED_CALL_MIN + self.lab.record().len() as u64;
-        let entry = self.transcript_entry(&what);
-        self.report(entry.clone(), entry);
-        let applied = self.lab.apply_recorded(what.clone());
-        self.recorded();
+        let entry = self.transcript_entry(&input);
+        self.record_and_post(entry.clone(), entry);
+        let applied = self.lab.apply_recorded(input.clone());
+        self.extend_lineage();
         self.dirty = true;
-        match (applied, what) {
+        match (applied, input) {
             (Ok(Applied::Started(exec)), _) => self.answers.exec(exec, call),
-            (_, What::StepBegins { id }) => {
+            (_, SessionInput::StepBegins { id }) => {
                 let step = self.control.steps.iter().find(|(known, _)| *known == id);
                 if let Some((_, step)) = step {
                     self.begin_step(None, step.clone());
                 }
             }
-            (result, what) if what.command().is_some() => {
+            (result, input) if input.command().is_some() => {
                 let acted = FromLab::Acted { call, result: result.map(Applied::into_output) };
-                self.report(acted.clone(), acted);
+                self.record_and_post(acted.clone(), acted);
             }
             _ => {}
         }
     }
 
-    fn transcript_entry(&self, what: &What) -> FromLab {
-        let terminal = Box::new(self.lab.terminal(what.host().unwrap_or_default()));
-        let mut what = what.clone();
-        if let What::Upload { content: Some(content), .. } = &mut what {
+    fn transcript_entry(&self, input: &SessionInput) -> FromLab {
+        let terminal = Box::new(self.lab.terminal(input.host().unwrap_or_default()));
+        let mut input = input.clone();
+        if let SessionInput::Upload { content: Some(content), .. } = &mut input {
             content.clear();
         }
         let index = self.lab.record().len() as u32;
-        FromLab::Session(Event::Replayed { index, what, terminal })
+        FromLab::Session(Event::Replayed { index, what: input, terminal })
     }
 
     /// Starts a step. Its first evaluation stores its saved values, and answers `call`.
     pub(crate) fn begin_step(&mut self, call: Option<u64>, step: Step) {
         match (self.lab.begin_step(step), call) {
-            (Ok(()), _) => self.judge(call),
+            (Ok(()), _) => self.request_evaluation(call),
             (Err(text), Some(call)) => post(&FromLab::Judged { call, judged: Err(text) }),
             (Err(_), None) => {}
         }
     }
 
     /// Keeps one form of a message in the transcript, and sends the other unless a seek is running.
-    fn report(&mut self, kept: FromLab, sent: FromLab) {
+    fn record_and_post(&mut self, kept: FromLab, sent: FromLab) {
         self.transcript.push(kept);
         if !self.is_seeking() {
             post(&sent);
@@ -92,14 +95,14 @@ impl Conductor {
     /// Reports a message about a line, which `message` builds for a call id.
     fn report_line(&mut self, exec: u64, message: impl Fn(u64) -> FromLab) {
         if let Some(call) = self.answers.call_of(exec) {
-            self.report(message(replayed_call(&self.lab, exec)), message(call));
+            self.record_and_post(message(replayed_call_id(&self.lab, exec)), message(call));
         }
     }
 
     /// Like `report_line`, but also for a background job whose line is long gone.
     fn report_editor(&mut self, exec: u64, message: impl Fn(u64) -> FromLab) {
         let call = self.answers.call_of(exec).unwrap_or(0);
-        self.report(message(replayed_call(&self.lab, exec)), message(call));
+        self.record_and_post(message(replayed_call_id(&self.lab, exec)), message(call));
     }
 
     /// Whether the user entered this line on this page. A replayed line must not act outside the
@@ -109,13 +112,13 @@ impl Conductor {
     }
 
     /// Updates instances and pending replies for process and console events.
-    pub(crate) fn take_lab_events(&mut self) {
+    pub(crate) fn handle_lab_events(&mut self) {
         for event in self.lab.take_events() {
             match event {
                 LabEvent::MemberStarted { actor } => self.start_member(actor),
                 LabEvent::MemberEnded { actor } => self.end_member(actor),
                 LabEvent::Time(_) if self.is_seeking() => {}
-                LabEvent::Time(action) => self.time_action(None, &action),
+                LabEvent::Time(action) => self.handle_time_action(None, &action),
                 LabEvent::Output { exec, stderr, text } => {
                     self.report_line(exec, |call| FromLab::Output {
                         call,
@@ -124,17 +127,17 @@ impl Conductor {
                     });
                 }
                 LabEvent::Done { exec, code, output, after } => {
-                    self.line_ended(exec, code, output, after);
+                    self.finish_line(exec, code, output, after);
                 }
                 LabEvent::Unfinished { exec } => {
                     self.report_line(exec, |call| FromLab::Unfinished { call });
                 }
                 LabEvent::Taken { exec, by } => {
                     if let Some(call) = self.answers.forget(exec) {
-                        let replayed = |exec| replayed_call(&self.lab, exec);
+                        let replayed = |exec| replayed_call_id(&self.lab, exec);
                         let kept = FromLab::Taken { call: replayed(exec), by: replayed(by) };
                         let by = self.answers.call_of(by).unwrap_or(0);
-                        self.report(kept, FromLab::Taken { call, by });
+                        self.record_and_post(kept, FromLab::Taken { call, by });
                     }
                 }
                 LabEvent::Edit { exec, edit, path, text } => {
@@ -166,9 +169,9 @@ impl Conductor {
         }
     }
 
-    fn line_ended(&mut self, exec: u64, code: i32, output: String, after: After) {
+    fn finish_line(&mut self, exec: u64, code: i32, output: String, after: CommandEnd) {
         if let Some(call) = self.answers.done(exec) {
-            let kept = replayed_call(&self.lab, exec);
+            let kept = replayed_call_id(&self.lab, exec);
             let (no_output, same) = (String::new(), after.clone());
             self.transcript.push(FromLab::Done {
                 call: kept,
@@ -184,8 +187,8 @@ impl Conductor {
                 self.answers.with_frame(FromLab::Done { call, code, output, after });
             }
         }
-        if matches!(self.opening, OpeningState::Runs(opening) if opening == exec) {
-            self.opened();
+        if matches!(self.startup, StartupState::Running(opening) if opening == exec) {
+            self.finish_startup();
         }
     }
 }

@@ -2,8 +2,8 @@
 //!
 //! `web/worker.js` creates one instance per role and is the only caller. Each member has a separate
 //! instance, so a trap ends only that member. It runs in its own worker or, with `?workers=0`, in
-//! the conductor's. Values cross the boundary as postcard bytes ([`seat::ToSeat`],
-//! [`seat::FromSeat`], [`frame::ToLab`], [`frame::FromLab`]).
+//! the conductor's. Values cross the boundary as postcard bytes ([`member_instance::Batch`],
+//! [`member_instance::BatchReply`], [`frame::ToLab`], [`frame::FromLab`]).
 //!
 //! This is the only part of the lab that interfaces with JavaScript. It uses no OS randomness.
 
@@ -11,17 +11,17 @@
 
 mod checkpoints;
 mod conductor;
+mod event_loop;
 pub mod exports;
 mod history;
 mod hooks;
 mod inputs;
-mod opening;
-mod pump;
+pub mod member_instance;
+mod memory_reserve;
 mod random;
-mod remote;
-mod room;
-pub mod seat;
+mod remote_console;
 mod seek;
+mod startup;
 mod transcript;
 
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -33,5 +33,5 @@ static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_all
 /// Called once for each instance, whatever its role.
 #[wasm_bindgen]
 pub fn lab_init() {
-    seat::install_panic_hook();
+    member_instance::install_panic_hook();
 }

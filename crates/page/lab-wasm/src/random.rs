@@ -7,15 +7,15 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use getrandom02::{Error, register_custom_getrandom};
 
-static DRAWN: AtomicU64 = AtomicU64::new(0);
+static COUNTER: AtomicU64 = AtomicU64::new(0);
 
 #[allow(clippy::unnecessary_wraps)] // the backend's signature
-fn count(buffer: &mut [u8]) -> Result<(), Error> {
+fn fill_from_counter(buffer: &mut [u8]) -> Result<(), Error> {
     for chunk in buffer.chunks_mut(8) {
-        let number = DRAWN.fetch_add(1, Ordering::Relaxed);
+        let number = COUNTER.fetch_add(1, Ordering::Relaxed);
         chunk.copy_from_slice(&number.to_le_bytes()[..chunk.len()]);
     }
     Ok(())
 }
 
-register_custom_getrandom!(count);
+register_custom_getrandom!(fill_from_counter);

@@ -1,52 +1,52 @@
 //! Goes to a moment of a session: restores the nearest checkpoint and replays the inputs since.
 //!
-//! A checkpoint includes this instance's own memory. [`Control`] holds everything that must not be
+//! A checkpoint includes this instance's own memory. [`ControlState`] holds everything that must not be
 //! rewound, and crosses a restore as bytes. Members run in local instances during a seek, and move
 //! back to their workers when time next advances.
 
 use std::collections::VecDeque;
 
-use frame::session::{Arrival, Event, Moment, Recorded, Seek};
+use frame::session::{Event, Moment, RecordedInput, Seek, SeekResult};
 use frame::{FromLab, Step, ToLab};
 use lab::checkpoints::Lineage;
 use lab::{Micros, Pace};
 use serde::{Deserialize, Serialize};
 
-use crate::checkpoints::Cache;
+use crate::checkpoints::CheckpointCache;
 use crate::conductor::{Conductor, Phase, post};
-use crate::inputs::replayed_call;
-use crate::opening::OpeningState;
-use crate::{hooks, remote};
+use crate::inputs::replayed_call_id;
+use crate::startup::StartupState;
+use crate::{hooks, remote_console};
 
 /// The wall time between two progress reports, and before the first.
 const PROGRESS_MS: f64 = 150.0;
 
 /// The conductor's state outside the simulation.
 #[derive(Default, Serialize, Deserialize)]
-pub(crate) struct Control {
+pub(crate) struct ControlState {
     pub(crate) pace: Pace,
     pub(crate) inbox: VecDeque<ToLab>,
     /// Whether members belong in their own workers.
     pub(crate) workers: bool,
     pub(crate) want_frame: bool,
     /// Whether the page is idle, so that fewer frames are needed.
-    pub(crate) at_rest: bool,
+    pub(crate) is_page_idle: bool,
     /// Whether [`FromLab::Ready`] has been sent.
     pub(crate) is_ready: bool,
     /// The branch's inputs that are still to be applied.
-    pub(crate) future: VecDeque<Recorded>,
+    pub(crate) pending_inputs: VecDeque<RecordedInput>,
     /// The number of inputs that came from a seek, and not from the user.
     pub(crate) replayed_inputs: u32,
     pub(crate) steps: Vec<(String, Step)>,
     /// Whether the session has moved on since the last seek, so that the page will want to return.
     pub(crate) is_live: bool,
-    pub(crate) cache: Cache,
-    seeking: Option<Seeking>,
+    pub(crate) cache: CheckpointCache,
+    seeking: Option<ActiveSeek>,
 }
 
 /// A seek that is under way.
 #[derive(Serialize, Deserialize)]
-struct Seeking {
+struct ActiveSeek {
     call: u64,
     to: Moment,
     from_us: Micros,
@@ -81,10 +81,10 @@ impl Conductor {
         let nearest = nearest.filter(|(_, at)| !can_go_on || at.moment > present.moment);
         let from = nearest.map_or(present, |(_, at)| at).moment;
         self.control.replayed_inputs = inputs.len() as u32;
-        self.control.future = inputs.into_iter().skip(from.inputs as usize).collect();
+        self.control.pending_inputs = inputs.into_iter().skip(from.inputs as usize).collect();
         self.control.steps = steps;
         self.control.seeking =
-            Some(Seeking { call, to, from_us: from.time_us, reported_ms: hooks::now_ms() });
+            Some(ActiveSeek { call, to, from_us: from.time_us, reported_ms: hooks::now_ms() });
         self.control.pace.hold_now();
         match nearest {
             Some((id, _)) => {
@@ -97,19 +97,19 @@ impl Conductor {
     }
 
     /// Continues a seek in the memory of its checkpoint.
-    pub(crate) fn restored(&mut self, control: Control) {
+    pub(crate) fn resume_after_restore(&mut self, control: ControlState) {
         self.control = control;
         (self.phase, self.members_are_local) = (Phase::Idle, true);
         self.forget_calls();
-        self.pump();
+        self.run_event_loop();
     }
 
     /// Drops everything that refers to the page's calls or to the wall clock before the seek.
     fn forget_calls(&mut self) {
         let lab = &self.lab;
-        self.answers.rewind(|exec| replayed_call(lab, exec));
-        (self.step, self.opening) = (None, OpeningState::Over);
-        (self.posted_ms, self.was_calm) = (hooks::now_ms(), false);
+        self.answers.rewind(|exec| replayed_call_id(lab, exec));
+        (self.step, self.startup) = (None, StartupState::Done);
+        (self.posted_ms, self.was_quiet) = (hooks::now_ms(), false);
     }
 
     /// Ends the seek at the present moment.
@@ -134,18 +134,19 @@ impl Conductor {
             post(&FromLab::Session(Event::Progress { call, from_us: seeking.from_us, now_us }));
         }
         let has_inputs_left = (self.lab.record().len() as u32) < to.inputs;
-        let next_us = self.control.future.front().filter(|_| has_inputs_left).map(|it| it.time_us);
+        let next_us =
+            self.control.pending_inputs.front().filter(|_| has_inputs_left).map(|it| it.time_us);
         let target = next_us.unwrap_or(to.time_us);
         if target > now_us {
             if !self.run_window(target, Micros::MAX) {
                 self.lab.idle_until(target);
             }
         } else if next_us.is_none() {
-            self.arrive(call);
+            self.finish_seek(call);
         } else if hooks::machines_are_ready() {
             self.apply_next_recorded();
         } else {
-            if let Some(text) = remote::failure() {
+            if let Some(text) = remote_console::load_error() {
                 post(&FromLab::Fatal(text));
             }
             return false;
@@ -153,11 +154,11 @@ impl Conductor {
         true
     }
 
-    fn arrive(&mut self, call: u64) {
+    fn finish_seek(&mut self, call: u64) {
         self.control.seeking = None;
-        self.looked_ms = hooks::now_ms();
+        self.clock_read_ms = hooks::now_ms();
         self.dirty = true;
-        self.answers.with_frame(FromLab::Session(Event::Arrived(Box::new(Arrival {
+        self.answers.with_frame(FromLab::Session(Event::Arrived(Box::new(SeekResult {
             call,
             moment: self.position().moment,
             transcript: self.transcript.messages().to_vec(),

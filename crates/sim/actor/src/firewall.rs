@@ -67,14 +67,14 @@ impl Chain {
         let matches = |rule: &&Rule| {
             rule.conditions
                 .iter()
-                .all(|(condition, is_negated)| condition.holds(packet) != *is_negated)
+                .all(|(condition, is_negated)| condition.matches(packet) != *is_negated)
         };
         self.rules.iter().find(matches).map_or(self.policy, |rule| rule.verdict)
     }
 }
 
 impl Condition {
-    fn holds(&self, packet: &Packet) -> bool {
+    fn matches(&self, packet: &Packet) -> bool {
         let in_network = |ip: Ipv4Addr, network: &Ipv4Addr, prefix: &u8| {
             (ip.to_bits() ^ network.to_bits()).leading_zeros() >= u32::from(*prefix)
         };

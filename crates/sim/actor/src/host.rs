@@ -4,8 +4,10 @@ use core::net::Ipv4Addr;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use host_query::{Completion, DrillAsk, DrillReply, Elsewhere, Judged, Situation, Step};
-use key_query::{Look, Looked};
+use host_query::{
+    CheckContext, Completion, DrillQuery, DrillReply, RemoteTerm, Step, StepEvaluation,
+};
+use key_query::{KeyQuery, KeyReply};
 use member_config::{DiskFile, KeyFiles};
 use primitives::Micros;
 use proto::{Metadata, Profile, Status};
@@ -13,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use session_input::Action;
 
 use crate::firewall::Firewall;
-use crate::{Actor, MemberEnd, MemberNews, MemberStart, OpenSocket, Socket};
+use crate::{Actor, MemberEnd, MemberEvent, MemberStart, OpenSocket, Socket};
 
 /// A data directory and its files. No files means that it is empty or missing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -121,7 +123,7 @@ pub trait Console: Actor<Input = HostInput, Output = HostOutput> {
         Vec::new()
     }
     /// Answers a query outside its turns, without any effect on them.
-    fn ask(&self, question: Ask) -> Answer;
+    fn ask(&self, question: HostQuery) -> HostReply;
 }
 
 /// The state of a console.
@@ -140,28 +142,28 @@ pub struct Prompt {
 
 /// A question to a host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Ask {
+pub enum HostQuery {
     /// Completes the word at `cursor` (a byte offset in `line`). `looked` holds the cluster data
-    /// requested by [`Answer::Need`], and is empty when no member runs.
-    Complete { console: u16, line: String, cursor: u32, looked: Option<Box<Looked>> },
+    /// requested by [`HostReply::Need`], and is empty when no member runs.
+    Complete { console: u16, line: String, cursor: u32, looked: Option<Box<KeyReply>> },
     /// Evaluates a step's goals. Without a situation, asks which data is needed for that.
-    Judge { step: Step, situation: Option<Box<Situation>> },
+    Judge { step: Step, situation: Option<Box<CheckContext>> },
     /// Requests a drill, or the list of drills to repeat.
-    Drill(DrillAsk),
+    Drill(DrillQuery),
     /// A `KubeAsk`, which only a machine with Kubernetes reads.
     Kubernetes(Vec<u8>),
 }
 
 /// The answer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Answer {
+pub enum HostReply {
     Completion(Completion),
     /// The answer depends on cluster data. Ask again with the result of this look.
-    Need(Look),
+    Need(KeyQuery),
     /// The situation must include this look, and these terms as evaluated on other machines.
-    NeedLook(Look, Vec<Elsewhere>),
+    NeedLook(KeyQuery, Vec<RemoteTerm>),
     /// The error describes the part of the step that cannot be parsed.
-    Judged(Result<Judged, String>),
+    Judged(Result<StepEvaluation, String>),
     Drill(Result<Box<DrillReply>, String>),
     /// A `KubeTold`; empty without Kubernetes.
     Kubernetes(Vec<u8>),
@@ -195,7 +197,7 @@ pub enum HostInput {
     /// The member of [`HostOutput::StartMember`] has ended or failed to start.
     MemberEnded { process: u64, end: MemberEnd },
     /// An event for the log of that process's member.
-    MemberSaid { process: u64, news: MemberNews },
+    MemberSaid { process: u64, news: MemberEvent },
     /// Its wall clock goes forward or back.
     Clock { by_us: i64 },
     /// The machine was destroyed and replaced by an empty one with the same name and address.

@@ -10,11 +10,12 @@ mod member;
 mod socket;
 
 pub use host::{
-    Answer, Ask, Console, ConsoleTurn, DataDir, HostInput, HostOptions, HostOutput, OpenFileChange,
-    Prompt, Volume,
+    Console, ConsoleTurn, DataDir, HostInput, HostOptions, HostOutput, HostQuery, HostReply,
+    OpenFileChange, Prompt, Volume,
 };
 pub use member::{
-    Flaws, KeyPaths, MemberEnd, MemberNews, MemberStart, PeerTls, Question, Stranger, UnfitVersion,
+    BootstrapQuery, DeferredFlagErrors, ForeignMember, IncompatibleVersion, KeyPaths, MemberEnd,
+    MemberEvent, MemberStart, PeerTls,
 };
 pub use member_config::KeyFiles;
 pub use primitives::Micros;

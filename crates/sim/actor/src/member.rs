@@ -24,7 +24,7 @@ pub struct MemberStart {
     pub key_paths: Vec<KeyPaths>,
     /// None without TLS between members.
     pub peer_tls: Option<Box<PeerTls>>,
-    pub flaws: Flaws,
+    pub flaws: DeferredFlagErrors,
     /// The data directory, as a full path on the host.
     pub data_dir: String,
     /// The directory's files, if they differ from those that its last member left.
@@ -47,7 +47,7 @@ pub struct KeyPaths {
 /// Flag errors that appear only during startup, because etcd validates each setting when it needs
 /// it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Flaws {
+pub struct DeferredFlagErrors {
     /// Raised once it listens.
     pub listening: Option<String>,
     /// Raised once it listens, if there is no WAL yet.
@@ -60,21 +60,21 @@ pub struct Flaws {
 
 /// An event that a member reports to its program for logging.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum MemberNews {
+pub enum MemberEvent {
     /// It is ready to serve clients.
     Ready { id: u64, cluster_id: u64 },
     /// Any other event of the running member.
     Log(LogEvent),
     /// A query to a peer at `url` failed during the join. `peer` is 0 if the id is not known yet.
-    Unanswered { question: Question, peer: u64, url: String, error: String },
+    Unanswered { question: BootstrapQuery, peer: u64, url: String, error: String },
     /// It cannot join a cluster in which that peer has this version.
-    Unfit { peer: u64, version: UnfitVersion },
+    Unfit { peer: u64, version: IncompatibleVersion },
     /// It cannot connect to a peer.
     Unreachable { peer: u64, error: String },
     /// It rejected a peer connection. `ips` and `names` are the SANs of the peer's certificate.
     Rejected { address: String, ips: Vec<String>, names: Vec<String>, error: String },
     /// It refused a peer of another cluster, or was refused by one.
-    OtherCluster { id: u64, cluster_id: u64, peer: Stranger, is_refused: bool },
+    OtherCluster { id: u64, cluster_id: u64, peer: ForeignMember, is_refused: bool },
 }
 
 /// How a member's process ended.
@@ -97,7 +97,7 @@ pub enum MemberEnd {
 
 /// A member of another cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Stranger {
+pub struct ForeignMember {
     pub id: u64,
     pub cluster_id: u64,
     pub release: Release,
@@ -134,7 +134,7 @@ pub struct PeerTls {
 
 /// A query that a starting member sends to a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Question {
+pub enum BootstrapQuery {
     Members,
     Version,
     /// Whether a downgrade is in progress (3.5 and later).
@@ -143,7 +143,7 @@ pub enum Question {
 
 /// A version of the cluster that a member cannot join.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct UnfitVersion {
+pub struct IncompatibleVersion {
     pub cluster: String,
     /// The range of versions that it can join.
     pub from: String,
@@ -151,11 +151,11 @@ pub struct UnfitVersion {
     pub is_too_high: bool,
 }
 
-impl UnfitVersion {
+impl IncompatibleVersion {
     /// From the minor numbers of the cluster's version and of the range.
-    pub fn of_minors(cluster: u32, from: u32, to: u32) -> UnfitVersion {
+    pub fn of_minors(cluster: u32, from: u32, to: u32) -> IncompatibleVersion {
         let full = |minor: u32| format!("3.{minor}.0");
-        UnfitVersion {
+        IncompatibleVersion {
             cluster: full(cluster),
             from: full(from),
             to: full(to),

@@ -22,15 +22,15 @@ impl World {
 
     /// Sets the ports on which the host's programs accept calls.
     pub fn serve(&mut self, host: u16, ports: &[u16]) {
-        self.checkers.add_people(host);
+        self.checkers.add_user_host(host);
         self.hosts[usize::from(host)].ports = ports.to_vec();
     }
 
     /// The addresses that the machine's programs and running members listen on, sorted by port.
     pub fn listening(&self, machine: u16) -> Vec<String> {
-        let own = self.hosts[usize::from(machine)].listens();
+        let own = self.hosts[usize::from(machine)].listening_sockets();
         let runs = |slot: &&MemberSlot| slot.machine == machine && slot.process.is_alive();
-        let members = self.members.iter().filter(runs).flat_map(|slot| slot.listens.all().copied());
+        let members = self.members.iter().filter(runs).flat_map(|slot| slot.sockets.all().copied());
         let mut all: Vec<Socket> = own.chain(members).collect();
         member::order::sort_by(&mut all, |one, other| one < other);
         all.dedup();
@@ -38,7 +38,7 @@ impl World {
     }
 
     /// The machine (as a host index) and socket that a program on `from` reaches at `address`.
-    pub(crate) fn reach(&self, from: u16, address: &str) -> Option<(u16, Socket)> {
+    pub(crate) fn resolve_address(&self, from: u16, address: &str) -> Option<(u16, Socket)> {
         let called = Socket::parse(address)?;
         if called.ip.is_loopback() {
             return Some((from, called));
@@ -59,21 +59,21 @@ impl World {
     /// knew when it started.
     pub(crate) fn peer_at(&self, from: &MemberSlot, url: &str) -> Option<u16> {
         let (name, port) = authority(url).rsplit_once(':')?;
-        let number = from.names.get(name).map_or(name, String::as_str);
-        let (machine, socket) = self.reach(from.machine, &format!("{number}:{port}"))?;
-        let hears = |slot: &MemberSlot| {
+        let number = from.host_names.get(name).map_or(name, String::as_str);
+        let (machine, socket) = self.resolve_address(from.machine, &format!("{number}:{port}"))?;
+        let accepts = |slot: &MemberSlot| {
             slot.machine == machine
                 && slot.process.is_alive()
-                && slot.listens.peers.iter().any(|own| own.hears(socket))
+                && slot.sockets.peers.iter().any(|own| own.hears(socket))
         };
-        self.members.iter().position(hears).map(|at| at as u16)
+        self.members.iter().position(accepts).map(|at| at as u16)
     }
 
     /// Whether a program or a running member on the machine already listens on `socket`.
-    pub(crate) fn is_taken(&self, machine: u16, socket: Socket) -> bool {
+    pub(crate) fn is_socket_in_use(&self, machine: u16, socket: Socket) -> bool {
         let host = self.hosts.get(usize::from(machine));
-        host.is_some_and(|host| host.listens().any(|own| own.collides(socket)))
-            || self.members.iter().any(|slot| slot.occupies(machine, socket))
+        host.is_some_and(|host| host.listening_sockets().any(|own| own.collides(socket)))
+            || self.members.iter().any(|slot| slot.is_bound_to(machine, socket))
     }
 
     /// Whether a program on the machine can bind to `ip`.

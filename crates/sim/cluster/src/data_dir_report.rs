@@ -50,7 +50,7 @@ impl MemberSlot {
             return;
         }
         // Only a graceful stop brings the database file up to date.
-        let database = is_graceful.then(|| self.disk.file(DATABASE)).flatten();
+        let database = is_graceful.then(|| self.disk.read_file(DATABASE)).flatten();
         self.disk.keys_at_exit = database.and_then(count_keys);
         self.history.keys_at_exit = self.disk.keys_at_exit;
         self.history.has_exited = true;
@@ -59,10 +59,10 @@ impl MemberSlot {
     /// Records that a program is about to start the member on its current disk.
     pub(crate) fn record_start(&mut self) {
         let history = &mut self.history;
-        if history.has_exited && !self.disk.has_log() && !self.joins {
+        if history.has_exited && !self.disk.has_wal() && !self.joins {
             // A container loses its files at every restart. The first loss is the one to report.
             history.empty_start.get_or_insert(EmptyStart { keys_before: history.keys_at_exit });
-        } else if self.disk.is_by_hand() {
+        } else if self.disk.is_externally_modified() {
             history.empty_start = None;
         }
     }
@@ -76,7 +76,7 @@ impl World {
             machine: slot.machine,
             path: slot.data_dir.starts_with('/').then(|| slot.data_dir.clone()),
             member: slot.name.clone(),
-            has_data: slot.disk.bytes() > 0,
+            has_data: slot.disk.used_bytes() > 0,
             keys: slot.disk.keys_at_exit,
             empty_start: slot.history.empty_start,
         });
@@ -84,11 +84,11 @@ impl World {
         let left = self
             .data_dirs
             .iter()
-            .filter(|(_, disk)| disk.keys_at_exit.is_some() || !disk.is_by_hand());
+            .filter(|(_, disk)| disk.keys_at_exit.is_some() || !disk.is_externally_modified());
         let left = left.map(|((machine, path), disk)| DataDirReport {
             machine: *machine,
             path: path.starts_with('/').then(|| path.clone()),
-            has_data: disk.bytes() > 0,
+            has_data: disk.used_bytes() > 0,
             keys: disk.keys_at_exit,
             ..DataDirReport::default()
         });

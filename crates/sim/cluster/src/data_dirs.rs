@@ -16,13 +16,13 @@ pub(crate) type DirKey = (u16, String);
 /// The WAL directory within a data directory.
 const WAL: &str = "member/wal/";
 
-fn with_prefix(files: Vec<DiskFile>) -> Vec<DiskFile> {
+fn add_wal_prefix(files: Vec<DiskFile>) -> Vec<DiskFile> {
     let file = |file: DiskFile| DiskFile { path: format!("{WAL}{}", file.path), ..file };
     files.into_iter().map(file).collect()
 }
 
 /// The WAL files, with paths relative to the WAL directory.
-fn without_prefix(files: Vec<DiskFile>) -> Vec<DiskFile> {
+fn strip_wal_prefix(files: Vec<DiskFile>) -> Vec<DiskFile> {
     let file = |file: DiskFile| {
         let path = file.path.strip_prefix(WAL)?.to_string();
         Some(DiskFile { path, ..file })
@@ -49,9 +49,9 @@ impl World {
         let at = time + self.options.network.latency_us;
         let mut commits = false;
         for (actor, slot) in self.members.iter().enumerate() {
-            let is_shown = paths.iter().any(|path| slot.uses(&(machine, path.clone())));
+            let is_shown = paths.iter().any(|path| slot.uses_data_dir(&(machine, path.clone())));
             // Reading a directory must not fill a disk with limited space.
-            if is_shown && slot.process == Process::Running && slot.disk.has_space() {
+            if is_shown && slot.process == Process::Running && slot.disk.is_unlimited() {
                 let (incarnation, input) = (slot.incarnation, Input::Commit);
                 let event = Event::Member { incarnation, from: None, input };
                 self.queue.push(at, Some(ActorId::Member(actor as u16)), event);
@@ -59,7 +59,7 @@ impl World {
             }
         }
         match commits {
-            true => self.queue.push(at + 1, None, Event::Read { host, call, paths }),
+            true => self.queue.push(at + 1, None, Event::ReadDataDirs { host, call, paths }),
             false => self.reply_data_dirs(time, host, call, paths),
         }
     }
@@ -73,16 +73,17 @@ impl World {
         paths: Vec<String>,
     ) {
         let machine = self.hosts[usize::from(host)].machine;
-        self.members.iter_mut().for_each(|slot| slot.disk.settle());
+        self.members.iter_mut().for_each(|slot| slot.disk.complete_unawaited());
         let read = |path: String| {
             let (dir, prefix) = self.resolve_data_dir((machine, path.clone()));
             let mut files = self.data_dir_files(&dir);
             if prefix == WAL {
-                files = without_prefix(files);
+                files = strip_wal_prefix(files);
             } else if self.wal_dirs.contains_key(&dir) {
                 files.retain(|file| !file.path.starts_with(WAL));
             }
-            let in_use = self.members.iter().any(|slot| slot.uses(&dir) && slot.process.is_alive());
+            let in_use =
+                self.members.iter().any(|slot| slot.uses_data_dir(&dir) && slot.process.is_alive());
             DataDir { path, files, in_use }
         };
         let input = HostInput::DataDirs { call, dirs: paths.into_iter().map(read).collect() };
@@ -95,7 +96,7 @@ impl World {
         let machine = self.hosts[usize::from(host)].machine;
         let own = self.members.iter().filter(|slot| slot.machine == machine);
         let volumes = own.filter_map(|slot| {
-            let (used_bytes, free_bytes) = (slot.disk.bytes(), slot.disk.free_bytes()?);
+            let (used_bytes, free_bytes) = (slot.disk.used_bytes(), slot.disk.free_bytes()?);
             Some(Volume { path: slot.data_dir.clone(), used_bytes, free_bytes })
         });
         let input = HostInput::Volumes { call, volumes: volumes.collect() };
@@ -104,15 +105,15 @@ impl World {
     }
 
     pub(crate) fn data_dir(&self, dir: &DirKey) -> Option<&Disk> {
-        let used = self.members.iter().find(|slot| slot.uses(dir)).map(|slot| &slot.disk);
+        let used = self.members.iter().find(|slot| slot.uses_data_dir(dir)).map(|slot| &slot.disk);
         used.or_else(|| self.data_dirs.get(dir))
     }
 
     /// The files as programs see them.
     fn data_dir_files(&self, dir: &DirKey) -> Vec<DiskFile> {
-        let mut files = self.data_dir(dir).map(Disk::seen).unwrap_or_default();
-        if let Some(slot) = self.members.iter().find(|slot| slot.uses(dir)) {
-            slot.open_files.apply(&mut files);
+        let mut files = self.data_dir(dir).map(Disk::visible_files).unwrap_or_default();
+        if let Some(slot) = self.members.iter().find(|slot| slot.uses_data_dir(dir)) {
+            slot.open_files.apply_edits(&mut files);
         }
         files
     }
@@ -136,18 +137,18 @@ impl World {
         if is_log || self.wal_dirs.contains_key(&dir) {
             let mut kept = self.data_dir_files(&dir);
             kept.retain(|file| file.path.starts_with(WAL) != is_log);
-            kept.extend(if is_log { with_prefix(files) } else { files });
+            kept.extend(if is_log { add_wal_prefix(files) } else { files });
             member::order::sort_by(&mut kept, |one, other| one.path < other.path);
             files = kept;
         }
-        match self.members.iter_mut().find(|slot| slot.uses(&dir)) {
+        match self.members.iter_mut().find(|slot| slot.uses_data_dir(&dir)) {
             Some(slot) if slot.process.is_alive() => {
-                slot.open_files.replace(slot.disk.seen(), files)
+                slot.open_files.record_edits(slot.disk.visible_files(), files)
             }
-            Some(slot) => slot.disk.replace(&files),
+            Some(slot) => slot.disk.replace_files(&files),
             None => {
                 let mut disk = Disk::default();
-                disk.replace(&files);
+                disk.replace_files(&files);
                 self.data_dirs.insert(dir, disk);
             }
         }
@@ -161,34 +162,34 @@ impl World {
         if self.wal_dirs.get(&dir).map(String::as_str) == wal_dir {
             return;
         }
-        let mut files = slot.disk.seen();
+        let mut files = slot.disk.visible_files();
         let log: Vec<DiskFile> = files.extract_if(.., |file| file.path.starts_with(WAL)).collect();
         match self.wal_dirs.remove(&dir) {
             Some(left) => {
                 let mut disk = Disk::default();
-                disk.replace(&without_prefix(log));
+                disk.replace_files(&strip_wal_prefix(log));
                 self.data_dirs.insert((dir.0, left), disk);
             }
             // The old WAL would stay in the data directory, but etcd would never read it.
             None => drop(log),
         }
         if let Some(wal_dir) = wal_dir {
-            let there = self
+            let existing = self
                 .data_dirs
                 .remove(&(dir.0, wal_dir.to_string()))
-                .map(|disk| disk.seen())
+                .map(|disk| disk.visible_files())
                 .unwrap_or_default();
-            files.extend(with_prefix(there));
+            files.extend(add_wal_prefix(existing));
             self.wal_dirs.insert(dir, wal_dir.to_string());
         }
-        self.members[usize::from(actor)].disk.replace(&files);
+        self.members[usize::from(actor)].disk.replace_files(&files);
     }
 
     /// Switches a member to another data directory or machine. The old directory keeps its
     /// contents.
     pub(crate) fn use_data_dir(&mut self, actor: u16, dir: DirKey) {
         let slot = &mut self.members[usize::from(actor)];
-        if slot.uses(&dir) {
+        if slot.uses_data_dir(&dir) {
             return;
         }
         // Any files in the new directory were not left by this member's last process.
@@ -197,7 +198,7 @@ impl World {
         let old_dir = (std::mem::replace(&mut slot.machine, dir.0), old_path);
         let old_disk = std::mem::take(&mut slot.disk);
         let left = self.members.iter_mut().enumerate().find(|(at, slot)| {
-            *at != usize::from(actor) && slot.uses(&dir) && !slot.process.is_alive()
+            *at != usize::from(actor) && slot.uses_data_dir(&dir) && !slot.process.is_alive()
         });
         let left_there = match left {
             Some((_, slot)) => {
@@ -208,7 +209,7 @@ impl World {
         };
         let disk = &mut self.members[usize::from(actor)].disk;
         *disk = left_there.unwrap_or_default();
-        disk.set_by_hand();
+        disk.mark_externally_modified();
         if is_other {
             self.data_dirs.insert(old_dir, old_disk);
         }

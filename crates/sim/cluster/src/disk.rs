@@ -1,8 +1,8 @@
 //! A member's simulated disk: its files, their durable parts, and pending operations.
 //!
 //! Operations complete in the order issued. A crash decides at random how many pending operations
-//! took effect ([`Crash::done_ops`]) and which unsynced bytes survive: none, a prefix, or some
-//! sectors ([`Crash::tear`]). Replace, rename and remove are atomic and durable, except for
+//! took effect ([`CrashEffect::done_ops`]) and which unsynced bytes survive: none, a prefix, or some
+//! sectors ([`CrashEffect::tear`]). Replace, rename and remove are atomic and durable, except for
 //! snapshot files, which etcd writes in place.
 
 mod file;
@@ -23,26 +23,26 @@ pub(crate) struct Disk {
     /// How many of the oldest pending operations are complete but not yet applied to `files`.
     finished: usize,
     /// Free space in bytes. `None` is unlimited.
-    room_bytes: Option<u64>,
+    free_bytes: Option<u64>,
     /// A write failed for lack of space.
     failed: bool,
     /// The files were changed externally since a process last started on this disk.
-    by_hand: bool,
+    externally_modified: bool,
     /// The number of keys when a member last stopped gracefully on these files.
     pub(crate) keys_at_exit: Option<u64>,
 }
 
 /// The effect of a crash on pending operations and unsynced bytes.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Crash {
+pub(crate) struct CrashEffect {
     /// How many of the unfinished operations were done, oldest first.
     pub(crate) done_ops: usize,
-    pub(crate) tear: Tear,
+    pub(crate) tear: TornWrite,
 }
 
 /// The part of a file's unsynced bytes that survives a crash.
 #[derive(Clone, Debug, Default)]
-pub(crate) enum Tear {
+pub(crate) enum TornWrite {
     #[default]
     AllLost,
     /// This many leading bytes.
@@ -70,7 +70,7 @@ impl Disk {
         let last = self.pending.range(self.finished..).next_back().map_or(0, |(last, _)| *last);
         let op = op.max(last);
         for disk_op in ops {
-            match self.fitting(disk_op) {
+            match self.fit_to_free_space(disk_op) {
                 (fits, None) => self.pending.extend(fits.map(|fits| (op, fits))),
                 (fits, Some(path)) => {
                     self.pending.extend(fits.map(|fits| (op, fits)));
@@ -83,23 +83,23 @@ impl Disk {
     }
 
     /// Returns the part of the operation that fits and, if not all of it does, the file's path.
-    fn fitting(&mut self, disk_op: DiskOp) -> (Option<DiskOp>, Option<String>) {
-        let Some(room) = self.room_bytes else { return (Some(disk_op), None) };
+    fn fit_to_free_space(&mut self, disk_op: DiskOp) -> (Option<DiskOp>, Option<String>) {
+        let Some(free) = self.free_bytes else { return (Some(disk_op), None) };
         match disk_op {
-            DiskOp::Append { path, bytes } if bytes.len() as u64 > room => {
-                self.room_bytes = Some(0);
-                let part = bytes.slice(..room as usize);
+            DiskOp::Append { path, bytes } if bytes.len() as u64 > free => {
+                self.free_bytes = Some(0);
+                let part = bytes.slice(..free as usize);
                 (Some(DiskOp::Append { path: path.clone(), bytes: part }), Some(path))
             }
             DiskOp::Replace { path, bytes } | DiskOp::ReplaceAround { path, bytes, .. }
-                if bytes.len() as u64 > room =>
+                if bytes.len() as u64 > free =>
             {
                 (None, Some(path))
             }
             DiskOp::Append { ref bytes, .. }
             | DiskOp::Replace { ref bytes, .. }
             | DiskOp::ReplaceAround { ref bytes, .. } => {
-                self.room_bytes = Some(room - bytes.len() as u64);
+                self.free_bytes = Some(free - bytes.len() as u64);
                 (Some(disk_op), None)
             }
             disk_op => (Some(disk_op), None),
@@ -107,24 +107,24 @@ impl Disk {
     }
 
     /// Sets the free space in bytes. `None` is unlimited.
-    pub(crate) fn set_capacity(&mut self, room_bytes: Option<u64>) {
-        self.room_bytes = room_bytes;
+    pub(crate) fn set_free_bytes(&mut self, room_bytes: Option<u64>) {
+        self.free_bytes = room_bytes;
     }
 
     /// Completes the operations that are not awaited (op 0).
-    pub(crate) fn settle(&mut self) {
-        self.complete(0);
-        self.catch_up();
+    pub(crate) fn complete_unawaited(&mut self) {
+        self.complete_up_to(0);
+        self.apply_completed();
     }
 
     /// `None` if free space is unlimited.
     pub(crate) fn free_bytes(&self) -> Option<u64> {
-        self.room_bytes
+        self.free_bytes
     }
 
     /// Whether free space is unlimited.
-    pub(crate) fn has_space(&self) -> bool {
-        self.room_bytes.is_none()
+    pub(crate) fn is_unlimited(&self) -> bool {
+        self.free_bytes.is_none()
     }
 
     /// Whether a write failed for lack of space.
@@ -133,21 +133,21 @@ impl Disk {
     }
 
     /// Marks this operation and all earlier ones as finished. The files reflect them after
-    /// [`Disk::catch_up`].
-    pub(crate) fn complete(&mut self, op: u64) {
+    /// [`Disk::apply_completed`].
+    pub(crate) fn complete_up_to(&mut self, op: u64) {
         let open = self.pending.range(self.finished..);
         self.finished += open.take_while(|(issued, _)| *issued <= op).count();
     }
 
     /// Applies the finished operations to the files.
-    pub(crate) fn catch_up(&mut self) {
+    pub(crate) fn apply_completed(&mut self) {
         for _ in 0..std::mem::take(&mut self.finished) {
             let Some((_, disk_op)) = self.pending.pop_front() else { return };
-            self.perform(disk_op);
+            self.apply_op(disk_op);
         }
     }
 
-    fn perform(&mut self, disk_op: DiskOp) {
+    fn apply_op(&mut self, disk_op: DiskOp) {
         match disk_op {
             DiskOp::Append { path, bytes } => match self.files.get_mut(&path) {
                 Some(file) => file.append_shared(bytes),
@@ -159,11 +159,11 @@ impl Disk {
                 }
             }
             DiskOp::Replace { path, bytes } => {
-                self.files.insert(path, File::durable(&bytes));
+                self.files.insert(path, File::new_durable(&bytes));
             }
             DiskOp::ReplaceAround { path, kept, bytes } => {
                 // A process keeps writing to the file it had open, not to a replacement.
-                let file = self.files.get_mut(&path).filter(|_| !self.by_hand);
+                let file = self.files.get_mut(&path).filter(|_| !self.externally_modified);
                 if let Some(file) = file {
                     file.replace_around(&kept, &bytes);
                 }
@@ -185,9 +185,9 @@ impl Disk {
     }
 
     /// Completes all pending operations, as on a clean exit.
-    pub(crate) fn finish(&mut self) {
-        self.complete(u64::MAX);
-        self.catch_up();
+    pub(crate) fn complete_all(&mut self) {
+        self.complete_up_to(u64::MAX);
+        self.apply_completed();
     }
 
     /// How many operations a crash would find unfinished.
@@ -199,19 +199,19 @@ impl Disk {
     /// bytes survive.
     ///
     /// Returns whether any unsynced bytes survived.
-    pub(crate) fn crash(&mut self, crash: &Crash) -> bool {
-        self.catch_up();
+    pub(crate) fn crash(&mut self, crash: &CrashEffect) -> bool {
+        self.apply_completed();
         for _ in 0..crash.done_ops {
             let Some((_, disk_op)) = self.pending.pop_front() else { break };
-            self.perform(disk_op);
+            self.apply_op(disk_op);
         }
         // etcd writes a snapshot file in place, and only then the WAL record that refers to it.
-        if let (Some((_, DiskOp::Replace { path, bytes })), Tear::Prefix(written)) =
+        if let (Some((_, DiskOp::Replace { path, bytes })), TornWrite::Prefix(written)) =
             (self.pending.pop_front(), &crash.tear)
             && path.ends_with(".snap")
         {
             let written = bytes.slice(..bytes.len().min(*written));
-            self.perform(DiskOp::Replace { path, bytes: written });
+            self.apply_op(DiskOp::Replace { path, bytes: written });
         }
         self.pending.clear();
         let durable = |files: &BTreeMap<String, File>| {
@@ -219,7 +219,7 @@ impl Disk {
         };
         let before = durable(&self.files);
         for file in self.files.values_mut() {
-            file.tear(&crash.tear);
+            file.apply_torn_write(&crash.tear);
         }
         let torn = durable(&self.files) > before;
         self.files.retain(|_, file| file.len() > 0);
@@ -238,7 +238,7 @@ impl Disk {
     }
 
     /// Whether a member that starts on this disk finds a WAL.
-    pub(crate) fn has_log(&self) -> bool {
+    pub(crate) fn has_wal(&self) -> bool {
         debug_assert!(self.finished == 0, "files that lag behind");
         self.files.keys().any(|path| member::is_log_file(path))
     }
@@ -247,35 +247,35 @@ impl Disk {
         self.files.clear();
         self.pending.clear();
         self.finished = 0;
-        self.by_hand = true;
+        self.externally_modified = true;
         self.keys_at_exit = None;
     }
 
     /// Whether the files were changed externally since a member last started on them.
-    pub(crate) fn is_by_hand(&self) -> bool {
-        self.by_hand
+    pub(crate) fn is_externally_modified(&self) -> bool {
+        self.externally_modified
     }
 
     /// The contents of one file.
-    pub(crate) fn file(&self, path: &str) -> Option<bytes::Bytes> {
+    pub(crate) fn read_file(&self, path: &str) -> Option<bytes::Bytes> {
         self.files.get(path).map(|file| file.blocks.concat().into())
     }
 
     /// Returns and clears the flag that the files were changed externally.
-    pub(crate) fn take_by_hand(&mut self) -> bool {
-        std::mem::take(&mut self.by_hand)
+    pub(crate) fn take_externally_modified(&mut self) -> bool {
+        std::mem::take(&mut self.externally_modified)
     }
 
     /// Marks the files as changed externally, as when this disk replaces a member's previous one.
-    pub(crate) fn set_by_hand(&mut self) {
-        self.by_hand = true;
+    pub(crate) fn mark_externally_modified(&mut self) {
+        self.externally_modified = true;
     }
 
     /// Durably replaces all files.
-    pub(crate) fn replace(&mut self, files: &[DiskFile]) {
+    pub(crate) fn replace_files(&mut self, files: &[DiskFile]) {
         self.wipe();
         for file in files {
-            self.files.insert(file.path.clone(), File::durable(&file.bytes));
+            self.files.insert(file.path.clone(), File::new_durable(&file.bytes));
         }
     }
 
@@ -287,11 +287,11 @@ impl Disk {
 
     /// Flips one bit without the running process noticing. Returns the file's path, or `None` if
     /// the bit is out of range.
-    pub(crate) fn rot(&mut self, mut bit: u64) -> Option<String> {
+    pub(crate) fn corrupt_bit(&mut self, mut bit: u64) -> Option<String> {
         for (path, file) in &mut self.files {
             let bits = file.len() as u64 * 8;
             if bit < bits {
-                file.rot(bit);
+                file.corrupt_bit(bit);
                 return Some(path.clone());
             }
             bit -= bits;
@@ -300,32 +300,32 @@ impl Disk {
     }
 
     /// Whether any bit is corrupted.
-    pub(crate) fn is_rotten(&self) -> bool {
+    pub(crate) fn is_corrupt(&self) -> bool {
         debug_assert!(self.finished == 0, "files that lag behind");
-        self.files.values().any(|file| !file.rotten.is_empty())
+        self.files.values().any(|file| !file.corrupt_bits.is_empty())
     }
 
     /// Repairs all corrupted bits, as a backup or mirror would.
-    pub(crate) fn heal_rot(&mut self) {
+    pub(crate) fn repair_corruption(&mut self) {
         for file in self.files.values_mut() {
-            for bit in std::mem::take(&mut file.rotten) {
-                file.flip(bit);
+            for bit in std::mem::take(&mut file.corrupt_bits) {
+                file.flip_bit(bit);
             }
         }
     }
 
     /// The files as another process sees them, including unsynced writes.
-    pub(crate) fn seen(&self) -> Vec<DiskFile> {
+    pub(crate) fn visible_files(&self) -> Vec<DiskFile> {
         if self.pending.is_empty() {
             return self.contents();
         }
         let mut later = self.clone();
-        later.finish();
+        later.complete_all();
         later.contents()
     }
 
     /// Clears the disk-full failure for a new process.
-    pub(crate) fn forget_failure(&mut self) {
+    pub(crate) fn clear_failure(&mut self) {
         self.failed = false;
     }
 
@@ -339,7 +339,7 @@ impl Disk {
     }
 
     /// Bytes in files and in pending appends.
-    pub(crate) fn bytes(&self) -> u64 {
+    pub(crate) fn used_bytes(&self) -> u64 {
         let files: u64 = self.files.values().map(|file| file.len() as u64).sum();
         let added = self.pending.iter().map(|(_, disk_op)| match disk_op {
             DiskOp::Append { bytes, .. } => bytes.len() as u64,
@@ -352,7 +352,7 @@ impl Disk {
     pub(crate) fn unsynced_bytes(&self) -> u64 {
         debug_assert!(self.finished == 0, "files that lag behind");
         let durable: u64 = self.files.values().map(|file| file.durable_bytes as u64).sum();
-        self.bytes() - durable
+        self.used_bytes() - durable
     }
 }
 
@@ -376,20 +376,20 @@ mod tests {
         files.iter().map(|f| String::from_utf8_lossy(&f.bytes).into_owned()).collect()
     }
 
-    const ALL_LOST: Crash = Crash { done_ops: 0, tear: Tear::AllLost };
+    const ALL_LOST: CrashEffect = CrashEffect { done_ops: 0, tear: TornWrite::AllLost };
 
     #[test]
     fn a_crash_loses_unsynced_bytes() {
         let mut disk = Disk::default();
         disk.issue(1, vec![append("wal", "one"), sync("wal")]).unwrap();
         disk.issue(2, vec![append("wal", "two"), sync("wal")]).unwrap();
-        disk.complete(1);
-        disk.catch_up();
+        disk.complete_up_to(1);
+        disk.apply_completed();
         assert_eq!((read(&disk).as_str(), disk.unsynced_bytes()), ("one", 3));
         let mut torn = disk.clone();
         disk.crash(&ALL_LOST);
         assert_eq!(read(&disk), "one");
-        torn.crash(&Crash { done_ops: 1, tear: Tear::Prefix(2) });
+        torn.crash(&CrashEffect { done_ops: 1, tear: TornWrite::Prefix(2) });
         assert_eq!(read(&torn), "onetw");
     }
 
@@ -401,7 +401,7 @@ mod tests {
             let mut disk = Disk::default();
             let ops = ["a", "b", "c"].map(replace).to_vec();
             disk.issue(7, ops).unwrap();
-            disk.crash(&Crash { done_ops, tear: Tear::AllLost });
+            disk.crash(&CrashEffect { done_ops, tear: TornWrite::AllLost });
             assert_eq!(disk.contents().len(), done_ops);
         }
     }
@@ -410,10 +410,10 @@ mod tests {
     fn sectors_that_did_not_reach_the_platter_are_zero() {
         let mut disk = Disk::default();
         disk.issue(1, vec![append("wal", &"a".repeat(600)), sync("wal")]).unwrap();
-        disk.complete(1);
-        disk.catch_up();
+        disk.complete_up_to(1);
+        disk.apply_completed();
         disk.issue(2, vec![append("wal", &"b".repeat(1000))]).unwrap();
-        disk.crash(&Crash { done_ops: 1, tear: Tear::Sectors(0b100) });
+        disk.crash(&CrashEffect { done_ops: 1, tear: TornWrite::Sectors(0b100) });
         let bytes = read(&disk);
         assert_eq!(
             bytes,
@@ -424,11 +424,11 @@ mod tests {
     #[test]
     fn a_full_disk_writes_a_prefix_and_returns_an_error() {
         let mut disk = Disk::default();
-        disk.set_capacity(Some(4));
+        disk.set_free_bytes(Some(4));
         assert_eq!(disk.issue(1, vec![append("wal", "one")]), Ok(()));
         let full = Err("write wal: no space left on device".to_string());
         assert_eq!(disk.issue(2, vec![append("wal", "two"), sync("wal")]), full);
-        disk.finish();
+        disk.complete_all();
         assert_eq!(read(&disk), "onet");
     }
 
@@ -436,7 +436,7 @@ mod tests {
     fn a_file_never_synced_is_gone() {
         let mut disk = Disk::default();
         disk.issue(0, vec![append("new", "x")]).unwrap();
-        disk.crash(&Crash { done_ops: 1, tear: Tear::AllLost });
+        disk.crash(&CrashEffect { done_ops: 1, tear: TornWrite::AllLost });
         assert!(disk.contents().is_empty());
     }
 
@@ -468,44 +468,44 @@ mod tests {
         for path in ["cut", "kept", "whole"] {
             disk.issue(1, vec![append(path, "abcdef"), sync(path)]).unwrap();
         }
-        disk.complete(1);
-        disk.catch_up();
-        let rotten: Vec<_> = [0, 40, 48, 48 + 47, 96, 96].map(|bit| disk.rot(bit)).into();
+        disk.complete_up_to(1);
+        disk.apply_completed();
+        let rotten: Vec<_> = [0, 40, 48, 48 + 47, 96, 96].map(|bit| disk.corrupt_bit(bit)).into();
         assert_eq!(rotten.iter().flatten().count(), 6);
-        assert_eq!(disk.rot(3 * 48), None);
+        assert_eq!(disk.corrupt_bit(3 * 48), None);
         assert_eq!(&disk.contents()[1].bytes[..], b"`bcde\xe6");
         assert_eq!(&disk.contents()[2].bytes[..], b"abcdef", "a second flip restores the bit");
         let cut = DiskOp::Truncate { path: "cut".into(), len: 5 };
         let whole = DiskOp::Replace { path: "whole".into(), bytes: "new".into() };
-        assert!(disk.rot(97).is_some());
+        assert!(disk.corrupt_bit(97).is_some());
         disk.issue(2, vec![cut, append("cut", "F"), append("kept", "g"), whole]).unwrap();
-        disk.complete(2);
-        disk.catch_up();
-        assert!(disk.is_rotten());
-        disk.heal_rot();
+        disk.complete_up_to(2);
+        disk.apply_completed();
+        assert!(disk.is_corrupt());
+        disk.repair_corruption();
         let files: Vec<_> = disk.contents().into_iter().map(|file| file.bytes).collect();
         assert_eq!(files, ["abcdeF", "abcdefg", "new"]);
-        assert!(!disk.is_rotten());
+        assert!(!disk.is_corrupt());
     }
 
     #[test]
     fn a_file_that_is_replaced_in_part_keeps_the_rest_with_its_rot() {
         let mut disk = Disk::default();
-        disk.replace(&[DiskFile { path: "db".into(), bytes: vec![b'o'; 200_000].into() }]);
+        disk.replace_files(&[DiskFile { path: "db".into(), bytes: vec![b'o'; 200_000].into() }]);
         let parts = |bytes| DiskOp::ReplaceAround { path: "db".into(), kept: 4..150_000, bytes };
         disk.issue(1, vec![parts("lost".into())]).unwrap();
-        disk.complete(1);
-        disk.catch_up();
-        assert_eq!(disk.bytes(), 200_000, "another file was put in the place of the open one");
-        assert!(disk.take_by_hand());
+        disk.complete_up_to(1);
+        disk.apply_completed();
+        assert_eq!(disk.used_bytes(), 200_000, "another file was put in the place of the open one");
+        assert!(disk.take_externally_modified());
         for at in [1, 70_000, 160_000] {
-            assert!(disk.rot(8 * at).is_some());
+            assert!(disk.corrupt_bit(8 * at).is_some());
         }
         disk.issue(2, vec![parts("head and tail".into())]).unwrap();
-        disk.complete(2);
-        disk.catch_up();
+        disk.complete_up_to(2);
+        disk.apply_completed();
         disk.crash(&ALL_LOST);
-        disk.heal_rot();
+        disk.repair_corruption();
         let wanted = [b"head".as_slice(), &vec![b'o'; 149_996], b" and tail"].concat();
         assert!(disk.contents()[0].bytes == wanted);
     }

@@ -4,19 +4,19 @@
 //! The latency of a slow disk is a pure function of (seed, member, operation number). Bit rot flips
 //! one stored bit, even under a running member, and can be repaired until that byte is overwritten.
 
-use member::chance::{Purpose, draw_range};
-use member::{DiskOp, Input, Output, PlantedBug};
-use session_input::{Action, DiskFault, Kind};
+use member::rng::{Purpose, random_range};
+use member::{DiskOp, Input, MemberBug, Output};
+use session_input::{Action, DiskFault, ProcessAction};
 
 use crate::LabErrorKind::InvalidDiskFault;
 use crate::MemberEnd;
-use crate::disk::{Crash, Tear};
+use crate::disk::{CrashEffect, TornWrite};
 use crate::queue::Event;
 use crate::slot::MemberSlot;
-use crate::tamper::Planted;
+use crate::tamper::InjectedBug;
 use crate::{ActorId, LabError, Micros, World};
 
-const FULL_DISK_NOT_NOTICED: Planted = Planted::Member(PlantedBug::FullDiskNotNoticed);
+const FULL_DISK_NOT_NOTICED: InjectedBug = InjectedBug::Member(MemberBug::FullDiskNotNoticed);
 
 /// Counts of disk faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -57,7 +57,7 @@ impl World {
         self.disk_tally
     }
 
-    pub(crate) fn disk_fault(
+    pub(crate) fn inject_disk_fault(
         &mut self,
         time: Micros,
         actor: u16,
@@ -72,7 +72,7 @@ impl World {
                 format!("its disk takes up to {latency_ms} ms for each operation")
             }
             DiskFault::Full { room_bytes } => {
-                slot.disk.set_capacity(Some(room_bytes));
+                slot.disk.set_free_bytes(Some(room_bytes));
                 format!("its disk has room for {room_bytes} more bytes")
             }
             DiskFault::Rot { .. } if slot.disk.durable_bits() == 0 => {
@@ -86,31 +86,31 @@ impl World {
                 let bits = slot.disk.durable_bits();
                 let drawn = || {
                     let number = self.disk_tally.rotten;
-                    draw_range(seed, Purpose::DiskRot, u64::from(actor), number, 0, bits)
+                    random_range(seed, Purpose::DiskRot, u64::from(actor), number, 0, bits)
                 };
                 let bit = bit.unwrap_or_else(drawn);
                 let path = slot
                     .disk
-                    .rot(bit)
+                    .corrupt_bit(bit)
                     .ok_or_else(|| InvalidDiskFault.error("there is no such bit on its disk"))?;
                 self.disk_tally.rotten += 1;
                 format!("bit {bit} of its disk was flipped, in {path}")
             }
             DiskFault::Heal => {
                 slot.disk_latency_us = None;
-                slot.disk.set_capacity(None);
-                slot.disk.heal_rot();
+                slot.disk.set_free_bytes(None);
+                slot.disk.repair_corruption();
                 "its disk is healthy again".into()
             }
         };
         let name = slot.name.clone();
-        self.log.act(time, &name, &text);
+        self.log.record_action(time, &name, &text);
         Ok(())
     }
 
     /// Damages the newest value in a member's database. The file stays valid, so only etcd's
     /// corruption checks or a comparison of hashes find it.
-    pub(crate) fn corrupt(&mut self, time: Micros, actor: u16) -> Result<(), LabError> {
+    pub(crate) fn corrupt_database(&mut self, time: Micros, actor: u16) -> Result<(), LabError> {
         let text = "the newest value in its database is corrupted";
         let slot = &mut self.members[usize::from(actor)];
         let (name, is_alive) = (slot.name.clone(), slot.process.is_alive());
@@ -120,20 +120,26 @@ impl World {
         if is_alive && slot.revision < 2 {
             return Err(no_values());
         } else if is_alive {
-            self.signal(time, actor, Input::Corrupt, text);
+            self.signal_process(time, actor, Input::Corrupt, text);
         } else {
             let write = member::corrupt(&slot.disk.contents()).ok_or_else(no_values)?;
             slot.disk.issue(0, vec![write]).map_err(|message| InvalidDiskFault.error(message))?;
-            slot.disk.finish();
-            self.log.act(time, &name, text);
+            slot.disk.complete_all();
+            self.log.record_action(time, &name, text);
         }
-        self.checkers.corrupted(actor);
+        self.checkers.record_corruption(actor);
         Ok(())
     }
 
     /// Issues a member's disk operations and schedules their completion or failure.
-    pub(crate) fn disk(&mut self, time: Micros, actor: u16, op: u64, mut ops: Vec<DiskOp>) {
-        self.shared_appends.share(&mut ops);
+    pub(crate) fn issue_disk_ops(
+        &mut self,
+        time: Micros,
+        actor: u16,
+        op: u64,
+        mut ops: Vec<DiskOp>,
+    ) {
+        self.shared_appends.deduplicate(&mut ops);
         let slot = &mut self.members[usize::from(actor)];
         let incarnation = slot.incarnation;
         let was_full = slot.disk.is_full();
@@ -150,8 +156,15 @@ impl World {
         let own = self.options.disk_latency_us;
         let slowest = slot.disk_latency_us.filter(|slowest| *slowest > own);
         let latency_us = slowest.map_or(own, |slowest| {
-            let (who, number) = (u64::from(actor), slot.disk_ops);
-            draw_range(self.options.seed, Purpose::DiskLatency, who, number, own, slowest + 1)
+            let (stream_id, number) = (u64::from(actor), slot.disk_ops);
+            random_range(
+                self.options.seed,
+                Purpose::DiskLatency,
+                stream_id,
+                number,
+                own,
+                slowest + 1,
+            )
         });
         // First in, first out.
         slot.disk_free_us = slot.disk_free_us.max(time + latency_us);
@@ -163,12 +176,12 @@ impl World {
     /// forgot its votes must not return under the same id.
     pub fn lose_disk(&mut self, actor: u16) {
         let time = self.now();
-        self.end(time, actor, MemberEnd::Killed);
+        self.end_process(time, actor, MemberEnd::Killed);
         let slot = &mut self.members[usize::from(actor)];
         slot.disk.wipe();
         slot.disk_is_lost = true;
         let name = slot.name.clone();
-        self.log.act(time, &name, "its disk is lost");
+        self.log.record_action(time, &name, "its disk is lost");
         self.disk_tally.lost += 1;
     }
 
@@ -193,9 +206,9 @@ impl World {
         });
         let Some(ops) = first.filter(|_| percent > 0) else { return true };
         let slot = &mut self.members[usize::from(actor)];
-        let draw = |what: u64, high: u64| {
-            let number = u64::from(slot.incarnation) * 2 + what;
-            draw_range(self.options.seed, Purpose::StartCrash, u64::from(actor), number, 0, high)
+        let draw = |salt: u64, high: u64| {
+            let number = u64::from(slot.incarnation) * 2 + salt;
+            random_range(self.options.seed, Purpose::StartCrash, u64::from(actor), number, 0, high)
         };
         let back_us = time + 1 + draw(1, 1_000_000);
         if draw(0, 100) >= percent {
@@ -205,25 +218,25 @@ impl World {
         let _ = slot.disk.issue(0, ops.clone());
         self.disk_tally.crashes_at_start += 1;
         let (member, is_run) = (slot.name.clone(), slot.owner.is_some());
-        self.end(time, actor, MemberEnd::Killed);
+        self.end_process(time, actor, MemberEnd::Killed);
         // A member started by a program is restarted by that program.
         if !is_run {
-            let action = Action::Member { kind: Kind::Start, member };
+            let action = Action::Member { kind: ProcessAction::Start, member };
             self.queue.push(back_us, None, Event::Act { action, origin: None });
         }
         false
     }
 
     /// May crash a member just after it votes, when the vote could be sent but not yet persisted.
-    pub(crate) fn crash_after_vote(&mut self, time: Micros, actor: u16) {
+    pub(crate) fn maybe_crash_after_vote(&mut self, time: Micros, actor: u16) {
         let percent = u64::from(self.options.crash_after_vote_percent);
         if percent == 0 {
             return;
         }
         self.votes += 1;
-        let draw = |what: u64, high: u64| {
-            let number = self.votes * 4 + what;
-            draw_range(self.options.seed, Purpose::VoteCrash, u64::from(actor), number, 0, high)
+        let draw = |salt: u64, high: u64| {
+            let number = self.votes * 4 + salt;
+            random_range(self.options.seed, Purpose::VoteCrash, u64::from(actor), number, 0, high)
         };
         if draw(0, 100) >= percent {
             return;
@@ -236,7 +249,7 @@ impl World {
         // Restart either before a rival's vote request arrives or after the election.
         let away_us = if draw(2, 4) == 0 { draw(3, 300_000) } else { draw(3, 3_000) };
         let back_us = dies_us + 1 + away_us;
-        let actions = [(dies_us, Kind::Kill), (back_us, Kind::Start)];
+        let actions = [(dies_us, ProcessAction::Kill), (back_us, ProcessAction::Start)];
         for (at, kind) in actions.into_iter().take(if is_run { 1 } else { 2 }) {
             let action = Action::Member { kind, member: member.clone() };
             self.queue.push(at, None, Event::Act { action, origin: None });
@@ -247,10 +260,10 @@ impl World {
     pub(crate) fn crash_disk(&mut self, actor: u16) {
         let seed = self.options.seed;
         let slot = &mut self.members[usize::from(actor)];
-        slot.disk.catch_up();
-        let mut crash = Crash::default();
+        slot.disk.apply_completed();
+        let mut crash = CrashEffect::default();
         if self.options.crash_keeps_torn_tail {
-            crash = draw_crash(seed, u64::from(actor), slot);
+            crash = random_crash_effect(seed, u64::from(actor), slot);
             let between = (1..slot.disk.pending_ops()).contains(&crash.done_ops);
             self.disk_tally.crashes_between_ops += u64::from(between);
         }
@@ -260,15 +273,15 @@ impl World {
 }
 
 /// Chooses at random how many pending operations took effect and which unsynced bytes survive.
-fn draw_crash(seed: u64, who: u64, slot: &MemberSlot) -> Crash {
-    let draw = |what: u64, high: u64| {
-        draw_range(seed, Purpose::CrashTear, who, slot.crashes * 4 + what, 0, high)
+fn random_crash_effect(seed: u64, stream_id: u64, slot: &MemberSlot) -> CrashEffect {
+    let draw = |salt: u64, high: u64| {
+        random_range(seed, Purpose::CrashTear, stream_id, slot.crashes * 4 + salt, 0, high)
     };
     let done_ops = draw(0, slot.disk.pending_ops() as u64 + 1) as usize;
     let tear = match draw(1, 3) {
-        0 => Tear::AllLost,
-        1 => Tear::Prefix(draw(2, slot.disk.unsynced_bytes() + 1) as usize),
-        _ => Tear::Sectors(draw(3, u64::MAX)),
+        0 => TornWrite::AllLost,
+        1 => TornWrite::Prefix(draw(2, slot.disk.unsynced_bytes() + 1) as usize),
+        _ => TornWrite::Sectors(draw(3, u64::MAX)),
     };
-    Crash { done_ops, tear }
+    CrashEffect { done_ops, tear }
 }

@@ -15,24 +15,24 @@ pub(crate) struct EventLog {
     lines: VecDeque<LogLine>,
     seq: u64,
     /// The actions, role changes and faults that the overview has not recorded yet.
-    news: Vec<LogLine>,
+    overview_events: Vec<LogLine>,
 }
 
 impl EventLog {
-    pub(crate) fn act(&mut self, time_us: Micros, actor: &str, text: &str) {
-        self.add_news(time_us, actor, LogKind::Act, text);
+    pub(crate) fn record_action(&mut self, time_us: Micros, actor: &str, text: &str) {
+        self.add_overview_event(time_us, actor, LogKind::Act, text);
     }
 
-    pub(crate) fn role(&mut self, time_us: Micros, actor: &str, text: &str) {
-        self.add_news(time_us, actor, LogKind::Role, text);
+    pub(crate) fn record_role_change(&mut self, time_us: Micros, actor: &str, text: &str) {
+        self.add_overview_event(time_us, actor, LogKind::Role, text);
     }
 
-    pub(crate) fn fault(&mut self, time_us: Micros, actor: &str, text: &str) {
-        self.add_news(time_us, actor, LogKind::Fault, text);
+    pub(crate) fn record_fault(&mut self, time_us: Micros, actor: &str, text: &str) {
+        self.add_overview_event(time_us, actor, LogKind::Fault, text);
     }
 
     /// Inserts a checker's finding, which arrives late, at its place in time order.
-    pub(crate) fn found(&mut self, time_us: Micros, kind: LogKind, text: String) {
+    pub(crate) fn insert_finding(&mut self, time_us: Micros, kind: LogKind, text: String) {
         self.add(time_us, "lab", kind, text);
         let mut at = self.lines.len() - 1;
         while at > 0 && self.lines[at - 1].time_us > time_us {
@@ -44,7 +44,7 @@ impl EventLog {
     }
 
     /// Merges consecutive applies by one member into one line, as there can be thousands.
-    pub(crate) fn applied(&mut self, time_us: Micros, actor: &str, index: u64, revision: i64) {
+    pub(crate) fn record_apply(&mut self, time_us: Micros, actor: &str, index: u64, revision: i64) {
         let text = format!("applied up to index {index}, revision {revision}");
         if let Some(last) = self.lines.iter_mut().rev().take(8).find(|line| {
             line.kind == LogKind::Commit && line.actor == actor && line.time_us + 50_000 > time_us
@@ -55,13 +55,13 @@ impl EventLog {
         self.add(time_us, actor, LogKind::Commit, text);
     }
 
-    fn add_news(&mut self, time_us: Micros, actor: &str, kind: LogKind, text: &str) {
+    fn add_overview_event(&mut self, time_us: Micros, actor: &str, kind: LogKind, text: &str) {
         self.add(time_us, actor, kind, text.to_string());
-        self.news.extend(self.lines.back().cloned());
+        self.overview_events.extend(self.lines.back().cloned());
     }
 
-    pub(crate) fn take_news(&mut self) -> Vec<LogLine> {
-        std::mem::take(&mut self.news)
+    pub(crate) fn take_overview_events(&mut self) -> Vec<LogLine> {
+        std::mem::take(&mut self.overview_events)
     }
 
     fn add(&mut self, time_us: Micros, actor: &str, kind: LogKind, text: String) {
@@ -80,7 +80,7 @@ impl EventLog {
 }
 
 /// Describes a role change.
-pub(crate) fn role_text(role: Role, term: u64, leader: &str) -> String {
+pub(crate) fn format_role_change(role: Role, term: u64, leader: &str) -> String {
     match role {
         Role::Leader => format!("becomes leader of term {term}"),
         Role::Candidate => format!("campaigns in term {term}"),
@@ -100,9 +100,9 @@ mod tests {
     fn a_late_violation_is_inserted_in_time_order() {
         let mut log = EventLog::default();
         for time_us in [1, 5, 5, 8, 9] {
-            log.act(time_us, "m1", "acts");
+            log.record_action(time_us, "m1", "acts");
         }
-        log.found(5, LogKind::Violation, "something is wrong".into());
+        log.insert_finding(5, LogKind::Violation, "something is wrong".into());
         let lines = log.tail(10);
         let times: Vec<(u64, Micros)> = lines.iter().map(|line| (line.seq, line.time_us)).collect();
         assert_eq!(times, [(1, 1), (2, 5), (3, 5), (4, 5), (5, 8), (6, 9)]);

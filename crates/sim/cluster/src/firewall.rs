@@ -43,7 +43,7 @@ impl World {
         let text =
             if firewall.is_some() { "iptables rules changed" } else { "iptables rules removed" };
         slot.firewall = firewall;
-        self.log.act(time, &slot.name, text);
+        self.log.record_action(time, &slot.name, text);
         self.filter_peer_links(None);
         self.record_partition(time);
         self.filter_open_calls(time);
@@ -52,7 +52,7 @@ impl World {
     /// Says that `lab heal` leaves iptables rules in place.
     pub(crate) fn log_remaining_firewalls(&mut self, time: Micros) {
         for host in self.hosts.iter().filter(|host| host.firewall.is_some()) {
-            self.log.act(
+            self.log.record_action(
                 time,
                 &host.name,
                 "its iptables rules still apply; 'iptables -F' removes them",
@@ -88,7 +88,7 @@ impl World {
     /// The fate of a connection from one member to another's peer port.
     pub(crate) fn peer_verdict(&self, from: u16, to: u16) -> Verdict {
         let [from, to] = [from, to].map(|at| &self.members[usize::from(at)]);
-        let socket = to.listens.peers.first();
+        let socket = to.sockets.peers.first();
         socket.map_or(Verdict::Accept, |it| self.connection_verdict(from.machine, to.machine, *it))
     }
 

@@ -7,18 +7,18 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use member::{Input, Member};
 
-use crate::trace::{TurnDone, TurnTrace};
+use crate::trace::{TurnResult, TurnTrace};
 use crate::world::{Batch, HostAnswer, HostTurn, MemberAnswer, Turn};
 use crate::{Actor, HostInput, HostOutput, Micros};
 
 /// Runs one member's batch. The turns before a trap count, the one that trapped has no outputs.
 pub fn run_member(member: &mut Member, batch: Batch<Input>) -> MemberAnswer {
-    let mut done: Vec<TurnDone> = Vec::with_capacity(batch.turns.len());
+    let mut done: Vec<TurnResult> = Vec::with_capacity(batch.turns.len());
     let mut trap = None;
     for turn in &batch.turns {
         let inputs = turn.items.clone();
         // The owner drops a member that trapped, so its inconsistent state is never observed.
-        match catch_unwind(AssertUnwindSafe(|| TurnDone::of(member, turn.time, inputs))) {
+        match catch_unwind(AssertUnwindSafe(|| TurnResult::of(member, turn.time, inputs))) {
             Ok(turn) => done.push(turn),
             Err(panic) => {
                 trap = Some(panic_text(panic.as_ref()));

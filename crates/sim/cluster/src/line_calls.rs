@@ -24,7 +24,7 @@ pub(crate) struct LineCalls {
 
 impl LineCalls {
     /// Records that the command line `exec` is about to make `call`.
-    pub(crate) fn announce(&mut self, exec: u64, call: u64) {
+    pub(crate) fn register_call(&mut self, exec: u64, call: u64) {
         self.lines.retain(|line| line.exec != exec);
         if self.lines.len() >= LINES_MAX {
             // An open call, such as a watch in another tab, is still needed when its line ends.
@@ -34,7 +34,7 @@ impl LineCalls {
         self.lines.push(LineCall { exec, call, view: CallView::default() });
     }
 
-    pub(crate) fn sent(&mut self, time: Micros, call: u64, endpoint: &str, method: &str) {
+    pub(crate) fn record_sent(&mut self, time: Micros, call: u64, endpoint: &str, method: &str) {
         if let Some(view) = self.view_mut(call) {
             view.method = method.rsplit('/').next().unwrap_or(method).into();
             view.endpoint = endpoint.into();
@@ -43,7 +43,7 @@ impl LineCalls {
     }
 
     /// Records the end of a call. `reason` is empty if it succeeded.
-    pub(crate) fn ended(&mut self, time: Micros, call: u64, outcome: Outcome, reason: &str) {
+    pub(crate) fn record_end(&mut self, time: Micros, call: u64, outcome: Outcome, reason: &str) {
         if let Some(view) = self.view_mut(call).filter(|view| view.outcome == Outcome::Open) {
             view.outcome = outcome;
             view.reason = reason.into();
@@ -52,7 +52,7 @@ impl LineCalls {
     }
 
     /// Records the revision from the header of a v3 reply.
-    pub(crate) fn replied(&mut self, call: u64, reply: &[u8]) {
+    pub(crate) fn record_reply(&mut self, call: u64, reply: &[u8]) {
         if let Some(view) = self.view_mut(call).filter(|view| view.method != HTTP_METHOD) {
             view.revision = proto::revision_of(reply).unwrap_or(0);
         }
@@ -62,7 +62,7 @@ impl LineCalls {
         self.lines.last().map(|line| &line.view)
     }
 
-    pub(crate) fn of_line(&self, exec: u64) -> Option<&CallView> {
+    pub(crate) fn for_line(&self, exec: u64) -> Option<&CallView> {
         self.lines.iter().find(|line| line.exec == exec).map(|line| &line.view)
     }
 
@@ -78,16 +78,16 @@ mod tests {
     #[test]
     fn an_open_call_outlives_many_later_lines_and_unannounced_calls_are_ignored() {
         let mut calls = LineCalls::default();
-        calls.announce(1, 1);
-        calls.sent(0, 1, "127.0.0.1:2379", "/etcdserverpb.Watch/Watch");
+        calls.register_call(1, 1);
+        calls.record_sent(0, 1, "127.0.0.1:2379", "/etcdserverpb.Watch/Watch");
         for number in 2..100 {
-            calls.announce(number, number);
-            calls.sent(number, number, "127.0.0.1:2379", "/etcdserverpb.KV/Put");
-            calls.ended(number + 1, number, Outcome::Ok, "");
+            calls.register_call(number, number);
+            calls.record_sent(number, number, "127.0.0.1:2379", "/etcdserverpb.KV/Put");
+            calls.record_end(number + 1, number, Outcome::Ok, "");
         }
-        calls.sent(200, 200, "127.0.0.1:10259", "/http");
+        calls.record_sent(200, 200, "127.0.0.1:10259", "/http");
         assert_eq!(calls.lines.len(), LINES_MAX);
-        assert_eq!(calls.of_line(1).unwrap().method, "Watch");
+        assert_eq!(calls.for_line(1).unwrap().method, "Watch");
         assert_eq!(calls.newest().unwrap().sent_us, 99);
     }
 }

@@ -27,12 +27,12 @@ impl World {
         let host = self.machine_named(machine)?;
         let input = HostInput::Clock { by_us: by_s.saturating_mul(1_000_000) };
         self.queue.push(time, Some(ActorId::Host(host)), Event::Host(input));
-        self.log.act(time, machine, &format!("its clock is moved by {by_s:+} s"));
+        self.log.record_action(time, machine, &format!("its clock is moved by {by_s:+} s"));
         Ok(())
     }
 
     /// Members read the clock of the machine that they run on.
-    pub(crate) fn clock_moved(&mut self, time: Micros, host: u16, epoch_us: u64) {
+    pub(crate) fn sync_member_clocks(&mut self, time: Micros, host: u16, epoch_us: u64) {
         let machine = self.hosts[usize::from(host)].machine;
         for (at, slot) in (0..).zip(&mut self.members) {
             if slot.machine != machine {
@@ -57,12 +57,12 @@ impl World {
                 "{name} is the only machine here; 'lab wipe' erases a member's disk"
             )));
         }
-        let there = (0..).zip(&self.members).filter(|(_, slot)| slot.machine == host);
-        let there: Vec<u16> = there.map(|(at, _)| at).collect();
-        for at in there {
-            self.end(time, at, MemberEnd::Killed);
+        let hosted = (0..).zip(&self.members).filter(|(_, slot)| slot.machine == host);
+        let hosted: Vec<u16> = hosted.map(|(at, _)| at).collect();
+        for at in hosted {
+            self.end_process(time, at, MemberEnd::Killed);
             let slot = &mut self.members[usize::from(at)];
-            slot.reason = world_view::LOST.into();
+            slot.exit_reason = world_view::MACHINE_LOST_REASON.into();
             if !slot.data_dir.is_empty() {
                 slot.disk.wipe();
                 self.disk_tally.lost += 1;
@@ -72,19 +72,19 @@ impl World {
         self.wal_dirs.retain(|(machine, _), _| *machine != host);
         self.hosts[usize::from(host)].opened.clear();
         self.hosts[usize::from(host)].dropped_calls.clear();
-        self.hang_up(time, host);
+        self.break_machine_calls(time, host);
         self.set_firewall(time, host, Default::default());
         self.queue.push(time, Some(ActorId::Host(host)), Event::Host(HostInput::Lost));
-        self.log.fault(time, name, "the machine was lost and replaced by an empty one");
+        self.log.record_fault(time, name, "the machine was lost and replaced by an empty one");
         Ok(())
     }
 
     /// Breaks all calls to and from a machine.
-    fn hang_up(&mut self, time: Micros, host: u16) {
+    fn break_machine_calls(&mut self, time: Micros, host: u16) {
         self.break_calls_to(time, ActorId::Host(host));
         let own = self.host_calls.range((host, 0)..=(host, u64::MAX));
         for call in own.map(|((_, call), _)| *call).collect::<Vec<_>>() {
-            self.checkers.saw(time, Observation::GaveUp { call: (host, call) });
+            self.checkers.enqueue(time, Observation::Cancelled { call: (host, call) });
             self.cancel_call(time, host, call);
         }
     }

@@ -6,34 +6,34 @@ use primitives::MessageKind;
 use proto::{Metadata, Status};
 
 use crate::flights::FlightRecord;
-use crate::network::Fate;
+use crate::network::Delivery;
 use crate::queue::Event;
 use crate::sequence::CallLabel;
 use crate::slot::MemberSlot;
 use crate::{ActorId, HostInput, Micros, World};
-use crate::{MemberNews, Stranger};
+use crate::{ForeignMember, MemberEvent};
 use actor::Socket;
 use actor::firewall::Verdict;
 
 /// The start of a call.
-pub(crate) struct Question {
+pub(crate) struct CallStart {
     pub(crate) method: String,
     pub(crate) metadata: Metadata,
     /// None opens a stream.
     pub(crate) request: Option<Bytes>,
 }
 
-impl Question {
-    fn for_member(self, call: CallId) -> Input {
-        let Question { method, metadata, request } = self;
+impl CallStart {
+    fn into_member_input(self, call: CallId) -> Input {
+        let CallStart { method, metadata, request } = self;
         match request {
             Some(request) => Input::Call { call, method, metadata, request },
             None => Input::Open { call, method, metadata },
         }
     }
 
-    fn for_host(self, call: CallId, from: String, at: Socket) -> HostInput {
-        let Question { method, metadata, request } = self;
+    fn into_host_input(self, call: CallId, from: String, at: Socket) -> HostInput {
+        let CallStart { method, metadata, request } = self;
         HostInput::Served { call, from, at, method, metadata, request }
     }
 }
@@ -50,7 +50,7 @@ pub(crate) struct OpenCall {
 }
 
 impl World {
-    pub(crate) fn peer_message(
+    pub(crate) fn send_peer_message(
         &mut self,
         time: Micros,
         from: u16,
@@ -61,7 +61,7 @@ impl World {
         let known = self.member_by_id(to_id);
         let to = if self.has_network() { self.peer_by_url(from, to_id).or(known) } else { known };
         let Some(to) = to else {
-            if let Some(other) = self.listens_instead(from, to_id) {
+            if let Some(other) = self.foreign_member_at_urls(from, to_id) {
                 self.refuse_other_cluster(time, from, other);
             }
             return;
@@ -72,10 +72,10 @@ impl World {
             return self.refuse_other_cluster(time, from, to);
         }
         let is_there = (!self.has_network() || self.peer_by_url(from, to_id) == Some(to))
-            && self.is_linked(time, from, to);
-        let fate = match is_there {
+            && self.try_connect_peers(time, from, to);
+        let delivery = match is_there {
             true => self.network.send_to_peer(time, source, target, label.kind),
-            false => Fate::Lost(time + self.options.network.latency_us / 2),
+            false => Delivery::Lost(time + self.options.network.latency_us / 2),
         };
         let incarnation = self.members[usize::from(to)].incarnation;
         let bytes = self.tamper_append(bytes, &label);
@@ -87,21 +87,21 @@ impl World {
         // Proposals and similar messages travel on a stream that never duplicates. Raft tolerates
         // duplicates of all others.
         let once = matches!(label.kind, MessageKind::Propose | MessageKind::Other);
-        let (arrives_us, lost) = match fate {
-            Fate::Arrives(at) => {
+        let (arrives_us, lost) = match delivery {
+            Delivery::Arrives(at) => {
                 deliver(at);
                 (at, false)
             }
-            Fate::Twice(at, _) if once => {
+            Delivery::Duplicated(at, _) if once => {
                 deliver(at);
                 (at, false)
             }
-            Fate::Twice(at, again) => {
+            Delivery::Duplicated(at, again) => {
                 deliver(at);
                 deliver(again);
                 (at, false)
             }
-            Fate::Lost(at) => (at, true),
+            Delivery::Lost(at) => (at, true),
         };
         if !lost && self.has_network() {
             self.add_remote(from, to);
@@ -112,7 +112,7 @@ impl World {
     }
 
     fn add_flight(&mut self, flight: FlightRecord, call: CallLabel) {
-        self.sequence.add(&flight, call);
+        self.sequence.add_message(&flight, call);
         self.flights.add(flight);
     }
 
@@ -145,7 +145,7 @@ impl World {
     }
 
     /// A member of another cluster that listens at the peer URLs of `to_id`.
-    fn listens_instead(&self, from: u16, to_id: u64) -> Option<u16> {
+    fn foreign_member_at_urls(&self, from: u16, to_id: u64) -> Option<u16> {
         let known = self.members[usize::from(from)].membership.iter().find(|m| m.id == to_id)?;
         let listens = |slot: &MemberSlot| {
             slot.process.is_alive() && slot.config.peer_urls() == known.peer_urls
@@ -165,7 +165,7 @@ impl World {
                 "refuses {}: request cluster ID mismatch (got {theirs:x} want {ours:x})",
                 other.name
             );
-            self.log.act(time, &name, &text);
+            self.log.record_action(time, &name, &text);
             self.log_cluster_id_mismatch(time, from, to);
         }
     }
@@ -175,18 +175,18 @@ impl World {
         for (at, other, is_refused) in [(by, refused, false), (refused, by, true)] {
             let slot = &self.members[usize::from(other)];
             let release = slot.config.release.unwrap_or(slot.config.profile.release());
-            let peer = Stranger { id: slot.id, cluster_id: slot.cluster_id, release };
+            let peer = ForeignMember { id: slot.id, cluster_id: slot.cluster_id, release };
             let slot = &self.members[usize::from(at)];
             let (id, cluster_id) = (slot.id, slot.cluster_id);
-            self.notify_news(
+            self.notify_event(
                 time,
                 at,
-                MemberNews::OtherCluster { id, cluster_id, peer, is_refused },
+                MemberEvent::OtherCluster { id, cluster_id, peer, is_refused },
             );
         }
     }
 
-    pub(crate) fn reply(
+    pub(crate) fn send_reply(
         &mut self,
         time: Micros,
         from: ActorId,
@@ -196,12 +196,12 @@ impl World {
         let Some(open) = self.take_call(call) else { return };
         let result = result.map(|bytes| self.tamper_reply(&open, bytes));
         let host = ActorId::Host(open.host);
-        let fate = self.network.send_on_connection(time, from, host);
-        let (arrives_us, lost) = match fate {
-            Fate::Arrives(at) | Fate::Twice(at, _) => (at, false),
-            Fate::Lost(at) => (at, true),
+        let delivery = self.network.send_on_connection(time, from, host);
+        let (arrives_us, lost) = match delivery {
+            Delivery::Arrives(at) | Delivery::Duplicated(at, _) => (at, false),
+            Delivery::Lost(at) => (at, true),
         };
-        let flight = call_flight(time, from, host, MessageKind::Reply, result.is_err(), fate);
+        let flight = call_flight(time, from, host, MessageKind::Reply, result.is_err(), delivery);
         self.add_flight(flight, open.label);
         let reply = Event::Host(HostInput::Reply { call: open.host_call, result });
         self.deliver_or_hold(from, host, (!lost).then_some(arrives_us), reply);
@@ -223,11 +223,11 @@ impl World {
     }
 
     /// Resends the held data after a partition heals.
-    pub(crate) fn send_again(&mut self, time: Micros) {
+    pub(crate) fn resend_held(&mut self, time: Micros) {
         for (from, to, event) in std::mem::take(&mut self.held) {
             let arrives_us = match self.network.send_on_connection(time, from, to) {
-                Fate::Arrives(at) | Fate::Twice(at, _) => Some(at),
-                Fate::Lost(_) => None,
+                Delivery::Arrives(at) | Delivery::Duplicated(at, _) => Some(at),
+                Delivery::Lost(_) => None,
             };
             self.deliver_or_hold(from, to, arrives_us, event);
         }
@@ -235,21 +235,26 @@ impl World {
 
     /// Routes a host's call or new stream to the listener at `address`. Returns the member, if the
     /// listener is one.
-    pub(crate) fn call(
+    pub(crate) fn route_call(
         &mut self,
         time: Micros,
         host: u16,
         host_call: u64,
         address: &str,
-        mut question: Question,
+        mut question: CallStart,
     ) -> Option<u16> {
         let source = ActorId::Host(host);
-        self.hosts[usize::from(host)].line_calls.sent(time, host_call, address, &question.method);
+        self.hosts[usize::from(host)].line_calls.record_sent(
+            time,
+            host_call,
+            address,
+            &question.method,
+        );
         let machine = self.hosts[usize::from(host)].machine;
-        let reached = self.reach(machine, address);
+        let reached = self.resolve_address(machine, address);
         let is_http = [proto::http::METHOD, proto::http::CONNECT].contains(&&*question.method)
             || proto::tls::is_handshake(&question.method);
-        let listener = reached.and_then(|(on, socket)| self.listener(on, socket, is_http));
+        let listener = reached.and_then(|(on, socket)| self.listener_at(on, socket, is_http));
         let verdict = reached.map(|(on, socket)| self.connection_verdict(machine, on, socket));
         if let (Some(Verdict::Drop), Some((on, socket))) = (verdict, reached) {
             self.drop_call(host, host_call, on, socket);
@@ -263,7 +268,7 @@ impl World {
         };
         if let (ActorId::Member(member), Some((_, socket))) = (target, reached) {
             let slot = &self.members[usize::from(member)];
-            slot.listens.describe(socket, &mut question.metadata);
+            slot.sockets.set_listener_metadata(socket, &mut question.metadata);
             let address = self.address(machine).filter(|_| !socket.ip.is_loopback());
             question.metadata.connection.remote =
                 Some(address.unwrap_or(core::net::Ipv4Addr::LOCALHOST));
@@ -279,22 +284,25 @@ impl World {
         };
         self.calls.insert(call, OpenCall { host, host_call, to: target, socket, label });
         self.host_calls.insert((host, host_call), call);
-        let fate = self.network.send_on_connection(time, source, target);
-        let (arrives_us, lost) = match fate {
-            Fate::Arrives(at) | Fate::Twice(at, _) => (at, false),
-            Fate::Lost(at) => (at, true),
+        let delivery = self.network.send_on_connection(time, source, target);
+        let (arrives_us, lost) = match delivery {
+            Delivery::Arrives(at) | Delivery::Duplicated(at, _) => (at, false),
+            Delivery::Lost(at) => (at, true),
         };
-        self.add_flight(call_flight(time, source, target, MessageKind::Call, false, fate), label);
+        self.add_flight(
+            call_flight(time, source, target, MessageKind::Call, false, delivery),
+            label,
+        );
         let event = match target {
             ActorId::Member(member) => {
                 let incarnation = self.members[usize::from(member)].incarnation;
-                let input = question.for_member(call);
+                let input = question.into_member_input(call);
                 Event::Member { incarnation, from: Some(source), input }
             }
             ActorId::Host(host) => {
                 let from = self.hosts[usize::from(machine)].name.clone();
                 let at = self.hosts[usize::from(host)].listener(socket).unwrap_or(socket);
-                Event::Host(question.for_host(call, from, at))
+                Event::Host(question.into_host_input(call, from, at))
             }
         };
         self.deliver_or_hold(source, target, (!lost).then_some(arrives_us), event);
@@ -305,57 +313,65 @@ impl World {
     }
 
     /// Sends a client's message on an open stream, or closes the sending side with `None`.
-    pub(crate) fn on_stream(
+    pub(crate) fn send_stream_request(
         &mut self,
         time: Micros,
         host: u16,
         host_call: u64,
         message: Option<Bytes>,
     ) {
-        let Some((call, target)) = self.open_call(host, host_call) else { return };
-        self.on_connection(
+        let Some((call, target)) = self.find_open_call(host, host_call) else { return };
+        self.send_to_server(
             time,
             host,
             target,
             match (target, message) {
                 (ActorId::Member(_), Some(message)) => {
-                    Sent::Member(Input::Message { call, message })
+                    ServerInput::Member(Input::Message { call, message })
                 }
-                (ActorId::Member(_), None) => Sent::Member(Input::CloseSend { call }),
+                (ActorId::Member(_), None) => ServerInput::Member(Input::CloseSend { call }),
                 (ActorId::Host(_), Some(message)) => {
-                    Sent::Host(HostInput::ServedMessage { call, message })
+                    ServerInput::Host(HostInput::ServedMessage { call, message })
                 }
-                (ActorId::Host(_), None) => Sent::Host(HostInput::ServedEnd { call, gone: false }),
+                (ActorId::Host(_), None) => {
+                    ServerInput::Host(HostInput::ServedEnd { call, gone: false })
+                }
             },
         );
     }
 
-    pub(crate) fn on_connection(&mut self, time: Micros, host: u16, target: ActorId, sent: Sent) {
+    pub(crate) fn send_to_server(
+        &mut self,
+        time: Micros,
+        host: u16,
+        target: ActorId,
+        sent: ServerInput,
+    ) {
         let source = ActorId::Host(host);
-        let fate = self.network.send_on_connection(time, source, target);
-        if let Sent::Member(Input::Message { call, .. }) = &sent
+        let delivery = self.network.send_on_connection(time, source, target);
+        if let ServerInput::Member(Input::Message { call, .. }) = &sent
             && let Some(open) = self.calls.get(call)
         {
-            let flight = call_flight(time, source, target, MessageKind::Call, false, fate);
-            self.sequence.add(&flight, open.label);
+            let flight = call_flight(time, source, target, MessageKind::Call, false, delivery);
+            self.sequence.add_message(&flight, open.label);
         }
-        let arrives_us = match fate {
-            Fate::Arrives(at) | Fate::Twice(at, _) => Some(at),
-            Fate::Lost(_) => None,
+        let arrives_us = match delivery {
+            Delivery::Arrives(at) | Delivery::Duplicated(at, _) => Some(at),
+            Delivery::Lost(_) => None,
         };
         let event = match (target, sent) {
-            (ActorId::Member(member), Sent::Member(input)) => {
+            (ActorId::Member(member), ServerInput::Member(input)) => {
                 let incarnation = self.members[usize::from(member)].incarnation;
                 Event::Member { incarnation, from: Some(source), input }
             }
-            (_, Sent::Host(input)) => Event::Host(input),
-            (ActorId::Host(_), Sent::Member(_)) => return,
+            (_, ServerInput::Host(input)) => Event::Host(input),
+            (ActorId::Host(_), ServerInput::Member(_)) => return,
         };
         self.deliver_or_hold(source, target, arrives_us, event);
     }
 
     /// Sends a stream response to the client.
-    pub(crate) fn stream_message(
+    pub(crate) fn send_stream_response(
         &mut self,
         time: Micros,
         from: ActorId,
@@ -364,20 +380,20 @@ impl World {
     ) {
         let Some(open) = self.calls.get(&call) else { return };
         let (host, host_call) = (ActorId::Host(open.host), open.host_call);
-        let label = open.label.streamed();
-        let fate = self.network.send_on_connection(time, from, host);
-        let (arrives_us, lost) = match fate {
-            Fate::Arrives(at) | Fate::Twice(at, _) => (at, false),
-            Fate::Lost(at) => (at, true),
+        let label = open.label.to_streamed();
+        let delivery = self.network.send_on_connection(time, from, host);
+        let (arrives_us, lost) = match delivery {
+            Delivery::Arrives(at) | Delivery::Duplicated(at, _) => (at, false),
+            Delivery::Lost(at) => (at, true),
         };
-        self.add_flight(call_flight(time, from, host, MessageKind::Reply, false, fate), label);
+        self.add_flight(call_flight(time, from, host, MessageKind::Reply, false, delivery), label);
         for message in self.tamper_message(message) {
             let input = Event::Host(HostInput::Message { call: host_call, message });
             self.deliver_or_hold(from, host, (!lost).then_some(arrives_us), input);
         }
     }
 
-    pub(crate) fn open_call(&self, host: u16, host_call: u64) -> Option<(CallId, ActorId)> {
+    pub(crate) fn find_open_call(&self, host: u16, host_call: u64) -> Option<(CallId, ActorId)> {
         let call = *self.host_calls.get(&(host, host_call))?;
         Some((call, self.calls.get(&call)?.to))
     }
@@ -391,13 +407,13 @@ impl World {
 
     /// The listener at a socket on a machine: a member (running or not) or a program of the host. A
     /// member's metrics and peer listeners take only HTTP, its handshakes and bare connections.
-    fn listener(&self, machine: u16, socket: Socket, is_http: bool) -> Option<ActorId> {
+    fn listener_at(&self, machine: u16, socket: Socket, is_http: bool) -> Option<ActorId> {
         // Another member may have taken over a stopped member's port.
         let serves = |slot: &MemberSlot| {
-            let hears = |own: &Socket| own.hears(socket);
+            let accepts = |own: &Socket| own.hears(socket);
             slot.machine == machine
-                && (slot.listens.clients.iter().any(hears)
-                    || is_http && slot.listens.all().any(hears))
+                && (slot.sockets.clients.iter().any(accepts)
+                    || is_http && slot.sockets.all().any(accepts))
         };
         let all = || (0..).zip(&self.members).filter(|(_, slot)| serves(slot));
         let alive = all().find(|(_, slot)| slot.process.is_alive());
@@ -417,21 +433,21 @@ impl World {
 
     pub(crate) fn cancel_call(&mut self, time: Micros, host: u16, host_call: u64) {
         self.hosts[usize::from(host)].dropped_calls.remove(&host_call);
-        let Some((call, target)) = self.open_call(host, host_call) else { return };
+        let Some((call, target)) = self.find_open_call(host, host_call) else { return };
         self.take_call(call);
         // A call that is cancelled before it gets through never reaches the server.
-        if self.held.iter().any(|(_, _, event)| call_of(event) == Some((call, true))) {
-            let is_of_it = |event: &Event| call_of(event).is_some_and(|(own, _)| own == call);
+        if self.held.iter().any(|(_, _, event)| event_call_id(event) == Some((call, true))) {
+            let is_of_it = |event: &Event| event_call_id(event).is_some_and(|(own, _)| own == call);
             self.held.retain(|(_, _, event)| !is_of_it(event));
             return;
         }
-        self.on_connection(
+        self.send_to_server(
             time,
             host,
             target,
             match target {
-                ActorId::Member(_) => Sent::Member(Input::CancelCall { call }),
-                ActorId::Host(_) => Sent::Host(HostInput::ServedEnd { call, gone: true }),
+                ActorId::Member(_) => ServerInput::Member(Input::CancelCall { call }),
+                ActorId::Host(_) => ServerInput::Host(HostInput::ServedEnd { call, gone: true }),
             },
         );
     }
@@ -444,21 +460,30 @@ fn call_flight(
     to: ActorId,
     kind: MessageKind,
     rejected: bool,
-    fate: Fate,
+    delivery: Delivery,
 ) -> FlightRecord {
     let label = member::PeerLabel { kind, rejected, ..member::PeerLabel::default() };
-    let (Fate::Arrives(arrives_us) | Fate::Twice(arrives_us, _) | Fate::Lost(arrives_us)) = fate;
-    FlightRecord { from, to, label, sent_us, arrives_us, lost: matches!(fate, Fate::Lost(_)) }
+    let (Delivery::Arrives(arrives_us)
+    | Delivery::Duplicated(arrives_us, _)
+    | Delivery::Lost(arrives_us)) = delivery;
+    FlightRecord {
+        from,
+        to,
+        label,
+        sent_us,
+        arrives_us,
+        lost: matches!(delivery, Delivery::Lost(_)),
+    }
 }
 
 /// Client input, in the type that the server expects.
-pub(crate) enum Sent {
+pub(crate) enum ServerInput {
     Member(Input),
     Host(HostInput),
 }
 
 /// The call that a server-bound event belongs to, and whether the event starts it.
-fn call_of(event: &Event) -> Option<(CallId, bool)> {
+fn event_call_id(event: &Event) -> Option<(CallId, bool)> {
     match event {
         Event::Member { input, .. } => match input {
             Input::Call { call, .. } | Input::Open { call, .. } => Some((*call, true)),

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use member::chance::{Purpose, draw_range};
+use member::rng::{Purpose, random_range};
 use primitives::MessageKind;
 
 use crate::{ActorId, Micros};
@@ -39,14 +39,14 @@ impl Default for NetworkOptions {
 #[derive(Clone, Copy, Debug, Default)]
 struct Link {
     /// Messages sent so far.
-    number: u64,
+    sent_count: u64,
     last_arrival_us: Micros,
     /// Partitioned by the lab.
     cut: bool,
     /// Healing does not change this.
     filter: Filter,
     /// A snapshot came in the opposite direction, and its response uses the same connection.
-    owes_answer: bool,
+    snapshot_response_due: bool,
 }
 
 impl Link {
@@ -76,10 +76,10 @@ impl Filter {
 
 /// The outcome of sending one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
+pub(crate) enum Delivery {
     Arrives(Micros),
     /// Arrives twice.
-    Twice(Micros, Micros),
+    Duplicated(Micros, Micros),
     /// Dropped at this time.
     Lost(Micros),
 }
@@ -104,34 +104,39 @@ impl Network {
         from: ActorId,
         to: ActorId,
         kind: MessageKind,
-    ) -> Fate {
+    ) -> Delivery {
         let link = self.links.entry((from, to)).or_default();
-        let answers = kind == MessageKind::AppendReply && std::mem::take(&mut link.owes_answer);
+        let answers =
+            kind == MessageKind::AppendReply && std::mem::take(&mut link.snapshot_response_due);
         let is_cut = link.is_cut();
-        let fate = match self.send(now, from, to) {
-            Fate::Lost(_) if answers && !is_cut => Fate::Arrives(now + self.options.latency_us),
-            fate => fate,
+        let delivery = match self.send(now, from, to) {
+            Delivery::Lost(_) if answers && !is_cut => {
+                Delivery::Arrives(now + self.options.latency_us)
+            }
+            delivery => delivery,
         };
-        if kind == MessageKind::Snapshot && !matches!(fate, Fate::Lost(_)) {
-            self.links.entry((to, from)).or_default().owes_answer = true;
+        if kind == MessageKind::Snapshot && !matches!(delivery, Delivery::Lost(_)) {
+            self.links.entry((to, from)).or_default().snapshot_response_due = true;
         }
-        fate
+        delivery
     }
 
     /// Sends a raft message, which may be lost, duplicated or reordered.
-    fn send(&mut self, now: Micros, from: ActorId, to: ActorId) -> Fate {
+    fn send(&mut self, now: Micros, from: ActorId, to: ActorId) -> Delivery {
         let (seed, options) = (self.seed, self.options);
         let link = self.links.entry((from, to)).or_default();
-        link.number += 1;
-        let (who, number) = (link_word(from, to), link.number);
-        let rng =
-            |purpose, ppm| ppm > 0 && draw_range(seed, purpose, who, number, 0, 1_000_000) < ppm;
+        link.sent_count += 1;
+        let (stream_id, number) = (link_id(from, to), link.sent_count);
+        let rng = |purpose, ppm| {
+            ppm > 0 && random_range(seed, purpose, stream_id, number, 0, 1_000_000) < ppm
+        };
         let mut arrives = now + options.latency_us;
         if options.jitter_us > 0 {
-            arrives += draw_range(seed, Purpose::Latency, who, number, 0, options.jitter_us + 1);
+            arrives +=
+                random_range(seed, Purpose::Latency, stream_id, number, 0, options.jitter_us + 1);
         }
         if link.is_cut() || rng(Purpose::Loss, options.loss_ppm) {
-            return Fate::Lost(now + options.latency_us / 2);
+            return Delivery::Lost(now + options.latency_us / 2);
         }
         if rng(Purpose::Reorder, options.reorder_ppm) {
             arrives += 3 * options.latency_us;
@@ -140,22 +145,27 @@ impl Network {
             link.last_arrival_us = arrives;
         }
         if rng(Purpose::Duplicate, options.duplicate_ppm) {
-            return Fate::Twice(arrives, arrives + options.latency_us);
+            return Delivery::Duplicated(arrives, arrives + options.latency_us);
         }
-        Fate::Arrives(arrives)
+        Delivery::Arrives(arrives)
     }
 
     /// Sends on a client connection: in order, and blocked only by a partition.
-    pub(crate) fn send_on_connection(&mut self, now: Micros, from: ActorId, to: ActorId) -> Fate {
+    pub(crate) fn send_on_connection(
+        &mut self,
+        now: Micros,
+        from: ActorId,
+        to: ActorId,
+    ) -> Delivery {
         let latency_us = self.options.latency_us;
         let link = self.links.entry((from, to)).or_default();
-        link.number += 1;
+        link.sent_count += 1;
         if link.is_cut() {
-            return Fate::Lost(now + latency_us / 2);
+            return Delivery::Lost(now + latency_us / 2);
         }
         let arrives = (now + latency_us).max(link.last_arrival_us);
         link.last_arrival_us = arrives;
-        Fate::Arrives(arrives)
+        Delivery::Arrives(arrives)
     }
 
     pub(crate) fn set_cut(&mut self, from: ActorId, to: ActorId, cut: bool) {
@@ -190,7 +200,7 @@ impl Network {
     }
 }
 
-fn link_word(from: ActorId, to: ActorId) -> u64 {
+fn link_id(from: ActorId, to: ActorId) -> u64 {
     let word = |id| match id {
         ActorId::Member(n) => u64::from(n),
         ActorId::Host(n) => 0x1_0000 | u64::from(n),

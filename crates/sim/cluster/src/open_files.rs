@@ -28,7 +28,7 @@ pub(crate) struct OpenFiles {
 
 impl OpenFiles {
     /// Applies the edits to the files on the member's disk.
-    pub(crate) fn apply(&self, files: &mut Vec<DiskFile>) {
+    pub(crate) fn apply_edits(&self, files: &mut Vec<DiskFile>) {
         if self.edits.is_empty() {
             return;
         }
@@ -40,7 +40,7 @@ impl OpenFiles {
     }
 
     /// Records edits that turn the directory into `files`.
-    pub(crate) fn replace(&mut self, on_disk: Vec<DiskFile>, files: Vec<DiskFile>) {
+    pub(crate) fn record_edits(&mut self, on_disk: Vec<DiskFile>, files: Vec<DiskFile>) {
         let removed = on_disk.iter().filter(|file| !files.contains(file));
         self.edits = removed.map(|file| (file.path.clone(), None)).collect();
         let written = files.into_iter().filter(|file| !on_disk.contains(file));
@@ -57,7 +57,9 @@ impl World {
     pub(crate) fn change_open_files(&mut self, host: u16, path: String, change: OpenFileChange) {
         let machine = self.hosts[usize::from(host)].machine;
         let (dir, prefix) = self.resolve_data_dir((machine, path));
-        let Some(actor) = self.members.iter().position(|slot| slot.uses(&dir)) else { return };
+        let Some(actor) = self.members.iter().position(|slot| slot.uses_data_dir(&dir)) else {
+            return;
+        };
         match change {
             OpenFileChange::Moved { to } => self.move_open_files(actor, (machine, to)),
             OpenFileChange::Unlinked => {
@@ -80,9 +82,9 @@ impl World {
     fn move_open_files(&mut self, actor: usize, mut to: DirKey) {
         self.data_dirs.remove(&to);
         // A stopped member owns its directory, so it gets a copy.
-        if let Some(other) = self.members.iter().position(|slot| slot.uses(&to)) {
-            let files = self.members[actor].disk.seen();
-            self.members[other].disk.replace(&files);
+        if let Some(other) = self.members.iter().position(|slot| slot.uses_data_dir(&to)) {
+            let files = self.members[actor].disk.visible_files();
+            self.members[other].disk.replace_files(&files);
             to.1 = unlinked_path(actor);
         }
         let slot = &mut self.members[actor];
@@ -96,13 +98,13 @@ impl World {
         let slot = &mut self.members[usize::from(actor)];
         let open_files = std::mem::take(&mut slot.open_files);
         if !open_files.edits.is_empty() {
-            let mut files = slot.disk.seen();
-            open_files.apply(&mut files);
-            slot.disk.replace(&files);
+            let mut files = slot.disk.visible_files();
+            open_files.apply_edits(&mut files);
+            slot.disk.replace_files(&files);
         }
         let Some(path) = open_files.started_in else { return };
         let dir = (slot.machine, path);
-        let runs_there = |slot: &MemberSlot| slot.uses(&dir) && slot.process.is_alive();
+        let runs_there = |slot: &MemberSlot| slot.uses_data_dir(&dir) && slot.process.is_alive();
         if !self.members.iter().any(runs_there) {
             let unlinked = (dir.0, unlinked_path(usize::from(actor)));
             self.use_data_dir(actor, dir);

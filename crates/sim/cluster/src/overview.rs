@@ -7,11 +7,11 @@ use std::collections::VecDeque;
 
 use member::Input;
 use primitives::Role;
-use session_input::StepWhat;
-use timeline::overview::{Mark, MarkKind, Overview, Query, Span};
+use session_input::StepTarget;
+use timeline::overview::{LeaderSpan, Mark, MarkKind, Overview, Query};
 use world_view::{LogKind, LogLine};
 
-use crate::slot::{Facts, Process};
+use crate::slot::{Process, RaftState};
 use crate::{ActorId, Micros, World};
 
 /// The number of spans that are kept, and of marks.
@@ -19,20 +19,20 @@ const ENTRIES_MAX: usize = 2_000;
 
 #[derive(Default)]
 pub(crate) struct Recorder {
-    spans: VecDeque<Span>,
+    spans: VecDeque<LeaderSpan>,
     marks: VecDeque<Mark>,
-    /// For each [`StepWhat`], the last two distinct whole milliseconds with such an event, newest
+    /// For each [`StepTarget`], the last two distinct whole milliseconds with such an event, newest
     /// first. 0 stands for none.
     steps: [[Micros; 2]; 4],
-    /// See [`World::health`].
+    /// See [`World::health_score`].
     health: isize,
 }
 
 impl Recorder {
     /// Records an event at which a forward step would end. Calls within a window may come in any
     /// order.
-    pub(crate) fn step(&mut self, what: StepWhat, time_us: Micros) {
-        let [newest, previous] = &mut self.steps[what as usize];
+    pub(crate) fn record_step(&mut self, step_kind: StepTarget, time_us: Micros) {
+        let [newest, previous] = &mut self.steps[step_kind as usize];
         let end_us = time_us.next_multiple_of(1000);
         if end_us > *newest {
             (*newest, *previous) = (end_us, *newest);
@@ -42,17 +42,17 @@ impl Recorder {
     }
 
     /// Records the arrival of a turn's inputs at a member.
-    pub(crate) fn inputs(&mut self, time_us: Micros, inputs: &[Input]) {
+    pub(crate) fn record_inputs(&mut self, time_us: Micros, inputs: &[Input]) {
         let is_message = |input: &Input| {
             matches!(input, Input::Peer { .. } | Input::Call { .. } | Input::Message { .. })
         };
         if inputs.iter().any(is_message) {
-            self.step(StepWhat::Message, time_us);
+            self.record_step(StepTarget::Message, time_us);
         }
     }
 
     /// Inserts in time order, because the checkers report their findings late.
-    fn mark(&mut self, kind: MarkKind, line: &LogLine) {
+    fn add_mark(&mut self, kind: MarkKind, line: &LogLine) {
         let text = match line.actor.as_str() {
             "lab" => line.text.clone(),
             actor => format!("{actor} {}", line.text),
@@ -65,11 +65,11 @@ impl Recorder {
     }
 
     /// Begins a span, unless it continues the last one.
-    fn span(&mut self, span: Span) {
+    fn begin_span(&mut self, span: LeaderSpan) {
         if self.spans.back().is_some_and(|last| last.from_us == span.from_us) {
             self.spans.pop_back();
         }
-        let is_same = |last: &Span| {
+        let is_same = |last: &LeaderSpan| {
             (&last.leader, last.term, last.has_quorum) == (&span.leader, span.term, span.has_quorum)
         };
         if !self.spans.back().is_some_and(is_same) {
@@ -83,34 +83,34 @@ impl Recorder {
 
 impl World {
     /// The encoded answer to a query.
-    pub(crate) fn ask_overview(&self, query: Query) -> Vec<u8> {
+    pub(crate) fn query_overview(&self, query: Query) -> Vec<u8> {
         let Recorder { spans, marks, steps, .. } = &self.overview;
         match query {
             Query::All => primitives::encode(&Overview {
                 spans: spans.iter().cloned().collect(),
                 marks: marks.iter().cloned().collect(),
             }),
-            Query::PreviousStep(what) => {
-                let mut ends = steps[what as usize].into_iter();
+            Query::PreviousStep(step_kind) => {
+                let mut ends = steps[step_kind as usize].into_iter();
                 primitives::encode(&ends.find(|end_us| (1..self.now()).contains(end_us)))
             }
         }
     }
 
     /// Records a member's turn, which began with the facts `before`.
-    pub(crate) fn record_turn(&mut self, time: Micros, actor: u16, before: Facts) {
+    pub(crate) fn record_turn(&mut self, time: Micros, actor: u16, before: RaftState) {
         let after = self.facts(actor);
         if self.process(actor).is_alive() {
             if after.commit > before.commit {
-                self.overview.step(StepWhat::Commit, time);
+                self.overview.record_step(StepTarget::Commit, time);
             }
             if (after.role, after.term) != (before.role, before.term) {
-                self.overview.step(StepWhat::Role, time);
+                self.overview.record_step(StepTarget::Role, time);
                 if after.role == Role::Leader {
                     let actor = self.name(ActorId::Member(actor)).to_string();
-                    let text = crate::events::role_text(after.role, after.term, "");
+                    let text = crate::events::format_role_change(after.role, after.term, "");
                     let line = LogLine { time_us: time, actor, text, ..LogLine::default() };
-                    self.overview.mark(MarkKind::Election, &line);
+                    self.overview.add_mark(MarkKind::Election, &line);
                 }
             }
         }
@@ -119,35 +119,36 @@ impl World {
     /// Updates the overview if the event log has news, as it does after every change of a role, a
     /// process or a link.
     pub(crate) fn record_changes(&mut self, time: Micros) {
-        let lines = self.log.take_news();
+        let lines = self.log.take_overview_events();
         if lines.is_empty() {
             return;
         }
-        let health = self.health();
+        let health = self.health_score();
         let has_improved = health > std::mem::replace(&mut self.overview.health, health);
         // The initial members start at time 0.
         for line in lines.iter().filter(|line| line.time_us > 0) {
             match line.kind {
-                LogKind::Act if has_improved => self.overview.mark(MarkKind::Repair, line),
-                LogKind::Act | LogKind::Fault => self.overview.mark(MarkKind::Fault, line),
+                LogKind::Act if has_improved => self.overview.add_mark(MarkKind::Repair, line),
+                LogKind::Act | LogKind::Fault => self.overview.add_mark(MarkKind::Fault, line),
                 LogKind::Violation | LogKind::Role | LogKind::Commit | LogKind::Client => {}
             }
         }
-        let span = self.span_from(time);
-        self.overview.span(span);
+        let span = self.leadership_span(time);
+        self.overview.begin_span(span);
     }
 
     /// Logs a checker's finding and marks it.
     pub(crate) fn record_finding(&mut self, time_us: Micros, kind: LogKind, text: String) {
         let line = LogLine { time_us, actor: "lab".into(), text, ..LogLine::default() };
         let is_violation = kind == LogKind::Violation;
-        self.overview.mark(if is_violation { MarkKind::Violation } else { MarkKind::Fault }, &line);
-        self.log.found(time_us, kind, line.text);
+        self.overview
+            .add_mark(if is_violation { MarkKind::Violation } else { MarkKind::Fault }, &line);
+        self.log.insert_finding(time_us, kind, line.text);
     }
 
     /// The number of running members, less the cut links between members. An action that raises it
     /// is a repair.
-    fn health(&self) -> isize {
+    fn health_score(&self) -> isize {
         let all = || 0..self.members.len() as u16;
         let running = all().filter(|at| self.process(*at) == Process::Running).count();
         let pairs = all().flat_map(|from| all().map(move |to| (from, to)));
@@ -160,20 +161,20 @@ impl World {
 
     /// The leadership of the first member's cluster. A leader with a quorum is preferred to a stale
     /// one that has not stepped down yet.
-    fn span_from(&self, from_us: Micros) -> Span {
+    fn leadership_span(&self, from_us: Micros) -> LeaderSpan {
         let cluster_id = self.members.first().map(|slot| slot.cluster_id);
         let leaders = (0..).zip(&self.members).filter(|(_, slot)| {
             let leads = slot.process.is_alive() && slot.facts.role == Role::Leader;
             leads && Some(slot.cluster_id) == cluster_id
         });
-        let spans = leaders.map(|(at, slot)| Span {
+        let spans = leaders.map(|(at, slot)| LeaderSpan {
             from_us,
             leader: slot.name.clone(),
             term: slot.facts.term,
             has_quorum: self.reaches_quorum(at),
         });
         let best = spans.max_by_key(|span| (span.has_quorum, span.term));
-        best.unwrap_or(Span { from_us, ..Span::default() })
+        best.unwrap_or(LeaderSpan { from_us, ..LeaderSpan::default() })
     }
 
     fn reaches_quorum(&self, leader: u16) -> bool {

@@ -10,13 +10,13 @@ use std::collections::BTreeMap;
 use core::net::Ipv4Addr;
 use member::tls_policy::{self, Rejection};
 use member::{Input, KeyFiles, KeyUse, TlsInfo};
-use pki::handshake::ClientFault;
-use pki::{Certificate, ExtKeyUsage, KeyPair, VerifyOptions, pool, verify};
-use world_view::Lock;
+use pki::handshake::ClientAuthError;
+use pki::{Certificate, ExtKeyUsage, KeyPair, VerifyOptions, parse_cert_pool, verify};
+use world_view::LinkTls;
 
 use crate::queue::Event;
 use crate::slot::MemberSlot;
-use crate::{ActorId, MemberNews, Micros, World};
+use crate::{ActorId, MemberEvent, Micros, World};
 use actor::authority;
 
 /// Retry interval after a rejected connection.
@@ -28,36 +28,36 @@ pub(crate) struct Link {
     /// The incarnations of both processes.
     incarnations: (u32, u32),
     is_up: bool,
-    again_us: Micros,
+    retry_us: Micros,
     /// The errors already logged for it.
-    said: Vec<String>,
+    logged_errors: Vec<String>,
 }
 
 /// A failed connection, with the dialer's and the listener's error.
-pub(crate) struct Fault {
+pub(crate) struct DialFailure {
     pub(crate) dialer: String,
     listener: Option<String>,
     /// The certificate that the dialer presented.
-    shown: Option<Certificate>,
+    presented: Option<Certificate>,
 }
 
-impl Fault {
+impl DialFailure {
     /// The dialer rejects the listener's certificate.
-    fn distrust(error: &pki::Error) -> Fault {
+    fn rejected_by_dialer(error: &pki::Error) -> DialFailure {
         let alert = "remote error: tls: bad certificate";
-        Fault { dialer: error.to_string(), listener: Some(alert.into()), shown: None }
+        DialFailure { dialer: error.to_string(), listener: Some(alert.into()), presented: None }
     }
 
     /// The listener rejects the dialer with a TLS alert.
-    fn refusal(Rejection { error, alert }: Rejection) -> Fault {
+    fn rejected_by_listener(Rejection { error, alert }: Rejection) -> DialFailure {
         let dialer = format!("remote error: tls: {alert}");
-        Fault { dialer, listener: Some(error), shown: None }
+        DialFailure { dialer, listener: Some(error), presented: None }
     }
 }
 
 impl World {
     /// Whether messages can travel between two members.
-    pub(crate) fn is_linked(&mut self, time: Micros, from: u16, to: u16) -> bool {
+    pub(crate) fn try_connect_peers(&mut self, time: Micros, from: u16, to: u16) -> bool {
         let slots = [from, to].map(|at| &self.members[usize::from(at)]);
         if slots.iter().all(|slot| slot.peer_tls.is_none()) {
             return true;
@@ -68,7 +68,7 @@ impl World {
         let links = &self.members[usize::from(low)].links;
         let last = links.get(&high).filter(|link| link.incarnations == incarnations).cloned();
         let mut link = last.unwrap_or_default();
-        if link.incarnations == incarnations && (link.is_up || time < link.again_us) {
+        if link.incarnations == incarnations && (link.is_up || time < link.retry_us) {
             return link.is_up;
         }
         let faults = [(from, to), (to, from)].map(|(a, b)| {
@@ -77,13 +77,13 @@ impl World {
         });
         link.incarnations = incarnations;
         link.is_up = faults.iter().any(|(.., fault)| fault.is_none());
-        link.again_us = time + RETRY_US;
+        link.retry_us = time + RETRY_US;
         for (dialer, listener, fault) in faults {
             let Some(fault) = fault else { continue };
-            let said = format!("{dialer} {}", fault.dialer);
-            if !link.said.contains(&said) {
-                link.said.push(said);
-                self.log_fault(time, dialer, listener, fault);
+            let error_key = format!("{dialer} {}", fault.dialer);
+            if !link.logged_errors.contains(&error_key) {
+                link.logged_errors.push(error_key);
+                self.log_dial_failure(time, dialer, listener, fault);
             }
         }
         let is_up = link.is_up;
@@ -92,7 +92,7 @@ impl World {
     }
 
     /// Makes a process's member use changed certificate files for its new connections.
-    pub(crate) fn reload_keys(&mut self, time: Micros, owner: (u16, u64), files: KeyFiles) {
+    pub(crate) fn reload_certificates(&mut self, time: Micros, owner: (u16, u64), files: KeyFiles) {
         let Some(at) = self.members.iter().position(|slot| slot.owner == Some(owner)) else {
             return;
         };
@@ -112,63 +112,75 @@ impl World {
     }
 
     /// The link's last known TLS state, for the diagram.
-    pub(crate) fn lock(&self, from: u16, to: u16) -> Lock {
+    pub(crate) fn link_tls_state(&self, from: u16, to: u16) -> LinkTls {
         let slots = [from.min(to), from.max(to)].map(|at| &self.members[usize::from(at)]);
         if slots.iter().all(|slot| slot.peer_tls.is_none()) {
-            return Lock::None;
+            return LinkTls::None;
         }
         let link = slots[0].links.get(&from.max(to));
         let is_of_now =
             |link: &&Link| link.incarnations == (slots[0].incarnation, slots[1].incarnation);
         match link.filter(is_of_now) {
-            Some(link) if !link.is_up => Lock::Broken,
-            Some(_) => Lock::Closed,
-            None => Lock::None,
+            Some(link) if !link.is_up => LinkTls::Broken,
+            Some(_) => LinkTls::Closed,
+            None => LinkTls::None,
         }
     }
 
-    pub(crate) fn log_fault(&mut self, time: Micros, dialer: u16, listener: u16, fault: Fault) {
+    pub(crate) fn log_dial_failure(
+        &mut self,
+        time: Micros,
+        dialer: u16,
+        listener: u16,
+        fault: DialFailure,
+    ) {
         let peer = self.members[usize::from(listener)].id;
         if !fault.dialer.is_empty() {
             let error = fault.dialer.clone();
-            self.notify_news(time, dialer, MemberNews::Unreachable { peer, error });
+            self.notify_event(time, dialer, MemberEvent::Unreachable { peer, error });
         }
         self.log_rejection(time, dialer, listener, fault);
     }
 
     /// Logs the rejection on the listener's side.
-    pub(crate) fn log_rejection(&mut self, time: Micros, dialer: u16, listener: u16, fault: Fault) {
+    pub(crate) fn log_rejection(
+        &mut self,
+        time: Micros,
+        dialer: u16,
+        listener: u16,
+        fault: DialFailure,
+    ) {
         if let Some(error) = fault.listener {
             // An ephemeral source port.
             let port = 32_768 + (time / 1_000 % 28_000) as u16;
-            let address = format!("{}:{port}", self.address_of(dialer));
-            let (ips, names) = fault.shown.map_or_else(Default::default, |shown| {
+            let address = format!("{}:{port}", self.member_address(dialer));
+            let (ips, names) = fault.presented.map_or_else(Default::default, |shown| {
                 (shown.ip_addresses.iter().map(ToString::to_string).collect(), shown.dns_names)
             });
-            self.notify_news(time, listener, MemberNews::Rejected { address, ips, names, error });
+            self.notify_event(time, listener, MemberEvent::Rejected { address, ips, names, error });
         }
     }
 
     /// The source address of a member's connections.
-    fn address_of(&self, at: u16) -> Ipv4Addr {
+    fn member_address(&self, at: u16) -> Ipv4Addr {
         let machine = self.members[usize::from(at)].machine;
         let host = self.hosts.get(usize::from(machine));
         host.and_then(|host| host.address).unwrap_or(Ipv4Addr::LOCALHOST)
     }
 
     /// Unix time on a member's machine.
-    fn clock_s(&self, time: Micros, at: u16) -> i64 {
+    fn unix_time_s(&self, time: Micros, at: u16) -> i64 {
         let epoch_us = self.members[usize::from(at)].config.epoch_us;
         i64::try_from((epoch_us + time) / 1_000_000).unwrap_or(i64::MAX)
     }
 
     /// Connects `from` to `to` at `url`. Returns the failure, if any.
-    pub(crate) fn dial(&self, time: Micros, from: u16, to: u16, url: &str) -> Option<Fault> {
+    pub(crate) fn dial(&self, time: Micros, from: u16, to: u16, url: &str) -> Option<DialFailure> {
         let (dialer, listener) = (&self.members[usize::from(from)], &self.members[usize::from(to)]);
         let listens = listener.peer_tls.as_ref().filter(|tls| tls.listens);
         let plain = |dialer: &str, listener: Option<&str>| {
             let listener = listener.map(String::from);
-            Some(Fault { dialer: dialer.into(), listener, shown: None })
+            Some(DialFailure { dialer: dialer.into(), listener, presented: None })
         };
         let tls = match (url.strip_prefix("https://"), listens) {
             (None, None) => return None,
@@ -184,7 +196,7 @@ impl World {
         let authority = authority(url);
         let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host);
         let own = dialer.peer_tls.as_ref().and_then(|tls| tls.files.as_ref());
-        let served = tls.files.as_ref().and_then(|files| chain(&files.cert, &files.key));
+        let served = tls.files.as_ref().and_then(|files| parse_chain(&files.cert, &files.key));
         let offer = |slot: &MemberSlot, files: Option<&TlsInfo>| {
             tls_policy::offer(&slot.config, files.unwrap_or(&TlsInfo::default()))
         };
@@ -192,49 +204,54 @@ impl World {
         let version = match tls_policy::negotiate(&server, served.iter().flatten().next(), &client)
         {
             Ok(negotiated) => negotiated.version,
-            Err(rejection) => return Some(Fault::refusal(rejection)),
+            Err(rejection) => return Some(DialFailure::rejected_by_listener(rejection)),
         };
         // A member with a self-generated certificate does not verify its peers.
         let skips_verification = dialer.peer_tls.as_ref().is_some_and(|tls| tls.files.is_none());
         if !skips_verification {
             let chain = served.unwrap_or_default();
-            let roots = own.map(roots).unwrap_or_default();
-            let (now_s, usage) = (self.clock_s(time, from), ExtKeyUsage::ServerAuth);
+            let roots = own.map(trusted_roots).unwrap_or_default();
+            let (now_s, usage) = (self.unix_time_s(time, from), ExtKeyUsage::ServerAuth);
             let options = VerifyOptions { roots: &roots, host: Some(host), now_s, usage };
             if let Err(error) = verify(&chain, &options) {
-                return Some(Fault::distrust(&error));
+                return Some(DialFailure::rejected_by_dialer(&error));
             }
         }
         if !tls.asks {
             return None;
         }
-        let reject =
-            |fault| Some(Fault::refusal(tls_policy::reject(&listener.config, version, &fault)));
-        let presented = match dialer.peer_tls.as_ref().and_then(|tls| tls.dialer.as_ref()) {
-            Some((cert, key)) => chain(cert, key),
-            None => own.and_then(|files| chain(&files.cert, &files.key)),
+        let reject = |fault| {
+            Some(DialFailure::rejected_by_listener(tls_policy::reject(
+                &listener.config,
+                version,
+                &fault,
+            )))
         };
-        let Some(chain) = presented else { return reject(ClientFault::NoCertificate) };
-        let roots = tls.files.as_ref().map(roots).unwrap_or_default();
-        let (now_s, usage) = (self.clock_s(time, to), ExtKeyUsage::ClientAuth);
+        let presented = match dialer.peer_tls.as_ref().and_then(|tls| tls.dialer.as_ref()) {
+            Some((cert, key)) => parse_chain(cert, key),
+            None => own.and_then(|files| parse_chain(&files.cert, &files.key)),
+        };
+        let Some(chain) = presented else { return reject(ClientAuthError::NoCertificate) };
+        let roots = tls.files.as_ref().map(trusted_roots).unwrap_or_default();
+        let (now_s, usage) = (self.unix_time_s(time, to), ExtKeyUsage::ClientAuth);
         if let Err(error) =
             verify(&chain, &VerifyOptions { roots: &roots, host: None, now_s, usage })
         {
-            return reject(ClientFault::Refused(error));
+            return reject(ClientAuthError::Refused(error));
         }
         if let Some(Err(rejection)) =
             tls.files.as_ref().map(|it| tls_policy::check_allowed(it, &chain[0]))
         {
-            return Some(Fault::refusal(rejection));
+            return Some(DialFailure::rejected_by_listener(rejection));
         }
         if tls.skips_names {
             return None;
         }
-        let address = self.address_of(from).to_string();
-        let error = check_names(&chain[0], &address, &listener.names).err()?;
+        let address = self.member_address(from).to_string();
+        let error = check_cert_san(&chain[0], &address, &listener.host_names).err()?;
         // The handshake is already complete, so the connection just closes.
         let shown = chain.into_iter().next();
-        Some(Fault { dialer: "EOF".into(), listener: Some(error), shown })
+        Some(DialFailure { dialer: "EOF".into(), listener: Some(error), presented: shown })
     }
 }
 
@@ -245,17 +262,17 @@ fn peer_url<'a>(from: &'a MemberSlot, to: &'a MemberSlot) -> &'a str {
     urls.first().map_or("", String::as_str)
 }
 
-fn chain(cert: &[u8], key: &[u8]) -> Option<Vec<Certificate>> {
+fn parse_chain(cert: &[u8], key: &[u8]) -> Option<Vec<Certificate>> {
     KeyPair::parse(cert, key).ok().map(|pair| pair.chain)
 }
 
-fn roots(files: &TlsInfo) -> Vec<Certificate> {
-    pool(files.trusted_ca.as_deref().unwrap_or_default()).unwrap_or_default()
+fn trusted_roots(files: &TlsInfo) -> Vec<Certificate> {
+    parse_cert_pool(files.trusted_ca.as_deref().unwrap_or_default()).unwrap_or_default()
 }
 
 /// `checkCertSAN`: a peer's certificate must list its source address or a name that resolves to it,
 /// unless it has no IP or DNS SANs.
-fn check_names(
+fn check_cert_san(
     certificate: &Certificate,
     address: &str,
     machines: &BTreeMap<String, String>,

@@ -5,7 +5,7 @@
 
 use member::{LogEvent, LogMessage};
 
-use crate::{MemberNews, Micros, World};
+use crate::{MemberEvent, Micros, World};
 
 /// Clocks that differ by more than this are logged.
 const CLOCK_DRIFT_US_MAX: Micros = 1_000_000;
@@ -18,22 +18,22 @@ impl World {
             .filter_map(|member| Some((member.id, member.peer_urls.first()?.clone())))
             .collect();
         for (peer, url) in peers {
-            match self.connect(actor, &url) {
+            match self.connect_to_peer(actor, &url) {
                 Err(error) => {
-                    self.notify_news(time, actor, MemberNews::Unreachable { peer, error })
+                    self.notify_event(time, actor, MemberEvent::Unreachable { peer, error })
                 }
                 Ok(at) => match self.dial(time, actor, at, &url) {
-                    Some(fault) => self.log_fault(time, actor, at, fault),
+                    Some(fault) => self.log_dial_failure(time, actor, at, fault),
                     None if self.in_different_clusters(actor, at) => {
                         self.log_cluster_id_mismatch(time, actor, at);
                     }
-                    None => self.compare_clocks(time, actor, at),
+                    None => self.check_clock_drift(time, actor, at),
                 },
             }
         }
     }
 
-    fn compare_clocks(&mut self, time: Micros, actor: u16, peer: u16) {
+    fn check_clock_drift(&mut self, time: Micros, actor: u16, peer: u16) {
         let [own, peer] = [actor, peer].map(|at| &self.members[usize::from(at)]);
         let drift_us = own.config.epoch_us.abs_diff(peer.config.epoch_us);
         if drift_us <= CLOCK_DRIFT_US_MAX {
@@ -43,6 +43,6 @@ impl World {
         let values =
             vec![format!("{:x}", peer.id), drift_us.to_string(), round_trip_us.to_string()];
         let event = LogEvent { message: LogMessage::ClockDrift, values };
-        self.notify_news(time, actor, MemberNews::Log(event));
+        self.notify_event(time, actor, MemberEvent::Log(event));
     }
 }

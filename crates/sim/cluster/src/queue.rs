@@ -35,7 +35,7 @@ pub(crate) enum Event {
     },
     Host(HostInput),
     /// Reads data directories for a host's command, after their members have committed.
-    Read {
+    ReadDataDirs {
         host: u16,
         call: u64,
         paths: Vec<String>,
@@ -43,22 +43,22 @@ pub(crate) enum Event {
 }
 
 /// The events of one instant, per actor in scheduling order. World events (`None`) come first.
-type Due = BTreeMap<Option<ActorId>, VecDeque<Event>>;
+type InstantEvents = BTreeMap<Option<ActorId>, VecDeque<Event>>;
 
 /// Initial capacity: the number of events per actor and instant under load.
-const EVENTS: usize = 16;
+const INITIAL_CAPACITY: usize = 16;
 
 #[derive(Default)]
 pub(crate) struct Queue {
     /// No instant and no actor's queue is ever empty.
-    instants: BTreeMap<Micros, Due>,
+    instants: BTreeMap<Micros, InstantEvents>,
 }
 
 impl Queue {
     /// Schedules an event for an actor, or for the world itself.
     pub(crate) fn push(&mut self, time: Micros, actor: Option<ActorId>, event: Event) {
         let due = self.instants.entry(time).or_default().entry(actor);
-        due.or_insert_with(|| VecDeque::with_capacity(EVENTS)).push_back(event);
+        due.or_insert_with(|| VecDeque::with_capacity(INITIAL_CAPACITY)).push_back(event);
     }
 
     pub(crate) fn next_time(&self) -> Option<Micros> {
@@ -66,13 +66,13 @@ impl Queue {
     }
 
     /// Time of the first world event before `end`. Such an event ends a window.
-    pub(crate) fn next_act_before(&self, end: Micros) -> Option<Micros> {
+    pub(crate) fn next_action_before(&self, end: Micros) -> Option<Micros> {
         let mut instants = self.instants.range(..end);
         instants.find(|(_, instant)| instant.contains_key(&None)).map(|(time, _)| *time)
     }
 
     /// Takes the first of the world's own events at that time.
-    pub(crate) fn pop_act(&mut self, time: Micros) -> Option<Event> {
+    pub(crate) fn pop_action(&mut self, time: Micros) -> Option<Event> {
         let instant = self.instants.get_mut(&time)?;
         let acts = instant.get_mut(&None)?;
         let act = acts.pop_front();

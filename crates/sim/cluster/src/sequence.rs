@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use primitives::MessageKind;
-use timeline::sequence::{Change, Lane, Message, Partition, Process, Query, Sequence};
+use timeline::sequence::{Lane, Message, Partition, ProcessState, Query, Sequence, StateChange};
 
 use crate::flights::FlightRecord;
 use crate::{ActorId, MemberEnd, Micros, World};
@@ -35,17 +35,17 @@ pub(crate) struct CallLabel {
 
 impl CallLabel {
     /// The label of a response on the call's stream.
-    pub(crate) fn streamed(self) -> CallLabel {
+    pub(crate) fn to_streamed(self) -> CallLabel {
         CallLabel { is_streamed: true, ..self }
     }
 }
 
 #[derive(Clone, Copy)]
-struct Record {
+struct MessageRecord {
     sent_us: Micros,
     index: u64,
     term: u32,
-    took_us: u32,
+    latency_us: u32,
     from: ActorId,
     to: ActorId,
     entries: u16,
@@ -57,7 +57,7 @@ struct Record {
 
 #[derive(Default)]
 struct Ring {
-    records: VecDeque<Record>,
+    records: VecDeque<MessageRecord>,
     /// The records are complete from this time on.
     complete_us: Micros,
     /// The heartbeats on each link since the last other event.
@@ -65,7 +65,7 @@ struct Ring {
 }
 
 impl Ring {
-    fn push(&mut self, record: Record) {
+    fn push(&mut self, record: MessageRecord) {
         if self.records.len() == RECORDS_MAX {
             self.complete_us = self.records.pop_front().map_or(0, |oldest| oldest.sent_us + 1);
         }
@@ -83,7 +83,7 @@ impl Ring {
     }
 
     /// The newest records that were sent by this time, oldest first.
-    fn until(&self, end_us: Micros) -> impl Iterator<Item = &Record> {
+    fn records_until(&self, end_us: Micros) -> impl Iterator<Item = &MessageRecord> {
         let end = self.records.partition_point(|record| record.sent_us <= end_us);
         self.records.range(end.saturating_sub(ANSWER_MESSAGES_MAX + 1)..end)
     }
@@ -93,9 +93,9 @@ impl Ring {
 pub(crate) struct Recorder {
     elections: Ring,
     traffic: Ring,
-    changes: VecDeque<Change>,
+    changes: VecDeque<StateChange>,
     /// Each member's last change that was evicted.
-    evicted: BTreeMap<u16, Change>,
+    evicted: BTreeMap<u16, StateChange>,
     partitions: VecDeque<(Micros, Vec<(ActorId, ActorId)>)>,
     methods: Vec<String>,
 }
@@ -124,19 +124,19 @@ impl Recorder {
         label
     }
 
-    pub(crate) fn add(&mut self, flight: &FlightRecord, call: CallLabel) {
+    pub(crate) fn add_message(&mut self, flight: &FlightRecord, call: CallLabel) {
         use MessageKind as K;
         let FlightRecord { from, to, ref label, sent_us, arrives_us, lost } = *flight;
         let is_between_hosts = matches!((from, to), (ActorId::Host(_), ActorId::Host(_)));
         if is_between_hosts || label.kind == K::LinkHeartbeat {
             return;
         }
-        let record = Record {
+        let record = MessageRecord {
             sent_us,
             index: label.index,
             term: u32::try_from(label.term).unwrap_or(u32::MAX),
             // The network drops a message half way.
-            took_us: ((arrives_us - sent_us) << u8::from(lost)) as u32,
+            latency_us: ((arrives_us - sent_us) << u8::from(lost)) as u32,
             from,
             to,
             entries: u16::try_from(label.entries).unwrap_or(u16::MAX),
@@ -165,9 +165,9 @@ impl Recorder {
         }
     }
 
-    fn add_change(&mut self, change: Change) {
+    fn add_change(&mut self, change: StateChange) {
         let last = self.changes.iter().rfind(|last| last.lane == change.lane);
-        if last.is_some_and(|last| Change { time_us: change.time_us, ..*last } == change) {
+        if last.is_some_and(|last| StateChange { time_us: change.time_us, ..*last } == change) {
             return;
         }
         if self.changes.len() == RECORDS_MAX {
@@ -178,10 +178,15 @@ impl Recorder {
     }
 
     /// The records that answer a query, and the time from which they are complete.
-    fn select(&self, end_us: Micros, elections_only: bool) -> (Micros, Vec<&Record>) {
+    fn select_records(
+        &self,
+        end_us: Micros,
+        elections_only: bool,
+    ) -> (Micros, Vec<&MessageRecord>) {
         let rings = [&self.elections, &self.traffic];
         let rings = &rings[..if elections_only { 1 } else { 2 }];
-        let mut records: Vec<&Record> = rings.iter().flat_map(|ring| ring.until(end_us)).collect();
+        let mut records: Vec<&MessageRecord> =
+            rings.iter().flat_map(|ring| ring.records_until(end_us)).collect();
         records.sort_by_key(|record| record.sent_us);
         let excess = records.len().saturating_sub(ANSWER_MESSAGES_MAX);
         let is_full = self.partitions.len() == PARTITIONS_MAX;
@@ -196,17 +201,17 @@ impl Recorder {
         (start_us, records)
     }
 
-    fn changes_between(&self, start_us: Micros, end_us: Micros) -> Vec<Change> {
+    fn changes_between(&self, start_us: Micros, end_us: Micros) -> Vec<StateChange> {
         let mut before = self.evicted.clone();
         let earlier = self.changes.iter().take_while(|change| change.time_us < start_us);
         before.extend(earlier.map(|change| (change.lane, *change)));
-        let mut changes: Vec<Change> = before.into_values().collect();
+        let mut changes: Vec<StateChange> = before.into_values().collect();
         changes.sort_by_key(|change| change.time_us);
         changes.extend(self.changes.iter().filter(|it| (start_us..=end_us).contains(&it.time_us)));
         changes
     }
 
-    fn message(&self, record: &Record, from: u16, to: u16) -> Message {
+    fn build_message(&self, record: &MessageRecord, from: u16, to: u16) -> Message {
         let CallLabel { method, key_bytes, key, is_streamed } = record.call;
         let kept = usize::from(key_bytes).min(KEY_BYTES_MAX);
         let mut key = String::from_utf8_lossy(&key[..kept]).replace(char::is_control, "\u{fffd}");
@@ -219,7 +224,7 @@ impl Recorder {
             to,
             kind: record.kind,
             sent_us: record.sent_us,
-            arrives_us: record.sent_us + Micros::from(record.took_us),
+            arrives_us: record.sent_us + Micros::from(record.latency_us),
             is_lost: record.is_lost,
             is_rejected: record.is_rejected,
             is_streamed,
@@ -237,18 +242,18 @@ impl World {
     pub(crate) fn record_state(&mut self, time_us: Micros, actor: u16) {
         let slot = &self.members[usize::from(actor)];
         let process = match slot.process {
-            crate::Process::Running => Process::Running,
-            crate::Process::Paused => Process::Paused,
-            crate::Process::Crashed => Process::Crashed,
-            crate::Process::Stopped => match slot.reason.as_str() {
-                reason if reason == MemberEnd::Killed.reason() => Process::Killed,
-                world_view::LOST => Process::Killed,
-                reason if reason.starts_with("removed") => Process::Removed,
-                _ => Process::Stopped,
+            crate::Process::Running => ProcessState::Running,
+            crate::Process::Paused => ProcessState::Paused,
+            crate::Process::Crashed => ProcessState::Crashed,
+            crate::Process::Stopped => match slot.exit_reason.as_str() {
+                reason if reason == MemberEnd::Killed.reason() => ProcessState::Killed,
+                world_view::MACHINE_LOST_REASON => ProcessState::Killed,
+                reason if reason.starts_with("removed") => ProcessState::Removed,
+                _ => ProcessState::Stopped,
             },
         };
         let (role, term) = (slot.facts.role, slot.facts.term);
-        self.sequence.add_change(Change { time_us, lane: actor, process, role, term });
+        self.sequence.add_change(StateChange { time_us, lane: actor, process, role, term });
     }
 
     /// Records the blocked links if they have changed.
@@ -267,7 +272,7 @@ impl World {
     /// The newest part of the run, for the sequence diagram.
     pub fn sequence(&self, query: &Query) -> Sequence {
         let (recorder, end_us) = (&self.sequence, query.end_us.min(self.now()));
-        let (start_us, records) = recorder.select(end_us, query.elections_only);
+        let (start_us, records) = recorder.select_records(end_us, query.elections_only);
         let members = (0..self.members.len() as u16).map(ActorId::Member);
         let is_client = |host: &ActorId| records.iter().any(|it| [it.from, it.to].contains(host));
         let clients = (0..self.hosts.len() as u16).map(ActorId::Host).filter(is_client);
@@ -295,7 +300,7 @@ impl World {
         };
         for record in records {
             let Some((from, to)) = link((record.from, record.to)) else { continue };
-            let mut message = recorder.message(record, from, to);
+            let mut message = recorder.build_message(record, from, to);
             message.is_lost |= is_undeliverable(&sequence, &message);
             sequence.messages.push(message);
         }
@@ -308,5 +313,5 @@ fn is_undeliverable(sequence: &Sequence, message: &Message) -> bool {
     let before_us = message.arrives_us.saturating_sub(1);
     let is_down = sequence.lanes[usize::from(message.to)].is_member
         && !sequence.state_at(message.to, before_us).is_some_and(|it| it.process.is_alive());
-    is_down || sequence.blocked_at(before_us).contains(&(message.from, message.to))
+    is_down || sequence.blocked_links_at(before_us).contains(&(message.from, message.to))
 }

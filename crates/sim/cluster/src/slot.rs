@@ -36,7 +36,7 @@ impl Process {
 
 /// A member's raft state according to its latest traces.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Facts {
+pub struct RaftState {
     pub role: Role,
     pub term: u64,
     /// Id of the leader it knows, 0 for none.
@@ -49,7 +49,7 @@ pub struct Facts {
 
 /// Where a member listens on its machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Listens {
+pub(crate) struct ListenSockets {
     pub(crate) clients: Vec<Socket>,
     /// For HTTP alone (`--listen-metrics-urls`).
     pub(crate) metrics: Vec<Socket>,
@@ -60,9 +60,9 @@ pub(crate) struct Listens {
     pub(crate) plain: Vec<Socket>,
 }
 
-impl Listens {
+impl ListenSockets {
     /// Tells the member which of its listeners a call to `socket` arrives on.
-    pub(crate) fn describe(&self, socket: Socket, metadata: &mut Metadata) {
+    pub(crate) fn set_listener_metadata(&self, socket: Socket, metadata: &mut Metadata) {
         let is_in = |list: &[Socket]| list.iter().any(|own| own.hears(socket));
         metadata.at_metrics = !is_in(&self.clients) && is_in(&self.metrics);
         metadata.connection.is_plain = is_in(&self.plain);
@@ -86,18 +86,18 @@ pub(crate) struct MemberSlot {
     pub(crate) config: MemberConfig,
     /// Host index of the machine that it runs on.
     pub(crate) machine: u16,
-    pub(crate) listens: Listens,
+    pub(crate) sockets: ListenSockets,
     /// `None` if it has neither a TLS peer listener nor peer certificates.
     pub(crate) peer_tls: Option<Box<PeerTls>>,
     /// Connections to members with a higher index.
     pub(crate) links: BTreeMap<u16, Link>,
     /// Host names and addresses, as its machine knew them when it started.
-    pub(crate) names: BTreeMap<String, String>,
+    pub(crate) host_names: BTreeMap<String, String>,
     pub(crate) process: Process,
     /// Process generation. Events for an earlier one are dropped.
     pub(crate) incarnation: u32,
     /// Why it ended.
-    pub(crate) reason: String,
+    pub(crate) exit_reason: String,
     pub(crate) disk: Disk,
     /// Overrides the disk latency. At least the lookahead.
     pub(crate) disk_latency_us: Option<Micros>,
@@ -111,7 +111,7 @@ pub(crate) struct MemberSlot {
     pub(crate) disk_is_lost: bool,
     /// Input that arrived while it was paused.
     pub(crate) backlog: Vec<Input>,
-    pub(crate) facts: Facts,
+    pub(crate) facts: RaftState,
     /// The revision of its store at its last applied entry.
     pub(crate) revision: i64,
     pub(crate) trace: ActorTrace,
@@ -140,20 +140,20 @@ pub(crate) struct MemberSlot {
 
 impl MemberSlot {
     /// Whether this is its data directory.
-    pub(crate) fn uses(&self, (machine, path): &DirKey) -> bool {
+    pub(crate) fn uses_data_dir(&self, (machine, path): &DirKey) -> bool {
         self.machine == *machine && self.data_dir == *path
     }
 
     /// Whether it is running and has bound this socket.
-    pub(crate) fn occupies(&self, machine: u16, socket: Socket) -> bool {
+    pub(crate) fn is_bound_to(&self, machine: u16, socket: Socket) -> bool {
         self.machine == machine
             && self.process.is_alive()
-            && self.listens.all().any(|own| own.collides(socket))
+            && self.sockets.all().any(|own| own.collides(socket))
     }
 
     /// The port that the lab calls it on, or 0 if it has no client listener.
     pub(crate) fn client_port(&self) -> u16 {
-        self.listens.clients.first().map_or(0, |socket| socket.port)
+        self.sockets.clients.first().map_or(0, |socket| socket.port)
     }
 
     pub(crate) fn new(id: u64, config: MemberConfig, client_port: u16) -> Self {
@@ -164,17 +164,17 @@ impl MemberSlot {
             name: config.name.clone(),
             config,
             machine: 0,
-            listens: Listens {
+            sockets: ListenSockets {
                 clients: vec![Socket::any(client_port)],
                 peers,
-                ..Listens::default()
+                ..ListenSockets::default()
             },
             peer_tls: None,
             links: BTreeMap::new(),
-            names: BTreeMap::new(),
+            host_names: BTreeMap::new(),
             process: Process::Stopped,
             incarnation: 0,
-            reason: String::new(),
+            exit_reason: String::new(),
             disk: Disk::default(),
             disk_latency_us: None,
             disk_ops: 0,
@@ -182,7 +182,7 @@ impl MemberSlot {
             started_on_corrupt_disk: false,
             disk_is_lost: false,
             backlog: Vec::new(),
-            facts: Facts::default(),
+            facts: RaftState::default(),
             revision: 0,
             trace: ActorTrace::default(),
             crashes: 0,
@@ -237,17 +237,17 @@ impl HostSlot {
     }
 
     /// All sockets that its programs listen on.
-    pub(crate) fn listens(&self) -> impl Iterator<Item = Socket> {
+    pub(crate) fn listening_sockets(&self) -> impl Iterator<Item = Socket> {
         self.ports.iter().map(|port| Socket::any(*port)).chain(self.opened.iter().copied())
     }
 
     /// The listening socket that accepts calls to `called`.
     pub(crate) fn listener(&self, called: Socket) -> Option<Socket> {
-        self.listens().find(|own| own.hears(called))
+        self.listening_sockets().find(|own| own.hears(called))
     }
 
     /// Records that a program opened or closed a listener.
-    pub(crate) fn listen(&mut self, at: Socket, is_open: bool) {
+    pub(crate) fn set_listening(&mut self, at: Socket, is_open: bool) {
         match is_open {
             true => self.opened.insert(at),
             false => self.opened.remove(&at),

@@ -13,36 +13,38 @@ use actor::Socket;
 const FIRST_PORT: u64 = 32_768;
 const PORTS: u64 = 28_232;
 
-fn caller(ip: Ipv4Addr, number: u64) -> Socket {
+fn ephemeral_socket(ip: Ipv4Addr, number: u64) -> Socket {
     Socket { ip, port: (FIRST_PORT + number % PORTS) as u16 }
 }
 
-fn text(socket: Socket) -> String {
+fn format_socket(socket: Socket) -> String {
     match socket.ip.is_unspecified() {
         true => format!("*:{}", socket.port),
         false => format!("{}:{}", socket.ip, socket.port),
     }
 }
 
-fn listens(socket: Socket, owner: SocketOwner) -> OpenSocket {
-    OpenSocket { local: text(socket), peer: None, owner }
+fn listening_socket(socket: Socket, owner: SocketOwner) -> OpenSocket {
+    OpenSocket { local: format_socket(socket), peer: None, owner }
 }
 
-fn connected(local: Socket, peer: Socket, owner: SocketOwner) -> OpenSocket {
-    OpenSocket { local: text(local), peer: Some(text(peer)), owner }
+fn connected_socket(local: Socket, peer: Socket, owner: SocketOwner) -> OpenSocket {
+    OpenSocket { local: format_socket(local), peer: Some(format_socket(peer)), owner }
 }
 
 impl World {
     pub(crate) fn reply_sockets(&mut self, time: Micros, host: u16, call: u64) {
-        let input = HostInput::Sockets { call, sockets: self.sockets(host) };
+        let input = HostInput::Sockets { call, sockets: self.open_sockets(host) };
         let at = time + self.options.network.latency_us;
         self.queue.push(at, Some(ActorId::Host(host)), crate::queue::Event::Host(input));
     }
 
-    fn sockets(&self, host: u16) -> Vec<OpenSocket> {
+    fn open_sockets(&self, host: u16) -> Vec<OpenSocket> {
         let slot = &self.hosts[usize::from(host)];
-        let mut all: Vec<OpenSocket> =
-            slot.listens().map(|socket| listens(socket, SocketOwner::Listener(socket))).collect();
+        let mut all: Vec<OpenSocket> = slot
+            .listening_sockets()
+            .map(|socket| listening_socket(socket, SocketOwner::Listener(socket)))
+            .collect();
         let owner = |member: &MemberSlot| match member.owner {
             Some((at, process)) if at == host => SocketOwner::Process(process),
             _ => SocketOwner::Lab,
@@ -50,7 +52,7 @@ impl World {
         let runs =
             |member: &&MemberSlot| member.machine == slot.machine && member.process.is_alive();
         for member in self.members.iter().filter(runs) {
-            let own = member.listens.all().map(|socket| listens(*socket, owner(member)));
+            let own = member.sockets.all().map(|socket| listening_socket(*socket, owner(member)));
             all.extend(own);
             all.extend(self.peer_sockets(member, owner(member)));
         }
@@ -67,13 +69,13 @@ impl World {
                     (host.machine, SocketOwner::Listener(own))
                 }
             };
-            let ip = if client == server { open.socket.ip } else { self.own_address(client) };
-            let from = caller(ip, *number);
+            let ip = if client == server { open.socket.ip } else { self.machine_address(client) };
+            let from = ephemeral_socket(ip, *number);
             if open.host == host {
-                all.push(connected(from, open.socket, SocketOwner::Call(open.host_call)));
+                all.push(connected_socket(from, open.socket, SocketOwner::Call(open.host_call)));
             }
             if server == slot.machine {
-                all.push(connected(open.socket, from, served));
+                all.push(connected_socket(open.socket, from, served));
             }
         }
         all.dedup();
@@ -84,16 +86,16 @@ impl World {
     fn peer_sockets(&self, member: &MemberSlot, owner: SocketOwner) -> Vec<OpenSocket> {
         let place = |id: u64| self.member_by_id(id).map(ActorId::Member);
         let is_peer = |other: &&MemberSlot| {
-            let knows = member.membership.iter().any(|known| known.id == other.id);
+            let is_known = member.membership.iter().any(|known| known.id == other.id);
             let both = place(member.id).zip(place(other.id));
             let is_cut = both.is_none_or(|(one, other)| self.network.is_cut(one, other));
-            other.id != member.id && other.process.is_alive() && knows && !is_cut
+            other.id != member.id && other.process.is_alive() && is_known && !is_cut
         };
         let listens = |slot: &MemberSlot, from: u16| {
-            let socket = slot.listens.peers.first().copied().unwrap_or(Socket::any(0));
+            let socket = slot.sockets.peers.first().copied().unwrap_or(Socket::any(0));
             let ip = match socket.ip.is_unspecified() {
                 true if slot.machine == from => Ipv4Addr::LOCALHOST,
-                true => self.own_address(slot.machine),
+                true => self.machine_address(slot.machine),
                 false => socket.ip,
             };
             Socket { ip, ..socket }
@@ -102,15 +104,19 @@ impl World {
         for other in self.members.iter().filter(is_peer) {
             let (own, theirs) = (listens(member, other.machine), listens(other, member.machine));
             let number = |from: &MemberSlot, to: &MemberSlot| from.id.rotate_left(1) ^ to.id;
-            let dials = caller(own.ip, number(member, other));
-            all.push(connected(dials, theirs, owner));
-            all.push(connected(own, caller(theirs.ip, number(other, member)), owner));
+            let dials = ephemeral_socket(own.ip, number(member, other));
+            all.push(connected_socket(dials, theirs, owner));
+            all.push(connected_socket(
+                own,
+                ephemeral_socket(theirs.ip, number(other, member)),
+                owner,
+            ));
         }
         all
     }
 
     /// The machine's address, or the loopback address if there is no network.
-    fn own_address(&self, machine: u16) -> Ipv4Addr {
+    fn machine_address(&self, machine: u16) -> Ipv4Addr {
         self.address(machine).unwrap_or(Ipv4Addr::LOCALHOST)
     }
 }

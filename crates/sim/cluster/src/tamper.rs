@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use member::PlantedBug;
+use member::MemberBug;
 use primitives::MessageKind;
 use prost::Message;
 use proto::etcdserverpb::{
@@ -17,7 +17,7 @@ use crate::messages::OpenCall;
 
 /// Faults outside of Raft's assumptions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Planted {
+pub enum InjectedBug {
     /// A crash also loses this many synced bytes.
     LyingDisk { bytes: usize },
     /// Changes one byte in every `every`th append that has entries.
@@ -38,27 +38,27 @@ pub enum Planted {
     /// Partitions never heal.
     NoHealing,
     /// A bug injected into the members themselves.
-    Member(PlantedBug),
+    Member(MemberBug),
 }
 
-impl Planted {
+impl InjectedBug {
     /// One bug of each kind, with its command-line name.
-    pub fn all() -> Vec<(String, Planted)> {
+    pub fn all() -> Vec<(String, InjectedBug)> {
         let of_world = [
-            ("lying-disk", Planted::LyingDisk { bytes: 400 }),
-            ("tampered-entry", Planted::TamperedEntry { every: 50 }),
-            ("stale-read", Planted::StaleRead { every: 50 }),
-            ("wrong-value", Planted::WrongValue { every: 20 }),
-            ("dropped-event", Planted::DroppedEvent { every: 20 }),
-            ("doubled-event", Planted::DoubledEvent { every: 20 }),
-            ("short-leases", Planted::LeaseTtl { percent: 50 }),
-            ("long-leases", Planted::LeaseTtl { percent: 1000 }),
-            ("no-compares", Planted::NoCompares),
-            ("no-healing", Planted::NoHealing),
+            ("lying-disk", InjectedBug::LyingDisk { bytes: 400 }),
+            ("tampered-entry", InjectedBug::TamperedEntry { every: 50 }),
+            ("stale-read", InjectedBug::StaleRead { every: 50 }),
+            ("wrong-value", InjectedBug::WrongValue { every: 20 }),
+            ("dropped-event", InjectedBug::DroppedEvent { every: 20 }),
+            ("doubled-event", InjectedBug::DoubledEvent { every: 20 }),
+            ("short-leases", InjectedBug::LeaseTtl { percent: 50 }),
+            ("long-leases", InjectedBug::LeaseTtl { percent: 1000 }),
+            ("no-compares", InjectedBug::NoCompares),
+            ("no-healing", InjectedBug::NoHealing),
         ];
-        let of_members = PlantedBug::ALL.map(|bug| (bug.name(), Planted::Member(bug)));
+        let of_members = MemberBug::ALL.map(|bug| (bug.name(), InjectedBug::Member(bug)));
         of_world
-            .map(|(name, planted)| (name.to_string(), planted))
+            .map(|(name, injected_bug)| (name.to_string(), injected_bug))
             .into_iter()
             .chain(of_members)
             .collect()
@@ -74,9 +74,9 @@ pub(crate) struct Tampering {
     /// Number of opportunities to tamper.
     count: u64,
     /// Open calls that may be tampered with: (host, call) to method and request.
-    asked: BTreeMap<(u16, u64), (String, Bytes)>,
+    open_calls: BTreeMap<(u16, u64), (String, Bytes)>,
     /// The first answer to each linearizable read.
-    first: BTreeMap<Bytes, Bytes>,
+    first_replies: BTreeMap<Bytes, Bytes>,
 }
 
 impl Tampering {
@@ -89,7 +89,7 @@ impl Tampering {
 impl World {
     /// Tampers with a raft append.
     pub(crate) fn tamper_append(&mut self, bytes: Bytes, label: &member::PeerLabel) -> Bytes {
-        let Some(Planted::TamperedEntry { every }) = self.options.planted else { return bytes };
+        let Some(InjectedBug::TamperedEntry { every }) = self.options.planted else { return bytes };
         if label.kind != MessageKind::Append || label.entries == 0 {
             return bytes;
         }
@@ -111,17 +111,17 @@ impl World {
         method: &str,
         request: Bytes,
     ) -> Bytes {
-        let Some(planted) = self.options.planted else { return request };
-        self.tampering.asked.insert(call, (method.to_owned(), request.clone()));
-        match (planted, method) {
-            (Planted::LeaseTtl { percent }, method::lease::LEASE_GRANT) => {
+        let Some(injected_bug) = self.options.planted else { return request };
+        self.tampering.open_calls.insert(call, (method.to_owned(), request.clone()));
+        match (injected_bug, method) {
+            (InjectedBug::LeaseTtl { percent }, method::lease::LEASE_GRANT) => {
                 let Ok(mut grant) = LeaseGrantRequest::decode(request.clone()) else {
                     return request;
                 };
                 grant.ttl = grant.ttl * percent / 100;
                 grant.encode_to_vec().into()
             }
-            (Planted::NoCompares, method::kv::TXN) => {
+            (InjectedBug::NoCompares, method::kv::TXN) => {
                 let Ok(mut txn) = TxnRequest::decode(request.clone()) else { return request };
                 txn.compare.clear();
                 txn.encode_to_vec().into()
@@ -132,31 +132,34 @@ impl World {
 
     /// Tampers with the reply to a unary request.
     pub(crate) fn tamper_reply(&mut self, open: &OpenCall, reply: Bytes) -> Bytes {
-        let Some(planted) = self.options.planted else { return reply };
-        let asked = self.tampering.asked.remove(&(open.host, open.host_call));
-        let Some((method, request)) = asked else { return reply };
-        match (planted, method.as_str()) {
-            (Planted::LeaseTtl { .. }, method::lease::LEASE_GRANT) => lease_reply(request, reply),
-            (Planted::StaleRead { every }, method::kv::RANGE) => {
+        let Some(injected_bug) = self.options.planted else { return reply };
+        let original = self.tampering.open_calls.remove(&(open.host, open.host_call));
+        let Some((method, request)) = original else { return reply };
+        match (injected_bug, method.as_str()) {
+            (InjectedBug::LeaseTtl { .. }, method::lease::LEASE_GRANT) => {
+                restore_requested_ttl(request, reply)
+            }
+            (InjectedBug::StaleRead { every }, method::kv::RANGE) => {
                 let serializable =
                     RangeRequest::decode(request.clone()).is_ok_and(|range| range.serializable);
                 if serializable {
                     return reply;
                 }
-                let first = self.tampering.first.entry(request).or_insert_with(|| reply.clone());
+                let first =
+                    self.tampering.first_replies.entry(request).or_insert_with(|| reply.clone());
                 let first = first.clone();
                 if self.tampering.is_due(every) { first } else { reply }
             }
-            (Planted::WrongValue { every }, method::kv::RANGE) => {
-                self.wrong_value(every, request, reply)
+            (InjectedBug::WrongValue { every }, method::kv::RANGE) => {
+                self.tamper_read_value(every, request, reply)
             }
             _ => reply,
         }
     }
 
-    fn wrong_value(&mut self, every: u64, request: Bytes, reply: Bytes) -> Bytes {
-        let asked = RangeRequest::decode(request).ok().filter(|range| range.serializable);
-        let response = asked.and_then(|_| RangeResponse::decode(reply.clone()).ok());
+    fn tamper_read_value(&mut self, every: u64, request: Bytes, reply: Bytes) -> Bytes {
+        let range_request = RangeRequest::decode(request).ok().filter(|range| range.serializable);
+        let response = range_request.and_then(|_| RangeResponse::decode(reply.clone()).ok());
         let Some(mut response) = response.filter(|response| !response.kvs.is_empty()) else {
             return reply;
         };
@@ -172,7 +175,9 @@ impl World {
     /// Passes on, changes or duplicates a stream response.
     pub(crate) fn tamper_message(&mut self, message: Bytes) -> Vec<Bytes> {
         let every = match self.options.planted {
-            Some(Planted::DroppedEvent { every } | Planted::DoubledEvent { every }) => every,
+            Some(InjectedBug::DroppedEvent { every } | InjectedBug::DoubledEvent { every }) => {
+                every
+            }
             _ => return vec![message],
         };
         // A keep-alive response decodes as a watch response without events.
@@ -180,7 +185,7 @@ impl World {
         if response.events.is_empty() || !self.tampering.is_due(every) {
             return vec![message];
         }
-        if matches!(self.options.planted, Some(Planted::DoubledEvent { .. })) {
+        if matches!(self.options.planted, Some(InjectedBug::DoubledEvent { .. })) {
             return vec![message.clone(), message];
         }
         response.events.remove(0);
@@ -189,9 +194,9 @@ impl World {
 }
 
 /// Reports the requested TTL to the client, hiding the changed one.
-fn lease_reply(request: Bytes, reply: Bytes) -> Bytes {
-    let asked = LeaseGrantRequest::decode(request).map(|request| request.ttl);
-    match (asked, LeaseGrantResponse::decode(reply.clone())) {
+fn restore_requested_ttl(request: Bytes, reply: Bytes) -> Bytes {
+    let requested_ttl = LeaseGrantRequest::decode(request).map(|request| request.ttl);
+    match (requested_ttl, LeaseGrantResponse::decode(reply.clone())) {
         (Ok(ttl), Ok(mut response)) => {
             response.ttl = ttl.max(TTL_S_MIN);
             response.encode_to_vec().into()

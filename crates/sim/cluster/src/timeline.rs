@@ -9,8 +9,8 @@ impl World {
     /// the members.
     pub fn ask_timeline(&self, question: &[u8]) -> Vec<u8> {
         match primitives::decode(question) {
-            Ok(Query::Overview(query)) => self.ask_overview(query),
-            Ok(Query::Metrics(range)) => primitives::encode(&self.metrics.answer(range)),
+            Ok(Query::Overview(query)) => self.query_overview(query),
+            Ok(Query::Metrics(range)) => primitives::encode(&self.metrics.query_range(range)),
             Ok(Query::Sequence(query)) => primitives::encode(&self.sequence(&query)),
             Ok(Query::History(_)) | Err(_) => Vec::new(),
         }

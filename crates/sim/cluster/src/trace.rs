@@ -36,23 +36,23 @@ impl TurnTrace {
 
 /// The result of a member's turn.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct TurnDone {
+pub struct TurnResult {
     pub outputs: Vec<Output>,
     /// Its part of the trace hash ([`TurnTrace`]).
     pub digest: u64,
 }
 
-impl TurnDone {
+impl TurnResult {
     /// Runs one turn of the member.
     pub fn of(member: &mut Member, time: Micros, inputs: Vec<Input>) -> Self {
         let trace = TurnTrace::begin(time, &inputs);
-        let is_sampled = crate::metrics::is_due(time, &inputs);
+        let is_sampled = crate::metrics::is_scrape_due(time, &inputs);
         let mut outputs = member.turn(time, inputs);
         let digest = trace.end(&outputs);
         if is_sampled {
-            outputs.extend(crate::metrics::sample(member));
+            outputs.extend(crate::metrics::sample_output(member));
         }
-        TurnDone { outputs, digest }
+        TurnResult { outputs, digest }
     }
 }
 
@@ -91,36 +91,36 @@ pub(crate) fn run_digest<'a>(actors: impl Iterator<Item = (&'a str, u64)>) -> u6
 struct PortableHasher {
     /// `None` while all input fits in the buffer, as it does in most turns.
     state: Option<Box<Xxh3>>,
-    gathered: [u8; GATHERED_BYTES_MAX],
+    buffer: [u8; BUFFER_BYTES_MAX],
     len: usize,
 }
 
-const GATHERED_BYTES_MAX: usize = 1024;
+const BUFFER_BYTES_MAX: usize = 1024;
 
 impl Default for PortableHasher {
     fn default() -> Self {
-        PortableHasher { state: None, gathered: [0; GATHERED_BYTES_MAX], len: 0 }
+        PortableHasher { state: None, buffer: [0; BUFFER_BYTES_MAX], len: 0 }
     }
 }
 
 impl PortableHasher {
-    fn gather<const N: usize>(&mut self, bytes: [u8; N]) {
-        if self.len + N > GATHERED_BYTES_MAX {
-            self.feed();
+    fn write_buffered<const N: usize>(&mut self, bytes: [u8; N]) {
+        if self.len + N > BUFFER_BYTES_MAX {
+            self.flush();
         }
-        self.gathered[self.len..self.len + N].copy_from_slice(&bytes);
+        self.buffer[self.len..self.len + N].copy_from_slice(&bytes);
         self.len += N;
     }
 
-    fn feed(&mut self) {
-        self.state.get_or_insert_default().update(&self.gathered[..self.len]);
+    fn flush(&mut self) {
+        self.state.get_or_insert_default().update(&self.buffer[..self.len]);
         self.len = 0;
     }
 }
 
 impl Hasher for PortableHasher {
     fn finish(&self) -> u64 {
-        let rest = &self.gathered[..self.len];
+        let rest = &self.buffer[..self.len];
         let Some(state) = &self.state else { return xxh3_64(rest) };
         let mut state = state.clone();
         state.update(rest);
@@ -128,12 +128,12 @@ impl Hasher for PortableHasher {
     }
 
     fn write(&mut self, bytes: &[u8]) {
-        if self.len + bytes.len() > GATHERED_BYTES_MAX {
-            self.feed();
+        if self.len + bytes.len() > BUFFER_BYTES_MAX {
+            self.flush();
         }
-        match self.gathered.get_mut(self.len..self.len + bytes.len()) {
-            Some(room) => {
-                room.copy_from_slice(bytes);
+        match self.buffer.get_mut(self.len..self.len + bytes.len()) {
+            Some(space) => {
+                space.copy_from_slice(bytes);
                 self.len += bytes.len();
             }
             None => self.state.get_or_insert_default().update(bytes),
@@ -141,19 +141,19 @@ impl Hasher for PortableHasher {
     }
 
     fn write_u8(&mut self, value: u8) {
-        self.gather([value]);
+        self.write_buffered([value]);
     }
 
     fn write_u16(&mut self, value: u16) {
-        self.gather(value.to_le_bytes());
+        self.write_buffered(value.to_le_bytes());
     }
 
     fn write_u32(&mut self, value: u32) {
-        self.gather(value.to_le_bytes());
+        self.write_buffered(value.to_le_bytes());
     }
 
     fn write_u64(&mut self, value: u64) {
-        self.gather(value.to_le_bytes());
+        self.write_buffered(value.to_le_bytes());
     }
 
     fn write_usize(&mut self, value: usize) {
@@ -161,15 +161,15 @@ impl Hasher for PortableHasher {
     }
 
     fn write_i16(&mut self, value: i16) {
-        self.gather(value.to_le_bytes());
+        self.write_buffered(value.to_le_bytes());
     }
 
     fn write_i32(&mut self, value: i32) {
-        self.gather(value.to_le_bytes());
+        self.write_buffered(value.to_le_bytes());
     }
 
     fn write_i64(&mut self, value: i64) {
-        self.gather(value.to_le_bytes());
+        self.write_buffered(value.to_le_bytes());
     }
 
     fn write_isize(&mut self, value: isize) {

@@ -7,12 +7,12 @@ use primitives::{MessageKind, Role, Status};
 use world_view::{Flight, Frame, LinkView, LogCell, MemberView, PeerView};
 
 use crate::flights::FlightRecord;
-use crate::slot::{Facts, MemberSlot, Process};
+use crate::slot::{MemberSlot, Process, RaftState};
 use crate::{ActorId, Micros, World};
 
 /// Maximum event log lines and flights in a frame.
-const LOG_LINES: usize = 60;
-const FLIGHTS: usize = 96;
+const LOG_LINES_MAX: usize = 60;
+const FLIGHTS_MAX: usize = 96;
 
 impl World {
     /// The world's part of a frame. `statuses` are the members' own reports, by index. `linger_us`
@@ -23,8 +23,8 @@ impl World {
             .visible(self.now(), linger_us)
             .map(|(id, record)| self.flight_view(*id, record))
             .collect();
-        if flights.len() > FLIGHTS {
-            flights.drain(..flights.len() - FLIGHTS);
+        if flights.len() > FLIGHTS_MAX {
+            flights.drain(..flights.len() - FLIGHTS_MAX);
         }
         Frame {
             time_us: self.now(),
@@ -32,11 +32,11 @@ impl World {
             events: self.events(),
             violations: self.violations().to_vec(),
             losses: self.losses().to_vec(),
-            checkers: self.checkers.names(),
+            checkers: self.checkers.property_names(),
             members: (0..).zip(statuses).map(|(at, status)| self.member_view(at, status)).collect(),
             links: self.link_views(),
             flights,
-            log: self.log.tail(LOG_LINES),
+            log: self.log.tail(LOG_LINES_MAX),
             ..Frame::default()
         }
     }
@@ -53,7 +53,7 @@ impl World {
 
     /// The newest call that the recent command line `exec` made, on any host.
     pub fn last_call_of_line(&self, exec: u64) -> Option<world_view::CallView> {
-        self.hosts.iter().find_map(|host| host.line_calls.of_line(exec)).cloned()
+        self.hosts.iter().find_map(|host| host.line_calls.for_line(exec)).cloned()
     }
 
     /// A machine's address, if it has one.
@@ -84,7 +84,7 @@ impl World {
     }
 
     /// A member's raft state according to its latest traces.
-    pub fn facts(&self, actor: u16) -> Facts {
+    pub fn facts(&self, actor: u16) -> RaftState {
         self.members[usize::from(actor)].facts
     }
 
@@ -127,7 +127,7 @@ impl World {
 
     /// Why a member's process ended last; empty while it runs.
     pub fn end_reason(&self, actor: u16) -> &str {
-        &self.members[usize::from(actor)].reason
+        &self.members[usize::from(actor)].exit_reason
     }
 
     /// Whether it would answer /health: it runs, knows a running leader of its term and has applied
@@ -158,7 +158,7 @@ impl World {
         }
         let number = target.strip_prefix('m').and_then(|number| number.parse::<u16>().ok());
         match number {
-            Some(number @ 1..=6) => Ok(usual_client_port(number)),
+            Some(number @ 1..=6) => Ok(default_client_port(number)),
             _ => Err(format!("no member named '{target}'")),
         }
     }
@@ -167,7 +167,7 @@ impl World {
         let mut text = String::new();
         for (at, slot) in (0..).zip(&self.members) {
             let facts = slot.facts;
-            let state = status(slot.process).as_str();
+            let state = process_status(slot.process).as_str();
             let why = match self.end_reason(at) {
                 reason if slot.process.is_alive() || reason.is_empty() => String::new(),
                 reason => format!("  ({reason})"),
@@ -182,17 +182,17 @@ impl World {
                 self.endpoint(at),
             );
         }
-        let mut cuts = self.cuts();
+        let mut cuts = self.describe_cut_links();
         cuts.extend(self.blackhole_links().map(|link| format!("{}>{}", link.from, link.to)));
         let cuts = if cuts.is_empty() { "none".to_string() } else { cuts.join(" ") };
         text += &format!("cut links: {cuts}\n");
-        text += &self.outside_status();
+        text += &self.format_external_clients();
         text += &format!("time: {} ms\n", self.now() / 1000);
         text
     }
 
     /// The blocked links between members or, if machines have addresses, between machines.
-    fn cuts(&self) -> Vec<String> {
+    fn describe_cut_links(&self) -> Vec<String> {
         let (count, actor): (usize, fn(u16) -> ActorId) = match self.has_network() {
             true => (self.hosts.len(), ActorId::Host),
             false => (self.members.len(), ActorId::Member),
@@ -200,10 +200,10 @@ impl World {
         let count = count as u16;
         let pairs = (0..count).flat_map(|from| (0..count).map(move |to| (actor(from), actor(to))));
         let members_on = |host: ActorId| {
-            let there = (0..)
+            let hosted = (0..)
                 .zip(&self.members)
                 .filter(move |(_, slot)| ActorId::Host(slot.machine) == host);
-            there.map(|(at, _)| ActorId::Member(at))
+            hosted.map(|(at, _)| ActorId::Member(at))
         };
         let is_filtered = |from, to| {
             members_on(from)
@@ -236,11 +236,11 @@ impl World {
             name: slot.name.clone(),
             id: slot.id,
             cluster_id: slot.cluster_id,
-            peers: peers(&slot.membership),
+            peers: peer_views(&slot.membership),
             // An ended process has no role.
             role: if slot.process.is_alive() { status_now.role } else { Role::Follower },
-            status: status(slot.process),
-            reason: slot.reason.clone(),
+            status: process_status(slot.process),
+            reason: slot.exit_reason.clone(),
             term: status_now.term,
             vote: name(status_now.vote),
             leader: name(status_now.leader),
@@ -263,7 +263,7 @@ impl World {
             client_endpoint: self.endpoint(at),
             client_urls: slot.config.advertise_client_urls.clone(),
             peer_url: slot.config.peer_urls().first().cloned().unwrap_or_default(),
-            disk_bytes: slot.disk.bytes(),
+            disk_bytes: slot.disk.used_bytes(),
             disk_unsynced_bytes: slot.disk.unsynced_bytes(),
         }
     }
@@ -274,7 +274,7 @@ impl World {
         pairs
             .filter(|(from, to)| from != to)
             .map(|(from, to)| {
-                let lock = self.lock(from, to);
+                let lock = self.link_tls_state(from, to);
                 let (from, to) = (ActorId::Member(from), ActorId::Member(to));
                 LinkView {
                     lock,
@@ -296,7 +296,7 @@ impl World {
             entries: label.entries,
             rejected: label.rejected,
             term: label.term,
-            text: flight_text(record),
+            text: describe_flight(record),
             sent_us: record.sent_us,
             arrives_us: record.arrives_us,
             lost: record.lost,
@@ -304,7 +304,7 @@ impl World {
     }
 }
 
-pub(crate) fn status(process: Process) -> Status {
+pub(crate) fn process_status(process: Process) -> Status {
     match process {
         Process::Running => Status::Running,
         Process::Paused => Status::Paused,
@@ -313,7 +313,7 @@ pub(crate) fn status(process: Process) -> Status {
     }
 }
 
-fn peers(members: &[MemberInfo]) -> Vec<PeerView> {
+fn peer_views(members: &[MemberInfo]) -> Vec<PeerView> {
     let peer = |m: &MemberInfo| PeerView { id: m.id, name: m.name.clone(), learner: m.is_learner };
     let mut peers: Vec<PeerView> = members.iter().map(peer).collect();
     order::sort_by(&mut peers, |one, other| one.id < other.id);
@@ -321,7 +321,7 @@ fn peers(members: &[MemberInfo]) -> Vec<PeerView> {
 }
 
 /// etcd's name of the message and its fields, for the inspector.
-fn flight_text(record: &FlightRecord) -> String {
+fn describe_flight(record: &FlightRecord) -> String {
     let label = &record.label;
     let name = match label.kind {
         MessageKind::PreVote => "MsgPreVote",
@@ -361,7 +361,7 @@ fn flight_text(record: &FlightRecord) -> String {
 }
 
 /// 2379, 22379, 32379 ... as in the recorded transcripts. From member 7 on, the number wraps around.
-pub fn usual_client_port(number: u16) -> u16 {
+pub fn default_client_port(number: u16) -> u16 {
     match number {
         1 => 2379,
         number => number.wrapping_mul(10_000).wrapping_add(2379),

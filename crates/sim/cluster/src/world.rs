@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use session_input::Action;
 use world_view::Loss;
 
-use crate::checkers::{Checkers, Tally};
+use crate::checkers::{Checkers, EventCounts};
 use crate::data_dirs::DirKey;
 use crate::disk::{Disk, SharedAppends};
 use crate::disk_faults::DiskTally;
@@ -28,8 +28,8 @@ use crate::messages::OpenCall;
 use crate::network::{Network, NetworkOptions};
 use crate::queue::{Event, Queue};
 use crate::slot::{HostSlot, MemberSlot};
-use crate::tamper::{Planted, Tampering};
-use crate::trace::{TurnDone, run_digest};
+use crate::tamper::{InjectedBug, Tampering};
+use crate::trace::{TurnResult, run_digest};
 use crate::{ActorId, HostInput, HostOutput, Micros};
 
 /// Settings of a world.
@@ -46,7 +46,7 @@ pub struct WorldOptions {
     /// Percentage of starts that crash between their startup writes.
     pub crash_at_start_percent: u32,
     /// An injected bug, for tests that show that the checkers detect it.
-    pub planted: Option<Planted>,
+    pub planted: Option<InjectedBug>,
     /// For members started by programs: settings that override the command line, except for the
     /// member's identity.
     pub flags: Option<Box<MemberConfig>>,
@@ -98,7 +98,7 @@ pub struct MemberAnswer {
     /// The inputs as they were sent.
     pub inputs: Vec<Turn<Input>>,
     /// The result of each completed turn, in input order.
-    pub done: Vec<TurnDone>,
+    pub done: Vec<TurnResult>,
     /// The text of the trap that ended the batch, if one did.
     pub trap: Option<String>,
 }
@@ -124,7 +124,7 @@ pub struct HostTurn {
 
 /// An event that the world's owner must handle.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Notice {
+pub enum WorldEvent {
     /// A member's process started. Its actor must be recreated before its next batch.
     Started { actor: u16 },
     /// A member's process is gone; its actor may be dropped.
@@ -161,9 +161,9 @@ pub struct World {
     pub(crate) overview: crate::overview::Recorder,
     pub(crate) metrics: crate::metrics::Recorder,
     pub(crate) checkers: Checkers,
-    notices: Vec<Notice>,
+    notices: Vec<WorldEvent>,
     /// `lab wait` and `lab settle` commands that are not satisfied yet.
-    pub(crate) waits: Vec<Wait>,
+    pub(crate) waits: Vec<HealthWait>,
     events: u64,
     pub(crate) disk_tally: DiskTally,
     pub(crate) shared_appends: SharedAppends,
@@ -173,11 +173,11 @@ pub struct World {
     /// Number of losses already in the event log.
     losses_logged: usize,
     /// Set if the world runs in real time for real clients.
-    pub(crate) outside: Option<crate::outside::Outside>,
+    pub(crate) external_clients: Option<crate::external_clients::ExternalClients>,
 }
 
 /// A `lab` command that is answered once members are healthy.
-pub(crate) struct Wait {
+pub(crate) struct HealthWait {
     pub(crate) host: u16,
     pub(crate) call: u64,
     /// The client port to wait for, or `None` for all running members.
@@ -205,7 +205,7 @@ impl World {
             log: EventLog::default(),
             overview: Default::default(),
             metrics: Default::default(),
-            checkers: Checkers::all(),
+            checkers: Checkers::with_all_properties(),
             notices: Vec::new(),
             waits: Vec::new(),
             events: 0,
@@ -214,7 +214,7 @@ impl World {
             votes: 0,
             tampering: Tampering::default(),
             losses_logged: 0,
-            outside: None,
+            external_clients: None,
         }
     }
 
@@ -264,11 +264,11 @@ impl World {
     }
 
     /// Things for the owner to do, in order.
-    pub fn take_notices(&mut self) -> Vec<Notice> {
+    pub fn take_notices(&mut self) -> Vec<WorldEvent> {
         std::mem::take(&mut self.notices)
     }
 
-    pub(crate) fn notice(&mut self, notice: Notice) {
+    pub(crate) fn push_notice(&mut self, notice: WorldEvent) {
         self.notices.push(notice);
     }
 
@@ -303,11 +303,11 @@ impl World {
     /// Enables checking of client responses against the applied log. Must be called before anything
     /// runs, and members must trace their entries ([`MemberConfig::tells_entries`]).
     pub fn judge_clients(&mut self) {
-        self.checkers.judge_clients();
+        self.checkers.enable_client_checks();
     }
 
     /// Counts of the run's events.
-    pub fn tally(&self) -> Tally {
+    pub fn tally(&self) -> EventCounts {
         self.checkers.tally()
     }
 
@@ -318,7 +318,7 @@ impl World {
 
     /// Acknowledged writes that were lost through user actions.
     pub fn losses(&self) -> &[Loss] {
-        self.checkers.lost()
+        self.checkers.lost_writes()
     }
 
     pub fn violations(&self) -> &[String] {

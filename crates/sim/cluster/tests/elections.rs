@@ -5,10 +5,10 @@
 use cluster::{Batch, World, WorldOptions, run_member};
 use member::{Input, Member, MemberConfig, PeerConfig, Profile};
 use primitives::MessageKind;
-use session_input::{Action, Kind};
-use timeline::metrics::{Metrics, Range, Rule, Sample};
+use session_input::{Action, ProcessAction};
+use timeline::metrics::{AlertRule, Metrics, Sample, TimeRange};
 use timeline::overview::{self, MarkKind, Overview};
-use timeline::sequence::{Message, Process, Query};
+use timeline::sequence::{Message, ProcessState, Query};
 
 struct Cluster {
     world: World,
@@ -42,23 +42,23 @@ impl Cluster {
         let mut cluster =
             Cluster { world, members: (0..members).map(|_| None).collect(), width_us };
         for number in 1..=members {
-            cluster.act(Kind::Start, &format!("m{number}"));
+            cluster.apply_action(ProcessAction::Start, &format!("m{number}"));
         }
         cluster
     }
 
-    fn act(&mut self, kind: Kind, member: &str) {
+    fn apply_action(&mut self, kind: ProcessAction, member: &str) {
         self.world.act(&Action::Member { kind, member: member.into() }).unwrap();
-        self.follow();
+        self.process_notices();
     }
 
-    fn follow(&mut self) {
+    fn process_notices(&mut self) {
         for notice in self.world.take_notices() {
             match notice {
-                cluster::Notice::Started { actor } => {
+                cluster::WorldEvent::Started { actor } => {
                     self.members[usize::from(actor)] = Some(Member::new());
                 }
-                cluster::Notice::Ended { actor } => self.members[usize::from(actor)] = None,
+                cluster::WorldEvent::Ended { actor } => self.members[usize::from(actor)] = None,
                 _ => {}
             }
         }
@@ -66,7 +66,7 @@ impl Cluster {
 
     fn run_until(&mut self, until: u64) {
         while let Some(mut window) = self.world.plan(until, self.width_us) {
-            self.follow();
+            self.process_notices();
             let batches: Vec<Batch<Input>> = std::mem::take(&mut window.members);
             let answers = batches
                 .into_iter()
@@ -74,7 +74,7 @@ impl Cluster {
                 .collect();
             self.world.absorb(&window, answers, Vec::new());
             self.world.catch_up();
-            self.follow();
+            self.process_notices();
         }
         self.world.idle_until(until);
     }
@@ -94,10 +94,10 @@ fn every_seed_elects_a_leader_and_another_when_it_dies() {
             assert!(cluster.world.is_settled(None), "seed {seed}: not settled");
             if members > 1 {
                 let name = format!("m{}", first + 1);
-                cluster.act(Kind::Kill, &name);
+                cluster.apply_action(ProcessAction::Kill, &name);
                 cluster.run_until(15_000_000);
                 assert_ne!(cluster.leader().expect("a new leader"), first, "seed {seed}");
-                cluster.act(Kind::Start, &name);
+                cluster.apply_action(ProcessAction::Start, &name);
                 cluster.run_until(20_000_000);
                 assert!(cluster.world.is_settled(None), "seed {seed}: not settled again");
             }
@@ -113,9 +113,9 @@ fn windows_do_not_change_a_run() {
             let mut cluster = Cluster::new(seed, 5, width_us);
             cluster.run_until(3_000_000);
             let name = format!("m{}", cluster.leader().expect("a leader") + 1);
-            cluster.act(Kind::Kill, &name);
+            cluster.apply_action(ProcessAction::Kill, &name);
             cluster.run_until(6_000_000);
-            cluster.act(Kind::Start, &name);
+            cluster.apply_action(ProcessAction::Start, &name);
             cluster.run_until(9_000_000);
             cluster.world.trace_hash()
         };
@@ -132,14 +132,14 @@ fn metrics_show_an_outage_and_a_restart_whatever_the_windows() {
         cluster.run_until(5_500_000);
         let first = usize::from(cluster.leader().expect("a leader"));
         let [old, other] = [first, (first + 1) % 3].map(|at| format!("m{}", at + 1));
-        cluster.act(Kind::Kill, &old);
+        cluster.apply_action(ProcessAction::Kill, &old);
         cluster.run_until(10_500_000);
-        cluster.act(Kind::Start, &old);
+        cluster.apply_action(ProcessAction::Start, &old);
         cluster.run_until(15_500_000);
-        cluster.act(Kind::Kill, &old);
-        cluster.act(Kind::Pause, &other);
+        cluster.apply_action(ProcessAction::Kill, &old);
+        cluster.apply_action(ProcessAction::Pause, &other);
         cluster.run_until(90_500_000);
-        let question = primitives::encode(&timeline::Query::Metrics(Range::FiveMinutes));
+        let question = primitives::encode(&timeline::Query::Metrics(TimeRange::FiveMinutes));
         let metrics: Metrics = primitives::decode(&cluster.world.ask_timeline(&question)).unwrap();
         (metrics, old, other)
     };
@@ -153,8 +153,11 @@ fn metrics_show_an_outage_and_a_restart_whatever_the_windows() {
     assert_eq!([5, 6, 10, 15].map(|second| changes(&old, second)), [Some(1), None, None, Some(1)]);
     assert_eq!((changes(&other, 15), at(&other, 16)), (Some(2), Sample::Down));
     let alerts: Vec<_> = whole.alerts.iter().map(|it| (it.rule, it.is_firing(90))).collect();
-    let expected =
-        [(Rule::MembersDown, false), (Rule::InsufficientMembers, false), (Rule::NoLeader, true)];
+    let expected = [
+        (AlertRule::MembersDown, false),
+        (AlertRule::InsufficientMembers, false),
+        (AlertRule::NoLeader, true),
+    ];
     assert_eq!(alerts, expected);
 }
 
@@ -168,9 +171,9 @@ fn the_overview_follows_the_leader_with_a_quorum_whatever_the_windows() {
         let groups = vec![vec![first.clone()], others.collect()];
         cluster.world.act(&Action::Cut { groups }).unwrap();
         cluster.run_until(9_000_000);
-        cluster.act(Kind::Kill, &first);
+        cluster.apply_action(ProcessAction::Kill, &first);
         cluster.run_until(9_500_000);
-        cluster.act(Kind::Start, &first);
+        cluster.apply_action(ProcessAction::Start, &first);
         let question = primitives::encode(&timeline::Query::Overview(overview::Query::All));
         primitives::decode::<Overview>(&cluster.world.ask_timeline(&question)).unwrap()
     };
@@ -189,11 +192,11 @@ fn the_overview_follows_the_leader_with_a_quorum_whatever_the_windows() {
 fn a_trap_ends_its_member_and_a_start_recovers_it() {
     let mut cluster = Cluster::new(3, 3, u64::MAX);
     cluster.run_until(3_000_000);
-    cluster.act(Kind::Trap, "m2");
+    cluster.apply_action(ProcessAction::Trap, "m2");
     cluster.run_until(6_000_000);
     assert_eq!(cluster.world.process(1), cluster::Process::Crashed);
     assert!(cluster.leader().is_some());
-    cluster.act(Kind::Start, "m2");
+    cluster.apply_action(ProcessAction::Start, "m2");
     cluster.run_until(9_000_000);
     assert!(cluster.world.is_settled(None));
     assert_eq!(cluster.world.violations(), &[] as &[String]);
@@ -204,29 +207,32 @@ fn a_graceful_stop_hands_over_within_a_second() {
     let mut cluster = Cluster::new(4, 3, u64::MAX);
     cluster.run_until(3_000_000);
     let leader = cluster.leader().expect("a leader");
-    cluster.act(Kind::Stop, &format!("m{}", leader + 1));
+    cluster.apply_action(ProcessAction::Stop, &format!("m{}", leader + 1));
     cluster.run_until(4_000_000);
     assert_eq!(cluster.world.process(leader), cluster::Process::Stopped);
     assert!(cluster.leader().is_some_and(|now| now != leader), "no election time-out was needed");
 }
 
 /// Three members that have elected a leader, at 5 s.
-fn settled(width_us: u64) -> (Cluster, u16) {
+fn cluster_with_leader(width_us: u64) -> (Cluster, u16) {
     let mut cluster = Cluster::new(1, 3, width_us);
     cluster.run_until(5_000_000);
     let leader = cluster.leader().unwrap();
     (cluster, leader)
 }
 
-fn name(member: u16) -> String {
+fn member_name(member: u16) -> String {
     format!("m{}", member + 1)
 }
 
 #[test]
 fn the_sequence_is_the_same_for_every_window_width_and_queries_change_nothing() {
     let run = |width_us, is_observed| {
-        let (mut cluster, leader) = settled(width_us);
-        let groups = vec![vec![name(leader)], vec![name((leader + 1) % 3), name((leader + 2) % 3)]];
+        let (mut cluster, leader) = cluster_with_leader(width_us);
+        let groups = vec![
+            vec![member_name(leader)],
+            vec![member_name((leader + 1) % 3), member_name((leader + 2) % 3)],
+        ];
         cluster.world.act(&Action::Cut { groups }).unwrap();
         for tenth in 51..=100 {
             cluster.run_until(tenth * 100_000);
@@ -240,7 +246,7 @@ fn the_sequence_is_the_same_for_every_window_width_and_queries_change_nothing() 
     assert_eq!(run(1, true), wide);
     let (sequence, _, old) = wide;
     assert_eq!(
-        (sequence.blocked_at(4_999_999).len(), sequence.blocked_at(5_000_000).len()),
+        (sequence.blocked_links_at(4_999_999).len(), sequence.blocked_links_at(5_000_000).len()),
         (0, 4)
     );
     assert_ne!(sequence.leader_at(10_000_000).unwrap().lane, old);
@@ -251,16 +257,16 @@ fn the_sequence_is_the_same_for_every_window_width_and_queries_change_nothing() 
 
 #[test]
 fn an_idle_cluster_records_nothing_and_the_past_can_be_queried() {
-    let (mut cluster, leader) = settled(u64::MAX);
+    let (mut cluster, leader) = cluster_with_leader(u64::MAX);
     let before = cluster.world.sequence(&Query::ending_at(5_000_000));
     assert!(before.messages.iter().any(|message| message.kind == MessageKind::Heartbeat));
     cluster.run_until(60_000_000);
     assert_eq!(cluster.world.sequence(&Query::ending_at(60_000_000)).messages, before.messages);
-    cluster.act(Kind::Kill, &name(leader));
+    cluster.apply_action(ProcessAction::Kill, &member_name(leader));
     cluster.run_until(65_000_000);
     assert_eq!(cluster.world.sequence(&Query::ending_at(5_000_000)), before);
     let after = cluster.world.sequence(&Query::ending_at(65_000_000));
-    assert_eq!(after.state_at(leader, 60_000_000).unwrap().process, Process::Killed);
+    assert_eq!(after.state_at(leader, 60_000_000).unwrap().process, ProcessState::Killed);
     let to_dead = |it: &&Message| it.to == leader && it.sent_us > 60_000_000;
     let lost: Vec<bool> = after.messages.iter().filter(to_dead).map(|it| it.is_lost).collect();
     assert!(!lost.is_empty() && !lost.contains(&false));
@@ -268,25 +274,27 @@ fn an_idle_cluster_records_nothing_and_the_past_can_be_queried() {
 
 #[test]
 fn a_long_run_of_failed_elections_gives_a_bounded_answer_with_every_members_state() {
-    let (mut cluster, leader) = settled(u64::MAX);
-    cluster.act(Kind::Kill, &name(leader));
-    cluster.act(Kind::Kill, &name((leader + 1) % 3));
+    let (mut cluster, leader) = cluster_with_leader(u64::MAX);
+    cluster.apply_action(ProcessAction::Kill, &member_name(leader));
+    cluster.apply_action(ProcessAction::Kill, &member_name((leader + 1) % 3));
     cluster.run_until(4_000_000_000);
     let sequence = cluster.world.sequence(&Query::ending_at(u64::MAX));
     assert_eq!(sequence.messages.len(), 600);
-    assert_eq!(sequence.state_at(leader, sequence.start_us).unwrap().process, Process::Killed);
+    assert_eq!(sequence.state_at(leader, sequence.start_us).unwrap().process, ProcessState::Killed);
 }
 
 #[test]
 fn reseeding_changes_the_election_of_running_and_of_restarted_members() {
     for restarts in [false, true] {
         let elected_at = |seed| {
-            let (mut cluster, leader) = settled(u64::MAX);
+            let (mut cluster, leader) = cluster_with_leader(u64::MAX);
             cluster.world.act(&Action::Reseed { seed }).unwrap();
-            cluster.act(Kind::Kill, &name(leader));
-            for follower in [1, 2].map(|by| name((leader + by) % 3)).iter().filter(|_| restarts) {
-                cluster.act(Kind::Kill, follower);
-                cluster.act(Kind::Start, follower);
+            cluster.apply_action(ProcessAction::Kill, &member_name(leader));
+            for follower in
+                [1, 2].map(|by| member_name((leader + by) % 3)).iter().filter(|_| restarts)
+            {
+                cluster.apply_action(ProcessAction::Kill, follower);
+                cluster.apply_action(ProcessAction::Start, follower);
             }
             cluster.run_until(15_000_000);
             let sequence = cluster.world.sequence(&Query::ending_at(u64::MAX));

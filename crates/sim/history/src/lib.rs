@@ -15,7 +15,7 @@
 pub mod kv;
 pub mod linearizable;
 pub mod model;
-pub mod past;
 pub mod request;
+pub mod revisions;
 pub mod serializable;
 pub mod watch;

@@ -46,7 +46,7 @@ pub struct Operation<I, O> {
     /// The time of the call, in any unit. A call and a return at the same time overlap.
     pub call: u64,
     /// The response and its time. With `None`, the operation may or may not have taken effect.
-    pub done: Option<(O, u64)>,
+    pub response: Option<(O, u64)>,
 }
 
 /// The result of the search.
@@ -129,7 +129,7 @@ struct Entry {
 }
 
 /// An operation that was taken, with the states to restore on backtracking.
-struct Taken<S> {
+struct StackFrame<S> {
     entry: u32,
     states_before: Vec<S>,
 }
@@ -147,16 +147,16 @@ struct Search<'a, M: Model> {
     /// Place of each operation's return in the list; [`HEAD`] when it never returned.
     returns: Vec<u32>,
     states: Vec<M::State>,
-    taken: Vec<Taken<M::State>>,
+    stack: Vec<StackFrame<M::State>>,
     /// The operations taken, as bits.
     bits: Vec<u64>,
     seen: BTreeMap<Vec<u64>, BTreeSet<Vec<M::State>>>,
     /// Operations with a return that are not taken.
-    left: u32,
+    remaining: u32,
     /// The greatest depth at which a return blocked the search, and that return's operation.
     furthest: (usize, u32),
     /// The search's current position in the list.
-    place: u32,
+    cursor: u32,
 }
 
 impl<'a, M: Model> Search<'a, M> {
@@ -168,20 +168,20 @@ impl<'a, M: Model> Search<'a, M> {
         // (time, returns after calls, operation)
         let mut events: Vec<(u64, bool, u32)> = Vec::new();
         for (operation, number) in (0u32..).zip(numbers) {
-            let what = &history[*number as usize];
-            events.push((what.call, false, operation));
-            if let Some((_, time)) = &what.done {
+            let op = &history[*number as usize];
+            events.push((op.call, false, operation));
+            if let Some((_, time)) = &op.response {
                 events.push((*time, true, operation));
             }
         }
         events.sort_unstable();
         let mut entries = vec![Entry { operation: 0, is_call: false, next: 1, previous: 0 }];
         let mut returns = vec![HEAD; numbers.len()];
-        let mut left = 0;
+        let mut remaining = 0;
         for (place, (_, is_return, operation)) in (1u32..).zip(&events) {
             if *is_return {
                 returns[*operation as usize] = place;
-                left += 1;
+                remaining += 1;
             }
             let (next, previous) = (place + 1, place - 1);
             entries.push(Entry { operation: *operation, is_call: !is_return, next, previous });
@@ -196,34 +196,34 @@ impl<'a, M: Model> Search<'a, M> {
             entries,
             returns,
             states: vec![model.initial()],
-            taken: Vec::new(),
+            stack: Vec::new(),
             bits: vec![0; numbers.len().div_ceil(64)],
             seen: BTreeMap::new(),
-            left,
+            remaining,
             furthest: (0, 0),
-            place: if last == HEAD { HEAD } else { 1 },
+            cursor: if last == HEAD { HEAD } else { 1 },
         }
     }
 
     /// Goes on until a verdict or until no steps are left, which is [`Verdict::Unknown`].
     fn run(&mut self, steps_left: &mut u64) -> Verdict {
-        while self.left > 0 {
-            let entry = &self.entries[self.place as usize];
+        while self.remaining > 0 {
+            let entry = &self.entries[self.cursor as usize];
             let (is_call, next, operation) = (entry.is_call, entry.next, entry.operation);
             if is_call {
                 if *steps_left == 0 {
                     return Verdict::Unknown;
                 }
                 *steps_left -= 1;
-                let taken = self.take(self.place);
-                self.place = if taken { self.entries[HEAD as usize].next } else { next };
+                let taken = self.try_linearize(self.cursor);
+                self.cursor = if taken { self.entries[HEAD as usize].next } else { next };
                 continue;
             }
-            if self.taken.len() >= self.furthest.0 {
-                self.furthest = (self.taken.len(), operation);
+            if self.stack.len() >= self.furthest.0 {
+                self.furthest = (self.stack.len(), operation);
             }
-            match self.put_back() {
-                Some(after) => self.place = after,
+            match self.backtrack() {
+                Some(after) => self.cursor = after,
                 None => {
                     let stuck = self.numbers[self.furthest.1 as usize];
                     return Verdict::Violated { stuck: u64::from(stuck) };
@@ -235,11 +235,11 @@ impl<'a, M: Model> Search<'a, M> {
 
     /// Takes the operation called at `place`, if its output is valid and leads to an unvisited
     /// pair.
-    fn take(&mut self, place: u32) -> bool {
+    fn try_linearize(&mut self, place: u32) -> bool {
         let operation = self.entries[place as usize].operation;
-        let what = &self.history[self.numbers[operation as usize] as usize];
-        let output = what.done.as_ref().map(|(output, _)| output);
-        let states = successors(self.model, &self.states, &what.input, output);
+        let op = &self.history[self.numbers[operation as usize] as usize];
+        let output = op.response.as_ref().map(|(output, _)| output);
+        let states = successors(self.model, &self.states, &op.input, output);
         if states.is_empty() {
             return false;
         }
@@ -254,26 +254,26 @@ impl<'a, M: Model> Search<'a, M> {
             return false;
         }
         let states_before = std::mem::replace(&mut self.states, states);
-        self.taken.push(Taken { entry: place, states_before });
+        self.stack.push(StackFrame { entry: place, states_before });
         self.unlink(place);
         let end = self.returns[operation as usize];
         if end != HEAD {
             self.unlink(end);
-            self.left -= 1;
+            self.remaining -= 1;
         }
         true
     }
 
     /// Undoes the last take and returns the position to continue from, or `None` if nothing was
     /// taken.
-    fn put_back(&mut self) -> Option<u32> {
-        let Taken { entry, states_before } = self.taken.pop()?;
+    fn backtrack(&mut self) -> Option<u32> {
+        let StackFrame { entry, states_before } = self.stack.pop()?;
         let operation = self.entries[entry as usize].operation;
         let end = self.returns[operation as usize];
         // In the reverse order of unlinking.
         if end != HEAD {
             self.relink(end);
-            self.left += 1;
+            self.remaining += 1;
         }
         self.relink(entry);
         self.bits[operation as usize / 64] &= !(1u64 << (operation % 64));
@@ -331,7 +331,7 @@ mod tests {
     fn verdict(loses: bool, lines: &[Line]) -> Verdict {
         let history: Vec<_> = lines
             .iter()
-            .map(|(input, call, done)| Operation { input: *input, call: *call, done: *done })
+            .map(|(input, call, done)| Operation { input: *input, call: *call, response: *done })
             .collect();
         check(&Register { loses }, &history, 1000)
     }
@@ -375,8 +375,8 @@ mod tests {
     #[test]
     fn the_bound_on_work_gives_no_verdict() {
         let history: Vec<Operation<Option<u32>, u32>> = (0..20)
-            .map(|n| Operation { input: Some(n), call: 0, done: Some((0, 100)) })
-            .chain([Operation { input: None, call: 200, done: Some((99, 201)) }])
+            .map(|n| Operation { input: Some(n), call: 0, response: Some((0, 100)) })
+            .chain([Operation { input: None, call: 200, response: Some((99, 201)) }])
             .collect();
         assert_eq!(check(&Register { loses: false }, &history, 50), Verdict::Unknown);
         assert_eq!(check(&Register { loses: false }, &history, 0), Verdict::Unknown);

@@ -106,12 +106,12 @@ pub struct DeleteRequest {
 /// A transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Txn {
-    /// All must hold for `then` to run.
+    /// All must hold for `success` to run.
     pub compares: Vec<Compare>,
     /// The operations to run if they do.
-    pub then: Vec<Op>,
+    pub success: Vec<Op>,
     /// The operations to run if they do not.
-    pub otherwise: Vec<Op>,
+    pub failure: Vec<Op>,
 }
 
 /// One condition of a transaction.
@@ -247,7 +247,7 @@ pub enum Error {
 
 impl Op {
     /// Whether it, or anything inside it, may write.
-    fn writes(&self) -> bool {
+    fn may_write(&self) -> bool {
         match self {
             Op::Range(_) => false,
             // Any nested transaction counts as a write.
@@ -268,7 +268,7 @@ impl Op {
 impl Txn {
     /// All operations of both branches.
     pub fn ops(&self) -> impl Iterator<Item = &Op> {
-        self.then.iter().chain(&self.otherwise)
+        self.success.iter().chain(&self.failure)
     }
 }
 
@@ -290,10 +290,10 @@ impl Request {
     }
 
     /// Whether it goes through the raft log. Ranges and transactions of only ranges do not.
-    pub fn is_logged(&self) -> bool {
+    pub fn needs_raft(&self) -> bool {
         match self {
-            Request::Kv(Op::Txn(txn)) => txn.ops().any(Op::writes),
-            Request::Kv(op) => op.writes(),
+            Request::Kv(Op::Txn(txn)) => txn.ops().any(Op::may_write),
+            Request::Kv(op) => op.may_write(),
             Request::LeaseGrant { .. } | Request::LeaseRevoke { .. } => true,
             Request::Compact { .. } => true,
             Request::Defragment => false,
@@ -307,10 +307,10 @@ impl Request {
 
     /// The ranges of a read-only request, and whether it is serializable. A transaction is
     /// serializable if all its ranges are.
-    pub fn reads(&self) -> (Vec<&RangeRequest>, bool) {
+    pub fn read_ranges(&self) -> (Vec<&RangeRequest>, bool) {
         let ranges: Vec<&RangeRequest> = match self {
             Request::Kv(Op::Range(range)) => vec![range],
-            Request::Kv(Op::Txn(txn)) => txn.ops().filter_map(Op::range).collect(),
+            Request::Kv(Op::Txn(txn)) => txn.ops().filter_map(Op::as_range).collect(),
             _ => vec![],
         };
         // A transaction without operations is serializable too, including its compares.
@@ -321,7 +321,7 @@ impl Request {
 }
 
 impl Op {
-    fn range(&self) -> Option<&RangeRequest> {
+    fn as_range(&self) -> Option<&RangeRequest> {
         if let Op::Range(range) = self { Some(range) } else { None }
     }
 }
@@ -331,12 +331,12 @@ impl std::fmt::Display for Request {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Request::Kv(Op::Range(range)) => {
-                write!(f, "range {}", span(&range.key, &range.range_end))?;
+                write!(f, "range {}", format_key_range(&range.key, &range.range_end))?;
                 if range.revision > 0 { write!(f, " at {}", range.revision) } else { Ok(()) }
             }
             Request::Kv(Op::Put(put)) => write!(f, "put {}", put.key.escape_ascii()),
             Request::Kv(Op::Delete(delete)) => {
-                write!(f, "delete {}", span(&delete.key, &delete.range_end))
+                write!(f, "delete {}", format_key_range(&delete.key, &delete.range_end))
             }
             Request::Kv(Op::Txn(_)) => write!(f, "txn"),
             Request::LeaseGrant { id } => write!(f, "lease grant {id:x}"),
@@ -347,7 +347,7 @@ impl std::fmt::Display for Request {
     }
 }
 
-fn span(key: &[u8], range_end: &[u8]) -> String {
+fn format_key_range(key: &[u8], range_end: &[u8]) -> String {
     match range_end {
         [] => key.escape_ascii().to_string(),
         [0] => format!("{}..", key.escape_ascii()),

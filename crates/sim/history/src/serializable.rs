@@ -4,9 +4,9 @@
 //! Mirrors `validate/operations.go`. Errors are always accepted, since a member may lag behind or
 //! know of a compaction at any time.
 
-use crate::model::{agrees, range_in};
-use crate::past::Replay;
+use crate::model::{compare_responses, evaluate_range};
 use crate::request::{Answer, Op, RangeRequest, Request, Response};
+use crate::revisions::Replay;
 
 /// A violation by a read.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,13 +22,13 @@ pub enum Violation {
 
 /// The result of checking a read.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Finding {
+pub enum ReadVerdict {
     /// The contents match.
-    Right,
+    Valid,
     /// The revision it claims is no longer kept, or it does not claim any.
-    NotJudged,
+    Unchecked,
     /// The contents do not match.
-    Wrong(Violation),
+    Invalid(Violation),
 }
 
 /// Checks one read at its requested revision or, without one, at its header's revision.
@@ -39,20 +39,20 @@ pub fn validate(
     range: &RangeRequest,
     header_revision: Option<i64>,
     seen: &Answer,
-) -> Finding {
+) -> ReadVerdict {
     if matches!(seen, Answer::Error(_)) {
-        return Finding::Right;
+        return ReadVerdict::Valid;
     }
-    let asked = (range.revision > 0).then_some(range.revision);
-    let Some(revision) = asked.or(header_revision) else { return Finding::NotJudged };
+    let requested = (range.revision > 0).then_some(range.revision);
+    let Some(revision) = requested.or(header_revision) else { return ReadVerdict::Unchecked };
     if revision > replay.state().revision() {
-        return Finding::Wrong(Violation::FutureRevisionAnswered { revision });
+        return ReadVerdict::Invalid(Violation::FutureRevisionAnswered { revision });
     }
-    let Some(view) = replay.past().at(revision) else { return Finding::NotJudged };
-    let due = Response { revision: None, answer: Answer::Range(range_in(&view, range)) };
+    let Some(view) = replay.history().view_at(revision) else { return ReadVerdict::Unchecked };
+    let due = Response { revision: None, answer: Answer::Range(evaluate_range(&view, range)) };
     let seen = Response { revision: None, answer: seen.clone() };
-    match agrees(&Request::Kv(Op::Range(range.clone())), &due, &seen) {
-        Ok(()) => Finding::Right,
-        Err(what) => Finding::Wrong(Violation::ResponseNotMatched(what)),
+    match compare_responses(&Request::Kv(Op::Range(range.clone())), &due, &seen) {
+        Ok(()) => ReadVerdict::Valid,
+        Err(reason) => ReadVerdict::Invalid(Violation::ResponseNotMatched(reason)),
     }
 }

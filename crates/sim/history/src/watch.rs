@@ -9,9 +9,9 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 
-use crate::model::{Event, is_inside, pair};
-use crate::past::Replay;
+use crate::model::{Event, compare_kv, is_in_range};
 use crate::request::KeyValue;
+use crate::revisions::Replay;
 
 /// The guarantees of a watch, in reporting order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,7 +42,7 @@ pub struct Violation {
     /// Which one.
     pub guarantee: Guarantee,
     /// How, in one sentence without the watch's name.
-    pub what: String,
+    pub message: String,
 }
 
 /// A client's watch request.
@@ -95,7 +95,7 @@ pub struct WatchEvent {
 
 /// How strictly to judge.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Expect {
+pub struct Strictness {
     /// No transaction changed two keys, so no two events may share a revision.
     pub revision_unique: bool,
     /// A requested previous pair may be missing only if it is compacted.
@@ -106,12 +106,12 @@ pub struct Expect {
 #[derive(Clone, Debug)]
 pub struct Watcher {
     request: WatchRequest,
-    expect: Expect,
+    strictness: Strictness,
     /// Everything before this revision has arrived or was not asked for; `None`: not known yet.
     from: Option<i64>,
     /// Whether an event or notification has arrived. After that, a gap violates `Reliable`, not
     /// `Resumable`.
-    begun: bool,
+    has_started: bool,
     /// The revision of the last event, and the keys that it had.
     last: i64,
     last_keys: BTreeSet<Bytes>,
@@ -125,7 +125,11 @@ pub struct Watcher {
 impl Watcher {
     /// A new watch. One without a start revision starts after `created_revision`, the header
     /// revision of the create response, which is `None` if the history does not record it.
-    pub fn new(request: WatchRequest, created_revision: Option<i64>, expect: Expect) -> Self {
+    pub fn new(
+        request: WatchRequest,
+        created_revision: Option<i64>,
+        strictness: Strictness,
+    ) -> Self {
         let from = if request.revision > 0 {
             Some(request.revision)
         } else {
@@ -133,9 +137,9 @@ impl Watcher {
         };
         Watcher {
             request,
-            expect,
+            strictness,
             from,
-            begun: false,
+            has_started: false,
             last: 0,
             last_keys: BTreeSet::new(),
             bookmark: 0,
@@ -145,29 +149,29 @@ impl Watcher {
     }
 
     /// The oldest revision whose events the watch may still need; `None`: it needs none.
-    pub fn needs(&self) -> Option<i64> {
+    pub fn oldest_needed_revision(&self) -> Option<i64> {
         if self.closed { None } else { Some(self.from.unwrap_or(self.last.max(1))) }
     }
 
     /// Checks the next response. Returns at most one violation per guarantee, in guarantee order.
     ///
     /// `replay` must contain everything applied before the response was sent.
-    pub fn response(&mut self, replay: &Replay, response: &WatchResponse) -> Vec<Violation> {
+    pub fn check_response(&mut self, replay: &Replay, response: &WatchResponse) -> Vec<Violation> {
         let mut found = Vec::new();
         if self.closed {
             return found;
         }
         let continues = !self.fragments.is_empty();
         for event in &response.events {
-            self.event(replay, event, continues, &mut found);
+            self.check_event(replay, event, continues, &mut found);
         }
         self.fragments.extend(response.events.iter().cloned());
         if !response.fragment && !self.fragments.is_empty() {
             let events = std::mem::take(&mut self.fragments);
-            self.complete(replay, &events, &mut found);
+            self.check_completeness(replay, &events, &mut found);
         }
         if response.is_progress_notify {
-            self.progress(replay, response.revision, &mut found);
+            self.check_progress(replay, response.revision, &mut found);
         }
         self.closed = response.canceled;
         found.sort_by_key(|violation| violation.guarantee);
@@ -175,17 +179,17 @@ impl Watcher {
         found
     }
 
-    fn wants(&self, event: &Event) -> bool {
-        self.wants_key(&event.key, event.now.is_none())
+    fn matches_event(&self, event: &Event) -> bool {
+        self.matches_key(&event.key, event.after.is_none())
     }
 
-    fn wants_key(&self, key: &[u8], is_delete: bool) -> bool {
+    fn matches_key(&self, key: &[u8], is_delete: bool) -> bool {
         let unwanted = if is_delete { self.request.no_delete } else { self.request.no_put };
-        !unwanted && is_inside(key, &self.request.key, &self.request.range_end)
+        !unwanted && is_in_range(key, &self.request.key, &self.request.range_end)
     }
 
     /// Checks one event by itself and against the previous one.
-    fn event(
+    fn check_event(
         &mut self,
         replay: &Replay,
         event: &WatchEvent,
@@ -194,22 +198,22 @@ impl Watcher {
     ) {
         let at = event.revision;
         let key = event.key.escape_ascii();
-        let mut broke = |guarantee, what| found.push(Violation { guarantee, what });
-        if !self.wants_key(&event.key, event.value.is_none()) || at < self.request.revision {
+        let mut broke = |guarantee, message| found.push(Violation { guarantee, message });
+        if !self.matches_key(&event.key, event.value.is_none()) || at < self.request.revision {
             broke(Guarantee::Filter, format!("{key} at {at} was not asked for"));
         }
         if at < self.last {
             broke(Guarantee::Ordered, format!("{key} at {at} came after {}", self.last));
         }
         if at <= self.bookmark {
-            let what = format!("{key} at {at} came after progress to {}", self.bookmark);
-            broke(Guarantee::Bookmarkable, what);
+            let message = format!("{key} at {at} came after progress to {}", self.bookmark);
+            broke(Guarantee::Bookmarkable, message);
         }
         if at == self.last {
             let twice = self.last_keys.contains(&event.key);
-            if twice || self.expect.revision_unique {
+            if twice || self.strictness.revision_unique {
                 broke(Guarantee::Unique, format!("{key} at {at} came after another of {at}"));
-            } else if self.begun && !continues && self.from.is_some_and(|from| at < from) {
+            } else if self.has_started && !continues && self.from.is_some_and(|from| at < from) {
                 broke(Guarantee::Atomic, format!("{key} at {at} came in a later response"));
             }
         } else if at > self.last {
@@ -219,12 +223,12 @@ impl Watcher {
         self.last_keys.insert(event.key.clone());
         let mut happened = replay.events(at, at).filter(|(_, other)| other.key == event.key);
         if let Some((_, happened)) = happened.next() {
-            self.content(replay, event, happened, found);
+            self.check_event_content(replay, event, happened, found);
         }
     }
 
     /// PrevKV and IsCreate.
-    fn content(
+    fn check_event_content(
         &self,
         replay: &Replay,
         event: &WatchEvent,
@@ -233,60 +237,67 @@ impl Watcher {
     ) {
         let at = event.revision;
         let key = event.key.escape_ascii();
-        let created = happened.now.is_some() && happened.before.is_none();
+        let created = happened.after.is_some() && happened.before.is_none();
         if created != event.is_create {
-            let what = format!("{key} at {at} said is_create={}", event.is_create);
-            found.push(Violation { guarantee: Guarantee::IsCreate, what });
+            let message = format!("{key} at {at} said is_create={}", event.is_create);
+            found.push(Violation { guarantee: Guarantee::IsCreate, message });
         }
-        let due = happened.before.as_ref().map(|before| before.seen(&happened.key));
+        let due = happened.before.as_ref().map(|before| before.to_key_value(&happened.key));
         let wrong = match (&due, &event.prev) {
             (_, Some(_)) if !self.request.prev_kv => Some("a previous pair, unasked".to_owned()),
             (None, Some(_)) => Some("a previous pair, but there was none".to_owned()),
-            (Some(due), Some(seen)) => pair(due, seen).err(),
+            (Some(due), Some(seen)) => compare_kv(due, seen).err(),
             (Some(_), None) => {
-                let compacted = at.saturating_sub(1) < replay.state().compacted();
-                let strict = self.request.prev_kv && self.expect.prev_kv_complete;
+                let compacted = at.saturating_sub(1) < replay.state().compact_revision();
+                let strict = self.request.prev_kv && self.strictness.prev_kv_complete;
                 (strict && !compacted).then(|| "no previous pair".to_owned())
             }
             (None, None) => None,
         };
         if let Some(wrong) = wrong {
-            let what = format!("{key} at {at}: {wrong}");
-            found.push(Violation { guarantee: Guarantee::PrevKv, what });
+            let message = format!("{key} at {at}: {wrong}");
+            found.push(Violation { guarantee: Guarantee::PrevKv, message });
         }
     }
 
     /// A response is complete: everything that happened up to its last event must be in it, or must
     /// have come before.
-    fn complete(&mut self, replay: &Replay, events: &[WatchEvent], found: &mut Vec<Violation>) {
+    fn check_completeness(
+        &mut self,
+        replay: &Replay,
+        events: &[WatchEvent],
+        found: &mut Vec<Violation>,
+    ) {
         let Some(first) = events.iter().map(|event| event.revision).min() else { return };
         let last = events.iter().map(|event| event.revision).max().unwrap_or(first);
         // If the start revision is unknown, take it from the first event.
         let from = *self.from.get_or_insert(first);
         for (at, happened) in replay.events(from, last) {
-            if self.wants(happened) && !events.iter().any(|event| is_same(event, at, happened)) {
-                let late = !self.begun && at < first;
+            if self.matches_event(happened)
+                && !events.iter().any(|event| is_same_event(event, at, happened))
+            {
+                let late = !self.has_started && at < first;
                 let guarantee = if late { Guarantee::Resumable } else { Guarantee::Reliable };
                 let key = happened.key.escape_ascii();
-                let what = format!("{key} at {at} is missing before {last}");
-                found.push(Violation { guarantee, what });
+                let message = format!("{key} at {at} is missing before {last}");
+                found.push(Violation { guarantee, message });
             }
         }
-        let known = from.max(replay.first_events());
+        let known = from.max(replay.first_event_revision());
         for event in events.iter().filter(|event| event.revision >= known) {
             let at = event.revision;
             let mut at_it = replay.events(at, at);
-            let wanted = self.wants_key(&event.key, event.value.is_none());
-            if wanted && !at_it.any(|(at, happened)| is_same(event, at, happened)) {
-                let what = format!("{} at {at} never happened so", event.key.escape_ascii());
-                found.push(Violation { guarantee: Guarantee::Reliable, what });
+            let wanted = self.matches_key(&event.key, event.value.is_none());
+            if wanted && !at_it.any(|(at, happened)| is_same_event(event, at, happened)) {
+                let message = format!("{} at {at} never happened so", event.key.escape_ascii());
+                found.push(Violation { guarantee: Guarantee::Reliable, message });
             }
         }
-        self.begun = true;
+        self.has_started = true;
         self.from = Some(from.max(last.saturating_add(1)));
     }
 
-    fn progress(&mut self, replay: &Replay, revision: i64, found: &mut Vec<Violation>) {
+    fn check_progress(&mut self, replay: &Replay, revision: i64, found: &mut Vec<Violation>) {
         let before = self.bookmark.max(self.last);
         let current = replay.state().revision();
         let wrong = if revision < before {
@@ -296,29 +307,30 @@ impl Watcher {
         } else {
             None
         };
-        if let Some(what) = wrong {
-            found.push(Violation { guarantee: Guarantee::Bookmarkable, what });
+        if let Some(message) = wrong {
+            found.push(Violation { guarantee: Guarantee::Bookmarkable, message });
         }
         self.bookmark = self.bookmark.max(revision);
         // A watch from now on without events yet began at the notification's revision or before.
         let next = revision.saturating_add(1);
         let from = *self.from.get_or_insert(next);
-        let missing = replay.events(from, revision).find(|(_, happened)| self.wants(happened));
+        let missing =
+            replay.events(from, revision).find(|(_, happened)| self.matches_event(happened));
         if let Some((at, happened)) = missing {
             let key = happened.key.escape_ascii();
-            let what = format!("{key} at {at} is missing before progress to {revision}");
-            found.push(Violation { guarantee: Guarantee::Reliable, what });
+            let message = format!("{key} at {at} is missing before progress to {revision}");
+            found.push(Violation { guarantee: Guarantee::Reliable, message });
         }
         self.from = Some(from.max(next));
         // Progress before the start revision does not mean that the watch has begun.
-        self.begun |= next > self.request.revision;
+        self.has_started |= next > self.request.revision;
     }
 }
 
-fn is_same(event: &WatchEvent, at: i64, happened: &Event) -> bool {
+fn is_same_event(event: &WatchEvent, at: i64, happened: &Event) -> bool {
     event.revision == at
         && event.key == happened.key
-        && event.value.as_ref() == happened.now.as_ref().map(|now| &now.value)
+        && event.value.as_ref() == happened.after.as_ref().map(|now| &now.value)
 }
 
 /// Judges a whole watch at once.
@@ -326,11 +338,11 @@ pub fn validate(
     replay: &Replay,
     request: &WatchRequest,
     responses: &[WatchResponse],
-    expect: Expect,
+    expect: Strictness,
 ) -> Vec<Violation> {
     let mut watcher = Watcher::new(request.clone(), None, expect);
     let mut found: Vec<Violation> =
-        responses.iter().flat_map(|response| watcher.response(replay, response)).collect();
+        responses.iter().flat_map(|response| watcher.check_response(replay, response)).collect();
     found.sort_by_key(|violation| violation.guarantee);
     found
 }

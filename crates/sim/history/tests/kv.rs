@@ -8,25 +8,25 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use history::kv::OpId;
 use history::linearizable::{Operation, Verdict, check};
-use history::model::Etcd;
+use history::model::DeterministicModel;
 use history::request::{Answer, Op, PutRequest, RangeRequest, Request, Response};
 use proptest::prelude::*;
 
-use crate::support::naive::Naive;
-use crate::support::simulated::{Fed, SplitMix64, feed, history, is_range};
+use crate::support::naive::NaiveStore;
+use crate::support::simulated::{HistoryEvent, SplitMix64, is_range, random_history, run_checker};
 
 /// Revisions that no history here reaches.
-const ALL: u32 = 1_000_000;
+const UNLIMITED_WINDOW: u32 = 1_000_000;
 
-fn request_of(fed: &[Fed], op: OpId) -> Option<&Request> {
-    fed.iter().find_map(|fed| match fed {
-        Fed::Invoke(other, _, request) if *other == op => Some(request),
+fn request_of(events: &[HistoryEvent], op: OpId) -> Option<&Request> {
+    events.iter().find_map(|events| match events {
+        HistoryEvent::Invoke(other, _, request) if *other == op => Some(request),
         _ => None,
     })
 }
 
-fn place(fed: &[Fed], wanted: impl Fn(&Fed) -> bool) -> Option<usize> {
-    fed.iter().position(wanted)
+fn find_position(events: &[HistoryEvent], wanted: impl Fn(&HistoryEvent) -> bool) -> Option<usize> {
+    events.iter().position(wanted)
 }
 
 /// A put of a value that only it has, so that its entry is known.
@@ -35,24 +35,28 @@ fn is_unique_put(request: &Request) -> bool {
 }
 
 /// An acknowledged unique put: where it began, where its entry is, where it returned.
-struct Acknowledged {
+struct AcknowledgedPut {
     began: usize,
     applied: usize,
     returned: usize,
 }
 
-fn acknowledged(fed: &[Fed]) -> Vec<Acknowledged> {
+fn acknowledged_puts(events: &[HistoryEvent]) -> Vec<AcknowledgedPut> {
     let mut found = Vec::new();
-    for (returned, event) in fed.iter().enumerate() {
-        let Fed::Returned(op, response) = event else { continue };
-        let Some(request) = request_of(fed, *op) else { continue };
+    for (returned, event) in events.iter().enumerate() {
+        let HistoryEvent::Returned(op, response) = event else { continue };
+        let Some(request) = request_of(events, *op) else { continue };
         if !is_unique_put(request) || response.revision.is_none() {
             continue;
         }
-        let began = place(fed, |f| matches!(f, Fed::Invoke(other, ..) if other == op));
-        let applied = place(fed, |f| matches!(f, Fed::Applied(other) if other == request));
+        let began =
+            find_position(events, |f| matches!(f, HistoryEvent::Invoke(other, ..) if other == op));
+        let applied = find_position(
+            events,
+            |f| matches!(f, HistoryEvent::Applied(other) if other == request),
+        );
         let (Some(began), Some(applied)) = (began, applied) else { continue };
-        found.push(Acknowledged { began, applied, returned });
+        found.push(AcknowledgedPut { began, applied, returned });
     }
     found
 }
@@ -66,17 +70,17 @@ struct Read {
     floor: i64,
 }
 
-fn reads(fed: &[Fed]) -> Vec<Read> {
+fn answered_reads(events: &[HistoryEvent]) -> Vec<Read> {
     let mut found = Vec::new();
     let mut floors: BTreeMap<OpId, i64> = BTreeMap::new();
     let mut floor = 0;
-    for (returned, event) in fed.iter().enumerate() {
+    for (returned, event) in events.iter().enumerate() {
         match event {
-            Fed::Invoke(op, ..) => {
+            HistoryEvent::Invoke(op, ..) => {
                 floors.insert(*op, floor);
             }
-            Fed::Returned(op, response) => {
-                if let Some(Request::Kv(Op::Range(range))) = request_of(fed, *op)
+            HistoryEvent::Returned(op, response) => {
+                if let Some(Request::Kv(Op::Range(range))) = request_of(events, *op)
                     && range.revision == 0
                     && !range.serializable
                     && let Some(revision) = response.revision
@@ -92,43 +96,56 @@ fn reads(fed: &[Fed]) -> Vec<Read> {
     found
 }
 
-fn set_response(fed: &mut [Fed], place: usize, change: impl FnOnce(&mut Response)) {
-    if let Fed::Returned(_, response) = &mut fed[place] {
+fn set_response(events: &mut [HistoryEvent], place: usize, change: impl FnOnce(&mut Response)) {
+    if let HistoryEvent::Returned(_, response) = &mut events[place] {
         change(response);
     }
 }
 
-type Spoil = fn(&mut SplitMix64, &mut Vec<Fed>, &Naive) -> Option<()>;
+type Corruption = fn(&mut SplitMix64, &mut Vec<HistoryEvent>, &NaiveStore) -> Option<()>;
 
 /// A read shows a revision older than one that was acknowledged before it began.
-fn stale_read(chance: &mut SplitMix64, fed: &mut Vec<Fed>, store: &Naive) -> Option<()> {
-    let reads: Vec<Read> = reads(fed).into_iter().filter(|read| read.floor > 1).collect();
-    let read = chance.pick(&reads)?;
-    let old = 1 + chance.below(read.floor as u64 - 1) as i64;
+fn inject_stale_read(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    store: &NaiveStore,
+) -> Option<()> {
+    let reads: Vec<Read> =
+        answered_reads(events).into_iter().filter(|read| read.floor > 1).collect();
+    let read = rng.pick(&reads)?;
+    let old = 1 + rng.below(read.floor as u64 - 1) as i64;
     let response = store.range_at(old, &read.range);
-    set_response(fed, read.returned, |r| *r = response);
+    set_response(events, read.returned, |r| *r = response);
     Some(())
 }
 
 /// A read returns the right revision with the contents of an older one.
-fn stale_content(chance: &mut SplitMix64, fed: &mut Vec<Fed>, store: &Naive) -> Option<()> {
-    let reads = reads(fed);
-    let read = chance.pick(&reads)?;
+fn inject_stale_content(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    store: &NaiveStore,
+) -> Option<()> {
+    let reads = answered_reads(events);
+    let read = rng.pick(&reads)?;
     let right = store.range_at(read.revision, &read.range).answer;
     let old = (1..read.revision)
         .map(|old| store.range_at(old, &read.range).answer)
         .find(|old| *old != right)?;
-    set_response(fed, read.returned, |r| r.answer = old);
+    set_response(events, read.returned, |r| r.answer = old);
     Some(())
 }
 
 /// A read returns a revision that was applied only after it had returned.
-fn read_of_the_future(chance: &mut SplitMix64, fed: &mut Vec<Fed>, store: &Naive) -> Option<()> {
-    let reads = reads(fed);
-    let read = chance.pick(&reads)?;
-    let mut then = Naive::new();
-    for fed in &fed[..read.returned] {
-        if let Fed::Applied(request) = fed {
+fn inject_future_read(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    store: &NaiveStore,
+) -> Option<()> {
+    let reads = answered_reads(events);
+    let read = rng.pick(&reads)?;
+    let mut then = NaiveStore::new();
+    for events in &events[..read.returned] {
+        if let HistoryEvent::Applied(request) = events {
             then.apply(request);
         }
     }
@@ -137,20 +154,24 @@ fn read_of_the_future(chance: &mut SplitMix64, fed: &mut Vec<Fed>, store: &Naive
         return None;
     }
     let response = store.range_at(later, &read.range);
-    set_response(fed, read.returned, |r| *r = response);
+    set_response(events, read.returned, |r| *r = response);
     Some(())
 }
 
 /// A stale read shows a state that never was.
-fn stale_read_of_nothing(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
-    let serializable = |op: &OpId| matches!(request_of(fed, *op), Some(Request::Kv(Op::Range(range))) if range.serializable);
-    let places: Vec<usize> = (0..fed.len())
+fn inject_phantom_read(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
+    let serializable = |op: &OpId| matches!(request_of(events, *op), Some(Request::Kv(Op::Range(range))) if range.serializable);
+    let places: Vec<usize> = (0..events.len())
         .filter(
-            |place| matches!(&fed[*place], Fed::Returned(op, r) if serializable(op) && is_range(r)),
+            |place| matches!(&events[*place], HistoryEvent::Returned(op, r) if serializable(op) && is_range(r)),
         )
         .collect();
-    let place = *chance.pick(&places)?;
-    set_response(fed, place, |response| {
+    let place = *rng.pick(&places)?;
+    set_response(events, place, |response| {
         if let Answer::Range(range) = &mut response.answer {
             range.count += 1;
         }
@@ -158,58 +179,78 @@ fn stale_read_of_nothing(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive)
     Some(())
 }
 
-fn lost_write(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
-    let all = acknowledged(fed);
-    fed.remove(chance.pick(&all)?.applied);
+fn inject_lost_write(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
+    let all = acknowledged_puts(events);
+    events.remove(rng.pick(&all)?.applied);
     Some(())
 }
 
-fn duplicate_apply(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
-    let all = acknowledged(fed);
-    let put = chance.pick(&all)?;
-    let after = put.applied + 1 + chance.below((fed.len() - put.applied) as u64) as usize;
-    fed.insert(after, fed[put.applied].clone());
+fn inject_duplicate_apply(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
+    let all = acknowledged_puts(events);
+    let put = rng.pick(&all)?;
+    let after = put.applied + 1 + rng.below((events.len() - put.applied) as u64) as usize;
+    events.insert(after, events[put.applied].clone());
     Some(())
 }
 
 /// A lost write that is applied twice.
-fn duplicate_lost(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
-    let lost: Vec<&Request> = fed
+fn inject_duplicate_lost_write(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
+    let lost: Vec<&Request> = events
         .iter()
-        .filter_map(|f| if let Fed::Lost(op) = f { request_of(fed, *op) } else { None })
+        .filter_map(|f| if let HistoryEvent::Lost(op) = f { request_of(events, *op) } else { None })
         .filter(|request| is_unique_put(request))
         .collect();
-    let request = (*chance.pick(&lost)?).clone();
-    place(fed, |f| matches!(f, Fed::Applied(other) if *other == request))?;
-    fed.push(Fed::Applied(request));
+    let request = (*rng.pick(&lost)?).clone();
+    find_position(events, |f| matches!(f, HistoryEvent::Applied(other) if *other == request))?;
+    events.push(HistoryEvent::Applied(request));
     Some(())
 }
 
 /// Two acknowledged writes, the second begun after the first had returned, change places.
-fn reordered_writes(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
-    let all = acknowledged(fed);
+fn inject_reordered_writes(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
+    let all = acknowledged_puts(events);
     let mut pairs = Vec::new();
     for first in &all {
         let later = all.iter().filter(|second| second.began > first.returned);
         pairs.extend(later.map(|second| (first.applied, second.applied)));
     }
-    let (first, second) = *chance.pick(&pairs)?;
-    fed.swap(first, second);
+    let (first, second) = *rng.pick(&pairs)?;
+    events.swap(first, second);
     Some(())
 }
 
-fn wrong_prev(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
-    let with_prev: Vec<usize> = (0..fed.len())
+fn inject_wrong_prev_kv(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
+    let with_prev: Vec<usize> = (0..events.len())
         .filter(|place| {
-            let Fed::Returned(_, response) = &fed[*place] else { return false };
+            let HistoryEvent::Returned(_, response) = &events[*place] else { return false };
             matches!(response.answer, Answer::Put { prev: Some(_) })
         })
         .collect();
-    let place = *chance.pick(&with_prev)?;
-    let how = chance.below(4);
-    set_response(fed, place, |response| {
+    let place = *rng.pick(&with_prev)?;
+    let variant = rng.below(4);
+    set_response(events, place, |response| {
         let Answer::Put { prev } = &mut response.answer else { return };
-        match (how, prev.as_mut()) {
+        match (variant, prev.as_mut()) {
             (0, Some(prev)) => prev.value = Bytes::from_static(b"wrong"),
             (1, Some(prev)) => prev.version = prev.version.map(|version| version + 1),
             (2, Some(prev)) => prev.mod_revision -= 1,
@@ -219,23 +260,31 @@ fn wrong_prev(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<
     Some(())
 }
 
-fn wrong_revision(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
-    let all = acknowledged(fed);
-    let place = chance.pick(&all)?.returned;
-    let by = if chance.below(2) == 0 { 1 } else { -1 };
-    set_response(fed, place, |response| response.revision = response.revision.map(|r| r + by));
+fn inject_wrong_revision(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
+    let all = acknowledged_puts(events);
+    let place = rng.pick(&all)?.returned;
+    let by = if rng.below(2) == 0 { 1 } else { -1 };
+    set_response(events, place, |response| response.revision = response.revision.map(|r| r + by));
     Some(())
 }
 
-fn wrong_branch(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
-    let txns: Vec<usize> = (0..fed.len())
+fn inject_wrong_branch(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
+    let txns: Vec<usize> = (0..events.len())
         .filter(|place| {
-            let Fed::Returned(_, response) = &fed[*place] else { return false };
+            let HistoryEvent::Returned(_, response) = &events[*place] else { return false };
             matches!(response.answer, Answer::Txn { .. })
         })
         .collect();
-    let place = *chance.pick(&txns)?;
-    set_response(fed, place, |response| {
+    let place = *rng.pick(&txns)?;
+    set_response(events, place, |response| {
         if let Answer::Txn { succeeded, .. } = &mut response.answer {
             *succeeded = !*succeeded;
         }
@@ -244,56 +293,72 @@ fn wrong_branch(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Optio
 }
 
 /// A write that was reported as rejected takes effect.
-fn refused_and_applied(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
-    let all = acknowledged(fed);
-    let place = chance.pick(&all)?.returned;
-    let Fed::Returned(op, _) = fed[place] else { return None };
-    fed[place] = Fed::Rejected(op);
+fn inject_applied_rejection(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
+    let all = acknowledged_puts(events);
+    let place = rng.pick(&all)?.returned;
+    let HistoryEvent::Returned(op, _) = events[place] else { return None };
+    events[place] = HistoryEvent::Rejected(op);
     Some(())
 }
 
 /// An entry that no client requested.
-fn phantom_write(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
+fn inject_phantom_write(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
     let put = PutRequest { key: "k1".into(), value: "phantom".into(), ..Default::default() };
-    let place = chance.below(fed.len() as u64 + 1) as usize;
-    fed.insert(place, Fed::Applied(Request::Kv(Op::Put(put))));
+    let place = rng.below(events.len() as u64 + 1) as usize;
+    events.insert(place, HistoryEvent::Applied(Request::Kv(Op::Put(put))));
     Some(())
 }
 
 /// A write is acknowledged before it is applied.
-fn early_acknowledgement(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
-    let all = acknowledged(fed);
-    let put = chance.pick(&all)?;
-    let returned = fed.remove(put.returned);
-    fed.insert(put.applied, returned);
+fn inject_early_acknowledgement(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
+    let all = acknowledged_puts(events);
+    let put = rng.pick(&all)?;
+    let returned = events.remove(put.returned);
+    events.insert(put.applied, returned);
     Some(())
 }
 
 /// A write took effect before its client asked.
-fn applied_before_asked(chance: &mut SplitMix64, fed: &mut Vec<Fed>, _: &Naive) -> Option<()> {
-    let all = acknowledged(fed);
-    let put = chance.pick(&all)?;
-    let applied = fed.remove(put.applied);
-    fed.insert(put.began, applied);
+fn inject_apply_before_invoke(
+    rng: &mut SplitMix64,
+    events: &mut Vec<HistoryEvent>,
+    _: &NaiveStore,
+) -> Option<()> {
+    let all = acknowledged_puts(events);
+    let put = rng.pick(&all)?;
+    let applied = events.remove(put.applied);
+    events.insert(put.began, applied);
     Some(())
 }
 
-const SPOILS: [(&str, Spoil); 16] = [
-    ("stale read", stale_read),
-    ("stale content", stale_content),
-    ("read of the future", read_of_the_future),
-    ("stale read of nothing", stale_read_of_nothing),
-    ("lost write", lost_write),
-    ("duplicate apply", duplicate_apply),
-    ("lost write applied twice", duplicate_lost),
-    ("reordered acknowledged writes", reordered_writes),
-    ("wrong previous pair", wrong_prev),
-    ("wrong revision", wrong_revision),
-    ("wrong branch", wrong_branch),
-    ("refused and applied", refused_and_applied),
-    ("phantom write", phantom_write),
-    ("acknowledged before applied", early_acknowledgement),
-    ("applied before asked", applied_before_asked),
+const CORRUPTIONS: [(&str, Corruption); 16] = [
+    ("stale read", inject_stale_read),
+    ("stale content", inject_stale_content),
+    ("read of the future", inject_future_read),
+    ("stale read of nothing", inject_phantom_read),
+    ("lost write", inject_lost_write),
+    ("duplicate apply", inject_duplicate_apply),
+    ("lost write applied twice", inject_duplicate_lost_write),
+    ("reordered acknowledged writes", inject_reordered_writes),
+    ("wrong previous pair", inject_wrong_prev_kv),
+    ("wrong revision", inject_wrong_revision),
+    ("wrong branch", inject_wrong_branch),
+    ("refused and applied", inject_applied_rejection),
+    ("phantom write", inject_phantom_write),
+    ("acknowledged before applied", inject_early_acknowledgement),
+    ("applied before asked", inject_apply_before_invoke),
     ("nothing spoiled", |_, _, _| None),
 ];
 
@@ -302,52 +367,52 @@ proptest! {
 
     #[test]
     fn histories_of_a_correct_store_pass(seed: u64, steps in 0u32..600, clients in 1u32..8) {
-        let (fed, _) = history(seed, steps, clients, false);
-        let checker = feed(&fed, ALL);
+        let (events, _) = random_history(seed, steps, clients, false);
+        let checker = run_checker(&events, UNLIMITED_WINDOW);
         prop_assert_eq!(checker.violations(), [""; 0]);
-        prop_assert_eq!(checker.counts().not_judged, 0);
+        prop_assert_eq!(checker.counts().unchecked, 0);
         // In a small window less is judged, and still nothing is wrong.
-        let checker = feed(&fed, 5);
+        let checker = run_checker(&events, 5);
         prop_assert_eq!(checker.violations(), [""; 0]);
     }
 }
 
 #[test]
 fn every_injected_corruption_is_found() {
-    let mut planted: BTreeMap<&str, u32> = BTreeMap::new();
+    let mut injected: BTreeMap<&str, u32> = BTreeMap::new();
     for seed in 0..300 {
-        for (name, spoil) in SPOILS {
-            let mut chance = SplitMix64(seed ^ 0x5eed);
-            let (mut fed, store) = history(seed, 200, 1 + (seed % 7) as u32, false);
-            if spoil(&mut chance, &mut fed, &store).is_some() {
-                let checker = feed(&fed, ALL);
-                assert!(checker.counts().violations > 0, "{name}, seed {seed}: {fed:#?}");
-                *planted.entry(name).or_default() += 1;
+        for (name, spoil) in CORRUPTIONS {
+            let mut rng = SplitMix64(seed ^ 0x5eed);
+            let (mut events, store) = random_history(seed, 200, 1 + (seed % 7) as u32, false);
+            if spoil(&mut rng, &mut events, &store).is_some() {
+                let checker = run_checker(&events, UNLIMITED_WINDOW);
+                assert!(checker.counts().violations > 0, "{name}, seed {seed}: {events:#?}");
+                *injected.entry(name).or_default() += 1;
             }
         }
     }
-    println!("planted corruptions, all found: {planted:?}");
-    assert_eq!(planted.len(), SPOILS.len() - 1);
-    assert!(planted.values().all(|count| *count >= 50), "{planted:?}");
+    println!("planted corruptions, all found: {injected:?}");
+    assert_eq!(injected.len(), CORRUPTIONS.len() - 1);
+    assert!(injected.values().all(|count| *count >= 50), "{injected:?}");
 }
 
 /// The history in the search's format.
-fn operations(fed: &[Fed]) -> Vec<Operation<Request, Response>> {
+fn to_operations(events: &[HistoryEvent]) -> Vec<Operation<Request, Response>> {
     let mut found: BTreeMap<OpId, Operation<Request, Response>> = BTreeMap::new();
-    for (time, fed) in (0u64..).zip(fed) {
-        match fed.clone() {
-            Fed::Invoke(op, _, input) => {
-                found.insert(op, Operation { input, call: time, done: None });
+    for (time, events) in (0u64..).zip(events) {
+        match events.clone() {
+            HistoryEvent::Invoke(op, _, input) => {
+                found.insert(op, Operation { input, call: time, response: None });
             }
-            Fed::Returned(op, response) => {
+            HistoryEvent::Returned(op, response) => {
                 if let Some(operation) = found.get_mut(&op) {
-                    operation.done = Some((response, time));
+                    operation.response = Some((response, time));
                 }
             }
-            Fed::Rejected(op) => {
+            HistoryEvent::Rejected(op) => {
                 found.remove(&op);
             }
-            Fed::Applied(_) | Fed::Lost(_) => {}
+            HistoryEvent::Applied(_) | HistoryEvent::Lost(_) => {}
         }
     }
     found.into_values().collect()
@@ -357,20 +422,20 @@ fn operations(fed: &[Fed]) -> Vec<Operation<Request, Response>> {
 fn histories_that_the_search_rejects_are_rejected() {
     let (mut impossible, mut possible, mut flagged) = (0, 0, 0);
     for seed in 0..1500 {
-        let mut chance = SplitMix64(seed ^ 0xface);
-        let (mut fed, store) = history(seed, 40, 4, true);
-        let verdict = check(&Etcd, &operations(&fed), 200_000);
-        assert_eq!(verdict, Verdict::Linearizable, "seed {seed}: {fed:#?}");
-        let Some((_, spoil)) = chance.pick(&SPOILS) else { continue };
-        if spoil(&mut chance, &mut fed, &store).is_none() {
+        let mut rng = SplitMix64(seed ^ 0xface);
+        let (mut events, store) = random_history(seed, 40, 4, true);
+        let verdict = check(&DeterministicModel, &to_operations(&events), 200_000);
+        assert_eq!(verdict, Verdict::Linearizable, "seed {seed}: {events:#?}");
+        let Some((_, spoil)) = rng.pick(&CORRUPTIONS) else { continue };
+        if spoil(&mut rng, &mut events, &store).is_none() {
             continue;
         }
-        let violations = feed(&fed, ALL).counts().violations;
+        let violations = run_checker(&events, UNLIMITED_WINDOW).counts().violations;
         flagged += u32::from(violations > 0);
-        match check(&Etcd, &operations(&fed), 200_000) {
+        match check(&DeterministicModel, &to_operations(&events), 200_000) {
             Verdict::Violated { .. } => {
                 impossible += 1;
-                assert!(violations > 0, "seed {seed}: {fed:#?}");
+                assert!(violations > 0, "seed {seed}: {events:#?}");
             }
             Verdict::Linearizable => possible += 1,
             Verdict::Unknown => {}

@@ -1,24 +1,24 @@
 //! The model against etcd's own tables for its models, deterministic and not.
 
 use history::linearizable::{Model, successors};
-use history::model::{Etcd, EtcdOrLost, State};
+use history::model::{DeterministicModel, NonDeterministicModel, State};
 use history::request::{Request, Response};
 
-use crate::support::{cases, json, table};
+use crate::support::{json, load_table, parse_cases};
 
 /// Runs a table through one model. Every operation must be accepted or rejected as the table
 /// specifies.
-fn run<M>(name: &str, model: &M, label: &str) -> Option<(usize, usize)>
+fn run_table<M>(name: &str, model: &M, label: &str) -> Option<(usize, usize)>
 where
     M: Model<State = State, Input = Request, Output = Response>,
 {
-    let text = table(&format!("etcd-robustness/{name}"))?;
+    let text = load_table(&format!("etcd-robustness/{name}"))?;
     let (mut rows, mut ops) = (0, 0);
-    for case in cases(&text) {
+    for case in parse_cases(&text) {
         let mut states = vec![model.initial()];
-        for (n, op) in json::list(&case["ops"]).iter().enumerate() {
-            let request = json::request(&op["req"]);
-            let response = json::response(&request, &op["resp"]);
+        for (n, op) in json::as_list(&case["ops"]).iter().enumerate() {
+            let request = json::parse_request(&op["req"]);
+            let response = json::parse_response(&request, &op["resp"]);
             let next = successors(model, &states, &request, response.as_ref());
             let rejected = next.is_empty();
             let name = &case["name"];
@@ -37,8 +37,8 @@ where
 #[test]
 fn both_models_agree_with_every_row_of_the_common_table() {
     for counts in [
-        run("model_common.jsonl", &Etcd, "deterministic"),
-        run("model_common.jsonl", &EtcdOrLost, "nondeterministic"),
+        run_table("model_common.jsonl", &DeterministicModel, "deterministic"),
+        run_table("model_common.jsonl", &NonDeterministicModel, "nondeterministic"),
     ] {
         assert!(counts.is_none_or(|counts| counts == (28, 180)), "{counts:?}");
     }
@@ -46,6 +46,7 @@ fn both_models_agree_with_every_row_of_the_common_table() {
 
 #[test]
 fn the_nondeterministic_model_agrees_with_every_row_of_its_table() {
-    let counts = run("model_nondeterministic.jsonl", &EtcdOrLost, "nondeterministic");
+    let counts =
+        run_table("model_nondeterministic.jsonl", &NonDeterministicModel, "nondeterministic");
     assert!(counts.is_none_or(|counts| counts == (24, 150)), "{counts:?}");
 }

@@ -3,23 +3,24 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use history::past::Replay;
 use history::request::{Answer, Error, KeyValue, Op, Request};
-use history::serializable::{self, Finding};
-use history::watch::{Expect, WatchEvent, WatchRequest, WatchResponse, validate};
+use history::revisions::Replay;
+use history::serializable::{self, ReadVerdict};
+use history::watch::{Strictness, WatchEvent, WatchRequest, WatchResponse, validate};
 use serde_json::Value;
 
-use crate::support::json::{bytes, list, number, range_answer, request};
-use crate::support::{cases, table};
+use crate::support::json::{as_list, as_number, parse_range_answer, parse_request, to_bytes};
+use crate::support::{load_table, parse_cases};
 
-fn replay(case: &Value) -> Replay {
-    let requests: Vec<Request> = list(&case["persisted_requests"]).iter().map(request).collect();
-    Replay::of(&requests)
+fn build_replay(case: &Value) -> Replay {
+    let requests: Vec<Request> =
+        as_list(&case["persisted_requests"]).iter().map(parse_request).collect();
+    Replay::from_requests(&requests)
 }
 
 /// A case's key and range end. The empty prefix gives `\0` for both.
-fn keys(case: &Value) -> (Bytes, Bytes) {
-    let key = bytes(&case["key"]);
+fn parse_key_range(case: &Value) -> (Bytes, Bytes) {
+    let key = to_bytes(&case["key"]);
     if case["with_prefix"] != true {
         return (key, Bytes::new());
     }
@@ -31,36 +32,36 @@ fn keys(case: &Value) -> (Bytes, Bytes) {
     (key, end.into())
 }
 
-fn watch_request(case: &Value) -> WatchRequest {
-    let (key, range_end) = keys(case);
-    let revision = number(&case["revision"]);
+fn parse_watch_request(case: &Value) -> WatchRequest {
+    let (key, range_end) = parse_key_range(case);
+    let revision = as_number(&case["revision"]);
     let prev_kv = case["with_prev_kv"] == true;
     WatchRequest { key, range_end, revision, prev_kv, ..WatchRequest::default() }
 }
 
-fn watch_event(case: &Value) -> WatchEvent {
-    let key = bytes(&case["key"]);
+fn parse_watch_event(case: &Value) -> WatchEvent {
+    let key = to_bytes(&case["key"]);
     let prev = case.get("prev_value").filter(|prev| !prev.is_null()).map(|prev| KeyValue {
         key: key.clone(),
-        value: bytes(&prev["value"]),
-        mod_revision: number(&prev["mod_revision"]),
+        value: to_bytes(&prev["value"]),
+        mod_revision: as_number(&prev["mod_revision"]),
         // The rows that are wrong elsewhere leave it out.
-        version: Some(number(&prev["version"])).filter(|version| *version > 0),
+        version: Some(as_number(&prev["version"])).filter(|version| *version > 0),
         ..KeyValue::default()
     });
     WatchEvent {
-        value: (case["type"] == "put").then(|| bytes(&case["value"])),
+        value: (case["type"] == "put").then(|| to_bytes(&case["value"])),
         key,
-        revision: number(&case["revision"]),
+        revision: as_number(&case["revision"]),
         is_create: case["is_create"] == true,
         prev,
     }
 }
 
-fn watch_response(case: &Value) -> WatchResponse {
+fn parse_watch_response(case: &Value) -> WatchResponse {
     WatchResponse {
-        revision: number(&case["revision"]),
-        events: list(&case["events"]).iter().map(watch_event).collect(),
+        revision: as_number(&case["revision"]),
+        events: as_list(&case["events"]).iter().map(parse_watch_event).collect(),
         is_progress_notify: case["is_progress_notify"] == true,
         canceled: case.get("error").is_some(),
         ..WatchResponse::default()
@@ -69,17 +70,23 @@ fn watch_response(case: &Value) -> WatchResponse {
 
 #[test]
 fn exactly_the_broken_watch_guarantees_are_flagged() {
-    let Some(text) = table("etcd-robustness/watch_guarantees.jsonl") else { return };
+    let Some(text) = load_table("etcd-robustness/watch_guarantees.jsonl") else { return };
     let mut flagged: BTreeMap<String, u32> = BTreeMap::new();
     let (mut rows, mut with_others) = (0, 0);
-    for case in cases(&text) {
-        let replay = replay(&case);
+    for case in parse_cases(&text) {
+        let replay = build_replay(&case);
         let revision_unique = case["expect_revision_unique"] == true;
-        let expect = Expect { revision_unique, ..Expect::default() };
+        let expect = Strictness { revision_unique, ..Strictness::default() };
         let mut found = Vec::new();
-        for watch in list(&case["clients"]).iter().flat_map(|client| list(&client["watch"])) {
-            let responses: Vec<_> = list(&watch["responses"]).iter().map(watch_response).collect();
-            found.extend(validate(&replay, &watch_request(&watch["request"]), &responses, expect));
+        for watch in as_list(&case["clients"]).iter().flat_map(|client| as_list(&client["watch"])) {
+            let responses: Vec<_> =
+                as_list(&watch["responses"]).iter().map(parse_watch_response).collect();
+            found.extend(validate(
+                &replay,
+                &parse_watch_request(&watch["request"]),
+                &responses,
+                expect,
+            ));
         }
         let first = found.first().map(|violation| match format!("{:?}", violation.guarantee) {
             name if name == "PrevKv" => "broke:PrevKV".to_owned(),
@@ -104,22 +111,24 @@ fn exactly_the_broken_watch_guarantees_are_flagged() {
 
 #[test]
 fn exactly_the_wrong_serializable_reads_are_flagged() {
-    let Some(text) = table("etcd-robustness/serializable_reads.jsonl") else { return };
+    let Some(text) = load_table("etcd-robustness/serializable_reads.jsonl") else { return };
     let (mut rows, mut reads) = (0, 0);
-    for case in cases(&text) {
-        let replay = replay(&case);
+    for case in parse_cases(&text) {
+        let replay = build_replay(&case);
         let mut first = None;
-        for read in list(&case["reads"]) {
-            let Request::Kv(Op::Range(range)) = request(&read["req"]) else { panic!("{read}") };
+        for read in as_list(&case["reads"]) {
+            let Request::Kv(Op::Range(range)) = parse_request(&read["req"]) else {
+                panic!("{read}")
+            };
             let seen = match read["resp"].get("range") {
-                Some(range) => Answer::Range(range_answer(range)),
+                Some(range) => Answer::Range(parse_range_answer(range)),
                 None => Answer::Error(Error::FutureRevision),
             };
             reads += 1;
             let wrong = match serializable::validate(&replay, &range, None, &seen) {
-                Finding::Right => continue,
-                Finding::NotJudged => panic!("not judged: {read}"),
-                Finding::Wrong(wrong) => wrong,
+                ReadVerdict::Valid => continue,
+                ReadVerdict::Unchecked => panic!("not judged: {read}"),
+                ReadVerdict::Invalid(wrong) => wrong,
             };
             first.get_or_insert(match wrong {
                 serializable::Violation::ResponseNotMatched(_) => "response-not-matched",

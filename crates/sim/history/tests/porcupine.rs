@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use history::linearizable::{Model, Operation, Verdict, check};
 use serde_json::Value;
 
-use crate::support::table;
+use crate::support::load_table;
 
 /// Steps of the model that no history here comes near.
 const STEPS_MAX: u64 = 20_000_000;
@@ -49,11 +49,11 @@ impl Model for CasRegister {
             (RegisterInput::Write(value), _) => (true, Some(*value)),
             (RegisterInput::Cas(old, new), output) => {
                 let holds = *state == Some(*old);
-                let said = match output {
-                    Some(RegisterOutput::Swapped(said)) => *said,
+                let observed = match output {
+                    Some(RegisterOutput::Swapped(observed)) => *observed,
                     _ => holds,
                 };
-                (said == holds, if holds { Some(*new) } else { *state })
+                (observed == holds, if holds { Some(*new) } else { *state })
             }
         };
         if fits { vec![next] } else { vec![] }
@@ -62,12 +62,12 @@ impl Model for CasRegister {
 
 type RegisterHistory = Vec<Operation<RegisterInput, RegisterOutput>>;
 
-fn numbers(text: &str) -> Vec<i64> {
+fn parse_numbers(text: &str) -> Vec<i64> {
     let words = text.trim_matches(['[', ']']).split_whitespace();
     words.map(|word| word.parse().expect("a number")).collect()
 }
 
-fn jepsen(text: &str) -> RegisterHistory {
+fn parse_jepsen_log(text: &str) -> RegisterHistory {
     let mut history: RegisterHistory = Vec::new();
     let mut open: BTreeMap<String, usize> = BTreeMap::new();
     for (time, line) in (0u64..).zip(text.lines()) {
@@ -79,12 +79,12 @@ fn jepsen(text: &str) -> RegisterHistory {
         if kind == ":invoke" {
             let input = match function.as_str() {
                 ":read" => RegisterInput::Read,
-                ":write" => RegisterInput::Write(numbers(&value)[0]),
-                ":cas" => RegisterInput::Cas(numbers(&value)[0], numbers(&value)[1]),
+                ":write" => RegisterInput::Write(parse_numbers(&value)[0]),
+                ":cas" => RegisterInput::Cas(parse_numbers(&value)[0], parse_numbers(&value)[1]),
                 other => panic!("{other}"),
             };
             open.insert(process, history.len());
-            history.push(Operation { input, call: time, done: None });
+            history.push(Operation { input, call: time, response: None });
             continue;
         }
         let operation = &mut history[open.remove(&process).expect("an open operation")];
@@ -92,20 +92,20 @@ fn jepsen(text: &str) -> RegisterHistory {
             // Without a result: it may have happened, or not, to the end of the history.
             (":info", _) | (":fail", RegisterInput::Read) => continue,
             (":ok", RegisterInput::Read) if value == "nil" => RegisterOutput::Value(None),
-            (":ok", RegisterInput::Read) => RegisterOutput::Value(Some(numbers(&value)[0])),
+            (":ok", RegisterInput::Read) => RegisterOutput::Value(Some(parse_numbers(&value)[0])),
             (":ok", RegisterInput::Write(_)) => RegisterOutput::Written,
-            (said @ (":ok" | ":fail"), RegisterInput::Cas(..)) => {
-                RegisterOutput::Swapped(said == ":ok")
+            (outcome @ (":ok" | ":fail"), RegisterInput::Cas(..)) => {
+                RegisterOutput::Swapped(outcome == ":ok")
             }
             other => panic!("{}", other.0),
         };
-        operation.done = Some((output, time));
+        operation.response = Some((output, time));
     }
     history
 }
 
 /// A string for each key; it starts empty.
-struct Strings;
+struct StringKvModel;
 
 enum StringInput {
     Get(String),
@@ -113,7 +113,7 @@ enum StringInput {
     Append(String, String),
 }
 
-impl Model for Strings {
+impl Model for StringKvModel {
     type State = String;
     type Input = StringInput;
     type Output = String;
@@ -142,7 +142,7 @@ impl Model for Strings {
 }
 
 /// The value of a field of an EDN map in the one form that the logs have.
-fn field<'a>(line: &'a str, name: &str) -> &'a str {
+fn edn_field<'a>(line: &'a str, name: &str) -> &'a str {
     let (_, rest) = line.split_once(name).expect("a field");
     match rest.strip_prefix('"') {
         Some(quoted) => quoted.split_once('"').expect("a closing quote").0,
@@ -150,48 +150,48 @@ fn field<'a>(line: &'a str, name: &str) -> &'a str {
     }
 }
 
-fn strings(text: &str) -> Vec<Operation<StringInput, String>> {
+fn parse_kv_log(text: &str) -> Vec<Operation<StringInput, String>> {
     let mut history: Vec<Operation<StringInput, String>> = Vec::new();
     let mut open: BTreeMap<&str, usize> = BTreeMap::new();
     for (time, line) in (0u64..).zip(text.lines()) {
-        let process = field(line, ":process ");
-        let value = field(line, ":value ").to_owned();
-        if field(line, ":type ") == ":ok" {
+        let process = edn_field(line, ":process ");
+        let value = edn_field(line, ":value ").to_owned();
+        if edn_field(line, ":type ") == ":ok" {
             let operation = &mut history[open.remove(process).expect("an open operation")];
-            operation.done = Some((value, time));
+            operation.response = Some((value, time));
             continue;
         }
-        let key = field(line, ":key ").to_owned();
-        let input = match field(line, ":f ") {
+        let key = edn_field(line, ":key ").to_owned();
+        let input = match edn_field(line, ":f ") {
             ":get" => StringInput::Get(key),
             ":put" => StringInput::Put(key, value),
             ":append" => StringInput::Append(key, value),
             other => panic!("{other}"),
         };
         open.insert(process, history.len());
-        history.push(Operation { input, call: time, done: None });
+        history.push(Operation { input, call: time, response: None });
     }
     history
 }
 
 #[test]
 fn the_verdicts_on_all_porcupine_histories_are_the_same() {
-    let Some(verdicts) = table("porcupine/verdicts.json") else { return };
+    let Some(verdicts) = load_table("porcupine/verdicts.json") else { return };
     let verdicts: Vec<Value> = serde_json::from_str(&verdicts).expect("JSON");
     // For each model: histories, linearizable, operations.
     let mut counts: BTreeMap<String, (u32, u32, usize)> = BTreeMap::new();
     for case in &verdicts {
         let file = case["file"].as_str().expect("a file");
         let model = case["model"].as_str().expect("a model");
-        let text = table(&format!("porcupine/{file}")).expect("the file of a verdict");
+        let text = load_table(&format!("porcupine/{file}")).expect("the file of a verdict");
         let (verdict, operations) = match model {
             "cas-register" => {
-                let history = jepsen(&text);
+                let history = parse_jepsen_log(&text);
                 (check(&CasRegister, &history, STEPS_MAX), history.len())
             }
             "kv-append" => {
-                let history = strings(&text);
-                (check(&Strings, &history, STEPS_MAX), history.len())
+                let history = parse_kv_log(&text);
+                (check(&StringKvModel, &history, STEPS_MAX), history.len())
             }
             other => panic!("unknown model {other}"),
         };

@@ -7,20 +7,20 @@ use crate::Step;
 
 /// A request about drills.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum DrillAsk {
+pub enum DrillQuery {
     /// That drill with the values of that seed.
     Named { id: String, seed: u64, profile: String },
     /// The one to do next.
-    Next { wish: DrillWish, seed: u64 },
+    Next { wish: DrillPreferences, seed: u64 },
     /// Only the list of drills to repeat.
-    Repeat { wish: DrillWish },
+    Repeat { wish: DrillPreferences },
     /// The one to do next among the drills of a topic.
-    NextOfTopic { wish: DrillWish, seed: u64, topic: String },
+    NextOfTopic { wish: DrillPreferences, seed: u64, topic: String },
 }
 
 /// The learner's preferences and past results.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DrillWish {
+pub struct DrillPreferences {
     /// 2 or 3; 0 for both.
     pub api: u8,
     /// The session's profile.
@@ -46,7 +46,7 @@ pub enum DrillOutcome {
     Failed,
 }
 
-/// The reply to a [`DrillAsk`].
+/// The reply to a [`DrillQuery`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrillReply {
     /// None where none was asked for.

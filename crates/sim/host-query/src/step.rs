@@ -3,7 +3,7 @@
 //!
 //! Checks are expressions in the language of crate `judge`. This module only carries them as text.
 
-use key_query::Looked;
+use key_query::KeyReply;
 use primitives::{Micros, Role, Status};
 use serde::{Deserialize, Serialize};
 
@@ -40,9 +40,9 @@ pub enum Value {
 
 /// The state that checks can use, apart from the host's files.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Situation {
+pub struct CheckContext {
     /// The cluster data that the step's goals need. `None` while no member runs.
-    pub looked: Option<Looked>,
+    pub looked: Option<KeyReply>,
     pub time_us: Micros,
     /// Wall clock at virtual time zero, microseconds since 1970.
     pub epoch_us: u64,
@@ -57,12 +57,12 @@ pub struct Situation {
     pub results: Vec<CommandResult>,
     pub saved: Vec<(String, Value)>,
     /// Terms evaluated on other machines.
-    pub elsewhere: Vec<Elsewhere>,
+    pub elsewhere: Vec<RemoteTerm>,
 }
 
 /// A term about another machine than the console's, and its value there.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Elsewhere {
+pub struct RemoteTerm {
     pub machine: String,
     /// As the judge of that machine reads it.
     pub term: String,
@@ -102,7 +102,7 @@ pub struct CommandResult {
 
 /// The result of evaluating a step.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Judged {
+pub struct StepEvaluation {
     /// In the order of the step's goals.
     pub goals: Vec<GoalView>,
     /// The saved expressions' current values. Only the values from the step's start are used.
@@ -117,7 +117,7 @@ pub struct GoalView {
     pub reason: String,
 }
 
-impl Judged {
+impl StepEvaluation {
     /// Whether there is at least one goal and all are met.
     pub fn passes(&self) -> bool {
         !self.goals.is_empty() && self.goals.iter().all(|goal| goal.met)

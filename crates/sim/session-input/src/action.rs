@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// Actions on one member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Kind {
+pub enum ProcessAction {
     /// SIGTERM: a leader hands over first.
     Stop,
     /// SIGKILL: unsynced bytes are lost.
@@ -24,20 +24,27 @@ pub enum Kind {
     Trap,
 }
 
-impl Kind {
-    pub const ALL: [Kind; 7] =
-        [Kind::Stop, Kind::Kill, Kind::Start, Kind::Pause, Kind::Resume, Kind::Wipe, Kind::Trap];
+impl ProcessAction {
+    pub const ALL: [ProcessAction; 7] = [
+        ProcessAction::Stop,
+        ProcessAction::Kill,
+        ProcessAction::Start,
+        ProcessAction::Pause,
+        ProcessAction::Resume,
+        ProcessAction::Wipe,
+        ProcessAction::Trap,
+    ];
 
     /// The word of the `lab` command and of the page API.
     pub fn as_str(self) -> &'static str {
         match self {
-            Kind::Stop => "stop",
-            Kind::Kill => "kill",
-            Kind::Start => "start",
-            Kind::Pause => "pause",
-            Kind::Resume => "resume",
-            Kind::Wipe => "wipe",
-            Kind::Trap => "trap",
+            ProcessAction::Stop => "stop",
+            ProcessAction::Kill => "kill",
+            ProcessAction::Start => "start",
+            ProcessAction::Pause => "pause",
+            ProcessAction::Resume => "resume",
+            ProcessAction::Wipe => "wipe",
+            ProcessAction::Trap => "trap",
         }
     }
 }
@@ -57,7 +64,7 @@ pub enum DiskFault {
 }
 
 impl DiskFault {
-    fn as_words(self) -> String {
+    fn command_args(self) -> String {
         match self {
             DiskFault::Slow { latency_ms } => format!("slow {latency_ms}ms"),
             DiskFault::Full { room_bytes: 0 } => "full".into(),
@@ -93,7 +100,7 @@ pub const SPEED_PPM_MAX: u64 = 1_000_000_000;
 /// How far one step goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum StepWhat {
+pub enum StepTarget {
     /// The next event of any actor.
     Event,
     /// The next message that arrives at a member.
@@ -108,7 +115,7 @@ pub enum StepWhat {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Action {
     Member {
-        kind: Kind,
+        kind: ProcessAction,
         member: String,
     },
     /// A network partition between the groups. Members that are not named reach all others.
@@ -150,7 +157,7 @@ pub enum Action {
         value: Speed,
     },
     Step {
-        what: StepWhat,
+        what: StepTarget,
     },
     /// Replies once that member (or client URL) answers /health.
     Wait {
@@ -183,7 +190,7 @@ impl Action {
                 format!("lab cut '{}>{}'", from.join(","), to.join(","))
             }
             Action::Heal => "lab heal".into(),
-            Action::Disk { member, fault } => format!("lab disk {member} {}", fault.as_words()),
+            Action::Disk { member, fault } => format!("lab disk {member} {}", fault.command_args()),
             Action::Upgrade { member, release } => format!("lab upgrade {member} {release}"),
             Action::Clock { machine, by_s } => format!("lab clock {machine} {by_s:+}s"),
             Action::Lose { machine } => format!("lab lose {machine}"),
@@ -192,16 +199,16 @@ impl Action {
             Action::Play => "lab play".into(),
             Action::Hold => "lab hold".into(),
             Action::Run { until_ms } => format!("lab run {until_ms}ms"),
-            Action::Speed { value: Speed::Ppm(ppm) } => format!("lab speed {}", ppm_text(*ppm)),
+            Action::Speed { value: Speed::Ppm(ppm) } => format!("lab speed {}", format_ppm(*ppm)),
             Action::Speed { value: Speed::Max } => "lab speed max".into(),
             Action::Speed { value: Speed::Auto } => "lab speed auto".into(),
             Action::Step { what } => format!(
                 "lab step {}",
                 match what {
-                    StepWhat::Event => "event",
-                    StepWhat::Message => "message",
-                    StepWhat::Commit => "commit",
-                    StepWhat::Role => "role",
+                    StepTarget::Event => "event",
+                    StepTarget::Message => "message",
+                    StepTarget::Commit => "commit",
+                    StepTarget::Role => "role",
                 }
             ),
             Action::Wait { target } => format!("lab wait {target}"),
@@ -225,7 +232,7 @@ impl Action {
 }
 
 /// The shortest exact decimal: `0.05` for 50_000 ppm.
-fn ppm_text(ppm: u64) -> String {
+fn format_ppm(ppm: u64) -> String {
     let (whole, rest) = (ppm / 1_000_000, ppm % 1_000_000);
     if rest == 0 {
         return whole.to_string();

@@ -9,9 +9,11 @@ mod log;
 mod options;
 mod parse;
 
-pub use action::{Action, DiskFault, Kind, SPEED_PPM_MAX, SPEED_PPM_MIN, Speed, StepWhat};
-pub use log::{LineResult, Log, Moment, Recorded, What};
+pub use action::{
+    Action, DiskFault, ProcessAction, SPEED_PPM_MAX, SPEED_PPM_MIN, Speed, StepTarget,
+};
+pub use log::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 pub use options::{
-    MEMBERS_MAX, MachineOptions, PROFILE_OF_TODAY, PROFILES, PROFILES_COMPARED, SessionOptions,
+    MEMBERS_MAX, MachineOptions, PROFILES, PROFILES_COMPARED, RECOMMENDED_PROFILE, SessionOptions,
 };
 pub use parse::{USAGE as LAB_USAGE, parse_lab_words};

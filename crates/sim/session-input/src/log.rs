@@ -10,16 +10,16 @@ use crate::{Action, SessionOptions};
 
 /// Everything that determines a run up to `end_us`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Log {
+pub struct SessionLog {
     pub options: SessionOptions,
     /// In the order in which they were applied.
-    pub inputs: Vec<Recorded>,
+    pub inputs: Vec<RecordedInput>,
     /// The results of the finished command lines, by index in `inputs`.
     pub results: BTreeMap<u32, LineResult>,
     pub end_us: Micros,
 }
 
-impl Log {
+impl SessionLog {
     /// The newest moment, after all inputs.
     pub fn end(&self) -> Moment {
         Moment { time_us: self.end_us, inputs: self.inputs.len() as u32 }
@@ -43,11 +43,11 @@ impl Log {
 
     /// The part of the log up to `moment`.
     #[must_use]
-    pub fn until(&self, moment: Moment) -> Log {
+    pub fn until(&self, moment: Moment) -> SessionLog {
         let has_ended = |(index, result): &(&u32, &LineResult)| {
             **index < moment.inputs && result.ended_us <= moment.time_us
         };
-        Log {
+        SessionLog {
             options: self.options.clone(),
             inputs: self.inputs.iter().take(moment.inputs as usize).cloned().collect(),
             results: self.results.iter().filter(has_ended).map(|(i, r)| (*i, *r)).collect(),
@@ -73,14 +73,14 @@ pub struct Moment {
 
 /// A user input and the virtual time at which it was applied.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Recorded {
+pub struct RecordedInput {
     pub time_us: Micros,
-    pub what: What,
+    pub what: SessionInput,
 }
 
 /// User inputs. Actions on time are excluded, because no actor can observe them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum What {
+pub enum SessionInput {
     Act(Action),
     Exec {
         host: String,
@@ -126,13 +126,15 @@ pub enum What {
     StepPassed,
 }
 
-impl What {
+impl SessionInput {
     /// The equivalent command line, for inputs that have one.
     pub fn command(&self) -> Option<String> {
         match self {
-            What::Act(action) => Some(action.as_command()),
-            What::Exec { line, .. } | What::HiddenExec { line, .. } => Some(line.clone()),
-            What::Opening { script } => Some(script.clone()),
+            SessionInput::Act(action) => Some(action.as_command()),
+            SessionInput::Exec { line, .. } | SessionInput::HiddenExec { line, .. } => {
+                Some(line.clone())
+            }
+            SessionInput::Opening { script } => Some(script.clone()),
             _ => None,
         }
     }
@@ -140,15 +142,17 @@ impl What {
     /// The terminal that receives the input, if it goes to one.
     pub fn host(&self) -> Option<&str> {
         match self {
-            What::Exec { host, .. }
-            | What::Interrupt { host }
-            | What::EndOfInput { host }
-            | What::Edited { host, .. }
-            | What::Editor { host, .. }
-            | What::HiddenExec { host, .. }
-            | What::Upload { host, .. } => Some(host),
-            What::Opening { .. } => Some("client"),
-            What::Act(_) | What::StepBegins { .. } | What::StepPassed => None,
+            SessionInput::Exec { host, .. }
+            | SessionInput::Interrupt { host }
+            | SessionInput::EndOfInput { host }
+            | SessionInput::Edited { host, .. }
+            | SessionInput::Editor { host, .. }
+            | SessionInput::HiddenExec { host, .. }
+            | SessionInput::Upload { host, .. } => Some(host),
+            SessionInput::Opening { .. } => Some("client"),
+            SessionInput::Act(_) | SessionInput::StepBegins { .. } | SessionInput::StepPassed => {
+                None
+            }
         }
     }
 }
@@ -166,26 +170,26 @@ pub struct LineResult {
 mod tests {
     use super::*;
 
-    fn log() -> Log {
-        let heal = |time_us| Recorded { time_us, what: What::Act(Action::Heal) };
+    fn sample_log() -> SessionLog {
+        let heal = |time_us| RecordedInput { time_us, what: SessionInput::Act(Action::Heal) };
         let result = |ended_us| LineResult { ended_us, ..LineResult::default() };
-        Log {
+        SessionLog {
             inputs: vec![heal(10), heal(20), heal(20), heal(30)],
             results: [(0, result(15)), (1, result(28))].into(),
             end_us: 30,
-            ..Log::default()
+            ..SessionLog::default()
         }
     }
 
     #[test]
     fn a_time_means_before_its_inputs_except_at_the_end() {
-        let inputs = [0, 10, 20, 21, 30, 99].map(|time_us| log().moment_at(time_us).inputs);
+        let inputs = [0, 10, 20, 21, 30, 99].map(|time_us| sample_log().moment_at(time_us).inputs);
         assert_eq!(inputs, [0, 0, 1, 3, 4, 4]);
     }
 
     #[test]
     fn a_prefix_has_no_results_of_lines_that_are_still_running() {
-        let prefix = log().until(log().moment_at(25));
+        let prefix = sample_log().until(sample_log().moment_at(25));
         assert_eq!((prefix.inputs.len(), prefix.end_us), (3, 25));
         assert_eq!(prefix.results.keys().collect::<Vec<_>>(), [&0]);
     }

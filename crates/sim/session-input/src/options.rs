@@ -38,7 +38,7 @@ pub const PROFILES: [&str; 5] = ["3.3", "3.4", "3.5", "3.6", "3.7"];
 pub const PROFILES_COMPARED: [&str; 4] = ["3.4", "3.5", "3.6", "3.7"];
 
 /// The release that most clusters run or soon will, offered by default.
-pub const PROFILE_OF_TODAY: &str = "3.7";
+pub const RECOMMENDED_PROFILE: &str = "3.7";
 
 /// Most members that a session can start with.
 pub const MEMBERS_MAX: u32 = 7;

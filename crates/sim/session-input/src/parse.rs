@@ -1,6 +1,8 @@
 //! Reads the words of a `lab` command back into an [`Action`].
 
-use crate::action::{Action, DiskFault, Kind, SPEED_PPM_MAX, SPEED_PPM_MIN, Speed, StepWhat};
+use crate::action::{
+    Action, DiskFault, ProcessAction, SPEED_PPM_MAX, SPEED_PPM_MIN, Speed, StepTarget,
+};
 
 /// The usage text that `lab help` and a bare `lab` print.
 pub const USAGE: &str = "\
@@ -29,16 +31,18 @@ pub fn parse_lab_words(words: &[String]) -> Result<Action, String> {
     let [verb, rest @ ..] = words else {
         return Err("no command given; see 'lab help'".into());
     };
-    if let Some(kind) = Kind::ALL.into_iter().find(|k| k.as_str() == verb) {
-        return Ok(Action::Member { kind, member: one(verb, rest, "a member")? });
+    if let Some(kind) = ProcessAction::ALL.into_iter().find(|k| k.as_str() == verb) {
+        return Ok(Action::Member { kind, member: expect_one_argument(verb, rest, "a member")? });
     }
     match verb.as_str() {
-        "cut" | "partition" => cut(&one(verb, rest, "a partition such as 'm1|m2,m3'")?),
-        "heal" => none(verb, rest, Action::Heal),
-        "disk" => disk(rest),
-        "corrupt" => Ok(Action::Corrupt { member: one(verb, rest, "a member")? }),
-        "clock" => clock(rest),
-        "lose" => Ok(Action::Lose { machine: one(verb, rest, "a machine")? }),
+        "cut" | "partition" => {
+            parse_partition(&expect_one_argument(verb, rest, "a partition such as 'm1|m2,m3'")?)
+        }
+        "heal" => expect_no_arguments(verb, rest, Action::Heal),
+        "disk" => parse_disk(rest),
+        "corrupt" => Ok(Action::Corrupt { member: expect_one_argument(verb, rest, "a member")? }),
+        "clock" => parse_clock(rest),
+        "lose" => Ok(Action::Lose { machine: expect_one_argument(verb, rest, "a machine")? }),
         "upgrade" => match rest {
             [member, release] => {
                 Ok(Action::Upgrade { member: member.clone(), release: release.clone() })
@@ -46,30 +50,33 @@ pub fn parse_lab_words(words: &[String]) -> Result<Action, String> {
             _ => Err("upgrade needs a member and a release such as 3.7".into()),
         },
         "reseed" => {
-            let seed = one(verb, rest, "a number")?;
+            let seed = expect_one_argument(verb, rest, "a number")?;
             let seed = seed.parse().map_err(|_| format!("'{seed}' is not a whole number"))?;
             Ok(Action::Reseed { seed })
         }
-        "play" => none(verb, rest, Action::Play),
-        "hold" => none(verb, rest, Action::Hold),
-        "settle" => none(verb, rest, Action::Settle),
-        "status" => none(verb, rest, Action::Status),
-        "wait" => Ok(Action::Wait { target: one(verb, rest, "a member or URL")? }),
-        "speed" => Ok(Action::Speed { value: speed(&one(verb, rest, "a number, max or auto")?)? }),
-        "run" => {
-            Ok(Action::Run { until_ms: until_ms(&one(verb, rest, "a time such as 2500ms")?)? })
-        }
-        "step" => Ok(Action::Step { what: step(rest)? }),
+        "play" => expect_no_arguments(verb, rest, Action::Play),
+        "hold" => expect_no_arguments(verb, rest, Action::Hold),
+        "settle" => expect_no_arguments(verb, rest, Action::Settle),
+        "status" => expect_no_arguments(verb, rest, Action::Status),
+        "wait" => Ok(Action::Wait { target: expect_one_argument(verb, rest, "a member or URL")? }),
+        "speed" => Ok(Action::Speed {
+            value: parse_speed(&expect_one_argument(verb, rest, "a number, max or auto")?)?,
+        }),
+        "run" => Ok(Action::Run {
+            until_ms: parse_until_ms(&expect_one_argument(verb, rest, "a time such as 2500ms")?)?,
+        }),
+        "step" => Ok(Action::Step { what: parse_step(rest)? }),
         _ => Err(format!("unknown command '{verb}'; see 'lab help'")),
     }
 }
 
-fn disk(rest: &[String]) -> Result<Action, String> {
+fn parse_disk(rest: &[String]) -> Result<Action, String> {
     let words: Vec<&str> = rest.iter().map(String::as_str).collect();
     let number = |text: &str| text.parse().map_err(|_| format!("'{text}' is not a number"));
     let (member, fault) = match words[..] {
         [member, "slow", time] => {
-            let latency_ms = u32::try_from(until_ms(time)?).map_err(|_| "that is too slow")?;
+            let latency_ms =
+                u32::try_from(parse_until_ms(time)?).map_err(|_| "that is too slow")?;
             (member, DiskFault::Slow { latency_ms })
         }
         [member, "full"] => (member, DiskFault::Full { room_bytes: 0 }),
@@ -82,7 +89,7 @@ fn disk(rest: &[String]) -> Result<Action, String> {
     Ok(Action::Disk { member: member.to_string(), fault })
 }
 
-fn clock(rest: &[String]) -> Result<Action, String> {
+fn parse_clock(rest: &[String]) -> Result<Action, String> {
     let [machine, by] = rest else {
         return Err("clock needs a machine and a time such as +400d or -1h".into());
     };
@@ -109,7 +116,7 @@ fn clock(rest: &[String]) -> Result<Action, String> {
 /// How far a clock can be moved at once.
 const CLOCK_MAX_S: i64 = 365_000 * 86_400;
 
-fn one(verb: &str, rest: &[String], what: &str) -> Result<String, String> {
+fn expect_one_argument(verb: &str, rest: &[String], what: &str) -> Result<String, String> {
     match rest {
         [word] if !word.is_empty() => Ok(word.clone()),
         [_, _, ..] => Err(format!("{verb} takes one argument, {what}")),
@@ -117,11 +124,11 @@ fn one(verb: &str, rest: &[String], what: &str) -> Result<String, String> {
     }
 }
 
-fn none(verb: &str, rest: &[String], action: Action) -> Result<Action, String> {
+fn expect_no_arguments(verb: &str, rest: &[String], action: Action) -> Result<Action, String> {
     if rest.is_empty() { Ok(action) } else { Err(format!("{verb} takes no argument")) }
 }
 
-fn names(text: &str) -> Result<Vec<String>, String> {
+fn parse_names(text: &str) -> Result<Vec<String>, String> {
     let names: Vec<String> = text.split(',').map(|n| n.trim().to_string()).collect();
     if names.iter().any(String::is_empty) {
         return Err(format!("empty name in '{text}'"));
@@ -129,11 +136,11 @@ fn names(text: &str) -> Result<Vec<String>, String> {
     Ok(names)
 }
 
-fn cut(text: &str) -> Result<Action, String> {
+fn parse_partition(text: &str) -> Result<Action, String> {
     if let Some((from, to)) = text.split_once('>') {
-        return Ok(Action::CutOneWay { from: names(from)?, to: names(to)? });
+        return Ok(Action::CutOneWay { from: parse_names(from)?, to: parse_names(to)? });
     }
-    let groups: Vec<Vec<String>> = text.split('|').map(names).collect::<Result<_, _>>()?;
+    let groups: Vec<Vec<String>> = text.split('|').map(parse_names).collect::<Result<_, _>>()?;
     if groups.len() < 2 {
         return Err(format!("'{text}' names one side only; write 'm1|m2,m3' or 'm1>m2'"));
     }
@@ -141,7 +148,7 @@ fn cut(text: &str) -> Result<Action, String> {
 }
 
 /// Reads `0.05`, `1`, `20x`, `1/20`, `max` or `auto`, without floating point.
-fn speed(text: &str) -> Result<Speed, String> {
+fn parse_speed(text: &str) -> Result<Speed, String> {
     let bad = || format!("'{text}' is not a speed between 0.001 and 1000, max or auto");
     match text {
         "max" => return Ok(Speed::Max),
@@ -165,7 +172,7 @@ fn speed(text: &str) -> Result<Speed, String> {
     if (SPEED_PPM_MIN..=SPEED_PPM_MAX).contains(&ppm) { Ok(Speed::Ppm(ppm)) } else { Err(bad()) }
 }
 
-fn until_ms(text: &str) -> Result<u64, String> {
+fn parse_until_ms(text: &str) -> Result<u64, String> {
     let bad = || format!("'{text}' is not a time such as 2500ms or 10s");
     let (digits, unit) =
         text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
@@ -178,14 +185,14 @@ fn until_ms(text: &str) -> Result<u64, String> {
     }
 }
 
-fn step(rest: &[String]) -> Result<StepWhat, String> {
+fn parse_step(rest: &[String]) -> Result<StepTarget, String> {
     match rest {
-        [] => Ok(StepWhat::Event),
+        [] => Ok(StepTarget::Event),
         [word] => match word.as_str() {
-            "event" => Ok(StepWhat::Event),
-            "message" => Ok(StepWhat::Message),
-            "commit" => Ok(StepWhat::Commit),
-            "role" | "election" => Ok(StepWhat::Role),
+            "event" => Ok(StepTarget::Event),
+            "message" => Ok(StepTarget::Message),
+            "commit" => Ok(StepTarget::Commit),
+            "role" | "election" => Ok(StepTarget::Role),
             _ => Err(format!("unknown step '{word}': event, message, commit or role")),
         },
         _ => Err("step takes one argument".into()),
@@ -237,10 +244,10 @@ mod tests {
         ] {
             actions.push(Action::Disk { member: "m2".into(), fault });
         }
-        for kind in Kind::ALL {
+        for kind in ProcessAction::ALL {
             actions.push(Action::Member { kind, member: "m2".into() });
         }
-        for what in [StepWhat::Event, StepWhat::Message, StepWhat::Commit, StepWhat::Role] {
+        for what in [StepTarget::Event, StepTarget::Message, StepTarget::Commit, StepTarget::Role] {
             actions.push(Action::Step { what });
         }
         for action in actions {

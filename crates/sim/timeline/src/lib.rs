@@ -19,5 +19,5 @@ pub enum Query {
     Sequence(sequence::Query),
     /// Answered by the members, not by the world.
     History(mvcc_report::Query),
-    Metrics(metrics::Range),
+    Metrics(metrics::TimeRange),
 }

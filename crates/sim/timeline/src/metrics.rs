@@ -7,15 +7,16 @@ pub const CHART_WINDOW_S: u64 = 10;
 
 /// How far back the charts reach. As a query, it is answered with [`Metrics`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Range {
+pub enum TimeRange {
     #[default]
     FiveMinutes,
     HalfHour,
     FourHours,
 }
 
-impl Range {
-    pub const ALL: [Range; 3] = [Range::FiveMinutes, Range::HalfHour, Range::FourHours];
+impl TimeRange {
+    pub const ALL: [TimeRange; 3] =
+        [TimeRange::FiveMinutes, TimeRange::HalfHour, TimeRange::FourHours];
 
     pub fn seconds(self) -> u64 {
         [300, 1_800, 14_400][self as usize]
@@ -31,18 +32,18 @@ impl Range {
 pub struct Metrics {
     /// The second of the newest scrape.
     pub end_s: u64,
-    pub range: Range,
+    pub range: TimeRange,
     /// In order of first appearance.
     pub members: Vec<Series>,
     /// The pending and firing alerts.
     pub alerts: Vec<Alert>,
-    /// Whether a member exports `grpc_server_handling_seconds`, the input of [`Rule::SlowRequests`].
+    /// Whether a member exports `grpc_server_handling_seconds`, the input of [`AlertRule::SlowRequests`].
     pub has_handling_times: bool,
 }
 
 impl Metrics {
     /// The last second that a sample covers, given the number of newer samples in its series.
-    pub fn second_of(&self, newer: usize) -> u64 {
+    pub fn sample_end_s(&self, newer: usize) -> u64 {
         let step_s = self.range.step_s();
         let step = (self.end_s / step_s).saturating_sub(newer as u64);
         self.end_s.min((step + 1) * step_s - 1)
@@ -97,7 +98,7 @@ pub struct Point {
 
 /// An alerting rule of etcd's `contrib/mixin`, in its order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Rule {
+pub enum AlertRule {
     MembersDown,
     InsufficientMembers,
     NoLeader,
@@ -115,9 +116,9 @@ pub enum Rule {
     Fragmentation,
 }
 
-/// The parameters of a [`Rule`].
+/// The parameters of a [`AlertRule`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Definition {
+pub struct RuleDefinition {
     pub name: &'static str,
     pub is_critical: bool,
     /// In the unit of [`Alert::value`].
@@ -128,57 +129,62 @@ pub struct Definition {
     pub for_s: u64,
 }
 
-impl Rule {
-    pub const ALL: [Rule; 15] = [
-        Rule::MembersDown,
-        Rule::InsufficientMembers,
-        Rule::NoLeader,
-        Rule::LeaderChanges,
-        Rule::FailedRequests,
-        Rule::FailedRequestsCritical,
-        Rule::SlowRequests,
-        Rule::SlowPeers,
-        Rule::FailedProposals,
-        Rule::SlowFsync,
-        Rule::SlowFsyncCritical,
-        Rule::SlowCommits,
-        Rule::QuotaLowSpace,
-        Rule::DatabaseGrowth,
-        Rule::Fragmentation,
+impl AlertRule {
+    pub const ALL: [AlertRule; 15] = [
+        AlertRule::MembersDown,
+        AlertRule::InsufficientMembers,
+        AlertRule::NoLeader,
+        AlertRule::LeaderChanges,
+        AlertRule::FailedRequests,
+        AlertRule::FailedRequestsCritical,
+        AlertRule::SlowRequests,
+        AlertRule::SlowPeers,
+        AlertRule::FailedProposals,
+        AlertRule::SlowFsync,
+        AlertRule::SlowFsyncCritical,
+        AlertRule::SlowCommits,
+        AlertRule::QuotaLowSpace,
+        AlertRule::DatabaseGrowth,
+        AlertRule::Fragmentation,
     ];
 
-    pub fn definition(self) -> Definition {
+    pub fn definition(self) -> RuleDefinition {
         let (name, is_critical, threshold, window_minutes, for_minutes) = match self {
-            Rule::MembersDown => ("etcdMembersDown", false, 0, 2, 20),
-            Rule::InsufficientMembers => ("etcdInsufficientMembers", true, 0, 0, 3),
-            Rule::NoLeader => ("etcdNoLeader", true, 0, 0, 1),
-            Rule::LeaderChanges => ("etcdHighNumberOfLeaderChanges", false, 4, 15, 5),
-            Rule::FailedRequests => ("etcdHighNumberOfFailedGRPCRequests", false, 1, 5, 10),
-            Rule::FailedRequestsCritical => ("etcdHighNumberOfFailedGRPCRequests", true, 5, 5, 5),
-            Rule::SlowRequests => ("etcdGRPCRequestsSlow", true, 150_000, 5, 10),
-            Rule::SlowPeers => ("etcdMemberCommunicationSlow", false, 150_000, 5, 10),
-            Rule::FailedProposals => ("etcdHighNumberOfFailedProposals", false, 5, 15, 15),
-            Rule::SlowFsync => ("etcdHighFsyncDurations", false, 500_000, 5, 10),
-            Rule::SlowFsyncCritical => ("etcdHighFsyncDurations", true, 1_000_000, 5, 10),
-            Rule::SlowCommits => ("etcdHighCommitDurations", false, 250_000, 5, 10),
-            Rule::QuotaLowSpace => ("etcdDatabaseQuotaLowSpace", true, 95, 5, 10),
-            Rule::DatabaseGrowth => ("etcdExcessiveDatabaseGrowth", false, 0, 240, 10),
-            Rule::Fragmentation => ("etcdDatabaseHighFragmentationRatio", false, 50, 0, 10),
+            AlertRule::MembersDown => ("etcdMembersDown", false, 0, 2, 20),
+            AlertRule::InsufficientMembers => ("etcdInsufficientMembers", true, 0, 0, 3),
+            AlertRule::NoLeader => ("etcdNoLeader", true, 0, 0, 1),
+            AlertRule::LeaderChanges => ("etcdHighNumberOfLeaderChanges", false, 4, 15, 5),
+            AlertRule::FailedRequests => ("etcdHighNumberOfFailedGRPCRequests", false, 1, 5, 10),
+            AlertRule::FailedRequestsCritical => {
+                ("etcdHighNumberOfFailedGRPCRequests", true, 5, 5, 5)
+            }
+            AlertRule::SlowRequests => ("etcdGRPCRequestsSlow", true, 150_000, 5, 10),
+            AlertRule::SlowPeers => ("etcdMemberCommunicationSlow", false, 150_000, 5, 10),
+            AlertRule::FailedProposals => ("etcdHighNumberOfFailedProposals", false, 5, 15, 15),
+            AlertRule::SlowFsync => ("etcdHighFsyncDurations", false, 500_000, 5, 10),
+            AlertRule::SlowFsyncCritical => ("etcdHighFsyncDurations", true, 1_000_000, 5, 10),
+            AlertRule::SlowCommits => ("etcdHighCommitDurations", false, 250_000, 5, 10),
+            AlertRule::QuotaLowSpace => ("etcdDatabaseQuotaLowSpace", true, 95, 5, 10),
+            AlertRule::DatabaseGrowth => ("etcdExcessiveDatabaseGrowth", false, 0, 240, 10),
+            AlertRule::Fragmentation => ("etcdDatabaseHighFragmentationRatio", false, 50, 0, 10),
         };
         let (window_s, for_s) = (window_minutes * 60, for_minutes * 60);
-        Definition { name, is_critical, threshold, window_s, for_s }
+        RuleDefinition { name, is_critical, threshold, window_s, for_s }
     }
 
     /// Whether it has one alert for the whole cluster, instead of one for each member.
-    pub fn is_about_cluster(self) -> bool {
-        matches!(self, Rule::MembersDown | Rule::InsufficientMembers | Rule::LeaderChanges)
+    pub fn is_cluster_wide(self) -> bool {
+        matches!(
+            self,
+            AlertRule::MembersDown | AlertRule::InsufficientMembers | AlertRule::LeaderChanges
+        )
     }
 }
 
 /// An alert whose condition holds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Alert {
-    pub rule: Rule,
+    pub rule: AlertRule,
     /// Its member. For a rule about the cluster, the members that are down, if it counts them.
     pub members: Vec<String>,
     /// The gRPC method or the peer, for rules that have an alert for each.

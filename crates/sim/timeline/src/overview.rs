@@ -2,7 +2,7 @@
 
 use primitives::Micros;
 use serde::{Deserialize, Serialize};
-use session_input::StepWhat;
+use session_input::StepTarget;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Query {
@@ -10,20 +10,20 @@ pub enum Query {
     All,
     /// Answered with an `Option<Micros>`: the last time before the present at which a forward step
     /// of this kind would have ended.
-    PreviousStep(StepWhat),
+    PreviousStep(StepTarget),
 }
 
 /// A run up to the present, oldest first. A very eventful run loses its oldest entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Overview {
     /// With several clusters, those of the first member's cluster.
-    pub spans: Vec<Span>,
+    pub spans: Vec<LeaderSpan>,
     pub marks: Vec<Mark>,
 }
 
 /// A period with one leader or none. It lasts until the next span begins.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Span {
+pub struct LeaderSpan {
     pub from_us: Micros,
     /// Empty while there is no leader.
     pub leader: String,

@@ -29,7 +29,7 @@ pub struct Sequence {
     /// In order of sending. The last ones may arrive after `end_us`.
     pub messages: Vec<Message>,
     /// In order of time, beginning with each member's last change before `start_us`.
-    pub changes: Vec<Change>,
+    pub changes: Vec<StateChange>,
     /// In order of time, beginning with the last one before `start_us`.
     pub partitions: Vec<Partition>,
 }
@@ -67,15 +67,15 @@ pub struct Message {
 
 /// A member's state from this time on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Change {
+pub struct StateChange {
     pub time_us: Micros,
     pub lane: u16,
-    pub process: Process,
+    pub process: ProcessState,
     pub role: Role,
     pub term: u64,
 }
 
-impl Change {
+impl StateChange {
     /// Whether the member considers itself the leader.
     pub fn is_leader(&self) -> bool {
         self.process.is_alive() && self.role == Role::Leader
@@ -84,7 +84,7 @@ impl Change {
 
 /// The state of a member's process, or the way in which it ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Process {
+pub enum ProcessState {
     #[default]
     Running,
     Paused,
@@ -94,9 +94,9 @@ pub enum Process {
     Removed,
 }
 
-impl Process {
+impl ProcessState {
     pub fn is_alive(self) -> bool {
-        matches!(self, Process::Running | Process::Paused)
+        matches!(self, ProcessState::Running | ProcessState::Paused)
     }
 }
 
@@ -110,19 +110,19 @@ pub struct Partition {
 
 impl Sequence {
     /// A member's state at a time. `None` before its first start, and for a client.
-    pub fn state_at(&self, lane: u16, time_us: Micros) -> Option<&Change> {
+    pub fn state_at(&self, lane: u16, time_us: Micros) -> Option<&StateChange> {
         let count = self.changes.partition_point(|change| change.time_us <= time_us);
         self.changes[..count].iter().rfind(|change| change.lane == lane)
     }
 
     /// The links that are blocked at a time.
-    pub fn blocked_at(&self, time_us: Micros) -> &[(u16, u16)] {
+    pub fn blocked_links_at(&self, time_us: Micros) -> &[(u16, u16)] {
         let partition = self.partitions.iter().rfind(|partition| partition.time_us <= time_us);
         partition.map_or(&[], |partition| &partition.blocked)
     }
 
     /// The state of the leader with the highest term at a time.
-    pub fn leader_at(&self, time_us: Micros) -> Option<&Change> {
+    pub fn leader_at(&self, time_us: Micros) -> Option<&StateChange> {
         let states = (0..self.lanes.len() as u16).filter_map(|lane| self.state_at(lane, time_us));
         states.filter(|state| state.is_leader()).max_by_key(|state| state.term)
     }

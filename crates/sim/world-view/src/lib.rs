@@ -80,7 +80,7 @@ pub const FLIGHT_LINGER_US: Micros = 20_000;
 pub const FLIGHT_LINGER_WALL_MS: u64 = 450;
 
 /// The exit reason of a member whose machine was destroyed.
-pub const LOST: &str = "lost with its machine";
+pub const MACHINE_LOST_REASON: &str = "lost with its machine";
 
 /// The state of one member. If it is not running, its last known values.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -135,7 +135,8 @@ impl MemberView {
     /// Whether the member can be started. One lost with its machine cannot, because the replacement
     /// machine has no etcd yet.
     pub fn can_start(&self) -> bool {
-        matches!(self.status, Status::Stopped | Status::Crashed) && self.reason != LOST
+        matches!(self.status, Status::Stopped | Status::Crashed)
+            && self.reason != MACHINE_LOST_REASON
     }
 }
 
@@ -162,12 +163,12 @@ pub struct LinkView {
     pub from: String,
     pub to: String,
     pub cut: bool,
-    pub lock: Lock,
+    pub lock: LinkTls,
 }
 
 /// The TLS state of a link between members.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Lock {
+pub enum LinkTls {
     #[default]
     None,
     Closed,

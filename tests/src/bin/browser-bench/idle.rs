@@ -2,35 +2,35 @@
 
 use std::time::{Duration, Instant};
 
-use etcd_lab_tests::browser::Lab;
+use etcd_lab_tests::browser::LabPage;
 
 use crate::usage::Usage;
-use crate::{browser, row};
+use crate::{print_row, start_browser};
 
 /// The time between the last input and the start of a measurement.
-const SETTLING: Duration = Duration::from_secs(20);
-const WATCHED: Duration = Duration::from_secs(15);
+const SETTLE_TIME: Duration = Duration::from_secs(20);
+const MEASURE_TIME: Duration = Duration::from_secs(15);
 
 /// A headless browser cannot hide a tab, so this withholds animation frames as a hidden tab does.
 /// A real browser also throttles timers, and uses less.
-const HIDE: &str = "window.requestAnimationFrame = () => 0";
+const HIDE_TAB_SCRIPT: &str = "window.requestAnimationFrame = () => 0";
 
 pub(crate) fn measure() {
     for (query, mode) in [("", "3 members"), ("?scene=kubeadm", "scene kubeadm")] {
-        let lab = browser(Lab::start_as_visitor);
+        let lab = start_browser(LabPage::start_as_visitor);
         lab.open(query);
-        std::thread::sleep(SETTLING);
-        row("untouched page", share(&lab), mode);
-        lab.eval(HIDE);
+        std::thread::sleep(SETTLE_TIME);
+        print_row("untouched page", measure_cpu_share(&lab), mode);
+        lab.eval(HIDE_TAB_SCRIPT);
         std::thread::sleep(Duration::from_secs(3));
-        row("hidden tab", share(&lab), mode);
+        print_row("hidden tab", measure_cpu_share(&lab), mode);
     }
 }
 
-fn share(lab: &Lab) -> String {
-    let (before, began) = (Usage::busy_s_of_browser(lab), Instant::now());
-    std::thread::sleep(WATCHED);
-    match before.zip(Usage::busy_s_of_browser(lab)) {
+fn measure_cpu_share(lab: &LabPage) -> String {
+    let (before, began) = (Usage::browser_cpu_s(lab), Instant::now());
+    std::thread::sleep(MEASURE_TIME);
+    match before.zip(Usage::browser_cpu_s(lab)) {
         Some((before, after)) => {
             format!("{:.1} % of a core", (after - before) / began.elapsed().as_secs_f64() * 100.0)
         }

@@ -6,12 +6,12 @@ mod kubernetes;
 mod seeking;
 mod usage;
 
-use etcd_lab_tests::browser::Lab;
+use etcd_lab_tests::browser::LabPage;
 use lab::LoadKind;
 use serde_json::Value;
 
 /// How often the page is opened, and how long a measurement runs.
-const OPENINGS: usize = 7;
+const PAGE_LOADS: usize = 7;
 const MEASURE_MS: u64 = 2000;
 /// Warm-up time before a load is measured, during which the browser optimises the hot code.
 const WARM_MS: u64 = 3000;
@@ -41,28 +41,28 @@ fn main() {
     if arguments == ["idle"] {
         return idle::measure();
     }
-    let lab = browser(Lab::start_in_motion);
+    let lab = start_browser(LabPage::start_animated);
     match arguments.as_slice() {
         [] => {
-            console(&lab);
-            picture(&lab);
-            openings(&lab);
-            barrier(&lab);
-            free_running(&lab);
-            loads(&lab, &LoadKind::table());
-            memory(&lab);
+            measure_console(&lab);
+            measure_diagram(&lab);
+            measure_page_loads(&lab);
+            measure_barrier(&lab);
+            measure_free_running(&lab);
+            measure_loads(&lab, &LoadKind::table());
+            measure_memory(&lab);
         }
-        [only] if only == "console" => console(&lab),
-        [only] if only == "picture" => picture(&lab),
-        [only] if only == "kubeadm" => kubernetes::start(&lab),
+        [only] if only == "console" => measure_console(&lab),
+        [only] if only == "picture" => measure_diagram(&lab),
+        [only] if only == "kubeadm" => kubernetes::measure_start(&lab),
         _ => match LoadKind::chosen(&arguments) {
-            Ok(chosen) => loads(&lab, &chosen),
+            Ok(chosen) => measure_loads(&lab, &chosen),
             Err(why) => fail(&why),
         },
     }
 }
 
-fn browser(start: fn() -> Option<Lab>) -> Lab {
+fn start_browser(start: fn() -> Option<LabPage>) -> LabPage {
     start().unwrap_or_else(|| {
         fail("browser-bench needs a built page; `cargo xtask bench browser` names it")
     })
@@ -73,12 +73,12 @@ fn fail(text: &str) -> ! {
     std::process::exit(2);
 }
 
-fn row(what: &str, value: String, mode: &str) {
-    println!("row\t{what}\t{value}\t{mode}");
+fn print_row(label: &str, value: String, mode: &str) {
+    println!("row\t{label}\t{value}\t{mode}");
 }
 
 /// Time from navigation to the first frame with a leader, by the page's own clock.
-fn openings(lab: &Lab) {
+fn measure_page_loads(lab: &LabPage) {
     let script = "new Promise(done => {
         const look = () => {
             const state = window.etcdlab && etcdlab.state();
@@ -87,35 +87,35 @@ fn openings(lab: &Lab) {
         };
         look();
     })";
-    let mut times: Vec<u64> = (0..OPENINGS)
+    let mut times: Vec<u64> = (0..PAGE_LOADS)
         .map(|_| {
             lab.goto("?seed=1");
-            lab.promise(script, vec![]).as_f64().unwrap_or(0.0) as u64
+            lab.await_promise(script, vec![]).as_f64().unwrap_or(0.0) as u64
         })
         .collect();
-    row("navigation to leader, first (cold)", format!("{} ms", times[0]), "3 workers");
+    print_row("navigation to leader, first (cold)", format!("{} ms", times[0]), "3 workers");
     times.remove(0);
     times.sort_unstable();
     let median = times[times.len() / 2];
-    row("navigation to leader, median after", format!("{median} ms"), "3 workers");
+    print_row("navigation to leader, median after", format!("{median} ms"), "3 workers");
 }
 
-fn number(value: &Value, name: &str) -> f64 {
+fn number_field(value: &Value, name: &str) -> f64 {
     value[name].as_f64().unwrap_or(0.0)
 }
 
-fn barrier(lab: &Lab) {
+fn measure_barrier(lab: &LabPage) {
     for (query, mode) in MODES {
         lab.open(query);
         let call = format!("etcdlab.measureBarrier({{rounds: {ROUNDS}}})");
-        let measured = lab.promise(&call, vec![]);
-        let us = number(&measured, "wall_us") / ROUNDS as f64;
-        row("barrier round over 3 members", format!("{us:.0} us"), mode);
+        let measured = lab.await_promise(&call, vec![]);
+        let us = number_field(&measured, "wall_us") / ROUNDS as f64;
+        print_row("barrier round over 3 members", format!("{us:.0} us"), mode);
     }
 }
 
 /// Runs an idle cluster at full speed to measure the overhead of lock-step execution.
-fn free_running(lab: &Lab) {
+fn measure_free_running(lab: &LabPage) {
     for (query, mode) in MODES {
         lab.open(query);
         let script = format!(
@@ -127,79 +127,79 @@ fn free_running(lab: &Lab) {
                 return {{events: (b.events - a.events) / s, times: (b.time_ms - a.time_ms) / 1000 / s}};
             }})"
         );
-        let measured = lab.promise(&script, vec![]);
-        let (events, times) = (number(&measured, "events"), number(&measured, "times"));
-        row("idle cluster, free-running", format!("{events:.0} events/s"), mode);
-        row("idle cluster, free-running", format!("{times:.0} x real time"), mode);
+        let measured = lab.await_promise(&script, vec![]);
+        let (events, times) = (number_field(&measured, "events"), number_field(&measured, "times"));
+        print_row("idle cluster, free-running", format!("{events:.0} events/s"), mode);
+        print_row("idle cluster, free-running", format!("{times:.0} x real time"), mode);
     }
 }
 
-fn loads(lab: &Lab, loads: &[(LoadKind, u32)]) {
+fn measure_loads(lab: &LabPage, loads: &[(LoadKind, u32)]) {
     for (query, mode) in MODES {
         for (kind, in_flight) in loads {
-            load(lab, query, mode, *kind, *in_flight);
+            measure_load(lab, query, mode, *kind, *in_flight);
         }
     }
 }
 
 /// Measures a load in a fresh page, so that memory used by earlier loads does not affect it.
-fn load(lab: &Lab, query: &str, mode: &str, kind: LoadKind, in_flight: u32) {
+fn measure_load(lab: &LabPage, query: &str, mode: &str, kind: LoadKind, in_flight: u32) {
     lab.open(query);
     let load = kind.as_str();
     let call = format!(
         "etcdlab.measure({{load: '{load}', warmMs: {WARM_MS}, wallMs: {MEASURE_MS}, inFlight: {in_flight}}})"
     );
-    let measured = lab.promise(&call, vec![]);
-    let what = kind.what(in_flight);
-    row(&what, format!("{:.0} /s", number(&measured, "per_second")), mode);
-    if number(&measured, "failed") > 0.0 {
-        row(&format!("{what}, failed"), measured["failed"].to_string(), mode);
+    let measured = lab.await_promise(&call, vec![]);
+    let label = kind.what(in_flight);
+    print_row(&label, format!("{:.0} /s", number_field(&measured, "per_second")), mode);
+    if number_field(&measured, "failed") > 0.0 {
+        print_row(&format!("{label}, failed"), measured["failed"].to_string(), mode);
     }
 }
 
 /// Measures a member's linear memory per stored revision. Taking the difference of two runs
 /// excludes the instance's fixed overhead.
-fn memory(lab: &Lab) {
+fn measure_memory(lab: &LabPage) {
     let (query, mode) = MODES[0];
     let mut points = Vec::new();
     for wall_ms in [500, 4000] {
         lab.open(query);
         let call = format!("etcdlab.measure({{warmMs: 0, wallMs: {wall_ms}, inFlight: 500}})");
-        let measured = lab.promise(&call, vec![]);
-        points.push((number(&measured, "done"), number(&measured, "memory_bytes")));
+        let measured = lab.await_promise(&call, vec![]);
+        points.push((number_field(&measured, "done"), number_field(&measured, "memory_bytes")));
     }
     let (revisions, bytes) = (points[1].0 - points[0].0, points[1].1 - points[0].1);
     let value = format!("{:.1} MB", bytes / revisions.max(1.0) * 100_000.0 / 1e6);
-    row("memory of 100,000 revisions, one member", value, mode);
+    print_row("memory of 100,000 revisions, one member", value, mode);
 }
 
 /// Measures the wall time from Enter until the output is in the DOM, at full speed, and the longest
 /// gap between animation frames during large outputs and pastes.
-fn console(lab: &Lab) {
+fn measure_console(lab: &LabPage) {
     let (query, mode) = MODES[0];
     lab.open(query);
-    lab.promise("etcdlab.act({kind: 'speed', value: 'max'})", vec![]);
-    for (what, line) in [("put", "etcdctl put name Alice"), ("get", "etcdctl get name")] {
+    lab.await_promise("etcdlab.act({kind: 'speed', value: 'max'})", vec![]);
+    for (label, line) in [("put", "etcdctl put name Alice"), ("get", "etcdctl get name")] {
         // Split into rounds, because on a busy machine a single call could exceed the driver's
         // timeout.
         let call = format!("({ENTER_TO_OUTPUT})(args[0], {KEYSTROKES})");
-        let round = |_| lab.promise(&call, vec![Value::from(line)]);
+        let round = |_| lab.await_promise(&call, vec![Value::from(line)]);
         let rounds: Vec<Value> = (0..ROUNDS_TYPED).map(round).collect();
         let times = rounds.iter().filter_map(Value::as_array).flatten();
         let mut times: Vec<f64> = times.filter_map(Value::as_f64).collect();
         times.sort_by(f64::total_cmp);
         let at =
             |part: f64| times.get((times.len() as f64 * part) as usize).copied().unwrap_or(0.0);
-        row(&format!("Enter to output, {what}, p50"), format!("{:.1} ms", at(0.5)), mode);
-        row(&format!("Enter to output, {what}, p99"), format!("{:.1} ms", at(0.99)), mode);
+        print_row(&format!("Enter to output, {label}, p50"), format!("{:.1} ms", at(0.5)), mode);
+        print_row(&format!("Enter to output, {label}, p99"), format!("{:.1} ms", at(0.99)), mode);
     }
     let lines = "seq 1 10000".to_owned();
     let paste = format!("echo '{}' | wc -c", "\u{e9}\u{20ac}\u{1f600} ".repeat(10_000));
-    for (what, line) in [("10,000 lines", lines), ("a paste of 100 KB", paste)] {
-        longest_gap(lab, what, &line, mode);
+    for (label, line) in [("10,000 lines", lines), ("a paste of 100 KB", paste)] {
+        measure_frame_gap(lab, label, &line, mode);
     }
-    lab.promise(&format!("({FILL})(100000)"), vec![]);
-    longest_gap(lab, "100,000 keys listed", "etcdctl get k --prefix --keys-only", mode);
+    lab.await_promise(&format!("({FILL_KEYS_SCRIPT})(100000)"), vec![]);
+    measure_frame_gap(lab, "100,000 keys listed", "etcdctl get k --prefix --keys-only", mode);
 }
 
 const KEYSTROKES: usize = 60;
@@ -232,7 +232,7 @@ const ENTER_TO_OUTPUT: &str = "async (line, count) => {
 }";
 
 /// Stores that many keys in transactions of 128.
-const FILL: &str = "async (count) => {
+const FILL_KEYS_SCRIPT: &str = "async (count) => {
     for (let at = 0; at < count; at += 128 * 16) {
         const lines = [];
         for (let from = at; from < Math.min(at + 128 * 16, count); from += 128) {
@@ -245,7 +245,7 @@ const FILL: &str = "async (count) => {
 }";
 
 /// Runs a line and reports the longest gap between animation frames until its output is drawn.
-fn longest_gap(lab: &Lab, what: &str, line: &str, mode: &str) {
+fn measure_frame_gap(lab: &LabPage, label: &str, line: &str, mode: &str) {
     let script = "(async (line) => {
         let longest = 0, before = performance.now(), on = true;
         const start = before;
@@ -260,40 +260,41 @@ fn longest_gap(lab: &Lab, what: &str, line: &str, mode: &str) {
         on = false;
         return {longest, all: performance.now() - start, lines: output.split('\\n').length - 1};
     })(args[0])";
-    let measured = lab.promise(script, vec![Value::from(line)]);
-    let (longest, all) = (number(&measured, "longest"), number(&measured, "all"));
-    row(&format!("{what}: longest frame"), format!("{longest:.0} ms"), mode);
-    row(&format!("{what}: in all"), format!("{all:.0} ms"), mode);
-    row(&format!("{what}: lines"), format!("{:.0}", number(&measured, "lines")), mode);
+    let measured = lab.await_promise(script, vec![Value::from(line)]);
+    let (longest, all) = (number_field(&measured, "longest"), number_field(&measured, "all"));
+    print_row(&format!("{label}: longest frame"), format!("{longest:.0} ms"), mode);
+    print_row(&format!("{label}: in all"), format!("{all:.0} ms"), mode);
+    print_row(&format!("{label}: lines"), format!("{:.0}", number_field(&measured, "lines")), mode);
 }
 
 /// Measures the diagram's frame rate and the longest main-thread task with five members: idle,
 /// during one slowed-down put, and during 10,000 puts.
-fn picture(lab: &Lab) {
-    let wait = format!("await new Promise((over) => setTimeout(over, {WATCHED_MS}))");
+fn measure_diagram(lab: &LabPage) {
+    let wait = format!("await new Promise((over) => setTimeout(over, {DIAGRAM_MEASURE_MS}))");
     let puts =
         "await etcdlab.exec('for i in $(seq 10000); do etcdctl put k$i v; done > /dev/null')";
-    for (what, speed, meanwhile) in [
+    for (label, speed, meanwhile) in [
         ("1x", "1", wait.as_str()),
         ("a put at 1/100x", "0.01", "await etcdlab.exec('etcdctl put name Alice')"),
         ("10,000 puts at max", "'max'", puts),
     ] {
         lab.open("?seed=1&members=5");
         lab.wait_for("a leader", |state| state["members"].to_string().contains("\"leader\""));
-        let script = format!("({WATCH})({speed}, async () => {{ {meanwhile} }})");
-        let measured = lab.promise(&script, vec![]);
-        let (drawn, longest) = (number(&measured, "drawn"), number(&measured, "longest"));
+        let script = format!("({COUNT_FRAMES_SCRIPT})({speed}, async () => {{ {meanwhile} }})");
+        let measured = lab.await_promise(&script, vec![]);
+        let (drawn, longest) =
+            (number_field(&measured, "drawn"), number_field(&measured, "longest"));
         // Browsers only report tasks of 50 ms or more.
         let longest = if longest > 0.0 { format!("{longest:.0} ms") } else { "< 50 ms".into() };
-        row(&format!("5 members, {what}: pictures"), format!("{drawn:.0} /s"), MODES[0].1);
-        row(&format!("5 members, {what}: longest task"), longest, MODES[0].1);
+        print_row(&format!("5 members, {label}: pictures"), format!("{drawn:.0} /s"), MODES[0].1);
+        print_row(&format!("5 members, {label}: longest task"), longest, MODES[0].1);
     }
 }
 
-const WATCHED_MS: u64 = 5000;
+const DIAGRAM_MEASURE_MS: u64 = 5000;
 
 /// Counts the frames in which the diagram changed, starting one second after the speed is set.
-const WATCH: &str = "async (speed, meanwhile) => {
+const COUNT_FRAMES_SCRIPT: &str = "async (speed, meanwhile) => {
     await etcdlab.act({kind: 'speed', value: speed});
     await new Promise((settled) => setTimeout(settled, 1000));
     let changed = false, drawn = 0, longest = 0, on = true;

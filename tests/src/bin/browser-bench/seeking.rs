@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
-use etcd_lab_tests::browser::Lab;
+use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::long_session::{KUBERNETES, MACHINES, PLAIN, Workload};
 use serde_json::json;
 
-use crate::{browser, number, row};
+use crate::{number_field, print_row, start_browser};
 
 const SEEKS: usize = 100;
 /// Time for a checkpoint to reach the browser's storage.
-const STORING: Duration = Duration::from_secs(2);
+const CHECKPOINT_STORE_TIME: Duration = Duration::from_secs(2);
 
 /// Clicks Reset step and waits until a command has run on the new cluster.
 const RESET: &str = "(async () => {
@@ -22,57 +22,69 @@ const RESET: &str = "(async () => {
 
 pub(crate) fn measure() {
     for workload in [PLAIN, MACHINES, KUBERNETES] {
-        long_session(&workload);
-        link(&workload);
+        measure_long_session(&workload);
+        measure_link(&workload);
     }
     for (lesson, step) in [("v1", "value"), ("d2", "flag")] {
-        let lab = browser(Lab::start_as_visitor);
+        let lab = start_browser(LabPage::start_as_visitor);
         lab.open(&format!("?lesson={lesson}&step={step}"));
         lab.exec_api("rm -r ~/*");
-        let times_ms = (0..5).map(|_| lab.promise(RESET, vec![]).as_f64().unwrap_or(0.0));
-        quantiles("reset step", times_ms.collect(), &format!("lesson {lesson}"));
+        let times_ms = (0..5).map(|_| lab.await_promise(RESET, vec![]).as_f64().unwrap_or(0.0));
+        print_quantiles("reset step", times_ms.collect(), &format!("lesson {lesson}"));
     }
 }
 
-fn long_session(workload: &Workload) {
-    let lab = browser(Lab::start_as_visitor);
+fn measure_long_session(workload: &Workload) {
+    let lab = start_browser(LabPage::start_as_visitor);
     let samples = workload.run(&lab, 1800, SEEKS);
     let (end_ms, hash) = (lab.state()["time_ms"].clone(), lab.trace_hash());
     let times_ms = samples.iter().map(|sample| sample.seek(&lab)).collect();
-    quantiles("seek in 30 minutes", times_ms, workload.name);
-    let cache = lab.promise("etcdlab.checkpoints()", vec![]);
-    let memory = format!("{:.0} MB in {}", number(&cache, "bytes") / 1e6, cache["count"]);
-    row("checkpoints of 30 minutes", memory, workload.name);
+    print_quantiles("seek in 30 minutes", times_ms, workload.name);
+    let cache = lab.await_promise("etcdlab.checkpoints()", vec![]);
+    let memory = format!("{:.0} MB in {}", number_field(&cache, "bytes") / 1e6, cache["count"]);
+    print_row("checkpoints of 30 minutes", memory, workload.name);
     lab.act(json!({"kind": "seek", "time_ms": end_ms}));
-    std::thread::sleep(STORING);
+    std::thread::sleep(CHECKPOINT_STORE_TIME);
     lab.eval("delete window.etcdlab; location.reload()");
-    row("reload after 30 minutes", format!("{:.0} ms", ready_ms(&lab, &hash)), workload.name);
+    print_row(
+        "reload after 30 minutes",
+        format!("{:.0} ms", time_restore_ms(&lab, &hash)),
+        workload.name,
+    );
 }
 
 /// Opens the link in another browser, which has no stored checkpoint.
-fn link(workload: &Workload) {
+fn measure_link(workload: &Workload) {
     let (link, hash) = {
-        let lab = browser(Lab::start_as_visitor);
+        let lab = start_browser(LabPage::start_as_visitor);
         workload.run(&lab, 600, 0);
         let link = lab.eval("return etcdlab.link({moment: true})");
         (link.as_str().unwrap_or_default().replace(&lab.url(), ""), lab.trace_hash())
     };
-    row("link of 10 minutes, after the site's address", link.len().to_string(), workload.name);
-    let lab = browser(Lab::start_as_visitor);
+    print_row(
+        "link of 10 minutes, after the site's address",
+        link.len().to_string(),
+        workload.name,
+    );
+    let lab = start_browser(LabPage::start_as_visitor);
     lab.goto(&link);
-    row("opening that link", format!("{:.0} ms", ready_ms(&lab, &hash)), workload.name);
+    print_row(
+        "opening that link",
+        format!("{:.0} ms", time_restore_ms(&lab, &hash)),
+        workload.name,
+    );
 }
 
 /// The time from navigation until the session is back, with the right hash.
-fn ready_ms(lab: &Lab, hash: &str) -> f64 {
-    lab.until("the page", || lab.eval("return !!window.etcdlab") == json!(true));
-    let ready = lab.promise("etcdlab.ready.then(() => performance.now())", vec![]);
+fn time_restore_ms(lab: &LabPage, hash: &str) -> f64 {
+    lab.wait_until("the page", || lab.eval("return !!window.etcdlab") == json!(true));
+    let ready = lab.await_promise("etcdlab.ready.then(() => performance.now())", vec![]);
     assert_eq!(lab.trace_hash(), hash);
     ready.as_f64().unwrap_or(0.0)
 }
 
-fn quantiles(what: &str, mut times_ms: Vec<f64>, mode: &str) {
+fn print_quantiles(label: &str, mut times_ms: Vec<f64>, mode: &str) {
     times_ms.sort_by(f64::total_cmp);
-    let (median, most) = (times_ms[times_ms.len() / 2], times_ms[times_ms.len() - 1]);
-    row(what, format!("median {median:.0} ms, most {most:.0} ms"), mode);
+    let (median, longest) = (times_ms[times_ms.len() / 2], times_ms[times_ms.len() - 1]);
+    print_row(label, format!("median {median:.0} ms, most {longest:.0} ms"), mode);
 }

@@ -2,10 +2,12 @@
 
 use crate::components::ByIdentity;
 use crate::conductor::{self, Conductor};
-use crate::lab::Lab;
+use crate::controller::Controller;
 use crate::state::Event;
-use crate::timeline::{COMPARISON_CALL, OVERVIEW_CALL, TimelineEvent, has_news, query};
-use frame::session::{self, Log, Moment, Seek};
+use crate::timeline::{
+    COMPARISON_CALL, OVERVIEW_CALL, TimelineEvent, has_overview_changes, overview_query,
+};
+use frame::session::{self, Moment, Seek, SessionLog};
 use frame::{Action, Frame, FromLab, Micros, ToLab};
 use js_sys::Date;
 use std::cell::RefCell;
@@ -19,15 +21,15 @@ const RUN_MS_MAX: f64 = 500.0;
 
 /// The time that a branch should show.
 #[derive(Clone, PartialEq)]
-pub(super) struct Goal {
+pub(super) struct FollowTarget {
     pub(super) branch: usize,
-    pub(super) log: ByIdentity<Log>,
+    pub(super) log: ByIdentity<SessionLog>,
     pub(super) time_us: Micros,
     pub(super) is_playing: bool,
 }
 
 /// A seek or a run that has not ended.
-struct Pending {
+struct PendingCall {
     call: u64,
     /// When a run began; `None` for a seek.
     run_began_ms: Option<f64>,
@@ -35,20 +37,20 @@ struct Pending {
 
 /// Dropping it ends the worker.
 pub(super) struct Follower {
-    lab: Rc<Lab>,
+    lab: Rc<Controller>,
     conductor: Conductor,
-    goal: Option<Goal>,
+    goal: Option<FollowTarget>,
     /// The goal of the newest seek or run.
-    sent: Option<Goal>,
-    pending: Option<Pending>,
+    sent: Option<FollowTarget>,
+    pending: Option<PendingCall>,
     frame: Rc<Frame>,
     /// The branch and moment of each unanswered query for an overview, oldest first.
-    overviews_asked: Vec<(usize, Moment)>,
+    pending_overviews: Vec<(usize, Moment)>,
     is_overview_stale: bool,
 }
 
 impl Follower {
-    pub(super) fn start(lab: &Rc<Lab>) -> Result<Rc<RefCell<Follower>>, String> {
+    pub(super) fn start(lab: &Rc<Controller>) -> Result<Rc<RefCell<Follower>>, String> {
         let worker = conductor::spawn("comparison")?;
         Ok(Rc::new_cyclic(|this: &Weak<RefCell<Follower>>| {
             let this = this.clone();
@@ -62,13 +64,13 @@ impl Follower {
                 sent: None,
                 pending: None,
                 frame: Rc::default(),
-                overviews_asked: Vec::new(),
+                pending_overviews: Vec::new(),
                 is_overview_stale: true,
             })
         }))
     }
 
-    pub(super) fn follow(&mut self, goal: Goal) {
+    pub(super) fn follow(&mut self, goal: FollowTarget) {
         self.goal = Some(goal);
         self.advance();
     }
@@ -84,43 +86,46 @@ impl Follower {
         let Some(goal) = self.goal.clone().filter(|goal| Some(goal) != self.sent.as_ref()) else {
             return;
         };
-        if let Some(Pending { run_began_ms, .. }) = self.pending
+        if let Some(PendingCall { run_began_ms, .. }) = self.pending
             && run_began_ms.is_none_or(|ms| goal.is_playing && Date::now() - ms < RUN_MS_MAX)
         {
             return;
         }
-        let is_same_run = |sent: &Goal| (sent.branch, &sent.log) == (goal.branch, &goal.log);
+        let is_same_run =
+            |sent: &FollowTarget| (sent.branch, &sent.log) == (goal.branch, &goal.log);
         let is_near =
             goal.time_us.checked_sub(self.frame.time_us).is_some_and(|it| it < RUN_US_MAX);
         let continues = self.pending.is_none() && self.sent.as_ref().is_some_and(is_same_run);
-        let call = self.lab.next_call();
+        let call = self.lab.next_call_id();
         let runs = goal.is_playing && continues && is_near;
         if runs {
             self.send(&ToLab::Act { call, action: Action::Run { until_ms: goal.time_us / 1000 } });
         } else {
             let (inputs, to) = (goal.log.inputs.clone(), goal.log.moment_at(goal.time_us));
-            let seek = Box::new(Seek { call, inputs, to, steps: self.lab.state().steps() });
+            let seek = Box::new(Seek { call, inputs, to, steps: self.lab.state().step_goals() });
             self.send(&match self.sent {
                 Some(_) => ToLab::Seek(seek),
                 None => ToLab::Resume { options: goal.log.options.clone(), workers: false, seek },
             });
             self.is_overview_stale = true;
         }
-        self.pending = Some(Pending { call, run_began_ms: runs.then(Date::now) });
+        self.pending = Some(PendingCall { call, run_began_ms: runs.then(Date::now) });
         self.sent = Some(goal);
     }
 
     fn receive(&mut self, message: Result<FromLab, String>) {
         match message {
             Ok(FromLab::Frame(frame)) => {
-                self.is_overview_stale |= has_news(&self.frame, &frame);
+                self.is_overview_stale |= has_overview_changes(&self.frame, &frame);
                 self.frame = Rc::new(*frame);
             }
-            Ok(FromLab::Acted { call, .. }) => self.finish(call),
-            Ok(FromLab::Session(session::Event::Arrived(arrival))) => self.finish(arrival.call),
+            Ok(FromLab::Acted { call, .. }) => self.finish_call(call),
+            Ok(FromLab::Session(session::Event::Arrived(arrival))) => {
+                self.finish_call(arrival.call)
+            }
             Ok(FromLab::Timeline { call: OVERVIEW_CALL, answer }) => {
-                if !self.overviews_asked.is_empty() {
-                    let (branch, moment) = self.overviews_asked.remove(0);
+                if !self.pending_overviews.is_empty() {
+                    let (branch, moment) = self.pending_overviews.remove(0);
                     self.report(TimelineEvent::OtherOverview(branch, moment, Some(answer)));
                 }
             }
@@ -135,17 +140,17 @@ impl Follower {
     }
 
     /// Shows the frame that was sent just before the end of a seek or a run.
-    fn finish(&mut self, call: u64) {
+    fn finish_call(&mut self, call: u64) {
         if self.pending.take_if(|pending| pending.call == call).is_none() {
             return;
         }
-        let Some(Goal { branch, log, .. }) = &self.sent else { return };
+        let Some(FollowTarget { branch, log, .. }) = &self.sent else { return };
         let (branch, moment) = (*branch, log.moment_at(self.frame.time_us));
         self.report(TimelineEvent::OtherFrame(branch, Rc::clone(&self.frame)));
         if std::mem::take(&mut self.is_overview_stale) {
-            self.overviews_asked.push((branch, moment));
-            self.send(&query(OVERVIEW_CALL, Query::All));
-        } else if self.overviews_asked.is_empty() {
+            self.pending_overviews.push((branch, moment));
+            self.send(&overview_query(OVERVIEW_CALL, Query::All));
+        } else if self.pending_overviews.is_empty() {
             self.report(TimelineEvent::OtherOverview(branch, moment, None));
         }
         self.advance();

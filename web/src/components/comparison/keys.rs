@@ -1,8 +1,8 @@
 //! The Keys tab of a comparison: a branch's keys, those that differ from the other branch first.
 
-use crate::keyspace::{line, shown, shown_key};
+use crate::keyspace::{display_bytes, display_key, truncate_line};
 use crate::language::{fill, say};
-use frame::{Frame, FromLab, Look, LookRange, PairView, PairsView, Role, Status};
+use frame::{Frame, FromLab, KeyQuery, KeyQueryRange, PairView, PairsView, Role, Status};
 use yew::prelude::*;
 
 /// The number of keys that are compared, and the number of rows.
@@ -11,13 +11,14 @@ const ROWS_MAX: usize = 100;
 /// The number of bytes of each value that are read.
 const VALUE_BYTES_MAX: u32 = 160;
 
-pub(super) fn look() -> Look {
-    let range = LookRange { limit: KEYS_MAX, value_bytes_max: VALUE_BYTES_MAX, ..LookRange::all() };
-    Look { ranges: vec![range], ..Look::default() }
+pub(super) fn key_query() -> KeyQuery {
+    let range =
+        KeyQueryRange { limit: KEYS_MAX, value_bytes_max: VALUE_BYTES_MAX, ..KeyQueryRange::all() };
+    KeyQuery { ranges: vec![range], ..KeyQuery::default() }
 }
 
 /// A number that changes when the keys may have, or the member that they are read from.
-pub(super) fn version(frame: &Frame) -> u64 {
+pub(super) fn keys_version(frame: &Frame) -> u64 {
     frame.members.iter().fold(0, |sum: u64, member| {
         let state =
             u64::from(member.status == Status::Running) + u64::from(member.role == Role::Leader);
@@ -25,7 +26,7 @@ pub(super) fn version(frame: &Frame) -> u64 {
     })
 }
 
-fn pairs(reply: Option<&FromLab>) -> Option<&PairsView> {
+fn reply_pairs(reply: Option<&FromLab>) -> Option<&PairsView> {
     match reply? {
         FromLab::Looked { looked, .. } => looked.as_ref()?.ranges.first(),
         _ => None,
@@ -33,7 +34,7 @@ fn pairs(reply: Option<&FromLab>) -> Option<&PairsView> {
 }
 
 /// How a pair differs from the opposite branch, if it is known to.
-fn difference(pair: &PairView, opposite: &PairsView) -> Option<AttrValue> {
+fn describe_difference(pair: &PairView, opposite: &PairsView) -> Option<AttrValue> {
     let is_cut = opposite.count > opposite.pairs.len() as u64;
     match opposite.pairs.binary_search_by(|other| other.key.cmp(&pair.key)) {
         Err(at) if is_cut && at == opposite.pairs.len() => None,
@@ -48,8 +49,8 @@ fn difference(pair: &PairView, opposite: &PairsView) -> Option<AttrValue> {
     }
 }
 
-pub(super) fn table(reply: Option<&FromLab>, opposite_reply: Option<&FromLab>) -> Html {
-    let own = match (pairs(reply), reply) {
+pub(super) fn render_table(reply: Option<&FromLab>, opposite_reply: Option<&FromLab>) -> Html {
+    let own = match (reply_pairs(reply), reply) {
         (Some(own), _) if own.count > 0 => own,
         (Some(_), _) => return html! { <p class="side-note">{ say("There are no keys.") }</p> },
         (None, Some(FromLab::Looked { .. })) => {
@@ -57,16 +58,16 @@ pub(super) fn table(reply: Option<&FromLab>, opposite_reply: Option<&FromLab>) -
         }
         (None, _) => return html! { <p class="side-note" /> },
     };
-    let opposite = pairs(opposite_reply);
+    let opposite = reply_pairs(opposite_reply);
     let compared =
-        own.pairs.iter().map(|pair| (pair, opposite.and_then(|it| difference(pair, it))));
+        own.pairs.iter().map(|pair| (pair, opposite.and_then(|it| describe_difference(pair, it))));
     let (different, same): (Vec<_>, Vec<_>) = compared.partition(|(_, note)| note.is_some());
     let row = |(pair, note): (&PairView, Option<AttrValue>)| {
-        let (key, is_cut) = (shown_key(&pair.key), pair.value_bytes > pair.value.len() as u64);
+        let (key, is_cut) = (display_key(&pair.key), pair.value_bytes > pair.value.len() as u64);
         html! {
             <tr key={key.clone()} data-key={key.clone()} data-differs={note.is_some().to_string()}>
                 <td translate="no" title={key.clone()}>{ key }</td>
-                <td translate="no">{ line(&shown(&pair.value, is_cut).0, 80, is_cut) }</td>
+                <td translate="no">{ truncate_line(&display_bytes(&pair.value, is_cut).0, 80, is_cut) }</td>
                 <td>{ pair.mod_revision }</td>
                 <td><span class="chip warn" hidden={note.is_none()}>{ note.unwrap_or_default() }</span></td>
             </tr>

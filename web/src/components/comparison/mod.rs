@@ -4,12 +4,12 @@ mod follower;
 mod keys;
 mod side;
 
-use super::{ByIdentity, LabHandle};
-use crate::branches::{Branches, label};
+use super::{ByIdentity, ControllerHandle};
+use crate::branches::{Branches, branch_label};
 use crate::state::{Event, State};
 use crate::timeline::{Comparison, TimelineEvent};
-use draw::timeline::{Origin, divergence, title};
-use follower::{Follower, Goal};
+use draw::timeline::{ForkPoint, last_common_moment, title};
+use follower::{FollowTarget, Follower};
 use frame::{Frame, Micros, ToLab};
 use side::{Side, SideTab};
 use std::rc::Rc;
@@ -17,7 +17,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    lab: LabHandle,
+    lab: ControllerHandle,
     comparison: Comparison,
     branches: ByIdentity<Branches>,
     /// The current branch's frame.
@@ -29,20 +29,23 @@ pub(crate) struct Props {
 }
 
 /// The comparison, if there is one. Each session gets its own second conductor.
-pub(crate) fn comparison(lab: LabHandle, state: &State) -> Html {
+pub(crate) fn render_comparison(lab: ControllerHandle, state: &State) -> Html {
     let Some(comparison) = state.timeline.comparison.clone() else {
         return html! { <span hidden=true></span> };
     };
     let props = Props {
         comparison,
         branches: ByIdentity(Rc::clone(&state.branches)),
-        frame: Rc::clone(&state.shown),
-        time_us: state.seeking.as_ref().map_or(state.shown.time_us, |it| it.target.moment.time_us),
+        frame: Rc::clone(&state.shown_frame),
+        time_us: state
+            .seeking
+            .as_ref()
+            .map_or(state.shown_frame.time_us, |it| it.target.moment.time_us),
         epoch: lab.0.epoch(),
-        is_still: state.is_still(),
+        is_still: state.should_skip_animation(),
         lab,
     };
-    let session = props.lab.0.number();
+    let session = props.lab.0.session_number();
     html! { <SideBySide key={session} ..props /> }
 }
 
@@ -51,7 +54,7 @@ fn SideBySide(props: &Props) -> Html {
     let Props { lab, comparison, branches, frame, .. } = props;
     let tab = use_state_eq(SideTab::default);
     let follower = use_memo((), |()| Follower::start(&lab.0));
-    let goal = Goal {
+    let goal = FollowTarget {
         branch: comparison.other,
         log: ByIdentity(Rc::clone(&branches.all[comparison.other].log)),
         time_us: props.time_us,
@@ -74,8 +77,8 @@ fn SideBySide(props: &Props) -> Html {
         let (held, speed, rate_us) = *pace;
         other.as_deref().map(|other| Rc::new(Frame { held, speed, rate_us, ..other.clone() }))
     });
-    let origins: Vec<Origin> = branches.all.iter().map(|branch| branch.origin).collect();
-    let fork = divergence(&origins, comparison.current, comparison.other);
+    let origins: Vec<ForkPoint> = branches.all.iter().map(|branch| branch.origin).collect();
+    let fork = last_common_moment(&origins, comparison.current, comparison.other);
     let on_tab = use_callback(tab.setter(), |chosen: SideTab, tab| tab.set(chosen));
     let side = |branch: usize| {
         let is_current = branch == comparison.current;
@@ -91,7 +94,7 @@ fn SideBySide(props: &Props) -> Html {
                 key={branch}
                 lab={lab.clone()}
                 {branch}
-                title={title(&label(branch), &data.log, first_own)}
+                title={title(&branch_label(branch), &data.log, first_own)}
                 {is_current}
                 {frame}
                 failure={comparison.failure.clone().filter(|_| !is_current)}

@@ -1,17 +1,17 @@
 //! One side of a comparison: a branch's title, its headline, and one view of it.
 
 use super::keys;
-use crate::branches::label;
-use crate::components::LabHandle;
-use crate::components::goals::does;
+use crate::branches::branch_label;
+use crate::components::ControllerHandle;
+use crate::components::goals::click_callback;
 use crate::components::headline::Headline;
-use crate::components::matrix::Matrix;
+use crate::components::raft_log::RaftLogTab;
 use crate::components::sequence::SequenceView;
-use crate::components::shapes::shapes;
+use crate::components::shapes::render_shapes;
 use crate::components::size::use_size;
-use crate::language::{fill, present, say};
+use crate::language::{current_language, fill, say};
 use crate::timeline::COMPARISON_CALL;
-use draw::{Group, Sign, View, num};
+use draw::{Entity, Group, View, format_coordinate};
 use frame::{Frame, FromLab, ToLab};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -48,11 +48,11 @@ impl SideTab {
             SideTab::Sequence => {
                 let grain_us = if frame.held { 1 } else { SEQUENCE_REFRESH_US };
                 let end_us = frame.time_us / grain_us * grain_us;
-                Some((crate::sequence::question(COMPARISON_CALL, end_us, false), 0))
+                Some((crate::sequence::build_query(COMPARISON_CALL, end_us, false), 0))
             }
             SideTab::Keys => Some((
-                ToLab::Look { call: COMPARISON_CALL, look: keys::look() },
-                keys::version(frame),
+                ToLab::KeyQuery { call: COMPARISON_CALL, query: keys::key_query() },
+                keys::keys_version(frame),
             )),
         }
     }
@@ -60,7 +60,7 @@ impl SideTab {
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) lab: LabHandle,
+    pub(super) lab: ControllerHandle,
     pub(super) branch: usize,
     pub(super) title: String,
     /// The terminal belongs to this branch.
@@ -94,7 +94,7 @@ pub(super) fn Side(props: &Props) -> Html {
             <button key={testid} aria-pressed={(it == *tab).to_string()} data-testid={testid} {onclick}>{ title }</button>
         }
     };
-    let (branch, name) = (*branch, label(*branch));
+    let (branch, name) = (*branch, branch_label(*branch));
     let content = match (frame, &props.failure) {
         (_, Some(text)) => {
             let text = fill("Branch {0} could not be replayed: {1}", &[&name, text]);
@@ -106,9 +106,9 @@ pub(super) fn Side(props: &Props) -> Html {
         (Some(frame), None) => html! {
             <div key="view" class="side-content">
                 <div class="side-headline">
-                    <Headline lab={lab.clone()} frame={frame.clone()} started=true sets_up=false />
+                    <Headline lab={lab.clone()} frame={frame.clone()} started=true is_setting_up=false />
                 </div>
-                <div class="tab">{ view(props, frame) }</div>
+                <div class="tab">{ render_tab_content(props, frame) }</div>
             </div>
         },
     };
@@ -127,7 +127,7 @@ pub(super) fn Side(props: &Props) -> Html {
                     translate="no"
                     title={say("Use the terminal in this branch")}
                     aria-current={props.is_current.then_some("true")}
-                    onclick={does(lab, move |lab| lab.switch_branch(branch))}
+                    onclick={click_callback(lab, move |lab| lab.switch_branch(branch))}
                 >
                     { &props.title }
                 </button>
@@ -140,7 +140,7 @@ pub(super) fn Side(props: &Props) -> Html {
     }
 }
 
-fn view(props: &Props, frame: &Rc<Frame>) -> Html {
+fn render_tab_content(props: &Props, frame: &Rc<Frame>) -> Html {
     let (lab, frame) = (props.lab.clone(), Rc::clone(frame));
     match props.tab {
         SideTab::Cluster => html! { <Diagram {lab} {frame} is_still={props.is_still} /> },
@@ -151,14 +151,16 @@ fn view(props: &Props, frame: &Rc<Frame>) -> Html {
             };
             html! { <SequenceView sequence={Rc::new(sequence)} /> }
         }
-        SideTab::Log => html! { <Matrix {lab} {frame} started=true seen=true /> },
-        SideTab::Keys => keys::table(props.reply.as_deref(), props.opposite_reply.as_deref()),
+        SideTab::Log => html! { <RaftLogTab {lab} {frame} started=true is_visible=true /> },
+        SideTab::Keys => {
+            keys::render_table(props.reply.as_deref(), props.opposite_reply.as_deref())
+        }
     }
 }
 
 #[derive(Properties, PartialEq)]
 struct DiagramProps {
-    lab: LabHandle,
+    lab: ControllerHandle,
     frame: Rc<Frame>,
     is_still: bool,
 }
@@ -173,25 +175,25 @@ fn Diagram(props: &DiagramProps) -> Html {
         height: f64::from(height),
         still: props.is_still,
         kubernetes: props.lab.0.state().params.options.kubernetes,
-        language: present(),
+        language: current_language(),
         ..View::default()
     };
     let scene =
         if width > 0 && height > 0 { draw::draw(&props.frame, &view) } else { Default::default() };
     let group = |group: &Group| {
-        let class = match group.sign {
-            Sign::Member { .. } => "member",
-            Sign::Machine { .. } => "machine-box",
-            Sign::Client { .. } => "client",
+        let class = match group.entity {
+            Entity::Member { .. } => "member",
+            Entity::Machine { .. } => "machine-box",
+            Entity::Client { .. } => "client",
             _ => "",
         };
         let opacity = (group.opacity < 1.0).then(|| format!("{}%", (group.opacity * 100.0) as u32));
-        html! { <g key={group.sign.key()} {class} {opacity}>{ shapes(&group.items) }</g> }
+        html! { <g key={group.entity.key()} {class} {opacity}>{ render_shapes(&group.items) }</g> }
     };
-    let description = draw::words::describe(&props.frame, &present()).join(" ");
+    let description = draw::wording::describe(&props.frame, &current_language()).join(" ");
     html! {
         <div class="picture" ref={node}>
-            <svg viewBox={format!("0 0 {} {}", num(scene.width), num(scene.height))} role="img" aria-label={description}>
+            <svg viewBox={format!("0 0 {} {}", format_coordinate(scene.width), format_coordinate(scene.height))} role="img" aria-label={description}>
                 { for scene.groups.iter().map(group) }
             </svg>
         </div>

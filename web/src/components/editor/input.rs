@@ -25,39 +25,44 @@ impl Drop for Listeners {
     }
 }
 
-struct Input {
+struct InputHandler {
     handle: Handle,
     is_ctrl_down: Cell<bool>,
     /// The current composition replaces all text, which is how programs fill a field in Firefox.
     is_filling: Cell<bool>,
     /// The cell where the mouse button was last seen down.
-    dragged: Cell<Option<(usize, usize)>>,
+    drag_cell: Cell<Option<(usize, usize)>>,
     /// Wheel movement of less than a line, in pixels.
-    scrolled: Cell<f64>,
+    wheel_remainder_px: Cell<f64>,
 }
 
-type Handler = fn(&Input, &Event);
+type Handler = fn(&InputHandler, &Event);
 
 pub(super) fn listen(handle: &Handle) -> Option<Listeners> {
-    let (window, field) = (web_sys::window()?, handle.field()?);
-    let (is_ctrl_down, is_filling, dragged, scrolled) = Default::default();
-    let input =
-        Rc::new(Input { handle: handle.clone(), is_ctrl_down, is_filling, dragged, scrolled });
+    let (window, field) = (web_sys::window()?, handle.text_area()?);
+    let (is_ctrl_down, is_filling, drag_cell, wheel_remainder_px) = Default::default();
+    let input = Rc::new(InputHandler {
+        handle: handle.clone(),
+        is_ctrl_down,
+        is_filling,
+        drag_cell,
+        wheel_remainder_px,
+    });
     let handlers: [(&web_sys::EventTarget, &'static str, Handler); 14] = [
-        (&window, "keydown", Input::key_down),
-        (&window, "keyup", Input::key_up),
-        (&window, "beforeunload", Input::before_unload),
-        (&field, "beforeinput", Input::before_input),
-        (&field, "input", Input::changed),
-        (&field, "change", Input::changed),
-        (&field, "click", Input::changed),
+        (&window, "keydown", InputHandler::on_key_down),
+        (&window, "keyup", InputHandler::on_key_up),
+        (&window, "beforeunload", InputHandler::on_before_unload),
+        (&field, "beforeinput", InputHandler::on_before_input),
+        (&field, "input", InputHandler::on_input),
+        (&field, "change", InputHandler::on_input),
+        (&field, "click", InputHandler::on_input),
         (&field, "compositionstart", |input, _| input.is_filling.set(input.is_all_selected())),
-        (&field, "compositionend", Input::composed),
-        (&field, "paste", Input::paste),
-        (&field, "copy", Input::copy),
-        (&field, "mousedown", Input::mouse),
-        (&field, "mousemove", Input::mouse),
-        (&field, "wheel", Input::wheel),
+        (&field, "compositionend", InputHandler::on_composition_end),
+        (&field, "paste", InputHandler::on_paste),
+        (&field, "copy", InputHandler::on_copy),
+        (&field, "mousedown", InputHandler::on_mouse),
+        (&field, "mousemove", InputHandler::on_mouse),
+        (&field, "wheel", InputHandler::on_wheel),
     ];
     let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
     let events = handlers.map(|(target, name, handler)| {
@@ -74,25 +79,26 @@ pub(super) fn listen(handle: &Handle) -> Option<Listeners> {
     Some(Listeners { handle: handle.clone(), _events: events.into(), _size: size })
 }
 
-fn property(event: &Event, name: &str) -> JsValue {
+fn event_property(event: &Event, name: &str) -> JsValue {
     js_sys::Reflect::get(event, &name.into()).unwrap_or_default()
 }
 
-impl Input {
-    fn is_plain(&self) -> bool {
+impl InputHandler {
+    fn is_plain_editor(&self) -> bool {
         self.handle.session.borrow().is_plain
     }
 
     /// Whether a program, or Cmd-A, has selected the whole text area. The editor never does.
     fn is_all_selected(&self) -> bool {
-        self.handle.field().is_some_and(|field| {
+        self.handle.text_area().is_some_and(|field| {
             let (start, end) = (field.selection_start(), field.selection_end());
             start == Ok(Some(0)) && end == Ok(Some(field.text_length()))
         })
     }
 
-    fn key_down(&self, event: &Event) {
-        let (Some(event), Some(field)) = (event.dyn_ref::<KeyboardEvent>(), self.handle.field())
+    fn on_key_down(&self, event: &Event) {
+        let (Some(event), Some(field)) =
+            (event.dyn_ref::<KeyboardEvent>(), self.handle.text_area())
         else {
             return;
         };
@@ -105,9 +111,10 @@ impl Input {
                 key.chars().count() == 1 && key != " " && !event.ctrl_key() && !event.meta_key();
             let is_owned = target
                 .is_some_and(|target| target.closest(OWNS_KEYS).is_ok_and(|found| found.is_some()));
-            let is_escape =
-                key == "Escape" && !self.is_plain() && !self.handle.lab.state().presents;
-            if is_owned || !(is_text || is_escape) || self.handle.lab.state().is_modal() {
+            let is_escape = key == "Escape"
+                && !self.is_plain_editor()
+                && !self.handle.lab.state().is_presenting;
+            if is_owned || !(is_text || is_escape) || self.handle.lab.state().has_open_dialog() {
                 return;
             }
             // A hidden or covered editor cannot take the focus.
@@ -120,16 +127,16 @@ impl Input {
         if event.is_composing() || event.key_code() == 229 && event.key() != "Dead" {
             return;
         }
-        if self.handle.refresh() {
+        if self.handle.sync_from_field() {
             match event.key().as_str() {
                 "s" | "S" | "Enter" if event.ctrl_key() || event.meta_key() => self.handle.save(),
-                "Escape" => self.handle.leave(),
+                "Escape" => self.handle.request_close(),
                 _ => return,
             }
         } else if event.key() == "Delete" && self.is_all_selected() {
             return;
         } else {
-            let Some(key) = self.translate(event) else { return };
+            let Some(key) = self.translate_key(event) else { return };
             self.handle.update(|editor| editor.press(key));
         }
         event.prevent_default();
@@ -137,7 +144,7 @@ impl Input {
     }
 
     /// Returns `None` for keys that the browser keeps.
-    fn translate(&self, event: &KeyboardEvent) -> Option<Key> {
+    fn translate_key(&self, event: &KeyboardEvent) -> Option<Key> {
         let session = self.handle.session.borrow();
         let (mode, name) = (session.editor.mode(), event.key());
         let is_alt_graph =
@@ -194,15 +201,15 @@ impl Input {
         })
     }
 
-    fn key_up(&self, event: &Event) {
-        self.is_ctrl_down.set(property(event, "ctrlKey").is_truthy());
-        if self.is_plain() {
-            self.handle.refresh();
+    fn on_key_up(&self, event: &Event) {
+        self.is_ctrl_down.set(event_property(event, "ctrlKey").is_truthy());
+        if self.is_plain_editor() {
+            self.handle.sync_from_field();
         }
     }
 
     /// A page cannot intercept Ctrl-W, but it can make the browser ask before closing the tab.
-    fn before_unload(&self, event: &Event) {
+    fn on_before_unload(&self, event: &Event) {
         if self.is_ctrl_down.get() {
             event.prevent_default();
         }
@@ -210,16 +217,16 @@ impl Input {
 
     /// Input without a key press, such as from an emoji picker. Replacing everything is allowed,
     /// because that is how programs fill a text area.
-    fn before_input(&self, event: &Event) {
+    fn on_before_input(&self, event: &Event) {
         if !event.cancelable()
-            || property(event, "isComposing").is_truthy()
-            || self.handle.refresh()
+            || event_property(event, "isComposing").is_truthy()
+            || self.handle.sync_from_field()
         {
             return;
         }
         if !self.is_all_selected() {
             event.prevent_default();
-            match property(event, "data").as_string() {
+            match event_property(event, "data").as_string() {
                 Some(text) if text.chars().count() > 1 => {
                     self.handle.update(|editor| editor.paste(&text))
                 }
@@ -232,36 +239,36 @@ impl Input {
         self.handle.update(|editor| text.chars().for_each(|c| editor.press(Key::Char(c))));
     }
 
-    fn changed(&self, event: &Event) {
-        if self.is_plain() || !property(event, "isComposing").is_truthy() {
-            self.handle.refresh();
+    fn on_input(&self, event: &Event) {
+        if self.is_plain_editor() || !event_property(event, "isComposing").is_truthy() {
+            self.handle.sync_from_field();
         }
     }
 
     /// An input method or a dead key has finished its text.
-    fn composed(&self, event: &Event) {
-        if self.is_plain() || self.is_filling.get() {
-            self.handle.refresh();
+    fn on_composition_end(&self, event: &Event) {
+        if self.is_plain_editor() || self.is_filling.get() {
+            self.handle.sync_from_field();
         } else {
             self.handle.restore_value();
-            self.type_text(&property(event, "data").as_string().unwrap_or_default());
+            self.type_text(&event_property(event, "data").as_string().unwrap_or_default());
         }
     }
 
-    fn paste(&self, event: &Event) {
+    fn on_paste(&self, event: &Event) {
         let data = event.dyn_ref::<ClipboardEvent>().and_then(ClipboardEvent::clipboard_data);
         if let Some(text) = data.and_then(|data| data.get_data("text/plain").ok())
-            && !self.handle.refresh()
+            && !self.handle.sync_from_field()
         {
             event.prevent_default();
             self.handle.update(|editor| editor.paste(&text));
         }
     }
 
-    fn copy(&self, event: &Event) {
+    fn on_copy(&self, event: &Event) {
         let data = event.dyn_ref::<ClipboardEvent>().and_then(ClipboardEvent::clipboard_data);
         let text = self.handle.session.borrow().editor.selected_text();
-        if let Some((data, text)) = data.zip(text).filter(|_| !self.is_plain()) {
+        if let Some((data, text)) = data.zip(text).filter(|_| !self.is_plain_editor()) {
             event.prevent_default();
             let _ = data.set_data("text/plain", &text);
             // In vim, Ctrl-C also ends Visual mode.
@@ -269,37 +276,40 @@ impl Input {
         }
     }
 
-    fn mouse(&self, event: &Event) {
-        let Some(event) = event.dyn_ref::<MouseEvent>().filter(|_| !self.is_plain()) else {
+    fn on_mouse(&self, event: &Event) {
+        let Some(event) = event.dyn_ref::<MouseEvent>().filter(|_| !self.is_plain_editor()) else {
             return;
         };
         let is_press = event.type_() == "mousedown";
         if event.buttons() != 1 {
-            return self.dragged.set(None);
+            return self.drag_cell.set(None);
         }
         let screen = self.handle.nodes.screen.cast::<Element>();
-        let Some(((width, height), screen)) = self.handle.cell().zip(screen) else { return };
+        let Some(((width, height), screen)) = self.handle.cell_size().zip(screen) else { return };
         let area = screen.get_bounding_client_rect();
         let column = ((f64::from(event.client_x()) - area.left()) / width) as usize;
         let row = ((f64::from(event.client_y()) - area.top()) / height) as usize;
-        if is_press || self.dragged.get().is_some_and(|last| last != (column, row)) {
+        if is_press || self.drag_cell.get().is_some_and(|last| last != (column, row)) {
             event.prevent_default();
-            self.dragged.set(Some((column, row)));
-            self.handle.field().inspect(|field| drop(field.focus()));
-            self.handle.update(|editor| editor.point(column, row, !is_press));
+            self.drag_cell.set(Some((column, row)));
+            self.handle.text_area().inspect(|field| drop(field.focus()));
+            self.handle.update(|editor| editor.move_to_cell(column, row, !is_press));
         }
     }
 
-    fn wheel(&self, event: &Event) {
-        let zooms = property(event, "ctrlKey").is_truthy();
-        let Some((_, height)) = self.handle.cell().filter(|_| !self.is_plain() && !zooms) else {
+    fn on_wheel(&self, event: &Event) {
+        let zooms = event_property(event, "ctrlKey").is_truthy();
+        let Some((_, height)) =
+            self.handle.cell_size().filter(|_| !self.is_plain_editor() && !zooms)
+        else {
             return;
         };
         event.prevent_default();
-        let unit = if property(event, "deltaMode").is_truthy() { height } else { 1.0 };
-        let pixels = self.scrolled.get() + unit * property(event, "deltaY").as_f64().unwrap_or(0.0);
+        let unit = if event_property(event, "deltaMode").is_truthy() { height } else { 1.0 };
+        let pixels = self.wheel_remainder_px.get()
+            + unit * event_property(event, "deltaY").as_f64().unwrap_or(0.0);
         let lines = (pixels / height) as isize;
-        self.scrolled.set(pixels - lines as f64 * height);
+        self.wheel_remainder_px.set(pixels - lines as f64 * height);
         self.handle.update(|editor| editor.scroll(lines));
     }
 }

@@ -7,9 +7,9 @@
 mod input;
 mod session;
 
-use super::LabHandle;
-use crate::edits::Editing;
+use super::ControllerHandle;
 use crate::language::{fill, say};
+use crate::open_files::OpenFile;
 use draw::texts;
 use editor::{Highlight, Row, Style};
 use session::{Handle, Nodes, Session};
@@ -21,9 +21,9 @@ const PROBE: &str = "00000000000000000000";
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     /// Without a file the editor is hidden.
-    pub(crate) editing: Option<Rc<Editing>>,
+    pub(crate) editing: Option<Rc<OpenFile>>,
     pub(crate) is_paused: bool,
 }
 
@@ -63,12 +63,12 @@ pub(crate) fn Editor(props: &Props) -> Html {
     let path = props.editing.as_ref().map(|editing| editing.path.clone()).unwrap_or_default();
     let program = session.map_or("vi", |session| session.program);
     let mode = session.map(|session| if is_plain { "plain" } else { session.mode() });
-    let problem = session.map(|session| problem(session, &screen.status, props.is_paused));
+    let problem = session.map(|session| warning_text(session, &screen.status, props.is_paused));
     html! {
         <dialog ref={&nodes.dialog} class="editor" aria-label={say("Editor")} data-testid="editor" data-mode={mode}>
             <div class="editor-body">
                 <div ref={&nodes.screen} class="editor-screen" aria-hidden="true" translate="no" data-testid="editor-screen">
-                    { for rows.iter().map(row) }
+                    { for rows.iter().map(render_row) }
                 </div>
                 <span ref={&nodes.probe} class="editor-probe" aria-hidden="true">{ PROBE }</span>
                 <textarea
@@ -87,8 +87,8 @@ pub(crate) fn Editor(props: &Props) -> Html {
             <p class="ask" role="alert">{ problem }</p>
             <div class="editor-bar">
                 <span class="editor-path" translate="no" title={path.clone()}>{ path }</span>
-                <span id="editor-hint" class="editor-hint">{ hint(is_plain, program) }</span>
-                <span class={if is_plain { "editor-place" } else { "unseen" }} data-testid="editor-place">{ session.map(place) }</span>
+                <span id="editor-hint" class="editor-hint">{ render_key_hints(is_plain, program) }</span>
+                <span class={if is_plain { "editor-place" } else { "unseen" }} data-testid="editor-place">{ session.map(format_cursor_position) }</span>
                 <div class="editor-buttons">
                     <button class="editor-switch" data-testid="editor-plain" onclick={on(Handle::toggle_plain)}>
                         { if is_plain { fill("Use {0} keys", &[&program]).into() } else { say("Plain editor") } }
@@ -103,7 +103,7 @@ pub(crate) fn Editor(props: &Props) -> Html {
     }
 }
 
-fn row(row: &Row) -> Html {
+fn render_row(row: &Row) -> Html {
     let span = |span: &editor::Span| {
         let class = match (span.highlight, span.style) {
             (Highlight::Cursor, _) => "ed-cursor",
@@ -125,7 +125,7 @@ fn row(row: &Row) -> Html {
 }
 
 /// The keys that a newcomer needs. Text between backticks is a key.
-fn hint(is_plain: bool, program: &str) -> Html {
+fn render_key_hints(is_plain: bool, program: &str) -> Html {
     let text = say(match program {
         _ if is_plain => "Plain editor: vi and nano keys do not apply.",
         "nano" => "`^` is Ctrl, `M-` is Alt. Search with Alt-W: Ctrl-W closes the tab.",
@@ -138,10 +138,10 @@ fn hint(is_plain: bool, program: &str) -> Html {
     text.split('`').enumerate().map(part).collect()
 }
 
-fn problem(session: &Session, status: &str, is_paused: bool) -> String {
+fn warning_text(session: &Session, status: &str, is_paused: bool) -> String {
     if (session.editor.is_waiting() || session.saving.is_some()) && is_paused {
         fill("The simulation is paused. Resume it to read or write the file.", &[])
-    } else if session.is_plain && session.is_asking {
+    } else if session.is_plain && session.is_confirming_close {
         fill("Your changes are not saved. Save or discard them.", &[])
     } else if session.is_plain && session.has_failed && !session.editor.is_waiting() {
         fill("The file could not be saved: {0}", &[&status])
@@ -152,7 +152,7 @@ fn problem(session: &Session, status: &str, is_paused: bool) -> String {
     }
 }
 
-fn place(session: &Session) -> String {
+fn format_cursor_position(session: &Session) -> String {
     let text = texts(match session.is_changed() {
         true => "changed, line {0}, column {1}",
         false => "line {0}, column {1}",

@@ -4,9 +4,9 @@
 //! the buffer. An emptied value also switches to the plain editor, because WebDriver's "clear" is
 //! followed by keys that are meant as text.
 
-use crate::edits::Editing;
-use crate::keys::element;
-use crate::lab::Lab;
+use crate::controller::Controller;
+use crate::keyboard::element_by_testid;
+use crate::open_files::OpenFile;
 use editor::{Editor, Effect, Mode, Pos};
 use frame::ToLab;
 use frame::editor::{Reply, Request, WriteMode};
@@ -18,7 +18,7 @@ use yew::NodeRef;
 
 /// Above this many bytes, the text area is updated only when typing pauses: the browser lays out
 /// all of its text.
-const LARGE_FILE: usize = 30_000;
+const LARGE_FILE_BYTES: usize = 30_000;
 const TYPING_PAUSE_MS: u32 = 400;
 
 #[derive(Default)]
@@ -35,7 +35,7 @@ impl Nodes {
         let Some(dialog) = self.dialog.cast::<HtmlDialogElement>() else { return };
         let had_focus = dialog.matches(":focus-within").unwrap_or(false);
         dialog.set_open(is_open);
-        if let Some(input) = element("console-input").filter(|_| had_focus && !is_open) {
+        if let Some(input) = element_by_testid("console-input").filter(|_| had_focus && !is_open) {
             let _ = input.focus();
         }
     }
@@ -56,7 +56,7 @@ pub(super) struct Session {
     /// The plain editor's caret.
     pub(super) caret: Pos,
     /// Esc was pressed in the plain editor with unsaved changes.
-    pub(super) is_asking: bool,
+    pub(super) is_confirming_close: bool,
     pub(super) has_failed: bool,
     /// The text that the Save button sent, until the machine answers.
     pub(super) saving: Option<String>,
@@ -67,7 +67,7 @@ pub(super) struct Session {
 }
 
 impl Session {
-    fn new(editing: &Editing) -> Session {
+    fn new(editing: &OpenFile) -> Session {
         let query =
             web_sys::window().and_then(|window| window.match_media("(pointer: coarse)").ok()?);
         Session {
@@ -79,7 +79,7 @@ impl Session {
             is_exact: false,
             has_draft: false,
             caret: Pos::default(),
-            is_asking: false,
+            is_confirming_close: false,
             has_failed: false,
             saving: None,
             save_error: None,
@@ -110,16 +110,16 @@ impl Session {
     }
 
     /// Takes over changes that were made in the text area.
-    fn read(&mut self, field: &HtmlTextAreaElement) {
+    fn read_from_field(&mut self, field: &HtmlTextAreaElement) {
         let value = field.value();
         if value != self.value {
             self.is_plain |= value.is_empty();
-            (self.value, self.is_exact, self.has_draft, self.is_asking) =
+            (self.value, self.is_exact, self.has_draft, self.is_confirming_close) =
                 (value, true, true, false);
         }
         if self.is_plain {
             let offset = field.selection_end().ok().flatten().unwrap_or(0);
-            self.caret = position(&self.value, offset as usize);
+            self.caret = position_from_utf16(&self.value, offset as usize);
         } else {
             self.adopt_draft();
         }
@@ -133,7 +133,7 @@ impl Session {
     }
 
     /// Puts the editor's text and cursor into the text area.
-    fn write(&mut self, field: &HtmlTextAreaElement) {
+    fn write_to_field(&mut self, field: &HtmlTextAreaElement) {
         if self.version.replace(self.editor.version()) != Some(self.editor.version()) {
             // vi shows an empty file as one line. Clearing an empty value would go unnoticed.
             let text = self.editor.text();
@@ -149,17 +149,17 @@ impl Session {
 /// Everything that an event handler needs.
 #[derive(Clone)]
 pub(super) struct Handle {
-    pub(super) lab: Rc<Lab>,
+    pub(super) lab: Rc<Controller>,
     pub(super) nodes: Rc<Nodes>,
     pub(super) session: Rc<RefCell<Session>>,
-    editing: Rc<Editing>,
+    editing: Rc<OpenFile>,
     redraw: Rc<dyn Fn()>,
 }
 
 impl Handle {
     pub(super) fn new(
-        lab: &Rc<Lab>,
-        editing: &Rc<Editing>,
+        lab: &Rc<Controller>,
+        editing: &Rc<OpenFile>,
         nodes: &Rc<Nodes>,
         redraw: Rc<dyn Fn()>,
     ) -> Option<Handle> {
@@ -178,7 +178,7 @@ impl Handle {
         Rc::as_ptr(&self.session)
     }
 
-    pub(super) fn field(&self) -> Option<HtmlTextAreaElement> {
+    pub(super) fn text_area(&self) -> Option<HtmlTextAreaElement> {
         self.nodes.field.cast()
     }
 
@@ -186,16 +186,16 @@ impl Handle {
     pub(super) fn is_current(&self) -> bool {
         self.lab
             .state()
-            .editing()
+            .edited_file()
             .is_some_and(|open| Rc::ptr_eq(&open.session, &self.editing.session))
     }
 
     /// Fills the text area and gives it the focus.
     pub(super) fn show(&self) {
-        let Some(field) = self.field() else { return };
+        let Some(field) = self.text_area() else { return };
         self.restore_value();
         if !self.session.borrow().has_draft {
-            self.session.borrow_mut().write(&field);
+            self.session.borrow_mut().write_to_field(&field);
         }
         let _ = field.focus();
         field.set_scroll_top(0);
@@ -204,18 +204,18 @@ impl Handle {
 
     /// Reverts what an input method has put into the text area.
     pub(super) fn restore_value(&self) {
-        self.field().inspect(|field| field.set_value(&self.session.borrow().value));
+        self.text_area().inspect(|field| field.set_value(&self.session.borrow().value));
     }
 
     /// The width and height of a cell in pixels.
-    pub(super) fn cell(&self) -> Option<(f64, f64)> {
+    pub(super) fn cell_size(&self) -> Option<(f64, f64)> {
         let probe = self.nodes.probe.cast::<Element>()?.get_bounding_client_rect();
         (probe.width() > 0.0).then(|| (probe.width() / super::PROBE.len() as f64, probe.height()))
     }
 
     pub(super) fn resize(&self) {
         if let (Some((width, height)), Some(screen)) =
-            (self.cell(), self.nodes.screen.cast::<Element>())
+            (self.cell_size(), self.nodes.screen.cast::<Element>())
         {
             let area = screen.get_bounding_client_rect();
             let (columns, rows) = (area.width() / width, area.height() / height);
@@ -225,9 +225,9 @@ impl Handle {
     }
 
     /// Looks for changes in the text area. Returns whether this is the plain editor.
-    pub(super) fn refresh(&self) -> bool {
+    pub(super) fn sync_from_field(&self) -> bool {
         let mut session = self.session.borrow_mut();
-        self.field().inspect(|field| session.read(field));
+        self.text_area().inspect(|field| session.read_from_field(field));
         let is_plain = session.is_plain;
         drop(session);
         (self.redraw)();
@@ -236,15 +236,15 @@ impl Handle {
 
     /// Changes the editor, and carries out its effects.
     pub(super) fn update(&self, change: impl FnOnce(&mut Editor)) {
-        let Some(field) = self.field().filter(|_| self.is_current()) else { return };
+        let Some(field) = self.text_area().filter(|_| self.is_current()) else { return };
         let mut session = self.session.borrow_mut();
         change(&mut session.editor);
-        if !session.is_plain && session.value.len() > LARGE_FILE {
+        if !session.is_plain && session.value.len() > LARGE_FILE_BYTES {
             let handle = self.clone();
             session.deferred_update =
                 Some(Timeout::new(TYPING_PAUSE_MS, move || handle.write_if_unchanged()));
         } else if !session.is_plain && field.value() == session.value {
-            session.write(&field);
+            session.write_to_field(&field);
         }
         let effects = session.editor.take_effects();
         drop(session);
@@ -260,11 +260,11 @@ impl Handle {
 
     fn write_if_unchanged(&self) {
         let mut session = self.session.borrow_mut();
-        if let Some(field) = self.field().filter(|field| field.value() == session.value)
+        if let Some(field) = self.text_area().filter(|field| field.value() == session.value)
             && self.is_current()
             && !session.is_plain
         {
-            session.write(&field);
+            session.write_to_field(&field);
         }
     }
 
@@ -278,7 +278,7 @@ impl Handle {
         if std::mem::replace(&mut self.session.borrow_mut().replies, count) == count {
             return;
         }
-        self.refresh();
+        self.sync_from_field();
         let mut session = self.session.borrow_mut();
         session.save_error = None;
         // The user may have typed on while the write was under way.
@@ -290,31 +290,31 @@ impl Handle {
             (saved, _) => saved.is_some_and(|saved| saved == session.text_to_save()),
         };
         drop(session);
-        if is_saved { self.close() } else { self.update(|editor| editor.reply(reply)) }
+        if is_saved { self.close() } else { self.update(|editor| editor.handle_reply(reply)) }
     }
 
     pub(super) fn toggle_plain(&self) {
-        self.refresh();
+        self.sync_from_field();
         let mut session = self.session.borrow_mut();
         session.adopt_draft();
         (session.is_plain, session.version) = (!session.is_plain, None);
         drop(session);
         self.show();
-        self.refresh();
+        self.sync_from_field();
     }
 
     /// Esc in the plain editor.
-    pub(super) fn leave(&self) {
+    pub(super) fn request_close(&self) {
         if !self.session.borrow().is_changed() {
             return self.close();
         }
-        self.session.borrow_mut().is_asking ^= true;
+        self.session.borrow_mut().is_confirming_close ^= true;
         (self.redraw)();
     }
 
     /// Writes the file. The editor closes once that has succeeded, so a failure loses no text.
     pub(super) fn save(&self) {
-        self.refresh();
+        self.sync_from_field();
         let mut session = self.session.borrow_mut();
         if session.saving.is_some() || session.editor.is_waiting() || !self.is_current() {
             return;
@@ -322,27 +322,28 @@ impl Handle {
         let text = session.text_to_save();
         // vi and nano have their own messages for a read-only file.
         let is_refused = !self.editing.launch.is_writable && !self.editing.launch.name.is_empty();
-        (session.has_failed, session.save_error, session.is_asking) = (is_refused, None, false);
+        (session.has_failed, session.save_error, session.is_confirming_close) =
+            (is_refused, None, false);
         session.saving = Some(text.clone()).filter(|_| !is_refused);
         drop(session);
         if is_refused {
             return self.update(Editor::save_and_close);
         }
-        let Editing { host, edit, path, .. } = &*self.editing;
+        let OpenFile { host, edit, path, .. } = &*self.editing;
         let request = Request::Write { name: path.clone(), text, mode: WriteMode::Overwrite };
         self.lab.send(&ToLab::Editor { host: host.to_string(), edit: *edit, request });
     }
 
     pub(super) fn close(&self) {
         if self.is_current() {
-            self.lab.edited(&self.editing.host, self.editing.edit, None);
+            self.lab.finish_edit(&self.editing.host, self.editing.edit, None);
             self.nodes.set_open(false);
         }
     }
 }
 
 /// The position of a UTF-16 offset.
-fn position(text: &str, mut offset: usize) -> Pos {
+fn position_from_utf16(text: &str, mut offset: usize) -> Pos {
     let mut pos = Pos::default();
     for c in text.chars() {
         let Some(left) = offset.checked_sub(c.len_utf16()) else { break };
@@ -359,7 +360,11 @@ mod tests {
     #[test]
     fn columns_count_characters() {
         for (offset, line, col) in [(0, 0, 0), (2, 0, 1), (3, 0, 2), (4, 1, 0), (99, 1, 1)] {
-            assert_eq!(position("\u{1f600}a\nb", offset), Pos { line, col }, "at {offset}");
+            assert_eq!(
+                position_from_utf16("\u{1f600}a\nb", offset),
+                Pos { line, col },
+                "at {offset}"
+            );
         }
     }
 }

@@ -3,16 +3,16 @@
 
 mod sheet;
 
-use super::LabHandle;
-use super::goals::{button, does};
-use super::lesson::{Props, back, reset_step, status};
-use super::prose::blocks;
-use crate::lab::Lab;
+use super::ControllerHandle;
+use super::goals::{click_callback, render_button};
+use super::lesson::{Props, render_back_button, render_reset_button, render_status};
+use super::prose::render_blocks;
+use crate::controller::Controller;
 use crate::language::{self, fill, say};
 use crate::lesson::Run;
 use crate::scenario::now_ms;
 use crate::state::{Dialog, Event};
-use draw::words::minutes;
+use draw::wording::format_minutes;
 use frame::Lesson;
 use gloo::timers::callback::Interval;
 use practice::{Attempt, Exam, TaskAttempt};
@@ -23,27 +23,34 @@ use yew::prelude::*;
 /// The clock turns red when less time than this remains.
 const WARNING_S: u32 = 300;
 
-pub(super) fn view(props: &Props, lesson: &Lesson, run: &Run) -> Html {
+pub(super) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     let (lab, practice) = (&props.lab, &props.learning.practice);
     let Some(attempt) = &practice.attempt else { return Html::default() };
     let Some(exam) = practice.catalogue().and_then(|it| it.exam(&attempt.exam)) else {
         return Html::default();
     };
-    let text = exam.text(&language::code()).cloned().unwrap_or_default();
+    let text = exam.text(&language::current_code()).cloned().unwrap_or_default();
     let (phase, content, actions) = match (attempt.started_ms, attempt.ended_ms) {
         (None, _) => {
-            let start =
-                button(lab, say("Start the exam"), "primary wide", "exam-start", Lab::start_exam);
-            ("ready", rules(exam, attempt.limit_s / 60, &text), start)
+            let start = render_button(
+                lab,
+                say("Start the exam"),
+                "primary wide",
+                "exam-start",
+                Controller::start_exam,
+            );
+            ("ready", render_rules(exam, attempt.limit_s / 60, &text), start)
         }
-        (_, None) => ("running", task(lab, exam, attempt, lesson), actions(props, attempt)),
+        (_, None) => {
+            ("running", render_task(lab, exam, attempt, lesson), render_actions(props, attempt))
+        }
         _ => {
-            let show = |lab: &Rc<Lab>| lab.dispatch(Event::Open(Dialog::ExamResult));
+            let show = |lab: &Rc<Controller>| lab.dispatch(Event::Open(Dialog::ExamResult));
             let label = fill("Result sheet: {0}%", &[&attempt.score(exam)]).into();
             (
                 "ended",
-                task(lab, exam, attempt, lesson),
-                button(lab, label, "primary wide", "exam-show-result", show),
+                render_task(lab, exam, attempt, lesson),
+                render_button(lab, label, "primary wide", "exam-show-result", show),
             )
         }
     };
@@ -51,12 +58,12 @@ pub(super) fn view(props: &Props, lesson: &Lesson, run: &Run) -> Html {
         <div key="exam" class="lesson-body exam" data-testid="exam" data-exam={exam.id.clone()} data-phase={phase} data-lesson={lesson.id.clone()}>
             <div class="lesson-head">
                 <div class="breadcrumb">
-                    { back(lab, &text.language, &text.title) }
+                    { render_back_button(lab, &text.language, &text.title) }
                     <Clock lab={lab.clone()} attempt={attempt.clone()} />
                 </div>
-                { task_list(lab, attempt, practice.is_grading) }
+                { render_task_list(lab, attempt, practice.is_grading) }
             </div>
-            { status(props, run) }
+            { render_status(props, run) }
             <div class="lesson-page">
                 <div class="lesson-step" key={format!("{}/{phase}", lesson.id)} tabindex="0">{ content }</div>
             </div>
@@ -68,7 +75,7 @@ pub(super) fn view(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     }
 }
 
-fn rules(exam: &Exam, minutes: u32, text: &frame::CardText) -> Html {
+fn render_rules(exam: &Exam, minutes: u32, text: &frame::CardText) -> Html {
     let facts: [&dyn std::fmt::Display; 3] = [&exam.tasks.len(), &minutes, &exam.pass_percent];
     html! {
         <>
@@ -86,19 +93,19 @@ fn rules(exam: &Exam, minutes: u32, text: &frame::CardText) -> Html {
     }
 }
 
-fn task(lab: &LabHandle, exam: &Exam, attempt: &Attempt, lesson: &Lesson) -> Html {
+fn render_task(lab: &ControllerHandle, exam: &Exam, attempt: &Attempt, lesson: &Lesson) -> Html {
     let lang = &AttrValue::from(lesson.language.clone());
-    let weight = exam.tasks.get(attempt.open).map_or(0, |task| task.weight);
+    let weight = exam.tasks.get(attempt.open_task).map_or(0, |task| task.weight);
     html! {
         <>
-            <h3 data-testid="exam-place">{ fill("Task {0} of {1} \u{b7} weight {2}%", &[&(attempt.open + 1), &exam.tasks.len(), &weight]) }</h3>
+            <h3 data-testid="exam-place">{ fill("Task {0} of {1} \u{b7} weight {2}%", &[&(attempt.open_task + 1), &exam.tasks.len(), &weight]) }</h3>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
-            <div class="task" data-testid="lesson-text">{ for lesson.steps.first().map(|step| blocks(lab, lang, &step.text)) }</div>
+            <div class="task" data-testid="lesson-text">{ for lesson.steps.first().map(|step| render_blocks(lab, lang, &step.text)) }</div>
         </>
     }
 }
 
-fn task_list(lab: &LabHandle, attempt: &Attempt, is_grading: bool) -> Html {
+fn render_task_list(lab: &ControllerHandle, attempt: &Attempt, is_grading: bool) -> Html {
     let entry = |(at, task): (usize, &TaskAttempt)| {
         let number = at + 1;
         let label = match (task.is_flagged, task.session.is_some()) {
@@ -110,13 +117,13 @@ fn task_list(lab: &LabHandle, attempt: &Attempt, is_grading: bool) -> Html {
             <li key={at}>
                 <button
                     class={classes!(task.session.is_some().then_some("started"))}
-                    aria-current={(at == attempt.open).then_some("step")}
+                    aria-current={(at == attempt.open_task).then_some("step")}
                     aria-label={label.clone()}
                     title={label}
                     disabled={is_grading}
                     data-flagged={task.is_flagged.to_string()}
                     data-testid={format!("exam-task-{number}")}
-                    onclick={does(lab, move |lab| lab.switch_exam_task(at))}
+                    onclick={click_callback(lab, move |lab| lab.switch_exam_task(at))}
                 >
                     { number }
                 </button>
@@ -130,17 +137,17 @@ fn task_list(lab: &LabHandle, attempt: &Attempt, is_grading: bool) -> Html {
     }
 }
 
-fn actions(props: &Props, attempt: &Attempt) -> Html {
+fn render_actions(props: &Props, attempt: &Attempt) -> Html {
     let lab = &props.lab;
     if props.learning.practice.is_grading {
         return html! { <p class="hint" role="status">{ say("Waiting for the cluster to settle\u{2026}") }</p> };
     }
-    let is_flagged = attempt.tasks.get(attempt.open).is_some_and(|task| task.is_flagged);
-    let next = attempt.open + 1;
+    let is_flagged = attempt.tasks.get(attempt.open_task).is_some_and(|task| task.is_flagged);
+    let next = attempt.open_task + 1;
     let is_last = next >= attempt.tasks.len();
     let unfinished =
         attempt.tasks.iter().filter(|it| it.is_flagged || it.session.is_none()).count();
-    let hand_in = does(lab, move |lab| {
+    let hand_in = click_callback(lab, move |lab| {
         let question =
             fill("Hand in now? Tasks that are flagged or not started: {0}.", &[&unfinished]);
         let confirm =
@@ -151,14 +158,14 @@ fn actions(props: &Props, attempt: &Attempt) -> Html {
     });
     html! {
         <>
-            <button key="flag" aria-pressed={is_flagged.to_string()} data-testid="exam-flag" onclick={does(lab, Lab::toggle_exam_flag)}>
+            <button key="flag" aria-pressed={is_flagged.to_string()} data-testid="exam-flag" onclick={click_callback(lab, Controller::toggle_exam_flag)}>
                 { say("Flag for later") }
             </button>
-            { reset_step(lab, say("Reset task")) }
+            { render_reset_button(lab, say("Reset task")) }
             <button key="hand-in" class={classes!(is_last.then_some("primary wide"))} data-testid="exam-hand-in" onclick={hand_in}>
                 { say("Hand in") }
             </button>
-            <button key="next" class="primary wide" hidden={is_last} data-testid="exam-next" onclick={does(lab, move |lab| lab.switch_exam_task(next))}>
+            <button key="next" class="primary wide" hidden={is_last} data-testid="exam-next" onclick={click_callback(lab, move |lab| lab.switch_exam_task(next))}>
                 { say("Next task") }
             </button>
         </>
@@ -167,7 +174,7 @@ fn actions(props: &Props, attempt: &Attempt) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct ClockProps {
-    lab: LabHandle,
+    lab: ControllerHandle,
     attempt: super::ByIdentity<Attempt>,
 }
 
@@ -189,6 +196,6 @@ fn Clock(props: &ClockProps) -> Html {
     let class =
         classes!("place", "clock", (is_running && remaining_s < WARNING_S).then_some("bad"));
     html! {
-        <span {class} role="timer" title={say("Time left")} data-testid="exam-clock">{ minutes(remaining_s.into()) }</span>
+        <span {class} role="timer" title={say("Time left")} data-testid="exam-clock">{ format_minutes(remaining_s.into()) }</span>
     }
 }

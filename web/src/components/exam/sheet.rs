@@ -1,17 +1,17 @@
 //! An exam's result sheet: the score, and for each task its checks, the reason for each missed one,
 //! and a model solution.
 
-use crate::components::LabHandle;
-use crate::components::goals::{self, button, does};
-use crate::components::lesson::print;
+use crate::components::ControllerHandle;
+use crate::components::goals::{self, click_callback, render_button};
+use crate::components::lesson::print_page;
 use crate::components::modal::Modal;
-use crate::components::prose::{blocks, inlines};
-use crate::lab::Lab;
+use crate::components::prose::{render_blocks, render_inlines};
+use crate::controller::Controller;
 use crate::language::{self, fill, say};
-use crate::lesson::Learning;
+use crate::lesson::LearningState;
 use crate::scenario::{fetch_variant, now_ms};
 use crate::state::{Dialog, Event};
-use draw::words::minutes;
+use draw::wording::format_minutes;
 use frame::{GoalView, Lesson};
 use practice::{Task, TaskAttempt};
 use std::rc::Rc;
@@ -19,8 +19,8 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) lab: LabHandle,
-    pub(super) learning: Rc<Learning>,
+    pub(super) lab: ControllerHandle,
+    pub(super) learning: Rc<LearningState>,
     pub(super) open: bool,
 }
 
@@ -34,16 +34,17 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
     let score = attempt.score(exam);
     let is_passed = score >= exam.pass_percent.into();
     let row = |(at, (task, result)): (usize, (&Task, &TaskAttempt))| {
-        let variant = practice::variant(attempt.seed, at, task.scenario.variants);
+        let variant = practice::select_variant(attempt.seed, at, task.scenario.variants);
         html! { <TaskResult key={at} lab={lab.clone()} {at} {variant} task={task.clone()} result={result.clone()} /> }
     };
-    let title = exam.text(&language::code()).map(|text| text.title.clone()).unwrap_or_default();
+    let title =
+        exam.text(&language::current_code()).map(|text| text.title.clone()).unwrap_or_default();
     let id = exam.id.clone();
-    let another = does(lab, move |lab| {
+    let another = click_callback(lab, move |lab| {
         lab.dispatch(Event::Open(Dialog::None));
         lab.open_exam(id.clone(), None);
     });
-    let used = minutes(attempt.elapsed_s(now_ms()).into());
+    let used = format_minutes(attempt.elapsed_s(now_ms()).into());
     html! {
         <Modal lab={lab.clone()} open={props.open} {title}>
             <div class="exam-score" data-testid="exam-result" data-score={score.to_string()} data-passed={is_passed.to_string()}>
@@ -56,8 +57,8 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
             <ol class="exam-results">{ for exam.tasks.iter().zip(&attempt.tasks).enumerate().map(row) }</ol>
             <div class="exam-result-actions">
                 <button key="new" class="primary" data-testid="exam-new" onclick={another}>{ say("Repeat with new details") }</button>
-                { for (!lab.0.has_assigned_attempt()).then(|| button(lab, say("Retake the same exam"), "", "exam-retake", Lab::retake_exam)) }
-                { button(lab, say("Print"), "", "exam-print", |_| print()) }
+                { for (!lab.0.has_assigned_attempt()).then(|| render_button(lab, say("Retake the same exam"), "", "exam-retake", Controller::retake_exam)) }
+                { render_button(lab, say("Print"), "", "exam-print", |_| print_page()) }
             </div>
         </Modal>
     }
@@ -65,7 +66,7 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct TaskProps {
-    lab: LabHandle,
+    lab: ControllerHandle,
     at: usize,
     variant: usize,
     task: Task,
@@ -76,13 +77,13 @@ struct TaskProps {
 fn TaskResult(props: &TaskProps) -> Html {
     let TaskProps { lab, at, variant, task, result } = props;
     let lesson = use_state(|| None::<Result<Lesson, String>>);
-    use_effect_with((task.scenario.clone(), *variant, language::code()), {
+    use_effect_with((task.scenario.clone(), *variant, language::current_code()), {
         let lesson = lesson.setter();
         move |(scenario, variant, _)| {
             fetch_variant(scenario, *variant, move |it| lesson.set(Some(it.map(|it| it.0))))
         }
     });
-    let text = task.scenario.text(&language::code()).cloned().unwrap_or_default();
+    let text = task.scenario.text(&language::current_code()).cloned().unwrap_or_default();
     let points = result.points(task.weight);
     let class = match points {
         _ if result.is_solved() => "chip good",
@@ -90,7 +91,7 @@ fn TaskResult(props: &TaskProps) -> Html {
         _ => "chip warn",
     };
     let details = match &*lesson {
-        Some(Ok(lesson)) => explanation(lab, lesson, result),
+        Some(Ok(lesson)) => render_explanation(lab, lesson, result),
         Some(Err(error)) => html! { <p class="callout bad">{ error }</p> },
         None => html! { <p class="hint">{ say("Loading\u{2026}") }</p> },
     };
@@ -107,20 +108,20 @@ fn TaskResult(props: &TaskProps) -> Html {
     }
 }
 
-fn explanation(lab: &LabHandle, lesson: &Lesson, result: &TaskAttempt) -> Html {
+fn render_explanation(lab: &ControllerHandle, lesson: &Lesson, result: &TaskAttempt) -> Html {
     let lang = &AttrValue::from(lesson.language.clone());
     let Some(step) = lesson.steps.first() else { return Html::default() };
     let check = |(at, words): (usize, &Vec<frame::Inline>)| {
         let check = result.checks.get(at).cloned().unwrap_or_default();
         let goal = GoalView { met: check.is_met, reason: check.reason, text: String::new() };
-        goals::line(at, &goal, Some(inlines(lang, words)), lang, false)
+        goals::render_goal(at, &goal, Some(render_inlines(lang, words)), lang, false)
     };
     html! {
         <div class="exam-explanation">
             <p class="hint" hidden={result.session.is_some()}>{ say("You did not start this task.") }</p>
             <ul class="goals">{ for step.goals.iter().enumerate().map(check) }</ul>
             if lab.0.state().learning.allows_help() {
-                { blocks(lab, lang, &step.after) }
+                { render_blocks(lab, lang, &step.after) }
                 <div class="model-solution">
                     <h3>{ say("Model solution") }</h3>
                     <pre translate="no">{ step.solution.join("\n") }</pre>

@@ -1,10 +1,10 @@
 //! Renders the History diagram as two SVG elements: the header and the rows.
 
-use crate::components::shapes::shapes;
-use crate::language::{fill, present};
-use draw::byte_text::shown_key;
-use draw::history::{Bar, Diagram, HEADER_HEIGHT, KeyRow, range_text};
-use draw::{Item, num};
+use crate::components::shapes::render_shapes;
+use crate::language::{current_language, fill};
+use draw::byte_text::display_key;
+use draw::history::{Diagram, HEADER_HEIGHT, KeyRow, VersionBar, range_text};
+use draw::{Item, format_coordinate};
 use mvcc_report::{Report, Watcher};
 use yew::prelude::*;
 
@@ -12,7 +12,7 @@ use yew::prelude::*;
 pub(super) type Selection = (Vec<u8>, i64);
 
 /// `at` is the row and the bar of the selected version.
-pub(super) fn diagram_view(
+pub(super) fn render_diagram(
     report: &Report,
     diagram: &Diagram,
     width: f64,
@@ -21,8 +21,8 @@ pub(super) fn diagram_view(
     select: &Callback<Option<Selection>>,
 ) -> Html {
     let key_row = |(row_index, row): (usize, &KeyRow)| {
-        let name = shown_key(&row.key);
-        let bar = |(index, bar): (usize, &Bar)| {
+        let name = display_key(&row.key);
+        let bar = |(index, bar): (usize, &VersionBar)| {
             let is_selected = at == Some((row_index, index));
             let next = (!is_selected).then(|| (row.key.clone(), bar.mod_revision));
             html! {
@@ -34,19 +34,19 @@ pub(super) fn diagram_view(
                     data-version={bar.version.to_string()}
                     onclick={select.reform(move |_| next.clone())}
                 >
-                    { shapes(&bar.items) }
+                    { render_shapes(&bar.items) }
                 </g>
             }
         };
         html! {
             <g data-testid="history-key" data-key={name.clone()}>
-                <g><title translate="no">{ name.clone() }</title>{ shapes(&row.items) }</g>
+                <g><title translate="no">{ name.clone() }</title>{ render_shapes(&row.items) }</g>
                 <g>{ for row.bars.iter().enumerate().map(bar) }</g>
             </g>
         }
     };
     let watcher_row = |(watcher, items): (&Watcher, &Vec<Item>)| {
-        let range = range_text(watcher, &present());
+        let range = range_text(watcher, &current_language());
         html! {
             <g
                 data-testid="history-watcher"
@@ -56,32 +56,33 @@ pub(super) fn diagram_view(
                 data-cancelled={watcher.is_cancelled.to_string()}
             >
                 <title translate="no">{ range }</title>
-                <g>{ shapes(items) }</g>
+                <g>{ render_shapes(items) }</g>
             </g>
         }
     };
     let number = |column: Option<&mvcc_report::Revision>| column.map_or(0, |it| it.number);
     let (first, last) = (number(report.revisions.first()), number(report.revisions.last()));
-    let view_box = |height: f64| format!("0 0 {} {}", num(width), num(height));
+    let view_box =
+        |height: f64| format!("0 0 {} {}", format_coordinate(width), format_coordinate(height));
     html! {
         <>
             <svg
                 class="history-svg header"
                 role="img"
                 aria-label={fill("Revisions {0} to {1}", &[&first, &last])}
-                width={num(width * scale)}
-                height={num(HEADER_HEIGHT * scale)}
+                width={format_coordinate(width * scale)}
+                height={format_coordinate(HEADER_HEIGHT * scale)}
                 viewBox={view_box(HEADER_HEIGHT)}
             >
-                { shapes(&diagram.header) }
+                { render_shapes(&diagram.header) }
             </svg>
             <svg
                 class="history-svg"
-                width={num(width * scale)}
-                height={num(diagram.height * scale)}
+                width={format_coordinate(width * scale)}
+                height={format_coordinate(diagram.height * scale)}
                 viewBox={view_box(diagram.height)}
             >
-                <g>{ shapes(&diagram.background) }</g>
+                <g>{ render_shapes(&diagram.background) }</g>
                 <g>{ for diagram.keys.iter().enumerate().map(key_row) }</g>
                 <g class="watchers">{ for report.watchers.iter().zip(&diagram.watchers).map(watcher_row) }</g>
             </svg>

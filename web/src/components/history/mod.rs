@@ -3,14 +3,15 @@
 mod diagram;
 mod parts;
 
-use super::LabHandle;
+use super::ControllerHandle;
 use super::size::use_size;
 use crate::key_history::{KeyHistory, use_polling};
-use crate::language::{fill, present, say};
+use crate::language::{current_language, fill, say};
 use crate::state::{Event, State};
-use diagram::{Selection, diagram_view};
+use diagram::{Selection, render_diagram};
 use draw::history::{
-    Direction, HEADER_HEIGHT, View, layout, notes, parse_prefix, revisions_for, summary,
+    Direction, HEADER_HEIGHT, View, footnotes, layout, parse_prefix, revisions_for_width,
+    store_summary,
 };
 use mvcc_report::{Query, Report};
 use std::rc::Rc;
@@ -22,22 +23,22 @@ const PRESENTING_SCALE: f64 = 1.35;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    lab: LabHandle,
+    lab: ControllerHandle,
     epoch: u64,
     history: KeyHistory,
-    presents: bool,
+    is_presenting: bool,
 }
 
 impl Props {
-    pub(crate) fn of(lab: LabHandle, state: &State) -> Props {
+    pub(crate) fn from_state(lab: ControllerHandle, state: &State) -> Props {
         let history = state.key_history.clone();
-        Props { epoch: lab.0.epoch(), lab, history, presents: state.presents }
+        Props { epoch: lab.0.epoch(), lab, history, is_presenting: state.is_presenting }
     }
 }
 
 /// State that returns to `None` when `scope` changes.
 #[hook]
-fn use_scoped<T: Clone + PartialEq + 'static>(
+fn use_scoped_state<T: Clone + PartialEq + 'static>(
     scope: (u64, AttrValue),
 ) -> (Option<T>, Callback<Option<T>>) {
     let state = use_state_eq(|| (scope.clone(), None::<T>));
@@ -51,17 +52,17 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
     let (lab, prefix) = (&props.lab, &props.history.prefix);
     // After a seek, the same revision number may belong to another write.
     let scope = (props.epoch, prefix.clone());
-    let (until, set_until) = use_scoped::<i64>(scope.clone());
-    let (selected, select) = use_scoped::<Selection>(scope);
+    let (until, set_until) = use_scoped_state::<i64>(scope.clone());
+    let (selected, select) = use_scoped_state::<Selection>(scope);
     let (tab, area) = (use_node_ref(), use_node_ref());
-    let scale = if props.presents { PRESENTING_SCALE } else { 1.0 };
+    let scale = if props.is_presenting { PRESENTING_SCALE } else { 1.0 };
     let width = (f64::from(use_size(&area).0) / scale).floor();
     // The rows' height follows the whole tab, so that selecting a version does not move them.
     let height = f64::from(use_size(&tab).1) * 0.6 / scale - HEADER_HEIGHT;
 
     let query = Query {
         prefix: parse_prefix(prefix),
-        revisions: revisions_for(width),
+        revisions: revisions_for_width(width),
         until,
         selected: selected.clone(),
     };
@@ -72,11 +73,11 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
     });
     let is_down = answer.is_none() && !props.history.answer.is_empty();
     let report = Option::clone(&answer);
-    let language = present();
+    let language = current_language();
     let diagram = use_memo((report.clone(), View { width, height, language }), |(report, view)| {
         report.as_ref().map(|report| layout(report, view)).unwrap_or_default()
     });
-    let at = selected.as_ref().and_then(|(key, rev)| diagram.find(key, *rev));
+    let at = selected.as_ref().and_then(|(key, rev)| diagram.find_version(key, *rev));
 
     let row = at.map(|(row, _)| (diagram.keys[row].top, diagram.keys[row].height));
     let version = report.as_ref().and_then(|report| report.selected.as_ref());
@@ -86,7 +87,7 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
         move |_| {
             row.zip(area.cast())
                 .into_iter()
-                .for_each(|((top, height), it)| reveal(&it, top, height, scale))
+                .for_each(|((top, height), it)| scroll_to_row(&it, top, height, scale))
         }
     });
     let onkeydown = {
@@ -118,7 +119,7 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
         }
     };
     let notes = match &report {
-        Some(report) => notes(report, &language),
+        Some(report) => footnotes(report, &language),
         None if is_down => vec![fill("No member is running, so the history cannot be read.", &[])],
         None => Vec::new(),
     };
@@ -137,9 +138,9 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
                     data-testid="history-prefix"
                     {oninput}
                 />
-                { shown.map(|report| parts::pager(report, until, &set_until)) }
+                { shown.map(|report| parts::render_pager(report, until, &set_until)) }
                 <p class="hint" data-testid="history-status" title={shown.map(|it| fill("Read from {0}", &[&it.member]))}>
-                    { shown.map(|report| summary(report, &language)) }
+                    { shown.map(|report| store_summary(report, &language)) }
                 </p>
             </div>
             <div
@@ -156,15 +157,15 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
             >
                 <div>
                     if let Some(report) = shown.filter(|it| it.keys.len() + it.watchers.len() > 0) {
-                        { diagram_view(report, &diagram, width, scale, at, &select) }
+                        { render_diagram(report, &diagram, width, scale, at, &select) }
                     }
                 </div>
-                { shown.map(parts::leases) }
+                { shown.map(parts::render_leases) }
                 <p class="hint" data-testid="history-notes" hidden={notes.is_empty()}>{ notes.join(" ") }</p>
             </div>
             <div class="history-selected" aria-live="polite">
                 if let Some((report, (key, version))) = shown.zip(version) {
-                    { parts::version_details(lab, report, key, version, &select) }
+                    { parts::render_version_details(lab, report, key, version, &select) }
                 }
             </div>
         </div>
@@ -172,7 +173,7 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
 }
 
 /// Scrolls a row into the part of the area that the header does not cover.
-fn reveal(area: &Element, top: f64, height: f64, scale: f64) {
+fn scroll_to_row(area: &Element, top: f64, height: f64, scale: f64) {
     let lowest = ((top + height + HEADER_HEIGHT) * scale) as i32 - area.client_height();
     area.set_scroll_top(area.scroll_top().max(lowest).min((top * scale) as i32));
 }

@@ -1,17 +1,21 @@
 //! The parts of the History tab around its diagram: paging, leases and the selected version.
 
 use super::diagram::Selection;
-use crate::components::LabHandle;
-use crate::language::{present, say};
+use crate::components::ControllerHandle;
+use crate::language::{current_language, say};
 use crate::registry::connection_flags;
 use crate::state::Event;
-use draw::history::{details, get_command, lease_text};
+use draw::history::{describe_version, get_command, lease_text};
 use mvcc_report::{Lease, Report, Version};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// The controls that move the window, if the revisions do not all fit.
-pub(super) fn pager(report: &Report, until: Option<i64>, set: &Callback<Option<i64>>) -> Html {
+pub(super) fn render_pager(
+    report: &Report,
+    until: Option<i64>,
+    set: &Callback<Option<i64>>,
+) -> Html {
     let newest = report.revision;
     // At the newest revision, the window follows new writes.
     let go = set.reform(move |rev: i64| (rev < newest).then_some(rev));
@@ -44,9 +48,9 @@ pub(super) fn pager(report: &Report, until: Option<i64>, set: &Callback<Option<i
     }
 }
 
-pub(super) fn leases(report: &Report) -> Html {
+pub(super) fn render_leases(report: &Report) -> Html {
     let lease = |lease: &Lease| {
-        let text = lease_text(lease, &present());
+        let text = lease_text(lease, &current_language());
         html! {
             <li key={lease.id} data-testid="history-lease" data-id={text.id.clone()} data-left-s={lease.left_s.map(|it| it.to_string())}>
                 <code translate="no">{ text.id }</code>
@@ -68,14 +72,14 @@ pub(super) fn leases(report: &Report) -> Html {
     }
 }
 
-pub(super) fn version_details(
-    lab: &LabHandle,
+pub(super) fn render_version_details(
+    lab: &ControllerHandle,
     report: &Report,
     key: &[u8],
     version: &Version,
     select: &Callback<Option<Selection>>,
 ) -> Html {
-    let details = details(key, version, report, &present());
+    let details = describe_version(key, version, report, &current_language());
     let flags = {
         let state = lab.0.state();
         let members = &state.frame.members;
@@ -101,7 +105,7 @@ pub(super) fn version_details(
                 <pre tabindex="0" role="group" translate="no" aria-label={say("Value")} data-testid="history-value">{ value }</pre>
             }
             <p class="hint" hidden={details.notes.is_empty()}>{ details.notes.join(" ") }</p>
-            <button class="command" title={say("Insert into the terminal")} data-testid="history-command" onclick={lab.on(Event::Insert(command.clone()))}>
+            <button class="command" title={say("Insert into the terminal")} data-testid="history-command" onclick={lab.event_callback(Event::Insert(command.clone()))}>
                 <code translate="no">{ command.clone() }</code>
             </button>
         </div>

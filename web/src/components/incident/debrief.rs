@@ -1,12 +1,12 @@
 //! An incident's debrief: its impact, root cause and timeline, and the post-mortem that inspired it.
 
-use crate::components::goals::does;
+use crate::components::goals::click_callback;
 use crate::components::lesson::Props;
-use crate::components::prose::blocks;
+use crate::components::prose::render_blocks;
 use crate::language::{self, fill, say};
-use crate::lesson::{Run, text_in};
+use crate::lesson::{Run, localised_card_text};
 use draw::plural;
-use draw::words::{clip, minutes};
+use draw::wording::{ellipsise, format_minutes};
 use frame::Lesson;
 use practice::Incident;
 use practice::debrief::{Event, Impact, timeline};
@@ -16,9 +16,14 @@ use yew::prelude::*;
 /// The width of the availability bar, in SVG units.
 const BAR_WIDTH: u64 = 1000;
 
-pub(super) fn debrief(props: &Props, lesson: &Lesson, incident: &Incident, run: &Run) -> Html {
+pub(super) fn render_debrief(
+    props: &Props,
+    lesson: &Lesson,
+    incident: &Incident,
+    run: &Run,
+) -> Html {
     let (lab, lang) = (&props.lab, &AttrValue::from(lesson.language.clone()));
-    let impact = Impact::of(&run.observed);
+    let impact = Impact::from_observed(&run.observed);
     let events = props.history.as_ref().map_or_else(Vec::new, |(branches, overview)| {
         let overview: Overview = frame::decode(overview).unwrap_or_default();
         let mut terms: Vec<_> = overview.spans.iter().filter(|span| span.term > 0).collect();
@@ -28,31 +33,32 @@ pub(super) fn debrief(props: &Props, lesson: &Lesson, incident: &Incident, run: 
     });
     let time_of = |wanted: Event| events.iter().find(|it| it.1 == wanted).map(|it| it.0);
     let taken = time_of(Event::Resolved).zip(time_of(Event::Paged));
-    let taken = taken.map(|(resolved_s, paged_s)| minutes(resolved_s.saturating_sub(paged_s)));
+    let taken =
+        taken.map(|(resolved_s, paged_s)| format_minutes(resolved_s.saturating_sub(paged_s)));
     let figure = |label: AttrValue, testid: &'static str, value: Option<String>| {
         html! { <div><dt>{ label }</dt><dd data-testid={testid}>{ value.unwrap_or_else(|| "\u{2013}".into()) }</dd></div> }
     };
     let step = lesson.steps.first();
     html! {
         <div class="debrief-page" data-testid="incident-debrief">
-            <p><span class="chip good">{ say(if run.at == 0 { "\u{2713} Resolved" } else { "Resolved by the model solution" }) }</span></p>
+            <p><span class="chip good">{ say(if run.step_index == 0 { "\u{2713} Resolved" } else { "Resolved by the model solution" }) }</span></p>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
             <dl class="impact">
                 { figure(say("Time to resolve"), "incident-time", taken) }
-                { figure(say("Downtime"), "incident-downtime", Some(minutes(impact.downtime_s))) }
+                { figure(say("Downtime"), "incident-downtime", Some(format_minutes(impact.downtime_s))) }
                 { figure(say("Failed writes"), "incident-failed", Some(impact.failed.to_string())) }
                 { figure(say("Lost writes"), "incident-lost", impact.lost.map(|lost| lost.to_string())) }
             </dl>
             <section data-testid="incident-cause">
                 <h3>{ say("Root cause") }</h3>
-                { for step.map(|step| blocks(lab, lang, &step.after)) }
+                { for step.map(|step| render_blocks(lab, lang, &step.after)) }
             </section>
             <section data-testid="incident-timeline">
                 <h3>{ say("Timeline") }</h3>
-                { availability(&impact, &events) }
-                { event_list(&events) }
+                { render_availability(&impact, &events) }
+                { render_event_list(&events) }
             </section>
-            <section><h3>{ say("Prevention") }</h3>{ blocks(lab, lang, &lesson.debrief) }</section>
+            <section><h3>{ say("Prevention") }</h3>{ render_blocks(lab, lang, &lesson.debrief) }</section>
             <section class="model-solution">
                 <h3>{ say("Model solution") }</h3>
                 <pre translate="no">{ step.map(|step| step.solution.join("\n")) }</pre>
@@ -61,13 +67,13 @@ pub(super) fn debrief(props: &Props, lesson: &Lesson, incident: &Incident, run: 
                 <h3>{ say("Inspired by") }</h3>
                 <a href={incident.source.url.clone()} lang="en" target="_blank" rel="noopener noreferrer" data-testid="incident-source">{ &incident.source.title }</a>
             </section>
-            { related_lessons(props, &incident.scenario.lessons) }
+            { render_related_lessons(props, &incident.scenario.lessons) }
         </div>
     }
 }
 
 /// A bar from the first event to the last that is red during outages, with a tick for each command.
-fn availability(impact: &Impact, events: &[(u64, Event)]) -> Html {
+fn render_availability(impact: &Impact, events: &[(u64, Event)]) -> Html {
     let (Some((start_s, _)), Some((end_s, _))) = (events.first(), events.last()) else {
         return Html::default();
     };
@@ -90,14 +96,14 @@ fn availability(impact: &Impact, events: &[(u64, Event)]) -> Html {
     }
 }
 
-fn event_list(events: &[(u64, Event)]) -> Html {
+fn render_event_list(events: &[(u64, Event)]) -> Html {
     let start_s = events.first().map_or(0, |(time_s, _)| *time_s);
     let row = |(time_s, event): &(u64, Event)| {
         let text = match event {
             Event::FirstFailure => html! { <b class="bad">{ say("The first write fails") }</b> },
             Event::Paged => html! { <b>{ say("You are paged") }</b> },
             Event::Command(line) => {
-                html! { <code translate="no">{ clip(line.trim(), 120) }</code> }
+                html! { <code translate="no">{ ellipsise(line.trim(), 120) }</code> }
             }
             Event::Elections(count) => {
                 let text = plural(*count as u64, "{0} leader election", "{0} leader elections");
@@ -106,17 +112,17 @@ fn event_list(events: &[(u64, Event)]) -> Html {
             Event::Recovered => html! { <b class="good">{ say("Writes succeed again") }</b> },
             Event::Resolved => html! { <b class="good">{ say("The incident is resolved") }</b> },
         };
-        html! { <li><time>{ minutes(time_s - start_s) }</time>{ text }</li> }
+        html! { <li><time>{ format_minutes(time_s - start_s) }</time>{ text }</li> }
     };
     html! { <ol class="incident-events">{ for events.iter().map(row) }</ol> }
 }
 
 /// Links to the lessons that teach what the incident needs.
-fn related_lessons(props: &Props, ids: &[String]) -> Html {
+fn render_related_lessons(props: &Props, ids: &[String]) -> Html {
     let cards = props.learning.cards().iter().filter(|card| ids.contains(&card.id));
     let link = |card: &frame::LessonCard| {
-        let (id, text) = (card.id.clone(), text_in(card, &language::code())?);
-        let onclick = does(&props.lab, move |lab| lab.lesson_begin(id.clone()));
+        let (id, text) = (card.id.clone(), localised_card_text(card, &language::current_code())?);
+        let onclick = click_callback(&props.lab, move |lab| lab.begin_lesson(id.clone()));
         Some(
             html! { <li><button class="link-like" lang={text.language.clone()} {onclick}>{ &text.title }</button></li> },
         )

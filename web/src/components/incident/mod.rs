@@ -4,16 +4,18 @@
 mod debrief;
 
 use super::ByIdentity;
-use super::goals::{button, does};
-use super::lesson::{Props, back, goal_list, hints, reset_step, status};
-use super::prose::blocks;
+use super::goals::{click_callback, render_button};
+use super::lesson::{
+    Props, render_back_button, render_goal_list, render_hints, render_reset_button, render_status,
+};
+use super::prose::render_blocks;
 use crate::branches::Branches;
-use crate::lab::Lab;
+use crate::controller::Controller;
 use crate::language::{fill, say};
 use crate::lesson::{Phase, Run};
 use crate::state::State;
 use draw::library::Category;
-use draw::words::minutes;
+use draw::wording::format_minutes;
 use frame::{Lesson, LessonStep};
 use practice::Reference;
 use practice::debrief::Impact;
@@ -22,11 +24,13 @@ use yew::prelude::*;
 
 /// Giving up moves past the incident's only step.
 fn is_over(run: &Run) -> bool {
-    run.phase == Phase::Passed || (run.at > 0 && run.phase == Phase::Open)
+    run.phase == Phase::Passed || (run.step_index > 0 && run.phase == Phase::Open)
 }
 
 /// The data for the debrief's timeline, if it is shown.
-pub(super) fn history(state: &State) -> Option<(ByIdentity<Branches>, ByIdentity<Vec<u8>>)> {
+pub(super) fn debrief_history(
+    state: &State,
+) -> Option<(ByIdentity<Branches>, ByIdentity<Vec<u8>>)> {
     let learning = &state.learning;
     (learning.category() == Category::Incidents && is_over(&learning.run)).then(|| {
         let overview = state.timeline.overviews.get(state.branches.current);
@@ -35,7 +39,12 @@ pub(super) fn history(state: &State) -> Option<(ByIdentity<Branches>, ByIdentity
     })
 }
 
-pub(super) fn view(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) -> Html {
+pub(super) fn render_incident(
+    props: &Props,
+    lesson: &Lesson,
+    run: &Run,
+    scroller: &NodeRef,
+) -> Html {
     let (Some(Reference::Incident { id, seed }), Some(step)) =
         (Reference::parse(&lesson.id), lesson.steps.first())
     else {
@@ -46,26 +55,26 @@ pub(super) fn view(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef
     let (content, actions) = match incident.filter(|_| is_over) {
         Some(incident) => {
             let id = id.clone();
-            let again = does(lab, move |lab| lab.start_incident(id.clone()));
+            let again = click_callback(lab, move |lab| lab.start_incident(id.clone()));
             let actions = html! {
                 <>
-                    { button(lab, say("More incidents"), "primary wide", "incident-more", Lab::lesson_to_library) }
+                    { render_button(lab, say("More incidents"), "primary wide", "incident-more", Controller::exit_to_library) }
                     <button key="again" data-testid="incident-again" onclick={again}>{ say("Repeat with new details") }</button>
                 </>
             };
-            (debrief::debrief(props, lesson, incident, run), actions)
+            (debrief::render_debrief(props, lesson, incident, run), actions)
         }
-        None => (alert(props, lesson, step, run), actions(props, step, run)),
+        None => (render_alert(props, lesson, step, run), render_actions(props, step, run)),
     };
     html! {
         <div key="incident" class="lesson-body incident" data-testid="incident" data-incident={id} data-lesson={lesson.id.clone()} data-step={step.id.clone()} data-passed={is_over.to_string()}>
             <div class="lesson-head">
                 <div class="breadcrumb">
-                    { back(lab, &crate::language::code(), &say("Incidents")) }
+                    { render_back_button(lab, &crate::language::current_code(), &say("Incidents")) }
                     <span class="place">{ fill("Seed {0}", &[&seed]) }</span>
                 </div>
             </div>
-            { status(props, run) }
+            { render_status(props, run) }
             <div class="lesson-page">
                 <div class="lesson-step" key={format!("{}/{is_over}", lesson.id)} ref={scroller} tabindex="0">{ content }</div>
             </div>
@@ -74,12 +83,14 @@ pub(super) fn view(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef
     }
 }
 
-fn alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
+fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
     let (lab, lang) = (&props.lab, &AttrValue::from(lesson.language.clone()));
-    let impact = Impact::of(&run.observed);
+    let impact = Impact::from_observed(&run.observed);
     let (class, health) = match impact.stable_s {
         0 => ("chip bad", fill("Writes are failing", &[])),
-        stable_s => ("chip good", fill("Writes have succeeded for {0}", &[&minutes(stable_s)])),
+        stable_s => {
+            ("chip good", fill("Writes have succeeded for {0}", &[&format_minutes(stable_s)]))
+        }
     };
     html! {
         <>
@@ -89,30 +100,30 @@ fn alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) -> Html {
             </div>
             <p class="traffic" hidden={run.phase != Phase::Open} data-testid="incident-traffic">
                 <span {class}>{ health }</span>
-                <span class="hint">{ fill("Downtime {0}", &[&minutes(impact.downtime_s)]) }</span>
+                <span class="hint">{ fill("Downtime {0}", &[&format_minutes(impact.downtime_s)]) }</span>
             </p>
-            <div class="task" data-testid="lesson-text">{ blocks(lab, lang, &step.text) }</div>
-            { goal_list(props, lang, step, run, false) }
+            <div class="task" data-testid="lesson-text">{ render_blocks(lab, lang, &step.text) }</div>
+            { render_goal_list(props, lang, step, run, false) }
             <p class="hint" role="status" hidden={!run.is_skipped}>{ say("Running the solution\u{2026}") }</p>
-            { hints(lab, lang, step, run) }
+            { render_hints(lab, lang, step, run) }
         </>
     }
 }
 
-fn actions(props: &Props, step: &LessonStep, run: &Run) -> Html {
+fn render_actions(props: &Props, step: &LessonStep, run: &Run) -> Html {
     let lab = &props.lab;
     if !props.learning.allows_help() {
-        return reset_step(lab, say("Start again"));
+        return render_reset_button(lab, say("Start again"));
     }
     let hints = step.hints.len().saturating_sub(run.hints);
     let is_busy = run.phase != Phase::Open || run.is_skipped;
     html! {
         <>
-            <button key="hint" disabled={hints == 0 || is_busy} data-testid="lesson-hint" onclick={does(lab, Lab::lesson_hint)}>
+            <button key="hint" disabled={hints == 0 || is_busy} data-testid="lesson-hint" onclick={click_callback(lab, Controller::show_lesson_hint)}>
                 { fill("Hint ({0})", &[&hints]) }
             </button>
-            { reset_step(lab, say("Start again")) }
-            <button key="skip" title={say("Run the solution and read the debrief")} disabled={is_busy} data-testid="lesson-skip" onclick={does(lab, Lab::lesson_skip)}>
+            { render_reset_button(lab, say("Start again")) }
+            <button key="skip" title={say("Run the solution and read the debrief")} disabled={is_busy} data-testid="lesson-skip" onclick={click_callback(lab, Controller::skip_step)}>
                 { say("Give up") }
             </button>
         </>

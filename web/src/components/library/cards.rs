@@ -1,10 +1,10 @@
 //! The library's cards. Each is one button that starts its item.
 
 use super::Listing;
-use crate::components::door::{about, words};
-use crate::components::goals::{does, with_code};
+use crate::components::goals::{click_callback, render_code_spans};
+use crate::components::start_dialog::{render_scene_summary, scene_text};
 use crate::language::{fill, say};
-use crate::lesson::{Done, text_in};
+use crate::lesson::{StepOutcome, localised_card_text};
 use crate::scenario::stored_attempt;
 use draw::library::DrillCard;
 use frame::{LessonCard, Scene};
@@ -28,7 +28,7 @@ struct Card<'c> {
 }
 
 impl Card<'_> {
-    fn html(self) -> Html {
+    fn render(self) -> Html {
         let Card { testid, lang, title, summary, facts, tooltip, phrase, onclick, .. } = self;
         let chip = match (self.is_done, self.is_next) {
             (true, _) => html! { <span class="chip good">{ say("\u{2713} Done") }</span> },
@@ -50,35 +50,35 @@ impl Card<'_> {
 }
 
 impl Listing<'_> {
-    pub(super) fn lesson_card(
+    pub(super) fn render_lesson_card(
         &self,
         card: &LessonCard,
         is_next: bool,
         phrase: Option<&str>,
     ) -> Html {
         let progress = &self.learning.progress;
-        let text = text_in(card, &self.language).cloned().unwrap_or_default();
+        let text = localised_card_text(card, &self.language).cloned().unwrap_or_default();
         let mut facts = vec![fill("{0} min", &[&card.minutes])];
         if !self.language.starts_with(&text.language) {
             facts.push(fill("in English", &[]));
         }
-        let (done, is_done) = (progress.steps_of(card), progress.is_finished(card));
+        let (done, is_done) = (progress.completed_steps(card), progress.is_finished(card));
         if done > 0 && !is_done {
             facts.push(fill("{0} of {1} steps", &[&done, &card.steps.len()]));
         }
-        if let Some((right, of)) = progress.quiz(&card.id) {
+        if let Some((right, of)) = progress.quiz_score(&card.id) {
             facts.push(fill("quiz: {0} of {1}", &[&right, &of]));
         }
         let missing =
             self.index.lessons.iter().filter(|other| {
                 card.prerequisites.contains(&other.id) && !progress.is_finished(other)
             });
-        let missing = missing.filter_map(|other| text_in(other, &self.language));
+        let missing = missing.filter_map(|other| localised_card_text(other, &self.language));
         let missing: Vec<&str> = missing.map(|text| text.title.as_str()).collect();
         let id = card.id.clone();
         Card {
             testid: format!("lesson-{id}"),
-            summary: with_code(&text.summary),
+            summary: render_code_spans(&text.summary),
             lang: text.language,
             title: text.title,
             facts,
@@ -86,12 +86,14 @@ impl Listing<'_> {
             is_done,
             is_next,
             phrase,
-            onclick: does(self.lab, move |lab| lab.lesson_begin_on(id.clone(), None)),
+            onclick: click_callback(self.lab, move |lab| {
+                lab.begin_lesson_on_path(id.clone(), None)
+            }),
         }
-        .html()
+        .render()
     }
 
-    pub(super) fn drill_card(&self, card: &DrillCard, phrase: Option<&str>) -> Html {
+    pub(super) fn render_drill_card(&self, card: &DrillCard, phrase: Option<&str>) -> Html {
         let is_supported = card.profiles.contains(&self.lab.0.state().params.options.profile);
         let profile = card.profiles.last().filter(|_| !is_supported).cloned();
         let mut facts = vec![fill("{0} min", &[&card.minutes])];
@@ -104,30 +106,36 @@ impl Listing<'_> {
             facts,
             is_done: self.drill.progress.has_passed(&id),
             phrase,
-            onclick: does(self.lab, move |lab| lab.drill_start(id.clone(), profile.clone())),
+            onclick: click_callback(self.lab, move |lab| {
+                lab.start_drill(id.clone(), profile.clone())
+            }),
             ..Card::default()
         }
-        .html()
+        .render()
     }
 
-    pub(super) fn incident_card(&self, incident: &Incident) -> Html {
+    pub(super) fn render_incident_card(&self, incident: &Incident) -> Html {
         let scenario = &incident.scenario;
         let text = scenario.text(&self.language).cloned().unwrap_or_default();
         let id = scenario.id.clone();
         Card {
             testid: format!("library-incident-{id}"),
-            summary: with_code(&text.summary),
+            summary: render_code_spans(&text.summary),
             lang: text.language,
             title: text.title,
             facts: vec![fill("{0} min", &[&scenario.minutes])],
-            is_done: self.learning.progress.incident(&id).is_some_and(|done| done != Done::Skipped),
-            onclick: does(self.lab, move |lab| lab.start_incident(id.clone())),
+            is_done: self
+                .learning
+                .progress
+                .incident_outcome(&id)
+                .is_some_and(|done| done != StepOutcome::Skipped),
+            onclick: click_callback(self.lab, move |lab| lab.start_incident(id.clone())),
             ..Card::default()
         }
-        .html()
+        .render()
     }
 
-    pub(super) fn exam_card(&self, exam: &Exam) -> Html {
+    pub(super) fn render_exam_card(&self, exam: &Exam) -> Html {
         let text = exam.text(&self.language).cloned().unwrap_or_default();
         let mut facts =
             vec![fill("{0} tasks", &[&exam.tasks.len()]), fill("{0} min", &[&exam.minutes])];
@@ -139,19 +147,19 @@ impl Listing<'_> {
         let id = exam.id.clone();
         Card {
             testid: format!("library-exam-{id}"),
-            summary: with_code(&text.summary),
+            summary: render_code_spans(&text.summary),
             lang: text.language,
             title: text.title,
             facts,
             is_done: score.is_some_and(|score| score >= exam.pass_percent.into()),
-            onclick: does(self.lab, move |lab| lab.open_exam(id.clone(), running_seed)),
+            onclick: click_callback(self.lab, move |lab| lab.open_exam(id.clone(), running_seed)),
             ..Card::default()
         }
-        .html()
+        .render()
     }
 
-    pub(super) fn scene_card(&self, scene: &Scene) -> Html {
-        let text = words(scene).cloned().unwrap_or_default();
+    pub(super) fn render_scene_card(&self, scene: &Scene) -> Html {
+        let text = scene_text(scene).cloned().unwrap_or_default();
         let options = &scene.options;
         let size = match options.machines.len() as u64 {
             0 => fill(
@@ -165,11 +173,11 @@ impl Listing<'_> {
             testid: format!("library-scene-{}", scene.name),
             lang: text.language,
             title: text.title,
-            summary: about(scene),
+            summary: render_scene_summary(scene),
             facts: vec![size, fill("etcd {0}", &[&options.profile])],
-            onclick: does(self.lab, move |lab| lab.begin_scene(&chosen)),
+            onclick: click_callback(self.lab, move |lab| lab.start_scene(&chosen)),
             ..Card::default()
         }
-        .html()
+        .render()
     }
 }

@@ -1,9 +1,9 @@
 //! The library's lessons: audience filters, paths with their progress, and tracks.
 
-use super::{Listing, row};
-use crate::components::goals::does;
+use super::{Listing, render_row};
+use crate::components::goals::click_callback;
 use crate::language::{fill, say};
-use draw::library::{Category, Path, TEACHER, is_demonstration};
+use draw::library::{Category, Path, TEACHER_AUDIENCE, is_demonstration};
 use draw::texts;
 use frame::{LessonCard, TrackCard};
 use yew::prelude::*;
@@ -14,10 +14,11 @@ const AUDIENCE_TITLES: [&str; frame::AUDIENCES.len()] =
 
 impl Listing<'_> {
     /// One filter for each audience that has lessons.
-    pub(super) fn filters(&self, chosen: Option<&str>) -> Html {
+    pub(super) fn render_filters(&self, chosen: Option<&str>) -> Html {
         let filter = |audience: Option<&'static str>| {
             let (text, name) = (audience_title(audience), audience.unwrap_or("all"));
-            let onclick = does(self.lab, move |lab| lab.library_open(Category::Lessons, audience));
+            let onclick =
+                click_callback(self.lab, move |lab| lab.open_library(Category::Lessons, audience));
             let pressed = (audience == chosen).to_string();
             html! {
                 <button key={name} aria-pressed={pressed} data-testid={format!("library-for-{name}")} {onclick}>
@@ -27,19 +28,22 @@ impl Listing<'_> {
         };
         let audiences = [None].into_iter().chain(frame::AUDIENCES.map(Some));
         let audiences =
-            audiences.filter(|it| self.index.lessons.iter().any(|card| suits(card, *it)));
+            audiences.filter(|it| self.index.lessons.iter().any(|card| suits_audience(card, *it)));
         html! { <div role="group" aria-label={say("Audience")}>{ for audiences.map(filter) }</div> }
     }
 
-    pub(super) fn lessons(&self, audience: Option<&str>) -> Html {
+    pub(super) fn render_lessons(&self, audience: Option<&str>) -> Html {
         // An author's own site may have no lessons for the audience of a welcome card.
-        let audience = audience.filter(|_| self.index.lessons.iter().any(|it| suits(it, audience)));
+        let audience =
+            audience.filter(|_| self.index.lessons.iter().any(|it| suits_audience(it, audience)));
         let is_shown =
             |path: &&Path| audience.is_none_or(|it| path.audience.iter().any(|of| of == it));
         let paths: Vec<&Path> = self.contents.paths.iter().filter(is_shown).collect();
         // Under a filter, the tracks come in the order of that audience's path.
-        let on_path = paths.iter().filter(|_| audience.is_some()).flat_map(|it| self.cards_of(it));
-        let cards = on_path.chain(&self.index.lessons).filter(|card| suits(card, audience));
+        let on_path =
+            paths.iter().filter(|_| audience.is_some()).flat_map(|it| self.path_cards(it));
+        let cards =
+            on_path.chain(&self.index.lessons).filter(|card| suits_audience(card, audience));
         let cards: Vec<&LessonCard> = cards.collect();
         let mut tracks: Vec<&TrackCard> = Vec::new();
         for card in &cards {
@@ -47,56 +51,57 @@ impl Listing<'_> {
                 tracks.extend(self.index.tracks.iter().find(|track| track.id == card.track));
             }
         }
-        let next = self.next_of(&cards).map(|card| card.id.as_str());
+        let next = self.next_lesson(&cards).map(|card| card.id.as_str());
         // Only the first path that leads to the next lesson gets the primary button.
         let leads_on = |path: &&Path| path.lessons.iter().any(|id| Some(id.as_str()) == next);
         let primary = paths.iter().copied().position(|path| leads_on(&path));
         html! {
             <div key="lessons">
-                <div>{ for (audience == Some(TEACHER)).then(|| crate::components::teaching::cards(self.lab)) }</div>
-                <p class="library-intro" hidden={audience != Some(TEACHER)}>
+                <div>{ for (audience == Some(TEACHER_AUDIENCE)).then(|| crate::components::teaching::render_cards(self.lab)) }</div>
+                <p class="library-intro" hidden={audience != Some(TEACHER_AUDIENCE)}>
                     { say("Open a demonstration and press Present: the page switches to large text for a projector. Let the class vote on the question, then press \u{2192} to run the step, again to reveal the answer with a slow replay, and again to move on.") }
                 </p>
                 <ul class="paths" hidden={paths.is_empty()}>
-                    { for paths.iter().enumerate().map(|(at, path)| self.path(path, primary == Some(at))) }
+                    { for paths.iter().enumerate().map(|(at, path)| self.render_path(path, primary == Some(at))) }
                 </ul>
-                <div>{ for tracks.iter().map(|track| self.track(track, audience, next)) }</div>
+                <div>{ for tracks.iter().map(|track| self.render_track(track, audience, next)) }</div>
             </div>
         }
     }
 
-    fn cards_of(&self, path: &Path) -> Vec<&LessonCard> {
+    fn path_cards(&self, path: &Path) -> Vec<&LessonCard> {
         let card = |id: &String| self.index.lessons.iter().find(|card| card.id == *id);
         path.lessons.iter().filter_map(card).collect()
     }
 
     /// The lesson to do next: one that was begun, or else the first unfinished one.
-    fn next_of<'c>(&self, cards: &[&'c LessonCard]) -> Option<&'c LessonCard> {
+    fn next_lesson<'c>(&self, cards: &[&'c LessonCard]) -> Option<&'c LessonCard> {
         let progress = &self.learning.progress;
         let unfinished = || cards.iter().copied().filter(|card| !progress.is_finished(card));
         unfinished()
-            .find(|card| progress.steps_of(card) > 0 && !is_demonstration(card))
+            .find(|card| progress.completed_steps(card) > 0 && !is_demonstration(card))
             .or_else(|| unfinished().next())
     }
 
-    fn path(&self, path: &Path, is_primary: bool) -> Html {
-        let (progress, cards) = (&self.learning.progress, self.cards_of(path));
+    fn render_path(&self, path: &Path, is_primary: bool) -> Html {
+        let (progress, cards) = (&self.learning.progress, self.path_cards(path));
         let done = cards.iter().filter(|card| progress.is_finished(card)).count();
-        let next = self.next_of(&cards);
+        let next = self.next_lesson(&cards);
         let verb = say(match next {
             None => "Review",
-            Some(_) if cards.iter().any(|card| progress.steps_of(card) > 0) => "Continue",
+            Some(_) if cards.iter().any(|card| progress.completed_steps(card) > 0) => "Continue",
             Some(_) => "Start",
         });
         let lesson =
             next.or(cards.first().copied()).map(|card| card.id.clone()).unwrap_or_default();
         let (id, testid) = (path.id.clone(), format!("library-path-{}", path.id));
-        let onclick =
-            does(self.lab, move |lab| lab.lesson_begin_on(lesson.clone(), Some(id.clone())));
+        let onclick = click_callback(self.lab, move |lab| {
+            lab.begin_lesson_on_path(lesson.clone(), Some(id.clone()))
+        });
         html! {
             <li key={path.id.clone()}>
-                <h3 id={testid.clone()}>{ self.translated(&path.titles) }</h3>
-                <p>{ self.translated(&path.subtitles) }</p>
+                <h3 id={testid.clone()}>{ self.render_translated(&path.titles) }</h3>
+                <p>{ self.render_translated(&path.subtitles) }</p>
                 <button class={is_primary.then_some("primary")} aria-describedby={testid.clone()} data-testid={testid} {onclick}>
                     { verb }
                 </button>
@@ -108,17 +113,17 @@ impl Listing<'_> {
         }
     }
 
-    fn track(&self, track: &TrackCard, audience: Option<&str>, next: Option<&str>) -> Html {
+    fn render_track(&self, track: &TrackCard, audience: Option<&str>, next: Option<&str>) -> Html {
         let subtitle = self.contents.subtitles.iter().find(|(id, _)| *id == track.id);
-        let subtitle = subtitle.map(|(_, texts)| self.translated(texts)).unwrap_or_default();
+        let subtitle = subtitle.map(|(_, texts)| self.render_translated(texts)).unwrap_or_default();
         let cards = self.index.lessons.iter();
-        let cards = cards.filter(|card| card.track == track.id && suits(card, audience));
-        let cards = cards.map(|card| self.lesson_card(card, next == Some(&card.id), None));
-        row("of-track", self.translated(&track.titles), subtitle, cards.collect())
+        let cards = cards.filter(|card| card.track == track.id && suits_audience(card, audience));
+        let cards = cards.map(|card| self.render_lesson_card(card, next == Some(&card.id), None));
+        render_row("of-track", self.render_translated(&track.titles), subtitle, cards.collect())
     }
 }
 
-fn suits(card: &LessonCard, audience: Option<&str>) -> bool {
+fn suits_audience(card: &LessonCard, audience: Option<&str>) -> bool {
     audience.is_none_or(|audience| card.audience.iter().any(|it| it == audience))
 }
 

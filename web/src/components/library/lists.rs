@@ -1,10 +1,10 @@
 //! The library's drills by topic, its scenes by group, and its search results.
 
-use super::{CATEGORIES, Listing, row, title};
-use crate::components::goals::{button, does};
+use super::{CATEGORIES, Listing, category_title, render_row};
+use crate::components::goals::{click_callback, render_button};
 use crate::drill::Topic;
 use crate::language::{fill, say};
-use draw::library::{Category, DrillCard, Hit};
+use draw::library::{Category, DrillCard, SearchHit};
 use draw::{plural, texts};
 use frame::Scene;
 use yew::prelude::*;
@@ -24,7 +24,7 @@ fn scene_group(scene: &Scene) -> usize {
 }
 
 impl Listing<'_> {
-    pub(super) fn drills(&self) -> Html {
+    pub(super) fn render_drills(&self) -> Html {
         let topic = |drills: &[DrillCard]| {
             let passed = drills.iter().filter(|it| self.drill.progress.has_passed(&it.id)).count();
             let count = drills.len() as u64;
@@ -33,39 +33,46 @@ impl Listing<'_> {
                 _ => fill("{0} of {1} passed", &[&passed, &count]),
             };
             let name = drills.first().map(|drill| drill.topic.clone()).unwrap_or_default();
-            let cards = drills.iter().map(|drill| self.drill_card(drill, None));
-            let subtitle = html! { <>{ counts }<br />{ self.topic_button(&name, drills) }</> };
-            row("of-drills", html! { <span lang="en">{ name }</span> }, subtitle, cards.collect())
+            let cards = drills.iter().map(|drill| self.render_drill_card(drill, None));
+            let subtitle =
+                html! { <>{ counts }<br />{ self.render_topic_button(&name, drills) }</> };
+            render_row(
+                "of-drills",
+                html! { <span lang="en">{ name }</span> },
+                subtitle,
+                cards.collect(),
+            )
         };
         let drills = &self.contents.drills;
         html! {
             <div key="drills">
                 <div class="library-intro">
                     <p>{ fill("{0} short tasks with new values each time. Each runs on its own cluster, and any correct solution passes.", &[&drills.len()]) }</p>
-                    { button(self.lab, say("Start a mixed set"), "primary", "library-mixed-drills", |lab| lab.drill_series(None)) }
+                    { render_button(self.lab, say("Start a mixed set"), "primary", "library-mixed-drills", |lab| lab.start_drill_series(None)) }
                 </div>
                 <div>{ for drills.chunk_by(|a, b| a.topic == b.topic).map(topic) }</div>
             </div>
         }
     }
 
-    fn topic_button(&self, name: &str, drills: &[DrillCard]) -> Html {
+    fn render_topic_button(&self, name: &str, drills: &[DrillCard]) -> Html {
         let profiles = || drills.iter().flat_map(|drill| &drill.profiles);
         let current = self.lab.0.state().params.options.profile.clone();
         let profile = profiles().max().filter(|_| !profiles().any(|it| *it == current)).cloned();
         let topic = Topic { name: name.into(), profile };
         let testid = format!("library-topic-{}", name.replace(' ', "-"));
-        let onclick = does(self.lab, move |lab| lab.drill_series(Some(topic.clone())));
+        let onclick =
+            click_callback(self.lab, move |lab| lab.start_drill_series(Some(topic.clone())));
         html! { <button class="link-like" data-testid={testid} {onclick}>{ say("Practise this topic") }</button> }
     }
 
-    pub(super) fn scenes(&self) -> Html {
+    pub(super) fn render_scenes(&self) -> Html {
         let group = |(at, (title, subtitle)): (usize, (&'static str, &'static str))| {
             let scenes = self.index.scenes.iter().filter(|scene| scene_group(scene) == at);
-            let cards: Vec<Html> = scenes.map(|scene| self.scene_card(scene)).collect();
+            let cards: Vec<Html> = scenes.map(|scene| self.render_scene_card(scene)).collect();
             let has_any = !cards.is_empty();
             let cards = cards.into_iter().collect();
-            has_any.then(|| row("of-scenes", say(title).into(), say(subtitle).into(), cards))
+            has_any.then(|| render_row("of-scenes", say(title).into(), say(subtitle).into(), cards))
         };
         html! {
             <div key="scenes">
@@ -77,16 +84,22 @@ impl Listing<'_> {
         }
     }
 
-    pub(super) fn results(&self, query: &str) -> Html {
+    pub(super) fn render_search_results(&self, query: &str) -> Html {
         let hits = self.contents.search(query, &self.language);
         let results =
             |count: usize| fill(plural(count as u64, "{0} result", "{0} results"), &[&count]);
         let group = |(category, _): (Category, &str)| {
             let hits = hits.iter().filter(|hit| hit.category == category);
-            let cards: Vec<Html> = hits.filter_map(|hit| self.result(hit)).collect();
+            let cards: Vec<Html> = hits.filter_map(|hit| self.render_search_hit(hit)).collect();
             let (count, cards) = (cards.len(), cards.into_iter().collect());
-            (count > 0)
-                .then(|| row("of-results", title(category).into(), results(count).into(), cards))
+            (count > 0).then(|| {
+                render_row(
+                    "of-results",
+                    category_title(category).into(),
+                    results(count).into(),
+                    cards,
+                )
+            })
         };
         let (class, status) = match hits.len() {
             0 => {
@@ -102,22 +115,24 @@ impl Listing<'_> {
         }
     }
 
-    fn result(&self, hit: &Hit<'_>) -> Option<Html> {
+    fn render_search_hit(&self, hit: &SearchHit<'_>) -> Option<Html> {
         Some(match hit.category {
             Category::Lessons => {
                 let card = self.index.lessons.iter().find(|card| card.id == hit.id)?;
-                self.lesson_card(card, false, hit.phrase)
+                self.render_lesson_card(card, false, hit.phrase)
             }
             Category::Drills => {
                 let card = self.contents.drills.iter().find(|card| card.id == hit.id)?;
-                self.drill_card(card, hit.phrase)
+                self.render_drill_card(card, hit.phrase)
             }
             Category::Incidents => {
-                self.incident_card(self.learning.practice.catalogue()?.incident(hit.id)?)
+                self.render_incident_card(self.learning.practice.catalogue()?.incident(hit.id)?)
             }
-            Category::Exams => self.exam_card(self.learning.practice.catalogue()?.exam(hit.id)?),
+            Category::Exams => {
+                self.render_exam_card(self.learning.practice.catalogue()?.exam(hit.id)?)
+            }
             Category::Scenes => {
-                self.scene_card(self.index.scenes.iter().find(|it| it.name == hit.id)?)
+                self.render_scene_card(self.index.scenes.iter().find(|it| it.name == hit.id)?)
             }
         })
     }

@@ -7,14 +7,14 @@ mod lists;
 mod progress_file;
 mod scenarios;
 
-use super::LabHandle;
-use super::goals::does;
-use super::icons::{Icon, icon_button};
-use crate::drill::Drilling;
-use crate::keys;
-use crate::lab::Lab;
+use super::ControllerHandle;
+use super::goals::click_callback;
+use super::icons::{Icon, render_icon_button};
+use crate::controller::Controller;
+use crate::drill::DrillState;
+use crate::keyboard;
 use crate::language::{self, fill, say};
-use crate::lesson::{Index, Learning};
+use crate::lesson::{IndexState, LearningState};
 use crate::library::Library;
 use draw::library::{Category, Contents, Translations};
 use frame::LessonIndex;
@@ -32,17 +32,17 @@ const CATEGORIES: [(Category, &str); 5] = [
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) library: Rc<Library>,
-    pub(crate) learning: Rc<Learning>,
-    pub(crate) drill: Rc<Drilling>,
+    pub(crate) learning: Rc<LearningState>,
+    pub(crate) drill: Rc<DrillState>,
 }
 
 /// Everything that the lists and cards are drawn from.
 struct Listing<'l> {
-    lab: &'l LabHandle,
-    learning: &'l Learning,
-    drill: &'l Drilling,
+    lab: &'l ControllerHandle,
+    learning: &'l LearningState,
+    drill: &'l DrillState,
     index: &'l LessonIndex,
     contents: &'l Contents,
     language: String,
@@ -55,61 +55,69 @@ pub(crate) fn LibraryPage(props: &Props) -> Html {
         let lab = lab.clone();
         move |()| {
             lab.0.fetch_library();
-            lab.0.read_catalogue(drop);
-            focus("lesson-title");
+            lab.0.with_catalogue(drop);
+            focus_by_testid("lesson-title");
         }
     });
     let no_contents = Contents::default();
     // Without the library's own file, the index alone still lists the lessons and scenes.
     let listing = match (&learning.index, &library.contents) {
-        (Index::Read(index), Some(_)) => {
+        (IndexState::Loaded(index), Some(_)) => {
             let contents = library.contents().unwrap_or(&no_contents);
-            Some(Listing { lab, learning, drill, index, contents, language: language::code() })
+            Some(Listing {
+                lab,
+                learning,
+                drill,
+                index,
+                contents,
+                language: language::current_code(),
+            })
         }
         _ => None,
     };
     let error = match (&learning.index, &library.contents, &learning.practice.catalogue) {
-        (Index::Failed(text), ..) | (_, Some(Err(text)), _) | (.., Some(Err(text))) => {
+        (IndexState::Failed(text), ..) | (_, Some(Err(text)), _) | (.., Some(Err(text))) => {
             Some(fill("The library could not be loaded: {0}. Open it again to retry.", &[text]))
         }
-        _ => learning.failed.clone(),
+        _ => learning.load_error.clone(),
     };
     let is_searching = !library.query.trim().is_empty();
     let lists = match (&listing, library.category) {
         (None, _) => {
             html! { <p class="hint" hidden={error.is_some()}>{ say("Loading\u{2026}") }</p> }
         }
-        (Some(listing), _) if is_searching => listing.results(&library.query),
-        (Some(listing), Category::Lessons) => listing.lessons(library.audience),
-        (Some(listing), Category::Drills) => listing.drills(),
-        (Some(listing), Category::Scenes) => listing.scenes(),
-        (Some(listing), Category::Incidents) => listing.incidents(),
-        (Some(listing), Category::Exams) => listing.exams(),
+        (Some(listing), _) if is_searching => listing.render_search_results(&library.query),
+        (Some(listing), Category::Lessons) => listing.render_lessons(library.audience),
+        (Some(listing), Category::Drills) => listing.render_drills(),
+        (Some(listing), Category::Scenes) => listing.render_scenes(),
+        (Some(listing), Category::Incidents) => listing.render_incidents(),
+        (Some(listing), Category::Exams) => listing.render_exams(),
     };
     let has_filters = library.category == Category::Lessons && !is_searching;
-    let filters = listing.filter(|_| has_filters).map(|listing| listing.filters(library.audience));
+    let filters =
+        listing.filter(|_| has_filters).map(|listing| listing.render_filters(library.audience));
     html! {
-        <div class="library" data-testid="library" tabindex="-1" onkeydown={shortcuts(lab)}>
+        <div class="library" data-testid="library" tabindex="-1" onkeydown={shortcut_handler(lab)}>
             <h2 class="unseen" tabindex="-1" data-testid="lesson-title">{ say("Library") }</h2>
             <div class="library-head">
                 <div class="library-tabs" role="group" aria-label={say("Library")}>
                     { for CATEGORIES.map(|(category, testid)| {
-                        tab(props, category, testid, is_searching)
+                        render_tab(props, category, testid, is_searching)
                     }) }
                 </div>
                 <div class="library-filters">{ filters }</div>
-                { search_field(props) }
-                { icon_button(Icon::Close, say("Close the library"), "lessons-close", does(lab, close)) }
+                { render_search_field(props) }
+                { render_icon_button(Icon::Close, say("Close the library"), "lessons-close", click_callback(lab, close)) }
             </div>
             <p class="callout bad" role="alert" hidden={error.is_none()}>{ error.clone() }</p>
-            { running_lesson(props) }
+            { render_running_lesson(props) }
             <div data-testid="catalogue">{ lists }</div>
-            { progress_file::progress_file(lab, learning) }
+            { progress_file::render_progress_file(lab, learning) }
         </div>
     }
 }
 
-fn title(category: Category) -> AttrValue {
+fn category_title(category: Category) -> AttrValue {
     say(match category {
         Category::Lessons => "Lessons",
         Category::Drills => "Drills",
@@ -119,17 +127,17 @@ fn title(category: Category) -> AttrValue {
     })
 }
 
-fn tab(props: &Props, category: Category, testid: &'static str, is_searching: bool) -> Html {
+fn render_tab(props: &Props, category: Category, testid: &'static str, is_searching: bool) -> Html {
     let pressed = (props.library.category == category && !is_searching).to_string();
-    let onclick = does(&props.lab, move |lab| lab.library_open(category, None));
-    html! { <button key={testid} aria-pressed={pressed} data-testid={testid} {onclick}>{ title(category) }</button> }
+    let onclick = click_callback(&props.lab, move |lab| lab.open_library(category, None));
+    html! { <button key={testid} aria-pressed={pressed} data-testid={testid} {onclick}>{ category_title(category) }</button> }
 }
 
-fn search_field(props: &Props) -> Html {
+fn render_search_field(props: &Props) -> Html {
     let lab = props.lab.clone();
     let oninput = Callback::from(move |event: InputEvent| {
         if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
-            lab.0.change_library(|library| library.query = field.value());
+            lab.0.update_library(|library| library.query = field.value());
         }
     });
     let label = say("Search topics, commands or error messages");
@@ -148,10 +156,10 @@ fn search_field(props: &Props) -> Html {
 }
 
 /// The way back to a lesson that is still running behind the library.
-fn running_lesson(props: &Props) -> Html {
+fn render_running_lesson(props: &Props) -> Html {
     let Some(lesson) = &props.learning.lesson else { return html! { <p hidden=true></p> } };
     let id = lesson.id.clone();
-    let onclick = does(&props.lab, move |lab| lab.lesson_begin(id.clone()));
+    let onclick = click_callback(&props.lab, move |lab| lab.begin_lesson(id.clone()));
     html! {
         <p class="callout">
             <span>{ say("Still running:") }{ " " }<b lang={lesson.language.clone()}>{ &lesson.title }</b></span>
@@ -161,33 +169,33 @@ fn running_lesson(props: &Props) -> Html {
 }
 
 /// Letters go to the search field, as they go to the terminal elsewhere. Escape closes the library.
-fn shortcuts(lab: &LabHandle) -> Callback<KeyboardEvent> {
+fn shortcut_handler(lab: &ControllerHandle) -> Callback<KeyboardEvent> {
     let lab = Rc::clone(&lab.0);
     Callback::from(move |event: KeyboardEvent| {
         let key = event.key();
         let is_letter = key.len() == 1 && key.bytes().all(|byte| byte.is_ascii_alphabetic());
         if is_letter && !event.ctrl_key() && !event.meta_key() && !event.alt_key() {
-            focus("library-search");
+            focus_by_testid("library-search");
         } else if key == "Escape" && lab.state().library.query.is_empty() {
             close(&lab);
         }
     })
 }
 
-fn close(lab: &Rc<Lab>) {
-    lab.library_close();
-    focus("lessons-button");
+fn close(lab: &Rc<Controller>) {
+    lab.close_library();
+    focus_by_testid("lessons-button");
 }
 
-fn focus(testid: &str) {
-    if let Some(element) = keys::element(testid) {
+fn focus_by_testid(testid: &str) {
+    if let Some(element) = keyboard::element_by_testid(testid) {
         let _ = element.focus();
     }
 }
 
 impl Listing<'_> {
     /// A text in the page's language, or else in English.
-    fn translated(&self, texts: &Translations) -> Html {
+    fn render_translated(&self, texts: &Translations) -> Html {
         let text = texts.iter().find(|(language, _)| *language == self.language).or(texts.first());
         let (lang, text) = text.cloned().unwrap_or_default();
         html! { <span {lang}>{ text }</span> }
@@ -195,7 +203,7 @@ impl Listing<'_> {
 }
 
 /// A row of cards with its heading on the left.
-fn row(class: &'static str, title: Html, subtitle: Html, cards: Html) -> Html {
+fn render_row(class: &'static str, title: Html, subtitle: Html, cards: Html) -> Html {
     html! {
         <section class={classes!("library-row", class)}>
             <div><h3>{ title }</h3><p>{ subtitle }</p></div>

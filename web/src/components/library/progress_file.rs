@@ -1,10 +1,10 @@
 //! Saves the learner's progress to a file, and loads it from one.
 
-use crate::components::LabHandle;
-use crate::components::goals::does;
+use crate::components::ControllerHandle;
+use crate::components::goals::click_callback;
 use crate::files::download;
 use crate::language::say;
-use crate::lesson::{Keeping, Learning};
+use crate::lesson::{LearningState, StorageRetention};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
@@ -12,15 +12,15 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// Explains how long this browser keeps the progress, and offers export and import.
-pub(super) fn progress_file(lab: &LabHandle, learning: &Learning) -> Html {
-    let words = say(match learning.keeping {
-        Keeping::Nothing => {
+pub(super) fn render_progress_file(lab: &ControllerHandle, learning: &LearningState) -> Html {
+    let words = say(match learning.retention {
+        StorageRetention::Unavailable => {
             "This browser does not store data for this page. Save your progress to a file before you leave."
         }
-        Keeping::SevenDays => {
+        StorageRetention::SevenDays => {
             "This browser deletes your progress after seven days without a visit. Save it to a file."
         }
-        Keeping::All => {
+        StorageRetention::Permanent => {
             "Your progress is stored in this browser. Use a file to move it to another one."
         }
     });
@@ -30,12 +30,12 @@ pub(super) fn progress_file(lab: &LabHandle, learning: &Learning) -> Html {
     };
     html! {
         <div class="keeping">
-            <p class={if learning.keeping == Keeping::All { "hint" } else { "bad" }}>{ words }</p>
+            <p class={if learning.retention == StorageRetention::Permanent { "hint" } else { "bad" }}>{ words }</p>
             <div class="verbs">
                 <button
                     disabled={learning.progress.is_empty()}
                     data-testid="progress-save"
-                    onclick={does(lab, |lab| _ = download("etcd-lab-progress.txt", lab.progress_text().as_bytes()))}
+                    onclick={click_callback(lab, |lab| _ = download("etcd-lab-progress.txt", lab.progress_text().as_bytes()))}
                 >
                     { say("Save progress") }
                 </button>
@@ -48,7 +48,7 @@ pub(super) fn progress_file(lab: &LabHandle, learning: &Learning) -> Html {
     }
 }
 
-fn import(lab: &LabHandle, event: &Event) {
+fn import(lab: &ControllerHandle, event: &Event) {
     let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
     let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
     let lab = Rc::clone(&lab.0);

@@ -1,6 +1,6 @@
 //! The library's incidents by difficulty, and its mock exams.
 
-use super::{Listing, row};
+use super::{Listing, render_row};
 use crate::language::say;
 use draw::texts;
 use practice::Incident;
@@ -14,13 +14,14 @@ const LEVELS: [(&str, &str); 3] = texts([
 ]);
 
 impl Listing<'_> {
-    pub(super) fn incidents(&self) -> Html {
+    pub(super) fn render_incidents(&self) -> Html {
         let incidents = self.learning.practice.catalogue().map_or(&[][..], |it| &it.incidents);
         let level = |incidents: &[Incident]| {
             let (title, subtitle) =
                 LEVELS.get(usize::from(incidents.first()?.level).checked_sub(1)?)?;
-            let cards = incidents.iter().map(|incident| self.incident_card(incident)).collect();
-            Some(row("of-scenarios", say(title).into(), say(subtitle).into(), cards))
+            let cards =
+                incidents.iter().map(|incident| self.render_incident_card(incident)).collect();
+            Some(render_row("of-scenarios", say(title).into(), say(subtitle).into(), cards))
         };
         html! {
             <div key="incidents">
@@ -32,15 +33,15 @@ impl Listing<'_> {
         }
     }
 
-    pub(super) fn exams(&self) -> Html {
+    pub(super) fn render_exams(&self) -> Html {
         let exams = self.learning.practice.catalogue().map_or(&[][..], |it| &it.exams);
-        let cards = exams.iter().map(|exam| self.exam_card(exam)).collect();
+        let cards = exams.iter().map(|exam| self.render_exam_card(exam)).collect();
         html! {
             <div key="exams">
                 <p class="library-intro">
                     { say("Timed, weighted tasks without hints. The result sheet explains every check that you missed. These are not questions from the real exams.") }
                 </p>
-                { row("of-exams", say("Mock exams").into(), say("New details each time").into(), cards) }
+                { render_row("of-exams", say("Mock exams").into(), say("New details each time").into(), cards) }
             </div>
         }
     }

@@ -1,10 +1,10 @@
 //! One chart, with the members' values at the time under the pointer or chosen with the arrow keys.
 
-use crate::components::shapes::shapes;
+use crate::components::shapes::render_shapes;
 use crate::components::size::use_size;
-use crate::language::{fill, present, say};
+use crate::language::{current_language, fill, say};
 use draw::metrics::{Chart, Reading, plot};
-use draw::words;
+use draw::wording;
 use std::rc::Rc;
 use timeline::metrics::Metrics;
 use web_sys::Element;
@@ -20,7 +20,7 @@ pub(super) struct Props {
 
 #[component]
 pub(super) fn ChartView(props: &Props) -> Html {
-    let (chart, metrics, language) = (props.chart, &props.metrics, present());
+    let (chart, metrics, language) = (props.chart, &props.metrics, current_language());
     let area = use_node_ref();
     let (width, height) = use_size(&area);
     let size = (f64::from(width), f64::from(height));
@@ -84,25 +84,25 @@ pub(super) fn ChartView(props: &Props) -> Html {
                 {onkeydown}
             >
                 <svg width={width.to_string()} height={height.to_string()} aria-hidden="true">
-                    <g>{ shapes(&plot.items) }</g>
+                    <g>{ render_shapes(&plot.items) }</g>
                     if let Some(second) = cursor.filter(|_| !plot.items.is_empty()) {
-                        <path class="cursor" d={axis.cursor(second)} />
+                        <path class="cursor" d={axis.cursor_path(second)} />
                     }
                 </svg>
                 <div
                     class={if own_cursor.is_some() { "readings" } else { "unseen" }}
-                    data-early={own_cursor.map(|second| axis.is_early(second).to_string())}
+                    data-early={own_cursor.map(|second| axis.is_in_left_half(second).to_string())}
                     aria-live={if own_cursor.is_some() { "polite" } else { "off" }}
                 >
-                    <b>{ words::minutes(own_cursor.unwrap_or(end_s)) }</b>
-                    <ul>{ for readings.iter().map(reading) }</ul>
+                    <b>{ wording::format_minutes(own_cursor.unwrap_or(end_s)) }</b>
+                    <ul>{ for readings.iter().map(render_reading) }</ul>
                 </div>
             </div>
         </figure>
     }
 }
 
-fn reading(reading: &Reading) -> Html {
+fn render_reading(reading: &Reading) -> Html {
     html! {
         <li
             class={reading.colour.clone()}

@@ -3,7 +3,7 @@
 use super::directory::Directory;
 use super::key_tree::KeyTree;
 use super::treemap::Treemap;
-use super::{ExplorerHandle, aside, use_focus_keeper};
+use super::{ExplorerHandle, render_inspector_pane, use_focus_keeper};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -30,7 +30,7 @@ pub(crate) fn KeyBrowser(Props { explorer, status, inspector }: &Props) -> Html 
                 <KeyTree explorer={explorer.clone()} on_switch={on_switch.clone()} />
                 <Treemap explorer={explorer.clone()} {status} {on_switch} is_large=false />
             </div>
-            { aside(explorer, has_key, false, content) }
+            { render_inspector_pane(explorer, has_key, false, content) }
         </div>
     }
 }

@@ -1,15 +1,15 @@
 //! The value inspector's History tab: the writes to a key, and the path of one of them from its
 //! client to the quorum and on to the watchers.
 
-use super::super::goals::with_code;
-use super::Controller;
-use super::write_log::{verb_label, writer_chip};
+use super::super::goals::render_code_spans;
+use super::RegistryController;
+use super::write_log::{render_verb_label, render_writer_chip};
 use crate::components::size::use_size;
-use crate::language::{fill, present, say};
+use crate::language::{current_language, fill, say};
 use crate::registry::Registry;
 use draw::registry::writes::{watchers, writer_label};
 use draw::texts;
-use draw::words::{bytes, span};
+use draw::wording::{format_bytes, format_duration};
 use frame::kubernetes::{WriteKind, WriteView};
 use web_sys::Element;
 use yew::prelude::*;
@@ -17,7 +17,11 @@ use yew::prelude::*;
 /// The maximum number of writes listed.
 const WRITES_MAX: usize = 20;
 
-pub(super) fn view(key: &str, registry: &Registry, controller: &Controller) -> Html {
+pub(super) fn render_history(
+    key: &str,
+    registry: &Registry,
+    controller: &RegistryController,
+) -> Html {
     let own = registry.server.writes.iter().rev().filter(|write| write.key == key);
     let mut writes: Vec<&WriteView> = own.take(WRITES_MAX).collect();
     let is_missing = |it: &&WriteView| writes.iter().all(|own| own.revision != it.revision);
@@ -26,24 +30,25 @@ pub(super) fn view(key: &str, registry: &Registry, controller: &Controller) -> H
     let Some(open) = registry.write.as_ref().or(writes.first().copied()) else {
         return html! { <p class="hint">{ say("The write log has no recent write to this key.") }</p> };
     };
-    let step = |(delay, text): &(String, String)| html! { <li><span class="muted">{ delay }</span>{ with_code(text) }</li> };
+    let step = |(delay, text): &(String, String)| html! { <li><span class="muted">{ delay }</span>{ render_code_spans(text) }</li> };
     let item = |write: &WriteView| {
         let (is_open, chosen) = (write.revision == open.revision, write.clone());
-        let onclick = controller.on(move |it, _: MouseEvent| it.select_write(chosen.clone()));
+        let onclick =
+            controller.update_callback(move |it, _: MouseEvent| it.select_write(chosen.clone()));
         html! {
             <li key={write.revision}>
                 <button aria-expanded={is_open.to_string()} {onclick}>
                     <span class="write-revision">{ write.revision }</span>
-                    { verb_label(write.deed) }
-                    { writer_chip(write, None) }
+                    { render_verb_label(write.kind) }
+                    { render_writer_chip(write, None) }
                 </button>
                 if is_open {
-                    <ol class="write-path" data-testid="way">{ for steps(write, registry, controller).iter().map(step) }</ol>
+                    <ol class="write-path" data-testid="way">{ for describe_write_steps(write, registry, controller).iter().map(step) }</ol>
                 }
             </li>
         }
     };
-    html! { <List open={open.revision}>{ for writes.iter().map(|write| item(write)) }</List> }
+    html! { <WriteList open={open.revision}>{ for writes.iter().map(|write| item(write)) }</WriteList> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -55,7 +60,7 @@ struct ListProps {
 
 /// The list of writes. It scrolls to the open one.
 #[component]
-fn List(props: &ListProps) -> Html {
+fn WriteList(props: &ListProps) -> Html {
     let list = use_node_ref();
     let is_shown = use_size(&list).0 > 0;
     use_effect_with((list.clone(), props.open, is_shown), |(list, ..)| {
@@ -71,12 +76,16 @@ fn List(props: &ListProps) -> Html {
 }
 
 /// The steps of a write: each one's delay since the request, and its text.
-fn steps(write: &WriteView, registry: &Registry, controller: &Controller) -> Vec<(String, String)> {
-    let delay = |us: u64| match us.saturating_sub(write.asked_us) {
+fn describe_write_steps(
+    write: &WriteView,
+    registry: &Registry,
+    controller: &RegistryController,
+) -> Vec<(String, String)> {
+    let delay = |us: u64| match us.saturating_sub(write.received_us) {
         0 => String::new(),
-        us => format!("+{}", span(us)),
+        us => format!("+{}", format_duration(us)),
     };
-    let (writer, request) = (writer_label(write, &present()), &write.request);
+    let (writer, request) = (writer_label(write, &current_language()), &write.request);
     let first = match () {
         () if write.program.is_empty() => {
             fill("A client writes directly to etcd, bypassing the API server.", &[])
@@ -87,7 +96,7 @@ fn steps(write: &WriteView, registry: &Registry, controller: &Controller) -> Vec
     };
     let mut steps = vec![(String::new(), first)];
     if !write.program.is_empty() {
-        let text = texts(match write.deed {
+        let text = texts(match write.kind {
             WriteKind::Create => {
                 "The API server encodes the object ({0}) and asks etcd to put it if the key does not exist."
             }
@@ -96,14 +105,14 @@ fn steps(write: &WriteView, registry: &Registry, controller: &Controller) -> Vec
             }
             WriteKind::Delete => "The API server asks etcd to delete the key if it is unchanged.",
         });
-        steps.push((delay(write.sent_us), fill(text, &[&bytes(write.bytes)])));
+        steps.push((delay(write.sent_us), fill(text, &[&format_bytes(write.bytes)])));
     }
     let committed = texts(match controller.lab.0.state().frame.members.len() {
         1 => "etcd has the write on disk. It is committed as revision {0}.",
         _ => "A quorum has the write on disk. It is committed as revision {0}.",
     });
     steps.push((delay(write.written_us), fill(committed, &[&write.revision])));
-    let watchers = watchers(&registry.server, &write.key, &present());
+    let watchers = watchers(&registry.server, &write.key, &current_language());
     if !watchers.is_empty() {
         steps.push((
             String::new(),

@@ -3,10 +3,10 @@
 
 use super::ExplorerHandle;
 use crate::components::size::use_size;
-use crate::language::{present, say};
+use crate::language::{current_language, say};
 use draw::registry::explorer::{Action, Explorer, Node, Row};
-use draw::registry::resources::{Category, alias};
-use draw::registry::{ROOT, count};
+use draw::registry::resources::{Category, kubectl_name};
+use draw::registry::{ROOT, format_count};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
@@ -80,7 +80,7 @@ pub(super) fn KeyTree(Props { explorer: handle, on_switch }: &Props) -> Html {
         let height = (rows as u64 * u64::from(row_px.unsigned_abs())).to_string();
         html! { <svg class="spacer" width="1" {height} aria-hidden="true" /> }
     };
-    let row = |at: usize| Some(row_view(at, explorer.row(at)?, at == cursor, &explorer, handle));
+    let row = |at: usize| Some(render_row(at, explorer.row(at)?, at == cursor, &explorer, handle));
     html! {
         <div class="key-tree">
             <div class="key-tree-tools">
@@ -122,7 +122,7 @@ fn row_id(explorer: &Explorer, at: usize) -> String {
     format!("{}-row-{at}", if explorer.has_all_keys() { "file" } else { "tree" })
 }
 
-fn row_view(
+fn render_row(
     at: usize,
     row: Row,
     is_cursor: bool,
@@ -130,20 +130,21 @@ fn row_view(
     handle: &ExplorerHandle,
 ) -> Html {
     let (node, is_directory) = (&row.node, row.node.is_directory);
-    let path = AttrValue::from(crate::keyspace::shown_key(&node.path));
-    let name = node.label(&present());
+    let path = AttrValue::from(crate::keyspace::display_key(&node.path));
+    let name = node.label(&current_language());
     let is_resource = is_directory && node.parent() == ROOT.as_bytes();
-    let alias = alias(&name).filter(|_| is_resource).map(|alias| format!(" ({alias})"));
-    let hue = is_resource.then(|| Category::of(&path).class());
+    let alias = kubectl_name(&name).filter(|_| is_resource).map(|alias| format!(" ({alias})"));
+    let hue = is_resource.then(|| Category::for_path(&path).class());
     let is_selected = explorer.selected.as_ref() == Some(node);
     let (expanded, keys) = (
         is_directory.then(|| row.is_open.to_string()),
-        is_directory.then(|| count(row.keys as u64)),
+        is_directory.then(|| format_count(row.keys as u64)),
     );
     let (id, level) = (row_id(explorer, at), row.level.to_string());
     let on_action = handle.on_action.clone();
-    let onclick =
-        Callback::from(move |_| activate(&row).into_iter().for_each(|it| on_action.emit(it)));
+    let onclick = Callback::from(move |_| {
+        activation_actions(&row).into_iter().for_each(|it| on_action.emit(it))
+    });
     html! {
         <div
             key={at}
@@ -164,7 +165,7 @@ fn row_view(
 }
 
 /// The actions for a click or Enter on a row. The root stays open.
-fn activate(row: &Row) -> Vec<Action> {
+fn activation_actions(row: &Row) -> Vec<Action> {
     let mut actions = vec![Action::Select(row.node.clone())];
     match row.level {
         1 => actions = vec![Action::Zoom(row.node.clone())],
@@ -179,7 +180,7 @@ fn key_actions(explorer: &Explorer, key: &str, page: usize) -> Option<Vec<Action
     let at = explorer.row_of(&explorer.cursor);
     let row = explorer.row(at)?;
     let to = match key {
-        "Enter" | " " => return Some(activate(&row)),
+        "Enter" | " " => return Some(activation_actions(&row)),
         "ArrowRight" if !row.node.is_directory => at,
         "ArrowRight" if !row.is_open => return Some(vec![Action::Toggle(row.node)]),
         "ArrowLeft" if row.is_open && row.level > 1 => return Some(vec![Action::Toggle(row.node)]),

@@ -15,10 +15,10 @@ mod write_log;
 pub(super) use browser::KeyBrowser;
 pub(super) use value_inspector::ValueInspector;
 
-use super::LabHandle;
-use crate::language::{present, say};
+use super::ControllerHandle;
+use crate::language::{current_language, say};
 use crate::layout::View;
-use crate::registry::{Registry, Value, put_line, revision};
+use crate::registry::{Registry, SelectedValue, newest_revision, put_line};
 use crate::state::{Event, HOST};
 use draw::registry::explorer::{Action, Explorer};
 use draw::registry::writes::writer_label;
@@ -39,13 +39,13 @@ const TICK_MS: u32 = 250;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
-    /// See [`crate::lab::Lab::epoch`]. A new one resets the state.
+    pub(crate) lab: ControllerHandle,
+    /// See [`crate::lab::Controller::epoch`]. A new one resets the state.
     pub(crate) session: u64,
     pub(crate) view: View,
     /// See [`revision`]. It is `None` while these views are hidden.
     pub(crate) revision: Option<i64>,
-    pub(crate) presents: bool,
+    pub(crate) is_presenting: bool,
 }
 
 /// An `Explorer` as a property: its views render again when its version changes.
@@ -63,7 +63,7 @@ impl PartialEq for ExplorerHandle {
 }
 
 impl ExplorerHandle {
-    fn on<E>(&self, action: Action) -> Callback<E> {
+    fn action_callback<E>(&self, action: Action) -> Callback<E> {
         let on_action = self.on_action.clone();
         Callback::from(move |_| on_action.emit(action.clone()))
     }
@@ -71,45 +71,45 @@ impl ExplorerHandle {
 
 /// Owns the state, sends its queries and redraws the views.
 #[derive(Clone)]
-struct Controller {
-    lab: LabHandle,
+struct RegistryController {
+    lab: ControllerHandle,
     registry: Rc<RefCell<Registry>>,
     is_tick_scheduled: Rc<Cell<bool>>,
     redraw: UseForceUpdateHandle,
 }
 
-impl PartialEq for Controller {
-    fn eq(&self, other: &Controller) -> bool {
+impl PartialEq for RegistryController {
+    fn eq(&self, other: &RegistryController) -> bool {
         Rc::ptr_eq(&self.registry, &other.registry)
     }
 }
 
-impl Controller {
+impl RegistryController {
     /// A callback that changes the state.
-    fn on<E>(&self, change: impl Fn(&mut Registry, E) + 'static) -> Callback<E> {
+    fn update_callback<E>(&self, change: impl Fn(&mut Registry, E) + 'static) -> Callback<E> {
         let controller = self.clone();
         Callback::from(move |event| {
             change(&mut controller.registry.borrow_mut(), event);
-            controller.query();
+            controller.send_due_query();
             controller.redraw.force_update();
         })
     }
 
     fn tick(&self) {
-        let revision = revision(&self.lab.0.state().frame);
+        let revision = newest_revision(&self.lab.0.state().frame);
         self.registry.borrow_mut().tick(revision, js_sys::Date::now());
-        self.query();
+        self.send_due_query();
     }
 
     /// Sends the next query if one is due, and schedules a tick if one is needed.
-    fn query(&self) {
+    fn send_due_query(&self) {
         let lab = &self.lab.0;
-        let query = self.registry.borrow_mut().query(lab.last_call() + 1);
+        let query = self.registry.borrow_mut().next_query(lab.last_call_id() + 1);
         if let Some(query) = query {
-            lab.next_call();
+            lab.next_call_id();
             lab.send(&query);
         }
-        let wants_tick = self.registry.borrow().wants_tick(revision(&lab.state().frame));
+        let wants_tick = self.registry.borrow().wants_tick(newest_revision(&lab.state().frame));
         if wants_tick && !self.is_tick_scheduled.replace(true) {
             let controller = self.clone();
             let tick = move || {
@@ -127,7 +127,7 @@ impl Controller {
         }
         if registry.receive(message, js_sys::Date::now()) {
             drop(registry);
-            self.query();
+            self.send_due_query();
             self.redraw.force_update();
         }
     }
@@ -135,7 +135,7 @@ impl Controller {
 
 #[component]
 pub(crate) fn RegistryPanel(props: &Props) -> Html {
-    let controller = Controller {
+    let controller = RegistryController {
         lab: props.lab.clone(),
         registry: use_mut_ref(Registry::default),
         is_tick_scheduled: use_memo((), |()| Cell::new(false)),
@@ -145,21 +145,24 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
         let controller = controller.clone();
         move |_| {
             let listener = controller.clone();
-            controller.lab.0.listen_beside(Rc::new(move |message| listener.receive(message)));
+            controller
+                .lab
+                .0
+                .set_message_listener(Rc::new(move |message| listener.receive(message)));
             move || drop(controller.registry.take())
         }
     });
     use_effect_with((props.session, props.view), {
         let controller = controller.clone();
         move |(_, view)| {
-            controller.registry.borrow_mut().show(*view);
+            controller.registry.borrow_mut().set_view(*view);
             controller.tick();
             controller.redraw.force_update();
         }
     });
     use_effect_with(props.revision, {
         let controller = controller.clone();
-        move |_| controller.query()
+        move |_| controller.send_due_query()
     });
     // On a small screen, the tree and the treemap take turns.
     let shows_tree = use_state(|| false);
@@ -168,26 +171,26 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
     let explorer = ExplorerHandle {
         state: Rc::clone(&registry.explorer),
         version: registry.explorer.borrow().version,
-        on_action: controller.on(Registry::act),
+        on_action: controller.update_callback(Registry::apply_action),
     };
     let (view, key) = (props.view, registry.selected_key());
     let has_key = key.is_some();
     let panel = use_focus_keeper(has_key);
     let content = match key {
-        Some(key) => inspector(key, &registry, &controller),
+        Some(key) => render_inspector(key, &registry, &controller),
         None => html! { <directory::Directory explorer={explorer.clone()} /> },
     };
     let status = match props.revision {
-        None if view.is_data() => Some(say("No etcd member is running.")),
+        None if view.shows_kubernetes_data() => Some(say("No etcd member is running.")),
         _ => (!registry.has_keys()).then(|| say("Reading the keys\u{2026}")),
     };
     let classes =
         classes!("registry", has_key.then_some("has-key"), shows_tree.then_some("shows-tree"));
     html! {
-        <div ref={panel} class={classes} data-open={view.is_data().to_string()} data-testid="registry">
+        <div ref={panel} class={classes} data-open={view.shows_kubernetes_data().to_string()} data-testid="registry">
             <div class="registry-explorer" hidden={view != View::Registry}>
                 <KeyTree explorer={explorer.clone()} on_switch={on_switch.clone()} />
-                <Treemap explorer={explorer.clone()} {status} {on_switch} is_large={props.presents} />
+                <Treemap explorer={explorer.clone()} {status} {on_switch} is_large={props.is_presenting} />
             </div>
             <WriteLog
                 controller={controller.clone()}
@@ -196,14 +199,19 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
                 has_leases={registry.has_leases}
                 is_shown={view == View::Writes}
             />
-            { clients::view(&registry, &controller, view == View::Clients) }
-            { aside(&explorer, has_key, !has_key && view != View::Registry, content) }
+            { clients::render_clients(&registry, &controller, view == View::Clients) }
+            { render_inspector_pane(&explorer, has_key, !has_key && view != View::Registry, content) }
         </div>
     }
 }
 
 /// The pane of the value inspector.
-fn aside(explorer: &ExplorerHandle, has_key: bool, is_hidden: bool, content: Html) -> Html {
+fn render_inspector_pane(
+    explorer: &ExplorerHandle,
+    has_key: bool,
+    is_hidden: bool,
+    content: Html,
+) -> Html {
     html! {
         <aside class="registry-aside" aria-label={say("Value inspector")} hidden={is_hidden}>
             <button
@@ -212,9 +220,9 @@ fn aside(explorer: &ExplorerHandle, has_key: bool, is_hidden: bool, content: Htm
                 title={say("Close")}
                 aria-label={say("Close")}
                 data-testid="registry-back"
-                onclick={explorer.on(Action::Deselect)}
+                onclick={explorer.action_callback(Action::Deselect)}
             >
-                { super::icons::icon(super::icons::Icon::Close) }
+                { super::icons::render_icon(super::icons::Icon::Close) }
             </button>
             { content }
         </aside>
@@ -248,10 +256,10 @@ fn keep_focus(panel: &Element) -> Option<()> {
     targets.find(is_visible)?.dyn_into::<HtmlElement>().ok()?.focus().ok()
 }
 
-fn inspector(key: Vec<u8>, registry: &Registry, controller: &Controller) -> Html {
+fn render_inspector(key: Vec<u8>, registry: &Registry, controller: &RegistryController) -> Html {
     let name = String::from_utf8_lossy(&key).into_owned();
     let writer = match &registry.value {
-        Value::Loaded(loaded) => {
+        SelectedValue::Loaded(loaded) => {
             let mut writes = registry.server.writes.iter().rev();
             writes.find(|write| write.revision == loaded.0.mod_revision && write.key == name)
         }
@@ -259,15 +267,15 @@ fn inspector(key: Vec<u8>, registry: &Registry, controller: &Controller) -> Html
     };
     let on_put = {
         let (lab, name) = (controller.lab.clone(), name.clone());
-        Callback::from(move |edit: Edit| put(&lab, &name, &edit))
+        Callback::from(move |edit: Edit| run_put(&lab, &name, &edit))
     };
     html! {
         <ValueInspector
             key={name.clone()}
-            name={crate::keyspace::shown_key(&key)}
+            name={crate::keyspace::display_key(&key)}
             value={registry.value.clone()}
-            writer={writer.map(|write| writer_label(write, &present()))}
-            history={history::view(&name, registry, controller)}
+            writer={writer.map(|write| writer_label(write, &current_language()))}
+            history={history::render_history(&name, registry, controller)}
             prefers_history={registry.write.is_some()}
             {on_put}
         />
@@ -275,7 +283,7 @@ fn inspector(key: Vec<u8>, registry: &Registry, controller: &Controller) -> Html
 }
 
 /// Runs the put command on a machine that runs etcd.
-fn put(lab: &LabHandle, key: &str, edit: &Edit) {
+fn run_put(lab: &ControllerHandle, key: &str, edit: &Edit) {
     let lab = &lab.0;
     let (line, machine) = {
         let frame = &lab.state().frame;
@@ -288,6 +296,6 @@ fn put(lab: &LabHandle, key: &str, edit: &Edit) {
         )
     };
     let host = machine.unwrap_or_else(|| HOST.to_string());
-    lab.dispatch(Event::Desk(host.clone()));
+    lab.dispatch(Event::SwitchConsole(host.clone()));
     lab.exec(&host, line);
 }

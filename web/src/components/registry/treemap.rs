@@ -2,12 +2,12 @@
 
 use super::ExplorerHandle;
 use crate::components::size::use_size;
-use crate::language::{fill, present, say};
+use crate::language::{current_language, fill, say};
 use draw::registry::explorer::{Action, Explorer, Metric, Node};
 use draw::registry::resources::Category;
-use draw::registry::treemap::{LINE, PADDING, Tile, shares};
-use draw::registry::{ROOT, count};
-use draw::{num, plural, texts, words};
+use draw::registry::treemap::{LINE_HEIGHT, PADDING, Tile, aggregate_children};
+use draw::registry::{ROOT, format_count};
+use draw::{format_coordinate, plural, texts, wording};
 use std::rc::Rc;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -40,31 +40,34 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
     let percent = if is_large { LARGE_PERCENT } else { 100 };
     let (width, height) = (width * 100 / percent, height * 100 / percent);
     let explorer = handle.state.borrow();
-    let aggregated =
-        use_memo((Rc::as_ptr(&handle.state), explorer.map_version), |_| shares(&explorer));
-    let tiles =
-        use_memo((aggregated.0.clone(), width, height, present()), |(shares, .., language)| {
-            shares.tiles(width.into(), height.into(), language)
-        });
+    let aggregated = use_memo((Rc::as_ptr(&handle.state), explorer.map_version), |_| {
+        aggregate_children(&explorer)
+    });
+    let tiles = use_memo(
+        (aggregated.0.clone(), width, height, current_language()),
+        |(shares, .., language)| shares.layout_tiles(width.into(), height.into(), language),
+    );
     let totals = aggregated.1;
     let summary = fill(
         plural(totals.keys, "{0} key, {1}.", "{0} keys, {1}."),
-        &[&count(totals.keys), &words::bytes(totals.bytes)],
+        &[&format_count(totals.keys), &wording::format_bytes(totals.bytes)],
     );
-    let advice =
-        match tiles.iter().any(|tile| tile.share.node.as_ref().is_none_or(|it| it.is_directory)) {
-            true => say("Click a tile to zoom in."),
-            false if tiles.is_empty() => AttrValue::default(),
-            false => say("Click a key to see its value."),
-        };
+    let advice = match tiles
+        .iter()
+        .any(|tile| tile.content.node.as_ref().is_none_or(|it| it.is_directory))
+    {
+        true => say("Click a tile to zoom in."),
+        false if tiles.is_empty() => AttrValue::default(),
+        false => say("Click a key to see its value."),
+    };
     let mut categories: Vec<Category> = tiles
         .iter()
-        .filter(|tile| tile.share.node.is_some())
-        .map(|tile| tile.share.category)
+        .filter(|tile| tile.content.node.is_some())
+        .map(|tile| tile.content.category)
         .collect();
     categories.sort();
     categories.dedup();
-    let own: Vec<Node> = tiles.iter().filter_map(|tile| tile.share.node.clone()).collect();
+    let own: Vec<Node> = tiles.iter().filter_map(|tile| tile.content.node.clone()).collect();
     let on_action = {
         let (pane, on_action) = (pane.clone(), handle.on_action.clone());
         Callback::from(move |action: Action| {
@@ -80,7 +83,7 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
     let onkeydown = {
         let (handle, on_action) = (handle.clone(), on_action.clone());
         Callback::from(move |event: KeyboardEvent| {
-            let outer = outer(&handle.state.borrow());
+            let outer = zoom_out_target(&handle.state.borrow());
             if let Some(outer) =
                 outer.filter(|_| matches!(event.key().as_str(), "Escape" | "Backspace"))
             {
@@ -92,7 +95,8 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
     let metric = |(metric, title, testid): (Metric, &'static str, &'static str)| {
         let is_on = explorer.metric == metric;
         // The page API describes `registry-bytes` as a toggle.
-        let onclick = handle.on(Action::SizeBy(if is_on { Metric::Keys } else { metric }));
+        let onclick =
+            handle.action_callback(Action::SizeBy(if is_on { Metric::Keys } else { metric }));
         html! {
             <button aria-pressed={is_on.to_string()} title={say(metric.explanation())} data-testid={testid} {onclick}>
                 { say(title) }
@@ -101,7 +105,7 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
     };
     html! {
         <div class="treemap">
-            { breadcrumb(&explorer, handle) }
+            { render_breadcrumb(&explorer, handle) }
             <button class="registry-switch" onclick={on_switch}>{ say("Tree") }</button>
             <p class="hint treemap-summary">
                 { summary }{ " " }<span class={status.is_none().then_some("advice")}>{ status.clone().unwrap_or(advice) }</span>
@@ -111,7 +115,7 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
             </div>
             <div ref={pane} class="treemap-pane" tabindex="-1" {onkeydown}>
                 <svg viewBox={format!("0 0 {width} {height}")} role="group" aria-label={say(explorer.metric.explanation())} data-testid="treemap">
-                    { for tiles.iter().map(|tile| tile_view(tile, &own, &explorer, &on_action)) }
+                    { for tiles.iter().map(|tile| render_tile(tile, &own, &explorer, &on_action)) }
                 </svg>
             </div>
             <ul class="treemap-legend">
@@ -122,41 +126,47 @@ pub(super) fn Treemap(Props { explorer: handle, status, on_switch, is_large }: &
 }
 
 /// The directory that zooming out leads to.
-fn outer(explorer: &Explorer) -> Option<Node> {
+fn zoom_out_target(explorer: &Explorer) -> Option<Node> {
     let mut directories = explorer.breadcrumb();
-    if !explorer.is_partial() {
+    if !explorer.is_in_merged_tile() {
         directories.pop();
     }
     directories.pop()
 }
 
 /// The zoomed directory as links, followed by placeholders for the rest of its keys.
-fn breadcrumb(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
+fn render_breadcrumb(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
     let link = |node: Node| {
         let name = match node.parent() {
-            b"" | b"/" => node.label(&present()),
+            b"" | b"/" => node.label(&current_language()),
             _ => format!("/{}", node.name()),
         };
-        let path = crate::keyspace::shown_key(&node.path);
-        html! { <button translate="no" data-key={path} onclick={handle.on(Action::Zoom(node))}>{ name }</button> }
+        let path = crate::keyspace::display_key(&node.path);
+        html! { <button translate="no" data-key={path} onclick={handle.action_callback(Action::Zoom(node))}>{ name }</button> }
     };
     let placeholder =
         |part: &&'static str| html! { <span>{ format!("/\u{2039}{}\u{203a}", say(part)) }</span> };
     html! {
         <nav class="treemap-path" aria-label={say("Zoom out")} data-testid="treemap-path">
             { for explorer.breadcrumb().into_iter().map(link) }
-            { for explorer.pattern(explorer.zoom()).iter().map(placeholder) }
-            if let Some(outer) = outer(explorer) {
-                <button class="treemap-out" onclick={handle.on(Action::Zoom(outer))}>{ say("Zoom out") }</button>
+            { for explorer.key_placeholders(explorer.zoomed_dir()).iter().map(placeholder) }
+            if let Some(outer) = zoom_out_target(explorer) {
+                <button class="treemap-out" onclick={handle.action_callback(Action::Zoom(outer))}>{ say("Zoom out") }</button>
             }
         </nav>
     }
 }
 
 /// `own` are the nodes that have a tile of their own.
-fn tile_view(tile: &Tile, own: &[Node], explorer: &Explorer, on_action: &Callback<Action>) -> Html {
-    let share = &tile.share;
-    let selected = explorer.selected.as_ref().filter(|it| it.path.len() > explorer.zoom().len());
+fn render_tile(
+    tile: &Tile,
+    own: &[Node],
+    explorer: &Explorer,
+    on_action: &Callback<Action>,
+) -> Html {
+    let share = &tile.content;
+    let selected =
+        explorer.selected.as_ref().filter(|it| it.path.len() > explorer.zoomed_dir().len());
     let is_selected = selected.is_some_and(|selected| match &share.node {
         Some(node) => node.contains(selected) || selected.contains(node),
         None => !own.iter().any(|node| node.contains(selected) || selected.contains(node)),
@@ -177,14 +187,18 @@ fn tile_view(tile: &Tile, own: &[Node], explorer: &Explorer, on_action: &Callbac
             on_action.emit(action.clone());
         }
     });
-    let path = share.node.as_ref().map(|node| crate::keyspace::shown_key(&node.path));
+    let path = share.node.as_ref().map(|node| crate::keyspace::display_key(&node.path));
     let name =
         path.as_ref().map(|path| path.trim_start_matches(ROOT).trim_end_matches('/').to_string());
-    let left = AttrValue::from(num(tile.x + PADDING));
+    let left = AttrValue::from(format_coordinate(tile.x + PADDING));
     // A low tile centres its single line.
     let top = tile.y
-        + if tile.is_inline { PADDING.min((tile.height - LINE) / 2.0) } else { PADDING - 1.0 };
-    let baseline = |line: usize| num(top + 12.0 + line as f64 * LINE);
+        + if tile.is_inline {
+            PADDING.min((tile.height - LINE_HEIGHT) / 2.0)
+        } else {
+            PADDING - 1.0
+        };
+    let baseline = |line: usize| format_coordinate(top + 12.0 + line as f64 * LINE_HEIGHT);
     let line = |(at, line): (usize, &String)| html! { <tspan x={left.clone()} y={baseline(at)}>{ line }</tspan> };
     html! {
         <g
@@ -198,7 +212,7 @@ fn tile_view(tile: &Tile, own: &[Node], explorer: &Explorer, on_action: &Callbac
             {onclick}
             {onkeydown}
         >
-            <rect x={num(tile.x + 1.0)} y={num(tile.y + 1.0)} width={num((tile.width - 2.0).max(0.0))} height={num((tile.height - 2.0).max(0.0))} rx="5" />
+            <rect x={format_coordinate(tile.x + 1.0)} y={format_coordinate(tile.y + 1.0)} width={format_coordinate((tile.width - 2.0).max(0.0))} height={format_coordinate((tile.height - 2.0).max(0.0))} rx="5" />
             <text>
                 { for tile.lines.iter().enumerate().map(line) }
                 <tspan class="amount" x={(!tile.is_inline).then(|| left.clone())} y={(!tile.is_inline).then(|| baseline(tile.lines.len()))} dx={tile.is_inline.then_some("6")}>

@@ -1,11 +1,13 @@
 //! The value inspector: a key's value as YAML and as bytes, its history, and an editor that puts a
 //! changed object into etcd. Hidden tabs stay in the document, because programs read them.
 
-use super::super::goals::with_code;
+use super::super::goals::render_code_spans;
 use crate::language::{fill, say};
-use crate::registry::Value;
-use draw::registry::value::{DUMP_MAX, Encoding, Mark, Section, dump, encoding, is_secret};
-use draw::{texts, words};
+use crate::registry::SelectedValue;
+use draw::registry::value::{
+    ByteHighlight, DUMP_MAX, DumpSection, Encoding, detect_encoding, hex_dump, is_secret,
+};
+use draw::{texts, wording};
 use frame::PairView;
 use frame::kubernetes::DecodedValue;
 use std::rc::Rc;
@@ -41,7 +43,7 @@ pub(crate) struct Edit {
 pub(crate) struct Props {
     /// The key.
     pub(crate) name: AttrValue,
-    pub(crate) value: Value,
+    pub(crate) value: SelectedValue,
     /// The program that wrote this value, if it is known.
     pub(crate) writer: Option<String>,
     /// The content of the History tab.
@@ -66,7 +68,7 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
     let (chosen, is_editing) = (use_state_eq(|| None), use_state_eq(|| false));
     let field = use_node_ref();
     let loaded = match &props.value {
-        Value::Loaded(loaded) => Some(Rc::clone(loaded)),
+        SelectedValue::Loaded(loaded) => Some(Rc::clone(loaded)),
         _ => None,
     };
     // The field is not controlled, so that a write to the key does not discard an edit.
@@ -90,7 +92,7 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
     let yaml = loaded.as_ref().map_or("", |it| &it.1.yaml);
     let tab = chosen.unwrap_or(match &loaded {
         Some(it) if yaml.is_empty() || is_secret(&it.1) && !props.prefers_yaml => Tab::Bytes,
-        _ if props.prefers_history || props.value == Value::Deleted => Tab::History,
+        _ if props.prefers_history || props.value == SelectedValue::Deleted => Tab::History,
         _ => Tab::Yaml,
     });
     let show = |tab: Tab, edits: bool| {
@@ -100,10 +102,11 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
             is_editing.set(edits);
         })
     };
-    let is_object =
-        |it: &Rc<(PairView, DecodedValue)>| encoding(&it.0.value, &it.1) != Encoding::Unknown;
+    let is_object = |it: &Rc<(PairView, DecodedValue)>| {
+        detect_encoding(&it.0.value, &it.1) != Encoding::Unknown
+    };
     let is_text = !yaml.is_empty() && !loaded.as_ref().is_some_and(is_object);
-    let shown = words::clip(yaml, SHOWN_CHARS_MAX);
+    let shown = wording::ellipsise(yaml, SHOWN_CHARS_MAX);
     let tab_button = |(own, title, testid): (Tab, &'static str, &'static str)| {
         let onclick = show(own, *is_editing);
         let title = if own == Tab::Yaml && is_text { texts("Text") } else { title };
@@ -111,8 +114,9 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
     };
     let put = {
         let (field, on_put, close) = (field.clone(), props.on_put.clone(), show(Tab::Yaml, false));
-        let is_protobuf =
-            loaded.as_ref().is_some_and(|it| encoding(&it.0.value, &it.1) == Encoding::Protobuf);
+        let is_protobuf = loaded
+            .as_ref()
+            .is_some_and(|it| detect_encoding(&it.0.value, &it.1) == Encoding::Protobuf);
         Callback::from(move |event| {
             if let (Some(field), Some(on_put)) = (field.cast::<HtmlTextAreaElement>(), &on_put) {
                 on_put.emit(Edit { yaml: field.value(), is_protobuf });
@@ -121,8 +125,8 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
         })
     };
     let status = match &props.value {
-        Value::Deleted => say("This key has been deleted."),
-        Value::Unavailable => say("No etcd member is running."),
+        SelectedValue::Deleted => say("This key has been deleted."),
+        SelectedValue::Unavailable => say("No etcd member is running."),
         _ => AttrValue::default(),
     };
     let can_edit = !yaml.is_empty() && props.on_put.is_some();
@@ -131,7 +135,7 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
         <div class="inspected value" data-testid="letter">
             <h2 translate="no">{ for props.name.split_inclusive('/').map(segment) }</h2>
             <p class="hint" role="status" hidden={status.is_empty()}>{ &status }</p>
-            { for loaded.iter().map(|it| summary(&it.0, &it.1, props.writer.as_deref())) }
+            { for loaded.iter().map(|it| render_summary(&it.0, &it.1, props.writer.as_deref())) }
             { props.actions.clone() }
             <div class="value-tabs">
                 { for TABS.map(tab_button) }
@@ -154,9 +158,9 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
             </div>
             <div class="value-tab" hidden={tab != Tab::Bytes} tabindex="0" role="group" aria-label={say("Bytes")}>
                 <p class="hint" hidden={!props.is_masked}>{ say("The bytes of a Secret are hidden until you reveal it.") }</p>
-                { for loaded.iter().filter(|_| !props.is_masked).map(|loaded| html! { <Bytes loaded={Rc::clone(loaded)} /> }) }
+                { for loaded.iter().filter(|_| !props.is_masked).map(|loaded| html! { <HexDump loaded={Rc::clone(loaded)} /> }) }
             </div>
-            <div class="value-tab" hidden={tab != Tab::History || props.value == Value::Loading} tabindex="0" role="group" aria-label={say("History")}>
+            <div class="value-tab" hidden={tab != Tab::History || props.value == SelectedValue::Loading} tabindex="0" role="group" aria-label={say("History")}>
                 { props.history.clone() }
             </div>
         </div>
@@ -164,8 +168,8 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
 }
 
 /// The chips, and the sentence on the writer and the revision.
-fn summary(pair: &PairView, decoded: &DecodedValue, writer: Option<&str>) -> Html {
-    let encoding = encoding(&pair.value, decoded);
+fn render_summary(pair: &PairView, decoded: &DecodedValue, writer: Option<&str>) -> Html {
+    let encoding = detect_encoding(&pair.value, decoded);
     let (class, encryption) = match &encoding {
         Encoding::Encrypted { provider, .. } => {
             ("chip good", fill("Encrypted with {0}", &[provider]))
@@ -182,7 +186,7 @@ fn summary(pair: &PairView, decoded: &DecodedValue, writer: Option<&str>) -> Htm
             html! { <span class="chip">{ fill("key {0}", &[key]) }</span> }
         }
         Encoding::Unknown => {
-            html! { <span class="chip warn" hidden={decoded.why.is_empty()}>{ say("Not a Kubernetes object") }</span> }
+            html! { <span class="chip warn" hidden={decoded.error.is_empty()}>{ say("Not a Kubernetes object") }</span> }
         }
     };
     let written = match writer {
@@ -192,15 +196,15 @@ fn summary(pair: &PairView, decoded: &DecodedValue, writer: Option<&str>) -> Htm
     html! {
         <>
             <p class="chips">
-                <span {class} hidden={encoding == Encoding::Unknown && decoded.why.is_empty()}>{ encryption }</span>
+                <span {class} hidden={encoding == Encoding::Unknown && decoded.error.is_empty()}>{ encryption }</span>
                 { format }
-                <span class="chip">{ words::bytes(pair.value_bytes) }</span>
+                <span class="chip">{ wording::format_bytes(pair.value_bytes) }</span>
                 <span class="chip" hidden={pair.lease == 0}>{ fill("lease of {0} s", &[&pair.lease_ttl_s]) }</span>
             </p>
             <p class="hint">
                 { written }{ " " }
                 if encoding != Encoding::Unknown {
-                    { with_code(&say("Kubernetes shows this revision as the `resourceVersion`.")) }
+                    { render_code_spans(&say("Kubernetes shows this revision as the `resourceVersion`.")) }
                 }
             </p>
         </>
@@ -214,11 +218,11 @@ struct BytesProps {
 
 /// The hex dump and what it shows.
 #[component]
-fn Bytes(props: &BytesProps) -> Html {
+fn HexDump(props: &BytesProps) -> Html {
     let (pair, decoded) = &*props.loaded;
     let folds = use_state_eq(|| true);
-    let sections = dump(&pair.value, decoded, *folds);
-    let encoding = encoding(&pair.value, decoded);
+    let sections = hex_dump(&pair.value, decoded, *folds);
+    let encoding = detect_encoding(&pair.value, decoded);
     let is_exposed = is_secret(decoded);
     let explanation = say(match encoding {
         Encoding::Protobuf if is_exposed => {
@@ -234,27 +238,27 @@ fn Bytes(props: &BytesProps) -> Html {
         Encoding::Encrypted { .. } => {
             "The prefix names the provider and the key. The rest is encrypted, in etcd and in its backups."
         }
-        Encoding::Unknown if decoded.why.is_empty() => "This value is not a Kubernetes object.",
+        Encoding::Unknown if decoded.error.is_empty() => "This value is not a Kubernetes object.",
         Encoding::Unknown => "The API server cannot decode this value:",
     });
     let unfold = {
         let folds = folds.setter();
         Callback::from(move |_: MouseEvent| folds.set(false))
     };
-    let column = |content: &dyn Fn(&Section) -> Html| -> Html {
-        let section = |it: &Section| match it.is_folded {
+    let column = |content: &dyn Fn(&DumpSection) -> Html| -> Html {
+        let section = |it: &DumpSection| match it.is_folded {
             true => html! { <span class="folded"><span hidden=true>{ content(it) }</span></span> },
             false => content(it),
         };
         sections.iter().map(section).collect()
     };
-    let runs = |section: &Section, is_hex: bool| -> Html {
-        let run = |(mark, hex, text): &(Mark, String, String)| {
+    let runs = |section: &DumpSection, is_hex: bool| -> Html {
+        let run = |(mark, hex, text): &(ByteHighlight, String, String)| {
             let class = match mark {
-                Mark::None => None,
-                Mark::Magic => Some("magic"),
-                Mark::Secret => Some("secret"),
-                Mark::Ciphertext => Some("muted"),
+                ByteHighlight::None => None,
+                ByteHighlight::Magic => Some("magic"),
+                ByteHighlight::Secret => Some("secret"),
+                ByteHighlight::Ciphertext => Some("muted"),
             };
             match is_hex {
                 true => html! { <><span {class}>{ hex.trim_end() }</span>{ " " }</> },
@@ -274,13 +278,13 @@ fn Bytes(props: &BytesProps) -> Html {
                 }
             </div>
             <p class="value-note">
-                { with_code(&explanation) }{ " " }
-                <span class="bad" lang="en">{ &decoded.why }</span>
+                { render_code_spans(&explanation) }{ " " }
+                <span class="bad" lang="en">{ &decoded.error }</span>
                 if is_exposed {
                     <a href={ENCRYPTION_LESSON} target="_blank">{ say("Lesson: encrypt Secrets at rest") }</a>
                 }
                 if pair.value.len() > DUMP_MAX {
-                    { " " }{ fill("Only the first {0} are shown.", &[&words::bytes(DUMP_MAX as u64)]) }
+                    { " " }{ fill("Only the first {0} are shown.", &[&wording::format_bytes(DUMP_MAX as u64)]) }
                 }
             </p>
         </div>

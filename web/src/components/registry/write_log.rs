@@ -1,14 +1,14 @@
 //! The write log, grouped by the command that caused each write. It scrolls to the newest command,
 //! unless the user has scrolled back.
 
-use super::Controller;
+use super::RegistryController;
 use crate::components::size::use_size;
-use crate::language::{fill, present, say};
+use crate::language::{current_language, fill, say};
 use draw::plural;
 use draw::registry::ROOT;
-use draw::registry::causes::Group;
+use draw::registry::causes::WriteGroup;
 use draw::registry::writes::{Writer, is_event, short_request, verb, writer_id, writer_label};
-use draw::words::{clip, span};
+use draw::wording::{ellipsise, format_duration};
 use frame::kubernetes::{WriteKind, WriteView};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -22,7 +22,7 @@ const LINE_MAX: usize = 200;
 
 /// What the list does when writes arrive.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Follow {
+enum FollowMode {
     /// It keeps the newest command's heading at the top.
     Command,
     End,
@@ -34,8 +34,8 @@ enum Follow {
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) controller: Controller,
-    pub(super) groups: Rc<Vec<Rc<Group>>>,
+    pub(super) controller: RegistryController,
+    pub(super) groups: Rc<Vec<Rc<WriteGroup>>>,
     /// The revision and key of the selected write.
     pub(super) selected: Option<(i64, String)>,
     pub(super) has_leases: bool,
@@ -47,7 +47,7 @@ pub(super) fn WriteLog(props: &Props) -> Html {
     let Props { controller, groups, .. } = props;
     let list = use_node_ref();
     let size = use_size(&list);
-    let follow = use_state_eq(|| Follow::Command);
+    let follow = use_state_eq(|| FollowMode::Command);
     // The newest command, and the list's last known scroll position and content height.
     let last = use_mut_ref(|| (None, (0, 0)));
     let newest = groups.iter().rfind(|it| it.line.is_some() && !it.is_truncated).map(|it| it.id);
@@ -55,11 +55,13 @@ pub(super) fn WriteLog(props: &Props) -> Html {
         let (list, last) = (list.clone(), Rc::clone(&last));
         move |(groups, size, follow)| {
             let Some(list) = list.cast::<Element>().filter(|_| size.1 > 0) else { return };
-            let is_new = last.borrow().0 != newest && **follow != Follow::Nothing;
-            let now = if is_new || groups.is_empty() { Follow::Command } else { **follow };
+            let is_new = last.borrow().0 != newest && **follow != FollowMode::Nothing;
+            let now = if is_new || groups.is_empty() { FollowMode::Command } else { **follow };
             match (now, group_top(&list, newest)) {
-                (Follow::Command, Some(top)) => list.set_scroll_top(top),
-                (Follow::Command | Follow::End, _) => list.set_scroll_top(list.scroll_height()),
+                (FollowMode::Command, Some(top)) => list.set_scroll_top(top),
+                (FollowMode::Command | FollowMode::End, _) => {
+                    list.set_scroll_top(list.scroll_height())
+                }
                 _ => {}
             }
             last.replace((newest, (list.scroll_top(), list.scroll_height())));
@@ -77,18 +79,18 @@ pub(super) fn WriteLog(props: &Props) -> Html {
             // When rows come and go, it is the browser that moves the list and not the user.
             if before.0 != top && before.1 == height {
                 follow.set(match group_top(&list, newest) {
-                    _ if height - list.client_height() - top < NEAR_PX => Follow::End,
-                    Some(group) if top + NEAR_PX > group => Follow::NextCommand,
-                    _ => Follow::Nothing,
+                    _ if height - list.client_height() - top < NEAR_PX => FollowMode::End,
+                    Some(group) if top + NEAR_PX > group => FollowMode::NextCommand,
+                    _ => FollowMode::Nothing,
                 });
             }
         })
     };
     let jump = {
         let follow = follow.setter();
-        Callback::from(move |_: MouseEvent| follow.set(Follow::Command))
+        Callback::from(move |_: MouseEvent| follow.set(FollowMode::Command))
     };
-    let group = |group: &Rc<Group>| {
+    let group = |group: &Rc<WriteGroup>| {
         let is_own =
             |(revision, _): &(i64, String)| group.writes.iter().any(|it| it.revision == *revision);
         let key = group.id * 2 + u64::from(group.line.is_none());
@@ -101,13 +103,13 @@ pub(super) fn WriteLog(props: &Props) -> Html {
                 title={say("Also show lease renewals, the heartbeats of nodes and control plane components")}
                 aria-pressed={props.has_leases.to_string()}
                 data-testid="registry-leases"
-                onclick={controller.on(|it, _: MouseEvent| it.toggle_leases())}
+                onclick={controller.update_callback(|it, _: MouseEvent| it.toggle_leases())}
             >
                 { say("Leases") }
             </button>
             <div
                 ref={list}
-                class={classes!("write-groups", matches!(*follow, Follow::Command | Follow::End).then_some("following"))}
+                class={classes!("write-groups", matches!(*follow, FollowMode::Command | FollowMode::End).then_some("following"))}
                 tabindex="0"
                 role="group"
                 aria-label={say("Writes")}
@@ -118,7 +120,7 @@ pub(super) fn WriteLog(props: &Props) -> Html {
                 <p class="hint" hidden={!groups.is_empty()}>{ say("The API server has not written anything yet.") }</p>
                 <>{ for groups.iter().map(group) }</>
             </div>
-            <button class="primary write-jump" hidden={*follow != Follow::Nothing} onclick={jump}>{ say("Jump to latest") }</button>
+            <button class="primary write-jump" hidden={*follow != FollowMode::Nothing} onclick={jump}>{ say("Jump to latest") }</button>
         </div>
     }
 }
@@ -147,8 +149,8 @@ fn move_focus(event: KeyboardEvent) {
 
 #[derive(Properties, PartialEq)]
 struct GroupProps {
-    controller: Controller,
-    group: Rc<Group>,
+    controller: RegistryController,
+    group: Rc<WriteGroup>,
     selected: Option<(i64, String)>,
 }
 
@@ -177,7 +179,7 @@ fn GroupView(GroupProps { controller, group, selected }: &GroupProps) -> Html {
         .writes
         .first()
         .filter(|_| group.line.is_some() && !group.is_truncated)
-        .map(|it| it.asked_us);
+        .map(|it| it.received_us);
     let timeline = start_us.zip(group.writes.last().map(|it| it.written_us));
     let row = |write: &WriteView, is_tab_stop: bool, hidden: bool| {
         let is_selected =
@@ -200,12 +202,12 @@ fn GroupView(GroupProps { controller, group, selected }: &GroupProps) -> Html {
         >
             <h2>
                 { match &group.line {
-                    Some(line) => html! { <code translate="no" title={line.clone()}>{ clip(line, LINE_MAX) }</code> },
+                    Some(line) => html! { <code translate="no" title={line.clone()}>{ ellipsise(line, LINE_MAX) }</code> },
                     None => html! { <span class="muted" title={say("Writes that were not traced to a command")}>{ say("Background activity") }</span> },
                 } }
                 <strong>{ count }</strong>
             </h2>
-            <p class="chips">{ for writers.iter().map(|(write, count)| writer_chip(write, Some(*count))) }</p>
+            <p class="chips">{ for writers.iter().map(|(write, count)| render_writer_chip(write, Some(*count))) }</p>
             <ol>
                 <>{ for others.iter().enumerate().map(|(at, write)| row(write, at == 0, false)) }</>
                 <li hidden={events.is_empty()}>
@@ -220,10 +222,10 @@ fn GroupView(GroupProps { controller, group, selected }: &GroupProps) -> Html {
 }
 
 /// The writer's name on its colour, with its number of writes.
-pub(super) fn writer_chip(write: &WriteView, count: Option<usize>) -> Html {
+pub(super) fn render_writer_chip(write: &WriteView, count: Option<usize>) -> Html {
     html! {
-        <span class={classes!("chip", "tinted", Writer::of(&write.program).class())}>
-            { writer_label(write, &present()) }
+        <span class={classes!("chip", "tinted", Writer::from_program(&write.program).class())}>
+            { writer_label(write, &current_language()) }
             if let Some(count) = count {
                 { " " }<b>{ format!("\u{d7}{count}") }</b>
             }
@@ -231,13 +233,13 @@ pub(super) fn writer_chip(write: &WriteView, count: Option<usize>) -> Html {
     }
 }
 
-pub(super) fn verb_label(kind: WriteKind) -> Html {
+pub(super) fn render_verb_label(kind: WriteKind) -> Html {
     html! { <span class={classes!("write-verb", verb(kind))} translate="no">{ verb(kind) }</span> }
 }
 
 #[derive(Properties, PartialEq)]
 struct RowProps {
-    controller: Controller,
+    controller: RegistryController,
     write: WriteView,
     /// The times of the command's first request and last write.
     timeline: Option<(u64, u64)>,
@@ -251,35 +253,36 @@ struct RowProps {
 fn Row(props: &RowProps) -> Html {
     let write = &props.write;
     let chosen = write.clone();
-    let onclick = props.controller.on(move |it, _: MouseEvent| it.select_write(chosen.clone()));
+    let onclick =
+        props.controller.update_callback(move |it, _: MouseEvent| it.select_write(chosen.clone()));
     let path = write.key.strip_prefix(ROOT).unwrap_or(&write.key);
     let (directory, name) = path.split_at(path.rfind('/').map_or(0, |at| at + 1));
     html! {
         <li hidden={props.hidden} data-key={write.key.clone()} data-by={writer_id(write)}>
             <button class="write-row" aria-current={props.is_selected.then_some("true")} tabindex={(!props.is_tab_stop).then_some("-1")} {onclick}>
                 <span class="write-revision">{ write.revision }</span>
-                { writer_chip(write, None) }
-                { verb_label(write.deed) }
+                { render_writer_chip(write, None) }
+                { render_verb_label(write.kind) }
                 <span class="write-key" translate="no"><span class="muted">{ directory }</span><wbr />{ name }</span>
                 <span class="write-request" translate="no">{ short_request(&write.request) }</span>
-                { for props.timeline.map(|(start_us, end_us)| timing(write, start_us, end_us)) }
+                { for props.timeline.map(|(start_us, end_us)| render_timing(write, start_us, end_us)) }
             </button>
         </li>
     }
 }
 
 /// The write's place on the timeline of its command, and its delay.
-fn timing(write: &WriteView, start_us: u64, end_us: u64) -> Html {
+fn render_timing(write: &WriteView, start_us: u64, end_us: u64) -> Html {
     let delay_us = write.written_us.saturating_sub(start_us);
     let x =
         AttrValue::from(format!("{}%", delay_us * 100 / end_us.saturating_sub(start_us).max(1)));
     html! {
         <>
-            <svg class={classes!("write-timeline", Writer::of(&write.program).class())} aria-hidden="true">
+            <svg class={classes!("write-timeline", Writer::from_program(&write.program).class())} aria-hidden="true">
                 <line x2={x.clone()} y1="50%" y2="50%" />
                 <circle cx={x} cy="50%" r="4" />
             </svg>
-            <span class="write-delay">{ format!("+{}", span(delay_us)) }</span>
+            <span class="write-delay">{ format!("+{}", format_duration(delay_us)) }</span>
         </>
     }
 }

@@ -1,21 +1,21 @@
 //! The dialog of the election experiment: its progress, and its runs as a dot histogram.
 
-use crate::components::LabHandle;
+use crate::components::ControllerHandle;
 use crate::components::modal::Modal;
-use crate::components::shapes::shapes;
+use crate::components::shapes::render_shapes;
 use crate::components::size::use_size;
 use crate::experiment::{Experiment, Phase, RUNS, Runner};
-use crate::language::{fill, present, say};
+use crate::language::{current_language, fill, say};
 use crate::state::{Dialog, Event};
-use draw::sequence::elections::{Dot, histogram, percentile, seconds};
-use draw::{num, words};
+use draw::sequence::elections::{Dot, format_seconds, histogram, percentile};
+use draw::{format_coordinate, wording};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) lab: LabHandle,
+    pub(super) lab: ControllerHandle,
     pub(super) session: u64,
     pub(super) open: bool,
 }
@@ -26,7 +26,7 @@ pub(super) fn Elections(props: &Props) -> Html {
     let latest = use_state(|| None::<Rc<Experiment>>);
     let runner = use_mut_ref(|| None::<Rc<RefCell<Runner>>>);
     let experiment = (*latest).clone().filter(|it| it.session == props.session);
-    let members = lab.0.state().facts.members.len();
+    let members = lab.0.state().stable_frame.members.len();
     let start = {
         let (lab, runner, latest) = (lab.clone(), runner.clone(), latest.setter());
         Callback::from(move |()| {
@@ -61,9 +61,9 @@ pub(super) fn Elections(props: &Props) -> Html {
             };
             html! {
                 <div class="elections" data-testid="elections" data-state={state} data-runs={experiment.runs.len().to_string()}>
-                    <p>{ method(lab, &experiment) }</p>
+                    <p>{ describe_method(lab, &experiment) }</p>
                     <div class="elections-status">
-                        <p role="status" aria-busy={experiment.is_active().to_string()} data-testid="elections-summary">{ summary(&experiment) }</p>
+                        <p role="status" aria-busy={experiment.is_active().to_string()} data-testid="elections-summary">{ format_summary(&experiment) }</p>
                         <button data-testid="elections-run" onclick={action.reform(drop)}>{ text }</button>
                     </div>
                     <Plot lab={lab.clone()} {experiment} />
@@ -82,9 +82,11 @@ pub(super) fn Elections(props: &Props) -> Html {
 }
 
 /// Explains what the runs do.
-fn method(lab: &LabHandle, experiment: &Experiment) -> String {
-    let (time, branch) =
-        (words::time(experiment.moment.time_us), crate::branches::label(experiment.branch));
+fn describe_method(lab: &ControllerHandle, experiment: &Experiment) -> String {
+    let (time, branch) = (
+        wording::format_time(experiment.moment.time_us),
+        crate::branches::branch_label(experiment.branch),
+    );
     let mut text = fill(
         "Every run starts at {0} of branch {1}, with its own seed for the election timeouts.",
         &[&time, &branch],
@@ -110,7 +112,7 @@ fn method(lab: &LabHandle, experiment: &Experiment) -> String {
     text
 }
 
-fn summary(experiment: &Experiment) -> String {
+fn format_summary(experiment: &Experiment) -> String {
     let runs = &experiment.runs;
     let mut sentences = vec![match &experiment.phase {
         Phase::Preparing => return fill("Replaying the session\u{2026}", &[]),
@@ -124,11 +126,13 @@ fn summary(experiment: &Experiment) -> String {
         let splits = runs.iter().flatten().filter(|run| run.has_split_vote).count();
         sentences.push(fill(
             "Half had a leader within {0}, and {1} had a split vote.",
-            &[&seconds(median), &splits],
+            &[&format_seconds(median), &splits],
         ));
     }
-    let (failures, limit) =
-        (runs.iter().filter(|it| it.is_none()).count(), words::span(experiment.limit_us));
+    let (failures, limit) = (
+        runs.iter().filter(|it| it.is_none()).count(),
+        wording::format_duration(experiment.limit_us),
+    );
     if failures > 0 {
         sentences.push(fill("{0} had no leader after {1}.", &[&failures, &limit]));
     }
@@ -141,13 +145,16 @@ fn summary(experiment: &Experiment) -> String {
     sentences.join(" ")
 }
 
-fn describe(experiment: &Experiment, run: usize) -> String {
+fn describe_run(experiment: &Experiment, run: usize) -> String {
     let seed = run + 1;
     let Some(election) = &experiment.runs[run] else {
-        return fill("Seed {0}: no leader after {1}.", &[&seed, &words::span(experiment.limit_us)]);
+        return fill(
+            "Seed {0}: no leader after {1}.",
+            &[&seed, &wording::format_duration(experiment.limit_us)],
+        );
     };
     let values: [&dyn std::fmt::Display; 4] =
-        [&seed, &election.leader, &election.term, &seconds(election.took_us)];
+        [&seed, &election.leader, &election.term, &format_seconds(election.duration_us)];
     match election.has_split_vote {
         true => fill("Seed {0}: after a split vote, {1} wins term {2} in {3}.", &values),
         false => fill("Seed {0}: {1} wins term {2} in {3}.", &values),
@@ -156,7 +163,7 @@ fn describe(experiment: &Experiment, run: usize) -> String {
 
 #[derive(Properties, PartialEq)]
 struct PlotProps {
-    lab: LabHandle,
+    lab: ControllerHandle,
     experiment: Rc<Experiment>,
 }
 
@@ -166,15 +173,19 @@ fn Plot(props: &PlotProps) -> Html {
     let experiment = &props.experiment;
     let area = use_node_ref();
     let (width, height) = use_size(&area);
-    let plot =
-        histogram(&experiment.runs, width.max(200).into(), height.max(150).into(), &present());
+    let plot = histogram(
+        &experiment.runs,
+        width.max(200).into(),
+        height.max(150).into(),
+        &current_language(),
+    );
     let selected = use_state_eq(|| None::<usize>);
     let at = plot.dots.iter().position(|dot| Some(dot.run) == *selected);
     let open = {
         let (lab, experiment) = (props.lab.clone(), Rc::clone(experiment));
         Callback::from(move |run: usize| {
             lab.0.dispatch(Event::Open(Dialog::None));
-            experiment.open(&lab.0, run);
+            experiment.open_run(&lab.0, run);
         })
     };
     let onkeydown = {
@@ -209,16 +220,16 @@ fn Plot(props: &PlotProps) -> Html {
                 key={run}
                 id={format!("election-{run}")}
                 role="option"
-                aria-label={describe(experiment, run)}
+                aria-label={describe_run(experiment, run)}
                 aria-selected={is_selected.to_string()}
                 data-testid="election"
                 data-seed={(run + 1).to_string()}
                 data-outcome={outcome}
-                data-ms={election.map(|it| (it.took_us / 1000).to_string())}
+                data-ms={election.map(|it| (it.duration_us / 1000).to_string())}
                 data-leader={election.map(|it| it.leader.clone())}
-                cx={num(dot.x)}
-                cy={num(dot.y)}
-                r={num(plot.radius)}
+                cx={format_coordinate(dot.x)}
+                cy={format_coordinate(dot.y)}
+                r={format_coordinate(plot.radius)}
                 onmouseenter={move |_| selected.set(Some(run))}
                 onclick={open.reform(move |_| run)}
             />
@@ -240,13 +251,13 @@ fn Plot(props: &PlotProps) -> Html {
                 {onkeydown}
             >
                 <svg class="sequence-svg" role="presentation" width={width.to_string()} height={height.to_string()}>
-                    <g aria-hidden="true">{ shapes(&plot.items) }</g>
+                    <g aria-hidden="true">{ render_shapes(&plot.items) }</g>
                     <g role="presentation">{ for plot.dots.iter().map(dot) }</g>
                 </svg>
             </div>
             <div class="elections-foot">
                 <p class="hint" data-testid="election-details">
-                    { selected_run.map_or_else(|| fill("Each dot is a run. Click one to open it as a branch.", &[]), |run| describe(experiment, run)) }
+                    { selected_run.map_or_else(|| fill("Each dot is a run. Click one to open it as a branch.", &[]), |run| describe_run(experiment, run)) }
                 </p>
                 <ul class="hint">
                     { key("elected", say("Elected at once")) }

@@ -21,9 +21,9 @@ const TEXT_PROPERTIES: [&str; 4] = ["fill", "font-size", "font-weight", "text-an
 const FONTS: &str = "Inter, Helvetica, Arial, sans-serif";
 
 pub(super) fn download(svg: &Element) {
-    let size = attributes(svg, &["width", "height", "viewBox"]);
+    let size = format_attributes(svg, &["width", "height", "viewBox"]);
     let title = escape_xml(&svg.get_attribute("aria-label").unwrap_or_default());
-    let background = computed(svg, "color");
+    let background = computed_style(svg, "color");
     let mut file = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\"{size} font-family=\"{FONTS}\">\n\
          <title>{title}</title>\n<rect width=\"100%\" height=\"100%\" fill=\"{background}\"/>\n"
@@ -38,10 +38,10 @@ fn write_children(parent: &Element, file: &mut String) {
         std::iter::successors(parent.first_element_child(), Element::next_element_sibling)
     {
         let styles = |properties: &[&str]| -> String {
-            let attribute = |name: &&str| format!(" {name}=\"{}\"", computed(&element, name));
+            let attribute = |name: &&str| format!(" {name}=\"{}\"", computed_style(&element, name));
             properties.iter().map(attribute).collect()
         };
-        let geometry = attributes(&element, &["d", "x", "y"]);
+        let geometry = format_attributes(&element, &["d", "x", "y"]);
         match element.tag_name().as_str() {
             "text" => {
                 let text = escape_xml(&element.text_content().unwrap_or_default());
@@ -55,13 +55,13 @@ fn write_children(parent: &Element, file: &mut String) {
     }
 }
 
-fn attributes(element: &Element, names: &[&str]) -> String {
+fn format_attributes(element: &Element, names: &[&str]) -> String {
     let attribute =
         |name: &&str| Some(format!(" {name}=\"{}\"", escape_xml(&element.get_attribute(name)?)));
     names.iter().filter_map(attribute).collect()
 }
 
-fn computed(element: &Element, property: &str) -> String {
+fn computed_style(element: &Element, property: &str) -> String {
     let style = web_sys::window().and_then(|window| window.get_computed_style(element).ok()?);
     escape_xml(&style.and_then(|it| it.get_property_value(property).ok()).unwrap_or_default())
 }

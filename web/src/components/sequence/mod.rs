@@ -6,8 +6,8 @@ mod view;
 
 pub(crate) use view::SequenceView;
 
-use super::LabHandle;
-use super::goals::does;
+use super::ControllerHandle;
+use super::goals::click_callback;
 use crate::experiment::RUNS;
 use crate::language::{fill, say};
 use crate::layout::Tab;
@@ -21,7 +21,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    lab: LabHandle,
+    lab: ControllerHandle,
     epoch: u64,
     /// The conductor's newest answer.
     answer: Rc<Vec<u8>>,
@@ -32,20 +32,21 @@ pub(crate) struct Props {
 }
 
 impl Props {
-    pub(crate) fn of(lab: LabHandle, state: &State) -> Props {
+    pub(crate) fn from_state(lab: ControllerHandle, state: &State) -> Props {
         Props {
             epoch: lab.0.epoch(),
             lab,
             answer: Rc::clone(&state.sequence),
             is_shown: state.tab == Some(Tab::Sequence),
-            prefers_elections: state.params.options.kubernetes && state.facts.members.len() > 1,
+            prefers_elections: state.params.options.kubernetes
+                && state.stable_frame.members.len() > 1,
             shows_experiment: state.dialog == Dialog::Elections,
         }
     }
 }
 
 /// A button's text, and a shorter one for a narrow pane.
-fn label(long: AttrValue, short: AttrValue) -> Html {
+fn render_label(long: AttrValue, short: AttrValue) -> Html {
     html! { <><span class="long">{ long }</span><span class="short">{ short }</span></> }
 }
 
@@ -76,26 +77,26 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
         use_callback(lab.clone(), |time_us: Micros, lab| drop(lab.0.seek_time(None, time_us)));
     let export = {
         let svg = svg.clone();
-        does(lab, move |_| svg.cast().iter().for_each(export::download))
+        click_callback(lab, move |_| svg.cast().iter().for_each(export::download))
     };
     html! {
         <div class="sequence-tab">
             <div class="sequence-controls">
                 <div class="group" role="group" aria-label={say("Messages shown")}>
-                    { filter(label(say("All messages"), say("All")), "sequence-all", false) }
+                    { filter(render_label(say("All messages"), say("All")), "sequence-all", false) }
                     { filter(html! { say("Elections") }, "sequence-elections", true) }
                 </div>
                 <div class="group">
                     { zoom_button("\u{2212}", say("Zoom out"), "sequence-zoom-out", -1) }
                     { zoom_button("+", say("Zoom in"), "sequence-zoom-in", 1) }
                 </div>
-                <button class="quiet" data-testid="sequence-export" onclick={export}>{ label(say("Export SVG"), "SVG".into()) }</button>
-                <button data-testid="elections-open" onclick={lab.on(Event::Open(Dialog::Elections))}>
-                    { label(fill("Run {0} elections", &[&RUNS]).into(), fill("{0} elections", &[&RUNS]).into()) }
+                <button class="quiet" data-testid="sequence-export" onclick={export}>{ render_label(say("Export SVG"), "SVG".into()) }</button>
+                <button data-testid="elections-open" onclick={lab.event_callback(Event::Open(Dialog::Elections))}>
+                    { render_label(fill("Run {0} elections", &[&RUNS]).into(), fill("{0} elections", &[&RUNS]).into()) }
                 </button>
             </div>
             <SequenceView {sequence} zoom={*zoom} {on_seek} {svg} />
-            <Elections lab={lab.clone()} session={lab.0.number()} open={props.shows_experiment} />
+            <Elections lab={lab.clone()} session={lab.0.session_number()} open={props.shows_experiment} />
         </div>
     }
 }

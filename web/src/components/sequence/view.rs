@@ -1,10 +1,10 @@
 //! Renders a sequence diagram in the space that its parent gives it.
 
-use crate::components::shapes::shapes;
+use crate::components::shapes::render_shapes;
 use crate::components::size::use_size;
-use crate::language::{fill, present, say};
+use crate::language::{current_language, fill, say};
 use draw::sequence::{Arrow, View, layout};
-use draw::{num, words};
+use draw::{format_coordinate, wording};
 use frame::Micros;
 use std::rc::Rc;
 use timeline::sequence::Sequence;
@@ -28,8 +28,12 @@ pub(crate) struct Props {
 pub(crate) fn SequenceView(props: &Props) -> Html {
     let area = use_node_ref();
     let (width, height) = use_size(&area);
-    let view =
-        View { width: width.into(), height: height.into(), zoom: props.zoom, language: present() };
+    let view = View {
+        width: width.into(),
+        height: height.into(),
+        zoom: props.zoom,
+        language: current_language(),
+    };
     let diagram = use_memo((Rc::clone(&props.sequence), view), |(it, view)| layout(it, view));
     // The id of the arrow under the pointer, or of the one that the arrow keys have reached.
     let selected = use_state_eq(|| None::<String>);
@@ -90,11 +94,14 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
                 onmouseleave={move |_| leave()}
                 {onclick}
             >
-                { shapes(&arrow.items) }
+                { render_shapes(&arrow.items) }
             </g>
         }
     };
-    let (start, end) = (words::time(diagram.axis.start_us()), words::time(diagram.axis.end_us()));
+    let (start, end) = (
+        wording::format_time(diagram.axis.start_us()),
+        wording::format_time(diagram.axis.end_us()),
+    );
     let is_empty = props.sequence.changes.is_empty();
     let blur = select(None);
     html! {
@@ -116,14 +123,14 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
                     class={classes!("sequence-svg", (is_empty || width == 0).then_some("empty"))}
                     role="img"
                     aria-label={fill("Messages from {0} to {1}", &[&start, &end])}
-                    width={num((diagram.width * diagram.scale + 0.01).floor())}
-                    height={num((diagram.height * diagram.scale + 0.01).floor())}
-                    viewBox={format!("0 0 {} {}", num(diagram.width), num(diagram.height))}
+                    width={format_coordinate((diagram.width * diagram.scale + 0.01).floor())}
+                    height={format_coordinate((diagram.height * diagram.scale + 0.01).floor())}
+                    viewBox={format!("0 0 {} {}", format_coordinate(diagram.width), format_coordinate(diagram.height))}
                     {onclick}
                 >
-                    <g>{ shapes(&diagram.background) }</g>
+                    <g>{ render_shapes(&diagram.background) }</g>
                     <g>{ for diagram.arrows.iter().enumerate().map(arrow) }</g>
-                    <g class="labels">{ shapes(&diagram.foreground) }</g>
+                    <g class="labels">{ render_shapes(&diagram.foreground) }</g>
                 </svg>
             </div>
             <p class="sequence-details" role="status" data-testid="sequence-details" data-shown={at.is_some().to_string()}>

@@ -1,42 +1,48 @@
 //! The explorer's second view: the key tree, the treemap and the value inspector over the file.
 
 use super::super::registry::{ExplorerHandle, KeyBrowser, ValueInspector};
-use super::Controller;
+use super::SnapshotController;
 use crate::files::download;
-use crate::keyspace::shown_key;
+use crate::keyspace::display_key;
 use crate::language::{fill, say};
-use crate::registry::Value;
+use crate::registry::SelectedValue;
 use crate::snapshot::{Selection, Snapshot};
-use draw::registry::count;
 use draw::registry::explorer::Node;
-use draw::words::bytes;
+use draw::registry::format_count;
+use draw::wording::format_bytes;
 use inspect_report::Summary;
-use inspect_report::messages::{Object, Revision};
+use inspect_report::messages::{DecodedObject, Revision};
 use std::rc::Rc;
 use yew::prelude::*;
 
-pub(super) fn view(summary: &Summary, snapshot: &Snapshot, controller: &Controller) -> Html {
+pub(super) fn render_keys(
+    summary: &Summary,
+    snapshot: &Snapshot,
+    controller: &SnapshotController,
+) -> Html {
     let explorer = ExplorerHandle {
         state: Rc::clone(&snapshot.explorer),
         version: snapshot.explorer.borrow().version,
-        on_action: controller.on(Snapshot::act),
+        on_action: controller.update_callback(Snapshot::apply_action),
     };
     let total = summary.keys + if snapshot.with_history { summary.deleted_keys } else { 0 };
     let status = snapshot.is_listing().then(|| say("Reading the keys\u{2026}"));
     let note = match snapshot.listed {
-        Some(listed) if listed < total && status.is_none() => {
-            fill("Only the {0} largest of {1} keys are listed.", &[&count(listed), &count(total)])
-        }
+        Some(listed) if listed < total && status.is_none() => fill(
+            "Only the {0} largest of {1} keys are listed.",
+            &[&format_count(listed), &format_count(total)],
+        ),
         _ if snapshot.with_history => {
             fill("Sizes include old revisions, and deleted keys are listed.", &[])
         }
         _ => fill("The keys and values at revision {0}.", &[&summary.revision]),
     };
     let scope = |with_history: bool, text: AttrValue, testid: &'static str| {
-        let onclick = controller.on(move |it, _| it.show_keys(with_history));
+        let onclick = controller.update_callback(move |it, _| it.show_keys(with_history));
         html! { <button aria-pressed={(snapshot.with_history == with_history).to_string()} data-testid={testid} {onclick}>{ text }</button> }
     };
-    let inspector = snapshot.selection.as_ref().map(|selection| inspector(selection, controller));
+    let inspector =
+        snapshot.selection.as_ref().map(|selection| render_inspector(selection, controller));
     html! {
         <div key="keys" class="snapshot-keys" aria-busy={status.is_some().to_string()} data-testid="snapshot-keys">
             <div class="snapshot-scope">
@@ -51,13 +57,15 @@ pub(super) fn view(summary: &Summary, snapshot: &Snapshot, controller: &Controll
     }
 }
 
-fn inspector(selection: &Selection, controller: &Controller) -> Html {
-    let name = shown_key(&selection.request.key);
+fn render_inspector(selection: &Selection, controller: &SnapshotController) -> Html {
+    let name = display_key(&selection.request.key);
     let object = selection.object.as_ref().and_then(Option::as_ref);
     let value = match &selection.object {
-        None => Value::Loading,
-        Some(None) => Value::Deleted,
-        Some(Some(object)) => Value::Loaded(Rc::new((object.pair.clone(), object.decoded.clone()))),
+        None => SelectedValue::Loading,
+        Some(None) => SelectedValue::Deleted,
+        Some(Some(object)) => {
+            SelectedValue::Loaded(Rc::new((object.pair.clone(), object.decoded.clone())))
+        }
     };
     html! {
         <ValueInspector
@@ -65,22 +73,26 @@ fn inspector(selection: &Selection, controller: &Controller) -> Html {
             name={name.clone()}
             {value}
             writer={None::<String>}
-            history={revisions(selection, controller)}
+            history={render_revisions(selection, controller)}
             prefers_history=false
             prefers_yaml=true
             is_masked={object.is_some_and(|it| is_masked(it))}
-            actions={object.map(|object| actions(object, selection, controller)).unwrap_or_default()}
+            actions={object.map(|object| render_actions(object, selection, controller)).unwrap_or_default()}
             on_put={None::<Callback<_>>}
         />
     }
 }
 
 /// Whether the worker has withheld the value.
-fn is_masked(object: &Object) -> bool {
+fn is_masked(object: &DecodedObject) -> bool {
     object.is_secret && object.pair.value.is_empty()
 }
 
-fn actions(object: &Rc<Object>, selection: &Selection, controller: &Controller) -> Html {
+fn render_actions(
+    object: &Rc<DecodedObject>,
+    selection: &Selection,
+    controller: &SnapshotController,
+) -> Html {
     let (is_masked, is_yaml) = (is_masked(object), !object.manifest.is_empty());
     let on_download = {
         let object = Rc::clone(object);
@@ -119,7 +131,7 @@ fn actions(object: &Rc<Object>, selection: &Selection, controller: &Controller) 
                 >
                     { download_text }
                 </button>
-                <button hidden={!object.is_secret} data-testid="snapshot-reveal" onclick={controller.on(move |it, _| it.reveal(is_masked))}>
+                <button hidden={!object.is_secret} data-testid="snapshot-reveal" onclick={controller.update_callback(move |it, _| it.set_secret_revealed(is_masked))}>
                     { say(if is_masked { "Reveal Secret" } else { "Mask Secret" }) }
                 </button>
             </div>
@@ -128,17 +140,17 @@ fn actions(object: &Rc<Object>, selection: &Selection, controller: &Controller) 
 }
 
 /// The key's revisions in the file. Choosing one shows its value.
-fn revisions(selection: &Selection, controller: &Controller) -> Html {
+fn render_revisions(selection: &Selection, controller: &SnapshotController) -> Html {
     let shown = selection.object.iter().flatten().next().map(|object| object.pair.mod_revision);
     let item = |&Revision { revision, version, value_bytes }: &Revision| {
         let (change, size) = match version {
             0 => (fill("deleted", &[]), String::new()),
-            1 => (fill("created", &[]), bytes(value_bytes)),
-            _ => (fill("version {0}", &[&version]), bytes(value_bytes)),
+            1 => (fill("created", &[]), format_bytes(value_bytes)),
+            _ => (fill("version {0}", &[&version]), format_bytes(value_bytes)),
         };
         html! {
             <li key={revision}>
-                <button disabled={version == 0} aria-pressed={(shown == Some(revision)).to_string()} onclick={controller.on(move |it, _| it.select_revision(revision))}>
+                <button disabled={version == 0} aria-pressed={(shown == Some(revision)).to_string()} onclick={controller.update_callback(move |it, _| it.select_revision(revision))}>
                     <span>{ fill("Revision {0}", &[&revision]) }</span><span>{ change }</span><span>{ size }</span>
                 </button>
             </li>
@@ -147,7 +159,7 @@ fn revisions(selection: &Selection, controller: &Controller) -> Html {
     html! {
         <>
             <ol class="snapshot-revisions" data-testid="snapshot-revisions">{ for selection.revisions.iter().map(item) }</ol>
-            <button class="link-like" hidden={!selection.has_more} onclick={controller.on(|it, _| it.request_revisions())}>
+            <button class="link-like" hidden={!selection.has_more} onclick={controller.update_callback(|it, _| it.request_revisions())}>
                 { say("Show older revisions") }
             </button>
         </>

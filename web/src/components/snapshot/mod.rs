@@ -5,21 +5,21 @@ mod keys;
 mod overview;
 mod worker;
 
-use super::LabHandle;
-use super::goals::with_code;
+use super::ControllerHandle;
+use super::goals::render_code_spans;
 use super::modal::Modal;
-use super::snapshot_input::{choose, on_chosen};
-use crate::files::dragged;
-use crate::language::{fill, present, say};
+use super::snapshot_input::{file_change_handler, open_explorer};
+use crate::files::drag_data;
+use crate::language::{current_language, fill, say};
 use crate::restore::SNAPSHOT_MAX_BYTES;
 use crate::snapshot::{Phase, Snapshot};
 use crate::state::{Dialog, Event as Change};
 use bytes::Bytes;
-use draw::snapshot::{failure, problem, release};
-use draw::words::bytes;
+use draw::snapshot::{describe_failure, describe_problem, etcd_release};
+use draw::wording::format_bytes;
 use gloo::events::{EventListener, EventListenerOptions};
 use inspect_report::messages::Response;
-use inspect_report::{Failure, Summary};
+use inspect_report::{OpenError, Summary};
 use js_sys::Uint8Array;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -30,21 +30,21 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) lab: LabHandle,
+    pub(crate) lab: ControllerHandle,
     pub(crate) open: bool,
     pub(crate) file: Option<File>,
 }
 
 /// Owns the state, sends its requests and redraws the views.
 #[derive(Clone)]
-struct Controller {
+struct SnapshotController {
     snapshot: Rc<RefCell<Snapshot>>,
     worker: Rc<RefCell<Option<FileWorker>>>,
     redraw: UseForceUpdateHandle,
 }
 
-impl Controller {
-    fn change(&self, change: impl FnOnce(&mut Snapshot)) {
+impl SnapshotController {
+    fn update(&self, change: impl FnOnce(&mut Snapshot)) {
         change(&mut self.snapshot.borrow_mut());
         let requests = std::mem::take(&mut self.snapshot.borrow_mut().outbox);
         if let Some(worker) = &*self.worker.borrow() {
@@ -54,19 +54,19 @@ impl Controller {
     }
 
     /// A callback that changes the state.
-    fn on<E>(&self, change: impl Fn(&mut Snapshot, E) + 'static) -> Callback<E> {
+    fn update_callback<E>(&self, change: impl Fn(&mut Snapshot, E) + 'static) -> Callback<E> {
         let controller = self.clone();
-        Callback::from(move |event| controller.change(|snapshot| change(snapshot, event)))
+        Callback::from(move |event| controller.update(|snapshot| change(snapshot, event)))
     }
 
-    fn open(&self, file: Option<&File>) {
+    fn open_file(&self, file: Option<&File>) {
         self.worker.take();
         let receiver = self.clone();
         let receive = move |response| {
             if matches!(response, Err(_) | Ok(Response::Failed(_))) {
                 receiver.worker.take();
             }
-            receiver.change(|snapshot| match response {
+            receiver.update(|snapshot| match response {
                 Ok(response) => snapshot.receive(response),
                 Err(why) => *snapshot = Snapshot::in_phase(Phase::Crashed(why)),
             });
@@ -79,24 +79,24 @@ impl Controller {
                 Phase::Reading { percent: 0 }
             }
         };
-        self.change(|snapshot| *snapshot = Snapshot::in_phase(phase));
+        self.update(|snapshot| *snapshot = Snapshot::in_phase(phase));
     }
 }
 
 #[component]
 pub(crate) fn SnapshotExplorer(Props { lab, open, file }: &Props) -> Html {
-    let controller = Controller {
+    let controller = SnapshotController {
         snapshot: use_mut_ref(Snapshot::default),
         worker: use_mut_ref(|| None),
         redraw: use_force_update(),
     };
     use_effect_with(file.clone(), {
         let controller = controller.clone();
-        move |file| controller.open(file.as_ref())
+        move |file| controller.open_file(file.as_ref())
     });
     use_effect_with(*open, {
         let controller = controller.clone();
-        move |_| controller.change(|snapshot| snapshot.reveal(false))
+        move |_| controller.update(|snapshot| snapshot.set_secret_revealed(false))
     });
     let root = use_node_ref();
     use_effect_with(*open, {
@@ -111,21 +111,28 @@ pub(crate) fn SnapshotExplorer(Props { lab, open, file }: &Props) -> Html {
     let (state, body) = match (&snapshot.phase, file) {
         // The views share test ids with those of the running cluster, so they exist only while open.
         _ if !open => ("closed", Html::default()),
-        (Phase::NoFile, _) | (_, None) => ("empty", invitation(lab, None)),
-        (Phase::Reading { percent }, Some(file)) => ("reading", progress(lab, file, *percent)),
-        (Phase::Failed(why), Some(file)) => {
-            ("failed", invitation(lab, Some((file, failure(why, &present())))))
+        (Phase::NoFile, _) | (_, None) => ("empty", render_file_prompt(lab, None)),
+        (Phase::Reading { percent }, Some(file)) => {
+            ("reading", render_progress(lab, file, *percent))
         }
-        (Phase::Crashed(why), Some(file)) => {
-            ("failed", invitation(lab, Some((file, fill("The explorer failed: {0}.", &[why])))))
-        }
+        (Phase::Failed(why), Some(file)) => (
+            "failed",
+            render_file_prompt(lab, Some((file, describe_failure(why, &current_language())))),
+        ),
+        (Phase::Crashed(why), Some(file)) => (
+            "failed",
+            render_file_prompt(lab, Some((file, fill("The explorer failed: {0}.", &[why])))),
+        ),
         (Phase::Open(summary), Some(file)) => {
             let view = match snapshot.shows_keys {
-                true => keys::view(summary, &snapshot, &controller),
-                false => overview::view(summary, &controller),
+                true => keys::render_keys(summary, &snapshot, &controller),
+                false => overview::render_overview(summary, &controller),
             };
-            let toolbar = toolbar(lab, file, summary, &controller);
-            ("open", html! { <>{ toolbar }{ problems(summary, snapshot.shows_keys) }{ view }</> })
+            let toolbar = render_toolbar(lab, file, summary, &controller);
+            (
+                "open",
+                html! { <>{ toolbar }{ render_problems(summary, snapshot.shows_keys) }{ view }</> },
+            )
         }
     };
     html! {
@@ -135,33 +142,37 @@ pub(crate) fn SnapshotExplorer(Props { lab, open, file }: &Props) -> Html {
     }
 }
 
-fn accept_drops(lab: &LabHandle, dialog: &Element) -> [EventListener; 3] {
+fn accept_drops(lab: &ControllerHandle, dialog: &Element) -> [EventListener; 3] {
     ["dragover", "dragleave", "drop"].map(|name| {
         let (lab, target) = (lab.clone(), dialog.clone());
         let options = EventListenerOptions::enable_prevent_default();
         EventListener::new_with_options(dialog, name, options, move |event| {
-            let Some(data) = dragged(event, "Files") else { return };
+            let Some(data) = drag_data(event, "Files") else { return };
             event.prevent_default();
             let _ = target.toggle_attribute_with_force("data-drop", name == "dragover");
             if let Some(file) =
                 data.files().and_then(|files| files.get(0)).filter(|_| name == "drop")
             {
-                choose(&lab, Some(file));
+                open_explorer(&lab, Some(file));
             }
         })
     })
 }
 
-fn file_button(lab: &LabHandle, text: AttrValue, class: Option<&'static str>) -> Html {
+fn render_file_button(
+    lab: &ControllerHandle,
+    text: AttrValue,
+    class: Option<&'static str>,
+) -> Html {
     html! {
         <label class={classes!("snapshot-choose", class)}>
-            { text }<input type="file" data-testid="snapshot-choose" onchange={on_chosen(lab)} />
+            { text }<input type="file" data-testid="snapshot-choose" onchange={file_change_handler(lab)} />
         </label>
     }
 }
 
 /// Asks for a file, after the error of the last one if there is any.
-fn invitation(lab: &LabHandle, error: Option<(&File, String)>) -> Html {
+fn render_file_prompt(lab: &ControllerHandle, error: Option<(&File, String)>) -> Html {
     let error = error.map(|(file, text)| html! {
         <p class="snapshot-error" role="alert" data-testid="snapshot-error"><b translate="no">{ file.name() }</b>{ text }</p>
     });
@@ -169,42 +180,54 @@ fn invitation(lab: &LabHandle, error: Option<(&File, String)>) -> Html {
         <div key="invitation" class="snapshot-start">
             <div>{ error }</div>
             <h3>{ say("See what fills your etcd database") }</h3>
-            <p>{ with_code(&say("Drop a snapshot or a member's `member/snap/db` here, from etcd 3.3 to 3.7.")) }</p>
-            { file_button(lab, say("Choose a file"), Some("primary")) }
+            <p>{ render_code_spans(&say("Drop a snapshot or a member's `member/snap/db` here, from etcd 3.3 to 3.7.")) }</p>
+            { render_file_button(lab, say("Choose a file"), Some("primary")) }
             <p class="hint">{ say("The file stays in this browser tab. It is not uploaded, saved or put into links.") }</p>
-            <p class="hint">{ with_code(&say("To take a snapshot, run `etcdctl snapshot save backup.db`.")) }</p>
+            <p class="hint">{ render_code_spans(&say("To take a snapshot, run `etcdctl snapshot save backup.db`.")) }</p>
         </div>
     }
 }
 
-fn progress(lab: &LabHandle, file: &File, percent: u8) -> Html {
+fn render_progress(lab: &ControllerHandle, file: &File, percent: u8) -> Html {
     let lab = lab.clone();
     html! {
         <div key="progress" class="snapshot-start">
             <h3>{ fill("Reading {0}\u{2026}", &[&file.name()]) }</h3>
             <progress max="100" value={percent.to_string()} aria-label={say("Reading the file")} data-testid="snapshot-progress" />
-            <p class="hint">{ fill("{0}% of {1}", &[&percent, &bytes(file.size() as u64)]) }</p>
-            <button data-testid="snapshot-cancel" onclick={move |_| choose(&lab, None)}>{ say("Cancel") }</button>
+            <p class="hint">{ fill("{0}% of {1}", &[&percent, &format_bytes(file.size() as u64)]) }</p>
+            <button data-testid="snapshot-cancel" onclick={move |_| open_explorer(&lab, None)}>{ say("Cancel") }</button>
         </div>
     }
 }
 
-fn toolbar(lab: &LabHandle, file: &File, summary: &Summary, controller: &Controller) -> Html {
+fn render_toolbar(
+    lab: &ControllerHandle,
+    file: &File,
+    summary: &Summary,
+    controller: &SnapshotController,
+) -> Html {
     let shows_keys = controller.snapshot.borrow().shows_keys;
     let is_small = summary.file_bytes <= SNAPSHOT_MAX_BYTES as u64;
     let on_start = {
-        let release = release(summary).unwrap_or_default().to_string();
+        let release = etcd_release(summary).unwrap_or_default().to_string();
         let (lab, file, controller) = (lab.clone(), file.clone(), controller.clone());
-        move |_| spawn_local(start(lab.clone(), file.clone(), release.clone(), controller.clone()))
+        move |_| {
+            spawn_local(start_cluster(
+                lab.clone(),
+                file.clone(),
+                release.clone(),
+                controller.clone(),
+            ))
+        }
     };
     let lab_to_close = lab.clone();
     html! {
         <div class="snapshot-toolbar">
             <div class="snapshot-tabs">
-                <button aria-pressed={(!shows_keys).to_string()} data-testid="snapshot-tab-overview" onclick={controller.on(|it, _| it.shows_keys = false)}>
+                <button aria-pressed={(!shows_keys).to_string()} data-testid="snapshot-tab-overview" onclick={controller.update_callback(|it, _| it.shows_keys = false)}>
                     { say("Overview") }
                 </button>
-                <button aria-pressed={shows_keys.to_string()} data-testid="snapshot-tab-keys" onclick={controller.on(|it, _| it.show_keys(it.with_history))}>
+                <button aria-pressed={shows_keys.to_string()} data-testid="snapshot-tab-keys" onclick={controller.update_callback(|it, _| it.show_keys(it.with_history))}>
                     { say("Keys") }
                 </button>
             </div>
@@ -218,18 +241,23 @@ fn toolbar(lab: &LabHandle, file: &File, summary: &Summary, controller: &Control
                 >
                     { say("Start as a cluster") }
                 </button>
-                { file_button(lab, say("Open another"), None) }
-                <button data-testid="snapshot-close" onclick={move |_| choose(&lab_to_close, None)}>{ say("Close file") }</button>
+                { render_file_button(lab, say("Open another"), None) }
+                <button data-testid="snapshot-close" onclick={move |_| open_explorer(&lab_to_close, None)}>{ say("Close file") }</button>
             </div>
         </div>
     }
 }
 
 /// Reads the whole file and replaces the session with a cluster that is restored from it.
-async fn start(lab: LabHandle, file: File, release: String, controller: Controller) {
+async fn start_cluster(
+    lab: ControllerHandle,
+    file: File,
+    release: String,
+    controller: SnapshotController,
+) {
     let Ok(buffer) = file.array_buffer().await else {
-        let failure = Failure::Read(fill("it has changed since it was chosen", &[]));
-        return controller.change(|it| *it = Snapshot::in_phase(Phase::Failed(failure)));
+        let failure = OpenError::Read(fill("it has changed since it was chosen", &[]));
+        return controller.update(|it| *it = Snapshot::in_phase(Phase::Failed(failure)));
     };
     let content = Bytes::from(Uint8Array::new(&buffer).to_vec());
     lab.0.dispatch(Change::Open(Dialog::None));
@@ -237,11 +265,11 @@ async fn start(lab: LabHandle, file: File, release: String, controller: Controll
 }
 
 /// Beside the keys, only the first problem is shown.
-fn problems(summary: &Summary, is_brief: bool) -> Html {
+fn render_problems(summary: &Summary, is_brief: bool) -> Html {
     let shown = summary.problems.iter().take(if is_brief { 1 } else { usize::MAX });
     html! {
         <div class="snapshot-problems" role="alert" hidden={summary.problems.is_empty()} data-testid="snapshot-problems">
-            { for shown.map(|it| html! { <p>{ problem(*it, &present()) }</p> }) }
+            { for shown.map(|it| html! { <p>{ describe_problem(*it, &current_language()) }</p> }) }
         </div>
     }
 }

@@ -1,12 +1,12 @@
 //! The explorer's first view: the parts of the file, the possible savings, the facts, and the keys
 //! and resources that take the most space.
 
-use super::Controller;
-use crate::language::{present, say};
-use draw::registry::count;
+use super::SnapshotController;
+use crate::language::{current_language, say};
 use draw::registry::explorer::Node;
-use draw::snapshot::{self, MAIN_PARTS, Part, Ranking, Saving, percent};
-use draw::words::{bytes, clip};
+use draw::registry::format_count;
+use draw::snapshot::{self, FilePart, KeyRanking, MAIN_PARTS, SpaceSaving, format_percent};
+use draw::wording::{ellipsise, format_bytes};
 use inspect_report::{KeyUsage, PrefixUsage, Summary};
 use yew::prelude::*;
 
@@ -15,37 +15,38 @@ const KEY_CHARS_MAX: usize = 160;
 /// The width of a bar in the units of its SVG.
 const BAR_UNITS: u64 = 10_000;
 
-pub(super) fn view(summary: &Summary, controller: &Controller) -> Html {
-    let (language, parts) = (present(), snapshot::parts(summary));
+pub(super) fn render_overview(summary: &Summary, controller: &SnapshotController) -> Html {
+    let (language, parts) = (current_language(), snapshot::file_parts(summary));
     let (main, others) = parts.split_at(MAIN_PARTS);
-    let part = |part: &Part| {
+    let part = |part: &FilePart| {
         html! {
             <li class={format!("part-{}", part.id)} title={say(part.explanation)} data-testid={format!("snapshot-{}", part.id)} data-bytes={part.bytes.to_string()}>
                 <span class="part-title">{ say(part.title) }</span>
-                <span class="part-size"><b>{ bytes(part.bytes) }</b>{ " " }{ percent(part.bytes, summary.file_bytes) }</span>
+                <span class="part-size"><b>{ format_bytes(part.bytes) }</b>{ " " }{ format_percent(part.bytes, summary.file_bytes) }</span>
                 <span class="hint">{ say(part.explanation) }</span>
             </li>
         }
     };
     let segments: Vec<_> = parts.iter().map(|part| (part.id, part.bytes)).collect();
-    let (savings, status) = (snapshot::savings(summary), snapshot::status(summary, &language));
+    let (savings, status) =
+        (snapshot::estimate_savings(summary), snapshot::status_fields(summary, &language));
     html! {
         <div key="overview" class="snapshot-overview" tabindex="0" role="group" aria-label={say("Overview")} data-testid="snapshot-summary">
             <section class="snapshot-space">
                 <h3 data-testid="snapshot-headline">{ snapshot::headline(summary, &language) }</h3>
-                { bar(&segments, summary.file_bytes) }
+                { render_bar(&segments, summary.file_bytes) }
                 <ul class="main-parts">{ for main.iter().map(part) }</ul>
                 <ul class="other-parts">{ for others.iter().map(part) }</ul>
-                <div class="snapshot-savings">{ for savings.iter().map(saving) }</div>
+                <div class="snapshot-savings">{ for savings.iter().map(render_saving) }</div>
             </section>
             <section class="snapshot-facts">
-                { facts(&snapshot::facts(summary, &language), "snapshot-facts") }
+                { render_facts(&snapshot::file_facts(summary, &language), "snapshot-facts") }
                 <h3 hidden={status.is_empty()} translate="no">{ STATUS_COMMAND }</h3>
-                { facts(&status, "snapshot-status") }
+                { render_facts(&status, "snapshot-status") }
             </section>
             <div class="snapshot-lists">
-                { prefixes(&summary.prefixes, controller) }
-                { for snapshot::rankings(summary, &language).iter().map(|it| ranking(it, controller)) }
+                { render_prefixes(&summary.prefixes, controller) }
+                { for snapshot::rank_keys(summary, &language).iter().map(|it| render_ranking(it, controller)) }
             </div>
         </div>
     }
@@ -54,7 +55,7 @@ pub(super) fn view(summary: &Summary, controller: &Controller) -> Html {
 const STATUS_COMMAND: &str = "etcdutl snapshot status";
 
 /// A stacked bar of parts, by their ids. The CSP forbids inline styles, so it is an SVG.
-fn bar(segments: &[(&str, u64)], whole: u64) -> Html {
+fn render_bar(segments: &[(&str, u64)], whole: u64) -> Html {
     let mut end = 0;
     let segment = |(id, size): &(&str, u64)| {
         let width = (u128::from(*size) * u128::from(BAR_UNITS) / u128::from(whole.max(1))) as u64;
@@ -68,33 +69,33 @@ fn bar(segments: &[(&str, u64)], whole: u64) -> Html {
     }
 }
 
-fn saving(saving: &Saving) -> Html {
+fn render_saving(saving: &SpaceSaving) -> Html {
     html! {
         <div data-testid={format!("snapshot-{}", saving.id)} data-bytes={saving.saved_bytes.to_string()}>
             <h4>{ say(saving.title) }</h4>
-            <p>{ saving.sentence(&present()) }</p>
+            <p>{ saving.describe(&current_language()) }</p>
             <p class="hint">{ say(saving.caution) }</p>
             <pre translate="no">{ saving.commands.join("\n") }</pre>
         </div>
     }
 }
 
-fn facts(facts: &[(&'static str, String)], testid: &'static str) -> Html {
+fn render_facts(facts: &[(&'static str, String)], testid: &'static str) -> Html {
     let fact = |(label, value): &(&'static str, String)| html! { <div><dt>{ say(label) }</dt><dd>{ value }</dd></div> };
     html! { <dl data-testid={testid}>{ for facts.iter().map(fact) }</dl> }
 }
 
 /// A row of a list: a link into the keys, a figure and a bar.
-fn row(name: Html, figure: Html, bar: Html, onclick: Callback<MouseEvent>) -> Html {
+fn render_row(name: Html, figure: Html, bar: Html, onclick: Callback<MouseEvent>) -> Html {
     html! { <li><button {onclick}><span class="row-name">{ name }</span><span class="row-figure">{ figure }</span>{ bar }</button></li> }
 }
 
-fn key_name(name: &inspect_report::Name) -> Html {
-    let name = clip(&name.to_string(), KEY_CHARS_MAX);
+fn render_key_name(name: &inspect_report::Name) -> Html {
+    let name = ellipsise(&name.to_string(), KEY_CHARS_MAX);
     html! { <span translate="no">{ for name.split_inclusive('/').map(|it| html! { <>{ it }<wbr /></> }) }</span> }
 }
 
-fn list(title: AttrValue, id: &str, rows: Vec<Html>) -> Html {
+fn render_list(title: AttrValue, id: &str, rows: Vec<Html>) -> Html {
     html! {
         <section data-testid={format!("snapshot-list-{id}")}>
             <h3>{ title }</h3>
@@ -104,20 +105,25 @@ fn list(title: AttrValue, id: &str, rows: Vec<Html>) -> Html {
     }
 }
 
-fn ranking(ranking: &Ranking<'_>, controller: &Controller) -> Html {
+fn render_ranking(ranking: &KeyRanking<'_>, controller: &SnapshotController) -> Html {
     let highest = ranking.rows.first().map_or(0, |(_, figure, _)| *figure);
     let part = if ranking.id == "largest" { "live" } else { "history" };
     let key_row = |(usage, figure, text): &(&KeyUsage, u64, String)| {
         let (node, is_deleted) = (Node::key(&usage.key.0), usage.live_bytes == 0);
-        let onclick =
-            controller.on(move |it, _| it.go_to(node.clone(), it.with_history || is_deleted));
-        let name = html! { <>{ key_name(&usage.key) }<i hidden={!is_deleted}>{ " " }{ say("deleted") }</i></> };
-        row(name, html! { text }, bar(&[(part, *figure)], highest), onclick)
+        let onclick = controller.update_callback(move |it, _| {
+            it.go_to_node(node.clone(), it.with_history || is_deleted)
+        });
+        let name = html! { <>{ render_key_name(&usage.key) }<i hidden={!is_deleted}>{ " " }{ say("deleted") }</i></> };
+        render_row(name, html! { text }, render_bar(&[(part, *figure)], highest), onclick)
     };
-    list(say(ranking.title), ranking.id, ranking.rows.iter().take(ROWS_MAX).map(key_row).collect())
+    render_list(
+        say(ranking.title),
+        ranking.id,
+        ranking.rows.iter().take(ROWS_MAX).map(key_row).collect(),
+    )
 }
 
-fn prefixes(prefixes: &[PrefixUsage], controller: &Controller) -> Html {
+fn render_prefixes(prefixes: &[PrefixUsage], controller: &SnapshotController) -> Html {
     let total = |usage: &PrefixUsage| usage.live_bytes + usage.history_bytes;
     let highest = prefixes.first().map_or(0, total);
     let prefix_row = |usage: &PrefixUsage| {
@@ -125,21 +131,22 @@ fn prefixes(prefixes: &[PrefixUsage], controller: &Controller) -> Html {
         let name = if node.path.is_empty() {
             html! { say("Other keys") }
         } else {
-            key_name(&usage.prefix)
+            render_key_name(&usage.prefix)
         };
         let keys = crate::language::fill(
             draw::plural(usage.keys, "{0} key", "{0} keys"),
-            &[&count(usage.keys)],
+            &[&format_count(usage.keys)],
         );
         let name = html! { <>{ name }{ " " }<i>{ keys }</i></> };
-        let bar = bar(&[("live", usage.live_bytes), ("history", usage.history_bytes)], highest);
-        row(
+        let bar =
+            render_bar(&[("live", usage.live_bytes), ("history", usage.history_bytes)], highest);
+        render_row(
             name,
-            html! { bytes(total(usage)) },
+            html! { format_bytes(total(usage)) },
             bar,
-            controller.on(move |it, _| it.go_to(node.clone(), true)),
+            controller.update_callback(move |it, _| it.go_to_node(node.clone(), true)),
         )
     };
     let rows = prefixes.iter().take(ROWS_MAX).map(prefix_row).collect();
-    list(say("Largest resources and prefixes, with history"), "prefixes", rows)
+    render_list(say("Largest resources and prefixes, with history"), "prefixes", rows)
 }

@@ -1,7 +1,7 @@
 //! The Assign dialog: the teacher's choices on the left, and their link and QR code on the right.
 
-use super::{Course, disclaimer};
-use crate::components::LabHandle;
+use super::{Course, render_disclaimer};
+use crate::components::ControllerHandle;
 use crate::components::modal::Modal;
 use crate::components::share::LinkField;
 use crate::files::download;
@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) lab: LabHandle,
+    pub(super) lab: ControllerHandle,
     pub(super) course: Course,
     pub(super) open: bool,
 }
@@ -28,7 +28,7 @@ struct Draft {
 
 impl Draft {
     /// The assignment, or a sentence that says what to correct.
-    fn finish(&self) -> Result<Assignment, String> {
+    fn to_assignment(&self) -> Result<Assignment, String> {
         let bad_seed = |_| fill("The seed must be a whole number, such as 7.", &[]);
         let bad_limit = || {
             fill(
@@ -54,12 +54,12 @@ impl Draft {
     }
 }
 
-type Change = Box<dyn FnOnce(&mut Draft)>;
+type DraftEdit = Box<dyn FnOnce(&mut Draft)>;
 
 impl Reducible for Draft {
-    type Action = Change;
+    type Action = DraftEdit;
 
-    fn reduce(self: std::rc::Rc<Self>, change: Change) -> std::rc::Rc<Self> {
+    fn reduce(self: std::rc::Rc<Self>, change: DraftEdit) -> std::rc::Rc<Self> {
         let mut draft = (*self).clone();
         change(&mut draft);
         draft.into()
@@ -67,21 +67,21 @@ impl Reducible for Draft {
 }
 
 #[component]
-pub(super) fn Assign(props: &Props) -> Html {
+pub(super) fn AssignDialog(props: &Props) -> Html {
     let draft = use_reducer(|| Draft {
         assignment: Assignment { allows_hints: true, ..Assignment::default() },
-        seed: crate::drill::seed().to_string(),
+        seed: crate::drill::random_seed().to_string(),
         ..Draft::default()
     });
     html! {
         <Modal lab={props.lab.clone()} open={props.open} title={say("Assign work")}>
             <div class="assign" data-testid="assign" data-enlarged={draft.is_code_enlarged.to_string()}>
                 if props.open {
-                    { choices(&props.course, &draft) }
+                    { render_choices(&props.course, &draft) }
                     <div class="assign-side">
-                        { settings(&props.course, &draft) }
-                        { link(props, &draft) }
-                        { disclaimer() }
+                        { render_settings(&props.course, &draft) }
+                        { render_link(props, &draft) }
+                        { render_disclaimer() }
                     </div>
                 }
             </div>
@@ -89,12 +89,12 @@ pub(super) fn Assign(props: &Props) -> Html {
     }
 }
 
-fn choices(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
+fn render_choices(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
     let choice = |item: Item| {
         let position = draft.assignment.items.iter().position(|it| *it == item);
-        let minutes = course.find(&item).map_or(0, |(_, minutes)| minutes);
+        let minutes = course.find_item(&item).map_or(0, |(_, minutes)| minutes);
         let (title, testid) =
-            (course.title(&item), format!("assign-{}", item.name().replace('.', "-")));
+            (course.render_title(&item), format!("assign-{}", item.name().replace('.', "-")));
         let draft = draft.dispatcher();
         let onchange = move |_| {
             let item = item.clone();
@@ -114,7 +114,7 @@ fn choices(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
     let mut groups = Vec::new();
     if let Some(index) = &course.index {
         for track in &index.tracks {
-            let title = track.titles.iter().find(|(it, _)| *it == language::code());
+            let title = track.titles.iter().find(|(it, _)| *it == language::current_code());
             let (lang, title) = title.or(track.titles.first()).cloned().unwrap_or_default();
             let cards = index.lessons.iter().filter(|card| card.track == track.id);
             let items = cards.map(|card| Item::Lesson(card.id.clone())).collect();
@@ -130,7 +130,7 @@ fn choices(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
     html! { <div class="assign-choices"><div>{ for groups }</div></div> }
 }
 
-fn settings(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
+fn render_settings(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
     let edit = |set: fn(&mut Draft, HtmlInputElement)| {
         let draft = draft.dispatcher();
         move |event: InputEvent| {
@@ -139,7 +139,8 @@ fn settings(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
         }
     };
     let assignment = &draft.assignment;
-    let no_limit = course.limit(assignment).map_or_else(|| fill("None", &[]), |it| it.to_string());
+    let no_limit =
+        course.limit_minutes(assignment).map_or_else(|| fill("None", &[]), |it| it.to_string());
     let hints = say(match assignment.exam() {
         Some(_) => "Show the solutions after the exam",
         None => "Allow hints and solutions",
@@ -167,8 +168,8 @@ fn settings(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
     }
 }
 
-fn link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
-    let assignment = match draft.finish() {
+fn render_link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
+    let assignment = match draft.to_assignment() {
         Ok(assignment) => assignment,
         Err(text) => {
             let class =
@@ -176,14 +177,14 @@ fn link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
             return html! { <p {class} role="status" data-testid="assign-problem">{ text }</p> };
         }
     };
-    let page = props.lab.0.link();
+    let page = props.lab.0.session_url();
     let link = format!(
         "{}?assignment={}",
         page.split('?').next().unwrap_or_default(),
         assignment.to_code()
     );
-    let (size, path) = qr::path(&link).unwrap_or_default();
-    let found = assignment.items.iter().filter_map(|item| props.course.find(item));
+    let (size, path) = qr::svg_path(&link).unwrap_or_default();
+    let found = assignment.items.iter().filter_map(|item| props.course.find_item(item));
     let minutes: u32 = found.map(|(_, minutes)| u32::from(minutes)).sum();
     let enlarge = {
         let draft = draft.dispatcher();
@@ -198,13 +199,13 @@ fn link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
     html! {
         <div class="assign-link">
             <ol key="items" class="assign-order" tabindex="0" aria-label={say("Chosen items")} data-testid="assign-items">
-                { for assignment.items.iter().map(|item| html! { <li>{ props.course.title(item) }</li> }) }
+                { for assignment.items.iter().map(|item| html! { <li>{ props.course.render_title(item) }</li> }) }
             </ol>
             <LinkField key={link.clone()} lab={props.lab.clone()} label={say("Link to the assignment")} link={link.clone()} testid="assign-link" is_primary=true />
             <div key="code" class="assign-code">
                 <img src={source} alt={say("QR code of the link")} hidden={size == 0} data-testid="assign-qr" />
                 <div>
-                    <h3>{ crate::assignment::title(&assignment) }</h3>
+                    <h3>{ crate::assignment::display_title(&assignment) }</h3>
                     <p class="hint" data-testid="assign-summary">{ fill("About {0} min", &[&minutes]) }</p>
                     <div class="verbs" hidden={size == 0}>
                         <button data-testid="assign-enlarge" onclick={enlarge}>{ say(if draft.is_code_enlarged { "Back to the form" } else { "Enlarge QR code" }) }</button>
@@ -226,7 +227,7 @@ mod tests {
             Assignment { items: vec![Item::Lesson("v1".into())], ..Assignment::default() };
         let finish = |seed: &str, limit: &str| {
             let (assignment, seed, limit) = (assignment.clone(), seed.into(), limit.into());
-            Draft { assignment, seed, limit, ..Draft::default() }.finish()
+            Draft { assignment, seed, limit, ..Draft::default() }.to_assignment()
         };
         assert_eq!(finish(" 7", "30 ").map(|it| (it.seed, it.limit_minutes)), Ok((7, Some(30))));
         for seed in ["", "-1", "x", "18446744073709551616"] {

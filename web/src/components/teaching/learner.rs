@@ -1,20 +1,20 @@
 //! The learner's view of an assignment: a bar with the clock, and a dialog with the list and the
 //! result to hand in.
 
-use super::{Course, disclaimer, legend, outcome_mark};
-use crate::assignment::{Active, title};
+use super::{Course, render_disclaimer, render_legend, render_outcome_mark};
+use crate::assignment::{ActiveAssignment, display_title};
 use crate::components::block::write_clipboard;
-use crate::components::goals::{button, does};
+use crate::components::goals::{click_callback, render_button};
 use crate::components::modal::Modal;
-use crate::components::{ByIdentity, LabHandle};
+use crate::components::{ByIdentity, ControllerHandle};
+use crate::controller::Controller;
 use crate::files::download;
-use crate::lab::Lab;
 use crate::language::{fill, say};
-use crate::lesson::{Index, Keeping, Learning};
+use crate::lesson::{IndexState, LearningState, StorageRetention};
 use crate::scenario::now_ms;
 use crate::state::{Dialog, Event};
 use classroom::{Item, ItemResult, NAME_CHARS_MAX, Outcome, Submission};
-use draw::words::minutes;
+use draw::wording::format_minutes;
 use gloo::timers::callback::Interval;
 use std::rc::Rc;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
@@ -25,17 +25,19 @@ const WARNING_S: u32 = 60;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) lab: LabHandle,
-    pub(super) learning: Rc<Learning>,
+    pub(super) lab: ControllerHandle,
+    pub(super) learning: Rc<LearningState>,
     pub(super) open: bool,
 }
 
 #[component]
-pub(super) fn Learner(props: &Props) -> Html {
+pub(super) fn LearnerView(props: &Props) -> Html {
     let Props { lab, learning, open } = props;
-    let Some(active) = &learning.class.active else { return html! { <span hidden=true></span> } };
-    let (course, submission) = (Course::of(learning), active.submission(learning));
-    let limit_s = course.limit(&active.assignment).map(|it| u32::from(it) * 60);
+    let Some(active) = &learning.classroom.active else {
+        return html! { <span hidden=true></span> };
+    };
+    let (course, submission) = (Course::from_learning(learning), active.submission(learning));
+    let limit_s = course.limit_minutes(&active.assignment).map(|it| u32::from(it) * 60);
     let clock =
         |in_bar| html! { <Clock lab={lab.clone()} active={active.clone()} {limit_s} {in_bar} /> };
     let is_over = active.work.ended_ms.is_some();
@@ -53,8 +55,8 @@ pub(super) fn Learner(props: &Props) -> Html {
     };
     let body = match (&submission, &learning.index, &learning.practice.catalogue) {
         _ if !open => html! { <div key="closed"></div> },
-        (Some(submission), ..) => sheet(props, active, &course, submission),
-        (_, Index::Failed(error), _) | (.., Some(Err(error))) => {
+        (Some(submission), ..) => render_sheet(props, active, &course, submission),
+        (_, IndexState::Failed(error), _) | (.., Some(Err(error))) => {
             html! { <p key="failed" class="callout bad" role="alert">{ fill("The assignment could not be loaded: {0}. Reload the page to retry.", &[error]) }</p> }
         }
         _ => html! { <p key="loading" class="hint">{ say("Loading\u{2026}") }</p> },
@@ -62,16 +64,16 @@ pub(super) fn Learner(props: &Props) -> Html {
     html! {
         <div class="teaching">
             <section class="assignment-bar" aria-label={say("Assignment")} data-testid="assignment-bar" data-help={learning.allows_help().to_string()}>
-                <b translate="no">{ title(&active.assignment) }</b>
+                <b translate="no">{ display_title(&active.assignment) }</b>
                 <span {class} role="status" data-testid="assignment-status">{ status.clone() }</span>
                 { clock(true) }
-                <button data-testid="assignment-button" onclick={lab.on(Event::Open(Dialog::Assignment))}>
+                <button data-testid="assignment-button" onclick={lab.event_callback(Event::Open(Dialog::Assignment))}>
                     { say(if is_over { "Your result" } else { "Overview" }) }
                 </button>
             </section>
-            <Modal lab={lab.clone()} open={*open} title={title(&active.assignment)}>
+            <Modal lab={lab.clone()} open={*open} title={display_title(&active.assignment)}>
                 <div class="assignment-head">
-                    <p class="hint" data-testid="assignment-rules">{ course.rules(&active.assignment) }</p>
+                    <p class="hint" data-testid="assignment-rules">{ course.format_rules(&active.assignment) }</p>
                     <span {class}>{ status }</span>
                     { clock(false) }
                 </div>
@@ -81,7 +83,12 @@ pub(super) fn Learner(props: &Props) -> Html {
     }
 }
 
-fn sheet(props: &Props, active: &Active, course: &Course, submission: &Submission) -> Html {
+fn render_sheet(
+    props: &Props,
+    active: &ActiveAssignment,
+    course: &Course,
+    submission: &Submission,
+) -> Html {
     let (lab, work) = (&props.lab, &active.work);
     let is_exam = active.assignment.exam().is_some();
     let items = active.assignment.items.iter().zip(&submission.items).enumerate();
@@ -105,18 +112,18 @@ fn sheet(props: &Props, active: &Active, course: &Course, submission: &Submissio
             <ol class="assignment-items">
                 { for items.map(|(at, (item, result))| {
                     let entry = CourseEntry { index: at, item, result };
-                    row(lab, active, course, entry, next == Some(at))
+                    render_row(lab, active, course, entry, next == Some(at))
                 }) }
             </ol>
-            <div hidden={is_exam || work.started_ms.is_none()}>{ legend() }</div>
+            <div hidden={is_exam || work.started_ms.is_none()}>{ render_legend() }</div>
             <p class="callout">{ note }</p>
-            <p class="callout warn" hidden={props.learning.keeping != Keeping::Nothing}>
+            <p class="callout warn" hidden={props.learning.retention != StorageRetention::Unavailable}>
                 { say("This browser does not store data for this page. Hand in before you reload or close it.") }
             </p>
-            { hand_in(lab, active, submission) }
+            { render_hand_in(lab, active, submission) }
             <div class="assignment-foot">
-                { disclaimer() }
-                <button class="link-like" title={say("Your work is kept. Open the link again to continue.")} data-testid="assignment-leave" onclick={does(lab, Lab::leave_assignment)}>
+                { render_disclaimer() }
+                <button class="link-like" title={say("Your work is kept. Open the link again to continue.")} data-testid="assignment-leave" onclick={click_callback(lab, Controller::leave_assignment)}>
                     { say("Leave assignment") }
                 </button>
             </div>
@@ -131,15 +138,15 @@ struct CourseEntry<'a> {
     result: &'a ItemResult,
 }
 
-fn row(
-    lab: &LabHandle,
-    active: &Active,
+fn render_row(
+    lab: &ControllerHandle,
+    active: &ActiveAssignment,
     course: &Course,
     entry: CourseEntry<'_>,
     is_next: bool,
 ) -> Html {
     let CourseEntry { index: at, item, result } = entry;
-    let (work, found) = (&active.work, course.find(item));
+    let (work, found) = (&active.work, course.find_item(item));
     let kind = say(match item {
         Item::Lesson(_) => "Lesson",
         Item::Incident(_) => "Incident",
@@ -168,25 +175,29 @@ fn row(
     let id = format!("assignment-item-{}", at + 1);
     html! {
         <li key={at} data-testid={id.clone()} data-item={item.name()}>
-            <div><b id={id.clone()}>{ course.title(item) }</b><p class="hint">{ facts.join(" \u{b7} ") }</p></div>
-            <div class="outcomes">{ for result.steps.iter().map(|(_, outcome)| outcome_mark(*outcome)) }</div>
-            <button class={is_next.then_some("primary")} disabled={found.is_none()} aria-describedby={id} data-testid={format!("assignment-open-{}", at + 1)} onclick={does(lab, move |lab| lab.open_assigned_item(at))}>
+            <div><b id={id.clone()}>{ course.render_title(item) }</b><p class="hint">{ facts.join(" \u{b7} ") }</p></div>
+            <div class="outcomes">{ for result.steps.iter().map(|(_, outcome)| render_outcome_mark(*outcome)) }</div>
+            <button class={is_next.then_some("primary")} disabled={found.is_none()} aria-describedby={id} data-testid={format!("assignment-open-{}", at + 1)} onclick={click_callback(lab, move |lab| lab.open_assigned_item(at))}>
                 { verb }
             </button>
         </li>
     }
 }
 
-fn hand_in(lab: &LabHandle, active: &Active, submission: &Submission) -> Html {
+fn render_hand_in(
+    lab: &ControllerHandle,
+    active: &ActiveAssignment,
+    submission: &Submission,
+) -> Html {
     let (work, is_exam) = (&active.work, active.assignment.exam().is_some());
     let rename = {
         let lab = Rc::clone(&lab.0);
         move |event: InputEvent| {
             let name = event.target_unchecked_into::<HtmlInputElement>().value();
-            lab.change_active(|it| it.work.name = name.chars().take(NAME_CHARS_MAX).collect());
+            lab.update_assignment(|it| it.work.name = name.chars().take(NAME_CHARS_MAX).collect());
         }
     };
-    let finish = does(lab, move |lab| {
+    let finish = click_callback(lab, move |lab| {
         let question = say("Hand in the exam now? You cannot continue it afterwards.");
         let confirm =
             |window: web_sys::Window| window.confirm_with_message(&question).unwrap_or(true);
@@ -194,7 +205,7 @@ fn hand_in(lab: &LabHandle, active: &Active, submission: &Submission) -> Html {
             lab.hand_in_assignment();
         }
     });
-    let reopen = |lab: &Rc<Lab>| lab.change_active(|it| it.work.reopen(now_ms()));
+    let reopen = |lab: &Rc<Controller>| lab.update_assignment(|it| it.work.reopen(now_ms()));
     let result = match work.ended_ms {
         None => html! { <div key="none" hidden=true></div> },
         Some(_) if submission.name.is_empty() => {
@@ -205,7 +216,7 @@ fn hand_in(lab: &LabHandle, active: &Active, submission: &Submission) -> Html {
         }
     };
     // The props lag one frame behind the typing.
-    let name = lab.0.active().map(|it| it.work.name.clone());
+    let name = lab.0.active_assignment().map(|it| it.work.name.clone());
     let is_done = !is_exam
         && submission.items.iter().flat_map(|it| &it.steps).all(|it| it.1 != Outcome::NotDone);
     html! {
@@ -216,7 +227,7 @@ fn hand_in(lab: &LabHandle, active: &Active, submission: &Submission) -> Html {
                     <input type="text" autocomplete="name" maxlength={NAME_CHARS_MAX.to_string()} value={name} data-testid="assignment-name" oninput={rename} />
                 </label>
                 <button class={is_done.then_some("primary")} hidden={work.ended_ms.is_some()} data-testid="assignment-hand-in" onclick={finish}>{ say("Hand in") }</button>
-                <span hidden={is_exam || !work.can_reopen(now_ms())}>{ button(lab, say("Continue working"), "", "assignment-reopen", reopen) }</span>
+                <span hidden={is_exam || !work.can_reopen(now_ms())}>{ render_button(lab, say("Continue working"), "", "assignment-reopen", reopen) }</span>
             </div>
             <div>{ result }</div>
         </div>
@@ -225,7 +236,7 @@ fn hand_in(lab: &LabHandle, active: &Active, submission: &Submission) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct CodeProps {
-    lab: LabHandle,
+    lab: ControllerHandle,
     submission: Submission,
 }
 
@@ -255,8 +266,8 @@ fn ResultCode(props: &CodeProps) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct ClockProps {
-    lab: LabHandle,
-    active: ByIdentity<Active>,
+    lab: ControllerHandle,
+    active: ByIdentity<ActiveAssignment>,
     /// An exam's own limit is not part of the work until the exam is opened.
     limit_s: Option<u32>,
     /// Only this copy hands the work in when no time is left.
@@ -279,8 +290,8 @@ fn Clock(props: &ClockProps) -> Html {
         yew::platform::spawn_local(async move { lab.hand_in_assignment() });
     }
     let text = match remaining_s {
-        Some(seconds) => fill("{0} left", &[&minutes(seconds.into())]),
-        None => fill("{0} used", &[&minutes(work.elapsed_s(now_ms()).into())]),
+        Some(seconds) => fill("{0} left", &[&format_minutes(seconds.into())]),
+        None => fill("{0} used", &[&format_minutes(work.elapsed_s(now_ms()).into())]),
     };
     let is_short = is_running && remaining_s.is_some_and(|seconds| seconds < WARNING_S);
     html! {

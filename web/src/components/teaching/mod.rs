@@ -6,45 +6,45 @@ mod presenter;
 mod results;
 mod table;
 
-use super::{ByIdentity, LabHandle};
+use super::{ByIdentity, ControllerHandle};
 use crate::language::{self, fill, say};
-use crate::lesson::{Index, Learning, text_in};
+use crate::lesson::{IndexState, LearningState, localised_card_text};
 use crate::state::{Dialog, Event, State};
 use classroom::{Assignment, Item, Outcome};
-use draw::library::TEACHER;
+use draw::library::TEACHER_AUDIENCE;
 use frame::{CardText, LessonIndex};
 use practice::Catalogue;
 use yew::prelude::*;
 
-pub(super) use presenter::open_button as presenter_button;
+pub(super) use presenter::render_open_button as presenter_button;
 
 /// The assignment's bar, the three dialogs and the presenter window.
-pub(super) fn teaching(lab: LabHandle, state: &State) -> Html {
+pub(super) fn render_teaching(lab: ControllerHandle, state: &State) -> Html {
     let (learning, dialog) = (&state.learning, state.dialog);
-    let course = Course::of(learning);
+    let course = Course::from_learning(learning);
     html! {
         <div class="teaching">
-            <learner::Learner lab={lab.clone()} learning={learning.clone()} open={dialog == Dialog::Assignment} />
-            <assign::Assign lab={lab.clone()} course={course.clone()} open={dialog == Dialog::Assign} />
-            <results::Results lab={lab.clone()} {course} open={dialog == Dialog::Results} takes_drops={state.library.shows(Some(TEACHER))} />
-            <presenter::PresenterWindow next={lab.0.next()} {lab} learning={learning.clone()} />
+            <learner::LearnerView lab={lab.clone()} learning={learning.clone()} open={dialog == Dialog::Assignment} />
+            <assign::AssignDialog lab={lab.clone()} course={course.clone()} open={dialog == Dialog::Assign} />
+            <results::Results lab={lab.clone()} {course} open={dialog == Dialog::Results} takes_drops={state.library.shows_lessons_for(Some(TEACHER_AUDIENCE))} />
+            <presenter::PresenterWindow next={lab.0.next_presenter_action()} {lab} learning={learning.clone()} />
         </div>
     }
 }
 
 /// The cards at the top of the library's Teach page.
-pub(super) fn cards(lab: &LabHandle) -> Html {
+pub(super) fn render_cards(lab: &ControllerHandle) -> Html {
     html! {
         <ul class="paths teach-cards">
             <li>
                 <h3>{ say("Assign work") }</h3>
                 <p>{ say("Choose lessons, incidents or an exam, and get a link and a QR code for your class.") }</p>
-                <button class="primary" data-testid="assign-button" onclick={lab.on(Event::Open(Dialog::Assign))}>{ say("Assign") }</button>
+                <button class="primary" data-testid="assign-button" onclick={lab.event_callback(Event::Open(Dialog::Assign))}>{ say("Assign") }</button>
             </li>
             <li>
                 <h3>{ say("Collect results") }</h3>
                 <p>{ say("Drop your learners' result files on this page to get a table by learner and step.") }</p>
-                <button data-testid="results-button" onclick={lab.on(Event::Open(Dialog::Results))}>{ say("Results") }</button>
+                <button data-testid="results-button" onclick={lab.event_callback(Event::Open(Dialog::Results))}>{ say("Results") }</button>
             </li>
         </ul>
     }
@@ -58,21 +58,21 @@ struct Course {
 }
 
 impl Course {
-    fn of(learning: &Learning) -> Course {
+    fn from_learning(learning: &LearningState) -> Course {
         let index = match &learning.index {
-            Index::Read(index) => Some(ByIdentity(index.clone())),
+            IndexState::Loaded(index) => Some(ByIdentity(index.clone())),
             _ => None,
         };
         Course { index, catalogue: learning.practice.catalogue.clone().and_then(Result::ok) }
     }
 
     /// An item's text and its minutes, if this site has it.
-    fn find(&self, item: &Item) -> Option<(&CardText, u16)> {
-        let language = language::code();
+    fn find_item(&self, item: &Item) -> Option<(&CardText, u16)> {
+        let language = language::current_code();
         match item {
             Item::Lesson(id) => {
                 let card = self.index.as_ref()?.lessons.iter().find(|card| card.id == *id)?;
-                Some((text_in(card, &language)?, card.minutes.into()))
+                Some((localised_card_text(card, &language)?, card.minutes.into()))
             }
             Item::Incident(id) => {
                 let scenario = &self.catalogue.as_ref()?.incident(id)?.scenario;
@@ -85,22 +85,22 @@ impl Course {
         }
     }
 
-    fn title(&self, item: &Item) -> Html {
-        match self.find(item) {
+    fn render_title(&self, item: &Item) -> Html {
+        match self.find_item(item) {
             Some((text, _)) => html! { <span lang={text.language.clone()}>{ &text.title }</span> },
             None => html! { <span translate="no">{ item.name() }</span> },
         }
     }
 
     /// The time limit in minutes, which for an exam defaults to its own.
-    fn limit(&self, assignment: &Assignment) -> Option<u16> {
-        let exam = || Some(self.find(&Item::Exam(assignment.exam()?.into()))?.1);
+    fn limit_minutes(&self, assignment: &Assignment) -> Option<u16> {
+        let exam = || Some(self.find_item(&Item::Exam(assignment.exam()?.into()))?.1);
         assignment.limit_minutes.or_else(exam)
     }
 
     /// The assignment's rules in one line.
-    fn rules(&self, assignment: &Assignment) -> String {
-        let limit = match self.limit(assignment) {
+    fn format_rules(&self, assignment: &Assignment) -> String {
+        let limit = match self.limit_minutes(assignment) {
             Some(minutes) => fill("Time limit {0} min", &[&minutes]),
             None => fill("No time limit", &[]),
         };
@@ -112,7 +112,7 @@ impl Course {
 }
 
 /// An outcome's class, its sign and its name. The signs make it readable without colour.
-fn appearance(outcome: Outcome) -> (&'static str, &'static str, AttrValue) {
+fn outcome_appearance(outcome: Outcome) -> (&'static str, &'static str, AttrValue) {
     match outcome {
         Outcome::Alone => ("alone", "\u{2713}", say("Alone")),
         Outcome::Helped => ("helped", "?", say("With help")),
@@ -121,20 +121,20 @@ fn appearance(outcome: Outcome) -> (&'static str, &'static str, AttrValue) {
     }
 }
 
-fn outcome_mark(outcome: Outcome) -> Html {
-    let (class, sign, name) = appearance(outcome);
+fn render_outcome_mark(outcome: Outcome) -> Html {
+    let (class, sign, name) = outcome_appearance(outcome);
     html! {
         <span class={classes!("outcome", class)} role="img" aria-label={name.clone()} title={name} data-outcome={class}>{ sign }</span>
     }
 }
 
-fn legend() -> Html {
-    let entry = |outcome| html! { <li><span aria-hidden="true">{ outcome_mark(outcome) }</span>{ appearance(outcome).2 }</li> };
+fn render_legend() -> Html {
+    let entry = |outcome| html! { <li><span aria-hidden="true">{ render_outcome_mark(outcome) }</span>{ outcome_appearance(outcome).2 }</li> };
     html! { <ul class="outcome-legend">{ for Outcome::ALL.map(entry) }</ul> }
 }
 
 /// Shown to both teachers and learners.
-fn disclaimer() -> Html {
+fn render_disclaimer() -> Html {
     html! {
         <p class="hint" data-testid="not-proof">
             { say("A result is not proof against cheating. The learner's own browser creates it, and its checksum only detects accidental changes.") }

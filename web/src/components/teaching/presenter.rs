@@ -3,14 +3,14 @@
 //! It is an empty pop-up into which the main window renders through a portal. It therefore has no
 //! script and no cluster of its own, and always shows the main window's state.
 
-use crate::components::goals::does;
-use crate::components::lesson::place;
-use crate::components::prose::{blocks, inlines};
-use crate::components::{ByIdentity, LabHandle};
-use crate::lab::Lab;
+use crate::components::goals::click_callback;
+use crate::components::lesson::format_step_position;
+use crate::components::prose::{render_blocks, render_inlines};
+use crate::components::{ByIdentity, ControllerHandle};
+use crate::controller::Controller;
 use crate::language::{self, fill, say};
-use crate::lesson::Learning;
-use crate::present::Next;
+use crate::lesson::LearningState;
+use crate::presenter_mode::NextAction;
 use crate::state::Event;
 use draw::library::Category;
 use frame::{Lesson, Question};
@@ -21,25 +21,25 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, Window};
 use yew::prelude::*;
 
-const FEATURES: &str = "popup,width=960,height=680";
+const WINDOW_FEATURES: &str = "popup,width=960,height=680";
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) lab: LabHandle,
-    pub(super) learning: Rc<Learning>,
-    pub(super) next: Next,
+    pub(super) lab: ControllerHandle,
+    pub(super) learning: Rc<LearningState>,
+    pub(super) next: NextAction,
 }
 
-pub(in crate::components) fn open_button(lab: &LabHandle) -> Html {
+pub(in crate::components) fn render_open_button(lab: &ControllerHandle) -> Html {
     html! {
-        <button title={say("Show notes, the solution and the next step in a second window")} data-testid="presenter-button" onclick={does(lab, open)}>
+        <button title={say("Show notes, the solution and the next step in a second window")} data-testid="presenter-button" onclick={click_callback(lab, open_window)}>
             { say("Presenter window") }
         </button>
     }
 }
 
-fn open(lab: &Rc<Lab>) {
-    let existing = lab.state().learning.class.presenter_window.clone();
+fn open_window(lab: &Rc<Controller>) {
+    let existing = lab.state().learning.classroom.presenter_window.clone();
     if let Some(window) = existing.filter(|window| window.closed() == Ok(false)) {
         return drop(window.focus());
     }
@@ -50,9 +50,9 @@ fn open(lab: &Rc<Lab>) {
     let notice = lab.state().notices.iter().position(|notice| *notice == blocked);
     notice.into_iter().for_each(|at| lab.dispatch(Event::Dismiss(at)));
     match create_window() {
-        Some(window) => {
-            lab.learning(|it| it.class.presenter_window = Some(ByIdentity(Rc::new(window))))
-        }
+        Some(window) => lab.update_learning(|it| {
+            it.classroom.presenter_window = Some(ByIdentity(Rc::new(window)))
+        }),
         None => lab.dispatch(Event::Notice(blocked)),
     }
 }
@@ -60,7 +60,8 @@ fn open(lab: &Rc<Lab>) {
 /// Opens the pop-up and gives it the page's style sheets.
 fn create_window() -> Option<Window> {
     let main = web_sys::window()?;
-    let window = main.open_with_url_and_target_and_features("", "_blank", FEATURES).ok()??;
+    let window =
+        main.open_with_url_and_target_and_features("", "_blank", WINDOW_FEATURES).ok()??;
     let document = window.document()?;
     let head = document.query_selector("head").ok()??;
     let mut element = main.document()?.query_selector("head > *").ok()?;
@@ -75,37 +76,37 @@ fn create_window() -> Option<Window> {
         element = source.next_element_sibling();
     }
     document.set_title(&say("Presenter window"));
-    document.document_element()?.set_attribute("lang", &language::code()).ok()?;
+    document.document_element()?.set_attribute("lang", &language::current_code()).ok()?;
     Some(window)
 }
 
 /// Handles the pop-up's buttons and keys, and closes it with the main window.
 ///
 /// Its events come from another JavaScript realm, where `instanceof` fails, so casts are unchecked.
-fn listen(lab: &Rc<Lab>, window: &Window) -> Option<[EventListener; 4]> {
+fn listen(lab: &Rc<Controller>, window: &Window) -> Option<[EventListener; 4]> {
     let (clicked, pressed, closed) = (Rc::clone(lab), Rc::clone(lab), Rc::clone(lab));
     let click = EventListener::new(window, "click", move |event| {
         let target = event.target().map(JsCast::unchecked_into::<Element>);
         match target.and_then(|it| it.get_attribute("data-testid")).as_deref() {
-            Some("presenter-next") => clicked.present_next(),
-            Some("presenter-replay") => clicked.replay_again(),
+            Some("presenter-next") => clicked.advance_presentation(),
+            Some("presenter-replay") => clicked.repeat_replay(),
             _ => {}
         }
     });
     let options = EventListenerOptions::enable_prevent_default();
     let keys = EventListener::new_with_options(window, "keydown", options, move |event| {
         match event.unchecked_ref::<KeyboardEvent>().key().as_str() {
-            "ArrowRight" | "PageDown" => pressed.present_next(),
-            "ArrowLeft" | "PageUp" => pressed.replay_again(),
+            "ArrowRight" | "PageDown" => pressed.advance_presentation(),
+            "ArrowLeft" | "PageUp" => pressed.repeat_replay(),
             _ => return,
         }
         event.prevent_default();
     });
-    let close = |target: &Window, lab: Rc<Lab>| {
+    let close = |target: &Window, lab: Rc<Controller>| {
         let window = window.clone();
         EventListener::new(target, "pagehide", move |_| {
             let _ = window.close();
-            lab.learning(|learning| learning.class.presenter_window = None);
+            lab.update_learning(|learning| learning.classroom.presenter_window = None);
         })
     };
     Some([click, keys, close(window, closed), close(&web_sys::window()?, Rc::clone(lab))])
@@ -113,7 +114,7 @@ fn listen(lab: &Rc<Lab>, window: &Window) -> Option<[EventListener; 4]> {
 
 #[component]
 pub(super) fn PresenterWindow(props: &Props) -> Html {
-    let window = props.learning.class.presenter_window.clone();
+    let window = props.learning.classroom.presenter_window.clone();
     use_effect_with(window.clone(), {
         let lab = Rc::clone(&props.lab.0);
         move |window| {
@@ -122,18 +123,18 @@ pub(super) fn PresenterWindow(props: &Props) -> Html {
         }
     });
     let body = window.and_then(|window| window.document()?.body());
-    html! { <span hidden=true>{ for body.map(|body| create_portal(page(props), body.into())) }</span> }
+    html! { <span hidden=true>{ for body.map(|body| create_portal(render_page(props), body.into())) }</span> }
 }
 
-fn page(props: &Props) -> Html {
-    let (learning, at) = (&props.learning, props.learning.view().at);
+fn render_page(props: &Props) -> Html {
+    let (learning, at) = (&props.learning, props.learning.run_to_render().step_index);
     let lesson = learning.lesson.as_ref().filter(|_| learning.open);
     let effect = say(match props.next {
-        Next::Run => "Next: run the solution",
-        Next::Again => "Next: reveal and replay",
-        Next::Step => "Next: go to the next step",
-        Next::Message => "Next: deliver one message",
-        Next::Nothing => "Next",
+        NextAction::PlaySolution => "Next: run the solution",
+        NextAction::Replay => "Next: reveal and replay",
+        NextAction::Step => "Next: go to the next step",
+        NextAction::Message => "Next: deliver one message",
+        NextAction::Nothing => "Next",
     });
     let message =
         |text: AttrValue| html! { <p key="message" class="presenter-message">{ text }</p> };
@@ -144,32 +145,32 @@ fn page(props: &Props) -> Html {
         Some(_) if !learning.allows_help() || learning.category() == Category::Exams => message(
             say("Notes and solutions are hidden in an exam and in an assignment without hints."),
         ),
-        Some(lesson) => step(&props.lab, lesson, at),
+        Some(lesson) => render_step(&props.lab, lesson, at),
     };
     let is_lesson = learning.category() == Category::Lessons;
     html! {
         <div class="presenter" role="main" data-testid="presenter" data-step={lesson.map(|it| it.steps.get(at).map_or("end".into(), |step| step.id.clone()))}>
             <div class="presenter-head">
                 <h1 lang={lesson.map(|it| it.language.clone())}>{ lesson.map_or("etcd-lab", |it| &it.title).to_string() }</h1>
-                <span class="hint" data-testid="presenter-place">{ lesson.filter(|_| is_lesson).map(|it| place(it, at)) }</span>
+                <span class="hint" data-testid="presenter-place">{ lesson.filter(|_| is_lesson).map(|it| format_step_position(it, at)) }</span>
                 <button data-testid="presenter-replay">{ say("Replay") }</button>
                 // A disabled button would lose the keyboard focus while a solution runs.
-                <button class="primary" aria-disabled={(props.next == Next::Nothing).to_string()} data-testid="presenter-next">{ effect }</button>
+                <button class="primary" aria-disabled={(props.next == NextAction::Nothing).to_string()} data-testid="presenter-next">{ effect }</button>
             </div>
             <div class="presenter-body" tabindex="0">{ content }</div>
         </div>
     }
 }
 
-fn step(lab: &LabHandle, lesson: &Lesson, at: usize) -> Html {
+fn render_step(lab: &ControllerHandle, lesson: &Lesson, at: usize) -> Html {
     let lang = &AttrValue::from(lesson.language.clone());
     let answer = |question: &Question| {
-        let right = question.options.get(usize::from(question.right));
+        let right = question.options.get(usize::from(question.correct_option));
         html! {
             <div class="presenter-answer">
-                { blocks(lab, lang, &question.text) }
-                <p class="right" data-testid="presenter-answer">{ "\u{2713} " }{ for right.map(|it| inlines(lang, it)) }</p>
-                { blocks(lab, lang, &question.why) }
+                { render_blocks(lab, lang, &question.text) }
+                <p class="right" data-testid="presenter-answer">{ "\u{2713} " }{ for right.map(|it| render_inlines(lang, it)) }</p>
+                { render_blocks(lab, lang, &question.explanation) }
             </div>
         }
     };
@@ -177,13 +178,13 @@ fn step(lab: &LabHandle, lesson: &Lesson, at: usize) -> Html {
         return html! {
             <div key="end" class="presenter-columns">
                 <section hidden={lesson.quiz.is_empty()}><h2>{ say("Quiz answers") }</h2>{ for lesson.quiz.iter().map(answer) }</section>
-                <section><h2>{ say("Summary") }</h2>{ blocks(lab, lang, &lesson.debrief) }</section>
+                <section><h2>{ say("Summary") }</h2>{ render_blocks(lab, lang, &lesson.debrief) }</section>
             </div>
         };
     };
     let upcoming = match lesson.steps.get(at + 1) {
         Some(next) => {
-            html! { <div><h3 {lang}>{ &next.title }</h3>{ blocks(lab, lang, &next.text) }</div> }
+            html! { <div><h3 {lang}>{ &next.title }</h3>{ render_blocks(lab, lang, &next.text) }</div> }
         }
         None => {
             html! { <div><h3>{ say(if lesson.quiz.is_empty() { "Summary" } else { "Quiz" }) }</h3></div> }
@@ -196,7 +197,7 @@ fn step(lab: &LabHandle, lesson: &Lesson, at: usize) -> Html {
                     <h2>{ say("Current step") }</h2>
                     <h3 {lang} data-testid="presenter-title">{ &step.title }</h3>
                     <div class="presenter-notes" data-testid="presenter-notes">
-                        { blocks(lab, lang, if step.notes.is_empty() { &step.after } else { &step.notes }) }
+                        { render_blocks(lab, lang, if step.notes.is_empty() { &step.after } else { &step.notes }) }
                     </div>
                 </section>
                 <section hidden={step.prediction.is_none()}><h2>{ say("Prediction") }</h2>{ for step.prediction.iter().map(answer) }</section>

@@ -2,17 +2,17 @@
 //! table as CSV.
 
 use super::table::Tables;
-use super::{Course, disclaimer};
-use crate::assignment::title;
+use super::{Course, render_disclaimer};
+use crate::assignment::display_title;
 use crate::components::modal::Modal;
-use crate::components::upload::list;
-use crate::components::{ByIdentity, LabHandle};
-use crate::files::{download, dragged};
+use crate::components::upload::collect_files;
+use crate::components::{ByIdentity, ControllerHandle};
+use crate::files::{download, drag_data};
 use crate::language::{fill, say};
 use crate::state::{Dialog, Event as Change};
-use classroom::{Assignment, Collection, FILE_BYTES_MAX, Problem, Rejection, Table, csv};
+use classroom::{Assignment, Collection, DecodeError, FILE_BYTES_MAX, Rejection, Table, csv};
 use draw::plural;
-use draw::words::clip;
+use draw::wording::ellipsise;
 use gloo::events::{EventListener, EventListenerOptions};
 use js_sys::Uint8Array;
 use std::rc::Rc;
@@ -25,7 +25,7 @@ const STORAGE_KEY: &str = "etcd-lab.results";
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) lab: LabHandle,
+    pub(super) lab: ControllerHandle,
     pub(super) course: Course,
     pub(super) open: bool,
     /// The Teach page is shown, so a drop anywhere opens the dialog.
@@ -114,9 +114,9 @@ pub(super) fn Results(props: &Props) -> Html {
         <Modal lab={props.lab.clone()} open={props.open} title={say("Results")}>
             <div class="results" data-testid="results" data-empty={inbox.collection.entries.is_empty().to_string()}>
                 if props.open {
-                    { inputs(&inbox) }
-                    { content(props, &inbox) }
-                    { disclaimer() }
+                    { render_inputs(&inbox) }
+                    { render_content(props, &inbox) }
+                    { render_disclaimer() }
                 }
             </div>
         </Modal>
@@ -124,7 +124,7 @@ pub(super) fn Results(props: &Props) -> Html {
 }
 
 fn accept_drops(
-    lab: &LabHandle,
+    lab: &ControllerHandle,
     inbox: &UseReducerDispatcher<Inbox>,
 ) -> Option<[EventListener; 2]> {
     let document = web_sys::window()?.document()?;
@@ -132,12 +132,12 @@ fn accept_drops(
         let (lab, inbox) = (Rc::clone(&lab.0), inbox.clone());
         let options = EventListenerOptions::enable_prevent_default();
         EventListener::new_with_options(&document, name, options, move |event| {
-            let Some(data) = dragged(event, "Files") else { return };
+            let Some(data) = drag_data(event, "Files") else { return };
             event.prevent_default();
             data.set_drop_effect("copy");
             if name == "drop" {
                 lab.dispatch(Change::Open(Dialog::Results));
-                read_files(list(data.files()), inbox.clone());
+                read_files(collect_files(data.files()), inbox.clone());
             }
         })
     }))
@@ -149,24 +149,24 @@ fn read_files(files: Vec<File>, inbox: UseReducerDispatcher<Inbox>) {
         for file in files {
             let name = file.name().replace(char::is_control, "?");
             if file.size() > FILE_BYTES_MAX as f64 {
-                added.entries.push((name, Err(Problem::TooLarge)));
+                added.entries.push((name, Err(DecodeError::TooLarge)));
                 continue;
             }
             match file.array_buffer().await {
                 Ok(buffer) => added.add(&name, &Uint8Array::new(&buffer).to_vec()),
-                Err(_) => added.entries.push((name, Err(Problem::Unreadable))),
+                Err(_) => added.entries.push((name, Err(DecodeError::Unreadable))),
             }
         }
         inbox.dispatch(Action::Add(added));
     });
 }
 
-fn inputs(inbox: &UseReducerHandle<Inbox>) -> Html {
+fn render_inputs(inbox: &UseReducerHandle<Inbox>) -> Html {
     let choose = {
         let inbox = inbox.dispatcher();
         move |event: Event| {
             let input: HtmlInputElement = event.target_unchecked_into();
-            read_files(list(input.files()), inbox.clone());
+            read_files(collect_files(input.files()), inbox.clone());
             // Reset the input so that the same file can be chosen again.
             input.set_value("");
         }
@@ -213,11 +213,11 @@ fn PasteField(props: &PasteProps) -> Html {
     }
 }
 
-fn content(props: &Props, inbox: &UseReducerHandle<Inbox>) -> Html {
+fn render_content(props: &Props, inbox: &UseReducerHandle<Inbox>) -> Html {
     let table = inbox.table();
     let rejected = |(source, rejection): &(&str, Rejection<'_>)| {
-        let (code, reason) = explain(*rejection);
-        html! { <li data-reason={code}><b translate="no">{ clip(source, 120) }</b>{ " " }{ reason }</li> }
+        let (code, reason) = explain_rejection(*rejection);
+        html! { <li data-reason={code}><b translate="no">{ ellipsise(source, 120) }</b>{ " " }{ reason }</li> }
     };
     let count = table.rejected.len() as u64;
     let clear = {
@@ -239,13 +239,13 @@ fn content(props: &Props, inbox: &UseReducerHandle<Inbox>) -> Html {
         <div class="results-content" hidden={inbox.collection.entries.is_empty()}>
             <div class="results-head">
                 <div>
-                    <h3 translate="no" data-testid="results-title">{ table.assignment.map(title) }</h3>
+                    <h3 translate="no" data-testid="results-title">{ table.assignment.map(display_title) }</h3>
                     <p class="hint" role="status" data-testid="results-count" data-count={rows.to_string()}>
                         { fill(plural(rows, "{0} result", "{0} results"), &[&rows]) }
-                        { table.assignment.map(|it| format!(" \u{b7} {}", props.course.rules(it))) }
+                        { table.assignment.map(|it| format!(" \u{b7} {}", props.course.format_rules(it))) }
                     </p>
                 </div>
-                { chooser(inbox, table.assignment) }
+                { render_assignment_select(inbox, table.assignment) }
                 <button data-testid="results-clear" onclick={clear}>{ say("Clear") }</button>
                 <button class="primary" disabled={rows == 0} data-testid="results-csv" onclick={save}>{ say("Download CSV") }</button>
             </div>
@@ -259,11 +259,13 @@ fn content(props: &Props, inbox: &UseReducerHandle<Inbox>) -> Html {
 }
 
 /// Selects the assignment, if the results belong to more than one.
-fn chooser(inbox: &UseReducerHandle<Inbox>, shown: Option<&Assignment>) -> Html {
+fn render_assignment_select(inbox: &UseReducerHandle<Inbox>, shown: Option<&Assignment>) -> Html {
     let assignments = inbox.collection.assignments();
     let option = |(at, (assignment, count)): (usize, &(&Assignment, usize))| {
-        let text =
-            fill("{0}, seed {1} ({2})", &[&clip(&title(assignment), 30), &assignment.seed, count]);
+        let text = fill(
+            "{0}, seed {1} ({2})",
+            &[&ellipsise(&display_title(assignment), 30), &assignment.seed, count],
+        );
         let selected = Some(*assignment) == shown;
         html! { <option key={format!("{at}{selected}")} value={at.to_string()} {selected}>{ text }</option> }
     };
@@ -280,13 +282,13 @@ fn chooser(inbox: &UseReducerHandle<Inbox>, shown: Option<&Assignment>) -> Html 
 }
 
 /// The reason's name for programs, and its sentence.
-fn explain(rejection: Rejection<'_>) -> (&'static str, String) {
+fn explain_rejection(rejection: Rejection<'_>) -> (&'static str, String) {
     match rejection {
         Rejection::DuplicateOf(first) => {
-            ("duplicate", fill("is a duplicate of {0}.", &[&clip(first, 120)]))
+            ("duplicate", fill("is a duplicate of {0}.", &[&ellipsise(first, 120)]))
         }
         Rejection::OtherAssignment(it) => {
-            let (title, seed) = (title(&it.assignment), it.assignment.seed);
+            let (title, seed) = (display_title(&it.assignment), it.assignment.seed);
             (
                 "other-assignment",
                 fill(
@@ -295,27 +297,27 @@ fn explain(rejection: Rejection<'_>) -> (&'static str, String) {
                 ),
             )
         }
-        Rejection::Invalid(Problem::NotAResult) => {
+        Rejection::Invalid(DecodeError::NotAResult) => {
             ("not-a-result", fill("is not an etcd-lab result.", &[]))
         }
-        Rejection::Invalid(Problem::Truncated) => {
+        Rejection::Invalid(DecodeError::Truncated) => {
             ("truncated", fill("is incomplete: part of its code is missing.", &[]))
         }
-        Rejection::Invalid(Problem::Altered) => {
+        Rejection::Invalid(DecodeError::Altered) => {
             ("altered", fill("was altered or damaged: it does not match its checksum.", &[]))
         }
-        Rejection::Invalid(Problem::Newer) => (
+        Rejection::Invalid(DecodeError::NewerVersion) => (
             "newer",
             fill(
                 "is from a newer version of etcd-lab. Reload the page to get the latest version.",
                 &[],
             ),
         ),
-        Rejection::Invalid(Problem::TooLarge) => (
+        Rejection::Invalid(DecodeError::TooLarge) => (
             "too-large",
             fill("is too large for a result (more than {0} MiB).", &[&(FILE_BYTES_MAX >> 20)]),
         ),
-        Rejection::Invalid(Problem::Unreadable) => (
+        Rejection::Invalid(DecodeError::Unreadable) => (
             "unreadable",
             fill("could not be read. If it is a directory, drop its files instead.", &[]),
         ),

@@ -1,18 +1,18 @@
 //! The two tables of the Results dialog: one row for each learner, and one for each step.
 
 use super::results::Inbox;
-use super::{Course, appearance, legend, outcome_mark};
-use crate::components::{ByIdentity, LabHandle};
+use super::{Course, outcome_appearance, render_legend, render_outcome_mark};
+use crate::components::{ByIdentity, ControllerHandle};
 use crate::language::{self, fill, say};
 use classroom::{Assignment, Cell, Column, Item, Outcome, Part, Row, Table};
-use draw::words::minutes;
+use draw::wording::format_minutes;
 use frame::Lesson;
 use std::rc::Rc;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
-    pub(super) lab: LabHandle,
+    pub(super) lab: ControllerHandle,
     pub(super) course: Course,
     pub(super) inbox: ByIdentity<Inbox>,
 }
@@ -42,7 +42,7 @@ struct View<'v> {
 pub(super) fn Tables(props: &Props) -> Html {
     let (table, lessons, by_step) =
         (props.inbox.table(), use_reducer(Lessons::default), use_state(|| false));
-    use_effect_with((table.assignment.map(|it| it.items.clone()), language::code()), {
+    use_effect_with((table.assignment.map(|it| it.items.clone()), language::current_code()), {
         let (lab, lessons) = (Rc::clone(&props.lab.0), lessons.dispatcher());
         move |(items, _)| {
             for item in items.iter().flatten().filter(|it| matches!(it, Item::Lesson(_))) {
@@ -67,10 +67,10 @@ pub(super) fn Tables(props: &Props) -> Html {
                     { tab(say("By learner"), "results-by-learner", false) }
                     { tab(say("By step"), "results-by-step", true) }
                 </div>
-                <div hidden={*by_step || assignment.exam().is_some()}>{ legend() }</div>
+                <div hidden={*by_step || assignment.exam().is_some()}>{ render_legend() }</div>
             </div>
             <div class="results-scroll" tabindex="0" role="region" aria-label={say("Results")}>
-                { if *by_step { view.by_step() } else { view.by_learner() } }
+                { if *by_step { view.render_by_step() } else { view.render_by_learner() } }
             </div>
         </div>
     }
@@ -78,13 +78,13 @@ pub(super) fn Tables(props: &Props) -> Html {
 
 impl View<'_> {
     /// The columns, grouped by item.
-    fn groups(&self) -> impl Iterator<Item = (&Item, &[Column<'_>])> {
+    fn column_groups(&self) -> impl Iterator<Item = (&Item, &[Column<'_>])> {
         let groups = self.table.columns.chunk_by(|a, b| a.item == b.item);
         groups.map(|columns| (&self.assignment.items[columns[0].item], columns))
     }
 
     fn column_title(&self, column: &Column<'_>) -> String {
-        let (item, language) = (&self.assignment.items[column.item], language::code());
+        let (item, language) = (&self.assignment.items[column.item], language::current_code());
         match (item, column.part) {
             (_, Part::Quiz) => fill("Quiz", &[]),
             (Item::Incident(_), _) => fill("Resolve the incident", &[]),
@@ -101,11 +101,11 @@ impl View<'_> {
         }
     }
 
-    fn by_learner(&self) -> Html {
-        let numbered = || self.groups().flat_map(|(_, columns)| columns.iter().enumerate());
+    fn render_by_learner(&self) -> Html {
+        let numbered = || self.column_groups().flat_map(|(_, columns)| columns.iter().enumerate());
         let edge = |at: usize| (at == 0).then_some("first");
         let item = |(item, columns): (&Item, &[Column<'_>])| {
-            html! { <th class="first" scope="colgroup" colspan={columns.len().to_string()}>{ self.course.title(item) }</th> }
+            html! { <th class="first" scope="colgroup" colspan={columns.len().to_string()}>{ self.course.render_title(item) }</th> }
         };
         let heading = |(at, column): (usize, &Column<'_>)| {
             let text =
@@ -116,7 +116,7 @@ impl View<'_> {
             let (earned, possible) = row.total();
             let cell = |(at, column): (usize, &Column<'_>)| {
                 let content = match row.cell(*column) {
-                    Cell::Step(outcome) => outcome_mark(outcome),
+                    Cell::Step(outcome) => render_outcome_mark(outcome),
                     Cell::Score(score) => format!("{}/{}", score.points, score.maximum).into(),
                     Cell::Empty => "\u{2013}".into(),
                 };
@@ -129,7 +129,7 @@ impl View<'_> {
                         <span class="hint" hidden={!row.shares_name}>{ row.shares_name.then(|| row.source.to_string()) }</span>
                     </th>
                     <td><b>{ format!("{earned}/{possible}") }</b></td>
-                    <td>{ minutes(row.submission.time_used_s.into()) }</td>
+                    <td>{ format_minutes(row.submission.time_used_s.into()) }</td>
                     { for numbered().map(cell) }
                 </tr>
             }
@@ -144,7 +144,7 @@ impl View<'_> {
                         <th scope="col" rowspan="2">{ say("Learner") }</th>
                         <th scope="col" rowspan="2">{ say(if self.assignment.exam().is_some() { "Points" } else { "Solved" }) }</th>
                         <th scope="col" rowspan="2">{ say("Time used") }</th>
-                        { for self.groups().map(item) }
+                        { for self.column_groups().map(item) }
                     </tr>
                     <tr>{ for numbered().map(heading) }</tr>
                 </thead>
@@ -154,7 +154,7 @@ impl View<'_> {
         }
     }
 
-    fn by_step(&self) -> Html {
+    fn render_by_step(&self) -> Html {
         let is_exam = self.assignment.exam().is_some();
         let row = |(at, column): (usize, &Column<'_>)| {
             let (summary, title) = (self.table.summary(*column), self.column_title(column));
@@ -185,13 +185,13 @@ impl View<'_> {
         let headings = if is_exam {
             vec![say("Points")]
         } else {
-            Outcome::ALL.map(|it| appearance(it).2).into()
+            Outcome::ALL.map(|it| outcome_appearance(it).2).into()
         };
         let width = (headings.len() + 2).to_string();
         let group = |(item, columns): (&Item, &[Column<'_>])| {
             html! {
                 <tbody>
-                    <tr class="item"><th scope="rowgroup" colspan={width.clone()}>{ self.course.title(item) }</th></tr>
+                    <tr class="item"><th scope="rowgroup" colspan={width.clone()}>{ self.course.render_title(item) }</th></tr>
                     { for columns.iter().enumerate().map(row) }
                 </tbody>
             }
@@ -205,7 +205,7 @@ impl View<'_> {
                         { for headings.into_iter().map(|text| html! { <th scope="col">{ text }</th> }) }
                     </tr>
                 </thead>
-                { for self.groups().map(group) }
+                { for self.column_groups().map(group) }
             </table>
         }
     }

@@ -24,7 +24,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         )],
         hint: "`openssl x509 -in FILE -noout -subject`",
         solution: "openssl x509 -in pki/{v}.pem -noout -subject | sed 's/.*= *//' > answer.txt",
-        wrong: &[("echo etcd-ca > answer.txt", "file /root/answer.txt is etcd-ca")],
+        wrong_attempts: &[("echo etcd-ca > answer.txt", "file /root/answer.txt is etcd-ca")],
         ..BASE
     },
     Pattern {
@@ -44,7 +44,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`openssl verify -CAfile CA FILE` checks a certificate against a CA.",
         solution: "for f in pki/{v}.pem pki/{v2}.pem; do openssl verify -CAfile pki/ca.pem $f || rm $f; done",
-        wrong: &[("rm pki/{v}.pem pki/{v2}.pem", "file /root/pki/{v}.pem does not exist")],
+        wrong_attempts: &[("rm pki/{v}.pem pki/{v2}.pem", "file /root/pki/{v}.pem does not exist")],
         ..BASE
     },
     Pattern {
@@ -64,7 +64,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "Create a request with `openssl req -new -subj /CN=NAME`, and sign it with `openssl x509 -req -CA FILE -CAkey FILE`.",
         solution: "cd pki\nopenssl ecparam -name prime256v1 -genkey -noout -out {role}-key.pem\nopenssl req -new -key {role}-key.pem -subj /CN={role} -out {role}.csr\nopenssl x509 -req -in {role}.csr -CA ca.pem -CAkey ca-key.pem -days 365 -out {role}.pem",
-        wrong: &[(
+        wrong_attempts: &[(
             "openssl req -x509 -key pki/{v}-key.pem -subj /CN={role} -out pki/{role}.pem",
             "the issuer of file /root/pki/{role}.pem is {role}",
         )],

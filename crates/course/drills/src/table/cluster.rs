@@ -15,7 +15,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`answer.txt` holds the ID", "file(/root/answer.txt)==member({m}).id")],
         hint: "The ID is the first column of `etcdctl member list`.",
         solution: "etcdctl member list | grep {m} | cut -d, -f1 > answer.txt",
-        wrong: &[
+        wrong_attempts: &[
             (
                 "etcdctl member list | grep {o} | cut -d, -f1 > answer.txt",
                 "file /root/answer.txt is",
@@ -34,7 +34,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`etcdctl endpoint status --cluster -w table` has an IS LEADER column. `member list` \
                maps endpoints to names.",
         solution: "url=$(etcdctl endpoint status --cluster | grep ', true, ' | cut -d, -f1)\netcdctl member list | grep $url | awk -F', ' '{print $3}' > answer.txt",
-        wrong: &[(
+        wrong_attempts: &[(
             "url=$(etcdctl endpoint status --cluster | grep ', true, ' | cut -d, -f1); echo $url > answer.txt",
             "file /root/answer.txt is http://127.0.0.1:",
         )],
@@ -55,7 +55,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`move-leader ID` must reach the current leader, so pass all endpoints. `member \
                list` shows the ID.",
         solution: "etcdctl --endpoints={all} move-leader $(etcdctl member list | grep {m} | cut -d, -f1)",
-        wrong: &[("etcdctl --endpoints={all} move-leader {m}", ", not {m}")],
+        wrong_attempts: &[("etcdctl --endpoints={all} move-leader {m}", ", not {m}")],
         ..BASE
     },
     Pattern {
@@ -68,7 +68,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`member remove` takes the member's ID. You can send the request to any member, \
                including `{m}`.",
         solution: "etcdctl --endpoints=127.0.0.1:{op} member remove $(etcdctl --endpoints=127.0.0.1:{op} member list | grep {m} | cut -d, -f1)",
-        wrong: &[
+        wrong_attempts: &[
             ("lab kill {m}", "member {m} still exists"),
             (
                 "etcdctl --endpoints=127.0.0.1:{mp} member remove $(etcdctl --endpoints=127.0.0.1:{mp} member list | grep {o} | cut -d, -f1)",
@@ -90,7 +90,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "Use `member add NAME --peer-urls=URL` with the flag for learners.",
         solution: "etcdctl member add m4 --peer-urls=http://127.0.0.1:42380 --learner",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl member add m4 --peer-urls=http://127.0.0.1:42380", "is not a learner"),
             (
                 "etcdctl member add m4 --peer-urls=http://127.0.0.1:52380 --learner",
@@ -117,7 +117,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "Delete the keys, compact, `defrag` every member (`--cluster` in 3.4 and later), \
                then run `alarm disarm`. `endpoint status -w json` shows the current revision.",
         solution: "etcdctl del /big/ --prefix\nrev=$(etcdctl endpoint status -w json | grep -o '\"revision\":[0-9]*' | head -1 | cut -d: -f2)\netcdctl compaction $rev\netcdctl defrag --endpoints=127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379\netcdctl alarm disarm\netcdctl put {k} {v}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl put {k} {v}", "alarm NOSPACE is still raised"),
             ("etcdctl alarm disarm; etcdctl put {k} {v}; sleep 1", "alarm NOSPACE is still raised"),
         ],
@@ -136,7 +136,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`etcdctl snapshot save FILE`",
         solution: "etcdctl snapshot save backup.db",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl get '' --prefix > backup.db",
             "the type of file /root/backup.db is text",
         )],
@@ -155,7 +155,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         )],
         hint: "`etcdctl snapshot status FILE -w table` shows hash, revision, keys and size.",
         solution: "etcdctl snapshot status backup.db -w fields | awk '/\"Revision\"/ {print $3}' > answer.txt",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl get {k} -w fields | awk '/\"Revision\"/ {print $3}' > answer.txt",
             "file /root/answer.txt is",
         )],
@@ -177,7 +177,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`etcdctl snapshot restore FILE --data-dir=DIR`",
         solution: "etcdctl snapshot restore backup.db --data-dir=/root/restored",
-        wrong: &[
+        wrong_attempts: &[
             ("cp backup.db restored", "file /root/restored/member/snap/db does not exist"),
             (
                 "etcdctl snapshot restore backup.db",
@@ -201,7 +201,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         )],
         hint: "`etcdutl snapshot status FILE -w table` shows hash, revision, keys and size.",
         solution: "etcdutl snapshot status backup.db -w json | jq .revision > answer.txt",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl get {k} -w json | jq .header.revision > answer.txt",
             "file /root/answer.txt is",
         )],
@@ -229,7 +229,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "Compare them with `etcdutl snapshot status FILE`, then use `etcdutl snapshot restore FILE --data-dir=DIR`.",
         solution: "rm $(for f in *.db; do echo $(etcdutl snapshot status $f -w json | jq .revision) $f; done | sort -n | head -1 | cut -d' ' -f2)\netcdutl snapshot restore *.db --data-dir=/root/restored",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdutl snapshot restore {v}.db",
             "file /root/restored/member/snap/db does not exist",
         )],
@@ -245,7 +245,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`ETCDCTL_API` is exported as 2", "env(ETCDCTL_API)==2")],
         hint: "etcdctl reads `ETCDCTL_API`. Programs see a shell variable only if you export it.",
         solution: "export ETCDCTL_API=2",
-        wrong: &[
+        wrong_attempts: &[
             ("ETCDCTL_API=2 etcdctl ls", "variable ETCDCTL_API is"),
             ("unset ETCDCTL_API; ETCDCTL_API=2", "variable ETCDCTL_API is not exported"),
         ],
@@ -264,7 +264,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         )],
         hint: "`ETCDCTL_ENDPOINTS` takes the same comma-separated list as `--endpoints`.",
         solution: "export ETCDCTL_ENDPOINTS={all}",
-        wrong: &[
+        wrong_attempts: &[
             ("ETCDCTL_ENDPOINTS={all}", "variable ETCDCTL_ENDPOINTS is not exported"),
             ("export ETCDCTL_ENDPOINTS=127.0.0.1:2379", "which is not in the expected format"),
         ],
@@ -284,13 +284,13 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "The other members listen on ports 22379 and 32379. Select one with `--endpoints`.",
         solution: "etcdctl --endpoints=127.0.0.1:22379 get {k} --print-value-only > answer.txt",
-        wrong: &[("etcdctl get {k} --print-value-only > answer.txt", "is empty, not {v}")],
+        wrong_attempts: &[("etcdctl get {k} --print-value-only > answer.txt", "is empty, not {v}")],
         ..BASE
     },
     Pattern {
         id: "who-is-down",
         title: "Find the failed member",
-        topic: Topic::Trouble,
+        topic: Topic::Troubleshooting,
         minutes: 3,
         task: "One member is down. Write its name (`m1`, `m2` or `m3`) to `answer.txt`. Do not \
                restart it.",
@@ -302,7 +302,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "Run `endpoint health` against all three endpoints (`{all}`). `member list` maps the \
                unhealthy endpoint to a name.",
         solution: "bad=$(etcdctl --endpoints={all} endpoint health 2>&1 | grep 'is unhealthy' | cut -d' ' -f1)\netcdctl --endpoints={all} member list | grep $bad | awk -F', ' '{print $3}' > answer.txt",
-        wrong: &[
+        wrong_attempts: &[
             ("echo {o} > answer.txt", "file /root/answer.txt is {o}, not {m}"),
             ("echo {m} > answer.txt; lab start {m}; lab wait {m}", "the state of member {m} is"),
         ],
@@ -311,7 +311,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
     Pattern {
         id: "start-member",
         title: "Restart a crashed member",
-        topic: Topic::Trouble,
+        topic: Topic::Troubleshooting,
         minutes: 2,
         task: "A member has crashed. Find out which one and restart it. `lab help` lists the lab's \
                commands.",
@@ -319,7 +319,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("all three members are healthy", "healthy()==3")],
         hint: "`lab status` shows the state of each member, and `lab start NAME` starts one.",
         solution: "lab start {m}; lab wait {m}",
-        wrong: &[
+        wrong_attempts: &[
             ("lab start {o}", "the number of healthy members is 2, not 3"),
             ("etcdctl put {k} {v}", "the number of healthy members is 2, not 3"),
         ],
@@ -328,7 +328,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
     Pattern {
         id: "no-quorum",
         title: "Restore quorum",
-        topic: Topic::Trouble,
+        topic: Topic::Troubleshooting,
         minutes: 3,
         task: "Two of the three members are down, so the cluster has lost quorum. Start as few \
                members as necessary, then set `{k}` to `{v}`.",
@@ -340,7 +340,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "The quorum is two out of three. Use `lab status`, `lab start NAME` and `lab \
                settle`.",
         solution: "lab start {m}; lab wait {m}; lab settle\netcdctl --endpoints=127.0.0.1:{mp} put {k} {v}",
-        wrong: &[
+        wrong_attempts: &[
             (
                 "etcdctl --endpoints={all} --command-timeout=2s put {k} {v}",
                 "key {k} does not exist",
@@ -355,7 +355,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
     Pattern {
         id: "heal-links",
         title: "Heal a network partition",
-        topic: Topic::Trouble,
+        topic: Topic::Troubleshooting,
         minutes: 2,
         task: "A network partition has isolated `{m}`. Heal it so that all three members are \
                healthy.",
@@ -366,7 +366,10 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`lab status` lists the cut links, and `lab heal` restores them.",
         solution: "lab heal; lab settle",
-        wrong: &[("lab kill {m}; lab start {m}; sleep 3", "the link from {m} to {o} is still cut")],
+        wrong_attempts: &[(
+            "lab kill {m}; lab start {m}; sleep 3",
+            "the link from {m} to {o} is still cut",
+        )],
         ..BASE
     },
 ];

@@ -17,7 +17,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`-w fields` shows the key's ModRevision. Use `--rev` to read at an earlier \
                revision.",
         solution: "rev=$(etcdctl get {k} -w fields | awk '/ModRevision/ {print $3}')\netcdctl get {k} --rev=$((rev - 1)) --print-value-only > answer.txt",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl get {k} --print-value-only > answer.txt", "is {v3}, not {v2}"),
             ("etcdctl get {k} --rev=3 --print-value-only > answer.txt", "is {v}, not {v2}"),
         ],
@@ -33,7 +33,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`answer.txt` holds the mod revision", "file(/root/answer.txt)==modrev({k})")],
         hint: "`etcdctl get {k} -w fields` (or `-w json`) shows it as ModRevision.",
         solution: "etcdctl get {k} -w fields | awk '/ModRevision/ {print $3}' > answer.txt",
-        wrong: &[
+        wrong_attempts: &[
             (
                 "etcdctl get {k} -w fields | awk '/\"Revision/ {print $3}' > answer.txt",
                 "is 5, not 3",
@@ -53,7 +53,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("the version of `{k}` is {n}", "ver({k})=={n}")],
         hint: "Each `put` increases the key's version by one. A `for` loop saves typing.",
         solution: "for i in $(seq {n}); do etcdctl put {k} $i; done",
-        wrong: &[("etcdctl put {k} {n}", "the version of key {k} is 1, not {n}")],
+        wrong_attempts: &[("etcdctl put {k} {n}", "the version of key {k} is 1, not {n}")],
         ..BASE
     },
     Pattern {
@@ -67,7 +67,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`{k}` is `{v}`", "key({k})==\"{v}\""), ("its version is 1", "ver({k})==1")],
         hint: "The version starts at 1 each time the key is created.",
         solution: "etcdctl del {k}\netcdctl put {k} {v}",
-        wrong: &[("etcdctl put {k} {v}", "the version of key {k} is 4, not 1")],
+        wrong_attempts: &[("etcdctl put {k} {v}", "the version of key {k} is 4, not 1")],
         ..BASE
     },
     Pattern {
@@ -80,7 +80,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("history is compacted at {n}", "compacted()=={n}")],
         hint: "Use `etcdctl compaction REVISION`. That revision remains readable.",
         solution: "etcdctl compaction {n}",
-        wrong: &[("etcdctl compaction 9", "the compacted revision is 9, not {n}")],
+        wrong_attempts: &[("etcdctl compaction 9", "the compacted revision is 9, not {n}")],
         ..BASE
     },
     Pattern {
@@ -97,7 +97,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`etcdctl txn` reads the comparisons, the success requests and the failure requests. \
                End each section with an empty line.",
         solution: "etcdctl txn <<END\n\nput {k} {v}\nput {k2} {v2}\n\n\nEND",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl put {k} {v}; etcdctl put {k2} {v2}",
             "the mod revision of key {k} is 2, not 3",
         )],
@@ -115,7 +115,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "A key that does not exist has create revision 0: `create(\"{k}\") = \"0\"`.",
         solution: "etcdctl txn <<END\ncreate(\"{k}\") = \"0\"\n\nput {k} {v}\n\n\nEND",
-        wrong: &[("etcdctl put {k} {v}", "no command with txn has succeeded yet")],
+        wrong_attempts: &[("etcdctl put {k} {v}", "no command with txn has succeeded yet")],
         ..BASE
     },
     Pattern {
@@ -133,7 +133,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "The comparison is `value(\"{k}\") = \"{v}\"`. Follow it with an empty line.",
         solution: "etcdctl txn <<END\nvalue(\"{k}\") = \"{v}\"\n\nput {k} {v2}\n\nput {k2} wrong\n\nEND",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl put {k} {v2}", "no command with txn has succeeded yet"),
             (
                 "etcdctl txn <<END\nvalue(\"{k}\") = \"{v3}\"\n\nput {k} {v2}\n\nput {k2} wrong\n\nEND",
@@ -158,7 +158,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "All requests in a transaction share one revision. Leave the comparisons empty, then \
                use `put` and `del`.",
         solution: "etcdctl txn <<END\n\nput {k2} {v}\ndel {k}\n\n\nEND",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl put {k2} {v}; etcdctl del {k}",
             "the revision of the store is 4, not 3",
         )],
@@ -181,7 +181,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`COMMAND > watch.txt &` runs a command in the background. Give the watch a second \
                to start before you write.",
         solution: "etcdctl watch {k} > watch.txt &\nsleep 1; etcdctl put {k} {v}; sleep 1",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl put {k} {v}; etcdctl watch {k} > watch.txt & sleep 2",
             "the text of file /root/watch.txt does not contain PUT",
         )],
@@ -201,7 +201,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "Use `watch --prefix`, and end the line with `&` to run it in the background.",
         solution: "etcdctl watch {p} --prefix > watch.txt &\nsleep 1; etcdctl del {k}; sleep 1",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl watch {p} > watch.txt &\nsleep 1; etcdctl del {k}; sleep 1",
             "the text of file /root/watch.txt does not contain DELETE",
         )],
@@ -221,7 +221,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`watch KEY --rev=1` replays past events. Stop it with Ctrl-C, or put `timeout 2` \
                before the command.",
         solution: "timeout 2 etcdctl watch {k} --rev=1 > history.txt",
-        wrong: &[
+        wrong_attempts: &[
             ("timeout 2 etcdctl watch {k} > history.txt", "is empty, not PUT {k} {v}"),
             ("timeout 2 etcdctl watch {k} --rev=4 > history.txt", "is PUT {k} {v2} PUT {k} "),
         ],
@@ -239,7 +239,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`lease grant` prints an ID. Pass it to `put` with `--lease=ID`.",
         solution: "id=$(etcdctl lease grant {ttl} | cut -d' ' -f2)\netcdctl put {k} {v} --lease=$id",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl lease grant {ttl}; etcdctl put {k} {v}", "key {k} has no lease"),
             (
                 "etcdctl put {k} {v} --lease=$(etcdctl lease grant 100 | cut -d' ' -f2)",
@@ -261,7 +261,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "Grant one lease and pass its ID to both `put` commands.",
         solution: "id=$(etcdctl lease grant 600 | cut -d' ' -f2)\netcdctl put {k} {v} --lease=$id\netcdctl put {k2} {v2} --lease=$id",
-        wrong: &[(
+        wrong_attempts: &[(
             "for k in {k} {k2}; do etcdctl put $k x --lease=$(etcdctl lease grant 600 | cut -d' ' -f2); done",
             "the lease of key {k} is",
         )],
@@ -280,7 +280,10 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`lease list` shows the lease IDs, and `lease revoke ID` revokes one.",
         solution: "etcdctl lease revoke $(etcdctl lease list | tail -1)",
-        wrong: &[("etcdctl del {k}; etcdctl del {k2}", "the number of leases is 1, not 0")],
+        wrong_attempts: &[(
+            "etcdctl del {k}; etcdctl del {k2}",
+            "the number of leases is 1, not 0",
+        )],
         ..BASE
     },
     Pattern {
@@ -294,7 +297,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`{k}` is `{v}`", "key({k})==\"{v}\""), ("it has no lease", "!lease({k})")],
         hint: "A `put` without `--lease` detaches the key from its lease.",
         solution: "etcdctl put {k} {v}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl lease revoke $(etcdctl lease list | tail -1)", "key {k} does not exist"),
             ("etcdctl put {k} {v} --ignore-lease", "key {k} still has a lease"),
         ],
@@ -311,7 +314,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`answer.txt` holds the granted TTL", "file(/root/answer.txt)==ttl({k})")],
         hint: "`lease timetolive ID` prints both the granted and the remaining TTL.",
         solution: "etcdctl lease timetolive $(etcdctl lease list | tail -1) | sed 's/.*TTL(\\([0-9]*\\)s).*/\\1/' > answer.txt",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl lease timetolive $(etcdctl lease list | tail -1) | sed 's/.*remaining(\\([0-9]*\\)s).*/\\1/' > answer.txt",
             ", not {ttl}",
         )],
@@ -332,7 +335,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`etcdctl lock NAME COMMAND ...` acquires the lock, runs the command and releases \
                the lock.",
         solution: "etcdctl lock {lock} etcdctl put {k} {v}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl put {k} {v}", "no command with lock {lock}  has succeeded yet"),
             ("etcdctl lock {lock} & sleep 1; etcdctl put {k} {v}", "under {lock}/ is 1, not 0"),
         ],
@@ -352,7 +355,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`etcdctl elect NAME PROPOSAL` runs until you stop it. End the line with `&` to run \
                it in the background.",
         solution: "etcdctl elect {lock} {v} &\nsleep 1",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl put {lock} {v}", "the number of keys under {lock}/ is 0"),
             ("etcdctl put {lock}/1 {v}", "the number of leases is 0"),
         ],

@@ -2,7 +2,7 @@
 
 use crate::{BASE, Pattern, Topic};
 
-const THREE: &str = "etcdctl put {k} {v}\netcdctl put {k2} {v2}\netcdctl put {k3} {v3}";
+const THREE_KEYS: &str = "etcdctl put {k} {v}\netcdctl put {k2} {v2}\netcdctl put {k3} {v3}";
 const LETTERS: &str = "for i in a b c d e f; do etcdctl put {p}$i {v}; done; etcdctl put {q}a {v2}";
 const TWO_PREFIXES: &str =
     "for i in 1 2 3; do etcdctl put {p}$i {v}; done; etcdctl put {q}1 {v2}; etcdctl put {q}2 {v3}";
@@ -15,7 +15,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`{k}` is `{v}`", "key({k})==\"{v}\"")],
         hint: "`etcdctl put KEY VALUE`",
         solution: "etcdctl put {k} {v}",
-        wrong: &[("etcdctl put {k} {v2}", "key {k} is {v2}, not {v}")],
+        wrong_attempts: &[("etcdctl put {k} {v2}", "key {k} is {v2}, not {v}")],
         ..BASE
     },
     Pattern {
@@ -25,7 +25,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`{k}` is `{v} {v2}`", "key({k})==\"{v} {v2}\"")],
         hint: "The shell splits arguments at spaces. Put the value in quotes.",
         solution: "etcdctl put {k} \"{v} {v2}\"",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl put {k} {v} {v2}", "key {k} is {v}, not {v} {v2}"),
             ("etcdctl put {k} {v}{v2}", "key {k} is {v}{v2}, not {v} {v2}"),
         ],
@@ -38,7 +38,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`{k}` is `-{n}`", "key({k})==\"-{n}\"")],
         hint: "etcdctl does not treat arguments after `--` as flags.",
         solution: "etcdctl put {k} -- -{n}",
-        wrong: &[("etcdctl put {k} -{n}", "key {k} does not exist")],
+        wrong_attempts: &[("etcdctl put {k} -{n}", "key {k} does not exist")],
         ..BASE
     },
     Pattern {
@@ -49,7 +49,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`{k}` has the file's contents", "key({k})==file(/root/note.txt)")],
         hint: "If you omit the value, `put` reads it from standard input.",
         solution: "etcdctl put {k} < note.txt",
-        wrong: &[("etcdctl put {k} note.txt", "key {k} is note.txt, not {v} {v2} {v3}")],
+        wrong_attempts: &[("etcdctl put {k} note.txt", "key {k} is note.txt, not {v} {v2} {v3}")],
         ..BASE
     },
     Pattern {
@@ -65,7 +65,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "Read the value first with `get --print-value-only`, or read an older revision \
                afterwards with `--rev`.",
         solution: "etcdctl get {k} --print-value-only > answer.txt\netcdctl put {k} {v2}",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl put {k} {v2}; etcdctl get {k} --print-value-only > answer.txt",
             "file /root/answer.txt is {v2}, not {v}",
         )],
@@ -75,11 +75,11 @@ pub(crate) const DRILLS: &[Pattern] = &[
         id: "get-value",
         title: "Print only the value",
         task: "Write the value of `{k2}` to `answer.txt`, without the key.",
-        setup: THREE,
+        setup: THREE_KEYS,
         goals: &[("`answer.txt` holds the value", "file(/root/answer.txt)==\"{v2}\"")],
         hint: "Use `get --print-value-only`, and redirect the output with `> answer.txt`.",
         solution: "etcdctl get {k2} --print-value-only > answer.txt",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl get {k2} > answer.txt",
             "file /root/answer.txt is {k2}\u{23ce}{v2}, not {v2}",
         )],
@@ -95,7 +95,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`answer.txt` holds the number", "file(/root/answer.txt)==count({p})")],
         hint: "Count the non-empty lines: `etcdctl get {p} --prefix --keys-only | grep -c .`",
         solution: "etcdctl get {p} --prefix --keys-only | grep -c . > answer.txt",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl get '' --prefix --keys-only | grep -c . > answer.txt", ", not {n}"),
             ("etcdctl get {p} --keys-only | grep -c . > answer.txt", "is 0, not {n}"),
         ],
@@ -115,7 +115,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         )],
         hint: "`get FROM TO` excludes TO, and `--keys-only` omits the values.",
         solution: "etcdctl get {p}b {p}e --keys-only > answer.txt",
-        wrong: &[
+        wrong_attempts: &[
             (
                 "etcdctl get {p}b {p}f --keys-only > answer.txt",
                 "the text of file /root/answer.txt is",
@@ -137,7 +137,10 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "etcd has no directories. `--prefix` selects every key that starts with the given \
                string.",
         solution: "etcdctl get {p} --prefix --keys-only > answer.txt",
-        wrong: &[("etcdctl get {p} --keys-only > answer.txt", "is empty, not {p}1 {p}2 {p}3")],
+        wrong_attempts: &[(
+            "etcdctl get {p} --keys-only > answer.txt",
+            "is empty, not {p}1 {p}2 {p}3",
+        )],
         ..BASE
     },
     Pattern {
@@ -154,7 +157,10 @@ pub(crate) const DRILLS: &[Pattern] = &[
         )],
         hint: "Use `get` with `--from-key`.",
         solution: "etcdctl get {p}d --from-key --keys-only > answer.txt",
-        wrong: &[("etcdctl get {p}d --prefix --keys-only > answer.txt", "is {p}d, not {p}d {p}e")],
+        wrong_attempts: &[(
+            "etcdctl get {p}d --prefix --keys-only > answer.txt",
+            "is {p}d, not {p}d {p}e",
+        )],
         ..BASE
     },
     Pattern {
@@ -167,7 +173,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`answer.txt` names the key", "file(/root/answer.txt)==\"{k2}\"")],
         hint: "Sort the output of `get` with `--sort-by=MODIFY --order=DESCEND`.",
         solution: "etcdctl get {p} --prefix --sort-by=MODIFY --order=DESCEND --keys-only | head -1 > answer.txt",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl get {p} --prefix --keys-only | head -1 > answer.txt", "is {k}, not {k2}"),
             (
                 "etcdctl get {p} --prefix --order=DESCEND --keys-only | head -1 > answer.txt",
@@ -181,14 +187,14 @@ pub(crate) const DRILLS: &[Pattern] = &[
         title: "Delete one key",
         topic: Topic::Deletes,
         task: "Delete `{k2}` and keep all other keys.",
-        setup: THREE,
+        setup: THREE_KEYS,
         goals: &[
             ("`{k2}` is deleted", "absent({k2})"),
             ("the other two keys still exist", "count({p})==2"),
         ],
         hint: "`etcdctl del KEY`",
         solution: "etcdctl del {k2}",
-        wrong: &[("etcdctl del {p} --prefix", "the number of keys under {p} is 0, not 2")],
+        wrong_attempts: &[("etcdctl del {p} --prefix", "the number of keys under {p} is 0, not 2")],
         ..BASE
     },
     Pattern {
@@ -203,7 +209,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`del` also accepts `--prefix`.",
         solution: "etcdctl del {p} --prefix",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl del {p}", "the number of keys under {p} is 3, not 0"),
             ("etcdctl del '' --prefix", "the number of keys under {q} is 0, not 2"),
         ],
@@ -222,7 +228,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`del FROM TO` excludes TO, so use a key that sorts just after `{p}d`.",
         solution: "etcdctl del {p}b {p}e",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl del {p}b {p}d", "key {p}d is still there"),
             ("etcdctl del {p}b --from-key", "the number of keys under {p} is 1, not 3"),
         ],
@@ -234,14 +240,14 @@ pub(crate) const DRILLS: &[Pattern] = &[
         topic: Topic::Deletes,
         minutes: 2,
         task: "Delete `{k}`, and write only its last value to `answer.txt`.",
-        setup: THREE,
+        setup: THREE_KEYS,
         goals: &[
             ("`{k}` is deleted", "absent({k})"),
             ("`answer.txt` holds its value", "file(/root/answer.txt)==\"{v}\""),
         ],
         hint: "Read the value before you delete the key, or use `del --prev-kv`.",
         solution: "etcdctl get {k} --print-value-only > answer.txt\netcdctl del {k}",
-        wrong: &[("etcdctl del {k} > answer.txt", "file /root/answer.txt is 1, not {v}")],
+        wrong_attempts: &[("etcdctl del {k} > answer.txt", "file /root/answer.txt is 1, not {v}")],
         ..BASE
     },
 ];

@@ -39,7 +39,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: EXEC_HINT,
         solution: "pki=/etc/kubernetes/pki/etcd\nkubectl -n kube-system exec etcd-controlplane -- etcdctl --cacert $pki/ca.crt --cert $pki/server.crt --key $pki/server.key get /registry/configmaps/{v}/ --prefix --keys-only | grep -c . > answer.txt",
-        wrong: &[(
+        wrong_attempts: &[(
             "kubectl -n {v} get configmaps --no-headers | wc -l > answer.txt",
             "no such command",
         )],
@@ -61,7 +61,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "The pod shares `/var/lib/etcd` with the machine, so save the snapshot there and then \
                move it. The certificates are in `/etc/kubernetes/pki/etcd`.",
         solution: "pki=/etc/kubernetes/pki/etcd\nkubectl -n kube-system exec etcd-controlplane -- etcdctl --cacert $pki/ca.crt --cert $pki/server.crt --key $pki/server.key snapshot save /var/lib/etcd/{v}.db\nmv /var/lib/etcd/{v}.db /root/",
-        wrong: &[(
+        wrong_attempts: &[(
             "pki=/etc/kubernetes/pki/etcd; kubectl -n kube-system exec etcd-controlplane -- etcdctl --cacert $pki/ca.crt --cert $pki/server.crt --key $pki/server.key snapshot save /{v}.db",
             "file /root/{v}.db is not a snapshot",
         )],
@@ -78,7 +78,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`/etc/kubernetes/manifests/etcd.yaml` names the CA, a certificate and its key. Pass them as `--cacert`, `--cert` and `--key`.",
         solution: "pki=/etc/kubernetes/pki/etcd\netcdctl --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt --cert $pki/server.crt --key $pki/server.key put {k} {v}",
-        wrong: &[("etcdctl put {k} {v}", "key {k} does not exist")],
+        wrong_attempts: &[("etcdctl put {k} {v}", "key {k} does not exist")],
         ..KUBERNETES
     },
 ];

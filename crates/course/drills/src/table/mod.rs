@@ -42,12 +42,12 @@ mod tests {
             assert!((1..=5).contains(&pattern.minutes), "{id}");
             assert!(pattern.task.split_whitespace().count() <= 45, "{id}: its task is long");
             assert_eq!(pattern.task.matches('`').count() % 2, 0, "{id}");
-            assert!(!pattern.wrong.is_empty(), "{id} has no wrong way");
-            let drill = pattern.drill(1);
+            assert!(!pattern.wrong_attempts.is_empty(), "{id} has no wrong way");
+            let drill = pattern.instantiate(1);
             for text in [&drill.task, &drill.hint] {
                 assert!(!text.contains('{'), "{id}: {text}");
             }
-            if let Err(error) = judge::Judge::new(&drill.step) {
+            if let Err(error) = judge::StepEvaluator::new(&drill.step) {
                 panic!("{id}: {error}");
             }
         }

@@ -19,7 +19,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`-w` (or `--write-out`) selects the format: simple, json, fields, table or \
                protobuf.",
         solution: "etcdctl get {k} -w json > answer.json",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl get {k} > answer.json", "which is not in the expected format"),
             ("etcdctl get {q} -w json > answer.json", "which is not in the expected format"),
         ],
@@ -43,7 +43,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "Use `endpoint status` with `--cluster` and `-w table`.",
         solution: "etcdctl endpoint status --cluster -w table > status.txt",
-        wrong: &[
+        wrong_attempts: &[
             (
                 "etcdctl endpoint status --cluster > status.txt",
                 "which is not in the expected format",
@@ -63,7 +63,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`answer.txt` holds the value", "file(/root/answer.txt)==\"{v}-{v2}\"")],
         hint: "JSON output encodes keys and values in base64. Decode them with `base64 -d`.",
         solution: "sed 's/.*\"value\":\"\\([^\"]*\\)\".*/\\1/' saved.json | base64 -d > answer.txt",
-        wrong: &[
+        wrong_attempts: &[
             (
                 "sed 's/.*\"value\":\"\\([^\"]*\\)\".*/\\1/' saved.json > answer.txt",
                 ", not {v}-{v2}",

@@ -3,9 +3,9 @@
 use crate::{Api, BASE, Pattern, Topic};
 
 /// The profiles that serve the v2 API.
-const OLD: [&str; 3] = ["3.3", "3.4", "3.5"];
+const V2_PROFILES: [&str; 3] = ["3.3", "3.4", "3.5"];
 
-const V2: Pattern = Pattern { api: Api::V2, topic: Topic::V2Tree, profiles: &OLD, ..BASE };
+const V2: Pattern = Pattern { api: Api::V2, topic: Topic::V2Tree, profiles: &V2_PROFILES, ..BASE };
 
 pub(crate) const DRILLS: &[Pattern] = &[
     Pattern {
@@ -15,7 +15,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`{x}` is `{v}`", "node({x})==\"{v}\"")],
         hint: "In the v2 API, the command is `set`. It creates parent directories automatically.",
         solution: "etcdctl set {x} {v}",
-        wrong: &[
+        wrong_attempts: &[
             ("ETCDCTL_API=3 etcdctl put {x} {v}", "there is no node {x} in the old tree"),
             ("etcdctl put {x} {v}", "there is no node {x} in the old tree"),
         ],
@@ -28,7 +28,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`{d}` is a directory", "node({d}).dir"), ("it is empty", "nodes({d})==0")],
         hint: "The command is `mkdir`, as in a shell.",
         solution: "etcdctl mkdir {d}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl mk {d} {v}", "node {d} is a key, not a directory"),
             ("etcdctl set {x} {v}", "the number of nodes in {d} is 1, not 0"),
         ],
@@ -47,7 +47,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`set` replaces the node with a new one, but `update` keeps it.",
         solution: "etcdctl update {x} {v2}",
-        wrong: &[("etcdctl set {x} {v2}", "the created index of node {x} is")],
+        wrong_attempts: &[("etcdctl set {x} {v2}", "the created index of node {x} is")],
         ..V2
     },
     Pattern {
@@ -58,7 +58,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`{x}` is removed", "!node({x})"), ("`{y}` still exists", "node({y})==\"{v2}\"")],
         hint: "`etcdctl rm KEY`",
         solution: "etcdctl rm {x}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl rm --recursive {d}", "there is no node {y} in the old tree"),
             ("etcdctl del {x}", "node {x} still exists"),
         ],
@@ -72,7 +72,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`{d}` is removed", "!node({d})"), ("`/other` still exists", "node(/other/key)")],
         hint: "Use `rm --recursive`. `rmdir` removes only empty directories.",
         solution: "etcdctl rm --recursive {d}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl rmdir {d}", "node {d} still exists"),
             ("etcdctl rm {d}", "node {d} still exists"),
         ],
@@ -90,7 +90,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`etcdctl set --swap-with-value OLD KEY NEW`",
         solution: "etcdctl set --swap-with-value {v} {x} {v2}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl set {x} {v2}", "has succeeded yet"),
             ("etcdctl set --swap-with-value {v3} {x} {v2}", "node {x} is {v}, not {v2}"),
         ],
@@ -109,7 +109,10 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`mk` fails if the key exists, whereas `set` overwrites it.",
         solution: "etcdctl mk {x} {v}\netcdctl mk {y} {v}",
-        wrong: &[("etcdctl set {x} {v}; etcdctl set {y} {v}", "node {x} is {v}, not {v2}")],
+        wrong_attempts: &[(
+            "etcdctl set {x} {v}; etcdctl set {y} {v}",
+            "node {x} is {v}, not {v2}",
+        )],
         ..V2
     },
     Pattern {
@@ -126,7 +129,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`ls` lists one level unless you add `--recursive`.",
         solution: "etcdctl ls --recursive {d} > answer.txt",
-        wrong: &[
+        wrong_attempts: &[
             (
                 "etcdctl ls {d} > answer.txt",
                 "the text of file /root/answer.txt does not contain {x}/a",
@@ -144,7 +147,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`answer.txt` holds the index", "file(/root/answer.txt)==node({x}).modified")],
         hint: "`etcdctl -o extended get KEY` shows a node's indices.",
         solution: "etcdctl -o extended get {x} | awk '/Modified-Index/ {print $2}' > answer.txt",
-        wrong: &[
+        wrong_attempts: &[
             (
                 "etcdctl -o extended get {y} | awk '/Modified-Index/ {print $2}' > answer.txt",
                 "file /root/answer.txt is",
@@ -166,7 +169,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`etcdctl watch KEY` exits after the first change. End the line with `> watch.txt \
                &`.",
         solution: "etcdctl watch {x} > watch.txt &\nsleep 1; etcdctl set {x} {v}; sleep 1",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl set {x} {v}; etcdctl watch {x} > watch.txt & sleep 1",
             "the text of file /root/watch.txt does not contain {v}",
         )],
@@ -184,7 +187,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "Put `ETCDCTL_API=3` before a command to select the API for that command only.",
         solution: "ETCDCTL_API=2 etcdctl set {x} {v}\nETCDCTL_API=3 etcdctl put {x} {v2}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl set {x} {v}; etcdctl set {x} {v2}", "node {x} is {v2}, not {v}"),
             ("etcdctl set {x} {v}", "key {x} does not exist"),
         ],
@@ -202,7 +205,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "Use `set --ttl` with a number of seconds.",
         solution: "etcdctl set --ttl {ttl} {x} {v}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl set {x} {v}", "node {x} has no TTL"),
             ("etcdctl set --ttl 20 {x} {v}", "the TTL of node {x} is"),
         ],
@@ -224,7 +227,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`mkdir` also accepts `--ttl`. The keys in a directory expire with it.",
         solution: "etcdctl mkdir --ttl {ttl} {d}\netcdctl set {x} {v}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl set --ttl {ttl} {x} {v}", "node {d} has no TTL"),
             ("etcdctl mkdir {d}; etcdctl set {x} {v}", "node {d} has no TTL"),
         ],
@@ -240,7 +243,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`{x}` is `{v}`", "node({x})==\"{v}\""), ("it has no TTL", "!node({x}).ttl")],
         hint: "Setting a key again without `--ttl` removes its TTL.",
         solution: "etcdctl set {x} {v}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl rm {x}", "there is no node {x} in the old tree"),
             ("etcdctl set --ttl 9999 {x} {v}", "node {x} still has a TTL"),
         ],
@@ -255,7 +258,10 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("v2 user `{user}` exists", "v2user({user})")],
         hint: "Use `user add NAME:PASSWORD`. The v2 and v3 APIs have separate users.",
         solution: "etcdctl user add {user}:{pass}",
-        wrong: &[("ETCDCTL_API=3 etcdctl user add {user}:{pass}", "v2 user {user} does not exist")],
+        wrong_attempts: &[(
+            "ETCDCTL_API=3 etcdctl user add {user}:{pass}",
+            "v2 user {user} does not exist",
+        )],
         ..V2
     },
     Pattern {
@@ -275,7 +281,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "Use `role add`, then `role grant ROLE --path '/PATH/*' --readwrite`. Quote the `*` \
                so that the shell does not expand it.",
         solution: "etcdctl role add {role}\netcdctl role grant {role} --path '{d}/*' --readwrite",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl role add {role}", "v2 role {role} does not contain"),
             (
                 "etcdctl role add {role}; etcdctl role grant {role} --path '{d}/*' --read",
@@ -294,7 +300,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("`answer.txt` names the leader", "file(/root/answer.txt)==leader()")],
         hint: "Look for `isLeader=true`.",
         solution: "etcdctl member list | grep isLeader=true | sed 's/.*name=\\([^ ]*\\).*/\\1/' > answer.txt",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl member list | grep isLeader=false | head -1 | sed 's/.*name=\\([^ ]*\\).*/\\1/' > answer.txt",
             "file /root/answer.txt is m",
         )],
@@ -314,7 +320,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`etcdctl --endpoints=URL,URL,... cluster-health` prints a line for each member.",
         solution: "etcdctl --endpoints=http://127.0.0.1:2379,http://127.0.0.1:22379,http://127.0.0.1:32379 cluster-health | grep unreachable | awk '{print $2}' > answer.txt",
-        wrong: &[
+        wrong_attempts: &[
             ("echo {m} > answer.txt", "file /root/answer.txt is {m}, not"),
             (
                 "etcdctl --endpoints=http://127.0.0.1:{op} cluster-health | grep ' is healthy' | head -1 | awk '{print $2}' > answer.txt",
@@ -337,7 +343,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`etcdctl backup --data-dir DIR --backup-dir DIR`",
         solution: "etcdctl backup --data-dir $LAB/{m}.data --backup-dir /root/backup",
-        wrong: &[(
+        wrong_attempts: &[(
             "ETCDCTL_API=3 etcdctl snapshot save /root/backup",
             "file /root/backup/member/wal does not exist",
         )],

@@ -11,7 +11,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         goals: &[("user `{user}` exists", "user({user})")],
         hint: "`etcdctl user add NAME:PASSWORD` sets the password without a prompt.",
         solution: "etcdctl user add {user}:{pass}",
-        wrong: &[("etcdctl role add {user}", "user {user} does not exist")],
+        wrong_attempts: &[("etcdctl role add {user}", "user {user} does not exist")],
         ..BASE
     },
     Pattern {
@@ -26,7 +26,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`etcdctl user grant-role USER ROLE`",
         solution: "etcdctl user grant-role {user} {role}",
-        wrong: &[(
+        wrong_attempts: &[(
             "etcdctl user grant-role {role} {user}",
             "the list of roles of user {user} does not contain {role}",
         )],
@@ -44,7 +44,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "Use `role grant-permission ROLE read KEY` with the flag for prefixes.",
         solution: "etcdctl role add {role}\netcdctl role grant-permission {role} read {p} --prefix=true",
-        wrong: &[
+        wrong_attempts: &[
             (
                 "etcdctl role add {role}; etcdctl role grant-permission {role} read {p}",
                 "role {role} may not read all keys under {p} yet",
@@ -71,7 +71,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "The permission type is `readwrite`. Without `--prefix`, it applies to a single key.",
         solution: "etcdctl role add {role}\netcdctl role grant-permission {role} readwrite {k}",
-        wrong: &[
+        wrong_attempts: &[
             (
                 "etcdctl role add {role}; etcdctl role grant-permission {role} read {k}",
                 "role {role} may not write {k} yet",
@@ -98,7 +98,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "`role get {role}` lists the permissions, and `role revoke-permission ROLE KEY` \
                revokes one.",
         solution: "etcdctl role revoke-permission {role} {k}",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl role delete {role}", "role {role} does not exist"),
             (
                 "etcdctl role revoke-permission {role} {q} --prefix=true",
@@ -119,7 +119,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         ],
         hint: "`etcdctl user delete NAME`",
         solution: "etcdctl user delete {user}",
-        wrong: &[("etcdctl user revoke-role {user} {role}", "user {user} still exists")],
+        wrong_attempts: &[("etcdctl user revoke-role {user} {role}", "user {user} still exists")],
         ..BASE
     },
     Pattern {
@@ -135,7 +135,7 @@ pub(crate) const DRILLS: &[Pattern] = &[
         hint: "Use `user add`, `user grant-role` and `auth enable`. Some releases create the role \
                automatically, but `role add root` is always safe.",
         solution: "etcdctl user add root:{pass}\netcdctl role add root\netcdctl user grant-role root root\netcdctl auth enable",
-        wrong: &[
+        wrong_attempts: &[
             ("etcdctl auth enable", "user root does not exist"),
             (
                 "etcdctl user add root:{pass}; etcdctl role add root; etcdctl user grant-role root root",

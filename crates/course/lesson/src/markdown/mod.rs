@@ -13,7 +13,7 @@ use crate::sources::Images;
 use tree::Node;
 
 /// An item with its line number.
-pub(crate) type At<T> = (u32, T);
+pub(crate) type Located<T> = (u32, T);
 
 /// A top-level part of a section.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,7 +29,7 @@ pub(crate) enum Piece {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fence {
     /// `sh`: they must appear in one of the ways.
-    Way,
+    Attempt,
     /// `run`: they are run after the step's solution.
     Run,
     /// `run fails`
@@ -43,15 +43,15 @@ pub(crate) struct Section {
     /// 0 for the text before the first heading.
     pub(crate) level: usize,
     pub(crate) heading: String,
-    pub(crate) body: Vec<At<Piece>>,
+    pub(crate) body: Vec<Located<Piece>>,
 }
 
 /// Parses a text in the directory `dir`. Adds errors to `errors` and continues.
-pub(crate) fn sections(
+pub(crate) fn parse_sections(
     source: &str,
     dir: &str,
     images: &Images,
-    errors: &mut Vec<At<String>>,
+    errors: &mut Vec<Located<String>>,
 ) -> Vec<Section> {
     let text = tree::normalise(source);
     let nodes = tree::parse(&text, errors);
@@ -60,7 +60,7 @@ pub(crate) fn sections(
     let mut nodes = nodes.iter().peekable();
     while let Some(node) = nodes.next() {
         if let Some(level) = section_level(node) {
-            let heading = plain(&converter.inlines(&node.children)).trim().to_string();
+            let heading = plain_text(&converter.convert_inlines(&node.children)).trim().to_string();
             // A paragraph directly above a rule is an underlined heading, but not a section.
             let is_keyword =
                 heading.starts_with("step ") || heading == "quiz" || heading == "debrief";
@@ -71,24 +71,24 @@ pub(crate) fn sections(
             }
         }
         let is_last = nodes.peek().is_none_or(|next| section_level(next).is_some());
-        current.body.extend(converter.pieces(node, is_last));
+        current.body.extend(converter.convert_top_level(node, is_last));
     }
     sections.push(current);
     sections
 }
 
 /// Parses a short text without images, such as a scene's description, into one paragraph.
-pub(crate) fn paragraph(source: &str, errors: &mut Vec<At<String>>) -> Vec<Inline> {
+pub(crate) fn parse_paragraph(source: &str, errors: &mut Vec<Located<String>>) -> Vec<Inline> {
     let text = tree::normalise(&source.lines().map(str::trim).collect::<Vec<_>>().join(" "));
     let nodes = tree::parse(&text, errors);
     let mut converter = Converter { dir: "", images: &Images::new(), errors, commands: Vec::new() };
-    let blocks = converter.blocks(&nodes);
+    let blocks = converter.convert_blocks(&nodes);
     blocks.iter().flat_map(Block::prose).flatten().cloned().collect()
 }
 
 /// The text without markup.
-pub(crate) fn plain(words: &[Inline]) -> String {
-    Inline::plain(words)
+pub(crate) fn plain_text(words: &[Inline]) -> String {
+    Inline::plain_text(words)
 }
 
 fn section_level(node: &Node<'_>) -> Option<usize> {
@@ -116,14 +116,14 @@ fn is_block(node: &Node<'_>) -> bool {
 struct Converter<'c> {
     dir: &'c str,
     images: &'c Images,
-    errors: &'c mut Vec<At<String>>,
+    errors: &'c mut Vec<Located<String>>,
     /// The command blocks in the current top-level block.
-    commands: Vec<At<Piece>>,
+    commands: Vec<Located<Piece>>,
 }
 
 impl Converter<'_> {
     /// Converts a top-level block. `is_last` is true if it ends its section.
-    fn pieces(&mut self, node: &Node<'_>, is_last: bool) -> Vec<At<Piece>> {
+    fn convert_top_level(&mut self, node: &Node<'_>, is_last: bool) -> Vec<Located<Piece>> {
         let mut pieces = Vec::new();
         match node.event {
             Event::Start(Tag::List(start)) => {
@@ -133,12 +133,14 @@ impl Converter<'_> {
                     let ends =
                         is_last && node.children.last().is_some_and(|it| it.line == item.line);
                     match task_marker(item) {
-                        Some(is_right) => pieces.extend(self.option(item, is_right, ends)),
-                        None => pieces.push((item.line, Piece::Block(self.list(start, items)))),
+                        Some(is_right) => pieces.extend(self.convert_option(item, is_right, ends)),
+                        None => {
+                            pieces.push((item.line, Piece::Block(self.convert_list(start, items))))
+                        }
                     }
                 }
             }
-            _ => pieces.push((node.line, Piece::Block(self.block(node)))),
+            _ => pieces.push((node.line, Piece::Block(self.convert_block(node)))),
         }
         pieces.append(&mut self.commands);
         pieces
@@ -146,7 +148,12 @@ impl Converter<'_> {
 
     /// CommonMark continues a list item on an unindented line. If nothing follows the last option,
     /// that line is the question's explanation instead.
-    fn option(&mut self, item: &Node<'_>, is_right: bool, ends_section: bool) -> Vec<At<Piece>> {
+    fn convert_option(
+        &mut self,
+        item: &Node<'_>,
+        is_right: bool,
+        ends_section: bool,
+    ) -> Vec<Located<Piece>> {
         let nodes = &item.children;
         let is_unindented = |node: &Node<'_>| ends_section && node.is_at_line_start;
         let (own, rest) =
@@ -154,36 +161,36 @@ impl Converter<'_> {
         let own = match own {
             [text @ .., Node { event: Event::SoftBreak, .. }] | text => text,
         };
-        let words = match &self.blocks(own)[..] {
+        let words = match &self.convert_blocks(own)[..] {
             [Block::Paragraph(words)] if !words.is_empty() => words.clone(),
             _ => {
                 self.errors.push((item.line, "an option must be one paragraph of text".into()));
                 Vec::new()
             }
         };
-        let rest = self.blocks(rest).into_iter().map(Piece::Block);
+        let rest = self.convert_blocks(rest).into_iter().map(Piece::Block);
         let pieces = [Piece::Option(is_right, words)].into_iter().chain(rest);
         pieces.map(|piece| (item.line, piece)).collect()
     }
 
     /// The items of a tight list hold their text without a paragraph around it.
-    fn blocks(&mut self, nodes: &[Node<'_>]) -> Vec<Block> {
+    fn convert_blocks(&mut self, nodes: &[Node<'_>]) -> Vec<Block> {
         let convert = |nodes: &[Node<'_>]| match nodes {
-            [node] if is_block(node) => self.block(node),
-            nodes => Block::Paragraph(self.inlines(nodes)),
+            [node] if is_block(node) => self.convert_block(node),
+            nodes => Block::Paragraph(self.convert_inlines(nodes)),
         };
         nodes.chunk_by(|a, b| !is_block(a) && !is_block(b)).map(convert).collect()
     }
 
-    fn block(&mut self, node: &Node<'_>) -> Block {
+    fn convert_block(&mut self, node: &Node<'_>) -> Block {
         let Event::Start(tag) = &node.event else { return Block::Rule };
         let children = &node.children;
         match tag {
-            Tag::Heading { .. } => Block::Heading(self.inlines(children)),
-            Tag::BlockQuote(_) => Block::Quote(self.blocks(children)),
-            Tag::List(start) => self.list(*start, children),
-            Tag::CodeBlock(CodeBlockKind::Fenced(language)) => self.code(node, language),
-            Tag::CodeBlock(CodeBlockKind::Indented) => self.code(node, ""),
+            Tag::Heading { .. } => Block::Heading(self.convert_inlines(children)),
+            Tag::BlockQuote(_) => Block::Quote(self.convert_blocks(children)),
+            Tag::List(start) => self.convert_list(*start, children),
+            Tag::CodeBlock(CodeBlockKind::Fenced(language)) => self.convert_code(node, language),
+            Tag::CodeBlock(CodeBlockKind::Indented) => self.convert_code(node, ""),
             Tag::Table(columns) => {
                 let alignments = columns.iter().map(|column| match column {
                     pulldown_cmark::Alignment::Center => Alignment::Center,
@@ -191,20 +198,21 @@ impl Converter<'_> {
                     _ => Alignment::Left,
                 });
                 let rows = children.iter().map(|row| {
-                    row.children.iter().map(|cell| self.inlines(&cell.children)).collect()
+                    row.children.iter().map(|cell| self.convert_inlines(&cell.children)).collect()
                 });
                 Block::Table { alignments: alignments.collect(), rows: rows.collect() }
             }
-            _ => Block::Paragraph(self.inlines(children)),
+            _ => Block::Paragraph(self.convert_inlines(children)),
         }
     }
 
-    fn list(&mut self, start: Option<u64>, nodes: &[Node<'_>]) -> Block {
+    fn convert_list(&mut self, start: Option<u64>, nodes: &[Node<'_>]) -> Block {
         if let Some(item) = nodes.iter().find(|item| task_marker(item).is_some()) {
             let text = "the options of a question cannot be inside a list or a quote";
             self.errors.push((item.line, text.into()));
         }
-        let items: Vec<Vec<Block>> = nodes.iter().map(|item| self.blocks(&item.children)).collect();
+        let items: Vec<Vec<Block>> =
+            nodes.iter().map(|item| self.convert_blocks(&item.children)).collect();
         let flat = items.iter().map(|item| match &item[..] {
             [Block::Paragraph(words)] => Some(words.clone()),
             _ => None,
@@ -215,7 +223,7 @@ impl Converter<'_> {
         }
     }
 
-    fn code(&mut self, node: &Node<'_>, language: &str) -> Block {
+    fn convert_code(&mut self, node: &Node<'_>, language: &str) -> Block {
         let text = node.children.iter().map(|child| match &child.event {
             Event::Text(text) => &**text,
             _ => "",
@@ -223,7 +231,7 @@ impl Converter<'_> {
         let text: String = text.collect();
         let lines: Vec<String> = text.lines().map(|line| line.trim_end().to_string()).collect();
         let fence = match language.split_whitespace().collect::<Vec<_>>()[..] {
-            ["sh"] => Fence::Way,
+            ["sh"] => Fence::Attempt,
             ["run"] => Fence::Run,
             ["run", "fails"] => Fence::RunFails,
             ["run", ..] => {
@@ -241,10 +249,10 @@ impl Converter<'_> {
     }
 
     /// Adjacent pieces of plain text are joined.
-    fn inlines(&mut self, nodes: &[Node<'_>]) -> Vec<Inline> {
+    fn convert_inlines(&mut self, nodes: &[Node<'_>]) -> Vec<Inline> {
         let mut words = Vec::new();
         for node in nodes {
-            match (self.inline(node), words.last_mut()) {
+            match (self.convert_inline(node), words.last_mut()) {
                 (Ok(Some(Inline::Text(more))), Some(Inline::Text(text))) => text.push_str(&more),
                 (Ok(word), _) => words.extend(word),
                 (Err(text), _) => self.errors.push((node.line, text)),
@@ -253,8 +261,8 @@ impl Converter<'_> {
         words
     }
 
-    fn inline(&mut self, node: &Node<'_>) -> Result<Option<Inline>, String> {
-        let inner = self.inlines(&node.children);
+    fn convert_inline(&mut self, node: &Node<'_>) -> Result<Option<Inline>, String> {
+        let inner = self.convert_inlines(&node.children);
         Ok(Some(match &node.event {
             Event::Text(text) | Event::Html(text) | Event::InlineHtml(text) => {
                 Inline::Text(text.replace('\n', " "))
@@ -272,14 +280,14 @@ impl Converter<'_> {
                 Inline::Link { url: format!("mailto:{dest_url}"), text: inner }
             }
             Event::Start(Tag::Link { dest_url, .. }) => {
-                Inline::Link { url: targets::link(dest_url)?, text: inner }
+                Inline::Link { url: targets::resolve_link(dest_url)?, text: inner }
             }
             Event::Start(Tag::Image { .. }) if self.dir.is_empty() => {
                 return Err("this text cannot contain an image".into());
             }
             Event::Start(Tag::Image { dest_url, .. }) => {
-                let file = targets::image(dest_url, self.dir, self.images)?;
-                Inline::Image { file, alt: plain(&inner) }
+                let file = targets::resolve_image(dest_url, self.dir, self.images)?;
+                Inline::Image { file, alt: plain_text(&inner) }
             }
             _ => return Ok(None),
         }))

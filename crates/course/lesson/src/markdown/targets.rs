@@ -6,7 +6,7 @@ use percent_encoding::percent_decode_str;
 use crate::sources::{IMAGE_TYPES, Images};
 
 /// The URL that the page links to.
-pub(super) fn link(url: &str) -> Result<String, String> {
+pub(super) fn resolve_link(url: &str) -> Result<String, String> {
     let has_prefix = |prefix: &str| {
         let parts = url.split_at_checked(prefix.len());
         parts.is_some_and(|(start, rest)| start.eq_ignore_ascii_case(prefix) && !rest.is_empty())
@@ -21,7 +21,7 @@ pub(super) fn link(url: &str) -> Result<String, String> {
 }
 
 /// The published name of an image that a text in `dir` refers to.
-pub(super) fn image(url: &str, dir: &str, images: &Images) -> Result<String, String> {
+pub(super) fn resolve_image(url: &str, dir: &str, images: &Images) -> Result<String, String> {
     // Editors write a space in a file name as `%20`.
     let name = percent_decode_str(url.trim_start_matches("./")).decode_utf8_lossy();
     if name.starts_with('/') || name.contains(':') || name.split('/').any(|part| part == "..") {

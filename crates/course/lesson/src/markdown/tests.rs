@@ -3,12 +3,12 @@
 use super::*;
 use crate::Sources;
 
-fn convert(source: &str) -> (Vec<Section>, Vec<At<String>>) {
+fn convert(source: &str) -> (Vec<Section>, Vec<Located<String>>) {
     let mut sources = Sources::default();
     sources.add("v1/a b.png", b"\x89PNG".to_vec(), &|name, _| name.into());
     sources.add("v1/text.png", b"hello".to_vec(), &|name, _| name.into());
     let mut errors = Vec::new();
-    (sections(source, "v1", &sources.images, &mut errors), errors)
+    (parse_sections(source, "v1", &sources.images, &mut errors), errors)
 }
 
 /// The pieces of all sections, in `Debug` format without quotes.

@@ -2,7 +2,7 @@
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag};
 
-use super::At;
+use super::Located;
 
 const OPTIONS: Options =
     Options::ENABLE_TABLES.union(Options::ENABLE_STRIKETHROUGH).union(Options::ENABLE_TASKLISTS);
@@ -41,7 +41,7 @@ pub(super) fn normalise(source: &str) -> String {
 }
 
 /// The top-level blocks of a text.
-pub(super) fn parse<'t>(text: &'t str, errors: &mut Vec<At<String>>) -> Vec<Node<'t>> {
+pub(super) fn parse<'t>(text: &'t str, errors: &mut Vec<Located<String>>) -> Vec<Node<'t>> {
     let line_starts: Vec<usize> =
         std::iter::once(0).chain(text.match_indices('\n').map(|(at, _)| at + 1)).collect();
     let (mut blocks, mut open, mut skipped) = (Vec::new(), Vec::<Node<'t>>::new(), 0_usize);

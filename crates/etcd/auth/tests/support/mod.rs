@@ -10,17 +10,17 @@ use proto::etcdserverpb::*;
 pub(crate) const SALT: [u8; 16] = *b"0123456789abcdef";
 
 /// Reads a table. If it is absent, prints a notice and returns `None`.
-pub(crate) fn table(name: &str) -> Option<String> {
-    test_support::external(&format!("etcd-server/{name}"))
+pub(crate) fn load_table(name: &str) -> Option<String> {
+    test_support::read_external(&format!("etcd-server/{name}"))
 }
 
 /// Shorthands for requests to a store.
 pub(crate) trait StoreExt {
-    fn user(&mut self, name: &str, password: &str) -> Result<(), Error>;
-    fn user_without_password(&mut self, name: &str) -> Result<(), Error>;
+    fn add_user(&mut self, name: &str, password: &str) -> Result<(), Error>;
+    fn add_passwordless_user(&mut self, name: &str) -> Result<(), Error>;
     fn delete_user(&mut self, name: &str) -> Result<(), Error>;
     fn passwd(&mut self, name: &str, password: &str) -> Result<(), Error>;
-    fn role(&mut self, name: &str) -> Result<(), Error>;
+    fn add_role(&mut self, name: &str) -> Result<(), Error>;
     fn delete_role(&mut self, name: &str) -> Result<(), Error>;
     fn grant_role(&mut self, user: &str, role: &str) -> Result<(), Error>;
     fn revoke_role(&mut self, user: &str, role: &str) -> Result<(), Error>;
@@ -33,18 +33,18 @@ pub(crate) trait StoreExt {
     /// With user and role root, enabled.
     fn with_root() -> Self;
     /// The user's `AuthInfo` at the current auth revision.
-    fn who(&self, name: &str) -> AuthInfo;
+    fn auth_info(&self, name: &str) -> AuthInfo;
 }
 
 impl StoreExt for AuthStore {
-    fn user(&mut self, name: &str, password: &str) -> Result<(), Error> {
+    fn add_user(&mut self, name: &str, password: &str) -> Result<(), Error> {
         let (name, password) = (name.into(), password.into());
         let mut request = AuthUserAddRequest { name, password, ..Default::default() };
         hash_user_add(&mut request, 4, SALT);
         self.user_add(&request).map(|_| ())
     }
 
-    fn user_without_password(&mut self, name: &str) -> Result<(), Error> {
+    fn add_passwordless_user(&mut self, name: &str) -> Result<(), Error> {
         let options = Some(UserAddOptions { no_password: true });
         let mut request = AuthUserAddRequest { name: name.into(), options, ..Default::default() };
         hash_user_add(&mut request, 4, SALT);
@@ -62,7 +62,7 @@ impl StoreExt for AuthStore {
         self.user_change_password(&request).map(|_| ())
     }
 
-    fn role(&mut self, name: &str) -> Result<(), Error> {
+    fn add_role(&mut self, name: &str) -> Result<(), Error> {
         self.role_add(&AuthRoleAddRequest { name: name.into() }).map(|_| ())
     }
 
@@ -109,27 +109,27 @@ impl StoreExt for AuthStore {
 
     fn with_root() -> Self {
         let mut store = AuthStore::default();
-        store.user("root", "root").expect("a new user");
-        store.role("root").expect("a new role");
+        store.add_user("root", "root").expect("a new user");
+        store.add_role("root").expect("a new role");
         store.grant_role("root", "root").expect("a new grant");
         store.enable().expect("root is there");
         store
     }
 
-    fn who(&self, name: &str) -> AuthInfo {
+    fn auth_info(&self, name: &str) -> AuthInfo {
         AuthInfo { username: name.into(), revision: self.revision() }
     }
 }
 
-pub(crate) fn read(key: &str, end: &str) -> Permission {
+pub(crate) fn read_permission(key: &str, end: &str) -> Permission {
     permission(Type::Read, key, end)
 }
 
-pub(crate) fn write(key: &str, end: &str) -> Permission {
+pub(crate) fn write_permission(key: &str, end: &str) -> Permission {
     permission(Type::Write, key, end)
 }
 
-pub(crate) fn readwrite(key: &str, end: &str) -> Permission {
+pub(crate) fn readwrite_permission(key: &str, end: &str) -> Permission {
     permission(Type::Readwrite, key, end)
 }
 

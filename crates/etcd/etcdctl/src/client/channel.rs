@@ -41,15 +41,15 @@ impl Channel<'_> {
         }
     }
 
-    pub(super) fn open<'a>(
+    pub(super) fn open_stream<'a>(
         &self,
         system: &'a dyn System,
         method: &'static str,
         metadata: Metadata,
     ) -> Box<dyn Stream + 'a> {
         match self {
-            Channel::Simulated(address) => system.open(address, method, metadata),
-            Channel::Real(connection) => connection.open(method, metadata),
+            Channel::Simulated(address) => system.open_stream(address, method, metadata),
+            Channel::Real(connection) => connection.open_stream(method, metadata),
         }
     }
 }
@@ -76,15 +76,15 @@ impl KeepAlive {
 
 impl Client<'_> {
     /// Waits for a connected endpoint: its index and its connection.
-    pub(super) async fn connected(
+    pub(super) async fn wait_for_connection(
         &self,
         dialer: &dyn Dialer,
         deadline: Deadline,
     ) -> Result<(usize, Channel<'_>), Status> {
         loop {
-            let left_us = deadline.left_us(self.system);
+            let left_us = deadline.remaining_us(self.system);
             if left_us == 0 {
-                return Err(self.expired());
+                return Err(self.deadline_error());
             }
             self.endpoints.iter().for_each(|peer| self.dial_if_due(dialer, peer));
             let retry_at_us = self.next_dial_us();
@@ -96,7 +96,9 @@ impl Client<'_> {
                 }
             });
             let pause_us = left_us.min(retry_at_us.saturating_sub(self.system.now_us()));
-            if let Some(Some(found)) = task::before(changed, self.system.sleep_us(pause_us)).await {
+            if let Some(Some(found)) =
+                task::with_timeout(changed, self.system.sleep_us(pause_us)).await
+            {
                 return Ok(found);
             }
         }
@@ -111,13 +113,13 @@ impl Client<'_> {
         if !matches!(*state, State::Idle) || peer.retry_at_us() > self.system.now_us() {
             return;
         }
-        match peer.endpoint.socket() {
+        match peer.endpoint.socket_address() {
             Ok(address) => {
                 let settings = || self.config.tls.clone().unwrap_or_default().settings.clone();
                 let target = Target { address, tls: peer.endpoint.secure.then(settings) };
                 *state = State::Connecting(dialer.dial(target, self.config.keep_alive));
             }
-            Err(why) => peer.refused(self.system, connection_error(&why)),
+            Err(why) => peer.record_refusal(self.system, connection_error(&why)),
         }
     }
 
@@ -127,11 +129,11 @@ impl Client<'_> {
         let Poll::Ready(result) = attempt.as_mut().poll(context) else { return };
         *state = match result {
             Ok(connection) => {
-                peer.refusal.take();
+                peer.backoff.take();
                 State::Ready(connection)
             }
             Err(error) => {
-                peer.refused(self.system, dial_failure(&error, self.profile));
+                peer.record_refusal(self.system, format_dial_error(&error, self.profile));
                 State::Idle
             }
         };
@@ -152,11 +154,11 @@ impl Client<'_> {
     /// The connected endpoint whose turn it is.
     fn next_connected(&self) -> Option<(usize, Channel<'_>)> {
         let count = self.endpoints.len();
-        let mut in_turn = (0..count).map(|step| (self.turn.get() + step) % count);
+        let mut in_turn = (0..count).map(|step| (self.next_endpoint.get() + step) % count);
         let (index, connection) = in_turn.find_map(|index| {
             Some((index, self.endpoints[index].connection().filter(|it| it.is_open())?))
         })?;
-        self.turn.set(index + 1);
+        self.next_endpoint.set(index + 1);
         Some((index, Channel::Real(connection)))
     }
 }
@@ -164,7 +166,7 @@ impl Client<'_> {
 impl Peer {
     /// Whether it is being dialled and has not failed since its last connection.
     pub(super) fn is_connecting(&self) -> bool {
-        matches!(*self.state.borrow(), State::Connecting(_)) && self.refusal.borrow().is_none()
+        matches!(*self.state.borrow(), State::Connecting(_)) && self.backoff.borrow().is_none()
     }
 
     /// Its real connection, which may have closed.
@@ -177,7 +179,7 @@ impl Peer {
 }
 
 /// gRPC's text for a failed connection.
-pub(super) fn dial_failure(error: &DialError, profile: Profile) -> String {
+pub(super) fn format_dial_error(error: &DialError, profile: Profile) -> String {
     connection_error(&match error {
         DialError::Connect(why) => format!("transport: Error while dialing {why}"),
         DialError::Handshake(why) => format!("transport: authentication handshake failed: {why}"),

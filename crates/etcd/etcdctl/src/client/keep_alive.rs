@@ -9,7 +9,7 @@ use std::cell::Cell;
 use proto::etcdserverpb::{LeaseKeepAliveRequest, LeaseKeepAliveResponse};
 use proto::{error, method};
 
-use super::wire::{Broken, Wire};
+use super::stream::{ClientStream, StreamEnd};
 use super::{Client, ClientError, decode};
 use crate::exit::Exit;
 use crate::task;
@@ -38,11 +38,11 @@ pub(crate) async fn keep_alive(
     let lost_at_us = Cell::new(now_us + first_timeout_us);
     let schedule = Schedule { send_at_us: Cell::new(now_us), lost_at_us };
     let renewing = renew(client, id, &schedule, renewed);
-    task::before(renewing, lost(client, &schedule)).await.unwrap_or(Ok(()))
+    task::with_timeout(renewing, wait_until_lost(client, &schedule)).await.unwrap_or(Ok(()))
 }
 
 /// Resolves when the lease has not been renewed in time.
-async fn lost(client: &Client<'_>, schedule: &Schedule) {
+async fn wait_until_lost(client: &Client<'_>, schedule: &Schedule) {
     while client.system.now_us() <= schedule.lost_at_us.get() {
         client.system.sleep_us(TICK_US).await;
     }
@@ -55,12 +55,12 @@ async fn renew(
     renewed: &dyn Fn(&LeaseKeepAliveResponse) -> Result<(), Exit>,
 ) -> Result<(), Exit> {
     loop {
-        let mut broken = Broken::End;
-        if let Ok(wire) = client.open(method::lease::LEASE_KEEP_ALIVE, false).await {
-            let sending = send(client, &wire, id, schedule);
+        let mut broken = StreamEnd::Closed;
+        if let Ok(wire) = client.open_stream(method::lease::LEASE_KEEP_ALIVE, false).await {
+            let sending = send_loop(client, &wire, id, schedule);
             let receiving = async {
                 loop {
-                    let reply = match next(&wire).await {
+                    let reply = match receive_response(&wire).await {
                         Ok(reply) if reply.ttl > 0 => reply,
                         Ok(_) => return Ok(None),
                         Err(why) => return Ok(Some(why)),
@@ -72,19 +72,21 @@ async fn renew(
                     renewed(&reply)?;
                 }
             };
-            match task::beside(&client.changes, Box::pin(sending), Box::pin(receiving)).await? {
+            match task::with_background(&client.changes, Box::pin(sending), Box::pin(receiving))
+                .await?
+            {
                 None => return Ok(()),
                 Some(why) => broken = why,
             }
         }
-        if broken != Broken::NotOpened {
+        if broken != StreamEnd::NotOpened {
             client.system.sleep_us(TICK_US).await;
         }
     }
 }
 
 /// Checks every 500 ms whether a keep-alive is due, so a slow response causes a resend.
-async fn send(client: &Client<'_>, wire: &Wire<'_, '_>, id: i64, schedule: &Schedule) {
+async fn send_loop(client: &Client<'_>, wire: &ClientStream<'_, '_>, id: i64, schedule: &Schedule) {
     loop {
         if schedule.send_at_us.get() <= client.system.now_us() {
             wire.send(&LeaseKeepAliveRequest { id });
@@ -93,11 +95,13 @@ async fn send(client: &Client<'_>, wire: &Wire<'_, '_>, id: i64, schedule: &Sche
     }
 }
 
-async fn next(wire: &Wire<'_, '_>) -> Result<LeaseKeepAliveResponse, Broken> {
-    let bytes = wire.next().await?;
+async fn receive_response(
+    wire: &ClientStream<'_, '_>,
+) -> Result<LeaseKeepAliveResponse, StreamEnd> {
+    let bytes = wire.receive().await?;
     decode(&bytes).map_err(|error| match error {
-        ClientError::Status(status) => Broken::Status(status),
-        _ => Broken::End,
+        ClientError::Status(status) => StreamEnd::Status(status),
+        _ => StreamEnd::Closed,
     })
 }
 
@@ -107,20 +111,20 @@ pub(crate) async fn keep_alive_once(
     id: i64,
 ) -> Result<LeaseKeepAliveResponse, ClientError> {
     loop {
-        let wire = client.open(method::lease::LEASE_KEEP_ALIVE, false).await?;
+        let wire = client.open_stream(method::lease::LEASE_KEEP_ALIVE, false).await?;
         wire.send(&LeaseKeepAliveRequest { id });
-        match next(&wire).await {
+        match receive_response(&wire).await {
             // The server reports an unknown lease as TTL 0.
             Ok(reply) if reply.ttl <= 0 => {
                 return Err(ClientError::Status(error::lease_not_found()));
             }
             Ok(reply) => return Ok(reply),
-            Err(Broken::NotOpened) => {}
-            Err(Broken::End) => return Err(ClientError::Local("EOF")),
-            Err(Broken::Status(status)) if super::is_halt_error(&status) => {
+            Err(StreamEnd::NotOpened) => {}
+            Err(StreamEnd::Closed) => return Err(ClientError::Local("EOF")),
+            Err(StreamEnd::Status(status)) if super::is_halt_error(&status) => {
                 return Err(ClientError::Status(status));
             }
-            Err(Broken::Status(_)) => client.system.sleep_us(super::RETRY_PAUSE_US).await,
+            Err(StreamEnd::Status(_)) => client.system.sleep_us(super::RETRY_PAUSE_US).await,
         }
     }
 }

@@ -1,15 +1,20 @@
 //! The warning that clientv3 logs for each failed attempt of a call (`retry_interceptor.go`).
 
-use golang::json::string;
-use golang::quote::log_string;
-use golang::time::{iso8601_ms, iso8601_us, seconds};
-use golang::zap::json_line;
+use golang::json::encode_string;
+use golang::quote::quote_for_log;
+use golang::time::{format_iso8601_ms, format_iso8601_us, format_seconds};
+use golang::zap::format_json_line;
 use proto::{Profile, Status};
 
 use super::{Client, Peer};
 
 impl Client<'_> {
-    pub(super) fn warn(&self, text: &str, failed: Option<Failed>, status: &Status) {
+    pub(super) fn warn_failed_attempt(
+        &self,
+        text: &str,
+        failed: Option<FailedAttempt>,
+        status: &Status,
+    ) {
         // The client of 3.3 has no such interceptor.
         if self.profile == Profile::V3_3 {
             return;
@@ -21,9 +26,9 @@ impl Client<'_> {
         };
         let wall_us = self.system.wall_us();
         let time = match self.profile {
-            Profile::V3_5 if self.config.has_logger => seconds(wall_us),
-            profile if profile >= Profile::V3_6 => string(&iso8601_us(wall_us)),
-            _ => string(&iso8601_ms(wall_us)),
+            Profile::V3_5 if self.config.has_logger => format_seconds(wall_us),
+            profile if profile >= Profile::V3_6 => encode_string(&format_iso8601_us(wall_us)),
+            _ => encode_string(&format_iso8601_ms(wall_us)),
         };
         let is_new = self.profile >= Profile::V3_6;
         let line = match (failed.is_some(), is_new) {
@@ -33,16 +38,16 @@ impl Client<'_> {
             (false, true) => 87,
         };
         let caller = format!("{package}/retry_interceptor.go:{line}");
-        let mut fields = vec![("target", log_string(&self.target))];
-        if let Some(Failed { method, reached, attempt }) = failed {
+        let mut fields = vec![("target", quote_for_log(&self.target))];
+        if let Some(FailedAttempt { method, reached, attempt }) = failed {
             if is_new {
-                fields.push(("peer", log_string(&self.peer_text(reached))));
-                fields.push(("method", log_string(method)));
+                fields.push(("peer", quote_for_log(&self.peer_text(reached))));
+                fields.push(("method", quote_for_log(method)));
             }
             fields.push(("attempt", attempt.to_string()));
         }
-        fields.push(("error", log_string(&status.to_string())));
-        let line = json_line("warn", &time, logger, &caller, text, &fields);
+        fields.push(("error", quote_for_log(&status.to_string())));
+        let line = format_json_line("warn", &time, logger, &caller, text, &fields);
         self.system.print(true, line.as_bytes());
     }
 
@@ -65,7 +70,7 @@ impl Client<'_> {
 }
 
 /// A failed attempt.
-pub(super) struct Failed {
+pub(super) struct FailedAttempt {
     pub(super) method: &'static str,
     /// The endpoint that had a connection for it.
     pub(super) reached: Option<usize>,

@@ -49,9 +49,9 @@ impl<'a> Client<'a> {
     /// A connection to `endpoint` alone.
     async fn dial(&self, endpoint: &str) -> Result<Client<'a>, ClientError> {
         if self.profile < Profile::V3_7 {
-            self.log_in(Deadline::of_dial(self.system, &self.config)).await.map_err(|why| {
-                let what = "failed to getToken from endpoint";
-                ClientError::Text(format!("{what} {endpoint} with maintenance client: {why}"))
+            self.log_in(Deadline::for_dial(self.system, &self.config)).await.map_err(|why| {
+                let message = "failed to getToken from endpoint";
+                ClientError::Text(format!("{message} {endpoint} with maintenance client: {why}"))
             })?;
         }
         let target = match self.profile {

@@ -8,7 +8,7 @@ use proto::method;
 use super::{Client, ClientError, Deadline, Retry, get, with_prefix};
 
 /// How many keys come in one page.
-const PAGE: i64 = 1_000;
+const PAGE_KEYS: i64 = 1_000;
 /// Reading any key returns the current revision.
 const ANY_KEY: &[u8] = b"foo";
 
@@ -42,11 +42,12 @@ impl<'c, 'a> Syncer<'c, 'a> {
     }
 
     /// The next page of the base; `None` after the last one.
-    pub(crate) async fn base(&mut self) -> Result<Option<RangeResponse>, ClientError> {
+    pub(crate) async fn next_base_page(&mut self) -> Result<Option<RangeResponse>, ClientError> {
         let Some(key) = self.next_key.take() else { return Ok(None) };
         let (_, range_end) = self.range();
         let revision = self.revision;
-        let request = RangeRequest { key, range_end, limit: PAGE, revision, ..Default::default() };
+        let request =
+            RangeRequest { key, range_end, limit: PAGE_KEYS, revision, ..Default::default() };
         let (method, retry) = (method::kv::RANGE, Retry::Repeatable);
         let page: RangeResponse =
             self.client.call(Deadline::NEVER, method, &request, retry).await?;
@@ -58,7 +59,7 @@ impl<'c, 'a> Syncer<'c, 'a> {
     }
 
     /// The watch of everything that comes after the base.
-    pub(crate) fn updates(&self) -> WatchCreateRequest {
+    pub(crate) fn updates_request(&self) -> WatchCreateRequest {
         let (key, range_end) = self.range();
         let start_revision = self.revision + 1;
         WatchCreateRequest { key, range_end, start_revision, ..WatchCreateRequest::default() }

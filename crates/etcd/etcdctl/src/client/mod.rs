@@ -3,7 +3,7 @@
 //!
 //! A call waits for a connection until its deadline, as etcd's `WaitForReady` does: endpoints that
 //! refuse are tried again after gRPC's back-off, others in turn. An endpoint that accepts and never
-//! answers holds its call until the deadline. `wire` opens streams; `watcher`, `keep_alive` and
+//! answers holds its call until the deadline. `stream` opens streams; `watcher`, `keep_alive` and
 //! `recipes` are built on them; `tls` makes the connections of endpoints that want it. Keep-alive
 //! pings, and dialling all endpoints at once, exist only with the real connections of `channel`.
 
@@ -14,9 +14,9 @@ mod maintenance;
 mod mirror;
 mod range;
 mod recipes;
+mod stream;
 pub(crate) mod tls;
 mod watcher;
-mod wire;
 
 use std::cell::{Cell, RefCell};
 use std::fmt;
@@ -33,17 +33,17 @@ use crate::system::{CallError, LocalFuture, System};
 use crate::task::{self, ChangeCounter};
 use golang::quote::quote;
 
-use channel::{Channel, State, dial_failure};
-use log::Failed;
+use channel::{Channel, State, format_dial_error};
+use log::FailedAttempt;
 use tls::{HandshakeError, is_closed};
 
 pub(crate) use keep_alive::{keep_alive, keep_alive_once};
 pub(crate) use mirror::Syncer;
 pub(crate) use range::{ZERO, prefix_end, with_prefix};
 pub(crate) use recipes::{Election, Interrupt, Mutex, Session, get};
+pub(crate) use stream::DownloadedSnapshot;
 pub(crate) use tls::{Tls, TlsFiles};
-pub(crate) use watcher::{WatchId, Watched, Watcher};
-pub(crate) use wire::Saved;
+pub(crate) use watcher::{WatchId, WatchUpdate, Watcher};
 
 /// Attempts of one call, and the pause between them (jittered by a tenth).
 const MAX_ATTEMPTS: usize = 100;
@@ -66,7 +66,7 @@ pub(crate) struct Config {
     /// Time for the login; zero and less is no limit.
     pub(crate) dial_timeout_ns: i64,
     pub(crate) keep_alive: Option<KeepAlive>,
-    pub(crate) login: Option<Login>,
+    pub(crate) login: Option<Credentials>,
     /// `--auth-jwt-token`, which replaces the login.
     pub(crate) token: Option<String>,
     /// Whether the tool passes its logger, which has a different format from the client's. From 3.5
@@ -78,7 +78,7 @@ pub(crate) struct Config {
 
 /// A user's name and password.
 #[derive(Clone, Debug)]
-pub(crate) struct Login {
+pub(crate) struct Credentials {
     pub(crate) name: String,
     pub(crate) password: String,
 }
@@ -100,7 +100,7 @@ impl Deadline {
     }
 
     /// The deadline for logging in.
-    fn of_dial(system: &dyn System, config: &Config) -> Self {
+    fn for_dial(system: &dyn System, config: &Config) -> Self {
         match config.dial_timeout_ns {
             ..=0 => Deadline::NEVER,
             ns => Deadline::after_ns(system, ns),
@@ -108,16 +108,16 @@ impl Deadline {
     }
 
     /// The remaining time.
-    fn left_us(self, system: &dyn System) -> u64 {
+    fn remaining_us(self, system: &dyn System) -> u64 {
         self.at_us.saturating_sub(system.now_us())
     }
 
     /// Resolves when it expires.
-    async fn expires(self, system: &dyn System) {
+    async fn wait_for_expiry(self, system: &dyn System) {
         if self.at_us == u64::MAX {
             std::future::pending::<()>().await;
         }
-        system.sleep_us(self.left_us(system)).await;
+        system.sleep_us(self.remaining_us(system)).await;
     }
 }
 
@@ -156,7 +156,7 @@ impl fmt::Display for ClientError {
 }
 
 impl ClientError {
-    pub(crate) fn is(&self, status: &Status) -> bool {
+    pub(crate) fn has_status(&self, status: &Status) -> bool {
         matches!(self, ClientError::Status(own) if own.message == status.message)
     }
 }
@@ -173,7 +173,7 @@ pub(crate) struct Client<'a> {
     direct: bool,
     endpoints: Vec<Peer>,
     /// The endpoint that is next in turn.
-    turn: Cell<usize>,
+    next_endpoint: Cell<usize>,
     token: RefCell<Option<String>>,
     /// Signals changes between the futures that share this client.
     pub(crate) changes: ChangeCounter,
@@ -182,17 +182,17 @@ pub(crate) struct Client<'a> {
 /// An endpoint and its connection state.
 struct Peer {
     endpoint: Endpoint,
-    refusal: RefCell<Option<Refusal>>,
+    backoff: RefCell<Option<Backoff>>,
     /// The open TLS session.
     session: Cell<Option<u64>>,
     state: RefCell<State>,
 }
 
-struct Refusal {
+struct Backoff {
     count: u32,
     retry_at_us: u64,
     /// gRPC's text, such as `connection error: desc = "transport: Error while dialing ..."`.
-    why: String,
+    reason: String,
 }
 
 impl<'a> Client<'a> {
@@ -211,11 +211,11 @@ impl<'a> Client<'a> {
                 format!("etcd-endpoints://0xc000{address:06x}/{host}")
             }
         };
-        let deadline = Deadline::of_dial(system, &config);
+        let deadline = Deadline::for_dial(system, &config);
         let client = Client::with_target(system, config, target, false);
         if let Err(why) = client.log_in(deadline).await {
             if client.profile == Profile::V3_4 && matches!(why, ClientError::Status(_)) {
-                return client.log_in_elsewhere(deadline, why).await;
+                return client.retry_login_on_others(deadline, why).await;
             }
             return Err(Exit::bad_connection(why));
         }
@@ -223,7 +223,7 @@ impl<'a> Client<'a> {
     }
 
     /// After a rejected login, 3.4 tries each of the other endpoints on a connection of its own.
-    async fn log_in_elsewhere(
+    async fn retry_login_on_others(
         self,
         deadline: Deadline,
         mut why: ClientError,
@@ -265,7 +265,7 @@ impl<'a> Client<'a> {
             target,
             local_port,
             direct,
-            turn: Cell::new(0),
+            next_endpoint: Cell::new(0),
             changes: ChangeCounter::default(),
         }
     }
@@ -273,7 +273,9 @@ impl<'a> Client<'a> {
     /// Gets a token, if there is a login. A server without authentication needs none.
     fn log_in(&self, deadline: Deadline) -> LocalFuture<'_, Result<(), ClientError>> {
         Box::pin(async move {
-            let Some(Login { name, password }) = self.config.login.clone() else { return Ok(()) };
+            let Some(Credentials { name, password }) = self.config.login.clone() else {
+                return Ok(());
+            };
             let request = AuthenticateRequest { name, password };
             let method = method::auth::AUTHENTICATE;
             let reply: Result<AuthenticateResponse, _> =
@@ -283,7 +285,7 @@ impl<'a> Client<'a> {
                     self.token.replace(Some(reply.token));
                     Ok(())
                 }
-                Err(why) if why.is(&error::auth_not_enabled()) => Ok(()),
+                Err(why) if why.has_status(&error::auth_not_enabled()) => Ok(()),
                 Err(why) => Err(why),
             }
         })
@@ -316,10 +318,10 @@ impl<'a> Client<'a> {
         request: Bytes,
         retry: Retry,
     ) -> LocalFuture<'_, Result<Bytes, ClientError>> {
-        Box::pin(self.attempts(deadline, method, request, retry))
+        Box::pin(self.call_with_retries(deadline, method, request, retry))
     }
 
-    async fn attempts(
+    async fn call_with_retries(
         &self,
         deadline: Deadline,
         method: &'static str,
@@ -329,14 +331,18 @@ impl<'a> Client<'a> {
         let mut attempt = 0;
         let mut reached = None;
         loop {
-            let status = match self.attempt(deadline, method, &request, &mut reached).await {
+            let status = match self.call_once(deadline, method, &request, &mut reached).await {
                 Ok(reply) => return Ok(reply),
                 Err(status) => status,
             };
             let text = "retrying of unary invoker failed";
-            self.warn(text, Some(Failed { method, reached, attempt }), &status);
+            self.warn_failed_attempt(
+                text,
+                Some(FailedAttempt { method, reached, attempt }),
+                &status,
+            );
             attempt += 1;
-            let expired = deadline.left_us(self.system) == 0;
+            let expired = deadline.remaining_us(self.system) == 0;
             let of_context = matches!(status.code, Code::DeadlineExceeded | Code::Canceled);
             if of_context && expired {
                 return Err(ClientError::Deadline);
@@ -345,7 +351,7 @@ impl<'a> Client<'a> {
             if stale && let Err(why) = self.log_in(deadline).await {
                 if let ClientError::Status(status) = &why {
                     let text = "retrying of unary invoker failed to fetch new auth token";
-                    self.warn(text, None, status);
+                    self.warn_failed_attempt(text, None, status);
                 }
                 return Err(why);
             }
@@ -355,7 +361,7 @@ impl<'a> Client<'a> {
             if !again || attempt == MAX_ATTEMPTS {
                 return Err(ClientError::Status(status));
             }
-            self.pause(attempt, deadline).await?;
+            self.wait_before_retry(attempt, deadline).await?;
         }
     }
 
@@ -374,19 +380,23 @@ impl<'a> Client<'a> {
     }
 
     /// Waits before attempt number `attempt` once a quorum of endpoints has had its turn.
-    async fn pause(&self, attempt: usize, deadline: Deadline) -> Result<(), ClientError> {
+    async fn wait_before_retry(
+        &self,
+        attempt: usize,
+        deadline: Deadline,
+    ) -> Result<(), ClientError> {
         let quorum = self.endpoints.len() / 2 + 1;
         if !attempt.is_multiple_of(quorum) {
             return Ok(());
         }
         let pause_us = jitter(self.system, RETRY_PAUSE_US, 10);
-        let left_us = deadline.left_us(self.system);
+        let left_us = deadline.remaining_us(self.system);
         self.system.sleep_us(pause_us.min(left_us)).await;
         if pause_us < left_us { Ok(()) } else { Err(ClientError::Deadline) }
     }
 
     /// One attempt. Waits for an endpoint that accepts the call and records it in `reached`.
-    async fn attempt(
+    async fn call_once(
         &self,
         deadline: Deadline,
         method: &'static str,
@@ -394,29 +404,31 @@ impl<'a> Client<'a> {
         reached: &mut Option<usize>,
     ) -> Result<Bytes, Status> {
         loop {
-            let (index, channel) = self.ready(deadline).await?;
+            let (index, channel) = self.wait_for_endpoint(deadline).await?;
             *reached = Some(index);
             check_size("trying to send", request.len(), self.config.max_send_bytes)?;
             let work =
                 channel.call(self.system, method, self.metadata(index, false), request.clone());
-            let answer = task::before(work, deadline.expires(self.system)).await;
+            let answer = task::with_timeout(work, deadline.wait_for_expiry(self.system)).await;
             match answer {
                 None => {
                     return Err(Status::new(Code::DeadlineExceeded, "context deadline exceeded"));
                 }
                 Some(Err(CallError::Refused)) => {
                     *reached = None;
-                    self.refused(index);
+                    self.record_refusal(index);
                 }
-                Some(Err(CallError::Status(status))) if is_closed(&status) => self.closed(index),
+                Some(Err(CallError::Status(status))) if is_closed(&status) => {
+                    self.handle_closed_connection(index)
+                }
                 Some(answer) => {
-                    self.endpoints[index].refusal.take();
+                    self.endpoints[index].backoff.take();
                     let reply = answer.map_err(|error| match error {
                         CallError::Status(status) => status,
-                        _ => closing(),
+                        _ => transport_closing_error(),
                     })?;
-                    let what = "grpc: received";
-                    return check_size(what, reply.len(), self.config.max_receive_bytes)
+                    let prefix = "grpc: received";
+                    return check_size(prefix, reply.len(), self.config.max_receive_bytes)
                         .map(|()| reply);
                 }
             }
@@ -424,19 +436,19 @@ impl<'a> Client<'a> {
     }
 
     /// Waits for an endpoint that may be tried: its index and channel.
-    async fn ready(&self, deadline: Deadline) -> Result<(usize, Channel<'_>), Status> {
+    async fn wait_for_endpoint(&self, deadline: Deadline) -> Result<(usize, Channel<'_>), Status> {
         if let Some(dialer) = self.system.dialer() {
-            return Box::pin(self.connected(dialer, deadline)).await;
+            return Box::pin(self.wait_for_connection(dialer, deadline)).await;
         }
         loop {
             let now_us = self.system.now_us();
-            let left_us = deadline.left_us(self.system);
+            let left_us = deadline.remaining_us(self.system);
             if left_us == 0 {
-                return Err(self.expired());
+                return Err(self.deadline_error());
             }
-            match self.pick(now_us) {
+            match self.pick_endpoint(now_us) {
                 Ok((index, address)) => {
-                    if self.connect(index, address, deadline).await? {
+                    if self.ensure_tls_session(index, address, deadline).await? {
                         return Ok((index, Channel::Simulated(address)));
                     }
                 }
@@ -448,7 +460,7 @@ impl<'a> Client<'a> {
     }
 
     /// Establishes a TLS session if the endpoint needs one; false if that fails.
-    async fn connect(
+    async fn ensure_tls_session(
         &self,
         index: usize,
         address: &str,
@@ -460,54 +472,60 @@ impl<'a> Client<'a> {
         }
         let tls = self.config.tls.clone().unwrap_or_default();
         let work = tls::handshake(self.system, address, &peer.endpoint.host, &tls.simulated);
-        match task::before(work, deadline.expires(self.system)).await {
-            None => return Err(self.expired()),
+        match task::with_timeout(work, deadline.wait_for_expiry(self.system)).await {
+            None => return Err(self.deadline_error()),
             Some(Ok(session)) => {
                 peer.session.set(Some(session));
                 return Ok(true);
             }
-            Some(Err(HandshakeError::Refused)) => self.refused(index),
+            Some(Err(HandshakeError::Refused)) => self.record_refusal(index),
             Some(Err(HandshakeError::Failed(why))) => {
-                peer.refused(self.system, dial_failure(&DialError::Handshake(why), self.profile));
+                peer.record_refusal(
+                    self.system,
+                    format_dial_error(&DialError::Handshake(why), self.profile),
+                );
             }
         }
         Ok(false)
     }
 
     /// Records a refused connection, or a real one on which the server takes no more calls.
-    fn refused(&self, index: usize) {
+    fn record_refusal(&self, index: usize) {
         let peer = &self.endpoints[index];
         peer.session.set(None);
         if self.system.dialer().is_none() {
-            peer.refused(self.system, connection_error(&peer.endpoint.refusal(self.system)));
+            peer.record_refusal(
+                self.system,
+                connection_error(&peer.endpoint.refused_error(self.system)),
+            );
         } else if peer.connection().is_some() {
             peer.state.take();
-            peer.refused(self.system, "the connection is draining".to_string());
+            peer.record_refusal(self.system, "the connection is draining".to_string());
         }
     }
 
     /// Handles a connection closed before the call was read: the listener requires TLS, or the
     /// session belongs to a previous process.
-    fn closed(&self, index: usize) {
+    fn handle_closed_connection(&self, index: usize) {
         let peer = &self.endpoints[index];
         if peer.session.take().is_none() {
-            peer.refused(self.system, "connection closed".to_string());
+            peer.record_refusal(self.system, "connection closed".to_string());
         }
     }
 
     /// The endpoint whose turn it is, or the time at which the first one may be tried again.
-    fn pick(&self, now_us: u64) -> Result<(usize, &str), u64> {
+    fn pick_endpoint(&self, now_us: u64) -> Result<(usize, &str), u64> {
         let count = self.endpoints.len();
         let mut earliest_us = u64::MAX;
-        for index in (0..count).map(|step| (self.turn.get() + step) % count) {
+        for index in (0..count).map(|step| (self.next_endpoint.get() + step) % count) {
             let peer = &self.endpoints[index];
             if peer.retry_at_us() <= now_us {
                 match &peer.endpoint.address {
                     Ok(address) => {
-                        self.turn.set(index + 1);
+                        self.next_endpoint.set(index + 1);
                         return Ok((index, address));
                     }
-                    Err(why) => peer.refused(self.system, connection_error(why)),
+                    Err(why) => peer.record_refusal(self.system, connection_error(why)),
                 }
             }
             earliest_us = earliest_us.min(peer.retry_at_us());
@@ -516,11 +534,11 @@ impl<'a> Client<'a> {
     }
 
     /// gRPC's status when the context expires without a connection.
-    fn expired(&self) -> Status {
+    fn deadline_error(&self) -> Status {
         let refusal = self
             .endpoints
             .iter()
-            .find_map(|peer| peer.refusal.borrow().as_ref().map(|refusal| refusal.why.clone()));
+            .find_map(|peer| peer.backoff.borrow().as_ref().map(|refusal| refusal.reason.clone()));
         let text = match refusal {
             _ if self.profile >= Profile::V3_6
                 && self.endpoints.iter().any(Peer::is_connecting) =>
@@ -547,11 +565,11 @@ impl<'a> Client<'a> {
     }
 }
 
-fn check_size(what: &str, bytes: usize, max_bytes: usize) -> Result<(), Status> {
+fn check_size(prefix: &str, bytes: usize, max_bytes: usize) -> Result<(), Status> {
     if bytes <= max_bytes {
         return Ok(());
     }
-    let text = format!("{what} message larger than max ({bytes} vs. {max_bytes})");
+    let text = format!("{prefix} message larger than max ({bytes} vs. {max_bytes})");
     Err(Status::new(Code::ResourceExhausted, text))
 }
 
@@ -566,7 +584,7 @@ fn is_halt_error(status: &Status) -> bool {
 }
 
 /// The status of a call whose connection broke.
-fn closing() -> Status {
+fn transport_closing_error() -> Status {
     Status::new(Code::Unavailable, "transport is closing")
 }
 
@@ -587,7 +605,7 @@ impl Peer {
     fn new(endpoint: Endpoint) -> Self {
         Peer {
             endpoint,
-            refusal: RefCell::new(None),
+            backoff: RefCell::new(None),
             session: Cell::new(None),
             state: RefCell::default(),
         }
@@ -595,11 +613,11 @@ impl Peer {
 
     /// When it may be tried again: at once unless it refused.
     fn retry_at_us(&self) -> u64 {
-        self.refusal.borrow().as_ref().map_or(0, |refusal| refusal.retry_at_us)
+        self.backoff.borrow().as_ref().map_or(0, |refusal| refusal.retry_at_us)
     }
 
-    fn refused(&self, system: &dyn System, why: String) {
-        let count = self.refusal.borrow().as_ref().map_or(0, |refusal| refusal.count);
+    fn record_refusal(&self, system: &dyn System, reason: String) {
+        let count = self.backoff.borrow().as_ref().map_or(0, |refusal| refusal.count);
         let mut pause_us = CONNECT_PAUSE_US;
         for _ in 0..count.min(11) {
             pause_us = (pause_us * 8 / 5).min(CONNECT_PAUSE_MAX_US);
@@ -608,7 +626,7 @@ impl Peer {
             pause_us = jitter(system, pause_us, 20);
         }
         let retry_at_us = system.now_us() + pause_us;
-        self.refusal.replace(Some(Refusal { count: count + 1, retry_at_us, why }));
+        self.backoff.replace(Some(Backoff { count: count + 1, retry_at_us, reason }));
     }
 }
 

@@ -9,7 +9,7 @@ use std::pin::pin;
 use std::task::Poll;
 
 use bytes::Bytes;
-use golang::strings::uncarry;
+use golang::strings::decode_lossless;
 use proto::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use proto::etcdserverpb::range_request::{SortOrder, SortTarget};
 use proto::etcdserverpb::request_op::Request;
@@ -24,7 +24,7 @@ use proto::mvccpb::KeyValue;
 use proto::mvccpb::event::EventType;
 
 use super::{
-    Client, ClientError, Deadline, Retry, WatchId, Watched, Watcher, keep_alive, prefix_end,
+    Client, ClientError, Deadline, Retry, WatchId, WatchUpdate, Watcher, keep_alive, prefix_end,
 };
 use crate::system::System;
 use crate::task;
@@ -39,19 +39,19 @@ impl Interrupt {
     /// Takes all signals for as long as it is polled; the first one cancels.
     pub(crate) async fn listen(&self, client: &Client<'_>, system: &dyn System) {
         loop {
-            system.signal().await;
+            system.wait_for_signal().await;
             self.canceled.set(true);
-            client.changes.note();
+            client.changes.record_change();
         }
     }
 
     /// Resolves when it is canceled.
-    pub(crate) async fn canceled(&self) {
-        wait_for(&self.canceled).await;
+    pub(crate) async fn wait_for_cancel(&self) {
+        wait_for_flag(&self.canceled).await;
     }
 
     /// The result of `work`, unless it is canceled before.
-    pub(crate) async fn guard<T>(
+    pub(crate) async fn run_until_cancelled<T>(
         &self,
         work: impl Future<Output = Result<T, ClientError>>,
     ) -> Result<T, ClientError> {
@@ -66,7 +66,7 @@ impl Interrupt {
     }
 }
 
-async fn wait_for(flag: &Cell<bool>) {
+async fn wait_for_flag(flag: &Cell<bool>) {
     poll_fn(|_| if flag.get() { Poll::Ready(()) } else { Poll::Pending }).await;
 }
 
@@ -78,7 +78,7 @@ pub(crate) struct Session<'c, 'a> {
 }
 
 impl<'c, 'a> Session<'c, 'a> {
-    /// Grants a lease of `ttl_s` seconds. The caller must poll [`keep`](Session::keep).
+    /// Grants a lease of `ttl_s` seconds. The caller must poll [`keep_alive`](Session::keep).
     pub(crate) async fn new(client: &'c Client<'a>, ttl_s: i64) -> Result<Self, ClientError> {
         let request = LeaseGrantRequest { ttl: ttl_s, id: 0 };
         let method = method::lease::LEASE_GRANT;
@@ -88,20 +88,20 @@ impl<'c, 'a> Session<'c, 'a> {
     }
 
     /// Renews the lease until it is lost.
-    pub(crate) async fn keep(&self) {
+    pub(crate) async fn keep_alive(&self) {
         let _never_fails = keep_alive(self.client, self.lease, &|_| Ok(())).await;
         self.lost.set(true);
-        self.client.changes.note();
+        self.client.changes.record_change();
     }
 
     /// Resolves when the lease is lost.
-    pub(crate) async fn lost(&self) {
-        wait_for(&self.lost).await;
+    pub(crate) async fn wait_until_lost(&self) {
+        wait_for_flag(&self.lost).await;
     }
 }
 
 /// This session's place in the queue under a prefix.
-struct Place {
+struct QueueEntry {
     key: Bytes,
     /// The revision at which its key was made.
     revision: i64,
@@ -114,7 +114,7 @@ pub(crate) struct Mutex<'s, 'c, 'a> {
 }
 
 /// A lock that is held.
-pub(crate) struct Held {
+pub(crate) struct HeldLock {
     pub(crate) key: Bytes,
     /// The store's revision when the lock was acquired.
     pub(crate) revision: i64,
@@ -122,31 +122,31 @@ pub(crate) struct Held {
 
 impl<'s, 'c, 'a> Mutex<'s, 'c, 'a> {
     pub(crate) fn new(session: &'s Session<'c, 'a>, name: &str) -> Self {
-        Mutex { session, prefix: Bytes::from(uncarry(&format!("{name}/"))) }
+        Mutex { session, prefix: Bytes::from(decode_lossless(&format!("{name}/"))) }
     }
 
     /// Waits for the lock. If that fails, the place in the queue is given up.
-    pub(crate) async fn lock(&self, interrupt: &Interrupt) -> Result<Held, ClientError> {
+    pub(crate) async fn lock(&self, interrupt: &Interrupt) -> Result<HeldLock, ClientError> {
         let client = self.session.client;
-        let owner = Request::RequestRange(first_created(&self.prefix));
-        let entering = enter(self.session, &self.prefix, "", Some(owner));
-        let (place, reply) = interrupt.guard(entering).await?;
-        let owner = ranges(&reply).last().and_then(|range| range.kvs.first());
+        let owner = Request::RequestRange(first_created_request(&self.prefix));
+        let entering = join_queue(self.session, &self.prefix, "", Some(owner));
+        let (place, reply) = interrupt.run_until_cancelled(entering).await?;
+        let owner = range_responses(&reply).last().and_then(|range| range.kvs.first());
         let revision = reply.header.unwrap_or_default().revision;
         if owner.is_none_or(|owner| owner.create_revision == place.revision) {
-            return Ok(Held { key: place.key, revision });
+            return Ok(HeldLock { key: place.key, revision });
         }
         let waiting = async {
             wait_for_turn(client, &self.prefix, place.revision - 1).await?;
             get(client, &place.key).await
         };
-        match interrupt.guard(waiting).await {
+        match interrupt.run_until_cancelled(waiting).await {
             Ok(reply) if reply.kvs.is_empty() => {
                 Err(ClientError::Local("mutex: session is expired"))
             }
             Ok(reply) => {
                 let revision = reply.header.unwrap_or_default().revision;
-                Ok(Held { key: place.key, revision })
+                Ok(HeldLock { key: place.key, revision })
             }
             Err(why) => {
                 // Report the error from waiting, not one from unlocking.
@@ -179,7 +179,7 @@ pub(crate) struct Leadership {
 
 impl<'s, 'c, 'a> Election<'s, 'c, 'a> {
     pub(crate) fn new(session: &'s Session<'c, 'a>, name: &str) -> Self {
-        Election { session, prefix: Bytes::from(uncarry(&format!("{name}/"))) }
+        Election { session, prefix: Bytes::from(decode_lossless(&format!("{name}/"))) }
     }
 
     /// Campaigns with `proposal` and waits to win. Resigns if interrupted.
@@ -189,11 +189,11 @@ impl<'s, 'c, 'a> Election<'s, 'c, 'a> {
         proposal: &str,
     ) -> Result<Leadership, ClientError> {
         // The session's lease is new, so its key cannot be there with another value.
-        let entering = enter(self.session, &self.prefix, proposal, None);
-        let (Place { key, revision }, _) = interrupt.guard(entering).await?;
+        let entering = join_queue(self.session, &self.prefix, proposal, None);
+        let (QueueEntry { key, revision }, _) = interrupt.run_until_cancelled(entering).await?;
         let leadership = Leadership { key, revision };
         let waiting = wait_for_turn(self.session.client, &self.prefix, revision - 1);
-        match interrupt.guard(waiting).await {
+        match interrupt.run_until_cancelled(waiting).await {
             Ok(()) => Ok(leadership),
             Err(why) => {
                 if interrupt.canceled.get() {
@@ -208,8 +208,8 @@ impl<'s, 'c, 'a> Election<'s, 'c, 'a> {
         let key = leadership.key.clone();
         let delete = DeleteRangeRequest { key, ..DeleteRangeRequest::default() };
         let request = TxnRequest {
-            compare: vec![created_at(&leadership.key, leadership.revision)],
-            success: vec![op(Request::RequestDeleteRange(delete))],
+            compare: vec![compare_create_revision(&leadership.key, leadership.revision)],
+            success: vec![to_request_op(Request::RequestDeleteRange(delete))],
             failure: Vec::new(),
         };
         txn(self.session.client, &request).await.map(|_| ())
@@ -224,13 +224,13 @@ impl<'s, 'c, 'a> Election<'s, 'c, 'a> {
         let watcher = Watcher::new(client, false);
         let following = async {
             loop {
-                let found = range(client, &first_created(&self.prefix)).await;
+                let found = range(client, &first_created_request(&self.prefix)).await;
                 let Ok(found) = found else { return Ok(()) };
                 let mut header = found.header.unwrap_or_default();
                 let kv = match found.kvs.into_iter().next() {
                     Some(kv) => kv,
                     None => {
-                        let Some(kv) = first_put(&watcher, &self.prefix, header.revision).await
+                        let Some(kv) = wait_for_put(&watcher, &self.prefix, header.revision).await
                         else {
                             return Ok(());
                         };
@@ -243,9 +243,9 @@ impl<'s, 'c, 'a> Election<'s, 'c, 'a> {
                     start_revision: header.revision + 1,
                     ..WatchCreateRequest::default()
                 });
-                show(single(header, kv))?;
+                show(single_key_response(header, kv))?;
                 'leader: loop {
-                    let Some(Watched { header, events, .. }) = watcher.next(watch).await else {
+                    let Some(WatchUpdate { header, events, .. }) = watcher.next(watch).await else {
                         return Ok(());
                     };
                     for event in events.unwrap_or_default() {
@@ -253,22 +253,26 @@ impl<'s, 'c, 'a> Election<'s, 'c, 'a> {
                         if event.r#type == EventType::Delete as i32 {
                             break 'leader;
                         }
-                        show(single(header, kv))?;
+                        show(single_key_response(header, kv))?;
                     }
                 }
                 watcher.cancel(watch);
             }
         };
-        task::beside(&client.changes, Box::pin(watcher.drive()), Box::pin(following)).await
+        task::with_background(&client.changes, Box::pin(watcher.drive()), Box::pin(following)).await
     }
 }
 
-fn single(header: proto::etcdserverpb::ResponseHeader, kv: KeyValue) -> RangeResponse {
+fn single_key_response(header: proto::etcdserverpb::ResponseHeader, kv: KeyValue) -> RangeResponse {
     RangeResponse { header: Some(header), kvs: vec![kv], ..RangeResponse::default() }
 }
 
 /// Waits for the first key that is put under `prefix` from `revision` on.
-async fn first_put(watcher: &Watcher<'_, '_>, prefix: &Bytes, revision: i64) -> Option<KeyValue> {
+async fn wait_for_put(
+    watcher: &Watcher<'_, '_>,
+    prefix: &Bytes,
+    revision: i64,
+) -> Option<KeyValue> {
     let watch = watcher.watch(WatchCreateRequest {
         key: prefix.clone(),
         range_end: prefix_end(prefix),
@@ -291,31 +295,32 @@ async fn first_put(watcher: &Watcher<'_, '_>, prefix: &Bytes, revision: i64) -> 
 
 /// Takes a place under `prefix`: makes this session's key with `value`, or finds it there. The
 /// transaction also does `extra`.
-async fn enter(
+async fn join_queue(
     session: &Session<'_, '_>,
     prefix: &Bytes,
     value: &str,
     extra: Option<Request>,
-) -> Result<(Place, TxnResponse), ClientError> {
+) -> Result<(QueueEntry, TxnResponse), ClientError> {
     let lease = session.lease;
     let key = Bytes::from([&prefix[..], format!("{lease:x}").as_bytes()].concat());
-    let value = Bytes::from(uncarry(value));
+    let value = Bytes::from(decode_lossless(value));
     let put = PutRequest { key: key.clone(), value, lease, ..PutRequest::default() };
     let get = RangeRequest { key: key.clone(), ..RangeRequest::default() };
-    let and_extra =
-        |request| [Some(request), extra.clone()].into_iter().flatten().map(op).collect::<Vec<_>>();
+    let and_extra = |request| {
+        [Some(request), extra.clone()].into_iter().flatten().map(to_request_op).collect::<Vec<_>>()
+    };
     let request = TxnRequest {
-        compare: vec![created_at(&key, 0)],
+        compare: vec![compare_create_revision(&key, 0)],
         success: and_extra(Request::RequestPut(put)),
         failure: and_extra(Request::RequestRange(get)),
     };
     let reply = txn(session.client, &request).await?;
-    let there = ranges(&reply).next().and_then(|range| range.kvs.first());
-    let revision = match there {
+    let existing = range_responses(&reply).next().and_then(|range| range.kvs.first());
+    let revision = match existing {
         Some(kv) if !reply.succeeded => kv.create_revision,
         _ => reply.header.unwrap_or_default().revision,
     };
-    Ok((Place { key, revision }, reply))
+    Ok((QueueEntry { key, revision }, reply))
 }
 
 /// Waits until all keys under `prefix` created at or before `revision` are deleted, newest first.
@@ -327,7 +332,7 @@ async fn wait_for_turn(
     let newest_before = RangeRequest {
         sort_order: SortOrder::Descend.into(),
         max_create_revision: revision,
-        ..first_created(prefix)
+        ..first_created_request(prefix)
     };
     loop {
         let found = range(client, &newest_before).await?;
@@ -338,20 +343,20 @@ async fn wait_for_turn(
             start_revision: found.header.unwrap_or_default().revision,
             ..WatchCreateRequest::default()
         });
-        task::beside(
+        task::with_background(
             &client.changes,
             Box::pin(watcher.drive()),
-            Box::pin(deleted(&watcher, watch)),
+            Box::pin(wait_for_delete(&watcher, watch)),
         )
         .await?;
     }
 }
 
-async fn deleted(watcher: &Watcher<'_, '_>, watch: WatchId) -> Result<(), ClientError> {
+async fn wait_for_delete(watcher: &Watcher<'_, '_>, watch: WatchId) -> Result<(), ClientError> {
     let is_delete = |event: &proto::mvccpb::Event| event.r#type == EventType::Delete as i32;
     loop {
         match watcher.next(watch).await {
-            Some(Watched { error: Some(why), .. }) => {
+            Some(WatchUpdate { error: Some(why), .. }) => {
                 return Err(ClientError::Text(why));
             }
             Some(watched) if watched.events.iter().flatten().any(is_delete) => return Ok(()),
@@ -362,7 +367,7 @@ async fn deleted(watcher: &Watcher<'_, '_>, watch: WatchId) -> Result<(), Client
 }
 
 /// The oldest key under `prefix`.
-fn first_created(prefix: &Bytes) -> RangeRequest {
+fn first_created_request(prefix: &Bytes) -> RangeRequest {
     RangeRequest {
         key: prefix.clone(),
         range_end: prefix_end(prefix),
@@ -386,11 +391,11 @@ async fn txn(client: &Client<'_>, request: &TxnRequest) -> Result<TxnResponse, C
     client.call(Deadline::NEVER, method::kv::TXN, request, Retry::Never).await
 }
 
-fn op(request: Request) -> RequestOp {
+fn to_request_op(request: Request) -> RequestOp {
     RequestOp { request: Some(request) }
 }
 
-fn created_at(key: &Bytes, revision: i64) -> Compare {
+fn compare_create_revision(key: &Bytes, revision: i64) -> Compare {
     Compare {
         result: CompareResult::Equal.into(),
         target: CompareTarget::Create.into(),
@@ -401,7 +406,7 @@ fn created_at(key: &Bytes, revision: i64) -> Compare {
 }
 
 /// The range responses of a transaction.
-fn ranges(reply: &TxnResponse) -> impl Iterator<Item = &RangeResponse> {
+fn range_responses(reply: &TxnResponse) -> impl Iterator<Item = &RangeResponse> {
     reply.responses.iter().filter_map(|response| match &response.response {
         Some(Response::ResponseRange(range)) => Some(range),
         _ => None,

@@ -7,8 +7,8 @@
 
 use std::rc::Rc;
 
-use pki::handshake::{ClientConfig, Greeting, RANDOM_BYTES};
-use pki::{KeyPair, pool};
+use pki::handshake::{ClientConfig, ClientHandshake, RANDOM_BYTES};
+use pki::{KeyPair, parse_cert_pool};
 use proto::tls::{FINISHED, HELLO, closed};
 use proto::{Metadata, Status};
 
@@ -68,7 +68,7 @@ impl TlsFiles<'_> {
         }
         if !ca.is_empty() {
             let roots = files.read_file(ca)?;
-            config.simulated.roots = pool(&roots).map_err(|error| error.to_string())?;
+            config.simulated.roots = parse_cert_pool(&roots).map_err(|error| error.to_string())?;
             config.settings.roots = Some(roots);
         }
         Ok(config)
@@ -95,23 +95,23 @@ pub(crate) fn handshake<'c>(
     Box::pin(async move {
         let random: Vec<u8> =
             (0..RANDOM_BYTES / 8).flat_map(|_| system.random_u64().to_le_bytes()).collect();
-        let greeting = Greeting::new(random);
+        let greeting = ClientHandshake::new(random);
         let plain = Metadata::default;
-        let hello = system.call(address, HELLO, plain(), greeting.message().into());
-        let answer = hello.await.map_err(failed)?;
+        let hello = system.call(address, HELLO, plain(), greeting.hello_message().into());
+        let answer = hello.await.map_err(handshake_error)?;
         let eof = || HandshakeError::Failed("EOF".to_string());
-        let server = greeting.answered(&answer).ok_or_else(eof)?;
+        let server = greeting.read_server_hello(&answer).ok_or_else(eof)?;
         let now_s = i64::try_from(system.wall_us() / 1_000_000).unwrap_or(i64::MAX);
         server
-            .check(tls, server_name(host), now_s)
+            .verify(tls, server_name(host), now_s)
             .map_err(|error| HandshakeError::Failed(error.to_string()))?;
-        let finished = server.finish(tls);
-        system.call(address, FINISHED, plain(), finished.into()).await.map_err(failed)?;
+        let finished = server.finished_message(tls);
+        system.call(address, FINISHED, plain(), finished.into()).await.map_err(handshake_error)?;
         Ok(server.session)
     })
 }
 
-fn failed(error: CallError) -> HandshakeError {
+fn handshake_error(error: CallError) -> HandshakeError {
     match error {
         CallError::Refused => HandshakeError::Refused,
         CallError::Status(status) if !is_closed(&status) => {

@@ -6,7 +6,7 @@ use proto::etcdserverpb::{
 };
 use proto::{error, method};
 
-use super::plan::{Answer, Plan};
+use super::plan::{CallPlan, CallReply};
 use crate::client::{Retry, encode};
 use crate::exit::Exit;
 use crate::printers::Reply;
@@ -16,9 +16,9 @@ const ROOT: &str = "root";
 
 /// If user root lacks role root, creates and grants the role, then retries.
 pub(super) async fn enable(mut invocation: Invocation<'_>) -> Result<(), Exit> {
-    invocation.no_args("auth enable command does not accept any arguments")?;
+    invocation.expect_no_args("auth enable command does not accept any arguments")?;
     let deadline = invocation.deadline();
-    let (client, _) = invocation.client().await?;
+    let (client, _) = invocation.client_and_printer().await?;
     let enable = (method::auth::AUTH_ENABLE, encode(&AuthEnableRequest {}));
     let add_role = AuthRoleAddRequest { name: ROOT.into() };
     let grant = AuthUserGrantRoleRequest { user: ROOT.into(), role: ROOT.into() };
@@ -30,7 +30,7 @@ pub(super) async fn enable(mut invocation: Invocation<'_>) -> Result<(), Exit> {
         let (method, request) = enable.clone();
         match client.call_bytes(deadline, method, request, Retry::Never).await {
             Ok(_) => break,
-            Err(why) if why.is(&error::root_role_not_exist()) => {}
+            Err(why) if why.has_status(&error::root_role_not_exist()) => {}
             Err(why) => return Err(Exit::error(why)),
         }
         for (method, request) in remedy.clone() {
@@ -40,22 +40,22 @@ pub(super) async fn enable(mut invocation: Invocation<'_>) -> Result<(), Exit> {
                 .map_err(Exit::error)?;
         }
     }
-    invocation.stdout("Authentication Enabled\n");
+    invocation.print("Authentication Enabled\n");
     Ok(())
 }
 
-pub(super) fn disable(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
-    invocation.no_args("auth disable command does not accept any arguments")?;
-    let show = |answer: &mut Answer<'_, '_>| {
-        answer.say("Authentication Disabled\n".into());
+pub(super) fn disable(invocation: &Invocation<'_>) -> Result<CallPlan, Exit> {
+    invocation.expect_no_args("auth disable command does not accept any arguments")?;
+    let show = |answer: &mut CallReply<'_, '_>| {
+        answer.print_text("Authentication Disabled\n".into());
         Ok(())
     };
-    Ok(Plan::change(method::auth::AUTH_DISABLE, &AuthDisableRequest {}, show))
+    Ok(CallPlan::for_write(method::auth::AUTH_DISABLE, &AuthDisableRequest {}, show))
 }
 
 /// From 3.5 on.
-pub(super) fn status(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
-    invocation.no_args("auth status command does not accept any arguments")?;
-    let show = |answer: &mut Answer<'_, '_>| answer.show(&Reply::AuthStatus(&answer.read()?));
-    Ok(Plan::change(method::auth::AUTH_STATUS, &AuthStatusRequest {}, show))
+pub(super) fn status(invocation: &Invocation<'_>) -> Result<CallPlan, Exit> {
+    invocation.expect_no_args("auth status command does not accept any arguments")?;
+    let show = |answer: &mut CallReply<'_, '_>| answer.print(&Reply::AuthStatus(&answer.decode()?));
+    Ok(CallPlan::for_write(method::auth::AUTH_STATUS, &AuthStatusRequest {}, show))
 }

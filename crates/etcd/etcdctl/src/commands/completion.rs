@@ -3,22 +3,25 @@
 
 use std::fmt::Write;
 
-use crate::command_tree::{Command, Path, full_name, leaf};
-use crate::commands::Run;
+use crate::command_tree::{Command, CommandPath, full_name, leaf_command};
+use crate::commands::CommandId;
 use crate::exit::Exit;
-use crate::process::{Invocation, flags_with_help, not_yet};
+use crate::process::{Invocation, flags_with_help, report_unsupported};
 use crate::{tree, tree_utl};
 
 pub(super) fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
     let shell = invocation.args.first().map_or("", String::as_str);
     if shell != "bash" {
-        return Err(Exit::silent(not_yet(invocation.system, &format!("completion {shell}"))));
+        return Err(Exit::silent(report_unsupported(
+            invocation.system,
+            &format!("completion {shell}"),
+        )));
     }
     let root = if invocation.tool == "etcdutl" { &tree_utl::ROOT } else { &tree::ROOT };
     let mut cases = String::new();
     add_cases(&mut cases, &mut vec![root], invocation);
     let tool = root.name;
-    invocation.stdout(format!(
+    invocation.print(format!(
         "# bash completion for {tool:<36} -*- shell-script -*-
 
 _{tool}()
@@ -35,18 +38,18 @@ _{tool}()
 }}
 complete -o default -F _{tool} {tool}
 ",
-        names = names(root, invocation),
+        names = command_names_pattern(root, invocation),
     ));
     Ok(())
 }
 
 /// A pattern of all commands by their full names.
-fn names(root: &'static Command, invocation: &Invocation<'_>) -> String {
+fn command_names_pattern(root: &'static Command, invocation: &Invocation<'_>) -> String {
     let mut names = Vec::new();
-    let mut left: Vec<Path> = vec![vec![root]];
+    let mut left: Vec<CommandPath> = vec![vec![root]];
     while let Some(path) = left.pop() {
-        for child in leaf(&path).children_in(invocation.profile()) {
-            let path: Path = path.iter().copied().chain([child]).collect();
+        for child in leaf_command(&path).children_in(invocation.profile()) {
+            let path: CommandPath = path.iter().copied().chain([child]).collect();
             names.push(format!("'{}'", full_name(&path)));
             left.push(path);
         }
@@ -56,15 +59,15 @@ fn names(root: &'static Command, invocation: &Invocation<'_>) -> String {
 }
 
 /// Appends a `case` arm with the completions of each command.
-fn add_cases(text: &mut String, path: &mut Path, invocation: &Invocation<'_>) {
+fn add_cases(text: &mut String, path: &mut CommandPath, invocation: &Invocation<'_>) {
     let profile = invocation.profile();
-    let children: Vec<&'static Command> = leaf(path).children_in(profile).collect();
+    let children: Vec<&'static Command> = leaf_command(path).children_in(profile).collect();
     let flags = flags_with_help(path, profile);
     let mut choices: Vec<String> = children.iter().map(|child| child.name.to_string()).collect();
     choices.extend(flags.sorted().iter().map(|flag| format!("--{}", flag.spec.name)));
     writeln!(text, "        '{}') choices=\"{}\" ;;", full_name(path), choices.join(" "))
         .expect("a String takes every write");
-    for child in children.into_iter().filter(|child| child.run != Run::Help) {
+    for child in children.into_iter().filter(|child| child.run != CommandId::Help) {
         path.push(child);
         add_cases(text, path, invocation);
         path.pop();

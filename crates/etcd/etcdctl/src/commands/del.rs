@@ -3,38 +3,38 @@
 use proto::etcdserverpb::DeleteRangeRequest;
 use proto::{Profile, method};
 
-use super::plan::{Answer, Plan};
+use super::plan::{CallPlan, CallReply};
 use super::range;
 use crate::exit::Exit;
 use crate::printers::Reply;
 use crate::process::Invocation;
 use golang::quote::quote;
-use golang::strings::uncarry;
+use golang::strings::decode_lossless;
 
 /// The delay after the warning about a range delete.
 const PAUSE_US: u64 = 2_000_000;
 
-pub(super) async fn plan(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
-    let request = request(invocation)?;
-    warn(invocation).await;
-    let show = |answer: &mut Answer<'_, '_>| answer.show(&Reply::Del(&answer.read()?));
-    Ok(Plan::change(method::kv::DELETE_RANGE, &request, show))
+pub(super) async fn plan(invocation: &Invocation<'_>) -> Result<CallPlan, Exit> {
+    let request = build_request(invocation)?;
+    warn_range_delete(invocation).await;
+    let show = |answer: &mut CallReply<'_, '_>| answer.print(&Reply::Del(&answer.decode()?));
+    Ok(CallPlan::for_write(method::kv::DELETE_RANGE, &request, show))
 }
 
 /// From 3.6 on, an END without `--range` causes a warning and a two-second delay, also in `txn`.
-pub(super) async fn warn(invocation: &Invocation<'_>) {
+pub(super) async fn warn_range_delete(invocation: &Invocation<'_>) {
     if invocation.profile() < Profile::V3_6 || invocation.flags.bool("range") {
         return;
     }
     let [key, end] = &invocation.args[..] else { return };
-    let [key, end] = [key, end].map(|word| quote(&uncarry(word)));
-    invocation.stderr(format!(
+    let [key, end] = [key, end].map(|word| quote(&decode_lossless(word)));
+    invocation.print_stderr(format!(
         "Warning: Keys between {key} and {end} will be deleted. Please interrupt the command within next 2 seconds to cancel. You can provide `--range` flag to avoid the delay.\n"
     ));
     invocation.system.sleep_us(PAUSE_US).await;
 }
 
-pub(super) fn request(invocation: &Invocation<'_>) -> Result<DeleteRangeRequest, Exit> {
+pub(super) fn build_request(invocation: &Invocation<'_>) -> Result<DeleteRangeRequest, Exit> {
     if invocation.args.is_empty() || invocation.args.len() > 2 {
         return Err(Exit::bad_args(
             "del command needs one argument as key and an optional argument as range_end",

@@ -4,16 +4,16 @@ use proto::etcdserverpb::downgrade_request::DowngradeAction;
 use proto::etcdserverpb::{DowngradeRequest, DowngradeResponse};
 use proto::method;
 
-use super::Run;
-use super::plan::{Answer, Plan};
+use super::CommandId;
+use super::plan::{CallPlan, CallReply};
 use crate::exit::Exit;
-use crate::printers::{Done, Reply};
+use crate::printers::{HeaderReply, Reply};
 use crate::process::Invocation;
 
-pub(super) fn plan(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
+pub(super) fn plan(invocation: &Invocation<'_>) -> Result<CallPlan, Exit> {
     let (action, verb) = match invocation.run {
-        Run::DowngradeValidate => (DowngradeAction::Validate, "validate"),
-        Run::DowngradeEnable => (DowngradeAction::Enable, "enable"),
+        CommandId::DowngradeValidate => (DowngradeAction::Validate, "validate"),
+        CommandId::DowngradeEnable => (DowngradeAction::Enable, "enable"),
         _ => (DowngradeAction::Cancel, "cancel"),
     };
     let version = match (&invocation.args[..], action) {
@@ -26,10 +26,15 @@ pub(super) fn plan(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
         _ => return Err(Exit::bad_args("too many arguments")),
     };
     let request = DowngradeRequest { action: action.into(), version };
-    let show = move |answer: &mut Answer<'_, '_>| {
-        let DowngradeResponse { header, version } = answer.read()?;
+    let show = move |answer: &mut CallReply<'_, '_>| {
+        let DowngradeResponse { header, version } = answer.decode()?;
         let text = format!("Downgrade {verb} success, cluster version {version}\n");
-        answer.show(&Reply::Done(&Done { header, text, fields: false, message: true }))
+        answer.print(&Reply::HeaderOnly(&HeaderReply {
+            header,
+            text,
+            supports_fields: false,
+            supports_protobuf: true,
+        }))
     };
-    Ok(Plan::change(method::maintenance::DOWNGRADE, &request, show))
+    Ok(CallPlan::for_write(method::maintenance::DOWNGRADE, &request, show))
 }

@@ -2,7 +2,7 @@
 
 use crate::client::{self, Client, Election, Interrupt, Session};
 use crate::exit::Exit;
-use crate::printers::{Display, Reply};
+use crate::printers::{Printer, Reply};
 use crate::process::Invocation;
 use crate::task;
 
@@ -20,7 +20,7 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
         }
     };
     let listens = invocation.flags.bool("listen");
-    let (client, display) = invocation.client().await?;
+    let (client, display) = invocation.client_and_printer().await?;
     match (&proposal, listens) {
         (None, false) => return Err(Exit::bad_args("no proposal argument but -l not set")),
         (Some(_), true) => return Err(Exit::bad_args("proposal given but -l is set")),
@@ -32,7 +32,7 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     let work = async {
         match &proposal {
             Some(proposal) => {
-                let lost = session.lost();
+                let lost = session.wait_until_lost();
                 campaign(&invocation, &client, lost, &election, &interrupt, &display, proposal)
                     .await
             }
@@ -40,18 +40,18 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
         }
     };
     let listening = interrupt.listen(&client, invocation.system);
-    let work = task::beside(&client.changes, Box::pin(listening), Box::pin(work));
-    task::beside(&client.changes, Box::pin(session.keep()), Box::pin(work)).await
+    let work = task::with_background(&client.changes, Box::pin(listening), Box::pin(work));
+    task::with_background(&client.changes, Box::pin(session.keep_alive()), Box::pin(work)).await
 }
 
 async fn observe(
     invocation: &Invocation<'_>,
     election: &Election<'_, '_, '_>,
     interrupt: &Interrupt,
-    display: &Display,
+    display: &Printer,
 ) -> Result<(), Exit> {
-    let observing = election.observe(|leader| display.show(invocation, &Reply::Get(&leader)));
-    match task::before(observing, interrupt.canceled()).await {
+    let observing = election.observe(|leader| display.print(invocation, &Reply::Get(&leader)));
+    match task::with_timeout(observing, interrupt.wait_for_cancel()).await {
         None => Ok(()),
         Some(Err(exit)) => Err(exit),
         Some(Ok(())) => Err(Exit::error("elect: observer lost")),
@@ -64,13 +64,13 @@ async fn campaign(
     lost: impl Future<Output = ()>,
     election: &Election<'_, '_, '_>,
     interrupt: &Interrupt,
-    display: &Display,
+    display: &Printer,
     proposal: &str,
 ) -> Result<(), Exit> {
     let leadership = election.campaign(interrupt, proposal).await.map_err(Exit::error)?;
     let found = client::get(client, &leadership.key).await.map_err(Exit::error)?;
-    display.show(invocation, &Reply::Get(&found))?;
-    match task::before(interrupt.canceled(), lost).await {
+    display.print(invocation, &Reply::Get(&found))?;
+    match task::with_timeout(interrupt.wait_for_cancel(), lost).await {
         Some(()) => election.resign(&leadership).await.map_err(Exit::error),
         None => Err(Exit::error("elect: session expired")),
     }

@@ -21,24 +21,26 @@ const HEALTH_KEY: &[u8] = b"health";
 
 /// Asks all endpoints at once; they are listed as their answers come in.
 pub(super) async fn health(mut invocation: Invocation<'_>) -> Result<(), Exit> {
-    invocation.take_environment()?;
-    let display = invocation.display()?;
-    let config = invocation.config().await?;
-    let endpoints = chosen(&invocation).await?;
+    invocation.set_flags_from_env()?;
+    let display = invocation.printer()?;
+    let config = invocation.client_config().await?;
+    let endpoints = resolve_endpoints(&invocation).await?;
     let config = invocation.with_tls(config)?;
     let probes: Vec<LocalFuture<'_, Health>> = endpoints
         .into_iter()
-        .map(|endpoint| Box::pin(probe(&invocation, endpoint, &config)) as LocalFuture<'_, _>)
+        .map(|endpoint| {
+            Box::pin(probe_health(&invocation, endpoint, &config)) as LocalFuture<'_, _>
+        })
         .collect();
-    let list = task::all(probes).await;
-    display.show(&invocation, &Reply::Health(&list))?;
+    let list = task::join_unordered(probes).await;
+    display.print(&invocation, &Reply::Health(&list))?;
     if list.iter().any(|health| !health.error.is_empty()) {
         return Err(Exit::error("unhealthy cluster"));
     }
     Ok(())
 }
 
-async fn probe(invocation: &Invocation<'_>, endpoint: String, config: &Config) -> Health {
+async fn probe_health(invocation: &Invocation<'_>, endpoint: String, config: &Config) -> Health {
     let system = invocation.system;
     let config = Config { endpoints: vec![endpoint.clone()], has_logger: true, ..config.clone() };
     let client = match Client::new(system, config).await {
@@ -56,19 +58,19 @@ async fn probe(invocation: &Invocation<'_>, endpoint: String, config: &Config) -
     let took_ns = (system.now_us() - started_us).saturating_mul(1_000);
     let took = format_ns(i64::try_from(took_ns).unwrap_or(i64::MAX));
     // A permission error went through consensus, so it also proves health.
-    let failure = result.err().filter(|why| !why.is(&error::permission_denied()));
+    let failure = result.err().filter(|why| !why.has_status(&error::permission_denied()));
     let error = match failure {
         Some(why) => why.to_string(),
         None if invocation.profile() <= Profile::V3_4 => String::new(),
-        None => alarms(&client, deadline).await,
+        None => describe_alarms(&client, deadline).await,
     };
     Health { endpoint, healthy: error.is_empty(), took, error }
 }
 
 /// Describes the active alarms, which make an endpoint unhealthy from 3.5 on.
-async fn alarms(client: &Client<'_>, deadline: Deadline) -> String {
+async fn describe_alarms(client: &Client<'_>, deadline: Deadline) -> String {
     let all = AlarmMember::default();
-    let Ok(reply) = alarm::call(client, deadline, AlarmAction::Get, all).await else {
+    let Ok(reply) = alarm::send_alarm_request(client, deadline, AlarmAction::Get, all).await else {
         return "Unable to fetch the alarm list".to_string();
     };
     let name = |alarm: &AlarmMember| match AlarmType::try_from(alarm.alarm) {
@@ -82,60 +84,63 @@ async fn alarms(client: &Client<'_>, deadline: Deadline) -> String {
 
 /// Asks one endpoint after the other; those that fail are named on standard error.
 pub(super) async fn status(mut invocation: Invocation<'_>) -> Result<(), Exit> {
-    let (client, display) = invocation.client().await?;
+    let (client, display) = invocation.client_and_printer().await?;
     let mut list: Vec<(String, StatusResponse)> = Vec::new();
     let mut failed = false;
-    for endpoint in chosen(&invocation).await? {
+    for endpoint in resolve_endpoints(&invocation).await? {
         match client.status(invocation.deadline(), &endpoint).await {
             Ok(reply) => list.push((endpoint, reply)),
             Err(error) => {
                 failed = true;
-                invocation
-                    .stderr(format!("Failed to get the status of endpoint {endpoint} ({error})\n"));
+                invocation.print_stderr(format!(
+                    "Failed to get the status of endpoint {endpoint} ({error})\n"
+                ));
             }
         }
     }
-    display.show(&invocation, &Reply::Status(&list))?;
+    display.print(&invocation, &Reply::Status(&list))?;
     if failed { Err(Exit::silent(1)) } else { Ok(()) }
 }
 
 /// As `status`; the last failure is the command's error.
 pub(super) async fn hash_kv(mut invocation: Invocation<'_>) -> Result<(), Exit> {
-    let (client, display) = invocation.client().await?;
+    let (client, display) = invocation.client_and_printer().await?;
     let mut list: Vec<(String, HashKvResponse)> = Vec::new();
     let mut last_error = None;
-    for endpoint in chosen(&invocation).await? {
+    for endpoint in resolve_endpoints(&invocation).await? {
         let revision = invocation.flags.int("rev");
         match client.hash_kv(invocation.deadline(), &endpoint, revision).await {
             Ok(reply) => list.push((endpoint, reply)),
             Err(error) => {
-                invocation
-                    .stderr(format!("Failed to get the hash of endpoint {endpoint} ({error})\n"));
+                invocation.print_stderr(format!(
+                    "Failed to get the hash of endpoint {endpoint} ({error})\n"
+                ));
                 last_error = Some(error);
             }
         }
     }
-    display.show(&invocation, &Reply::HashKv(&list))?;
+    display.print(&invocation, &Reply::HashKv(&list))?;
     last_error.map_or(Ok(()), |error| Err(Exit::error(error)))
 }
 
 /// The endpoints to ask: those of the flags, or with `--cluster` those of the member list, which
 /// needs a login only in 3.7.
-pub(super) async fn chosen(invocation: &Invocation<'_>) -> Result<Vec<String>, Exit> {
-    let config = invocation.plain_config()?;
+pub(super) async fn resolve_endpoints(invocation: &Invocation<'_>) -> Result<Vec<String>, Exit> {
+    let config = invocation.config_without_login()?;
     if !invocation.flags.bool("cluster") {
         // Unlike the client, the real tool does not trim these.
         return Ok(invocation.flags.slice("endpoints"));
     }
     let logs_in = invocation.profile() >= Profile::V3_7;
-    let config = invocation.with_tls(if logs_in { invocation.config().await? } else { config })?;
+    let config =
+        invocation.with_tls(if logs_in { invocation.client_config().await? } else { config })?;
     // The tool turns any failure here into exit 1.
     let client = Client::new(invocation.system, config).await;
     let client = client.map_err(|exit| Exit { code: 1, ..exit })?;
-    let reply = member::members(&client, invocation.deadline(), invocation.profile()).await;
+    let reply = member::fetch_members(&client, invocation.deadline(), invocation.profile()).await;
     let members = reply.map_err(|error| {
-        let what = "failed to fetch endpoints from etcd cluster member list";
-        Exit::error(format!("{what}: {error}"))
+        let message = "failed to fetch endpoints from etcd cluster member list";
+        Exit::error(format!("{message}: {error}"))
     })?;
     Ok(members.members.into_iter().flat_map(|member| member.client_ur_ls).collect())
 }

@@ -4,18 +4,18 @@ use proto::etcdserverpb::RangeRequest;
 use proto::etcdserverpb::range_request::{SortOrder, SortTarget};
 use proto::{Profile, method};
 
-use super::plan::{Answer, Plan};
+use super::plan::{CallPlan, CallReply};
 use super::range;
 use crate::exit::Exit;
 use crate::printers::{Format, Reply};
 use crate::process::Invocation;
 use golang::quote::quote;
 
-pub(super) fn plan(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
-    let request = request(invocation)?;
+pub(super) fn plan(invocation: &Invocation<'_>) -> Result<CallPlan, Exit> {
+    let request = build_request(invocation)?;
     let flags = &invocation.flags;
     let (count_only, value_only) = (flags.bool("count-only"), flags.bool("print-value-only"));
-    let show = move |answer: &mut Answer<'_, '_>| {
+    let show = move |answer: &mut CallReply<'_, '_>| {
         let format = answer.display.format;
         if count_only && format != Format::Fields {
             return Err(Exit::bad_args("--count-only is only for `--write-out=fields`"));
@@ -24,17 +24,17 @@ pub(super) fn plan(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
             return Err(Exit::bad_args("print-value-only is only for `--write-out=simple`"));
         }
         answer.display.value_only = value_only;
-        answer.show(&Reply::Get(&answer.read()?))
+        answer.print(&Reply::Get(&answer.decode()?))
     };
     let streams = invocation.profile() >= Profile::V3_7 && flags.bool("stream");
-    Ok(Plan::read(
+    Ok(CallPlan::for_read(
         if streams { method::kv::RANGE_STREAM } else { method::kv::RANGE },
         &request,
         show,
     ))
 }
 
-pub(super) fn request(invocation: &Invocation<'_>) -> Result<RangeRequest, Exit> {
+pub(super) fn build_request(invocation: &Invocation<'_>) -> Result<RangeRequest, Exit> {
     let flags = &invocation.flags;
     if invocation.args.is_empty() {
         return Err(Exit::bad_args(
@@ -55,12 +55,13 @@ pub(super) fn request(invocation: &Invocation<'_>) -> Result<RangeRequest, Exit>
         }
     };
     let (key, range_end) = range::key_and_end(invocation)?;
-    let (sort_order, sort_target) = sort(flags.text("order"), flags.text("sort-by"))?;
-    for what in ["Create", "Mod"] {
-        let name = |end: &str| format!("{end}-{}-rev", what.to_lowercase());
+    let (sort_order, sort_target) = parse_sort(flags.text("order"), flags.text("sort-by"))?;
+    for revision_kind in ["Create", "Mod"] {
+        let name = |end: &str| format!("{end}-{}-rev", revision_kind.to_lowercase());
         let [min, max] = ["min", "max"].map(|end| flags.int(&name(end)));
         if max > 0 && min > max {
-            let text = format!("getMin{what}Rev(={min}) > getMax{what}Rev(={max})");
+            let text =
+                format!("getMin{revision_kind}Rev(={min}) > getMax{revision_kind}Rev(={max})");
             return Err(Exit::bad_feature(text));
         }
     }
@@ -83,7 +84,7 @@ pub(super) fn request(invocation: &Invocation<'_>) -> Result<RangeRequest, Exit>
 }
 
 /// Order and target of the sort, in any case of letters.
-fn sort(order: &str, target: &str) -> Result<(SortOrder, SortTarget), Exit> {
+fn parse_sort(order: &str, target: &str) -> Result<(SortOrder, SortTarget), Exit> {
     let sort_order = match order.to_ascii_uppercase().as_str() {
         "" => SortOrder::None,
         "ASCEND" => SortOrder::Ascend,

@@ -13,25 +13,26 @@ use proto::mvccpb::event::EventType;
 use proto::{error, method};
 
 use crate::client::{
-    Client, ClientError, Config, Deadline, Login, MAX_SEND_BYTES, Retry, Syncer, WatchId, Watcher,
+    Client, ClientError, Config, Credentials, Deadline, MAX_SEND_BYTES, Retry, Syncer, WatchId,
+    Watcher,
 };
 use crate::exit::Exit;
 use crate::process::Invocation;
 use crate::task;
-use golang::strings::uncarry;
+use golang::strings::decode_lossless;
 
 /// The interval at which the number of copied keys is printed.
 const REPORT_INTERVAL_US: u64 = 30_000_000;
 
 pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
-    let to = invocation.only_arg("make-mirror takes one destination argument")?.to_string();
-    let config = destination(&invocation, to).await?;
+    let to = invocation.expect_one_arg("make-mirror takes one destination argument")?.to_string();
+    let config = destination_config(&invocation, to).await?;
     let to = Client::new(invocation.system, config).await?;
-    let (client, _) = invocation.client().await?;
+    let (client, _) = invocation.client_and_printer().await?;
     let mirror = Mirror::new(&invocation, to)?;
     let reporting = mirror.report_progress(&invocation);
     let copying = mirror.copy(&client, invocation.flags.int("rev"));
-    task::beside(&client.changes, Box::pin(reporting), Box::pin(copying))
+    task::with_background(&client.changes, Box::pin(reporting), Box::pin(copying))
         .await
         .map_err(Exit::error)?;
     // If the watch ends without an error, the real tool prints Go's nil error.
@@ -39,14 +40,14 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
 }
 
 /// The destination's client configuration, from the `--dest-` flags.
-async fn destination(invocation: &Invocation<'_>, endpoint: String) -> Result<Config, Exit> {
+async fn destination_config(invocation: &Invocation<'_>, endpoint: String) -> Result<Config, Exit> {
     let flags = &invocation.flags;
     Ok(Config {
         endpoints: vec![endpoint],
-        tls: invocation.tls("dest-")?,
+        tls: invocation.load_tls("dest-")?,
         dial_timeout_ns: flags.duration_ns("dial-timeout"),
         keep_alive: invocation.keep_alive(),
-        login: login(invocation).await?,
+        login: destination_credentials(invocation).await?,
         token: None,
         has_logger: false,
         max_send_bytes: MAX_SEND_BYTES,
@@ -54,37 +55,37 @@ async fn destination(invocation: &Invocation<'_>, endpoint: String) -> Result<Co
     })
 }
 
-async fn login(invocation: &Invocation<'_>) -> Result<Option<Login>, Exit> {
+async fn destination_credentials(invocation: &Invocation<'_>) -> Result<Option<Credentials>, Exit> {
     let (user, password) =
         (invocation.flags.text("dest-user"), invocation.flags.text("dest-password"));
     let (name, password) = match user.split_once(':') {
         _ if user.is_empty() => return Ok(None),
         _ if !password.is_empty() => (user, password.to_string()),
         Some((name, password)) => (name, password.to_string()),
-        None => (user, invocation.ask("Destination Password: ").await),
+        None => (user, invocation.prompt("Destination Password: ").await),
     };
     let given = !name.is_empty() && !password.is_empty();
-    Ok(given.then(|| Login { name: name.to_string(), password }))
+    Ok(given.then(|| Credentials { name: name.to_string(), password }))
 }
 
 /// The destination, key prefixes and progress of a mirror.
 struct Mirror<'a> {
-    to: Client<'a>,
+    destination: Client<'a>,
     prefix: Vec<u8>,
-    to_prefix: Vec<u8>,
+    destination_prefix: Vec<u8>,
     max_ops: usize,
     /// Keys and changes so far.
     copied: Cell<u64>,
 }
 
 impl<'a> Mirror<'a> {
-    fn new(invocation: &Invocation<'_>, to: Client<'a>) -> Result<Self, Exit> {
+    fn new(invocation: &Invocation<'_>, destination: Client<'a>) -> Result<Self, Exit> {
         let flags = &invocation.flags;
-        let prefix = uncarry(flags.text("prefix"));
-        let to_prefix = match (flags.text("dest-prefix"), flags.bool("no-dest-prefix")) {
+        let prefix = decode_lossless(flags.text("prefix"));
+        let destination_prefix = match (flags.text("dest-prefix"), flags.bool("no-dest-prefix")) {
             ("", false) => prefix.clone(),
             ("", true) => Vec::new(),
-            (to_prefix, false) => uncarry(to_prefix),
+            (destination_prefix, false) => decode_lossless(destination_prefix),
             _ => {
                 let both = "`--dest-prefix` and `--no-dest-prefix`";
                 let line = format!("{both} cannot be set at the same time, choose one");
@@ -93,13 +94,13 @@ impl<'a> Mirror<'a> {
         };
         // Releases without the flag get 0, which never splits a transaction.
         let max_ops = usize::try_from(flags.int("max-txn-ops")).unwrap_or(0);
-        Ok(Mirror { to, prefix, to_prefix, max_ops, copied: Cell::new(0) })
+        Ok(Mirror { destination, prefix, destination_prefix, max_ops, copied: Cell::new(0) })
     }
 
     async fn report_progress(&self, invocation: &Invocation<'_>) {
         loop {
             invocation.system.sleep_us(REPORT_INTERVAL_US).await;
-            invocation.stdout(format!("{}\n", self.copied.get()));
+            invocation.print(format!("{}\n", self.copied.get()));
         }
     }
 
@@ -108,22 +109,27 @@ impl<'a> Mirror<'a> {
         let revision = from_revision.saturating_sub(1).max(0);
         let mut syncer = Syncer::new(client, Bytes::from(self.prefix.clone()), revision).await?;
         while revision == 0
-            && let Some(page) = syncer.base().await?
+            && let Some(page) = syncer.next_base_page().await?
         {
             for kv in page.kvs {
-                let put = self.put(&kv.key, kv.value);
+                let put = self.put_request(&kv.key, kv.value);
                 let (method, retry) = (method::kv::PUT, Retry::Never);
-                let _: PutResponse = self.to.call(Deadline::NEVER, method, &put, retry).await?;
+                let _: PutResponse =
+                    self.destination.call(Deadline::NEVER, method, &put, retry).await?;
                 self.copied.set(self.copied.get() + 1);
             }
         }
         let watcher = Watcher::new(client, false);
-        let watch = watcher.watch(syncer.updates());
-        let following = self.follow(&watcher, watch);
-        task::beside(&client.changes, Box::pin(watcher.drive()), Box::pin(following)).await
+        let watch = watcher.watch(syncer.updates_request());
+        let following = self.mirror_updates(&watcher, watch);
+        task::with_background(&client.changes, Box::pin(watcher.drive()), Box::pin(following)).await
     }
 
-    async fn follow(&self, watcher: &Watcher<'_, '_>, watch: WatchId) -> Result<(), ClientError> {
+    async fn mirror_updates(
+        &self,
+        watcher: &Watcher<'_, '_>,
+        watch: WatchId,
+    ) -> Result<(), ClientError> {
         while let Some(watched) = watcher.next(watch).await {
             if watched.compact_revision != 0 {
                 return Err(ClientError::Status(error::compacted()));
@@ -137,7 +143,7 @@ impl<'a> Mirror<'a> {
                     self.commit(std::mem::take(&mut ops)).await?;
                 }
                 last_revision = revision;
-                ops.push(self.op(event));
+                ops.push(self.event_to_op(event));
                 self.copied.set(self.copied.get() + 1);
             }
             if !ops.is_empty() {
@@ -150,30 +156,30 @@ impl<'a> Mirror<'a> {
     async fn commit(&self, success: Vec<RequestOp>) -> Result<(), ClientError> {
         let txn = TxnRequest { success, ..TxnRequest::default() };
         let (method, retry) = (method::kv::TXN, Retry::Never);
-        let _: TxnResponse = self.to.call(Deadline::NEVER, method, &txn, retry).await?;
+        let _: TxnResponse = self.destination.call(Deadline::NEVER, method, &txn, retry).await?;
         Ok(())
     }
 
-    fn op(&self, event: Event) -> RequestOp {
+    fn event_to_op(&self, event: Event) -> RequestOp {
         let deleted = event.r#type() == EventType::Delete;
         let kv = event.kv.unwrap_or_default();
         let request = if deleted {
-            let key = self.key(&kv.key);
+            let key = self.destination_key(&kv.key);
             Request::RequestDeleteRange(DeleteRangeRequest { key, ..Default::default() })
         } else {
-            Request::RequestPut(self.put(&kv.key, kv.value))
+            Request::RequestPut(self.put_request(&kv.key, kv.value))
         };
         RequestOp { request: Some(request) }
     }
 
     /// Leases are not mirrored.
-    fn put(&self, key: &[u8], value: Bytes) -> PutRequest {
-        PutRequest { key: self.key(key), value, ..PutRequest::default() }
+    fn put_request(&self, key: &[u8], value: Bytes) -> PutRequest {
+        PutRequest { key: self.destination_key(key), value, ..PutRequest::default() }
     }
 
     /// The key's name at the destination. Every key starts with the requested prefix.
-    fn key(&self, key: &[u8]) -> Bytes {
+    fn destination_key(&self, key: &[u8]) -> Bytes {
         let rest = key.strip_prefix(&self.prefix[..]).unwrap_or(key);
-        Bytes::from([&self.to_prefix[..], rest].concat())
+        Bytes::from([&self.destination_prefix[..], rest].concat())
     }
 }

@@ -6,8 +6,8 @@ use proto::etcdserverpb::{
 };
 use proto::{Profile, method};
 
-use super::Run;
-use super::plan::{Answer, Plan};
+use super::CommandId;
+use super::plan::{CallPlan, CallReply};
 use crate::client::{Client, ClientError, Deadline, Retry};
 use crate::exit::Exit;
 use crate::printers::{Format, Reply};
@@ -16,8 +16,8 @@ use golang::number::parse_uint;
 use golang::quote::quote;
 use golang::url::check_urls;
 
-pub(super) fn list(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
-    let show = |answer: &mut Answer<'_, '_>| answer.show(&Reply::Members(&answer.read()?));
+pub(super) fn list(invocation: &Invocation<'_>) -> Result<CallPlan, Exit> {
+    let show = |answer: &mut CallReply<'_, '_>| answer.print(&Reply::Members(&answer.decode()?));
     let mut request = list_request(invocation.profile());
     match invocation.flags.text("consistency") {
         "" | "l" => {}
@@ -27,7 +27,7 @@ pub(super) fn list(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
             return Err(Exit::bad_feature(format!("unknown consistency flag {other}")));
         }
     }
-    Ok(Plan::read(method::cluster::MEMBER_LIST, &request, show))
+    Ok(CallPlan::for_read(method::cluster::MEMBER_LIST, &request, show))
 }
 
 /// From 3.5 on, the member list is linearizable.
@@ -35,7 +35,7 @@ fn list_request(profile: Profile) -> MemberListRequest {
     MemberListRequest { linearizable: profile > Profile::V3_4 }
 }
 
-pub(super) async fn members(
+pub(super) async fn fetch_members(
     client: &Client<'_>,
     deadline: Deadline,
     profile: Profile,
@@ -58,7 +58,7 @@ pub(super) async fn add(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     let urls = peer_urls(&invocation)?;
     let joined = urls.join(",");
     let deadline = invocation.deadline();
-    let (client, display) = invocation.client().await?;
+    let (client, display) = invocation.client_and_printer().await?;
     check_urls(&urls).map_err(Exit::error)?;
     let request =
         MemberAddRequest { peer_ur_ls: urls, is_learner: invocation.flags.bool("learner") };
@@ -74,7 +74,7 @@ pub(super) async fn add(mut invocation: Invocation<'_>) -> Result<(), Exit> {
         false => "added to",
     };
     let text = format!("Member {id:16x} {added} cluster {:16x}\n", header.cluster_id);
-    display.show(&invocation, &Reply::MemberAdded(&reply, &text))?;
+    display.print(&invocation, &Reply::MemberAdded(&reply, &text))?;
     if display.format != Format::Simple {
         return Ok(());
     }
@@ -85,7 +85,7 @@ pub(super) async fn add(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     }
     let [name, cluster, joined] =
         [name, cluster.join(","), joined].map(|text| quote(text.as_bytes()));
-    invocation.stdout(format!(
+    invocation.print(format!(
         "\nETCD_NAME={name}\nETCD_INITIAL_CLUSTER={cluster}\n\
          ETCD_INITIAL_ADVERTISE_PEER_URLS={joined}\nETCD_INITIAL_CLUSTER_STATE=\"existing\"\n"
     ));
@@ -100,32 +100,32 @@ fn peer_urls(invocation: &Invocation<'_>) -> Result<Vec<String>, Exit> {
 }
 
 /// Remove, update and promote: an id goes in, the member list comes back.
-pub(super) fn change(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
-    let id = invocation.only_arg("member ID is not provided")?;
+pub(super) fn plan_change(invocation: &Invocation<'_>) -> Result<CallPlan, Exit> {
+    let id = invocation.expect_one_arg("member ID is not provided")?;
     let id = parse_uint(id, 16)
         .map_err(|why| Exit::bad_args(format!("bad member ID arg ({why}), expecting ID in Hex")))?;
     let show = |done: &'static str| {
-        move |answer: &mut Answer<'_, '_>| {
-            let list: MemberListResponse = answer.read()?;
+        move |answer: &mut CallReply<'_, '_>| {
+            let list: MemberListResponse = answer.decode()?;
             let cluster_id = list.header.unwrap_or_default().cluster_id;
             let text = format!("Member {id:16x} {done} cluster {cluster_id:16x}\n");
-            answer.show(&Reply::Membership(&list, &text))
+            answer.print(&Reply::Membership(&list, &text))
         }
     };
     Ok(match invocation.run {
-        Run::MemberRemove => {
+        CommandId::MemberRemove => {
             let request = MemberRemoveRequest { id };
-            Plan::change(method::cluster::MEMBER_REMOVE, &request, show("removed from"))
+            CallPlan::for_write(method::cluster::MEMBER_REMOVE, &request, show("removed from"))
         }
-        Run::MemberUpdate => {
+        CommandId::MemberUpdate => {
             let peer_ur_ls = peer_urls(invocation)?;
             check_urls(&peer_ur_ls).map_err(Exit::error)?;
             let request = MemberUpdateRequest { id, peer_ur_ls };
-            Plan::change(method::cluster::MEMBER_UPDATE, &request, show("updated in"))
+            CallPlan::for_write(method::cluster::MEMBER_UPDATE, &request, show("updated in"))
         }
         _ => {
             let request = MemberPromoteRequest { id };
-            Plan::change(method::cluster::MEMBER_PROMOTE, &request, show("promoted in"))
+            CallPlan::for_write(method::cluster::MEMBER_PROMOTE, &request, show("promoted in"))
         }
     })
 }

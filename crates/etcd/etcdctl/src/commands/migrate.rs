@@ -5,13 +5,13 @@ use member::{Migrated, migrate};
 
 use crate::data_dir::{self, join, read_dir_files};
 use crate::exit::Exit;
-use crate::process::{Invocation, not_yet};
+use crate::process::{Invocation, report_unsupported};
 
 pub(super) async fn run(invocation: Invocation<'_>) -> Result<(), Exit> {
     if !invocation.flags.text("transformer").is_empty() {
-        return Err(Exit::silent(not_yet(invocation.system, "migrate --transformer")));
+        return Err(Exit::silent(report_unsupported(invocation.system, "migrate --transformer")));
     }
-    invocation.stdout("using default transformer\n");
+    invocation.print("using default transformer\n");
     let files = invocation.system.files();
     let dir = invocation.flags.text("data-dir");
     let mut found =
@@ -25,8 +25,8 @@ pub(super) async fn run(invocation: Invocation<'_>) -> Result<(), Exit> {
     let unix_ns = i64::try_from(wall_us.saturating_mul(1_000)).unwrap_or(i64::MAX);
     let no_ttl = invocation.flags.bool("no-ttl");
     let Migrated { told, .. } = migrate(&found, no_ttl, unix_ns).map_err(Exit::error)?;
-    told.iter().for_each(|line| invocation.stdout(format!("{line}\n")));
-    let path = data_dir::db(dir);
+    told.iter().for_each(|line| invocation.print(format!("{line}\n")));
+    let path = data_dir::db_path(dir);
     data_dir::lock(&invocation, &path, "").await;
     // Reread the database, which the lock's holder may have changed. Like the real tool, keep the
     // v2 tree that was read earlier.
@@ -36,9 +36,9 @@ pub(super) async fn run(invocation: Invocation<'_>) -> Result<(), Exit> {
     match migrate(&found, no_ttl, unix_ns).map_err(Exit::error)?.db {
         Some(db) => {
             files.write_file(&path, &db).map_err(Exit::error)?;
-            invocation.stdout("finished transforming keys\n");
+            invocation.print("finished transforming keys\n");
         }
-        None => invocation.stdout("no v2 keys to migrate\n"),
+        None => invocation.print("no v2 keys to migrate\n"),
     }
     Ok(())
 }

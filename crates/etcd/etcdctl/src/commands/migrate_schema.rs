@@ -7,18 +7,18 @@
 
 use member::Schema;
 
-use crate::data_dir::{self, console_line};
+use crate::data_dir::{self, log_console_line};
 use crate::exit::Exit;
 use crate::process::Invocation;
-use golang::json::string;
+use golang::json::encode_string;
 use golang::quote::quote;
 
 pub(super) async fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
     let target = invocation.flags.text("target-version");
-    let wanted = parse(target).map_err(Exit::bad_args)?;
+    let wanted = parse_minor_version(target).map_err(Exit::bad_args)?;
     let dir = invocation.flags.text("data-dir");
     let files = invocation.system.files();
-    let path = data_dir::db(dir);
+    let path = data_dir::db_path(dir);
     files.stat(&path).map_err(Exit::error)?;
     let db = match data_dir::lock_silently(invocation, &path).await {
         true => files.read_file(&path),
@@ -26,26 +26,26 @@ pub(super) async fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
     };
     let db = db.map_err(|why| {
         let text = "failed to open database";
-        let fields = [("path", string(&path)), ("error", string(&why))];
-        console_line(invocation, "panic", "backend/backend.go:188", text, &fields);
-        data_dir::panic(invocation, text)
+        let fields = [("path", encode_string(&path)), ("error", encode_string(&why))];
+        log_console_line(invocation, "panic", "backend/backend.go:188", text, &fields);
+        data_dir::simulate_panic(invocation, text)
     })?;
     files
         .list_dir(&data_dir::join(dir, "member/wal"))
         .map_err(|why| Exit::bad_args(format!("failed to get the latest snapshot: {why}")))?;
     let schema = Schema::read(&db.into()).map_err(Exit::error)?;
-    let say = |text: &str, name: &str, version: &str| {
+    let log_version = |text: &str, name: &str, version: &str| {
         let place = "schema/schema.go";
-        console_line(invocation, "info", place, text, &[(name, string(version))]);
+        log_console_line(invocation, "info", place, text, &[(name, encode_string(version))]);
     };
     match schema.version() {
         Some(minor) if minor == wanted => {
-            say("storage version up-to-date", "storage-version", target)
+            log_version("storage version up-to-date", "storage-version", target)
         }
         None if !invocation.flags.bool("force") => {
             let line = "failed to detect storage version. Please make sure you are using data dir from \
                         etcd v3.5 and older";
-            console_line(invocation, "error", "etcdutl/migrate_command.go", line, &[]);
+            log_console_line(invocation, "error", "etcdutl/migrate_command.go", line, &[]);
             let why = "cannot detect storage schema version: missing term information";
             return Err(Exit::error(why));
         }
@@ -53,14 +53,14 @@ pub(super) async fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
             files
                 .write_file(&path, &schema.at(wanted).map_err(Exit::error)?)
                 .map_err(Exit::error)?;
-            say("updated storage version", "new-storage-version", &format!("{target}.0"));
+            log_version("updated storage version", "new-storage-version", &format!("{target}.0"));
         }
     }
     Ok(())
 }
 
 /// The minor number of `3.5` or `3.6`.
-fn parse(text: &str) -> Result<u32, String> {
+fn parse_minor_version(text: &str) -> Result<u32, String> {
     let quoted = quote(text.as_bytes());
     let wrong = || format!("wrong target version format, expected \"X.Y\", got {quoted}");
     let (major, minor) = text.split_once('.').ok_or_else(wrong)?;

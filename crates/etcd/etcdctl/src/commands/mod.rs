@@ -35,16 +35,16 @@ pub(crate) mod watch_args;
 
 use crate::exit::Exit;
 use crate::process::Invocation;
-use plan::Plan;
+use plan::CallPlan;
 
 /// The action of a command in the tree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Run {
+pub(crate) enum CommandId {
     /// Holds subcommands; alone it prints its help.
     Group,
     Help,
     /// Exists in the real tool, not here.
-    NotYet,
+    Unsupported,
     AlarmDisarm,
     AlarmList,
     AuthDisable,
@@ -93,7 +93,7 @@ pub(crate) enum Run {
     RoleList,
     RoleRevoke,
     /// `etcdutl snapshot save`, which only points to etcdctl.
-    SaveElsewhere,
+    SnapshotSaveHint,
     SnapshotRestore,
     SnapshotSave,
     SnapshotStatus,
@@ -111,70 +111,72 @@ pub(crate) enum Run {
 
 pub(crate) async fn run(invocation: Invocation<'_>) -> Result<(), Exit> {
     match invocation.run {
-        Run::AlarmDisarm => alarm::disarm(invocation).await,
-        Run::AuthEnable => auth::enable(invocation).await,
-        Run::CheckDatascale => check::datascale(invocation).await,
-        Run::CheckPerf => check::perf(invocation).await,
-        Run::Backup => utl::backup(&invocation).await,
-        Run::Completion => completion::run(&invocation),
-        Run::Defrag => defrag::run(invocation).await,
-        Run::DefragFile => utl::defrag(&invocation).await,
-        Run::Elect => elect::run(invocation).await,
-        Run::EndpointHashKv => endpoint::hash_kv(invocation).await,
-        Run::EndpointHealth => endpoint::health(invocation).await,
-        Run::EndpointStatus => endpoint::status(invocation).await,
-        Run::LeaseKeepAlive => lease::keep_alive(invocation).await,
-        Run::Lock => lock::run(invocation).await,
-        Run::MakeMirror => make_mirror::run(invocation).await,
-        Run::MemberAdd => member::add(invocation).await,
-        Run::HashKvFile => hash_kv_file::run(&invocation).await,
-        Run::Migrate => migrate::run(invocation).await,
-        Run::MigrateSchema => migrate_schema::run(&invocation).await,
-        Run::MoveLeader => move_leader::run(invocation).await,
-        Run::SaveElsewhere => utl::save_elsewhere(&invocation),
-        Run::SnapshotRestore => restore::run(&invocation),
-        Run::SnapshotSave => snapshot::save(invocation).await,
-        Run::SnapshotStatus => snapshot::status(&invocation).await,
-        Run::Txn => txn::run(invocation).await,
-        Run::UserGet => user::get(invocation).await,
-        Run::Version => version::run(&invocation),
-        Run::Watch => watch::run(invocation).await,
+        CommandId::AlarmDisarm => alarm::disarm(invocation).await,
+        CommandId::AuthEnable => auth::enable(invocation).await,
+        CommandId::CheckDatascale => check::datascale(invocation).await,
+        CommandId::CheckPerf => check::perf(invocation).await,
+        CommandId::Backup => utl::backup(&invocation).await,
+        CommandId::Completion => completion::run(&invocation),
+        CommandId::Defrag => defrag::run(invocation).await,
+        CommandId::DefragFile => utl::defrag(&invocation).await,
+        CommandId::Elect => elect::run(invocation).await,
+        CommandId::EndpointHashKv => endpoint::hash_kv(invocation).await,
+        CommandId::EndpointHealth => endpoint::health(invocation).await,
+        CommandId::EndpointStatus => endpoint::status(invocation).await,
+        CommandId::LeaseKeepAlive => lease::keep_alive(invocation).await,
+        CommandId::Lock => lock::run(invocation).await,
+        CommandId::MakeMirror => make_mirror::run(invocation).await,
+        CommandId::MemberAdd => member::add(invocation).await,
+        CommandId::HashKvFile => hash_kv_file::run(&invocation).await,
+        CommandId::Migrate => migrate::run(invocation).await,
+        CommandId::MigrateSchema => migrate_schema::run(&invocation).await,
+        CommandId::MoveLeader => move_leader::run(invocation).await,
+        CommandId::SnapshotSaveHint => utl::print_save_hint(&invocation),
+        CommandId::SnapshotRestore => restore::run(&invocation),
+        CommandId::SnapshotSave => snapshot::save(invocation).await,
+        CommandId::SnapshotStatus => snapshot::status(&invocation).await,
+        CommandId::Txn => txn::run(invocation).await,
+        CommandId::UserGet => user::get(invocation).await,
+        CommandId::Version => version::run(&invocation),
+        CommandId::Watch => watch::run(invocation).await,
         _ => match plan(&invocation).await? {
-            Some(plan) => plan.carry_out(invocation).await,
+            Some(plan) => plan.execute(invocation).await,
             None => Ok(()),
         },
     }
 }
 
 /// The plan for a command that makes a single call.
-async fn plan(invocation: &Invocation<'_>) -> Result<Option<Plan>, Exit> {
+async fn plan(invocation: &Invocation<'_>) -> Result<Option<CallPlan>, Exit> {
     let plan = match invocation.run {
-        Run::AlarmList => alarm::list(invocation),
-        Run::AuthDisable => auth::disable(invocation),
-        Run::AuthStatus => auth::status(invocation),
-        Run::Compaction => compaction::plan(invocation),
-        Run::Del => del::plan(invocation).await,
-        Run::DowngradeCancel | Run::DowngradeEnable | Run::DowngradeValidate => {
+        CommandId::AlarmList => alarm::list(invocation),
+        CommandId::AuthDisable => auth::disable(invocation),
+        CommandId::AuthStatus => auth::status(invocation),
+        CommandId::Compaction => compaction::plan(invocation),
+        CommandId::Del => del::plan(invocation).await,
+        CommandId::DowngradeCancel | CommandId::DowngradeEnable | CommandId::DowngradeValidate => {
             downgrade::plan(invocation)
         }
-        Run::Get => get::plan(invocation),
-        Run::LeaseGrant => lease::grant(invocation),
-        Run::LeaseList => Ok(lease::list()),
-        Run::LeaseRevoke => lease::revoke(invocation),
-        Run::LeaseTimeToLive => lease::time_to_live(invocation),
-        Run::MemberList => member::list(invocation),
-        Run::MemberPromote | Run::MemberRemove | Run::MemberUpdate => member::change(invocation),
-        Run::Put => put::plan(invocation).await,
-        Run::RoleAdd | Run::RoleDelete => role::add_or_delete(invocation),
-        Run::RoleGet => role::get(invocation),
-        Run::RoleGrant => role::grant(invocation),
-        Run::RoleList => role::list(invocation),
-        Run::RoleRevoke => role::revoke(invocation),
-        Run::UserAdd => user::add(invocation).await,
-        Run::UserDelete => user::delete(invocation),
-        Run::UserGrant | Run::UserRevoke => user::grant_or_revoke(invocation),
-        Run::UserList => user::list(invocation),
-        Run::UserPassword => user::password(invocation).await,
+        CommandId::Get => get::plan(invocation),
+        CommandId::LeaseGrant => lease::grant(invocation),
+        CommandId::LeaseList => Ok(lease::list()),
+        CommandId::LeaseRevoke => lease::revoke(invocation),
+        CommandId::LeaseTimeToLive => lease::time_to_live(invocation),
+        CommandId::MemberList => member::list(invocation),
+        CommandId::MemberPromote | CommandId::MemberRemove | CommandId::MemberUpdate => {
+            member::plan_change(invocation)
+        }
+        CommandId::Put => put::plan(invocation).await,
+        CommandId::RoleAdd | CommandId::RoleDelete => role::add_or_delete(invocation),
+        CommandId::RoleGet => role::get(invocation),
+        CommandId::RoleGrant => role::grant(invocation),
+        CommandId::RoleList => role::list(invocation),
+        CommandId::RoleRevoke => role::revoke(invocation),
+        CommandId::UserAdd => user::add(invocation).await,
+        CommandId::UserDelete => user::delete(invocation),
+        CommandId::UserGrant | CommandId::UserRevoke => user::grant_or_revoke(invocation),
+        CommandId::UserList => user::list(invocation),
+        CommandId::UserPassword => user::change_password(invocation).await,
         // The process answers these before it reads arguments, or they have been dealt with.
         _ => return Ok(None),
     };
@@ -183,14 +185,14 @@ async fn plan(invocation: &Invocation<'_>) -> Result<Option<Plan>, Exit> {
 
 impl Invocation<'_> {
     /// The only argument; none or more are a usage error.
-    fn only_arg(&self, usage: &str) -> Result<&str, Exit> {
+    fn expect_one_arg(&self, usage: &str) -> Result<&str, Exit> {
         match &self.args[..] {
             [only] => Ok(only),
             _ => Err(Exit::bad_args(usage)),
         }
     }
 
-    fn no_args(&self, usage: &str) -> Result<(), Exit> {
+    fn expect_no_args(&self, usage: &str) -> Result<(), Exit> {
         if self.args.is_empty() { Ok(()) } else { Err(Exit::bad_args(usage)) }
     }
 }

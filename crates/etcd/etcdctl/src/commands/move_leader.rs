@@ -5,20 +5,20 @@ use proto::method;
 
 use crate::client::{Client, Config, Retry};
 use crate::exit::Exit;
-use crate::printers::{Done, Reply};
+use crate::printers::{HeaderReply, Reply};
 use crate::process::Invocation;
 use golang::number::parse_uint;
 
 pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
-    let target = invocation.only_arg("move-leader command needs 1 argument")?;
+    let target = invocation.expect_one_arg("move-leader command needs 1 argument")?;
     let target_id = parse_uint(target, 16).map_err(Exit::bad_args)?;
-    let (config, display) = invocation.config_and_display().await?;
+    let (config, display) = invocation.config_and_printer().await?;
     // The real tool first connects to all endpoints, which can fail.
     Client::new(invocation.system, config.clone()).await?;
     let deadline = invocation.deadline();
     for endpoint in &config.endpoints {
-        let alone = Config { endpoints: vec![endpoint.clone()], ..config.clone() };
-        let client = Client::new(invocation.system, alone).await?;
+        let endpoint_config = Config { endpoints: vec![endpoint.clone()], ..config.clone() };
+        let client = Client::new(invocation.system, endpoint_config).await?;
         let status = client.status(deadline, endpoint).await.map_err(Exit::error)?;
         if status.leader != status.header.unwrap_or_default().member_id {
             continue;
@@ -30,8 +30,13 @@ pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
             .await
             .map_err(Exit::error)?;
         let text = format!("Leadership transferred from {leader:x} to {target_id:x}\n");
-        let done = Done { header: reply.header, text, fields: false, message: true };
-        return display.show(&invocation, &Reply::Done(&done));
+        let done = HeaderReply {
+            header: reply.header,
+            text,
+            supports_fields: false,
+            supports_protobuf: true,
+        };
+        return display.print(&invocation, &Reply::HeaderOnly(&done));
     }
     let endpoints = config.endpoints.join(" ");
     Err(Exit::bad_args(format!("no leader endpoint given at [{endpoints}]")))

@@ -4,21 +4,21 @@ use bytes::Bytes;
 use proto::etcdserverpb::PutRequest;
 use proto::method;
 
-use super::plan::{Answer, Plan};
+use super::plan::{CallPlan, CallReply};
 use crate::exit::Exit;
 use crate::printers::Reply;
 use crate::process::Invocation;
 use golang::number::parse_int;
-use golang::strings::uncarry;
+use golang::strings::decode_lossless;
 
-pub(super) async fn plan(invocation: &Invocation<'_>) -> Result<Plan, Exit> {
-    let request = request(invocation, true).await?;
-    let show = |answer: &mut Answer<'_, '_>| answer.show(&Reply::Put(&answer.read()?));
-    Ok(Plan::change(method::kv::PUT, &request, show))
+pub(super) async fn plan(invocation: &Invocation<'_>) -> Result<CallPlan, Exit> {
+    let request = build_request(invocation, true).await?;
+    let show = |answer: &mut CallReply<'_, '_>| answer.print(&Reply::Put(&answer.decode()?));
+    Ok(CallPlan::for_write(method::kv::PUT, &request, show))
 }
 
 /// `from_stdin` is whether a value that is not given is read.
-pub(super) async fn request(
+pub(super) async fn build_request(
     invocation: &Invocation<'_>,
     from_stdin: bool,
 ) -> Result<PutRequest, Exit> {
@@ -32,11 +32,11 @@ pub(super) async fn request(
             let line = "put command needs only 1 argument when 'ignore-value' is set";
             return Err(Exit::bad_args(line));
         }
-        Some(value) => Bytes::from(uncarry(value)),
+        Some(value) => Bytes::from(decode_lossless(value)),
         None if ignore_value => Bytes::new(),
         None if !from_stdin => return Err(usage()),
         None => {
-            let input = invocation.system.stdin().await;
+            let input = invocation.system.read_stdin().await;
             if input.is_empty() {
                 return Err(usage());
             }
@@ -46,7 +46,7 @@ pub(super) async fn request(
     let lease = parse_int(flags.text("lease"), 16)
         .map_err(|why| Exit::bad_args(format!("bad lease ID ({why}), expecting ID in Hex")))?;
     Ok(PutRequest {
-        key: Bytes::from(uncarry(key)),
+        key: Bytes::from(decode_lossless(key)),
         value,
         lease,
         prev_kv: flags.bool("prev-kv"),

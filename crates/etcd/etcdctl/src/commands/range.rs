@@ -6,7 +6,7 @@ use bytes::Bytes;
 use crate::client::{ZERO, with_prefix};
 use crate::exit::Exit;
 use crate::process::Invocation;
-use golang::strings::uncarry;
+use golang::strings::decode_lossless;
 
 /// `--prefix` excludes `--from-key`.
 pub(super) fn check_flags(invocation: &Invocation<'_>) -> Result<(), Exit> {
@@ -22,14 +22,14 @@ pub(super) fn check_flags(invocation: &Invocation<'_>) -> Result<(), Exit> {
 pub(super) fn key_and_end(invocation: &Invocation<'_>) -> Result<(Bytes, Bytes), Exit> {
     let (args, flags) = (&invocation.args, &invocation.flags);
     let (prefix, from_key) = (flags.bool("prefix"), flags.bool("from-key"));
-    let key = Bytes::from(uncarry(&args[0]));
+    let key = Bytes::from(decode_lossless(&args[0]));
     if let Some(end) = args.get(1) {
         if prefix || from_key {
             return Err(Exit::bad_args(
                 "too many arguments, only accept one argument when `--prefix` or `--from-key` is set",
             ));
         }
-        return Ok((key, Bytes::from(uncarry(end))));
+        return Ok((key, Bytes::from(decode_lossless(end))));
     }
     Ok(match (prefix, from_key) {
         (true, _) => with_prefix(key),

@@ -1,49 +1,49 @@
 //! `etcdctl snapshot restore`: flags and file handling. Crate `member` builds the files' contents.
 
 use bytes::Bytes;
-use member::{PeerConfig, Restore, Restored, restore, saved_db, without_sum};
+use member::{PeerConfig, Restore, Restored, restore, snapshot_db, without_checksum};
 use proto::Profile;
 
 use super::defrag;
-use super::snapshot::{deprecated, of_release};
+use super::snapshot::{line_for_release, warn_deprecated};
 use crate::data_dir;
 use crate::exit::Exit;
 use crate::files::{FileKind, Files};
 use crate::process::Invocation;
-use golang::json::string;
-use golang::time::seconds;
+use golang::json::encode_string;
+use golang::time::format_seconds;
 use golang::url::check_urls;
-use golang::zap::{Fields, console_line, json_line};
+use golang::zap::{Fields, format_console_line, format_json_line};
 
 pub(super) fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
-    deprecated(invocation, "restore");
-    let path = invocation.only_arg("snapshot restore requires exactly one argument")?;
+    warn_deprecated(invocation, "restore");
+    let path = invocation.expect_one_arg("snapshot restore requires exactly one argument")?;
     if (invocation.flags.uint("bump-revision") > 0) != invocation.flags.bool("mark-compacted") {
         return Err(Exit::bad_args("--mark-compacted required if --revision-bump > 0"));
     }
     let (places, flags) = prepare(invocation).map_err(Exit::error)?;
-    log_line(invocation, Line::Restoring, path, &places);
-    let db = copy(invocation, path, &places).map_err(Exit::error)?;
+    log_phase(invocation, RestorePhase::Restoring, path, &places);
+    let db = copy_snapshot(invocation, path, &places).map_err(Exit::error)?;
     if let Err(why) = bolt::Db::open(db.clone()) {
-        let copy = data_dir::db(&places.data_dir);
-        return Err(defrag::cannot_open(invocation, &copy, &why.to_string()));
+        let copy = data_dir::db_path(&places.data_dir);
+        return Err(defrag::open_error(invocation, &copy, &why.to_string()));
     }
     let restored = restore(&db, &flags).map_err(Exit::error)?;
-    log_bump(invocation, &restored);
+    log_revision_bump(invocation, &restored);
     places.write(invocation.system.files(), &restored).map_err(Exit::error)?;
     log_members(invocation, &restored);
-    log_line(invocation, Line::Restored, path, &places);
+    log_phase(invocation, RestorePhase::Restored, path, &places);
     Ok(())
 }
 
 /// The target directories.
-struct Places {
+struct TargetDirs {
     data_dir: String,
     wal_dir: String,
 }
 
 /// Validates the flags and target directories before anything is written.
-fn prepare(invocation: &Invocation<'_>) -> Result<(Places, Restore), String> {
+fn prepare(invocation: &Invocation<'_>) -> Result<(TargetDirs, Restore), String> {
     let flags = read_flags(invocation)?;
     flags.verify()?;
     let text = |name: &str| invocation.flags.text(name).to_string();
@@ -51,14 +51,18 @@ fn prepare(invocation: &Invocation<'_>) -> Result<(Places, Restore), String> {
     let data_dir = data_dir.unwrap_or_else(|| format!("{}.etcd", flags.name));
     let own_wal = format!("{data_dir}/member/wal");
     let wal_dir = Some(text("wal-dir")).filter(|dir| !dir.is_empty()).unwrap_or(own_wal);
-    let places = Places { data_dir, wal_dir };
-    places.are_free(invocation.system.files(), invocation.profile())?;
+    let places = TargetDirs { data_dir, wal_dir };
+    places.check_unused(invocation.system.files(), invocation.profile())?;
     Ok((places, flags))
 }
 
 /// Copies the snapshot into the data directory and returns its database. The copy remains even if
 /// it is invalid, so a retry needs another directory.
-fn copy(invocation: &Invocation<'_>, path: &str, places: &Places) -> Result<Bytes, String> {
+fn copy_snapshot(
+    invocation: &Invocation<'_>,
+    path: &str,
+    places: &TargetDirs,
+) -> Result<Bytes, String> {
     let files = invocation.system.files();
     let file = files.read_file(path)?;
     if file.len() < 32 {
@@ -67,8 +71,8 @@ fn copy(invocation: &Invocation<'_>, path: &str, places: &Places) -> Result<Byte
     }
     let file = file.into();
     files.make_dirs(&format!("{}/member/snap", places.data_dir))?;
-    data_dir::write(files, &data_dir::db(&places.data_dir), &without_sum(&file))?;
-    saved_db(&file, invocation.flags.bool("skip-hash-check"))
+    data_dir::write(files, &data_dir::db_path(&places.data_dir), &without_checksum(&file))?;
+    snapshot_db(&file, invocation.flags.bool("skip-hash-check"))
 }
 
 fn read_flags(invocation: &Invocation<'_>) -> Result<Restore, String> {
@@ -98,9 +102,9 @@ fn read_flags(invocation: &Invocation<'_>) -> Result<Restore, String> {
     })
 }
 
-impl Places {
+impl TargetDirs {
     /// The directories must not exist. From 3.5 on, an empty data directory is accepted.
-    fn are_free(&self, files: &dyn Files, profile: Profile) -> Result<(), String> {
+    fn check_unused(&self, files: &dyn Files, profile: Profile) -> Result<(), String> {
         let dir = &self.data_dir;
         match files.stat(dir) {
             Err(_) => {}
@@ -133,33 +137,34 @@ impl Places {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Line {
+enum RestorePhase {
     Restoring,
     Restored,
 }
 
 /// The library's lines: zap's JSON in 3.4, its console form from 3.5 on.
-fn log_line(invocation: &Invocation<'_>, line: Line, path: &str, places: &Places) {
+fn log_phase(invocation: &Invocation<'_>, line: RestorePhase, path: &str, places: &TargetDirs) {
     let (lines, message) = match line {
-        Line::Restoring => ([296, 251, 305, 306], "restoring snapshot"),
-        Line::Restored => ([309, 272, 333, 334], "restored snapshot"),
+        RestorePhase::Restoring => ([296, 251, 305, 306], "restoring snapshot"),
+        RestorePhase::Restored => ([309, 272, 333, 334], "restored snapshot"),
     };
     let snap_dir = format!("{}/member/snap", places.data_dir);
     let map_bytes = invocation.flags.uint("initial-memory-map-size").to_string();
     let mut fields = vec![
-        ("path", string(path)),
-        ("wal-dir", string(&places.wal_dir)),
-        ("data-dir", string(&places.data_dir)),
-        ("snap-dir", string(&snap_dir)),
+        ("path", encode_string(path)),
+        ("wal-dir", encode_string(&places.wal_dir)),
+        ("data-dir", encode_string(&places.data_dir)),
+        ("snap-dir", encode_string(&snap_dir)),
     ];
     if invocation.profile() >= Profile::V3_6 {
         fields.push(("initial-memory-map-size", map_bytes));
     }
-    let place = format!("snapshot/v3_snapshot.go:{}", of_release(invocation.profile(), lines));
+    let place =
+        format!("snapshot/v3_snapshot.go:{}", line_for_release(invocation.profile(), lines));
     log(invocation, &place, message, &fields);
 }
 
-fn log_bump(invocation: &Invocation<'_>, restored: &Restored) {
+fn log_revision_bump(invocation: &Invocation<'_>, restored: &Restored) {
     let Some((latest, bumped)) = restored.bumped else { return };
     let place = "snapshot/v3_snapshot.go";
     let amounts = [
@@ -183,23 +188,23 @@ fn log_members(invocation: &Invocation<'_>, restored: &Restored) {
         log(invocation, place, message, &[]);
     }
     for (id, urls) in &restored.members {
-        let urls: Vec<String> = urls.iter().map(|url| string(url)).collect();
+        let urls: Vec<String> = urls.iter().map(|url| encode_string(url)).collect();
         let fields = [
-            ("cluster-id", string(&format!("{:x}", restored.cluster_id))),
-            ("local-member-id", string("0")),
-            ("added-peer-id", string(&format!("{id:x}"))),
+            ("cluster-id", encode_string(&format!("{:x}", restored.cluster_id))),
+            ("local-member-id", encode_string("0")),
+            ("added-peer-id", encode_string(&format!("{id:x}"))),
             ("added-peer-peer-urls", format!("[{}]", urls.join(","))),
         ];
-        let line = of_release(invocation.profile(), [392, 421, 424, 408]);
+        let line = line_for_release(invocation.profile(), [392, 421, 424, 408]);
         log(invocation, &format!("membership/cluster.go:{line}"), "added member", &fields);
     }
 }
 
 fn log(invocation: &Invocation<'_>, place: &str, message: &str, fields: Fields<'_>) {
     let wall_us = invocation.system.wall_us();
-    invocation.stderr(if invocation.profile() <= Profile::V3_4 {
-        json_line("info", &seconds(wall_us), "", place, message, fields)
+    invocation.print_stderr(if invocation.profile() <= Profile::V3_4 {
+        format_json_line("info", &format_seconds(wall_us), "", place, message, fields)
     } else {
-        console_line(wall_us, "info", place, message, fields)
+        format_console_line(wall_us, "info", place, message, fields)
     });
 }

@@ -7,59 +7,59 @@ use proto::etcdserverpb::{Compare, RequestOp, TxnRequest, TxnResponse};
 use proto::{Profile, method};
 
 use super::watch::next_line;
-use super::{Run, del, get, line, put};
+use super::{CommandId, del, get, line, put};
 use crate::client::{Deadline, Retry};
 use crate::command_tree;
-use crate::data_dir::panic;
+use crate::data_dir::simulate_panic;
 use crate::exit::Exit;
 use crate::help;
 use crate::printers::Reply;
 use crate::process::{Invocation, flags_with_help};
-use crate::tree::OPERATIONS;
+use crate::tree::TXN_OPERATIONS;
 use golang::number::parse_int;
 use golang::quote::quote;
 
 pub(super) async fn run(mut invocation: Invocation<'_>) -> Result<(), Exit> {
-    invocation.no_args("txn command does not accept argument")?;
-    let (client, display) = invocation.client().await?;
+    invocation.expect_no_args("txn command does not accept argument")?;
+    let (client, display) = invocation.client_and_printer().await?;
     let mut request = TxnRequest::default();
     prompt(&invocation, "compares:");
-    while let Some(line) = filled_line(&invocation).await? {
-        request.compare.push(compare(&invocation, &line)?);
+    while let Some(line) = read_section_line(&invocation).await? {
+        request.compare.push(parse_compare(&invocation, &line)?);
     }
     prompt(&invocation, "success requests (get, put, del):");
-    while let Some(line) = filled_line(&invocation).await? {
-        request.success.push(operation(&invocation, &line).await?);
+    while let Some(line) = read_section_line(&invocation).await? {
+        request.success.push(parse_operation(&invocation, &line).await?);
     }
     prompt(&invocation, "failure requests (get, put, del):");
-    while let Some(line) = filled_line(&invocation).await? {
-        request.failure.push(operation(&invocation, &line).await?);
+    while let Some(line) = read_section_line(&invocation).await? {
+        request.failure.push(parse_operation(&invocation, &line).await?);
     }
     let reply: TxnResponse = client
         .call(Deadline::NEVER, method::kv::TXN, &request, Retry::Never)
         .await
         .map_err(Exit::error)?;
-    display.show(&invocation, &Reply::Txn(&reply))
+    display.print(&invocation, &Reply::Txn(&reply))
 }
 
 fn prompt(invocation: &Invocation<'_>, text: &str) {
     if invocation.flags.bool("interactive") {
-        invocation.stdout(format!("{text}\n"));
+        invocation.print(format!("{text}\n"));
     }
 }
 
 /// The next line without blanks around it; `None` for an empty one, which ends a section.
-async fn filled_line(invocation: &Invocation<'_>) -> Result<Option<String>, Exit> {
+async fn read_section_line(invocation: &Invocation<'_>) -> Result<Option<String>, Exit> {
     let line = next_line(invocation).await.ok_or_else(|| Exit::bad_input("EOF"))?;
     let line = line.trim();
     Ok((!line.is_empty()).then(|| line.to_string()))
 }
 
 /// `TARGET("key") OPERATOR "value"`.
-fn compare(invocation: &Invocation<'_>, line: &str) -> Result<Compare, Exit> {
+fn parse_compare(invocation: &Invocation<'_>, line: &str) -> Result<Compare, Exit> {
     let malformed = |more: String| Exit::bad_input(format!("malformed comparison: {line}{more}"));
     let (target, rest) = line.split_once('(').ok_or_else(|| malformed(String::new()))?;
-    let line::Scanned { key, operator, value, count } = line::scan_compare(rest);
+    let line::CompareFields { key, operator, value, count } = line::scan_compare(rest);
     if count < 3 {
         let (key, value) = (quote(&key), quote(&value));
         return Err(malformed(format!("; got {target}({key}) {operator} {value}")));
@@ -87,10 +87,10 @@ fn compare(invocation: &Invocation<'_>, line: &str) -> Result<Compare, Exit> {
         "!=" => CompareResult::NotEqual,
         ">" => CompareResult::Greater,
         "<" => CompareResult::Less,
-        _ => return Err(panic(invocation, "Unknown result op")),
+        _ => return Err(simulate_panic(invocation, "Unknown result op")),
     };
     // The real tool passes the lease as a string, and clientv3 panics.
-    let Some(union) = union else { return Err(panic(invocation, "bad value")) };
+    let Some(union) = union else { return Err(simulate_panic(invocation, "bad value")) };
     Ok(Compare {
         result: result.into(),
         target: target.into(),
@@ -101,29 +101,30 @@ fn compare(invocation: &Invocation<'_>, line: &str) -> Result<Compare, Exit> {
 }
 
 /// A line such as `put key value`, with the flags of that command.
-async fn operation(invocation: &Invocation<'_>, line: &str) -> Result<RequestOp, Exit> {
-    let words = line::read(invocation, line)?;
+async fn parse_operation(invocation: &Invocation<'_>, line: &str) -> Result<RequestOp, Exit> {
+    let words = line::argify(invocation, line)?;
     if words.len() < 2 {
         return Err(Exit::bad_input(format!("invalid txn compare request: {line}")));
     }
     let invalid = || Exit::bad_input(format!("invalid txn request: {line}"));
     let profile = invocation.profile();
-    let (path, words) = command_tree::find(&OPERATIONS, profile, &words).map_err(|_| invalid())?;
+    let (path, words) =
+        command_tree::find_command(&TXN_OPERATIONS, profile, &words).map_err(|_| invalid())?;
     let mut flags = flags_with_help(&path, profile);
     let parsed = flags.parse(&words);
     let Some(args) = parsed.ok().filter(|_| !flags.bool("help")) else {
-        invocation.stderr(help::usage(&path, &flags, profile) + "\n");
+        invocation.print_stderr(help::format_usage(&path, &flags, profile) + "\n");
         return Err(invalid());
     };
-    let run = command_tree::leaf(&path).run;
+    let run = command_tree::leaf_command(&path).run;
     let inner =
         Invocation { system: invocation.system, run, flags, args, words, tool: invocation.tool };
     let request = match run {
-        Run::Get => Request::RequestRange(get::request(&inner)?),
-        Run::Put => Request::RequestPut(put::request(&inner, false).await?),
-        Run::Del => {
-            let request = del::request(&inner)?;
-            del::warn(&inner).await;
+        CommandId::Get => Request::RequestRange(get::build_request(&inner)?),
+        CommandId::Put => Request::RequestPut(put::build_request(&inner, false).await?),
+        CommandId::Del => {
+            let request = del::build_request(&inner)?;
+            del::warn_range_delete(&inner).await;
             Request::RequestDeleteRange(request)
         }
         _ => return Err(invalid()),

@@ -3,7 +3,7 @@
 use super::defrag;
 use crate::exit::Exit;
 use crate::process::Invocation;
-use crate::v2::backup::{BackupDirs, copy};
+use crate::v2::backup::{BackupDirs, create_backup};
 
 pub(super) async fn backup(invocation: &Invocation<'_>) -> Result<(), Exit> {
     let flags = &invocation.flags;
@@ -13,16 +13,17 @@ pub(super) async fn backup(invocation: &Invocation<'_>) -> Result<(), Exit> {
         backup_dir: flags.text("backup-dir"),
         backup_wal_dir: flags.text("backup-wal-dir"),
     };
-    let copied = copy(invocation.system, &folders, flags.bool("with-v3")).await;
+    let copied = create_backup(invocation.system, &folders, flags.bool("with-v3")).await;
     copied.map_err(|()| Exit::silent(1))
 }
 
 pub(super) async fn defrag(invocation: &Invocation<'_>) -> Result<(), Exit> {
-    defrag::offline(invocation, invocation.flags.text("data-dir")).await
+    defrag::defrag_offline(invocation, invocation.flags.text("data-dir")).await
 }
 
-pub(super) fn save_elsewhere(invocation: &Invocation<'_>) -> Result<(), Exit> {
+pub(super) fn print_save_hint(invocation: &Invocation<'_>) -> Result<(), Exit> {
     let deprecated = "Command \"save\" is deprecated";
-    invocation.stderr(format!("{deprecated}, Use `etcdctl snapshot save` to download snapshot\n"));
+    invocation
+        .print_stderr(format!("{deprecated}, Use `etcdctl snapshot save` to download snapshot\n"));
     Err(Exit::bad_args("In order to download snapshot use: `etcdctl snapshot save ...`"))
 }

@@ -6,6 +6,6 @@ use crate::process::Invocation;
 pub(super) fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
     let (version, api) = (invocation.system.release(), invocation.profile().minor_version());
     let tool = invocation.tool;
-    invocation.stdout(format!("{tool} version: {version}\nAPI version: {api}\n"));
+    invocation.print(format!("{tool} version: {version}\nAPI version: {api}\n"));
     Ok(())
 }

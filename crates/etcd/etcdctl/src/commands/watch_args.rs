@@ -12,7 +12,7 @@ const NO_COMMAND: &str = "bad number of arguments (found separator --, but no co
 
 /// The parsed arguments of a watch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Wanted {
+pub struct WatchArgs {
     /// The key and range end. Further words are ignored.
     pub keys: Vec<String>,
     /// The command for each event.
@@ -31,7 +31,7 @@ pub struct Options {
 }
 
 impl Options {
-    pub(super) fn of(flags: &FlagSet) -> Self {
+    pub(super) fn from_flags(flags: &FlagSet) -> Self {
         Options {
             prefix: flags.bool("prefix"),
             revision: flags.int("rev"),
@@ -43,12 +43,12 @@ impl Options {
 
 /// The words of the command line: `words` as they came, `args` without flags and the separator.
 /// `env` holds the key and the end of the environment. The error is the tool's text.
-pub fn from_command_line(
+pub fn parse_command_line(
     words: &[String],
     args: &[String],
     env: &[String],
-) -> Result<Wanted, String> {
-    let (_, command) = split(words)?;
+) -> Result<WatchArgs, String> {
+    let (_, command) = split_at_dashes(words)?;
     if command.is_none() && words.is_empty() && env.is_empty() {
         return Err(BAD_NUMBER.into());
     }
@@ -57,20 +57,20 @@ pub fn from_command_line(
     if !keys.is_empty() && !env.is_empty() {
         return Err(BOTH_KEYS.into());
     }
-    Ok(wanted(env, keys, command))
+    Ok(build_args(env, keys, command))
 }
 
 /// Parses a line of `watch -i`, including its flags. The error is the tool's message.
-pub fn from_line(
+pub fn parse_interactive_line(
     line: &[String],
     env: &[String],
     profile: Profile,
-) -> Result<(Wanted, Options), String> {
+) -> Result<(WatchArgs, Options), String> {
     let [first, words @ ..] = line else { return Err(BAD_NUMBER.into()) };
     if first != "watch" {
         return Err("args[0] must be 'watch' for interactive calls".into());
     }
-    let (words, command) = split(words)?;
+    let (words, command) = split_at_dashes(words)?;
     let mut flags = FlagSet::default();
     flags.add(WATCH, false, profile);
     let keys = flags.parse(words)?;
@@ -80,11 +80,11 @@ pub fn from_line(
     if command.is_none() && !keys.is_empty() && !env.is_empty() {
         return Err(BOTH_KEYS.into());
     }
-    Ok((wanted(env, &keys, command), Options::of(&flags)))
+    Ok((build_args(env, &keys, command), Options::from_flags(&flags)))
 }
 
 /// Splits the words at `--`.
-fn split(words: &[String]) -> Result<(&[String], Option<&[String]>), String> {
+fn split_at_dashes(words: &[String]) -> Result<(&[String], Option<&[String]>), String> {
     let Some(at) = words.iter().position(|word| word == "--") else { return Ok((words, None)) };
     match &words[at + 1..] {
         [] => Err(NO_COMMAND.into()),
@@ -92,6 +92,6 @@ fn split(words: &[String]) -> Result<(&[String], Option<&[String]>), String> {
     }
 }
 
-fn wanted(env: &[String], keys: &[String], command: Option<&[String]>) -> Wanted {
-    Wanted { keys: [env, keys].concat(), command: command.map(<[String]>::to_vec) }
+fn build_args(env: &[String], keys: &[String], command: Option<&[String]>) -> WatchArgs {
+    WatchArgs { keys: [env, keys].concat(), command: command.map(<[String]>::to_vec) }
 }

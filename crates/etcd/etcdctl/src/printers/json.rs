@@ -10,57 +10,58 @@ use proto::etcdserverpb::{
 };
 use proto::mvccpb::{Event, KeyValue};
 
-use super::{Display, Health, Reply};
-use golang::json::{Object, array, string};
+use super::{Health, Printer, Reply};
+use golang::json::{Object, encode_array, encode_string};
 
-pub(super) fn print(display: &Display, reply: &Reply<'_>) -> String {
-    object(display, reply) + "\n"
+pub(super) fn print(display: &Printer, reply: &Reply<'_>) -> String {
+    format_reply(display, reply) + "\n"
 }
 
-fn object(display: &Display, reply: &Reply<'_>) -> String {
+fn format_reply(display: &Printer, reply: &Reply<'_>) -> String {
     match reply {
-        Reply::Get(get) => with_header(get.header)
-            .array_or_none("kvs", get.kvs.iter().map(pair).collect())
-            .bool_or_none("more", get.more)
-            .number_or_none("count", get.count)
-            .end(),
-        Reply::Put(put) => {
-            with_header(put.header).raw_or_none("prev_kv", put.prev_kv.as_ref().map(pair)).end()
-        }
-        Reply::Del(del) => with_header(del.header)
-            .number_or_none("deleted", del.deleted)
-            .array_or_none("prev_kvs", del.prev_kvs.iter().map(pair).collect())
-            .end(),
-        Reply::Txn(txn) => with_header(txn.header)
-            .bool_or_none("succeeded", txn.succeeded)
-            .array_or_none("responses", inner(display, txn))
-            .end(),
+        Reply::Get(get) => object_with_header(get.header)
+            .array_omit_empty("kvs", get.kvs.iter().map(format_key_value).collect())
+            .bool_omit_empty("more", get.more)
+            .number_omit_empty("count", get.count)
+            .finish(),
+        Reply::Put(put) => object_with_header(put.header)
+            .raw_omit_empty("prev_kv", put.prev_kv.as_ref().map(format_key_value))
+            .finish(),
+        Reply::Del(del) => object_with_header(del.header)
+            .number_omit_empty("deleted", del.deleted)
+            .array_omit_empty("prev_kvs", del.prev_kvs.iter().map(format_key_value).collect())
+            .finish(),
+        Reply::Txn(txn) => object_with_header(txn.header)
+            .bool_omit_empty("succeeded", txn.succeeded)
+            .array_omit_empty("responses", format_txn_responses(display, txn))
+            .finish(),
         Reply::Watch(watched) => Object::new()
-            .raw("Header", header(&watched.header).end())
+            .raw("Header", header_object(&watched.header).finish())
             .raw(
                 "Events",
                 match &watched.events {
-                    Some(events) => array(events.iter().map(event).collect()),
+                    Some(events) => encode_array(events.iter().map(format_event).collect()),
                     None => "null".to_string(),
                 },
             )
             .raw("CompactRevision", watched.compact_revision)
             .raw("Canceled", watched.canceled)
             .raw("Created", false)
-            .raw_or_none(
+            .raw_omit_empty(
                 "CancelReason",
-                (display.profile >= Profile::V3_7).then(|| string(&watched.cancel_reason)),
+                (display.profile >= Profile::V3_7).then(|| encode_string(&watched.cancel_reason)),
             )
-            .end(),
-        Reply::Grant(lease) => flat(&lease.header)
+            .finish(),
+        Reply::Grant(lease) => object_with_embedded_header(&lease.header)
             .raw("ID", lease.id)
             .raw("TTL", lease.ttl)
             .string("Error", &lease.error)
-            .end(),
-        Reply::KeepAlive(lease) => {
-            flat(&lease.header).raw("ID", lease.id).raw("TTL", lease.ttl).end()
-        }
-        Reply::TimeToLive(lease, _) => flat(&lease.header)
+            .finish(),
+        Reply::KeepAlive(lease) => object_with_embedded_header(&lease.header)
+            .raw("ID", lease.id)
+            .raw("TTL", lease.ttl)
+            .finish(),
+        Reply::TimeToLive(lease, _) => object_with_embedded_header(&lease.header)
             .raw("id", lease.id)
             .raw("ttl", lease.ttl)
             .raw("granted-ttl", lease.granted_ttl)
@@ -68,78 +69,84 @@ fn object(display: &Display, reply: &Reply<'_>) -> String {
                 "keys",
                 match &lease.keys[..] {
                     [] => "null".to_string(),
-                    keys => array(
+                    keys => encode_array(
                         keys.iter().map(|key| format!("\"{}\"", encode_padded(key))).collect(),
                     ),
                 },
             )
-            .end(),
+            .finish(),
         Reply::Leases(list) => {
-            let ids = list.leases.iter().map(|lease| Object::new().raw("id", lease.id).end());
-            flat(&list.header).raw("leases", array(ids.collect())).end()
+            let ids = list.leases.iter().map(|lease| Object::new().raw("id", lease.id).finish());
+            object_with_embedded_header(&list.header)
+                .raw("leases", encode_array(ids.collect()))
+                .finish()
         }
         Reply::Members(list) | Reply::Membership(list, _)
             if display.hex && display.profile >= Profile::V3_7 =>
         {
-            hex_membership(list.header, None, &list.members)
+            format_hex_membership(list.header, None, &list.members)
         }
         Reply::MemberAdded(reply, _) if display.hex && display.profile >= Profile::V3_7 => {
-            hex_membership(reply.header, reply.member.as_ref(), &reply.members)
+            format_hex_membership(reply.header, reply.member.as_ref(), &reply.members)
         }
         Reply::Members(list) if display.hex && display.profile > Profile::V3_4 => {
-            hex_members(display.profile, list)
+            format_hex_members(display.profile, list)
         }
-        Reply::MemberAdded(reply, _) => with_header(reply.header)
-            .raw_or_none("member", reply.member.as_ref().map(member))
-            .array_or_none("members", reply.members.iter().map(member).collect())
-            .end(),
-        Reply::Alarms(list) => with_header(list.header)
-            .array_or_none("alarms", list.alarms.iter().map(alarm).collect())
-            .end(),
-        Reply::UserGet(_, user) => {
-            with_header(user.header).array_or_none("roles", strings(&user.roles)).end()
+        Reply::MemberAdded(reply, _) => object_with_header(reply.header)
+            .raw_omit_empty("member", reply.member.as_ref().map(format_member))
+            .array_omit_empty("members", reply.members.iter().map(format_member).collect())
+            .finish(),
+        Reply::Alarms(list) => object_with_header(list.header)
+            .array_omit_empty("alarms", list.alarms.iter().map(format_alarm).collect())
+            .finish(),
+        Reply::UserGet(_, user) => object_with_header(user.header)
+            .array_omit_empty("roles", quote_strings(&user.roles))
+            .finish(),
+        Reply::UserList(list) => object_with_header(list.header)
+            .array_omit_empty("users", quote_strings(&list.users))
+            .finish(),
+        Reply::RoleGet(_, role) => object_with_header(role.header)
+            .array_omit_empty("perm", role.perm.iter().map(format_permission).collect())
+            .finish(),
+        Reply::RoleList(list) => object_with_header(list.header)
+            .array_omit_empty("roles", quote_strings(&list.roles))
+            .finish(),
+        Reply::AuthStatus(status) => object_with_header(status.header)
+            .bool_omit_empty("enabled", status.enabled)
+            .number_omit_empty("authRevision", status.auth_revision)
+            .finish(),
+        Reply::HeaderOnly(done) => object_with_header(done.header).finish(),
+        Reply::Members(list) | Reply::Membership(list, _) => object_with_header(list.header)
+            .array_omit_empty("members", list.members.iter().map(format_member).collect())
+            .finish(),
+        Reply::Health(list) => encode_array(list.iter().map(format_health).collect()),
+        Reply::Status(list) => {
+            encode_array(list.iter().map(|(ep, reply)| format_status(ep, reply)).collect())
         }
-        Reply::UserList(list) => {
-            with_header(list.header).array_or_none("users", strings(&list.users)).end()
-        }
-        Reply::RoleGet(_, role) => with_header(role.header)
-            .array_or_none("perm", role.perm.iter().map(permission).collect())
-            .end(),
-        Reply::RoleList(list) => {
-            with_header(list.header).array_or_none("roles", strings(&list.roles)).end()
-        }
-        Reply::AuthStatus(status) => with_header(status.header)
-            .bool_or_none("enabled", status.enabled)
-            .number_or_none("authRevision", status.auth_revision)
-            .end(),
-        Reply::Done(done) => with_header(done.header).end(),
-        Reply::Members(list) | Reply::Membership(list, _) => with_header(list.header)
-            .array_or_none("members", list.members.iter().map(member).collect())
-            .end(),
-        Reply::Health(list) => array(list.iter().map(health).collect()),
-        Reply::Status(list) => array(list.iter().map(|(ep, reply)| status(ep, reply)).collect()),
         Reply::Snapshot(status) => Object::new()
             .raw("hash", status.hash)
             .raw("revision", status.revision)
             .raw("totalKey", status.total_key)
             .raw("totalSize", status.total_size_bytes)
-            .raw_or_none(
+            .raw_omit_empty(
                 "version",
-                (display.profile >= Profile::V3_6).then(|| string(&status.version)),
+                (display.profile >= Profile::V3_6).then(|| encode_string(&status.version)),
             )
-            .end(),
+            .finish(),
         Reply::FileHash(hash) => Object::new()
             .raw("hash", hash.hash)
             .raw("hashRevision", hash.hash_revision)
             .raw("compactRevision", hash.compact_revision)
-            .end(),
-        Reply::HashKv(list) => array(list.iter().map(|(ep, reply)| hash_kv(ep, reply)).collect()),
+            .finish(),
+        Reply::HashKv(list) => {
+            encode_array(list.iter().map(|(ep, reply)| format_hash_kv(ep, reply)).collect())
+        }
     }
 }
 
 /// The replies inside a transaction's, each under the name of its field: Go's name in 3.4, the
 /// protocol's from 3.5 on.
-fn inner(display: &Display, txn: &TxnResponse) -> Vec<String> {
+fn format_txn_responses(display: &Printer, txn: &TxnResponse) -> Vec<String> {
     let old = display.profile <= Profile::V3_4;
     let named = |reply: Reply<'_>| {
         let name = match reply {
@@ -150,14 +157,14 @@ fn inner(display: &Display, txn: &TxnResponse) -> Vec<String> {
             _ if old => "ResponseDeleteRange",
             _ => "response_delete_range",
         };
-        let inner = Object::new().raw(name, object(display, &reply)).end();
-        Object::new().raw("Response", inner).end()
+        let inner = Object::new().raw(name, format_reply(display, &reply)).finish();
+        Object::new().raw("Response", inner).finish()
     };
-    super::replies(txn).map(named).collect()
+    super::txn_replies(txn).map(named).collect()
 }
 
 /// From 3.7 on, `--hex` prints IDs as hex strings in every reply that lists members.
-fn hex_membership(
+fn format_hex_membership(
     head: Option<ResponseHeader>,
     added: Option<&Member>,
     members: &[Member],
@@ -167,34 +174,34 @@ fn hex_membership(
     let member = |member: &Member| {
         Object::new()
             .raw("ID", hex(member.id))
-            .string_or_none("name", &member.name)
-            .array_or_none("peerURLs", strings(&member.peer_ur_ls))
-            .array_or_none("clientURLs", strings(&member.client_ur_ls))
-            .bool_or_none("isLearner", member.is_learner)
-            .end()
+            .string_omit_empty("name", &member.name)
+            .array_omit_empty("peerURLs", quote_strings(&member.peer_ur_ls))
+            .array_omit_empty("clientURLs", quote_strings(&member.client_ur_ls))
+            .bool_omit_empty("isLearner", member.is_learner)
+            .finish()
     };
     let head = Object::new()
         .raw("cluster_id", hex(head.cluster_id))
         .raw("member_id", hex(head.member_id))
-        .number_or_none("revision", head.revision)
-        .number_or_none("raft_term", head.raft_term)
-        .end();
+        .number_omit_empty("revision", head.revision)
+        .number_omit_empty("raft_term", head.raft_term)
+        .finish();
     Object::new()
         .raw("header", head)
-        .raw_or_none("member", added.map(member))
-        .raw("members", array(members.iter().map(member).collect()))
-        .end()
+        .raw_omit_empty("member", added.map(member))
+        .raw("members", encode_array(members.iter().map(member).collect()))
+        .finish()
 }
 
 /// 3.5 and 3.6 build the JSON of `member list --hex` by hand. 3.5 writes `clientURLS` and a
 /// hexadecimal term.
-fn hex_members(profile: Profile, list: &MemberListResponse) -> String {
+fn format_hex_members(profile: Profile, list: &MemberListResponse) -> String {
     let head = list.header.unwrap_or_default();
     let old = profile < Profile::V3_6;
     // An empty list is nil after protobuf decoding.
     let urls = |urls: &[String]| match urls {
         [] => "null".to_string(),
-        urls => array(strings(urls)),
+        urls => encode_array(quote_strings(urls)),
     };
     let member = |member: &Member| {
         Object::new()
@@ -202,7 +209,7 @@ fn hex_members(profile: Profile, list: &MemberListResponse) -> String {
             .raw("name", format_args!("\"{}\"", member.name))
             .raw("peerURLs", urls(&member.peer_ur_ls))
             .raw(if old { "clientURLS" } else { "clientURLs" }, urls(&member.client_ur_ls))
-            .end()
+            .finish()
     };
     let head = Object::new()
         .raw("cluster_id", format_args!("\"{:x}\"", head.cluster_id))
@@ -211,117 +218,117 @@ fn hex_members(profile: Profile, list: &MemberListResponse) -> String {
             "raft_term",
             if old { format!("{:x}", head.raft_term) } else { head.raft_term.to_string() },
         )
-        .end();
+        .finish();
     Object::new()
         .raw("header", head)
-        .array_or_none("members", list.members.iter().map(member).collect())
-        .end()
+        .array_omit_empty("members", list.members.iter().map(member).collect())
+        .finish()
 }
 
-fn header(header: &ResponseHeader) -> Object {
+fn header_object(header: &ResponseHeader) -> Object {
     Object::new()
-        .number_or_none("cluster_id", header.cluster_id)
-        .number_or_none("member_id", header.member_id)
-        .number_or_none("revision", header.revision)
-        .number_or_none("raft_term", header.raft_term)
+        .number_omit_empty("cluster_id", header.cluster_id)
+        .number_omit_empty("member_id", header.member_id)
+        .number_omit_empty("revision", header.revision)
+        .number_omit_empty("raft_term", header.raft_term)
 }
 
 /// A Go struct that embeds the header.
-fn flat(head: &Option<ResponseHeader>) -> Object {
-    header(&head.unwrap_or_default())
+fn object_with_embedded_header(head: &Option<ResponseHeader>) -> Object {
+    header_object(&head.unwrap_or_default())
 }
 
-fn with_header(head: Option<ResponseHeader>) -> Object {
-    Object::new().raw_or_none("header", head.map(|head| header(&head).end()))
+fn object_with_header(head: Option<ResponseHeader>) -> Object {
+    Object::new().raw_omit_empty("header", head.map(|head| header_object(&head).finish()))
 }
 
-fn event(event: &Event) -> String {
+fn format_event(event: &Event) -> String {
     Object::new()
-        .number_or_none("type", event.r#type)
-        .raw_or_none("kv", event.kv.as_ref().map(pair))
-        .raw_or_none("prev_kv", event.prev_kv.as_ref().map(pair))
-        .end()
+        .number_omit_empty("type", event.r#type)
+        .raw_omit_empty("kv", event.kv.as_ref().map(format_key_value))
+        .raw_omit_empty("prev_kv", event.prev_kv.as_ref().map(format_key_value))
+        .finish()
 }
 
-fn alarm(alarm: &AlarmMember) -> String {
+fn format_alarm(alarm: &AlarmMember) -> String {
     Object::new()
-        .number_or_none("memberID", alarm.member_id)
-        .number_or_none("alarm", alarm.alarm)
-        .end()
+        .number_omit_empty("memberID", alarm.member_id)
+        .number_omit_empty("alarm", alarm.alarm)
+        .finish()
 }
 
-fn permission(perm: &Permission) -> String {
+fn format_permission(perm: &Permission) -> String {
     Object::new()
-        .number_or_none("permType", perm.perm_type)
-        .bytes_or_none("key", &perm.key)
-        .bytes_or_none("range_end", &perm.range_end)
-        .end()
+        .number_omit_empty("permType", perm.perm_type)
+        .bytes_omit_empty("key", &perm.key)
+        .bytes_omit_empty("range_end", &perm.range_end)
+        .finish()
 }
 
-fn pair(kv: &KeyValue) -> String {
+fn format_key_value(kv: &KeyValue) -> String {
     Object::new()
-        .bytes_or_none("key", &kv.key)
-        .number_or_none("create_revision", kv.create_revision)
-        .number_or_none("mod_revision", kv.mod_revision)
-        .number_or_none("version", kv.version)
-        .bytes_or_none("value", &kv.value)
-        .number_or_none("lease", kv.lease)
-        .end()
+        .bytes_omit_empty("key", &kv.key)
+        .number_omit_empty("create_revision", kv.create_revision)
+        .number_omit_empty("mod_revision", kv.mod_revision)
+        .number_omit_empty("version", kv.version)
+        .bytes_omit_empty("value", &kv.value)
+        .number_omit_empty("lease", kv.lease)
+        .finish()
 }
 
-fn strings(list: &[String]) -> Vec<String> {
-    list.iter().map(|text| string(text)).collect()
+fn quote_strings(list: &[String]) -> Vec<String> {
+    list.iter().map(|text| encode_string(text)).collect()
 }
 
-fn member(member: &Member) -> String {
+fn format_member(member: &Member) -> String {
     Object::new()
-        .number_or_none("ID", member.id)
-        .string_or_none("name", &member.name)
-        .array_or_none("peerURLs", strings(&member.peer_ur_ls))
-        .array_or_none("clientURLs", strings(&member.client_ur_ls))
-        .bool_or_none("isLearner", member.is_learner)
-        .end()
+        .number_omit_empty("ID", member.id)
+        .string_omit_empty("name", &member.name)
+        .array_omit_empty("peerURLs", quote_strings(&member.peer_ur_ls))
+        .array_omit_empty("clientURLs", quote_strings(&member.client_ur_ls))
+        .bool_omit_empty("isLearner", member.is_learner)
+        .finish()
 }
 
-fn health(health: &Health) -> String {
+fn format_health(health: &Health) -> String {
     Object::new()
         .string("endpoint", &health.endpoint)
         .raw("health", health.healthy)
         .string("took", &health.took)
-        .string_or_none("error", &health.error)
-        .end()
+        .string_omit_empty("error", &health.error)
+        .finish()
 }
 
-fn status(endpoint: &str, status: &StatusResponse) -> String {
-    let inner = with_header(status.header)
-        .string_or_none("version", &status.version)
-        .number_or_none("dbSize", status.db_size)
-        .number_or_none("leader", status.leader)
-        .number_or_none("raftIndex", status.raft_index)
-        .number_or_none("raftTerm", status.raft_term)
-        .number_or_none("raftAppliedIndex", status.raft_applied_index)
-        .array_or_none("errors", strings(&status.errors))
-        .number_or_none("dbSizeInUse", status.db_size_in_use)
-        .bool_or_none("isLearner", status.is_learner)
-        .string_or_none("storageVersion", &status.storage_version)
-        .number_or_none("dbSizeQuota", status.db_size_quota)
-        .raw_or_none("downgradeInfo", status.downgrade_info.as_ref().map(downgrade))
-        .end();
-    Object::new().string("Endpoint", endpoint).raw("Status", inner).end()
+fn format_status(endpoint: &str, status: &StatusResponse) -> String {
+    let inner = object_with_header(status.header)
+        .string_omit_empty("version", &status.version)
+        .number_omit_empty("dbSize", status.db_size)
+        .number_omit_empty("leader", status.leader)
+        .number_omit_empty("raftIndex", status.raft_index)
+        .number_omit_empty("raftTerm", status.raft_term)
+        .number_omit_empty("raftAppliedIndex", status.raft_applied_index)
+        .array_omit_empty("errors", quote_strings(&status.errors))
+        .number_omit_empty("dbSizeInUse", status.db_size_in_use)
+        .bool_omit_empty("isLearner", status.is_learner)
+        .string_omit_empty("storageVersion", &status.storage_version)
+        .number_omit_empty("dbSizeQuota", status.db_size_quota)
+        .raw_omit_empty("downgradeInfo", status.downgrade_info.as_ref().map(format_downgrade_info))
+        .finish();
+    Object::new().string("Endpoint", endpoint).raw("Status", inner).finish()
 }
 
-fn downgrade(info: &DowngradeInfo) -> String {
+fn format_downgrade_info(info: &DowngradeInfo) -> String {
     Object::new()
-        .bool_or_none("enabled", info.enabled)
-        .string_or_none("targetVersion", &info.target_version)
-        .end()
+        .bool_omit_empty("enabled", info.enabled)
+        .string_omit_empty("targetVersion", &info.target_version)
+        .finish()
 }
 
-fn hash_kv(endpoint: &str, reply: &HashKvResponse) -> String {
-    let inner = with_header(reply.header)
-        .number_or_none("hash", reply.hash)
-        .number_or_none("compact_revision", reply.compact_revision)
-        .number_or_none("hash_revision", reply.hash_revision)
-        .end();
-    Object::new().string("Endpoint", endpoint).raw("HashKV", inner).end()
+fn format_hash_kv(endpoint: &str, reply: &HashKvResponse) -> String {
+    let inner = object_with_header(reply.header)
+        .number_omit_empty("hash", reply.hash)
+        .number_omit_empty("compact_revision", reply.compact_revision)
+        .number_omit_empty("hash_revision", reply.hash_revision)
+        .finish();
+    Object::new().string("Endpoint", endpoint).raw("HashKV", inner).finish()
 }

@@ -20,7 +20,7 @@ use proto::etcdserverpb::{
 use proto::mvccpb::Event;
 use proto::mvccpb::event::EventType;
 
-use crate::client::Watched;
+use crate::client::WatchUpdate;
 use crate::exit::Exit;
 use crate::process::Invocation;
 
@@ -61,14 +61,14 @@ pub(crate) struct Health {
 
 /// A header-only reply: its text in the simple format, and which other formats support it.
 #[derive(Clone, Debug)]
-pub(crate) struct Done {
+pub(crate) struct HeaderReply {
     pub(crate) header: Option<ResponseHeader>,
     /// With its newline.
     pub(crate) text: String,
     /// Whether `-w fields` knows it.
-    pub(crate) fields: bool,
+    pub(crate) supports_fields: bool,
     /// Whether it is a message for `-w protobuf`.
-    pub(crate) message: bool,
+    pub(crate) supports_protobuf: bool,
 }
 
 /// Something to print.
@@ -77,7 +77,7 @@ pub(crate) enum Reply<'r> {
     Put(&'r PutResponse),
     Del(&'r DeleteRangeResponse),
     Txn(&'r TxnResponse),
-    Watch(&'r Watched),
+    Watch(&'r WatchUpdate),
     Grant(&'r LeaseGrantResponse),
     KeepAlive(&'r LeaseKeepAliveResponse),
     /// With whether the keys were asked for.
@@ -99,12 +99,12 @@ pub(crate) enum Reply<'r> {
     RoleGet(&'r str, &'r AuthRoleGetResponse),
     RoleList(&'r AuthRoleListResponse),
     AuthStatus(&'r AuthStatusResponse),
-    Done(&'r Done),
+    HeaderOnly(&'r HeaderReply),
 }
 
 /// The replies inside a transaction's. A transaction within a transaction is left out: the tool
 /// cannot ask for one.
-fn replies(txn: &TxnResponse) -> impl Iterator<Item = Reply<'_>> {
+fn txn_replies(txn: &TxnResponse) -> impl Iterator<Item = Reply<'_>> {
     txn.responses.iter().filter_map(|response| match response.response.as_ref()? {
         Response::ResponseRange(range) => Some(Reply::Get(range)),
         Response::ResponsePut(put) => Some(Reply::Put(put)),
@@ -120,7 +120,7 @@ pub(crate) fn event_type(event: &Event) -> &'static str {
 
 /// An alarm as protobuf's text format shows it: gogo's with a blank at its end up to 3.6, Go's own in 3.7,
 /// which has a second one between the fields.
-fn alarm(alarm: &AlarmMember, profile: Profile) -> String {
+fn format_alarm(alarm: &AlarmMember, profile: Profile) -> String {
     let kind = AlarmType::try_from(alarm.alarm).unwrap_or(AlarmType::None);
     let id = match alarm.member_id {
         0 => String::new(),
@@ -135,7 +135,7 @@ fn alarm(alarm: &AlarmMember, profile: Profile) -> String {
 
 /// A printer with its settings.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Display {
+pub(crate) struct Printer {
     pub(crate) format: Format,
     /// `--hex`: the simple format shows keys and values as `\x66\x6f`.
     pub(crate) hex: bool,
@@ -144,34 +144,36 @@ pub(crate) struct Display {
     pub(crate) profile: Profile,
 }
 
-impl Display {
+impl Printer {
     /// The printer called `name`, if there is one.
     pub(crate) fn new(name: &str, hex: bool, profile: Profile) -> Option<Self> {
         let (_, format) = Format::ALL.into_iter().find(|(known, _)| *known == name)?;
-        Some(Display { format, hex, value_only: false, profile })
+        Some(Printer { format, hex, value_only: false, profile })
     }
 
     /// Prints a reply. If the format does not support it, exits with 4, although the call has been
     /// made.
-    pub(crate) fn show(&self, invocation: &Invocation<'_>, reply: &Reply<'_>) -> Result<(), Exit> {
+    pub(crate) fn print(&self, invocation: &Invocation<'_>, reply: &Reply<'_>) -> Result<(), Exit> {
         if let (Format::Simple, Reply::Health(list)) = (self.format, reply) {
             for health in *list {
-                let (stderr, line) = simple::health(self, health);
+                let (stderr, line) = simple::format_health(self, health);
                 invocation.system.print(stderr, line.as_bytes());
             }
             return Ok(());
         }
-        let lacks = || format!("{} not supported as output format", self.format.name());
+        let unsupported_error = || format!("{} not supported as output format", self.format.name());
         let text = match self.format {
             Format::Simple => Ok(simple::print(self, reply)),
             Format::Json => Ok(json::print(self, reply).into_bytes()),
-            Format::Fields => fields::print(self, reply).map(String::into_bytes).ok_or_else(lacks),
-            Format::Table => {
-                table::print(self.profile, reply).map(String::into_bytes).ok_or_else(lacks)
+            Format::Fields => {
+                fields::print(self, reply).map(String::into_bytes).ok_or_else(unsupported_error)
             }
-            Format::Protobuf => protobuf::print(reply).unwrap_or_else(|| Err(lacks())),
+            Format::Table => table::print(self.profile, reply)
+                .map(String::into_bytes)
+                .ok_or_else(unsupported_error),
+            Format::Protobuf => protobuf::print(reply).unwrap_or_else(|| Err(unsupported_error())),
         };
-        invocation.stdout(text.map_err(Exit::bad_feature)?);
+        invocation.print(text.map_err(Exit::bad_feature)?);
         Ok(())
     }
 }

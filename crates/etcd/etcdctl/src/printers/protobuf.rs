@@ -30,16 +30,20 @@ pub(super) fn print(reply: &Reply<'_>) -> Option<Result<Vec<u8>, String>> {
         Reply::RoleList(list) => list.encode_to_vec(),
         Reply::AuthStatus(status) => status.encode_to_vec(),
         // All replies with nothing but a header look alike.
-        Reply::Done(done) if done.message => {
+        Reply::HeaderOnly(done) if done.supports_protobuf => {
             AuthEnableResponse { header: done.header }.encode_to_vec()
         }
-        Reply::Grant(lease) => return unsupported("LeaseGrantResponse", &lease.header),
-        Reply::KeepAlive(lease) => return unsupported("LeaseKeepAliveResponse", &lease.header),
-        Reply::TimeToLive(lease, _) => {
-            return unsupported("LeaseTimeToLiveResponse", &lease.header);
+        Reply::Grant(lease) => return unsupported_type_error("LeaseGrantResponse", &lease.header),
+        Reply::KeepAlive(lease) => {
+            return unsupported_type_error("LeaseKeepAliveResponse", &lease.header);
         }
-        Reply::Leases(list) => return unsupported("LeaseLeasesResponse", &list.header),
-        Reply::Done(done) => return unsupported("LeaseRevokeResponse", &done.header),
+        Reply::TimeToLive(lease, _) => {
+            return unsupported_type_error("LeaseTimeToLiveResponse", &lease.header);
+        }
+        Reply::Leases(list) => return unsupported_type_error("LeaseLeasesResponse", &list.header),
+        Reply::HeaderOnly(done) => {
+            return unsupported_type_error("LeaseRevokeResponse", &done.header);
+        }
         Reply::Snapshot(_)
         | Reply::FileHash(_)
         | Reply::Health(_)
@@ -49,7 +53,10 @@ pub(super) fn print(reply: &Reply<'_>) -> Option<Result<Vec<u8>, String>> {
 }
 
 /// A Go struct shown by its type and the header that it embeds.
-fn unsupported(name: &str, header: &Option<ResponseHeader>) -> Option<Result<Vec<u8>, String>> {
+fn unsupported_type_error(
+    name: &str,
+    header: &Option<ResponseHeader>,
+) -> Option<Result<Vec<u8>, String>> {
     let header = header.unwrap_or_default();
     let fields = [
         ("cluster_id", header.cluster_id.to_string()),

@@ -11,7 +11,7 @@ use crate::table;
 use golang::humanize;
 
 /// The headings of `endpoint status` with the releases that have them.
-const STATUS: [(&str, Profile); 16] = [
+const STATUS_HEADINGS: [(&str, Profile); 16] = [
     ("endpoint", Profile::V3_3),
     ("id", Profile::V3_3),
     ("version", Profile::V3_3),
@@ -40,29 +40,32 @@ pub(super) fn print(profile: Profile, reply: &Reply<'_>) -> Option<String> {
     Some(match reply {
         Reply::Members(list) => {
             let all = ["id", "status", "name", "peer addrs", "client addrs", "is learner"];
-            draw(&until(&all, Profile::V3_4), &members(profile, list))
+            draw(&until(&all, Profile::V3_4), &member_rows(profile, list))
         }
-        Reply::Health(list) => draw(&["endpoint", "health", "took", "error"], &health(list)),
+        Reply::Health(list) => draw(&["endpoint", "health", "took", "error"], &health_rows(list)),
         Reply::Status(list) => {
-            let there = STATUS.iter().filter(|(_, since)| profile >= *since);
-            draw(&there.map(|(heading, _)| *heading).collect::<Vec<_>>(), &status(profile, list))
+            let available = STATUS_HEADINGS.iter().filter(|(_, since)| profile >= *since);
+            draw(
+                &available.map(|(heading, _)| *heading).collect::<Vec<_>>(),
+                &status_rows(profile, list),
+            )
         }
         Reply::Snapshot(status) => {
             let all = ["hash", "revision", "total keys", "total size", "version"];
-            draw(&until(&all, Profile::V3_6), &snapshot(profile, status))
+            draw(&until(&all, Profile::V3_6), &snapshot_rows(profile, status))
         }
         Reply::FileHash(hash) => {
-            draw(&["hash", "hash revision", "compact revision"], &file_hash(hash))
+            draw(&["hash", "hash revision", "compact revision"], &file_hash_rows(hash))
         }
         Reply::HashKv(list) => draw(
             &until(&["endpoint", "hash", "hash revision"], Profile::V3_6),
-            &hash_kv(profile, list),
+            &hash_kv_rows(profile, list),
         ),
         _ => return None,
     })
 }
 
-pub(super) fn members(profile: Profile, list: &MemberListResponse) -> Vec<Vec<String>> {
+pub(super) fn member_rows(profile: Profile, list: &MemberListResponse) -> Vec<Vec<String>> {
     let row = |member: &proto::etcdserverpb::Member| {
         let status = if member.name.is_empty() { "unstarted" } else { "started" };
         let mut row = vec![
@@ -80,7 +83,7 @@ pub(super) fn members(profile: Profile, list: &MemberListResponse) -> Vec<Vec<St
     list.members.iter().map(row).collect()
 }
 
-fn health(list: &[Health]) -> Vec<Vec<String>> {
+fn health_rows(list: &[Health]) -> Vec<Vec<String>> {
     let row = |health: &Health| {
         let healthy = health.healthy.to_string();
         vec![health.endpoint.clone(), healthy, health.took.clone(), health.error.clone()]
@@ -88,8 +91,8 @@ fn health(list: &[Health]) -> Vec<Vec<String>> {
     list.iter().map(row).collect()
 }
 
-pub(super) fn status(profile: Profile, list: &[(String, StatusResponse)]) -> Vec<Vec<String>> {
-    let size = |bytes: i64| humanize::bytes(u64::try_from(bytes).unwrap_or(0));
+pub(super) fn status_rows(profile: Profile, list: &[(String, StatusResponse)]) -> Vec<Vec<String>> {
+    let size = |bytes: i64| humanize::format_bytes(u64::try_from(bytes).unwrap_or(0));
     let row = |(endpoint, status): &(String, StatusResponse)| {
         let id = status.header.unwrap_or_default().member_id;
         let info = status.downgrade_info.clone().unwrap_or_default();
@@ -112,18 +115,19 @@ pub(super) fn status(profile: Profile, list: &[(String, StatusResponse)]) -> Vec
             info.target_version,
             info.enabled.to_string(),
         ];
-        let there = cells.into_iter().zip(STATUS).filter(|(_, (_, since))| profile >= *since);
-        there.map(|(cell, _)| cell).collect()
+        let available =
+            cells.into_iter().zip(STATUS_HEADINGS).filter(|(_, (_, since))| profile >= *since);
+        available.map(|(cell, _)| cell).collect()
     };
     list.iter().map(row).collect()
 }
 
-pub(super) fn snapshot(profile: Profile, status: &SnapshotStatus) -> Vec<Vec<String>> {
+pub(super) fn snapshot_rows(profile: Profile, status: &SnapshotStatus) -> Vec<Vec<String>> {
     let mut row = vec![
         format!("{:x}", status.hash),
         status.revision.to_string(),
         status.total_key.to_string(),
-        humanize::bytes(status.total_size_bytes),
+        humanize::format_bytes(status.total_size_bytes),
     ];
     if profile >= Profile::V3_6 {
         row.push(status.version.clone());
@@ -131,12 +135,15 @@ pub(super) fn snapshot(profile: Profile, status: &SnapshotStatus) -> Vec<Vec<Str
     vec![row]
 }
 
-pub(super) fn file_hash(hash: &FileHash) -> Vec<Vec<String>> {
+pub(super) fn file_hash_rows(hash: &FileHash) -> Vec<Vec<String>> {
     let FileHash { hash, hash_revision, compact_revision } = hash;
     vec![vec![hash.to_string(), hash_revision.to_string(), compact_revision.to_string()]]
 }
 
-pub(super) fn hash_kv(profile: Profile, list: &[(String, HashKvResponse)]) -> Vec<Vec<String>> {
+pub(super) fn hash_kv_rows(
+    profile: Profile,
+    list: &[(String, HashKvResponse)],
+) -> Vec<Vec<String>> {
     let row = |(endpoint, reply): &(String, HashKvResponse)| {
         let mut row = vec![endpoint.clone(), reply.hash.to_string()];
         if profile >= Profile::V3_6 {

@@ -2,17 +2,17 @@
 
 use super::context::{Context, Outcome};
 use super::http::Action;
-use super::tree::Run;
-use super::user::{at, auth_request};
+use super::tree::CommandId;
+use super::user::{auth_path, auth_request};
 
 pub(super) async fn run(context: &Context<'_>) -> Outcome {
-    context.no_args()?;
+    context.expect_no_args()?;
     let client = context.auth_client().await?;
     let (method, done) = match context.run {
-        Run::AuthEnable => ("PUT", "Authentication Enabled\n"),
+        CommandId::AuthEnable => ("PUT", "Authentication Enabled\n"),
         _ => ("DELETE", "Authentication Disabled\n"),
     };
-    let action = Action::new(method, at("enable", ""));
+    let action = Action::new(method, auth_path("enable", ""));
     auth_request(context, &client, &action, &[200, 201], context.deadline_us()).await?;
     context.print(done);
     Ok(())

@@ -9,7 +9,7 @@ use super::context::{Context, Outcome};
 use crate::data_dir::{self, join, read_dir_files};
 use crate::files::Files;
 use crate::system::System;
-use golang::time::{capnslog, iso8601_ms};
+use golang::time::{format_capnslog, format_iso8601_ms};
 
 /// The source and destination directories. An empty WAL directory means the default `member/wal`.
 pub(crate) struct BackupDirs<'f> {
@@ -28,16 +28,16 @@ pub(super) async fn run(context: &Context<'_>) -> Outcome {
         backup_dir: flag("backup-dir"),
         backup_wal_dir: flag("backup-wal-dir"),
     };
-    copy(context.system, &folders, context.local.bool("with-v3")).await.map_err(|()| 1)
+    create_backup(context.system, &folders, context.local.bool("with-v3")).await.map_err(|()| 1)
 }
 
 /// Makes the backup, logging to standard error. On failure, the last line gives the reason.
-pub(crate) async fn copy(
+pub(crate) async fn create_backup(
     system: &dyn System,
     folders: &BackupDirs<'_>,
     with_v3: bool,
 ) -> Result<(), ()> {
-    let db = data_dir::db(folders.data_dir);
+    let db = data_dir::db_path(folders.data_dir);
     if with_v3 && !data_dir::lock_within(system, &db, data_dir::LOCK_NOTICE_US).await {
         if system.profile() >= Profile::V3_5 {
             let text = format!("timed out waiting to acquire lock on\t{{\"srcDB\": {db:?}}}");
@@ -47,10 +47,14 @@ pub(crate) async fn copy(
         log_line(system, "info", &format!("waiting to acquire lock on {db}"));
         system.lock_file(&db).await;
     }
-    make(system, folders, with_v3).map_err(|why| log_line(system, "fatal", &why))
+    write_backup(system, folders, with_v3).map_err(|why| log_line(system, "fatal", &why))
 }
 
-fn make(system: &dyn System, folders: &BackupDirs<'_>, with_v3: bool) -> Result<(), String> {
+fn write_backup(
+    system: &dyn System,
+    folders: &BackupDirs<'_>,
+    with_v3: bool,
+) -> Result<(), String> {
     let files = system.files();
     let folder = |dir: &str, wal_dir: &str| {
         let snap = join(dir, "member/snap");
@@ -59,7 +63,7 @@ fn make(system: &dyn System, folders: &BackupDirs<'_>, with_v3: bool) -> Result<
     };
     let (from_snap, from_wal) = folder(folders.data_dir, folders.wal_dir);
     let (to_snap, to_wal) = folder(folders.backup_dir, folders.backup_wal_dir);
-    make_empty(files, &to_snap)?;
+    create_empty_dir(files, &to_snap)?;
     let mut source = read_dir_files(files, &from_snap, "member/snap")?;
     source.extend(read_dir_files(files, &from_wal, "member/wal")?);
     if !source.iter().any(|file| file.path.ends_with(".wal")) {
@@ -82,7 +86,7 @@ fn make(system: &dyn System, folders: &BackupDirs<'_>, with_v3: bool) -> Result<
     Ok(())
 }
 
-fn make_empty(files: &dyn Files, dir: &str) -> Result<(), String> {
+fn create_empty_dir(files: &dyn Files, dir: &str) -> Result<(), String> {
     let failed = |why: String| format!("failed creating backup snapshot dir {dir}: {why}");
     files.make_dirs(dir).map_err(failed)?;
     let names = files.list_dir(dir).map_err(failed)?;
@@ -96,9 +100,9 @@ fn make_empty(files: &dyn Files, dir: &str) -> Result<(), String> {
 fn log_line(system: &dyn System, level: &str, text: &str) {
     let wall_us = system.wall_us();
     let line = match system.profile() {
-        Profile::V3_3 | Profile::V3_4 => format!("{} I | {text}\n", capnslog(wall_us)),
+        Profile::V3_3 | Profile::V3_4 => format!("{} I | {text}\n", format_capnslog(wall_us)),
         _ => {
-            let time = iso8601_ms(wall_us);
+            let time = format_iso8601_ms(wall_us);
             format!("{}Z\t{level}\tetcdutl/backup_command.go\t{text}\n", &time[..19])
         }
     };

@@ -19,7 +19,7 @@ pub(super) enum Kind {
     Duration,
     Text,
     /// A text that may be given several times.
-    Texts,
+    TextList,
 }
 
 /// A flag as a command declares it.
@@ -40,30 +40,34 @@ pub(super) const HELP: Flag =
 
 /// The parsed flags and remaining arguments.
 #[derive(Debug, Default)]
-pub(super) struct Parsed {
+pub(super) struct ParsedArgs {
     flags: Vec<&'static Flag>,
     /// The flag names as typed, with their validated values.
     given: Vec<(String, String)>,
     pub(super) args: Vec<String>,
-    /// The first parse error, other than `twice`.
+    /// The first parse error, other than `duplicate_error`.
     pub(super) error: Option<String>,
     /// A flag was given by both of its names.
-    pub(super) twice: Option<String>,
+    pub(super) duplicate_error: Option<String>,
 }
 
-impl Parsed {
+impl ParsedArgs {
     /// Reads `words` without moving any.
-    pub(super) fn in_order(flags: &'static [Flag], words: &[String]) -> Parsed {
+    pub(super) fn parse_in_order(flags: &'static [Flag], words: &[String]) -> ParsedArgs {
         let flags = flags.iter().chain([&HELP]).collect();
-        let mut parsed = Parsed { flags, ..Parsed::default() };
-        parsed.error = parsed.read(words).err();
-        parsed.twice = parsed.given_twice();
+        let mut parsed = ParsedArgs { flags, ..ParsedArgs::default() };
+        parsed.error = parsed.parse_flags(words).err();
+        parsed.duplicate_error = parsed.duplicate_flag_error();
         parsed
     }
 
     /// Reads the words of a command.
-    pub(super) fn of_command(flags: &'static [Flag], words: &[String], profile: Profile) -> Parsed {
-        Parsed::in_order(flags, &flags_first(flags, words, profile))
+    pub(super) fn parse_command(
+        flags: &'static [Flag],
+        words: &[String],
+        profile: Profile,
+    ) -> ParsedArgs {
+        ParsedArgs::parse_in_order(flags, &reorder_args(flags, words, profile))
     }
 
     pub(super) fn bool(&self, name: &str) -> bool {
@@ -80,13 +84,13 @@ impl Parsed {
 
     /// The last value given, or the default.
     pub(super) fn text(&self, name: &str) -> &str {
-        let Some(flag) = self.find(name) else { return "" };
+        let Some(flag) = self.find_flag(name) else { return "" };
         self.values(flag).last().unwrap_or(flag.default)
     }
 
     /// All values given.
     pub(super) fn texts(&self, name: &str) -> Vec<String> {
-        let Some(flag) = self.find(name) else { return Vec::new() };
+        let Some(flag) = self.find_flag(name) else { return Vec::new() };
         self.values(flag).map(String::from).collect()
     }
 
@@ -95,12 +99,12 @@ impl Parsed {
         self.given.iter().filter(move |(name, _)| own(name)).map(|(_, value)| value.as_str())
     }
 
-    fn find(&self, name: &str) -> Option<&'static Flag> {
-        find(self.flags.iter().copied(), name)
+    fn find_flag(&self, name: &str) -> Option<&'static Flag> {
+        find_flag(self.flags.iter().copied(), name)
     }
 
     /// `flag.FlagSet.Parse`.
-    fn read(&mut self, words: &[String]) -> Result<(), String> {
+    fn parse_flags(&mut self, words: &[String]) -> Result<(), String> {
         let mut words = words.iter();
         while let Some(word) = words.as_slice().first() {
             let Some(dashed) = word.strip_prefix('-').filter(|rest| !rest.is_empty()) else {
@@ -118,8 +122,9 @@ impl Parsed {
                 Some((name, value)) => (name, Some(value.to_string())),
                 None => (name, None),
             };
-            let flag =
-                self.find(name).ok_or_else(|| format!("flag provided but not defined: -{name}"))?;
+            let flag = self
+                .find_flag(name)
+                .ok_or_else(|| format!("flag provided but not defined: -{name}"))?;
             let value = match value {
                 None if flag.kind == Kind::Bool => "true".to_string(),
                 None => {
@@ -127,30 +132,30 @@ impl Parsed {
                 }
                 Some(value) => value,
             };
-            check(flag.kind, name, &value)?;
+            check_value(flag.kind, name, &value)?;
             self.given.push((name.to_string(), value));
         }
         self.args = words.as_slice().to_vec();
         Ok(())
     }
 
-    fn given_twice(&self) -> Option<String> {
+    fn duplicate_flag_error(&self) -> Option<String> {
         let has = |name: &str| self.given.iter().any(|(given, _)| given == name);
         let twice = self.flags.iter().find(|flag| has(flag.name) && has(flag.alias))?;
         Some(format!("Cannot use two forms of the same flag: {} {}", twice.alias, twice.name))
     }
 }
 
-fn find(mut flags: impl Iterator<Item = &'static Flag>, name: &str) -> Option<&'static Flag> {
+fn find_flag(mut flags: impl Iterator<Item = &'static Flag>, name: &str) -> Option<&'static Flag> {
     flags.find(|flag| flag.name == name || (!name.is_empty() && flag.alias == name))
 }
 
-fn check(kind: Kind, name: &str, value: &str) -> Result<(), String> {
+fn check_value(kind: Kind, name: &str, value: &str) -> Result<(), String> {
     let failed = match kind {
         Kind::Bool => parse_bool(value).err(),
         Kind::Int => parse_int(value, 0).err(),
         Kind::Duration => duration::parse_ns(value).err(),
-        Kind::Text | Kind::Texts => None,
+        Kind::Text | Kind::TextList => None,
     };
     let Some(why) = failed else { return Ok(()) };
     let range = "value out of range";
@@ -163,11 +168,11 @@ fn check(kind: Kind, name: &str, value: &str) -> Result<(), String> {
 }
 
 /// `reorderArgs` of the release's library.
-fn flags_first(flags: &'static [Flag], words: &[String], profile: Profile) -> Vec<String> {
+fn reorder_args(flags: &'static [Flag], words: &[String], profile: Profile) -> Vec<String> {
     let is_flag = |word: &str| {
         let name = word.strip_prefix("--").or(word.strip_prefix('-')).unwrap_or_default();
         let name = name.split('=').next().unwrap_or(name);
-        !name.is_empty() && find(flags.iter().chain([&HELP]), name).is_some()
+        !name.is_empty() && find_flag(flags.iter().chain([&HELP]), name).is_some()
     };
     let later = profile <= Profile::V3_4;
     let (mut moved, mut others) = (Vec::new(), Vec::new());
@@ -205,12 +210,12 @@ mod tests {
         Flag { name: "ttl", alias: "", kind: Kind::Int, default: "0", usage: "" },
         Flag { name: "swap", alias: "", kind: Kind::Text, default: "", usage: "" },
         Flag { name: "timeout", alias: "", kind: Kind::Duration, default: "2s", usage: "" },
-        Flag { name: "roles", alias: "", kind: Kind::Texts, default: "", usage: "" },
+        Flag { name: "roles", alias: "", kind: Kind::TextList, default: "", usage: "" },
     ];
 
-    fn parse(line: &str, profile: Profile) -> Parsed {
+    fn parse(line: &str, profile: Profile) -> ParsedArgs {
         let words: Vec<String> = line.split(' ').map(String::from).collect();
-        Parsed::of_command(FLAGS, &words, profile)
+        ParsedArgs::parse_command(FLAGS, &words, profile)
     }
 
     /// Each line was given to the real tools.
@@ -264,7 +269,7 @@ mod tests {
             assert_eq!(parse(line, Profile::V3_4).error.as_deref(), Some(error), "{line}");
         }
         let twice = "Cannot use two forms of the same flag: r recursive";
-        assert_eq!(parse("-r --recursive", Profile::V3_4).twice.as_deref(), Some(twice));
+        assert_eq!(parse("-r --recursive", Profile::V3_4).duplicate_error.as_deref(), Some(twice));
     }
 
     #[test]

@@ -4,11 +4,11 @@
 use golang::base64::encode_padded;
 use proto::Profile;
 
-use super::cli::Parsed;
+use super::cli::ParsedArgs;
 use super::http::{Client, Config, Failure};
-use super::tree::Run;
+use super::tree::CommandId;
 use crate::client::{Tls, TlsFiles};
-use crate::process::not_yet;
+use crate::process::report_unsupported;
 use crate::system::{LocalFuture, System};
 use golang::url::Url;
 
@@ -23,11 +23,11 @@ const DEFAULT_ENDPOINTS: &str = "http://127.0.0.1:2379,http://127.0.0.1:4001";
 /// A command about to run.
 pub(super) struct Context<'a> {
     pub(super) system: &'a dyn System,
-    pub(super) run: Run,
+    pub(super) run: CommandId,
     /// The flags before the command.
-    pub(super) global: Parsed,
+    pub(super) global: ParsedArgs,
     /// Its own flags, and the arguments.
-    pub(super) local: Parsed,
+    pub(super) local: ParsedArgs,
 }
 
 impl<'a> Context<'a> {
@@ -44,14 +44,14 @@ impl<'a> Context<'a> {
     }
 
     /// Prints the bare error and exits with 1.
-    pub(super) fn plain<T>(&self, error: impl ToString) -> Outcome<T> {
+    pub(super) fn fail_plain<T>(&self, error: impl ToString) -> Outcome<T> {
         self.print_stderr(&(error.to_string() + "\n"));
         Err(1)
     }
 
     /// Unwraps `result`, or prints the bare error and exits with 1.
     pub(super) fn or_exit<T>(&self, result: Result<T, Failure>) -> Outcome<T> {
-        result.or_else(|failure| self.plain(failure))
+        result.or_else(|failure| self.fail_plain(failure))
     }
 
     /// Unwraps `result`, or fails with [`SERVER_ERROR`].
@@ -69,13 +69,13 @@ impl<'a> Context<'a> {
     }
 
     /// Wrong arguments: 1, and 128 from 3.5 on.
-    pub(super) fn bad_args<T>(&self, why: &str) -> Outcome<T> {
+    pub(super) fn fail_bad_args<T>(&self, why: &str) -> Outcome<T> {
         self.print_stderr(&format!("Error:  {why}\n"));
         Err(if self.system.profile() <= Profile::V3_4 { 1 } else { 128 })
     }
 
-    pub(super) fn no_args(&self) -> Outcome {
-        if self.args().is_empty() { Ok(()) } else { self.plain("No arguments accepted") }
+    pub(super) fn expect_no_args(&self) -> Outcome {
+        if self.args().is_empty() { Ok(()) } else { self.fail_plain("No arguments accepted") }
     }
 
     /// The end of `--total-timeout`, from now.
@@ -89,26 +89,26 @@ impl<'a> Context<'a> {
         Box::pin(async move {
             let client = self.client_without_sync().await?;
             let debug = self.global.bool("debug");
-            let say = |what: &str, gap: &str, end: &str| {
+            let print_endpoints = |prefix: &str, gap: &str, end: &str| {
                 if debug {
-                    self.print_stderr(&format!("{what}{}{end}\n", client.endpoints(gap)));
+                    self.print_stderr(&format!("{prefix}{}{end}\n", client.format_endpoints(gap)));
                 }
             };
             if !self.global.bool("no-sync") {
-                say("start to sync cluster using endpoints(", ",", ")");
-                match super::member::sync(&client, self.deadline_us()).await {
-                    Ok(urls) if urls.is_empty() => return self.no_endpoints(&client),
+                print_endpoints("start to sync cluster using endpoints(", ",", ")");
+                match super::member::fetch_client_urls(&client, self.deadline_us()).await {
+                    Ok(urls) if urls.is_empty() => return self.fail_no_endpoints(&client),
                     Ok(urls) => {
                         // If a member publishes an invalid URL, keep the current endpoints.
                         let _ignored = client.set_endpoints(urls);
                     }
-                    Err(failure) if failure.is_connection() => return self.fail(2, &failure),
+                    Err(failure) if failure.is_connection_error() => return self.fail(2, &failure),
                     // Other errors surface in the command's own request.
                     Err(_) => {}
                 }
-                say("got endpoints(", ",", ") after sync");
+                print_endpoints("got endpoints(", ",", ") after sync");
             }
-            say("Cluster-Endpoints: ", ", ", "");
+            print_endpoints("Cluster-Endpoints: ", ", ", "");
             Ok(client)
         })
     }
@@ -117,13 +117,13 @@ impl<'a> Context<'a> {
     pub(super) async fn auth_client(&self) -> Outcome<Client<'a>> {
         let client = self.client().await?;
         if self.global.bool("debug") {
-            self.print_stderr(&format!("Cluster-Endpoints: {}\n", client.endpoints(", ")));
+            self.print_stderr(&format!("Cluster-Endpoints: {}\n", client.format_endpoints(", ")));
         }
         Ok(client)
     }
 
-    fn no_endpoints<T>(&self, client: &Client<'_>) -> Outcome<T> {
-        let given = client.endpoints(",");
+    fn fail_no_endpoints<T>(&self, client: &Client<'_>) -> Outcome<T> {
+        let given = client.format_endpoints(",");
         self.print_stderr("etcd cluster has no published client endpoints.\n");
         self.print_stderr(&format!(
             "Try '--no-sync' if you want to access non-published client endpoints({given}).\n"
@@ -135,19 +135,19 @@ impl<'a> Context<'a> {
     pub(super) async fn client_without_sync(&self) -> Outcome<Client<'a>> {
         let endpoints = match self.endpoints()? {
             Ok(endpoints) => endpoints,
-            Err(why) => return self.plain(why),
+            Err(why) => return self.fail_plain(why),
         };
-        let tls = match self.tls() {
+        let tls = match self.load_tls() {
             Ok(tls) => tls,
-            Err(why) => return self.plain(why),
+            Err(why) => return self.fail_plain(why),
         };
-        let user = self.setting("username", "ETCDCTL_USERNAME");
+        let user = self.flag_or_env("username", "ETCDCTL_USERNAME");
         let credentials = match user.split_once(':') {
             _ if user.is_empty() => None,
             Some(("", _)) => None,
             Some(_) => Some(encode_padded(user.as_bytes())),
             None => {
-                let password = self.ask("Password: ").await;
+                let password = self.prompt("Password: ").await;
                 Some(encode_padded(format!("{user}:{password}").as_bytes()))
             }
         };
@@ -157,7 +157,7 @@ impl<'a> Context<'a> {
     }
 
     /// A global flag, or where that is empty a variable.
-    fn setting(&self, flag: &str, variable: &str) -> String {
+    fn flag_or_env(&self, flag: &str, variable: &str) -> String {
         let value = self.global.text(flag);
         if !value.is_empty() {
             return value.to_string();
@@ -173,35 +173,35 @@ impl<'a> Context<'a> {
             ("endpoint", "ETCDCTL_ENDPOINT"),
             ("peers", "ETCDCTL_PEERS"),
         ];
-        if !self.setting("discovery-srv", "ETCDCTL_DISCOVERY_SRV").is_empty() {
-            return Err(not_yet(self.system, "--discovery-srv"));
+        if !self.flag_or_env("discovery-srv", "ETCDCTL_DISCOVERY_SRV").is_empty() {
+            return Err(report_unsupported(self.system, "--discovery-srv"));
         }
-        let mut given = NAMES.iter().map(|(flag, variable)| self.setting(flag, variable));
+        let mut given = NAMES.iter().map(|(flag, variable)| self.flag_or_env(flag, variable));
         let given = given.find(|given| !given.is_empty());
         let given = given.as_deref().unwrap_or(DEFAULT_ENDPOINTS);
-        Ok(given.split(',').map(endpoint).collect())
+        Ok(given.split(',').map(parse_endpoint).collect())
     }
 
     /// Certificates are read before the first request; the error is the real tool's text.
-    pub(super) fn tls(&self) -> Result<Tls, String> {
+    pub(super) fn load_tls(&self) -> Result<Tls, String> {
         let [cert, key, ca] = [
             ("cert-file", "ETCDCTL_CERT_FILE"),
             ("key-file", "ETCDCTL_KEY_FILE"),
             ("ca-file", "ETCDCTL_CA_FILE"),
         ]
-        .map(|(flag, variable)| self.setting(flag, variable));
+        .map(|(flag, variable)| self.flag_or_env(flag, variable));
         let files = TlsFiles { cert: &cert, key: &key, ca: &ca };
         files.load(self.system).map(Tls::new)
     }
 
     /// Asks for a line at the terminal; the end of input is an empty one.
-    pub(super) async fn ask(&self, prompt: &str) -> String {
-        crate::system::ask(self.system, prompt).await
+    pub(super) async fn prompt(&self, prompt: &str) -> String {
+        crate::system::prompt_password(self.system, prompt).await
     }
 }
 
 /// Parses an endpoint. Without a scheme it uses HTTP, and its path is taken as the host.
-fn endpoint(text: &str) -> Result<Url, String> {
+fn parse_endpoint(text: &str) -> Result<Url, String> {
     let url = Url::parse(text)?;
     if !url.scheme.is_empty() {
         return Ok(url);

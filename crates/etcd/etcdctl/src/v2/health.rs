@@ -3,9 +3,9 @@
 use proto::http::Request;
 
 use super::context::{Context, Outcome, SERVER_ERROR};
-use super::http::{Failure, exchange};
-use super::member::{Member, members};
-use super::watch::until_signal;
+use super::http::{Failure, round_trip};
+use super::member::{Member, fetch_members};
+use super::watch::run_until_signal;
 use crate::client::Tls;
 use golang::quote::quote;
 use golang::unmarshal::{Value, unmarshal};
@@ -16,22 +16,22 @@ const NOT_HEALTHY: i32 = 5;
 
 pub(super) async fn run(context: &Context<'_>) -> Outcome {
     // The transport is created before the client, so a missing certificate gives a different error.
-    let tls = match context.tls() {
+    let tls = match context.load_tls() {
         Ok(tls) => tls,
         Err(why) => return context.fail(SERVER_ERROR, &Failure::Other(why)),
     };
     if context.local.bool("forever") {
-        return until_signal(context, Box::pin(check(context, &tls))).await;
+        return run_until_signal(context, Box::pin(check_cluster(context, &tls))).await;
     }
-    check(context, &tls).await
+    check_cluster(context, &tls).await
 }
 
-async fn check(context: &Context<'_>, tls: &Tls) -> Outcome {
+async fn check_cluster(context: &Context<'_>, tls: &Tls) -> Outcome {
     let client = context.client_without_sync().await?;
     if context.global.bool("debug") {
-        context.print_stderr(&format!("Cluster-Endpoints: {}\n", client.endpoints(", ")));
+        context.print_stderr(&format!("Cluster-Endpoints: {}\n", client.format_endpoints(", ")));
     }
-    let members = match members(&client, None).await {
+    let members = match fetch_members(&client, None).await {
         Ok(members) => members,
         Err(failure) => {
             context.print("cluster may be unhealthy: failed to list members\n");
@@ -41,7 +41,7 @@ async fn check(context: &Context<'_>, tls: &Tls) -> Outcome {
     loop {
         let mut healthy = 0;
         for member in &members {
-            healthy += usize::from(is_healthy(context, member, tls).await);
+            healthy += usize::from(report_member_health(context, member, tls).await);
         }
         let (state, outcome) = match healthy {
             count if count == members.len() => ("healthy", Ok(())),
@@ -58,10 +58,10 @@ async fn check(context: &Context<'_>, tls: &Tls) -> Outcome {
 }
 
 /// Prints and returns a member's health, as reported by the first of its URLs that responds.
-async fn is_healthy(context: &Context<'_>, member: &Member, tls: &Tls) -> bool {
+async fn report_member_health(context: &Context<'_>, member: &Member, tls: &Tls) -> bool {
     let id = &member.id;
     for url in &member.client_urls {
-        match health(context, url, tls).await {
+        match fetch_health(context, url, tls).await {
             Ok(healthy) => {
                 let state = if healthy { "healthy" } else { "unhealthy" };
                 context.print(format!("member {id} is {state}: got {state} result from {url}\n"));
@@ -79,12 +79,12 @@ async fn is_healthy(context: &Context<'_>, member: &Member, tls: &Tls) -> bool {
     false
 }
 
-async fn health(context: &Context<'_>, url: &str, tls: &Tls) -> Result<bool, String> {
+async fn fetch_health(context: &Context<'_>, url: &str, tls: &Tls) -> Result<bool, String> {
     let target = format!("{url}/health");
     let endpoint = Url::parse(&target)?;
     let request =
         Request { method: "GET".to_string(), target: endpoint.path.clone(), ..Request::default() };
-    let response = exchange(context.system, &endpoint, &request, tls)
+    let response = round_trip(context.system, &endpoint, &request, tls)
         .await
         .map_err(|failure| format!("Get {}: {failure}", quote(target.as_bytes())))?;
     let health = unmarshal(&response.body)?;

@@ -3,11 +3,11 @@
 use proto::Profile;
 
 use super::cli::{self, Flag, Kind};
-use super::tree::{COMMANDS, Command, GLOBAL, Run, VERSION};
+use super::tree::{COMMANDS, Command, CommandId, GLOBAL, VERSION};
 
 /// Which of the library's three templates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Form {
+pub(super) enum Template {
     /// For the tool itself, or for a group's own help command.
     App,
     Group,
@@ -17,52 +17,60 @@ pub(super) enum Form {
 const NAME: &str = "etcdctl";
 
 /// The help of the last of `path`; an empty path is the tool itself.
-pub(super) fn help(path: &[&'static Command], form: Form, profile: Profile) -> String {
+pub(super) fn format_help(path: &[&'static Command], form: Template, profile: Profile) -> String {
     let names = path.iter().map(|command| command.name);
     let mut name = [NAME].into_iter().chain(names).collect::<Vec<_>>().join(" ");
     let (short, flags, children) = match path.last() {
         Some(command) => (command.short, command.flags, command.children),
         None => ("a command line client of etcd's v2 API", GLOBAL, COMMANDS),
     };
-    if path.last().is_some_and(|command| command.run == Run::Help) {
+    if path.last().is_some_and(|command| command.run == CommandId::Help) {
         // The library forgets to give its help command a full name.
         name.clear();
     }
     let mut text = String::new();
-    section(&mut text, "NAME", &format!("{name} - {short}"));
+    write_section(&mut text, "NAME", &format!("{name} - {short}"));
     let usage = match form {
-        Form::App => " [global options] command [command options] [arguments...]".to_string(),
-        Form::Group => " command [command options] [arguments...]".to_string(),
-        Form::Command => {
+        Template::App => " [global options] command [command options] [arguments...]".to_string(),
+        Template::Group => " command [command options] [arguments...]".to_string(),
+        Template::Command => {
             let options = if flags.is_empty() { "" } else { " [command options]" };
             let usage = path.last().map(|command| command.usage).filter(|usage| !usage.is_empty());
             format!("{options} {}", usage.unwrap_or("[arguments...]"))
         }
     };
-    section(&mut text, "USAGE", &(name + &usage));
-    if form == Form::App {
-        section(&mut text, "VERSION", profile.version());
+    write_section(&mut text, "USAGE", &(name + &usage));
+    if form == Template::App {
+        write_section(&mut text, "VERSION", profile.version());
     }
     if let Some(long) = path.last().map(|command| command.long).filter(|long| !long.is_empty()) {
-        section(&mut text, "DESCRIPTION", long);
+        write_section(&mut text, "DESCRIPTION", long);
     }
     let mut options: Vec<&Flag> = flags.iter().collect();
-    if form != Form::Command {
-        section(&mut text, "COMMANDS", &columns(children.iter().map(command_names).collect()));
+    if form != Template::Command {
+        write_section(
+            &mut text,
+            "COMMANDS",
+            &format_columns(children.iter().map(command_names).collect()),
+        );
         let version = options.iter().position(|flag| flag.name == VERSION);
         options.insert(version.unwrap_or(options.len()), &cli::HELP);
     }
     if !options.is_empty() {
-        let heading = if form == Form::App { "GLOBAL OPTIONS" } else { "OPTIONS" };
-        section(&mut text, heading, &columns(options.into_iter().map(option).collect()));
-        if form != Form::App {
+        let heading = if form == Template::App { "GLOBAL OPTIONS" } else { "OPTIONS" };
+        write_section(
+            &mut text,
+            heading,
+            &format_columns(options.into_iter().map(flag_row).collect()),
+        );
+        if form != Template::App {
             text.push_str("   \n");
         }
     }
     text
 }
 
-fn section(text: &mut String, heading: &str, body: &str) {
+fn write_section(text: &mut String, heading: &str, body: &str) {
     if !text.is_empty() {
         text.push('\n');
     }
@@ -74,7 +82,7 @@ fn command_names(command: &Command) -> (String, String) {
     (format!("{}{gap}{}", command.name, command.alias), command.short.to_string())
 }
 
-fn option(flag: &Flag) -> (String, String) {
+fn flag_row(flag: &Flag) -> (String, String) {
     // The first word in back quotes stands for the value.
     let placeholder = match flag.usage.split('`').nth(1) {
         Some(word) => format!(" {word}"),
@@ -99,7 +107,7 @@ fn option(flag: &Flag) -> (String, String) {
 }
 
 /// Two columns with two blanks between them.
-fn columns(rows: Vec<(String, String)>) -> String {
+fn format_columns(rows: Vec<(String, String)>) -> String {
     let width = rows.iter().map(|(left, _)| left.len()).max().unwrap_or(0) + 2;
     let lines = rows.iter().map(|(left, right)| format!("{left:width$}{right}"));
     lines.collect::<Vec<_>>().join("\n   ")

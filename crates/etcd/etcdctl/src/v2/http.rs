@@ -41,18 +41,18 @@ pub(crate) enum Failure {
 
 impl Failure {
     /// Whether it consists only of connection failures and timeouts.
-    pub(super) fn is_connection(&self) -> bool {
+    pub(super) fn is_connection_error(&self) -> bool {
         match self {
             Failure::Deadline | Failure::Dial(_) => true,
             Failure::Other(_) => false,
-            Failure::Cluster(failures) => failures.iter().all(Failure::is_connection),
+            Failure::Cluster(failures) => failures.iter().all(Failure::is_connection_error),
         }
     }
 
     /// The per-endpoint details that the tool prints after a cluster error.
     pub(super) fn detail(&self) -> Option<String> {
         let Failure::Cluster(failures) = self else { return None };
-        Some(numbered(failures, ""))
+        Some(format_numbered_errors(failures, ""))
     }
 }
 
@@ -63,13 +63,13 @@ impl fmt::Display for Failure {
             Failure::Dial(text) | Failure::Other(text) => f.write_str(text),
             Failure::Cluster(failures) => {
                 f.write_str("client: etcd cluster is unavailable or misconfigured")?;
-                f.write_str(&numbered(failures, "; "))
+                f.write_str(&format_numbered_errors(failures, "; "))
             }
         }
     }
 }
 
-fn numbered(failures: &[Failure], before: &str) -> String {
+fn format_numbered_errors(failures: &[Failure], before: &str) -> String {
     let line = |(number, failure)| format!("{before}error #{number}: {failure}\n");
     failures.iter().enumerate().map(line).collect()
 }
@@ -123,32 +123,32 @@ pub(super) struct Client<'a> {
 
 impl<'a> Client<'a> {
     pub(super) fn new(system: &'a dyn System, config: Config) -> Self {
-        let endpoints = RefCell::new(shuffled(system, config.endpoints.clone()));
+        let endpoints = RefCell::new(shuffle_endpoints(system, config.endpoints.clone()));
         Client { system, config, endpoints, pinned: Cell::new(0) }
     }
 
     /// The endpoints in their order, with `gap` between them.
-    pub(super) fn endpoints(&self, gap: &str) -> String {
-        let texts: Vec<String> = self.endpoints.borrow().iter().map(text).collect();
+    pub(super) fn format_endpoints(&self, gap: &str) -> String {
+        let texts: Vec<String> = self.endpoints.borrow().iter().map(format_url).collect();
         texts.join(gap)
     }
 
     /// Replaces the endpoints, unless they are unchanged.
     pub(super) fn set_endpoints(&self, mut urls: Vec<String>) -> Result<(), Failure> {
         urls.sort();
-        let mut current: Vec<String> = self.endpoints.borrow().iter().map(text).collect();
+        let mut current: Vec<String> = self.endpoints.borrow().iter().map(format_url).collect();
         current.sort();
         if urls == current {
             return Ok(());
         }
         let parsed: Result<Vec<Url>, String> = urls.iter().map(|url| Url::parse(url)).collect();
-        self.endpoints.replace(shuffled(self.system, parsed.map_err(Failure::Other)?));
+        self.endpoints.replace(shuffle_endpoints(self.system, parsed.map_err(Failure::Other)?));
         self.pinned.set(0);
         Ok(())
     }
 
     /// The first answer that is no server error, by `deadline_us` if there is one.
-    pub(super) fn act<'c>(
+    pub(super) fn send<'c>(
         &'c self,
         action: &'c Action,
         deadline_us: Option<u64>,
@@ -159,7 +159,7 @@ impl<'a> Client<'a> {
             let mut failures = Vec::new();
             for at in (0..endpoints.len()).map(|step| (pinned + step) % endpoints.len()) {
                 let endpoint = &endpoints[at];
-                let failure = match self.ask(endpoint, action, deadline_us).await {
+                let failure = match self.send_to_endpoint(endpoint, action, deadline_us).await {
                     Ok(response) if response.status / 100 != 5 => {
                         self.pinned.set(at);
                         return Ok(response);
@@ -178,14 +178,14 @@ impl<'a> Client<'a> {
     }
 
     /// The answer of one endpoint.
-    async fn ask(
+    async fn send_to_endpoint(
         &self,
         endpoint: &Url,
         action: &Action,
         deadline_us: Option<u64>,
     ) -> Result<Response, Failure> {
-        let target = target(endpoint, action);
-        self.show_curl(endpoint, action, &target);
+        let target = request_target(endpoint, action);
+        self.print_curl(endpoint, action, &target);
         let mut headers = Vec::new();
         if !action.content_type.is_empty() {
             headers.push(Header::new("Content-Type", action.content_type));
@@ -205,9 +205,9 @@ impl<'a> Client<'a> {
             Some(limit_us) if limit_us <= now_us => None,
             Some(limit_us) => {
                 let limit = self.system.sleep_us(limit_us - now_us);
-                task::before(exchange(self.system, endpoint, &request, tls), limit).await
+                task::with_timeout(round_trip(self.system, endpoint, &request, tls), limit).await
             }
-            None => Some(exchange(self.system, endpoint, &request, tls).await),
+            None => Some(round_trip(self.system, endpoint, &request, tls).await),
         };
         match done {
             // A long poll has already received its response headers.
@@ -219,13 +219,13 @@ impl<'a> Client<'a> {
                 Err(Failure::Deadline)
             }
             None => {
-                let endpoint = text(endpoint);
+                let endpoint = format_url(endpoint);
                 Err(Failure::Other(format!("client: endpoint {endpoint} exceeded header timeout")))
             }
         }
     }
 
-    fn show_curl(&self, endpoint: &Url, action: &Action, target: &str) {
+    fn print_curl(&self, endpoint: &Url, action: &Action, target: &str) {
         if !self.config.debug {
             return;
         }
@@ -239,7 +239,7 @@ impl<'a> Client<'a> {
 }
 
 /// One request to one endpoint, without a time limit.
-pub(crate) fn exchange<'c>(
+pub(crate) fn round_trip<'c>(
     system: &'c dyn System,
     endpoint: &'c Url,
     request: &'c Request,
@@ -253,7 +253,8 @@ pub(crate) fn exchange<'c>(
             "http" | "https" => {}
             "unix" | "unixs" => {
                 if let Some(dialer) = system.dialer() {
-                    return dial(dialer, target(Address::Unix(host.clone())), request).await;
+                    return round_trip_real(dialer, target(Address::Unix(host.clone())), request)
+                        .await;
                 }
                 let why = format!("dial unix {host}: connect: no such file or directory");
                 return Err(Failure::Dial(why));
@@ -271,7 +272,7 @@ pub(crate) fn exchange<'c>(
         let host = if has_port { host.clone() } else { format!("{host}:{port}") };
         let address = endpoint::tcp_address(&host).map_err(Failure::Dial)?;
         if let Some(dialer) = system.dialer() {
-            return dial(dialer, target(Address::Tcp(host)), request).await;
+            return round_trip_real(dialer, target(Address::Tcp(host)), request).await;
         }
         let message = Bytes::from(request.encode_to_vec());
         let mut metadata = Metadata::default();
@@ -279,7 +280,9 @@ pub(crate) fn exchange<'c>(
             let session =
                 handshake(system, &address, &host, &tls.simulated).await.map_err(|error| {
                     match error {
-                        HandshakeError::Refused => Failure::Dial(endpoint::refusal(system, &host)),
+                        HandshakeError::Refused => {
+                            Failure::Dial(endpoint::dial_refused_error(system, &host))
+                        }
                         HandshakeError::Failed(why) => Failure::Other(why),
                     }
                 })?;
@@ -288,7 +291,9 @@ pub(crate) fn exchange<'c>(
         let answer = system.call(&address, METHOD, metadata, message).await;
         match answer.map(Response::decode) {
             Ok(Ok(response)) => Ok(response),
-            Err(CallError::Refused) => Err(Failure::Dial(endpoint::refusal(system, &host))),
+            Err(CallError::Refused) => {
+                Err(Failure::Dial(endpoint::dial_refused_error(system, &host)))
+            }
             Err(CallError::ConnectionLost) => Err(Failure::Other(EOF.to_string())),
             // The peer does not speak HTTP.
             Ok(Err(_)) | Err(CallError::Status(_)) => Err(Failure::Other(EOF.to_string())),
@@ -297,26 +302,30 @@ pub(crate) fn exchange<'c>(
 }
 
 /// The same on a real connection.
-async fn dial(dialer: &dyn Dialer, target: Target, request: &Request) -> Result<Response, Failure> {
-    dialer.exchange(target, request).await.map_err(|error| match error {
+async fn round_trip_real(
+    dialer: &dyn Dialer,
+    target: Target,
+    request: &Request,
+) -> Result<Response, Failure> {
+    dialer.round_trip(target, request).await.map_err(|error| match error {
         DialError::Connect(why) => Failure::Dial(why),
         DialError::Handshake(why) | DialError::Read(why) => Failure::Other(why),
     })
 }
 
 fn server_error(endpoint: &Url, status: u32) -> Failure {
-    const TEXTS: [(u32, &str); 5] = [
+    const STATUS_TEXTS: [(u32, &str); 5] = [
         (501, "Not Implemented"),
         (502, "Bad Gateway"),
         (504, "Gateway Timeout"),
         (505, "HTTP Version Not Supported"),
         (507, "Insufficient Storage"),
     ];
-    let endpoint = text(endpoint);
+    let endpoint = format_url(endpoint);
     Failure::Other(match status {
         500 | 503 => format!("client: etcd member {endpoint} has no leader"),
         status => {
-            let known = TEXTS.iter().find(|(known, _)| *known == status);
+            let known = STATUS_TEXTS.iter().find(|(known, _)| *known == status);
             let text = known.map_or("", |(_, text)| text);
             format!("client: etcd member {endpoint} returns server error [{text}]")
         }
@@ -324,19 +333,19 @@ fn server_error(endpoint: &Url, status: u32) -> Failure {
 }
 
 /// Path and query at an endpoint.
-fn target(endpoint: &Url, action: &Action) -> String {
-    let path = path::canonical(&format!("{}{}", endpoint.path, action.path));
+fn request_target(endpoint: &Url, action: &Action) -> String {
+    let path = path::canonicalise(&format!("{}{}", endpoint.path, action.path));
     let mark = if action.query.is_empty() { "" } else { "?" };
     format!("{}{mark}{}", path::escape_path(&path), action.query)
 }
 
 /// `url.URL.String`.
-fn text(url: &Url) -> String {
+fn format_url(url: &Url) -> String {
     format!("{}://{}{}", url.scheme, url.host, url.path)
 }
 
 /// Shuffles like `rand.Perm`, using the session's seeded randomness.
-fn shuffled(system: &dyn System, mut endpoints: Vec<Url>) -> Vec<Url> {
+fn shuffle_endpoints(system: &dyn System, mut endpoints: Vec<Url>) -> Vec<Url> {
     for last in (1..endpoints.len()).rev() {
         let other = system.random_u64() % (last as u64 + 1);
         endpoints.swap(last, usize::try_from(other).unwrap_or(0));
@@ -353,15 +362,18 @@ pub(super) fn assert_status(response: &Response, wanted: &[u32]) -> Result<(), F
 }
 
 /// The body as JSON; the error is Go's.
-pub(super) fn json(response: &Response) -> Result<Value, Failure> {
+pub(super) fn parse_json_body(response: &Response) -> Result<Value, Failure> {
     unmarshal(&response.body).map_err(Failure::Other)
 }
 
 /// As client/v2 reads answers about members, users and roles: an answer with another status carries
 /// an error's text.
-pub(super) fn assert_or_message(response: &Response, wanted: &[u32]) -> Result<(), Failure> {
+pub(super) fn assert_status_with_message(
+    response: &Response,
+    wanted: &[u32],
+) -> Result<(), Failure> {
     if wanted.contains(&response.status) {
         return Ok(());
     }
-    Err(Failure::Other(json(response)?.field("message").text().to_string()))
+    Err(Failure::Other(parse_json_body(response)?.field("message").text().to_string()))
 }

@@ -27,14 +27,14 @@ pub(super) struct Node {
 }
 
 impl Node {
-    fn read(value: &Value) -> Node {
+    fn from_json(value: &Value) -> Node {
         let nodes = value.field("nodes");
         Node {
             key: value.field("key").text().to_string(),
             dir: value.field("dir") == &Value::Bool(true),
             value: value.field("value").text().to_string(),
             nodes: matches!(nodes, Value::Array(_))
-                .then(|| nodes.items().iter().map(Node::read).collect()),
+                .then(|| nodes.items().iter().map(Node::from_json).collect()),
             created_index: value.field("createdIndex").uint(),
             modified_index: value.field("modifiedIndex").uint(),
             expiration: value.field("expiration").text().to_string(),
@@ -55,7 +55,7 @@ pub(super) struct Reply {
 
 /// The conditions and options of a write.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Wanted<'a> {
+pub(super) struct WriteOptions<'a> {
     pub(super) dir: bool,
     /// `true`, `false`, or nothing for either.
     pub(super) prev_exist: &'a str,
@@ -66,8 +66,8 @@ pub(super) struct Wanted<'a> {
     pub(super) recursive: bool,
 }
 
-impl Wanted<'_> {
-    fn query(&self) -> String {
+impl WriteOptions<'_> {
+    fn to_query(&self) -> String {
         let index = if self.prev_index == 0 { String::new() } else { self.prev_index.to_string() };
         let pairs = [
             ("dir", if self.dir { "true" } else { "" }),
@@ -81,27 +81,27 @@ impl Wanted<'_> {
             .filter(|(_, value)| !value.is_empty())
             .map(|(name, value)| (*name, value.as_bytes()))
             .collect();
-        path::encode(&given)
+        path::encode_query(&given)
     }
 }
 
-fn keys(method: &'static str, key: &str, query: String) -> Action {
+fn keys_action(method: &'static str, key: &str, query: String) -> Action {
     let slash = if key.starts_with('/') || key.is_empty() { "" } else { "/" };
     Action { query, ..Action::new(method, format!("/v2/keys{slash}{key}")) }
 }
 
 /// A read. Flags are always written.
-pub(super) fn get(key: &str, quorum: bool, recursive: bool, sorted: bool) -> Action {
-    keys("GET", key, format!("quorum={quorum}&recursive={recursive}&sorted={sorted}"))
+pub(super) fn get_action(key: &str, quorum: bool, recursive: bool, sorted: bool) -> Action {
+    keys_action("GET", key, format!("quorum={quorum}&recursive={recursive}&sorted={sorted}"))
 }
 
 /// A write of `value`, or of a directory if there is none.
-pub(super) fn write(
+pub(super) fn write_action(
     method: &'static str,
     key: &str,
     value: Option<&[u8]>,
     ttl_s: i64,
-    wanted: &Wanted<'_>,
+    wanted: &WriteOptions<'_>,
 ) -> Action {
     // Go counts in nanoseconds, which can overflow.
     let ttl_s = ttl_s.wrapping_mul(1_000_000_000) / 1_000_000_000;
@@ -112,26 +112,26 @@ pub(super) fn write(
     }
     form.extend(value.map(|value| ("value", value)));
     Action {
-        body: Some(path::encode(&form)),
+        body: Some(path::encode_query(&form)),
         content_type: "application/x-www-form-urlencoded",
         // A create must not be retried.
         one_shot: wanted.prev_exist == "false",
-        ..keys(method, key, wanted.query())
+        ..keys_action(method, key, wanted.to_query())
     }
 }
 
-pub(super) fn delete(key: &str, wanted: &Wanted<'_>) -> Action {
+pub(super) fn delete_action(key: &str, wanted: &WriteOptions<'_>) -> Action {
     Action {
         content_type: "application/x-www-form-urlencoded",
         one_shot: true,
-        ..keys("DELETE", key, wanted.query())
+        ..keys_action("DELETE", key, wanted.to_query())
     }
 }
 
 /// A long poll for the first event from `index` on; 0 is the next one.
-fn wait(key: &str, index: u64, recursive: bool) -> Action {
+fn wait_action(key: &str, index: u64, recursive: bool) -> Action {
     let query = format!("recursive={recursive}&wait=true&waitIndex={index}");
-    Action { wait: true, ..keys("GET", key, query) }
+    Action { wait: true, ..keys_action("GET", key, query) }
 }
 
 /// Sends a request of `/v2/keys` and reads its answer.
@@ -140,8 +140,8 @@ pub(super) async fn send(
     action: &Action,
     deadline_us: Option<u64>,
 ) -> Result<Reply, Failure> {
-    let response = client.act(action, deadline_us).await?;
-    read(&response)
+    let response = client.send(action, deadline_us).await?;
+    parse_response(&response)
 }
 
 /// Events one after the other.
@@ -166,20 +166,20 @@ impl<'a, 'c> Watcher<'a, 'c> {
 
     pub(super) async fn next(&mut self) -> Result<Reply, Failure> {
         loop {
-            let action = wait(self.key, self.wait_index, self.recursive);
-            let response = self.client.act(&action, None).await?;
+            let action = wait_action(self.key, self.wait_index, self.recursive);
+            let response = self.client.send(&action, None).await?;
             // A member that shuts down ends its long polls with an empty body.
             if response.body.is_empty() && matches!(response.status, 200 | 201) {
                 continue;
             }
-            let reply = read(&response)?;
+            let reply = parse_response(&response)?;
             self.wait_index = reply.node.modified_index.wrapping_add(1);
             return Ok(reply);
         }
     }
 }
 
-fn read(response: &Response) -> Result<Reply, Failure> {
+fn parse_response(response: &Response) -> Result<Reply, Failure> {
     let invalid = || Failure::Other(INVALID_JSON.to_string());
     let succeeded = matches!(response.status, 200 | 201);
     if succeeded && response.body.is_empty() {
@@ -199,8 +199,8 @@ fn read(response: &Response) -> Result<Reply, Failure> {
     let index = header(&response.headers, "X-Etcd-Index").and_then(|text| text.parse().ok());
     Ok(Reply {
         action: body.field("action").text().to_string(),
-        node: Node::read(body.field("node")),
-        prev_node: matches!(prev_node, Value::Object(_)).then(|| Node::read(prev_node)),
+        node: Node::from_json(body.field("node")),
+        prev_node: matches!(prev_node, Value::Object(_)).then(|| Node::from_json(prev_node)),
         index: index.unwrap_or(0),
     })
 }

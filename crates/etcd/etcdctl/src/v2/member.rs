@@ -4,8 +4,10 @@
 use proto::Profile;
 
 use super::context::{Context, Outcome};
-use super::http::{Action, Client, Failure, assert_or_message, assert_status, json};
-use golang::json::{Object, array, string};
+use super::http::{
+    Action, Client, Failure, assert_status, assert_status_with_message, parse_json_body,
+};
+use golang::json::{Object, encode_array, encode_string};
 use golang::quote::quote;
 use golang::unmarshal::Value;
 use golang::url::check_urls;
@@ -24,7 +26,7 @@ pub(super) struct Member {
 }
 
 impl Member {
-    fn read(value: &Value) -> Member {
+    fn from_json(value: &Value) -> Member {
         Member {
             id: value.field("id").text().to_string(),
             name: value.field("name").text().to_string(),
@@ -34,32 +36,32 @@ impl Member {
     }
 }
 
-pub(super) async fn members(
+pub(super) async fn fetch_members(
     client: &Client<'_>,
     deadline_us: Option<u64>,
 ) -> Result<Vec<Member>, Failure> {
-    let response = client.act(&Action::new("GET", PATH.to_string()), deadline_us).await?;
+    let response = client.send(&Action::new("GET", PATH.to_string()), deadline_us).await?;
     assert_status(&response, &[200])?;
-    Ok(json(&response)?.field("members").items().iter().map(Member::read).collect())
+    Ok(parse_json_body(&response)?.field("members").items().iter().map(Member::from_json).collect())
 }
 
 /// The client URLs that the cluster publishes.
-pub(super) async fn sync(
+pub(super) async fn fetch_client_urls(
     client: &Client<'_>,
     deadline_us: Option<u64>,
 ) -> Result<Vec<String>, Failure> {
-    let members = members(client, deadline_us).await?;
+    let members = fetch_members(client, deadline_us).await?;
     Ok(members.into_iter().flat_map(|member| member.client_urls).collect())
 }
 
 pub(super) async fn list(context: &Context<'_>) -> Outcome {
-    context.no_args()?;
+    context.expect_no_args()?;
     let client = context.client().await?;
     let deadline_us = context.deadline_us();
-    let members = context.or_exit(members(&client, deadline_us).await)?;
-    let leader = match leader(&client, deadline_us).await {
+    let members = context.or_exit(fetch_members(&client, deadline_us).await)?;
+    let leader = match fetch_leader_id(&client, deadline_us).await {
         Ok(leader) => leader,
-        Err(failure) => return context.plain(format!("Failed to get leader:  {failure}")),
+        Err(failure) => return context.fail_plain(format!("Failed to get leader:  {failure}")),
     };
     for Member { id, name, peer_urls, client_urls } in &members {
         let (peer_urls, client_urls) = (peer_urls.join(","), client_urls.join(","));
@@ -75,22 +77,22 @@ pub(super) async fn list(context: &Context<'_>) -> Outcome {
 }
 
 /// The leader's id.
-async fn leader(client: &Client<'_>, deadline_us: Option<u64>) -> Result<String, Failure> {
-    let response = client.act(&Action::new("GET", format!("{PATH}/leader")), deadline_us).await?;
+async fn fetch_leader_id(client: &Client<'_>, deadline_us: Option<u64>) -> Result<String, Failure> {
+    let response = client.send(&Action::new("GET", format!("{PATH}/leader")), deadline_us).await?;
     assert_status(&response, &[200])?;
-    Ok(Member::read(&json(&response)?).id)
+    Ok(Member::from_json(&parse_json_body(&response)?).id)
 }
 
 pub(super) async fn add(context: &Context<'_>) -> Outcome {
     let [name, url] = context.args() else {
-        return context.plain("Provide a name and a single member peerURL");
+        return context.fail_plain("Provide a name and a single member peerURL");
     };
     let client = context.client().await?;
     let deadline_us = context.deadline_us();
-    let added = change(&client, "POST", "", std::slice::from_ref(url), deadline_us).await;
-    let id = Member::read(&context.or_exit(added)?).id;
+    let added = add_or_update(&client, "POST", "", std::slice::from_ref(url), deadline_us).await;
+    let id = Member::from_json(&context.or_exit(added)?).id;
     context.print(format!("Added member named {name} with ID {id} to cluster\n"));
-    let members = context.or_exit(members(&client, deadline_us).await)?;
+    let members = context.or_exit(fetch_members(&client, deadline_us).await)?;
     let mut cluster = Vec::new();
     for member in &members {
         let name = if member.id == id { name } else { &member.name };
@@ -105,20 +107,20 @@ pub(super) async fn add(context: &Context<'_>) -> Outcome {
 
 pub(super) async fn update(context: &Context<'_>) -> Outcome {
     let [id, urls] = context.args() else {
-        return context.plain(
+        return context.fail_plain(
             "Provide an ID and a list of comma separated peerURL (0xabcd \
              http://example.com,http://example1.com)",
         );
     };
     let client = context.client().await?;
     let urls: Vec<String> = urls.split(',').map(String::from).collect();
-    context.or_exit(change(&client, "PUT", id, &urls, context.deadline_us()).await)?;
+    context.or_exit(add_or_update(&client, "PUT", id, &urls, context.deadline_us()).await)?;
     context.print(format!("Updated member with ID {id} in cluster\n"));
     Ok(())
 }
 
 /// Adds or updates a member. The URLs are validated before anything is sent.
-async fn change(
+async fn add_or_update(
     client: &Client<'_>,
     method: &'static str,
     id: &str,
@@ -128,37 +130,38 @@ async fn change(
     check_urls(urls).map_err(Failure::Other)?;
     let mut urls: Vec<&str> = urls.iter().map(|url| url.trim()).collect();
     urls.sort_unstable();
-    let urls = array(urls.into_iter().map(string).collect());
-    let body = Object::new().raw("peerURLs", urls).end();
-    let response = client.act(&Action::json(method, at(id), body), deadline_us).await?;
+    let urls = encode_array(urls.into_iter().map(encode_string).collect());
+    let body = Object::new().raw("peerURLs", urls).finish();
+    let response = client.send(&Action::json(method, member_path(id), body), deadline_us).await?;
     let (done, refused) = if method == "POST" { (201, &[409][..]) } else { (204, &[404, 409][..]) };
     assert_status(&response, &[&[done], refused].concat())?;
-    assert_or_message(&response, &[done])?;
-    if done == 204 { Ok(Value::Null) } else { json(&response) }
+    assert_status_with_message(&response, &[done])?;
+    if done == 204 { Ok(Value::Null) } else { parse_json_body(&response) }
 }
 
-fn at(id: &str) -> String {
+fn member_path(id: &str) -> String {
     format!("{PATH}/{id}").trim_end_matches('/').to_string()
 }
 
 pub(super) async fn remove(context: &Context<'_>) -> Outcome {
-    let [id] = context.args() else { return context.plain("Provide a single member ID") };
+    let [id] = context.args() else { return context.fail_plain("Provide a single member ID") };
     let client = context.client().await?;
     let deadline_us = context.deadline_us();
-    let members = match members(&client, deadline_us).await {
+    let members = match fetch_members(&client, deadline_us).await {
         Ok(members) => members,
         Err(failure) => {
             return context
-                .plain(format!("Error while verifying ID against known members: {failure}"));
+                .fail_plain(format!("Error while verifying ID against known members: {failure}"));
         }
     };
     for member in members.iter().filter(|member| member.name == *id) {
         context.print_stderr(&name_hint(context, member));
     }
     if !members.iter().any(|member| member.id == *id) {
-        return context.plain(format!("Couldn't find a member in the cluster with an ID of {id}."));
+        return context
+            .fail_plain(format!("Couldn't find a member in the cluster with an ID of {id}."));
     }
-    let removed = client.act(&Action::new("DELETE", at(id)), deadline_us).await;
+    let removed = client.send(&Action::new("DELETE", member_path(id)), deadline_us).await;
     match removed.and_then(|response| assert_status(&response, &[204, 410])) {
         Ok(()) => {
             context.print(format!("Removed member {id} from cluster\n"));

@@ -1,16 +1,16 @@
 //! Looks up the commands and flags that can follow a partial v2 command line.
 
 use super::cli::{Flag, HELP, Kind};
-use super::tree::{self, COMMANDS, Command, GLOBAL, Run};
-use crate::outline::{CommandLine, FlagLine, Place};
+use super::tree::{self, COMMANDS, Command, CommandId, GLOBAL};
+use crate::outline::{CommandSummary, CompletionContext, FlagSummary};
 
-/// See [`crate::outline::place`].
-pub(crate) fn place(words: &[String]) -> Option<Place> {
-    let mut place = Place::default();
+/// See [`crate::outline::completion_context`].
+pub(crate) fn completion_context(words: &[String]) -> Option<CompletionContext> {
+    let mut place = CompletionContext::default();
     let mut children = COMMANDS;
     let mut flags = GLOBAL;
     for word in words {
-        if place.value_of.take().is_some() {
+        if place.pending_flag.take().is_some() {
             continue;
         }
         if place.flags_ended {
@@ -18,33 +18,33 @@ pub(crate) fn place(words: &[String]) -> Option<Place> {
         } else if word == "--" {
             place.flags_ended = true;
         } else if word.len() > 1 && word.starts_with('-') {
-            place.value_of = value_of(flags, word)?;
+            place.pending_flag = flag_awaiting_value(flags, word)?;
         } else if !children.is_empty() {
-            let command = tree::find(children, word)?;
+            let command = tree::find_command(children, word)?;
             place.path.push(command.name);
             (children, flags) = (command.children, command.flags);
-            if command.run == Run::Help {
+            if command.run == CommandId::Help {
                 flags = &[];
             }
         } else {
             place.args += 1;
         }
     }
-    let line = |command: &Command| CommandLine { name: command.name, about: command.short };
+    let line = |command: &Command| CommandSummary { name: command.name, about: command.short };
     let listed = if place.path == ["help"] && place.args == 0 { COMMANDS } else { children };
     place.commands = listed.iter().map(line).collect();
-    place.flags = flags.iter().chain([&HELP]).map(flag_line).collect();
+    place.flags = flags.iter().chain([&HELP]).map(flag_summary).collect();
     Some(place)
 }
 
-fn flag_line(flag: &Flag) -> FlagLine {
+fn flag_summary(flag: &Flag) -> FlagSummary {
     let mut alias = flag.alias.chars();
     let short = alias.next().filter(|_| alias.as_str().is_empty());
-    FlagLine { name: flag.name, short, about: flag.usage, takes_value: flag.kind != Kind::Bool }
+    FlagSummary { name: flag.name, short, about: flag.usage, takes_value: flag.kind != Kind::Bool }
 }
 
 /// The flag whose value is the next word. The outer None: there is no such flag.
-fn value_of(flags: &'static [Flag], word: &str) -> Option<Option<&'static str>> {
+fn flag_awaiting_value(flags: &'static [Flag], word: &str) -> Option<Option<&'static str>> {
     let name = word.strip_prefix("--").or(word.strip_prefix('-')).unwrap_or(word);
     let bare = name.split('=').next().unwrap_or(name);
     let mut all = flags.iter().chain([&HELP]);

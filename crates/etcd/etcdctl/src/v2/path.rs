@@ -5,7 +5,7 @@ use golang::url;
 
 /// `pathutil.CanonicalURLPath`: rooted, without empty, `.` and `..` segments; a slash at the end
 /// stays.
-pub(super) fn canonical(path: &str) -> String {
+pub(super) fn canonicalise(path: &str) -> String {
     let mut segments = Vec::new();
     for segment in path.split('/') {
         match segment {
@@ -22,11 +22,11 @@ pub(super) fn canonical(path: &str) -> String {
 
 /// A path in a URL.
 pub(super) fn escape_path(path: &str) -> String {
-    url::escape_path(&golang::strings::uncarry(path))
+    url::escape_path(&golang::strings::decode_lossless(path))
 }
 
 /// `url.Values.Encode`, for names that need no escapes and come in order.
-pub(super) fn encode(values: &[(&str, &[u8])]) -> String {
+pub(super) fn encode_query(values: &[(&str, &[u8])]) -> String {
     let pair = |(name, value): &(&str, &[u8])| format!("{name}={}", url::query_escape(value));
     values.iter().map(pair).collect::<Vec<_>>().join("&")
 }
@@ -46,7 +46,7 @@ mod tests {
             ("/a/..", "/"),
             ("/a/../", "/"),
         ] {
-            assert_eq!(canonical(path), expected, "{path}");
+            assert_eq!(canonicalise(path), expected, "{path}");
         }
     }
 
@@ -58,7 +58,7 @@ mod tests {
             "/a;b+c&d=e,f:@%21%2A%28%29%27%5B%5D%7B%7D%3C%3E%7C%5E~%22$%5C%20%09y%3F%23%25%C3%A9"
         );
         assert_eq!(
-            encode(&[("ttl", b"5"), ("value", "v w+&=%/ é~*'()!".as_bytes())]),
+            encode_query(&[("ttl", b"5"), ("value", "v w+&=%/ é~*'()!".as_bytes())]),
             "ttl=5&value=v+w%2B%26%3D%25%2F+%C3%A9~%2A%27%28%29%21"
         );
     }

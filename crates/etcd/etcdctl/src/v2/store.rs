@@ -2,55 +2,57 @@
 
 use super::context::{Context, Outcome};
 use super::http::Action;
-use super::keys::{self, Node, Reply, Wanted};
-use super::tree::Run;
-use golang::strings::uncarry;
+use super::keys::{self, Node, Reply, WriteOptions};
+use super::tree::CommandId;
+use golang::strings::decode_lossless;
 
 pub(super) async fn run(context: &Context<'_>) -> Outcome {
     let client = context.client().await?;
     let key = match context.args().first() {
         Some(key) => key.as_str(),
-        None if context.run == Run::Ls => "/",
-        None => return context.bad_args("key required"),
+        None if context.run == CommandId::Ls => "/",
+        None => return context.fail_bad_args("key required"),
     };
     let value = match context.run {
-        Run::Set | Run::Mk | Run::Update => Some(value(context).await?),
+        CommandId::Set | CommandId::Mk | CommandId::Update => Some(read_value(context).await?),
         _ => None,
     };
-    let action = action(context, key, value.as_deref());
+    let action = build_action(context, key, value.as_deref());
     let reply = keys::send(&client, &action, context.deadline_us()).await;
-    show(context, &context.or_server_error(reply)?)
+    print_result(context, &context.or_server_error(reply)?)
 }
 
 /// The second argument, or all of standard input.
-async fn value(context: &Context<'_>) -> Outcome<Vec<u8>> {
+async fn read_value(context: &Context<'_>) -> Outcome<Vec<u8>> {
     let value = match context.args().get(1) {
-        Some(value) => return Ok(uncarry(value)),
-        None => context.system.stdin().await,
+        Some(value) => return Ok(decode_lossless(value)),
+        None => context.system.read_stdin().await,
     };
-    if value.is_empty() { context.bad_args("value required") } else { Ok(value) }
+    if value.is_empty() { context.fail_bad_args("value required") } else { Ok(value) }
 }
 
-fn action(context: &Context<'_>, key: &str, value: Option<&[u8]>) -> Action {
+fn build_action(context: &Context<'_>, key: &str, value: Option<&[u8]>) -> Action {
     let flags = &context.local;
     let ttl_s = flags.int("ttl");
-    let write = |wanted: &Wanted<'_>| keys::write("PUT", key, value, ttl_s, wanted);
-    let any = Wanted::default();
-    let dir = Wanted { dir: true, ..any };
+    let write = |wanted: &WriteOptions<'_>| keys::write_action("PUT", key, value, ttl_s, wanted);
+    let any = WriteOptions::default();
+    let dir = WriteOptions { dir: true, ..any };
     match context.run {
-        Run::Get => keys::get(key, flags.bool("quorum"), false, flags.bool("sort")),
-        Run::Ls => {
-            keys::get(key, flags.bool("quorum"), flags.bool("recursive"), flags.bool("sort"))
+        CommandId::Get => keys::get_action(key, flags.bool("quorum"), false, flags.bool("sort")),
+        CommandId::Ls => {
+            keys::get_action(key, flags.bool("quorum"), flags.bool("recursive"), flags.bool("sort"))
         }
-        Run::Mk if flags.bool("in-order") => keys::write("POST", key, value, ttl_s, &any),
-        Run::Mk => write(&Wanted { prev_exist: "false", ..any }),
-        Run::Update => write(&Wanted { prev_exist: "true", ..any }),
-        Run::MkDir => write(&Wanted { prev_exist: "false", ..dir }),
-        Run::SetDir => write(&dir),
-        Run::UpdateDir => write(&Wanted { prev_exist: "true", ..dir }),
-        Run::Rm => keys::delete(
+        CommandId::Mk if flags.bool("in-order") => {
+            keys::write_action("POST", key, value, ttl_s, &any)
+        }
+        CommandId::Mk => write(&WriteOptions { prev_exist: "false", ..any }),
+        CommandId::Update => write(&WriteOptions { prev_exist: "true", ..any }),
+        CommandId::MkDir => write(&WriteOptions { prev_exist: "false", ..dir }),
+        CommandId::SetDir => write(&dir),
+        CommandId::UpdateDir => write(&WriteOptions { prev_exist: "true", ..dir }),
+        CommandId::Rm => keys::delete_action(
             key,
-            &Wanted {
+            &WriteOptions {
                 dir: flags.bool("dir"),
                 recursive: flags.bool("recursive"),
                 prev_value: flags.text("with-value"),
@@ -58,8 +60,8 @@ fn action(context: &Context<'_>, key: &str, value: Option<&[u8]>) -> Action {
                 ..any
             },
         ),
-        Run::RmDir => keys::delete(key, &dir),
-        _ => write(&Wanted {
+        CommandId::RmDir => keys::delete_action(key, &dir),
+        _ => write(&WriteOptions {
             prev_value: flags.text("swap-with-value"),
             prev_index: flags.int("swap-with-index").cast_unsigned(),
             ..any
@@ -67,32 +69,32 @@ fn action(context: &Context<'_>, key: &str, value: Option<&[u8]>) -> Action {
     }
 }
 
-fn show(context: &Context<'_>, reply: &Reply) -> Outcome {
-    let simple = context.is_simple();
+fn print_result(context: &Context<'_>, reply: &Reply) -> Outcome {
+    let simple = context.is_simple_output();
     match context.run {
-        Run::Get if reply.node.dir => {
-            return context.plain(format!("{}: is a directory", reply.node.key));
+        CommandId::Get if reply.node.dir => {
+            return context.fail_plain(format!("{}: is a directory", reply.node.key));
         }
-        Run::Ls if simple => {
+        CommandId::Ls if simple => {
             let slash = if context.local.bool("p") { "/" } else { "" };
             let mut lines = String::new();
             if !reply.node.dir {
                 lines = format!("{}\n", reply.node.key);
             }
-            list(&mut lines, reply.node.nodes.as_deref().unwrap_or_default(), slash);
+            list_keys(&mut lines, reply.node.nodes.as_deref().unwrap_or_default(), slash);
             context.print(lines);
         }
-        Run::MkDir | Run::SetDir | Run::UpdateDir if simple => {}
-        Run::Rm | Run::RmDir if simple && reply.node.dir => {}
-        _ => context.show(reply),
+        CommandId::MkDir | CommandId::SetDir | CommandId::UpdateDir if simple => {}
+        CommandId::Rm | CommandId::RmDir if simple && reply.node.dir => {}
+        _ => context.print_reply(reply),
     }
     Ok(())
 }
 
 /// Lists keys recursively, appending `slash` to directories.
-fn list(lines: &mut String, nodes: &[Node], slash: &str) {
+fn list_keys(lines: &mut String, nodes: &[Node], slash: &str) {
     for node in nodes {
         lines.extend([node.key.as_str(), if node.dir { slash } else { "" }, "\n"]);
-        list(lines, node.nodes.as_deref().unwrap_or_default(), slash);
+        list_keys(lines, node.nodes.as_deref().unwrap_or_default(), slash);
     }
 }

@@ -4,13 +4,13 @@ use std::cell::RefCell;
 
 use super::context::{Context, Outcome};
 use super::keys::{Reply, Watcher};
-use crate::system::{Ended, LocalFuture, Signal};
+use crate::system::{ChildExit, LocalFuture, Signal};
 use crate::task::{self, ChangeCounter};
 
 /// Prints the first event, or all until Ctrl-C. Events on directories are skipped.
-pub(super) async fn show(context: &Context<'_>) -> Outcome {
+pub(super) async fn print_events(context: &Context<'_>) -> Outcome {
     let client = context.client().await?;
-    let Some(key) = context.args().first() else { return context.bad_args("key required") };
+    let Some(key) = context.args().first() else { return context.fail_bad_args("key required") };
     let flags = &context.local;
     let (recursive, forever) = (flags.bool("recursive"), flags.bool("forever"));
     let after_index = flags.int("after-index").cast_unsigned();
@@ -24,21 +24,21 @@ pub(super) async fn show(context: &Context<'_>) -> Outcome {
             if recursive {
                 context.print(format!("[{}] {}\n", reply.action, reply.node.key));
             }
-            context.show(&reply);
+            context.print_reply(&reply);
             if !forever {
                 return Ok(());
             }
         }
     };
-    until_signal(context, Box::pin(following)).await
+    run_until_signal(context, Box::pin(following)).await
 }
 
 /// Runs a program at each event, without waiting for the one before.
-pub(super) async fn execute(context: &Context<'_>) -> Outcome {
+pub(super) async fn exec_watch(context: &Context<'_>) -> Outcome {
     let client = context.client().await?;
     let args = context.args();
     if args.len() < 2 {
-        return context.bad_args("key and command to exec required");
+        return context.fail_bad_args("key and command to exec required");
     }
     let (key, command) = key_and_command(args);
     let recursive = context.local.bool("recursive");
@@ -58,12 +58,12 @@ pub(super) async fn execute(context: &Context<'_>) -> Outcome {
                 context.print_stderr(&format!("{panic}goroutine 1 [running]:\n"));
                 return Err(2);
             }
-            tasks.borrow_mut().push(start(context, command, &reply));
-            changes.note();
+            tasks.borrow_mut().push(start_event_command(context, command, &reply));
+            changes.record_change();
         }
     };
     let running = task::with_tasks(&changes, &tasks, following);
-    until_signal(context, Box::pin(running)).await
+    run_until_signal(context, Box::pin(running)).await
 }
 
 /// With `--`, the key is the first word. Without it, or if the flag parser removed it, the key is
@@ -76,7 +76,7 @@ fn key_and_command(args: &[String]) -> (&str, &[String]) {
     (key, command)
 }
 
-fn start<'c>(
+fn start_event_command<'c>(
     context: &'c Context<'_>,
     command: &'c [String],
     reply: &Reply,
@@ -89,24 +89,24 @@ fn start<'c>(
     ]
     .map(|(name, value)| (format!("ETCD_WATCH_{name}"), value));
     Box::pin(async move {
-        match context.system.run(command, &env).await {
-            Ended::NotStarted(why) => {
+        match context.system.run_program(command, &env).await {
+            ChildExit::NotStarted(why) => {
                 context.print_stderr(&why);
                 Err(1)
             }
             // The program's exit status is ignored.
-            Ended::Status(_) | Ended::Signal(_) => Ok(()),
+            ChildExit::Status(_) | ChildExit::Signal(_) => Ok(()),
         }
     })
 }
 
 /// Runs `work` until it ends or a signal arrives. Ctrl-C exits with 0; the real tool catches no
 /// other signal.
-pub(super) async fn until_signal(
+pub(super) async fn run_until_signal(
     context: &Context<'_>,
     mut work: LocalFuture<'_, Outcome>,
 ) -> Outcome {
-    let mut signal = context.system.signal();
+    let mut signal = context.system.wait_for_signal();
     std::future::poll_fn(|cx| {
         if let std::task::Poll::Ready(outcome) = work.as_mut().poll(cx) {
             return std::task::Poll::Ready(outcome);

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use etcdctl::CallError;
-use etcdctl::memory::{Answer, Call, Heard, Said};
+use etcdctl::memory::{Call, ScriptedReply, StreamEvent, StreamReplies};
 use prost::Message;
 use proto::etcdserverpb::range_request::{SortOrder, SortTarget};
 use proto::etcdserverpb::*;
@@ -21,7 +21,7 @@ use proto::{Code, Profile, Status, error, etcdserverpb, method};
 use users::Users;
 
 /// The latency of each response.
-const ANSWER_US: u64 = 2_500;
+const LATENCY_US: u64 = 2_500;
 
 #[derive(Default)]
 struct Store {
@@ -48,16 +48,16 @@ pub(crate) struct Member {
 
 impl Member {
     pub(crate) fn new() -> Self {
-        Member::of(&[("m1", 2379, M1)])
+        Member::with_members(&[("m1", 2379, M1)])
     }
 
     #[allow(dead_code, reason = "each test file uses its part of this one")]
-    pub(crate) fn three() -> Self {
+    pub(crate) fn cluster_of_three() -> Self {
         let m2 = ("m2", 22_379, 0xaecf_558d_7c2f_fafe);
-        Member::of(&[("m3", 32_379, 0x6c78_473d_51e0_d782), ("m1", 2379, M1), m2])
+        Member::with_members(&[("m3", 32_379, 0x6c78_473d_51e0_d782), ("m1", 2379, M1), m2])
     }
 
-    fn of(members: &[(&'static str, u16, u64)]) -> Self {
+    fn with_members(members: &[(&'static str, u16, u64)]) -> Self {
         let store = RefCell::new(Store { revision: 1, ..Store::default() });
         Member {
             members: members.to_vec(),
@@ -69,24 +69,35 @@ impl Member {
     }
 
     #[allow(dead_code, reason = "each test file uses its part of this one")]
-    pub(crate) fn serve(&self, address: &str, method: &str, request: &[u8]) -> Answer {
-        self.serve_as(address, method, request, None)
+    pub(crate) fn serve(&self, address: &str, method: &str, request: &[u8]) -> ScriptedReply {
+        self.serve_with_token(address, method, request, None)
     }
 
     /// A call with its token.
     #[allow(dead_code, reason = "each test file uses its part of this one")]
-    pub(crate) fn serve_call(&self, call: &Call<'_>) -> Answer {
-        self.serve_as(call.address, call.method, call.request, call.metadata.token.as_deref())
+    pub(crate) fn serve_call(&self, call: &Call<'_>) -> ScriptedReply {
+        self.serve_with_token(
+            call.address,
+            call.method,
+            call.request,
+            call.metadata.token.as_deref(),
+        )
     }
 
-    fn serve_as(&self, address: &str, method: &str, request: &[u8], token: Option<&str>) -> Answer {
+    fn serve_with_token(
+        &self,
+        address: &str,
+        method: &str,
+        request: &[u8],
+        token: Option<&str>,
+    ) -> ScriptedReply {
         let listens = |port: u16| address == format!("127.0.0.1:{port}");
         if !self.members.iter().any(|(_, port, _)| listens(*port)) {
             return (Some(100), Err(CallError::Refused));
         }
         self.calls.borrow_mut().push(method.to_string());
         let reply = self.reply(method, request, token);
-        (Some(ANSWER_US), reply.map_err(CallError::Status))
+        (Some(LATENCY_US), reply.map_err(CallError::Status))
     }
 
     fn reply(&self, method: &str, request: &[u8], token: Option<&str>) -> Result<Bytes, Status> {
@@ -100,7 +111,7 @@ impl Member {
                 Bytes::from(bytes)
             });
         }
-        users.check(method, token)?;
+        users.check_token(method, token)?;
         Ok(match method {
             method::kv::RANGE => encode(&store.range(decode(request))?),
             method::kv::PUT => encode(&store.put(decode(request))?),
@@ -131,22 +142,22 @@ impl Member {
 
     /// Its responses on a stream: watches of past events, and keep-alives.
     #[allow(dead_code, reason = "each test file uses its part of this one")]
-    pub(crate) fn stream(&self, call: &Call<'_>, heard: Heard) -> Said {
-        let Heard::Message(request) = heard else { return Vec::new() };
-        let say = |message: Bytes| (ANSWER_US, Ok(Some(message)));
+    pub(crate) fn serve_stream(&self, call: &Call<'_>, event: StreamEvent) -> StreamReplies {
+        let StreamEvent::Message(request) = event else { return Vec::new() };
+        let reply = |message: Bytes| (LATENCY_US, Ok(Some(message)));
         let store = self.store.borrow();
         if call.method == method::lease::LEASE_KEEP_ALIVE {
             let id = decode::<LeaseKeepAliveRequest>(&request).id;
             let ttl = store.leases.get(&id).copied().unwrap_or(0);
             let header = header(store.revision);
-            return vec![say(encode(&LeaseKeepAliveResponse { header, id, ttl }))];
+            return vec![reply(encode(&LeaseKeepAliveResponse { header, id, ttl }))];
         }
         let Some(watch_request::RequestUnion::CreateRequest(create)) =
             decode::<WatchRequest>(&request).request_union
         else {
             return Vec::new();
         };
-        store.watch(&create).iter().map(encode).map(say).collect()
+        store.watch(&create).iter().map(encode).map(reply).collect()
     }
 }
 
@@ -195,7 +206,7 @@ impl Store {
         let kvs = if request.revision == 0 { &self.kvs } else { past.unwrap_or(&empty) };
         let mut found: Vec<KeyValue> = kvs
             .values()
-            .filter(|kv| within(&kv.key, &request.key, &request.range_end))
+            .filter(|kv| is_in_range(&kv.key, &request.key, &request.range_end))
             .cloned()
             .collect();
         let (order, target) = (request.sort_order(), request.sort_target());
@@ -287,7 +298,7 @@ impl Store {
     fn apply_delete(&mut self, request: DeleteRangeRequest) -> DeleteRangeResponse {
         let (gone, kept): (BTreeMap<_, _>, BTreeMap<_, _>) = std::mem::take(&mut self.kvs)
             .into_iter()
-            .partition(|(key, _)| within(key, &request.key, &request.range_end));
+            .partition(|(key, _)| is_in_range(key, &request.key, &request.range_end));
         self.kvs = kept;
         for (key, old) in &gone {
             let kv =
@@ -301,14 +312,14 @@ impl Store {
     }
 
     fn txn(&mut self, request: TxnRequest) -> Result<TxnResponse, Status> {
-        let most = request.compare.len().max(request.success.len()).max(request.failure.len());
-        if most > 128 {
+        let op_count = request.compare.len().max(request.success.len()).max(request.failure.len());
+        if op_count > 128 {
             return Err(error::too_many_ops());
         }
         for branch in [&request.success, &request.failure] {
             check_branch(branch)?;
         }
-        let succeeded = request.compare.iter().all(|compare| self.holds(compare));
+        let succeeded = request.compare.iter().all(|compare| self.evaluate_compare(compare));
         let branch = if succeeded { request.success } else { request.failure };
         for op in &branch {
             match op.request.as_ref().unwrap() {
@@ -341,13 +352,13 @@ impl Store {
                 }
                 request_op::Request::RequestTxn(_) => panic!("the tool cannot ask for it"),
             };
-            responses.push(ResponseOp { response: Some(at_revision(response, at)) });
+            responses.push(ResponseOp { response: Some(with_revision_header(response, at)) });
         }
         self.commit();
         Ok(TxnResponse { header: header(self.revision), succeeded, responses })
     }
 
-    fn holds(&self, compare: &Compare) -> bool {
+    fn evaluate_compare(&self, compare: &Compare) -> bool {
         use compare::{CompareResult, TargetUnion};
         let kv = self.kvs.get(&compare.key);
         let found = kv.cloned().unwrap_or_default();
@@ -396,7 +407,7 @@ impl Store {
 
     fn revoke(&mut self, request: LeaseRevokeRequest) -> Result<LeaseRevokeResponse, Status> {
         self.leases.remove(&request.id).ok_or_else(error::lease_not_found)?;
-        let keys = self.attached(request.id);
+        let keys = self.attached_keys(request.id);
         self.revision += i64::from(!keys.is_empty());
         for key in keys {
             self.apply_delete(DeleteRangeRequest { key, ..DeleteRangeRequest::default() });
@@ -405,7 +416,7 @@ impl Store {
         Ok(LeaseRevokeResponse { header: header(self.revision) })
     }
 
-    fn attached(&self, id: i64) -> Vec<Bytes> {
+    fn attached_keys(&self, id: i64) -> Vec<Bytes> {
         self.kvs.values().filter(|kv| kv.lease == id).map(|kv| kv.key.clone()).collect()
     }
 
@@ -414,7 +425,7 @@ impl Store {
         match self.leases.get(&id).copied() {
             None => LeaseTimeToLiveResponse { header, id, ttl: -1, ..Default::default() },
             Some(granted_ttl) => {
-                let keys = if request.keys { self.attached(id) } else { Vec::new() };
+                let keys = if request.keys { self.attached_keys(id) } else { Vec::new() };
                 LeaseTimeToLiveResponse { header, id, ttl: granted_ttl - 1, granted_ttl, keys }
             }
         }
@@ -449,7 +460,9 @@ impl Store {
         }
         let seen = |event: &&Event| {
             let kv = event.kv.as_ref().unwrap();
-            start > 0 && kv.mod_revision >= start && within(&kv.key, &create.key, &create.range_end)
+            start > 0
+                && kv.mod_revision >= start
+                && is_in_range(&kv.key, &create.key, &create.range_end)
         };
         let mut events: Vec<Event> = self.events.iter().filter(seen).cloned().collect();
         if !create.prev_kv {
@@ -486,7 +499,7 @@ impl Store {
 }
 
 /// Inside a transaction, a response header has only the revision.
-fn at_revision(response: response_op::Response, revision: i64) -> response_op::Response {
+fn with_revision_header(response: response_op::Response, revision: i64) -> response_op::Response {
     use response_op::Response;
     let at = Some(ResponseHeader { revision, ..ResponseHeader::default() });
     let mut response = response;
@@ -517,14 +530,14 @@ fn check_branch(branch: &[RequestOp]) -> Result<(), Status> {
         // The range of all keys passes, as in etcd.
         Request::RequestDeleteRange(delete) => {
             delete.key != delete.range_end
-                && puts.iter().any(|key| within(key, &delete.key, &delete.range_end))
+                && puts.iter().any(|key| is_in_range(key, &delete.key, &delete.range_end))
         }
         _ => false,
     });
     if twice || deleted { Err(error::duplicate_key()) } else { Ok(()) }
 }
 
-fn within(key: &[u8], start: &[u8], end: &[u8]) -> bool {
+fn is_in_range(key: &[u8], start: &[u8], end: &[u8]) -> bool {
     match end {
         [] => key == start,
         [0] => key >= start,

@@ -23,7 +23,7 @@ fn decode<M: Message + Default>(bytes: &[u8]) -> M {
 
 impl Users {
     /// While authentication is on, a token is needed; a token is a user's name here.
-    pub(crate) fn check(&self, method: &str, token: Option<&str>) -> Result<(), Status> {
+    pub(crate) fn check_token(&self, method: &str, token: Option<&str>) -> Result<(), Status> {
         if !self.enabled || method == auth::AUTHENTICATE {
             return Ok(());
         }
@@ -44,7 +44,7 @@ impl Users {
         if !method.starts_with("/etcdserverpb.Auth/") {
             return None;
         }
-        Some(self.check(method, token).and_then(|()| self.reply(method, request)))
+        Some(self.check_token(method, token).and_then(|()| self.reply(method, request)))
     }
 
     fn reply(&mut self, method: &str, request: &[u8]) -> Result<Vec<u8>, Status> {

@@ -7,7 +7,7 @@ use std::cell::RefCell;
 
 use bytes::Bytes;
 use etcdctl::CallError;
-use etcdctl::memory::Memory;
+use etcdctl::memory::MemorySystem;
 use prost::Message;
 use proto::Profile;
 use proto::http::{Header, METHOD, Request, Response};
@@ -18,33 +18,36 @@ pub(crate) const SECOND_US: u64 = 1_000_000;
 pub(crate) const M1: &str = "127.0.0.1:2379";
 pub(crate) const MEMBERS: &str = r#"{"members":[{"id":"8c8085115b3ba2d4","name":"m1","peerURLs":["http://127.0.0.1:2380"],"clientURLs":["http://127.0.0.1:2379"]}]}"#;
 
-pub(crate) type Answered = (Option<u64>, Result<Response, CallError>);
+pub(crate) type HttpReply = (Option<u64>, Result<Response, CallError>);
 
 /// An answer with an index, at once.
-pub(crate) fn answer(status: u32, body: &str) -> Answered {
+pub(crate) fn reply_with(status: u32, body: &str) -> HttpReply {
     let headers = vec![Header::new("X-Etcd-Index", "7")];
     (Some(MS_US), Ok(Response { status, headers, body: Bytes::from(body.to_string()) }))
 }
 
-pub(crate) fn refused() -> Answered {
+pub(crate) fn refuse_connection() -> HttpReply {
     (Some(MS_US), Err(CallError::Refused))
 }
 
-pub(crate) fn silent() -> Answered {
+pub(crate) fn never_reply() -> HttpReply {
     (None, Err(CallError::ConnectionLost))
 }
 
 /// The list of members, and `serve` for everything else.
-pub(crate) fn member(request: &Request, serve: impl Fn(&Request) -> Answered) -> Answered {
+pub(crate) fn serve_as_member(
+    request: &Request,
+    serve: impl Fn(&Request) -> HttpReply,
+) -> HttpReply {
     if request.target == "/v2/members" && request.method == "GET" {
-        return answer(200, MEMBERS);
+        return reply_with(200, MEMBERS);
     }
     serve(request)
 }
 
 /// A system with API version 2 whose servers get `(address, request)`.
-pub(crate) fn system<'s>(serve: impl Fn(&str, &Request) -> Answered + 's) -> Memory<'s> {
-    let mut system = Memory::serving(move |call| {
+pub(crate) fn v2_system<'s>(serve: impl Fn(&str, &Request) -> HttpReply + 's) -> MemorySystem<'s> {
+    let mut system = MemorySystem::with_server(move |call| {
         if call.method == proto::tls::HELLO {
             return (Some(0), Err(etcdctl::CallError::Status(proto::tls::closed())));
         }
@@ -56,32 +59,33 @@ pub(crate) fn system<'s>(serve: impl Fn(&str, &Request) -> Answered + 's) -> Mem
     system
 }
 
-pub(crate) fn words(line: &str) -> Vec<&str> {
+pub(crate) fn split_words(line: &str) -> Vec<&str> {
     line.split(' ').filter(|word| !word.is_empty()).collect()
 }
 
-pub(crate) fn text(bytes: &RefCell<Vec<u8>>) -> String {
+pub(crate) fn output_text(bytes: &RefCell<Vec<u8>>) -> String {
     String::from_utf8(bytes.borrow().clone()).unwrap()
 }
 
 /// Status and terminal of one line on one member.
-pub(crate) fn play(
+pub(crate) fn run_line(
     profile: Profile,
     line: &str,
-    serve: impl Fn(&Request) -> Answered,
+    serve: impl Fn(&Request) -> HttpReply,
 ) -> (i32, String) {
-    let mut system =
-        system(|address, request| if address == M1 { member(request, &serve) } else { refused() });
+    let mut system = v2_system(|address, request| {
+        if address == M1 { serve_as_member(request, &serve) } else { refuse_connection() }
+    });
     system.profile = profile;
-    let code = system.run(&words(line)).expect("the command ends");
-    (code, text(&system.terminal))
+    let code = system.run(&split_words(line)).expect("the command ends");
+    (code, output_text(&system.terminal))
 }
 
 pub(crate) const NODE: &str =
     r#""node":{"key":"/k","value":"v<\n","modifiedIndex":6,"createdIndex":4}"#;
 
 /// The `/v2/members` response for these client URLs.
-pub(crate) fn cluster(urls: &[&str]) -> String {
+pub(crate) fn members_json(urls: &[&str]) -> String {
     let member = |(n, url): (usize, &&str)| {
         format!(
             r#"{{"id":"{n}","name":"m{n}","peerURLs":["http://p{n}:1"],"clientURLs":["{url}"]}}"#

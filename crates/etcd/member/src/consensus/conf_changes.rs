@@ -77,7 +77,7 @@ pub(super) fn decode(data: &[u8]) -> Result<Change, String> {
 
 /// The change to apply to raft. A rejected change or a URL update gets node id 0, which raft
 /// ignores.
-pub(super) fn for_raft(change: &Change, accepted: bool) -> ConfChange {
+pub(super) fn change_to_apply(change: &Change, accepted: bool) -> ConfChange {
     let mut raft = ConfChange::default();
     if !accepted {
         return raft;

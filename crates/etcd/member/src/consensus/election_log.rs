@@ -24,7 +24,7 @@ pub(super) struct ElectionLog {
 }
 
 /// etcd's name of a message type that may start a term.
-fn name(kind: MessageType) -> &'static str {
+fn message_name(kind: MessageType) -> &'static str {
     match kind {
         MessageType::MsgRequestVote => "MsgVote",
         MessageType::MsgRequestPreVote => "MsgPreVote",
@@ -38,40 +38,43 @@ fn name(kind: MessageType) -> &'static str {
     }
 }
 
-fn is_request(message: &Message) -> bool {
+fn is_vote_request(message: &Message) -> bool {
     matches!(message.msg_type, MessageType::MsgRequestVote | MessageType::MsgRequestPreVote)
 }
 
-fn is_response(message: &Message) -> bool {
+fn is_vote_response(message: &Message) -> bool {
     use MessageType::{MsgRequestPreVoteResponse, MsgRequestVoteResponse};
     matches!(message.msg_type, MsgRequestVoteResponse | MsgRequestPreVoteResponse)
 }
 
 impl ElectionLog {
-    fn info(&mut self, text: String) {
+    fn log_info(&mut self, text: String) {
         self.lines.push((LogMessage::Raft, text));
     }
 
     /// Called before raft handles a message.
-    pub(super) fn receiving(&mut self, raft: &Raft<LogStore>, message: &Message) {
-        let (id, term, from, kind) = (raft.id, raft.term, message.from, name(message.msg_type));
-        if is_request(message) {
+    pub(super) fn before_step(&mut self, raft: &Raft<LogStore>, message: &Message) {
+        let (id, term, from, kind) =
+            (raft.id, raft.term, message.from, message_name(message.msg_type));
+        if is_vote_request(message) {
             self.request = (message.log_term, message.index);
             let is_new_term =
                 message.msg_type == MessageType::MsgRequestVote && message.term > term;
             self.vote = if is_new_term { INVALID_ID } else { raft.vote };
         }
         let campaigns = matches!(raft.state, StateRole::Candidate | StateRole::PreCandidate);
-        if is_response(message) && campaigns {
+        if is_vote_response(message) && campaigns {
             let rejection = if message.reject { " rejection" } else { "" };
-            self.info(format!("{id:x} received {kind}{rejection} from {from:x} at term {term}"));
+            self.log_info(format!(
+                "{id:x} received {kind}{rejection} from {from:x} at term {term}"
+            ));
         } else if message.msg_type == MessageType::MsgTimeoutNow {
-            self.info(format!(
+            self.log_info(format!(
                 "{id:x} [term {term}] received MsgTimeoutNow from {from:x} and starts an election \
                  to get leadership."
             ));
         } else if message.term > term && !kind.starts_with("MsgPreVote") {
-            self.info(format!(
+            self.log_info(format!(
                 "{id:x} [term: {term}] received a {kind} message with higher term from {from:x} \
                  [term: {}]",
                 message.term
@@ -80,27 +83,27 @@ impl ElectionLog {
     }
 
     /// Raft's outgoing messages were taken.
-    pub(super) fn sent(&mut self) {
+    pub(super) fn on_messages_taken(&mut self) {
         self.examined = 0;
     }
 
     /// Called after every call of raft.
-    pub(super) fn observe(&mut self, raft: &Raft<LogStore>) {
+    pub(super) fn log_changes(&mut self, raft: &Raft<LogStore>) {
         let (id, role, term, leader) = (raft.id, raft.state, raft.term, raft.leader_id);
         let Some((last_role, last_term, last_leader)) = self.last.replace((role, term, leader))
         else {
-            return self.info(format!("{id:x} became follower at term {term}"));
+            return self.log_info(format!("{id:x} became follower at term {term}"));
         };
         let new = raft.msgs.get(self.examined..).unwrap_or_default();
         self.examined = raft.msgs.len();
         // A sole voter wins without sending a request.
-        if new.iter().any(is_request) || (role == StateRole::Leader && term > last_term) {
+        if new.iter().any(is_vote_request) || (role == StateRole::Leader && term > last_term) {
             let is_pre_vote = role == StateRole::PreCandidate;
             if is_pre_vote || last_role != StateRole::PreCandidate {
-                self.info(format!("{id:x} is starting a new election at term {last_term}"));
+                self.log_info(format!("{id:x} is starting a new election at term {last_term}"));
             }
             let pre = if is_pre_vote { "pre-" } else { "" };
-            self.info(format!("{id:x} became {pre}candidate at term {term}"));
+            self.log_info(format!("{id:x} became {pre}candidate at term {term}"));
         }
         if (last_role, role, term) == (StateRole::Leader, StateRole::Follower, last_term)
             && raft.prs().get(id).is_some()
@@ -110,34 +113,36 @@ impl ElectionLog {
         }
         if (role, term) != (last_role, last_term) {
             match role {
-                StateRole::Follower => self.info(format!("{id:x} became follower at term {term}")),
-                StateRole::Leader => self.info(format!("{id:x} became leader at term {term}")),
+                StateRole::Follower => {
+                    self.log_info(format!("{id:x} became follower at term {term}"))
+                }
+                StateRole::Leader => self.log_info(format!("{id:x} became leader at term {term}")),
                 StateRole::Candidate | StateRole::PreCandidate => {}
             }
         }
-        self.votes(raft, new);
+        self.log_votes(raft, new);
         let change = match (last_leader, leader) {
             (old, new) if old == new => return,
             (INVALID_ID, new) => format!("elected leader {new:x}"),
             (old, INVALID_ID) => format!("lost leader {old:x}"),
             (old, new) => format!("changed leader from {old:x} to {new:x}"),
         };
-        self.info(format!("raft.node: {id:x} {change} at term {term}"));
+        self.log_info(format!("raft.node: {id:x} {change} at term {term}"));
     }
 
     /// Logs the vote requests and responses among these messages.
-    fn votes(&mut self, raft: &Raft<LogStore>, messages: &[Message]) {
+    fn log_votes(&mut self, raft: &Raft<LogStore>, messages: &[Message]) {
         let mut votes: Vec<&Message> =
-            messages.iter().filter(|it| is_request(it) || is_response(it)).collect();
+            messages.iter().filter(|it| is_vote_request(it) || is_vote_response(it)).collect();
         // raft-rs sends requests in the order of a hash map.
         crate::order::sort_by(&mut votes, |one, other| one.to < other.to);
         for message in votes {
             let (id, term, to, log) = (raft.id, raft.term, message.to, &raft.raft_log);
             let own = format!("{id:x} [logterm: {}, index: {}", log.last_term(), log.last_index());
-            let kind = name(message.msg_type).trim_end_matches("Resp");
+            let kind = message_name(message.msg_type).trim_end_matches("Resp");
             let (log_term, index) = self.request;
             let theirs = format!("{to:x} [logterm: {log_term}, index: {index}] at term {term}");
-            self.info(match (is_request(message), message.reject) {
+            self.log_info(match (is_vote_request(message), message.reject) {
                 (true, _) => format!("{own}] sent {kind} request to {to:x} at term {term}"),
                 (_, true) => format!("{own}, vote: {:x}] rejected {kind} from {theirs}", raft.vote),
                 (_, false) => format!("{own}, vote: {:x}] cast {kind} for {theirs}", self.vote),

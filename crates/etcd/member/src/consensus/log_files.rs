@@ -12,7 +12,7 @@ use crate::io::DiskOp;
 
 /// The log, read starting from a snapshot.
 pub(crate) struct Log {
-    pub(crate) found: wal::Recovered,
+    pub(crate) recovered: wal::WalContents,
     /// The snapshot it starts from; `None` if it starts at index 0.
     pub(crate) snapshot: Option<Snapshot>,
 }
@@ -22,14 +22,14 @@ pub(crate) struct Log {
 /// # Errors
 /// The log is unreadable; [`fatal_text`] gives the startup message for the error.
 pub(crate) fn read_log(dir: &DataDir<'_>) -> Result<Log, wal::Error> {
-    for path in dir.snapshots().into_iter().rev() {
+    for path in dir.snapshot_paths().into_iter().rev() {
         let Some(snapshot) = dir.file(path).and_then(read_snapshot) else { continue };
         let (index, term) = (snapshot.get_metadata().index, snapshot.get_metadata().term);
         let start = proto::walpb::Snapshot { index, term, ..Default::default() };
-        match read_from(dir, &start) {
+        match read_wal_from(dir, &start) {
             // A snapshot record beyond the hard state belongs to a save that did not finish.
-            Ok(found) if known_and_committed(&found, index, term) => {
-                return Ok(Log { found, snapshot: Some(snapshot) });
+            Ok(recovered) if is_snapshot_committed(&recovered, index, term) => {
+                return Ok(Log { recovered, snapshot: Some(snapshot) });
             }
             Ok(_)
             | Err(
@@ -40,15 +40,15 @@ pub(crate) fn read_log(dir: &DataDir<'_>) -> Result<Log, wal::Error> {
             Err(error) => return Err(error),
         }
     }
-    let found = read_from(dir, &proto::walpb::Snapshot::default())?;
-    Ok(Log { found, snapshot: None })
+    let recovered = read_wal_from(dir, &proto::walpb::Snapshot::default())?;
+    Ok(Log { recovered, snapshot: None })
 }
 
 /// Reads the last file whose first index is at or before the snapshot's, and all later files.
-fn read_from(
+fn read_wal_from(
     dir: &DataDir<'_>,
     start: &proto::walpb::Snapshot,
-) -> Result<wal::Recovered, wal::Error> {
+) -> Result<wal::WalContents, wal::Error> {
     let first = dir.segments.iter().rposition(|segment| segment.index <= start.index);
     let segments = &dir.segments[first.ok_or(wal::Error::FileNotFound)?..];
     if segments.windows(2).any(|pair| pair[0].seq + 1 != pair[1].seq) {
@@ -83,13 +83,13 @@ fn read_snapshot(file: &Bytes) -> Option<Snapshot> {
     Snapshot::parse_from_bytes(&data).ok()
 }
 
-fn known_and_committed(found: &wal::Recovered, index: u64, term: u64) -> bool {
+fn is_snapshot_committed(found: &wal::WalContents, index: u64, term: u64) -> bool {
     let is_it = |known: &proto::walpb::Snapshot| known.index == index && known.term == term;
     index <= found.hard_state.commit && found.snapshots.iter().any(is_it)
 }
 
 /// The path of the snapshot file and the operation that writes it atomically.
-pub(crate) fn snapshot_file(snapshot: &Snapshot) -> Result<(String, DiskOp), String> {
+pub(crate) fn snapshot_write_op(snapshot: &Snapshot) -> Result<(String, DiskOp), String> {
     let metadata = snapshot.get_metadata();
     let path = format!("{SNAP_DIR}{}", wal::snap_file_name(metadata.term, metadata.index));
     let data = snapshot.write_to_bytes().map_err(|e| format!("snapshot does not encode: {e}"))?;

@@ -31,7 +31,7 @@ pub(super) struct LogStore {
 impl LogStore {
     /// The store after a restart: the entries that follow a snapshot at `offset`. At offset 0 the
     /// configuration is empty and is rebuilt by applying the log.
-    pub(super) fn recovered(
+    pub(super) fn from_recovered(
         hard_state: HardState,
         conf_state: ConfState,
         offset: u64,
@@ -75,7 +75,7 @@ impl LogStore {
     }
 
     /// Installs a snapshot from the leader: drops all entries and moves the offset to the snapshot.
-    pub(super) fn install(&mut self, snapshot: &Snapshot) {
+    pub(super) fn install_snapshot(&mut self, snapshot: &Snapshot) {
         let metadata = snapshot.get_metadata();
         self.offset = metadata.index;
         self.offset_term = metadata.term;
@@ -120,11 +120,11 @@ impl LogStore {
         self.data_bytes
     }
 
-    pub(super) fn first(&self) -> u64 {
+    pub(super) fn first_entry_index(&self) -> u64 {
         self.offset + 1
     }
 
-    pub(super) fn last(&self) -> u64 {
+    pub(super) fn last_entry_index(&self) -> u64 {
         self.offset + self.entries.len() as u64
     }
 
@@ -157,13 +157,13 @@ impl Storage for LogStore {
         if low <= self.offset {
             return Err(Error::Store(StorageError::Compacted));
         }
-        if high > self.last() + 1 {
+        if high > self.last_entry_index() + 1 {
             return Err(Error::Store(StorageError::Unavailable));
         }
         let at = |index: u64| (index - self.offset - 1) as usize;
         let wanted = &self.entries[at(low)..at(high)];
         // Copy only the entries that fit.
-        let count = fitting(wanted, max_size.into());
+        let count = count_within_size(wanted, max_size.into());
         Ok(wanted[..count].to_vec())
     }
 
@@ -175,11 +175,11 @@ impl Storage for LogStore {
     }
 
     fn first_index(&self) -> raft::Result<u64> {
-        Ok(self.first())
+        Ok(self.first_entry_index())
     }
 
     fn last_index(&self) -> raft::Result<u64> {
-        Ok(self.last())
+        Ok(self.last_entry_index())
     }
 
     fn snapshot(&self, request_index: u64, to: u64) -> raft::Result<Snapshot> {
@@ -204,7 +204,7 @@ fn data_bytes(entries: &[Entry]) -> u64 {
 }
 
 /// How many of the first entries have at most `max_size` bytes together; at least one.
-fn fitting(entries: &[Entry], max_size: Option<u64>) -> usize {
+fn count_within_size(entries: &[Entry], max_size: Option<u64>) -> usize {
     use protobuf::Message as _;
     let Some(max_size) = max_size.filter(|max_size| *max_size != raft::NO_LIMIT) else {
         return entries.len();
@@ -232,7 +232,7 @@ mod tests {
         let mut log = LogStore::default();
         log.append(&[entry(1, 1), entry(2, 1), entry(3, 2), entry(4, 2)]);
         log.compact(3);
-        assert_eq!((log.first(), log.last()), (4, 4));
+        assert_eq!((log.first_entry_index(), log.last_entry_index()), (4, 4));
         assert_eq!(log.term(3), Ok(2));
         assert_eq!(log.term(2), Err(Error::Store(StorageError::Compacted)));
         log.append(&[entry(4, 3), entry(5, 3)]);
@@ -255,7 +255,7 @@ mod tests {
         assert_eq!(log.snapshot(0, 1).unwrap(), snapshot);
         // Member 3 joined after it was taken.
         assert!(log.snapshot(0, 3).is_err() && log.needs_snapshot());
-        log.install(&snapshot);
-        assert_eq!((log.first(), log.last()), (8, 7));
+        log.install_snapshot(&snapshot);
+        assert_eq!((log.first_entry_index(), log.last_entry_index()), (8, 7));
     }
 }

@@ -9,7 +9,7 @@ use crate::limits;
 /// Merges messages where possible. Raft responds to each input separately, but responses to inputs
 /// of the same instant can be sent as one. etcd does this for acknowledgements (`processMessages`
 /// in `etcdserver/raft.go`).
-pub(super) fn merged(messages: Vec<Message>) -> Vec<Message> {
+pub(super) fn merge_messages(messages: Vec<Message>) -> Vec<Message> {
     let mut kept: Vec<Message> = Vec::with_capacity(messages.len());
     for mut message in messages {
         let kind = message.get_msg_type();
@@ -104,7 +104,7 @@ mod tests {
         message
     }
 
-    fn shown(messages: Vec<Message>) -> String {
+    fn format_messages(messages: Vec<Message>) -> String {
         let one = |m: &Message| {
             let entries: String = m.entries.iter().map(|e| format!("+{}", e.index)).collect();
             let rejected = if m.reject { " no" } else { "" };
@@ -120,12 +120,12 @@ mod tests {
         };
         let all =
             vec![append(2, 5, 3, 2), append(3, 5, 3, 2), append(2, 7, 3, 1), append(2, 8, 4, 0)];
-        assert_eq!(shown(merged(all)), "2:5+6+7+8 c4, 3:5+6+7 c3");
+        assert_eq!(format_messages(merge_messages(all)), "2:5+6+7+8 c4, 3:5+6+7 c3");
         let gap = vec![append(2, 5, 3, 1), append(2, 7, 3, 1), append(2, 3, 3, 1)];
-        assert_eq!(shown(merged(gap.clone())), shown(gap));
+        assert_eq!(format_messages(merge_messages(gap.clone())), format_messages(gap));
         let mut large = vec![append(2, 5, 3, 1), append(2, 6, 3, 1)];
         large[0].mut_entries()[0].data = vec![7; limits::SIZE_PER_MSG_BYTES_MAX as usize].into();
-        assert_eq!(merged(large).len(), 2);
+        assert_eq!(merge_messages(large).len(), 2);
     }
 
     #[test]
@@ -134,10 +134,13 @@ mod tests {
             let reply = message(MessageType::MsgAppendResponse, 1, index, 3, 0);
             Message { reject, ..reply }
         };
-        assert_eq!(shown(merged(vec![reply(5, false), reply(7, false)])), "1:7 c3");
+        assert_eq!(
+            format_messages(merge_messages(vec![reply(5, false), reply(7, false)])),
+            "1:7 c3"
+        );
         for mixed in [[(7, false), (5, false)], [(5, true), (7, false)], [(5, false), (7, true)]] {
             let mixed = mixed.map(|(index, reject)| reply(index, reject)).to_vec();
-            assert_eq!(shown(merged(mixed.clone())), shown(mixed));
+            assert_eq!(format_messages(merge_messages(mixed.clone())), format_messages(mixed));
         }
     }
 
@@ -148,11 +151,11 @@ mod tests {
             Message { context: context.into(), ..beat }
         };
         let contexts = |messages: Vec<Message>| -> Vec<Vec<u8>> {
-            merged(messages).iter().map(|m| m.context.to_vec()).collect()
+            merge_messages(messages).iter().map(|m| m.context.to_vec()).collect()
         };
         assert_eq!(contexts(vec![beat(b""), beat(b"1"), beat(b"2")]), [b"2"]);
         assert_eq!(contexts(vec![beat(b"1"), beat(b"")]), [&b"1"[..], b""]);
         let next_term = Message { term: 9, ..beat(b"2") };
-        assert_eq!(merged(vec![beat(b"1"), next_term]).len(), 2);
+        assert_eq!(merge_messages(vec![beat(b"1"), next_term]).len(), 2);
     }
 }

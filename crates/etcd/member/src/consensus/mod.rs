@@ -4,9 +4,9 @@
 //! of etcd's `raft`. Entry contents are opaque here. The order within a Ready is etcd's: snapshot,
 //! entries and hard state are written and synced before the messages that depend on them are sent.
 //!
-//! The member drives it: each [`Consensus::ready`] is followed by [`Consensus::save`] and
-//! [`Consensus::advance`], and all of them by one [`Consensus::write`]. Completed disk operations
-//! come back through [`Consensus::synced`] and [`Consensus::release`].
+//! The member drives it: each [`Consensus::ready`] is followed by [`Consensus::save_ready`] and
+//! [`Consensus::advance`], and all of them by one [`Consensus::submit_batch`]. Completed disk operations
+//! come back through [`Consensus::take_synced_batch`] and [`Consensus::finish_batch`].
 //!
 //! Left out: joint configurations, which etcd's server does not use, and chunking and pacing of a
 //! snapshot transfer, which is a single message here.
@@ -17,11 +17,11 @@ mod log_files;
 mod log_store;
 mod message;
 mod node;
+mod raft_view;
 mod ready;
 mod recovery;
 mod report;
 mod snapshot;
-mod standing;
 mod validate;
 mod wal_file;
 
@@ -35,19 +35,19 @@ use crate::conf_change::{Change, Kind};
 use crate::effect::FatalKind;
 use crate::log::Id;
 use crate::outbox::Outbox;
-use crate::{LogMessage, MemberConfig, PlantedBug};
+use crate::{LogMessage, MemberBug, MemberConfig};
 
 use node::Node;
-use ready::{Batch, Unsynced};
+use ready::{Batch, UnsyncedBatch};
 use snapshot::Snapshots;
 use wal_file::Wal;
 
 pub(crate) use raft::eraftpb::Entry;
 
-pub(crate) use log_files::{Log, read_log, snapshot_file};
-pub(crate) use recovery::{RecoveredLog, restored};
-pub(crate) use snapshot::Received;
-pub(crate) use standing::Standing;
+pub(crate) use log_files::{Log, read_log, snapshot_write_op};
+pub(crate) use raft_view::RaftView;
+pub(crate) use recovery::{RecoveredLog, restored_log_files};
+pub(crate) use snapshot::ReceivedSnapshot;
 
 /// raft's node and its log, in memory and on the disk.
 pub(crate) struct Consensus {
@@ -57,20 +57,20 @@ pub(crate) struct Consensus {
     /// The writes of the current turn.
     batch: Batch,
     /// Batches that are submitted to the disk but not yet synced.
-    unsynced: VecDeque<Unsynced>,
+    unsynced: VecDeque<UnsyncedBatch>,
     next_op: u64,
     /// The commit index last traced.
     traced_commit: u64,
     /// Counts of append messages sent (by peer) and received.
     appends_sent: BTreeMap<u64, u64>,
     appends_received: u64,
-    planted: Option<PlantedBug>,
+    injected_bug: Option<MemberBug>,
 }
 
 /// The contents of a committed entry.
-pub(crate) enum Committed<'a> {
+pub(crate) enum EntryPayload<'a> {
     /// The empty entry of a new leader.
-    Nothing,
+    Empty,
     Request(&'a Bytes),
     Change(Change),
 }
@@ -91,13 +91,13 @@ impl Consensus {
             traced_commit: hard_state.commit,
             appends_sent: BTreeMap::new(),
             appends_received: 0,
-            planted: config.planted,
+            injected_bug: config.planted,
         })
     }
 
     /// A read-only view of the raft state.
-    pub(crate) fn standing(&self) -> Standing<'_> {
-        Standing::new(self)
+    pub(crate) fn raft_view(&self) -> RaftView<'_> {
+        RaftView::new(self)
     }
 
     pub(crate) fn tick(&mut self) {
@@ -134,15 +134,15 @@ impl Consensus {
     }
 
     /// The connection to a peer broke.
-    pub(crate) fn peer_lost(&mut self, peer: u64) {
+    pub(crate) fn on_peer_lost(&mut self, peer: u64) {
         self.node.report_unreachable(peer);
-        self.snapshot_lost(peer);
+        self.on_snapshot_failed(peer);
     }
 
     /// Proposes all requests of one instant in one message. Returns false if raft dropped them and
     /// they must be retried.
     pub(crate) fn propose(&mut self, requests: impl Iterator<Item = Vec<u8>>) -> bool {
-        if self.planted == Some(PlantedBug::RetriedProposal) {
+        if self.injected_bug == Some(MemberBug::RetriedProposal) {
             let requests: Vec<Vec<u8>> = requests.collect();
             // The injected bug duplicates only some batches, selected by size.
             let is_retried = requests.iter().map(Vec::len).sum::<usize>().is_multiple_of(16);
@@ -171,8 +171,8 @@ impl Consensus {
     /// Applies a committed change to raft; a rejected change has no effect.
     pub(crate) fn apply_change(&mut self, change: &Change, accepted: bool) -> Result<(), String> {
         let is_removal = change.kind == Kind::Remove;
-        let is_kept = is_removal && self.planted == Some(PlantedBug::RemovedStillCounts);
-        self.node.apply_conf_change(&conf_changes::for_raft(change, accepted && !is_kept))
+        let is_kept = is_removal && self.injected_bug == Some(MemberBug::RemovedStillCounts);
+        self.node.apply_conf_change(&conf_changes::change_to_apply(change, accepted && !is_kept))
     }
 
     /// Everything up to `index` is applied.
@@ -187,12 +187,12 @@ impl Consensus {
     }
 
     fn send(&mut self, messages: Vec<Message>, out: &mut Outbox) {
-        for mut message in message::merged(messages) {
+        for mut message in message::merge_messages(messages) {
             let asks_for_vote = matches!(
                 message.get_msg_type(),
                 MessageType::MsgRequestVote | MessageType::MsgRequestPreVote
             );
-            if asks_for_vote && self.planted == Some(PlantedBug::BoastfulCandidate) {
+            if asks_for_vote && self.injected_bug == Some(MemberBug::BoastfulCandidate) {
                 (message.log_term, message.index) = (message.term, message.index + 1_000);
             }
             if message.get_msg_type() == MessageType::MsgAppend {
@@ -204,7 +204,7 @@ impl Consensus {
                 out.log(LogMessage::SnapshotSent, &[&Id(message.to), &index, &bytes]);
             }
             match message.write_to_bytes() {
-                Ok(bytes) => out.peer(message.to, bytes.into(), message::label(&message)),
+                Ok(bytes) => out.send_to_peer(message.to, bytes.into(), message::label(&message)),
                 Err(error) => {
                     out.fail(FatalKind::PeerMessage, format!("message does not encode: {error}"))
                 }
@@ -217,11 +217,11 @@ impl Consensus {
 ///
 /// # Errors
 /// The entry is an undecodable conf change, so this member's log does not match the cluster's.
-pub(crate) fn committed(entry: &Entry) -> Result<Committed<'_>, String> {
+pub(crate) fn decode_payload(entry: &Entry) -> Result<EntryPayload<'_>, String> {
     if is_conf_change(entry) {
-        return conf_changes::decode(&entry.data).map(Committed::Change);
+        return conf_changes::decode(&entry.data).map(EntryPayload::Change);
     }
-    Ok(if entry.data.is_empty() { Committed::Nothing } else { Committed::Request(&entry.data) })
+    Ok(if entry.data.is_empty() { EntryPayload::Empty } else { EntryPayload::Request(&entry.data) })
 }
 
 /// True for the entry types that carry a membership change.

@@ -17,9 +17,9 @@ use raft::{
 use super::election_log::ElectionLog;
 use super::log_store::LogStore;
 use super::validate;
-use crate::chance::{Purpose, draw_range};
 use crate::order;
-use crate::{MemberConfig, PlantedBug, limits};
+use crate::rng::{Purpose, random_range};
+use crate::{MemberBug, MemberConfig, limits};
 
 pub(super) struct Node {
     raw: RawNode<LogStore>,
@@ -27,7 +27,7 @@ pub(super) struct Node {
     election_ticks: u64,
     spread_ticks: u64,
     /// The timeout for this term and role: generated once, restored after every call.
-    steered: (u64, StateRole, usize),
+    pinned_timeout: (u64, StateRole, usize),
     /// The peers and their match indexes at the time this leader removed itself.
     final_heartbeat_targets: Vec<(u64, u64)>,
     /// `None` for a member without a log.
@@ -69,14 +69,14 @@ impl Node {
             max_inflight_msgs: limits::INFLIGHT_MSGS_MAX,
             check_quorum: true,
             pre_vote: flags.pre_vote(),
-            read_only_option: match flags.has_planted(PlantedBug::ReadWithoutQuorum) {
+            read_only_option: match flags.has_planted(MemberBug::ReadWithoutQuorum) {
                 true => ReadOnlyOption::LeaseBased,
                 false => ReadOnlyOption::Safe,
             },
             ..Config::default()
         };
         let logger = slog::Logger::root(slog::Discard, slog::o!());
-        if let Some(reason) = validate::wrong_conf_state(log.conf_state()) {
+        if let Some(reason) = validate::conf_state_error(log.conf_state()) {
             return Err(reason);
         }
         let raw = RawNode::new(&config, log, &logger).map_err(|e| e.to_string())?;
@@ -88,19 +88,19 @@ impl Node {
                 limits::ELECTION_TICKS => u64::from(flags.election_spread_ticks),
                 ticks => ticks as u64,
             },
-            steered: (u64::MAX, StateRole::Follower, 0),
+            pinned_timeout: (u64::MAX, StateRole::Follower, 0),
             final_heartbeat_targets: Vec::new(),
             election_log: flags.options.logs.then(ElectionLog::default),
         };
-        node.after_call();
+        node.after_raft_call();
         Ok(node)
     }
 
     /// Must follow every call of raft-rs that can change its state.
-    fn after_call(&mut self) {
+    fn after_raft_call(&mut self) {
         self.override_election_timeout();
         if let Some(log) = &mut self.election_log {
-            log.observe(&self.raw.raft);
+            log.log_changes(&self.raw.raft);
         }
     }
 
@@ -108,7 +108,7 @@ impl Node {
     /// role.
     fn override_election_timeout(&mut self) {
         let raft = &mut self.raw.raft;
-        if (self.steered.0, self.steered.1) != (raft.term, raft.state) {
+        if (self.pinned_timeout.0, self.pinned_timeout.1) != (raft.term, raft.state) {
             let ticks = election_timeout_ticks(
                 self.seed,
                 raft.id,
@@ -117,27 +117,27 @@ impl Node {
                 self.election_ticks,
                 self.spread_ticks,
             );
-            self.steered = (raft.term, raft.state, ticks);
+            self.pinned_timeout = (raft.term, raft.state, ticks);
         }
-        raft.set_randomized_election_timeout(self.steered.2);
+        raft.set_randomized_election_timeout(self.pinned_timeout.2);
     }
 
     /// Generates the current election timeout again, and all later ones, from another seed.
     pub(super) fn reseed(&mut self, seed: u64) {
-        (self.seed, self.steered.0) = (seed, u64::MAX);
+        (self.seed, self.pinned_timeout.0) = (seed, u64::MAX);
         self.override_election_timeout();
     }
 
     pub(super) fn tick(&mut self) {
-        if self.may_campaign() {
+        if self.can_campaign() {
             self.raw.tick();
-            self.after_call();
+            self.after_raft_call();
         }
     }
 
     /// A sole voter wins as soon as it campaigns, and raft-rs requires its log to be durable by
     /// then.
-    fn may_campaign(&self) -> bool {
+    fn can_campaign(&self) -> bool {
         let raft = &self.raw.raft;
         let is_alone = raft.prs().conf().voters().ids().iter().all(|id| id == raft.id);
         let is_durable = raft.raft_log.persisted == raft.raft_log.last_index();
@@ -160,17 +160,17 @@ impl Node {
         {
             return Ok(());
         }
-        if message.get_msg_type() == MessageType::MsgTimeoutNow && !self.may_campaign() {
+        if message.get_msg_type() == MessageType::MsgTimeoutNow && !self.can_campaign() {
             return Ok(());
         }
         if message.term >= raft.term {
-            validate::check(&message, raft.raft_log.last_index())?;
+            validate::check_against_log(&message, raft.raft_log.last_index())?;
         }
         if let Some(log) = &mut self.election_log {
-            log.receiving(raft, &message);
+            log.before_step(raft, &message);
         }
         let _ = self.raw.step(message);
-        self.after_call();
+        self.after_raft_call();
         Ok(())
     }
 
@@ -184,7 +184,7 @@ impl Node {
             requests.map(|data| Entry { data: data.into(), ..Entry::default() }).collect();
         message.set_entries(entries.into());
         let taken = self.raw.raft.step(message).is_ok();
-        self.after_call();
+        self.after_raft_call();
         taken
     }
 
@@ -197,29 +197,29 @@ impl Node {
         let entry = Entry { entry_type: EntryType::EntryConfChange, data, ..Entry::default() };
         message.set_entries(vec![entry].into());
         let taken = self.raw.raft.step(message).is_ok();
-        self.after_call();
+        self.after_raft_call();
         taken
     }
 
     pub(super) fn read_index(&mut self, context: u64) {
         self.raw.read_index(context.to_be_bytes().to_vec());
-        self.after_call();
+        self.after_raft_call();
     }
 
     pub(super) fn report_unreachable(&mut self, peer: u64) {
         self.raw.report_unreachable(peer);
-        self.after_call();
+        self.after_raft_call();
     }
 
     /// Reports that a snapshot transfer to this peer failed or finished.
     pub(super) fn report_snapshot(&mut self, peer: u64, failed: bool) {
         let status = if failed { SnapshotStatus::Failure } else { SnapshotStatus::Finish };
         self.raw.report_snapshot(peer, status);
-        self.after_call();
+        self.after_raft_call();
     }
 
     /// Peers that wait for a snapshot, sorted.
-    pub(super) fn awaiting_snapshot(&self) -> Vec<u64> {
+    pub(super) fn peers_awaiting_snapshot(&self) -> Vec<u64> {
         if !self.is_leader() {
             return Vec::new();
         }
@@ -234,7 +234,7 @@ impl Node {
 
     pub(super) fn transfer_leader(&mut self, to: u64) {
         self.raw.transfer_leader(to);
-        self.after_call();
+        self.after_raft_call();
     }
 
     pub(super) fn apply_conf_change(&mut self, change: &ConfChange) -> Result<(), String> {
@@ -253,7 +253,7 @@ impl Node {
             order::sort(&mut self.final_heartbeat_targets);
             raft.become_follower(raft.term, INVALID_ID);
         }
-        self.after_call();
+        self.after_raft_call();
         Ok(())
     }
 
@@ -269,8 +269,8 @@ impl Node {
             message
         };
         // The heartbeats are unnecessary once another leader is known.
-        let heard = raft.leader_id != INVALID_ID;
-        if heard {
+        let has_leader = raft.leader_id != INVALID_ID;
+        if has_leader {
             Vec::new()
         } else {
             self.final_heartbeat_targets.iter().map(heartbeat).collect()
@@ -284,7 +284,7 @@ impl Node {
         }
         let mut ready = self.raw.ready();
         if let Some(log) = &mut self.election_log {
-            log.sent();
+            log.on_messages_taken();
         }
         let mut messages = ready.take_messages();
         let mut persisted_messages = ready.take_persisted_messages();
@@ -307,7 +307,7 @@ impl Node {
         };
         let store = self.raw.mut_store();
         if let Some(snapshot) = &taken.snapshot {
-            store.install(snapshot);
+            store.install_snapshot(snapshot);
         }
         store.append(&taken.entries);
         if let Some(hard_state) = &taken.hard_state {
@@ -318,7 +318,7 @@ impl Node {
     }
 
     /// Every Ready up to `number` is durable.
-    pub(super) fn persisted(&mut self, number: u64) {
+    pub(super) fn on_persisted(&mut self, number: u64) {
         self.raw.on_persist_ready(number);
     }
 
@@ -351,7 +351,7 @@ impl Node {
         }
     }
 
-    pub(super) fn commit(&self) -> u64 {
+    pub(super) fn commit_index(&self) -> u64 {
         self.raw.raft.raft_log.committed
     }
 
@@ -383,7 +383,7 @@ impl Node {
     }
 
     /// Match indexes of the peers, sorted by id; empty unless this is the leader.
-    pub(super) fn matches(&self) -> Vec<(u64, u64)> {
+    pub(super) fn match_indexes(&self) -> Vec<(u64, u64)> {
         if !self.is_leader() {
             return Vec::new();
         }
@@ -417,5 +417,5 @@ fn election_timeout_ticks(
         StateRole::Candidate => 2,
         StateRole::Leader => 3,
     };
-    draw_range(seed, Purpose::ElectionTimeout, id, term * 4 + role, low, low + spread) as usize
+    random_range(seed, Purpose::ElectionTimeout, id, term * 4 + role, low, low + spread) as usize
 }

@@ -10,9 +10,9 @@ use raft::eraftpb::{Entry, Message, MessageType};
 
 use super::node::Ready;
 use super::report::digest;
-use super::snapshot::Received;
+use super::snapshot::ReceivedSnapshot;
 use super::{Consensus, is_conf_change};
-use crate::PlantedBug;
+use crate::MemberBug;
 use crate::effect::FatalKind;
 use crate::io::{DiskOp, Trace};
 use crate::outbox::Outbox;
@@ -30,19 +30,19 @@ pub(super) struct Batch {
     /// Messages that may leave only when all this is durable.
     persisted_messages: Vec<Message>,
     /// A snapshot to install once the batch is durable.
-    snapshot: Option<Received>,
+    snapshot: Option<ReceivedSnapshot>,
     /// The batch begins a new term.
     new_term: bool,
 }
 
 /// A batch that is submitted to the disk but not yet synced.
-pub(crate) struct Unsynced {
+pub(crate) struct UnsyncedBatch {
     /// The disk operation that completes it.
     op: u64,
     number: u64,
     persisted_messages: Vec<Message>,
     /// A snapshot to install once the batch is durable.
-    pub(crate) snapshot: Option<Received>,
+    pub(crate) snapshot: Option<ReceivedSnapshot>,
     /// A snapshot was saved with it.
     saved_snapshot: bool,
     new_term: bool,
@@ -56,7 +56,11 @@ impl Consensus {
 
     /// Adds a Ready to the batch and sends the messages that need no sync. Returns the committed
     /// entries and the read states.
-    pub(crate) fn save(&mut self, ready: Ready, out: &mut Outbox) -> (Vec<Entry>, Vec<ReadState>) {
+    pub(crate) fn save_ready(
+        &mut self,
+        ready: Ready,
+        out: &mut Outbox,
+    ) -> (Vec<Entry>, Vec<ReadState>) {
         self.batch.number = ready.number;
         // Sync the commit index of a membership change: a member that forgot that a removal is
         // committed would wait for the removed member's vote. etcd does not sync here.
@@ -75,7 +79,7 @@ impl Consensus {
             let log = ready.entries.iter().map(digest).collect();
             out.trace(Trace::Appended { first_index: first.index, log });
         }
-        let index = self.node.commit();
+        let index = self.node.commit_index();
         if index > self.traced_commit {
             self.traced_commit = index;
             out.trace(Trace::Committed { index });
@@ -97,14 +101,14 @@ impl Consensus {
         if self.batch.must_sync || !self.unsynced.is_empty() {
             return;
         }
-        self.node.persisted(self.batch.number);
+        self.node.on_persisted(self.batch.number);
         let persisted_messages = std::mem::take(&mut self.batch.persisted_messages);
         self.send(persisted_messages, out);
     }
 
     /// Submits this turn's batch. Returns an operation that an injected bug treats as already
     /// complete.
-    pub(crate) fn write(&mut self, out: &mut Outbox) -> Option<u64> {
+    pub(crate) fn submit_batch(&mut self, out: &mut Outbox) -> Option<u64> {
         let Batch { number, bytes, mut files, must_sync, persisted_messages, snapshot, new_term } =
             std::mem::take(&mut self.batch);
         let saved_snapshot = !files.is_empty();
@@ -115,7 +119,7 @@ impl Consensus {
         if must_sync {
             op = self.next_op;
             self.next_op += 1;
-            self.unsynced.push_back(Unsynced {
+            self.unsynced.push_back(UnsyncedBatch {
                 op,
                 number,
                 persisted_messages,
@@ -130,27 +134,27 @@ impl Consensus {
         }
         if !bytes.is_empty() {
             files.extend(self.wal.write(bytes, must_sync));
-            out.disk(op, files);
+            out.submit_disk_ops(op, files);
         }
-        (op > 0 && self.planted == Some(PlantedBug::AckBeforeSync)).then_some(op)
+        (op > 0 && self.injected_bug == Some(MemberBug::AckBeforeSync)).then_some(op)
     }
 
     /// The disk has finished this operation and all earlier ones. Returns the oldest batch that has
     /// become durable.
-    pub(crate) fn synced(&mut self, op: u64) -> Option<Unsynced> {
+    pub(crate) fn take_synced_batch(&mut self, op: u64) -> Option<UnsyncedBatch> {
         if self.unsynced.front().is_none_or(|front| front.op > op) {
             return None;
         }
         let done = self.unsynced.pop_front()?;
-        self.node.persisted(done.number);
+        self.node.on_persisted(done.number);
         Some(done)
     }
 
     /// Called when a batch is durable and its snapshot installed: purges obsolete files and sends
     /// the dependent messages.
-    pub(crate) fn release(&mut self, done: Unsynced, out: &mut Outbox) {
+    pub(crate) fn finish_batch(&mut self, done: UnsyncedBatch, out: &mut Outbox) {
         if done.saved_snapshot {
-            self.purge(out);
+            self.purge_files(out);
         }
         self.send(done.persisted_messages, out);
     }
@@ -162,7 +166,7 @@ impl Consensus {
         persisted_messages: Vec<Message>,
         out: &mut Outbox,
     ) -> Vec<Message> {
-        if self.planted != Some(PlantedBug::VoteBeforeSync) {
+        if self.injected_bug != Some(MemberBug::VoteBeforeSync) {
             return persisted_messages;
         }
         let is_vote = |m: &Message| m.get_msg_type() == MessageType::MsgRequestVoteResponse;

@@ -9,21 +9,21 @@ use prost::Message as _;
 use raft::eraftpb::{ConfState, Entry, EntryType, HardState, Snapshot};
 
 use super::conf_changes;
-use super::log_files::{Log, UNMARSHAL_FAILED, fatal_text, read_log, snapshot_file};
+use super::log_files::{Log, UNMARSHAL_FAILED, fatal_text, read_log, snapshot_write_op};
 use super::log_store::LogStore;
 use super::report::digest;
 use super::wal_file::Wal;
 use crate::DiskFile;
 use crate::conf_change::{Change, Kind};
-use crate::data_dir::{DataDir, Owner};
-use crate::initial::Initial;
+use crate::data_dir::{DataDir, WalMetadata};
+use crate::initial_cluster::InitialCluster;
 use crate::io::{DiskOp, Trace};
 use crate::limits::NUMBER_MAX;
-use crate::{MemberConfig, MemberInfo, PlantedBug};
+use crate::{MemberBug, MemberConfig, MemberInfo};
 
 /// A member's identity and log, as recovered or created at startup.
 pub(crate) struct RecoveredLog {
-    pub(crate) owner: Owner,
+    pub(crate) owner: WalMetadata,
     pub(super) wal: Wal,
     pub(super) log: LogStore,
     pub(super) hard_state: HardState,
@@ -44,15 +44,15 @@ impl RecoveredLog {
     /// The text of etcd's fatal log line.
     pub(crate) fn read(config: &MemberConfig, dir: &DataDir<'_>) -> Result<RecoveredLog, String> {
         if dir.has_log() {
-            return restart(config, dir);
+            return recover_log(config, dir);
         }
         if let Some(join) = &config.join {
-            let owner = Owner { member_id: join.id, cluster_id: join.cluster_id };
-            return Ok(begin(config, owner, &[]));
+            let owner = WalMetadata { member_id: join.id, cluster_id: join.cluster_id };
+            return Ok(create_log(config, owner, &[]));
         }
-        let initial = Initial::new(config)?;
-        let owner = Owner { member_id: initial.own, cluster_id: initial.cluster_id };
-        Ok(begin(config, owner, &first_entries(&initial)))
+        let initial = InitialCluster::new(config)?;
+        let owner = WalMetadata { member_id: initial.own_id, cluster_id: initial.cluster_id };
+        Ok(create_log(config, owner, &bootstrap_entries(&initial)))
     }
 
     /// The index and data (the state outside the backend) of the snapshot that the log continues
@@ -64,41 +64,42 @@ impl RecoveredLog {
     }
 
     /// The commit index that the previous process recorded.
-    pub(crate) fn commit(&self) -> u64 {
+    pub(crate) fn commit_index(&self) -> u64 {
         self.hard_state.commit
     }
 
     /// The startup trace event for the checkers.
-    pub(crate) fn started(&self) -> Trace {
+    pub(crate) fn startup_trace(&self) -> Trace {
         Trace::Started {
             cluster_id: self.owner.cluster_id,
             term: self.hard_state.term,
             vote: self.hard_state.vote,
             commit: self.hard_state.commit,
-            first_index: self.log.first(),
+            first_index: self.log.first_entry_index(),
             log: self.log.tail(usize::MAX).iter().map(digest).collect(),
         }
     }
 }
 
 /// The bootstrap entries of every member of a new cluster.
-fn first_entries(initial: &Initial) -> Vec<Entry> {
+fn bootstrap_entries(initial: &InitialCluster) -> Vec<Entry> {
     let entry = |(index, member): (u64, &MemberInfo)| Entry {
         entry_type: EntryType::EntryConfChange,
         term: 1,
         index,
-        data: Change::bootstrap(member),
+        data: Change::marshal_bootstrap(member),
         ..Entry::default()
     };
     (1..).zip(&initial.members).map(entry).collect()
 }
 
 /// A new log that begins with these entries, committed.
-fn begin(config: &MemberConfig, owner: Owner, entries: &[Entry]) -> RecoveredLog {
+fn create_log(config: &MemberConfig, owner: WalMetadata, entries: &[Entry]) -> RecoveredLog {
     let commit = entries.len() as u64;
     let hard_state = HardState { term: commit.min(1), commit, ..HardState::default() };
     let (wal, create) = Wal::create(owner.encode(), entries, &hard_state, config.wal_segment_bytes);
-    let log = LogStore::recovered(hard_state.clone(), ConfState::default(), 0, 0, entries.to_vec());
+    let log =
+        LogStore::from_recovered(hard_state.clone(), ConfState::default(), 0, 0, entries.to_vec());
     let (snapshots, disk_ops) = (Vec::new(), vec![create]);
     RecoveredLog {
         owner,
@@ -112,16 +113,16 @@ fn begin(config: &MemberConfig, owner: Owner, entries: &[Entry]) -> RecoveredLog
     }
 }
 
-fn restart(config: &MemberConfig, dir: &DataDir<'_>) -> Result<RecoveredLog, String> {
-    let Log { found, snapshot } = read_log(dir).map_err(|error| fatal_text(&error))?;
-    let owner = Owner::decode(found.metadata.clone().unwrap_or_default())
+fn recover_log(config: &MemberConfig, dir: &DataDir<'_>) -> Result<RecoveredLog, String> {
+    let Log { recovered, snapshot } = read_log(dir).map_err(|error| fatal_text(&error))?;
+    let owner = WalMetadata::decode(recovered.metadata.clone().unwrap_or_default())
         .ok_or_else(|| UNMARSHAL_FAILED.to_string())?;
     let mut entries =
-        found.entries.iter().map(raft_entry).collect::<Result<Vec<Entry>, String>>()?;
+        recovered.entries.iter().map(to_raft_entry).collect::<Result<Vec<Entry>, String>>()?;
     let mut hard_state = HardState {
-        term: found.hard_state.term,
-        vote: found.hard_state.vote,
-        commit: found.hard_state.commit,
+        term: recovered.hard_state.term,
+        vote: recovered.hard_state.vote,
+        commit: recovered.hard_state.commit,
         ..HardState::default()
     };
     let place = snapshot.as_ref().map(Snapshot::get_metadata);
@@ -143,13 +144,13 @@ fn restart(config: &MemberConfig, dir: &DataDir<'_>) -> Result<RecoveredLog, Str
             hard_state.commit,
         ));
     }
-    let (mut wal, cut) = Wal::reopen(dir, &found, last, config.wal_segment_bytes)
+    let (mut wal, cut) = Wal::reopen(dir, &recovered, last, config.wal_segment_bytes)
         .expect("a log that was read has a file");
-    let kept = config.has_planted(PlantedBug::TornTailKept);
+    let kept = config.has_planted(MemberBug::TornTailKept);
     let mut disk_ops: Vec<DiskOp> = cut.filter(|_| !kept).into_iter().collect();
     let conf_state = place.map_or_else(ConfState::default, |m| m.get_conf_state().clone());
     if config.force_new_cluster {
-        let alone = force_new_cluster_entries(
+        let removal_entries = force_new_cluster_entries(
             owner.member_id,
             &conf_state,
             start.0,
@@ -157,13 +158,13 @@ fn restart(config: &MemberConfig, dir: &DataDir<'_>) -> Result<RecoveredLog, Str
             &mut hard_state,
         )?;
         let mut bytes = Vec::new();
-        wal.encode(&alone, Some(&hard_state), &mut bytes);
-        entries.extend(alone);
+        wal.encode(&removal_entries, Some(&hard_state), &mut bytes);
+        entries.extend(removal_entries);
         disk_ops.extend(wal.write(bytes, true));
     }
-    let log = LogStore::recovered(hard_state.clone(), conf_state, start.0, start.1, entries);
-    let snapshots = dir.snapshots().into_iter().map(String::from).collect();
-    let recorded = found.snapshots.iter().map(|record| record.index);
+    let log = LogStore::from_recovered(hard_state.clone(), conf_state, start.0, start.1, entries);
+    let snapshots = dir.snapshot_paths().into_iter().map(String::from).collect();
+    let recorded = recovered.snapshots.iter().map(|record| record.index);
     let recorded_snapshot = recorded.filter(|index| *index <= hard_state.commit).max().unwrap_or(0);
     Ok(RecoveredLog {
         owner,
@@ -223,7 +224,7 @@ fn force_new_cluster_entries(
     Ok(added)
 }
 
-fn raft_entry(logged: &wal::LoggedEntry) -> Result<Entry, String> {
+fn to_raft_entry(logged: &wal::LoggedEntry) -> Result<Entry, String> {
     let entry = proto::raftpb::Entry::decode(logged.raw.clone())
         .map_err(|e| format!("failed to unmarshal entry {}: {e}", logged.index))?;
     let entry_type = match entry.r#type {
@@ -240,31 +241,31 @@ fn raft_entry(logged: &wal::LoggedEntry) -> Result<Entry, String> {
 }
 
 /// The log and snapshot files of a restored member. The entries that add the initial members are
-/// committed and covered by the snapshot, whose data is `agreed`.
+/// committed and covered by the snapshot, whose data is `v2_image`.
 ///
 /// # Errors
 /// The snapshot cannot be encoded.
-pub(crate) fn restored(
-    initial: &Initial,
-    agreed: Vec<u8>,
+pub(crate) fn restored_log_files(
+    initial: &InitialCluster,
+    v2_image: Vec<u8>,
     with_conf_state: bool,
 ) -> Result<Vec<DiskFile>, String> {
-    let entries = first_entries(initial);
+    let entries = bootstrap_entries(initial);
     let commit = entries.len() as u64;
     let voters: Vec<u64> = initial.members.iter().map(|member| member.id).collect();
     let vote = voters.first().copied().unwrap_or(0);
-    let mut snapshot = Snapshot { data: agreed.into(), ..Snapshot::default() };
+    let mut snapshot = Snapshot { data: v2_image.into(), ..Snapshot::default() };
     let place = snapshot.mut_metadata();
     (place.index, place.term) = (commit, 1);
     place.set_conf_state(ConfState { voters, ..ConfState::default() });
     let hard_state = HardState { term: 1, vote, commit, ..HardState::default() };
-    let owner = Owner { member_id: initial.own, cluster_id: initial.cluster_id };
+    let owner = WalMetadata { member_id: initial.own_id, cluster_id: initial.cluster_id };
     let (mut wal, log) =
         Wal::create(owner.encode(), &entries, &hard_state, wal::SEGMENT_SIZE_BYTES);
     let mut record = Vec::new();
     wal.encode_snapshot(&snapshot, with_conf_state, &mut record);
     let mut files = Vec::new();
-    for op in [snapshot_file(&snapshot)?.1, log] {
+    for op in [snapshot_write_op(&snapshot)?.1, log] {
         if let DiskOp::Replace { path, bytes } = op {
             files.push(DiskFile { path, bytes });
         }

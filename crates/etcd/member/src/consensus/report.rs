@@ -25,13 +25,13 @@ impl Consensus {
             term: node.term(),
             vote: node.vote(),
             leader: node.leader().unwrap_or(0),
-            commit: node.commit(),
+            commit: node.commit_index(),
             last_index: node.last_index(),
             election_elapsed_ticks: node.election_elapsed_ticks(),
             election_timeout_ticks: node.election_timeout_ticks(),
             votes_granted,
             votes_refused,
-            matches: node.matches(),
+            matches: node.match_indexes(),
             cells: cells.collect(),
             ..MemberStatus::default()
         }

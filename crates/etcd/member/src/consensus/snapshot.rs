@@ -13,16 +13,16 @@ use raft::eraftpb::Snapshot;
 use serde::{Deserialize, Serialize};
 
 use super::Consensus;
-use super::log_files::snapshot_file;
+use super::log_files::snapshot_write_op;
 use crate::data_dir::{DB, SNAP_DIR};
 use crate::io::DiskOp;
 use crate::outbox::Outbox;
-use crate::{LogMessage, MemberConfig, Micros, PlantedBug, limits};
+use crate::{LogMessage, MemberBug, MemberConfig, Micros, limits};
 
 /// The state of this member's own snapshots.
 pub(super) struct Snapshots {
     /// Index of the newest on the disk; 0 for none.
-    taken: u64,
+    latest_index: u64,
     /// The next one is due whatever the number of entries.
     is_forced: bool,
     /// Their files, the oldest first.
@@ -30,7 +30,7 @@ pub(super) struct Snapshots {
     /// Since when each follower has been waiting for one.
     waiting_since_us: BTreeMap<u64, Micros>,
     /// Entries applied between two snapshots.
-    every_entries: u64,
+    interval_entries: u64,
     /// Entries kept before a snapshot for slow followers.
     catchup_entries: u64,
     /// Whether the WAL's snapshot record includes the configuration (since 3.5).
@@ -43,14 +43,14 @@ pub(super) struct Snapshots {
 }
 
 impl Snapshots {
-    pub(super) fn new(config: &MemberConfig, taken: u64, paths: Vec<String>) -> Self {
+    pub(super) fn new(config: &MemberConfig, latest_index: u64, paths: Vec<String>) -> Self {
         let kept = |max: u32| if max == 0 { usize::MAX } else { max as usize };
         Snapshots {
-            taken,
+            latest_index,
             is_forced: false,
             paths,
             waiting_since_us: BTreeMap::new(),
-            every_entries: config.snapshot_entries(),
+            interval_entries: config.snapshot_entries(),
             catchup_entries: config.snapshot_catchup_entries,
             with_conf_state: config.profile >= Profile::V3_5,
             max_snapshots: kept(config.options.max_snapshots),
@@ -62,18 +62,18 @@ impl Snapshots {
 
 /// The snapshot data in a raft message.
 #[derive(Serialize, Deserialize)]
-struct Carried {
+struct SnapshotPayload {
     /// The data of the `.snap` file.
-    agreed: Bytes,
+    v2_image: Bytes,
     /// The backend's file.
     db: Bytes,
 }
 
 /// A snapshot received from the leader.
-pub(crate) struct Received {
+pub(crate) struct ReceivedSnapshot {
     pub(crate) index: u64,
     /// The replicated state outside the backend.
-    pub(crate) agreed: Bytes,
+    pub(crate) v2_image: Bytes,
     /// The backend's file.
     pub(crate) db: Bytes,
 }
@@ -83,10 +83,10 @@ impl Consensus {
     /// reached the lab's memory limit is replaced early, if a state of `state_bytes` is much
     /// smaller.
     pub(crate) fn is_snapshot_due(&self, applied: u64, state_bytes: u64) -> bool {
-        let Snapshots { taken, every_entries, data_bytes_max, .. } = self.snapshots;
-        applied > taken.saturating_add(every_entries)
-            || (applied > taken && self.snapshots.is_forced)
-            || (applied > taken && self.is_log_full() && state_bytes < data_bytes_max / 2)
+        let Snapshots { latest_index, interval_entries, data_bytes_max, .. } = self.snapshots;
+        applied > latest_index.saturating_add(interval_entries)
+            || (applied > latest_index && self.snapshots.is_forced)
+            || (applied > latest_index && self.is_log_full() && state_bytes < data_bytes_max / 2)
     }
 
     pub(crate) fn force_snapshot(&mut self) {
@@ -102,19 +102,22 @@ impl Consensus {
     pub(crate) fn save_snapshot(
         &mut self,
         applied: u64,
-        agreed: Vec<u8>,
+        v2_image: Vec<u8>,
         db: DiskOp,
         out: &mut Outbox,
     ) -> Result<(), String> {
-        let snapshot = self.snapshot_at(applied, agreed.into())?;
-        let Snapshots { taken, every_entries, catchup_entries, .. } = self.snapshots;
+        let snapshot = self.snapshot_at(applied, v2_image.into())?;
+        let Snapshots { latest_index, interval_entries, catchup_entries, .. } = self.snapshots;
         let file = self.record_snapshot(&snapshot, out)?;
         self.batch.files.extend([db, file]);
         self.batch.must_sync = true;
         let compacted =
             applied.saturating_sub(if self.is_log_full() { 0 } else { catchup_entries });
         self.node.log_mut().compact(compacted);
-        out.log(LogMessage::SnapshotSaved, &[&applied, &taken, &every_entries, &compacted.max(1)]);
+        out.log(
+            LogMessage::SnapshotSaved,
+            &[&applied, &latest_index, &interval_entries, &compacted.max(1)],
+        );
         Ok(())
     }
 
@@ -127,7 +130,7 @@ impl Consensus {
         metadata.term = log
             .term_of(applied)
             .ok_or_else(|| format!("no term for the applied index {applied}"))?;
-        if self.planted != Some(PlantedBug::SnapshotWithoutMembers) {
+        if self.injected_bug != Some(MemberBug::SnapshotWithoutMembers) {
             metadata.set_conf_state(log.conf_state().clone());
         }
         Ok(snapshot)
@@ -135,26 +138,26 @@ impl Consensus {
 
     /// Adds the snapshot's WAL record to the batch and returns the operation that writes its file.
     fn record_snapshot(&mut self, snapshot: &Snapshot, out: &mut Outbox) -> Result<DiskOp, String> {
-        let (path, op) = snapshot_file(snapshot)?;
+        let (path, op) = snapshot_write_op(snapshot)?;
         let with_conf_state = self.snapshots.with_conf_state;
         self.wal.encode_snapshot(snapshot, with_conf_state, &mut self.batch.bytes);
-        self.snapshots.taken = snapshot.get_metadata().index;
+        self.snapshots.latest_index = snapshot.get_metadata().index;
         self.snapshots.is_forced = false;
         self.snapshots.paths.push(path);
-        if self.planted == Some(PlantedBug::PurgedTooEarly) {
-            self.purge(out);
+        if self.injected_bug == Some(MemberBug::PurgedTooEarly) {
+            self.purge_files(out);
         }
         Ok(op)
     }
 
     /// Removes files that a restart no longer needs, once the newest snapshot is durable.
-    pub(super) fn purge(&mut self, out: &mut Outbox) {
+    pub(super) fn purge_files(&mut self, out: &mut Outbox) {
         let paths = &mut self.snapshots.paths;
         let old = paths.len().saturating_sub(self.snapshots.max_snapshots);
         let mut ops: Vec<DiskOp> = paths.drain(..old).map(|path| DiskOp::Remove { path }).collect();
-        ops.extend(self.wal.purge(self.snapshots.taken, self.snapshots.max_wals));
+        ops.extend(self.wal.purge(self.snapshots.latest_index, self.snapshots.max_wals));
         if !ops.is_empty() {
-            out.disk(0, ops);
+            out.submit_disk_ops(0, ops);
         }
     }
 
@@ -164,21 +167,24 @@ impl Consensus {
         &mut self,
         received: &Snapshot,
         out: &mut Outbox,
-    ) -> Result<Received, String> {
-        let Carried { agreed, db } = postcard::from_bytes(&received.data)
+    ) -> Result<ReceivedSnapshot, String> {
+        let SnapshotPayload { v2_image, db } = postcard::from_bytes(&received.data)
             .map_err(|e| format!("failed to read the database snapshot: {e}"))?;
-        let mut snapshot = Snapshot { data: agreed.clone(), ..Snapshot::default() };
+        let mut snapshot = Snapshot { data: v2_image.clone(), ..Snapshot::default() };
         snapshot.set_metadata(received.get_metadata().clone());
         let index = received.get_metadata().index;
         let file = self.record_snapshot(&snapshot, out)?;
-        let path = received_path(index);
+        let path = received_db_path(index);
         self.batch.files.extend([DiskOp::Replace { path, bytes: db.clone() }, file]);
-        Ok(Received { index, agreed, db })
+        Ok(ReceivedSnapshot { index, v2_image, db })
     }
 
     /// The leader's snapshot is installed: rename its database to become the backend.
-    pub(crate) fn installed(&mut self, index: u64, out: &mut Outbox) {
-        out.disk(0, vec![DiskOp::Rename { from: received_path(index), to: DB.into() }]);
+    pub(crate) fn on_snapshot_installed(&mut self, index: u64, out: &mut Outbox) {
+        out.submit_disk_ops(
+            0,
+            vec![DiskOp::Rename { from: received_db_path(index), to: DB.into() }],
+        );
         self.node.applied_to(index);
     }
 
@@ -191,10 +197,10 @@ impl Consensus {
     pub(crate) fn offer_snapshot(
         &mut self,
         applied: u64,
-        agreed: Vec<u8>,
+        v2_image: Vec<u8>,
         db: Bytes,
     ) -> Result<(), String> {
-        let carried = postcard::to_allocvec(&Carried { agreed: agreed.into(), db })
+        let carried = postcard::to_allocvec(&SnapshotPayload { v2_image: v2_image.into(), db })
             .map_err(|e| format!("failed to write the database snapshot: {e}"))?;
         let snapshot = self.snapshot_at(applied, carried.into())?;
         self.node.log_mut().offer_snapshot(snapshot);
@@ -203,7 +209,7 @@ impl Consensus {
 
     /// Checks the snapshot transfers in progress for timeouts; called on every tick.
     pub(crate) fn check_snapshot_transfers(&mut self, now: Micros) {
-        let waiting = self.node.awaiting_snapshot();
+        let waiting = self.node.peers_awaiting_snapshot();
         if waiting.is_empty() && !self.snapshots.waiting_since_us.is_empty() {
             self.node.log_mut().drop_snapshot();
         }
@@ -211,13 +217,13 @@ impl Consensus {
         for peer in waiting {
             let since = *self.snapshots.waiting_since_us.entry(peer).or_insert(now);
             if since + limits::SNAPSHOT_SEND_TIMEOUT_US <= now {
-                self.snapshot_lost(peer);
+                self.on_snapshot_failed(peer);
             }
         }
     }
 
     /// The transfer to this peer broke: raft may try again.
-    pub(super) fn snapshot_lost(&mut self, peer: u64) {
+    pub(super) fn on_snapshot_failed(&mut self, peer: u64) {
         if self.snapshots.waiting_since_us.remove(&peer).is_some() {
             self.node.report_snapshot(peer, true);
         }
@@ -225,6 +231,6 @@ impl Consensus {
 }
 
 /// The temporary path of the database of a received snapshot.
-fn received_path(index: u64) -> String {
+fn received_db_path(index: u64) -> String {
     format!("{SNAP_DIR}{}", wal::snap_db_file_name(index))
 }

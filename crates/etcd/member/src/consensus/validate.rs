@@ -51,7 +51,7 @@ pub(super) fn is_valid_message<T: Storage>(
             let metadata = message.get_snapshot().get_metadata();
             (1..NUMBER_MAX).contains(&metadata.index)
                 && metadata.term <= message.term
-                && wrong_conf_state(metadata.get_conf_state()).is_none()
+                && conf_state_error(metadata.get_conf_state()).is_none()
         }
         _ => true,
     }
@@ -70,7 +70,7 @@ fn can_be_proposed(entry: &Entry, is_request: impl Fn(&Bytes) -> bool) -> bool {
 ///
 /// # Errors
 /// etcd's text: the log here was lost or corrupted, or the leader's was.
-pub(super) fn check(message: &Message, last_index: u64) -> Result<(), String> {
+pub(super) fn check_against_log(message: &Message, last_index: u64) -> Result<(), String> {
     if message.get_msg_type() == MessageType::MsgHeartbeat && message.commit > last_index {
         return Err(format!(
             "tocommit({}) is out of range [lastIndex({last_index})]. Was the raft log corrupted, truncated, or lost?",
@@ -82,7 +82,7 @@ pub(super) fn check(message: &Message, last_index: u64) -> Result<(), String> {
 
 /// Returns an error for a configuration that etcd cannot produce: no voters, a duplicate id, or a
 /// joint one. The empty configuration of an empty log is valid.
-pub(super) fn wrong_conf_state(state: &ConfState) -> Option<String> {
+pub(super) fn conf_state_error(state: &ConfState) -> Option<String> {
     if *state == ConfState::default() {
         return None;
     }

@@ -18,7 +18,7 @@ use crate::limits;
 const RECORD_BYTES: usize = 48;
 
 /// A file of the log that is complete.
-struct Closed {
+struct ClosedSegment {
     path: String,
     /// The first entry that may be in it.
     index: u64,
@@ -28,10 +28,10 @@ struct Closed {
 pub(super) struct Wal {
     encoder: wal::Encoder,
     metadata: Vec<u8>,
-    closed: Vec<Closed>,
+    closed: Vec<ClosedSegment>,
     path: String,
     seq: u64,
-    /// As `Closed::index`, of the open file.
+    /// As `ClosedSegment::index`, of the open file.
     index: u64,
     file_bytes: u64,
     segment_bytes: u64,
@@ -40,7 +40,7 @@ pub(super) struct Wal {
     state: raftpb::HardState,
     /// The data of the large entries that are encoded but not written yet, each with its position
     /// in the records.
-    large: Vec<(usize, Bytes)>,
+    large_entries: Vec<(usize, Bytes)>,
 }
 
 impl Wal {
@@ -63,10 +63,10 @@ impl Wal {
             segment_bytes,
             last_index: 0,
             state: raftpb::HardState::default(),
-            large: Vec::new(),
+            large_entries: Vec::new(),
         };
         let mut bytes = Vec::new();
-        wal.encoder.first_head(&wal.metadata, &mut bytes);
+        wal.encoder.encode_first_header(&wal.metadata, &mut bytes);
         wal.encode(entries, Some(hard_state), &mut bytes);
         wal.file_bytes = bytes.len() as u64;
         let op = DiskOp::Replace { path: wal.path.clone(), bytes: bytes.into() };
@@ -77,7 +77,7 @@ impl Wal {
     /// was acknowledged. Returns `None` for a directory without a log.
     pub(super) fn reopen(
         dir: &DataDir<'_>,
-        found: &wal::Recovered,
+        found: &wal::WalContents,
         last_index: u64,
         segment_bytes: u64,
     ) -> Option<(Self, Option<DiskOp>)> {
@@ -88,7 +88,7 @@ impl Wal {
         let cut = torn.then(|| DiskOp::Truncate { path: path.clone(), len: valid_bytes });
         let closed = before
             .iter()
-            .map(|segment| Closed { path: segment.file.path.clone(), index: segment.index })
+            .map(|segment| ClosedSegment { path: segment.file.path.clone(), index: segment.index })
             .collect();
         let wal = Wal {
             encoder: wal::Encoder::new(found.crc),
@@ -101,7 +101,7 @@ impl Wal {
             segment_bytes,
             last_index,
             state: found.hard_state,
-            large: Vec::new(),
+            large_entries: Vec::new(),
         };
         Some((wal, cut))
     }
@@ -139,7 +139,7 @@ impl Wal {
             let data_end = self.encoder.encode_raw(wal::RecordType::Entry, &marshalled, bytes);
             // The data is the last field of an entry.
             if kind == 0 && entry.data.len() >= limits::SHARED_BYTES_MIN {
-                self.large.push((data_end - entry.data.len(), entry.data.clone()));
+                self.large_entries.push((data_end - entry.data.len(), entry.data.clone()));
             }
             self.last_index = entry.index;
         }
@@ -187,11 +187,11 @@ impl Wal {
 
     /// The records in pieces, in which each large entry's data is the raft log's own copy.
     fn split_at_large_entries(&mut self, records: Vec<u8>) -> Vec<Bytes> {
-        if self.large.is_empty() {
+        if self.large_entries.is_empty() {
             return vec![records.into()];
         }
         let (mut pieces, mut done) = (Vec::new(), 0);
-        for (start, data) in self.large.drain(..) {
+        for (start, data) in self.large_entries.drain(..) {
             pieces.push(Bytes::copy_from_slice(&records[done..start]));
             done = start + data.len();
             pieces.push(data);
@@ -204,9 +204,9 @@ impl Wal {
         let (seq, index) = (self.seq + 1, self.last_index + 1);
         let path = format!("{WAL_DIR}{}", wal::file_name(seq, index));
         let mut head = Vec::new();
-        self.encoder.cut_head(&self.metadata, &self.state, &mut head);
+        self.encoder.encode_cut_header(&self.metadata, &self.state, &mut head);
         let full = std::mem::replace(&mut self.path, path.clone());
-        self.closed.push(Closed { path: full, index: self.index });
+        self.closed.push(ClosedSegment { path: full, index: self.index });
         (self.seq, self.index, self.file_bytes) = (seq, index, head.len() as u64);
         DiskOp::Replace { path, bytes: head.into() }
     }

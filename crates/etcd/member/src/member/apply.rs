@@ -5,41 +5,41 @@
 use bytes::Bytes;
 use proto::Profile;
 
-use super::Running;
+use super::MemberProcess;
 use crate::conf_change::{Change, Kind};
-use crate::consensus::{self, Committed, Entry, Received};
+use crate::consensus::{self, Entry, EntryPayload, ReceivedSnapshot};
 use crate::effect::FatalKind;
 use crate::io::{AppliedEntry, Trace};
-use crate::services::{Applied, is_over_quota};
-use crate::state::{self, attributes_id};
+use crate::services::{ApplyResult, is_over_quota};
+use crate::state::{self, member_id_from_path};
 use crate::version::{ClusterVersion, Version};
 use crate::{LogMessage, Micros, limits};
 
 /// Committed entries.
-impl Running {
+impl MemberProcess {
     /// Works through everything that raft has ready. All bytes of a turn make one disk operation.
-    pub(super) fn work(&mut self, now: Micros) {
+    pub(super) fn process_ready(&mut self, now: Micros) {
         while let Some(ready) = self.consensus.ready() {
             self.consensus.log_elections(&mut self.out);
             self.trace_role(now);
-            let (entries, read_states) = self.consensus.save(ready, &mut self.out);
+            let (entries, read_states) = self.consensus.save_ready(ready, &mut self.out);
             for read_state in read_states {
                 self.requests.confirm_reads(&read_state.request_ctx, read_state.index);
             }
-            self.apply(now, entries);
+            self.apply_entries(now, entries);
             let (services, mut ctx) = self.services(now);
             services.answer_reads(&mut ctx);
             self.consensus.advance(&mut self.out);
         }
         self.save_snapshot_when_due();
-        if let Some(op) = self.consensus.write(&mut self.out) {
-            self.disk_done(now, op);
+        if let Some(op) = self.consensus.submit_batch(&mut self.out) {
+            self.on_disk_done(now, op);
         }
     }
 
     /// Traces changes of role, leader and vote, and notifies the services.
     fn trace_role(&mut self, now: Micros) {
-        let raft = self.consensus.standing();
+        let raft = self.consensus.raft_view();
         let (term, vote, leader) = (raft.term(), raft.vote(), raft.leader().unwrap_or(0));
         let role = self.role();
         if (role, term, leader) != self.traced {
@@ -51,9 +51,9 @@ impl Running {
             }
             let (services, mut ctx) = self.services(now);
             if is_elected {
-                services.leader_elected(&mut ctx);
+                services.on_leader_elected(&mut ctx);
             }
-            services.role_changed(&mut ctx);
+            services.on_role_changed(&mut ctx);
             self.log_transfer(now);
             self.out.trace(Trace::Role { role, term, leader });
         }
@@ -65,12 +65,12 @@ impl Running {
         }
     }
 
-    fn apply(&mut self, now: Micros, entries: Vec<Entry>) {
+    fn apply_entries(&mut self, now: Micros, entries: Vec<Entry>) {
         let Some(last) = entries.last().map(|entry| entry.index) else { return };
-        let before_replies = self.out.place();
+        let before_replies = self.out.next_position();
         // Entries already in the backend were traced by an earlier process.
-        let first_index = self.state.applied().max(self.state.backend_index()) + 1;
-        let mut told = Vec::new();
+        let first_index = self.state.applied_index().max(self.state.backend_index()) + 1;
+        let mut applied_entries = Vec::new();
         for entry in entries {
             self.state.advance_to(entry.index);
             let applied = match self.apply_entry(now, &entry) {
@@ -78,7 +78,7 @@ impl Running {
                 Err(reason) => return self.out.fail(FatalKind::Apply, reason),
             };
             if self.config.tells_entries && entry.index >= first_index {
-                told.push(applied);
+                applied_entries.push(applied);
             }
             let every = self.config.digest_every_entries;
             if every > 0
@@ -109,8 +109,9 @@ impl Running {
         let revision = self.state.store().rev();
         // Trace the entries before the replies that depend on them.
         self.out.trace_at(before_replies, Trace::Applied { index: last, revision });
-        if !told.is_empty() {
-            self.out.trace_at(before_replies, Trace::Entries { first_index, entries: told });
+        if !applied_entries.is_empty() {
+            self.out
+                .trace_at(before_replies, Trace::Entries { first_index, entries: applied_entries });
         }
     }
 
@@ -119,7 +120,7 @@ impl Running {
     pub(super) fn check_version(&mut self) -> Result<Option<ClusterVersion>, String> {
         let membership = self.state.membership();
         let version = membership.cluster_version().unwrap_or_default();
-        let goes_back = membership.downgrade().is_some();
+        let goes_back = membership.downgrade_target().is_some();
         let known = &self.cluster_version;
         if version == known.version && goes_back == known.goes_back {
             return Ok(None);
@@ -134,28 +135,28 @@ impl Running {
     /// Applies an entry and returns its record for the checkers, which understand only v3 requests.
     fn apply_entry(&mut self, now: Micros, entry: &Entry) -> Result<AppliedEntry, String> {
         let nothing = AppliedEntry { data: Bytes::new(), refused: false };
-        let data = match consensus::committed(entry)? {
-            Committed::Nothing => {
+        let data = match consensus::decode_payload(entry)? {
+            EntryPayload::Empty => {
                 let (services, mut ctx) = self.services(now);
-                services.term_begun(&mut ctx);
+                services.on_term_started(&mut ctx);
                 return Ok(nothing);
             }
-            Committed::Change(change) => {
-                self.change_members(now, &change)?;
+            EntryPayload::Change(change) => {
+                self.apply_conf_change(now, &change)?;
                 return Ok(nothing);
             }
-            Committed::Request(data) => data,
+            EntryPayload::Request(data) => data,
         };
         let request = state::decode(data)
             .map_err(|e| format!("failed to unmarshal entry {}: {e}", entry.index))?;
         let unix_ns = self.config.unix_ns(now);
         if let Some(v2) = &request.v2 {
             let applied = self.state.apply_v2(v2, unix_ns);
-            if attributes_id(&v2.path).is_some() && v2.method == "PUT" {
+            if member_id_from_path(&v2.path).is_some() && v2.method == "PUT" {
                 self.trace_membership();
             }
             let (services, mut ctx) = self.services(now);
-            services.applied_v2(&mut ctx, v2, applied);
+            services.on_v2_applied(&mut ctx, v2, applied);
             return Ok(nothing);
         }
         let is_full = is_over_quota(&self.config, &self.state, &request);
@@ -166,17 +167,17 @@ impl Running {
         let Some(outcome) = outcome else { return Ok(nothing) };
         let refused = outcome.refused;
         if let Ok(response) = &outcome.reply {
-            self.counters.applied(&request, &outcome.changes);
+            self.counters.record_applied(&request, &outcome.changes);
             self.log_applied(&request, response);
         }
         let is_replayed = entry.index <= self.replayed_to;
         let (services, mut ctx) = self.services(now);
-        services.applied(&mut ctx, &request, Applied { outcome, is_full, is_replayed });
+        services.on_applied(&mut ctx, &request, ApplyResult { outcome, is_full, is_replayed });
         Ok(AppliedEntry { data: data.clone(), refused })
     }
 
     /// Applies or rejects a membership change; raft is notified in both cases.
-    fn change_members(&mut self, now: Micros, change: &Change) -> Result<(), String> {
+    fn apply_conf_change(&mut self, now: Micros, change: &Change) -> Result<(), String> {
         // Bootstrap entries (id 0) are the same on every member and need no validation.
         let checked = if change.id == 0 {
             Ok(())
@@ -185,10 +186,10 @@ impl Running {
         };
         self.consensus.apply_change(change, checked.is_ok())?;
         if checked.is_ok() {
-            self.log_change(change);
-            self.state.change_members(change, self.config.unix_ns(now));
+            self.log_conf_change(change);
+            self.state.apply_conf_change(change, self.config.unix_ns(now));
             if change.kind == Kind::Remove {
-                self.peers.lost(change.node_id);
+                self.peers.mark_inactive(change.node_id);
                 if change.node_id == self.owner.member_id {
                     self.removed_stop_us = Some(now + limits::REMOVED_STOP_US);
                 }
@@ -196,33 +197,33 @@ impl Running {
             self.trace_membership();
         }
         let (services, mut ctx) = self.services(now);
-        services.changed(&mut ctx, change, checked);
+        services.on_conf_change(&mut ctx, change, checked);
         Ok(())
     }
 }
 
 /// Disk completions and snapshots.
-impl Running {
-    pub(super) fn disk_done(&mut self, now: Micros, op: u64) {
-        while let Some(done) = self.consensus.synced(op) {
+impl MemberProcess {
+    pub(super) fn on_disk_done(&mut self, now: Micros, op: u64) {
+        while let Some(done) = self.consensus.take_synced_batch(op) {
             if let Some(snapshot) = &done.snapshot {
-                self.install(now, snapshot);
+                self.install_snapshot(now, snapshot);
             }
-            self.consensus.release(done, &mut self.out);
+            self.consensus.finish_batch(done, &mut self.out);
         }
     }
 
     /// Replaces the whole state with a snapshot from the leader, once that is durable.
-    fn install(&mut self, now: Micros, snapshot: &Received) {
-        let Received { index, agreed, db } = snapshot;
-        let applied = self.state.applied();
-        if let Err(reason) = self.state.install(&self.config, *index, agreed, db) {
+    fn install_snapshot(&mut self, now: Micros, snapshot: &ReceivedSnapshot) {
+        let ReceivedSnapshot { index, v2_image, db } = snapshot;
+        let applied = self.state.applied_index();
+        if let Err(reason) = self.state.install_snapshot(&self.config, *index, v2_image, db) {
             return self.out.fail(FatalKind::Snapshot, reason);
         }
         if let Err(reason) = self.check_version() {
             return self.out.fail(FatalKind::IncompatibleVersion, reason);
         }
-        self.consensus.installed(*index, &mut self.out);
+        self.consensus.on_snapshot_installed(*index, &mut self.out);
         self.out.log(LogMessage::SnapshotApplied, &[&applied, index]);
         if self.state.membership().is_removed(self.owner.member_id) {
             self.removed_stop_us = Some(now + limits::REMOVED_STOP_US);
@@ -236,18 +237,19 @@ impl Running {
 
     /// Saves the backend and a snapshot every `--snapshot-count` entries.
     fn save_snapshot_when_due(&mut self) {
-        let applied = self.state.applied();
+        let applied = self.state.applied_index();
         let state_bytes = self.state.store().size_in_use_bytes();
         if !self.consensus.is_snapshot_due(applied, state_bytes)
             || applied < self.state.backend_index()
         {
             return;
         }
-        let raft = self.consensus.standing();
-        let saved = self.state.commit(|index| raft.at(index)).and_then(|db| {
-            let agreed = self.state.v2_image();
-            self.consensus.save_snapshot(applied, agreed, db, &mut self.out)
-        });
+        let raft = self.consensus.raft_view();
+        let saved =
+            self.state.commit_backend(|index| raft.term_and_conf_at(index)).and_then(|db| {
+                let v2_image = self.state.v2_image();
+                self.consensus.save_snapshot(applied, v2_image, db, &mut self.out)
+            });
         if let Err(reason) = saved {
             self.out.fail(FatalKind::Snapshot, reason);
         }
@@ -256,10 +258,10 @@ impl Running {
     /// Builds the snapshot that raft has requested, and checks the transfers in progress.
     pub(super) fn check_snapshot_transfers(&mut self, now: Micros) {
         if self.consensus.wants_snapshot() {
-            let raft = self.consensus.standing();
-            let offered = self.state.db_file(|index| raft.at(index)).and_then(|db| {
-                let (applied, agreed) = (self.state.applied(), self.state.v2_image());
-                self.consensus.offer_snapshot(applied, agreed, db)
+            let raft = self.consensus.raft_view();
+            let offered = self.state.db_file(|index| raft.term_and_conf_at(index)).and_then(|db| {
+                let (applied, v2_image) = (self.state.applied_index(), self.state.v2_image());
+                self.consensus.offer_snapshot(applied, v2_image, db)
             });
             if let Err(reason) = offered {
                 self.out.fail(FatalKind::Snapshot, reason);
@@ -270,8 +272,8 @@ impl Running {
 
     /// Commits the backend to disk.
     pub(super) fn write_backend(&mut self) {
-        let raft = self.consensus.standing();
-        let written = self.state.commit(|index| raft.at(index));
-        self.out.backend(written);
+        let raft = self.consensus.raft_view();
+        let written = self.state.commit_backend(|index| raft.term_and_conf_at(index));
+        self.out.write_backend(written);
     }
 }

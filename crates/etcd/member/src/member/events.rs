@@ -4,13 +4,13 @@
 use proto::etcdserverpb::alarm_request::AlarmAction;
 use proto::etcdserverpb::{AlarmResponse, AlarmType, InternalRaftRequest};
 
-use super::Running;
+use super::MemberProcess;
 use crate::body::Body;
 use crate::conf_change::{Change, Kind};
-use crate::log::{self, Duration, Id, minor};
+use crate::log::{self, Duration, Id, major_minor};
 use crate::{LogMessage, Micros, limits};
 
-impl Running {
+impl MemberProcess {
     pub(super) fn log_start(&mut self, has_wal: bool) {
         let (id, cluster) = (Id(self.owner.member_id), Id(self.owner.cluster_id));
         let message = match (has_wal, self.config.force_new_cluster) {
@@ -20,11 +20,12 @@ impl Running {
         };
         self.out.log(message, &[&id, &cluster, &self.replayed_to]);
         self.consensus.log_elections(&mut self.out);
-        let version = self.state.membership().cluster_version().map_or("to_be_decided", minor);
+        let version =
+            self.state.membership().cluster_version().map_or("to_be_decided", major_minor);
         self.out.log(LogMessage::ServerStarting, &[&version]);
     }
 
-    pub(super) fn peer_inactive(&mut self, peer: u64, error: &str) {
+    pub(super) fn report_peer_inactive(&mut self, peer: u64, error: &str) {
         self.counters.peer(peer).disconnections += 1;
         self.out.log(LogMessage::PeerInactive, &[&Id(peer), &error]);
     }
@@ -37,19 +38,19 @@ impl Running {
 
     /// A WAL sync has finished. In etcd it blocks the raft loop, and a commit to the same disk
     /// blocks the next apply.
-    pub(super) fn synced_after(&mut self, took_us: Micros) {
+    pub(super) fn report_sync_duration(&mut self, took_us: Micros) {
         if took_us > limits::SLOW_SYNC_US {
             self.out.log(LogMessage::SlowSync, &[&Duration(took_us)]);
         }
         self.slow_disk_us =
             if took_us > self.config.options.warning_apply_us { took_us } else { 0 };
-        self.blocked_for(took_us);
+        self.report_late_heartbeats(took_us);
     }
 
     /// A leader that was blocked for more than two heartbeat intervals reports each follower.
-    pub(super) fn blocked_for(&mut self, blocked_us: Micros) {
+    pub(super) fn report_late_heartbeats(&mut self, blocked_us: Micros) {
         let interval_us = Micros::from(self.config.heartbeat_interval_ms) * 1_000;
-        if blocked_us <= 2 * interval_us || !self.consensus.standing().is_leader() {
+        if blocked_us <= 2 * interval_us || !self.consensus.raft_view().is_leader() {
             return;
         }
         let [interval, expected, exceeded] =
@@ -70,7 +71,7 @@ impl Running {
 
     /// A transfer is over once this member has stepped down for the successor's election.
     pub(super) fn log_transfer(&mut self, now: Micros) {
-        let is_leader = self.consensus.standing().is_leader();
+        let is_leader = self.consensus.raft_view().is_leader();
         if let Some((successor, start_us)) = self.transfer.take_if(|_| !is_leader)
             && now - start_us <= self.config.request_timeout_us()
         {
@@ -86,7 +87,8 @@ impl Running {
             self.counters.slow_applies += 1;
             let (took, expected) =
                 (Duration(took_us), Duration(self.config.options.warning_apply_us));
-            let (request, size) = (log::Request(request), format!("size:{}", response.bytes.len()));
+            let (request, size) =
+                (log::LoggableRequest(request), format!("size:{}", response.bytes.len()));
             self.out.log(LogMessage::SlowApply, &[&took, &expected, &"", &request, &size, &""]);
         }
         if let Some(compaction) = &request.compaction {
@@ -113,11 +115,12 @@ impl Running {
     }
 
     /// Reports a valid membership change that is about to be applied.
-    pub(super) fn log_change(&mut self, change: &Change) {
+    pub(super) fn log_conf_change(&mut self, change: &Change) {
         let known = self.state.membership().get(change.node_id);
         let (message, member) = match &change.kind {
             Kind::Add { promote: true, .. } => {
-                self.counters.learners_promoted += u64::from(self.consensus.standing().is_leader());
+                self.counters.learners_promoted +=
+                    u64::from(self.consensus.raft_view().is_leader());
                 (LogMessage::MemberPromoted, known)
             }
             Kind::Add { member, .. } => (LogMessage::MemberAdded, Some(member)),
@@ -134,9 +137,9 @@ impl Running {
     pub(super) fn log_version(&mut self, from: &str) {
         let to = &self.cluster_version.version;
         if from.is_empty() && !to.is_empty() {
-            self.out.log(LogMessage::VersionSet, &[&minor(to)]);
+            self.out.log(LogMessage::VersionSet, &[&major_minor(to)]);
         } else if from != to {
-            self.out.log(LogMessage::VersionUpdated, &[&minor(from), &minor(to)]);
+            self.out.log(LogMessage::VersionUpdated, &[&major_minor(from), &major_minor(to)]);
         }
     }
 }

@@ -22,7 +22,7 @@ use proto::Profile;
 use crate::DiskFile;
 use crate::consensus::{Consensus, RecoveredLog};
 use crate::counters::Counters;
-use crate::data_dir::{DataDir, Owner};
+use crate::data_dir::{DataDir, WalMetadata};
 use crate::effect::{Effect, FatalError, FatalKind};
 use crate::io::{Input, Output, PeerLabel, Trace};
 use crate::log::Id;
@@ -37,7 +37,7 @@ use crate::{LogMessage, MemberConfig, MemberStatus, Micros, limits};
 /// One etcd member. Made empty; it begins with [`Input::Start`].
 #[derive(Default)]
 pub struct Member {
-    running: Option<Box<Running>>,
+    running: Option<Box<MemberProcess>>,
     last_status: MemberStatus,
     fatal_error: Option<FatalError>,
     token_provider: Option<Arc<dyn TokenProvider>>,
@@ -59,29 +59,31 @@ impl Member {
         let mut out = Vec::new();
         for input in inputs {
             match (input, &mut self.running) {
-                (Input::Start { config, disk }, _) => match Running::start(*config, &disk, now) {
-                    Ok((mut running, outputs)) => {
-                        running.clients.token_provider = self.token_provider.clone();
-                        self.running = Some(Box::new(running));
-                        self.fatal_error = None;
-                        out.extend(outputs.into_iter().map(Effect::Output));
+                (Input::Start { config, disk }, _) => {
+                    match MemberProcess::start(*config, &disk, now) {
+                        Ok((mut running, outputs)) => {
+                            running.clients.token_provider = self.token_provider.clone();
+                            self.running = Some(Box::new(running));
+                            self.fatal_error = None;
+                            out.extend(outputs.into_iter().map(Effect::Output));
+                        }
+                        Err(error) => {
+                            out.push(Effect::Output(Output::Fatal { reason: error.to_string() }));
+                            self.fatal_error = Some(error);
+                        }
                     }
-                    Err(error) => {
-                        out.push(Effect::Output(Output::Fatal { reason: error.to_string() }));
-                        self.fatal_error = Some(error);
-                    }
-                },
-                (input, Some(running)) => running.take(now, input),
+                }
+                (input, Some(running)) => running.handle_input(now, input),
                 (_, None) => {}
             }
         }
         let Some(running) = &mut self.running else { return out };
-        let ended = running.flush(now);
+        let ended = running.finish_turn(now);
         let before = out.len();
-        running.out.empty_into(&mut out);
-        running.counters.left(now, &out[before..], &running.peers);
+        running.out.drain_into(&mut out);
+        running.counters.record_outputs(now, &out[before..], &running.peers);
         running.log_slow_calls();
-        running.out.empty_into(&mut out);
+        running.out.drain_into(&mut out);
         if let Some(end) = ended {
             self.last_status = running.status();
             self.fatal_error =
@@ -113,16 +115,16 @@ impl Member {
 
     /// Inspects the stored data; `None` while the member is not running. This is not an input, so
     /// it has no effect on counters, traces or pending requests.
-    pub fn look(&self, look: &key_query::Look) -> Option<key_query::Looked> {
+    pub fn look(&self, look: &key_query::KeyQuery) -> Option<key_query::KeyReply> {
         let running = self.running.as_ref()?;
-        let Owner { member_id, cluster_id } = running.owner;
-        Some(running.state.look(look, member_id, cluster_id))
+        let WalMetadata { member_id, cluster_id } = running.owner;
+        Some(running.state.query(look, member_id, cluster_id))
     }
 }
 
-struct Running {
+struct MemberProcess {
     config: MemberConfig,
-    owner: Owner,
+    owner: WalMetadata,
     consensus: Consensus,
     state: State,
     services: Services,
@@ -146,7 +148,7 @@ struct Running {
     /// When a leader other than the one before was first seen.
     leader_elected_us: Micros,
     /// The initial advance of the election clock is done.
-    advanced: bool,
+    election_ticks_advanced: bool,
     /// The backend file is about to be read and must be up to date.
     commit_requested: bool,
     /// The deadline of a graceful stop in progress.
@@ -161,12 +163,12 @@ struct Running {
     transfer: Option<(u64, Micros)>,
 }
 
-impl Running {
+impl MemberProcess {
     fn start(
         config: MemberConfig,
         disk: &[DiskFile],
         now: Micros,
-    ) -> Result<(Running, Vec<Output>), FatalError> {
+    ) -> Result<(MemberProcess, Vec<Output>), FatalError> {
         let recovery_error = |message| FatalKind::Recovery.error(message);
         let config_error = |message| FatalKind::InvalidConfig.error(message);
         let dir = DataDir::new(disk);
@@ -178,17 +180,17 @@ impl Running {
         let (state, db) =
             State::recover(&config, &dir, snapshot_index, snapshot_data).map_err(recovery_error)?;
         let services = Services::new(&config, now).map_err(config_error)?;
-        let mut outputs = vec![Output::Trace(found.started())];
+        let mut outputs = vec![Output::Trace(found.startup_trace())];
         let ops: Vec<_> = db.into_iter().chain(std::mem::take(&mut found.disk_ops)).collect();
         if !ops.is_empty() {
             outputs.push(Output::Disk { op: 0, ops });
         }
-        let (owner, replayed_to) = (found.owner, found.commit());
+        let (owner, replayed_to) = (found.owner, found.commit_index());
         let consensus = Consensus::new(&config, found).map_err(config_error)?;
-        let standing = consensus.standing();
-        let mut running = Running {
+        let raft_view = consensus.raft_view();
+        let mut running = MemberProcess {
             traced: (primitives::Role::Follower, 0, 0),
-            traced_vote: (standing.term(), standing.vote()),
+            traced_vote: (raft_view.term(), raft_view.vote()),
             consensus,
             state,
             services,
@@ -201,7 +203,7 @@ impl Running {
             parked: Vec::new(),
             cluster_version: ClusterVersion::default(),
             leader_elected_us: 0,
-            advanced: false,
+            election_ticks_advanced: false,
             commit_requested: false,
             stopping_until_us: None,
             removed_stop_us: None,
@@ -213,11 +215,11 @@ impl Running {
         };
         running.check_version().map_err(|message| FatalKind::IncompatibleVersion.error(message))?;
         running.log_start(dir.has_log());
-        if running.state.applied() > 0 {
+        if running.state.applied_index() > 0 {
             running.trace_membership();
         }
-        running.work(now);
-        running.link_heartbeats(true);
+        running.process_ready(now);
+        running.send_link_heartbeats(true);
         let (services, mut ctx) = running.services(now);
         services.start(&mut ctx, dir.has_log());
         Ok((running, outputs))
@@ -230,65 +232,67 @@ impl Running {
             flags: &self.config,
             member_id: self.owner.member_id,
             cluster_id: self.owner.cluster_id,
-            state: self.state.own(),
-            raft: self.consensus.standing(),
+            state: self.state.local_mut(),
+            raft: self.consensus.raft_view(),
             peers: &self.peers,
             counters: &mut self.counters,
             leader_elected_us: self.leader_elected_us,
             requests: &mut self.requests,
             clients: &mut self.clients,
-            out: self.out.answers(),
+            out: self.out.for_services(),
         };
         (&mut self.services, ctx)
     }
 
-    fn take(&mut self, now: Micros, input: Input) {
+    fn handle_input(&mut self, now: Micros, input: Input) {
         match input {
             Input::Start { .. } => {}
             Input::Tick => self.tick(now),
-            Input::Peer { from, bytes } => self.peer(now, from, &bytes),
+            Input::Peer { from, bytes } => self.receive_from_peer(now, from, &bytes),
             Input::PeerLost { peer } => {
-                if self.peers.lost(peer) {
-                    self.peer_inactive(peer, "unexpected EOF");
+                if self.peers.mark_inactive(peer) {
+                    self.report_peer_inactive(peer, "unexpected EOF");
                 }
-                self.consensus.peer_lost(peer);
+                self.consensus.on_peer_lost(peer);
             }
             Input::Call { call, method, metadata, request } => {
                 let (services, mut ctx) = self.services(now);
                 if proto::tls::is_handshake(&method) {
                     return services.tls.handshake(&mut ctx, call, &method, &metadata, &request);
                 }
-                let metadata = services.tls.on_connection(&mut ctx, call, &method, metadata);
+                let metadata =
+                    services.tls.authenticate_connection(&mut ctx, call, &method, metadata);
                 let Some(metadata) = metadata else { return };
-                if let Some(index) = ctx.login_to_wait_for(&metadata) {
+                if let Some(index) = ctx.pending_login_index(&metadata) {
                     let input = Input::Call { call, method, metadata, request };
                     return self.parked.push((index, input));
                 }
                 ctx.counters.call_started(now, call, &method);
                 ctx.counters.client_bytes.received += request.len() as u64;
-                services.call(&mut ctx, call, &method, &metadata, request);
+                services.handle_call(&mut ctx, call, &method, &metadata, request);
                 if let Some(successor) = self.requests.take_successor() {
                     self.transfer_leader(now, successor);
                 }
             }
             Input::Open { call, method, metadata } => {
                 let (services, mut ctx) = self.services(now);
-                let metadata = services.tls.on_connection(&mut ctx, call, &method, metadata);
+                let metadata =
+                    services.tls.authenticate_connection(&mut ctx, call, &method, metadata);
                 let Some(metadata) = metadata else { return };
                 ctx.counters.call_started(now, call, &method);
-                services.open(&mut ctx, call, &method, metadata);
+                services.open_stream(&mut ctx, call, &method, metadata);
             }
             Input::Message { call, message } => {
                 let (services, mut ctx) = self.services(now);
-                if let Some(index) = ctx.stream_login_to_wait_for(call) {
+                if let Some(index) = ctx.pending_stream_login_index(call) {
                     return self.parked.push((index, Input::Message { call, message }));
                 }
                 ctx.counters.client_bytes.received += message.len() as u64;
-                services.message(&mut ctx, call, message);
+                services.handle_stream_message(&mut ctx, call, message);
             }
             Input::CloseSend { call } => {
                 let (services, mut ctx) = self.services(now);
-                if let Some(index) = ctx.stream_login_to_wait_for(call) {
+                if let Some(index) = ctx.pending_stream_login_index(call) {
                     return self.parked.push((index, Input::CloseSend { call }));
                 }
                 services.close_send(&mut ctx, call);
@@ -305,9 +309,9 @@ impl Running {
                 });
             }
             Input::DiskDone { op } => {
-                let took_us = self.counters.disk_done(now, op);
-                self.synced_after(took_us);
-                self.disk_done(now, op);
+                let took_us = self.counters.record_sync(now, op);
+                self.report_sync_duration(took_us);
+                self.on_disk_done(now, op);
             }
             Input::DiskFailed { reason } => {
                 self.out.fail(
@@ -318,7 +322,7 @@ impl Running {
             Input::Clock { epoch_us } => self.config.epoch_us = epoch_us,
             Input::Commit => self.commit_requested = true,
             Input::Stop => self.stop(now),
-            Input::Trap => trap(&self.config.name),
+            Input::Trap => inject_panic(&self.config.name),
             Input::Corrupt => {
                 self.state.corrupt();
                 self.write_backend();
@@ -327,7 +331,7 @@ impl Running {
             Input::Reseed { seed } => self.consensus.reseed(seed),
             Input::Backpressure { call, is_blocked } => {
                 let (services, ctx) = self.services(now);
-                services.backpressure(&ctx, call, is_blocked);
+                services.set_backpressure(&ctx, call, is_blocked);
             }
             Input::RaftTick => self.consensus.tick(),
         }
@@ -339,7 +343,7 @@ impl Running {
         self.out.tick();
         // Ticks are missing after the process was paused.
         let paused_us = now.saturating_sub(self.tick_us + limits::TICK_US);
-        self.blocked_for(paused_us);
+        self.report_late_heartbeats(paused_us);
         self.tick_us = now;
         let ticks = self.out.ticks();
         for _ in 0..self.raft_ticks(ticks) {
@@ -348,25 +352,25 @@ impl Running {
         if self.removed_stop_us.is_some() {
             self.consensus.send_final_heartbeats(&mut self.out);
         }
-        if !self.advanced && ticks >= limits::INITIAL_ADVANCE_AFTER_TICKS {
+        if !self.election_ticks_advanced && ticks >= limits::INITIAL_ADVANCE_AFTER_TICKS {
             let members = self.state.membership().members().count();
-            let has_peers = self.peers.active(now) > 1;
+            let has_peers = self.peers.active_count(now) > 1;
             if members == 1 || (has_peers && self.config.initial_election_tick_advance) {
-                self.advanced = true;
+                self.election_ticks_advanced = true;
                 let ticks = self.config.election_ticks();
                 for _ in limits::INITIAL_ADVANCE_LESS_TICKS..ticks {
                     self.consensus.tick();
                 }
             }
-            self.advanced |= ticks * limits::TICK_US >= limits::PEER_SILENCE_US;
+            self.election_ticks_advanced |= ticks * limits::TICK_US >= limits::PEER_SILENCE_US;
         }
-        for peer in self.peers.forget_silent(now) {
-            self.peer_inactive(peer, "read tcp: i/o timeout");
+        for peer in self.peers.expire_silent(now) {
+            self.report_peer_inactive(peer, "read tcp: i/o timeout");
         }
         let (services, mut ctx) = self.services(now);
         services.tick(&mut ctx, ticks);
         self.check_snapshot_transfers(now);
-        self.link_heartbeats(false);
+        self.send_link_heartbeats(false);
     }
 
     /// The number of raft ticks that elapse during this clock tick.
@@ -381,12 +385,12 @@ impl Running {
 
     /// Keeps idle streams alive, as rafthttp does, so that silence means a dead or partitioned
     /// peer.
-    fn link_heartbeats(&mut self, all: bool) {
+    fn send_link_heartbeats(&mut self, all: bool) {
         let own = self.owner.member_id;
         let label = PeerLabel { kind: MessageKind::LinkHeartbeat, ..PeerLabel::default() };
         for member in self.state.membership().members().filter(|member| member.id != own) {
-            if all || self.out.is_idle(member.id) {
-                self.out.peer(member.id, Bytes::new(), label.clone());
+            if all || self.out.is_link_idle(member.id) {
+                self.out.send_to_peer(member.id, Bytes::new(), label.clone());
             }
             // Any member may become leader and then needs every member's version.
             if all || self.out.ticks().is_multiple_of(limits::VERSION_CHECK_TICKS) {
@@ -396,38 +400,38 @@ impl Running {
         }
     }
 
-    fn peer(&mut self, now: Micros, from: u64, bytes: &Bytes) {
+    fn receive_from_peer(&mut self, now: Micros, from: u64, bytes: &Bytes) {
         if self.state.membership().is_removed(from) {
             // A removed member learns of its removal when its streams are refused.
-            return self.out.send_peer_message(from, &PeerMessage::Gone, MessageKind::Other);
+            return self.out.send_peer_message(from, &PeerMessage::Removed, MessageKind::Other);
         }
-        if self.peers.heard(from, now) {
+        if self.peers.mark_active(from, now) {
             self.out.log(LogMessage::PeerActive, &[&Id(from)]);
         }
         self.counters.peer(from).bytes.received += bytes.len() as u64;
-        if peer_message::is_one(bytes) {
-            return self.peer_message(now, from, bytes);
+        if peer_message::is_peer_message(bytes) {
+            return self.handle_peer_message(now, from, bytes);
         }
         if !bytes.is_empty()
-            && !self.services.corruption.holds_raft()
+            && !self.services.corruption.is_blocking_raft()
             && let Err(reason) = self.consensus.receive(bytes, |data| state::decode(data).is_ok())
         {
             self.out.fail(FatalKind::PeerMessage, reason);
         }
     }
 
-    fn peer_message(&mut self, now: Micros, from: u64, bytes: &Bytes) {
+    fn handle_peer_message(&mut self, now: Micros, from: u64, bytes: &Bytes) {
         let since_tick_us = now.saturating_sub(self.tick_us);
         let (services, mut ctx) = self.services(now);
         match PeerMessage::decode(bytes) {
-            Some(PeerMessage::Ask { number, method, body }) => {
-                services.peer_asks(&mut ctx, from, number, &method, &body);
+            Some(PeerMessage::Request { number, method, body }) => {
+                services.on_forwarded_request(&mut ctx, from, number, &method, &body);
             }
-            Some(PeerMessage::Answer { number, result }) => {
-                services.peer_answers(&mut ctx, number, result);
+            Some(PeerMessage::Response { number, result }) => {
+                services.on_forwarded_response(&mut ctx, number, result);
             }
             Some(PeerMessage::Version(version)) => {
-                services.peer_version(from, &version);
+                services.record_peer_version(from, &version);
                 // Only a peer's first message is not sent at a tick. All members tick in phase, so
                 // the time since this member's tick is the one-way delay, and no probe is needed.
                 if ctx
@@ -439,12 +443,12 @@ impl Running {
                 }
             }
             Some(PeerMessage::HashRequest { number, revision }) => {
-                services.corruption.peer_asks(&mut ctx, from, number, revision);
+                services.corruption.on_hash_request(&mut ctx, from, number, revision);
             }
             Some(PeerMessage::HashResponse { number, hash }) => {
-                services.corruption.peer_answers(&mut ctx, from, number, hash);
+                services.corruption.on_hash_response(&mut ctx, from, number, hash);
             }
-            Some(PeerMessage::Gone) => {
+            Some(PeerMessage::Removed) => {
                 self.removed_stop_us.get_or_insert(now);
             }
             // Ignored, like an undecodable raft message.
@@ -456,14 +460,14 @@ impl Running {
     /// exits.
     fn stop(&mut self, now: Micros) {
         self.stopping_until_us = Some(now);
-        let raft = self.consensus.standing();
+        let raft = self.consensus.raft_view();
         if !raft.is_leader() {
             let leader = Id(raft.leader().unwrap_or(0));
             return self.out.log(LogMessage::TransferSkippedAsFollower, &[&leader]);
         }
         let membership = self.state.membership();
         let is_voter = |id: u64| membership.voters().any(|member| member.id == id);
-        if let Some(successor) = self.peers.latest(is_voter) {
+        if let Some(successor) = self.peers.most_recently_seen(is_voter) {
             self.transfer_leader(now, successor);
             self.stopping_until_us = Some(now + limits::TRANSFER_TIMEOUT_US);
         } else if membership.voters().count() > 1 {
@@ -474,11 +478,11 @@ impl Running {
     }
 
     /// The end of a turn: new proposals, read rounds and everything raft has ready.
-    fn flush(&mut self, now: Micros) -> Option<Output> {
+    fn finish_turn(&mut self, now: Micros) -> Option<Output> {
         let (services, mut ctx) = self.services(now);
         services.publish(&mut ctx);
         loop {
-            self.propose();
+            self.propose_pending();
             if let Some((context, is_retry)) = self.requests.next_read_round(now) {
                 if is_retry {
                     self.counters.slow_read_indexes += 1;
@@ -486,8 +490,8 @@ impl Running {
                 }
                 self.consensus.read_index(context);
             }
-            self.work(now);
-            let unparked = self.unpark(now);
+            self.process_ready(now);
+            let unparked = self.resume_parked_calls(now);
             let (services, mut ctx) = self.services(now);
             // Lock and election recipes issue further requests when answered; handle those in this
             // turn too.
@@ -497,7 +501,8 @@ impl Running {
         }
         // Entries applied at startup are not committed to the backend before the first tick. Until
         // then, only the files needed to start are created or repaired.
-        let commit_requested = std::mem::take(&mut self.commit_requested) && self.state.is_behind();
+        let commit_requested =
+            std::mem::take(&mut self.commit_requested) && self.state.is_backend_dirty();
         if self.out.ticks() > 0 && (commit_requested || self.state.is_commit_due(&self.config)) {
             self.write_backend();
         }
@@ -507,7 +512,7 @@ impl Running {
         if self.removed_stop_us.is_some_and(|until| now >= until) {
             return Some(Output::Removed);
         }
-        let handed_over = !self.consensus.standing().is_leader();
+        let handed_over = !self.consensus.raft_view().is_leader();
         if !self.stopping_until_us.is_some_and(|until| now >= until || handed_over) {
             return None;
         }
@@ -519,37 +524,37 @@ impl Running {
         Some(Output::Exited)
     }
 
-    fn propose(&mut self) {
+    fn propose_pending(&mut self) {
         let proposals = &mut self.requests.proposals;
-        if !proposals.has_unsent() || self.consensus.standing().leader().is_none() {
+        if !proposals.has_unsent() || self.consensus.raft_view().leader().is_none() {
             return;
         }
         let unsent = proposals.take_unsent();
         if !unsent.is_empty()
             && !self.consensus.propose(unsent.iter().map(|(_, data)| data.clone()))
         {
-            proposals.put_back(unsent);
+            proposals.requeue(unsent);
         }
         let mut changes = proposals.take_unsent_changes().into_iter();
         while let Some(change) = changes.next() {
             if !self.consensus.propose_change(&change) {
                 let left = std::iter::once(change).chain(changes).collect();
-                return proposals.put_back_changes(left);
+                return proposals.requeue_changes(left);
             }
         }
     }
 
     /// Resumes parked calls whose Authenticate entry is now applied. Returns whether there were
     /// any.
-    fn unpark(&mut self, now: Micros) -> bool {
+    fn resume_parked_calls(&mut self, now: Micros) -> bool {
         if self.parked.is_empty() {
             return false;
         }
-        let applied = self.state.applied();
+        let applied = self.state.applied_index();
         let ready: Vec<_> = self.parked.extract_if(.., |(index, _)| *index <= applied).collect();
         let any = !ready.is_empty();
         for (_, input) in ready {
-            self.take(now, input);
+            self.handle_input(now, input);
         }
         any
     }
@@ -557,7 +562,7 @@ impl Running {
     fn status(&self) -> MemberStatus {
         MemberStatus {
             role: self.role(),
-            applied: self.state.applied(),
+            applied: self.state.applied_index(),
             revision: self.state.store().rev(),
             keys: self.state.store().key_count() as u64,
             ..self.consensus.status(state::label)
@@ -569,7 +574,7 @@ impl Running {
         let own = self.state.membership().get(self.owner.member_id);
         match own.is_some_and(|member| member.is_learner) {
             true => primitives::Role::Learner,
-            false => self.consensus.standing().role(),
+            false => self.consensus.raft_view().role(),
         }
     }
 
@@ -583,6 +588,6 @@ impl Running {
 }
 
 /// A real panic, as a bug in the member would be.
-fn trap(name: &str) -> ! {
+fn inject_panic(name: &str) -> ! {
     panic!("{name} was told to trap")
 }

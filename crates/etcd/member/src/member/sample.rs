@@ -6,11 +6,11 @@ use serde::{Deserialize, Serialize};
 use super::Member;
 use crate::Micros;
 use crate::counters::{
-    DISK_EDGES_US, Durations, HANDLING_EDGES_US, ROUND_TRIP_EDGES_US, grpc_type,
+    DISK_EDGES_US, DurationHistogram, HANDLING_EDGES_US, ROUND_TRIP_EDGES_US, grpc_type,
 };
 
 /// The gRPC codes that etcd's alerts count as failures of the server.
-const FAILURES: [Code; 7] = [
+const SERVER_FAILURE_CODES: [Code; 7] = [
     Code::Unknown,
     Code::DeadlineExceeded,
     Code::ResourceExhausted,
@@ -78,29 +78,34 @@ impl Member {
         let own = &running.counters;
         let mut counters = vec![
             (CounterId::ProposalsFailed, vec![own.proposals_failed]),
-            (CounterId::WalFsync, buckets(&own.wal_fsync)),
-            (CounterId::BackendCommit, buckets(&own.backend_commit)),
+            (CounterId::WalFsync, histogram_buckets(&own.wal_fsync)),
+            (CounterId::BackendCommit, histogram_buckets(&own.backend_commit)),
         ];
         for (&to, peer) in own.peers.iter().filter(|(_, peer)| peer.bytes.received > 0) {
             counters.push((CounterId::SendFailures { to }, vec![peer.send_failures]));
-            counters.push((CounterId::RoundTrips { to }, buckets(&peer.round_trips)));
+            counters.push((CounterId::RoundTrips { to }, histogram_buckets(&peer.round_trips)));
         }
         for (path, calls) in own.calls.iter().filter(|it| proto::json::method(it.0).is_some()) {
             let method = || path.rsplit('/').next().unwrap_or_default().to_owned();
-            let failed = FAILURES.iter().filter_map(|code| calls.handled.get(&Some(*code as u32)));
+            let failed = SERVER_FAILURE_CODES
+                .iter()
+                .filter_map(|code| calls.handled.get(&Some(*code as u32)));
             let counts = vec![calls.handled.values().sum(), failed.sum()];
             counters.push((CounterId::Handled { method: method() }, counts));
             if running.config.options.extensive_metrics && grpc_type(path) == "unary" {
-                counters.push((CounterId::Handling { method: method() }, buckets(&calls.handling)));
+                counters.push((
+                    CounterId::Handling { method: method() },
+                    histogram_buckets(&calls.handling),
+                ));
             }
         }
-        let (raft, store) = (running.consensus.standing(), running.state.store());
+        let (raft, store) = (running.consensus.raft_view(), running.state.store());
         Some(MetricsSample {
             has_leader: raft.leader().is_some(),
             is_leader: raft.leader() == Some(running.owner.member_id),
             leader_changes: own.leader_changes,
-            proposals_committed: raft.commit(),
-            proposals_pending: running.requests.proposals.pending() as u64,
+            proposals_committed: raft.commit_index(),
+            proposals_pending: running.requests.proposals.pending_count() as u64,
             proposals_failed: own.proposals_failed,
             db_bytes: store.size_bytes(),
             db_in_use_bytes: store.size_in_use_bytes(),
@@ -110,7 +115,7 @@ impl Member {
     }
 }
 
-fn buckets(durations: &Durations) -> Vec<u64> {
+fn histogram_buckets(durations: &DurationHistogram) -> Vec<u64> {
     let finite = &durations.buckets[..durations.edges_us.len()];
     let longer = durations.count - finite.iter().sum::<u64>();
     finite.iter().copied().chain([longer]).collect()

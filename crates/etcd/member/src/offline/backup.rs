@@ -10,10 +10,10 @@ use proto::raftpb;
 use raft::eraftpb::Snapshot;
 
 use crate::DiskFile;
-use crate::consensus::{Log, read_log, snapshot_file};
-use crate::data_dir::{DB, DataDir, Owner, WAL_DIR};
+use crate::consensus::{Log, read_log, snapshot_write_op};
+use crate::data_dir::{DB, DataDir, WAL_DIR, WalMetadata};
 use crate::io::DiskOp;
-use crate::state::{self, attributes_id, files};
+use crate::state::{self, files, member_id_from_path};
 
 /// The files of the copy and the tool's log output.
 #[derive(Clone, Debug, Default)]
@@ -29,17 +29,17 @@ pub struct Backup {
 /// The text of the tool's last log line: the log or the database cannot be read.
 pub fn backup(files: &[DiskFile], ids: (u64, u64), with_v3: bool) -> Result<Backup, String> {
     let dir = DataDir::new(files);
-    let Log { found, snapshot } = read_log(&dir).map_err(|error| error.to_string())?;
+    let Log { recovered, snapshot } = read_log(&dir).map_err(|error| error.to_string())?;
     let mut copy = Backup::default();
-    let metadata = Owner { member_id: ids.0, cluster_id: ids.1 }.encode();
+    let metadata = WalMetadata { member_id: ids.0, cluster_id: ids.1 }.encode();
     let mut encoder = wal::Encoder::new(0);
     let mut log = Vec::new();
-    encoder.first_head(&metadata, &mut log);
+    encoder.encode_first_header(&metadata, &mut log);
     let mut removed = 0;
-    for logged in &found.entries {
+    for logged in &recovered.entries {
         let mut entry = raftpb::Entry::decode(logged.raw.clone())
             .map_err(|e| format!("failed to unmarshal entry {}: {e}", logged.index))?;
-        if let Some(why) = left_out(&entry, with_v3)? {
+        if let Some(why) = skipped_entry_message(&entry, with_v3)? {
             copy.told.push(why);
             removed += 1;
             continue;
@@ -47,7 +47,7 @@ pub fn backup(files: &[DiskFile], ids: (u64, u64), with_v3: bool) -> Result<Back
         entry.index -= removed;
         encoder.encode_raw(wal::RecordType::Entry, &entry.encode_to_vec(), &mut log);
     }
-    let mut state = found.hard_state;
+    let mut state = recovered.hard_state;
     state.commit = state.commit.saturating_sub(removed);
     encoder.encode_state(&state, &mut log);
     let place = snapshot.as_ref().map(Snapshot::get_metadata);
@@ -55,13 +55,13 @@ pub fn backup(files: &[DiskFile], ids: (u64, u64), with_v3: bool) -> Result<Back
     let record = proto::walpb::Snapshot { index, term, ..Default::default() };
     encoder.encode_snapshot(&record, &mut log);
     if let Some(snapshot) = &snapshot
-        && let (path, DiskOp::Replace { bytes, .. }) = snapshot_file(snapshot)?
+        && let (path, DiskOp::Replace { bytes, .. }) = snapshot_write_op(snapshot)?
     {
         copy.files.push(DiskFile { path, bytes });
     }
     let db = match with_v3 {
         true => files::without_members(dir.file(DB).unwrap_or(&Bytes::new()))?,
-        false => files::empty_at(state.commit)?,
+        false => files::empty_db_at(state.commit)?,
     };
     copy.files.push(DiskFile { path: DB.into(), bytes: db });
     let path = format!("{WAL_DIR}{}", wal::file_name(0, 0));
@@ -70,7 +70,7 @@ pub fn backup(files: &[DiskFile], ids: (u64, u64), with_v3: bool) -> Result<Back
 }
 
 /// The tool's log message for an entry that is dropped from the copy; `None` if it is kept.
-fn left_out(entry: &raftpb::Entry, with_v3: bool) -> Result<Option<String>, String> {
+fn skipped_entry_message(entry: &raftpb::Entry, with_v3: bool) -> Result<Option<String>, String> {
     if entry.r#type != 0 {
         return Ok(Some("ignoring EntryConfChange raft entry".into()));
     }
@@ -78,7 +78,7 @@ fn left_out(entry: &raftpb::Entry, with_v3: bool) -> Result<Option<String>, Stri
     let request = state::decode(&data)
         .map_err(|e| format!("failed to unmarshal entry {}: {e}", entry.index))?;
     Ok(match &request.v2 {
-        Some(v2) if v2.method == "PUT" && attributes_id(&v2.path).is_some() => {
+        Some(v2) if v2.method == "PUT" && member_id_from_path(&v2.path).is_some() => {
             Some(format!("ignoring member attribute update on {}", v2.path))
         }
         Some(_) => None,

@@ -18,7 +18,7 @@ pub struct FileHash {
     pub compact_revision: i64,
 }
 
-fn state(file: &Bytes, profile: Profile) -> Result<State, String> {
+fn load_state(file: &Bytes, profile: Profile) -> Result<State, String> {
     let config = MemberConfig { profile, ..MemberConfig::default() };
     State::from_db(file, &config)
 }
@@ -28,7 +28,7 @@ fn state(file: &Bytes, profile: Profile) -> Result<State, String> {
 /// # Errors
 /// The file is not a database, or the revision is compacted or in the future.
 pub fn hash_kv(file: &Bytes, rev: i64, profile: Profile) -> Result<FileHash, String> {
-    let hash = state(file, profile)?.store().hash_kv(rev).map_err(|e| e.to_string())?;
+    let hash = load_state(file, profile)?.store().hash_kv(rev).map_err(|e| e.to_string())?;
     let mvcc::HashKv { hash, compact_revision, hash_revision } = hash;
     Ok(FileHash { hash, hash_revision, compact_revision })
 }
@@ -38,7 +38,7 @@ pub fn hash_kv(file: &Bytes, rev: i64, profile: Profile) -> Result<FileHash, Str
 /// # Errors
 /// The file is not a database.
 pub fn live_keys(file: &Bytes) -> Result<u64, String> {
-    let state = state(file, Profile::V3_6)?;
+    let state = load_state(file, Profile::V3_6)?;
     let options = RangeOptions { count_only: true, ..RangeOptions::default() };
     let found = state.store().range(&[0], &[0], options).map_err(|e| e.to_string())?;
     Ok(found.count.unsigned_abs())
@@ -55,7 +55,7 @@ impl Schema {
     /// # Errors
     /// The file is not a database.
     pub fn read(file: &Bytes) -> Result<Schema, String> {
-        Ok(Schema { file: file.clone(), meta: files::meta(file)? })
+        Ok(Schema { file: file.clone(), meta: files::read_meta(file)? })
     }
 
     /// The version recorded in the file, if any, such as `3.6.0`.

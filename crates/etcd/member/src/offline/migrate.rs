@@ -30,7 +30,7 @@ pub struct Migrated {
 
 /// A v2 value converted to a v3 key-value.
 #[derive(Clone, Debug)]
-struct Value {
+struct MigratedValue {
     kv: KeyValue,
     expires: bool,
 }
@@ -41,51 +41,52 @@ struct Value {
 /// The text of the tool's error: the log, the snapshot or the backend cannot be read.
 pub fn migrate(files: &[DiskFile], no_ttl: bool, unix_ns: i64) -> Result<Migrated, String> {
     let dir = DataDir::new(files);
-    let mut old = OldTree::read(&dir, unix_ns)?;
-    let told = std::mem::take(&mut old.told);
+    let mut old = V2State::read(&dir, unix_ns)?;
+    let log_lines = std::mem::take(&mut old.log_lines);
     if !old.has_keys {
-        return Ok(Migrated { db: None, told });
+        return Ok(Migrated { db: None, told: log_lines });
     }
     let mut values = Vec::new();
-    let root = old.state.own().get_v2(KEYS_PREFIX, true, unix_ns).map_err(|e| e.to_string())?;
-    collect(&root.node, &mut values);
+    let root =
+        old.state.local_mut().get_v2(KEYS_PREFIX, true, unix_ns).map_err(|e| e.to_string())?;
+    collect_values(&root.node, &mut values);
     values.retain(|value| !(no_ttl && value.expires));
-    let pairs = values.into_iter().map(|value| (key(&value.kv), value.kv.encode_to_vec()));
+    let pairs = values.into_iter().map(|value| (bucket_key(&value.kv), value.kv.encode_to_vec()));
     let db = files::with_keys(dir.file(DB), pairs.collect(), old.index)?;
-    Ok(Migrated { db: Some(db), told })
+    Ok(Migrated { db: Some(db), told: log_lines })
 }
 
 /// The state after the last entry; only its v2 store is used.
-struct OldTree {
+struct V2State {
     state: State,
     /// The last entry that is not about members.
     index: u64,
     has_keys: bool,
-    told: Vec<String>,
+    log_lines: Vec<String>,
 }
 
-impl OldTree {
-    fn read(dir: &DataDir<'_>, unix_ns: i64) -> Result<OldTree, String> {
-        let Log { found, snapshot } = read_log(dir).map_err(|error| error.to_string())?;
+impl V2State {
+    fn read(dir: &DataDir<'_>, unix_ns: i64) -> Result<V2State, String> {
+        let Log { recovered, snapshot } = read_log(dir).map_err(|error| error.to_string())?;
         let config = MemberConfig { profile: Profile::V3_4, ..MemberConfig::default() };
-        let mut tree = OldTree {
+        let mut tree = V2State {
             state: State::new(&config),
             index: 0,
             has_keys: snapshot.is_some(),
-            told: Vec::new(),
+            log_lines: Vec::new(),
         };
         if let Some(snapshot) = &snapshot {
             tree.index = snapshot.get_metadata().index;
             tree.state.recover_v2(&snapshot.data)?;
             tree.log_recovered();
         }
-        for logged in &found.entries {
+        for logged in &recovered.entries {
             let entry = proto::raftpb::Entry::decode(logged.raw.clone())
                 .map_err(|e| format!("failed to unmarshal entry {}: {e}", logged.index))?;
             let data = entry.data.unwrap_or_default();
             match entry.r#type {
                 0 => tree.apply(logged.index, &data, unix_ns)?,
-                _ => tree.change_members(&data, unix_ns)?,
+                _ => tree.apply_conf_change(&data, unix_ns)?,
             }
         }
         Ok(tree)
@@ -104,7 +105,7 @@ impl OldTree {
         Ok(())
     }
 
-    fn change_members(&mut self, data: &[u8], unix_ns: i64) -> Result<(), String> {
+    fn apply_conf_change(&mut self, data: &[u8], unix_ns: i64) -> Result<(), String> {
         let change = Change::unmarshal(data)?;
         if self.state.membership().validate(&change, u32::MAX).is_err() {
             return Ok(());
@@ -139,27 +140,31 @@ impl OldTree {
             let fields = format!("\"{whose}-id\":\"{id:x}\",\"{of}-urls\":[{urls}]");
             self.log_line(&format!("{verb} member"), &fields);
         }
-        self.state.change_members(&change, unix_ns);
+        self.state.apply_conf_change(&change, unix_ns);
         Ok(())
     }
 
     /// Logs a line as the membership package does; the tool passes it no cluster or member id.
     fn log_line(&mut self, message: &str, fields: &str) {
-        self.told.push(format!(
+        self.log_lines.push(format!(
             "{{\"level\":\"info\",\"msg\":\"{message}\",\"cluster-id\":\"0\",\"local-member-id\":\"0\",{fields}}}"
         ));
     }
 
-    fn log_enabled(&mut self, version: &str) {
-        self.told.push(format!(
+    fn log_capabilities(&mut self, version: &str) {
+        self.log_lines.push(format!(
             "{{\"level\":\"info\",\"msg\":\"enabled capabilities for version\",\"cluster-version\":\"{version}\"}}"
         ));
     }
 
     fn log_version(&mut self, request: &Request) {
-        let Some(to) = Version::parse(&request.val).map(Version::short) else { return };
-        let from =
-            self.state.membership().cluster_version().and_then(Version::parse).map(Version::short);
+        let Some(to) = Version::parse(&request.val).map(Version::major_minor) else { return };
+        let from = self
+            .state
+            .membership()
+            .cluster_version()
+            .and_then(Version::parse)
+            .map(Version::major_minor);
         match from {
             // The real tool names both fields "from".
             Some(from) => {
@@ -171,15 +176,19 @@ impl OldTree {
             None => self
                 .log_line("set initial cluster version", &format!("\"cluster-version\":\"{to}\"")),
         }
-        self.log_enabled(&to);
+        self.log_capabilities(&to);
     }
 
     /// Logs the cluster version and members recovered from the snapshot file.
     fn log_recovered(&mut self) {
-        let version =
-            self.state.membership().cluster_version().and_then(Version::parse).map(Version::short);
+        let version = self
+            .state
+            .membership()
+            .cluster_version()
+            .and_then(Version::parse)
+            .map(Version::major_minor);
         if let Some(version) = &version {
-            self.log_enabled(version);
+            self.log_capabilities(version);
         }
         let members: Vec<(u64, String)> = self
             .state
@@ -196,7 +205,7 @@ impl OldTree {
             self.log_line("recovered/added member from store", &fields);
         }
         if let Some(version) = version {
-            self.told.push(format!(
+            self.log_lines.push(format!(
                 "{{\"level\":\"info\",\"msg\":\"set cluster version from store\",\"cluster-version\":\"{version}\"}}"
             ));
         }
@@ -204,7 +213,7 @@ impl OldTree {
 }
 
 /// All values at or below a node. Its depth is bounded by the store.
-fn collect(node: &NodeExtern, values: &mut Vec<Value>) {
+fn collect_values(node: &NodeExtern, values: &mut Vec<MigratedValue>) {
     if let Some(value) = &node.value {
         let key = node.key.strip_prefix(KEYS_PREFIX).unwrap_or(&node.key);
         let number = |index: u64| i64::try_from(index).unwrap_or(i64::MAX);
@@ -217,13 +226,13 @@ fn collect(node: &NodeExtern, values: &mut Vec<Value>) {
             version: 1,
             lease: 0,
         };
-        values.push(Value { kv, expires: node.ttl_s != 0 });
+        values.push(MigratedValue { kv, expires: node.ttl_s != 0 });
     }
-    node.nodes.iter().for_each(|child| collect(child, values));
+    node.nodes.iter().for_each(|child| collect_values(child, values));
 }
 
 /// The key-value's key in the `key` bucket: main revision, `_`, sub revision.
-fn key(kv: &KeyValue) -> Vec<u8> {
+fn bucket_key(kv: &KeyValue) -> Vec<u8> {
     let main = kv.mod_revision.to_be_bytes();
     [&main[..], b"_", &0_i64.to_be_bytes()].concat()
 }

@@ -11,4 +11,4 @@ pub use backup::{Backup, backup};
 pub use corrupt::corrupt;
 pub use inspect::{FileHash, Schema, hash_kv, live_keys};
 pub use migrate::{Migrated, migrate};
-pub use restore::{Restore, Restored, restore, saved_db, without_sum};
+pub use restore::{Restore, Restored, restore, snapshot_db, without_checksum};

@@ -13,9 +13,9 @@ use sha2::{Digest, Sha256};
 use crate::DiskFile;
 use crate::bootstrap::Bootstrap;
 use crate::conf_change::{Change, Kind};
-use crate::consensus::restored;
+use crate::consensus::restored_log_files;
 use crate::data_dir::DB;
-use crate::initial::Initial;
+use crate::initial_cluster::InitialCluster;
 use crate::state::{LogPosition, State, files};
 use crate::{MemberConfig, PeerConfig};
 
@@ -44,7 +44,7 @@ pub struct Restored {
 }
 
 /// The size of the checksum that follows the last page.
-const SUM_BYTES: usize = 32;
+const CHECKSUM_BYTES: usize = 32;
 
 impl Restore {
     /// Validates the flags.
@@ -62,7 +62,7 @@ impl Restore {
     }
 }
 
-/// Builds the directory from a database ([`saved_db`]).
+/// Builds the directory from a database ([`snapshot_db`]).
 ///
 /// # Errors
 /// The initial cluster does not include this member, or the bytes are not a database.
@@ -74,11 +74,11 @@ pub fn restore(db: &Bytes, restore: &Restore) -> Result<Restored, String> {
         profile: restore.profile,
         ..MemberConfig::default()
     };
-    let initial = Initial::new(&config)?;
+    let initial = InitialCluster::new(&config)?;
     let mut state = State::new(&config);
     for member in &initial.members {
         let kind = Kind::Add { member: member.clone(), promote: false };
-        state.change_members(&Change { id: 0, node_id: member.id, kind }, 0);
+        state.apply_conf_change(&Change { id: 0, node_id: member.id, kind }, 0);
     }
     let since_3_5 = restore.profile >= Profile::V3_5;
     let voters = initial.members.iter().map(|member| member.id).collect();
@@ -88,16 +88,17 @@ pub fn restore(db: &Bytes, restore: &Restore) -> Result<Restored, String> {
         since_3_5: since_3_5.then_some((1, conf_state)),
         ..LogPosition::default()
     };
-    let (db, bumped) = files::for_members(db, state.membership(), &place, restore.bump_revision)?;
+    let (db, bumped) =
+        files::with_membership(db, state.membership(), &place, restore.bump_revision)?;
     let mut files = vec![DiskFile { path: DB.into(), bytes: db }];
-    files.extend(restored(&initial, state.v2_image(), since_3_5)?);
+    files.extend(restored_log_files(&initial, state.v2_image(), since_3_5)?);
     let members = initial.members.iter().map(|m| (m.id, m.peer_urls.clone())).collect();
     Ok(Restored { files, cluster_id: initial.cluster_id, members, bumped })
 }
 
 /// A saved snapshot without its trailing checksum, if it has one.
-pub fn without_sum(file: &Bytes) -> Bytes {
-    let sum_bytes = if file.len() % 512 == SUM_BYTES { SUM_BYTES } else { 0 };
+pub fn without_checksum(file: &Bytes) -> Bytes {
+    let sum_bytes = if file.len() % 512 == CHECKSUM_BYTES { CHECKSUM_BYTES } else { 0 };
     file.slice(..file.len() - sum_bytes)
 }
 
@@ -105,8 +106,8 @@ pub fn without_sum(file: &Bytes) -> Bytes {
 ///
 /// # Errors
 /// etcd's message for a missing or wrong checksum.
-pub fn saved_db(file: &Bytes, skip_hash_check: bool) -> Result<Bytes, String> {
-    let db = without_sum(file);
+pub fn snapshot_db(file: &Bytes, skip_hash_check: bool) -> Result<Bytes, String> {
+    let db = without_checksum(file);
     if db.len() == file.len() && !skip_hash_check {
         return Err("snapshot missing hash but --skip-hash-check=false".into());
     }

@@ -9,18 +9,18 @@ use proto::{Profile, Status, method};
 
 use super::context::ServiceContext;
 use super::proposals::{Recipient, Waiter};
-use super::reads::What;
-use super::{Answer, Caller, Disposition, decode, unknown_method};
+use super::reads::ReadOperation;
+use super::{Caller, Disposition, ServiceResult, decode, unknown_method_error};
 use crate::body::Body;
 
-pub(super) fn call(
+pub(super) fn handle_call(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     method: &str,
     body: Bytes,
-) -> Answer {
+) -> ServiceResult {
     if method == method::auth::AUTH_STATUS && ctx.flags.profile <= Profile::V3_4 {
-        return Err(unknown_method(method));
+        return Err(unknown_method_error(method));
     }
     macro_rules! through_the_log {
         ($($path:ident => $field:ident),* $(,)?) => {
@@ -31,10 +31,10 @@ pub(super) fn call(
                 },)*
                 method::auth::AUTHENTICATE => {
                     // First check the password after a linearizable read, then propose the login.
-                    ctx.read_later(caller.to, What::Password(decode(body)?));
+                    ctx.queue_linearizable_read(caller.to, ReadOperation::Password(decode(body)?));
                     return Ok(Disposition::Wait);
                 }
-                _ => return Err(unknown_method(method)),
+                _ => return Err(unknown_method_error(method)),
             }
         };
     }
@@ -62,7 +62,7 @@ pub(super) fn call(
     if let Some(change) = &mut request.auth_user_change_password {
         hash_change_password(ctx, change);
     }
-    ctx.write(caller, request)
+    ctx.propose(caller, request)
 }
 
 /// Replaces the password with its hash, so that it never enters the log.
@@ -86,7 +86,7 @@ pub(super) fn log_in(
     ctx: &mut ServiceContext<'_>,
     to: Recipient,
     request: AuthenticateRequest,
-) -> Answer {
+) -> ServiceResult {
     let auth_revision = ctx.state.auth().check_password(&request.name, &request.password)?;
     let login = InternalAuthenticateRequest {
         name: request.name.clone(),
@@ -98,13 +98,13 @@ pub(super) fn log_in(
         authenticate: Some(Box::new(login)),
         ..InternalRaftRequest::default()
     };
-    ctx.submit(waiter, None, request);
+    ctx.submit_proposal(waiter, None, request);
     Ok(Disposition::Wait)
 }
 
 /// Issues the token for an applied login. Every member computes the same token and stores it
 /// locally. A signed token is left to [`sign_token`], because only one member needs it.
-pub(super) fn give_token(
+pub(super) fn assign_token(
     ctx: &mut ServiceContext<'_>,
     login: &InternalAuthenticateRequest,
     index: u64,

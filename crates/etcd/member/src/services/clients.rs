@@ -23,13 +23,13 @@ pub(super) struct Streams {
 
 pub(super) struct Stream {
     pub(super) metadata: Metadata,
-    pub(super) kind: Kind,
+    pub(super) kind: StreamKind,
     /// The number of consecutive checks that found no leader.
-    leaderless: u64,
+    leaderless_checks: u64,
 }
 
 /// Which service a stream belongs to.
-pub(super) enum Kind {
+pub(super) enum StreamKind {
     Watch,
     /// The Snapshot stream, before its single request has arrived.
     Snapshot,
@@ -38,17 +38,17 @@ pub(super) enum Kind {
     /// An election's Observe stream; the recipe holds the rest of its state.
     Observe {
         /// The single request has arrived.
-        asked: bool,
+        has_request: bool,
     },
     /// An HTTP call with a streamed response.
     Http {
         /// The single request has arrived.
-        asked: bool,
+        has_request: bool,
     },
     /// A Watch of gRPC's health service.
     Health {
         /// The single request has arrived.
-        asked: bool,
+        has_request: bool,
     },
     KeepAlive {
         /// Leases still to renew, in order; the first is being renewed.
@@ -65,26 +65,26 @@ impl Clients {
     }
 
     /// The metadata that a stream was opened with.
-    pub(super) fn metadata(&self, call: CallId) -> Option<&Metadata> {
+    pub(super) fn stream_metadata(&self, call: CallId) -> Option<&Metadata> {
         self.streams.open.get(&call).map(|stream| &stream.metadata)
     }
 }
 
 impl Streams {
-    pub(super) fn insert(&mut self, call: CallId, metadata: Metadata, kind: Kind) {
-        self.open.insert(call, Stream { metadata, kind, leaderless: 0 });
+    pub(super) fn insert(&mut self, call: CallId, metadata: Metadata, kind: StreamKind) {
+        self.open.insert(call, Stream { metadata, kind, leaderless_checks: 0 });
     }
 
     pub(super) fn get_mut(&mut self, call: CallId) -> Option<&mut Stream> {
         self.open.get_mut(&call)
     }
 
-    pub(super) fn remove(&mut self, call: CallId) -> Option<Kind> {
+    pub(super) fn remove(&mut self, call: CallId) -> Option<StreamKind> {
         self.open.remove(&call).map(|stream| stream.kind)
     }
 
     pub(super) fn is_http(&self, call: CallId) -> bool {
-        self.open.get(&call).is_some_and(|stream| matches!(stream.kind, Kind::Http { .. }))
+        self.open.get(&call).is_some_and(|stream| matches!(stream.kind, StreamKind::Http { .. }))
     }
 
     /// Checks for a leader. Streams that require one are closed after three consecutive checks
@@ -92,17 +92,19 @@ impl Streams {
     pub(super) fn check_leader(&mut self, has_leader: bool) -> Vec<(CallId, Status)> {
         let mut ended = Vec::new();
         for (call, stream) in &mut self.open {
-            stream.leaderless = if has_leader { 0 } else { stream.leaderless + 1 };
-            if stream.metadata.require_leader && stream.leaderless >= limits::NO_LEADER_LOOKS {
+            stream.leaderless_checks = if has_leader { 0 } else { stream.leaderless_checks + 1 };
+            if stream.metadata.require_leader
+                && stream.leaderless_checks >= limits::NO_LEADER_CHECKS_MAX
+            {
                 // Observe does not know why its context ended and reports a plain cancellation.
                 let status = match stream.kind {
-                    Kind::Observe { .. } => Status::new(Code::Canceled, "context canceled"),
-                    Kind::Watch
-                    | Kind::KeepAlive { .. }
-                    | Kind::Snapshot
-                    | Kind::Range
-                    | Kind::Health { .. }
-                    | Kind::Http { .. } => error::no_leader(),
+                    StreamKind::Observe { .. } => Status::new(Code::Canceled, "context canceled"),
+                    StreamKind::Watch
+                    | StreamKind::KeepAlive { .. }
+                    | StreamKind::Snapshot
+                    | StreamKind::Range
+                    | StreamKind::Health { .. }
+                    | StreamKind::Http { .. } => error::no_leader(),
                 };
                 ended.push((*call, status));
             }

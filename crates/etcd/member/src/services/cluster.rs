@@ -9,19 +9,19 @@ use proto::{Code, Profile, Status, error, method};
 
 use super::context::ServiceContext;
 use super::proposals::{Recipient, Waiter};
-use super::reads::What;
-use super::{Answer, Caller, Disposition, decode, unknown_method};
-use crate::body::{Body, Header};
+use super::reads::ReadOperation;
+use super::{Caller, Disposition, ServiceResult, decode, unknown_method_error};
+use crate::body::{Body, HeaderKind};
 use crate::conf_change::{Change, Kind};
 use crate::log::Id;
 use crate::{LogMessage, MemberInfo, id, limits};
 
-pub(super) fn call(
+pub(super) fn handle_call(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     method: &str,
     body: Bytes,
-) -> Answer {
+) -> ServiceResult {
     match method {
         method::cluster::MEMBER_LIST => member_list(ctx, caller, decode(body)?),
         method::cluster::MEMBER_ADD => member_add(ctx, caller, decode(body)?),
@@ -30,9 +30,9 @@ pub(super) fn call(
         // 3.3 has no learners.
         method::cluster::MEMBER_PROMOTE if ctx.flags.profile > Profile::V3_3 => {
             ctx.check_admin(caller.metadata)?;
-            Ok(Disposition::AskLeader(method::cluster::MEMBER_PROMOTE, body))
+            Ok(Disposition::ForwardToLeader(method::cluster::MEMBER_PROMOTE, body))
         }
-        _ => Err(unknown_method(method)),
+        _ => Err(unknown_method_error(method)),
     }
 }
 
@@ -41,19 +41,19 @@ fn member_list(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     request: MemberListRequest,
-) -> Answer {
+) -> ServiceResult {
     ctx.require_authenticated(caller.metadata)?;
     if request.linearizable && ctx.flags.profile > Profile::V3_4 {
-        ctx.read_later(caller.to, What::MemberList);
+        ctx.queue_linearizable_read(caller.to, ReadOperation::MemberList);
         return Ok(Disposition::Wait);
     }
-    Ok(Disposition::Answer(list(ctx)))
+    Ok(Disposition::Reply(member_list_body(ctx)))
 }
 
 /// The member list, which is also the response to a removal, update or promotion.
-pub(super) fn list(ctx: &ServiceContext<'_>) -> Body {
+pub(super) fn member_list_body(ctx: &ServiceContext<'_>) -> Body {
     let response = MemberListResponse { header: None, members: members(ctx).collect() };
-    Body::with(Header::WithoutRevision, &response)
+    Body::with_header_kind(HeaderKind::WithoutRevision, &response)
 }
 
 fn members(ctx: &ServiceContext<'_>) -> impl Iterator<Item = Member> {
@@ -70,7 +70,7 @@ fn member_add(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     request: MemberAddRequest,
-) -> Answer {
+) -> ServiceResult {
     check_urls(&request.peer_ur_ls)?;
     ctx.check_admin(caller.metadata)?;
     let mut peer_urls = request.peer_ur_ls;
@@ -92,14 +92,14 @@ fn member_add(
         );
         if !member.is_learner && !ctx.state.membership().is_ready_to_add() {
             ctx.out.log(LogMessage::AddNotStarted, &[&requested]);
-            return Err(not_enough_started());
+            return Err(not_enough_started_error());
         }
         check_connected(ctx)
             .inspect_err(|_| ctx.out.log(LogMessage::AddNotConnected, &[&requested]))?;
     }
-    super::versions::decide_before_growing(ctx);
+    super::versions::ensure_cluster_version(ctx);
     let node_id = member.id;
-    configure(ctx, caller.to, node_id, Kind::Add { member, promote: false });
+    propose_conf_change(ctx, caller.to, node_id, Kind::Add { member, promote: false });
     Ok(Disposition::Wait)
 }
 
@@ -129,11 +129,11 @@ fn member_remove(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     request: MemberRemoveRequest,
-) -> Answer {
+) -> ServiceResult {
     ctx.check_admin(caller.metadata)?;
     let target = request.id;
     check_removable(ctx, target)?;
-    configure(ctx, caller.to, target, Kind::Remove);
+    propose_conf_change(ctx, caller.to, target, Kind::Remove);
     Ok(Disposition::Wait)
 }
 
@@ -146,7 +146,7 @@ fn check_removable(ctx: &mut ServiceContext<'_>, target: u64) -> Result<(), Stat
     }
     if !membership.is_ready_to_remove(target) {
         ctx.out.log(LogMessage::RemoveNotStarted, &[&Id(target)]);
-        return Err(not_enough_started());
+        return Err(not_enough_started_error());
     }
     if target != ctx.member_id && ctx.peers.active_since_us(target).is_none() {
         return Ok(());
@@ -165,27 +165,27 @@ fn member_update(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     request: MemberUpdateRequest,
-) -> Answer {
+) -> ServiceResult {
     check_urls(&request.peer_ur_ls)?;
     ctx.check_admin(caller.metadata)?;
     let member =
         MemberInfo { id: request.id, peer_urls: request.peer_ur_ls, ..MemberInfo::default() };
-    configure(ctx, caller.to, request.id, Kind::Update { member });
+    propose_conf_change(ctx, caller.to, request.id, Kind::Update { member });
     Ok(Disposition::Wait)
 }
 
 /// Promotes a learner. Runs on the leader.
-pub(super) fn promote(ctx: &mut ServiceContext<'_>, to: Recipient, target: u64) -> Answer {
+pub(super) fn promote(ctx: &mut ServiceContext<'_>, to: Recipient, target: u64) -> ServiceResult {
     check_promotable(ctx, target)?;
     let member = MemberInfo { id: target, ..MemberInfo::default() };
-    configure(ctx, to, target, Kind::Add { member, promote: true });
+    propose_conf_change(ctx, to, target, Kind::Add { member, promote: true });
     Ok(Disposition::Wait)
 }
 
 /// A learner must have nine tenths of the leader's log.
 fn check_promotable(ctx: &ServiceContext<'_>, target: u64) -> Result<(), Status> {
     let membership = &ctx.state.membership();
-    let matches = ctx.raft.matches();
+    let matches = ctx.raft.match_indexes();
     let matched = |id: u64| matches.iter().find(|(peer, _)| *peer == id).map(|(_, at)| *at);
     let own = matched(ctx.member_id).unwrap_or(0);
     if let Some(learner) = matched(target)
@@ -195,30 +195,30 @@ fn check_promotable(ctx: &ServiceContext<'_>, target: u64) -> Result<(), Status>
     }
     let strict = ctx.flags.strict_reconfig_check;
     if strict && !membership.is_ready_to_promote(target) {
-        return Err(not_enough_started());
+        return Err(not_enough_started_error());
     }
     Ok(())
 }
 
-fn configure(ctx: &mut ServiceContext<'_>, to: Recipient, node_id: u64, kind: Kind) {
-    let change = Change { id: ctx.requests.ids.fresh(), node_id, kind };
+fn propose_conf_change(ctx: &mut ServiceContext<'_>, to: Recipient, node_id: u64, kind: Kind) {
+    let change = Change { id: ctx.requests.ids.next_id(), node_id, kind };
     ctx.requests.proposals.add_change(Waiter::Client(to), change, ctx.now);
 }
 
 /// The server maps this error to the client-side type, which loses its gRPC code.
-fn not_enough_started() -> Status {
+fn not_enough_started_error() -> Status {
     Status::new(Code::Unknown, error::member_not_enough_started().message)
 }
 
 /// The response to an applied change: all members and, for an addition, the new member.
-pub(super) fn changed(ctx: &ServiceContext<'_>, change: &Change) -> Body {
+pub(super) fn conf_change_body(ctx: &ServiceContext<'_>, change: &Change) -> Body {
     if !matches!(change.kind, Kind::Add { promote: false, .. }) {
-        return list(ctx);
+        return member_list_body(ctx);
     }
     let members: Vec<Member> = members(ctx).collect();
     let member = members.iter().find(|member| member.id == change.node_id).cloned();
     let response = MemberAddResponse { header: None, member, members };
-    Body::with(Header::WithoutRevision, &response)
+    Body::with_header_kind(HeaderKind::WithoutRevision, &response)
 }
 
 /// Accepts the URLs that `types.NewURLs` does: http, https or unix, a host with a port, and no

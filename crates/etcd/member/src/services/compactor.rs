@@ -17,7 +17,7 @@ const REVISION_CHECK_US: Micros = 300_000_000;
 
 #[derive(Default)]
 pub(super) struct Compactor {
-    last_look_us: Micros,
+    last_check_us: Micros,
     last_compaction_us: Micros,
     /// Sampled revisions, oldest first.
     samples: VecDeque<i64>,
@@ -26,29 +26,29 @@ pub(super) struct Compactor {
 impl Compactor {
     /// Called on every tick. Only the leader compacts, but all members sample so that a new leader
     /// knows the age of each revision.
-    pub(super) fn look(&mut self, ctx: &mut ServiceContext<'_>) {
+    pub(super) fn tick(&mut self, ctx: &mut ServiceContext<'_>) {
         let (now, current) = (ctx.now, ctx.state.store().rev());
         let leads = ctx.raft.is_leader();
         if self.samples.is_empty() && ctx.flags.auto_compaction != AutoCompaction::Off {
-            self.last_look_us = now;
+            self.last_check_us = now;
             return self.samples.push_back(current);
         }
         let target = match ctx.flags.auto_compaction {
             AutoCompaction::Off => return,
             AutoCompaction::Revision { retention } => {
-                if now < self.last_look_us + REVISION_CHECK_US {
+                if now < self.last_check_us + REVISION_CHECK_US {
                     return;
                 }
-                self.last_look_us = now;
+                self.last_check_us = now;
                 current - retention
             }
             AutoCompaction::Periodic { retention_us } => {
                 let period_us = retention_us.clamp(1, PERIOD_US_MAX);
                 let interval_us = (period_us / SAMPLES_PER_PERIOD).max(limits::TICK_US);
-                if now < self.last_look_us + interval_us {
+                if now < self.last_check_us + interval_us {
                     return;
                 }
-                self.last_look_us = now;
+                self.last_check_us = now;
                 self.samples.push_back(current);
                 let kept = (retention_us / interval_us).max(1) as usize;
                 while self.samples.len() > kept + 1 {
@@ -69,17 +69,29 @@ impl Compactor {
             compaction: Some(CompactionRequest { revision: target, physical: false }),
             ..InternalRaftRequest::default()
         };
-        report(ctx, target, [LogMessage::PeriodicCompaction, LogMessage::RevisionCompaction]);
-        ctx.submit_own(Waiter::Compactor(target), request);
+        log_compaction(
+            ctx,
+            target,
+            [LogMessage::PeriodicCompaction, LogMessage::RevisionCompaction],
+        );
+        ctx.submit_internal(Waiter::Compactor(target), request);
     }
 }
 
 /// The compaction up to `revision` is applied.
-pub(super) fn completed(ctx: &mut ServiceContext<'_>, revision: i64) {
-    report(ctx, revision, [LogMessage::PeriodicCompactionDone, LogMessage::RevisionCompactionDone]);
+pub(super) fn log_completed(ctx: &mut ServiceContext<'_>, revision: i64) {
+    log_compaction(
+        ctx,
+        revision,
+        [LogMessage::PeriodicCompactionDone, LogMessage::RevisionCompactionDone],
+    );
 }
 
-fn report(ctx: &mut ServiceContext<'_>, revision: i64, [periodic, by_revision]: [LogMessage; 2]) {
+fn log_compaction(
+    ctx: &mut ServiceContext<'_>,
+    revision: i64,
+    [periodic, by_revision]: [LogMessage; 2],
+) {
     match ctx.flags.auto_compaction {
         AutoCompaction::Periodic { retention_us } => {
             ctx.out.log(periodic, &[&revision, &Duration(retention_us)]);

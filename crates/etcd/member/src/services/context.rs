@@ -17,13 +17,13 @@ use proto::{Code, Metadata, Profile, Status, error};
 use super::clients::Clients;
 use super::proposals::{Recipient, Waiter};
 use super::quota::{check_lab_limit, is_over_quota};
-use super::reads::{Read, What};
+use super::reads::{PendingRead, ReadOperation};
 use super::requests::Requests;
-use super::{Answer, Caller, Disposition};
-use crate::body::{Body, Header};
-use crate::consensus::Standing;
+use super::{Caller, Disposition, ServiceResult};
+use crate::body::{Body, HeaderKind};
+use crate::consensus::RaftView;
 use crate::counters::Counters;
-use crate::outbox::Answers;
+use crate::outbox::ServiceOutbox;
 use crate::peers::Peers;
 use crate::state::LocalState;
 use crate::{CallId, MemberConfig, Micros, limits};
@@ -35,21 +35,25 @@ pub(crate) struct ServiceContext<'a> {
     pub(crate) member_id: u64,
     pub(crate) cluster_id: u64,
     pub(crate) state: LocalState<'a>,
-    pub(crate) raft: Standing<'a>,
+    pub(crate) raft: RaftView<'a>,
     pub(crate) peers: &'a Peers,
     pub(crate) counters: &'a mut Counters,
     /// When a leader other than the one before was first seen.
     pub(crate) leader_elected_us: Micros,
     pub(crate) requests: &'a mut Requests,
     pub(crate) clients: &'a mut Clients,
-    pub(crate) out: Answers<'a>,
+    pub(crate) out: ServiceOutbox<'a>,
 }
 
 /// Proposals and linearizable reads.
 impl ServiceContext<'_> {
     /// Puts a client's request into the log; the answer comes when it is applied.
-    pub(super) fn write(&mut self, caller: Caller<'_>, request: InternalRaftRequest) -> Answer {
-        if self.raft.commit() > self.state.applied() + limits::COMMIT_APPLY_GAP_MAX {
+    pub(super) fn propose(
+        &mut self,
+        caller: Caller<'_>,
+        request: InternalRaftRequest,
+    ) -> ServiceResult {
+        if self.raft.commit_index() > self.state.applied_index() + limits::COMMIT_APPLY_GAP_MAX {
             // The server maps this error to the client-side type, which loses its gRPC code.
             return Err(Status::new(Code::Unknown, error::too_many_requests().message));
         }
@@ -57,22 +61,22 @@ impl ServiceContext<'_> {
         if request.encoded_len() > self.flags.max_request_bytes as usize {
             return Err(error::request_too_large());
         }
-        self.submit(Waiter::Client(caller.to), info, request);
+        self.submit_proposal(Waiter::Client(caller.to), info, request);
         Ok(Disposition::Wait)
     }
 
-    /// Like `write`, for requests that use space: a full database raises the NOSPACE alarm instead.
-    pub(super) fn write_within_quota(
+    /// Like `propose`, for requests that use space: a full database raises the NOSPACE alarm instead.
+    pub(super) fn propose_within_quota(
         &mut self,
         caller: Caller<'_>,
         request: InternalRaftRequest,
-    ) -> Answer {
+    ) -> ServiceResult {
         if is_over_quota(self.flags, &self.state, &request) {
             self.raise_no_space(Some(caller.to))?;
             return Ok(Disposition::Wait);
         }
         check_lab_limit(self.flags, &self.state, self.raft.log_bytes(), &request)?;
-        self.write(caller, request)
+        self.propose(caller, request)
     }
 
     /// Proposes the NOSPACE alarm; the caller, if any, gets the error once it is applied.
@@ -90,18 +94,18 @@ impl ServiceContext<'_> {
         };
         let request =
             InternalRaftRequest { alarm: Some(Box::new(alarm)), ..InternalRaftRequest::default() };
-        self.submit_own(to.map_or(Waiter::NoReply, Waiter::NoSpace), request);
+        self.submit_internal(to.map_or(Waiter::NoReply, Waiter::NoSpace), request);
         Ok(())
     }
 
     /// Queues a request for proposal as the given user.
-    pub(super) fn submit(
+    pub(super) fn submit_proposal(
         &mut self,
         waiter: Waiter,
         info: Option<AuthInfo>,
         mut request: InternalRaftRequest,
     ) {
-        let id = self.requests.ids.fresh();
+        let id = self.requests.ids.next_id();
         let info = info.unwrap_or_default();
         request.header =
             Some(RequestHeader { id, username: info.username, auth_revision: info.revision });
@@ -109,24 +113,24 @@ impl ServiceContext<'_> {
     }
 
     /// Queues an internal request, as root if auth is enabled so that it cannot be denied.
-    pub(super) fn submit_own(&mut self, waiter: Waiter, request: InternalRaftRequest) {
+    pub(super) fn submit_internal(&mut self, waiter: Waiter, request: InternalRaftRequest) {
         let auth = self.state.auth();
         let root = auth
             .is_enabled()
             .then(|| AuthInfo { username: "root".into(), revision: auth.revision() });
-        self.submit(waiter, root, request);
+        self.submit_proposal(waiter, root, request);
     }
 
     /// Queues a v2 request for proposal.
     pub(super) fn submit_v2(&mut self, waiter: Waiter, mut request: Request) {
-        request.id = self.requests.ids.fresh();
+        request.id = self.requests.ids.next_id();
         self.requests.proposals.add(request.id, waiter, request.encode_to_vec(), self.now);
     }
 
     /// To be answered when everything that is committed now is applied here.
-    pub(super) fn read_later(&mut self, to: Recipient, what: What) {
+    pub(super) fn queue_linearizable_read(&mut self, to: Recipient, operation: ReadOperation) {
         let deadline_us = self.now + self.flags.request_timeout_us();
-        self.requests.reads.add(Read { to, what, deadline_us });
+        self.requests.reads.add(PendingRead { to, operation, deadline_us });
     }
 }
 
@@ -150,7 +154,7 @@ impl ServiceContext<'_> {
             // Disabling auth invalidates all simple tokens.
             return Err(auth::Error::InvalidAuthToken);
         }
-        if let Some(info) = auth.info(&mut self.clients.tokens, token, self.now)? {
+        if let Some(info) = auth.info_from_token(&mut self.clients.tokens, token, self.now)? {
             return Ok(Some(info));
         }
         let common_name = metadata.common_name.as_deref().filter(|_| self.flags.client_cert_auth);
@@ -205,20 +209,20 @@ impl ServiceContext<'_> {
         if self.flags.profile >= Profile::V3_6 {
             return self.check_admin(metadata);
         }
-        let info = self.auth_info(metadata).map_err(auth::Error::unmapped)?;
+        let info = self.auth_info(metadata).map_err(auth::Error::into_unmapped_status)?;
         let info = info.unwrap_or_default();
-        self.state.auth().is_admin_permitted(&info).map_err(auth::Error::unmapped)
+        self.state.auth().is_admin_permitted(&info).map_err(auth::Error::into_unmapped_status)
     }
 
     /// The log index of the token's login, if that is not applied here yet and the call must wait.
-    pub(crate) fn login_to_wait_for(&self, metadata: &Metadata) -> Option<u64> {
+    pub(crate) fn pending_login_index(&self, metadata: &Metadata) -> Option<u64> {
         let token = metadata.token.as_deref().filter(|_| self.clients.token_provider.is_none())?;
-        auth::token_index(token).filter(|index| *index > self.state.applied())
+        auth::token_index(token).filter(|index| *index > self.state.applied_index())
     }
 
     /// The same for a message on a stream.
-    pub(crate) fn stream_login_to_wait_for(&self, call: CallId) -> Option<u64> {
-        self.login_to_wait_for(self.clients.metadata(call)?)
+    pub(crate) fn pending_stream_login_index(&self, call: CallId) -> Option<u64> {
+        self.pending_login_index(self.clients.stream_metadata(call)?)
     }
 
     pub(super) fn is_learner(&self) -> bool {
@@ -227,7 +231,7 @@ impl ServiceContext<'_> {
     }
 
     /// The error for a call that a learner does not serve; up to 3.5 the code is Unavailable.
-    pub(super) fn not_for_learners(&self) -> Status {
+    pub(super) fn learner_error(&self) -> Status {
         let refusal = error::not_supported_for_learner();
         // The code changed in 3.6.
         match self.flags.profile >= Profile::V3_6 {
@@ -256,10 +260,10 @@ impl ServiceContext<'_> {
     /// Puts the full header before a body: it is the first field of every response.
     pub(super) fn with_header(&self, body: Body) -> Bytes {
         let revision = match body.header {
-            Header::Current => self.state.store().rev(),
-            Header::Revision(revision) => revision,
-            Header::WithoutRevision => 0,
-            Header::Missing => return body.bytes.into(),
+            HeaderKind::Current => self.state.store().rev(),
+            HeaderKind::Revision(revision) => revision,
+            HeaderKind::WithoutRevision => 0,
+            HeaderKind::Missing => return body.bytes.into(),
         };
         let header = self.header(revision);
         let mut bytes = Vec::with_capacity(body.bytes.len() + 48);

@@ -33,7 +33,7 @@ pub(crate) struct CorruptionChecker {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Check {
+enum CheckKind {
     Initial,
     Periodic,
     Compact,
@@ -41,10 +41,10 @@ enum Check {
 
 /// A check that waits for answers.
 struct Round {
-    check: Check,
+    check: CheckKind,
     /// Also the number of its requests.
     start_us: Micros,
-    own: HashKv,
+    own_hash: HashKv,
     /// The peers that have not answered yet, out of `peers`.
     waiting: Vec<u64>,
     peers: usize,
@@ -59,7 +59,7 @@ impl CorruptionChecker {
         if options.initial_corrupt_check && has_wal {
             let timeout = Duration(ctx.flags.request_timeout_us());
             ctx.out.log(LogMessage::InitialCheckStarting, &[&timeout]);
-            self.ask(ctx, Check::Initial, ctx.state.store().hash_kv(0).ok());
+            self.request_peer_hashes(ctx, CheckKind::Initial, ctx.state.store().hash_kv(0).ok());
         }
         if options.corrupt_check_us > 0 {
             ctx.out.log(LogMessage::CorruptCheckEnabled, &[&Duration(options.corrupt_check_us)]);
@@ -67,12 +67,12 @@ impl CorruptionChecker {
     }
 
     /// A member does not take part in raft before its initial check has passed.
-    pub(crate) fn holds_raft(&self) -> bool {
-        self.round.as_ref().is_some_and(|round| round.check == Check::Initial)
+    pub(crate) fn is_blocking_raft(&self) -> bool {
+        self.round.as_ref().is_some_and(|round| round.check == CheckKind::Initial)
     }
 
     pub(super) fn tick(&mut self, ctx: &mut ServiceContext<'_>) {
-        self.finish(ctx);
+        self.finish_round(ctx);
         if self.round.is_some() {
             return;
         }
@@ -90,25 +90,31 @@ impl CorruptionChecker {
             let own = ctx.state.store().last_compaction_hash();
             match own.filter(|own| own.hash_revision > self.checked_revision) {
                 None => ctx.out.log(LogMessage::CompactCheckFinished, &[&0]),
-                own => self.ask(ctx, Check::Compact, own),
+                own => self.request_peer_hashes(ctx, CheckKind::Compact, own),
             }
         } else if is_due(&mut self.periodic_due_us, options.corrupt_check_us) {
-            self.ask(ctx, Check::Periodic, ctx.state.store().hash_kv(0).ok());
+            self.request_peer_hashes(ctx, CheckKind::Periodic, ctx.state.store().hash_kv(0).ok());
         }
     }
 
-    fn ask(&mut self, ctx: &mut ServiceContext<'_>, check: Check, own: Option<HashKv>) {
-        let Some(own) = own else { return };
+    fn request_peer_hashes(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        check: CheckKind,
+        own_hash: Option<HashKv>,
+    ) {
+        let Some(own_hash) = own_hash else { return };
         let members = ctx.state.membership().members().map(|member| member.id);
         let waiting: Vec<u64> = members.filter(|id| *id != ctx.member_id).collect();
-        let request = PeerMessage::HashRequest { number: ctx.now, revision: own.hash_revision };
+        let request =
+            PeerMessage::HashRequest { number: ctx.now, revision: own_hash.hash_revision };
         waiting.iter().for_each(|peer| ctx.out.send_peer_message(*peer, &request));
         let (peers, hashes) = (waiting.len(), BTreeMap::new());
-        self.round = Some(Round { check, start_us: ctx.now, own, waiting, peers, hashes });
-        self.finish(ctx);
+        self.round = Some(Round { check, start_us: ctx.now, own_hash, waiting, peers, hashes });
+        self.finish_round(ctx);
     }
 
-    pub(crate) fn peer_asks(
+    pub(crate) fn on_hash_request(
         &self,
         ctx: &mut ServiceContext<'_>,
         peer: u64,
@@ -118,16 +124,18 @@ impl CorruptionChecker {
         // A member that has not passed its own check does not serve its peers yet.
         let store = ctx.state.store();
         let hash =
-            store.hash_by_rev(revision).ok().filter(|_| !self.holds_raft()).map(|hash| PeerHash {
-                hash: hash.hash,
-                compact_revision: hash.compact_revision,
-                revision: store.rev(),
-                term: ctx.raft.term(),
+            store.hash_by_rev(revision).ok().filter(|_| !self.is_blocking_raft()).map(|hash| {
+                PeerHash {
+                    hash: hash.hash,
+                    compact_revision: hash.compact_revision,
+                    revision: store.rev(),
+                    term: ctx.raft.term(),
+                }
             });
         ctx.out.send_peer_message(peer, &PeerMessage::HashResponse { number, hash });
     }
 
-    pub(crate) fn peer_answers(
+    pub(crate) fn on_hash_response(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         peer: u64,
@@ -139,20 +147,20 @@ impl CorruptionChecker {
         let Some(round) = round else { return };
         round.waiting.retain(|id| *id != peer);
         round.hashes.extend(hash.map(|hash| (peer, hash)));
-        self.finish(ctx);
+        self.finish_round(ctx);
     }
 
     /// Evaluates the check once all peers have answered or the time is up.
-    fn finish(&mut self, ctx: &mut ServiceContext<'_>) {
+    fn finish_round(&mut self, ctx: &mut ServiceContext<'_>) {
         let is_over =
             |it: &mut Round| it.waiting.is_empty() || ctx.now >= it.start_us + ANSWER_TIMEOUT_US;
         let Some(round) = self.round.take_if(is_over) else { return };
         match round.check {
-            Check::Initial => round.initial(ctx),
-            Check::Periodic => round.periodic(ctx),
-            Check::Compact => {
-                if round.compact(ctx) {
-                    self.checked_revision = round.own.hash_revision;
+            CheckKind::Initial => round.evaluate_initial(ctx),
+            CheckKind::Periodic => round.evaluate_periodic(ctx),
+            CheckKind::Compact => {
+                if round.evaluate_compact(ctx) {
+                    self.checked_revision = round.own_hash.hash_revision;
                 }
                 ctx.out.log(LogMessage::CompactCheckFinished, &[&1]);
             }
@@ -162,15 +170,17 @@ impl CorruptionChecker {
 
 impl Round {
     /// The answers whose hashes cover the same revisions as this member's.
-    fn comparable(&self) -> impl Iterator<Item = (&u64, &PeerHash)> {
-        self.hashes.iter().filter(|(_, peer)| peer.compact_revision == self.own.compact_revision)
+    fn comparable_hashes(&self) -> impl Iterator<Item = (&u64, &PeerHash)> {
+        self.hashes
+            .iter()
+            .filter(|(_, peer)| peer.compact_revision == self.own_hash.compact_revision)
     }
 
     /// Logs each peer whose hash differs, and returns the first.
-    fn mismatch(&self, ctx: &mut ServiceContext<'_>, message: LogMessage) -> Option<u64> {
-        let HashKv { hash, compact_revision, hash_revision } = self.own;
+    fn log_mismatches(&self, ctx: &mut ServiceContext<'_>, message: LogMessage) -> Option<u64> {
+        let HashKv { hash, compact_revision, hash_revision } = self.own_hash;
         let mut first = None;
-        for (id, peer) in self.comparable().filter(|(_, peer)| peer.hash != hash) {
+        for (id, peer) in self.comparable_hashes().filter(|(_, peer)| peer.hash != hash) {
             let (revision, theirs) = (&peer.revision, &peer.hash);
             ctx.out.log(
                 message,
@@ -181,8 +191,8 @@ impl Round {
         first
     }
 
-    fn initial(&self, ctx: &mut ServiceContext<'_>) {
-        match self.mismatch(ctx, LogMessage::InitialCheckMismatch) {
+    fn evaluate_initial(&self, ctx: &mut ServiceContext<'_>) {
+        match self.log_mismatches(ctx, LogMessage::InitialCheckMismatch) {
             Some(_) => ctx.out.fail(
                 FatalKind::Corruption,
                 format!("{:x} found data inconsistency with peers", ctx.member_id),
@@ -191,15 +201,15 @@ impl Round {
         }
     }
 
-    fn periodic(&self, ctx: &mut ServiceContext<'_>) {
+    fn evaluate_periodic(&self, ctx: &mut ServiceContext<'_>) {
         // etcd confirms its leadership with a linearizable read. The terms of the answers show the
         // same: no follower of this term can have applied more than its leader.
         if !ctx.raft.is_leader() || self.hashes.values().any(|peer| peer.term > ctx.raft.term()) {
             return;
         }
-        let mut corrupt = self.mismatch(ctx, LogMessage::PeriodicCheckMismatch);
+        let mut corrupt = self.log_mismatches(ctx, LogMessage::PeriodicCheckMismatch);
         let revision = ctx.state.store().rev();
-        let is_current = ctx.state.applied() >= ctx.raft.last_index();
+        let is_current = ctx.state.applied_index() >= ctx.raft.last_index();
         for (id, peer) in
             self.hashes.iter().filter(|(_, peer)| is_current && peer.revision > revision)
         {
@@ -216,14 +226,15 @@ impl Round {
 
     /// Blames the members that disagree with a quorum, or member 0 if there is no such quorum.
     /// Returns whether all members agree.
-    fn compact(&self, ctx: &mut ServiceContext<'_>) -> bool {
-        let HashKv { hash: own, compact_revision: compacted, hash_revision: revision } = self.own;
+    fn evaluate_compact(&self, ctx: &mut ServiceContext<'_>) -> bool {
+        let HashKv { hash: own, compact_revision: compacted, hash_revision: revision } =
+            self.own_hash;
         let mut by_hash = BTreeMap::from([(own, vec![ctx.member_id])]);
-        for (id, peer) in self.comparable() {
+        for (id, peer) in self.comparable_hashes() {
             by_hash.entry(peer.hash).or_default().push(*id);
         }
         if by_hash.len() == 1 {
-            let is_complete = self.comparable().count() == self.peers;
+            let is_complete = self.comparable_hashes().count() == self.peers;
             if is_complete {
                 ctx.out.log(LogMessage::CompactCheckPassed, &[&self.peers, &revision, &compacted]);
             }
@@ -247,7 +258,7 @@ impl Round {
 fn raise_alarm(ctx: &mut ServiceContext<'_>, member_id: u64) {
     let (action, alarm) = (AlarmAction::Activate as i32, AlarmType::Corrupt as i32);
     let alarm = Some(Box::new(AlarmRequest { action, member_id, alarm }));
-    ctx.submit_own(
+    ctx.submit_internal(
         Waiter::NoReply,
         InternalRaftRequest { alarm, ..InternalRaftRequest::default() },
     );

@@ -11,11 +11,11 @@ use proto::{Status, error, method};
 
 use super::context::ServiceContext;
 use super::proposals::Recipient;
-use crate::body::{Body, Header};
+use crate::body::{Body, HeaderKind};
 use crate::peer_message::PeerMessage;
 use crate::{CallId, Micros};
 
-pub(super) struct Ask {
+pub(super) struct ForwardedRequest {
     pub(super) to: Recipient,
     pub(super) method: &'static str,
     pub(super) body: Bytes,
@@ -25,12 +25,12 @@ pub(super) struct Ask {
 }
 
 #[derive(Default)]
-pub(super) struct Forwards {
-    open: BTreeMap<u64, Ask>,
+pub(super) struct Forwarder {
+    open: BTreeMap<u64, ForwardedRequest>,
 }
 
-impl Forwards {
-    /// Adds a request and returns its number for [`Forwards::send`].
+impl Forwarder {
+    /// Adds a request and returns its number for [`Forwarder::send`].
     pub(super) fn add(
         &mut self,
         ctx: &mut ServiceContext<'_>,
@@ -39,57 +39,64 @@ impl Forwards {
         body: Bytes,
     ) -> u64 {
         let deadline_us = ctx.now + ctx.flags.request_timeout_us();
-        let number = ctx.requests.ids.fresh();
-        self.open.insert(number, Ask { to, method, body, deadline_us, sent_to: None });
+        let number = ctx.requests.ids.next_id();
+        self.open.insert(number, ForwardedRequest { to, method, body, deadline_us, sent_to: None });
         number
     }
 
     /// Sends a request unless the current leader already has it. If this member is the leader,
     /// returns the request to be served locally.
-    pub(super) fn send(&mut self, ctx: &mut ServiceContext<'_>, number: u64) -> Option<Ask> {
+    pub(super) fn send(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        number: u64,
+    ) -> Option<ForwardedRequest> {
         if ctx.raft.is_leader() {
             return self.open.remove(&number);
         }
-        let (leader, ask) = (ctx.raft.leader()?, self.open.get_mut(&number)?);
-        if ask.sent_to != Some(leader) {
-            ask.sent_to = Some(leader);
-            let (method, body) = (ask.method.to_string(), ask.body.to_vec());
-            ctx.out.send_peer_message(leader, &PeerMessage::Ask { number, method, body });
+        let (leader, request) = (ctx.raft.leader()?, self.open.get_mut(&number)?);
+        if request.sent_to != Some(leader) {
+            request.sent_to = Some(leader);
+            let (method, body) = (request.method.to_string(), request.body.to_vec());
+            ctx.out.send_peer_message(leader, &PeerMessage::Request { number, method, body });
         }
         None
     }
 
     /// Removes and returns the requests that have timed out.
-    pub(super) fn take_expired(&mut self, now: Micros) -> Vec<Ask> {
-        self.open.extract_if(.., |_, ask| ask.deadline_us <= now).map(|(_, ask)| ask).collect()
+    pub(super) fn take_expired(&mut self, now: Micros) -> Vec<ForwardedRequest> {
+        self.open
+            .extract_if(.., |_, request| request.deadline_us <= now)
+            .map(|(_, request)| request)
+            .collect()
     }
 
-    pub(super) fn numbers(&self) -> Vec<u64> {
+    pub(super) fn pending_numbers(&self) -> Vec<u64> {
         self.open.keys().copied().collect()
     }
 
     /// Handles the leader's response and returns the caller and the result. Returns `None` if that
     /// member is no longer the leader; the request then goes to the next one.
-    pub(super) fn answered(
+    pub(super) fn on_response(
         &mut self,
         number: u64,
         result: Result<Vec<u8>, Status>,
     ) -> Option<(Recipient, Result<Body, Status>)> {
-        if let Some(ask) = self.open.get_mut(&number)
+        if let Some(request) = self.open.get_mut(&number)
             && result.as_ref().is_err_and(|status| *status == error::not_leader())
         {
-            ask.sent_to = None;
+            request.sent_to = None;
             return None;
         }
-        let ask = self.open.remove(&number)?;
-        let header = match ask.method {
-            method::cluster::MEMBER_PROMOTE => Header::WithoutRevision,
-            _ => Header::Current,
+        let request = self.open.remove(&number)?;
+        let header = match request.method {
+            method::cluster::MEMBER_PROMOTE => HeaderKind::WithoutRevision,
+            _ => HeaderKind::Current,
         };
-        Some((ask.to, result.map(|bytes| Body { header, bytes })))
+        Some((request.to, result.map(|bytes| Body { header, bytes })))
     }
 
     pub(super) fn cancel(&mut self, call: CallId) {
-        self.open.retain(|_, ask| ask.to.call() != Some(call));
+        self.open.retain(|_, request| request.to.call_id() != Some(call));
     }
 }

@@ -9,8 +9,8 @@ use prost::Message as _;
 use proto::{Code, Profile, Status};
 
 use super::context::ServiceContext;
-use super::{Answer, Disposition, decode, unknown_method};
-use crate::body::{Body, Header};
+use super::{Disposition, ServiceResult, decode, unknown_method_error};
+use crate::body::{Body, HeaderKind};
 
 const CHECK: &str = "/grpc.health.v1.Health/Check";
 const LIST: &str = "/grpc.health.v1.Health/List";
@@ -45,24 +45,26 @@ struct HealthListEntry {
     value: HealthCheckResponse,
 }
 
-pub(super) fn call(ctx: &ServiceContext<'_>, method: &str, request: Bytes) -> Answer {
+pub(super) fn handle_call(ctx: &ServiceContext<'_>, method: &str, request: Bytes) -> ServiceResult {
     let body = match method {
-        CHECK if is_known(request)? => Body::with(Header::Missing, &SERVING),
+        CHECK if is_known_service(request)? => {
+            Body::with_header_kind(HeaderKind::Missing, &SERVING)
+        }
         CHECK => return Err(Status::new(Code::NotFound, "unknown service")),
         LIST if ctx.flags.profile >= Profile::V3_6 => {
             let entry = HealthListEntry { value: SERVING };
-            Body::with(Header::Missing, &HealthListResponse { entry })
+            Body::with_header_kind(HeaderKind::Missing, &HealthListResponse { entry })
         }
-        _ => return Err(unknown_method(method)),
+        _ => return Err(unknown_method_error(method)),
     };
-    Ok(Disposition::Answer(body))
+    Ok(Disposition::Reply(body))
 }
 
 /// The first response of a Watch. The status never changes, so it is also the last.
 pub(super) fn watch(request: Bytes) -> Result<Bytes, Status> {
-    Ok(if is_known(request)? { SERVING } else { SERVICE_UNKNOWN }.encode_to_vec().into())
+    Ok(if is_known_service(request)? { SERVING } else { SERVICE_UNKNOWN }.encode_to_vec().into())
 }
 
-fn is_known(request: Bytes) -> Result<bool, Status> {
+fn is_known_service(request: Bytes) -> Result<bool, Status> {
     Ok(decode::<HealthCheckRequest>(request)?.service.is_empty())
 }

@@ -10,23 +10,23 @@ use proto::{Status, method};
 
 use super::context::ServiceContext;
 use super::quota::is_over_quota;
-use super::reads::What;
-use super::{Answer, Caller, Disposition, decode, unknown_method};
+use super::reads::ReadOperation;
+use super::{Caller, Disposition, ServiceResult, decode, unknown_method_error};
 use crate::body::{Body, body_of};
 
-pub(super) fn call(
+pub(super) fn handle_call(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     method: &str,
     body: Bytes,
-) -> Answer {
+) -> ServiceResult {
     match method {
         method::kv::RANGE => range(ctx, caller, decode(body)?),
         method::kv::PUT => put(ctx, caller, decode(body)?),
         method::kv::DELETE_RANGE => delete_range(ctx, caller, decode(body)?),
         method::kv::TXN => txn(ctx, caller, decode(body)?),
         method::kv::COMPACT => compact(ctx, caller, decode(body)?),
-        _ => Err(unknown_method(method)),
+        _ => Err(unknown_method_error(method)),
     }
 }
 
@@ -35,39 +35,43 @@ pub(super) fn range(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     request: RangeRequest,
-) -> Answer {
+) -> ServiceResult {
     mvcc::request::check_range(&request, ctx.state.store().rules())?;
     let info = ctx.auth_info(caller.metadata)?.unwrap_or_default();
     if request.serializable {
-        return read_range(ctx, &request, &info).map(Disposition::Answer);
+        return read_range(ctx, &request, &info).map(Disposition::Reply);
     }
-    ctx.read_later(caller.to, What::Range(request, info));
+    ctx.queue_linearizable_read(caller.to, ReadOperation::Range(request, info));
     Ok(Disposition::Wait)
 }
 
-fn put(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, put: PutRequest) -> Answer {
+fn put(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, put: PutRequest) -> ServiceResult {
     mvcc::request::check_put(&put)?;
     let request = InternalRaftRequest { put: Some(put), ..InternalRaftRequest::default() };
-    ctx.write_within_quota(caller, request)
+    ctx.propose_within_quota(caller, request)
 }
 
 pub(super) fn delete_range(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     delete: DeleteRangeRequest,
-) -> Answer {
+) -> ServiceResult {
     mvcc::request::check_delete_range(&delete)?;
     let request =
         InternalRaftRequest { delete_range: Some(delete), ..InternalRaftRequest::default() };
-    ctx.write(caller, request)
+    ctx.propose(caller, request)
 }
 
 /// A read-only transaction does not enter the log.
-pub(super) fn txn(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, txn: TxnRequest) -> Answer {
+pub(super) fn txn(
+    ctx: &mut ServiceContext<'_>,
+    caller: Caller<'_>,
+    txn: TxnRequest,
+) -> ServiceResult {
     mvcc::txn::check(&txn, ctx.flags.max_txn_ops as usize, ctx.state.store().rules())?;
     if !mvcc::txn::is_read_only(&txn) {
         let request = InternalRaftRequest { txn: Some(txn), ..InternalRaftRequest::default() };
-        return ctx.write_within_quota(caller, request);
+        return ctx.propose_within_quota(caller, request);
     }
     let full = InternalRaftRequest { txn: Some(txn), ..InternalRaftRequest::default() };
     // 3.5.1 checks the quota before it checks whether a transaction writes.
@@ -78,9 +82,9 @@ pub(super) fn txn(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, txn: TxnRequ
     let Some(txn) = full.txn else { return Ok(Disposition::Wait) };
     let info = ctx.auth_info(caller.metadata)?.unwrap_or_default();
     if mvcc::txn::is_serializable(&txn) {
-        return read_txn(ctx, &txn, &info).map(Disposition::Answer);
+        return read_txn(ctx, &txn, &info).map(Disposition::Reply);
     }
-    ctx.read_later(caller.to, What::Txn(txn, info));
+    ctx.queue_linearizable_read(caller.to, ReadOperation::Txn(txn, info));
     Ok(Disposition::Wait)
 }
 
@@ -88,10 +92,10 @@ fn compact(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     compaction: CompactionRequest,
-) -> Answer {
+) -> ServiceResult {
     let request =
         InternalRaftRequest { compaction: Some(compaction), ..InternalRaftRequest::default() };
-    ctx.write(caller, request)
+    ctx.propose(caller, request)
 }
 
 /// Checks permissions at read time, with the auth revision of the request. The CORRUPT alarm is not
@@ -116,6 +120,6 @@ pub(super) fn read_txn(
     ctx.counters.ranges += 1;
     let state = &ctx.state;
     state.auth().check_txn(info, request, &|id| state.lease_keys(id))?;
-    let response = mvcc::txn::read(state.store(), request)?;
+    let response = mvcc::txn::execute_read_only(state.store(), request)?;
     Ok(body_of!(response))
 }

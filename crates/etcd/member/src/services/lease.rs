@@ -14,16 +14,16 @@ use proto::method;
 
 use super::context::ServiceContext;
 use super::proposals::{Recipient, Waiter};
-use super::{Answer, Caller, Disposition, decode, unknown_method};
+use super::{Caller, Disposition, ServiceResult, decode, unknown_method_error};
 use crate::body::Body;
-use crate::{CallId, PlantedBug};
+use crate::{CallId, MemberBug};
 
-pub(super) fn call(
+pub(super) fn handle_call(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     method: &str,
     body: Bytes,
-) -> Answer {
+) -> ServiceResult {
     match method {
         method::lease::LEASE_GRANT => {
             ctx.require_authenticated(caller.metadata)?;
@@ -36,21 +36,21 @@ pub(super) fn call(
                 lease_revoke: Some(revoke),
                 ..InternalRaftRequest::default()
             };
-            ctx.write(caller, request)
+            ctx.propose(caller, request)
         }
         method::lease::LEASE_TIME_TO_LIVE => {
             let request: LeaseTimeToLiveRequest = decode(body.clone())?;
-            let asked = [request.id];
-            let leases = if request.keys { &asked[..] } else { &[] };
+            let lease_ids = [request.id];
+            let leases = if request.keys { &lease_ids[..] } else { &[] };
             ctx.check_lease_keys(caller.metadata, leases, AuthStore::check_lease_time_to_live)?;
-            Ok(Disposition::AskLeader(method::lease::LEASE_TIME_TO_LIVE, body))
+            Ok(Disposition::ForwardToLeader(method::lease::LEASE_TIME_TO_LIVE, body))
         }
         method::lease::LEASE_LEASES => {
-            let all = ctx.state.lessor().leases();
+            let all = ctx.state.lessor().lease_ids();
             ctx.check_lease_keys(caller.metadata, &all, AuthStore::check_lease_time_to_live)?;
-            Ok(Disposition::Answer(leases(ctx)))
+            Ok(Disposition::Reply(list_leases(ctx)))
         }
-        _ => Err(unknown_method(method)),
+        _ => Err(unknown_method_error(method)),
     }
 }
 
@@ -59,18 +59,18 @@ pub(super) fn grant(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     mut grant: LeaseGrantRequest,
-) -> Answer {
+) -> ServiceResult {
     while grant.id == 0 {
-        grant.id = (ctx.requests.ids.fresh() & i64::MAX as u64) as i64;
+        grant.id = (ctx.requests.ids.next_id() & i64::MAX as u64) as i64;
     }
     let request =
         InternalRaftRequest { lease_grant: Some(grant), ..InternalRaftRequest::default() };
-    ctx.write_within_quota(caller, request)
+    ctx.propose_within_quota(caller, request)
 }
 
 /// Lists the leases in this member's local state.
-fn leases(ctx: &ServiceContext<'_>) -> Body {
-    let leases = ctx.state.lessor().leases().into_iter().map(|id| LeaseStatus { id });
+fn list_leases(ctx: &ServiceContext<'_>) -> Body {
+    let leases = ctx.state.lessor().lease_ids().into_iter().map(|id| LeaseStatus { id });
     Body::new(&LeaseLeasesResponse { header: None, leases: leases.collect() })
 }
 
@@ -84,21 +84,26 @@ pub(super) fn time_to_live(ctx: &ServiceContext<'_>, request: &LeaseTimeToLiveRe
 
 /// Keep-alives for expired leases, which wait until the lease is revoked.
 #[derive(Default)]
-pub(super) struct Renewals {
+pub(super) struct PendingRenewals {
     waiting: Vec<(i64, Recipient)>,
 }
 
-impl Renewals {
+impl PendingRenewals {
     /// Renews a lease on the primary. For an expired lease, the response waits for its revocation.
-    pub(super) fn renew(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, id: i64) -> Answer {
+    pub(super) fn renew(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        to: Recipient,
+        id: i64,
+    ) -> ServiceResult {
         match ctx.state.renew_lease(id, ctx.now)? {
             Renewal::Renewed { ttl_s, clears_checkpoint } => {
                 ctx.counters.leases.renewed += 1;
                 if clears_checkpoint {
-                    checkpoint(ctx, vec![(id, 0)]);
+                    propose_checkpoints(ctx, vec![(id, 0)]);
                 }
                 let response = LeaseKeepAliveResponse { header: None, id, ttl: ttl_s };
-                Ok(Disposition::Answer(Body::new(&response)))
+                Ok(Disposition::Reply(Body::new(&response)))
             }
             Renewal::Revoking => {
                 self.waiting.push((id, to));
@@ -108,7 +113,7 @@ impl Renewals {
     }
 
     /// Returns the keep-alives that were waiting for this lease's revocation.
-    pub(super) fn take(&mut self, id: i64) -> Vec<(i64, Recipient)> {
+    pub(super) fn take_for_lease(&mut self, id: i64) -> Vec<(i64, Recipient)> {
         self.waiting.extract_if(.., |(lease, _)| *lease == id).collect()
     }
 
@@ -118,14 +123,14 @@ impl Renewals {
     }
 
     pub(super) fn cancel(&mut self, call: CallId) {
-        self.waiting.retain(|(_, to)| to.call() != Some(call));
+        self.waiting.retain(|(_, to)| to.call_id() != Some(call));
     }
 }
 
 /// The primary's periodic check: revokes expired leases and proposes due checkpoints.
-pub(super) fn look(ctx: &mut ServiceContext<'_>) {
+pub(super) fn expire_and_checkpoint(ctx: &mut ServiceContext<'_>) {
     let mut now = ctx.now;
-    if ctx.flags.has_planted(PlantedBug::LeasesByWallClock) {
+    if ctx.flags.has_planted(MemberBug::LeasesByWallClock) {
         // The lab's clocks start at midnight, so any remainder of a day is an injected clock shift.
         now += ctx.flags.epoch_us % 86_400_000_000;
     }
@@ -135,15 +140,15 @@ pub(super) fn look(ctx: &mut ServiceContext<'_>) {
             lease_revoke: Some(LeaseRevokeRequest { id }),
             ..InternalRaftRequest::default()
         };
-        ctx.submit_own(Waiter::NoReply, request);
+        ctx.submit_internal(Waiter::NoReply, request);
     }
     if ctx.flags.lease_checkpoint {
         let due = ctx.state.due_checkpoints(ctx.now);
-        checkpoint(ctx, due);
+        propose_checkpoints(ctx, due);
     }
 }
 
-fn checkpoint(ctx: &mut ServiceContext<'_>, due: Vec<(i64, i64)>) {
+fn propose_checkpoints(ctx: &mut ServiceContext<'_>, due: Vec<(i64, i64)>) {
     if due.is_empty() {
         return;
     }
@@ -155,5 +160,5 @@ fn checkpoint(ctx: &mut ServiceContext<'_>, due: Vec<(i64, i64)>) {
         })),
         ..InternalRaftRequest::default()
     };
-    ctx.submit_own(Waiter::NoReply, request);
+    ctx.submit_internal(Waiter::NoReply, request);
 }

@@ -13,31 +13,31 @@ use sha2::{Digest, Sha256};
 
 use super::context::ServiceContext;
 use super::proposals::Recipient;
-use super::{Answer, Caller, Disposition, decode, unknown_method, versions};
-use crate::body::{Body, Header};
+use super::{Caller, Disposition, ServiceResult, decode, unknown_method_error, versions};
+use crate::body::{Body, HeaderKind};
 use crate::{CallId, LogMessage, Micros, limits};
 
-pub(super) fn call(
+pub(super) fn handle_call(
     ctx: &mut ServiceContext<'_>,
-    transfers: &mut Transfers,
+    transfers: &mut LeaderTransfers,
     caller: Caller<'_>,
     method: &str,
     body: Bytes,
-) -> Answer {
+) -> ServiceResult {
     match method {
         method::maintenance::STATUS => {
             ctx.require_authenticated(caller.metadata)?;
-            Ok(Disposition::Answer(status(ctx)))
+            Ok(Disposition::Reply(status(ctx)))
         }
         method::maintenance::ALARM => alarm(ctx, caller, decode(body)?),
         method::maintenance::HASH_KV => {
             ctx.check_root(caller.metadata)?;
-            hash_kv(ctx, decode(body)?).map(Disposition::Answer)
+            hash_kv(ctx, decode(body)?).map(Disposition::Reply)
         }
         method::maintenance::HASH => {
             ctx.check_root(caller.metadata)?;
-            let response = HashResponse { header: None, hash: hash(ctx) };
-            Ok(Disposition::Answer(Body::new(&response)))
+            let response = HashResponse { header: None, hash: hash_backend(ctx) };
+            Ok(Disposition::Reply(Body::new(&response)))
         }
         method::maintenance::DEFRAGMENT => {
             ctx.check_root(caller.metadata)?;
@@ -45,7 +45,10 @@ pub(super) fn call(
             defragment(ctx);
             ctx.out.log(LogMessage::DefragmentAnswered, &[]);
             // etcd omits the header.
-            Ok(Disposition::Answer(Body::with(Header::Missing, &DefragmentResponse::default())))
+            Ok(Disposition::Reply(Body::with_header_kind(
+                HeaderKind::Missing,
+                &DefragmentResponse::default(),
+            )))
         }
         method::maintenance::DOWNGRADE => {
             ctx.check_root(caller.metadata)?;
@@ -59,15 +62,15 @@ pub(super) fn call(
             let request: MoveLeaderRequest = decode(body)?;
             transfers.begin(ctx, caller.to, request.target_id)
         }
-        _ => Err(unknown_method(method)),
+        _ => Err(unknown_method_error(method)),
     }
 }
 
 /// Rewrites the backend file without its free pages.
 pub(super) fn defragment(ctx: &mut ServiceContext<'_>) {
     let before = ctx.state.store().size_bytes();
-    let written = ctx.state.defragment(|index| ctx.raft.at(index));
-    ctx.out.backend(written);
+    let written = ctx.state.defragment(|index| ctx.raft.term_and_conf_at(index));
+    ctx.out.write_backend(written);
     let (after, used) = (ctx.state.store().size_bytes(), ctx.state.store().size_in_use_bytes());
     let change = after as i64 - before as i64;
     ctx.out.log(LogMessage::Defragmented, &[&before, &used, &after, &change]);
@@ -76,11 +79,11 @@ pub(super) fn defragment(ctx: &mut ServiceContext<'_>) {
 }
 
 /// Since late patches of 3.6, listing alarms requires a user, and changing them requires root.
-fn alarm(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, request: AlarmRequest) -> Answer {
+fn alarm(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, request: AlarmRequest) -> ServiceResult {
     match ctx.flags.profile {
         // 3.4 does not map auth's errors here either.
         Profile::V3_3 | Profile::V3_4 => {
-            ctx.auth_info(caller.metadata).map_err(::auth::Error::unmapped)?;
+            ctx.auth_info(caller.metadata).map_err(::auth::Error::into_unmapped_status)?;
         }
         Profile::V3_5 => {}
         _ if request.action == AlarmAction::Get as i32 => {
@@ -89,7 +92,7 @@ fn alarm(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, request: AlarmRequest
         _ => ctx.check_root(caller.metadata)?,
     }
     let alarm = Some(Box::new(request));
-    ctx.write(caller, InternalRaftRequest { alarm, ..InternalRaftRequest::default() })
+    ctx.propose(caller, InternalRaftRequest { alarm, ..InternalRaftRequest::default() })
 }
 
 fn status(ctx: &ServiceContext<'_>) -> Body {
@@ -100,25 +103,25 @@ fn status(ctx: &ServiceContext<'_>) -> Body {
     }
     let profile = ctx.flags.profile;
     // gogo's text format has a trailing space; Go protobuf's, used in 3.7, does not.
-    let alarms = ctx.state.alarms().texts().into_iter();
+    let alarms = ctx.state.alarms().status_texts().into_iter();
     errors.extend(alarms.map(|text| match profile >= Profile::V3_7 {
         true => text.trim_end().to_string(),
         false => text,
     }));
     if profile == Profile::V3_3 {
-        return Body::new(&old_status(ctx, leader));
+        return Body::new(&status_v3_3(ctx, leader));
     }
     let is_new = profile >= Profile::V3_6;
-    let downgrade = ctx.state.membership().downgrade();
+    let downgrade = ctx.state.membership().downgrade_target();
     let response = StatusResponse {
         header: None,
         version: ctx.flags.version(),
         db_size: ctx.state.store().size_bytes() as i64,
         db_size_in_use: ctx.state.store().size_in_use_bytes() as i64,
         leader,
-        raft_index: ctx.raft.commit(),
+        raft_index: ctx.raft.commit_index(),
         raft_term: ctx.raft.term(),
-        raft_applied_index: ctx.state.applied(),
+        raft_applied_index: ctx.state.applied_index(),
         errors,
         is_learner: ctx.is_learner(),
         storage_version: if is_new { ctx.state.storage_version().into() } else { String::new() },
@@ -135,12 +138,12 @@ fn status(ctx: &ServiceContext<'_>) -> Body {
 }
 
 /// The Status response of 3.3, which has fewer fields.
-fn old_status(ctx: &ServiceContext<'_>, leader: u64) -> StatusResponse {
+fn status_v3_3(ctx: &ServiceContext<'_>, leader: u64) -> StatusResponse {
     StatusResponse {
         version: ctx.flags.version(),
         db_size: ctx.state.store().size_bytes() as i64,
         leader,
-        raft_index: ctx.raft.commit(),
+        raft_index: ctx.raft.commit_index(),
         raft_term: ctx.raft.term(),
         ..StatusResponse::default()
     }
@@ -163,7 +166,7 @@ fn hash_kv(ctx: &ServiceContext<'_>, request: HashKvRequest) -> Result<Body, Sta
 
 /// The Snapshot messages: database chunks, each with the number of remaining bytes, then its SHA-256.
 pub(super) fn snapshot(ctx: &mut ServiceContext<'_>) -> Result<Vec<Bytes>, Status> {
-    let file = ctx.state.database(|index| ctx.raft.at(index));
+    let file = ctx.state.db_file(|index| ctx.raft.term_and_conf_at(index));
     let file = file.map_err(|e| Status::new(Code::Internal, e))?;
     let version = match ctx.flags.profile >= Profile::V3_6 {
         true => ctx.state.written_storage_version().unwrap_or_default().to_string(),
@@ -175,44 +178,44 @@ pub(super) fn snapshot(ctx: &mut ServiceContext<'_>) -> Result<Vec<Bytes>, Statu
     let (mut rest, mut pieces) = (file, Vec::new());
     while !rest.is_empty() {
         let blob = rest.split_to(rest.len().min(limits::SNAPSHOT_CHUNK_BYTES));
-        pieces.push(piece(rest.len() as u64, blob, &version));
+        pieces.push(snapshot_chunk(rest.len() as u64, blob, &version));
     }
-    pieces.push(piece(0, sum, &version));
+    pieces.push(snapshot_chunk(0, sum, &version));
     Ok(pieces)
 }
 
-fn piece(remaining_bytes: u64, blob: Bytes, version: &str) -> Bytes {
+fn snapshot_chunk(remaining_bytes: u64, blob: Bytes, version: &str) -> Bytes {
     let version = version.to_string();
     SnapshotResponse { header: None, remaining_bytes, blob, version }.encode_to_vec().into()
 }
 
 /// Hashes the whole backend, except fields that legitimately differ between members.
-fn hash(ctx: &ServiceContext<'_>) -> u32 {
+fn hash_backend(ctx: &ServiceContext<'_>) -> u32 {
     let mut crc = 0;
-    ctx.state.feed_buckets(|bytes| crc = crc32c::crc32c_append(crc, bytes));
+    ctx.state.visit_bucket_bytes(|bytes| crc = crc32c::crc32c_append(crc, bytes));
     crc
 }
 
 /// etcd omits the header.
-fn leader_moved() -> Body {
-    Body::with(Header::Missing, &MoveLeaderResponse::default())
+fn move_leader_body() -> Body {
+    Body::with_header_kind(HeaderKind::Missing, &MoveLeaderResponse::default())
 }
 
 /// Leadership transfers in progress (`moveLeader`).
 #[derive(Default)]
-pub(super) struct Transfers {
-    open: Vec<Transfer>,
+pub(super) struct LeaderTransfers {
+    open: Vec<LeaderTransfer>,
 }
 
-struct Transfer {
+struct LeaderTransfer {
     to: Recipient,
     target: u64,
     deadline_us: Micros,
 }
 
-impl Transfers {
+impl LeaderTransfers {
     /// Starts a transfer to a known voter; the response is sent once it is the leader.
-    fn begin(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, target: u64) -> Answer {
+    fn begin(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, target: u64) -> ServiceResult {
         if !ctx.raft.is_leader() {
             return Err(error::not_leader());
         }
@@ -220,11 +223,11 @@ impl Transfers {
             return Err(error::bad_leader_transferee());
         }
         if target == ctx.member_id {
-            return Ok(Disposition::Answer(leader_moved()));
+            return Ok(Disposition::Reply(move_leader_body()));
         }
-        ctx.requests.hand_over(target);
+        ctx.requests.request_leader_transfer(target);
         let deadline_us = ctx.now + ctx.flags.request_timeout_us();
-        self.open.push(Transfer { to, target, deadline_us });
+        self.open.push(LeaderTransfer { to, target, deadline_us });
         Ok(Disposition::Wait)
     }
 
@@ -237,9 +240,9 @@ impl Transfers {
         let done = self.open.extract_if(.., |transfer| {
             leader == Some(transfer.target) || transfer.deadline_us <= ctx.now
         });
-        let result = |transfer: Transfer| {
+        let result = |transfer: LeaderTransfer| {
             let result = if leader == Some(transfer.target) {
-                Ok(leader_moved())
+                Ok(move_leader_body())
             } else {
                 let text = "etcdserver: request timed out, leader transfer took too long";
                 Err(Status::new(Code::Unknown, text))
@@ -250,6 +253,6 @@ impl Transfers {
     }
 
     pub(super) fn cancel(&mut self, call: CallId) {
-        self.open.retain(|transfer| transfer.to.call() != Some(call));
+        self.open.retain(|transfer| transfer.to.call_id() != Some(call));
     }
 }

@@ -51,17 +51,17 @@ pub(crate) use context::ServiceContext;
 pub use health::WATCH as HEALTH_WATCH;
 pub(crate) use quota::is_over_quota;
 pub(crate) use requests::Requests;
-pub(crate) use routes::{Applied, Services};
+pub(crate) use routes::{ApplyResult, Services};
 
 /// A service's result for a call.
-type Answer = Result<Disposition, Status>;
+type ServiceResult = Result<Disposition, Status>;
 
 enum Disposition {
-    Answer(Body),
+    Reply(Body),
     /// The answer comes later.
     Wait,
     /// Forward this method and request to the leader.
-    AskLeader(&'static str, Bytes),
+    ForwardToLeader(&'static str, Bytes),
 }
 
 /// The origin of a call.
@@ -73,15 +73,15 @@ struct Caller<'a> {
 }
 
 fn decode<M: prost::Message + Default>(body: Bytes) -> Result<M, Status> {
-    M::decode(body).map_err(|e| malformed(&e))
+    M::decode(body).map_err(|e| decode_error(&e))
 }
 
-fn malformed(error: &prost::DecodeError) -> Status {
+fn decode_error(error: &prost::DecodeError) -> Status {
     Status::new(Code::Internal, format!("grpc: error unmarshalling request: {error}"))
 }
 
 /// gRPC's own answer to a method that the server does not have.
-fn unknown_method(path: &str) -> Status {
+fn unknown_method_error(path: &str) -> Status {
     let text = match path.trim_start_matches('/').split_once('/') {
         Some((service, name)) => format!("unknown method {name} for service {service}"),
         None => format!("malformed method name: {path:?}"),

@@ -32,7 +32,7 @@ pub(super) enum Recipient {
 
 impl Recipient {
     /// The client call that it belongs to; `None` for a peer.
-    pub(super) fn call(self) -> Option<CallId> {
+    pub(super) fn call_id(self) -> Option<CallId> {
         match self {
             Recipient::Call(call)
             | Recipient::KeepAlive(call)
@@ -67,18 +67,18 @@ pub(super) enum Waiter {
 }
 
 impl Waiter {
-    fn call(&self) -> Option<CallId> {
+    fn call_id(&self) -> Option<CallId> {
         match self {
             Waiter::Client(to)
             | Waiter::NoSpace(to)
             | Waiter::Downgrade(to)
-            | Waiter::Login { to, .. } => to.call(),
+            | Waiter::Login { to, .. } => to.call_id(),
             Waiter::Publish | Waiter::Compactor(_) | Waiter::NoReply => None,
         }
     }
 }
 
-struct Pending {
+struct PendingProposal {
     waiter: Waiter,
     start_us: Micros,
     /// Membership changes have no server-side timeout.
@@ -87,7 +87,7 @@ struct Pending {
 
 /// A request that timed out.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Expired {
+pub(super) struct ExpiredProposal {
     pub(super) waiter: Waiter,
     pub(super) start_us: Micros,
     /// It was never sent because there was no leader.
@@ -98,23 +98,23 @@ pub(super) struct Expired {
 pub(crate) struct Proposals {
     unsent: Vec<(u64, Vec<u8>)>,
     unsent_changes: Vec<Change>,
-    pending: BTreeMap<u64, Pending>,
+    pending: BTreeMap<u64, PendingProposal>,
 }
 
 impl Proposals {
     pub(super) fn add(&mut self, id: u64, waiter: Waiter, data: Vec<u8>, now: Micros) {
-        self.pending.insert(id, Pending { waiter, start_us: now, expires: true });
+        self.pending.insert(id, PendingProposal { waiter, start_us: now, expires: true });
         self.unsent.push((id, data));
     }
 
     /// Adds a membership change, which is proposed as a separate entry.
     pub(super) fn add_change(&mut self, waiter: Waiter, change: Change, now: Micros) {
-        self.pending.insert(change.id, Pending { waiter, start_us: now, expires: false });
+        self.pending.insert(change.id, PendingProposal { waiter, start_us: now, expires: false });
         self.unsent_changes.push(change);
     }
 
     /// The number of requests waiting to be applied.
-    pub(crate) fn pending(&self) -> usize {
+    pub(crate) fn pending_count(&self) -> usize {
         self.pending.len()
     }
 
@@ -135,29 +135,30 @@ impl Proposals {
     }
 
     /// Requeues requests that raft dropped.
-    pub(crate) fn put_back(&mut self, unsent: Vec<(u64, Vec<u8>)>) {
+    pub(crate) fn requeue(&mut self, unsent: Vec<(u64, Vec<u8>)>) {
         let newer = std::mem::replace(&mut self.unsent, unsent);
         self.unsent.extend(newer);
     }
 
-    pub(crate) fn put_back_changes(&mut self, unsent: Vec<Change>) {
+    pub(crate) fn requeue_changes(&mut self, unsent: Vec<Change>) {
         let newer = std::mem::replace(&mut self.unsent_changes, unsent);
         self.unsent_changes.extend(newer);
     }
 
     /// Removes and returns the local waiter of an applied request, if any.
-    pub(super) fn applied(&mut self, id: u64) -> Option<Waiter> {
+    pub(super) fn take_waiter(&mut self, id: u64) -> Option<Waiter> {
         self.pending.remove(&id).map(|pending| pending.waiter)
     }
 
     /// Returns the number of proposals that were still pending.
     pub(super) fn cancel(&mut self, call: CallId) -> usize {
-        self.pending.extract_if(.., |_, pending| pending.waiter.call() == Some(call)).count()
+        self.pending.extract_if(.., |_, pending| pending.waiter.call_id() == Some(call)).count()
     }
 
     /// Removes and returns the requests that have timed out.
-    pub(super) fn expired(&mut self, now: Micros, timeout_us: Micros) -> Vec<Expired> {
-        let is_over = |pending: &Pending| pending.expires && pending.start_us + timeout_us <= now;
+    pub(super) fn take_expired(&mut self, now: Micros, timeout_us: Micros) -> Vec<ExpiredProposal> {
+        let is_over =
+            |pending: &PendingProposal| pending.expires && pending.start_us + timeout_us <= now;
         // Fast path: usually none has expired.
         if !self.pending.values().any(is_over) {
             return Vec::new();
@@ -165,7 +166,7 @@ impl Proposals {
         let unsent = &self.unsent;
         self.pending
             .extract_if(.., |_, pending| is_over(pending))
-            .map(|(id, pending)| Expired {
+            .map(|(id, pending)| ExpiredProposal {
                 waiter: pending.waiter,
                 start_us: pending.start_us,
                 unsent: unsent.iter().any(|(unsent_id, _)| *unsent_id == id),

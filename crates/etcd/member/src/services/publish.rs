@@ -14,13 +14,13 @@ use crate::state;
 pub(super) enum Publication {
     #[default]
     Due,
-    UnderWay,
+    InProgress,
     Done,
 }
 
 impl Publication {
     /// Proposes this member's name and client URLs once it has a leader.
-    pub(super) fn advance(&mut self, ctx: &mut ServiceContext<'_>) {
+    pub(super) fn propose_if_due(&mut self, ctx: &mut ServiceContext<'_>) {
         if *self != Publication::Due || ctx.raft.leader().is_none() {
             return;
         }
@@ -28,9 +28,10 @@ impl Publication {
             name: ctx.flags.name.clone(),
             client_urls: ctx.flags.advertise_client_urls.clone(),
         };
-        *self = Publication::UnderWay;
+        *self = Publication::InProgress;
         if ctx.flags.profile < Profile::V3_6 {
-            return ctx.submit_v2(Waiter::Publish, state::publish(ctx.member_id, &attributes));
+            return ctx
+                .submit_v2(Waiter::Publish, state::publish_request(ctx.member_id, &attributes));
         }
         let set = ClusterMemberAttrSetRequest {
             member_id: ctx.member_id,
@@ -40,6 +41,6 @@ impl Publication {
             cluster_member_attr_set: Some(Box::new(set)),
             ..InternalRaftRequest::default()
         };
-        ctx.submit_own(Waiter::Publish, request);
+        ctx.submit_internal(Waiter::Publish, request);
     }
 }

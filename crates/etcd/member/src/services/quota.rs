@@ -14,8 +14,11 @@ pub(crate) fn is_over_quota(
     state: &State,
     request: &InternalRaftRequest,
 ) -> bool {
-    let asks = request.put.is_some() || request.txn.is_some() || request.lease_grant.is_some();
-    let Some(quota_bytes) = flags.quota_bytes().filter(|_| asks) else { return false };
+    let is_subject_to_quota =
+        request.put.is_some() || request.txn.is_some() || request.lease_grant.is_some();
+    let Some(quota_bytes) = flags.quota_bytes().filter(|_| is_subject_to_quota) else {
+        return false;
+    };
     let cost_bytes = mvcc::quota::cost_bytes(request, state.store().rules());
     if cost_bytes == 0 && flags.profile != Profile::V3_5 {
         return false;

@@ -11,7 +11,7 @@ use proto::etcdserverpb::{RangeRequest, RangeResponse, RangeStreamResponse};
 use proto::{Code, Status};
 
 use super::context::ServiceContext;
-use super::{Answer, Caller, decode, kv};
+use super::{Caller, ServiceResult, decode, kv};
 use crate::CallId;
 use crate::body::Body;
 
@@ -19,7 +19,11 @@ use crate::body::Body;
 const FIRST_CHUNK_KEYS: usize = 10;
 
 /// Rejects the options that need the whole result at once, and starts the read.
-pub(super) fn call(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, request: Bytes) -> Answer {
+pub(super) fn handle_call(
+    ctx: &mut ServiceContext<'_>,
+    caller: Caller<'_>,
+    request: Bytes,
+) -> ServiceResult {
     let request: RangeRequest = decode(request)?;
     mvcc::request::check_range(&request, ctx.state.store().rules())?;
     let is_in_key_order = request.sort_order == SortOrder::None as i32
@@ -31,17 +35,21 @@ pub(super) fn call(ctx: &mut ServiceContext<'_>, caller: Caller<'_>, request: By
         request.min_mod_revision,
         request.max_mod_revision,
     ];
-    let what = match (is_in_key_order, bounds == [0; 4]) {
+    let unsupported = match (is_in_key_order, bounds == [0; 4]) {
         (true, true) => return kv::range(ctx, caller, request),
         (true, false) => "revision filters",
         (false, _) => "custom sort orders",
     };
-    Err(Status::new(Code::Unimplemented, format!("RangeStream does not support {what}")))
+    Err(Status::new(Code::Unimplemented, format!("RangeStream does not support {unsupported}")))
 }
 
 /// Sends the result and ends the stream. Only the last chunk has the header and the count. The
 /// number of keys per chunk is doubled or halved until a chunk is near `--max-request-bytes`.
-pub(super) fn send(ctx: &mut ServiceContext<'_>, call: CallId, result: Result<Body, Status>) {
+pub(super) fn send_chunks(
+    ctx: &mut ServiceContext<'_>,
+    call: CallId,
+    result: Result<Body, Status>,
+) {
     let mut last: RangeResponse = match result.and_then(|body| decode(ctx.with_header(body))) {
         Ok(response) => response,
         Err(status) => return ctx.reply(call, Err(status)),
@@ -57,9 +65,9 @@ pub(super) fn send(ctx: &mut ServiceContext<'_>, call: CallId, result: Result<Bo
         } else if message.len() / 2 > target_bytes {
             keys = (keys / 2).max(1);
         }
-        ctx.out.message(call, message.into());
+        ctx.out.send_stream_message(call, message.into());
     }
     last.kvs = rest.collect();
-    ctx.out.message(call, encode(last).into());
+    ctx.out.send_stream_message(call, encode(last).into());
     ctx.reply(call, Ok(Bytes::new()));
 }

@@ -13,18 +13,18 @@ use proto::etcdserverpb::{AuthenticateRequest, RangeRequest, RangeResponse, TxnR
 use super::context::ServiceContext;
 use super::proposals::Recipient;
 use crate::body::Body;
-use crate::log::{Duration, Request};
+use crate::log::{Duration, LoggableRequest};
 use crate::{CallId, LogMessage, Micros, limits};
 
 /// A call that must not be answered before its read index is applied.
-pub(super) struct Read {
+pub(super) struct PendingRead {
     pub(super) to: Recipient,
-    pub(super) what: What,
+    pub(super) operation: ReadOperation,
     pub(super) deadline_us: Micros,
 }
 
 /// The read to perform once the read index is applied.
-pub(super) enum What {
+pub(super) enum ReadOperation {
     Range(RangeRequest, AuthInfo),
     /// A read-only transaction.
     Txn(TxnRequest, AuthInfo),
@@ -33,24 +33,30 @@ pub(super) enum What {
     Password(AuthenticateRequest),
 }
 
-impl Read {
+impl PendingRead {
     /// Reports a read that took too long, which includes its wait for the read index.
-    pub(super) fn report(&self, ctx: &mut ServiceContext<'_>, result: Result<&Body, &str>) {
+    pub(super) fn log_if_slow(&self, ctx: &mut ServiceContext<'_>, result: Result<&Body, &str>) {
         let took_us = (ctx.now + ctx.flags.request_timeout_us()).saturating_sub(self.deadline_us);
         let expected_us = ctx.flags.options.warning_apply_us;
         if took_us <= expected_us {
             return;
         }
         let size = result.map(|body| format!("size:{}", body.bytes.len())).unwrap_or_default();
-        let (prefix, request, response) = match &self.what {
-            What::Range(range, _) => {
+        let (prefix, request, response) = match &self.operation {
+            ReadOperation::Range(range, _) => {
                 let response =
                     result.ok().and_then(|body| RangeResponse::decode(&body.bytes[..]).ok());
                 let count = response.map(|it| format!("range_response_count:{} ", it.kvs.len()));
-                ("read-only range ", Request(range).to_string(), count.unwrap_or_default() + &size)
+                (
+                    "read-only range ",
+                    LoggableRequest(range).to_string(),
+                    count.unwrap_or_default() + &size,
+                )
             }
-            What::Txn(txn, _) => ("read-only txn ", Request(txn).to_string(), size),
-            What::MemberList | What::Password(_) => return,
+            ReadOperation::Txn(txn, _) => {
+                ("read-only txn ", LoggableRequest(txn).to_string(), size)
+            }
+            ReadOperation::MemberList | ReadOperation::Password(_) => return,
         };
         ctx.counters.slow_applies += 1;
         let (took, expected) = (Duration(took_us), Duration(expected_us));
@@ -62,20 +68,20 @@ impl Read {
 
 struct Round {
     context: u64,
-    asked_us: Micros,
-    reads: Vec<Read>,
+    requested_us: Micros,
+    reads: Vec<PendingRead>,
 }
 
 #[derive(Default)]
 pub(super) struct Reads {
-    waiting: Vec<Read>,
+    waiting: Vec<PendingRead>,
     round: Option<Round>,
     /// Reads whose index is known, in the order of their rounds.
-    confirmed: VecDeque<(u64, Vec<Read>)>,
+    confirmed: VecDeque<(u64, Vec<PendingRead>)>,
 }
 
 impl Reads {
-    pub(super) fn add(&mut self, read: Read) {
+    pub(super) fn add(&mut self, read: PendingRead) {
         self.waiting.push(read);
     }
 
@@ -86,10 +92,10 @@ impl Reads {
         fresh: impl FnOnce() -> u64,
     ) -> Option<(u64, bool)> {
         if let Some(round) = &mut self.round {
-            if now < round.asked_us + limits::READ_INDEX_RETRY_US {
+            if now < round.requested_us + limits::READ_INDEX_RETRY_US {
                 return None;
             }
-            round.asked_us = now;
+            round.requested_us = now;
             return Some((round.context, true));
         }
         if self.waiting.is_empty() {
@@ -97,7 +103,7 @@ impl Reads {
         }
         let context = fresh();
         self.round =
-            Some(Round { context, asked_us: now, reads: std::mem::take(&mut self.waiting) });
+            Some(Round { context, requested_us: now, reads: std::mem::take(&mut self.waiting) });
         Some((context, false))
     }
 
@@ -110,7 +116,7 @@ impl Reads {
     }
 
     /// Reads that may be answered now that `applied` is reached.
-    pub(super) fn ready(&mut self, applied: u64) -> Vec<Read> {
+    pub(super) fn take_ready(&mut self, applied: u64) -> Vec<PendingRead> {
         let mut ready = Vec::new();
         while self.confirmed.front().is_some_and(|(index, _)| *index <= applied) {
             ready.extend(self.confirmed.pop_front().into_iter().flat_map(|(_, reads)| reads));
@@ -119,20 +125,20 @@ impl Reads {
     }
 
     /// Takes the reads of the current round, which fail with `leader changed`.
-    pub(super) fn leader_changed(&mut self) -> Vec<Read> {
+    pub(super) fn abort_round(&mut self) -> Vec<PendingRead> {
         self.round.take().map(|round| round.reads).unwrap_or_default()
     }
 
     /// Takes out every read whose time is up.
-    pub(super) fn expired(&mut self, now: Micros) -> Vec<Read> {
+    pub(super) fn take_expired(&mut self, now: Micros) -> Vec<PendingRead> {
         self.take_where(|read| read.deadline_us <= now)
     }
 
-    pub(super) fn cancel(&mut self, call: CallId) -> Vec<Read> {
-        self.take_where(|read| read.to.call() == Some(call))
+    pub(super) fn cancel(&mut self, call: CallId) -> Vec<PendingRead> {
+        self.take_where(|read| read.to.call_id() == Some(call))
     }
 
-    fn take_where(&mut self, gone: impl Fn(&Read) -> bool) -> Vec<Read> {
+    fn take_where(&mut self, gone: impl Fn(&PendingRead) -> bool) -> Vec<PendingRead> {
         let mut taken = Vec::new();
         let rounds = self.round.iter_mut().map(|round| &mut round.reads);
         let confirmed = self.confirmed.iter_mut().map(|(_, reads)| reads);

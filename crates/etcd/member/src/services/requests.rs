@@ -1,13 +1,13 @@
 //! In-flight proposals and reads. Services add them; the member passes them to consensus and
 //! reports the results back.
 
-use super::ids::Ids;
+use super::ids::IdGenerator;
 use super::proposals::Proposals;
 use super::reads::Reads;
 use crate::{CallId, Micros};
 
 pub(crate) struct Requests {
-    pub(super) ids: Ids,
+    pub(super) ids: IdGenerator,
     pub(crate) proposals: Proposals,
     pub(super) reads: Reads,
     /// The target of a requested leadership transfer.
@@ -17,7 +17,7 @@ pub(crate) struct Requests {
 impl Requests {
     pub(crate) fn new(seed: u64, member_id: u64, now: Micros) -> Requests {
         Requests {
-            ids: Ids::new(seed, member_id, now),
+            ids: IdGenerator::new(seed, member_id, now),
             proposals: Proposals::default(),
             reads: Reads::default(),
             successor: None,
@@ -27,7 +27,7 @@ impl Requests {
     /// The context for a ReadIndex request, if a round is due to start or be retried.
     pub(crate) fn next_read_round(&mut self, now: Micros) -> Option<(u64, bool)> {
         let ids = &mut self.ids;
-        self.reads.next_round(now, || ids.draw_bits())
+        self.reads.next_round(now, || ids.random_u64())
     }
 
     /// Raft's answer to a round.
@@ -36,7 +36,7 @@ impl Requests {
     }
 
     /// The leadership is to go to this member.
-    pub(super) fn hand_over(&mut self, successor: u64) {
+    pub(super) fn request_leader_transfer(&mut self, successor: u64) {
         self.successor = Some(successor);
     }
 

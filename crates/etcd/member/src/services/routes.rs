@@ -13,19 +13,19 @@ use super::compactor::{self, Compactor};
 use super::concurrency::Recipes;
 use super::context::ServiceContext;
 use super::corruption::CorruptionChecker;
-use super::forward::Forwards;
-use super::http::Http;
-use super::lease::Renewals;
-use super::maintenance::Transfers;
+use super::forward::Forwarder;
+use super::http::HttpService;
+use super::lease::PendingRenewals;
+use super::maintenance::LeaderTransfers;
 use super::proposals::{Recipient, Waiter};
 use super::publish::Publication;
-use super::reads::What;
+use super::reads::ReadOperation;
 use super::tls::Listeners;
 use super::versions::{self, Versions};
-use super::watch::{EventEncoder, Watch};
+use super::watch::{EventEncoder, WatchService};
 use super::{
-    Answer, Caller, Disposition, auth, cluster, health, kv, lease, maintenance, malformed,
-    range_stream, timeouts, unknown_method,
+    Caller, Disposition, ServiceResult, auth, cluster, decode_error, health, kv, lease,
+    maintenance, range_stream, timeouts, unknown_method_error,
 };
 use crate::body::Body;
 use crate::conf_change::Change;
@@ -38,23 +38,23 @@ use crate::{CallId, LogMessage, MemberConfig, Micros, limits};
 pub(crate) struct Services {
     pub(crate) tls: Listeners,
     pub(crate) corruption: CorruptionChecker,
-    pub(super) watch: Watch,
+    pub(super) watch: WatchService,
     pub(super) recipes: Recipes,
-    pub(super) http: Http,
-    forwards: Forwards,
-    renewals: Renewals,
-    transfers: Transfers,
+    pub(super) http: HttpService,
+    forwarder: Forwarder,
+    renewals: PendingRenewals,
+    transfers: LeaderTransfers,
     compactor: Compactor,
     versions: Versions,
     publication: Publication,
     /// When the current attempt to publish counts as failed.
     publish_deadline_us: Micros,
     /// This member is the primary lessor.
-    leads: bool,
+    is_primary: bool,
 }
 
 /// The result of an applied v3 entry.
-pub(crate) struct Applied {
+pub(crate) struct ApplyResult {
     pub(crate) outcome: Outcome,
     /// The request was applied, but this member's database is full.
     pub(crate) is_full: bool,
@@ -74,17 +74,17 @@ impl Services {
         Ok(Services {
             tls: Listeners::new(flags, now)?,
             corruption: CorruptionChecker::default(),
-            watch: Watch::new(flags),
+            watch: WatchService::new(flags),
             recipes: Recipes::default(),
-            http: Http::new(now),
-            forwards: Forwards::default(),
-            renewals: Renewals::default(),
-            transfers: Transfers::default(),
+            http: HttpService::new(now),
+            forwarder: Forwarder::default(),
+            renewals: PendingRenewals::default(),
+            transfers: LeaderTransfers::default(),
             compactor: Compactor::default(),
             versions: Versions::default(),
             publication: Publication::default(),
             publish_deadline_us: now + flags.request_timeout_us(),
-            leads: false,
+            is_primary: false,
         })
     }
 
@@ -99,7 +99,7 @@ impl Services {
     }
 
     /// A unary call.
-    pub(crate) fn call(
+    pub(crate) fn handle_call(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
@@ -108,11 +108,11 @@ impl Services {
         request: Bytes,
     ) {
         if method == proto::http::METHOD {
-            return self.http_call(ctx, call, metadata, request);
+            return self.handle_http_call(ctx, call, metadata, request);
         }
         let caller = Caller { to: Recipient::Call(call), metadata };
         let answer = self.dispatch(ctx, caller, method, request);
-        self.deliver(ctx, Recipient::Call(call), answer);
+        self.handle_service_result(ctx, Recipient::Call(call), answer);
     }
 
     /// Dispatches a call to the service that its method names.
@@ -122,33 +122,33 @@ impl Services {
         caller: Caller<'_>,
         method: &str,
         request: Bytes,
-    ) -> Answer {
-        admit(ctx, method, caller.metadata, &request)?;
+    ) -> ServiceResult {
+        admit_call(ctx, method, caller.metadata, &request)?;
         let service = method.rsplit_once('/').map_or("", |(service, _)| service);
         match service {
-            "/etcdserverpb.KV" => kv::call(ctx, caller, method, request),
-            "/etcdserverpb.Lease" => lease::call(ctx, caller, method, request),
-            "/etcdserverpb.Auth" => auth::call(ctx, caller, method, request),
-            "/etcdserverpb.Cluster" => cluster::call(ctx, caller, method, request),
+            "/etcdserverpb.KV" => kv::handle_call(ctx, caller, method, request),
+            "/etcdserverpb.Lease" => lease::handle_call(ctx, caller, method, request),
+            "/etcdserverpb.Auth" => auth::handle_call(ctx, caller, method, request),
+            "/etcdserverpb.Cluster" => cluster::handle_call(ctx, caller, method, request),
             "/etcdserverpb.Maintenance" => {
-                maintenance::call(ctx, &mut self.transfers, caller, method, request)
+                maintenance::handle_call(ctx, &mut self.transfers, caller, method, request)
             }
             "/v3lockpb.Lock" | "/v3electionpb.Election" => {
-                self.recipes.call(ctx, &mut self.watch, caller, method, request)
+                self.recipes.handle_call(ctx, &mut self.watch, caller, method, request)
             }
-            "/grpc.health.v1.Health" => health::call(ctx, method, request),
-            _ => Err(unknown_method(method)),
+            "/grpc.health.v1.Health" => health::handle_call(ctx, method, request),
+            _ => Err(unknown_method_error(method)),
         }
     }
 
     /// The caller gave up or went away.
     pub(crate) fn cancel(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
         for read in ctx.requests.reads.cancel(call) {
-            read.report(ctx, Err("context canceled"));
+            read.log_if_slow(ctx, Err("context canceled"));
         }
         // etcd counts a proposal as failed when its context ends, whether by timeout or cancellation.
         ctx.counters.proposals_failed += ctx.requests.cancel(call) as u64;
-        self.forwards.cancel(call);
+        self.forwarder.cancel(call);
         self.renewals.cancel(call);
         self.transfers.cancel(call);
         self.http.cancel(ctx, call);
@@ -159,18 +159,23 @@ impl Services {
     /// Sends the watch hub's pending responses with this member's header. Returns whether recipes
     /// have issued new requests, which must be handled in the same turn.
     pub(crate) fn send_watch_responses(&mut self, ctx: &mut ServiceContext<'_>) -> bool {
-        let WatchResponses { events, responses } = self.watch.hub.take_shared();
+        let WatchResponses { events, responses } = self.watch.hub.take_shared_responses();
         let mut encoder = EventEncoder::new(&events);
         for (call, response) in responses {
             if self.recipes.is_open(call) {
-                self.recipes.watched(ctx, &mut self.watch, call, response.into_whole(&events));
+                self.recipes.on_watch_response(
+                    ctx,
+                    &mut self.watch,
+                    call,
+                    response.into_message(&events),
+                );
                 continue;
             }
             let message = encoder.encode(ctx, response);
-            ctx.out.message(call, self.http.watched(call, message));
+            ctx.out.send_stream_message(call, self.http.encode_watch_response(call, message));
         }
         self.send_recipe_outputs(ctx);
-        self.recipes.take_busy()
+        self.recipes.take_new_request_flag()
     }
 }
 
@@ -182,7 +187,7 @@ impl Services {
 
     /// Advances all services by one tick.
     pub(crate) fn tick(&mut self, ctx: &mut ServiceContext<'_>, ticks: u64) {
-        self.expire(ctx);
+        self.expire_requests(ctx);
         self.retry_forwards(ctx);
         self.http.tick(ctx);
         self.tls.tick(ctx);
@@ -203,12 +208,12 @@ impl Services {
             }
         }
         for (to, result) in self.transfers.take_done(ctx) {
-            self.answer(ctx, to, 0, result);
+            self.send_result(ctx, to, 0, result);
         }
         if ctx.raft.is_leader() {
             self.leader_tick(ctx, ticks);
         }
-        self.compactor.look(ctx);
+        self.compactor.tick(ctx);
         if ticks.is_multiple_of(limits::VERSION_CHECK_TICKS) {
             versions::update_storage_version(ctx);
         }
@@ -218,7 +223,7 @@ impl Services {
     /// The leader's periodic work.
     fn leader_tick(&mut self, ctx: &mut ServiceContext<'_>, ticks: u64) {
         if ticks.is_multiple_of(limits::LEASE_CHECK_TICKS) {
-            lease::look(ctx);
+            lease::expire_and_checkpoint(ctx);
         }
         // The leader proposes its time, so that all members expire the same v2 keys.
         if ticks.is_multiple_of(limits::V2_SYNC_TICKS) && ctx.state.v2().has_ttl_keys() {
@@ -232,27 +237,28 @@ impl Services {
     }
 
     /// Fails proposals and reads that have reached the server's timeout.
-    fn expire(&mut self, ctx: &mut ServiceContext<'_>) {
-        for expired in ctx.requests.proposals.expired(ctx.now, ctx.flags.request_timeout_us()) {
-            let status = timeouts::status(ctx, &expired);
+    fn expire_requests(&mut self, ctx: &mut ServiceContext<'_>) {
+        for expired in ctx.requests.proposals.take_expired(ctx.now, ctx.flags.request_timeout_us())
+        {
+            let status = timeouts::timeout_error(ctx, &expired);
             ctx.counters.proposals_failed += 1;
             match expired.waiter {
                 Waiter::Client(to) | Waiter::Login { to, .. } | Waiter::Downgrade(to) => {
-                    self.answer(ctx, to, 0, Err(status));
+                    self.send_result(ctx, to, 0, Err(status));
                 }
-                Waiter::NoSpace(to) => self.answer(ctx, to, 0, Err(error::no_space())),
+                Waiter::NoSpace(to) => self.send_result(ctx, to, 0, Err(error::no_space())),
                 Waiter::Publish => self.publication = Publication::Due,
                 Waiter::Compactor(_) | Waiter::NoReply => {}
             }
         }
-        let reads = ctx.requests.reads.expired(ctx.now);
+        let reads = ctx.requests.reads.take_expired(ctx.now);
         if !reads.is_empty() {
             ctx.counters.slow_read_indexes += 1;
             ctx.out.log(LogMessage::ReadIndexTimeout, &[&Duration(ctx.flags.request_timeout_us())]);
         }
         for read in reads {
-            read.report(ctx, Err(&error::timeout().message));
-            self.answer(ctx, read.to, 0, Err(error::timeout()));
+            read.log_if_slow(ctx, Err(&error::timeout().message));
+            self.send_result(ctx, read.to, 0, Err(error::timeout()));
         }
     }
 
@@ -262,26 +268,26 @@ impl Services {
         if ctx.flags.join.is_none() {
             versions::update_storage_version(ctx);
         }
-        self.publication.advance(ctx);
+        self.publication.propose_if_due(ctx);
     }
 
     /// A new leader was elected: fails the reads that were sent to the previous one.
-    pub(crate) fn leader_elected(&mut self, ctx: &mut ServiceContext<'_>) {
-        let reads = ctx.requests.reads.leader_changed();
+    pub(crate) fn on_leader_elected(&mut self, ctx: &mut ServiceContext<'_>) {
+        let reads = ctx.requests.reads.abort_round();
         ctx.counters.read_indexes_failed += u64::from(!reads.is_empty());
         for read in reads {
-            read.report(ctx, Err(&error::leader_changed().message));
-            self.answer(ctx, read.to, 0, Err(error::leader_changed()));
+            read.log_if_slow(ctx, Err(&error::leader_changed().message));
+            self.send_result(ctx, read.to, 0, Err(error::leader_changed()));
         }
     }
 
     /// The role may have changed: promotes or demotes the lessor, whose primary is the leader.
-    pub(crate) fn role_changed(&mut self, ctx: &mut ServiceContext<'_>) {
+    pub(crate) fn on_role_changed(&mut self, ctx: &mut ServiceContext<'_>) {
         let leads = ctx.raft.is_leader();
-        if leads == self.leads {
+        if leads == self.is_primary {
             return;
         }
-        self.leads = leads;
+        self.is_primary = leads;
         if leads {
             return ctx.state.promote_lessor(ctx.now, ctx.flags.election_timeout_us());
         }
@@ -289,14 +295,14 @@ impl Services {
         // Waiting renewals go to the next leader.
         for (id, to) in self.renewals.take_all() {
             match to {
-                Recipient::Peer { .. } => self.answer(ctx, to, 0, Err(error::not_leader())),
-                to => self.renew(ctx, to, id),
+                Recipient::Peer { .. } => self.send_result(ctx, to, 0, Err(error::not_leader())),
+                to => self.renew_lease(ctx, to, id),
             }
         }
     }
 
     /// The first entry of this leader's term is applied (`forceVersionC`).
-    pub(crate) fn term_begun(&mut self, ctx: &mut ServiceContext<'_>) {
+    pub(crate) fn on_term_started(&mut self, ctx: &mut ServiceContext<'_>) {
         if ctx.raft.is_leader() {
             self.versions.monitor(ctx);
         }
@@ -304,84 +310,85 @@ impl Services {
 
     /// Answers the reads whose read index is now applied.
     pub(crate) fn answer_reads(&mut self, ctx: &mut ServiceContext<'_>) {
-        for read in ctx.requests.reads.ready(ctx.state.applied()) {
-            let answer = match &read.what {
-                What::Range(request, info) => {
-                    kv::read_range(ctx, request, info).map(Disposition::Answer)
+        for read in ctx.requests.reads.take_ready(ctx.state.applied_index()) {
+            let answer = match &read.operation {
+                ReadOperation::Range(request, info) => {
+                    kv::read_range(ctx, request, info).map(Disposition::Reply)
                 }
-                What::Txn(request, info) => {
-                    kv::read_txn(ctx, request, info).map(Disposition::Answer)
+                ReadOperation::Txn(request, info) => {
+                    kv::read_txn(ctx, request, info).map(Disposition::Reply)
                 }
-                What::MemberList => Ok(Disposition::Answer(cluster::list(ctx))),
-                What::Password(request) => auth::log_in(ctx, read.to, request.clone()),
+                ReadOperation::MemberList => Ok(Disposition::Reply(cluster::member_list_body(ctx))),
+                ReadOperation::Password(request) => auth::log_in(ctx, read.to, request.clone()),
             };
-            if let Ok(Disposition::Answer(body)) = &answer {
-                read.report(ctx, Ok(body));
+            if let Ok(Disposition::Reply(body)) = &answer {
+                read.log_if_slow(ctx, Ok(body));
             }
-            self.deliver(ctx, read.to, answer);
+            self.handle_service_result(ctx, read.to, answer);
         }
     }
 
     /// Handles an applied v3 request.
-    pub(crate) fn applied(
+    pub(crate) fn on_applied(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         request: &InternalRaftRequest,
-        applied: Applied,
+        applied: ApplyResult,
     ) {
-        let Applied { outcome: Outcome { mut reply, changes, .. }, is_full, is_replayed } = applied;
-        let index = ctx.state.applied();
+        let ApplyResult { outcome: Outcome { mut reply, changes, .. }, is_full, is_replayed } =
+            applied;
+        let index = ctx.state.applied_index();
         self.watch.notify(&ctx.state, &changes);
         if let Some(revoke) = &request.lease_revoke
             && reply.is_ok()
         {
-            for (_, to) in self.renewals.take(revoke.id) {
-                self.answer(ctx, to, 0, Err(error::lease_not_found()));
+            for (_, to) in self.renewals.take_for_lease(revoke.id) {
+                self.send_result(ctx, to, 0, Err(error::lease_not_found()));
             }
         }
         if let Some(login) = &request.authenticate
             && reply.is_ok()
         {
-            reply = auth::give_token(ctx, login, index);
+            reply = auth::assign_token(ctx, login, index);
         }
         if reply.is_ok() {
-            ctx.clients.tokens.applied(request);
+            ctx.clients.tokens.invalidate_for_request(request);
         }
         self.http.notify_watchers(ctx);
         if is_replayed && request.authenticate.is_some() {
             ctx.clients.tokens.clear();
         }
-        let waiter = ctx.requests.proposals.applied(state::request_id(request));
+        let waiter = ctx.requests.proposals.take_waiter(state::request_id(request));
         let is_full = is_full && reply.is_ok();
         if is_full && !is_replayed {
-            return self.applied_without_space(ctx, waiter);
+            return self.on_applied_over_quota(ctx, waiter);
         }
         let Some(waiter) = waiter else { return };
         let result = if is_full { Err(error::no_space()) } else { reply };
         match waiter {
-            Waiter::Client(to) => self.answer(ctx, to, index, result),
+            Waiter::Client(to) => self.send_result(ctx, to, index, result),
             Waiter::Login { to, request, auth_revision } => {
                 if result.is_ok() && auth_revision != ctx.state.auth().revision() {
                     let answer = auth::log_in(ctx, to, request);
-                    return self.deliver(ctx, to, answer);
+                    return self.handle_service_result(ctx, to, answer);
                 }
                 let result = result.and_then(|body| auth::sign_token(ctx, request.name, body));
-                self.answer(ctx, to, index, result);
+                self.send_result(ctx, to, index, result);
             }
             Waiter::Downgrade(to) => {
-                let result = result.map(|_| versions::cluster_version(ctx));
-                self.answer(ctx, to, index, result);
+                let result = result.map(|_| versions::cluster_version_body(ctx));
+                self.send_result(ctx, to, index, result);
             }
-            Waiter::NoSpace(to) => self.answer(ctx, to, 0, Err(error::no_space())),
+            Waiter::NoSpace(to) => self.send_result(ctx, to, 0, Err(error::no_space())),
             Waiter::Publish => self.publication = Publication::Done,
-            Waiter::Compactor(revision) => compactor::completed(ctx, revision),
+            Waiter::Compactor(revision) => compactor::log_completed(ctx, revision),
             Waiter::NoReply => {}
         }
     }
 
     /// The request was applied but exceeded the quota: raises the alarm, then responds. Each member
     /// raises its own alarm.
-    fn applied_without_space(&mut self, ctx: &mut ServiceContext<'_>, waiter: Option<Waiter>) {
+    fn on_applied_over_quota(&mut self, ctx: &mut ServiceContext<'_>, waiter: Option<Waiter>) {
         let to = match waiter {
             Some(Waiter::Client(to)) => Some(to),
             _ => None,
@@ -390,21 +397,21 @@ impl Services {
         if let Err(status) = ctx.raise_no_space(to)
             && let Some(to) = to
         {
-            self.answer(ctx, to, 0, Err(status));
+            self.send_result(ctx, to, 0, Err(status));
         }
     }
 
     /// Handles an applied v2 request.
-    pub(crate) fn applied_v2(
+    pub(crate) fn on_v2_applied(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         request: &Request,
-        applied: state::Applied,
+        applied: state::V2Result,
     ) {
         self.http.notify_watchers(ctx);
-        match ctx.requests.proposals.applied(request.id) {
+        match ctx.requests.proposals.take_waiter(request.id) {
             Some(Waiter::Client(Recipient::Http(call))) => {
-                self.http.applied(ctx, call, ctx.state.applied(), applied);
+                self.http.on_v2_applied(ctx, call, ctx.state.applied_index(), applied);
             }
             Some(Waiter::Publish) => self.publication = Publication::Done,
             _ => {}
@@ -412,7 +419,7 @@ impl Services {
     }
 
     /// Handles a membership change that was applied or rejected.
-    pub(crate) fn changed(
+    pub(crate) fn on_conf_change(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         change: &Change,
@@ -423,9 +430,9 @@ impl Services {
         if change.id == 0 {
             return;
         }
-        if let Some(Waiter::Client(to)) = ctx.requests.proposals.applied(change.id) {
-            let result = checked.map(|()| cluster::changed(ctx, change));
-            self.answer(ctx, to, ctx.state.applied(), result);
+        if let Some(Waiter::Client(to)) = ctx.requests.proposals.take_waiter(change.id) {
+            let result = checked.map(|()| cluster::conf_change_body(ctx, change));
+            self.send_result(ctx, to, ctx.state.applied_index(), result);
         }
     }
 }
@@ -433,12 +440,12 @@ impl Services {
 /// Messages from peers.
 impl Services {
     /// A peer runs this release.
-    pub(crate) fn peer_version(&mut self, peer: u64, version: &str) {
+    pub(crate) fn record_peer_version(&mut self, peer: u64, version: &str) {
         self.versions.record_version(peer, version);
     }
 
     /// Handles a request that a peer forwarded to the leader.
-    pub(crate) fn peer_asks(
+    pub(crate) fn on_forwarded_request(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         peer: u64,
@@ -448,74 +455,85 @@ impl Services {
     ) {
         let to = Recipient::Peer { peer, number };
         if ctx.raft.is_leader() {
-            return self.lead(ctx, to, method, body);
+            return self.serve_as_leader(ctx, to, method, body);
         }
         // This member is no longer the leader; the peer will retry with the next one.
-        self.answer(ctx, to, 0, Err(error::not_leader()));
+        self.send_result(ctx, to, 0, Err(error::not_leader()));
     }
 
     /// The leader has answered.
-    pub(crate) fn peer_answers(
+    pub(crate) fn on_forwarded_response(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         number: u64,
         result: Result<Vec<u8>, Status>,
     ) {
-        if let Some((to, result)) = self.forwards.answered(number, result) {
-            self.answer(ctx, to, 0, result);
+        if let Some((to, result)) = self.forwarder.on_response(number, result) {
+            self.send_result(ctx, to, 0, result);
         }
     }
 
     /// Resends forwarded requests after a leader change, and fails those that have timed out.
     fn retry_forwards(&mut self, ctx: &mut ServiceContext<'_>) {
-        for ask in self.forwards.take_expired(ctx.now) {
-            self.answer(ctx, ask.to, 0, Err(error::timeout()));
+        for forwarded in self.forwarder.take_expired(ctx.now) {
+            self.send_result(ctx, forwarded.to, 0, Err(error::timeout()));
         }
-        for number in self.forwards.numbers() {
-            self.send_ask(ctx, number);
+        for number in self.forwarder.pending_numbers() {
+            self.forward_to_leader(ctx, number);
         }
     }
 
-    fn send_ask(&mut self, ctx: &mut ServiceContext<'_>, number: u64) {
-        if let Some(ask) = self.forwards.send(ctx, number) {
-            self.lead(ctx, ask.to, ask.method, &ask.body);
+    fn forward_to_leader(&mut self, ctx: &mut ServiceContext<'_>, number: u64) {
+        if let Some(forwarded) = self.forwarder.send(ctx, number) {
+            self.serve_as_leader(ctx, forwarded.to, forwarded.method, &forwarded.body);
         }
     }
 
     /// Serves a request that only the leader can handle.
-    fn lead(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, method: &str, body: &[u8]) {
+    fn serve_as_leader(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        to: Recipient,
+        method: &str,
+        body: &[u8],
+    ) {
         let answer = match method {
             method::lease::LEASE_KEEP_ALIVE => LeaseKeepAliveRequest::decode(body)
-                .map_err(|e| malformed(&e))
+                .map_err(|e| decode_error(&e))
                 .and_then(|request| self.renewals.renew(ctx, to, request.id)),
             method::lease::LEASE_TIME_TO_LIVE => LeaseTimeToLiveRequest::decode(body)
-                .map_err(|e| malformed(&e))
-                .map(|request| Disposition::Answer(lease::time_to_live(ctx, &request))),
+                .map_err(|e| decode_error(&e))
+                .map(|request| Disposition::Reply(lease::time_to_live(ctx, &request))),
             method::cluster::MEMBER_PROMOTE => MemberPromoteRequest::decode(body)
-                .map_err(|e| malformed(&e))
+                .map_err(|e| decode_error(&e))
                 .and_then(|request| cluster::promote(ctx, to, request.id)),
-            other => Err(unknown_method(other)),
+            other => Err(unknown_method_error(other)),
         };
-        self.deliver(ctx, to, answer);
+        self.handle_service_result(ctx, to, answer);
     }
 }
 
 /// Delivery of responses.
 impl Services {
-    pub(super) fn deliver(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, answer: Answer) {
+    pub(super) fn handle_service_result(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        to: Recipient,
+        answer: ServiceResult,
+    ) {
         match answer {
-            Ok(Disposition::Answer(body)) => self.answer(ctx, to, 0, Ok(body)),
+            Ok(Disposition::Reply(body)) => self.send_result(ctx, to, 0, Ok(body)),
             Ok(Disposition::Wait) => {}
-            Ok(Disposition::AskLeader(method, body)) => {
-                let number = self.forwards.add(ctx, to, method, body);
-                self.send_ask(ctx, number);
+            Ok(Disposition::ForwardToLeader(method, body)) => {
+                let number = self.forwarder.add(ctx, to, method, body);
+                self.forward_to_leader(ctx, number);
             }
-            Err(status) => self.answer(ctx, to, 0, Err(status)),
+            Err(status) => self.send_result(ctx, to, 0, Err(status)),
         }
     }
 
     /// Sends a result to its recipient.
-    fn answer(
+    fn send_result(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         to: Recipient,
@@ -528,28 +546,32 @@ impl Services {
                 let result = result.map(|body| ctx.with_header(body));
                 ctx.out.reply(call, result, index);
             }
-            Recipient::KeepAlive(call) => self.keep_alive_answered(ctx, call, result),
-            Recipient::RangeStream(call) => range_stream::send(ctx, call, result),
+            Recipient::KeepAlive(call) => self.on_keep_alive_result(ctx, call, result),
+            Recipient::RangeStream(call) => range_stream::send_chunks(ctx, call, result),
             Recipient::Recipe(call) => {
-                self.recipes.answered(ctx, &mut self.watch, call, index, result)
+                self.recipes.on_response(ctx, &mut self.watch, call, index, result)
             }
-            Recipient::Http(call) => self.http.answered(ctx, call, result),
+            Recipient::Http(call) => self.http.on_result(ctx, call, result),
             Recipient::Peer { peer, number } => {
                 let result = result.map(|body| body.bytes);
-                ctx.out.send_peer_message(peer, &PeerMessage::Answer { number, result });
+                ctx.out.send_peer_message(peer, &PeerMessage::Response { number, result });
             }
         }
     }
 
     /// Asks the leader to renew a lease.
-    pub(super) fn renew(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, id: i64) {
+    pub(super) fn renew_lease(&mut self, ctx: &mut ServiceContext<'_>, to: Recipient, id: i64) {
         let body = LeaseKeepAliveRequest { id }.encode_to_vec().into();
-        self.deliver(ctx, to, Ok(Disposition::AskLeader(method::lease::LEASE_KEEP_ALIVE, body)));
+        self.handle_service_result(
+            ctx,
+            to,
+            Ok(Disposition::ForwardToLeader(method::lease::LEASE_KEEP_ALIVE, body)),
+        );
     }
 }
 
 /// The checks before every service: gRPC's size limit, then etcd's interceptors.
-fn admit(
+fn admit_call(
     ctx: &ServiceContext<'_>,
     method: &str,
     metadata: &Metadata,
@@ -561,8 +583,8 @@ fn admit(
             format!("grpc: received message larger than max ({} vs. {bytes_max})", request.len());
         return Err(Status::new(Code::ResourceExhausted, text));
     }
-    if ctx.is_learner() && !is_for_learners(method, request) {
-        return Err(ctx.not_for_learners());
+    if ctx.is_learner() && !can_learner_serve(method, request) {
+        return Err(ctx.learner_error());
     }
     if metadata.require_leader && ctx.raft.leader().is_none() {
         return Err(error::no_leader());
@@ -571,7 +593,7 @@ fn admit(
 }
 
 /// A learner serves only Status and serializable ranges.
-fn is_for_learners(method: &str, request: &Bytes) -> bool {
+fn can_learner_serve(method: &str, request: &Bytes) -> bool {
     match method {
         method::maintenance::STATUS => true,
         method::kv::RANGE => RangeRequest::decode(request.clone()).is_ok_and(|r| r.serializable),

@@ -11,17 +11,17 @@ use prost::Message as _;
 use proto::etcdserverpb::{LeaseKeepAliveRequest, LeaseKeepAliveResponse};
 use proto::{Code, Metadata, Profile, Status, error, method};
 
-use super::clients::Kind;
+use super::clients::StreamKind;
 use super::context::ServiceContext;
 use super::maintenance::snapshot;
 use super::proposals::Recipient;
 use super::routes::Services;
-use super::{Caller, decode, health, range_stream, unknown_method};
+use super::{Caller, decode, health, range_stream, unknown_method_error};
 use crate::CallId;
-use crate::body::{Body, Header};
+use crate::body::{Body, HeaderKind};
 
 impl Services {
-    pub(crate) fn open(
+    pub(crate) fn open_stream(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
@@ -29,72 +29,78 @@ impl Services {
         metadata: Metadata,
     ) {
         let kind = match method {
-            method::watch::WATCH => Kind::Watch,
+            method::watch::WATCH => StreamKind::Watch,
             method::lease::LEASE_KEEP_ALIVE => {
-                Kind::KeepAlive { queue: VecDeque::new(), closing: false }
+                StreamKind::KeepAlive { queue: VecDeque::new(), closing: false }
             }
-            method::maintenance::SNAPSHOT => Kind::Snapshot,
-            method::kv::RANGE_STREAM if ctx.flags.profile >= Profile::V3_7 => Kind::Range,
-            method::election::OBSERVE => Kind::Observe { asked: false },
-            health::WATCH => Kind::Health { asked: false },
-            proto::http::METHOD => Kind::Http { asked: false },
-            other => return ctx.reply(call, Err(unknown_method(other))),
+            method::maintenance::SNAPSHOT => StreamKind::Snapshot,
+            method::kv::RANGE_STREAM if ctx.flags.profile >= Profile::V3_7 => StreamKind::Range,
+            method::election::OBSERVE => StreamKind::Observe { has_request: false },
+            health::WATCH => StreamKind::Health { has_request: false },
+            proto::http::METHOD => StreamKind::Http { has_request: false },
+            other => return ctx.reply(call, Err(unknown_method_error(other))),
         };
-        if let Kind::Http { .. } = kind {
+        if let StreamKind::Http { .. } = kind {
             return ctx.clients.streams.insert(call, metadata, kind);
         }
-        if let Err(status) = admit_stream(ctx, matches!(kind, Kind::Snapshot), &metadata) {
+        if let Err(status) = admit_stream(ctx, matches!(kind, StreamKind::Snapshot), &metadata) {
             return ctx.reply(call, Err(status));
         }
-        if matches!(kind, Kind::Watch) {
+        if matches!(kind, StreamKind::Watch) {
             self.watch.open(ctx, call);
         }
         ctx.clients.streams.insert(call, metadata, kind);
     }
 
-    pub(crate) fn message(&mut self, ctx: &mut ServiceContext<'_>, call: CallId, message: Bytes) {
+    pub(crate) fn handle_stream_message(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        call: CallId,
+        message: Bytes,
+    ) {
         let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
         let result = match &mut stream.kind {
-            Kind::Watch => self.watch.message(ctx, call, message),
-            Kind::Snapshot => {
+            StreamKind::Watch => self.watch.handle_request(ctx, call, message),
+            StreamKind::Snapshot => {
                 let metadata = stream.metadata.clone();
                 ctx.clients.streams.remove(call);
                 let pieces = ctx.check_root(&metadata).and_then(|()| snapshot(ctx));
                 let sent = pieces.map(|pieces| {
                     for piece in pieces {
-                        ctx.out.message(call, piece);
+                        ctx.out.send_stream_message(call, piece);
                     }
                     Bytes::new()
                 });
                 return ctx.reply(call, sent);
             }
-            Kind::Range => {
+            StreamKind::Range => {
                 let (to, metadata) = (Recipient::RangeStream(call), stream.metadata.clone());
                 ctx.clients.streams.remove(call);
-                let answer = range_stream::call(ctx, Caller { to, metadata: &metadata }, message);
-                return self.deliver(ctx, to, answer);
+                let answer =
+                    range_stream::handle_call(ctx, Caller { to, metadata: &metadata }, message);
+                return self.handle_service_result(ctx, to, answer);
             }
             // A second request is never read.
-            Kind::Observe { asked: true }
-            | Kind::Http { asked: true }
-            | Kind::Health { asked: true } => Ok(()),
-            Kind::Health { asked } => {
+            StreamKind::Observe { has_request: true }
+            | StreamKind::Http { has_request: true }
+            | StreamKind::Health { has_request: true } => Ok(()),
+            StreamKind::Health { has_request: asked } => {
                 *asked = true;
-                health::watch(message).map(|response| ctx.out.message(call, response))
+                health::watch(message).map(|response| ctx.out.send_stream_message(call, response))
             }
-            Kind::Http { asked } => {
+            StreamKind::Http { has_request: asked } => {
                 *asked = true;
                 let metadata = stream.metadata.clone();
-                self.http_call(ctx, call, &metadata, message);
+                self.handle_http_call(ctx, call, &metadata, message);
                 Ok(())
             }
-            Kind::Observe { asked } => {
+            StreamKind::Observe { has_request: asked } => {
                 *asked = true;
                 let metadata = stream.metadata.clone();
                 let caller = Caller { to: Recipient::Call(call), metadata: &metadata };
                 self.recipes.observe(ctx, &mut self.watch, caller, message)
             }
-            Kind::KeepAlive { queue, .. } => match decode::<LeaseKeepAliveRequest>(message) {
+            StreamKind::KeepAlive { queue, .. } => match decode::<LeaseKeepAliveRequest>(message) {
                 Ok(request) => {
                     queue.push_back(request.id);
                     if queue.len() == 1 {
@@ -113,13 +119,13 @@ impl Services {
 
     fn renew_next(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
         let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
-        let Kind::KeepAlive { queue, closing } = &stream.kind else { return };
+        let StreamKind::KeepAlive { queue, closing } = &stream.kind else { return };
         match queue.front().copied() {
             Some(id) => {
                 let metadata = stream.metadata.clone();
                 match ctx.check_lease_keys(&metadata, &[id], AuthStore::check_lease_revoke) {
-                    Ok(()) => self.renew(ctx, Recipient::KeepAlive(call), id),
-                    Err(status) => self.keep_alive_answered(ctx, call, Err(status)),
+                    Ok(()) => self.renew_lease(ctx, Recipient::KeepAlive(call), id),
+                    Err(status) => self.on_keep_alive_result(ctx, call, Err(status)),
                 }
             }
             None if *closing => {
@@ -132,14 +138,14 @@ impl Services {
 
     /// Handles the result of a renewal. An unknown lease is reported with a TTL of 0; any other
     /// error ends the stream.
-    pub(super) fn keep_alive_answered(
+    pub(super) fn on_keep_alive_result(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
         result: Result<Body, Status>,
     ) {
         let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
-        let Kind::KeepAlive { queue, .. } = &mut stream.kind else { return };
+        let StreamKind::KeepAlive { queue, .. } = &mut stream.kind else { return };
         let Some(id) = queue.pop_front() else { return };
         let bytes = match result {
             Ok(body) => body.bytes,
@@ -151,8 +157,8 @@ impl Services {
                 return ctx.reply(call, Err(status));
             }
         };
-        let message = ctx.with_header(Body { header: Header::Current, bytes });
-        ctx.out.message(call, message);
+        let message = ctx.with_header(Body { header: HeaderKind::Current, bytes });
+        ctx.out.send_stream_message(call, message);
         self.renew_next(ctx, call);
     }
 
@@ -161,24 +167,26 @@ impl Services {
     pub(crate) fn close_send(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
         let Some(stream) = ctx.clients.streams.get_mut(call) else { return };
         let result = match &mut stream.kind {
-            Kind::KeepAlive { queue, closing } if !queue.is_empty() => {
+            StreamKind::KeepAlive { queue, closing } if !queue.is_empty() => {
                 *closing = true;
                 return;
             }
-            Kind::Observe { asked: true }
-            | Kind::Http { asked: true }
-            | Kind::Health { asked: true } => return,
-            Kind::Observe { asked: false }
-            | Kind::Health { asked: false }
-            | Kind::Snapshot
-            | Kind::Range => Err(Status::new(Code::Unknown, "EOF")),
-            Kind::KeepAlive { .. } | Kind::Watch | Kind::Http { .. } => Ok(Bytes::new()),
+            StreamKind::Observe { has_request: true }
+            | StreamKind::Http { has_request: true }
+            | StreamKind::Health { has_request: true } => return,
+            StreamKind::Observe { has_request: false }
+            | StreamKind::Health { has_request: false }
+            | StreamKind::Snapshot
+            | StreamKind::Range => Err(Status::new(Code::Unknown, "EOF")),
+            StreamKind::KeepAlive { .. } | StreamKind::Watch | StreamKind::Http { .. } => {
+                Ok(Bytes::new())
+            }
         };
         self.close_stream(ctx, call);
         ctx.reply(call, result);
     }
 
-    pub(crate) fn backpressure(
+    pub(crate) fn set_backpressure(
         &mut self,
         ctx: &ServiceContext<'_>,
         call: CallId,
@@ -192,13 +200,18 @@ impl Services {
 
     pub(super) fn close_stream(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
         match ctx.clients.streams.remove(call) {
-            Some(Kind::Watch) => {
+            Some(StreamKind::Watch) => {
                 self.watch.close(call);
                 self.http.cancel(ctx, call);
             }
-            Some(Kind::Observe { .. }) => self.recipes.end(&mut self.watch, call),
-            Some(Kind::Http { .. }) => self.http.cancel(ctx, call),
-            Some(Kind::KeepAlive { .. } | Kind::Health { .. } | Kind::Snapshot | Kind::Range)
+            Some(StreamKind::Observe { .. }) => self.recipes.end(&mut self.watch, call),
+            Some(StreamKind::Http { .. }) => self.http.cancel(ctx, call),
+            Some(
+                StreamKind::KeepAlive { .. }
+                | StreamKind::Health { .. }
+                | StreamKind::Snapshot
+                | StreamKind::Range,
+            )
             | None => {}
         }
     }
@@ -213,7 +226,7 @@ pub(super) fn admit_stream(
     // Since 3.5 a learner serves Snapshot.
     let is_for_learners = is_snapshot && ctx.flags.profile >= Profile::V3_5;
     if ctx.is_learner() && !is_for_learners {
-        return Err(ctx.not_for_learners());
+        return Err(ctx.learner_error());
     }
     if metadata.require_leader && ctx.raft.leader().is_none() {
         return Err(error::no_leader());

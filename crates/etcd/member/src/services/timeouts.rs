@@ -4,10 +4,10 @@
 use proto::{Code, Status, error};
 
 use super::context::ServiceContext;
-use super::proposals::Expired;
+use super::proposals::ExpiredProposal;
 
 /// A proposal that raft never took ends with the context's own error.
-pub(super) fn status(ctx: &ServiceContext<'_>, expired: &Expired) -> Status {
+pub(super) fn timeout_error(ctx: &ServiceContext<'_>, expired: &ExpiredProposal) -> Status {
     if expired.unsent {
         return Status::new(Code::DeadlineExceeded, "context deadline exceeded");
     }
@@ -19,7 +19,7 @@ pub(super) fn status(ctx: &ServiceContext<'_>, expired: &Expired) -> Status {
     let quorum = ctx.state.membership().voters().count() / 2 + 1;
     let connected = match ctx.raft.leader() {
         None => true,
-        Some(leader) if leader == ctx.member_id => ctx.peers.active(ctx.now) + 1 >= quorum,
+        Some(leader) if leader == ctx.member_id => ctx.peers.active_count(ctx.now) + 1 >= quorum,
         Some(leader) => ctx.peers.is_connected(leader),
     };
     if connected { error::timeout() } else { error::timeout_due_to_connection_lost() }

@@ -12,13 +12,13 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use pki::handshake::ServerConfig;
 use pki::sessions::Sessions;
-use pki::{KeyPair, pool};
+use pki::{KeyPair, parse_cert_pool};
 use prost::Message as _;
 use proto::tls::{ClientFinished, HELLO, Offer, ServerHello, alert, closed};
 use proto::{Connection, Listener, Metadata};
 
 use super::context::ServiceContext;
-use crate::chance::{Purpose, draw};
+use crate::rng::{Purpose, random_u64};
 use crate::tls_policy::{self, Rejection};
 use crate::{CallId, KeyFiles, KeyUse, LogMessage, MemberConfig, Micros, TlsInfo};
 
@@ -28,21 +28,21 @@ const ABANDONED_AFTER_US: Micros = 200_000;
 
 /// The TLS state of the client and peer listeners; `None` for plain `http`.
 pub(crate) struct Listeners {
-    clients: Option<Box<Tls>>,
-    peers: Option<Box<Tls>>,
+    clients: Option<Box<TlsListener>>,
+    peers: Option<Box<TlsListener>>,
 }
 
-struct Tls {
+struct TlsListener {
     /// The common name of a client that showed a certificate.
     sessions: Sessions<Option<String>>,
     info: TlsInfo,
     /// Why the certificate and key that are now on disk cannot be used.
     load_error: Option<String>,
     /// Handshakes that wait for the client, by session.
-    greeted: BTreeMap<u64, Greeted>,
+    handshakes: BTreeMap<u64, PendingHandshake>,
 }
 
-struct Greeted {
+struct PendingHandshake {
     since_us: Micros,
     version: u32,
     call: CallId,
@@ -50,59 +50,65 @@ struct Greeted {
 }
 
 /// A failed handshake; `None` if the client's message is malformed or its session is unknown.
-type Failure = Option<Rejection>;
+type HandshakeError = Option<Rejection>;
 
-impl Tls {
-    fn new(info: &TlsInfo, asks: bool, now: Micros) -> Result<Box<Tls>, String> {
+impl TlsListener {
+    fn new(info: &TlsInfo, requires_cert: bool, now: Micros) -> Result<Box<TlsListener>, String> {
         let key_pair = KeyPair::parse(&info.cert, &info.key).map_err(|e| e.to_string())?;
-        let roots = pool(info.trusted_ca.as_deref().unwrap_or_default());
+        let roots = parse_cert_pool(info.trusted_ca.as_deref().unwrap_or_default());
         let roots = roots.map_err(|error| error.to_string())?;
-        let client_roots = (asks || info.trusted_ca.is_some()).then_some(roots);
+        let client_roots = (requires_cert || info.trusted_ca.is_some()).then_some(roots);
         // Numbering from the current time avoids earlier processes' ids: none opens a session every
         // microsecond.
         let sessions = Sessions::new(ServerConfig { key_pair, client_roots }, now + 1);
-        Ok(Box::new(Tls {
+        Ok(Box::new(TlsListener {
             sessions,
             info: info.clone(),
             load_error: None,
-            greeted: BTreeMap::new(),
+            handshakes: BTreeMap::new(),
         }))
     }
 
-    fn hello(
+    fn handle_hello(
         &mut self,
         ctx: &ServiceContext<'_>,
         call: CallId,
         connection: Connection,
         hello: &[u8],
-    ) -> Result<Bytes, Failure> {
+    ) -> Result<Bytes, HandshakeError> {
         if let Some(error) = &self.load_error {
             return Err(Some(Rejection::new(error, "internal error")));
         }
         let (own, theirs) = (tls_policy::offer(ctx.flags, &self.info), Offer::decode(hello));
         let certificate = self.sessions.config.key_pair.chain.first();
         let negotiated = tls_policy::negotiate(&own, certificate, &theirs.unwrap_or_default())?;
-        let (seed, who) = (ctx.flags.seed, ctx.member_id);
-        let answer = self.sessions.hello(hello, |session| {
-            let word = |n| draw(seed, Purpose::TlsRandom, who, session * 4 + n).to_le_bytes();
+        let (seed, member_id) = (ctx.flags.seed, ctx.member_id);
+        let answer = self.sessions.handle_hello(hello, |session| {
+            let word =
+                |n| random_u64(seed, Purpose::TlsRandom, member_id, session * 4 + n).to_le_bytes();
             (0..4).flat_map(word).collect()
         });
         let mut answer = answer.ok_or(None)?;
         let session = ServerHello::decode(&answer[..]).unwrap_or_default().session;
         let version = negotiated.version;
-        self.greeted.insert(session, Greeted { since_us: ctx.now, version, call, connection });
+        self.handshakes
+            .insert(session, PendingHandshake { since_us: ctx.now, version, call, connection });
         negotiated.encode_raw(&mut answer);
         Ok(answer.into())
     }
 
     /// Completes the handshake. On failure the session ends and the client must start again.
-    fn finished(&mut self, ctx: &ServiceContext<'_>, request: &[u8]) -> Result<Bytes, Failure> {
+    fn handle_finished(
+        &mut self,
+        ctx: &ServiceContext<'_>,
+        request: &[u8],
+    ) -> Result<Bytes, HandshakeError> {
         let finished = ClientFinished::decode(request).map_err(|_| None)?;
-        let version = match self.greeted.remove(&finished.session) {
-            Some(greeted) => greeted.version,
+        let version = match self.handshakes.remove(&finished.session) {
+            Some(pending) => pending.version,
             None => tls_policy::offer(ctx.flags, &self.info).max_version,
         };
-        let transcript = self.sessions.greeted(finished.session).ok_or(None)?;
+        let transcript = self.sessions.take_transcript(finished.session).ok_or(None)?;
         let (chain, signature) = (&finished.certificates, &finished.signature);
         let now_s = ctx.unix_ns() / 1_000_000_000;
         let client = self.sessions.config.check_client(&transcript, chain, signature, now_s);
@@ -110,7 +116,8 @@ impl Tls {
         if let Some(certificate) = &client {
             tls_policy::check_allowed(&self.info, certificate)?;
         }
-        self.sessions.open(finished.session, client.map(|certificate| certificate.common_name));
+        self.sessions
+            .establish(finished.session, client.map(|certificate| certificate.common_name));
         Ok(Bytes::new())
     }
 }
@@ -118,8 +125,8 @@ impl Tls {
 impl Listeners {
     /// Loads the configured certificates and keys; fails if one is invalid.
     pub(super) fn new(config: &MemberConfig, now: Micros) -> Result<Listeners, String> {
-        let load = |info: &Option<Box<TlsInfo>>, asks: bool| {
-            info.as_ref().map(|info| Tls::new(info, asks, now)).transpose()
+        let load = |info: &Option<Box<TlsInfo>>, requires_cert: bool| {
+            info.as_ref().map(|info| TlsListener::new(info, requires_cert, now)).transpose()
         };
         Ok(Listeners {
             clients: load(&config.client_tls, config.client_cert_auth)?,
@@ -142,7 +149,7 @@ impl Listeners {
         }
     }
 
-    fn of(&mut self, connection: Connection) -> Option<&mut Tls> {
+    fn for_connection(&mut self, connection: Connection) -> Option<&mut TlsListener> {
         match connection.listener {
             _ if connection.is_plain => None,
             Listener::Peers => self.peers.as_deref_mut(),
@@ -160,10 +167,10 @@ impl Listeners {
         request: &[u8],
     ) {
         let connection = metadata.connection;
-        let result = match self.of(connection) {
+        let result = match self.for_connection(connection) {
             None => Err(None),
-            Some(tls) if method == HELLO => tls.hello(ctx, call, connection, request),
-            Some(tls) => tls.finished(ctx, request),
+            Some(tls) if method == HELLO => tls.handle_hello(ctx, call, connection, request),
+            Some(tls) => tls.handle_finished(ctx, request),
         };
         let result = result.map_err(|failure| {
             let Some(rejection) = failure else { return closed() };
@@ -178,7 +185,7 @@ impl Listeners {
         let now = ctx.now;
         for tls in self.clients.iter_mut().chain(&mut self.peers) {
             for (_, it) in
-                tls.greeted.extract_if(.., |_, it| it.since_us + ABANDONED_AFTER_US <= now)
+                tls.handshakes.extract_if(.., |_, it| it.since_us + ABANDONED_AFTER_US <= now)
             {
                 log_rejection(ctx, it.call, it.connection, "remote error: tls: bad certificate");
             }
@@ -187,7 +194,7 @@ impl Listeners {
 
     /// Adds the connection's identity to a call's metadata. Returns `None`, after failing the call,
     /// if the listener does not accept the connection or the protocol.
-    pub(crate) fn on_connection(
+    pub(crate) fn authenticate_connection(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
@@ -195,10 +202,10 @@ impl Listeners {
         metadata: Metadata,
     ) -> Option<Metadata> {
         let connection = metadata.connection;
-        let name = match (self.of(connection), metadata.tls_session) {
+        let name = match (self.for_connection(connection), metadata.tls_session) {
             (None, None) => Some(metadata.common_name.clone()),
             (None, Some(_)) => None,
-            (Some(tls), Some(session)) => tls.sessions.who(session).cloned(),
+            (Some(tls), Some(session)) => tls.sessions.identity(session).cloned(),
             (Some(_), None) => {
                 let error = "tls: first record does not look like a TLS handshake";
                 log_rejection(ctx, call, connection, error);

@@ -15,7 +15,7 @@ use proto::{Profile, Status, error};
 
 use super::context::ServiceContext;
 use super::proposals::Waiter;
-use super::{Answer, Caller, Disposition, unknown_method};
+use super::{Caller, Disposition, ServiceResult, unknown_method_error};
 use crate::body::Body;
 use crate::state;
 use crate::version::Version;
@@ -49,25 +49,29 @@ impl Versions {
         });
         // A member that has not reported may run any version; a new cluster then starts at the
         // minimum.
-        let least = all.min().flatten().map(Version::minor_only);
-        let target = membership.downgrade().and_then(Version::parse).map(Version::minor_only);
+        let lowest = all.min().flatten().map(Version::without_patch);
+        let target =
+            membership.downgrade_target().and_then(Version::parse).map(Version::without_patch);
         let current = membership.cluster_version().and_then(Version::parse);
         let decided = match (current, target) {
-            (None, _) => least.or(Version::parse(FIRST_CLUSTER_VERSION)),
-            _ if least.is_none() => return,
+            (None, _) => lowest.or(Version::parse(FIRST_CLUSTER_VERSION)),
+            _ if lowest.is_none() => return,
             // 3.5 waits until a member runs the target.
             (Some(current), Some(target)) => {
-                let may = ctx.flags.profile >= Profile::V3_6 || least == Some(target);
-                Some(target).filter(|_| may && target == current.one_below())
+                let may = ctx.flags.profile >= Profile::V3_6 || lowest == Some(target);
+                Some(target).filter(|_| may && target == current.previous_minor())
             }
-            (Some(current), None) => least.filter(|least| *least > current),
+            (Some(current), None) => lowest.filter(|lowest| *lowest > current),
         };
         if let Some(version) = decided {
             if let Some(current) = current {
-                ctx.out.log(LogMessage::VersionProposed, &[&current.short(), &version.short()]);
+                ctx.out.log(
+                    LogMessage::VersionProposed,
+                    &[&current.major_minor(), &version.major_minor()],
+                );
             }
             set_cluster_version(ctx, version.to_string());
-        } else if let Some(target) = target.filter(|_| target == least) {
+        } else if let Some(target) = target.filter(|_| target == lowest) {
             // All members run the target: the downgrade is over.
             ctx.out.log(LogMessage::Downgraded, &[&target]);
             let done = DowngradeInfoSetRequest { enabled: false, ver: String::new() };
@@ -80,10 +84,10 @@ impl Versions {
 ///
 /// A joining member needs the version, and after its addition nothing commits without it. etcd
 /// serves no client this early, so there the version always comes first.
-pub(super) fn decide_before_growing(ctx: &mut ServiceContext<'_>) {
+pub(super) fn ensure_cluster_version(ctx: &mut ServiceContext<'_>) {
     let membership = ctx.state.membership();
     if membership.cluster_version().is_none() && membership.members().count() == 1 {
-        set_cluster_version(ctx, own_version(ctx.flags).minor_only().to_string());
+        set_cluster_version(ctx, own_version(ctx.flags).without_patch().to_string());
     }
 }
 
@@ -95,7 +99,7 @@ pub(super) fn update_storage_version(ctx: &mut ServiceContext<'_>) {
     }
     let version = ctx.state.storage_version();
     ctx.out.log(LogMessage::StorageVersionUpdated, &[&version]);
-    if ctx.state.membership().downgrade() == Some(version) {
+    if ctx.state.membership().downgrade_target() == Some(version) {
         ctx.out.log(LogMessage::DowngradeReady, &[&version]);
     }
 }
@@ -103,14 +107,14 @@ pub(super) fn update_storage_version(ctx: &mut ServiceContext<'_>) {
 /// Up to 3.5 the cluster version is a v2 key.
 fn set_cluster_version(ctx: &mut ServiceContext<'_>, ver: String) {
     if ctx.flags.profile < Profile::V3_6 {
-        return ctx.submit_v2(Waiter::NoReply, state::set_cluster_version(&ver));
+        return ctx.submit_v2(Waiter::NoReply, state::cluster_version_request(&ver));
     }
     let set = ClusterVersionSetRequest { ver };
     let request = InternalRaftRequest {
         cluster_version_set: Some(Box::new(set)),
         ..InternalRaftRequest::default()
     };
-    ctx.submit_own(Waiter::NoReply, request);
+    ctx.submit_internal(Waiter::NoReply, request);
 }
 
 fn own_version(flags: &MemberConfig) -> Version {
@@ -122,7 +126,7 @@ fn propose_downgrade(ctx: &mut ServiceContext<'_>, waiter: Waiter, info: Downgra
         downgrade_info_set: Some(Box::new(info)),
         ..InternalRaftRequest::default()
     };
-    ctx.submit_own(waiter, request);
+    ctx.submit_internal(waiter, request);
 }
 
 /// Validate, enable or cancel a downgrade. 3.4 has no such method.
@@ -130,26 +134,28 @@ pub(super) fn downgrade(
     ctx: &mut ServiceContext<'_>,
     caller: Caller<'_>,
     request: &DowngradeRequest,
-) -> Answer {
+) -> ServiceResult {
     if ctx.flags.profile < Profile::V3_5 {
-        return Err(unknown_method(proto::method::maintenance::DOWNGRADE));
+        return Err(unknown_method_error(proto::method::maintenance::DOWNGRADE));
     }
     match DowngradeAction::try_from(request.action) {
         Ok(DowngradeAction::Validate) => {
-            check_downgrade(ctx, &request.version).map(Disposition::Answer)
+            check_downgrade(ctx, &request.version).map(Disposition::Reply)
         }
         Ok(DowngradeAction::Enable) => {
             check_downgrade(ctx, &request.version)?;
             let target = Version::parse(&request.version)
                 .ok_or_else(error::wrong_downgrade_version_format)?;
-            let ver = target.minor_only().to_string();
+            let ver = target.without_patch().to_string();
             let info = DowngradeInfoSetRequest { enabled: true, ver };
             propose_downgrade(ctx, Waiter::Downgrade(caller.to), info);
             Ok(Disposition::Wait)
         }
         Ok(DowngradeAction::Cancel) => {
             // Since 3.6, cancelling succeeds even if no downgrade is in progress.
-            if ctx.flags.profile < Profile::V3_6 && ctx.state.membership().downgrade().is_none() {
+            if ctx.flags.profile < Profile::V3_6
+                && ctx.state.membership().downgrade_target().is_none()
+            {
                 return Err(error::no_inflight_downgrade());
             }
             let info = DowngradeInfoSetRequest { enabled: false, ver: String::new() };
@@ -171,20 +177,20 @@ fn check_downgrade(ctx: &ServiceContext<'_>, target: &str) -> Result<Body, Statu
         .cluster_version()
         .and_then(Version::parse)
         .ok_or_else(error::cluster_version_unavailable)?;
-    if target.minor_only() != current.one_below() {
+    if target.without_patch() != current.previous_minor() {
         return Err(error::invalid_downgrade_target_version());
     }
-    if membership.downgrade().is_some() {
+    if membership.downgrade_target().is_some() {
         return Err(error::downgrade_in_process());
     }
-    Ok(cluster_version(ctx))
+    Ok(cluster_version_body(ctx))
 }
 
 /// The cluster's version, in answer to all three actions; since 3.6 without a patch.
-pub(super) fn cluster_version(ctx: &ServiceContext<'_>) -> Body {
+pub(super) fn cluster_version_body(ctx: &ServiceContext<'_>) -> Body {
     let version = ctx.state.membership().cluster_version().unwrap_or_default();
     let version = match Version::parse(version) {
-        Some(version) if ctx.flags.profile >= Profile::V3_6 => version.short(),
+        Some(version) if ctx.flags.profile >= Profile::V3_6 => version.major_minor(),
         _ => version.to_string(),
     };
     Body::new(&DowngradeResponse { header: None, version })

@@ -12,17 +12,17 @@ use proto::mvccpb::Event;
 use proto::{Metadata, Profile, Status};
 
 use super::context::ServiceContext;
-use super::malformed;
-use crate::body::{Body, Header};
+use super::decode_error;
+use crate::body::{Body, HeaderKind};
 use crate::state::State;
-use crate::{CallId, MemberConfig, PlantedBug};
+use crate::{CallId, MemberBug, MemberConfig};
 
-pub(super) struct Watch {
+pub(super) struct WatchService {
     pub(super) hub: WatchHub,
 }
 
-impl Watch {
-    pub(super) fn new(flags: &MemberConfig) -> Watch {
+impl WatchService {
+    pub(super) fn new(flags: &MemberConfig) -> WatchService {
         let hub = WatchHub::new(WatchOptions {
             progress_interval_us: flags.watch_progress_interval_us,
             max_request_bytes: u64::from(flags.max_request_bytes),
@@ -30,36 +30,38 @@ impl Watch {
             refuse_negative_start: flags.profile >= Profile::V3_6,
             ..WatchOptions::default()
         });
-        Watch { hub }
+        WatchService { hub }
     }
 
     pub(super) fn open(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
         // etcd adds a random jitter of up to a tenth of the interval to each stream.
         let most_us = ctx.flags.watch_progress_interval_us / 10;
-        let jitter_us = ctx.requests.ids.draw_bits() % (most_us + 1);
-        self.hub.open(call, jitter_us, ctx.now);
+        let jitter_us = ctx.requests.ids.random_u64() % (most_us + 1);
+        self.hub.open_stream(call, jitter_us, ctx.now);
     }
 
-    pub(super) fn message(
+    pub(super) fn handle_request(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
         message: Bytes,
     ) -> Result<(), Status> {
-        let request = WatchRequest::decode(message).map_err(|e| malformed(&e))?;
+        let request = WatchRequest::decode(message).map_err(|e| decode_error(&e))?;
         match request.request_union {
             Some(RequestUnion::CreateRequest(mut create)) => {
-                if ctx.flags.has_planted(PlantedBug::WatchWithoutPast) {
+                if ctx.flags.has_planted(MemberBug::WatchWithoutPast) {
                     create.start_revision = 0;
                 }
-                let metadata = ctx.clients.metadata(call).cloned().unwrap_or_default();
-                let denied = denied(ctx, &metadata, &create);
+                let metadata = ctx.clients.stream_metadata(call).cloned().unwrap_or_default();
+                let denied = permission_error(ctx, &metadata, &create);
                 self.hub.create(ctx.state.store(), call, &create, denied);
             }
             Some(RequestUnion::CancelRequest(cancel)) => {
                 self.hub.cancel(ctx.state.store(), call, cancel.watch_id);
             }
-            Some(RequestUnion::ProgressRequest(_)) => self.hub.progress(ctx.state.store(), call),
+            Some(RequestUnion::ProgressRequest(_)) => {
+                self.hub.request_progress(ctx.state.store(), call)
+            }
             // etcd ignores unknown request types.
             None => {}
         }
@@ -67,21 +69,21 @@ impl Watch {
     }
 
     /// Replaces a recipe's single watch.
-    pub(super) fn replace(
+    pub(super) fn replace_recipe_watch(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
         metadata: &Metadata,
         create: &WatchCreateRequest,
     ) {
-        let denied = denied(ctx, metadata, create);
-        self.hub.close(call);
-        self.hub.open(call, 0, ctx.now);
+        let denied = permission_error(ctx, metadata, create);
+        self.hub.close_stream(call);
+        self.hub.open_stream(call, 0, ctx.now);
         self.hub.create(ctx.state.store(), call, create, denied);
     }
 
     pub(super) fn close(&mut self, call: CallId) {
-        self.hub.close(call);
+        self.hub.close_stream(call);
     }
 
     /// An entry has changed these keys.
@@ -119,7 +121,7 @@ impl EventEncoder<'_> {
     pub(super) fn encode(&mut self, ctx: &mut ServiceContext<'_>, response: Response) -> Bytes {
         let shared = match response {
             Response::Shared(shared) => shared,
-            Response::Whole(response) => return encode_whole(ctx, *response),
+            Response::Whole(response) => return encode_unshared(ctx, *response),
         };
         ctx.counters.watch_events += shared.events.len() as u64;
         let mut size_bytes = HEAD_BYTES;
@@ -141,19 +143,19 @@ impl EventEncoder<'_> {
     }
 }
 
-fn encode_whole(ctx: &mut ServiceContext<'_>, mut response: WatchResponse) -> Bytes {
+fn encode_unshared(ctx: &mut ServiceContext<'_>, mut response: WatchResponse) -> Bytes {
     ctx.counters.watch_events += response.events.len() as u64;
     let revision = response.header.take().map_or(0, |header| header.revision);
     // etcd cancels a watch from a compacted revision with a header that has no revision.
     let header = match response.compact_revision {
-        0 => Header::of_revision(revision),
-        _ => Header::Revision(0),
+        0 => HeaderKind::from_revision(revision),
+        _ => HeaderKind::Revision(0),
     };
-    ctx.with_header(Body::with(header, &response))
+    ctx.with_header(Body::with_header_kind(header, &response))
 }
 
 /// The full error text if this client may not watch the range.
-fn denied(
+fn permission_error(
     ctx: &mut ServiceContext<'_>,
     metadata: &Metadata,
     create: &WatchCreateRequest,

@@ -43,7 +43,7 @@ impl Alarms {
     }
 
     /// Each alarm as Status shows it: its protobuf text, with a trailing space.
-    pub(crate) fn texts(&self) -> Vec<String> {
+    pub(crate) fn status_texts(&self) -> Vec<String> {
         self.get(0)
             .map(|alarm| {
                 let kind = AlarmType::try_from(alarm.alarm).unwrap_or(AlarmType::None);
@@ -53,7 +53,7 @@ impl Alarms {
     }
 
     /// As etcd's bucket `alarm` holds them: the message is the key.
-    pub(super) fn bucket(&self) -> Vec<(Vec<u8>, Vec<u8>)> {
+    pub(super) fn to_bucket(&self) -> Vec<(Vec<u8>, Vec<u8>)> {
         let mut pairs: Vec<_> =
             self.get(0).map(|alarm| (alarm.encode_to_vec(), Vec::new())).collect();
         crate::order::sort(&mut pairs);
@@ -85,9 +85,9 @@ mod tests {
         let raise = request(AlarmAction::Activate, 7, AlarmType::Nospace);
         assert_eq!(alarms.apply(&raise).alarms.len(), 1);
         assert_eq!(alarms.apply(&raise).alarms.len(), 1);
-        assert_eq!(alarms.texts(), ["memberID:7 alarm:NOSPACE "]);
+        assert_eq!(alarms.status_texts(), ["memberID:7 alarm:NOSPACE "]);
         assert!(alarms.is_raised(AlarmType::Nospace) && !alarms.is_raised(AlarmType::Corrupt));
-        let back = Alarms::from_bucket(&alarms.bucket()).unwrap();
+        let back = Alarms::from_bucket(&alarms.to_bucket()).unwrap();
         assert_eq!(back, alarms);
         let clear = request(AlarmAction::Deactivate, 7, AlarmType::Nospace);
         assert_eq!(alarms.apply(&clear).alarms.len(), 1);

@@ -16,7 +16,7 @@ use proto::{Profile, Status, error};
 
 use super::State;
 use crate::Micros;
-use crate::body::{Body, Header, body_of};
+use crate::body::{Body, HeaderKind, body_of};
 
 /// The result of an applied request.
 #[derive(Debug)]
@@ -41,7 +41,7 @@ impl State {
             self.apply_cluster_requests(request, unix_ns);
             return None;
         }
-        if let Err(status) = self.check(request) {
+        if let Err(status) = self.check_auth_and_alarms(request) {
             return Some(Outcome { reply: Err(status), changes: Vec::new(), refused: true });
         }
         let mut changes = Vec::new();
@@ -50,13 +50,13 @@ impl State {
     }
 
     /// Checks permissions as of this log position, then alarms.
-    fn check(&self, request: &InternalRaftRequest) -> Result<(), Status> {
+    fn check_auth_and_alarms(&self, request: &InternalRaftRequest) -> Result<(), Status> {
         if self.auth.is_enabled() {
             let info = request.header.as_ref().map(AuthInfo::from).unwrap_or_default();
             let check = self.auth.check_request(&info, request, &|id| self.lease_keys(id));
             // 3.4 does not map auth's errors in answers to alarms.
             let unmapped = request.alarm.is_some() && self.profile <= Profile::V3_4;
-            check.map_err(|e| if unmapped { e.unmapped() } else { e.into() })?;
+            check.map_err(|e| if unmapped { e.into_unmapped_status() } else { e.into() })?;
         }
         if self.alarms.is_raised(AlarmType::Corrupt)
             && (request.put.is_some()
@@ -120,10 +120,10 @@ impl State {
         if let Some(alarm) = &request.alarm {
             // 3.4 omits the header.
             let header = match self.profile {
-                Profile::V3_3 | Profile::V3_4 => Header::Missing,
-                _ => Header::Current,
+                Profile::V3_3 | Profile::V3_4 => HeaderKind::Missing,
+                _ => HeaderKind::Current,
             };
-            return Ok(Body::with(header, &self.alarms.apply(alarm)));
+            return Ok(Body::with_header_kind(header, &self.alarms.apply(alarm)));
         }
         if let Some(body) = self.apply_auth(request) {
             return body;

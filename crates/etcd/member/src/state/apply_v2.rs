@@ -14,20 +14,20 @@ use v2store::{Code, Error, Event, Precondition, TtlOptionSet};
 
 use super::State;
 use super::attributes::{
-    MEMBERS, REMOVED_MEMBERS, VERSION, attributes_id, attributes_json, attributes_path,
+    MEMBERS, REMOVED_MEMBERS, VERSION, attributes_json, attributes_path, member_id_from_path,
     raft_attributes_json, read_attributes,
 };
 use crate::conf_change::{Change, Kind};
 use crate::version::Version;
 
 /// The result of a request: an event, or `None` if no client waits for it.
-pub(crate) type Applied = Result<Option<Arc<Event>>, Error>;
+pub(crate) type V2Result = Result<Option<Arc<Event>>, Error>;
 
 const PERMANENT: TtlOptionSet = TtlOptionSet { expire_ns: None, refresh: false };
 
 impl State {
     /// Applies one v2 request.
-    pub(crate) fn apply_v2(&mut self, request: &Request, unix_ns: i64) -> Applied {
+    pub(crate) fn apply_v2(&mut self, request: &Request, unix_ns: i64) -> V2Result {
         let path = &request.path;
         let prev = Precondition {
             prev_value: request.prev_value.as_str(),
@@ -36,19 +36,21 @@ impl State {
         let compares = !prev.prev_value.is_empty() || prev.prev_index != 0;
         let (store, value) = (&mut self.v2, request.val.as_str());
         let event = match request.method.as_str() {
-            "POST" => store.create(path, request.dir, value, true, ttl(request), unix_ns)?,
+            "POST" => {
+                store.create(path, request.dir, value, true, ttl_options(request), unix_ns)?
+            }
             "PUT" => match request.prev_exist {
                 Some(false) => {
-                    store.create(path, request.dir, value, false, ttl(request), unix_ns)?
+                    store.create(path, request.dir, value, false, ttl_options(request), unix_ns)?
                 }
                 Some(true) if !compares => {
                     if self.profile >= Profile::V3_5 && value.is_empty() {
                         refuse_directory(store, path)?;
                     }
-                    store.update(path, value, ttl(request), unix_ns)?
+                    store.update(path, value, ttl_options(request), unix_ns)?
                 }
                 _ if compares => {
-                    store.compare_and_swap(path, prev, value, ttl(request), unix_ns)?
+                    store.compare_and_swap(path, prev, value, ttl_options(request), unix_ns)?
                 }
                 _ => return self.set_v2(request, unix_ns),
             },
@@ -66,8 +68,8 @@ impl State {
     }
 
     /// A plain PUT: a user's, a member's attributes, or the cluster's version.
-    fn set_v2(&mut self, request: &Request, unix_ns: i64) -> Applied {
-        if let Some(id) = attributes_id(&request.path) {
+    fn set_v2(&mut self, request: &Request, unix_ns: i64) -> V2Result {
+        if let Some(id) = member_id_from_path(&request.path) {
             if let Some(Attributes { name, client_urls }) = read_attributes(&request.val) {
                 self.publish(id, name, client_urls, unix_ns);
             }
@@ -80,7 +82,7 @@ impl State {
             return Ok(None);
         }
         let (path, value) = (&request.path, &request.val);
-        self.v2.set(path, request.dir, value, ttl(request), unix_ns).map(Some)
+        self.v2.set(path, request.dir, value, ttl_options(request), unix_ns).map(Some)
     }
 
     /// Sets a member's name and client URLs.
@@ -89,33 +91,33 @@ impl State {
             return;
         }
         let json = attributes_json(&name, &urls);
-        self.membership.publish(id, name, urls);
-        self.record(|v2| v2.set(&attributes_path(id), false, &json, PERMANENT, unix_ns));
+        self.membership.update_attributes(id, name, urls);
+        self.mirror_to_v2(|v2| v2.set(&attributes_path(id), false, &json, PERMANENT, unix_ns));
     }
 
     pub(super) fn set_cluster_version(&mut self, version: &str, unix_ns: i64) {
         self.membership.set_cluster_version(version.to_owned());
-        self.record(|v2| v2.set(VERSION, false, version, PERMANENT, unix_ns));
+        self.mirror_to_v2(|v2| v2.set(VERSION, false, version, PERMANENT, unix_ns));
     }
 
     /// Applies a validated membership change.
-    pub(crate) fn change_members(&mut self, change: &Change, unix_ns: i64) {
+    pub(crate) fn apply_conf_change(&mut self, change: &Change, unix_ns: i64) {
         self.membership.apply(change, self.profile);
         let id = change.node_id;
         let path = format!("{MEMBERS}/{id:x}/raftAttributes");
         let json = self.membership.get(id).map(raft_attributes_json).unwrap_or_default();
         match &change.kind {
             Kind::Add { promote: false, .. } => {
-                self.record(|v2| v2.create(&path, false, &json, false, PERMANENT, unix_ns));
+                self.mirror_to_v2(|v2| v2.create(&path, false, &json, false, PERMANENT, unix_ns));
             }
             Kind::Add { .. } | Kind::Update { .. } => {
-                self.record(|v2| v2.update(&path, &json, PERMANENT, unix_ns));
+                self.mirror_to_v2(|v2| v2.update(&path, &json, PERMANENT, unix_ns));
             }
             Kind::Remove => {
                 let (member, removed) =
                     (format!("{MEMBERS}/{id:x}"), format!("{REMOVED_MEMBERS}/{id:x}"));
-                self.record(|v2| v2.delete(&member, true, true, unix_ns));
-                self.record(|v2| v2.create(&removed, false, "", false, PERMANENT, unix_ns));
+                self.mirror_to_v2(|v2| v2.delete(&member, true, true, unix_ns));
+                self.mirror_to_v2(|v2| v2.create(&removed, false, "", false, PERMANENT, unix_ns));
             }
             Kind::Nothing => {}
         }
@@ -123,7 +125,10 @@ impl State {
 
     /// Mirrors a change that is already decided. Errors are ignored: they mean that the tree
     /// disagrees, which only a foreign snapshot can cause.
-    fn record(&mut self, write: impl FnOnce(&mut v2store::Store) -> Result<Arc<Event>, Error>) {
+    fn mirror_to_v2(
+        &mut self,
+        write: impl FnOnce(&mut v2store::Store) -> Result<Arc<Event>, Error>,
+    ) {
         let _recorded = write(&mut self.v2);
     }
 }
@@ -140,7 +145,7 @@ fn refuse_directory(store: &v2store::Store, path: &str) -> Result<(), Error> {
 }
 
 /// A request without an expiration makes the key permanent.
-fn ttl(request: &Request) -> TtlOptionSet {
+fn ttl_options(request: &Request) -> TtlOptionSet {
     let expire_ns = Some(request.expiration).filter(|expire_ns| *expire_ns != 0);
     TtlOptionSet { expire_ns, refresh: request.refresh.unwrap_or(false) }
 }

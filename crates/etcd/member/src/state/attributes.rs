@@ -13,13 +13,13 @@ pub(super) const REMOVED_MEMBERS: &str = "/0/removed_members";
 pub(crate) const VERSION: &str = "/0/version";
 
 /// The request by which a member publishes its name and client URLs.
-pub(crate) fn publish(id: u64, attributes: &Attributes) -> Request {
+pub(crate) fn publish_request(id: u64, attributes: &Attributes) -> Request {
     let val = attributes_json(&attributes.name, &attributes.client_urls);
     Request { method: "PUT".into(), path: attributes_path(id), val, ..Request::default() }
 }
 
 /// The request by which the leader sets the cluster's version.
-pub(crate) fn set_cluster_version(version: &str) -> Request {
+pub(crate) fn cluster_version_request(version: &str) -> Request {
     let (method, path, val) = ("PUT".into(), VERSION.into(), version.into());
     Request { method, path, val, ..Request::default() }
 }
@@ -30,7 +30,7 @@ pub(super) fn attributes_path(id: u64) -> String {
 
 /// The member id in an attributes path. etcd matches the pattern anywhere in a path, even in a
 /// user's key.
-pub(crate) fn attributes_id(path: &str) -> Option<u64> {
+pub(crate) fn member_id_from_path(path: &str) -> Option<u64> {
     let id = path.strip_prefix(MEMBERS)?.strip_prefix('/')?.strip_suffix("/attributes")?;
     let hex = (1..=16).contains(&id.len()) && id.bytes().all(|b| b.is_ascii_hexdigit());
     hex.then(|| u64::from_str_radix(id, 16).ok())?
@@ -87,7 +87,7 @@ mod tests {
     #[test]
     fn attribute_paths_require_a_valid_member_id() {
         assert_eq!(
-            attributes_id("/0/members/8c8085115b3ba2d4/attributes"),
+            member_id_from_path("/0/members/8c8085115b3ba2d4/attributes"),
             Some(0x8c80_8511_5b3b_a2d4)
         );
         for path in [
@@ -98,7 +98,7 @@ mod tests {
             "/0/members/1/raftAttributes",
             "/1/0/members/1/attributes",
         ] {
-            assert_eq!(attributes_id(path), None, "{path}");
+            assert_eq!(member_id_from_path(path), None, "{path}");
         }
     }
 

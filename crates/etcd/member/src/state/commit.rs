@@ -23,15 +23,15 @@ use crate::io::DiskOp;
 use crate::{MemberConfig, limits};
 
 /// The state of the backend file on disk.
-pub(super) struct Commits {
+pub(super) struct CommitState {
     /// The last entry that is in it.
     index: u64,
     /// None when the file there was written by another process or member.
-    written: Option<Written>,
+    resume_point: Option<ResumePoint>,
 }
 
 /// The point from which the next file can continue, if it begins with the same pairs.
-pub(super) struct Written {
+pub(super) struct ResumePoint {
     /// Positioned after the last revision.
     pub(super) writer: Writer,
     pub(super) last: Revision,
@@ -46,31 +46,31 @@ pub(super) struct DbFile {
     pub(super) bytes: Bytes,
     /// The byte range that is unchanged from the previous file.
     pub(super) kept: Range<u64>,
-    pub(super) written: Written,
+    pub(super) resume_point: ResumePoint,
 }
 
-impl Commits {
+impl CommitState {
     pub(super) fn new(index: u64) -> Self {
-        Commits { index, written: None }
+        CommitState { index, resume_point: None }
     }
 
     /// Called when the written file has been replaced by another.
-    pub(super) fn forget(&mut self) {
-        self.written = None;
+    pub(super) fn clear_resume_point(&mut self) {
+        self.resume_point = None;
     }
 }
 
 /// `in_log` gives the term and the configuration at an entry of the log.
 impl State {
     /// The log position of the applied state.
-    fn place(&self, in_log: impl FnOnce(u64) -> (u64, ConfState)) -> LogPosition {
+    fn log_position(&self, in_log: impl FnOnce(u64) -> (u64, ConfState)) -> LogPosition {
         // After a restart the backend may be ahead of the log.
         let index = self.applied.max(self.backend_index);
         LogPosition {
             index,
             since_3_5: (self.profile >= Profile::V3_5).then(|| in_log(index)),
             storage_version: self.storage_version.clone(),
-            planted: self.planted,
+            injected_bug: self.injected_bug,
         }
     }
 
@@ -79,22 +79,22 @@ impl State {
         &mut self,
         in_log: impl FnOnce(u64) -> (u64, ConfState),
     ) -> Result<Bytes, String> {
-        let file = self.file(&self.place(in_log))?;
-        self.store.written_to(file.len() as u64);
+        let file = self.build_db_file(&self.log_position(in_log))?;
+        self.store.record_file_size(file.len() as u64);
         Ok(file)
     }
 
     /// The operation that brings the backend file up to date. Its length becomes the database's
     /// reported size.
-    pub(crate) fn commit(
+    pub(crate) fn commit_backend(
         &mut self,
         in_log: impl FnOnce(u64) -> (u64, ConfState),
     ) -> Result<DiskOp, String> {
-        let place = self.place(in_log);
-        let DbFile { bytes, kept, written } =
-            self.file_since(&place, self.commits.written.as_ref())?;
-        self.store.written_to(bytes.len() as u64 + (kept.end - kept.start));
-        self.commits = Commits { index: place.index, written: Some(written) };
+        let place = self.log_position(in_log);
+        let DbFile { bytes, kept, resume_point } =
+            self.build_db_delta(&place, self.commits.resume_point.as_ref())?;
+        self.store.record_file_size(bytes.len() as u64 + (kept.end - kept.start));
+        self.commits = CommitState { index: place.index, resume_point: Some(resume_point) };
         let path = DB.into();
         Ok(if kept.is_empty() {
             DiskOp::Replace { path, bytes }
@@ -104,25 +104,25 @@ impl State {
     }
 
     /// Whether anything was applied since the last commit.
-    pub(crate) fn is_behind(&self) -> bool {
+    pub(crate) fn is_backend_dirty(&self) -> bool {
         self.applied > self.commits.index
     }
 
     /// Whether enough entries were applied since the last commit. A commit that would write too
     /// much waits for the next snapshot.
     pub(crate) fn is_commit_due(&self, config: &MemberConfig) -> bool {
-        let due = self.commits.index + commit_entries(config);
+        let due = self.commits.index + commit_interval_entries(config);
         if self.applied < due || self.applied < self.backend_index {
             return false;
         }
-        let written = self.commits.written.as_ref();
+        let written = self.commits.resume_point.as_ref();
         let kept = written.filter(|written| written.compact_rev == self.store.compact_rev());
-        let kept_bytes = kept.map_or(0, |written| written.writer.left_out().end);
+        let kept_bytes = kept.map_or(0, |written| written.writer.omitted_range().end);
         self.store.size_bytes().saturating_sub(kept_bytes) <= limits::COMMIT_BYTES_MAX
     }
 }
 
 /// Several commits come between two snapshots.
-fn commit_entries(config: &MemberConfig) -> u64 {
+fn commit_interval_entries(config: &MemberConfig) -> u64 {
     (config.snapshot_entries() / 10).clamp(1, limits::COMMIT_ENTRIES)
 }

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use bolt::{Db, Sum, Writer};
+use bolt::{ChecksumStatus, Db, Writer};
 use bytes::Bytes;
 use mvcc::Revision;
 use prost::Message as _;
 use proto::mvccpb::KeyValue;
 
-use super::backend::{failed_to_write, open, pairs, pairs_of, to_pairs, value};
+use super::backend::{bucket_pairs, find_value, open, read_bucket, to_pairs, write_error};
 use super::position::{CONF_STATE, CONSISTENT_INDEX, STORAGE_VERSION, TERM};
 use super::{LogPosition, Membership, Pairs, SCHEDULED_COMPACT_REV};
 
@@ -24,12 +24,14 @@ pub(crate) struct Meta {
 
 /// # Errors
 /// The file is not a database.
-pub(crate) fn meta(file: &Bytes) -> Result<Meta, String> {
-    let meta = pairs(&open_as_tool(file)?, "meta")?;
-    let text = value(&meta, STORAGE_VERSION);
+pub(crate) fn read_meta(file: &Bytes) -> Result<Meta, String> {
+    let meta = read_bucket(&open_as_tool(file)?, "meta")?;
+    let text = find_value(&meta, STORAGE_VERSION);
     Ok(Meta {
         storage_version: text.map(|text| String::from_utf8_lossy(&text).into_owned()),
-        has_term_and_conf_state: [TERM, CONF_STATE].iter().all(|key| value(&meta, key).is_some()),
+        has_term_and_conf_state: [TERM, CONF_STATE]
+            .iter()
+            .all(|key| find_value(&meta, key).is_some()),
     })
 }
 
@@ -48,19 +50,19 @@ pub(crate) fn with_storage_version(file: &Bytes, version: Option<&str>) -> Resul
 }
 
 /// A file that contains only its consistent index.
-pub(crate) fn empty_at(index: u64) -> Result<Bytes, String> {
+pub(crate) fn empty_db_at(index: u64) -> Result<Bytes, String> {
     let mut writer = Writer::default();
     let place = index.to_be_bytes();
-    let written = writer.bucket(b"meta").and_then(|()| writer.put(CONSISTENT_INDEX, &place));
-    written.and_then(|()| writer.finish()).map(Bytes::from).map_err(failed_to_write)
+    let written = writer.begin_bucket(b"meta").and_then(|()| writer.put(CONSISTENT_INDEX, &place));
+    written.and_then(|()| writer.finish()).map(Bytes::from).map_err(write_error)
 }
 
 /// The file without its cluster and membership buckets.
 pub(crate) fn without_members(file: &Bytes) -> Result<Bytes, String> {
-    const LEFT_OUT: [&[u8]; 3] = [b"cluster", b"members", b"members_removed"];
+    const MEMBERSHIP_BUCKETS: [&[u8]; 3] = [b"cluster", b"members", b"members_removed"];
     let db = open(file, None)?;
     let mut buckets = all_buckets(&db)?;
-    buckets.retain(|name, _| !LEFT_OUT.contains(&&name[..]));
+    buckets.retain(|name, _| !MEMBERSHIP_BUCKETS.contains(&&name[..]));
     write(buckets, db.size_bytes())
 }
 
@@ -98,7 +100,7 @@ pub(crate) fn with_keys(
 }
 
 /// The file with its newest value damaged; `None` if it has no values or is not a database.
-pub(crate) fn corrupted(file: &Bytes) -> Option<Bytes> {
+pub(crate) fn with_corrupt_value(file: &Bytes) -> Option<Bytes> {
     let db = open_as_tool(file).ok()?;
     let mut buckets = all_buckets(&db).ok()?;
     let (_, value) = buckets.get_mut(&b"key"[..])?.iter_mut().rfind(|(key, value)| {
@@ -120,13 +122,13 @@ pub fn defragmented(file: &Bytes) -> Result<Bytes, String> {
 
 /// Writes a file of at least `size_bytes`: only defragmentation shrinks an etcd database.
 fn write(buckets: BTreeMap<Bytes, Pairs>, size_bytes: u64) -> Result<Bytes, String> {
-    bolt::write(buckets, size_bytes).map(Bytes::from).map_err(failed_to_write)
+    bolt::write(buckets, size_bytes).map(Bytes::from).map_err(write_error)
 }
 
 fn all_buckets(db: &Db) -> Result<BTreeMap<Bytes, Pairs>, String> {
     let mut buckets: BTreeMap<Bytes, Pairs> = BTreeMap::new();
     for bucket in db.buckets().map_err(|e| e.to_string())? {
-        let pairs = pairs_of(db, &bucket)?;
+        let pairs = bucket_pairs(db, &bucket)?;
         buckets.insert(bucket.name, to_pairs(pairs));
     }
     Ok(buckets)
@@ -134,7 +136,7 @@ fn all_buckets(db: &Db) -> Result<BTreeMap<Bytes, Pairs>, String> {
 
 /// The file with a new log position and a replaced membership. If a revision bump is requested,
 /// also returns the old and the new revision.
-pub(crate) fn for_members(
+pub(crate) fn with_membership(
     file: &Bytes,
     membership: &Membership,
     place: &LogPosition,
@@ -150,7 +152,7 @@ pub(crate) fn for_members(
     }
     let bumped = match bump_revision {
         0 => None,
-        by => Some(bump(buckets.entry(Bytes::from_static(b"key")).or_default(), by)?),
+        by => Some(bump_revision_by(buckets.entry(Bytes::from_static(b"key")).or_default(), by)?),
     };
     let meta = buckets.entry(Bytes::from_static(b"meta")).or_default();
     meta.retain(|(key, _)| ![CONSISTENT_INDEX, TERM, CONF_STATE].contains(&&key[..]));
@@ -158,13 +160,13 @@ pub(crate) fn for_members(
         meta.retain(|(key, _)| key != SCHEDULED_COMPACT_REV);
         meta.push((SCHEDULED_COMPACT_REV.to_vec(), revision_key(latest)));
     }
-    meta.extend(place.pairs());
+    meta.extend(place.meta_pairs());
     order::sort(meta);
     Ok((write(buckets, db.size_bytes())?, bumped))
 }
 
 /// Appends an empty entry `by` revisions after the last one. Returns both revisions.
-fn bump(keys: &mut Pairs, by: u64) -> Result<(i64, i64), String> {
+fn bump_revision_by(keys: &mut Pairs, by: u64) -> Result<(i64, i64), String> {
     let last = keys.last().and_then(|(key, _)| Revision::from_bucket_key(key));
     let latest = last.map_or(0, |(rev, _)| rev.main);
     let bumped = i64::try_from(by).ok().and_then(|by| latest.checked_add(by));
@@ -175,12 +177,16 @@ fn bump(keys: &mut Pairs, by: u64) -> Result<(i64, i64), String> {
 
 fn revision_key(main: i64) -> Vec<u8> {
     let mut key = Vec::new();
-    Revision::new(main, 0).bucket_key(false, &mut key);
+    Revision::new(main, 0).write_bucket_key(false, &mut key);
     key
 }
 
 /// As the tools open it.
 fn open_as_tool(file: &Bytes) -> Result<Db, String> {
     let db = Db::open(file.clone()).map_err(|_| "invalid database".to_string())?;
-    if db.verify() == Sum::Bad { Err("invalid database".into()) } else { Ok(db) }
+    if db.verify_checksum() == ChecksumStatus::Bad {
+        Err("invalid database".into())
+    } else {
+        Ok(db)
+    }
 }

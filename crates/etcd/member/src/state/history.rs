@@ -33,14 +33,15 @@ impl State {
         let last = report.revisions.last().map_or(0, |rev| rev.number);
         for key in choose_keys(store, &mut report) {
             let Some(index) = store.key_index(&key) else { continue };
-            let lease_left_s = left_s(&self.lessor, self.lessor.lease_of(&key), now);
-            let row = Key { key: key.to_vec(), lease_left_s, ..window(store, index, first, last) };
+            let lease_left_s = remaining_ttl_s(&self.lessor, self.lessor.lease_of(&key), now);
+            let row =
+                Key { key: key.to_vec(), lease_left_s, ..key_window(store, index, first, last) };
             report.keys.extend((!row.versions.is_empty()).then_some(row));
         }
         add_leases(&self.lessor, now, &mut report);
         report.selected = query.selected.as_ref().and_then(|(key, main)| {
             let rev = revisions(store.key_index(key)?).rfind(|rev| rev.main == *main)?;
-            Some((key.clone(), version(store, rev, VALUE_BYTES)))
+            Some((key.clone(), version_at(store, rev, VALUE_BYTES)))
         });
         report
     }
@@ -54,7 +55,8 @@ fn revisions(index: &KeyIndex) -> impl DoubleEndedIterator<Item = Revision> {
 fn choose_window(store: &Store, query: &Query, report: &mut Report) {
     let width = (query.revisions as usize).min(REVISIONS_MAX);
     let until = query.until.unwrap_or(i64::MAX);
-    let mut nearest = Nearest { until, most: 2 * width, ..Nearest::default() };
+    let mut nearest =
+        NearestRevisions { until, side_limit: 2 * width, ..NearestRevisions::default() };
     for main in report.compacted.into_iter().chain([report.revision]) {
         nearest.add(main);
     }
@@ -83,21 +85,21 @@ fn choose_window(store: &Store, query: &Query, report: &mut Report) {
 
 /// The revisions closest to `until` on either side.
 #[derive(Default)]
-struct Nearest {
+struct NearestRevisions {
     until: i64,
     /// The limit for each side.
-    most: usize,
+    side_limit: usize,
     before: BTreeSet<i64>,
     after: BTreeSet<i64>,
 }
 
-impl Nearest {
+impl NearestRevisions {
     /// Returns false if the revision is too far away to be kept.
     fn add(&mut self, main: i64) -> bool {
         let is_before = main <= self.until;
         let side = if is_before { &mut self.before } else { &mut self.after };
         side.insert(main);
-        side.len() <= self.most
+        side.len() <= self.side_limit
             || if is_before { side.pop_first() } else { side.pop_last() } != Some(main)
     }
 }
@@ -124,12 +126,12 @@ fn choose_keys(store: &Store, report: &mut Report) -> BTreeSet<Bytes> {
 }
 
 /// A key's versions from revision `first` to `last`.
-fn window(store: &Store, index: &KeyIndex, first: i64, last: i64) -> Key {
+fn key_window(store: &Store, index: &KeyIndex, first: i64, last: i64) -> Key {
     let mut revs: Vec<Revision> = Vec::new();
     for rev in revisions(index).rev().skip_while(|rev| rev.main > last) {
         // A reader sees only the last change that a transaction made to a key.
         let is_visible = revs.last().is_none_or(|later| later.main != rev.main);
-        if is_visible && (rev.main >= first || store.put_at(rev).is_some()) {
+        if is_visible && (rev.main >= first || store.kv_at(rev).is_some()) {
             revs.push(rev);
         }
         if rev.main < first {
@@ -138,14 +140,14 @@ fn window(store: &Store, index: &KeyIndex, first: i64, last: i64) -> Key {
     }
     let oldest = revisions(index).next().filter(|oldest| revs.last() == Some(oldest));
     Key {
-        removed: oldest.and_then(|rev| store.put_at(rev)).map_or(0, |kv| kv.version - 1),
-        versions: revs.into_iter().rev().map(|rev| version(store, rev, PREVIEW_BYTES)).collect(),
+        removed: oldest.and_then(|rev| store.kv_at(rev)).map_or(0, |kv| kv.version - 1),
+        versions: revs.into_iter().rev().map(|rev| version_at(store, rev, PREVIEW_BYTES)).collect(),
         ..Key::default()
     }
 }
 
-fn version(store: &Store, rev: Revision, value_bytes_max: usize) -> Version {
-    let Some(kv) = store.put_at(rev) else {
+fn version_at(store: &Store, rev: Revision, value_bytes_max: usize) -> Version {
+    let Some(kv) = store.kv_at(rev) else {
         return Version { mod_revision: rev.main, ..Version::default() };
     };
     Version {
@@ -159,7 +161,7 @@ fn version(store: &Store, rev: Revision, value_bytes_max: usize) -> Version {
 }
 
 /// The time left as `LeaseTimeToLive` reports it, but never negative.
-fn left_s(lessor: &Lessor, id: i64, now: Micros) -> Option<i64> {
+fn remaining_ttl_s(lessor: &Lessor, id: i64, now: Micros) -> Option<i64> {
     let left_s = lessor.time_to_live(id, now)?.ttl_s;
     // A member that is not the leader reports about 292 years.
     (left_s < i64::MAX / 1_000_000_000).then_some(left_s.max(0))
@@ -167,7 +169,7 @@ fn left_s(lessor: &Lessor, id: i64, now: Micros) -> Option<i64> {
 
 fn add_leases(lessor: &Lessor, now: Micros, report: &mut Report) {
     let prefix = Bytes::copy_from_slice(&report.prefix);
-    for id in lessor.leases() {
+    for id in lessor.lease_ids() {
         let Some(lease) = lessor.time_to_live(id, now) else { continue };
         let next = lease.keys.range::<Bytes, _>(&prefix..).next();
         if !lease.keys.is_empty() && !next.is_some_and(|key| key.starts_with(&prefix)) {
@@ -178,7 +180,7 @@ fn add_leases(lessor: &Lessor, now: Micros, report: &mut Report) {
             report.leases.push(Lease {
                 id,
                 ttl_s: lease.granted_ttl_s,
-                left_s: left_s(lessor, id, now),
+                left_s: remaining_ttl_s(lessor, id, now),
                 keys: lease.keys.iter().take(LEASE_KEYS_MAX).map(|key| key.to_vec()).collect(),
                 key_count: lease.keys.len() as u64,
             });

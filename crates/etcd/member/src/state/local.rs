@@ -10,7 +10,7 @@ use bytes::Bytes;
 use mvcc::lease::Renewal;
 use proto::Profile;
 use proto::raftpb::ConfState;
-use v2store::{Error, Event, Notice, Watch};
+use v2store::{Error, Event, Notification, Watch};
 
 use super::State;
 use crate::io::DiskOp;
@@ -31,7 +31,7 @@ impl Deref for LocalState<'_> {
 }
 
 impl State {
-    pub(crate) fn own(&mut self) -> LocalState<'_> {
+    pub(crate) fn local_mut(&mut self) -> LocalState<'_> {
         LocalState { state: self }
     }
 }
@@ -56,7 +56,7 @@ impl LocalState<'_> {
     }
 
     pub(crate) fn expired_leases(&mut self, now: Micros) -> Vec<i64> {
-        self.state.lessor.expired(now, limits::LEASE_REVOKES_MAX)
+        self.state.lessor.take_expired(now, limits::LEASE_REVOKES_MAX)
     }
 
     pub(crate) fn due_checkpoints(&mut self, now: Micros) -> Vec<(i64, i64)> {
@@ -109,15 +109,15 @@ impl LocalState<'_> {
     }
 
     /// Takes the events not yet sent to v2 watchers.
-    pub(crate) fn take_v2_notices(&mut self) -> Vec<Notice> {
-        self.state.v2.take_notices()
+    pub(crate) fn take_v2_notifications(&mut self) -> Vec<Notification> {
+        self.state.v2.take_notifications()
     }
 }
 
 /// The backend's file. `in_log` gives the term and the configuration at an entry of the log.
 impl LocalState<'_> {
     /// The file as it is now.
-    pub(crate) fn database(
+    pub(crate) fn db_file(
         &mut self,
         in_log: impl FnOnce(u64) -> (u64, ConfState),
     ) -> Result<Bytes, String> {
@@ -130,7 +130,7 @@ impl LocalState<'_> {
         in_log: impl FnOnce(u64) -> (u64, ConfState),
     ) -> Result<DiskOp, String> {
         self.state.store.defragment();
-        self.state.commits.forget();
-        self.state.commit(in_log)
+        self.state.commits.clear_resume_point();
+        self.state.commit_backend(in_log)
     }
 }

@@ -71,7 +71,7 @@ impl Membership {
         self.cluster_version.as_deref()
     }
 
-    pub(crate) fn downgrade(&self) -> Option<&str> {
+    pub(crate) fn downgrade_target(&self) -> Option<&str> {
         self.downgrade.as_deref()
     }
 
@@ -84,7 +84,7 @@ impl Membership {
     }
 
     /// A started member's name and client URLs. Unknown ids are ignored, as etcd does.
-    pub(super) fn publish(&mut self, id: u64, name: String, client_urls: Vec<String>) {
+    pub(super) fn update_attributes(&mut self, id: u64, name: String, client_urls: Vec<String>) {
         if let Some(member) = self.members.get_mut(&id) {
             member.name = name;
             member.client_urls = client_urls;
@@ -218,7 +218,7 @@ impl Membership {
     /// come from the backend, which has those of the initial members from their bootstrap entries.
     pub(super) fn from_v2(v2: &v2store::Store, backend: &Membership) -> Result<Self, String> {
         let mut this = Membership::default();
-        for name in v2.names(attributes::MEMBERS) {
+        for name in v2.child_names(attributes::MEMBERS) {
             let id = parse_id(name)?;
             let at = |part: &str| v2.value(&format!("{}/{name}/{part}", attributes::MEMBERS));
             let raft = at("raftAttributes").and_then(attributes::read_raft_attributes);
@@ -236,7 +236,7 @@ impl Membership {
             this.members.insert(id, MemberInfo { id, peer_urls, is_learner, name, client_urls });
         }
         this.removed =
-            v2.names(attributes::REMOVED_MEMBERS).map(parse_id).collect::<Result<_, _>>()?;
+            v2.child_names(attributes::REMOVED_MEMBERS).map(parse_id).collect::<Result<_, _>>()?;
         this.cluster_version = v2.value(attributes::VERSION).map(str::to_owned);
         Ok(this)
     }

@@ -2,7 +2,7 @@
 //!
 //! Mirrors the appliers of `etcdserver/apply*.go`, `api/membership`, `api/v3alarm` and the contents
 //! of `mvcc/backend`. Keys, leases, users, members, alarms and the v2 tree are a function of the
-//! log: [`State::apply`], [`State::apply_v2`] and [`State::change_members`] get an entry and the
+//! log: [`State::apply`], [`State::apply_v2`] and [`State::apply_conf_change`] get an entry and the
 //! time, and see no peer, client or local configuration. An error here is the same on every member,
 //! so it is a response and never fatal.
 //!
@@ -25,29 +25,31 @@ mod backend;
 mod commit;
 pub(crate) mod files;
 mod history;
+mod key_query;
+mod key_tree;
 mod local;
-mod look;
-mod look_tree;
 mod membership;
 mod position;
 mod request;
 
 use bytes::Bytes;
-use mvcc::{Lessor, Revision, Rules, Store};
+use mvcc::{Lessor, ReleaseRules, Revision, Store};
 use proto::Profile;
 use xxhash_rust::xxh3::Xxh3;
 
 use crate::data_dir::{DB, DataDir};
 use crate::io::DiskOp;
 use crate::version::DEFAULT_STORAGE_VERSION;
-use crate::{MemberConfig, PlantedBug, limits};
+use crate::{MemberBug, MemberConfig, limits};
 
 use alarms::Alarms;
-use commit::Commits;
+use commit::CommitState;
 
 pub(crate) use apply::Outcome;
-pub(crate) use apply_v2::Applied;
-pub(crate) use attributes::{VERSION, attributes_id, json_strings, publish, set_cluster_version};
+pub(crate) use apply_v2::V2Result;
+pub(crate) use attributes::{
+    VERSION, cluster_version_request, json_strings, member_id_from_path, publish_request,
+};
 pub(crate) use local::LocalState;
 pub use membership::Membership;
 pub(crate) use position::LogPosition;
@@ -80,10 +82,10 @@ pub(crate) struct State {
     /// The backend contained the entries up to this index at startup, so they are not applied again
     /// to keys, leases, users and alarms.
     backend_index: u64,
-    commits: Commits,
+    commits: CommitState,
     /// The storage version recorded in the backend (since 3.6). Local to each member.
     storage_version: Option<String>,
-    planted: Option<PlantedBug>,
+    injected_bug: Option<MemberBug>,
 }
 
 /// The directories of the v2 store's root.
@@ -110,30 +112,30 @@ fn meta_bucket(compact_rev: i64) -> Pairs {
         return Vec::new();
     }
     let mut value = Vec::new();
-    Revision::new(compact_rev, 0).bucket_key(false, &mut value);
+    Revision::new(compact_rev, 0).write_bucket_key(false, &mut value);
     [FINISHED_COMPACT_REV, SCHEDULED_COMPACT_REV].map(|key| (key.to_vec(), value.clone())).to_vec()
 }
 
 /// The store's behaviour switches for a release.
-fn rules(config: &MemberConfig) -> Rules {
+fn store_rules(config: &MemberConfig) -> ReleaseRules {
     match config.profile {
-        Profile::V3_3 | Profile::V3_4 => Rules::V3_4,
+        Profile::V3_3 | Profile::V3_4 => ReleaseRules::V3_4,
         // The compact hash check came with 3.5.5.
         Profile::V3_5 if config.is_since(0, 5) => {
-            Rules { hashes_at_compaction: true, ..Rules::V3_5 }
+            ReleaseRules { hashes_at_compaction: true, ..ReleaseRules::V3_5 }
         }
-        Profile::V3_5 => Rules::V3_5,
-        Profile::V3_6 => Rules::V3_6,
-        Profile::V3_7 => Rules::V3_7,
+        Profile::V3_5 => ReleaseRules::V3_5,
+        Profile::V3_6 => ReleaseRules::V3_6,
+        Profile::V3_7 => ReleaseRules::V3_7,
     }
 }
 
 /// The patch level that the auth store emulates; 3.6.17 counts as a late patch.
-fn patches(profile: Profile) -> auth::Patches {
+fn auth_patch_level(profile: Profile) -> auth::PatchLevel {
     match profile {
-        Profile::V3_6 => auth::Patches::Late,
-        Profile::V3_7 => auth::Patches::V3_7,
-        _ => auth::Patches::Early,
+        Profile::V3_6 => auth::PatchLevel::Late,
+        Profile::V3_7 => auth::PatchLevel::V3_7,
+        _ => auth::PatchLevel::Early,
     }
 }
 
@@ -142,16 +144,16 @@ impl State {
     /// The empty state before the first entry.
     pub(crate) fn new(config: &MemberConfig) -> Self {
         let parts = StateParts {
-            store: Store::with_rules(rules(config)),
+            store: Store::with_rules(store_rules(config)),
             lessor: Lessor::new(config.lease_ttl_s_min()),
-            auth: auth::AuthStore::default().with_patches(patches(config.profile)),
+            auth: auth::AuthStore::default().with_patch_level(auth_patch_level(config.profile)),
             membership: Membership::default(),
             alarms: Alarms::default(),
         };
-        State::of_parts(parts, 0, config)
+        State::from_parts(parts, 0, config)
     }
 
-    fn of_parts(parts: StateParts, backend_index: u64, config: &MemberConfig) -> Self {
+    fn from_parts(parts: StateParts, backend_index: u64, config: &MemberConfig) -> Self {
         let StateParts { store, lessor, auth, membership, alarms } = parts;
         let mut lessor = with_checkpoints(lessor, config);
         store.attach_leases(&mut lessor);
@@ -165,9 +167,9 @@ impl State {
             profile: config.profile,
             applied: 0,
             backend_index,
-            commits: Commits::new(backend_index),
+            commits: CommitState::new(backend_index),
             storage_version: None,
-            planted: config.planted,
+            injected_bug: config.planted,
         }
     }
 
@@ -181,23 +183,23 @@ impl State {
         config: &MemberConfig,
         dir: &DataDir<'_>,
         index: u64,
-        agreed: &[u8],
+        v2_image: &[u8],
     ) -> Result<(State, Option<DiskOp>), String> {
         let (db, renamed) =
-            dir.db(index, |file| backend::consistent_index(file, config.planted))?;
+            dir.find_backend(index, |file| backend::consistent_index(file, config.planted))?;
         let mut state = match db {
             Some(db) => State::from_db(db, config)?,
             None => State::new(config),
         };
         // Membership is rebuilt from the log, which continues from the snapshot, not from the
         // backend.
-        state.recover_v2(agreed)?;
+        state.recover_v2(v2_image)?;
         state.applied = index;
-        state.commits = Commits::new(index.max(state.backend_index));
+        state.commits = CommitState::new(index.max(state.backend_index));
         if dir.has_log() || db.is_some() {
             return Ok((state, renamed));
         }
-        let bytes = state.file(&LogPosition::default())?;
+        let bytes = state.build_db_file(&LogPosition::default())?;
         Ok((state, Some(DiskOp::Replace { path: DB.into(), bytes })))
     }
 
@@ -207,13 +209,13 @@ impl State {
     /// # Errors
     /// The database is older than the snapshot at `index`.
     pub(crate) fn check_backend(dir: &DataDir<'_>, index: u64) -> Result<(), String> {
-        dir.db(index, |file| backend::consistent_index(file, None)).map(drop)
+        dir.find_backend(index, |file| backend::consistent_index(file, None)).map(drop)
     }
 
     /// Damages the newest value. The next commit rewrites the whole backend file.
     pub(crate) fn corrupt(&mut self) {
         self.store.corrupt();
-        self.commits.forget();
+        self.commits.clear_resume_point();
     }
 
     /// Replaces the whole state with the leader's snapshot at `index`: the v2 image and the backend
@@ -221,18 +223,18 @@ impl State {
     ///
     /// # Errors
     /// Either part is unreadable; the state is then unchanged.
-    pub(crate) fn install(
+    pub(crate) fn install_snapshot(
         &mut self,
         config: &MemberConfig,
         index: u64,
-        agreed: &[u8],
+        v2_image: &[u8],
         db: &Bytes,
     ) -> Result<(), String> {
         let mut state = State::from_db(db, config)?;
-        state.recover_v2(agreed)?;
+        state.recover_v2(v2_image)?;
         state.v2.adopt_watchers(&mut self.v2);
         state.applied = index;
-        state.commits = Commits::new(index);
+        state.commits = CommitState::new(index);
         state.storage_version = self.storage_version.take();
         *self = state;
         Ok(())
@@ -248,7 +250,7 @@ impl State {
             self.v2 = v2.map_err(|e| e.to_string())?;
             self.membership = Membership::from_v2(&self.v2, &backend)?;
         }
-        self.membership.set_downgrade(backend.downgrade().map(str::to_owned));
+        self.membership.set_downgrade(backend.downgrade_target().map(str::to_owned));
         Ok(())
     }
 
@@ -296,7 +298,7 @@ impl State {
     }
 
     /// The last entry that was applied.
-    pub(crate) fn applied(&self) -> u64 {
+    pub(crate) fn applied_index(&self) -> u64 {
         self.applied
     }
 
@@ -316,8 +318,8 @@ impl State {
     /// All buckets but that of the keys, which is large; in no order.
     fn small_buckets(&self) -> Vec<(&'static str, Pairs)> {
         let mut buckets = vec![
-            ("lease", self.lessor.bucket()),
-            ("alarm", self.alarms.bucket()),
+            ("lease", self.lessor.to_bucket()),
+            ("alarm", self.alarms.to_bucket()),
             ("meta", meta_bucket(self.store.compact_rev())),
         ];
         buckets.extend(self.auth.buckets());
@@ -326,7 +328,7 @@ impl State {
     }
 
     /// Passes each bucket's name, keys and values to `feed`, in order of bucket name.
-    pub(crate) fn feed_buckets(&self, mut feed: impl FnMut(&[u8])) {
+    pub(crate) fn visit_bucket_bytes(&self, mut feed: impl FnMut(&[u8])) {
         let mut buckets = self.small_buckets();
         buckets.push(("key", Pairs::new()));
         crate::order::sort_by(&mut buckets, |one, other| one.0 < other.0);
@@ -352,11 +354,11 @@ impl State {
     /// A digest of the whole state: equal on all members that have applied the same entries.
     pub(crate) fn digest(&self) -> u64 {
         let mut hash = Xxh3::new();
-        self.feed_buckets(|bytes| {
+        self.visit_bucket_bytes(|bytes| {
             hash.update(&(bytes.len() as u64).to_le_bytes());
             hash.update(bytes);
         });
-        hash.update(self.v2.shared_image().as_bytes());
+        hash.update(self.v2.replicated_json().as_bytes());
         hash.digest()
     }
 }

@@ -4,7 +4,7 @@
 use proto::raftpb::ConfState;
 
 use super::Pairs;
-use crate::PlantedBug;
+use crate::MemberBug;
 
 pub(super) const CONSISTENT_INDEX: &[u8] = b"consistent_index";
 pub(super) const TERM: &[u8] = b"term";
@@ -21,22 +21,22 @@ pub(crate) struct LogPosition {
     /// Stored since 3.6.
     pub(crate) storage_version: Option<String>,
     /// An injected bug that makes the file wrong.
-    pub(crate) planted: Option<PlantedBug>,
+    pub(crate) injected_bug: Option<MemberBug>,
 }
 
 impl LogPosition {
-    pub(super) fn leaves_out(&self, bucket: &str) -> bool {
-        match self.planted {
-            Some(PlantedBug::BackendWithoutLeases) => bucket == "lease",
-            Some(PlantedBug::BackendWithoutCompaction) => bucket == "meta",
+    pub(super) fn omits_bucket(&self, bucket: &str) -> bool {
+        match self.injected_bug {
+            Some(MemberBug::BackendWithoutLeases) => bucket == "lease",
+            Some(MemberBug::BackendWithoutCompaction) => bucket == "meta",
             _ => false,
         }
     }
 
-    pub(super) fn pairs(&self) -> Pairs {
-        let index = match self.planted {
-            Some(PlantedBug::BackendWithoutIndex) => 0,
-            Some(PlantedBug::BackendIndexTooHigh) => self.index + 1,
+    pub(super) fn meta_pairs(&self) -> Pairs {
+        let index = match self.injected_bug {
+            Some(MemberBug::BackendWithoutIndex) => 0,
+            Some(MemberBug::BackendIndexTooHigh) => self.index + 1,
             _ => self.index,
         };
         let mut pairs = vec![(CONSISTENT_INDEX.to_vec(), index.to_be_bytes().to_vec())];

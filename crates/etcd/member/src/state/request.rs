@@ -7,7 +7,7 @@ use bytes::Bytes;
 use prost::Message;
 use proto::etcdserverpb::{InternalRaftRequest, Request};
 
-use super::attributes::{VERSION, attributes_id, read_attributes};
+use super::attributes::{VERSION, member_id_from_path, read_attributes};
 
 /// Decodes an entry. A bare v2 request fails to decode as v3, because its second field is a method
 /// name rather than a message; it is returned in the field `v2`.
@@ -79,7 +79,7 @@ fn short_value(value: &[u8]) -> String {
 }
 
 fn label_v2(request: &Request) -> String {
-    if attributes_id(&request.path).is_some() {
+    if member_id_from_path(&request.path).is_some() {
         let name = read_attributes(&request.val).unwrap_or_default().name;
         return format!("publish {name}");
     }

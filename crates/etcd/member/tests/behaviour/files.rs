@@ -14,40 +14,40 @@ use proto::etcdserverpb::{
 use proto::method;
 use sha2::{Digest, Sha256};
 
-use crate::support::build::{del_op, get, put, put_op, then};
+use crate::support::build::{del_op, get, put, put_op, txn_then};
 use crate::support::http::with_v2;
-use crate::support::{Lab, S};
+use crate::support::{S, TestCluster};
 
 const DB: &str = "member/snap/db";
 
-fn often(config: &mut MemberConfig) {
+fn snapshot_often(config: &mut MemberConfig) {
     (config.snapshot_count, config.snapshot_catchup_entries) = (10, 5);
     config.wal_segment_bytes = 1024;
 }
 
-fn paths(lab: &Lab, at: usize, end: &str) -> Vec<String> {
-    lab.seats[at].disk.files.keys().filter(|path| path.ends_with(end)).cloned().collect()
+fn paths_with_suffix(lab: &TestCluster, at: usize, end: &str) -> Vec<String> {
+    lab.members[at].disk.files.keys().filter(|path| path.ends_with(end)).cloned().collect()
 }
 
 /// Names of buckets with their pairs.
-fn buckets(file: &[u8]) -> BTreeMap<String, BTreeMap<Bytes, Bytes>> {
+fn read_buckets(file: &[u8]) -> BTreeMap<String, BTreeMap<Bytes, Bytes>> {
     let db = bolt::Db::open(Bytes::copy_from_slice(file)).unwrap();
     let read = |bucket: &bolt::Bucket| db.pairs(bucket).unwrap().collect::<Result<_, _>>().unwrap();
     let name = |bucket: &bolt::Bucket| String::from_utf8(bucket.name.to_vec()).unwrap();
     db.buckets().unwrap().iter().map(|bucket| (name(bucket), read(bucket))).collect()
 }
 
-fn index_of(file: &[u8]) -> u64 {
-    let place = &buckets(file)["meta"][&Bytes::from_static(b"consistent_index")];
+fn consistent_index(file: &[u8]) -> u64 {
+    let place = &read_buckets(file)["meta"][&Bytes::from_static(b"consistent_index")];
     u64::from_be_bytes(place[..].try_into().unwrap())
 }
 
 #[test]
 fn a_new_directory_has_etcds_files() {
-    let lab = Lab::new(1);
-    let files: Vec<&str> = lab.seats[0].disk.files.keys().map(String::as_str).collect();
+    let lab = TestCluster::new(1);
+    let files: Vec<&str> = lab.members[0].disk.files.keys().map(String::as_str).collect();
     assert_eq!(files, [DB, "member/wal/0000000000000000-0000000000000000.wal"]);
-    let names: Vec<String> = buckets(&lab.seats[0].disk.files[DB]).into_keys().collect();
+    let names: Vec<String> = read_buckets(&lab.members[0].disk.files[DB]).into_keys().collect();
     let etcds = [
         "alarm",
         "auth",
@@ -65,15 +65,15 @@ fn a_new_directory_has_etcds_files() {
 
 #[test]
 fn the_wal_is_cut_into_segments_and_old_ones_are_purged() {
-    let mut lab = Lab::with(1, often);
+    let mut lab = TestCluster::with_config(1, snapshot_often);
     for n in 0..200 {
         lab.put(0, "a", &n.to_string());
     }
-    lab.run(S);
-    let segments = paths(&lab, 0, ".wal");
+    lab.run_for(S);
+    let segments = paths_with_suffix(&lab, 0, ".wal");
     assert!((2..=6).contains(&segments.len()), "{segments:?}");
     assert!(!segments[0].contains("/0000000000000000-"), "the first is gone: {segments:?}");
-    assert_eq!(paths(&lab, 0, ".snap").len(), 5);
+    assert_eq!(paths_with_suffix(&lab, 0, ".snap").len(), 5);
     for _ in 0..3 {
         lab.restart(0);
         lab.settle();
@@ -87,17 +87,17 @@ fn the_wal_is_cut_into_segments_and_old_ones_are_purged() {
 #[test]
 fn entries_already_in_the_backend_are_not_reapplied() {
     for snapshot_count in [10, 100_000] {
-        let mut lab = Lab::with(3, |config| {
-            often(config);
+        let mut lab = TestCluster::with_config(3, |config| {
+            snapshot_often(config);
             config.snapshot_count = snapshot_count;
         });
         lab.grant(0, 7, 60);
         for n in 0..17 {
             lab.put(0, "a", &n.to_string());
         }
-        lab.run(S);
+        lab.run_for(S);
         lab.stop(1);
-        let index = index_of(&lab.seats[1].disk.files[DB]);
+        let index = consistent_index(&lab.members[1].disk.files[DB]);
         assert_eq!(index, lab.status(1).applied, "a good end writes it all down");
         lab.put(0, "a", "meanwhile");
         // Every member traces a state digest at every entry, including this one after its restart.
@@ -110,24 +110,24 @@ fn entries_already_in_the_backend_are_not_reapplied() {
 
 #[test]
 fn a_crash_between_backend_and_snapshot_loses_nothing() {
-    let mut lab = Lab::with(1, often);
+    let mut lab = TestCluster::with_config(1, snapshot_often);
     for n in 0..30 {
         lab.put(0, "a", &n.to_string());
     }
-    lab.run(S);
+    lab.run_for(S);
     lab.stop(0);
-    let files = lab.seats[0].disk.files.clone();
+    let files = lab.members[0].disk.files.clone();
     // Simulate that the newest snapshots, or their records, were never written.
-    for gone in 1..=paths(&lab, 0, ".snap").len() {
-        lab.seats[0].disk.files.clone_from(&files);
-        for path in paths(&lab, 0, ".snap").iter().rev().take(gone) {
-            lab.seats[0].disk.files.remove(path);
+    for gone in 1..=paths_with_suffix(&lab, 0, ".snap").len() {
+        lab.members[0].disk.files.clone_from(&files);
+        for path in paths_with_suffix(&lab, 0, ".snap").iter().rev().take(gone) {
+            lab.members[0].disk.files.remove(path);
         }
         lab.forget_digests();
         lab.start(0);
         // With no snapshot at all, the log would have to start at index 0.
-        lab.run(S);
-        match lab.seats[0].ended.clone() {
+        lab.run_for(S);
+        match lab.members[0].exit.clone() {
             Some(ended) => {
                 assert!(format!("{ended:?}").contains("wal: file not found"), "{ended:?}")
             }
@@ -142,23 +142,23 @@ fn a_crash_between_backend_and_snapshot_loses_nothing() {
 
 #[test]
 fn a_corrupt_database_is_refused() {
-    let mut lab = Lab::new(1);
+    let mut lab = TestCluster::new(1);
     lab.put(0, "a", "1");
     lab.stop(0);
-    let file = lab.seats[0].disk.files.get_mut(DB).unwrap();
+    let file = lab.members[0].disk.files.get_mut(DB).unwrap();
     let at = file.windows(2).rposition(|two| two == b"a*").unwrap_or(3 * 4096 + 100);
     file[at] ^= 1;
-    lab.fatal_is_fine = true;
+    lab.allows_fatal = true;
     lab.start(0);
-    lab.run(S);
-    let ended = format!("{:?}", lab.seats[0].ended);
+    lab.run_for(S);
+    let ended = format!("{:?}", lab.members[0].exit);
     assert!(ended.contains("failed to open database: checksum error"), "{ended}");
 }
 
 const WAL: &str = "member/wal/0000000000000000-0000000000000000.wal";
 
 /// A log of these records, each with a correct checksum.
-fn log_of(records: &[(wal::RecordType, &[u8])]) -> Vec<u8> {
+fn build_wal(records: &[(wal::RecordType, &[u8])]) -> Vec<u8> {
     let (mut encoder, mut bytes) = (wal::Encoder::new(0), Vec::new());
     for (kind, data) in records {
         encoder.encode_raw(*kind, data, &mut bytes);
@@ -167,16 +167,18 @@ fn log_of(records: &[(wal::RecordType, &[u8])]) -> Vec<u8> {
 }
 
 /// Restarts a member after changing its files. Returns the fatal error, if any.
-fn start_over(change: impl FnOnce(&mut BTreeMap<String, Vec<u8>>)) -> (Lab, Option<String>) {
-    let mut lab = Lab::new(1);
+fn restart_with_edits(
+    change: impl FnOnce(&mut BTreeMap<String, Vec<u8>>),
+) -> (TestCluster, Option<String>) {
+    let mut lab = TestCluster::new(1);
     lab.put(0, "a", "1");
     lab.stop(0);
-    change(&mut lab.seats[0].disk.files);
+    change(&mut lab.members[0].disk.files);
     lab.forget_digests();
-    lab.fatal_is_fine = true;
+    lab.allows_fatal = true;
     lab.start(0);
-    lab.run(S);
-    let ended = lab.seats[0].ended.clone().map(|ended| match ended {
+    lab.run_for(S);
+    let ended = lab.members[0].exit.clone().map(|ended| match ended {
         Output::Fatal { reason } => reason,
         other => panic!("{other:?}"),
     });
@@ -188,22 +190,22 @@ fn a_wal_without_a_member_id_fails_startup_as_in_etcd() {
     use wal::RecordType::{Metadata, Snapshot};
     let (whose, none) = (&[8u8, 7, 16, 9][..], &[8u8, 0, 16, 0][..]);
     let (snapshot, late) = (&[8u8, 0, 16, 0][..], &[8u8, 0, 16, 5][..]);
-    let whole = log_of(&[(Metadata, whose), (Snapshot, snapshot)]);
+    let whole = build_wal(&[(Metadata, whose), (Snapshot, snapshot)]);
     let torn = |bytes: usize| whole[..whole.len() - bytes].to_vec();
-    let nobody = Some("cannot use none as id");
+    let zero_id_error = Some("cannot use none as id");
     let cut_off = Some("unmarshal should never fail (unexpected EOF)");
-    for (what, log, text) in [
-        ("a line", b"x\n".to_vec(), nobody),
-        ("nothing", vec![], nobody),
-        ("preallocated zeroes", vec![0; 4096], nobody),
-        ("a torn metadata record", log_of(&[(Metadata, whose)])[..20].to_vec(), nobody),
-        ("a snapshot record alone", log_of(&[(Snapshot, snapshot)]), nobody),
-        ("empty metadata", log_of(&[(Metadata, none), (Snapshot, snapshot)]), nobody),
-        ("metadata alone", log_of(&[(Metadata, whose)]), None),
+    for (case, log, text) in [
+        ("a line", b"x\n".to_vec(), zero_id_error),
+        ("nothing", vec![], zero_id_error),
+        ("preallocated zeroes", vec![0; 4096], zero_id_error),
+        ("a torn metadata record", build_wal(&[(Metadata, whose)])[..20].to_vec(), zero_id_error),
+        ("a snapshot record alone", build_wal(&[(Snapshot, snapshot)]), zero_id_error),
+        ("empty metadata", build_wal(&[(Metadata, none), (Snapshot, snapshot)]), zero_id_error),
+        ("metadata alone", build_wal(&[(Metadata, whose)]), None),
         ("a torn snapshot record", torn(4), None),
-        ("metadata behind", log_of(&[(Snapshot, snapshot), (Metadata, whose)]), None),
-        ("metadata that is none", log_of(&[(Metadata, &[255, 255])]), cut_off),
-        ("a snapshot that is none", log_of(&[(Metadata, whose), (Snapshot, &[255])]), cut_off),
+        ("metadata behind", build_wal(&[(Snapshot, snapshot), (Metadata, whose)]), None),
+        ("metadata that is none", build_wal(&[(Metadata, &[255, 255])]), cut_off),
+        ("a snapshot that is none", build_wal(&[(Metadata, whose), (Snapshot, &[255])]), cut_off),
         (
             "text",
             b"hello world, this is text\n".to_vec(),
@@ -211,19 +213,19 @@ fn a_wal_without_a_member_id_fails_startup_as_in_etcd() {
         ),
         (
             "two owners",
-            log_of(&[(Metadata, whose), (Metadata, none)]),
+            build_wal(&[(Metadata, whose), (Metadata, none)]),
             Some("read wal error (wal: conflicting metadata found) and cannot be repaired"),
         ),
         (
             "another term",
-            log_of(&[(Metadata, whose), (Snapshot, late)]),
+            build_wal(&[(Metadata, whose), (Snapshot, late)]),
             Some("read wal error (wal: snapshot mismatch) and cannot be repaired"),
         ),
     ] {
-        let (_, ended) = start_over(|files| drop(files.insert(WAL.into(), log)));
-        assert_eq!(ended.as_deref(), text, "{what}");
+        let (_, ended) = restart_with_edits(|files| drop(files.insert(WAL.into(), log)));
+        assert_eq!(ended.as_deref(), text, "{case}");
     }
-    let (_, ended) = start_over(|files| {
+    let (_, ended) = restart_with_edits(|files| {
         let log = files.remove(WAL).unwrap();
         files.insert("member/wal/0000000000000001-0000000000000005.wal".into(), log);
     });
@@ -232,16 +234,16 @@ fn a_wal_without_a_member_id_fails_startup_as_in_etcd() {
 
 #[test]
 fn a_backend_without_its_log_is_kept_and_ahead_of_the_new_one() {
-    let (mut lab, ended) = start_over(|files| drop(files.remove(WAL)));
+    let (mut lab, ended) = restart_with_edits(|files| drop(files.remove(WAL)));
     assert_eq!(ended, None);
     lab.settle();
     assert_eq!(lab.get(0, "a").as_deref(), Some("1"));
-    let index = index_of(&lab.seats[0].disk.files[DB]);
+    let index = consistent_index(&lab.members[0].disk.files[DB]);
     assert!(index > lab.status(0).applied, "{index}: what comes before is not applied to it");
     while lab.status(0).applied < index {
         // The put gets no response and has no effect.
-        let call = lab.begin(0, method::kv::PUT, &put("a", "lost"));
-        lab.run(S);
+        let call = lab.begin_call(0, method::kv::PUT, &put("a", "lost"));
+        lab.run_for(S);
         lab.cancel(call);
         assert_eq!(lab.get(0, "a").as_deref(), Some("1"));
     }
@@ -252,19 +254,19 @@ fn a_backend_without_its_log_is_kept_and_ahead_of_the_new_one() {
 }
 
 /// The database as returned by the Snapshot stream.
-fn streamed(lab: &mut Lab) -> Vec<u8> {
-    let call = lab.open(0, method::maintenance::SNAPSHOT);
-    lab.say(call, &SnapshotRequest::default());
-    lab.run(S);
-    let pieces: Vec<SnapshotResponse> = lab.heard(call);
+fn fetch_snapshot(lab: &mut TestCluster) -> Vec<u8> {
+    let call = lab.open_stream(0, method::maintenance::SNAPSHOT);
+    lab.send_message(call, &SnapshotRequest::default());
+    lab.run_for(S);
+    let pieces: Vec<SnapshotResponse> = lab.receive_messages(call);
     let (_, pieces) = pieces.split_last().unwrap();
     pieces.iter().flat_map(|piece| piece.blob.to_vec()).collect()
 }
 
 #[test]
 fn incremental_commits_give_the_same_file_as_a_full_write() {
-    let mut lab = Lab::with(1, often);
-    let compact = |lab: &mut Lab, revision| {
+    let mut lab = TestCluster::with_config(1, snapshot_often);
+    let compact = |lab: &mut TestCluster, revision| {
         let request = CompactionRequest { revision, physical: true };
         let _: CompactionResponse = lab.call(0, method::kv::COMPACT, &request).unwrap();
     };
@@ -278,7 +280,7 @@ fn incremental_commits_give_the_same_file_as_a_full_write() {
                 let _: AuthUserAddResponse = lab.call(0, method::auth::USER_ADD, &user).unwrap();
             }
             200 => compact(&mut lab, 150),
-            250 => drop(lab.txn(0, &then(vec![del_op("k1"), put_op("k2", "2")])).unwrap()),
+            250 => drop(lab.txn(0, &txn_then(vec![del_op("k1"), put_op("k2", "2")])).unwrap()),
             300 => {
                 let request = DefragmentRequest::default();
                 let _: DefragmentResponse =
@@ -291,25 +293,25 @@ fn incremental_commits_give_the_same_file_as_a_full_write() {
             _ => {}
         }
         if n % 10 == 9 {
-            lab.run(S);
-            let at_once = streamed(&mut lab);
-            assert!(lab.seats[0].disk.files[DB] == at_once, "after {n}");
+            lab.run_for(S);
+            let at_once = fetch_snapshot(&mut lab);
+            assert!(lab.members[0].disk.files[DB] == at_once, "after {n}");
         }
     }
-    let kept = lab.seats[0].disk.kept;
+    let kept = lab.members[0].disk.partial_writes;
     assert!(kept > 300, "pages were kept {kept} times only");
 }
 
 #[test]
 fn the_snapshot_stream_ends_with_a_checksum() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     for n in 0..300 {
         lab.put(0, &format!("k{n}"), &"v".repeat(300));
     }
-    let call = lab.open(0, method::maintenance::SNAPSHOT);
-    lab.say(call, &SnapshotRequest::default());
-    lab.run(S);
-    let pieces: Vec<SnapshotResponse> = lab.heard(call);
+    let call = lab.open_stream(0, method::maintenance::SNAPSHOT);
+    lab.send_message(call, &SnapshotRequest::default());
+    lab.run_for(S);
+    let pieces: Vec<SnapshotResponse> = lab.receive_messages(call);
     let (sum, pieces) = pieces.split_last().unwrap();
     let file: Vec<u8> = pieces.iter().flat_map(|piece| piece.blob.to_vec()).collect();
     assert_eq!(sum.blob[..], Sha256::digest(&file)[..]);
@@ -319,16 +321,16 @@ fn the_snapshot_stream_ends_with_a_checksum() {
         assert_eq!(piece.remaining_bytes, rest);
         assert!(piece.blob.len() == 32 * 1024 || rest == 0);
     }
-    assert_eq!(buckets(&file)["key"].len(), 300);
+    assert_eq!(read_buckets(&file)["key"].len(), 300);
     let status: StatusResponse =
         lab.call(0, method::maintenance::STATUS, &proto::etcdserverpb::StatusRequest {}).unwrap();
-    assert_eq!(index_of(&file), status.raft_applied_index);
+    assert_eq!(consistent_index(&file), status.raft_applied_index);
 }
 
 #[test]
 fn a_backup_starts_a_new_cluster_with_only_v2_data_by_default() {
     for (with_v3, snapshot_count) in [(false, 100_000), (false, 10), (true, 10)] {
-        let mut lab = Lab::with(3, |config| {
+        let mut lab = TestCluster::with_config(3, |config| {
             with_v2(config);
             config.snapshot_count = snapshot_count;
         });
@@ -336,29 +338,29 @@ fn a_backup_starts_a_new_cluster_with_only_v2_data_by_default() {
         for n in 0..15 {
             lab.curl_at(0, &format!("-XPUT /v2/keys/a/k{n} -d value={n}"));
         }
-        lab.run(S);
+        lab.run_for(S);
         lab.stop(0);
-        let copy = member::backup(&lab.seats[0].disk.contents(), (77, 78), with_v3).unwrap();
+        let copy = member::backup(&lab.members[0].disk.contents(), (77, 78), with_v3).unwrap();
         assert!(copy.told.iter().all(|line| line.starts_with("ignoring ")), "{:?}", copy.told);
         assert_eq!(member::id_on_disk(&copy.files), Some(77));
-        let mut alone = Lab::asleep(1, |config| {
+        let mut single = TestCluster::unstarted(1, |config| {
             with_v2(config);
             config.force_new_cluster = true;
         });
-        alone.seats[0].id = 77;
+        single.members[0].id = 77;
         for file in copy.files {
-            alone.seats[0].disk.files.insert(file.path, file.bytes.to_vec());
+            single.members[0].disk.files.insert(file.path, file.bytes.to_vec());
         }
-        alone.start(0);
-        alone.settle();
-        assert!(alone.curl_at(0, "/v2/keys/a/k14").contains("\"value\":\"14\""));
-        assert!(alone.curl_at(0, "-XPUT /v2/keys/b -d value=1").starts_with("201"));
-        assert_eq!(alone.get(0, "three").is_some(), with_v3);
-        alone.put(0, "new", "1");
-        alone.seats[0].config.force_new_cluster = false;
-        alone.restart(0);
-        alone.settle();
-        assert_eq!(alone.get(0, "new").as_deref(), Some("1"));
+        single.start(0);
+        single.settle();
+        assert!(single.curl_at(0, "/v2/keys/a/k14").contains("\"value\":\"14\""));
+        assert!(single.curl_at(0, "-XPUT /v2/keys/b -d value=1").starts_with("201"));
+        assert_eq!(single.get(0, "three").is_some(), with_v3);
+        single.put(0, "new", "1");
+        single.members[0].config.force_new_cluster = false;
+        single.restart(0);
+        single.settle();
+        assert_eq!(single.get(0, "new").as_deref(), Some("1"));
     }
 }
 
@@ -367,7 +369,7 @@ fn a_backup_starts_a_new_cluster_with_only_v2_data_by_default() {
 #[test]
 fn migrate_turns_v2_keys_into_v3_keys() {
     for snapshot_count in [100_000, 10] {
-        let mut lab = Lab::with(1, |config| {
+        let mut lab = TestCluster::with_config(1, |config| {
             with_v2(config);
             config.snapshot_count = snapshot_count;
         });
@@ -379,11 +381,11 @@ fn migrate_turns_v2_keys_into_v3_keys() {
         lab.curl_at(0, "-XPUT /v2/keys/_hidden -d value=1");
         lab.curl_at(0, "-XDELETE /v2/keys/a/k3");
         lab.stop(0);
-        let disk = lab.seats[0].disk.contents();
+        let disk = lab.members[0].disk.contents();
         let keys = |no_ttl: bool| -> Vec<String> {
             let db = member::migrate(&disk, no_ttl, 0).unwrap().db.unwrap();
-            assert!(index_of(&db) >= index_of(&lab.seats[0].disk.files[DB]));
-            let pairs = buckets(&db).remove("key").unwrap();
+            assert!(consistent_index(&db) >= consistent_index(&lab.members[0].disk.files[DB]));
+            let pairs = read_buckets(&db).remove("key").unwrap();
             let key = |(at, value): (&Bytes, &Bytes)| {
                 let kv = proto::mvccpb::KeyValue::decode(value.clone()).unwrap();
                 let main = i64::from_be_bytes(at[..8].try_into().unwrap());
@@ -403,10 +405,10 @@ fn migrate_turns_v2_keys_into_v3_keys() {
 #[test]
 fn a_directory_that_cannot_be_read_is_not_migrated() {
     assert_eq!(member::migrate(&[], false, 0).unwrap_err(), "wal: file not found");
-    let mut lab = Lab::new(1);
+    let mut lab = TestCluster::new(1);
     lab.put(0, "a", "1");
     lab.stop(0);
-    assert_eq!(member::migrate(&lab.seats[0].disk.contents(), false, 0).unwrap().db, None);
-    lab.seats[0].disk.files.insert("member/snap/db".into(), b"rot".to_vec());
-    assert_eq!(member::migrate(&lab.seats[0].disk.contents(), false, 0).unwrap().db, None);
+    assert_eq!(member::migrate(&lab.members[0].disk.contents(), false, 0).unwrap().db, None);
+    lab.members[0].disk.files.insert("member/snap/db".into(), b"rot".to_vec());
+    assert_eq!(member::migrate(&lab.members[0].disk.contents(), false, 0).unwrap().db, None);
 }

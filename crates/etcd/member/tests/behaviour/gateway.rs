@@ -7,13 +7,13 @@ use proto::http::{METHOD, Request, Response};
 use proto::method;
 use serde_json::{Value, json};
 
-use crate::support::http::request;
-use crate::support::{Lab, S};
+use crate::support::http::parse_curl_args;
+use crate::support::{S, TestCluster};
 
 /// Posts JSON to a path below `/v3/`, with a streamed response.
-fn post(lab: &mut Lab, path: &str, body: &Value) -> CallId {
-    let call = lab.open(0, METHOD);
-    lab.say(call, &request(&format!("-XPOST /v3/{path} -d {body}")));
+fn post(lab: &mut TestCluster, path: &str, body: &Value) -> CallId {
+    let call = lab.open_stream(0, METHOD);
+    lab.send_message(call, &parse_curl_args(&format!("-XPOST /v3/{path} -d {body}")));
     call
 }
 
@@ -22,28 +22,28 @@ fn parse(line: &[u8]) -> Value {
 }
 
 /// The status and the JSON values that have arrived, if the response has begun.
-fn response(lab: &mut Lab, call: CallId) -> Option<(u32, Vec<Value>)> {
-    lab.run(S);
-    let mut pieces = lab.heard_bytes(call).into_iter();
+fn response(lab: &mut TestCluster, call: CallId) -> Option<(u32, Vec<Value>)> {
+    lab.run_for(S);
+    let mut pieces = lab.receive_bytes(call).into_iter();
     let head: Response = prost::Message::decode(pieces.next()?).unwrap();
     let lines = std::iter::once(head.body).chain(pieces).filter(|line| !line.is_empty());
     Some((head.status, lines.map(|line| parse(&line)).collect()))
 }
 
-fn call(lab: &mut Lab, path: &str, body: &Value) -> (u32, Value) {
+fn call(lab: &mut TestCluster, path: &str, body: &Value) -> (u32, Value) {
     let call = post(lab, path, body);
     let (status, mut values) = response(lab, call).unwrap();
     assert!(values.len() == 1 && has_ended(lab, call), "{path}: {values:?}");
     (status, values.remove(0))
 }
 
-fn has_ended(lab: &mut Lab, call: CallId) -> bool {
-    lab.answer::<Request>(call).is_some_and(|end| end.is_ok())
+fn has_ended(lab: &mut TestCluster, call: CallId) -> bool {
+    lab.poll_response::<Request>(call).is_some_and(|end| end.is_ok())
 }
 
 #[test]
 fn a_lock_waits_for_its_holder_and_a_disconnected_waiter_leaves_the_queue() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     for lease in 7..=9 {
         lab.grant(0, lease, 60);
     }
@@ -65,7 +65,7 @@ fn a_lock_waits_for_its_holder_and_a_disconnected_waiter_leaves_the_queue() {
 
 #[test]
 fn an_observer_receives_each_value_of_the_leader() {
-    let mut lab = Lab::new(1);
+    let mut lab = TestCluster::new(1);
     lab.grant(0, 7, 60);
     let name = json!({"name": "ZQ=="});
     let observer = post(&mut lab, "election/observe", &name);
@@ -88,12 +88,12 @@ fn an_observer_receives_each_value_of_the_leader() {
 
 #[test]
 fn a_snapshot_has_the_same_chunks_as_over_grpc() {
-    let mut lab = Lab::new(1);
+    let mut lab = TestCluster::new(1);
     lab.put(0, "large", &"x".repeat(100_000));
-    lab.run(S);
-    let over_grpc = lab.open(0, method::maintenance::SNAPSHOT);
-    lab.say(over_grpc, &SnapshotRequest {});
-    let chunks: Vec<SnapshotResponse> = lab.heard(over_grpc);
+    lab.run_for(S);
+    let over_grpc = lab.open_stream(0, method::maintenance::SNAPSHOT);
+    lab.send_message(over_grpc, &SnapshotRequest {});
+    let chunks: Vec<SnapshotResponse> = lab.receive_messages(over_grpc);
     let wanted: Vec<_> = chunks.iter().map(|it| golang::base64::encode_padded(&it.blob)).collect();
 
     let over_http = post(&mut lab, "maintenance/snapshot", &json!({}));
@@ -106,7 +106,7 @@ fn a_snapshot_has_the_same_chunks_as_over_grpc() {
 #[test]
 fn a_snapshot_needs_root_and_the_error_has_the_format_of_the_release() {
     for profile in [Profile::V3_5, Profile::V3_7] {
-        let mut lab = Lab::with(1, |config| config.profile = profile);
+        let mut lab = TestCluster::with_config(1, |config| config.profile = profile);
         call(&mut lab, "auth/user/add", &json!({"name": "root", "password": "x"}));
         call(&mut lab, "auth/user/grant", &json!({"user": "root", "role": "root"}));
         assert_eq!(call(&mut lab, "auth/enable", &json!({})).0, 200);

@@ -1,24 +1,24 @@
 //! Replays recorded HTTP requests to a real etcd 3.4.23 in order and compares the responses.
 
-use crate::support::Lab;
-use crate::support::http::recorded;
+use crate::support::TestCluster;
+use crate::support::http::use_recorded_config;
 
 /// The curl arguments and responses from the notes' sections on `/version`, `/health` and API v2.
 fn recordings() -> Vec<(String, String)> {
-    let text = test_support::recording("data/http-notes.md");
+    let text = test_support::read_recording("data/http-notes.md");
     let wanted = |heading: &str| heading.starts_with("/version") || heading.starts_with("v2:");
     let sections = text.split("\n## ").filter(|section| wanted(section));
-    let asked = sections.flat_map(|section| section.split("\n$ curl ").skip(1));
-    asked
-        .map(|asked| {
-            let (words, answer) = asked.split_once('\n').expect("an answer");
+    let exchanges = sections.flat_map(|section| section.split("\n$ curl ").skip(1));
+    exchanges
+        .map(|exchanges| {
+            let (words, answer) = exchanges.split_once('\n').expect("an answer");
             (words.to_owned(), answer.split("\n```").next().unwrap_or("").to_owned())
         })
         .collect()
 }
 
 /// Removes transport headers and masks times and log positions.
-fn masked(answer: &str) -> String {
+fn mask_response(answer: &str) -> String {
     let (head, body) = answer.split_once("\n\n").unwrap_or((answer, ""));
     let mut lines: Vec<String> = Vec::new();
     for line in head.lines() {
@@ -50,18 +50,18 @@ fn mask_times(body: &str) -> String {
 #[test]
 fn responses_match_the_recordings() {
     let recordings = recordings();
-    let mut lab = Lab::with(1, recorded);
+    let mut lab = TestCluster::with_config(1, use_recorded_config);
     let mut count = 0;
     for (words, answer) in &recordings {
         let ours = lab.curl(words);
         let (head, _) = answer.split_once('\n').expect("a status line");
         let status = head.split(' ').nth(1).expect("a status");
-        let recorded = masked(&answer.replacen(head, status, 1));
+        let recorded = mask_response(&answer.replacen(head, status, 1));
         let ours = mask_times(ours.trim_end());
         // The number of earlier store reads depends on the readiness checks made during recording.
         let is_store_stats = words.contains("/v2/stats/store");
         let (ours, recorded) = match is_store_stats {
-            true => (without_gets(&ours), without_gets(&recorded)),
+            true => (strip_get_counts(&ours), strip_get_counts(&recorded)),
             false => (ours, recorded),
         };
         assert_eq!(ours, recorded, "curl {words}");
@@ -71,7 +71,7 @@ fn responses_match_the_recordings() {
     assert!(count >= 20, "the notes have shrunk");
 }
 
-fn without_gets(text: &str) -> String {
+fn strip_get_counts(text: &str) -> String {
     let (before, after) = text.split_once("\"getsSuccess\"").expect("counts");
     format!("{before}{}", after.split_once("\"setsSuccess\"").expect("counts").1)
 }

@@ -9,17 +9,18 @@ use proto::etcdserverpb::{
 use proto::{Code, error, method};
 
 use crate::support::build::{
-    bytes, del, del_op, get, get_op, get_range, is_new, put, put_leased, put_op, status, then,
+    bytes, compare_absent, del, del_op, get, get_op, get_range, put, put_leased, put_op, status,
+    txn_then,
 };
-use crate::support::{Lab, S};
+use crate::support::{S, TestCluster};
 
 #[test]
 fn every_header_has_the_member_id_and_revision() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     for (at, revision) in [(0, 2), (1, 3), (2, 4)] {
         let response: PutResponse = lab.call(at, method::kv::PUT, &put("a", "1")).unwrap();
         let header = response.header.unwrap();
-        assert_eq!((header.member_id, header.revision), (lab.seats[at].id, revision));
+        assert_eq!((header.member_id, header.revision), (lab.members[at].id, revision));
         assert_eq!(header.raft_term, lab.status(at).term);
         assert_ne!(header.cluster_id, 0);
     }
@@ -27,8 +28,8 @@ fn every_header_has_the_member_id_and_revision() {
 
 #[test]
 fn a_put_is_checked_in_etcds_order() {
-    let mut lab = Lab::new(1);
-    let refused = |lab: &mut Lab, put: PutRequest| {
+    let mut lab = TestCluster::new(1);
+    let refused = |lab: &mut TestCluster, put: PutRequest| {
         lab.call::<PutResponse>(0, method::kv::PUT, &put).unwrap_err()
     };
     // The key is checked first, then the value, then the lease, and the store's contents last.
@@ -53,8 +54,8 @@ fn a_put_is_checked_in_etcds_order() {
 
 #[test]
 fn both_etcd_and_grpc_limit_the_request_size() {
-    let mut lab = Lab::with(1, |config| config.max_request_bytes = 1000);
-    let sized = |lab: &mut Lab, len: usize| {
+    let mut lab = TestCluster::with_config(1, |config| config.max_request_bytes = 1000);
+    let sized = |lab: &mut TestCluster, len: usize| {
         lab.call::<PutResponse>(0, method::kv::PUT, &put("k", &"x".repeat(len)))
     };
     sized(&mut lab, 900).unwrap();
@@ -67,18 +68,18 @@ fn both_etcd_and_grpc_limit_the_request_size() {
 
 #[test]
 fn a_range_reads_past_revisions_and_rejects_unavailable_ones() {
-    let mut lab = Lab::new(1);
+    let mut lab = TestCluster::new(1);
     for value in ["1", "2", "3", "4"] {
         lab.put(0, "a", value);
     }
     let at = |revision| RangeRequest { revision, ..get("a") };
     let response = lab.range(0, &at(3));
     assert_eq!((&response.kvs[0].value[..], response.header.unwrap().revision), (&b"2"[..], 5));
-    let refused = |lab: &mut Lab, revision| {
+    let refused = |lab: &mut TestCluster, revision| {
         lab.call::<RangeResponse>(0, method::kv::RANGE, &at(revision)).unwrap_err()
     };
     assert_eq!(refused(&mut lab, 6), error::future_rev());
-    let compact = |lab: &mut Lab, revision| {
+    let compact = |lab: &mut TestCluster, revision| {
         let request = CompactionRequest { revision, physical: false };
         lab.call::<CompactionResponse>(0, method::kv::COMPACT, &request)
     };
@@ -91,7 +92,7 @@ fn a_range_reads_past_revisions_and_rejects_unavailable_ones() {
 
 #[test]
 fn a_delete_returns_the_count_and_previous_values() {
-    let mut lab = Lab::new(1);
+    let mut lab = TestCluster::new(1);
     lab.put(0, "a", "1");
     lab.put(0, "b", "2");
     let mut request = del("a");
@@ -108,9 +109,9 @@ fn a_delete_returns_the_count_and_previous_values() {
 
 #[test]
 fn a_transaction_takes_one_branch_and_one_revision() {
-    let mut lab = Lab::new(1);
+    let mut lab = TestCluster::new(1);
     let txn = TxnRequest {
-        compare: vec![is_new("a")],
+        compare: vec![compare_absent("a")],
         success: vec![put_op("a", "1"), put_op("b", "1")],
         failure: vec![del_op("a"), get_op(get("b"))],
     };
@@ -124,12 +125,12 @@ fn a_transaction_takes_one_branch_and_one_revision() {
 
 #[test]
 fn a_transaction_is_refused_as_a_whole() {
-    let mut lab = Lab::with(1, |config| config.max_txn_ops = 2);
-    let many = then(vec![put_op("a", ""), put_op("b", ""), put_op("c", "")]);
+    let mut lab = TestCluster::with_config(1, |config| config.max_txn_ops = 2);
+    let many = txn_then(vec![put_op("a", ""), put_op("b", ""), put_op("c", "")]);
     assert_eq!(lab.txn(0, &many), Err(error::too_many_ops()));
-    let twice = then(vec![put_op("a", "1"), put_op("a", "2")]);
+    let twice = txn_then(vec![put_op("a", "1"), put_op("a", "2")]);
     assert_eq!(lab.txn(0, &twice), Err(error::duplicate_key()));
-    let mut nameless = is_new("");
+    let mut nameless = compare_absent("");
     nameless.result = CompareResult::Greater as i32;
     let compare: Vec<Compare> = vec![nameless];
     let txn = TxnRequest { compare, ..TxnRequest::default() };
@@ -138,40 +139,43 @@ fn a_transaction_is_refused_as_a_whole() {
     let mut leased = put_op("b", "");
     leased.request =
         Some(proto::etcdserverpb::request_op::Request::RequestPut(put_leased("b", "", 5)));
-    assert_eq!(lab.txn(0, &then(vec![put_op("a", "1"), leased])), Err(error::lease_not_found()));
+    assert_eq!(
+        lab.txn(0, &txn_then(vec![put_op("a", "1"), leased])),
+        Err(error::lease_not_found())
+    );
     let future = RangeRequest { revision: 99, ..get("a") };
-    let reads = then(vec![put_op("a", "1"), get_op(future)]);
+    let reads = txn_then(vec![put_op("a", "1"), get_op(future)]);
     assert_eq!(lab.txn(0, &reads), Err(error::future_rev()));
     assert_eq!(lab.range(0, &get_range("\0", "\0")).header.unwrap().revision, 1);
 }
 
 #[test]
 fn read_only_requests_do_not_enter_the_log() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.put(0, "a", "1");
-    lab.run(S);
+    lab.run_for(S);
     let before = lab.status(0).last_index;
-    let response = lab.txn(0, &then(vec![get_op(get("a"))])).unwrap();
+    let response = lab.txn(0, &txn_then(vec![get_op(get("a"))])).unwrap();
     assert!(response.succeeded && response.responses.len() == 1);
     lab.range(1, &get("a"));
     assert_eq!(lab.status(0).last_index, before);
     // An empty transaction does not count as read-only: etcd logs it.
-    assert!(lab.txn(0, &then(vec![])).unwrap().succeeded);
+    assert!(lab.txn(0, &txn_then(vec![])).unwrap().succeeded);
 }
 
 #[test]
 fn only_serializable_reads_answer_without_a_quorum() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.put(0, "a", "1");
     let at = lab.follower();
-    lab.run(S);
+    lab.run_for(S);
     lab.isolate(at);
     let serializable = RangeRequest { serializable: true, ..get("a") };
     assert_eq!(lab.range(at, &serializable).kvs[0].value, "1");
-    let txn = then(vec![get_op(serializable.clone()), get_op(serializable)]);
+    let txn = txn_then(vec![get_op(serializable.clone()), get_op(serializable)]);
     assert_eq!(lab.txn(at, &txn).unwrap().responses.len(), 2);
     let mixed =
-        then(vec![get_op(RangeRequest { serializable: true, ..get("a") }), get_op(get("a"))]);
+        txn_then(vec![get_op(RangeRequest { serializable: true, ..get("a") }), get_op(get("a"))]);
     assert_eq!(lab.txn(at, &mixed).unwrap_err().code, Code::Unavailable);
     let linearizable: Result<RangeResponse, _> = lab.call(at, method::kv::RANGE, &get("a"));
     assert_eq!(linearizable.unwrap_err().message, "etcdserver: request timed out");
@@ -179,7 +183,7 @@ fn only_serializable_reads_answer_without_a_quorum() {
 
 #[test]
 fn a_linearizable_read_sees_every_put_that_was_answered() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     for n in 0..10 {
         let (writer, reader) = (n % 3, (n + 1) % 3);
         lab.put(writer, "a", &n.to_string());
@@ -189,7 +193,7 @@ fn a_linearizable_read_sees_every_put_that_was_answered() {
 
 #[test]
 fn unknown_methods_are_answered_as_grpc_does() {
-    let mut lab = Lab::new(1);
+    let mut lab = TestCluster::new(1);
     for (path, text) in [
         ("/etcdserverpb.KV/RangeStream", "unknown method RangeStream for service etcdserverpb.KV"),
         ("/v3lockpb.Lock/Try", "unknown method Try for service v3lockpb.Lock"),
@@ -203,22 +207,22 @@ fn unknown_methods_are_answered_as_grpc_does() {
 #[test]
 fn a_timed_out_write_reports_the_cause() {
     // There is no leader, so the write is never sent.
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     let at = lab.follower();
     lab.isolate(at);
-    lab.run(5 * S);
-    let put_at = |lab: &mut Lab, at| {
+    lab.run_for(5 * S);
+    let put_at = |lab: &mut TestCluster, at| {
         lab.call::<PutResponse>(at, method::kv::PUT, &put("a", "1")).unwrap_err()
     };
     assert_eq!(put_at(&mut lab, at), error::deadline_exceeded());
     // The leader has lost its followers.
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     let at = lab.leader();
     lab.isolate(at);
-    lab.run(S / 2);
+    lab.run_for(S / 2);
     assert_eq!(put_at(&mut lab, at).code, Code::Unavailable);
     // The write was sent to a leader that died, and another has been elected since.
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     let (leader, at) = (lab.leader(), lab.follower());
     lab.kill(leader);
     assert_eq!(put_at(&mut lab, at), error::timeout_due_to_leader_fail());
@@ -228,19 +232,19 @@ fn a_timed_out_write_reports_the_cause() {
 
 #[test]
 fn a_write_waits_for_a_leader_and_a_read_must_be_retried() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     let at = lab.follower();
     lab.isolate(at);
-    lab.run(5 * S);
-    let write = lab.begin(at, method::kv::PUT, &put("a", "1"));
-    let read = lab.begin(at, method::kv::RANGE, &get("a"));
-    let given_up = lab.begin(at, method::kv::PUT, &put("b", "1"));
-    lab.run(S);
+    lab.run_for(5 * S);
+    let write = lab.begin_call(at, method::kv::PUT, &put("a", "1"));
+    let read = lab.begin_call(at, method::kv::RANGE, &get("a"));
+    let given_up = lab.begin_call(at, method::kv::PUT, &put("b", "1"));
+    lab.run_for(S);
     lab.cancel(given_up);
     lab.heal();
-    lab.finish::<PutResponse>(write).unwrap();
+    lab.await_response::<PutResponse>(write).unwrap();
     // Clients retry reads themselves.
-    assert_eq!(lab.finish::<RangeResponse>(read), Err(error::leader_changed()));
+    assert_eq!(lab.await_response::<RangeResponse>(read), Err(error::leader_changed()));
     // The write was cancelled before it was sent.
     assert_eq!(lab.get(at, "b"), None);
 }

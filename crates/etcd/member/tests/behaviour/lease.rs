@@ -6,27 +6,27 @@ use proto::etcdserverpb::{
 };
 use proto::{error, method};
 
-use crate::support::build::{get, get_range, keep_alive, needs_leader, put_leased};
-use crate::support::{Lab, S};
+use crate::support::build::{get, get_range, keep_alive, put_leased, require_leader};
+use crate::support::{S, TestCluster};
 
-fn put_with(lab: &mut Lab, key: &str, lease: i64) {
+fn put_with_lease(lab: &mut TestCluster, key: &str, lease: i64) {
     let _: PutResponse = lab.call(0, method::kv::PUT, &put_leased(key, "v", lease)).unwrap();
 }
 
 /// Renews once on a new stream and returns the TTL in the response.
-fn renew(lab: &mut Lab, at: usize, lease: i64) -> i64 {
-    let call = lab.open(at, method::lease::LEASE_KEEP_ALIVE);
-    lab.say(call, &keep_alive(lease));
+fn renew(lab: &mut TestCluster, at: usize, lease: i64) -> i64 {
+    let call = lab.open_stream(at, method::lease::LEASE_KEEP_ALIVE);
+    lab.send_message(call, &keep_alive(lease));
     lab.close_send(call);
-    lab.finish::<LeaseKeepAliveResponse>(call).unwrap();
-    let heard: Vec<LeaseKeepAliveResponse> = lab.heard(call);
-    assert_eq!((heard.len(), heard[0].id), (1, lease));
-    heard[0].ttl
+    lab.await_response::<LeaseKeepAliveResponse>(call).unwrap();
+    let responses: Vec<LeaseKeepAliveResponse> = lab.receive_messages(call);
+    assert_eq!((responses.len(), responses[0].id), (1, lease));
+    responses[0].ttl
 }
 
 #[test]
 fn a_grant_is_validated_and_raised_to_the_minimum_ttl() {
-    let mut lab = Lab::new(1);
+    let mut lab = TestCluster::new(1);
     let mut grant = |id, ttl| {
         let request = LeaseGrantRequest { id, ttl };
         lab.call::<LeaseGrantResponse>(0, method::lease::LEASE_GRANT, &request)
@@ -40,15 +40,15 @@ fn a_grant_is_validated_and_raised_to_the_minimum_ttl() {
 
 #[test]
 fn an_expired_lease_deletes_its_keys_in_one_revision() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.grant(0, 7, 5);
     for key in ["a", "b", "c"] {
-        put_with(&mut lab, key, 7);
+        put_with_lease(&mut lab, key, 7);
     }
     lab.put(1, "b", "stays");
-    lab.run(4 * S);
+    lab.run_for(4 * S);
     assert_eq!(lab.range(0, &get_range("a", "z")).count, 3);
-    lab.run(3 * S);
+    lab.run_for(3 * S);
     let range = lab.range(2, &get_range("a", "z"));
     assert_eq!((range.count, range.header.unwrap().revision), (1, 6));
     assert_eq!(lab.time_to_live(1, 7).ttl, -1);
@@ -56,29 +56,29 @@ fn an_expired_lease_deletes_its_keys_in_one_revision() {
 
 #[test]
 fn only_a_leader_ends_a_lease() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.grant(0, 7, 2);
-    put_with(&mut lab, "a", 7);
-    let alone = lab.follower();
-    for at in (0..3).filter(|at| *at != alone) {
+    put_with_lease(&mut lab, "a", 7);
+    let isolated = lab.follower();
+    for at in (0..3).filter(|at| *at != isolated) {
         lab.kill(at);
     }
-    lab.run(20 * S);
+    lab.run_for(20 * S);
     let request = RangeRequest { serializable: true, ..get("a") };
-    assert_eq!(lab.range(alone, &request).count, 1);
+    assert_eq!(lab.range(isolated, &request).count, 1);
 }
 
 #[test]
 fn a_lease_is_kept_alive_through_any_member() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.grant(0, 7, 3);
     for _ in 0..6 {
-        lab.run(2 * S);
+        lab.run_for(2 * S);
         for at in 0..3 {
             assert_eq!(renew(&mut lab, at, 7), 3);
         }
     }
-    lab.run(5 * S);
+    lab.run_for(5 * S);
     assert_eq!(renew(&mut lab, 0, 7), 0);
 }
 
@@ -86,10 +86,10 @@ fn a_lease_is_kept_alive_through_any_member() {
 fn renewing_an_expired_lease_responds_after_its_revocation() {
     // Try several times after the expiry, including before the check that revokes the lease.
     for wait_us in (0..10).map(|n| 2 * S + 1 + n * S / 16) {
-        let mut lab = Lab::new(3);
+        let mut lab = TestCluster::new(3);
         lab.grant(0, 7, 2);
-        put_with(&mut lab, "a", 7);
-        lab.run(wait_us);
+        put_with_lease(&mut lab, "a", 7);
+        lab.run_for(wait_us);
         let at = lab.follower();
         assert_eq!(renew(&mut lab, at, 7), 0);
         assert_eq!(lab.get(0, "a"), None, "the revoke came first");
@@ -98,22 +98,22 @@ fn renewing_an_expired_lease_responds_after_its_revocation() {
 
 #[test]
 fn renewals_on_one_stream_are_answered_one_after_the_other() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.grant(0, 7, 5);
     let at = lab.follower();
-    let call = lab.open(at, method::lease::LEASE_KEEP_ALIVE);
+    let call = lab.open_stream(at, method::lease::LEASE_KEEP_ALIVE);
     for lease in [7, 8, 7] {
-        lab.say(call, &keep_alive(lease));
+        lab.send_message(call, &keep_alive(lease));
     }
-    let heard: Vec<LeaseKeepAliveResponse> = lab.heard(call);
-    let said: Vec<_> = heard.iter().map(|r| (r.id, r.ttl)).collect();
-    assert_eq!(said, [(7, 5), (8, 0), (7, 5)]);
-    assert!(heard.iter().all(|r| r.header.unwrap().member_id == lab.seats[at].id));
+    let responses: Vec<LeaseKeepAliveResponse> = lab.receive_messages(call);
+    let ttls: Vec<_> = responses.iter().map(|r| (r.id, r.ttl)).collect();
+    assert_eq!(ttls, [(7, 5), (8, 0), (7, 5)]);
+    assert!(responses.iter().all(|r| r.header.unwrap().member_id == lab.members[at].id));
 }
 
 #[test]
 fn a_renewal_survives_a_change_of_the_leader() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.grant(0, 7, 10);
     let (leader, at) = (lab.leader(), lab.follower());
     lab.kill(leader);
@@ -124,32 +124,33 @@ fn a_renewal_survives_a_change_of_the_leader() {
 
 #[test]
 fn a_new_leader_resets_every_lease_to_its_full_ttl() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.grant(0, 7, 6);
-    put_with(&mut lab, "a", 7);
-    lab.run(5 * S);
+    put_with_lease(&mut lab, "a", 7);
+    lab.run_for(5 * S);
     let old = lab.leader();
     lab.kill(old);
-    lab.until(10 * S, |lab| lab.leader_if_any().is_some_and(|at| at != old));
+    lab.run_until(10 * S, |lab| lab.leader_if_any().is_some_and(|at| at != old));
     let at = lab.leader();
     // The lease gets its full TTL plus one election timeout.
-    lab.run(6 * S);
+    lab.run_for(6 * S);
     let ttl = lab.time_to_live(at, 7).ttl;
     assert!((0..=1).contains(&ttl), "{ttl}");
     assert_eq!(lab.get(at, "a").as_deref(), Some("v"));
-    lab.run(2 * S);
+    lab.run_for(2 * S);
     assert_eq!(lab.get(at, "a"), None);
 }
 
 #[test]
 fn with_checkpoints_a_new_leader_knows_how_much_is_left() {
     for (lease_checkpoint, left) in [(true, 690..=705), (false, 990..=1001)] {
-        let mut lab = Lab::with(3, |config| config.lease_checkpoint = lease_checkpoint);
+        let mut lab =
+            TestCluster::with_config(3, |config| config.lease_checkpoint = lease_checkpoint);
         lab.grant(0, 7, 1000);
-        lab.run(301 * S);
+        lab.run_for(301 * S);
         let old = lab.leader();
         lab.kill(old);
-        lab.until(10 * S, |lab| lab.leader_if_any().is_some_and(|at| at != old));
+        lab.run_until(10 * S, |lab| lab.leader_if_any().is_some_and(|at| at != old));
         let at = lab.leader();
         let ttl = lab.time_to_live(at, 7).ttl;
         assert!(left.contains(&ttl), "checkpoints {lease_checkpoint}: {ttl}");
@@ -158,16 +159,16 @@ fn with_checkpoints_a_new_leader_knows_how_much_is_left() {
 
 #[test]
 fn every_member_reports_the_leaders_remaining_ttl() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.grant(0, 7, 60);
-    put_with(&mut lab, "b", 7);
-    put_with(&mut lab, "a", 7);
-    lab.run(10 * S);
+    put_with_lease(&mut lab, "b", 7);
+    put_with_lease(&mut lab, "a", 7);
+    lab.run_for(10 * S);
     for at in 0..3 {
         let left = lab.time_to_live(at, 7);
         assert_eq!((left.granted_ttl, left.keys.len()), (60, 2));
         assert!((48..=50).contains(&left.ttl), "{}", left.ttl);
-        assert_eq!(left.header.unwrap().member_id, lab.seats[at].id);
+        assert_eq!(left.header.unwrap().member_id, lab.members[at].id);
         let lost = lab.time_to_live(at, 8);
         assert_eq!((lost.ttl, lost.granted_ttl), (-1, 0));
     }
@@ -175,10 +176,10 @@ fn every_member_reports_the_leaders_remaining_ttl() {
 
 #[test]
 fn leases_are_listed_and_revoked() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.grant(0, 7, 60);
     lab.grant(1, 8, 30);
-    put_with(&mut lab, "a", 7);
+    put_with_lease(&mut lab, "a", 7);
     let listed: LeaseLeasesResponse =
         lab.call(0, method::lease::LEASE_LEASES, &LeaseLeasesRequest {}).unwrap();
     let mut ids: Vec<i64> = listed.leases.iter().map(|lease| lease.id).collect();
@@ -192,24 +193,24 @@ fn leases_are_listed_and_revoked() {
 
 #[test]
 fn leases_survive_a_restart_with_their_keys() {
-    let mut lab = Lab::new(1);
+    let mut lab = TestCluster::new(1);
     lab.grant(0, 7, 5);
-    put_with(&mut lab, "a", 7);
+    put_with_lease(&mut lab, "a", 7);
     lab.restart(0);
-    lab.until(5 * S, |lab| lab.leader_if_any().is_some());
+    lab.run_until(5 * S, |lab| lab.leader_if_any().is_some());
     assert_eq!(lab.get(0, "a").as_deref(), Some("v"));
-    lab.run(8 * S);
+    lab.run_for(8 * S);
     assert_eq!(lab.get(0, "a"), None);
 }
 
 #[test]
 fn a_keep_alive_stream_requiring_a_leader_ends_without_one() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.grant(0, 7, 60);
     let at = lab.follower();
-    let call = lab.open_as(&needs_leader(), at, method::lease::LEASE_KEEP_ALIVE);
-    lab.run(S);
+    let call = lab.open_stream_as(&require_leader(), at, method::lease::LEASE_KEEP_ALIVE);
+    lab.run_for(S);
     lab.isolate(at);
-    let result = lab.finish::<LeaseKeepAliveResponse>(call);
+    let result = lab.await_response::<LeaseKeepAliveResponse>(call);
     assert_eq!(result, Err(error::no_leader()));
 }

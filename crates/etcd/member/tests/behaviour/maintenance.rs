@@ -10,15 +10,15 @@ use proto::etcdserverpb::{
 };
 use proto::{Profile, Status, error, method};
 
-use crate::support::build::{bytes, del, del_op, get, get_op, put, put_op, then};
-use crate::support::{Lab, S};
+use crate::support::build::{bytes, del, del_op, get, get_op, put, put_op, txn_then};
+use crate::support::{S, TestCluster};
 
-fn status(lab: &mut Lab, at: usize) -> StatusResponse {
+fn status(lab: &mut TestCluster, at: usize) -> StatusResponse {
     lab.call(at, method::maintenance::STATUS, &StatusRequest {}).unwrap()
 }
 
 fn alarm(
-    lab: &mut Lab,
+    lab: &mut TestCluster,
     action: AlarmAction,
     member_id: u64,
     alarm: AlarmType,
@@ -28,20 +28,20 @@ fn alarm(
     response.alarms.iter().map(|alarm| (alarm.member_id, alarm.alarm())).collect()
 }
 
-fn alarms(lab: &mut Lab) -> Vec<(u64, AlarmType)> {
+fn alarms(lab: &mut TestCluster) -> Vec<(u64, AlarmType)> {
     alarm(lab, AlarmAction::Get, 0, AlarmType::None)
 }
 
-fn try_put(lab: &mut Lab, at: usize, key: &str, len: usize) -> Result<PutResponse, Status> {
+fn try_put(lab: &mut TestCluster, at: usize, key: &str, len: usize) -> Result<PutResponse, Status> {
     lab.call(at, method::kv::PUT, &put(key, &"x".repeat(len)))
 }
 
-fn compact(lab: &mut Lab, revision: i64) {
+fn compact(lab: &mut TestCluster, revision: i64) {
     let request = CompactionRequest { revision, physical: true };
     let _: CompactionResponse = lab.call(0, method::kv::COMPACT, &request).unwrap();
 }
 
-fn compacted(lab: &mut Lab, revision: i64) -> bool {
+fn is_compacted(lab: &mut TestCluster, revision: i64) -> bool {
     let request = RangeRequest { revision, ..get("a") };
     let answer: Result<RangeResponse, _> = lab.call(0, method::kv::RANGE, &request);
     answer == Err(error::compacted())
@@ -50,31 +50,31 @@ fn compacted(lab: &mut Lab, revision: i64) -> bool {
 #[test]
 fn status_reports_leader_log_and_version() {
     for (profile, version) in [(Profile::V3_4, "3.4.23"), (Profile::V3_5, "3.5.1")] {
-        let mut lab = Lab::with(3, |config| config.profile = profile);
+        let mut lab = TestCluster::with_config(3, |config| config.profile = profile);
         lab.put(0, "a", "1");
-        lab.run(S);
+        lab.run_for(S);
         let (at, leader) = (lab.follower(), lab.leader());
         let shown = status(&mut lab, at);
         let own = lab.status(at);
-        assert_eq!((shown.version.as_str(), shown.leader), (version, lab.seats[leader].id));
+        assert_eq!((shown.version.as_str(), shown.leader), (version, lab.members[leader].id));
         assert_eq!((shown.raft_term, shown.raft_index), (own.term, own.commit));
         assert_eq!((shown.raft_applied_index, shown.errors.len()), (own.applied, 0));
         assert!(shown.db_size >= shown.db_size_in_use && shown.db_size_in_use > 0);
         lab.isolate(at);
-        lab.run(5 * S);
-        let alone = status(&mut lab, at);
-        assert_eq!((alone.leader, alone.errors), (0, vec!["etcdserver: no leader".into()]));
+        lab.run_for(5 * S);
+        let isolated = status(&mut lab, at);
+        assert_eq!((isolated.leader, isolated.errors), (0, vec!["etcdserver: no leader".into()]));
     }
 }
 
 #[test]
 fn nospace_rejects_writes_until_the_alarm_is_disarmed() {
-    let mut lab = Lab::with(3, |config| config.quota_backend_bytes = 64 * 1024);
+    let mut lab = TestCluster::with_config(3, |config| config.quota_backend_bytes = 64 * 1024);
     let at = lab.follower();
     let full = (0..100).find_map(|n| try_put(&mut lab, at, &format!("k{n}"), 1000).err());
     assert_eq!(full, Some(error::no_space()));
-    lab.run(S);
-    let id = lab.seats[at].id;
+    lab.run_for(S);
+    let id = lab.members[at].id;
     assert!(alarms(&mut lab).contains(&(id, AlarmType::Nospace)));
     let text = format!("memberID:{id} alarm:NOSPACE ");
     assert!(status(&mut lab, 0).errors.contains(&text));
@@ -82,7 +82,7 @@ fn nospace_rejects_writes_until_the_alarm_is_disarmed() {
     for at in 0..3 {
         assert_eq!(try_put(&mut lab, at, "small", 1), Err(error::no_space()));
     }
-    assert_eq!(lab.txn(0, &then(vec![put_op("a", "1")])), Err(error::no_space()));
+    assert_eq!(lab.txn(0, &txn_then(vec![put_op("a", "1")])), Err(error::no_space()));
     let grant = LeaseGrantRequest { id: 0, ttl: 60 };
     let granted: Result<LeaseGrantResponse, _> = lab.call(0, method::lease::LEASE_GRANT, &grant);
     assert_eq!(granted, Err(error::no_space()));
@@ -113,23 +113,23 @@ fn nospace_rejects_writes_until_the_alarm_is_disarmed() {
 
 #[test]
 fn a_delete_only_txn_passes_the_quota_in_3_4() {
-    let mut lab = Lab::with(1, |config| {
+    let mut lab = TestCluster::with_config(1, |config| {
         (config.quota_backend_bytes, config.profile) = (64 * 1024, Profile::V3_4);
     });
     while try_put(&mut lab, 0, "a", 4000).is_ok() {}
-    let txn = lab.txn(0, &then(vec![del_op("a"), get_op(get("b"))])).unwrap();
+    let txn = lab.txn(0, &txn_then(vec![del_op("a"), get_op(get("b"))])).unwrap();
     assert!(txn.succeeded);
 }
 
 #[test]
 fn a_put_that_finds_no_space_when_it_is_applied_took_effect() {
     // Puts of the same instant all pass the initial quota check; later ones exceed it when applied.
-    let mut lab = Lab::with(1, |config| config.quota_backend_bytes = 64 * 1024);
+    let mut lab = TestCluster::with_config(1, |config| config.quota_backend_bytes = 64 * 1024);
     let calls: Vec<_> = (0..30)
-        .map(|n| lab.begin(0, method::kv::PUT, &put(&format!("k{n}"), &"x".repeat(4000))))
+        .map(|n| lab.begin_call(0, method::kv::PUT, &put(&format!("k{n}"), &"x".repeat(4000))))
         .collect();
     let refused: Vec<usize> = (0..30)
-        .filter(|n| lab.finish::<PutResponse>(calls[*n]) == Err(error::no_space()))
+        .filter(|n| lab.await_response::<PutResponse>(calls[*n]) == Err(error::no_space()))
         .collect();
     assert!(!refused.is_empty() && refused.len() < 30);
     assert!(lab.get(0, &format!("k{}", refused[0])).is_some());
@@ -137,7 +137,7 @@ fn a_put_that_finds_no_space_when_it_is_applied_took_effect() {
 
 #[test]
 fn a_negative_quota_disables_the_limit() {
-    let mut lab = Lab::with(1, |config| config.quota_backend_bytes = -1);
+    let mut lab = TestCluster::with_config(1, |config| config.quota_backend_bytes = -1);
     for n in 0..50 {
         try_put(&mut lab, 0, &format!("k{n}"), 4000).unwrap();
     }
@@ -146,16 +146,16 @@ fn a_negative_quota_disables_the_limit() {
 
 #[test]
 fn the_corrupt_alarm_rejects_writes_but_not_reads() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     lab.put(0, "a", "1");
-    let id = lab.seats[0].id;
+    let id = lab.members[0].id;
     let raised = alarm(&mut lab, AlarmAction::Activate, id, AlarmType::Corrupt);
     assert_eq!(raised, [(id, AlarmType::Corrupt)]);
     assert_eq!(try_put(&mut lab, 1, "a", 1), Err(error::corrupt()));
     // As in real etcd, reads are not blocked by the alarm.
     assert_eq!(lab.get(0, "a").as_deref(), Some("1"));
-    assert!(lab.txn(0, &then(vec![get_op(get("a"))])).is_ok());
-    assert_eq!(lab.txn(0, &then(vec![put_op("a", "2")])), Err(error::corrupt()));
+    assert!(lab.txn(0, &txn_then(vec![get_op(get("a"))])).is_ok());
+    assert_eq!(lab.txn(0, &txn_then(vec![put_op("a", "2")])), Err(error::corrupt()));
     let delete: Result<DeleteRangeResponse, _> = lab.call(0, method::kv::DELETE_RANGE, &del("a"));
     assert_eq!(delete, Err(error::corrupt()));
     assert_eq!(lab.revoke(0, 7), Err(error::corrupt()));
@@ -169,7 +169,7 @@ fn the_corrupt_alarm_rejects_writes_but_not_reads() {
 
 #[test]
 fn alarms_are_listed_by_kind_and_cleared_one_by_one() {
-    let mut lab = Lab::new(1);
+    let mut lab = TestCluster::new(1);
     alarm(&mut lab, AlarmAction::Activate, 5, AlarmType::Nospace);
     alarm(&mut lab, AlarmAction::Activate, 6, AlarmType::Corrupt);
     assert_eq!(alarms(&mut lab).len(), 2);
@@ -185,13 +185,13 @@ fn alarms_are_listed_by_kind_and_cleared_one_by_one() {
 
 #[test]
 fn the_leadership_is_moved_by_the_leader_to_a_voter() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     let (old, new) = (lab.leader(), lab.follower());
-    let to = |lab: &mut Lab, at: usize, target_id: u64| {
+    let to = |lab: &mut TestCluster, at: usize, target_id: u64| {
         let request = MoveLeaderRequest { target_id };
         lab.call::<MoveLeaderResponse>(at, method::maintenance::MOVE_LEADER, &request)
     };
-    let (old_id, new_id) = (lab.seats[old].id, lab.seats[new].id);
+    let (old_id, new_id) = (lab.members[old].id, lab.members[new].id);
     assert_eq!(to(&mut lab, new, new_id), Err(error::not_leader()));
     assert_eq!(to(&mut lab, old, 12345), Err(error::bad_leader_transferee()));
     // etcd's response has no header.
@@ -201,7 +201,7 @@ fn the_leadership_is_moved_by_the_leader_to_a_voter() {
     lab.put(old, "a", "1");
     // With an unreachable target, the server times out.
     lab.isolate(old);
-    lab.run(S / 10);
+    lab.run_for(S / 10);
     let late = to(&mut lab, new, old_id).unwrap_err();
     let text = "etcdserver: request timed out, leader transfer took too long";
     assert_eq!(late.message, text);
@@ -209,11 +209,11 @@ fn the_leadership_is_moved_by_the_leader_to_a_voter() {
 
 #[test]
 fn a_leader_that_is_stopped_hands_over_first() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     let old = lab.leader();
     let term = lab.status(old).term;
     lab.stop(old);
-    lab.run(S / 10);
+    lab.run_for(S / 10);
     let new = lab.leader();
     assert_eq!(lab.status(new).term, term + 1);
     lab.put(new, "a", "1");
@@ -221,60 +221,60 @@ fn a_leader_that_is_stopped_hands_over_first() {
 
 #[test]
 fn revision_mode_compacts_all_but_the_newest_revisions() {
-    let mut lab = Lab::with(3, |config| {
+    let mut lab = TestCluster::with_config(3, |config| {
         config.auto_compaction = AutoCompaction::Revision { retention: 5 };
     });
     for n in 0..20 {
         lab.put(0, "a", &n.to_string());
     }
-    lab.run(200 * S);
-    assert!(!compacted(&mut lab, 2));
-    lab.run(110 * S);
-    assert!(compacted(&mut lab, 15) && !compacted(&mut lab, 16));
+    lab.run_for(200 * S);
+    assert!(!is_compacted(&mut lab, 2));
+    lab.run_for(110 * S);
+    assert!(is_compacted(&mut lab, 15) && !is_compacted(&mut lab, 16));
 }
 
 #[test]
 fn periodic_mode_compacts_revisions_older_than_the_retention() {
-    let mut lab = Lab::with(3, |config| {
+    let mut lab = TestCluster::with_config(3, |config| {
         config.auto_compaction = AutoCompaction::Periodic { retention_us: 100 * S };
     });
     for _ in 0..50 {
         lab.put(0, "a", "");
-        lab.run(5 * S);
+        lab.run_for(5 * S);
     }
     // Revisions from the last 100 s are retained.
-    assert!(compacted(&mut lab, 5));
-    assert!(!compacted(&mut lab, 25));
+    assert!(is_compacted(&mut lab, 5));
+    assert!(!is_compacted(&mut lab, 25));
 }
 
 /// Every member samples revisions, so a new leader need not restart the retention period.
 #[test]
 fn a_new_leader_goes_on_compacting_by_time() {
-    let mut lab = Lab::with(3, |config| {
+    let mut lab = TestCluster::with_config(3, |config| {
         config.auto_compaction = AutoCompaction::Periodic { retention_us: 100 * S };
     });
     for _ in 0..30 {
         lab.put(0, "a", "");
-        lab.run(5 * S);
+        lab.run_for(5 * S);
     }
-    assert!(!compacted(&mut lab, 9), "the old leader has done that already");
+    assert!(!is_compacted(&mut lab, 9), "the old leader has done that already");
     let (leader, follower) = (lab.leader(), lab.follower());
-    let request = MoveLeaderRequest { target_id: lab.seats[follower].id };
+    let request = MoveLeaderRequest { target_id: lab.members[follower].id };
     lab.call::<MoveLeaderResponse>(leader, method::maintenance::MOVE_LEADER, &request).unwrap();
-    lab.run(20 * S);
+    lab.run_for(20 * S);
     assert_ne!(lab.leader(), leader);
-    assert!(compacted(&mut lab, 9), "the new one waits for a period of its own");
+    assert!(is_compacted(&mut lab, 9), "the new one waits for a period of its own");
 }
 
 #[test]
 fn hashes_agree_between_members() {
-    let mut lab = Lab::new(3);
+    let mut lab = TestCluster::new(3);
     for n in 0..10 {
         lab.put(0, "a", &n.to_string());
     }
     compact(&mut lab, 6);
-    lab.run(S);
-    let of = |lab: &mut Lab, at, revision| {
+    lab.run_for(S);
+    let of = |lab: &mut TestCluster, at, revision| {
         let request = HashKvRequest { revision };
         lab.call::<HashKvResponse>(at, method::maintenance::HASH_KV, &request)
     };

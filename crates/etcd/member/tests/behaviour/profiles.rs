@@ -8,33 +8,33 @@ use proto::etcdserverpb::{
 };
 use proto::{Code, method};
 
-use crate::support::{Lab, S};
+use crate::support::{S, TestCluster};
 
-fn lab(members: usize, profile: Profile) -> Lab {
-    Lab::with(members, |config| config.profile = profile)
+fn start_cluster(members: usize, profile: Profile) -> TestCluster {
+    TestCluster::with_config(members, |config| config.profile = profile)
 }
 
-fn status(lab: &mut Lab) -> StatusResponse {
+fn status(lab: &mut TestCluster) -> StatusResponse {
     lab.call(0, method::maintenance::STATUS, &StatusRequest::default()).unwrap()
 }
 
 #[test]
 fn status_has_the_fields_of_its_release() {
-    let mut old = lab(1, Profile::V3_3);
-    let told = status(&mut old);
-    assert_eq!(told.version, "3.3.27");
-    assert!(told.raft_index > 0 && told.db_size > 0);
-    assert_eq!((told.raft_applied_index, told.db_size_in_use), (0, 0), "fields of 3.4");
-    let mut new = lab(1, Profile::V3_6);
-    let told = status(&mut new);
-    assert_eq!((told.version.as_str(), told.storage_version.as_str()), ("3.6.17", "3.6.0"));
-    assert_eq!(told.db_size_quota, 2 * 1024 * 1024 * 1024);
-    let downgrade = told.downgrade_info.unwrap();
+    let mut old = start_cluster(1, Profile::V3_3);
+    let reply = status(&mut old);
+    assert_eq!(reply.version, "3.3.27");
+    assert!(reply.raft_index > 0 && reply.db_size > 0);
+    assert_eq!((reply.raft_applied_index, reply.db_size_in_use), (0, 0), "fields of 3.4");
+    let mut new = start_cluster(1, Profile::V3_6);
+    let reply = status(&mut new);
+    assert_eq!((reply.version.as_str(), reply.storage_version.as_str()), ("3.6.17", "3.6.0"));
+    assert_eq!(reply.db_size_quota, 2 * 1024 * 1024 * 1024);
+    let downgrade = reply.downgrade_info.unwrap();
     assert_eq!((downgrade.enabled, downgrade.target_version.as_str()), (false, ""));
     for profile in [Profile::V3_4, Profile::V3_5] {
-        let told = status(&mut lab(1, profile));
-        assert!(told.raft_applied_index > 0 && told.db_size_in_use > 0);
-        assert_eq!((told.storage_version.as_str(), told.downgrade_info), ("", None));
+        let reply = status(&mut start_cluster(1, profile));
+        assert!(reply.raft_applied_index > 0 && reply.db_size_in_use > 0);
+        assert_eq!((reply.storage_version.as_str(), reply.downgrade_info), ("", None));
     }
 }
 
@@ -42,8 +42,8 @@ fn status_has_the_fields_of_its_release() {
 #[test]
 fn learners_are_voters_in_3_3() {
     for (profile, learner) in [(Profile::V3_3, false), (Profile::V3_4, true)] {
-        let mut lab = lab(1, profile);
-        lab.run(6 * S);
+        let mut lab = start_cluster(1, profile);
+        lab.run_for(6 * S);
         let request =
             MemberAddRequest { peer_ur_ls: vec!["http://10.0.0.9:2380".into()], is_learner: true };
         let added: MemberAddResponse = lab.call(0, method::cluster::MEMBER_ADD, &request).unwrap();
@@ -60,12 +60,12 @@ fn learners_are_voters_in_3_3() {
 /// HashKV reports `hash_revision` since 3.6.
 #[test]
 fn hashes_report_their_revision_in_3_6() {
-    for (profile, told) in [(Profile::V3_3, 0), (Profile::V3_5, 0), (Profile::V3_6, 2)] {
-        let mut lab = lab(1, profile);
+    for (profile, reply) in [(Profile::V3_3, 0), (Profile::V3_5, 0), (Profile::V3_6, 2)] {
+        let mut lab = start_cluster(1, profile);
         lab.put(0, "a", "1");
         let hash: HashKvResponse =
             lab.call(0, method::maintenance::HASH_KV, &HashKvRequest::default()).unwrap();
-        assert_eq!(hash.hash_revision, told, "{profile:?}");
+        assert_eq!(hash.hash_revision, reply, "{profile:?}");
     }
 }
 
@@ -74,7 +74,7 @@ fn an_unknown_order_is_refused_in_3_6() {
     for (profile, refuses) in
         [(Profile::V3_3, false), (Profile::V3_5, false), (Profile::V3_6, true)]
     {
-        let mut lab = lab(1, profile);
+        let mut lab = start_cluster(1, profile);
         let request = RangeRequest { key: "a".into(), sort_order: 7, ..RangeRequest::default() };
         let answer: Result<RangeResponse, _> = lab.call(0, method::kv::RANGE, &request);
         let text = answer.err().map(|status| status.message);
@@ -89,7 +89,7 @@ fn a_permission_on_an_empty_range_is_refused_in_3_6() {
     for (profile, refuses) in
         [(Profile::V3_3, false), (Profile::V3_4, false), (Profile::V3_6, true)]
     {
-        let mut lab = lab(1, profile);
+        let mut lab = start_cluster(1, profile);
         let add = AuthRoleAddRequest { name: "r".into() };
         let _: proto::etcdserverpb::AuthRoleAddResponse =
             lab.call(0, method::auth::ROLE_ADD, &add).unwrap();
@@ -105,7 +105,7 @@ fn a_permission_on_an_empty_range_is_refused_in_3_6() {
 #[test]
 fn auth_status_exists_since_3_5() {
     for profile in Profile::ALL {
-        let mut lab = lab(1, profile);
+        let mut lab = start_cluster(1, profile);
         let answer: Result<AuthStatusResponse, _> =
             lab.call(0, method::auth::AUTH_STATUS, &AuthStatusRequest {});
         assert_eq!(answer.is_ok(), profile >= Profile::V3_5, "{profile:?}");
@@ -126,7 +126,7 @@ fn flags_have_the_defaults_of_their_release() {
 #[test]
 fn a_tombstone_at_the_compacted_revision_stays_in_3_6() {
     let kept = |profile: Profile| {
-        let mut lab = lab(1, profile);
+        let mut lab = start_cluster(1, profile);
         lab.put(0, "a", "1");
         lab.call::<proto::etcdserverpb::DeleteRangeResponse>(
             0,
@@ -141,7 +141,7 @@ fn a_tombstone_at_the_compacted_revision_stays_in_3_6() {
         )
         .unwrap();
         lab.stop(0);
-        let file = bytes::Bytes::from(lab.seats[0].disk.files["member/snap/db"].clone());
+        let file = bytes::Bytes::from(lab.members[0].disk.files["member/snap/db"].clone());
         let db = bolt::Db::open(file).unwrap();
         let bucket = db.bucket(b"key").unwrap().unwrap();
         db.pairs(&bucket).unwrap().count()
@@ -152,8 +152,8 @@ fn a_tombstone_at_the_compacted_revision_stays_in_3_6() {
 /// `/livez` and `/readyz` exist only since 3.6.
 #[test]
 fn a_kubelet_can_probe_3_6() {
-    let mut lab = lab(3, Profile::V3_6);
-    lab.run(6 * S);
+    let mut lab = start_cluster(3, Profile::V3_6);
+    lab.run_for(6 * S);
     let follower = lab.follower();
     let plain = "Content-Type: text/plain; charset=utf-8\nX-Content-Type-Options: nosniff\n";
     let well = |text: &str| format!("200\n{plain}{text}ok\n");
@@ -177,9 +177,9 @@ fn a_kubelet_can_probe_3_6() {
     assert!(cut_off.starts_with("503\n") && cut_off.contains("\n[-]linearizable_read failed: "));
     assert!(cut_off.contains("[+]serializable_read ok\n"), "{cut_off}");
     assert_eq!(lab.curl_at(follower, "/livez"), well(""));
-    lab.run(6 * S);
+    lab.run_for(6 * S);
     assert!(lab.curl_at(follower, "/health").starts_with("503\n"));
     assert!(lab.curl_at(follower, "/health?serializable=true").starts_with("200\n"));
-    let mut older = self::lab(1, Profile::V3_5);
+    let mut older = self::start_cluster(1, Profile::V3_5);
     assert!(older.curl_at(0, "/livez").starts_with("404\n"));
 }

@@ -1,15 +1,15 @@
 //! `/v2/auth` and v2 permissions, against responses recorded from etcd 3.4.23.
 
-use crate::support::Lab;
-use crate::support::http::{all_as_recorded, recorded, with_v2};
+use crate::support::TestCluster;
+use crate::support::http::{assert_responses, use_recorded_config, with_v2};
 
 const FULL: &str = "{\"kv\":{\"read\":[\"/*\"],\"write\":[\"/*\"]}}";
 
 #[test]
 fn users_and_roles_are_made_and_changed() {
-    let mut lab = Lab::with(1, recorded);
+    let mut lab = TestCluster::with_config(1, use_recorded_config);
     let root = format!("{{\"role\":\"root\",\"permissions\":{FULL}}}");
-    all_as_recorded(
+    assert_responses(
         &mut lab,
         &[
             ("/v2/auth/enable", 200, "{\"enabled\":false}\n"),
@@ -133,7 +133,7 @@ fn users_and_roles_are_made_and_changed() {
 
 #[test]
 fn with_auth_enabled_users_have_their_roles_permissions() {
-    let mut lab = Lab::with(3, with_v2);
+    let mut lab = TestCluster::with_config(3, with_v2);
     for words in [
         "-XPUT /v2/auth/users/root -d {\"user\":\"root\",\"password\":\"p\"}",
         "-XPUT /v2/auth/users/al -d {\"user\":\"al\",\"password\":\"q\"}",
@@ -145,7 +145,7 @@ fn with_auth_enabled_users_have_their_roles_permissions() {
     }
     let no_auth = "{\"message\":\"Insufficient credentials\"}";
     let no_key = "{\"errorCode\":110,\"message\":\"The request requires user authentication\",\"cause\":\"Insufficient credentials\",\"index\":0}\n";
-    all_as_recorded(
+    assert_responses(
         &mut lab,
         &[
             ("/v2/auth/enable", 200, "{\"enabled\":true}\n"),
@@ -186,7 +186,7 @@ fn with_auth_enabled_users_have_their_roles_permissions() {
             assert!(lab.curl_at(at, words).starts_with("200\n"), "{words}");
         }
     }
-    all_as_recorded(
+    assert_responses(
         &mut lab,
         &[
             ("-u root:p -XDELETE /v2/auth/enable", 200, ""),
@@ -199,7 +199,7 @@ fn with_auth_enabled_users_have_their_roles_permissions() {
 /// etcd 3.4 reads a user record from any path that the name resolves to.
 #[test]
 fn a_forged_user_record_does_not_grant_root() {
-    let mut lab = Lab::with(1, recorded);
+    let mut lab = TestCluster::with_config(1, use_recorded_config);
     let hash = auth::hash_password("x", 4, [7; 16]).replace('/', "%2F").replace('$', "%24");
     let record = format!("{{\"user\":\"root\",\"password\":\"{hash}\",\"roles\":[\"root\"]}}");
     for words in [
@@ -210,18 +210,18 @@ fn a_forged_user_record_does_not_grant_root() {
         assert!(lab.curl(words).starts_with("20"), "{words}");
     }
     let words = "-u ../../1/mine:x /v2/auth/users";
-    all_as_recorded(&mut lab, &[(words, 401, "{\"message\":\"Insufficient credentials\"}")]);
+    assert_responses(&mut lab, &[(words, 401, "{\"message\":\"Insufficient credentials\"}")]);
 }
 
 /// Recorded: only rejected requests lack the cluster id header, and auth records are in the v2
 /// store, where they consume indices.
 #[test]
 fn headers_and_indices_match_etcd() {
-    let mut lab = Lab::with(1, recorded);
+    let mut lab = TestCluster::with_config(1, use_recorded_config);
     let json = "Content-Type: application/json\n";
     let id = "X-Etcd-Cluster-Id: 1b54e08a7a3c9540\n";
-    let made = lab.curl("-XPUT /v2/auth/users/root -d {\"user\":\"root\",\"password\":\"p\"}");
-    assert_eq!(made, format!("201\n{json}{id}{{\"user\":\"root\",\"roles\":[\"root\"]}}\n"));
+    let created = lab.curl("-XPUT /v2/auth/users/root -d {\"user\":\"root\",\"password\":\"p\"}");
+    assert_eq!(created, format!("201\n{json}{id}{{\"user\":\"root\",\"roles\":[\"root\"]}}\n"));
     assert_eq!(lab.curl("-XPUT /v2/auth/enable"), format!("200\n{json}{id}"));
     let refused = lab.curl("-XPUT /v2/auth/enable");
     assert_eq!(refused, format!("401\n{json}{{\"message\":\"Insufficient credentials\"}}"));
@@ -233,13 +233,13 @@ fn headers_and_indices_match_etcd() {
 #[test]
 fn before_the_cluster_has_a_version_there_are_no_users() {
     // Without a leader it has none.
-    let mut lab = Lab::asleep(3, with_v2);
+    let mut lab = TestCluster::unstarted(3, with_v2);
     lab.start(0);
-    lab.run(8_000_000);
+    lab.run_for(8_000_000);
     let answer = lab.curl("/v2/auth/users");
     let text = "Not capable of accessing auth feature during rolling upgrades.";
     assert_eq!(answer, format!("500\nContent-Type: application/json\n{{\"message\":\"{text}\"}}"));
     lab.start(1);
-    lab.run(8_000_000);
+    lab.run_for(8_000_000);
     assert!(lab.curl("/v2/auth/users").starts_with("200"));
 }

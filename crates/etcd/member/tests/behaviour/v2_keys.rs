@@ -3,12 +3,12 @@
 use member::MemberConfig;
 use proto::Profile;
 
-use crate::support::http::{all_as_recorded, recorded, with_v2};
-use crate::support::{Lab, S};
+use crate::support::http::{assert_responses, use_recorded_config, with_v2};
+use crate::support::{S, TestCluster};
 
 #[test]
 fn malformed_requests_are_rejected_before_the_store() {
-    let mut lab = Lab::with(1, recorded);
+    let mut lab = TestCluster::with_config(1, use_recorded_config);
     let nan = "The given index in POST form is not a number";
     let refused = |code: u32, message: &str, cause: &str| {
         let cause = cause.replace('"', "\\\"");
@@ -60,7 +60,7 @@ fn malformed_requests_are_rejected_before_the_store() {
             "No TTL value set",
         ),
     ] {
-        all_as_recorded(&mut lab, &[(words, 400, &refused(code, message, cause))]);
+        assert_responses(&mut lab, &[(words, 400, &refused(code, message, cause))]);
     }
     let head = "400\nContent-Type: application/json\nX-Etcd-Cluster-Id: 1b54e08a7a3c9540\nX-Etcd-Index: 0\n";
     assert!(lab.curl("/v2/keys/a?dir=tru").starts_with(head));
@@ -68,8 +68,8 @@ fn malformed_requests_are_rejected_before_the_store() {
 
 #[test]
 fn writes_are_dispatched_by_their_conditions() {
-    let mut lab = Lab::with(1, recorded);
-    all_as_recorded(
+    let mut lab = TestCluster::with_config(1, use_recorded_config);
+    assert_responses(
         &mut lab,
         &[
             (
@@ -163,10 +163,10 @@ fn writes_are_dispatched_by_their_conditions() {
 #[test]
 fn a_directory_s_time_to_live_cannot_be_changed_in_3_5() {
     let update = "-XPUT /v2/keys/d?dir=true&prevExist=true -d ttl=50";
-    let trouble = "500\nContent-Type: application/json\nX-Etcd-Cluster-Id: 1b54e08a7a3c9540\nX-Etcd-Index: 0\n{\"errorCode\":300,\"message\":\"Raft Internal Error\",\"cause\":\"nodePath /1/d : Not a file ()\",\"index\":0}\n";
+    let expected_error = "500\nContent-Type: application/json\nX-Etcd-Cluster-Id: 1b54e08a7a3c9540\nX-Etcd-Index: 0\n{\"errorCode\":300,\"message\":\"Raft Internal Error\",\"cause\":\"nodePath /1/d : Not a file ()\",\"index\":0}\n";
     for profile in Profile::ALL {
-        let mut lab = Lab::with(1, |config| {
-            recorded(config);
+        let mut lab = TestCluster::with_config(1, |config| {
+            use_recorded_config(config);
             config.profile = profile;
         });
         assert!(lab.curl("-XPUT /v2/keys/d -d dir=true").starts_with("201\n"));
@@ -176,7 +176,7 @@ fn a_directory_s_time_to_live_cannot_be_changed_in_3_5() {
             assert!(updated.starts_with("200\n") && updated.contains("\"ttl\":50"), "{updated}");
             assert!(node.contains("\"ttl\":50"), "{node}");
         } else {
-            assert_eq!(updated, trouble);
+            assert_eq!(updated, expected_error);
             assert!(!node.contains("ttl"), "{node}");
             let stats = lab.curl_body("/v2/stats/store");
             assert!(stats.contains("\"updateSuccess\":0,\"updateFail\":0"), "{stats}");
@@ -190,7 +190,7 @@ fn a_directory_s_time_to_live_cannot_be_changed_in_3_5() {
 
 #[test]
 fn paths_and_methods_are_those_of_go_s_mux() {
-    let mut lab = Lab::with(1, recorded);
+    let mut lab = TestCluster::with_config(1, use_recorded_config);
     let not_found = "404\nContent-Type: text/plain; charset=utf-8\nX-Content-Type-Options: nosniff\n404 page not found\n";
     for words in ["/v2/keysx", "/v2/", "/v2/stats/", "/nope", "-XPUT /v2/machinesx"] {
         assert_eq!(lab.curl(words), not_found, "{words}");
@@ -222,7 +222,7 @@ fn paths_and_methods_are_those_of_go_s_mux() {
 #[test]
 fn without_its_flag_there_is_no_api_v2() {
     for profile in Profile::ALL {
-        let mut lab = Lab::with(1, |config| config.profile = profile);
+        let mut lab = TestCluster::with_config(1, |config| config.profile = profile);
         for words in ["/v2/keys/a", "-XPUT /v2/keys/a -d value=1", "/v2/members", "/v2/auth/enable"]
         {
             let answer = lab.curl(words);
@@ -237,16 +237,16 @@ fn without_its_flag_there_is_no_api_v2() {
 /// Keys expire by the leader's SYNC entry: at the same index on all members, and never early.
 #[test]
 fn keys_expire_by_the_leaders_sync() {
-    let mut lab = Lab::with(3, with_v2);
+    let mut lab = TestCluster::with_config(3, with_v2);
     let follower = lab.follower();
     let set = lab.curl_at(follower, "-XPUT /v2/keys/t -d value=3 -d ttl=2");
     assert!(set.contains("\"ttl\":2"), "{set}");
     lab.curl("-XPUT /v2/keys/dir -d dir=true -d ttl=2");
     lab.curl("-XPUT /v2/keys/dir/in -d value=x");
-    lab.run(3 * S / 2);
+    lab.run_for(3 * S / 2);
     assert!(lab.curl("/v2/keys/t").starts_with("200\n"));
     let applied = lab.status(0).applied;
-    lab.run(S);
+    lab.run_for(S);
     for at in 0..3 {
         for key in ["t", "dir/in"] {
             let gone = lab.curl_at(at, &format!("/v2/keys/{key}"));
@@ -256,7 +256,7 @@ fn keys_expire_by_the_leaders_sync() {
     assert!(lab.status(0).applied > applied);
     // No key has a TTL any more, so no SYNC is proposed.
     let applied = lab.status(0).applied;
-    lab.run(5 * S);
+    lab.run_for(5 * S);
     assert_eq!(lab.status(0).applied, applied);
     let stats = lab.curl("/v2/stats/store");
     assert!(stats.contains("\"expireCount\":2"), "{stats}");
@@ -265,11 +265,11 @@ fn keys_expire_by_the_leaders_sync() {
 /// Recorded: a TTL of 0 expires at once, and one that overflows Go's arithmetic never expires.
 #[test]
 fn extreme_ttls_behave_as_in_go() {
-    let mut lab = Lab::with(1, recorded);
+    let mut lab = TestCluster::with_config(1, use_recorded_config);
     let zero = lab.curl_body("-XPUT /v2/keys/t -d value=3 -d ttl=0");
     assert!(zero.contains("\"expiration\":\"2023-11-14T22:13:"), "{zero}");
     assert!(!zero.contains("\"ttl\""), "{zero}");
-    all_as_recorded(
+    assert_responses(
         &mut lab,
         &[
             (
@@ -284,19 +284,19 @@ fn extreme_ttls_behave_as_in_go() {
             ),
         ],
     );
-    lab.run(S);
+    lab.run_for(S);
     assert!(lab.curl("/v2/keys/t").starts_with("404\n"));
 }
 
 /// A plain read is local, a quorum read is not; a write without a leader times out.
 #[test]
 fn without_a_leader_only_local_reads_are_answered() {
-    let mut lab = Lab::with(3, with_v2);
+    let mut lab = TestCluster::with_config(3, with_v2);
     lab.curl("-XPUT /v2/keys/a -d value=1");
-    lab.run(S);
+    lab.run_for(S);
     let follower = lab.follower();
     lab.isolate(follower);
-    lab.run(5 * S);
+    lab.run_for(5 * S);
     assert!(lab.curl_at(follower, "/v2/keys/a").starts_with("200\n"));
     for words in ["/v2/keys/a?quorum=true", "-XPUT /v2/keys/a -d value=2"] {
         let answer = lab.curl_at(follower, words);
@@ -304,7 +304,7 @@ fn without_a_leader_only_local_reads_are_answered() {
         assert!(answer.starts_with("500\n") && answer.ends_with(body), "{answer}");
     }
     lab.heal();
-    lab.run(5 * S);
+    lab.run_for(5 * S);
     assert!(lab.curl_at(follower, "-XPUT /v2/keys/a -d value=3").starts_with("200\n"));
 }
 
@@ -315,18 +315,18 @@ fn the_tree_survives_restarts_and_snapshots() {
         with_v2(config);
         (config.snapshot_count, config.snapshot_catchup_entries) = (10, 3);
     };
-    let mut lab = Lab::with(3, few);
+    let mut lab = TestCluster::with_config(3, few);
     let behind = lab.follower();
     lab.isolate(behind);
     for number in 0..25 {
-        let asked = lab.leader();
+        let endpoint = lab.leader();
         lab.curl_at(
-            asked,
+            endpoint,
             &format!("-XPUT /v2/keys/dir/k{} -d value={number} -d ttl=600", number % 7),
         );
     }
     lab.heal();
-    lab.run(5 * S);
+    lab.run_for(5 * S);
     for at in 0..3 {
         lab.restart(at);
         lab.settle();

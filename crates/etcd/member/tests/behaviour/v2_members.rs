@@ -6,12 +6,12 @@ use proto::etcdserverpb::{
 };
 use proto::{Profile, method};
 
-use crate::support::http::{all_as_recorded, recorded, with_v2};
-use crate::support::{Lab, S};
+use crate::support::http::{assert_responses, use_recorded_config, with_v2};
+use crate::support::{S, TestCluster};
 
 const JSON: &str = "-H content-type:application/json";
 
-fn ids(lab: &mut Lab) -> Vec<u64> {
+fn member_ids(lab: &mut TestCluster) -> Vec<u64> {
     let list: MemberListResponse =
         lab.call(0, method::cluster::MEMBER_LIST, &MemberListRequest::default()).expect("a list");
     list.members.iter().map(|member| member.id).collect()
@@ -19,7 +19,7 @@ fn ids(lab: &mut Lab) -> Vec<u64> {
 
 #[test]
 fn invalid_membership_changes_are_rejected() {
-    let mut lab = Lab::with(1, recorded);
+    let mut lab = TestCluster::with_config(1, use_recorded_config);
     let message = |text: &str| format!("{{\"message\":\"{text}\"}}");
     for (method, json, text) in [
         ("POST", "{}", "no valid URLs given"),
@@ -39,10 +39,10 @@ fn invalid_membership_changes_are_rejected() {
     ] {
         let data = if json.is_empty() { String::new() } else { format!("-d {json}") };
         let words = format!("{JSON} -X{method} /v2/members {data}");
-        all_as_recorded(&mut lab, &[(&words, 400, &message(text))]);
+        assert_responses(&mut lab, &[(&words, 400, &message(text))]);
     }
     let urls = "-d {\"peerURLs\":[\"http://127.0.0.1:42799\"]}";
-    all_as_recorded(
+    assert_responses(
         &mut lab,
         &[
             (
@@ -78,11 +78,11 @@ fn invalid_membership_changes_are_rejected() {
 /// Produces the same log entries and membership as the v3 API.
 #[test]
 fn members_are_added_updated_and_removed() {
-    let mut lab = Lab::with(3, with_v2);
-    let before = ids(&mut lab);
+    let mut lab = TestCluster::with_config(3, with_v2);
+    let before = member_ids(&mut lab);
     let added = lab
         .curl(&format!("{JSON} -XPOST /v2/members -d {{\"peerURLs\":[\"http://10.0.0.4:2380\"]}}"));
-    let new = *ids(&mut lab).iter().find(|id| !before.contains(id)).expect("a new member");
+    let new = *member_ids(&mut lab).iter().find(|id| !before.contains(id)).expect("a new member");
     let body = format!(
         "{{\"id\":\"{new:x}\",\"name\":\"\",\"peerURLs\":[\"http://10.0.0.4:2380\"],\"clientURLs\":[]}}\n"
     );
@@ -91,7 +91,7 @@ fn members_are_added_updated_and_removed() {
         format!("{JSON} -XPUT /v2/members/{new:x} -d {{\"peerURLs\":[\"http://10.0.0.4:2390\"]}}");
     assert!(lab.curl(&update).starts_with("204\n"));
     for at in 0..3 {
-        lab.run(S);
+        lab.run_for(S);
         let list = lab.curl_at(at, "/v2/members");
         assert!(
             list.contains("\"peerURLs\":[\"http://10.0.0.4:2390\"],\"clientURLs\":[]"),
@@ -103,7 +103,7 @@ fn members_are_added_updated_and_removed() {
     let again = lab.curl(&removal);
     let body = format!("{{\"message\":\"Member permanently removed: {new:x}\"}}");
     assert!(again.starts_with("410\n") && again.ends_with(&body), "{again}");
-    assert_eq!(ids(&mut lab), before);
+    assert_eq!(member_ids(&mut lab), before);
     // Publishing and the version took an index each, and so did these four.
     let set = lab.curl("-XPUT /v2/keys/a -d value=1");
     assert!(set.contains("\"modifiedIndex\":12,"), "{set}");
@@ -111,10 +111,10 @@ fn members_are_added_updated_and_removed() {
 
 #[test]
 fn a_change_without_a_quorum_of_started_members_is_an_internal_error() {
-    let mut lab = Lab::with(3, with_v2);
+    let mut lab = TestCluster::with_config(3, with_v2);
     let follower = lab.follower();
     lab.isolate(follower);
-    lab.run(10 * S);
+    lab.run_for(10 * S);
     let words = format!("{JSON} -XPOST /v2/members -d {{\"peerURLs\":[\"http://10.0.0.4:2380\"]}}");
     let answer = lab.curl_at(follower, &words);
     assert!(
@@ -130,7 +130,7 @@ fn a_change_without_a_quorum_of_started_members_is_an_internal_error() {
 
 #[test]
 fn followers_and_leaders_report_their_statistics() {
-    let mut lab = Lab::with(3, with_v2);
+    let mut lab = TestCluster::with_config(3, with_v2);
     let (leader, follower) = (lab.leader(), lab.follower());
     lab.curl("-XPUT /v2/keys/a -d value=1");
     let stats = lab.curl_at(leader, "/v2/stats/leader");
@@ -141,7 +141,7 @@ fn followers_and_leaders_report_their_statistics() {
         refused.starts_with("403\n") && refused.ends_with("{\"message\":\"not current leader\"}")
     );
     let own = lab.curl_at(follower, "/v2/stats/self");
-    let id = lab.seats[leader].id;
+    let id = lab.members[leader].id;
     assert!(own.contains("\"state\":\"StateFollower\""), "{own}");
     assert!(
         own.contains(&format!("\"leaderInfo\":{{\"leader\":\"{id:x}\",\"uptime\":\"")),
@@ -149,15 +149,16 @@ fn followers_and_leaders_report_their_statistics() {
     );
     assert!(!own.contains("\"recvAppendRequestCnt\":0,"), "{own}");
     let machines = "http://10.0.0.1:2379, http://10.0.0.2:2379, http://10.0.0.3:2379";
-    all_as_recorded(&mut lab, &[("/v2/machines", 200, machines)]);
+    assert_responses(&mut lab, &[("/v2/machines", 200, machines)]);
 }
 
 #[test]
 fn health_looks_at_alarms_leader_and_log() {
     for profile in Profile::ALL {
         for enable_v2 in [false, true] {
-            let mut lab =
-                Lab::with(3, |config| (config.profile, config.enable_v2) = (profile, enable_v2));
+            let mut lab = TestCluster::with_config(3, |config| {
+                (config.profile, config.enable_v2) = (profile, enable_v2)
+            });
             let reason = |why: &str| match profile {
                 Profile::V3_3 | Profile::V3_4 => String::new(),
                 _ => format!(",\"reason\":\"{why}\""),
@@ -175,25 +176,25 @@ fn health_looks_at_alarms_leader_and_log() {
             assert_eq!(lab.curl_at(follower, "/health"), healthy);
             // Recorded: v2's read is an entry of the log.
             let by_log = u64::from(profile <= Profile::V3_4 || enable_v2);
-            lab.run(S);
+            lab.run_for(S);
             assert_eq!(lab.status(0).applied, applied + by_log);
             let alarm = AlarmRequest {
                 action: AlarmAction::Activate as i32,
-                member_id: lab.seats[0].id,
+                member_id: lab.members[0].id,
                 alarm: AlarmType::Nospace as i32,
             };
             let _: AlarmResponse =
                 lab.call(0, method::maintenance::ALARM, &alarm).expect("an alarm");
-            lab.run(S);
+            lab.run_for(S);
             assert_eq!(lab.curl_at(follower, "/health"), ill("ALARM NOSPACE"));
             assert_eq!(lab.curl_at(follower, "/health?exclude=NOSPACE"), healthy);
             lab.isolate(follower);
             // The follower has not yet noticed that it has lost its leader.
-            let asked = lab.now;
+            let start_us = lab.now;
             let silent = lab.curl_at(follower, "/health?exclude=NOSPACE");
             assert!(silent.starts_with("503\n"), "{silent}");
-            assert!(lab.now < asked + 2 * S);
-            lab.run(5 * S);
+            assert!(lab.now < start_us + 2 * S);
+            lab.run_for(5 * S);
             assert_eq!(lab.curl_at(follower, "/health?exclude=NOSPACE"), ill("RAFT NO LEADER"));
             assert!(lab.curl_at(follower, "-XPOST /health").starts_with("405\nAllow: GET\n"));
         }
@@ -202,11 +203,11 @@ fn health_looks_at_alarms_leader_and_log() {
 
 #[test]
 fn a_new_cluster_missing_a_member_has_the_minimum_version() {
-    let mut lab = Lab::asleep(3, |config| config.profile = Profile::V3_5);
+    let mut lab = TestCluster::unstarted(3, |config| config.profile = Profile::V3_5);
     lab.start(0);
     lab.start(1);
-    lab.run(8 * S);
-    all_as_recorded(
+    lab.run_for(8 * S);
+    assert_responses(
         &mut lab,
         &[
             ("/version", 200, "{\"etcdserver\":\"3.5.1\",\"etcdcluster\":\"3.0.0\"}"),
@@ -214,8 +215,8 @@ fn a_new_cluster_missing_a_member_has_the_minimum_version() {
         ],
     );
     lab.start(2);
-    lab.run(12 * S);
-    all_as_recorded(
+    lab.run_for(12 * S);
+    assert_responses(
         &mut lab,
         &[("/version", 200, "{\"etcdserver\":\"3.5.1\",\"etcdcluster\":\"3.5.0\"}")],
     );

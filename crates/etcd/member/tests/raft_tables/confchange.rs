@@ -12,7 +12,7 @@ use super::datadriven::Case;
 use super::report::Outcome;
 
 /// Changes written like `v1 l2 r3`; `None` if raft-rs lacks one of them.
-pub(crate) fn changes(text: &str) -> Option<Vec<ConfChangeSingle>> {
+pub(crate) fn parse_changes(text: &str) -> Option<Vec<ConfChangeSingle>> {
     let change = |word: &str| {
         let (kind, id) = word.split_at(1);
         let id = id.parse().expect("an id");
@@ -29,7 +29,7 @@ pub(crate) fn changes(text: &str) -> Option<Vec<ConfChangeSingle>> {
     text.split_whitespace().map(change).collect()
 }
 
-fn sorted<'a>(ids: impl IntoIterator<Item = &'a u64>) -> String {
+fn format_ids<'a>(ids: impl IntoIterator<Item = &'a u64>) -> String {
     let mut ids: Vec<u64> = ids.into_iter().copied().collect();
     ids.sort_unstable();
     let ids: Vec<String> = ids.iter().map(u64::to_string).collect();
@@ -37,17 +37,17 @@ fn sorted<'a>(ids: impl IntoIterator<Item = &'a u64>) -> String {
 }
 
 /// A configuration in etcd's notation.
-pub(crate) fn describe(tracker: &ProgressTracker) -> String {
+pub(crate) fn describe_config(tracker: &ProgressTracker) -> String {
     let state = tracker.conf().to_conf_state();
-    let mut text = format!("voters={}", sorted(&state.voters));
+    let mut text = format!("voters={}", format_ids(&state.voters));
     if !state.voters_outgoing.is_empty() {
-        write!(text, "&&{}", sorted(&state.voters_outgoing)).expect("text grows");
+        write!(text, "&&{}", format_ids(&state.voters_outgoing)).expect("text grows");
     }
     if !state.learners.is_empty() {
-        write!(text, " learners={}", sorted(&state.learners)).expect("text grows");
+        write!(text, " learners={}", format_ids(&state.learners)).expect("text grows");
     }
     if !state.learners_next.is_empty() {
-        write!(text, " learners_next={}", sorted(&state.learners_next)).expect("text grows");
+        write!(text, " learners_next={}", format_ids(&state.learners_next)).expect("text grows");
     }
     if state.auto_leave {
         text.push_str(" autoleave");
@@ -78,7 +78,7 @@ impl Members {
     pub(crate) fn run(&mut self, case: &Case) -> Outcome {
         let last_index = self.last_index;
         self.last_index += 1;
-        let Some(changes) = changes(&case.input) else { return Outcome::CannotExpress };
+        let Some(changes) = parse_changes(&case.input) else { return Outcome::Unsupported };
         let mut changer = Changer::new(&self.tracker);
         let result = match case.command.as_str() {
             "simple" => changer.simple(&changes),
@@ -111,7 +111,7 @@ impl Members {
             let (matched, next) = (progress.matched, progress.next_idx);
             format!("{id}: {} match={matched} next={next}{learner}", state_name(progress.state))
         };
-        let mut lines = vec![describe(&self.tracker)];
+        let mut lines = vec![describe_config(&self.tracker)];
         lines.extend(members.into_iter().map(member));
         lines
     }

@@ -59,9 +59,9 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Case>, String> {
         if line.is_empty() || line.starts_with('#') {
             continue;
         }
-        let mut words = split(line).map_err(|e| format!("line {}: {e}", at + 1))?.into_iter();
+        let mut words = split_words(line).map_err(|e| format!("line {}: {e}", at + 1))?.into_iter();
         let command = words.next().ok_or_else(|| format!("line {}: no directive", at + 1))?;
-        let args = words.map(|word| argument(&word)).collect();
+        let args = words.map(|word| parse_argument(&word)).collect();
         let mut input = Vec::new();
         loop {
             match lines.next() {
@@ -87,7 +87,7 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Case>, String> {
 }
 
 /// Splits at spaces, except inside parentheses.
-fn split(line: &str) -> Result<Vec<String>, String> {
+fn split_words(line: &str) -> Result<Vec<String>, String> {
     let (mut words, mut word, mut inside) = (Vec::new(), String::new(), false);
     for c in line.chars() {
         match c {
@@ -114,7 +114,7 @@ fn split(line: &str) -> Result<Vec<String>, String> {
     Ok(words)
 }
 
-fn argument(word: &str) -> Arg {
+fn parse_argument(word: &str) -> Arg {
     let Some((key, values)) = word.split_once('=') else {
         return Arg { key: word.to_owned(), values: Vec::new() };
     };

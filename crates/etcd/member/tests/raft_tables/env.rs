@@ -13,7 +13,7 @@ use raft::eraftpb::{
 };
 use raft::{Config, RawNode};
 
-use super::confchange::changes;
+use super::confchange::parse_changes;
 use super::datadriven::Case;
 use super::expect::{Event, ReadyDump};
 use super::notation;
@@ -35,7 +35,7 @@ pub(crate) struct Env {
 
 /// The result of one directive.
 #[derive(Default)]
-pub(crate) struct Answer {
+pub(crate) struct DirectiveOutput {
     pub(crate) events: Vec<Event>,
     /// Lines about a state that the directive asks for.
     pub(crate) lines: Vec<String>,
@@ -43,18 +43,18 @@ pub(crate) struct Answer {
 }
 
 /// Ids of a directive's arguments, or of an argument's values.
-fn ids<'a>(words: impl IntoIterator<Item = &'a String>) -> Vec<u64> {
+fn parse_ids<'a>(words: impl IntoIterator<Item = &'a String>) -> Vec<u64> {
     words.into_iter().filter_map(|word| word.parse().ok()).collect()
 }
 
-fn targets(case: &Case) -> Vec<u64> {
-    ids(case.args.iter().filter(|arg| arg.values.is_empty()).map(|arg| &arg.key))
+fn target_ids(case: &Case) -> Vec<u64> {
+    parse_ids(case.args.iter().filter(|arg| arg.values.is_empty()).map(|arg| &arg.key))
 }
 
 impl Env {
-    pub(crate) fn run(&mut self, case: &Case) -> Answer {
-        let mut answer = Answer::default();
-        let nodes = targets(case);
+    pub(crate) fn run(&mut self, case: &Case) -> DirectiveOutput {
+        let mut answer = DirectiveOutput::default();
+        let nodes = target_ids(case);
         let first = nodes.first().copied().unwrap_or_default();
         let result = match case.command.as_str() {
             "log-level" => Ok(()),
@@ -104,25 +104,25 @@ impl Env {
                 self.node(first).report_unreachable(nodes[1]);
                 let status = self.nodes[&first].status();
                 let name = format!("{}: ", nodes[1]);
-                let mut lines = notation::progress(&status).into_iter();
+                let mut lines = notation::format_progress(&status).into_iter();
                 answer.lines.extend(lines.find(|line| line.starts_with(&name)));
                 Ok(())
             }
             "compact" => {
                 self.node(first).mut_store().compact(nodes[1]);
-                answer.lines = self.log(first);
+                answer.lines = self.format_log(first);
                 Ok(())
             }
             "raft-log" => {
-                answer.lines = self.log(first);
+                answer.lines = self.format_log(first);
                 Ok(())
             }
             "raft-state" => {
-                answer.lines = self.nodes.values().map(state).collect();
+                answer.lines = self.nodes.values().map(format_state).collect();
                 Ok(())
             }
             "status" => {
-                answer.lines = notation::progress(&self.nodes[&first].status());
+                answer.lines = notation::format_progress(&self.nodes[&first].status());
                 Ok(())
             }
             "send-snapshot" => {
@@ -147,8 +147,8 @@ impl Env {
         let mut snapshot = Snapshot::default();
         if index > 0 {
             let conf_state = ConfState::from((
-                ids(case.values("voters").unwrap_or_default()),
-                ids(case.values("learners").unwrap_or_default()),
+                parse_ids(case.values("voters").unwrap_or_default()),
+                parse_ids(case.values("learners").unwrap_or_default()),
             ));
             let meta = snapshot.mut_metadata();
             (meta.index, meta.term) = (index, 1);
@@ -174,7 +174,7 @@ impl Env {
     }
 
     fn propose_conf_change(&mut self, case: &Case, id: u64) -> raft::Result<()> {
-        let changes = changes(&case.input).expect("changes that raft-rs has");
+        let changes = parse_changes(&case.input).expect("changes that raft-rs has");
         if case.value("v1") == Some("true") {
             let mut change = ConfChange { node_id: changes[0].node_id, ..ConfChange::default() };
             change.set_change_type(changes[0].get_change_type());
@@ -196,7 +196,7 @@ impl Env {
         let mut message = Message { from, to, term: node.raft.term, ..Message::default() };
         message.set_msg_type(MessageType::MsgSnapshot);
         message.set_snapshot(node.store().latest_snapshot().clone());
-        let text = notation::message(&message);
+        let text = notation::format_message(&message);
         self.network.push(message);
         text
     }
@@ -216,19 +216,23 @@ impl Env {
         let number = ready.number();
         let has_snapshot = !ready.snapshot().is_empty();
         let restored = ready.snapshot().get_metadata().index;
-        let lines = |entries: &[Entry]| entries.iter().map(notation::entry).collect();
+        let lines = |entries: &[Entry]| entries.iter().map(notation::format_entry).collect();
         events.push(Event::Ready(ReadyDump {
             node: id,
             // Go does not count a snapshot as something to be synced.
             must_sync: (!has_snapshot).then(|| ready.must_sync()),
             soft: ready.ss().map(|soft| {
-                format!("Lead:{} State:{}", soft.leader_id, notation::role_state(soft.raft_state))
+                format!(
+                    "Lead:{} State:{}",
+                    soft.leader_id,
+                    notation::role_state_name(soft.raft_state)
+                )
             }),
-            hard: ready.hs().map(notation::hard_state),
-            snapshot: has_snapshot.then(|| notation::snapshot(ready.snapshot())),
+            hard: ready.hs().map(notation::format_hard_state),
+            snapshot: has_snapshot.then(|| notation::format_snapshot(ready.snapshot())),
             entries: lines(ready.entries()),
             committed: lines(&committed),
-            messages: messages.iter().map(notation::message).collect(),
+            messages: messages.iter().map(notation::format_message).collect(),
         }));
         let store = node.mut_store();
         if has_snapshot {
@@ -260,7 +264,7 @@ impl Env {
         for id in nodes {
             self.receive(*id, case.value("type"), false, events);
         }
-        for id in ids(case.values("drop").unwrap_or_default()) {
+        for id in parse_ids(case.values("drop").unwrap_or_default()) {
             self.receive(id, case.value("type"), true, events);
         }
     }
@@ -274,7 +278,7 @@ impl Env {
         events: &mut Vec<Event>,
     ) -> bool {
         let is_meant = |m: &Message| {
-            let text = notation::message(m);
+            let text = notation::format_message(m);
             m.to == id && kind.is_none_or(|kind| text.split(' ').nth(1) == Some(kind))
         };
         let (arrived, rest): (Vec<_>, Vec<_>) =
@@ -282,7 +286,7 @@ impl Env {
         self.network = rest;
         let any = !arrived.is_empty();
         for message in arrived {
-            let text = notation::message(&message);
+            let text = notation::format_message(&message);
             if drop {
                 events.push(Event::Dropped(text));
                 continue;
@@ -316,7 +320,7 @@ impl Env {
         panic!("a room that never comes to rest");
     }
 
-    fn log(&self, id: u64) -> Vec<String> {
+    fn format_log(&self, id: u64) -> Vec<String> {
         use raft::Storage;
         let store = self.nodes[&id].store();
         if store.log().is_empty() {
@@ -324,26 +328,28 @@ impl Env {
             let (first, last) = (first.expect("an index"), last.expect("an index"));
             return vec![format!("log is empty: first index={first}, last index={last}")];
         }
-        store.log().iter().map(notation::entry).collect()
+        store.log().iter().map(notation::format_entry).collect()
     }
 }
 
 fn apply(node: &mut RawNode<Store>, entry: &Entry) {
     let conf_state = match entry.get_entry_type() {
         EntryType::EntryNormal => None,
-        EntryType::EntryConfChange => Some(node.apply_conf_change(&notation::conf_change(entry))),
+        EntryType::EntryConfChange => {
+            Some(node.apply_conf_change(&notation::decode_conf_change(entry)))
+        }
         EntryType::EntryConfChangeV2 => {
-            Some(node.apply_conf_change(&notation::conf_change_v2(entry)))
+            Some(node.apply_conf_change(&notation::decode_conf_change_v2(entry)))
         }
     };
     let conf_state = conf_state.map(|result| result.expect("a change that can be applied"));
-    node.mut_store().applied(entry, conf_state);
+    node.mut_store().on_applied(entry, conf_state);
 }
 
 /// A line of `raft-state`.
-fn state(node: &RawNode<Store>) -> String {
+fn format_state(node: &RawNode<Store>) -> String {
     let raft = &node.raft;
     let voter = if raft.prs().conf().voters().contains(raft.id) { "Voter" } else { "Non-Voter" };
-    let role = notation::role_state(raft.state);
+    let role = notation::role_state_name(raft.state);
     format!("{}: {role} ({voter}) Term:{} Lead:{}", raft.id, raft.term, raft.leader_id)
 }

@@ -67,7 +67,7 @@ pub(crate) fn destination(message: &str) -> u64 {
 }
 
 /// Joins each message that Go prints over several lines into one line.
-fn joined(lines: &[String]) -> Vec<String> {
+fn join_message_lines(lines: &[String]) -> Vec<String> {
     let mut lines = lines.iter().map(|line| line.trim()).peekable();
     let mut joined = Vec::new();
     while let Some(line) = lines.next() {
@@ -90,7 +90,7 @@ fn joined(lines: &[String]) -> Vec<String> {
 pub(crate) fn parse(lines: &[String], node: u64) -> Expected {
     let mut expected = Expected::default();
     let (mut node, mut section) = (node, Section::None);
-    for line in joined(lines) {
+    for line in join_message_lines(lines) {
         let level = line.split(' ').next().unwrap_or_default();
         if let Some(heading) = line.strip_prefix("> ") {
             node = heading.split(' ').next().and_then(|id| id.parse().ok()).expect("a node");
@@ -100,7 +100,7 @@ pub(crate) fn parse(lines: &[String], node: u64) -> Expected {
             expected.events.push(Event::Ready(ReadyDump { node, must_sync, ..Default::default() }));
             section = Section::None;
         } else if matches!(level, "DEBUG" | "INFO" | "WARN" | "ERROR") {
-            log_line(&mut expected, &line[level.len() + 1..]);
+            parse_log_line(&mut expected, &line[level.len() + 1..]);
         } else if let Some(dropped) = line.strip_prefix("dropped: ") {
             expected.events.push(Event::Dropped(dropped.to_owned()));
         } else if line.starts_with("raft: ") {
@@ -111,7 +111,7 @@ pub(crate) fn parse(lines: &[String], node: u64) -> Expected {
             expected.error = Some("raft: proposal dropped".to_owned());
         } else if line != "ok"
             && !line.is_empty()
-            && !ready_line(&mut expected, &mut section, &line)
+            && !parse_ready_line(&mut expected, &mut section, &line)
         {
             if is_message(&line) {
                 expected.events.push(Event::Received { message: line, error: None });
@@ -132,7 +132,7 @@ pub(crate) fn parse(lines: &[String], node: u64) -> Expected {
 }
 
 /// Takes a line that belongs to the Ready above it.
-fn ready_line(expected: &mut Expected, section: &mut Section, line: &str) -> bool {
+fn parse_ready_line(expected: &mut Expected, section: &mut Section, line: &str) -> bool {
     let Some(Event::Ready(ready)) = expected.events.last_mut() else { return false };
     match line {
         "Entries:" => *section = Section::Entries,
@@ -158,7 +158,7 @@ fn ready_line(expected: &mut Expected, section: &mut Section, line: &str) -> boo
 }
 
 /// Records the state change in one of Go's log lines, if there is one.
-fn log_line(expected: &mut Expected, line: &str) {
+fn parse_log_line(expected: &mut Expected, line: &str) {
     if let Some(started) = line.strip_prefix("newRaft ") {
         let (id, state) = started.split_once(' ').expect("a node and its state");
         let state = state.split_once("], ").map_or(state, |(_, state)| state);
@@ -171,13 +171,13 @@ fn log_line(expected: &mut Expected, line: &str) {
         expected.lines.push(format!("{id}: {}", progress.trim_end_matches(']')));
         return;
     }
-    let Some((Ok(id), said)) = line.split_once(' ').map(|(id, said)| (id.parse(), said)) else {
+    let Some((Ok(id), text)) = line.split_once(' ').map(|(id, text)| (id.parse(), text)) else {
         return;
     };
-    if let Some(role) = said.strip_prefix("became ") {
+    if let Some(role) = text.strip_prefix("became ") {
         expected.roles.insert(id, role.to_owned());
     }
-    if let Some(configuration) = said.strip_prefix("switched to configuration ") {
+    if let Some(configuration) = text.strip_prefix("switched to configuration ") {
         expected.configurations.insert(id, configuration.to_owned());
     }
 }

@@ -16,14 +16,14 @@
 use std::collections::BTreeMap;
 
 use super::datadriven::Case;
-use super::env::{Answer, Env};
+use super::env::{DirectiveOutput, Env};
 use super::expect::{self, Event, Expected, destination};
 use super::notation;
 use super::report::Outcome;
 
 /// How many directives of a file reached which level.
 #[derive(Default)]
-pub(crate) struct Levels {
+pub(crate) struct MatchCounts {
     pub(crate) exact: usize,
     pub(crate) same_content: usize,
     pub(crate) set_up: usize,
@@ -31,14 +31,14 @@ pub(crate) struct Levels {
 
 /// The remainder of both sides' sequences after their common prefix.
 #[derive(Default)]
-struct Streams {
+struct UnmatchedEvents {
     expected: BTreeMap<String, Vec<String>>,
     actual: BTreeMap<String, Vec<String>>,
 }
 
 /// The node states that the table last reported, unless a silent directive invalidated them.
 #[derive(Default)]
-struct Said {
+struct ExpectedStates {
     roles: BTreeMap<u64, String>,
     configurations: BTreeMap<u64, String>,
     hard: BTreeMap<u64, String>,
@@ -49,11 +49,11 @@ pub(crate) struct Interaction {
     env: Env,
     pub(crate) panicked: bool,
     silent: bool,
-    streams: Streams,
-    said: Said,
+    streams: UnmatchedEvents,
+    expected_states: ExpectedStates,
     /// The last hard state in each node's storage.
     hard: BTreeMap<u64, String>,
-    pub(crate) levels: Levels,
+    pub(crate) levels: MatchCounts,
 }
 
 impl Interaction {
@@ -69,7 +69,7 @@ impl Interaction {
         let run = std::panic::AssertUnwindSafe(|| self.env.run(case));
         let Ok(answer) = std::panic::catch_unwind(run) else {
             self.panicked = true;
-            self.said = Said::default();
+            self.expected_states = ExpectedStates::default();
             return Outcome::Differs("  raft-rs panicked".to_owned());
         };
         for event in &answer.events {
@@ -82,24 +82,24 @@ impl Interaction {
         if expected.error != answer.error {
             return Outcome::Differs(format!("  {:?}\n  not {:?}", answer.error, expected.error));
         }
-        let said_ok = case.expected == ["ok"];
-        if case.command == "log-level" || (self.silent && said_ok) {
+        let expects_ok = case.expected == ["ok"];
+        if case.command == "log-level" || (self.silent && expects_ok) {
             self.levels.set_up += 1;
-            self.streams = Streams::default();
-            self.said = Said::default();
+            self.streams = UnmatchedEvents::default();
+            self.expected_states = ExpectedStates::default();
             return Outcome::Agrees;
         }
         self.compare(case, &expected, &answer)
     }
 
-    fn compare(&mut self, case: &Case, expected: &Expected, answer: &Answer) -> Outcome {
+    fn compare(&mut self, case: &Case, expected: &Expected, answer: &DirectiveOutput) -> Outcome {
         let held = !self.streams.expected.is_empty() || !self.streams.actual.is_empty();
         let exact = !held && expected.events == answer.events;
-        self.say(expected);
-        let mut wrong = self.streams.take(&expected.events, &answer.events);
-        wrong.extend(lines(case, &expected.lines, &answer.lines));
-        wrong.extend(self.started(expected));
-        wrong.extend(self.wrong_states());
+        self.record_expected(expected);
+        let mut wrong = self.streams.add_and_compare(&expected.events, &answer.events);
+        wrong.extend(compare_lines(case, &expected.lines, &answer.lines));
+        wrong.extend(self.initial_state_mismatch(expected));
+        wrong.extend(self.state_mismatches());
         if !wrong.is_empty() {
             return Outcome::Differs(wrong.join("\n"));
         }
@@ -108,20 +108,20 @@ impl Interaction {
         Outcome::Agrees
     }
 
-    fn say(&mut self, expected: &Expected) {
-        self.said.roles.extend(expected.roles.clone());
-        self.said.configurations.extend(expected.configurations.clone());
+    fn record_expected(&mut self, expected: &Expected) {
+        self.expected_states.roles.extend(expected.roles.clone());
+        self.expected_states.configurations.extend(expected.configurations.clone());
         for event in &expected.events {
             if let Event::Ready(ready) = event
                 && let Some(hard) = &ready.hard
             {
-                self.said.hard.insert(ready.node, hard.clone());
+                self.expected_states.hard.insert(ready.node, hard.clone());
             }
         }
     }
 
     /// Describes a node whose initial state differs from the table's.
-    fn started(&self, expected: &Expected) -> Option<String> {
+    fn initial_state_mismatch(&self, expected: &Expected) -> Option<String> {
         expected.started.iter().find_map(|(id, state)| {
             let log = &self.env.nodes[id].raft.raft_log;
             let actual = format!(
@@ -137,31 +137,31 @@ impl Interaction {
     }
 
     /// The last reported node states that do not match the actual ones.
-    pub(crate) fn wrong_states(&self) -> Vec<String> {
+    pub(crate) fn state_mismatches(&self) -> Vec<String> {
         let mut wrong = Vec::new();
-        let mut check = |what: &str, id: u64, said: &String, actual: &str| {
-            if said != actual {
-                wrong.push(format!("  {what} of {id} is {actual}, not {said}"));
+        let mut check = |label: &str, id: u64, wanted: &String, actual: &str| {
+            if wanted != actual {
+                wrong.push(format!("  {label} of {id} is {actual}, not {wanted}"));
             }
         };
-        for (id, said) in &self.said.roles {
+        for (id, wanted) in &self.expected_states.roles {
             let raft = &self.env.nodes[id].raft;
-            let actual = format!("{} at term {}", notation::role(raft.state), raft.term);
-            check("role", *id, said, &actual);
+            let actual = format!("{} at term {}", notation::role_name(raft.state), raft.term);
+            check("role", *id, wanted, &actual);
         }
-        for (id, said) in &self.said.configurations {
-            let actual = super::confchange::describe(self.env.nodes[id].raft.prs());
-            check("configuration", *id, said, &actual);
+        for (id, wanted) in &self.expected_states.configurations {
+            let actual = super::confchange::describe_config(self.env.nodes[id].raft.prs());
+            check("configuration", *id, wanted, &actual);
         }
-        for (id, said) in &self.said.hard {
-            check("hard state", *id, said, self.hard.get(id).map_or("none", String::as_str));
+        for (id, wanted) in &self.expected_states.hard {
+            check("hard state", *id, wanted, self.hard.get(id).map_or("none", String::as_str));
         }
         wrong
     }
 }
 
 /// The lines about states must be the same, one by one.
-fn lines(case: &Case, expected: &[String], actual: &[String]) -> Option<String> {
+fn compare_lines(case: &Case, expected: &[String], actual: &[String]) -> Option<String> {
     // A silent part of a table does not print the compaction index.
     if expected == actual || (case.command == "compact" && expected.is_empty()) {
         return None;
@@ -169,11 +169,11 @@ fn lines(case: &Case, expected: &[String], actual: &[String]) -> Option<String> 
     Some(format!("  {}\n  not\n  {}", actual.join("\n  "), expected.join("\n  ")))
 }
 
-impl Streams {
+impl UnmatchedEvents {
     /// Adds one directive's events, drops the common prefix, and returns the differences.
-    fn take(&mut self, expected: &[Event], actual: &[Event]) -> Vec<String> {
-        let mut names: Vec<String> = spread(&mut self.expected, expected);
-        names.extend(spread(&mut self.actual, actual));
+    fn add_and_compare(&mut self, expected: &[Event], actual: &[Event]) -> Vec<String> {
+        let mut names: Vec<String> = group_events(&mut self.expected, expected);
+        names.extend(group_events(&mut self.actual, actual));
         names.sort_unstable();
         names.dedup();
         let mut wrong = Vec::new();
@@ -200,7 +200,7 @@ impl Streams {
 }
 
 /// Distributes events into ordered sequences and returns the names of those that grew.
-fn spread(streams: &mut BTreeMap<String, Vec<String>>, events: &[Event]) -> Vec<String> {
+fn group_events(streams: &mut BTreeMap<String, Vec<String>>, events: &[Event]) -> Vec<String> {
     let mut grown = Vec::new();
     let mut add = |name: String, item: &String| {
         streams.entry(name.clone()).or_default().push(item.clone());

@@ -3,26 +3,32 @@
 //! The test fails for an unlisted case that differs, and for a listed case that agrees.
 
 /// One case, named by its file and the line of its directive; line 0 is the end of the file.
-pub(crate) struct Known {
+pub(crate) struct KnownDifference {
     pub(crate) file: &'static str,
     pub(crate) line: usize,
     pub(crate) reason: &'static str,
 }
 
-const fn known(file: &'static str, line: usize, reason: &'static str) -> Known {
-    Known { file, line, reason }
+const fn known_difference(
+    file: &'static str,
+    line: usize,
+    reason: &'static str,
+) -> KnownDifference {
+    KnownDifference { file, line, reason }
 }
 
 const NO_UPDATE: &str =
     "cannot express: raft-rs has no ConfChangeUpdateNode, and etcd's number for it means learner";
 
-pub(crate) const QUORUM: &[Known] = &[];
+pub(crate) const QUORUM: &[KnownDifference] = &[];
 
-pub(crate) const CONFCHANGE: &[Known] =
-    &[known("confchange/update.txt", 11, NO_UPDATE), known("confchange/update.txt", 18, NO_UPDATE)];
+pub(crate) const CONFCHANGE: &[KnownDifference] = &[
+    known_difference("confchange/update.txt", 11, NO_UPDATE),
+    known_difference("confchange/update.txt", 18, NO_UPDATE),
+];
 
 /// Files of which raft-rs can run nothing, with the reason.
-const WHOLE_FILES: &[(&str, &str)] = &[
+const UNSUPPORTED_FILES: &[(&str, &str)] = &[
     ("interaction/async_storage_writes", "raft-rs has no messages to append and apply threads"),
     ("interaction/confchange_disable_validation", "raft-rs always validates"),
     ("interaction/confchange_v1_remove_leader_stepdown", "raft-rs has no step down on removal"),
@@ -30,8 +36,8 @@ const WHOLE_FILES: &[(&str, &str)] = &[
     ("interaction/forget_leader", "raft-rs has no MsgForgetLeader"),
 ];
 
-pub(crate) fn cannot_express(file: &str) -> Option<&'static str> {
-    WHOLE_FILES.iter().find(|(start, _)| file.starts_with(start)).map(|(_, reason)| *reason)
+pub(crate) fn unsupported_reason(file: &str) -> Option<&'static str> {
+    UNSUPPORTED_FILES.iter().find(|(start, _)| file.starts_with(start)).map(|(_, reason)| *reason)
 }
 
 const SOLE_VOTER: &str = "a sole voter wins in the call that campaigns, etcd's first stores its vote: \
@@ -56,46 +62,46 @@ const NEXT_IN_SNAPSHOT: &str = "next moves when the snapshot is answered, in etc
 const OLDER_SNAPSHOT: &str = "a follower that took an older snapshot than the pending one stays in \
      StateSnapshot until ReportSnapshot; etcd's leaves when it connects to the leader's log";
 
-pub(crate) const INTERACTION: &[Known] = &[
-    known("interaction/confchange_v1_add_single.txt", 10, SOLE_VOTER),
-    known("interaction/confchange_v1_add_single.txt", 15, SOLE_VOTER),
-    known("interaction/confchange_v1_add_single.txt", 40, AFTER_SNAPSHOT),
-    known("interaction/confchange_v1_remove_leader.txt", 146, REMOVED_LEADER),
-    known("interaction/confchange_v2_add_double_auto.txt", 12, SOLE_VOTER),
-    known("interaction/confchange_v2_add_double_auto.txt", 17, SOLE_VOTER),
-    known("interaction/confchange_v2_add_double_auto.txt", 42, SOLE_VOTER),
-    known("interaction/confchange_v2_add_double_auto.txt", 156, AFTER_SNAPSHOT),
-    known("interaction/confchange_v2_add_double_auto.txt", 254, LEAVE_ENTRY),
-    known("interaction/confchange_v2_add_double_auto.txt", 288, LEAVE_ENTRY),
-    known("interaction/confchange_v2_add_double_auto.txt", 334, LEAVE_ENTRY),
-    known("interaction/confchange_v2_add_double_implicit.txt", 14, SOLE_VOTER),
-    known("interaction/confchange_v2_add_double_implicit.txt", 19, SOLE_VOTER),
-    known("interaction/confchange_v2_add_single_auto.txt", 12, SOLE_VOTER),
-    known("interaction/confchange_v2_add_single_auto.txt", 17, SOLE_VOTER),
-    known("interaction/confchange_v2_add_single_auto.txt", 41, AFTER_SNAPSHOT),
-    known("interaction/confchange_v2_add_single_explicit.txt", 12, SOLE_VOTER),
-    known("interaction/confchange_v2_add_single_explicit.txt", 17, SOLE_VOTER),
-    known("interaction/confchange_v2_add_single_explicit.txt", 41, AFTER_SNAPSHOT),
-    known("interaction/confchange_v2_add_single_explicit.txt", 113, STILL_PROBING),
-    known("interaction/confchange_v2_replace_leader.txt", 50, AFTER_SNAPSHOT),
-    known("interaction/confchange_v2_replace_leader.txt", 163, PROBE_ANSWERED),
-    known("interaction/confchange_v2_replace_leader.txt", 417, UNPROMOTABLE),
-    known("interaction/confchange_v2_replace_leader.txt", 0, UNPROMOTABLE),
-    known("interaction/heartbeat_resp_recovers_from_probing.txt", 51, NO_PROBE),
-    known("interaction/heartbeat_resp_recovers_from_probing.txt", 86, NO_PROBE),
-    known("interaction/probe_and_replicate.txt", 484, PROBE_ANSWERED),
-    known("interaction/probe_and_replicate.txt", 517, PROBE_ANSWERED),
-    known("interaction/probe_and_replicate.txt", 611, PROBE_ANSWERED),
-    known("interaction/probe_and_replicate.txt", 654, PROBE_ANSWERED),
-    known("interaction/probe_and_replicate.txt", 709, PROBE_ANSWERED),
-    known("interaction/replicate_pause.txt", 152, FREED_SLOT),
-    known("interaction/replicate_pause.txt", 163, FREED_SLOT),
-    known("interaction/single_node.txt", 11, SOLE_VOTER),
-    known("interaction/slow_follower_after_compaction.txt", 117, STILL_PROBING),
-    known("interaction/snapshot_succeed_via_app_resp.txt", 97, NEXT_IN_SNAPSHOT),
-    known("interaction/snapshot_succeed_via_app_resp.txt", 125, AFTER_SNAPSHOT),
-    known("interaction/snapshot_succeed_via_app_resp.txt", 131, STILL_PROBING),
-    known("interaction/snapshot_succeed_via_app_resp.txt", 138, AFTER_SNAPSHOT),
-    known("interaction/snapshot_succeed_via_app_resp_behind.txt", 151, OLDER_SNAPSHOT),
-    known("interaction/snapshot_succeed_via_app_resp_behind.txt", 163, OLDER_SNAPSHOT),
+pub(crate) const INTERACTION: &[KnownDifference] = &[
+    known_difference("interaction/confchange_v1_add_single.txt", 10, SOLE_VOTER),
+    known_difference("interaction/confchange_v1_add_single.txt", 15, SOLE_VOTER),
+    known_difference("interaction/confchange_v1_add_single.txt", 40, AFTER_SNAPSHOT),
+    known_difference("interaction/confchange_v1_remove_leader.txt", 146, REMOVED_LEADER),
+    known_difference("interaction/confchange_v2_add_double_auto.txt", 12, SOLE_VOTER),
+    known_difference("interaction/confchange_v2_add_double_auto.txt", 17, SOLE_VOTER),
+    known_difference("interaction/confchange_v2_add_double_auto.txt", 42, SOLE_VOTER),
+    known_difference("interaction/confchange_v2_add_double_auto.txt", 156, AFTER_SNAPSHOT),
+    known_difference("interaction/confchange_v2_add_double_auto.txt", 254, LEAVE_ENTRY),
+    known_difference("interaction/confchange_v2_add_double_auto.txt", 288, LEAVE_ENTRY),
+    known_difference("interaction/confchange_v2_add_double_auto.txt", 334, LEAVE_ENTRY),
+    known_difference("interaction/confchange_v2_add_double_implicit.txt", 14, SOLE_VOTER),
+    known_difference("interaction/confchange_v2_add_double_implicit.txt", 19, SOLE_VOTER),
+    known_difference("interaction/confchange_v2_add_single_auto.txt", 12, SOLE_VOTER),
+    known_difference("interaction/confchange_v2_add_single_auto.txt", 17, SOLE_VOTER),
+    known_difference("interaction/confchange_v2_add_single_auto.txt", 41, AFTER_SNAPSHOT),
+    known_difference("interaction/confchange_v2_add_single_explicit.txt", 12, SOLE_VOTER),
+    known_difference("interaction/confchange_v2_add_single_explicit.txt", 17, SOLE_VOTER),
+    known_difference("interaction/confchange_v2_add_single_explicit.txt", 41, AFTER_SNAPSHOT),
+    known_difference("interaction/confchange_v2_add_single_explicit.txt", 113, STILL_PROBING),
+    known_difference("interaction/confchange_v2_replace_leader.txt", 50, AFTER_SNAPSHOT),
+    known_difference("interaction/confchange_v2_replace_leader.txt", 163, PROBE_ANSWERED),
+    known_difference("interaction/confchange_v2_replace_leader.txt", 417, UNPROMOTABLE),
+    known_difference("interaction/confchange_v2_replace_leader.txt", 0, UNPROMOTABLE),
+    known_difference("interaction/heartbeat_resp_recovers_from_probing.txt", 51, NO_PROBE),
+    known_difference("interaction/heartbeat_resp_recovers_from_probing.txt", 86, NO_PROBE),
+    known_difference("interaction/probe_and_replicate.txt", 484, PROBE_ANSWERED),
+    known_difference("interaction/probe_and_replicate.txt", 517, PROBE_ANSWERED),
+    known_difference("interaction/probe_and_replicate.txt", 611, PROBE_ANSWERED),
+    known_difference("interaction/probe_and_replicate.txt", 654, PROBE_ANSWERED),
+    known_difference("interaction/probe_and_replicate.txt", 709, PROBE_ANSWERED),
+    known_difference("interaction/replicate_pause.txt", 152, FREED_SLOT),
+    known_difference("interaction/replicate_pause.txt", 163, FREED_SLOT),
+    known_difference("interaction/single_node.txt", 11, SOLE_VOTER),
+    known_difference("interaction/slow_follower_after_compaction.txt", 117, STILL_PROBING),
+    known_difference("interaction/snapshot_succeed_via_app_resp.txt", 97, NEXT_IN_SNAPSHOT),
+    known_difference("interaction/snapshot_succeed_via_app_resp.txt", 125, AFTER_SNAPSHOT),
+    known_difference("interaction/snapshot_succeed_via_app_resp.txt", 131, STILL_PROBING),
+    known_difference("interaction/snapshot_succeed_via_app_resp.txt", 138, AFTER_SNAPSHOT),
+    known_difference("interaction/snapshot_succeed_via_app_resp_behind.txt", 151, OLDER_SNAPSHOT),
+    known_difference("interaction/snapshot_succeed_via_app_resp_behind.txt", 163, OLDER_SNAPSHOT),
 ];

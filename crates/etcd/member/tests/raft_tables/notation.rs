@@ -13,7 +13,7 @@ use std::fmt::Write;
 
 use super::confchange::state_name;
 
-pub(crate) fn message(m: &Message) -> String {
+pub(crate) fn format_message(m: &Message) -> String {
     let kind = match m.get_msg_type() {
         MessageType::MsgAppend => "MsgApp",
         MessageType::MsgAppendResponse => "MsgAppResp",
@@ -37,29 +37,31 @@ pub(crate) fn message(m: &Message) -> String {
         write!(text, " Commit:{}", m.commit).expect("text grows");
     }
     if !m.entries.is_empty() {
-        let entries: Vec<String> = m.entries.iter().map(entry).collect();
+        let entries: Vec<String> = m.entries.iter().map(format_entry).collect();
         write!(text, " Entries:[{}]", entries.join(", ")).expect("text grows");
     }
     if kind == "MsgSnap" {
-        write!(text, " Snapshot: {}", snapshot(m.get_snapshot())).expect("text grows");
+        write!(text, " Snapshot: {}", format_snapshot(m.get_snapshot())).expect("text grows");
     }
     text
 }
 
-pub(crate) fn entry(e: &Entry) -> String {
+pub(crate) fn format_entry(e: &Entry) -> String {
     let at = format!("{}/{}", e.term, e.index);
     let (kind, changes) = match e.get_entry_type() {
         EntryType::EntryNormal => {
             return format!("{at} EntryNormal {:?}", String::from_utf8_lossy(&e.data));
         }
         EntryType::EntryConfChange => {
-            let change = conf_change(e);
+            let change = decode_conf_change(e);
             let mut single = ConfChangeSingle::default();
             single.set_change_type(change.get_change_type());
             single.node_id = change.node_id;
             ("EntryConfChange", vec![single])
         }
-        EntryType::EntryConfChangeV2 => ("EntryConfChangeV2", conf_change_v2(e).changes.to_vec()),
+        EntryType::EntryConfChangeV2 => {
+            ("EntryConfChangeV2", decode_conf_change_v2(e).changes.to_vec())
+        }
     };
     let mut text = format!("{at} {kind}");
     for change in changes {
@@ -73,19 +75,19 @@ pub(crate) fn entry(e: &Entry) -> String {
     text
 }
 
-pub(crate) fn conf_change(e: &Entry) -> ConfChange {
+pub(crate) fn decode_conf_change(e: &Entry) -> ConfChange {
     let mut change = ConfChange::default();
     change.merge_from_bytes(&e.data).expect("a configuration change");
     change
 }
 
-pub(crate) fn conf_change_v2(e: &Entry) -> ConfChangeV2 {
+pub(crate) fn decode_conf_change_v2(e: &Entry) -> ConfChangeV2 {
     let mut change = ConfChangeV2::default();
     change.merge_from_bytes(&e.data).expect("a configuration change");
     change
 }
 
-pub(crate) fn snapshot(s: &Snapshot) -> String {
+pub(crate) fn format_snapshot(s: &Snapshot) -> String {
     let (meta, conf) = (s.get_metadata(), s.get_metadata().get_conf_state());
     let list = |ids: &[u64]| {
         let mut ids = ids.to_vec();
@@ -105,13 +107,13 @@ pub(crate) fn snapshot(s: &Snapshot) -> String {
     )
 }
 
-pub(crate) fn hard_state(h: &HardState) -> String {
+pub(crate) fn format_hard_state(h: &HardState) -> String {
     let vote = if h.vote == 0 { String::new() } else { format!(" Vote:{}", h.vote) };
     format!("Term:{}{vote} Commit:{}", h.term, h.commit)
 }
 
 /// A role as in `became leader`.
-pub(crate) fn role(role: StateRole) -> &'static str {
+pub(crate) fn role_name(role: StateRole) -> &'static str {
     match role {
         StateRole::Follower => "follower",
         StateRole::PreCandidate => "pre-candidate",
@@ -121,7 +123,7 @@ pub(crate) fn role(role: StateRole) -> &'static str {
 }
 
 /// A role as in `StateLeader`.
-pub(crate) fn role_state(role: StateRole) -> &'static str {
+pub(crate) fn role_state_name(role: StateRole) -> &'static str {
     match role {
         StateRole::Follower => "StateFollower",
         StateRole::PreCandidate => "StatePreCandidate",
@@ -132,7 +134,7 @@ pub(crate) fn role_state(role: StateRole) -> &'static str {
 
 /// A leader's view of the members, sorted. Unlike etcd, raft-rs does not mark the leader itself as
 /// active before its first quorum check, so that flag is not printed for the leader.
-pub(crate) fn progress(status: &Status<'_>) -> Vec<String> {
+pub(crate) fn format_progress(status: &Status<'_>) -> Vec<String> {
     let Some(tracker) = status.progress else { return Vec::new() };
     let mut members: Vec<_> = tracker.iter().collect();
     members.sort_unstable_by_key(|(id, _)| **id);

@@ -19,7 +19,7 @@ fn change(id: u64, change_type: ConfChangeType) -> ConfChangeSingle {
 }
 
 /// A tracker whose configuration is `incoming`, joint with `outgoing` unless that is empty.
-fn tracker(incoming: &[u64], outgoing: &[u64]) -> ProgressTracker {
+fn build_tracker(incoming: &[u64], outgoing: &[u64]) -> ProgressTracker {
     let mut tracker = ProgressTracker::new(16);
     let first = if outgoing.is_empty() { incoming } else { outgoing };
     for id in first {
@@ -39,7 +39,7 @@ fn tracker(incoming: &[u64], outgoing: &[u64]) -> ProgressTracker {
 }
 
 /// Voters of an argument; absent or `zero` is the empty majority.
-fn ids(case: &Case, key: &str) -> Vec<u64> {
+fn parse_ids(case: &Case, key: &str) -> Vec<u64> {
     let values = case.values(key).unwrap_or_default().iter();
     values.filter(|v| *v != "zero").map(|v| v.parse().expect("an id")).collect()
 }
@@ -52,21 +52,21 @@ fn voters(incoming: &[u64], outgoing: &[u64]) -> Vec<u64> {
 }
 
 /// The values of an argument by voter, without the placeholders.
-fn by_voter<'a>(case: &'a Case, key: &str, voters: &[u64]) -> Vec<(u64, &'a str)> {
+fn values_by_voter<'a>(case: &'a Case, key: &str, voters: &[u64]) -> Vec<(u64, &'a str)> {
     let values = case.values(key).unwrap_or_default();
     assert!(values.is_empty() || values.len() == voters.len(), "line {}: values", case.line);
     let pairs = voters.iter().copied().zip(values.iter().map(String::as_str));
     pairs.filter(|(_, value)| *value != "_").collect()
 }
 
-fn committed(case: &Case, group_commit: bool, incoming: &[u64], outgoing: &[u64]) -> String {
-    let order = voters(&ids(case, "cfg"), &ids(case, "cfgj"));
-    let mut tracker = tracker(incoming, outgoing);
+fn committed_index(case: &Case, group_commit: bool, incoming: &[u64], outgoing: &[u64]) -> String {
+    let order = voters(&parse_ids(case, "cfg"), &parse_ids(case, "cfgj"));
+    let mut tracker = build_tracker(incoming, outgoing);
     tracker.enable_group_commit(group_commit);
-    for (id, index) in by_voter(case, "idx", &order) {
+    for (id, index) in values_by_voter(case, "idx", &order) {
         tracker.get_mut(id).expect("a voter").matched = index.parse().expect("an index");
     }
-    for (id, group) in by_voter(case, "gid", &order) {
+    for (id, group) in values_by_voter(case, "gid", &order) {
         tracker.get_mut(id).expect("a voter").commit_group_id = group.parse().expect("a group");
     }
     match tracker.maximal_committed_index().0 {
@@ -75,11 +75,11 @@ fn committed(case: &Case, group_commit: bool, incoming: &[u64], outgoing: &[u64]
     }
 }
 
-fn vote(case: &Case, incoming: &[u64], outgoing: &[u64]) -> String {
-    let order = voters(&ids(case, "cfg"), &ids(case, "cfgj"));
-    let votes = by_voter(case, "votes", &order);
+fn vote_result(case: &Case, incoming: &[u64], outgoing: &[u64]) -> String {
+    let order = voters(&parse_ids(case, "cfg"), &parse_ids(case, "cfgj"));
+    let votes = values_by_voter(case, "votes", &order);
     let granted = |id: u64| votes.iter().find(|(voter, _)| *voter == id).map(|(_, v)| *v == "y");
-    let mut tracker = tracker(incoming, outgoing);
+    let mut tracker = build_tracker(incoming, outgoing);
     for (id, _) in &votes {
         tracker.record_vote(*id, granted(*id).expect("a vote"));
     }
@@ -94,14 +94,14 @@ fn vote(case: &Case, incoming: &[u64], outgoing: &[u64]) -> String {
 
 pub(crate) fn run(case: &Case) -> Outcome {
     let verdict = |incoming: &[u64], outgoing: &[u64]| match case.command.as_str() {
-        "committed" => committed(case, false, incoming, outgoing),
-        "group_committed" => committed(case, true, incoming, outgoing),
-        "vote" => vote(case, incoming, outgoing),
+        "committed" => committed_index(case, false, incoming, outgoing),
+        "group_committed" => committed_index(case, true, incoming, outgoing),
+        "vote" => vote_result(case, incoming, outgoing),
         other => panic!("unknown directive {other}"),
     };
     let last = case.expected.last().expect("an expectation");
     let expected = last.strip_prefix("<empty majority quorum>").unwrap_or(last);
-    let (incoming, outgoing) = (ids(case, "cfg"), ids(case, "cfgj"));
+    let (incoming, outgoing) = (parse_ids(case, "cfg"), parse_ids(case, "cfgj"));
     let mut verdicts = vec![("as given", verdict(&incoming, &outgoing))];
     if outgoing.is_empty() {
         verdicts.push(("paired with itself", verdict(&incoming, &incoming)));
@@ -109,7 +109,9 @@ pub(crate) fn run(case: &Case) -> Outcome {
         verdicts.push(("halves exchanged", verdict(&outgoing, &incoming)));
     }
     match verdicts.iter().find(|(_, verdict)| verdict != expected) {
-        Some((how, verdict)) => Outcome::Differs(format!("  {how}: {verdict}, not {expected}")),
+        Some((variant, verdict)) => {
+            Outcome::Differs(format!("  {variant}: {verdict}, not {expected}"))
+        }
         None => Outcome::Agrees,
     }
 }

@@ -1,10 +1,10 @@
 //! Loads the tables and checks their cases against the list of known differences.
 
 use super::datadriven::{self, Case};
-use super::known::Known;
+use super::known::KnownDifference;
 
 /// The tables of one directory, by name. Prints a notice and returns `None` if they are absent.
-pub(crate) fn tables(folder: &str) -> Option<Vec<(String, Vec<Case>)>> {
+pub(crate) fn load_tables(folder: &str) -> Option<Vec<(String, Vec<Case>)>> {
     let dir = test_support::external_path(&format!("raft-datadriven/{folder}"))?;
     let folder_entries = std::fs::read_dir(&dir).expect("a readable directory");
     let mut names: Vec<String> = folder_entries
@@ -29,37 +29,37 @@ pub(crate) enum Outcome {
     /// The result differs; the text describes how.
     Differs(String),
     /// raft-rs has no way to run it.
-    CannotExpress,
+    Unsupported,
     /// It comes after a panic of raft-rs.
     NotReached,
 }
 
 /// Checks the outcomes of one file.
-pub(crate) struct Judge<'a> {
+pub(crate) struct OutcomeChecker<'a> {
     file: &'a str,
-    known: Vec<&'a Known>,
+    known: Vec<&'a KnownDifference>,
     ran: usize,
     not_reached: usize,
     agreed: usize,
     listed: Vec<String>,
-    wrong: Vec<String>,
+    failures: Vec<String>,
 }
 
-impl<'a> Judge<'a> {
-    pub(crate) fn new(file: &'a str, list: &'a [Known]) -> Self {
+impl<'a> OutcomeChecker<'a> {
+    pub(crate) fn new(file: &'a str, list: &'a [KnownDifference]) -> Self {
         let known = list.iter().filter(|known| known.file == file).collect();
-        Judge {
+        OutcomeChecker {
             file,
             known,
             ran: 0,
             not_reached: 0,
             agreed: 0,
             listed: Vec::new(),
-            wrong: Vec::new(),
+            failures: Vec::new(),
         }
     }
 
-    pub(crate) fn case(&mut self, case: &Case, outcome: Outcome) {
+    pub(crate) fn check_case(&mut self, case: &Case, outcome: Outcome) {
         let name = format!("{}:{} {}", self.file, case.line, case.title());
         let at = self.known.iter().position(|known| known.line == case.line);
         let known = at.map(|at| self.known.remove(at));
@@ -70,7 +70,7 @@ impl<'a> Judge<'a> {
                 self.not_reached += 1;
                 return;
             }
-            Outcome::CannotExpress => (false, Some("raft-rs cannot express it".to_owned())),
+            Outcome::Unsupported => (false, Some("raft-rs cannot express it".to_owned())),
         };
         self.ran += usize::from(ran);
         match (difference, known) {
@@ -78,13 +78,13 @@ impl<'a> Judge<'a> {
             (Some(_), Some(known)) => {
                 self.listed.push(format!("  line {}: {}", case.line, known.reason));
             }
-            (None, Some(_)) => self.wrong.push(format!("{name}: is listed, but agrees")),
-            (Some(difference), None) => self.wrong.push(format!("{name}:\n{difference}")),
+            (None, Some(_)) => self.failures.push(format!("{name}: is listed, but agrees")),
+            (Some(difference), None) => self.failures.push(format!("{name}:\n{difference}")),
         }
     }
 
     /// Checks the final node states, given the list of mismatches.
-    pub(crate) fn end(&mut self, wrong: &[String]) -> &'static str {
+    pub(crate) fn check_final_states(&mut self, wrong: &[String]) -> &'static str {
         let at = self.known.iter().position(|known| known.line == 0);
         let known = at.map(|at| self.known.remove(at));
         match (wrong, known) {
@@ -94,14 +94,14 @@ impl<'a> Judge<'a> {
                 return "differ as listed";
             }
             (wrong, _) => {
-                self.wrong.push(format!("{}, at the end:\n{}", self.file, wrong.join("\n")))
+                self.failures.push(format!("{}, at the end:\n{}", self.file, wrong.join("\n")))
             }
         }
         "differ"
     }
 
     /// Prints the file's counts and returns its failures.
-    pub(crate) fn close(mut self, more: &str) -> Vec<String> {
+    pub(crate) fn finish(mut self, more: &str) -> Vec<String> {
         let not_reached = match self.not_reached {
             0 => String::new(),
             count => format!(", {count} not reached"),
@@ -117,13 +117,13 @@ impl<'a> Judge<'a> {
             println!("{line}");
         }
         for known in self.known {
-            self.wrong.push(format!("{}:{}: is listed, but no case", self.file, known.line));
+            self.failures.push(format!("{}:{}: is listed, but no case", self.file, known.line));
         }
-        self.wrong
+        self.failures
     }
 }
 
 /// Fails with all mismatches, not only the first.
-pub(crate) fn settle(wrong: Vec<String>) {
+pub(crate) fn assert_no_mismatches(wrong: Vec<String>) {
     assert!(wrong.is_empty(), "{} cases are wrong:\n{}", wrong.len(), wrong.join("\n"));
 }

@@ -47,7 +47,7 @@ impl Store {
     }
 
     /// An entry was applied; a changed configuration comes with it.
-    pub(crate) fn applied(&mut self, entry: &Entry, conf_state: Option<ConfState>) {
+    pub(crate) fn on_applied(&mut self, entry: &Entry, conf_state: Option<ConfState>) {
         let meta = self.snapshot.mut_metadata();
         (meta.index, meta.term) = (entry.index, entry.term);
         if let Some(conf_state) = conf_state {
@@ -70,7 +70,7 @@ impl Store {
         &self.snapshot
     }
 
-    fn last(&self) -> u64 {
+    fn last_entry_index(&self) -> u64 {
         self.base.0 + self.entries.len() as u64
     }
 }
@@ -90,7 +90,7 @@ impl Storage for Store {
         if low <= self.base.0 {
             return Err(Error::Store(StorageError::Compacted));
         }
-        if high > self.last() + 1 {
+        if high > self.last_entry_index() + 1 {
             return Err(Error::Store(StorageError::Unavailable));
         }
         let first = self.base.0 + 1;
@@ -115,7 +115,7 @@ impl Storage for Store {
     }
 
     fn last_index(&self) -> raft::Result<u64> {
-        Ok(self.last())
+        Ok(self.last_entry_index())
     }
 
     fn snapshot(&self, _request_index: u64, _to: u64) -> raft::Result<Snapshot> {

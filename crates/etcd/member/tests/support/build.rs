@@ -12,7 +12,7 @@ use proto::etcdserverpb::{
 };
 use proto::{Code, Metadata, Status, method};
 
-use super::Lab;
+use super::TestCluster;
 
 pub(crate) fn bytes(text: &str) -> Bytes {
     Bytes::copy_from_slice(text.as_bytes())
@@ -51,7 +51,7 @@ pub(crate) fn del_op(key: &str) -> RequestOp {
 }
 
 /// A comparison that is true if the key does not exist.
-pub(crate) fn is_new(key: &str) -> Compare {
+pub(crate) fn compare_absent(key: &str) -> Compare {
     Compare {
         result: CompareResult::Equal as i32,
         target: CompareTarget::Create as i32,
@@ -61,7 +61,7 @@ pub(crate) fn is_new(key: &str) -> Compare {
     }
 }
 
-pub(crate) fn then(success: Vec<RequestOp>) -> TxnRequest {
+pub(crate) fn txn_then(success: Vec<RequestOp>) -> TxnRequest {
     TxnRequest { success, ..TxnRequest::default() }
 }
 
@@ -86,11 +86,11 @@ pub(crate) fn with_token(token: &str) -> Metadata {
     Metadata { token: Some(token.to_owned()), ..Metadata::default() }
 }
 
-pub(crate) fn needs_leader() -> Metadata {
+pub(crate) fn require_leader() -> Metadata {
     Metadata { require_leader: true, ..Metadata::default() }
 }
 
-impl Lab {
+impl TestCluster {
     /// Puts a key and returns the revision.
     pub(crate) fn put(&mut self, at: usize, key: &str, value: &str) -> i64 {
         let response: PutResponse =

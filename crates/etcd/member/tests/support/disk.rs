@@ -9,7 +9,7 @@ use member::{DiskFile, DiskOp};
 pub(crate) struct Disk {
     pub(crate) files: BTreeMap<String, Vec<u8>>,
     /// The number of writes that preserved part of a file.
-    pub(crate) kept: u32,
+    pub(crate) partial_writes: u32,
     /// Issued operations that are not complete, oldest first.
     waiting: VecDeque<(u64, Vec<DiskOp>)>,
 }
@@ -41,7 +41,7 @@ impl Disk {
                 self.files.insert(path, bytes.to_vec());
             }
             DiskOp::ReplaceAround { path, kept, bytes } => {
-                self.kept += 1;
+                self.partial_writes += 1;
                 let file = self.files.get_mut(&path).expect("a file to keep something of");
                 let (head, tail) = bytes.split_at(kept.start as usize);
                 let kept = &file[kept.start as usize..kept.end as usize];

@@ -3,10 +3,10 @@
 use member::{CallId, MemberConfig, PeerConfig, Profile};
 use proto::http::{Header, METHOD, Request, Response};
 
-use super::{Lab, S};
+use super::{S, TestCluster};
 
 /// The configuration of the recorded member, with API v2.
-pub(crate) fn recorded(config: &mut MemberConfig) {
+pub(crate) fn use_recorded_config(config: &mut MemberConfig) {
     let peer_urls = vec!["http://127.0.0.1:2380".into()];
     config.initial_cluster = vec![PeerConfig { name: "m1".into(), peer_urls }];
     config.initial_cluster_token = "etcd-lab".into();
@@ -21,7 +21,7 @@ pub(crate) fn with_v2(config: &mut MemberConfig) {
 
 /// Parses curl arguments such as `-XPUT /v2/keys/a -d value=1`. There is no quoting, so bodies
 /// cannot contain spaces; in a header, `_` means a space.
-pub(crate) fn request(words: &str) -> Request {
+pub(crate) fn parse_curl_args(words: &str) -> Request {
     let mut request = Request { method: "GET".into(), ..Request::default() };
     let mut data: Vec<&str> = Vec::new();
     let mut words = words.split_whitespace();
@@ -66,7 +66,7 @@ fn base64(bytes: &[u8]) -> String {
 
 /// Formats the status, the headers other than the common ones, and the body. Raft's index and term
 /// are masked.
-pub(crate) fn shown(response: &Response) -> String {
+pub(crate) fn format_response(response: &Response) -> String {
     let mut out = format!("{}\n", response.status);
     let mut common = 0;
     for Header { name, value } in &response.headers {
@@ -82,39 +82,40 @@ pub(crate) fn shown(response: &Response) -> String {
     out
 }
 
-impl Lab {
+impl TestCluster {
     /// Sends a request to the first member and waits for the response.
     pub(crate) fn curl(&mut self, words: &str) -> String {
         self.curl_at(0, words)
     }
 
     pub(crate) fn curl_at(&mut self, at: usize, words: &str) -> String {
-        let response: Response = self.call(at, METHOD, &request(words)).expect("an answer");
-        shown(&response)
+        let response: Response = self.call(at, METHOD, &parse_curl_args(words)).expect("an answer");
+        format_response(&response)
     }
 
     /// Sends a request without waiting.
     pub(crate) fn begin_curl(&mut self, at: usize, words: &str) -> CallId {
-        self.begin(at, METHOD, &request(words))
+        self.begin_call(at, METHOD, &parse_curl_args(words))
     }
 
     /// The response, if it arrives within half a second.
-    pub(crate) fn curl_answer(&mut self, call: CallId) -> Option<String> {
-        self.run(S / 2);
-        self.answer::<Response>(call).map(|answer| shown(&answer.expect("an answer")))
+    pub(crate) fn curl_response(&mut self, call: CallId) -> Option<String> {
+        self.run_for(S / 2);
+        self.poll_response::<Response>(call)
+            .map(|answer| format_response(&answer.expect("an answer")))
     }
 
     /// The body alone.
     pub(crate) fn curl_body(&mut self, words: &str) -> String {
-        let response: Response = self.call(0, METHOD, &request(words)).expect("an answer");
+        let response: Response = self.call(0, METHOD, &parse_curl_args(words)).expect("an answer");
         String::from_utf8(response.body.into()).expect("text")
     }
 }
 
 /// Sends the requests in order and checks each response's status and body.
-pub(crate) fn all_as_recorded(lab: &mut Lab, table: &[(&str, u32, &str)]) {
+pub(crate) fn assert_responses(lab: &mut TestCluster, table: &[(&str, u32, &str)]) {
     for (words, status, body) in table {
-        let response: Response = lab.call(0, METHOD, &request(words)).expect("an answer");
+        let response: Response = lab.call(0, METHOD, &parse_curl_args(words)).expect("an answer");
         let ours = std::str::from_utf8(&response.body).expect("text");
         assert_eq!((response.status, ours), (*status, *body), "curl {words}");
     }

@@ -22,7 +22,7 @@ use proto::{Metadata, Status, method};
 
 use disk::Disk;
 
-const FLIGHT_US: Micros = 5_000;
+const LATENCY_US: Micros = 5_000;
 const SYNC_US: Micros = 2_000;
 /// A second of virtual time.
 pub(crate) const S: Micros = 1_000_000;
@@ -35,66 +35,66 @@ pub(crate) struct TestMember {
     pub(crate) member: Member,
     pub(crate) running: bool,
     /// How its last process exited, unless it was killed.
-    pub(crate) ended: Option<Output>,
+    pub(crate) exit: Option<Output>,
     /// The process generation; inputs sent to an earlier one are dropped.
-    life: u64,
+    generation: u64,
 }
 
-struct Due {
-    seat: usize,
-    life: u64,
+struct ScheduledInput {
+    member_index: usize,
+    generation: u64,
     input: Input,
 }
 
 /// The members, the network between them, and the clients.
-pub(crate) struct Lab {
-    pub(crate) seats: Vec<TestMember>,
+pub(crate) struct TestCluster {
+    pub(crate) members: Vec<TestMember>,
     pub(crate) now: Micros,
-    queue: BTreeMap<(Micros, u64), Due>,
+    queue: BTreeMap<(Micros, u64), ScheduledInput>,
     next_event: u64,
     next_call: CallId,
     calls: BTreeMap<CallId, usize>,
     answers: BTreeMap<CallId, Result<Bytes, Status>>,
     messages: BTreeMap<CallId, VecDeque<Bytes>>,
     /// Partitioned links, as (from, to).
-    cuts: BTreeSet<(usize, usize)>,
+    partitions: BTreeSet<(usize, usize)>,
     digests: BTreeMap<u64, u64>,
-    compares: bool,
+    compares_digests: bool,
     /// Maps the fuzzer's stream numbers to call ids.
     streams: BTreeMap<CallId, CallId>,
     /// A member may end with a fatal error without ending the test.
-    pub(crate) fatal_is_fine: bool,
+    pub(crate) allows_fatal: bool,
 }
 
 fn peer_url(at: usize) -> String {
     format!("http://10.0.0.{}:2380", at + 1)
 }
 
-pub(crate) fn name(at: usize) -> String {
+pub(crate) fn member_name(at: usize) -> String {
     format!("m{}", at + 1)
 }
 
-impl Lab {
+impl TestCluster {
     /// A cluster of this size with a leader and every member started and published.
-    pub(crate) fn new(members: usize) -> Lab {
-        Lab::with(members, |_| {})
+    pub(crate) fn new(members: usize) -> TestCluster {
+        TestCluster::with_config(members, |_| {})
     }
 
     /// The same with flags that `set` sets on every member.
-    pub(crate) fn with(members: usize, set: impl Fn(&mut MemberConfig)) -> Lab {
-        let mut lab = Lab::asleep(members, set);
+    pub(crate) fn with_config(members: usize, set: impl Fn(&mut MemberConfig)) -> TestCluster {
+        let mut lab = TestCluster::unstarted(members, set);
         (0..members).for_each(|at| lab.start(at));
         lab.settle();
         lab
     }
 
     /// Members that have not been started.
-    pub(crate) fn asleep(members: usize, set: impl Fn(&mut MemberConfig)) -> Lab {
-        let peers = |at| PeerConfig { name: name(at), peer_urls: vec![peer_url(at)] };
+    pub(crate) fn unstarted(members: usize, set: impl Fn(&mut MemberConfig)) -> TestCluster {
+        let peers = |at| PeerConfig { name: member_name(at), peer_urls: vec![peer_url(at)] };
         let initial_cluster: Vec<PeerConfig> = (0..members).map(peers).collect();
         let seats = (0..members).map(|at| {
             let mut config = MemberConfig {
-                name: name(at),
+                name: member_name(at),
                 initial_cluster: initial_cluster.clone(),
                 advertise_client_urls: vec![format!("http://10.0.0.{}:2379", at + 1)],
                 profile: Profile::V3_5,
@@ -108,8 +108,8 @@ impl Lab {
             let own = &config.initial_cluster[at].peer_urls;
             TestMember::new(member::id::member_id(own, token, None), config)
         });
-        Lab {
-            seats: seats.collect(),
+        TestCluster {
+            members: seats.collect(),
             now: 0,
             queue: BTreeMap::new(),
             next_event: 0,
@@ -117,50 +117,51 @@ impl Lab {
             calls: BTreeMap::new(),
             answers: BTreeMap::new(),
             messages: BTreeMap::new(),
-            cuts: BTreeSet::new(),
+            partitions: BTreeSet::new(),
             digests: BTreeMap::new(),
-            compares: true,
+            compares_digests: true,
             streams: BTreeMap::new(),
-            fatal_is_fine: false,
+            allows_fatal: false,
         }
     }
 
-    fn push(&mut self, at: Micros, seat: usize, input: Input) {
-        let life = self.seats[seat].life;
-        self.queue.insert((at, self.next_event), Due { seat, life, input });
+    fn schedule_input(&mut self, at: Micros, member_index: usize, input: Input) {
+        let generation = self.members[member_index].generation;
+        self.queue
+            .insert((at, self.next_event), ScheduledInput { member_index, generation, input });
         self.next_event += 1;
     }
 
     /// Delivers an input to a member now.
-    pub(crate) fn input(&mut self, seat: usize, input: Input) {
-        self.push(self.now, seat, input);
+    pub(crate) fn deliver_input(&mut self, member_index: usize, input: Input) {
+        self.schedule_input(self.now, member_index, input);
     }
 
     pub(crate) fn start(&mut self, at: usize) {
-        let seat = &mut self.seats[at];
-        assert!(!seat.running, "{} runs", seat.config.name);
-        (seat.running, seat.ended, seat.life) = (true, None, seat.life + 1);
+        let node = &mut self.members[at];
+        assert!(!node.running, "{} runs", node.config.name);
+        (node.running, node.exit, node.generation) = (true, None, node.generation + 1);
         let input =
-            Input::Start { config: Box::new(seat.config.clone()), disk: seat.disk.contents() };
-        self.push(self.now, at, input);
+            Input::Start { config: Box::new(node.config.clone()), disk: node.disk.contents() };
+        self.schedule_input(self.now, at, input);
         // Offset the clocks so that members do not act in lockstep.
-        self.push(self.now + TICK_US + at as Micros * 7_000, at, Input::Tick);
+        self.schedule_input(self.now + TICK_US + at as Micros * 7_000, at, Input::Tick);
     }
 
     /// SIGKILL: unsynced writes are lost.
     pub(crate) fn kill(&mut self, at: usize) {
-        self.seats[at].disk.crash();
-        self.seats[at].member = Member::new();
-        self.gone(at);
+        self.members[at].disk.crash();
+        self.members[at].member = Member::new();
+        self.on_exit(at);
     }
 
-    fn gone(&mut self, at: usize) {
-        let seat = &mut self.seats[at];
-        (seat.running, seat.life) = (false, seat.life + 1);
-        let peer = seat.id;
-        for other in 0..self.seats.len() {
-            if other != at && self.seats[other].running {
-                self.push(self.now + FLIGHT_US, other, Input::PeerLost { peer });
+    fn on_exit(&mut self, at: usize) {
+        let node = &mut self.members[at];
+        (node.running, node.generation) = (false, node.generation + 1);
+        let peer = node.id;
+        for other in 0..self.members.len() {
+            if other != at && self.members[other].running {
+                self.schedule_input(self.now + LATENCY_US, other, Input::PeerLost { peer });
             }
         }
     }
@@ -172,22 +173,24 @@ impl Lab {
 
     /// SIGTERM, until the process is gone.
     pub(crate) fn stop(&mut self, at: usize) {
-        self.input(at, Input::Stop);
-        self.until(5 * S, |lab| !lab.seats[at].running);
+        self.deliver_input(at, Input::Stop);
+        self.run_until(5 * S, |lab| !lab.members[at].running);
     }
 
     /// Partitions two members from each other.
-    pub(crate) fn cut(&mut self, one: usize, other: usize) {
-        self.cuts.extend([(one, other), (other, one)]);
+    pub(crate) fn partition(&mut self, one: usize, other: usize) {
+        self.partitions.extend([(one, other), (other, one)]);
     }
 
     /// Partitions this member from all others.
     pub(crate) fn isolate(&mut self, at: usize) {
-        (0..self.seats.len()).filter(|other| *other != at).for_each(|other| self.cut(at, other));
+        (0..self.members.len())
+            .filter(|other| *other != at)
+            .for_each(|other| self.partition(at, other));
     }
 
     pub(crate) fn heal(&mut self) {
-        self.cuts.clear();
+        self.partitions.clear();
     }
 
     /// Runs all events of the next instant.
@@ -198,36 +201,39 @@ impl Lab {
         while let Some(entry) = self.queue.first_entry()
             && entry.key().0 == self.now
         {
-            let Due { seat, life, input } = entry.remove();
-            if life == self.seats[seat].life && self.seats[seat].running {
-                due.entry(seat).or_default().push(input);
+            let ScheduledInput { member_index, generation, input } = entry.remove();
+            if generation == self.members[member_index].generation
+                && self.members[member_index].running
+            {
+                due.entry(member_index).or_default().push(input);
             }
         }
-        for (seat, inputs) in due {
-            self.turn(seat, inputs);
+        for (member_index, inputs) in due {
+            self.run_turn(member_index, inputs);
         }
     }
 
-    fn turn(&mut self, at: usize, inputs: Vec<Input>) {
+    fn run_turn(&mut self, at: usize, inputs: Vec<Input>) {
         for input in &inputs {
             match input {
-                Input::Tick => self.push(self.now + TICK_US, at, Input::Tick),
-                Input::DiskDone { op } => self.seats[at].disk.complete(*op),
+                Input::Tick => self.schedule_input(self.now + TICK_US, at, Input::Tick),
+                Input::DiskDone { op } => self.members[at].disk.complete(*op),
                 _ => {}
             }
         }
-        for output in self.seats[at].member.turn(self.now, inputs) {
-            self.output(at, output);
+        for output in self.members[at].member.turn(self.now, inputs) {
+            self.handle_output(at, output);
         }
     }
 
-    fn output(&mut self, at: usize, output: Output) {
+    fn handle_output(&mut self, at: usize, output: Output) {
         match output {
             Output::Peer { to, bytes, .. } => {
-                let other = self.seats.iter().position(|seat| seat.id == to);
-                if let Some(other) = other.filter(|other| !self.cuts.contains(&(at, *other))) {
-                    let from = self.seats[at].id;
-                    self.push(self.now + FLIGHT_US, other, Input::Peer { from, bytes });
+                let other = self.members.iter().position(|node| node.id == to);
+                if let Some(other) = other.filter(|other| !self.partitions.contains(&(at, *other)))
+                {
+                    let from = self.members[at].id;
+                    self.schedule_input(self.now + LATENCY_US, other, Input::Peer { from, bytes });
                 }
             }
             Output::Message { call, message } => {
@@ -238,31 +244,31 @@ impl Lab {
                 assert!(before.is_none(), "call {call} was answered twice: {before:?}");
             }
             Output::Disk { op, ops } => {
-                self.seats[at].disk.issue(op, ops);
+                self.members[at].disk.issue(op, ops);
                 if op > 0 {
-                    self.push(self.now + SYNC_US, at, Input::DiskDone { op });
+                    self.schedule_input(self.now + SYNC_US, at, Input::DiskDone { op });
                 }
             }
-            Output::Trace(Trace::State { index, digest }) if self.compares => {
+            Output::Trace(Trace::State { index, digest }) if self.compares_digests => {
                 let known = *self.digests.entry(index).or_insert(digest);
                 assert_eq!(known, digest, "members differ after entry {index}");
             }
             Output::Trace(_) => {}
             end @ (Output::Exited | Output::Removed | Output::Fatal { .. }) => {
                 let fatal = matches!(end, Output::Fatal { .. });
-                assert!(self.fatal_is_fine || !fatal, "{}: {end:?}", self.seats[at].config.name);
+                assert!(self.allows_fatal || !fatal, "{}: {end:?}", self.members[at].config.name);
                 if !fatal {
                     // A graceful exit completes all pending writes.
-                    self.seats[at].disk.complete(u64::MAX);
+                    self.members[at].disk.complete(u64::MAX);
                 }
-                self.seats[at].ended = Some(end);
-                self.gone(at);
+                self.members[at].exit = Some(end);
+                self.on_exit(at);
             }
         }
     }
 
     /// Advances virtual time by `time_us`.
-    pub(crate) fn run(&mut self, time_us: Micros) {
+    pub(crate) fn run_for(&mut self, time_us: Micros) {
         let end = self.now + time_us;
         while self.queue.first_key_value().is_some_and(|((time, _), _)| *time <= end) {
             self.step();
@@ -271,7 +277,7 @@ impl Lab {
     }
 
     /// Runs until the condition holds, which must happen within `limit_us`.
-    pub(crate) fn until(&mut self, limit_us: Micros, is_so: impl Fn(&Lab) -> bool) {
+    pub(crate) fn run_until(&mut self, limit_us: Micros, is_so: impl Fn(&TestCluster) -> bool) {
         let end = self.now + limit_us;
         while !is_so(self) {
             assert!(self.now < end && !self.queue.is_empty(), "it did not come to that");
@@ -281,23 +287,23 @@ impl Lab {
 
     /// Runs until all running members follow one leader, have applied its whole log, and are idle.
     pub(crate) fn settle(&mut self) {
-        self.until(30 * S, |lab| {
-            let running = || lab.seats.iter().filter(|seat| seat.running);
+        self.run_until(30 * S, |lab| {
+            let running = || lab.members.iter().filter(|node| node.running);
             let leader = lab.leader_if_any().map(|at| lab.status(at));
             leader.is_some_and(|leader| {
                 leader.applied == leader.last_index
-                    && running().all(|seat| {
-                        let status = seat.member.status();
+                    && running().all(|node| {
+                        let status = node.member.status();
                         status.leader == leader.leader && status.applied == leader.applied
                     })
             })
         });
         // Names and the cluster's version are put into the log after a moment.
-        self.run(6 * S);
+        self.run_for(6 * S);
     }
 
     pub(crate) fn status(&self, at: usize) -> MemberStatus {
-        self.seats[at].member.status()
+        self.members[at].member.status()
     }
 
     /// Forgets the digests, for tests that rewrite the log.
@@ -306,27 +312,28 @@ impl Lab {
     }
 
     /// From here on members may differ.
-    pub(crate) fn never_compare(&mut self) {
-        self.compares = false;
+    pub(crate) fn disable_digest_checks(&mut self) {
+        self.compares_digests = false;
     }
 
     /// Assigns a new call id to this fuzzer stream number.
-    pub(crate) fn restart_stream(&mut self, call: &mut CallId) {
-        let real = self.fresh_call(0);
+    pub(crate) fn assign_stream_id(&mut self, call: &mut CallId) {
+        let real = self.new_call_id(0);
         self.streams.insert(*call, real);
         *call = real;
     }
 
     /// Replaces a fuzzer stream number with its current call id.
-    pub(crate) fn present_stream(&mut self, call: &mut CallId) {
+    pub(crate) fn resolve_stream_id(&mut self, call: &mut CallId) {
         *call = self.streams.get(call).copied().unwrap_or(*call);
     }
 
     /// The leader of the newest term.
     pub(crate) fn leader_if_any(&self) -> Option<usize> {
-        let leads =
-            |at: &usize| self.seats[*at].running && self.status(*at).leader == self.seats[*at].id;
-        (0..self.seats.len()).filter(leads).max_by_key(|at| self.status(*at).term)
+        let leads = |at: &usize| {
+            self.members[*at].running && self.status(*at).leader == self.members[*at].id
+        };
+        (0..self.members.len()).filter(leads).max_by_key(|at| self.status(*at).term)
     }
 
     pub(crate) fn leader(&self) -> usize {
@@ -336,14 +343,14 @@ impl Lab {
     /// Some member that does not lead.
     pub(crate) fn follower(&self) -> usize {
         let leader = self.leader();
-        (0..self.seats.len())
-            .find(|at| *at != leader && self.seats[*at].running)
+        (0..self.members.len())
+            .find(|at| *at != leader && self.members[*at].running)
             .expect("there are more members")
     }
 }
 
 /// Clients.
-impl Lab {
+impl TestCluster {
     /// Calls a member and waits for the response.
     pub(crate) fn call<R: prost::Message + Default>(
         &mut self,
@@ -362,35 +369,35 @@ impl Lab {
         method: &str,
         request: &impl prost::Message,
     ) -> Result<R, Status> {
-        let call = self.begin_as(metadata, at, method, request);
-        self.finish(call)
+        let call = self.begin_call_as(metadata, at, method, request);
+        self.await_response(call)
     }
 
     /// Starts a call without waiting.
-    pub(crate) fn begin(
+    pub(crate) fn begin_call(
         &mut self,
         at: usize,
         method: &str,
         request: &impl prost::Message,
     ) -> CallId {
-        self.begin_as(&Metadata::default(), at, method, request)
+        self.begin_call_as(&Metadata::default(), at, method, request)
     }
 
-    pub(crate) fn begin_as(
+    pub(crate) fn begin_call_as(
         &mut self,
         metadata: &Metadata,
         at: usize,
         method: &str,
         request: &impl prost::Message,
     ) -> CallId {
-        let call = self.fresh_call(at);
+        let call = self.new_call_id(at);
         let (method, metadata) = (method.to_owned(), metadata.clone());
         let request = request.encode_to_vec().into();
-        self.input(at, Input::Call { call, method, metadata, request });
+        self.deliver_input(at, Input::Call { call, method, metadata, request });
         call
     }
 
-    pub(crate) fn fresh_call(&mut self, at: usize) -> CallId {
+    pub(crate) fn new_call_id(&mut self, at: usize) -> CallId {
         let call = self.next_call;
         self.next_call += 1;
         self.calls.insert(call, at);
@@ -398,16 +405,16 @@ impl Lab {
     }
 
     /// Waits for an answer; 30 s are enough for everything.
-    pub(crate) fn finish<R: prost::Message + Default>(
+    pub(crate) fn await_response<R: prost::Message + Default>(
         &mut self,
         call: CallId,
     ) -> Result<R, Status> {
-        self.until(30 * S, |lab| lab.answers.contains_key(&call));
-        self.answer(call).expect("it has been answered")
+        self.run_until(30 * S, |lab| lab.answers.contains_key(&call));
+        self.poll_response(call).expect("it has been answered")
     }
 
     /// The answer, if there is one by now.
-    pub(crate) fn answer<R: prost::Message + Default>(
+    pub(crate) fn poll_response<R: prost::Message + Default>(
         &mut self,
         call: CallId,
     ) -> Option<Result<R, Status>> {
@@ -417,59 +424,69 @@ impl Lab {
 
     pub(crate) fn cancel(&mut self, call: CallId) {
         let at = self.calls[&call];
-        self.input(at, Input::CancelCall { call });
+        self.deliver_input(at, Input::CancelCall { call });
     }
 
     /// Opens a stream.
-    pub(crate) fn open(&mut self, at: usize, method: &str) -> CallId {
-        self.open_as(&Metadata::default(), at, method)
+    pub(crate) fn open_stream(&mut self, at: usize, method: &str) -> CallId {
+        self.open_stream_as(&Metadata::default(), at, method)
     }
 
-    pub(crate) fn open_as(&mut self, metadata: &Metadata, at: usize, method: &str) -> CallId {
-        let call = self.fresh_call(at);
+    pub(crate) fn open_stream_as(
+        &mut self,
+        metadata: &Metadata,
+        at: usize,
+        method: &str,
+    ) -> CallId {
+        let call = self.new_call_id(at);
         let (method, metadata) = (method.to_owned(), metadata.clone());
-        self.input(at, Input::Open { call, method, metadata });
+        self.deliver_input(at, Input::Open { call, method, metadata });
         call
     }
 
     /// A client's message on a stream.
-    pub(crate) fn say(&mut self, call: CallId, message: &impl prost::Message) {
+    pub(crate) fn send_message(&mut self, call: CallId, message: &impl prost::Message) {
         let at = self.calls[&call];
-        self.input(at, Input::Message { call, message: message.encode_to_vec().into() });
+        self.deliver_input(at, Input::Message { call, message: message.encode_to_vec().into() });
     }
 
     pub(crate) fn close_send(&mut self, call: CallId) {
         let at = self.calls[&call];
-        self.input(at, Input::CloseSend { call });
+        self.deliver_input(at, Input::CloseSend { call });
     }
 
     /// Waits briefly, then returns the stream's messages since the last call.
-    pub(crate) fn heard<M: prost::Message + Default>(&mut self, call: CallId) -> Vec<M> {
-        let said = self.heard_bytes(call).into_iter();
-        said.map(|bytes| M::decode(bytes).expect("the message's type")).collect()
+    pub(crate) fn receive_messages<M: prost::Message + Default>(&mut self, call: CallId) -> Vec<M> {
+        let encoded = self.receive_bytes(call).into_iter();
+        encoded.map(|bytes| M::decode(bytes).expect("the message's type")).collect()
     }
 
     /// The same, undecoded.
-    pub(crate) fn heard_bytes(&mut self, call: CallId) -> Vec<Bytes> {
-        self.run(S / 2);
+    pub(crate) fn receive_bytes(&mut self, call: CallId) -> Vec<Bytes> {
+        self.run_for(S / 2);
         self.messages.remove(&call).unwrap_or_default().into()
     }
 }
 
 /// Members added at run time.
-impl Lab {
+impl TestCluster {
     /// Calls `member add` and creates a seat for the new member, without starting it.
-    pub(crate) fn add_member(&mut self, asked: usize, is_learner: bool) -> Result<usize, Status> {
-        let new = self.seats.len();
+    pub(crate) fn add_member(
+        &mut self,
+        endpoint: usize,
+        is_learner: bool,
+    ) -> Result<usize, Status> {
+        let new = self.members.len();
         let request = MemberAddRequest { peer_ur_ls: vec![peer_url(new)], is_learner };
-        let added: MemberAddResponse = self.call(asked, method::cluster::MEMBER_ADD, &request)?;
-        self.seat(added);
+        let added: MemberAddResponse =
+            self.call(endpoint, method::cluster::MEMBER_ADD, &request)?;
+        self.register_member(added);
         Ok(new)
     }
 
     /// Creates a seat for an added member.
-    fn seat(&mut self, added: MemberAddResponse) {
-        let new = self.seats.len();
+    fn register_member(&mut self, added: MemberAddResponse) {
+        let new = self.members.len();
         let members = added.members.iter().map(|member| MemberInfo {
             id: member.id,
             peer_urls: member.peer_ur_ls.clone(),
@@ -480,29 +497,29 @@ impl Lab {
         let id = added.member.expect("the new member").id;
         let cluster_id = added.header.expect("a header").cluster_id;
         let config = MemberConfig {
-            name: name(new),
+            name: member_name(new),
             advertise_client_urls: vec![format!("http://10.0.0.{}:2379", new + 1)],
             join: Some(Join { id, cluster_id, members: members.collect() }),
-            ..self.seats[0].config.clone()
+            ..self.members[0].config.clone()
         };
-        self.seats.push(TestMember::new(id, config));
+        self.members.push(TestMember::new(id, config));
     }
 
     /// Tries to add a learner, and starts it if that succeeds within a second.
-    pub(crate) fn try_join(&mut self, asked: usize) {
-        let new = self.seats.len();
+    pub(crate) fn try_join(&mut self, endpoint: usize) {
+        let new = self.members.len();
         let request = MemberAddRequest { peer_ur_ls: vec![peer_url(new)], is_learner: true };
-        let call = self.begin(asked, method::cluster::MEMBER_ADD, &request);
-        self.run(S);
-        if let Some(Ok(added)) = self.answer::<MemberAddResponse>(call) {
-            self.seat(added);
+        let call = self.begin_call(endpoint, method::cluster::MEMBER_ADD, &request);
+        self.run_for(S);
+        if let Some(Ok(added)) = self.poll_response::<MemberAddResponse>(call) {
+            self.register_member(added);
             self.start(new);
         }
     }
 
     /// Adds a member, starts it and waits for the cluster to settle.
-    pub(crate) fn join(&mut self, asked: usize, is_learner: bool) -> usize {
-        let new = self.add_member(asked, is_learner).expect("the new member is let in");
+    pub(crate) fn join(&mut self, endpoint: usize, is_learner: bool) -> usize {
+        let new = self.add_member(endpoint, is_learner).expect("the new member is let in");
         self.start(new);
         self.settle();
         new
@@ -517,8 +534,8 @@ impl TestMember {
             disk: Disk::default(),
             member: Member::new(),
             running: false,
-            ended: None,
-            life: 0,
+            exit: None,
+            generation: 0,
         }
     }
 }

@@ -4,14 +4,14 @@ use serde_json::Value;
 
 /// The cases of a JSON Lines table, without its notes. Prints a notice and returns `None` if the
 /// table is absent.
-pub(crate) fn cases(name: &str) -> Option<Vec<Value>> {
-    let text = test_support::external(name)?;
+pub(crate) fn load_cases(name: &str) -> Option<Vec<Value>> {
+    let text = test_support::read_external(name)?;
     let lines = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     Some(lines.filter(|case| case.get("note").is_none() && case.get("_note").is_none()).collect())
 }
 
 /// Prints a table's summary and fails if any case failed.
-pub(crate) fn settle(name: &str, cases: usize, wrong: &[String]) {
+pub(crate) fn assert_all_passed(name: &str, cases: usize, wrong: &[String]) {
     println!("{name}: {cases} cases, {} passed, 0 known differences", cases - wrong.len());
     assert!(cases > 0, "{name}: no case was compared");
     assert!(wrong.is_empty(), "{name}:\n{}", wrong.join("\n"));

@@ -10,7 +10,7 @@ use super::{Lease, Lessor};
 
 impl Lessor {
     /// The bucket's pairs, in its order.
-    pub fn bucket(&self) -> Vec<(Vec<u8>, Vec<u8>)> {
+    pub fn to_bucket(&self) -> Vec<(Vec<u8>, Vec<u8>)> {
         let pair = |id: i64, lease: &Lease| {
             let value =
                 leasepb::Lease { id, ttl: lease.ttl_s, remaining_ttl: lease.remaining_ttl_s };

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Lessor, Micros, SECOND, seconds};
+use super::{Lessor, Micros, SECOND, micros_to_seconds};
 
 /// The most checkpoints in one proposal.
 pub(super) const BATCH_LIMIT: usize = 1000;
@@ -19,22 +19,22 @@ pub(super) struct Checkpoints {
 }
 
 impl Checkpoints {
-    pub(super) fn are_on(&self) -> bool {
+    pub(super) fn is_enabled(&self) -> bool {
         self.interval.is_some()
     }
 
     /// Schedules the next checkpoint, unless the lease expires before then.
     pub(super) fn schedule(&mut self, id: i64, ttl_s: i64, now: Micros) {
         let Some(interval) = self.interval else { return };
-        if ttl_s > seconds(interval) {
-            self.forget(id);
+        if ttl_s > micros_to_seconds(interval) {
+            self.unschedule(id);
             let at = now.saturating_add(interval);
             self.by_id.insert(id, at);
             self.due.insert((at, id));
         }
     }
 
-    pub(super) fn forget(&mut self, id: i64) {
+    pub(super) fn unschedule(&mut self, id: i64) {
         if let Some(at) = self.by_id.remove(&id) {
             self.due.remove(&(at, id));
         }
@@ -47,7 +47,7 @@ impl Checkpoints {
 
     fn take_due(&mut self, now: Micros) -> Option<i64> {
         let (_, id) = *self.due.first().filter(|(at, _)| *at <= now)?;
-        self.forget(id);
+        self.unschedule(id);
         Some(id)
     }
 }
@@ -81,7 +81,7 @@ impl Lessor {
     pub fn checkpoint(&mut self, id: i64, remaining_ttl_s: i64, now: Micros) {
         let Some(lease) = self.leases.get_mut(&id) else { return };
         lease.remaining_ttl_s = remaining_ttl_s;
-        let fresh_ttl_s = lease.fresh_ttl_s();
+        let fresh_ttl_s = lease.restart_ttl_s();
         if self.is_primary() {
             self.checkpoints.schedule(id, fresh_ttl_s, now);
         }

@@ -5,13 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Lessor, Micros, SECOND, micros};
+use super::{Lessor, Micros, SECOND, seconds_to_micros};
 
 /// How long to wait for a revocation before it is offered again.
-const RETRY: Micros = 3 * SECOND;
+const REVOKE_RETRY_US: Micros = 3 * SECOND;
 
 /// With at least this many leases, a new primary checks whether too many expire at once.
-const SPREAD_FROM: usize = 1000;
+const SPREAD_LEASES_MIN: usize = 1000;
 
 /// The target number of expiries per second after a promotion: 75 % of the revoke rate.
 const SPREAD_PER_SECOND: u64 = 750;
@@ -21,14 +21,14 @@ struct Expiry {
     /// When the lease ends.
     at: Micros,
     /// When it is next offered for revocation.
-    offer_at: Micros,
+    revoke_at: Micros,
 }
 
 /// The expiry times of all leases.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Expiries {
     by_id: BTreeMap<i64, Expiry>,
-    offers: BTreeSet<(Micros, i64)>,
+    revoke_queue: BTreeSet<(Micros, i64)>,
 }
 
 impl Expiries {
@@ -41,28 +41,31 @@ impl Expiries {
     }
 
     pub(super) fn set(&mut self, id: i64, at: Micros) {
-        self.offer(id, Expiry { at, offer_at: at });
+        self.schedule(id, Expiry { at, revoke_at: at });
     }
 
     pub(super) fn remove(&mut self, id: i64) {
         if let Some(expiry) = self.by_id.remove(&id) {
-            self.offers.remove(&(expiry.offer_at, id));
+            self.revoke_queue.remove(&(expiry.revoke_at, id));
         }
     }
 
-    fn offer(&mut self, id: i64, expiry: Expiry) {
+    fn schedule(&mut self, id: i64, expiry: Expiry) {
         self.remove(id);
         self.by_id.insert(id, expiry);
-        self.offers.insert((expiry.offer_at, id));
+        self.revoke_queue.insert((expiry.revoke_at, id));
     }
 
     /// Returns up to `limit` due leases and reschedules them for a retry.
     fn take_due(&mut self, now: Micros, limit: usize) -> Vec<i64> {
-        let due = self.offers.iter().take_while(|(offer_at, _)| *offer_at <= now);
+        let due = self.revoke_queue.iter().take_while(|(offer_at, _)| *offer_at <= now);
         let due: Vec<i64> = due.map(|(_, id)| *id).take(limit).collect();
         for id in &due {
             if let Some(expiry) = self.by_id.get(id).copied() {
-                self.offer(*id, Expiry { offer_at: now.saturating_add(RETRY), ..expiry });
+                self.schedule(
+                    *id,
+                    Expiry { revoke_at: now.saturating_add(REVOKE_RETRY_US), ..expiry },
+                );
             }
         }
         due
@@ -81,13 +84,16 @@ impl Lessor {
     pub fn promote(&mut self, now: Micros, extend: Micros) {
         let mut expiries = Expiries::default();
         for (id, lease) in &self.leases {
-            let fresh_ttl_s = lease.fresh_ttl_s();
-            expiries.set(*id, now.saturating_add(extend).saturating_add(micros(fresh_ttl_s)));
+            let fresh_ttl_s = lease.restart_ttl_s();
+            expiries.set(
+                *id,
+                now.saturating_add(extend).saturating_add(seconds_to_micros(fresh_ttl_s)),
+            );
             self.checkpoints.schedule(*id, fresh_ttl_s, now);
         }
         self.expiries = Some(expiries);
-        if self.leases.len() >= SPREAD_FROM {
-            self.spread(now);
+        if self.leases.len() >= SPREAD_LEASES_MIN {
+            self.spread_expiries(now);
         }
     }
 
@@ -99,23 +105,23 @@ impl Lessor {
 
     /// Up to `limit` ([`EXPIRED_LIMIT`](super::EXPIRED_LIMIT)) expired leases, oldest first, for
     /// the primary to propose revoking. A lease that still exists after 3 s is returned again.
-    pub fn expired(&mut self, now: Micros, limit: usize) -> Vec<i64> {
+    pub fn take_expired(&mut self, now: Micros, limit: usize) -> Vec<i64> {
         match &mut self.expiries {
             Some(expiries) => expiries.take_due(now, limit),
             None => vec![],
         }
     }
 
-    /// When [`Lessor::expired`] will next return a lease.
+    /// When [`Lessor::take_expired`] will next return a lease.
     pub fn next_expiry(&self) -> Option<Micros> {
-        self.expiries.as_ref()?.offers.first().map(|(offer_at, _)| *offer_at)
+        self.expiries.as_ref()?.revoke_queue.first().map(|(offer_at, _)| *offer_at)
     }
 
     /// Walks the leases in expiry order, in windows of initially one second. Leases beyond
     /// [`SPREAD_PER_SECOND`] in a window are delayed proportionally, and the window grows with
     /// them.
-    fn spread(&mut self, now: Micros) {
-        let order = self.leases();
+    fn spread_expiries(&mut self, now: Micros) {
+        let order = self.lease_ids();
         let Some(expiries) = &mut self.expiries else { return };
         let remaining = |expiries: &Expiries, id| expiries.get(id).unwrap_or(now) - now;
         let mut base = order.first().map_or(0, |id| remaining(expiries, *id));

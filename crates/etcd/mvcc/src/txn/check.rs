@@ -9,7 +9,7 @@ use proto::{Status, error};
 
 use super::MAX_NESTED_TXNS;
 use crate::request::{check_delete_range, check_put, check_range};
-use crate::{KeyRange, Rules};
+use crate::{KeyRange, ReleaseRules};
 
 /// Validates a transaction. `max_txn_ops` is etcd's flag (default 128). Each level uses the longest
 /// of its compare, success and failure lists, and nested transactions get the remainder.
@@ -18,10 +18,10 @@ use crate::{KeyRange, Rules};
 /// `too many operations in txn request`, `key is not provided` for a compare, the errors of each
 /// operation, `key not found` for an empty operation, and finally `duplicate key given in txn
 /// request`.
-pub fn check(request: &TxnRequest, max_txn_ops: usize, rules: Rules) -> Result<(), Status> {
+pub fn check(request: &TxnRequest, max_txn_ops: usize, rules: ReleaseRules) -> Result<(), Status> {
     check_level(request, max_txn_ops, MAX_NESTED_TXNS, rules)?;
-    written(&request.success)?;
-    written(&request.failure)?;
+    collect_writes(&request.success)?;
+    collect_writes(&request.failure)?;
     Ok(())
 }
 
@@ -29,7 +29,7 @@ fn check_level(
     request: &TxnRequest,
     max_ops: usize,
     levels: usize,
-    rules: Rules,
+    rules: ReleaseRules,
 ) -> Result<(), Status> {
     let longest = request.compare.len().max(request.success.len()).max(request.failure.len());
     let left = max_ops.checked_sub(longest).ok_or_else(error::too_many_ops)?;
@@ -53,16 +53,16 @@ fn check_level(
 
 /// The keys that a branch puts and deletes, including in nested transactions.
 #[derive(Default)]
-struct Written<'a> {
+struct WriteSet<'a> {
     puts: BTreeSet<&'a [u8]>,
-    deletes: Spans,
+    deletes: DeletedRanges,
 }
 
 /// Collects a branch's writes and fails if it writes a key twice. The order is etcd's and is
 /// observable: this level's deletes, each nested transaction, then this level's puts. A nested
 /// transaction's deletes are not checked against the puts of earlier ones.
-fn written(ops: &[RequestOp]) -> Result<Written<'_>, Status> {
-    let mut all = Written::default();
+fn collect_writes(ops: &[RequestOp]) -> Result<WriteSet<'_>, Status> {
+    let mut all = WriteSet::default();
     for op in ops {
         if let Some(Request::RequestDeleteRange(delete)) = &op.request {
             all.deletes.add(KeyRange::from_wire(&delete.key, &delete.range_end));
@@ -70,24 +70,24 @@ fn written(ops: &[RequestOp]) -> Result<Written<'_>, Status> {
     }
     for op in ops {
         let Some(Request::RequestTxn(txn)) = &op.request else { continue };
-        let (success, failure) = (written(&txn.success)?, written(&txn.failure)?);
+        let (success, failure) = (collect_writes(&txn.success)?, collect_writes(&txn.failure)?);
         // Only one of the two branches happens, so both may put the same key.
         for key in success.puts.union(&failure.puts) {
-            put(&mut all, key)?;
+            record_put(&mut all, key)?;
         }
         all.deletes.add_all(success.deletes);
         all.deletes.add_all(failure.deletes);
     }
     for op in ops {
         if let Some(Request::RequestPut(request)) = &op.request {
-            put(&mut all, &request.key)?;
+            record_put(&mut all, &request.key)?;
         }
     }
     Ok(all)
 }
 
-fn put<'a>(all: &mut Written<'a>, key: &'a [u8]) -> Result<(), Status> {
-    if all.deletes.contain(key) || !all.puts.insert(key) {
+fn record_put<'a>(all: &mut WriteSet<'a>, key: &'a [u8]) -> Result<(), Status> {
+    if all.deletes.contains(key) || !all.puts.insert(key) {
         return Err(error::duplicate_key());
     }
     Ok(())
@@ -95,9 +95,9 @@ fn put<'a>(all: &mut Written<'a>, key: &'a [u8]) -> Result<(), Status> {
 
 /// Deleted ranges, merged where they overlap, as a map from start to exclusive end.
 #[derive(Default)]
-struct Spans(BTreeMap<Vec<u8>, Vec<u8>>);
+struct DeletedRanges(BTreeMap<Vec<u8>, Vec<u8>>);
 
-impl Spans {
+impl DeletedRanges {
     /// Ignores empty ranges, and also open-ended ones: etcd's check takes the end `\0` literally
     /// and would treat only an empty end as unbounded.
     fn add(&mut self, range: KeyRange<'_>) {
@@ -109,7 +109,7 @@ impl Spans {
         }
     }
 
-    fn add_all(&mut self, other: Spans) {
+    fn add_all(&mut self, other: DeletedRanges) {
         if self.0.is_empty() {
             *self = other;
             return;
@@ -131,7 +131,7 @@ impl Spans {
         self.0.insert(first, end);
     }
 
-    fn contain(&self, key: &[u8]) -> bool {
+    fn contains(&self, key: &[u8]) -> bool {
         let before = self.0.range::<[u8], _>((Bound::Unbounded, Bound::Included(key))).next_back();
         before.is_some_and(|(_, end)| key < end.as_slice())
     }

@@ -10,21 +10,21 @@ use crate::{RangeOptions, Store};
 
 /// Whether the compare succeeds. For a missing key, value compares always fail and all other fields
 /// are 0.
-pub(super) fn holds(store: &Store, compare: &Compare) -> bool {
+pub(super) fn evaluate(store: &Store, compare: &Compare) -> bool {
     // The current revision is always readable.
     let found = store.range(&compare.key, &compare.range_end, RangeOptions::default());
     let kvs = found.map(|found| found.kvs).unwrap_or_default();
     if kvs.is_empty() {
         let by_value = compare.target == CompareTarget::Value as i32;
-        return !by_value && holds_for(compare, &KeyValue::default());
+        return !by_value && evaluate_kv(compare, &KeyValue::default());
     }
-    kvs.iter().all(|kv| holds_for(compare, kv))
+    kvs.iter().all(|kv| evaluate_kv(compare, kv))
 }
 
 /// An unknown target compares as equal, and an unknown result operator succeeds.
-fn holds_for(compare: &Compare, kv: &KeyValue) -> bool {
+fn evaluate_kv(compare: &Compare, kv: &KeyValue) -> bool {
     let ordering = match CompareTarget::try_from(compare.target) {
-        Ok(target) => order(target, compare.target_union.as_ref(), kv),
+        Ok(target) => compare_field(target, compare.target_union.as_ref(), kv),
         Err(_) => Ordering::Equal,
     };
     match CompareResult::try_from(compare.result) {
@@ -37,7 +37,7 @@ fn holds_for(compare: &Compare, kv: &KeyValue) -> bool {
 }
 
 /// Compares the key's field with the operand. A missing or mismatched operand is 0 or empty.
-fn order(target: CompareTarget, operand: Option<&TargetUnion>, kv: &KeyValue) -> Ordering {
+fn compare_field(target: CompareTarget, operand: Option<&TargetUnion>, kv: &KeyValue) -> Ordering {
     match (target, operand) {
         (CompareTarget::Version, Some(TargetUnion::Version(version))) => kv.version.cmp(version),
         (CompareTarget::Version, _) => kv.version.cmp(&0),

@@ -8,14 +8,14 @@ use proto::etcdserverpb::{PutRequest, RangeRequest};
 use proto::mvccpb::KeyValue;
 use proto::{Status, error};
 
-use super::{Chosen, Step};
+use super::{Step, TxnPath};
 use crate::{Error, KeyRange, Lessor, RangeOptions, Store};
 
 /// Checks the puts and the ranges of a path, in the order of the store's release.
 pub(super) fn check_path(
     store: &Store,
     lessor: &Lessor,
-    chosen: &Chosen<'_>,
+    chosen: &TxnPath<'_>,
 ) -> Result<(), Status> {
     let check_op = |request: &Request, puts: bool, ranges: bool| match request {
         Request::RequestPut(put) if puts => check_put(store, lessor, put),
@@ -23,40 +23,40 @@ pub(super) fn check_path(
         _ => Ok(()),
     };
     if store.rules().checks_puts_first {
-        walk(chosen, &mut |request| check_op(request, true, false))?;
-        walk(chosen, &mut |request| check_op(request, false, true))?;
+        visit_ops(chosen, &mut |request| check_op(request, true, false))?;
+        visit_ops(chosen, &mut |request| check_op(request, false, true))?;
     } else {
-        walk(chosen, &mut |request| check_op(request, true, true))?;
+        visit_ops(chosen, &mut |request| check_op(request, true, true))?;
     }
     let mut keeps_any = false;
-    walk(chosen, &mut |request| {
-        keeps_any |= matches!(request, Request::RequestPut(put) if keeps(put));
+    visit_ops(chosen, &mut |request| {
+        keeps_any |= matches!(request, Request::RequestPut(put) if needs_previous(put));
         Ok(())
     })?;
     if !keeps_any {
         return Ok(());
     }
-    let mut keys = Keys { store, put: BTreeMap::new(), deleted: vec![] };
-    walk(chosen, &mut |request| keys.follow(lessor, request))
+    let mut keys = KeyTracker { store, put: BTreeMap::new(), deleted: vec![] };
+    visit_ops(chosen, &mut |request| keys.simulate_op(lessor, request))
 }
 
 /// Checks the ranges of a path.
-pub(super) fn check_ranges(store: &Store, chosen: &Chosen<'_>) -> Result<(), Status> {
-    walk(chosen, &mut |request| match request {
+pub(super) fn check_ranges(store: &Store, chosen: &TxnPath<'_>) -> Result<(), Status> {
+    visit_ops(chosen, &mut |request| match request {
         Request::RequestRange(range) => Ok(check_range(store, range)?),
         _ => Ok(()),
     })
 }
 
 /// Every operation of a path, in the order in which they happen.
-fn walk(
-    chosen: &Chosen<'_>,
+fn visit_ops(
+    chosen: &TxnPath<'_>,
     visit: &mut dyn FnMut(&Request) -> Result<(), Status>,
 ) -> Result<(), Status> {
     for step in chosen.steps() {
         match step {
             Step::Op(request) => visit(request)?,
-            Step::Nested(nested) => walk(nested, visit)?,
+            Step::Nested(nested) => visit_ops(nested, visit)?,
             Step::Empty => {}
         }
     }
@@ -65,7 +65,7 @@ fn walk(
 
 /// A put in a transaction reports the missing key first, then the missing lease.
 fn check_put(store: &Store, lessor: &Lessor, put: &PutRequest) -> Result<(), Status> {
-    if keeps(put) && newest(store, &put.key).is_none() {
+    if needs_previous(put) && current_kv(store, &put.key).is_none() {
         return Err(error::key_not_found());
     }
     if put.lease != 0 && !lessor.exists(put.lease) {
@@ -86,29 +86,29 @@ fn check_range(store: &Store, range: &RangeRequest) -> Result<(), Error> {
 }
 
 /// Whether the put reuses the existing value or lease.
-fn keeps(put: &PutRequest) -> bool {
+fn needs_previous(put: &PutRequest) -> bool {
     put.ignore_value || put.ignore_lease
 }
 
-fn newest(store: &Store, key: &[u8]) -> Option<KeyValue> {
+fn current_kv(store: &Store, key: &[u8]) -> Option<KeyValue> {
     store.range(key, b"", RangeOptions::default()).ok()?.kvs.pop()
 }
 
 /// Tracks which keys exist at each step of the path. etcd has no such check: it panics when an
 /// `ignore_value` or `ignore_lease` put follows an open-ended delete of its key.
-struct Keys<'a> {
+struct KeyTracker<'a> {
     store: &'a Store,
     /// Keys put so far and not deleted since, with their leases.
     put: BTreeMap<Vec<u8>, i64>,
     deleted: Vec<(Vec<u8>, Vec<u8>)>,
 }
 
-impl Keys<'_> {
-    fn follow(&mut self, lessor: &Lessor, request: &Request) -> Result<(), Status> {
+impl KeyTracker<'_> {
+    fn simulate_op(&mut self, lessor: &Lessor, request: &Request) -> Result<(), Status> {
         match request {
             Request::RequestPut(put) => {
-                let before = if keeps(put) { self.lease_of(&put.key) } else { None };
-                if keeps(put) && before.is_none() {
+                let before = if needs_previous(put) { self.lease_of(&put.key) } else { None };
+                if needs_previous(put) && before.is_none() {
                     return Err(error::key_not_found());
                 }
                 let lease = before.filter(|_| put.ignore_lease).unwrap_or(put.lease);
@@ -137,6 +137,6 @@ impl Keys<'_> {
         if self.deleted.iter().any(gone) {
             return None;
         }
-        newest(self.store, key).map(|kv| kv.lease)
+        current_kv(self.store, key).map(|kv| kv.lease)
     }
 }

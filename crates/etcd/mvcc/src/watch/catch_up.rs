@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::{Micros, State, StreamId, WatchHub, WatcherGroup, WatcherId, at};
-use crate::store::Stored;
+use super::{Micros, StreamId, SyncState, WatchHub, WatcherGroup, WatcherId, empty_response};
+use crate::store::StoredEntry;
 use crate::{Change, KeyRange, Revision, Store};
 use proto::etcdserverpb::WatchResponse;
 
@@ -18,18 +18,18 @@ struct Batch {
     revs: usize,
     last: i64,
     /// The first revision that did not fit.
-    more: Option<i64>,
+    more_rev: Option<i64>,
 }
 
 impl Batch {
     /// Adds a change, or returns false if that would exceed `max_revs` revisions.
-    fn add(&mut self, rev: Revision, stored: &Stored, max_revs: usize) -> bool {
-        if self.more.is_some() {
+    fn add(&mut self, rev: Revision, stored: &StoredEntry, max_revs: usize) -> bool {
+        if self.more_rev.is_some() {
             return false;
         }
         if rev.main != self.last {
             if self.revs >= max_revs {
-                self.more = Some(rev.main);
+                self.more_rev = Some(rev.main);
                 return false;
             }
             self.revs += 1;
@@ -47,77 +47,84 @@ impl WatchHub {
     /// ms; extra calls are harmless. As in etcd, a round that synced any watcher is followed by
     /// another immediately; otherwise the rest wait for the next tick.
     pub fn sync(&mut self, store: &Store, now: Micros) {
-        self.align(store.rev());
+        self.advance_to(store.rev());
         let mut sent_bytes = BTreeMap::new();
         loop {
             let waiting = self.unsynced.len();
-            self.round(store, &mut sent_bytes);
+            self.sync_round(store, &mut sent_bytes);
             if self.unsynced.is_empty() || self.unsynced.len() >= waiting {
                 break;
             }
         }
-        self.report_progress(store, now);
+        self.send_periodic_progress(store, now);
     }
 
     /// Sends one batch to the longest-waiting watchers and requeues those that are still behind.
-    pub(super) fn round(&mut self, store: &Store, sent_bytes: &mut BTreeMap<StreamId, usize>) {
+    pub(super) fn sync_round(&mut self, store: &Store, sent_bytes: &mut BTreeMap<StreamId, usize>) {
         let count = self.unsynced.len().min(self.options.round_watchers.max(1));
         let mut chosen: Vec<WatcherId> = self.unsynced.drain(..count).collect();
-        chosen.retain(|who| !self.is_compacted(store, *who));
-        let batches = self.batches(store, &chosen);
-        for (who, batch) in chosen.into_iter().zip(batches) {
-            let sent = sent_bytes.entry(who.0).or_default();
+        chosen.retain(|watcher_id| !self.cancel_if_compacted(store, *watcher_id));
+        let batches = self.read_batches(store, &chosen);
+        for (watcher_id, batch) in chosen.into_iter().zip(batches) {
+            let sent = sent_bytes.entry(watcher_id.0).or_default();
             if *sent >= STREAM_BYTES_MAX {
-                self.unsynced.push_back(who);
+                self.unsynced.push_back(watcher_id);
                 continue;
             }
             let sizes = batch.changes.iter().map(|it| it.kv.key.len() + it.kv.value.len());
             *sent = sizes.fold(*sent, usize::saturating_add);
             let changes = batch.changes.iter().enumerate();
-            self.send(who, store.rev(), changes, |n| store.previous_kv(&batch.changes[n]));
-            let Some(watcher) = self.watchers.get_mut(&who) else { continue };
-            if let Some(more) = batch.more {
+            self.send_changes(watcher_id, store.rev(), changes, |n| {
+                store.previous_kv(&batch.changes[n])
+            });
+            let Some(watcher) = self.watchers.get_mut(&watcher_id) else { continue };
+            if let Some(more) = batch.more_rev {
                 watcher.min_rev = more;
-                self.unsynced.push_back(who);
+                self.unsynced.push_back(watcher_id);
             } else {
                 watcher.min_rev = watcher.min_rev.max(store.rev() + 1);
-                watcher.state = State::Synced;
-                self.synced.insert(&watcher.key, &watcher.range_end, who);
+                watcher.state = SyncState::Synced;
+                self.synced.insert(&watcher.key, &watcher.range_end, watcher_id);
             }
         }
     }
 
     /// Cancels a watcher that needs a compacted revision. As in etcd, this is the only response
     /// without a revision in its header.
-    fn is_compacted(&mut self, store: &Store, who: WatcherId) -> bool {
-        let Some(watcher) = self.watchers.get_mut(&who) else { return true };
+    fn cancel_if_compacted(&mut self, store: &Store, watcher_id: WatcherId) -> bool {
+        let Some(watcher) = self.watchers.get_mut(&watcher_id) else { return true };
         if watcher.min_rev >= store.compact_rev() {
             return false;
         }
-        watcher.state = State::Compacted;
+        watcher.state = SyncState::Compacted;
         let compact_revision = store.compact_rev();
-        let response = WatchResponse { watch_id: who.1, canceled: true, compact_revision, ..at(0) };
-        self.out.push(who.0, response);
-        self.remember_cancelled(who, compact_revision);
+        let response = WatchResponse {
+            watch_id: watcher_id.1,
+            canceled: true,
+            compact_revision,
+            ..empty_response(0)
+        };
+        self.out.push(watcher_id.0, response);
+        self.remember_cancelled(watcher_id, compact_revision);
         true
     }
 
     /// One batch per chosen watcher. Single keys use the index; all ranges share one scan of the
     /// history, which stops when every batch is full.
-    fn batches(&self, store: &Store, chosen: &[WatcherId]) -> Vec<Batch> {
+    fn read_batches(&self, store: &Store, chosen: &[WatcherId]) -> Vec<Batch> {
         let max_revs = self.options.batch_revs.max(1);
         let mut batches: Vec<Batch> = chosen.iter().map(|_| Batch::default()).collect();
         let mut starts = vec![i64::MAX; chosen.len()];
         let mut ranges: WatcherGroup<usize> = WatcherGroup::default();
         let mut unfilled_batches = 0;
-        for (n, who) in chosen.iter().enumerate() {
-            let Some(watcher) = self.watchers.get(who) else { continue };
+        for (n, watcher_id) in chosen.iter().enumerate() {
+            let Some(watcher) = self.watchers.get(watcher_id) else { continue };
             // Releases that accept a negative start revision send no history for it.
             if watcher.min_rev < 0 {
                 continue;
             }
-            if let KeyRange::One(key) = watcher.keys() {
-                let mut history = store.history(key, watcher.min_rev);
+            if let KeyRange::One(key) = watcher.key_range() {
+                let mut history = store.key_history(key, watcher.min_rev);
                 history.all(|(rev, stored)| batches[n].add(rev, stored, max_revs));
                 continue;
             }
@@ -129,8 +136,8 @@ impl WatchHub {
             return batches;
         };
         for (rev, stored) in store.revs.range(Revision::new(*first, 0)..) {
-            ranges.find(&stored.kv.key, |n| {
-                let waiting = rev.main >= starts[n] && batches[n].more.is_none();
+            ranges.visit_watchers(&stored.kv.key, |n| {
+                let waiting = rev.main >= starts[n] && batches[n].more_rev.is_none();
                 if waiting && !batches[n].add(*rev, stored, max_revs) {
                     unfilled_batches -= 1;
                 }
@@ -145,7 +152,7 @@ impl WatchHub {
 
 impl Store {
     /// The changes of one key from revision `min` on, in order.
-    fn history(&self, key: &[u8], min: i64) -> impl Iterator<Item = (Revision, &Stored)> {
+    fn key_history(&self, key: &[u8], min: i64) -> impl Iterator<Item = (Revision, &StoredEntry)> {
         let generations = self.index.history(key).map_or(&[][..], |index| index.generations());
         generations
             .iter()

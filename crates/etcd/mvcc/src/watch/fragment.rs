@@ -11,7 +11,10 @@ const HEADER_REST_BYTES: u64 = 24;
 
 /// The response in pieces, each below the limit unless it has one event only; all but the last are
 /// marked. The events of one revision may be spread over several.
-pub(super) fn cut(mut response: WatchResponse, max_request_bytes: u64) -> Vec<WatchResponse> {
+pub(super) fn split_response(
+    mut response: WatchResponse,
+    max_request_bytes: u64,
+) -> Vec<WatchResponse> {
     let max = max_request_bytes.saturating_add(OVERHEAD_BYTES);
     let whole = response.encoded_len() as u64 + HEADER_REST_BYTES;
     if whole < max || response.events.len() < 2 {
@@ -40,7 +43,7 @@ pub(super) fn cut(mut response: WatchResponse, max_request_bytes: u64) -> Vec<Wa
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::watch::at;
+    use crate::watch::empty_response;
     use proptest::collection::vec;
     use proptest::prelude::*;
     use proto::mvccpb::{Event, KeyValue};
@@ -56,13 +59,13 @@ mod tests {
             sizes in vec(prop_oneof![0usize..100, 100_000usize..600_000], 0..12),
         ) {
             let events: Vec<Event> = sizes.iter().map(|bytes| event(*bytes)).collect();
-            let pieces = cut(WatchResponse { watch_id: 3, events: events.clone(), ..at(9) }, 1000);
+            let pieces = split_response(WatchResponse { watch_id: 3, events: events.clone(), ..empty_response(9) }, 1000);
             let (last, before) = pieces.split_last().expect("a piece");
             prop_assert!(!last.fragment && before.iter().all(|piece| piece.fragment));
             let limit = 1000 + 512 * 1024;
             for piece in &pieces {
                 prop_assert!(piece.encoded_len() < limit || piece.events.len() == 1);
-                prop_assert_eq!((piece.watch_id, &piece.header), (3, &at(9).header));
+                prop_assert_eq!((piece.watch_id, &piece.header), (3, &empty_response(9).header));
             }
             // Each fragment is full: the next event would not have fitted.
             for two in pieces.windows(2) {

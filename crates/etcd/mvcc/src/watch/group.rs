@@ -10,20 +10,20 @@ use bytes::Bytes;
 
 /// Where a range ends. The order of the variants is the order of the ends.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum End {
+enum RangeEnd {
     Before(Bytes),
     Open,
 }
 
-impl End {
+impl RangeEnd {
     fn from_wire(range_end: &Bytes) -> Self {
-        if **range_end == [0] { End::Open } else { End::Before(range_end.clone()) }
+        if **range_end == [0] { RangeEnd::Open } else { RangeEnd::Before(range_end.clone()) }
     }
 
     fn is_after(&self, key: &[u8]) -> bool {
         match self {
-            End::Before(end) => **end > *key,
-            End::Open => true,
+            RangeEnd::Before(end) => **end > *key,
+            RangeEnd::Open => true,
         }
     }
 }
@@ -32,9 +32,9 @@ impl End {
 #[derive(Debug)]
 struct Node<W> {
     start: Bytes,
-    end: End,
+    end: RangeEnd,
     /// The maximum end in this node's subtree.
-    reach: End,
+    max_end: RangeEnd,
     watchers: BTreeSet<W>,
 }
 
@@ -44,89 +44,89 @@ pub(super) struct WatcherGroup<W> {
     single: BTreeMap<Bytes, BTreeSet<W>>,
     /// Sorted by start and end.
     ranges: Vec<Node<W>>,
-    /// Whether every `reach` is up to date. They are recomputed lazily.
-    settled: bool,
+    /// Whether every `max_end` is up to date. They are recomputed lazily.
+    max_ends_valid: bool,
 }
 
 impl<W> Default for WatcherGroup<W> {
     fn default() -> Self {
-        WatcherGroup { single: BTreeMap::new(), ranges: vec![], settled: true }
+        WatcherGroup { single: BTreeMap::new(), ranges: vec![], max_ends_valid: true }
     }
 }
 
 impl<W: Copy + Ord> WatcherGroup<W> {
     /// Adds a watcher of a key, or of a range that is not empty.
-    pub(super) fn insert(&mut self, key: &Bytes, range_end: &Bytes, who: W) {
+    pub(super) fn insert(&mut self, key: &Bytes, range_end: &Bytes, watcher: W) {
         if range_end.is_empty() {
-            self.single.entry(key.clone()).or_default().insert(who);
+            self.single.entry(key.clone()).or_default().insert(watcher);
             return;
         }
-        let end = End::from_wire(range_end);
-        let place = self.place(key, &end).unwrap_or_else(|place| {
-            let (start, reach) = (key.clone(), end.clone());
-            self.ranges.insert(place, Node { start, end, reach, watchers: BTreeSet::new() });
-            self.settled = false;
+        let end = RangeEnd::from_wire(range_end);
+        let place = self.search_range(key, &end).unwrap_or_else(|place| {
+            let (start, max_end) = (key.clone(), end.clone());
+            self.ranges.insert(place, Node { start, end, max_end, watchers: BTreeSet::new() });
+            self.max_ends_valid = false;
             place
         });
-        self.ranges[place].watchers.insert(who);
+        self.ranges[place].watchers.insert(watcher);
     }
 
     /// Removes a watcher.
-    pub(super) fn remove(&mut self, key: &Bytes, range_end: &Bytes, who: W) {
+    pub(super) fn remove(&mut self, key: &Bytes, range_end: &Bytes, watcher: W) {
         if range_end.is_empty() {
             let Some(watchers) = self.single.get_mut(key) else { return };
-            watchers.remove(&who);
+            watchers.remove(&watcher);
             if watchers.is_empty() {
                 self.single.remove(key);
             }
             return;
         }
-        let Ok(place) = self.place(key, &End::from_wire(range_end)) else { return };
-        self.ranges[place].watchers.remove(&who);
+        let Ok(place) = self.search_range(key, &RangeEnd::from_wire(range_end)) else { return };
+        self.ranges[place].watchers.remove(&watcher);
         if self.ranges[place].watchers.is_empty() {
             self.ranges.remove(place);
-            self.settled = false;
+            self.max_ends_valid = false;
         }
     }
 
     /// Calls `found` once for each watcher of `key`.
-    pub(super) fn find(&mut self, key: &[u8], mut found: impl FnMut(W)) {
+    pub(super) fn visit_watchers(&mut self, key: &[u8], mut found: impl FnMut(W)) {
         if let Some(watchers) = self.single.get(key) {
-            watchers.iter().for_each(|who| found(*who));
+            watchers.iter().for_each(|watcher| found(*watcher));
         }
-        if !self.settled {
-            settle(&mut self.ranges);
-            self.settled = true;
+        if !self.max_ends_valid {
+            update_max_ends(&mut self.ranges);
+            self.max_ends_valid = true;
         }
-        find(&self.ranges, key, &mut found);
+        visit_range_watchers(&self.ranges, key, &mut found);
     }
 
-    fn place(&self, start: &Bytes, end: &End) -> Result<usize, usize> {
+    fn search_range(&self, start: &Bytes, end: &RangeEnd) -> Result<usize, usize> {
         self.ranges.binary_search_by(|node| (&node.start, &node.end).cmp(&(start, end)))
     }
 }
 
-/// Recomputes `reach` in a subtree and returns the root's.
-fn settle<W>(nodes: &mut [Node<W>]) -> Option<End> {
+/// Recomputes `max_end` in a subtree and returns the root's.
+fn update_max_ends<W>(nodes: &mut [Node<W>]) -> Option<RangeEnd> {
     let (left, rest) = nodes.split_at_mut(nodes.len() / 2);
     let (node, right) = rest.split_first_mut()?;
-    let below = settle(left).max(settle(right));
-    node.reach = below.map_or_else(|| node.end.clone(), |below| below.max(node.end.clone()));
-    Some(node.reach.clone())
+    let below = update_max_ends(left).max(update_max_ends(right));
+    node.max_end = below.map_or_else(|| node.end.clone(), |below| below.max(node.end.clone()));
+    Some(node.max_end.clone())
 }
 
-fn find<W: Copy>(nodes: &[Node<W>], key: &[u8], found: &mut impl FnMut(W)) {
+fn visit_range_watchers<W: Copy>(nodes: &[Node<W>], key: &[u8], found: &mut impl FnMut(W)) {
     let (left, rest) = nodes.split_at(nodes.len() / 2);
     let Some((node, right)) = rest.split_first() else { return };
-    if !node.reach.is_after(key) {
+    if !node.max_end.is_after(key) {
         return;
     }
-    find(left, key, found);
+    visit_range_watchers(left, key, found);
     if *node.start <= *key {
         if node.end.is_after(key) {
-            node.watchers.iter().for_each(|who| found(*who));
+            node.watchers.iter().for_each(|watcher| found(*watcher));
         }
-        find(right, key, found);
+        visit_range_watchers(right, key, found);
     }
 }
 
@@ -137,7 +137,7 @@ mod tests {
     use proptest::collection::vec;
     use proptest::prelude::*;
 
-    fn text() -> impl Strategy<Value = Bytes> {
+    fn any_key() -> impl Strategy<Value = Bytes> {
         vec(0u8..4, 0..3).prop_map(Bytes::from)
     }
 
@@ -145,8 +145,8 @@ mod tests {
         /// Compares with a linear scan of all watchers, removing some between lookups.
         #[test]
         fn a_key_finds_exactly_its_watchers(
-            ranges in vec((text(), text(), any::<bool>()), 0..24),
-            keys in vec(text(), 1..12),
+            ranges in vec((any_key(), any_key(), any::<bool>()), 0..24),
+            keys in vec(any_key(), 1..12),
         ) {
             let mut group = WatcherGroup::default();
             let mut all = vec![];
@@ -156,7 +156,7 @@ mod tests {
                 }
                 group.insert(key, end, n);
                 if n % 5 == 0 {
-                    group.find(key, |_| {});
+                    group.visit_watchers(key, |_| {});
                 }
                 if *stays {
                     all.push(n);
@@ -166,7 +166,7 @@ mod tests {
             }
             for key in &keys {
                 let mut found = vec![];
-                group.find(key, |n| found.push(n));
+                group.visit_watchers(key, |n| found.push(n));
                 found.sort_unstable();
                 let inside = |n: &usize| {
                     KeyRange::from_wire(&ranges[*n].0, &ranges[*n].1).contains(key)

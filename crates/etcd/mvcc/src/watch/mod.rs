@@ -13,7 +13,7 @@
 //! A watcher whose client reads too slowly is *blocked* ([`WatchHub::block`]), like etcd's victims.
 //! The caller checks read permission and the require-leader option.
 
-mod blocked;
+mod backpressure;
 mod catch_up;
 mod fragment;
 mod group;
@@ -46,7 +46,7 @@ const NO_WATCH: i64 = -1;
 #[derive(Clone, Debug)]
 pub struct WatchOptions {
     /// `--watch-progress-notify-interval` in microseconds, 10 minutes by default. etcd's random
-    /// jitter of up to 10 % is passed to [`WatchHub::open`].
+    /// jitter of up to 10 % is passed to [`WatchHub::open_stream`].
     pub progress_interval_us: u64,
     /// `--max-request-bytes`. Responses 512 KiB larger than this are split for watchers that set
     /// `fragment`.
@@ -112,13 +112,13 @@ struct Watcher {
     progress_notify: bool,
     /// Whether it had no event since the last progress report was due.
     idle: bool,
-    state: State,
+    state: SyncState,
     last_response: Option<Position>,
 }
 
 /// A watcher's sync state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum State {
+enum SyncState {
     Synced,
     Unsynced,
     /// Unsynced, but it does not catch up until its stream is unblocked.
@@ -129,12 +129,12 @@ enum State {
 }
 
 impl Watcher {
-    fn keys(&self) -> KeyRange<'_> {
+    fn key_range(&self) -> KeyRange<'_> {
         KeyRange::from_wire(&self.key, &self.range_end)
     }
 
     /// Whether the filters let a change through.
-    fn wants(&self, change: &Change) -> bool {
+    fn passes_filters(&self, change: &Change) -> bool {
         if change.deleted { !self.no_delete } else { !self.no_put }
     }
 }
@@ -172,16 +172,16 @@ impl WatchHub {
 
     /// Opens a stream. Its progress notifications are sent every interval plus `jitter_us` (etcd
     /// picks up to 10 % of the interval at random, once per stream).
-    pub fn open(&mut self, stream: StreamId, jitter_us: u64, now: Micros) {
+    pub fn open_stream(&mut self, stream: StreamId, jitter_us: u64, now: Micros) {
         let interval = self.options.progress_interval_us.saturating_add(jitter_us).max(1);
         let fresh = Stream { next_id: 0, opened: now, interval, ticks: 0, is_blocked: false };
         self.streams.entry(stream).or_insert(fresh);
     }
 
     /// Closes a stream, dropping its watchers and pending responses.
-    pub fn close(&mut self, stream: StreamId) {
+    pub fn close_stream(&mut self, stream: StreamId) {
         self.streams.remove(&stream);
-        for watch_id in self.ids(stream) {
+        for watch_id in self.watch_ids(stream) {
             self.remove((stream, watch_id));
         }
         self.out.drop_stream(stream);
@@ -199,49 +199,51 @@ impl WatchHub {
         if !self.streams.contains_key(&stream) {
             return;
         }
-        self.align(store.rev());
-        let (watch_id, refused) = match self.admit(stream, request, denied) {
+        self.advance_to(store.rev());
+        let (watch_id, refused) = match self.admit_watcher(stream, request, denied) {
             Ok(watch_id) => (watch_id, None),
             Err(reason) => (NO_WATCH, Some(reason)),
         };
         let canceled = refused.is_some();
         let cancel_reason = refused.unwrap_or_default();
-        let response = WatchResponse { created: true, canceled, cancel_reason, ..at(store.rev()) };
+        let response =
+            WatchResponse { created: true, canceled, cancel_reason, ..empty_response(store.rev()) };
         self.out.push(stream, WatchResponse { watch_id, ..response });
         if !canceled {
-            self.insert((stream, watch_id), watcher(request, store.rev()));
+            self.insert((stream, watch_id), new_watcher(request, store.rev()));
         }
     }
 
     /// A request to end a watch; without such a watcher there is no answer.
     pub fn cancel(&mut self, store: &Store, stream: StreamId, watch_id: i64) {
         if self.remove((stream, watch_id)) {
-            let response = WatchResponse { watch_id, canceled: true, ..at(store.rev()) };
+            let response =
+                WatchResponse { watch_id, canceled: true, ..empty_response(store.rev()) };
             self.out.push(stream, response);
         }
     }
 
     /// Takes the pending responses.
-    pub fn take_shared(&mut self) -> WatchResponses {
+    pub fn take_shared_responses(&mut self) -> WatchResponses {
         self.out.take()
     }
 
     /// The same as whole messages, in order.
-    pub fn take(&mut self) -> Vec<(StreamId, WatchResponse)> {
-        let WatchResponses { events, responses } = self.take_shared();
-        responses.into_iter().map(|(to, response)| (to, response.into_whole(&events))).collect()
+    pub fn take_responses(&mut self) -> Vec<(StreamId, WatchResponse)> {
+        let WatchResponses { events, responses } = self.take_shared_responses();
+        responses.into_iter().map(|(to, response)| (to, response.into_message(&events))).collect()
     }
 
     /// How many watchers there are; those that a compaction cancelled do not count.
     pub fn watcher_count(&self) -> usize {
-        self.watchers.values().filter(|watcher| watcher.state != State::Compacted).count()
+        self.watchers.values().filter(|watcher| watcher.state != SyncState::Compacted).count()
     }
 
     /// How many of them are catching up (etcd's metric calls them slow).
     pub fn unsynced_count(&self) -> usize {
         self.watchers
             .values()
-            .filter(|it| matches!(it.state, State::Unsynced | State::Blocked))
+            .filter(|it| matches!(it.state, SyncState::Unsynced | SyncState::Blocked))
             .count()
     }
 
@@ -251,7 +253,7 @@ impl WatchHub {
     }
 
     /// The ID for a new watcher, or the reason for rejecting it. The checks are in etcd's order.
-    fn admit(
+    fn admit_watcher(
         &mut self,
         stream: StreamId,
         request: &WatchCreateRequest,
@@ -267,14 +269,14 @@ impl WatchHub {
         if KeyRange::from_wire(&key, &request.range_end).bounds().is_none() {
             return Err("mvcc: watcher range is empty".to_string());
         }
-        self.id(stream, request.watch_id)
+        self.allocate_id(stream, request.watch_id)
             .ok_or_else(|| "mvcc: duplicate watch ID provided on the WatchStream".to_string())
     }
 
     /// The id asked for, or the next free one when that is 0; `None` when it is taken.
-    fn id(&mut self, stream: StreamId, asked: i64) -> Option<i64> {
-        if asked != 0 {
-            return (!self.watchers.contains_key(&(stream, asked))).then_some(asked);
+    fn allocate_id(&mut self, stream: StreamId, requested: i64) -> Option<i64> {
+        if requested != 0 {
+            return (!self.watchers.contains_key(&(stream, requested))).then_some(requested);
         }
         let next = &mut self.streams.get_mut(&stream)?.next_id;
         while self.watchers.contains_key(&(stream, *next)) {
@@ -284,44 +286,44 @@ impl WatchHub {
         Some(*next - 1)
     }
 
-    fn insert(&mut self, who: WatcherId, mut watcher: Watcher) {
-        if self.streams.get(&who.0).is_some_and(|stream| stream.is_blocked) {
-            watcher.state = State::Blocked;
-        } else if watcher.state == State::Synced {
-            self.synced.insert(&watcher.key, &watcher.range_end, who);
+    fn insert(&mut self, watcher_id: WatcherId, mut watcher: Watcher) {
+        if self.streams.get(&watcher_id.0).is_some_and(|stream| stream.is_blocked) {
+            watcher.state = SyncState::Blocked;
+        } else if watcher.state == SyncState::Synced {
+            self.synced.insert(&watcher.key, &watcher.range_end, watcher_id);
         } else {
-            self.unsynced.push_back(who);
+            self.unsynced.push_back(watcher_id);
         }
-        self.watchers.insert(who, watcher);
+        self.watchers.insert(watcher_id, watcher);
     }
 
     /// Whether there was such a watcher.
-    fn remove(&mut self, who: WatcherId) -> bool {
-        let Some(watcher) = self.watchers.remove(&who) else { return false };
+    fn remove(&mut self, watcher_id: WatcherId) -> bool {
+        let Some(watcher) = self.watchers.remove(&watcher_id) else { return false };
         match watcher.state {
-            State::Synced => self.synced.remove(&watcher.key, &watcher.range_end, who),
-            State::Unsynced => self.unsynced.retain(|other| *other != who),
-            State::Blocked | State::Compacted => {}
+            SyncState::Synced => self.synced.remove(&watcher.key, &watcher.range_end, watcher_id),
+            SyncState::Unsynced => self.unsynced.retain(|other| *other != watcher_id),
+            SyncState::Blocked | SyncState::Compacted => {}
         }
         true
     }
 
-    fn ids(&self, stream: StreamId) -> Vec<i64> {
+    fn watch_ids(&self, stream: StreamId) -> Vec<i64> {
         let ids = self.watchers.range((stream, i64::MIN)..=(stream, i64::MAX));
         ids.map(|((_, watch_id), _)| *watch_id).collect()
     }
 
     /// Advances the hub to `rev`. If it missed revisions, as when a snapshot replaces the store,
     /// all watchers become unsynced.
-    fn align(&mut self, rev: i64) {
+    fn advance_to(&mut self, rev: i64) {
         if rev == self.rev {
             return;
         }
-        for (who, watcher) in &mut self.watchers {
-            if watcher.state == State::Synced {
-                watcher.state = State::Unsynced;
+        for (watcher_id, watcher) in &mut self.watchers {
+            if watcher.state == SyncState::Synced {
+                watcher.state = SyncState::Unsynced;
                 watcher.min_rev = watcher.min_rev.max(self.rev + 1);
-                self.unsynced.push_back(*who);
+                self.unsynced.push_back(*watcher_id);
             }
         }
         self.synced = WatcherGroup::default();
@@ -330,7 +332,7 @@ impl WatchHub {
 }
 
 /// An empty response at revision `rev`.
-fn at(rev: i64) -> WatchResponse {
+fn empty_response(rev: i64) -> WatchResponse {
     let header = ResponseHeader { revision: rev, ..ResponseHeader::default() };
     WatchResponse { header: Some(header), ..WatchResponse::default() }
 }
@@ -341,7 +343,7 @@ fn first_key(key: &Bytes) -> Bytes {
 }
 
 /// Builds the requested watcher, given the store's revision `rev`.
-fn watcher(request: &WatchCreateRequest, rev: i64) -> Watcher {
+fn new_watcher(request: &WatchCreateRequest, rev: i64) -> Watcher {
     let start_rev = request.start_revision;
     let first_rev = if start_rev == 0 { rev + 1 } else { start_rev };
     let synced = start_rev == 0 || start_rev > rev;
@@ -359,6 +361,6 @@ fn watcher(request: &WatchCreateRequest, rev: i64) -> Watcher {
         progress_notify: request.progress_notify,
         idle: true,
         last_response: None,
-        state: if synced { State::Synced } else { State::Unsynced },
+        state: if synced { SyncState::Synced } else { SyncState::Unsynced },
     }
 }

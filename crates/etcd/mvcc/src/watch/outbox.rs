@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use proto::etcdserverpb::WatchResponse;
 use proto::mvccpb::Event;
 
-use super::{StreamId, WatcherId, at};
+use super::{StreamId, WatcherId, empty_response};
 
 /// `chanBufLen`.
 const STREAM_RESPONSES: usize = 128;
@@ -44,13 +44,13 @@ pub struct SharedEvents {
 
 impl Response {
     /// The message, with copies of its events.
-    pub fn into_whole(self, events: &[Event]) -> WatchResponse {
+    pub fn into_message(self, events: &[Event]) -> WatchResponse {
         match self {
             Response::Whole(response) => *response,
             Response::Shared(shared) => WatchResponse {
                 watch_id: shared.watch_id,
                 events: shared.events.iter().map(|at| events[*at].clone()).collect(),
-                ..at(shared.rev)
+                ..empty_response(shared.rev)
             },
         }
     }
@@ -87,7 +87,7 @@ impl Outbox {
     }
 
     /// Stores an event and returns its position.
-    pub(super) fn share(&mut self, event: Event) -> usize {
+    pub(super) fn add_shared_event(&mut self, event: Event) -> usize {
         self.waiting.events.push(event);
         self.waiting.events.len() - 1
     }

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::{State, WatchHub, Watcher};
+use super::{SyncState, WatchHub, Watcher};
 
 /// The number of cancelled watchers that are remembered.
 const CANCELLED_MAX: usize = 3;
@@ -27,7 +27,7 @@ impl Watcher {
             range_end: self.range_end.clone(),
             start: self.first_rev,
             reached: match self.state {
-                State::Synced => synced_rev,
+                SyncState::Synced => synced_rev,
                 _ => self.min_rev.saturating_sub(1),
             },
             cancelled_by: None,
@@ -38,13 +38,13 @@ impl Watcher {
 impl WatchHub {
     /// The last few watchers that a compaction cancelled, then the active ones.
     pub fn watchers(&self) -> impl Iterator<Item = WatchProgress> {
-        let active = self.watchers.values().filter(|watcher| watcher.state != State::Compacted);
+        let active = self.watchers.values().filter(|watcher| watcher.state != SyncState::Compacted);
         self.cancelled.iter().cloned().chain(active.map(|watcher| watcher.progress(self.rev)))
     }
 
     /// A client closes a cancelled watcher within milliseconds, too soon for anyone to see it.
-    pub(super) fn remember_cancelled(&mut self, who: super::WatcherId, compact_rev: i64) {
-        let Some(watcher) = self.watchers.get(&who) else { return };
+    pub(super) fn remember_cancelled(&mut self, watcher_id: super::WatcherId, compact_rev: i64) {
+        let Some(watcher) = self.watchers.get(&watcher_id) else { return };
         let progress =
             WatchProgress { cancelled_by: Some(compact_rev), ..watcher.progress(self.rev) };
         self.cancelled.retain(|other| *other != progress);

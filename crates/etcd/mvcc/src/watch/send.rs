@@ -3,7 +3,7 @@
 use proto::etcdserverpb::WatchResponse;
 use proto::mvccpb::{Event, KeyValue};
 
-use super::{Micros, NO_WATCH, State, StreamId, WatchHub, WatcherId, at, fragment};
+use super::{Micros, NO_WATCH, StreamId, SyncState, WatchHub, WatcherId, empty_response, fragment};
 use crate::{Change, Store};
 
 impl WatchHub {
@@ -11,37 +11,39 @@ impl WatchHub {
     /// called after every write that changed something, before the next one.
     pub fn notify(&mut self, store: &Store, changes: &[Change]) {
         let Some(rev) = changes.first().map(|change| change.kv.mod_revision) else { return };
-        self.align(rev - 1);
+        self.advance_to(rev - 1);
         self.rev = rev;
         let mut hits: Vec<(WatcherId, usize)> = vec![];
         for (n, change) in changes.iter().enumerate() {
-            self.synced.find(&change.kv.key, |who| hits.push((who, n)));
+            self.synced.visit_watchers(&change.kv.key, |watcher_id| hits.push((watcher_id, n)));
         }
         hits.sort_unstable();
         // The position of each change's event in the outbox, without and with the earlier pair.
         let mut shared: Vec<[Option<usize>; 2]> = Vec::new();
         let mut events = Vec::new();
         for of_one in hits.chunk_by(|a, b| a.0 == b.0) {
-            let who = of_one[0].0;
-            let Some(watcher) = self.watchers.get_mut(&who).filter(|it| it.min_rev <= rev) else {
+            let watcher_id = of_one[0].0;
+            let Some(watcher) = self.watchers.get_mut(&watcher_id).filter(|it| it.min_rev <= rev)
+            else {
                 continue;
             };
             let own = of_one.iter().map(|(_, n)| (*n, &changes[*n]));
             if watcher.fragment {
-                self.send(who, rev, own, |n| store.previous_kv(&changes[n]));
+                self.send_changes(watcher_id, rev, own, |n| store.previous_kv(&changes[n]));
                 continue;
             }
             shared.resize(changes.len(), [None; 2]);
             events.clear();
-            for (n, change) in own.filter(|(_, change)| watcher.wants(change)) {
+            for (n, change) in own.filter(|(_, change)| watcher.passes_filters(change)) {
                 events.push(*shared[n][usize::from(watcher.prev_kv)].get_or_insert_with(|| {
                     let prev_kv = if watcher.prev_kv { store.previous_kv(change) } else { None };
-                    self.out.share(Event { prev_kv, ..change.clone().into_event() })
+                    self.out.add_shared_event(Event { prev_kv, ..change.clone().into_event() })
                 }));
             }
             if !events.is_empty() {
                 watcher.idle = false;
-                let position = self.out.push_shared(who, watcher.last_response, rev, &events);
+                let position =
+                    self.out.push_shared(watcher_id, watcher.last_response, rev, &events);
                 watcher.last_response = Some(position);
             }
         }
@@ -49,30 +51,30 @@ impl WatchHub {
 
     /// Handles a progress request: one response with ID -1 if the stream has watchers and all are
     /// synced, otherwise none. Older releases always respond.
-    pub fn progress(&mut self, store: &Store, stream: StreamId) {
-        self.align(store.rev());
+    pub fn request_progress(&mut self, store: &Store, stream: StreamId) {
+        self.advance_to(store.rev());
         let open = self.streams.contains_key(&stream);
-        let ids = self.ids(stream);
-        let reached = |id: &i64| self.has_reached(store.rev(), (stream, *id));
+        let ids = self.watch_ids(stream);
+        let reached = |id: &i64| self.is_synced_at(store.rev(), (stream, *id));
         let all_synced = !ids.is_empty() && ids.iter().all(reached);
         if open && (all_synced || !self.options.progress_when_synced) {
-            let response = WatchResponse { watch_id: NO_WATCH, ..at(store.rev()) };
+            let response = WatchResponse { watch_id: NO_WATCH, ..empty_response(store.rev()) };
             self.out.push(stream, response);
         }
     }
 
     /// Sends a progress notification to one watcher, if it is synced and its start is not in the
     /// future.
-    pub fn progress_of(&mut self, store: &Store, stream: StreamId, watch_id: i64) {
-        self.align(store.rev());
-        if self.has_reached(store.rev(), (stream, watch_id)) {
-            self.out.push(stream, WatchResponse { watch_id, ..at(store.rev()) });
+    pub fn send_watcher_progress(&mut self, store: &Store, stream: StreamId, watch_id: i64) {
+        self.advance_to(store.rev());
+        if self.is_synced_at(store.rev(), (stream, watch_id)) {
+            self.out.push(stream, WatchResponse { watch_id, ..empty_response(store.rev()) });
         }
     }
 
     /// Sends periodic progress notifications to watchers that set `progress_notify` and had no
     /// event for one interval.
-    pub(super) fn report_progress(&mut self, store: &Store, now: Micros) {
+    pub(super) fn send_periodic_progress(&mut self, store: &Store, now: Micros) {
         let mut due = vec![];
         for (id, stream) in &mut self.streams {
             let ticks = now.saturating_sub(stream.opened) / stream.interval;
@@ -82,10 +84,10 @@ impl WatchHub {
             }
         }
         for stream in due {
-            for watch_id in self.ids(stream) {
+            for watch_id in self.watch_ids(stream) {
                 let Some(watcher) = self.watchers.get_mut(&(stream, watch_id)) else { continue };
                 if std::mem::replace(&mut watcher.idle, true) && watcher.progress_notify {
-                    self.progress_of(store, stream, watch_id);
+                    self.send_watcher_progress(store, stream, watch_id);
                 }
             }
         }
@@ -93,16 +95,16 @@ impl WatchHub {
 
     /// Sends a watcher those of the numbered changes that its filters let through, if any; `prev`
     /// finds the pair before a change.
-    pub(super) fn send<'a>(
+    pub(super) fn send_changes<'a>(
         &mut self,
-        who: WatcherId,
+        watcher_id: WatcherId,
         rev: i64,
         changes: impl Iterator<Item = (usize, &'a Change)>,
         mut prev: impl FnMut(usize) -> Option<KeyValue>,
     ) {
-        let Some(watcher) = self.watchers.get_mut(&who) else { return };
+        let Some(watcher) = self.watchers.get_mut(&watcher_id) else { return };
         let events: Vec<Event> = changes
-            .filter(|(_, change)| watcher.wants(change))
+            .filter(|(_, change)| watcher.passes_filters(change))
             .map(|(n, change)| {
                 let prev_kv = if watcher.prev_kv { prev(n) } else { None };
                 Event { prev_kv, ..change.clone().into_event() }
@@ -112,20 +114,20 @@ impl WatchHub {
             return;
         }
         watcher.idle = false;
-        let response = WatchResponse { watch_id: who.1, events, ..at(rev) };
+        let response = WatchResponse { watch_id: watcher_id.1, events, ..empty_response(rev) };
         if watcher.fragment {
-            let pieces = fragment::cut(response, self.options.max_request_bytes);
-            pieces.into_iter().for_each(|piece| self.out.push(who.0, piece));
+            let pieces = fragment::split_response(response, self.options.max_request_bytes);
+            pieces.into_iter().for_each(|piece| self.out.push(watcher_id.0, piece));
         } else {
-            self.out.push(who.0, response);
+            self.out.push(watcher_id.0, response);
         }
     }
 
     /// Whether a watcher is synced and its start revision is at most `rev`.
-    fn has_reached(&self, rev: i64, who: WatcherId) -> bool {
+    fn is_synced_at(&self, rev: i64, watcher_id: WatcherId) -> bool {
         self.watchers
-            .get(&who)
-            .is_some_and(|watcher| watcher.state == State::Synced && watcher.start_rev <= rev)
+            .get(&watcher_id)
+            .is_some_and(|watcher| watcher.state == SyncState::Synced && watcher.start_rev <= rev)
     }
 }
 
@@ -136,7 +138,7 @@ impl Store {
         let kv = &change.kv;
         let before = kv.mod_revision - 1;
         let created = !change.deleted && kv.create_revision == kv.mod_revision;
-        if created || before < self.compacted {
+        if created || before < self.compact_rev {
             return None;
         }
         let found = self.index.get(&kv.key, before).ok()?;

@@ -1,7 +1,7 @@
 //! A store with its lessor, for tests of requests that affect both.
 
 use bytes::Bytes;
-use mvcc::{Change, Lessor, RangeOptions, Rules, Store, request, txn as txns};
+use mvcc::{Change, Lessor, RangeOptions, ReleaseRules, Store, request, txn as txns};
 use proto::Status;
 use proto::etcdserverpb::{PutRequest, TxnRequest, TxnResponse};
 
@@ -15,10 +15,10 @@ pub(crate) struct Member {
 
 impl Member {
     pub(crate) fn new() -> Member {
-        Member { store: Store::with_rules(Rules::V3_5), lessor: Lessor::new(1) }
+        Member { store: Store::with_rules(ReleaseRules::V3_5), lessor: Lessor::new(1) }
     }
 
-    pub(crate) fn with(pairs: &[(&str, &str)]) -> Member {
+    pub(crate) fn with_pairs(pairs: &[(&str, &str)]) -> Member {
         let mut member = Member::new();
         pairs.iter().for_each(|(key, value)| member.put(put_request(key, value)).expect("a put"));
         member
@@ -41,20 +41,20 @@ impl Member {
     }
 
     /// All the state that a rejected transaction must leave unchanged.
-    pub(crate) fn everything(&self) -> impl PartialEq + use<> {
+    pub(crate) fn full_state(&self) -> impl PartialEq + use<> {
         let entries: Vec<_> = self.store.key_bucket().collect();
         let attached: Vec<_> = self
             .lessor
-            .leases()
+            .lease_ids()
             .into_iter()
             .map(|id| (id, self.lessor.keys(id).cloned().collect::<Vec<_>>()))
             .collect();
         (self.store.rev(), entries, attached)
     }
 
-    pub(crate) fn refuses(&mut self, request: &TxnRequest, wanted: Status) {
-        let before = self.everything();
+    pub(crate) fn assert_rejects(&mut self, request: &TxnRequest, wanted: Status) {
+        let before = self.full_state();
         assert_eq!(self.apply(request), Err(wanted), "{request:?}");
-        assert!(self.everything() == before, "something changed by {request:?}");
+        assert!(self.full_state() == before, "something changed by {request:?}");
     }
 }

@@ -9,12 +9,12 @@ pub(crate) mod naive;
 use serde_json::Value;
 
 /// Reads a table. If it is absent, prints a notice and returns `None`.
-pub(crate) fn table(name: &str) -> Option<String> {
-    test_support::external(name)
+pub(crate) fn load_table(name: &str) -> Option<String> {
+    test_support::read_external(name)
 }
 
 /// The cases of a JSON Lines table, without its notes.
-pub(crate) fn cases(text: &str) -> Vec<Value> {
+pub(crate) fn parse_cases(text: &str) -> Vec<Value> {
     let lines = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     // Skip only the lines that contain nothing but a note.
     lines
@@ -62,7 +62,7 @@ pub(crate) mod build {
         op(Request::RequestDeleteRange(request))
     }
 
-    pub(crate) fn nested(request: TxnRequest) -> RequestOp {
+    pub(crate) fn nested_txn(request: TxnRequest) -> RequestOp {
         op(Request::RequestTxn(request))
     }
 
@@ -91,7 +91,7 @@ pub(crate) mod build {
     }
 
     /// The compare that etcd's recipes use for "is not there".
-    pub(crate) fn absent(key: &str) -> Compare {
+    pub(crate) fn compare_absent(key: &str) -> Compare {
         compare(key, CompareTarget::Create, CompareResult::Equal, None)
     }
 }

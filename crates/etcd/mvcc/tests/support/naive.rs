@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use mvcc::Rules;
+use mvcc::ReleaseRules;
 use proto::etcdserverpb::compare::{CompareTarget, TargetUnion};
 use proto::etcdserverpb::request_op::Request;
 use proto::etcdserverpb::response_op::Response;
@@ -21,7 +21,7 @@ pub(crate) type Events = Vec<(Bytes, bool, i64)>;
 
 /// The full set of pairs at each revision.
 pub(crate) struct Model {
-    rules: Rules,
+    rules: ReleaseRules,
     states: BTreeMap<i64, Pairs>,
     pub(crate) rev: i64,
     pub(crate) compacted: i64,
@@ -29,13 +29,13 @@ pub(crate) struct Model {
 }
 
 /// A write in progress, which is committed atomically or discarded.
-struct Draft {
+struct PendingWrite {
     pairs: Pairs,
     rev: i64,
-    told: Events,
+    events: Events,
 }
 
-fn inside(key: &[u8], first: &[u8], end: &[u8]) -> bool {
+fn is_in_range(key: &[u8], first: &[u8], end: &[u8]) -> bool {
     match end {
         [] => key == first,
         [0] => key >= first,
@@ -47,16 +47,16 @@ fn header(revision: i64) -> Option<ResponseHeader> {
     Some(ResponseHeader { revision, ..ResponseHeader::default() })
 }
 
-impl Draft {
+impl PendingWrite {
     /// The revision that a read sees: one higher after the first change.
-    fn now(&self) -> i64 {
-        self.rev + i64::from(!self.told.is_empty())
+    fn visible_rev(&self) -> i64 {
+        self.rev + i64::from(!self.events.is_empty())
     }
 
     fn put(&mut self, put: &PutRequest) -> Result<PutResponse, Status> {
         let before = self.pairs.get(&put.key).cloned();
-        let keeps = put.ignore_value || put.ignore_lease;
-        if keeps && before.is_none() {
+        let needs_previous = put.ignore_value || put.ignore_lease;
+        if needs_previous && before.is_none() {
             return Err(error::key_not_found());
         }
         let old = before.clone().unwrap_or_default();
@@ -70,17 +70,17 @@ impl Draft {
             lease: if put.ignore_lease { old.lease } else { put.lease },
         };
         self.pairs.insert(put.key.clone(), kv);
-        self.told.push((put.key.clone(), false, main));
+        self.events.push((put.key.clone(), false, main));
         Ok(PutResponse { header: header(main), prev_kv: before.filter(|_| put.prev_kv) })
     }
 
     fn delete(&mut self, first: &[u8], end: &[u8]) -> Vec<KeyValue> {
         let keys: Vec<_> =
-            self.pairs.keys().filter(|key| inside(key, first, end)).cloned().collect();
+            self.pairs.keys().filter(|key| is_in_range(key, first, end)).cloned().collect();
         keys.into_iter()
             .map(|key| {
                 let kv = self.pairs.remove(&key).expect("it was there");
-                self.told.push((key, true, self.rev + 1));
+                self.events.push((key, true, self.rev + 1));
                 kv
             })
             .collect()
@@ -90,23 +90,27 @@ impl Draft {
         let gone = self.delete(&delete.key, &delete.range_end);
         let deleted = gone.len() as i64;
         let prev_kvs = if delete.prev_kv { gone } else { vec![] };
-        DeleteRangeResponse { header: header(self.now()), deleted, prev_kvs }
+        DeleteRangeResponse { header: header(self.visible_rev()), deleted, prev_kvs }
     }
 }
 
 /// Reads `pairs` with the limits and bounds that these tests use.
-fn read(pairs: &Pairs, ask: &RangeRequest, rev: i64) -> RangeResponse {
-    let all: Vec<_> =
-        pairs.values().filter(|kv| inside(&kv.key, &ask.key, &ask.range_end)).cloned().collect();
+fn read(pairs: &Pairs, request: &RangeRequest, rev: i64) -> RangeResponse {
+    let all: Vec<_> = pairs
+        .values()
+        .filter(|kv| is_in_range(&kv.key, &request.key, &request.range_end))
+        .cloned()
+        .collect();
     let count = all.len() as i64;
-    let newer =
-        |kv: &KeyValue| ask.min_mod_revision == 0 || kv.mod_revision >= ask.min_mod_revision;
-    let mut kvs: Vec<_> = all.into_iter().filter(|kv| !ask.count_only && newer(kv)).collect();
-    let more = ask.limit > 0 && kvs.len() > ask.limit as usize;
+    let newer = |kv: &KeyValue| {
+        request.min_mod_revision == 0 || kv.mod_revision >= request.min_mod_revision
+    };
+    let mut kvs: Vec<_> = all.into_iter().filter(|kv| !request.count_only && newer(kv)).collect();
+    let more = request.limit > 0 && kvs.len() > request.limit as usize;
     if more {
-        kvs.truncate(ask.limit as usize);
+        kvs.truncate(request.limit as usize);
     }
-    if ask.keys_only {
+    if request.keys_only {
         kvs.iter_mut().for_each(|kv| kv.value = Bytes::new());
     }
     RangeResponse { header: header(rev), kvs, more, count }
@@ -120,7 +124,7 @@ struct Path<'a> {
 }
 
 impl Model {
-    pub(crate) fn new(rules: Rules) -> Model {
+    pub(crate) fn new(rules: ReleaseRules) -> Model {
         let states = [(1, Pairs::new())].into();
         Model { rules, states, rev: 1, compacted: -1, leases: BTreeSet::new() }
     }
@@ -129,45 +133,45 @@ impl Model {
         &self.states[&self.rev]
     }
 
-    fn draft(&self) -> Draft {
-        Draft { pairs: self.pairs().clone(), rev: self.rev, told: vec![] }
+    fn begin_write(&self) -> PendingWrite {
+        PendingWrite { pairs: self.pairs().clone(), rev: self.rev, events: vec![] }
     }
 
-    fn commit(&mut self, draft: Draft) -> Events {
-        self.rev = draft.now();
+    fn commit(&mut self, draft: PendingWrite) -> Events {
+        self.rev = draft.visible_rev();
         self.states.insert(self.rev, draft.pairs);
-        draft.told
+        draft.events
     }
 
     pub(crate) fn put(&mut self, put: &PutRequest) -> Result<(PutResponse, Events), Status> {
         if put.lease != 0 && !self.leases.contains(&put.lease) {
             return Err(error::lease_not_found());
         }
-        let mut draft = self.draft();
+        let mut draft = self.begin_write();
         let response = draft.put(put)?;
         Ok((response, self.commit(draft)))
     }
 
     pub(crate) fn delete(&mut self, delete: &DeleteRangeRequest) -> (DeleteRangeResponse, Events) {
-        let mut draft = self.draft();
+        let mut draft = self.begin_write();
         let response = draft.delete_range(delete);
         (response, self.commit(draft))
     }
 
-    pub(crate) fn range(&self, ask: &RangeRequest) -> Result<RangeResponse, Status> {
-        if ask.revision > self.rev {
+    pub(crate) fn range(&self, request: &RangeRequest) -> Result<RangeResponse, Status> {
+        if request.revision > self.rev {
             return Err(error::future_rev());
         }
-        let at = if ask.revision <= 0 { self.rev } else { ask.revision };
+        let at = if request.revision <= 0 { self.rev } else { request.revision };
         if at < self.compacted {
             Err(error::compacted())
         } else {
-            Ok(read(self.state(at), ask, self.rev))
+            Ok(read(self.pairs_at(at), request, self.rev))
         }
     }
 
     /// Revision 0 has no separate state; it is empty, like revision 1.
-    pub(crate) fn state(&self, rev: i64) -> &Pairs {
+    pub(crate) fn pairs_at(&self, rev: i64) -> &Pairs {
         &self.states[&rev.max(1)]
     }
 
@@ -186,7 +190,7 @@ impl Model {
         if !self.leases.remove(&id) {
             return Err(error::lease_not_found());
         }
-        let mut draft = self.draft();
+        let mut draft = self.begin_write();
         for key in self.pairs().values().filter(|kv| kv.lease == id).map(|kv| &kv.key) {
             draft.delete(key, b"");
         }
@@ -194,31 +198,31 @@ impl Model {
     }
 
     pub(crate) fn txn(&mut self, request: &TxnRequest) -> Result<(TxnResponse, Events), Status> {
-        let path = self.path(request);
+        let path = self.choose_path(request);
         if self.rules.checks_puts_first {
-            self.check(&path, true, false)?;
-            self.check(&path, false, true)?;
+            self.check_path(&path, true, false)?;
+            self.check_path(&path, false, true)?;
         } else {
-            self.check(&path, true, true)?;
+            self.check_path(&path, true, true)?;
         }
-        let mut draft = self.draft();
-        let mut response = self.run(&mut draft, &path)?;
-        response.header = header(draft.now());
+        let mut draft = self.begin_write();
+        let mut response = self.execute_path(&mut draft, &path)?;
+        response.header = header(draft.visible_rev());
         Ok((response, self.commit(draft)))
     }
 
-    fn path<'a>(&self, request: &'a TxnRequest) -> Path<'a> {
-        let succeeded = request.compare.iter().all(|compare| self.holds(compare));
+    fn choose_path<'a>(&self, request: &'a TxnRequest) -> Path<'a> {
+        let succeeded = request.compare.iter().all(|compare| self.evaluate_compare(compare));
         let ops = if succeeded { &request.success } else { &request.failure };
         let nested = ops.iter().filter_map(|op| match &op.request {
-            Some(Request::RequestTxn(txn)) => Some(self.path(txn)),
+            Some(Request::RequestTxn(txn)) => Some(self.choose_path(txn)),
             _ => None,
         });
         Path { succeeded, ops, nested: nested.collect() }
     }
 
     /// Evaluates a compare. These tests always give an operand.
-    fn holds(&self, compare: &Compare) -> bool {
+    fn evaluate_compare(&self, compare: &Compare) -> bool {
         let side = |kv: &KeyValue| match &compare.target_union {
             Some(TargetUnion::Version(operand)) => kv.version.cmp(operand),
             Some(TargetUnion::CreateRevision(operand)) => kv.create_revision.cmp(operand),
@@ -236,7 +240,7 @@ impl Model {
         let mut kvs = self
             .pairs()
             .values()
-            .filter(|kv| inside(&kv.key, &compare.key, &compare.range_end))
+            .filter(|kv| is_in_range(&kv.key, &compare.key, &compare.range_end))
             .peekable();
         if kvs.peek().is_none() {
             return compare.target != CompareTarget::Value as i32 && holds(&KeyValue::default());
@@ -244,13 +248,13 @@ impl Model {
         kvs.all(holds)
     }
 
-    fn check(&self, path: &Path<'_>, puts: bool, ranges: bool) -> Result<(), Status> {
+    fn check_path(&self, path: &Path<'_>, puts: bool, ranges: bool) -> Result<(), Status> {
         let mut nested = path.nested.iter();
         for op in path.ops {
             match op.request.as_ref().expect("these tests have no empty ones") {
                 Request::RequestPut(put) if puts => {
-                    let keeps = put.ignore_value || put.ignore_lease;
-                    if keeps && !self.pairs().contains_key(&put.key) {
+                    let needs_previous = put.ignore_value || put.ignore_lease;
+                    if needs_previous && !self.pairs().contains_key(&put.key) {
                         return Err(error::key_not_found());
                     }
                     if put.lease != 0 && !self.leases.contains(&put.lease) {
@@ -266,7 +270,7 @@ impl Model {
                     }
                 }
                 Request::RequestTxn(_) => {
-                    self.check(nested.next().expect("one each"), puts, ranges)?;
+                    self.check_path(nested.next().expect("one each"), puts, ranges)?;
                 }
                 _ => {}
             }
@@ -274,7 +278,11 @@ impl Model {
         Ok(())
     }
 
-    fn run(&self, draft: &mut Draft, path: &Path<'_>) -> Result<TxnResponse, Status> {
+    fn execute_path(
+        &self,
+        draft: &mut PendingWrite,
+        path: &Path<'_>,
+    ) -> Result<TxnResponse, Status> {
         let mut nested = path.nested.iter();
         let mut responses = vec![];
         for op in path.ops {
@@ -283,15 +291,15 @@ impl Model {
                 Request::RequestDeleteRange(delete) => {
                     Response::ResponseDeleteRange(draft.delete_range(delete))
                 }
-                Request::RequestRange(range) if range.revision > 0 => {
-                    Response::ResponseRange(read(self.state(range.revision), range, draft.now()))
-                }
+                Request::RequestRange(range) if range.revision > 0 => Response::ResponseRange(
+                    read(self.pairs_at(range.revision), range, draft.visible_rev()),
+                ),
                 Request::RequestRange(range) => {
-                    Response::ResponseRange(read(&draft.pairs, range, draft.now()))
+                    Response::ResponseRange(read(&draft.pairs, range, draft.visible_rev()))
                 }
-                Request::RequestTxn(_) => {
-                    Response::ResponseTxn(self.run(draft, nested.next().expect("one each"))?)
-                }
+                Request::RequestTxn(_) => Response::ResponseTxn(
+                    self.execute_path(draft, nested.next().expect("one each"))?,
+                ),
             };
             responses.push(ResponseOp { response: Some(response) });
         }
@@ -303,11 +311,11 @@ impl Model {
 /// A naive duplicate-key check. Returns a branch's puts and deletes, or `None` if a key is written
 /// twice.
 #[allow(clippy::type_complexity)] // two lists
-pub(crate) fn written(ops: &[RequestOp]) -> Option<(Vec<Bytes>, Vec<(Bytes, Bytes)>)> {
+pub(crate) fn collect_writes(ops: &[RequestOp]) -> Option<(Vec<Bytes>, Vec<(Bytes, Bytes)>)> {
     let (mut puts, mut deletes) = (vec![], vec![]);
     let clash = |puts: &[Bytes], deletes: &[(Bytes, Bytes)], key: &Bytes| {
         // Open-ended deletes are ignored, as in etcd.
-        let hit = |(first, end): &(Bytes, Bytes)| end != "\0" && inside(key, first, end);
+        let hit = |(first, end): &(Bytes, Bytes)| end != "\0" && is_in_range(key, first, end);
         puts.contains(key) || deletes.iter().any(hit)
     };
     for op in ops {
@@ -318,7 +326,7 @@ pub(crate) fn written(ops: &[RequestOp]) -> Option<(Vec<Bytes>, Vec<(Bytes, Byte
     for op in ops {
         let Some(Request::RequestTxn(txn)) = &op.request else { continue };
         let ((mut both, gone), (failure, also_gone)) =
-            (written(&txn.success)?, written(&txn.failure)?);
+            (collect_writes(&txn.success)?, collect_writes(&txn.failure)?);
         both.extend(failure.into_iter().filter(|key| !both.contains(key)).collect::<Vec<_>>());
         if both.iter().any(|key| clash(&puts, &deletes, key)) {
             return None;

@@ -7,7 +7,7 @@ pub(crate) const NOW_S: i64 = 1_767_225_600;
 pub(crate) const YEAR_S: i64 = 365 * 86_400;
 
 /// A key with its certificate.
-pub(crate) struct Owner {
+pub(crate) struct CertifiedKey {
     pub(crate) certificate: Certificate,
     pub(crate) key: PrivateKey,
 }
@@ -18,21 +18,21 @@ pub(crate) fn subject(common_name: &str, usage: Usage) -> Subject<'_> {
     Subject { common_name, organization: "", hosts: &[], usage, not_before_s, not_after_s }
 }
 
-impl Owner {
+impl CertifiedKey {
     /// A self-signed certificate.
-    pub(crate) fn root(seed: &str, subject: &Subject<'_>) -> Owner {
+    pub(crate) fn self_signed(seed: &str, subject: &Subject<'_>) -> CertifiedKey {
         let key = PrivateKey::from_seed(seed.as_bytes());
-        Owner::new(&issue(subject, &key.public_key(), Issuer::Own(&key)), key)
+        CertifiedKey::new(&issue(subject, &key.public_key(), Issuer::SelfSigned(&key)), key)
     }
 
     /// A certificate signed by this one.
-    pub(crate) fn issue(&self, seed: &str, subject: &Subject<'_>) -> Owner {
+    pub(crate) fn issue(&self, seed: &str, subject: &Subject<'_>) -> CertifiedKey {
         let key = PrivateKey::from_seed(seed.as_bytes());
         let issuer = Issuer::Authority(&self.certificate, &self.key);
-        Owner::new(&issue(subject, &key.public_key(), issuer), key)
+        CertifiedKey::new(&issue(subject, &key.public_key(), issuer), key)
     }
 
-    fn new(der: &[u8], key: PrivateKey) -> Owner {
-        Owner { certificate: Certificate::parse(der).expect("what was issued parses"), key }
+    fn new(der: &[u8], key: PrivateKey) -> CertifiedKey {
+        CertifiedKey { certificate: Certificate::parse(der).expect("what was issued parses"), key }
     }
 }

@@ -6,8 +6,8 @@ use serde_json::Value;
 
 /// The cases of a JSON Lines table, without its notes. If it is absent, prints a notice and returns
 /// none.
-pub(crate) fn cases(name: &str) -> Vec<Value> {
-    let Some(text) = test_support::external(name) else { return Vec::new() };
+pub(crate) fn load_cases(name: &str) -> Vec<Value> {
+    let Some(text) = test_support::read_external(name) else { return Vec::new() };
     let lines = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let cases: Vec<Value> = lines.filter(|case| case.get("name").is_some()).collect();
     assert!(!cases.is_empty(), "{name} has no cases");

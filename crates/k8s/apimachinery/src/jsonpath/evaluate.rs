@@ -5,14 +5,14 @@ use std::cmp::Ordering;
 
 use serde_json::Value;
 
+use super::go_format::{go_text, type_name};
 use super::parse::parse;
-use super::show::{go_text, type_name};
-use super::{Node, Param};
+use super::{Node, SliceParam};
 use crate::ResourceExt;
 use crate::json;
 
 /// The results of one step: parts of the object, or literals from the template.
-pub type Found<'v> = Vec<Cow<'v, Value>>;
+pub type Matches<'v> = Vec<Cow<'v, Value>>;
 
 /// A parsed template.
 #[derive(Clone, Debug, PartialEq)]
@@ -33,15 +33,16 @@ impl Template {
     }
 
     /// The results of each part of the template.
-    pub fn find<'v>(&self, object: &'v Value) -> Result<Vec<Found<'v>>, String> {
-        let mut run = Run { template: self, begins: 0, inside: 0, ends: 0, last_end: 0 };
-        run.from(0, Cow::Borrowed(object))
+    pub fn find_results<'v>(&self, object: &'v Value) -> Result<Vec<Matches<'v>>, String> {
+        let mut run =
+            Evaluator { template: self, begin_range: 0, in_range: 0, end_range: 0, last_end: 0 };
+        run.eval_from(0, Cow::Borrowed(object))
     }
 
     /// The filled template.
     pub fn execute(&self, object: &Value) -> Result<String, String> {
         let mut text = String::new();
-        for found in self.find(object)? {
+        for found in self.find_results(object)? {
             let texts: Vec<String> = found.iter().map(|value| result_text(value)).collect();
             text.push_str(&texts.join(" "));
         }
@@ -51,9 +52,9 @@ impl Template {
     /// The results as JSON, one array for each part of the template.
     pub fn execute_as_json(&self, object: &Value) -> Result<String, String> {
         let mut text = String::new();
-        for found in self.find(object)? {
+        for found in self.find_results(object)? {
             let found = found.into_iter().map(Cow::into_owned).collect();
-            text.push_str(&json::indented(&Value::Array(found)));
+            text.push_str(&json::marshal_indent(&Value::Array(found)));
             text.push('\n');
         }
         Ok(text)
@@ -64,44 +65,48 @@ impl Template {
 fn result_text(value: &Value) -> String {
     match value {
         Value::Null => "null".into(),
-        Value::Array(_) | Value::Object(_) => json::compact(value),
+        Value::Array(_) | Value::Object(_) => json::marshal(value),
         other => go_text(other),
     }
 }
 
-struct Run<'t> {
+struct Evaluator<'t> {
     template: &'t Template,
     /// `range`s that have been seen but not yet entered.
-    begins: u32,
-    inside: u32,
-    ends: u32,
+    begin_range: u32,
+    in_range: u32,
+    end_range: u32,
     /// The index of the last `end`.
     last_end: usize,
 }
 
-impl<'t> Run<'t> {
-    fn from<'v>(&mut self, first: usize, object: Cow<'v, Value>) -> Result<Vec<Found<'v>>, String> {
+impl<'t> Evaluator<'t> {
+    fn eval_from<'v>(
+        &mut self,
+        first: usize,
+        object: Cow<'v, Value>,
+    ) -> Result<Vec<Matches<'v>>, String> {
         let nodes: &'t [Node] = &self.template.nodes;
         let mut all = Vec::new();
         let mut at = first;
         while at < nodes.len() {
             let found = self.walk(vec![object.clone()], &nodes[at])?;
-            if self.ends > 0 && self.ends <= self.inside {
-                self.ends -= 1;
+            if self.end_range > 0 && self.end_range <= self.in_range {
+                self.end_range -= 1;
                 self.last_end = at;
                 break;
             }
-            if self.begins > 0 {
-                self.begins -= 1;
-                self.inside += 1;
+            if self.begin_range > 0 {
+                self.begin_range -= 1;
+                self.in_range += 1;
                 if found.is_empty() {
                     // Even an empty range has to be walked to find its `end`.
-                    self.from(at + 1, Cow::Owned(Value::Null))?;
+                    self.eval_from(at + 1, Cow::Owned(Value::Null))?;
                 }
                 for value in found {
-                    all.extend(self.from(at + 1, value)?);
+                    all.extend(self.eval_from(at + 1, value)?);
                 }
-                self.inside -= 1;
+                self.in_range -= 1;
                 if self.last_end > at {
                     at = self.last_end;
                 }
@@ -113,40 +118,46 @@ impl<'t> Run<'t> {
         Ok(all)
     }
 
-    fn list<'v>(&mut self, mut found: Found<'v>, nodes: &[Node]) -> Result<Found<'v>, String> {
+    fn eval_list<'v>(
+        &mut self,
+        mut found: Matches<'v>,
+        nodes: &[Node],
+    ) -> Result<Matches<'v>, String> {
         for node in nodes {
             found = self.walk(found, node)?;
         }
         Ok(found)
     }
 
-    fn walk<'v>(&mut self, input: Found<'v>, node: &Node) -> Result<Found<'v>, String> {
+    fn walk<'v>(&mut self, input: Matches<'v>, node: &Node) -> Result<Matches<'v>, String> {
         let same = |value: Value| Ok(input.iter().map(|_| Cow::Owned(value.clone())).collect());
         match node {
             Node::Text(text) => Ok(vec![Cow::Owned(Value::String(text.clone()))]),
-            Node::List(nodes) => self.list(input, nodes),
-            Node::Field(name) => self.field(input, name),
-            Node::Array(params) => array(input, *params),
-            Node::Filter { left, operator, right } => self.filter(input, left, operator, right),
+            Node::List(nodes) => self.eval_list(input, nodes),
+            Node::Field(name) => self.eval_field(input, name),
+            Node::Array(params) => eval_array(input, *params),
+            Node::Filter { left, operator, right } => {
+                self.eval_filter(input, left, operator, right)
+            }
             Node::Int(value) => same(Value::from(*value)),
             Node::Float(value) => same(Value::from(*value)),
             Node::Bool(value) => same(Value::from(*value)),
             Node::Wildcard => Ok(input.into_iter().flat_map(children).collect()),
-            Node::Recursive => Ok(descend(input)),
+            Node::Recursive => Ok(eval_recursive(input)),
             Node::Union(lists) => {
                 let mut all = Vec::new();
                 for nodes in lists {
-                    all.extend(self.list(input.clone(), nodes)?);
+                    all.extend(self.eval_list(input.clone(), nodes)?);
                 }
                 Ok(all)
             }
             Node::Identifier(name) => match name.as_str() {
                 "range" => {
-                    self.begins += 1;
+                    self.begin_range += 1;
                     Ok(input)
                 }
-                "end" if self.inside > 0 => {
-                    self.ends += 1;
+                "end" if self.in_range > 0 => {
+                    self.end_range += 1;
                     Ok(Vec::new())
                 }
                 "end" => Err("not in range, nothing to end".into()),
@@ -155,11 +166,11 @@ impl<'t> Run<'t> {
         }
     }
 
-    fn field<'v>(&self, input: Found<'v>, name: &str) -> Result<Found<'v>, String> {
+    fn eval_field<'v>(&self, input: Matches<'v>, name: &str) -> Result<Matches<'v>, String> {
         if input.is_empty() {
             return Ok(input);
         }
-        let found: Found<'v> = input
+        let found: Matches<'v> = input
             .into_iter()
             .filter_map(|value| match value {
                 Cow::Borrowed(value) => value.as_object()?.get(name).map(Cow::Borrowed),
@@ -172,13 +183,13 @@ impl<'t> Run<'t> {
         }
     }
 
-    fn filter<'v>(
+    fn eval_filter<'v>(
         &mut self,
-        input: Found<'v>,
+        input: Matches<'v>,
         left: &[Node],
         operator: &str,
         right: &[Node],
-    ) -> Result<Found<'v>, String> {
+    ) -> Result<Matches<'v>, String> {
         let mut all = Vec::new();
         for value in input {
             if !value.is_array() {
@@ -186,15 +197,17 @@ impl<'t> Run<'t> {
                 return Err(format!("{shown} is not array or slice and cannot be filtered"));
             }
             for item in children(value) {
-                let lefts = self.list(vec![item.clone()], left);
+                let lefts = self.eval_list(vec![item.clone()], left);
                 if operator == "exists" {
                     if lefts.is_ok_and(|lefts| !lefts.is_empty()) {
                         all.push(item);
                     }
                     continue;
                 }
-                let Some(left) = single(lefts?)? else { continue };
-                let Some(right) = single(self.list(vec![item.clone()], right)?)? else { continue };
+                let Some(left) = single_match(lefts?)? else { continue };
+                let Some(right) = single_match(self.eval_list(vec![item.clone()], right)?)? else {
+                    continue;
+                };
                 if compare(&left, operator, &right)? {
                     all.push(item);
                 }
@@ -205,7 +218,7 @@ impl<'t> Run<'t> {
 }
 
 /// The items of a list, the values of an object or the bytes of a string.
-fn children(value: Cow<'_, Value>) -> Found<'_> {
+fn children(value: Cow<'_, Value>) -> Matches<'_> {
     match value {
         Cow::Borrowed(Value::Array(items)) => items.iter().map(Cow::Borrowed).collect(),
         Cow::Borrowed(Value::Object(fields)) => fields.values().map(Cow::Borrowed).collect(),
@@ -221,19 +234,19 @@ fn children(value: Cow<'_, Value>) -> Found<'_> {
 }
 
 /// `..`: every value that has children, in pre-order.
-fn descend(input: Found<'_>) -> Found<'_> {
+fn eval_recursive(input: Matches<'_>) -> Matches<'_> {
     let mut all = Vec::new();
     for value in input {
         let below = children(value.clone());
         if !below.is_empty() {
             all.push(value);
-            all.extend(descend(below));
+            all.extend(eval_recursive(below));
         }
     }
     all
 }
 
-fn array(input: Found<'_>, params: [Param; 3]) -> Result<Found<'_>, String> {
+fn eval_array(input: Matches<'_>, params: [SliceParam; 3]) -> Result<Matches<'_>, String> {
     let mut all = Vec::new();
     for value in input {
         if value.is_null() {
@@ -275,7 +288,7 @@ fn array(input: Found<'_>, params: [Param; 3]) -> Result<Found<'_>, String> {
     Ok(all)
 }
 
-fn single(mut found: Found<'_>) -> Result<Option<Cow<'_, Value>>, String> {
+fn single_match(mut found: Matches<'_>) -> Result<Option<Cow<'_, Value>>, String> {
     match found.len() {
         0 | 1 => Ok(found.pop()),
         _ => Err("can only compare one element at a time".into()),

@@ -4,11 +4,11 @@
 //! whole syntax is supported. Go visits maps in random order; here the order is fixed.
 
 mod evaluate;
+mod go_format;
 mod parse;
-mod show;
 
-pub use evaluate::{Found, Template};
-pub use show::{go_syntax, go_text};
+pub use evaluate::{Matches, Template};
+pub use go_format::{go_syntax, go_text};
 
 /// A step of a template.
 #[derive(Clone, Debug, PartialEq)]
@@ -17,7 +17,7 @@ enum Node {
     /// The expression between braces.
     List(Vec<Node>),
     Field(String),
-    Array([Param; 3]),
+    Array([SliceParam; 3]),
     Filter {
         left: Vec<Node>,
         operator: String,
@@ -35,7 +35,7 @@ enum Node {
 
 /// A number of `[start:end:step]`.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-struct Param {
+struct SliceParam {
     value: Option<i64>,
     /// `[3]` stands for `[3:4]`.
     is_derived: bool,

@@ -1,23 +1,23 @@
 //! From text to nodes, with client-go's errors.
 
-use super::{Node, Param};
+use super::{Node, SliceParam};
 
 /// Filters and unions are parsed recursively. Go has no depth limit, but our stack is bounded.
 const DEPTH_MAX: u32 = 32;
 
 pub(super) fn parse(text: &str) -> Result<Vec<Node>, String> {
-    parse_at(text, 0)
+    parse_at_depth(text, 0)
 }
 
 /// Parses an expression nested inside another.
 fn parse_action(text: &str, depth: u32) -> Result<Vec<Node>, String> {
-    match parse_at(&format!("{{{text}}}"), depth + 1)?.into_iter().next() {
+    match parse_at_depth(&format!("{{{text}}}"), depth + 1)?.into_iter().next() {
         Some(Node::List(nodes)) => Ok(nodes),
         _ => Ok(Vec::new()),
     }
 }
 
-fn parse_at(text: &str, depth: u32) -> Result<Vec<Node>, String> {
+fn parse_at_depth(text: &str, depth: u32) -> Result<Vec<Node>, String> {
     if depth > DEPTH_MAX {
         return Err("expression is nested too deeply".into());
     }
@@ -26,11 +26,11 @@ fn parse_at(text: &str, depth: u32) -> Result<Vec<Node>, String> {
     while let Some(brace) = text[parser.at..].find('{') {
         parser.at += brace;
         if brace > 0 {
-            nodes.push(Node::Text(parser.take().to_string()));
+            nodes.push(Node::Text(parser.take_token().to_string()));
         }
         parser.at += 1;
-        parser.take();
-        nodes.push(Node::List(parser.action()?));
+        parser.take_token();
+        nodes.push(Node::List(parser.parse_inside_action()?));
     }
     if parser.at < text.len() {
         nodes.push(Node::Text(text[parser.at..].to_string()));
@@ -47,7 +47,7 @@ struct Parser<'t> {
 }
 
 impl<'t> Parser<'t> {
-    fn take(&mut self) -> &'t str {
+    fn take_token(&mut self) -> &'t str {
         let taken = &self.text[self.start..self.at];
         self.start = self.at;
         taken
@@ -63,48 +63,48 @@ impl<'t> Parser<'t> {
         Some(next)
     }
 
-    fn skips(&mut self, prefix: &str) -> bool {
+    fn skip_prefix(&mut self, prefix: &str) -> bool {
         let is_next = self.text[self.at..].starts_with(prefix);
         if is_next {
             self.at += prefix.len();
-            self.take();
+            self.take_token();
         }
         is_next
     }
 
-    fn action(&mut self) -> Result<Vec<Node>, String> {
+    fn parse_inside_action(&mut self) -> Result<Vec<Node>, String> {
         let mut nodes = Vec::new();
         loop {
-            if self.skips("}") {
+            if self.skip_prefix("}") {
                 return Ok(nodes);
             }
-            if self.skips("[?(") {
-                nodes.push(self.filter()?);
+            if self.skip_prefix("[?(") {
+                nodes.push(self.parse_filter()?);
                 continue;
             }
-            if self.skips("..") {
+            if self.skip_prefix("..") {
                 if nodes.last() == Some(&Node::Recursive) {
                     return Err("invalid multiple recursive descent".into());
                 }
                 nodes.push(Node::Recursive);
-                if self.peek().is_some_and(is_word) {
-                    nodes.push(self.field());
+                if self.peek().is_some_and(is_word_char) {
+                    nodes.push(self.parse_field());
                 }
                 continue;
             }
             match self.next() {
                 None | Some('\r' | '\n') => return Err("unclosed action".into()),
                 Some(' ' | '@' | '$') => {
-                    self.take();
+                    self.take_token();
                 }
-                Some('[') => self.array(&mut nodes)?,
-                Some(quote @ ('"' | '\'')) => nodes.push(self.quoted(quote)?),
+                Some('[') => self.parse_array(&mut nodes)?,
+                Some(quote @ ('"' | '\'')) => nodes.push(self.parse_quoted(quote)?),
                 Some('.') => {
-                    self.take();
-                    nodes.push(self.field());
+                    self.take_token();
+                    nodes.push(self.parse_field());
                 }
-                Some('+' | '-' | '0'..='9') => nodes.push(self.number()?),
-                Some(first) if is_word(first) => nodes.push(self.identifier()),
+                Some('+' | '-' | '0'..='9') => nodes.push(self.parse_number()?),
+                Some(first) if is_word_char(first) => nodes.push(self.parse_identifier()),
                 Some(other) => {
                     let code = u32::from(other);
                     let shown =
@@ -115,28 +115,28 @@ impl<'t> Parser<'t> {
         }
     }
 
-    fn identifier(&mut self) -> Node {
+    fn parse_identifier(&mut self) -> Node {
         while self.peek().is_some_and(|next| !is_terminator(next)) {
             self.next();
         }
-        match self.take() {
+        match self.take_token() {
             "true" => Node::Bool(true),
             "false" => Node::Bool(false),
             name => Node::Identifier(name.to_string()),
         }
     }
 
-    fn number(&mut self) -> Result<Node, String> {
+    fn parse_number(&mut self) -> Result<Node, String> {
         while self.peek().is_some_and(|next| next == '.' || next.is_ascii_digit()) {
             self.next();
         }
-        let text = self.take();
+        let text = self.take_token();
         let int = text.parse().ok().map(Node::Int);
         let node = int.or_else(|| text.parse().ok().map(Node::Float));
         node.ok_or_else(|| format!("cannot parse number {text}"))
     }
 
-    fn field(&mut self) -> Node {
+    fn parse_field(&mut self) -> Node {
         while let Some(next) = self.peek() {
             if next != '\\' && is_terminator(next) {
                 break;
@@ -146,13 +146,13 @@ impl<'t> Parser<'t> {
                 self.next();
             }
         }
-        match self.take() {
+        match self.take_token() {
             "*" => Node::Wildcard,
             name => Node::Field(name.replace('\\', "")),
         }
     }
 
-    fn quoted(&mut self, quote: char) -> Result<Node, String> {
+    fn parse_quoted(&mut self, quote: char) -> Result<Node, String> {
         loop {
             match self.next() {
                 None | Some('\n') => return Err("unterminated quoted string".into()),
@@ -164,7 +164,7 @@ impl<'t> Parser<'t> {
                 Some(_) => {}
             }
         }
-        let text = self.take();
+        let text = self.take_token();
         let inner = &text[1..text.len() - 1];
         match unquote(inner, quote) {
             Some(text) => Ok(Node::Text(text)),
@@ -172,7 +172,7 @@ impl<'t> Parser<'t> {
         }
     }
 
-    fn array(&mut self, nodes: &mut Vec<Node>) -> Result<(), String> {
+    fn parse_array(&mut self, nodes: &mut Vec<Node>) -> Result<(), String> {
         loop {
             match self.next() {
                 None | Some('\n') => return Err("unterminated array".into()),
@@ -180,7 +180,7 @@ impl<'t> Parser<'t> {
                 Some(_) => {}
             }
         }
-        let text = self.take();
+        let text = self.take_token();
         let text = match &text[1..text.len() - 1] {
             "*" => ":",
             other => other,
@@ -197,11 +197,11 @@ impl<'t> Parser<'t> {
             nodes.extend(parse_action(&format!(".{key}"), self.depth)?);
             return Ok(());
         }
-        nodes.push(Node::Array(slice(text)?));
+        nodes.push(Node::Array(parse_slice(text)?));
         Ok(())
     }
 
-    fn filter(&mut self) -> Result<Node, String> {
+    fn parse_filter(&mut self) -> Result<Node, String> {
         let (mut begins, mut ends, mut pair) = (false, false, ' ');
         loop {
             match self.next() {
@@ -221,9 +221,9 @@ impl<'t> Parser<'t> {
         if self.next() != Some(']') {
             return Err("unclosed array expect ]".into());
         }
-        let text = self.take();
+        let text = self.take_token();
         let text = &text[..text.len() - 2];
-        let Some((left, operator, right)) = comparison(text) else {
+        let Some((left, operator, right)) = split_comparison(text) else {
             let left = parse_action(text, self.depth)?;
             return Ok(Node::Filter { left, operator: "exists".into(), right: Vec::new() });
         };
@@ -236,23 +236,23 @@ impl<'t> Parser<'t> {
 }
 
 /// `^([^!<>=]+)([!<>=]+)(.+?)$`
-fn comparison(text: &str) -> Option<(&str, &str, &str)> {
-    const SIGNS: [char; 4] = ['!', '<', '>', '='];
-    let start = text.find(SIGNS).filter(|at| *at > 0)?;
+fn split_comparison(text: &str) -> Option<(&str, &str, &str)> {
+    const OPERATOR_CHARS: [char; 4] = ['!', '<', '>', '='];
+    let start = text.find(OPERATOR_CHARS).filter(|at| *at > 0)?;
     let rest = &text[start..];
-    let length = rest.find(|c| !SIGNS.contains(&c)).unwrap_or(rest.len());
+    let length = rest.find(|c| !OPERATOR_CHARS.contains(&c)).unwrap_or(rest.len());
     let length = if length == rest.len() { length - 1 } else { length };
     (length > 0).then(|| (&text[..start], &rest[..length], &rest[length..]))
 }
 
 /// `start:end:step`, each of which may be missing.
-fn slice(text: &str) -> Result<[Param; 3], String> {
+fn parse_slice(text: &str) -> Result<[SliceParam; 3], String> {
     let wrong = || format!("invalid array index {text}");
     let parts: Vec<&str> = text.split(':').collect();
     if parts.len() > 3 {
         return Err(wrong());
     }
-    let mut params = [Param::default(); 3];
+    let mut params = [SliceParam::default(); 3];
     for (param, part) in params.iter_mut().zip(&parts) {
         let digits = part.strip_prefix('-').unwrap_or(part);
         if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
@@ -265,7 +265,7 @@ fn slice(text: &str) -> Result<[Param; 3], String> {
     }
     if parts.len() == 1 {
         let end = params[0].value.unwrap_or(0).saturating_add(1);
-        params[1] = Param { value: Some(end), is_derived: true };
+        params[1] = SliceParam { value: Some(end), is_derived: true };
     }
     Ok(params)
 }
@@ -274,7 +274,7 @@ fn is_terminator(next: char) -> bool {
     matches!(next, ' ' | '\t' | '\r' | '\n' | '.' | ',' | '[' | ']' | '$' | '@' | '{' | '}')
 }
 
-fn is_word(next: char) -> bool {
+fn is_word_char(next: char) -> bool {
     next == '_' || next.is_alphanumeric()
 }
 

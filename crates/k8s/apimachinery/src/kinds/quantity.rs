@@ -6,11 +6,11 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Quantity {
     pub nanos: i128,
-    form: Form,
+    form: SuffixFormat,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Form {
+enum SuffixFormat {
     /// `m`, `k`, `M`, ...
     Decimal,
     /// `Ki`, `Mi`, ...
@@ -25,9 +25,9 @@ const BINARY: [&str; 7] = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
 /// The cap on binary amounts.
 const MAX: i128 = i64::MAX as i128 * NANOS;
 
-const MISFIT: &str =
+const FORMAT_ERROR: &str =
     "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
-const NO_SUFFIX: &str = "unable to parse quantity's suffix";
+const SUFFIX_ERROR: &str = "unable to parse quantity's suffix";
 
 /// `resource.ParseQuantity`; `None` is an amount that is too large for this type.
 pub fn parse(text: &str) -> Result<Option<Quantity>, String> {
@@ -38,38 +38,39 @@ pub fn parse(text: &str) -> Result<Option<Quantity>, String> {
         Some(rest) => rest.split_at(digits(rest)),
         None => ("", rest),
     };
-    let letters = suffix.trim_start_matches(|letter| "eEinumkKMGTP".contains(letter));
+    let letters = suffix.trim_start_matches(|character| "eEinumkKMGTP".contains(character));
     let power = letters.strip_prefix(['+', '-']).unwrap_or(letters);
     if text.is_empty() || digits(power) != power.len() {
-        return Err(MISFIT.to_string());
+        return Err(FORMAT_ERROR.to_string());
     }
-    let (form, power) = read_suffix(suffix).ok_or(NO_SUFFIX)?;
+    let (form, power) = parse_suffix(suffix).ok_or(SUFFIX_ERROR)?;
     let part = part.trim_end_matches('0');
-    let Some(amount) = scaled(&format!("{whole}{part}"), part.len(), form, power) else {
+    let Some(amount) = scale_to_nanos(&format!("{whole}{part}"), part.len(), form, power) else {
         return Ok(None);
     };
-    let amount = if form == Form::Binary { amount.min(MAX) } else { amount };
-    let form = if form == Form::Binary && amount < NANOS { Form::Decimal } else { form };
+    let amount = if form == SuffixFormat::Binary { amount.min(MAX) } else { amount };
+    let form =
+        if form == SuffixFormat::Binary && amount < NANOS { SuffixFormat::Decimal } else { form };
     Ok(Some(Quantity { nanos: if text.starts_with('-') { -amount } else { amount }, form }))
 }
 
-fn read_suffix(suffix: &str) -> Option<(Form, i32)> {
+fn parse_suffix(suffix: &str) -> Option<(SuffixFormat, i32)> {
     let place = |list: &[&str]| list.iter().position(|own| *own == suffix).map(|at| at as i32);
     if let Some(at) = place(&DECIMAL) {
-        return Some((Form::Decimal, 3 * at - 9));
+        return Some((SuffixFormat::Decimal, 3 * at - 9));
     }
     if let Some(at) = place(&BINARY) {
-        return Some((Form::Binary, 10 * at));
+        return Some((SuffixFormat::Binary, 10 * at));
     }
     let power = suffix.strip_prefix(['e', 'E'])?;
-    Some((Form::Exponent, power.parse().ok()?))
+    Some((SuffixFormat::Exponent, power.parse().ok()?))
 }
 
 /// Converts `digits`, the last `behind` of which are decimals, to billionths, rounding up.
-fn scaled(digits: &str, behind: usize, form: Form, power: i32) -> Option<i128> {
+fn scale_to_nanos(digits: &str, behind: usize, form: SuffixFormat, power: i32) -> Option<i128> {
     let mut amount: i128 = if digits.is_empty() { 0 } else { digits.parse().ok()? };
     let mut power_of_ten = 9i32.checked_sub(i32::try_from(behind).ok()?)?;
-    if form == Form::Binary {
+    if form == SuffixFormat::Binary {
         amount = amount.checked_mul(1i128.checked_shl(u32::try_from(power).ok()?)?)?;
     } else {
         power_of_ten = power_of_ten.checked_add(power)?;
@@ -86,7 +87,7 @@ fn scaled(digits: &str, behind: usize, form: Form, power: i32) -> Option<i128> {
 }
 
 impl Quantity {
-    pub const ZERO: Quantity = Quantity { nanos: 0, form: Form::Decimal };
+    pub const ZERO: Quantity = Quantity { nanos: 0, form: SuffixFormat::Decimal };
 
     /// The sum, in the form of the first one that is not zero.
     pub fn plus(self, other: Quantity) -> Quantity {
@@ -100,15 +101,15 @@ impl Quantity {
 
     /// Whole units, rounded up.
     pub fn units(self) -> i64 {
-        self.rounded_up(NANOS)
+        self.ceil_div(NANOS)
     }
 
     /// Thousandths, rounded up: how CPU is counted.
     pub fn millis(self) -> i64 {
-        self.rounded_up(NANOS / 1000)
+        self.ceil_div(NANOS / 1000)
     }
 
-    fn rounded_up(self, unit: i128) -> i64 {
+    fn ceil_div(self, unit: i128) -> i64 {
         let amount = self.nanos.div_euclid(unit) + i128::from(self.nanos.rem_euclid(unit) != 0);
         amount.clamp(i64::MIN.into(), i64::MAX.into()) as i64
     }
@@ -120,7 +121,8 @@ impl std::fmt::Display for Quantity {
         if amount == 0 {
             return out.write_str("0");
         }
-        if self.form == Form::Binary && amount % NANOS == 0 && amount.abs() >= 1024 * NANOS {
+        if self.form == SuffixFormat::Binary && amount % NANOS == 0 && amount.abs() >= 1024 * NANOS
+        {
             amount /= NANOS;
             let mut at = 0;
             while amount % 1024 == 0 && at + 1 < BINARY.len() {
@@ -129,36 +131,37 @@ impl std::fmt::Display for Quantity {
             return write!(out, "{amount}{}", BINARY[at]);
         }
         let mut at = 0;
-        while amount % 1000 == 0 && (at + 1 < DECIMAL.len() || self.form == Form::Exponent) {
+        while amount % 1000 == 0 && (at + 1 < DECIMAL.len() || self.form == SuffixFormat::Exponent)
+        {
             (amount, at) = (amount / 1000, at + 1);
         }
         match self.form {
-            Form::Exponent if at != 3 => write!(out, "{amount}e{}", 3 * at as i32 - 9),
-            Form::Exponent => write!(out, "{amount}"),
+            SuffixFormat::Exponent if at != 3 => write!(out, "{amount}e{}", 3 * at as i32 - 9),
+            SuffixFormat::Exponent => write!(out, "{amount}"),
             _ => write!(out, "{amount}{}", DECIMAL[at]),
         }
     }
 }
 
 /// The text that the API server gives back: `0.5` is `500m`, and `1024Mi` is `1Gi`.
-pub fn canonical(text: &str) -> Result<String, String> {
+pub fn canonicalise(text: &str) -> Result<String, String> {
     Ok(match parse(text)? {
-        Some(quantity) if !is_kept(text, quantity.form) => quantity.to_string(),
+        Some(quantity) if !should_keep_text(text, quantity.form) => quantity.to_string(),
         _ => text.to_string(),
     })
 }
 
 /// Go keeps the text of a short amount that looks canonical, so `007` and `1.125` are unchanged.
-fn is_kept(text: &str, form: Form) -> bool {
+fn should_keep_text(text: &str, form: SuffixFormat) -> bool {
     let number = text.trim_start_matches(['+', '-', '0']);
-    let end = number.find(|letter: char| letter != '.' && !letter.is_ascii_digit());
+    let end = number.find(|character: char| character != '.' && !character.is_ascii_digit());
     let (number, suffix) = number.split_at(end.unwrap_or(number.len()));
     let (whole, part) = number.split_once('.').unwrap_or((number, ""));
     let length = whole.len() + part.len();
     !whole.is_empty()
         && length <= 18
         && match form {
-            Form::Binary => false,
+            SuffixFormat::Binary => false,
             _ => part.len() % 3 == 0 && !number.replace('.', "").ends_with("000"),
         }
         && suffix.trim_start_matches(['e', 'E', '+', '-']).parse().unwrap_or(0) % 3 == 0
@@ -175,7 +178,7 @@ mod tests {
             // Go loses the suffix of an amount beyond its largest one.
             if text != "1000E" {
                 let expected = if error.is_empty() { Ok(out) } else { Err(error) };
-                assert_eq!(canonical(&text), expected, "{text}");
+                assert_eq!(canonicalise(&text), expected, "{text}");
             }
         }
     }
@@ -192,8 +195,8 @@ mod tests {
     #[test]
     fn canonical_form_is_idempotent() {
         proptest::proptest!(|(text in "[-+]?[0-9.]{0,40}[eEinumkKMGTP]{0,2}[-+]?[0-9]{0,12}")| {
-            if let Ok(once) = canonical(&text) {
-                proptest::prop_assert_eq!(canonical(&once), Ok(once.clone()), "{}", text);
+            if let Ok(once) = canonicalise(&text) {
+                proptest::prop_assert_eq!(canonicalise(&once), Ok(once.clone()), "{}", text);
             }
         });
     }

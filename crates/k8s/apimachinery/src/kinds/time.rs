@@ -2,43 +2,44 @@
 //!
 //! Left out: formatting in zones other than UTC, years beyond four digits.
 
-use golang::date::{DAY_S, civil, days};
+use golang::date::{DAY_S, civil_from_days, days_from_civil};
 use golang::quote::quote;
 
 /// A moment, in seconds since 1970 and nanoseconds.
-pub type Moment = (i64, i32);
+pub type Timestamp = (i64, i32);
 
 /// The zero value of Go's times, which stands for "not set".
 pub const ZERO_S: i64 = -62_135_596_800;
 
 /// `2026-11-21T01:09:24Z`.
 pub fn format(seconds: i64) -> String {
-    let (year, month, day) = civil(seconds.div_euclid(DAY_S));
+    let (year, month, day) = civil_from_days(seconds.div_euclid(DAY_S));
     let of_day = seconds.rem_euclid(DAY_S);
     let (hour, minute, second) = (of_day / 3600, of_day / 60 % 60, of_day % 60);
     format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}Z")
 }
 
 /// `2026-11-21T01:09:24.000001Z`.
-pub fn format_micro((seconds, nanos): Moment) -> String {
+pub fn format_micro((seconds, nanos): Timestamp) -> String {
     let mut text = format(seconds);
     text.pop();
     text + &format!(".{:06}Z", nanos / 1000)
 }
 
 /// A `metav1.Time`.
-pub fn parse(text: &str) -> Result<Moment, String> {
-    read(text, "2006-01-02T15:04:05Z07:00", false)
+pub fn parse(text: &str) -> Result<Timestamp, String> {
+    parse_layout(text, "2006-01-02T15:04:05Z07:00", false)
 }
 
 /// Parses a `metav1.MicroTime`, which must have six decimals.
-pub fn parse_micro(text: &str) -> Result<Moment, String> {
-    read(text, "2006-01-02T15:04:05.000000Z07:00", true)
+pub fn parse_micro(text: &str) -> Result<Timestamp, String> {
+    parse_layout(text, "2006-01-02T15:04:05.000000Z07:00", true)
 }
 
-fn read(text: &str, layout: &str, micro: bool) -> Result<Moment, String> {
-    let range =
-        |what: &str| format!("parsing time {}: {what} out of range", quote(text.as_bytes()));
+fn parse_layout(text: &str, layout: &str, micro: bool) -> Result<Timestamp, String> {
+    let range = |component: &str| {
+        format!("parsing time {}: {component} out of range", quote(text.as_bytes()))
+    };
     let mut rest = text;
     let mut numbers = [0i64; 6];
     let parts = [("", "2006"), ("-", "01"), ("-", "02"), ("T", "15"), (":", "04"), (":", "05")];
@@ -70,20 +71,23 @@ fn read(text: &str, layout: &str, micro: bool) -> Result<Moment, String> {
         nanos = nine.parse().unwrap_or(0);
         rest = &digits[length..];
     }
-    let (offset_s, rest) = zone(rest).ok_or_else(|| misfit(rest, "Z07:00"))?;
+    let (offset_s, rest) = parse_zone(rest).ok_or_else(|| misfit(rest, "Z07:00"))?;
     if !rest.is_empty() {
         let (text, rest) = (quote(text.as_bytes()), quote(rest.as_bytes()));
         return Err(format!("parsing time {text}: extra text: {rest}"));
     }
     let [year, month, day, hour, minute, second] = numbers;
-    if civil(days(year, month, day)) != (year, month, day) {
+    if civil_from_days(days_from_civil(year, month, day)) != (year, month, day) {
         return Err(range("day"));
     }
-    Ok((days(year, month, day) * DAY_S + hour * 3600 + minute * 60 + second - offset_s, nanos))
+    Ok((
+        days_from_civil(year, month, day) * DAY_S + hour * 3600 + minute * 60 + second - offset_s,
+        nanos,
+    ))
 }
 
 /// The zone offset in seconds east of UTC, and the remaining text.
-fn zone(text: &str) -> Option<(i64, &str)> {
+fn parse_zone(text: &str) -> Option<(i64, &str)> {
     if let Some(rest) = text.strip_prefix('Z') {
         return Some((0, rest));
     }

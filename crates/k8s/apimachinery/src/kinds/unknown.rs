@@ -4,13 +4,13 @@ use std::fmt;
 
 use serde_json::{Map, Value};
 
-use super::{Kind, Shape, Type};
+use super::{FieldType, Kind, Type};
 
 /// The paths of unknown fields, for example `spec.containers[0].imag`, in the order of the object's keys.
-pub fn unknown(kind: &Kind, object: &Value) -> Vec<String> {
+pub fn unknown_fields(kind: &Kind, object: &Value) -> Vec<String> {
     let mut found = Vec::new();
     if let Value::Object(fields) = object {
-        struct_fields(kind.get(), fields, &Path::Top, &mut found);
+        walk_struct(kind.struct_type(), fields, &Path::Top, &mut found);
     }
     found
 }
@@ -33,35 +33,35 @@ impl fmt::Display for Path<'_> {
     }
 }
 
-fn struct_fields(of: &Type, fields: &Map<String, Value>, above: &Path, found: &mut Vec<String>) {
+fn walk_struct(of: &Type, fields: &Map<String, Value>, above: &Path, found: &mut Vec<String>) {
     for (name, value) in fields {
         match (of.field(name), Path::Name(above, name)) {
-            (Some(field), path) => walk(&field.shape, value, &path, found),
+            (Some(field), path) => walk_value(&field.shape, value, &path, found),
             (None, Path::Name(Path::Top, "apiVersion" | "kind")) => {}
             (None, path) => found.push(path.to_string()),
         }
     }
 }
 
-fn walk(shape: &Shape, value: &Value, path: &Path, found: &mut Vec<String>) {
+fn walk_value(shape: &FieldType, value: &Value, path: &Path, found: &mut Vec<String>) {
     match (shape, value) {
-        (Shape::Struct(of) | Shape::Either(of), Value::Object(fields)) => {
-            struct_fields(of.get(), fields, path, found);
+        (FieldType::Struct(of) | FieldType::Either(of), Value::Object(fields)) => {
+            walk_struct(of.resolve(), fields, path, found);
         }
-        (Shape::Pointer(of), value) => walk(of, value, path, found),
-        (Shape::List(of) | Shape::Wrapped(of), Value::Array(items)) => {
+        (FieldType::Pointer(of), value) => walk_value(of, value, path, found),
+        (FieldType::List(of) | FieldType::Wrapped(of), Value::Array(items)) => {
             for (at, item) in items.iter().enumerate() {
-                walk(of, item, &Path::Item(path, at), found);
+                walk_value(of, item, &Path::Item(path, at), found);
             }
         }
-        (Shape::Either(_), Value::Array(items)) => {
+        (FieldType::Either(_), Value::Array(items)) => {
             for (at, item) in items.iter().enumerate() {
-                walk(shape, item, &Path::Item(path, at), found);
+                walk_value(shape, item, &Path::Item(path, at), found);
             }
         }
-        (Shape::Map(of), Value::Object(entries)) => {
+        (FieldType::Map(of), Value::Object(entries)) => {
             for (name, value) in entries {
-                walk(of, value, &Path::Name(path, name), found);
+                walk_value(of, value, &Path::Name(path, name), found);
             }
         }
         _ => {}
@@ -77,8 +77,8 @@ mod tests {
         for line in include_str!("../../tests/data/unknown.jsonl").lines() {
             let (object, error): (Value, String) = serde_json::from_str(line).unwrap();
             let text = |name: &str| object[name].as_str().unwrap();
-            let kind = super::super::kind(text("apiVersion"), text("kind")).unwrap();
-            let found = unknown(kind, &object);
+            let kind = super::super::find_kind(text("apiVersion"), text("kind")).unwrap();
+            let found = unknown_fields(kind, &object);
             let mut found: Vec<String> =
                 found.iter().map(|path| format!("unknown field \"{path}\"")).collect();
             let error = error.strip_prefix("strict decoding error: ").unwrap();

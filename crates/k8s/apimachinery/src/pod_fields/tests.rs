@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::*;
-use crate::kinds::Shape;
+use crate::kinds::FieldType;
 
 /// The script that shows the effect of each obeyed field.
 const SCRIPT: &str = include_str!("../../../../../tests/procedures/kubernetes/pod-fields.sh");
@@ -76,7 +76,7 @@ const NO_EFFECT: &[(&str, &str, &str)] = &[
 ];
 
 /// All listed fields, as type and name.
-fn listed() -> Vec<(&'static str, &'static str)> {
+fn listed_fields() -> Vec<(&'static str, &'static str)> {
     let others = UNSUPPORTED.iter().chain(NO_EFFECT).map(|(of, fields, _)| (*of, *fields));
     let rows = OBEYED.iter().copied().chain(others);
     let name = |field: &'static str| field.split('=').next().unwrap();
@@ -84,25 +84,35 @@ fn listed() -> Vec<(&'static str, &'static str)> {
 }
 
 /// Adds the fields of a type, and those of the listed types below it.
-fn collect(outer: &'static str, of: &'static Type, all: &mut Vec<(&'static str, &'static str)>) {
+fn collect_fields(
+    outer: &'static str,
+    of: &'static Type,
+    all: &mut Vec<(&'static str, &'static str)>,
+) {
     for field in &of.fields {
-        if let ("", Shape::Struct(inline)) = (field.name, &field.shape) {
-            collect(outer, inline.get(), all);
+        if let ("", FieldType::Struct(inline)) = (field.name, &field.shape) {
+            collect_fields(outer, inline.resolve(), all);
             continue;
         }
         all.push((outer, field.name));
-        let is_listed = |inner: &&Type| listed().iter().any(|(name, _)| *name == inner.name);
-        if let Some(inner) = field.element().filter(is_listed) {
-            collect(inner.name, inner, all);
+        let is_listed = |inner: &&Type| listed_fields().iter().any(|(name, _)| *name == inner.name);
+        if let Some(inner) = field.element_type().filter(is_listed) {
+            collect_fields(inner.name, inner, all);
         }
     }
 }
 
 #[test]
 fn every_field_of_the_type_table_is_listed_once() {
-    let spec = kinds::kind("v1", "Pod").unwrap().get().field("spec").unwrap().element().unwrap();
-    let (mut real, mut listed) = (Vec::new(), listed());
-    collect(spec.name, spec, &mut real);
+    let spec = kinds::find_kind("v1", "Pod")
+        .unwrap()
+        .struct_type()
+        .field("spec")
+        .unwrap()
+        .element_type()
+        .unwrap();
+    let (mut real, mut listed) = (Vec::new(), listed_fields());
+    collect_fields(spec.name, spec, &mut real);
     real.sort_unstable();
     real.dedup();
     listed.sort_unstable();
@@ -120,24 +130,25 @@ fn every_obeyed_field_is_in_the_script() {
 
 #[test]
 fn every_unsupported_field_is_found() {
-    let pod = kinds::kind("v1", "Pod").unwrap().get();
-    let mut pending = vec![(pod.field("spec").unwrap().element().unwrap(), vec!["spec"])];
+    let pod = kinds::find_kind("v1", "Pod").unwrap().struct_type();
+    let mut pending = vec![(pod.field("spec").unwrap().element_type().unwrap(), vec!["spec"])];
     let mut reached = Vec::new();
     while let Some((of, path)) = pending.pop() {
-        for (_, name) in listed().into_iter().filter(|(own, _)| *own == of.name) {
+        for (_, name) in listed_fields().into_iter().filter(|(own, _)| *own == of.name) {
             let path = [&path[..], &[name]].concat();
-            if rule(of.name, name).is_none() {
-                pending.extend(of.field(name).unwrap().element().map(|inner| (inner, path)));
+            if find_unsupported_rule(of.name, name).is_none() {
+                pending.extend(of.field(name).unwrap().element_type().map(|inner| (inner, path)));
                 continue;
             }
             let mut object = json!({ "apiVersion": "v1", "kind": "Pod" });
-            *crate::place::at(&mut object, &path) = json!(7);
-            assert_eq!(unsupported(&object).len(), 1, "{path:?}");
+            *crate::field_path::get_or_insert(&mut object, &path) = json!(7);
+            assert_eq!(unsupported_features(&object).len(), 1, "{path:?}");
             reached.push((of.name, name));
         }
     }
-    let is_missed = |it: &(&str, &str)| rule(it.0, it.1).is_some() && !reached.contains(it);
-    assert_eq!(listed().into_iter().find(is_missed), None);
+    let is_missed =
+        |it: &(&str, &str)| find_unsupported_rule(it.0, it.1).is_some() && !reached.contains(it);
+    assert_eq!(listed_fields().into_iter().find(is_missed), None);
 }
 
 #[test]
@@ -146,5 +157,5 @@ fn accepted_values_cause_no_warning() {
     let container = json!({ "ports": [port], "terminationMessagePolicy": "File", "tty": true });
     let spec = json!({ "containers": [container], "hostNetwork": true, "hostUsers": true });
     let job = json!({ "apiVersion": "batch/v1", "kind": "Job", "spec": { "template": { "spec": spec } } });
-    assert_eq!(unsupported(&job), ["spec.template.spec.containers[0].tty"]);
+    assert_eq!(unsupported_features(&job), ["spec.template.spec.containers[0].tty"]);
 }

@@ -12,16 +12,16 @@ const NAMES: [(&str, &str); 7] = [
     ("count", "deprecatedCount"),
     ("reportingComponent", "reportingController"),
 ];
-const NEW: &str = "events.k8s.io/v1";
+const EVENTS_V1: &str = "events.k8s.io/v1";
 
 /// Converts an event to the given version. Other objects are returned unchanged.
-pub fn event_as(api_version: &str, mut object: Value) -> Value {
+pub fn convert_event(api_version: &str, mut object: Value) -> Value {
     if object["kind"] == "Event"
         && object["apiVersion"] != api_version
         && let Some(fields) = object.as_object_mut()
     {
         for (old, new) in NAMES {
-            let (from, to) = if api_version == NEW { (old, new) } else { (new, old) };
+            let (from, to) = if api_version == EVENTS_V1 { (old, new) } else { (new, old) };
             if let Some(value) = fields.remove(from) {
                 fields.insert(to.to_string(), value);
             }

@@ -1,6 +1,6 @@
 //! The built-in resources, a line each.
 
-use super::{Resource, words};
+use super::{Resource, split_commas};
 
 /// `apiVersion`, plural, kind, scope, short names, categories, subresources, verbs (`all`: those of a plain
 /// resource), and the directory in etcd (`=`: the plural).
@@ -79,7 +79,7 @@ storagemigration.k8s.io/v1 storageversionmigrations StorageVersionMigration clus
 
 const ALL_VERBS: &str = "create,delete,deletecollection,get,list,patch,update,watch";
 
-pub(super) fn read() -> Vec<Resource> {
+pub(super) fn parse() -> Vec<Resource> {
     let row = |line: &str| {
         let mut columns = line.split(' ');
         let mut next = || columns.next().unwrap_or_default();
@@ -92,12 +92,12 @@ pub(super) fn read() -> Vec<Resource> {
             group: group.into(),
             version: version.into(),
             namespaced: next() == "namespaced",
-            short_names: words(next()),
-            categories: words(next()),
-            subresources: words(next()),
+            short_names: split_commas(next()),
+            categories: split_commas(next()),
+            subresources: split_commas(next()),
             verbs: match next() {
-                "all" => words(ALL_VERBS),
-                verbs => words(verbs),
+                "all" => split_commas(ALL_VERBS),
+                verbs => split_commas(verbs),
             },
             directory: match next() {
                 "=" => plural.into(),

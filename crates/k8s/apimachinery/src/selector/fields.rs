@@ -13,26 +13,26 @@ pub struct Term {
     pub field: String,
     pub value: String,
     /// `!=`.
-    pub differs: bool,
+    pub is_negated: bool,
 }
 
 impl Selector {
     pub fn parse(text: &str) -> Result<Selector, String> {
-        let mut parts = split(text);
+        let mut parts = split_terms(text);
         parts.sort_unstable();
         let mut terms = Vec::new();
         for part in parts.into_iter().filter(|part| !part.is_empty()) {
             let unclear = || format!("invalid selector: '{text}'; can't understand '{part}'");
             let signs = part.char_indices().map(|(at, _)| part.split_at(at));
-            let (field, differs, value) = signs
+            let (field, is_negated, value) = signs
                 .filter_map(|(field, rest)| {
-                    let differs = rest.starts_with("!=");
+                    let is_negated = rest.starts_with("!=");
                     let value = rest.strip_prefix("!=").or_else(|| rest.strip_prefix("=="));
-                    Some((field, differs, value.or_else(|| rest.strip_prefix('='))?))
+                    Some((field, is_negated, value.or_else(|| rest.strip_prefix('='))?))
                 })
                 .next()
                 .ok_or_else(unclear)?;
-            terms.push(Term { field: field.to_string(), value: unescape(value)?, differs });
+            terms.push(Term { field: field.to_string(), value: unescape(value)?, is_negated });
         }
         Ok(Selector { terms })
     }
@@ -40,19 +40,19 @@ impl Selector {
     /// Whether an object matches. `field` returns a field's value, or an empty string if it is
     /// missing.
     pub fn matches(&self, field: impl Fn(&str) -> String) -> bool {
-        self.terms.iter().all(|term| (field(&term.field) == term.value) != term.differs)
+        self.terms.iter().all(|term| (field(&term.field) == term.value) != term.is_negated)
     }
 }
 
 /// Splits at unescaped commas.
-fn split(text: &str) -> Vec<&str> {
+fn split_terms(text: &str) -> Vec<&str> {
     let (mut parts, mut start, mut escaped) = (Vec::new(), 0, false);
-    for (at, letter) in text.char_indices() {
-        if letter == ',' && !escaped {
+    for (at, character) in text.char_indices() {
+        if character == ',' && !escaped {
             parts.push(&text[start..at]);
             start = at + 1;
         }
-        escaped = letter == '\\' && !escaped;
+        escaped = character == '\\' && !escaped;
     }
     parts.push(&text[start..]);
     parts
@@ -61,8 +61,8 @@ fn split(text: &str) -> Vec<&str> {
 fn unescape(value: &str) -> Result<String, String> {
     let mut plain = String::new();
     let mut letters = value.chars();
-    while let Some(letter) = letters.next() {
-        match letter {
+    while let Some(character) = letters.next() {
+        match character {
             '\\' => match letters.next() {
                 Some(escaped @ ('\\' | ',' | '=')) => plain.push(escaped),
                 other => {
@@ -73,7 +73,7 @@ fn unescape(value: &str) -> Result<String, String> {
                 }
             },
             ',' | '=' => {
-                let code = u32::from(letter);
+                let code = u32::from(character);
                 return Err(format!(
                     "invalid field selector: unescaped character in value: {code}"
                 ));
@@ -89,7 +89,7 @@ impl fmt::Display for Selector {
         for (at, term) in self.terms.iter().enumerate() {
             let value = term.value.replace('\\', "\\\\").replace(',', "\\,").replace('=', "\\=");
             let (comma, sign) =
-                (if at > 0 { "," } else { "" }, if term.differs { "!=" } else { "=" });
+                (if at > 0 { "," } else { "" }, if term.is_negated { "!=" } else { "=" });
             write!(out, "{comma}{}{sign}{value}", term.field)?;
         }
         Ok(())

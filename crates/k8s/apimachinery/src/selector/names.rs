@@ -9,38 +9,38 @@ const LABEL_KEY: &str = "must consist of alphanumeric characters, '-', '_' or '.
                          alphanumeric character";
 
 /// A DNS subdomain, used for most object names: `a.b-c`.
-pub fn subdomain(name: &str) -> Vec<String> {
-    subdomain_in(name, "characters")
+pub fn validate_dns_subdomain(name: &str) -> Vec<String> {
+    validate_subdomain_with_unit(name, "characters")
 }
 
 /// A DNS label, used for namespace names: `a-b`.
-pub fn label(name: &str) -> Vec<String> {
-    let mut errors = too_long(name, 63, "characters");
+pub fn validate_dns_label(name: &str) -> Vec<String> {
+    let mut errors = validate_length(name, 63, "characters");
     if !is_label(name) {
         errors.push(if is_subdomain(name) {
             "must not contain dots".to_string()
         } else {
             let text = "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', \
                         and must start and end with an alphanumeric character";
-            misfit(text, LOWER, &["my-name", "123-abc"])
+            regex_error(text, LOWER, &["my-name", "123-abc"])
         });
     }
     errors
 }
 
 /// A DNS-1035 label, used for service names. It must begin with a letter.
-pub fn service(name: &str) -> Vec<String> {
-    let mut errors = too_long(name, 63, "characters");
+pub fn validate_dns1035_label(name: &str) -> Vec<String> {
+    let mut errors = validate_length(name, 63, "characters");
     if !is_label(name) || !name.starts_with(|letter: char| letter.is_ascii_lowercase()) {
         let text = "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an \
                     alphabetic character, and end with an alphanumeric character";
-        errors.push(misfit(text, "[a-z]([-a-z0-9]*[a-z0-9])?", &["my-name", "abc-123"]));
+        errors.push(regex_error(text, "[a-z]([-a-z0-9]*[a-z0-9])?", &["my-name", "abc-123"]));
     }
     errors
 }
 
 /// Keys of labels and annotations: `example.com/Name`.
-pub fn label_key(key: &str) -> Vec<String> {
+pub fn validate_label_key(key: &str) -> Vec<String> {
     let examples = ["MyName", "my.name", "123-abc"];
     let mut errors = Vec::new();
     let name = match key.split('/').collect::<Vec<_>>()[..] {
@@ -49,13 +49,13 @@ pub fn label_key(key: &str) -> Vec<String> {
             if prefix.is_empty() {
                 errors.push("prefix part must be non-empty".to_string());
             } else {
-                let texts = subdomain_in(prefix, "bytes");
+                let texts = validate_subdomain_with_unit(prefix, "bytes");
                 errors.extend(texts.into_iter().map(|text| format!("prefix part {text}")));
             }
             name
         }
         _ => {
-            let text = misfit(&format!("a valid label key {LABEL_KEY}"), WORD, &examples);
+            let text = regex_error(&format!("a valid label key {LABEL_KEY}"), WORD, &examples);
             let more = " with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')";
             return vec![text + more];
         }
@@ -63,29 +63,31 @@ pub fn label_key(key: &str) -> Vec<String> {
     if name.is_empty() {
         errors.push("name part must be non-empty".to_string());
     }
-    errors.extend(too_long(name, 63, "bytes").into_iter().map(|text| format!("name part {text}")));
+    errors.extend(
+        validate_length(name, 63, "bytes").into_iter().map(|text| format!("name part {text}")),
+    );
     if !is_word(name) {
-        errors.push(misfit(&format!("name part {LABEL_KEY}"), WORD, &examples));
+        errors.push(regex_error(&format!("name part {LABEL_KEY}"), WORD, &examples));
     }
     errors
 }
 
-pub fn label_value(value: &str) -> Vec<String> {
-    let mut errors = too_long(value, 63, "bytes");
+pub fn validate_label_value(value: &str) -> Vec<String> {
+    let mut errors = validate_length(value, 63, "bytes");
     if !value.is_empty() && !is_word(value) {
         let text = "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or \
                     '.', and must start and end with an alphanumeric character";
-        errors.push(misfit(text, &format!("({WORD})?"), &["MyValue", "my_value", "12345"]));
+        errors.push(regex_error(text, &format!("({WORD})?"), &["MyValue", "my_value", "12345"]));
     }
     errors
 }
 
 /// Keys in the data of a ConfigMap or Secret.
-pub fn data_key(key: &str) -> Vec<String> {
-    let mut errors = too_long(key, 253, "characters");
+pub fn validate_data_key(key: &str) -> Vec<String> {
+    let mut errors = validate_length(key, 253, "characters");
     if key.is_empty() || !key.bytes().all(is_word_byte) {
         let text = "a valid config key must consist of alphanumeric characters, '-', '_' or '.'";
-        errors.push(misfit(text, "[-._a-zA-Z0-9]+", &["key.name", "KEY_NAME", "key-name"]));
+        errors.push(regex_error(text, "[-._a-zA-Z0-9]+", &["key.name", "KEY_NAME", "key-name"]));
     }
     if key == "." || key == ".." {
         errors.push(format!("must not be '{key}'"));
@@ -95,22 +97,22 @@ pub fn data_key(key: &str) -> Vec<String> {
     errors
 }
 
-fn subdomain_in(name: &str, unit: &str) -> Vec<String> {
-    let mut errors = too_long(name, 253, unit);
+fn validate_subdomain_with_unit(name: &str, unit: &str) -> Vec<String> {
+    let mut errors = validate_length(name, 253, unit);
     if !is_subdomain(name) {
         let text = "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or \
                     '.', and must start and end with an alphanumeric character";
-        errors.push(misfit(text, &format!("{LOWER}(\\.{LOWER})*"), &["example.com"]));
+        errors.push(regex_error(text, &format!("{LOWER}(\\.{LOWER})*"), &["example.com"]));
     }
     errors
 }
 
-fn too_long(text: &str, most: usize, unit: &str) -> Vec<String> {
-    let error = (text.len() > most).then(|| format!("must be no more than {most} {unit}"));
+fn validate_length(text: &str, max_len: usize, unit: &str) -> Vec<String> {
+    let error = (text.len() > max_len).then(|| format!("must be no more than {max_len} {unit}"));
     Vec::from_iter(error)
 }
 
-fn misfit(text: &str, pattern: &str, examples: &[&str]) -> String {
+fn regex_error(text: &str, pattern: &str, examples: &[&str]) -> String {
     let examples: Vec<String> = examples.iter().map(|example| format!("'{example}', ")).collect();
     format!("{text} (e.g. {}regex used for validation is '{pattern}')", examples.join(" or "))
 }
@@ -145,12 +147,12 @@ mod tests {
             let row: Value = serde_json::from_str(line).unwrap();
             let Some(name) = row["name"].as_str() else { continue };
             for (rule, errors) in [
-                ("subdomain", subdomain(name)),
-                ("label", label(name)),
-                ("label1035", service(name)),
-                ("key", label_key(name)),
-                ("value", label_value(name)),
-                ("envKey", data_key(name)),
+                ("subdomain", validate_dns_subdomain(name)),
+                ("label", validate_dns_label(name)),
+                ("label1035", validate_dns1035_label(name)),
+                ("key", validate_label_key(name)),
+                ("value", validate_label_value(name)),
+                ("envKey", validate_data_key(name)),
             ] {
                 let expected: Option<Vec<String>> =
                     serde_json::from_value(row[rule].clone()).unwrap();

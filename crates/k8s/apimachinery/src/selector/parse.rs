@@ -10,43 +10,44 @@ struct Tokens<'t> {
     rest: &'t str,
 }
 
-fn is_blank(letter: char) -> bool {
-    matches!(letter, ' ' | '\t' | '\r' | '\n')
+fn is_blank(character: char) -> bool {
+    matches!(character, ' ' | '\t' | '\r' | '\n')
 }
 
-fn is_special(letter: char) -> bool {
-    matches!(letter, '=' | '!' | '(' | ')' | ',' | '>' | '<')
+fn is_special(character: char) -> bool {
+    matches!(character, '=' | '!' | '(' | ')' | ',' | '>' | '<')
 }
 
 fn is_word(token: &str) -> bool {
-    token.starts_with(|letter| !is_special(letter))
+    token.starts_with(|character| !is_special(character))
 }
 
 impl<'t> Tokens<'t> {
-    fn split(&self) -> (&'t str, &'t str) {
+    fn split_next(&self) -> (&'t str, &'t str) {
         let rest = self.rest.trim_start_matches(is_blank);
         let end = if rest.starts_with("==") || rest.starts_with("!=") {
             2
         } else if rest.starts_with(is_special) {
             1
         } else {
-            rest.find(|letter| is_special(letter) || is_blank(letter)).unwrap_or(rest.len())
+            rest.find(|character| is_special(character) || is_blank(character))
+                .unwrap_or(rest.len())
         };
         rest.split_at(end)
     }
 
     fn peek(&self) -> &'t str {
-        self.split().0
+        self.split_next().0
     }
 
     fn next(&mut self) -> &'t str {
-        let (token, rest) = self.split();
+        let (token, rest) = self.split_next();
         self.rest = rest;
         token
     }
 }
 
-pub(super) fn requirements(text: &str) -> Result<Vec<Requirement>, String> {
+pub(super) fn parse_requirements(text: &str) -> Result<Vec<Requirement>, String> {
     // Go's scanner takes a zero byte for the end.
     let mut tokens = Tokens { rest: text.split('\0').next().unwrap_or_default() };
     let mut all = Vec::new();
@@ -58,7 +59,7 @@ pub(super) fn requirements(text: &str) -> Result<Vec<Requirement>, String> {
         if !is_word(first) && first != "!" {
             return Err(format!("found '{first}', expected: !, identifier, or 'end of string'"));
         }
-        let next = requirement(&mut tokens);
+        let next = parse_requirement(&mut tokens);
         all.push(next.map_err(|error| format!("unable to parse requirement: {error}"))?);
         match tokens.next() {
             "" => return Ok(all),
@@ -73,7 +74,7 @@ pub(super) fn requirements(text: &str) -> Result<Vec<Requirement>, String> {
     }
 }
 
-fn requirement(tokens: &mut Tokens<'_>) -> Result<Requirement, String> {
+fn parse_requirement(tokens: &mut Tokens<'_>) -> Result<Requirement, String> {
     let mut key = tokens.next();
     let is_negative = key == "!";
     if is_negative {
@@ -82,7 +83,7 @@ fn requirement(tokens: &mut Tokens<'_>) -> Result<Requirement, String> {
     if !is_word(key) {
         return Err(format!("found '{key}', expected: identifier"));
     }
-    let errors = names::label_key(key);
+    let errors = names::validate_label_key(key);
     if !errors.is_empty() {
         let key = golang::quote::quote(key.as_bytes());
         return Err(format!("<nil>: Invalid value: {key}: {}", errors.join("; ")));
@@ -104,7 +105,7 @@ fn requirement(tokens: &mut Tokens<'_>) -> Result<Requirement, String> {
         other => return Err(format!("found '{other}', expected: in, notin, =, ==, !=, gt, lt")),
     };
     let values = match operator {
-        Operator::In | Operator::NotIn => values(tokens)?,
+        Operator::In | Operator::NotIn => parse_values(tokens)?,
         _ if matches!(tokens.peek(), "" | ",") => BTreeSet::from([String::new()]),
         _ => match tokens.next() {
             word if is_word(word) => BTreeSet::from([word.to_string()]),
@@ -115,7 +116,7 @@ fn requirement(tokens: &mut Tokens<'_>) -> Result<Requirement, String> {
 }
 
 /// `(a,b)`, in which a value may be empty.
-fn values(tokens: &mut Tokens<'_>) -> Result<BTreeSet<String>, String> {
+fn parse_values(tokens: &mut Tokens<'_>) -> Result<BTreeSet<String>, String> {
     let first = tokens.next();
     if first != "(" {
         return Err(format!("found '{first}' expected: '('"));

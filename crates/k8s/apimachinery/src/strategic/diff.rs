@@ -4,8 +4,10 @@ use std::cmp::Ordering;
 
 use serde_json::{Value, json};
 
-use super::lists::{Elements, elements, key_of, print, sort_by, without_doubles};
-use super::{DELETE_FROM, DIRECTIVE, Fields, Meta, RETAIN_KEYS, SET_ORDER, Schema, Strategy};
+use super::lists::{
+    ElementType, deduplicate, element_type, format_value, merge_key_value, sort_by_order,
+};
+use super::{DELETE_FROM, DIRECTIVE, Fields, PatchMeta, RETAIN_KEYS, SET_ORDER, Schema, Strategy};
 
 #[derive(Clone, Copy)]
 pub(super) struct Options {
@@ -19,7 +21,7 @@ pub(super) struct Options {
     pub(super) retain_keys: bool,
 }
 
-pub(super) fn fields(
+pub(super) fn diff_maps(
     original: &Fields,
     modified: &Fields,
     schema: &Schema,
@@ -47,7 +49,7 @@ pub(super) fn fields(
         }
         let meta = match (old, new) {
             (Value::Object(_), Value::Object(_)) | (Value::Array(_), Value::Array(_)) => {
-                match schema.field(name) {
+                match schema.patch_meta(name) {
                     // Unknown fields are allowed if they are unchanged.
                     Err(_) if old == new => continue,
                     meta => Some(meta?),
@@ -61,7 +63,7 @@ pub(super) fn fields(
             (Value::Object(old), Value::Object(new), Some(meta))
                 if meta.strategy != Strategy::Replace =>
             {
-                let change = fields(old, new, &meta.schema, inner)?;
+                let change = diff_maps(old, new, &meta.schema, inner)?;
                 if !change.is_empty() {
                     patch.insert(name.clone(), Value::Object(change));
                 }
@@ -69,7 +71,7 @@ pub(super) fn fields(
             (Value::Array(old), Value::Array(new), Some(meta))
                 if meta.strategy == Strategy::Merge =>
             {
-                let change = list(old, new, &meta, inner)?;
+                let change = diff_lists(old, new, &meta, inner)?;
                 let entries = [
                     (name.clone(), change.elements),
                     (format!("{DELETE_FROM}/{name}"), change.deletions),
@@ -105,49 +107,51 @@ struct ListChange {
     order: Vec<Value>,
 }
 
-fn list(
+fn diff_lists(
     original: &[Value],
     modified: &[Value],
-    meta: &Meta,
+    meta: &PatchMeta,
     options: Options,
 ) -> Result<ListChange, String> {
     if original.is_empty() {
         let elements = if options.changes { modified.to_vec() } else { Vec::new() };
         return Ok(ListChange { elements, ..ListChange::default() });
     }
-    match elements(&[original, modified])? {
-        Elements::Scalars => scalars(original, modified, options),
-        Elements::Maps => maps(original, modified, meta, options),
+    match element_type(&[original, modified])? {
+        ElementType::Scalars => diff_scalar_lists(original, modified, options),
+        ElementType::Maps => diff_map_lists(original, modified, meta, options),
     }
 }
 
-fn maps(
+fn diff_map_lists(
     original: &[Value],
     modified: &[Value],
-    meta: &Meta,
+    meta: &PatchMeta,
     options: Options,
 ) -> Result<ListChange, String> {
     let key = meta.merge_key;
     let (mut changes, mut deletions) = (Vec::new(), Vec::new());
-    for pair in pairs(&sorted(original, key), &sorted(modified, key), key) {
+    for pair in
+        zip_by_key(&sort_by_merge_key(original, key), &sort_by_merge_key(modified, key), key)
+    {
         match pair {
             (Some(old), Some(new)) => {
-                let own = key_of(old, key).and(key_of(new, key))?;
+                let own = merge_key_value(old, key).and(merge_key_value(new, key))?;
                 let (Value::Object(old), Value::Object(new)) = (old, new) else { continue };
-                let mut change = fields(old, new, &meta.schema, options)?;
+                let mut change = diff_maps(old, new, &meta.schema, options)?;
                 if !change.is_empty() {
                     change.insert(key.into(), own.clone());
                     changes.push(Value::Object(change));
                 }
             }
             (None, Some(new)) => {
-                key_of(new, key)?;
+                merge_key_value(new, key)?;
                 if options.changes {
                     changes.push(new.clone());
                 }
             }
             (Some(old), None) => {
-                let own = key_of(old, key)?;
+                let own = merge_key_value(old, key)?;
                 if options.deletions {
                     deletions.push(json!({ key: own, DIRECTIVE: "delete" }));
                 }
@@ -155,7 +159,7 @@ fn maps(
             (None, None) => {}
         }
     }
-    let mut elements = sort_by(changes, modified, key)?;
+    let mut elements = sort_by_order(changes, modified, key)?;
     elements.extend(deletions);
     let keys = |list: &[Value]| list.iter().map(|element| element[key].clone()).collect::<Vec<_>>();
     let has_changes = options.changes && (!elements.is_empty() || keys(original) != keys(modified));
@@ -165,10 +169,14 @@ fn maps(
     Ok(ListChange { elements, order, ..ListChange::default() })
 }
 
-fn scalars(original: &[Value], modified: &[Value], options: Options) -> Result<ListChange, String> {
-    let original = sorted(original, "");
+fn diff_scalar_lists(
+    original: &[Value],
+    modified: &[Value],
+    options: Options,
+) -> Result<ListChange, String> {
+    let original = sort_by_merge_key(original, "");
     let (mut added, mut gone) = (Vec::new(), Vec::new());
-    for pair in pairs(&original, &sorted(modified, ""), "") {
+    for pair in zip_by_key(&original, &sort_by_merge_key(modified, ""), "") {
         match pair {
             (None, Some(new)) if options.changes => added.push(new.clone()),
             (Some(old), None) if options.deletions => gone.push(old.clone()),
@@ -179,25 +187,25 @@ fn scalars(original: &[Value], modified: &[Value], options: Options) -> Result<L
     let has_changes = options.changes && original != modified;
     let is_ordered = options.order && (has_changes || !gone.is_empty());
     Ok(ListChange {
-        elements: sort_by(added, modified, "")?,
-        deletions: without_doubles(gone),
+        elements: sort_by_order(added, modified, "")?,
+        deletions: deduplicate(gone),
         order: if is_ordered { modified.to_vec() } else { Vec::new() },
     })
 }
 
 /// By the texts of the merge keys, or of the elements.
-fn sorted(list: &[Value], merge_key: &str) -> Vec<Value> {
+fn sort_by_merge_key(list: &[Value], merge_key: &str) -> Vec<Value> {
     let mut list = list.to_vec();
-    list.sort_by_cached_key(|element| text(element, merge_key));
+    list.sort_by_cached_key(|element| sort_key(element, merge_key));
     list
 }
 
-fn text(element: &Value, merge_key: &str) -> String {
-    print(if merge_key.is_empty() { element } else { &element[merge_key] })
+fn sort_key(element: &Value, merge_key: &str) -> String {
+    format_value(if merge_key.is_empty() { element } else { &element[merge_key] })
 }
 
 /// The elements of two sorted lists, side by side where their texts are equal.
-fn pairs<'v>(
+fn zip_by_key<'v>(
     left: &'v [Value],
     right: &'v [Value],
     merge_key: &str,
@@ -206,7 +214,7 @@ fn pairs<'v>(
     let mut pairs = Vec::new();
     while left.peek().is_some() || right.peek().is_some() {
         let order = match (left.peek(), right.peek()) {
-            (Some(one), Some(other)) => text(one, merge_key).cmp(&text(other, merge_key)),
+            (Some(one), Some(other)) => sort_key(one, merge_key).cmp(&sort_key(other, merge_key)),
             (Some(_), None) => Ordering::Less,
             _ => Ordering::Greater,
         };

@@ -6,13 +6,13 @@ use super::{DIRECTIVE, Fields};
 
 /// The element type of a list. Go rejects mixed lists.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Elements {
+pub(super) enum ElementType {
     Maps,
     Scalars,
 }
 
 /// The one type of all elements.
-pub(super) fn elements(lists: &[&[Value]]) -> Result<Elements, String> {
+pub(super) fn element_type(lists: &[&[Value]]) -> Result<ElementType, String> {
     let mut all = lists.iter().copied().flatten();
     let first = all.next().ok_or("no elements in any of the given slices")?;
     if first.is_array() {
@@ -20,24 +20,28 @@ pub(super) fn elements(lists: &[&[Value]]) -> Result<Elements, String> {
     }
     let kind = std::mem::discriminant(first);
     if all.any(|element| std::mem::discriminant(element) != kind) {
-        let lists: Vec<String> = lists.iter().map(|list| print_list(list)).collect();
+        let lists: Vec<String> = lists.iter().map(|list| format_list(list)).collect();
         return Err(format!("list element types are not identical: [{}]", lists.join(" ")));
     }
-    Ok(if first.is_object() { Elements::Maps } else { Elements::Scalars })
+    Ok(if first.is_object() { ElementType::Maps } else { ElementType::Scalars })
 }
 
 /// The value of the merge key, which every element must have.
-pub(super) fn key_of<'v>(element: &'v Value, merge_key: &str) -> Result<&'v Value, String> {
-    let fields = element.as_object().ok_or_else(|| bad_type("map[string]interface {}", element))?;
-    fields.get(merge_key).ok_or_else(|| no_key(fields, merge_key))
+pub(super) fn merge_key_value<'v>(
+    element: &'v Value,
+    merge_key: &str,
+) -> Result<&'v Value, String> {
+    let fields =
+        element.as_object().ok_or_else(|| bad_type_error("map[string]interface {}", element))?;
+    fields.get(merge_key).ok_or_else(|| no_merge_key_error(fields, merge_key))
 }
 
-pub(super) fn no_key(fields: &Fields, merge_key: &str) -> String {
-    let fields = print_fields(fields);
+pub(super) fn no_merge_key_error(fields: &Fields, merge_key: &str) -> String {
+    let fields = format_fields(fields);
     format!("map: {fields} does not contain declared merge key: {merge_key}")
 }
 
-pub(super) fn bad_type(expected: &str, actual: &Value) -> String {
+pub(super) fn bad_type_error(expected: &str, actual: &Value) -> String {
     let actual = match actual {
         Value::Null => "%!s(<nil>)",
         Value::Bool(_) => "bool",
@@ -55,7 +59,7 @@ pub(super) fn is_deletion(element: &Value) -> bool {
 }
 
 /// The index of the matching element, by merge key if there is one.
-pub(super) fn place(list: &[Value], element: &Value, merge_key: &str) -> Option<usize> {
+pub(super) fn index_of(list: &[Value], element: &Value, merge_key: &str) -> Option<usize> {
     if merge_key.is_empty() {
         return list.iter().position(|other| other == element);
     }
@@ -64,20 +68,20 @@ pub(super) fn place(list: &[Value], element: &Value, merge_key: &str) -> Option<
 
 /// Sorts by position in `order`; deletions go last. An element missing from `order` moves ahead of
 /// its predecessors, because Go's comparison returns "less" for it.
-pub(super) fn sort_by(
+pub(super) fn sort_by_order(
     list: Vec<Value>,
     order: &[Value],
     merge_key: &str,
 ) -> Result<Vec<Value>, String> {
     if !merge_key.is_empty() {
         for element in list.iter().chain(order) {
-            key_of(element, merge_key)?;
+            merge_key_value(element, merge_key)?;
         }
     }
     let is_gone = |element: &Value| !merge_key.is_empty() && is_deletion(element);
     let (deletions, mut list): (Vec<Value>, Vec<Value>) = list.into_iter().partition(is_gone);
     let mut places: Vec<Option<usize>> =
-        list.iter().map(|element| place(order, element, merge_key)).collect();
+        list.iter().map(|element| index_of(order, element, merge_key)).collect();
     for end in 1..list.len() {
         for at in (1..=end).rev() {
             if matches!((places[at], places[at - 1]), (Some(own), Some(other)) if own >= other) {
@@ -102,9 +106,9 @@ pub(super) fn interleave(
     let mut merged = Vec::with_capacity(server.len() + patch.len());
     let mut server = server.into_iter().peekable();
     for element in patch {
-        let own = place(order, &element, merge_key);
+        let own = index_of(order, &element, merge_key);
         while let Some(next) = server.peek() {
-            match (place(order, next, merge_key), own) {
+            match (index_of(order, next, merge_key), own) {
                 (Some(place), Some(own)) if place < own => merged.extend(server.next()),
                 _ => break,
             }
@@ -116,7 +120,7 @@ pub(super) fn interleave(
 }
 
 /// Deduplicates as Go does: the last element replaces each duplicate.
-pub(super) fn without_doubles(mut list: Vec<Value>) -> Vec<Value> {
+pub(super) fn deduplicate(mut list: Vec<Value>) -> Vec<Value> {
     let mut at = 0;
     while at + 1 < list.len() {
         let mut other = at + 1;
@@ -133,21 +137,21 @@ pub(super) fn without_doubles(mut list: Vec<Value>) -> Vec<Value> {
 }
 
 /// `%v`, by which scalars and merge keys are sorted too.
-pub(super) fn print(value: &Value) -> String {
+pub(super) fn format_value(value: &Value) -> String {
     match value {
         Value::Null => "<nil>".to_string(),
         Value::String(text) => text.clone(),
-        Value::Array(items) => print_list(items),
-        Value::Object(fields) => print_fields(fields),
+        Value::Array(items) => format_list(items),
+        Value::Object(fields) => format_fields(fields),
         other => other.to_string(),
     }
 }
 
-pub(super) fn print_list(items: &[Value]) -> String {
-    format!("[{}]", items.iter().map(print).collect::<Vec<_>>().join(" "))
+pub(super) fn format_list(items: &[Value]) -> String {
+    format!("[{}]", items.iter().map(format_value).collect::<Vec<_>>().join(" "))
 }
 
-pub(super) fn print_fields(fields: &Fields) -> String {
-    let fields = fields.iter().map(|(name, value)| format!("{name}:{}", print(value)));
+pub(super) fn format_fields(fields: &Fields) -> String {
+    let fields = fields.iter().map(|(name, value)| format!("{name}:{}", format_value(value)));
     format!("map[{}]", fields.collect::<Vec<_>>().join(" "))
 }

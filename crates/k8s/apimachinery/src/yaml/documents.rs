@@ -21,7 +21,7 @@ impl<'t> Documents<'t> {
     }
 
     /// The next JSON value, or why there is none.
-    fn json(&mut self) -> Option<Result<Value, String>> {
+    fn next_json(&mut self) -> Option<Result<Value, String>> {
         let mut values = serde_json::Deserializer::from_str(self.rest).into_iter::<Value>();
         match values.next()? {
             Ok(value) => {
@@ -45,7 +45,7 @@ impl<'t> Documents<'t> {
     }
 
     /// The lines up to the next separator.
-    fn chunk(&mut self) -> Option<Result<&'t str, String>> {
+    fn next_yaml_chunk(&mut self) -> Option<Result<&'t str, String>> {
         let text = self.rest;
         let (mut start, mut at) = (0, 0);
         for line in text.split_inclusive('\n') {
@@ -76,7 +76,7 @@ impl Iterator for Documents<'_> {
         }
         let mut first_error = None;
         if self.is_json {
-            match self.json()? {
+            match self.next_json()? {
                 Ok(value) => {
                     self.count += 1;
                     return Some(Ok(value));
@@ -93,7 +93,7 @@ impl Iterator for Documents<'_> {
             let line = self.rest[..blanks].find('\n').map_or(blanks, |at| at + 1);
             self.rest = &self.rest[line..];
         }
-        let chunk = match self.chunk()? {
+        let chunk = match self.next_yaml_chunk()? {
             Ok(chunk) => chunk,
             Err(error) => {
                 self.has_ended = true;

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 /// # Errors
 /// go-yaml's message for invalid UTF-8.
 pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, String> {
-    match (utf16(bytes), std::str::from_utf8(bytes)) {
+    match (decode_utf16(bytes), std::str::from_utf8(bytes)) {
         (Some(text), _) => Ok(text.into()),
         (None, Ok(text)) => Ok(text.into()),
         (None, Err(error)) => {
@@ -20,10 +20,10 @@ pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, String> {
 
 /// Decodes a manifest as kubectl does, which replaces invalid bytes before it parses.
 pub fn decode_lossy(bytes: &[u8]) -> Cow<'_, str> {
-    utf16(bytes).map_or_else(|| String::from_utf8_lossy(bytes), Cow::Owned)
+    decode_utf16(bytes).map_or_else(|| String::from_utf8_lossy(bytes), Cow::Owned)
 }
 
-fn utf16(bytes: &[u8]) -> Option<String> {
+fn decode_utf16(bytes: &[u8]) -> Option<String> {
     let (unit, rest): (fn([u8; 2]) -> u16, _) = match bytes {
         [0xff, 0xfe, rest @ ..] => (u16::from_le_bytes, rest),
         [0xfe, 0xff, rest @ ..] => (u16::from_be_bytes, rest),

@@ -6,7 +6,7 @@
 use yaml_tree::ScanError;
 
 /// Errors for which saphyr is stricter or uses different wording.
-const OTHER_WORDS: &[(&str, &str)] = &[
+const TRANSLATIONS: &[(&str, &str)] = &[
     ("tabs disallowed within this context", "found character that cannot start any token"),
     ("tab cannot be used as indentation", "found character that cannot start any token"),
     ("unexpected character", "found character that cannot start any token"),
@@ -20,13 +20,13 @@ const OTHER_WORDS: &[(&str, &str)] = &[
     ("found unknown anchor", "unknown anchor referenced"),
 ];
 
-pub(super) fn text(error: &ScanError) -> String {
+pub(super) fn go_yaml_message(error: &ScanError) -> String {
     let info = error.info();
     let problem = match info.split_once(", ") {
         Some((context, problem)) if context.starts_with("while ") => problem,
         _ => info,
     };
-    let known = OTHER_WORDS.iter().find(|(saphyr, _)| problem.starts_with(saphyr));
+    let known = TRANSLATIONS.iter().find(|(saphyr, _)| problem.starts_with(saphyr));
     let problem = known.map_or(problem, |(_, words)| words);
     let line = error.marker().line();
     // These come from the parser; all others from the scanner.

@@ -9,13 +9,16 @@ use super::{decode, errors};
 
 /// The first document of a text. The error is that of `yaml.YAMLToJSON`.
 pub fn read(text: &str) -> Result<Value, String> {
-    if text.contains(|letter: char| letter.is_control() && !"\t\n\r\u{85}".contains(letter)) {
+    if text
+        .contains(|character: char| character.is_control() && !"\t\n\r\u{85}".contains(character))
+    {
         return Err("yaml: control characters are not allowed".into());
     }
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let (root, late_error) = load_first(text).map_err(|error| error.go_message(errors::text))?;
+    let (root, late_error) =
+        load_first(text).map_err(|error| error.go_message(errors::go_yaml_message))?;
     let value = to_json(&root)?;
-    match (root, late_error.as_ref().map(errors::text)) {
+    match (root, late_error.as_ref().map(errors::go_yaml_message)) {
         // A plain scalar can span lines, so a first key without its blank fails only later.
         (Node::Scalar(_), Some(why)) if !why.contains("did not find") => Err(why),
         _ => Ok(value),
@@ -29,15 +32,17 @@ pub fn read_file(bytes: &[u8]) -> Result<Value, String> {
 
 fn to_json(node: &Node) -> Result<Value, String> {
     match node {
-        Node::Scalar(node) => scalar(&node.text, node.style, node.tag.as_deref()),
+        Node::Scalar(node) => scalar_to_json(&node.text, node.style, node.tag.as_deref()),
         Node::List(items, _) => items.iter().map(to_json).collect(),
         Node::Map(pairs, _) => {
             let mut fields = Map::new();
             for (name, value) in pairs {
                 match (name.text.as_str(), name.style, name.tag.as_deref()) {
-                    ("<<", ScalarStyle::Plain, None) => merge(&mut fields, to_json(value)?)?,
+                    ("<<", ScalarStyle::Plain, None) => {
+                        apply_merge_key(&mut fields, to_json(value)?)?
+                    }
                     (text, style, tag) => {
-                        fields.insert(key(text, style, tag)?, to_json(value)?);
+                        fields.insert(key_to_string(text, style, tag)?, to_json(value)?);
                     }
                 }
             }
@@ -47,7 +52,7 @@ fn to_json(node: &Node) -> Result<Value, String> {
 }
 
 /// `<<`: merges one mapping, or several with the first taking precedence.
-fn merge(fields: &mut Map<String, Value>, value: Value) -> Result<(), String> {
+fn apply_merge_key(fields: &mut Map<String, Value>, value: Value) -> Result<(), String> {
     let wrong = || Err("yaml: map merge requires map or sequence of maps as the value".to_string());
     match value {
         Value::Object(more) => fields.extend(more),
@@ -63,7 +68,7 @@ fn merge(fields: &mut Map<String, Value>, value: Value) -> Result<(), String> {
 }
 
 /// Resolves a scalar, taking its style and tag into account.
-fn meaning(text: &str, style: ScalarStyle, tag: Option<&str>) -> Scalar {
+fn resolve_scalar(text: &str, style: ScalarStyle, tag: Option<&str>) -> Scalar {
     match tag {
         Some("str" | "binary") => Scalar::Text,
         None if style != ScalarStyle::Plain => Scalar::Text,
@@ -71,19 +76,19 @@ fn meaning(text: &str, style: ScalarStyle, tag: Option<&str>) -> Scalar {
     }
 }
 
-fn scalar(text: &str, style: ScalarStyle, tag: Option<&str>) -> Result<Value, String> {
-    Ok(match meaning(text, style, tag) {
+fn scalar_to_json(text: &str, style: ScalarStyle, tag: Option<&str>) -> Result<Value, String> {
+    Ok(match resolve_scalar(text, style, tag) {
         Scalar::Null => Value::Null,
         Scalar::Bool(value) => Value::Bool(value),
         Scalar::Int(value) => Value::from(value),
         Scalar::Uint(value) => Value::from(value),
-        Scalar::Float(value) => float(value)?,
+        Scalar::Float(value) => float_to_json(value)?,
         Scalar::Timestamp | Scalar::Merge | Scalar::Text => Value::String(text.to_string()),
     })
 }
 
 /// Converts a float as a JSON round trip would: a whole number becomes an integer.
-fn float(value: f64) -> Result<Value, String> {
+fn float_to_json(value: f64) -> Result<Value, String> {
     let Some(number) = Number::from_f64(value) else {
         let shown = match value {
             f64::INFINITY => "+Inf",
@@ -99,8 +104,8 @@ fn float(value: f64) -> Result<Value, String> {
 }
 
 /// Converts a key of any type to a string.
-fn key(text: &str, style: ScalarStyle, tag: Option<&str>) -> Result<String, String> {
-    Ok(match meaning(text, style, tag) {
+fn key_to_string(text: &str, style: ScalarStyle, tag: Option<&str>) -> Result<String, String> {
+    Ok(match resolve_scalar(text, style, tag) {
         Scalar::Bool(value) => value.to_string(),
         Scalar::Int(value) => value.to_string(),
         Scalar::Uint(value) => value.to_string(),

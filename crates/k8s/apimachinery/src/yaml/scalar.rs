@@ -37,13 +37,13 @@ pub(super) fn resolve(text: &str) -> Scalar {
         _ => {}
     }
     match first {
-        b'.' => float(text).map_or(Scalar::Text, Scalar::Float),
-        b'0'..=b'9' | b'+' | b'-' => number(text),
+        b'.' => parse_float(text).map_or(Scalar::Text, Scalar::Float),
+        b'0'..=b'9' | b'+' | b'-' => parse_number(text),
         _ => Scalar::Text,
     }
 }
 
-fn number(text: &str) -> Scalar {
+fn parse_number(text: &str) -> Scalar {
     if is_timestamp(text) {
         return Scalar::Timestamp;
     }
@@ -55,11 +55,11 @@ fn number(text: &str) -> Scalar {
     if let Some(value) = plain.parse().ok().filter(|value| i64::try_from(*value).is_err()) {
         return Scalar::Uint(value);
     }
-    float(&plain).map_or(Scalar::Text, Scalar::Float)
+    parse_float(&plain).map_or(Scalar::Text, Scalar::Float)
 }
 
 /// `[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?`, within a float's range.
-fn float(text: &str) -> Option<f64> {
+fn parse_float(text: &str) -> Option<f64> {
     let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
     let (mantissa, exponent) = match unsigned.find(['e', 'E']) {
         Some(at) => (&unsigned[..at], Some(&unsigned[at + 1..])),
@@ -89,26 +89,26 @@ pub(super) fn is_timestamp(text: &str) -> bool {
         Some(at) => (&text[..at], Some((text.as_bytes()[at], &text[at + 1..]))),
         None => (text, None),
     };
-    if !is_day(day) {
+    if !is_date(day) {
         return false;
     }
     match time {
         None => true,
-        Some((b' ', clock)) => is_clock(clock),
+        Some((b' ', clock)) => is_time_of_day(clock),
         Some((_, clock)) => {
             let Some(at) = clock.find(['Z', '+', '-']) else { return false };
-            is_clock(&clock[..at]) && is_zone(&clock[at..])
+            is_time_of_day(&clock[..at]) && is_zone(&clock[at..])
         }
     }
 }
 
 /// One or two digits up to a limit.
-fn short(text: &str, max: u32) -> Option<u32> {
+fn parse_two_digits(text: &str, max: u32) -> Option<u32> {
     let fits = (1..=2).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit());
     text.parse().ok().filter(|value| fits && *value <= max)
 }
 
-fn is_day(text: &str) -> bool {
+fn is_date(text: &str) -> bool {
     let mut parts = text.split('-');
     let (Some(year), Some(month), Some(day), None) =
         (parts.next(), parts.next(), parts.next(), parts.next())
@@ -116,7 +116,7 @@ fn is_day(text: &str) -> bool {
         return false;
     };
     let (Ok(year), Some(month), Some(day)) =
-        (year.parse::<u32>(), short(month, 12), short(day, 31))
+        (year.parse::<u32>(), parse_two_digits(month, 12), parse_two_digits(day, 31))
     else {
         return false;
     };
@@ -130,14 +130,14 @@ fn is_day(text: &str) -> bool {
     month > 0 && day > 0 && day <= days
 }
 
-fn is_clock(text: &str) -> bool {
+fn is_time_of_day(text: &str) -> bool {
     let parts: Vec<&str> = text.split(':').collect();
     let [hours, minutes, seconds] = parts[..] else { return false };
     let (seconds, fraction) = seconds.split_once(['.', ',']).unwrap_or((seconds, "0"));
     let are_digits = !fraction.is_empty() && fraction.bytes().all(|byte| byte.is_ascii_digit());
-    short(hours, 23).is_some()
-        && short(minutes, 59).is_some()
-        && short(seconds, 59).is_some()
+    parse_two_digits(hours, 23).is_some()
+        && parse_two_digits(minutes, 59).is_some()
+        && parse_two_digits(seconds, 59).is_some()
         && are_digits
 }
 
@@ -145,7 +145,7 @@ fn is_zone(text: &str) -> bool {
     let Some((hours, minutes)) = text.get(1..).and_then(|zone| zone.split_once(':')) else {
         return text == "Z";
     };
-    let two = |text: &str, max| text.len() == 2 && short(text, max).is_some();
+    let two = |text: &str, max| text.len() == 2 && parse_two_digits(text, max).is_some();
     text.starts_with(['+', '-']) && two(hours, 24) && two(minutes, 60)
 }
 
@@ -163,7 +163,7 @@ pub(super) fn is_base_60(text: &str) -> bool {
     is_first
         && are_digits(fraction)
         && rest.peek().is_some()
-        && rest.all(|part| short(part, 59).is_some())
+        && rest.all(|part| parse_two_digits(part, 59).is_some())
 }
 
 #[cfg(test)]

@@ -17,9 +17,9 @@ const KEY_MAX: usize = 128;
 pub fn write(value: &Value) -> String {
     let mut writer = Writer { text: String::new(), column: 0 };
     match value {
-        Value::Object(fields) if !fields.is_empty() => writer.mapping(fields, 0, true),
-        Value::Array(items) if !items.is_empty() => writer.sequence(items, 0, true),
-        other => writer.leaf(other, 2, false),
+        Value::Object(fields) if !fields.is_empty() => writer.write_mapping(fields, 0, true),
+        Value::Array(items) if !items.is_empty() => writer.write_sequence(items, 0, true),
+        other => writer.write_leaf(other, 2, false),
     }
     if !writer.text.ends_with('\n') {
         writer.text.push('\n');
@@ -33,7 +33,7 @@ struct Writer {
 }
 
 impl Writer {
-    fn put(&mut self, text: &str) {
+    fn write_raw(&mut self, text: &str) {
         self.text.push_str(text);
         self.column = match text.rfind('\n') {
             Some(at) => text[at + 1..].chars().count(),
@@ -41,93 +41,93 @@ impl Writer {
         };
     }
 
-    fn line(&mut self, indent: usize) {
+    fn new_line(&mut self, indent: usize) {
         if !self.text.is_empty() && !self.text.ends_with('\n') {
-            self.put("\n");
+            self.write_raw("\n");
         }
-        self.put(&" ".repeat(indent));
+        self.write_raw(&" ".repeat(indent));
     }
 
     /// With `goes_on` the first key continues the current line, as after `- `.
-    fn mapping(&mut self, fields: &Map<String, Value>, indent: usize, goes_on: bool) {
+    fn write_mapping(&mut self, fields: &Map<String, Value>, indent: usize, goes_on: bool) {
         let mut fields: Vec<(&String, &Value)> = fields.iter().collect();
-        fields.sort_by(|(a, _), (b, _)| order(a, b));
+        fields.sort_by(|(a, _), (b, _)| compare_keys(a, b));
         for (at, (key, value)) in fields.into_iter().enumerate() {
             if at > 0 || !goes_on {
-                self.line(indent);
+                self.new_line(indent);
             }
             let is_simple = key.len() <= KEY_MAX && !key.contains('\n');
             if !is_simple {
-                self.put("? ");
+                self.write_raw("? ");
             }
-            self.string(key, indent + 2, is_simple);
+            self.write_string(key, indent + 2, is_simple);
             if !is_simple {
-                self.line(indent);
+                self.new_line(indent);
             }
-            self.put(":");
+            self.write_raw(":");
             match value {
                 Value::Object(fields) if !fields.is_empty() && is_simple => {
-                    self.mapping(fields, indent + 2, false);
+                    self.write_mapping(fields, indent + 2, false);
                 }
                 Value::Array(items) if !items.is_empty() && is_simple => {
-                    self.sequence(items, indent, false);
+                    self.write_sequence(items, indent, false);
                 }
                 value => {
-                    self.put(" ");
-                    self.node(value, indent + 2);
+                    self.write_raw(" ");
+                    self.write_node(value, indent + 2);
                 }
             }
         }
     }
 
-    fn sequence(&mut self, items: &[Value], indent: usize, goes_on: bool) {
+    fn write_sequence(&mut self, items: &[Value], indent: usize, goes_on: bool) {
         for (at, item) in items.iter().enumerate() {
             if at > 0 || !goes_on {
-                self.line(indent);
+                self.new_line(indent);
             }
-            self.put("- ");
-            self.node(item, indent + 2);
+            self.write_raw("- ");
+            self.write_node(item, indent + 2);
         }
     }
 
     /// Writes a value that starts on the line of its `- `.
-    fn node(&mut self, value: &Value, indent: usize) {
+    fn write_node(&mut self, value: &Value, indent: usize) {
         match value {
-            Value::Object(fields) if !fields.is_empty() => self.mapping(fields, indent, true),
-            Value::Array(items) if !items.is_empty() => self.sequence(items, indent, true),
-            value => self.leaf(value, indent, false),
+            Value::Object(fields) if !fields.is_empty() => self.write_mapping(fields, indent, true),
+            Value::Array(items) if !items.is_empty() => self.write_sequence(items, indent, true),
+            value => self.write_leaf(value, indent, false),
         }
     }
 
-    fn leaf(&mut self, value: &Value, indent: usize, is_key: bool) {
+    fn write_leaf(&mut self, value: &Value, indent: usize, is_key: bool) {
         match value {
-            Value::Null => self.put("null"),
-            Value::Bool(value) => self.put(if *value { "true" } else { "false" }),
-            Value::Number(value) => self.put(&number(value)),
-            Value::String(text) => self.string(text, indent, is_key),
-            Value::Array(_) => self.put("[]"),
-            Value::Object(_) => self.put("{}"),
+            Value::Null => self.write_raw("null"),
+            Value::Bool(value) => self.write_raw(if *value { "true" } else { "false" }),
+            Value::Number(value) => self.write_raw(&format_number(value)),
+            Value::String(text) => self.write_string(text, indent, is_key),
+            Value::Array(_) => self.write_raw("[]"),
+            Value::Object(_) => self.write_raw("{}"),
         }
     }
 
-    fn string(&mut self, text: &str, indent: usize, is_key: bool) {
-        let traits = Traits::of(text);
+    fn write_string(&mut self, text: &str, indent: usize, is_key: bool) {
+        let traits = AllowedStyles::for_text(text);
         let is_text = resolve(text) == Scalar::Text && !is_base_60(text);
         if text.contains('\n') && traits.block && !is_key {
-            self.block(text, indent);
+            self.write_block(text, indent);
         } else if text.contains('\n') || !is_text || !(traits.plain || traits.single) {
-            self.double_quoted(text, indent, is_key);
+            self.write_double_quoted(text, indent, is_key);
         } else if traits.plain {
-            self.folded(text, indent, is_key, false);
+            self.write_folded(text, indent, is_key, false);
         } else {
-            self.put("'");
-            self.folded(text, indent, is_key, true);
-            self.put("'");
+            self.write_raw("'");
+            self.write_folded(text, indent, is_key, true);
+            self.write_raw("'");
         }
     }
 
     /// A plain or single-quoted scalar, whose long lines are broken.
-    fn folded(&mut self, text: &str, indent: usize, is_key: bool, is_quoted: bool) {
+    fn write_folded(&mut self, text: &str, indent: usize, is_key: bool, is_quoted: bool) {
         let mut after_blank = false;
         let mut rest = text.char_indices().peekable();
         while let Some((at, character)) = rest.next() {
@@ -136,21 +136,21 @@ impl Writer {
             if character == ' ' {
                 let breaks = !is_key && !after_blank && self.column > WIDTH && inside;
                 if breaks && next != Some(' ') {
-                    self.line(indent);
+                    self.new_line(indent);
                 } else {
-                    self.put(" ");
+                    self.write_raw(" ");
                 }
             } else if character == '\'' && is_quoted {
-                self.put("''");
+                self.write_raw("''");
             } else {
-                self.put(character.encode_utf8(&mut [0; 4]));
+                self.write_raw(character.encode_utf8(&mut [0; 4]));
             }
             after_blank = character == ' ';
         }
     }
 
-    fn double_quoted(&mut self, text: &str, indent: usize, is_key: bool) {
-        self.put("\"");
+    fn write_double_quoted(&mut self, text: &str, indent: usize, is_key: bool) {
+        self.write_raw("\"");
         let mut after_blank = false;
         let mut rest = text.char_indices().peekable();
         while let Some((at, character)) = rest.next() {
@@ -158,45 +158,45 @@ impl Writer {
             let breaks = !is_key && !after_blank && self.column > WIDTH && at > 0 && next.is_some();
             match character {
                 ' ' if breaks => {
-                    self.line(indent);
+                    self.new_line(indent);
                     if next == Some(' ') {
-                        self.put("\\");
+                        self.write_raw("\\");
                     }
                 }
-                '"' | '\\' => self.put(&format!("\\{character}")),
+                '"' | '\\' => self.write_raw(&format!("\\{character}")),
                 character if is_printable(character) && !is_break(character) => {
-                    self.put(character.encode_utf8(&mut [0; 4]));
+                    self.write_raw(character.encode_utf8(&mut [0; 4]));
                 }
-                character => self.put(&escape(character)),
+                character => self.write_raw(&escape(character)),
             }
             after_blank = character == ' ';
         }
-        self.put("\"");
+        self.write_raw("\"");
     }
 
     /// A `|` block, with its indentation and chomping indicators.
-    fn block(&mut self, text: &str, indent: usize) {
-        self.put("|");
+    fn write_block(&mut self, text: &str, indent: usize) {
+        self.write_raw("|");
         if text.starts_with([' ', '\n']) {
-            self.put("2");
+            self.write_raw("2");
         }
         if !text.ends_with('\n') {
-            self.put("-");
+            self.write_raw("-");
         } else if text == "\n" || text.ends_with("\n\n") {
-            self.put("+");
+            self.write_raw("+");
         }
-        self.put("\n");
+        self.write_raw("\n");
         let blanks = " ".repeat(indent);
         for line in text.split_inclusive('\n') {
             if line != "\n" {
-                self.put(&blanks);
+                self.write_raw(&blanks);
             }
-            self.put(line);
+            self.write_raw(line);
         }
     }
 }
 
-fn number(number: &Number) -> String {
+fn format_number(number: &Number) -> String {
     match number.as_f64() {
         Some(float) if number.is_f64() => {
             // The JSON round trip turns a whole float into an integer.
@@ -208,14 +208,14 @@ fn number(number: &Number) -> String {
 }
 
 /// The styles in which a string may be written.
-struct Traits {
+struct AllowedStyles {
     plain: bool,
     single: bool,
     block: bool,
 }
 
-impl Traits {
-    fn of(text: &str) -> Traits {
+impl AllowedStyles {
+    fn for_text(text: &str) -> AllowedStyles {
         let first = text.chars().next().unwrap_or_default();
         let last = text.chars().last().unwrap_or_default();
         let ends = |at: usize| text[at..].chars().next().is_none_or(|c| is_blank(c) || is_break(c));
@@ -245,7 +245,7 @@ impl Traits {
         }
         let edge = |character: char| character == ' ' || is_break(character);
         let spoilt = space_break || is_special;
-        Traits {
+        AllowedStyles {
             plain: !(edge(first) || edge(last) || has_break || has_indicator || spoilt),
             single: !(break_space || spoilt),
             block: last != ' ' && !spoilt,
@@ -293,7 +293,7 @@ fn escape(character: char) -> String {
 }
 
 /// go-yaml's order of keys: signs before letters, and numbers inside of names by their value.
-fn order(a: &str, b: &str) -> Ordering {
+fn compare_keys(a: &str, b: &str) -> Ordering {
     let (a, b): (Vec<char>, Vec<char>) = (a.chars().collect(), b.chars().collect());
     for at in 0..a.len().min(b.len()) {
         let (left, right) = (a[at], b[at]);
@@ -311,8 +311,8 @@ fn order(a: &str, b: &str) -> Ordering {
         let goes_on = left == '0' || right == '0';
         let mut digits = a[..at].iter().rev().take_while(|digit| digit.is_numeric());
         let lead = u64::from(goes_on && digits.any(|digit| *digit != '0'));
-        let (left_value, left_length) = digits_from(&a[at..], lead);
-        let (right_value, right_length) = digits_from(&b[at..], lead);
+        let (left_value, left_length) = parse_leading_digits(&a[at..], lead);
+        let (right_value, right_length) = parse_leading_digits(&b[at..], lead);
         return left_value
             .cmp(&right_value)
             .then(left_length.cmp(&right_length))
@@ -321,7 +321,7 @@ fn order(a: &str, b: &str) -> Ordering {
     a.len().cmp(&b.len())
 }
 
-fn digits_from(characters: &[char], lead: u64) -> (u64, usize) {
+fn parse_leading_digits(characters: &[char], lead: u64) -> (u64, usize) {
     let digits = characters.iter().map_while(|digit| digit.to_digit(10));
     digits.fold((lead, 0), |(value, length), digit| {
         (value.wrapping_mul(10).wrapping_add(u64::from(digit)), length + 1)

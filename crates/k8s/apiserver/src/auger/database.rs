@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use apimachinery::json::compact;
+use apimachinery::json::marshal;
 use apimachinery::{ResourceExt, Value, protobuf};
 use bolt::Db;
 use bytes::Bytes;
@@ -11,7 +11,7 @@ use cobra::pflag::FlagSet;
 use prost::Message;
 use proto::mvccpb::KeyValue;
 
-use super::{Media, convert};
+use super::{MediaType, convert};
 
 /// A revision's key in the database is this long. A tombstone has one byte more.
 const REVISION_BYTES: usize = 17;
@@ -22,7 +22,7 @@ const TOP: usize = 12;
 type Histories = BTreeMap<Bytes, Vec<KeyValue>>;
 
 /// Every stored revision in order, and whether it is a deletion.
-fn revisions(file: &[u8]) -> Result<Vec<(KeyValue, bool)>, String> {
+fn read_revisions(file: &[u8]) -> Result<Vec<(KeyValue, bool)>, String> {
     let failed = |error: bolt::Error| error.to_string();
     let db = Db::open(Bytes::copy_from_slice(file)).map_err(failed)?;
     let bucket = db.bucket(b"key").map_err(failed)?.ok_or("bucket not found")?;
@@ -38,9 +38,9 @@ fn revisions(file: &[u8]) -> Result<Vec<(KeyValue, bool)>, String> {
 }
 
 /// The keys that exist at a revision; 0 is the latest.
-fn histories(file: &[u8], revision: i64) -> Result<Histories, String> {
+fn key_histories(file: &[u8], revision: i64) -> Result<Histories, String> {
     let mut all = Histories::new();
-    for (kv, is_deletion) in revisions(file)? {
+    for (kv, is_deletion) in read_revisions(file)? {
         match is_deletion {
             _ if revision > 0 && kv.mod_revision > revision => break,
             true => drop(all.remove(&kv.key)),
@@ -50,13 +50,13 @@ fn histories(file: &[u8], revision: i64) -> Result<Histories, String> {
     Ok(all)
 }
 
-fn newest(history: &[KeyValue]) -> &[u8] {
+fn newest_value(history: &[KeyValue]) -> &[u8] {
     history.last().map_or(&[], |kv| &kv.value)
 }
 
 /// The newest object; null if the value is encrypted or is not an object.
-fn object(history: &[KeyValue]) -> Value {
-    let value = newest(history);
+fn newest_object(history: &[KeyValue]) -> Value {
+    let value = newest_value(history);
     protobuf::decode(value).or_else(|_| protobuf::decode_custom(value)).unwrap_or_default()
 }
 
@@ -66,23 +66,24 @@ fn value_bytes(history: &[KeyValue]) -> usize {
 
 pub(super) fn extract(flags: &FlagSet, file: &[u8]) -> Result<Vec<u8>, String> {
     let output = flags.text("output");
-    let media = Media::read(output).map_err(|why| format!("invalid --output {output}: {why}"))?;
+    let media =
+        MediaType::parse(output).map_err(|why| format!("invalid --output {output}: {why}"))?;
     let (key, prefix) = (flags.text("key"), flags.text("keys-by-prefix"));
     match (key.is_empty(), prefix.is_empty()) {
         (false, false) => Err("--keys-by-prefix and --key may not be used together".into()),
-        (false, true) => one_key(flags, file, media),
+        (false, true) => extract_key(flags, file, media),
         _ if flags.bool("list-versions") => {
             Err("--list-versions may only be used with --key".into())
         }
         _ if flags.changed("version") => Err("--version may only be used with --key".into()),
-        _ => list(flags, file),
+        _ => list_keys(flags, file),
     }
 }
 
 /// The versions or the value of a key, which may have been deleted since.
-fn one_key(flags: &FlagSet, file: &[u8], media: Media) -> Result<Vec<u8>, String> {
+fn extract_key(flags: &FlagSet, file: &[u8], media: MediaType) -> Result<Vec<u8>, String> {
     let key = flags.text("key");
-    let all = revisions(file)?;
+    let all = read_revisions(file)?;
     let own = || all.iter().map(|(kv, _)| kv).filter(|kv| kv.key == key);
     if flags.bool("list-versions") {
         return Ok(own().map(|kv| format!("{}\n", kv.version)).collect::<String>().into());
@@ -102,16 +103,16 @@ fn one_key(flags: &FlagSet, file: &[u8], media: Media) -> Result<Vec<u8>, String
     }
 }
 
-fn list(flags: &FlagSet, file: &[u8]) -> Result<Vec<u8>, String> {
+fn list_keys(flags: &FlagSet, file: &[u8]) -> Result<Vec<u8>, String> {
     let (prefix, mut text) = (flags.text("keys-by-prefix").as_bytes(), String::new());
-    let all = histories(file, flags.int("revision"))?;
+    let all = key_histories(file, flags.int("revision"))?;
     for (key, history) in all.iter().filter(|(key, _)| key.starts_with(prefix)) {
         let cell = |field: &str| match field {
             "key" => Ok(String::from_utf8_lossy(key).into_owned()),
-            "value-size" => Ok(newest(history).len().to_string()),
+            "value-size" => Ok(newest_value(history).len().to_string()),
             "all-versions-value-size" => Ok(value_bytes(history).to_string()),
             "version-count" => Ok(history.len().to_string()),
-            "value" => Ok(compact(&object(history))),
+            "value" => Ok(marshal(&newest_object(history))),
             _ => Err(format!("unrecognized field: {field}")),
         };
         let cells: Result<Vec<_>, _> = flags.text("fields").split(',').map(cell).collect();
@@ -123,10 +124,10 @@ fn list(flags: &FlagSet, file: &[u8]) -> Result<Vec<u8>, String> {
 pub(super) fn analyze(_: &FlagSet, file: &[u8]) -> Result<Vec<u8>, String> {
     let (mut total, mut current) = (0, 0);
     let (mut counts, mut sizes) = (BTreeMap::<String, usize>::new(), Vec::new());
-    for (key, history) in &histories(file, 0)? {
+    for (key, history) in &key_histories(file, 0)? {
         total += key.len() * history.len() + value_bytes(history);
-        current += key.len() + newest(history).len();
-        let object = object(history);
+        current += key.len() + newest_value(history).len();
+        let object = newest_object(history);
         let kind = format!("{}/{}", object["apiVersion"].text(), object["kind"].text());
         sizes.push((value_bytes(history), format!("{} ({kind})", String::from_utf8_lossy(key))));
         if !object.is_null() {

@@ -1,6 +1,6 @@
 //! `auger`: converts between etcd values and YAML or JSON (`github.com/etcd-io/auger`).
 //!
-//! Left out: `checksum`, `completion`, and the flags in [`ABSENT`].
+//! Left out: `checksum`, `completion`, and the flags in [`UNSUPPORTED_FLAGS`].
 
 mod database;
 mod help;
@@ -48,32 +48,32 @@ const EXTRACT: &[Spec] = &[
     Spec::new("version", Kind::Text, "", "").short('v'),
 ];
 /// Flags of the real auger that the lab lacks.
-const ABSENT: [&str; 6] =
+const UNSUPPORTED_FLAGS: [&str; 6] =
     ["--batch-process", "--filter", "--leaf-item", "--meta-summary", "--print-key", "--template"];
 
-type Run = fn(&FlagSet, &[u8]) -> Result<Vec<u8>, String>;
+type CommandFn = fn(&FlagSet, &[u8]) -> Result<Vec<u8>, String>;
 
 /// An input or output format.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Media {
+enum MediaType {
     Json,
     Yaml,
     Protobuf,
 }
 
-impl Media {
-    fn read(name: &str) -> Result<Media, String> {
+impl MediaType {
+    fn parse(name: &str) -> Result<MediaType, String> {
         match name {
-            "json" => Ok(Media::Json),
-            "yaml" => Ok(Media::Yaml),
-            "proto" => Ok(Media::Protobuf),
+            "json" => Ok(MediaType::Json),
+            "yaml" => Ok(MediaType::Yaml),
+            "proto" => Ok(MediaType::Protobuf),
             _ => Err(format!("unrecognized 'out' flag value: {name}")),
         }
     }
 }
 
 pub(crate) async fn auger(process: Process) -> ToolResult {
-    let words = process.texts();
+    let words = process.text_arguments();
     let is_help = |word: &String| ["help", "--help", "-h"].contains(&word.as_str());
     let (name, rest) = match words.split_first() {
         Some((first, rest)) if is_help(first) => match rest.first() {
@@ -83,37 +83,47 @@ pub(crate) async fn auger(process: Process) -> ToolResult {
         Some((first, rest)) => (first.as_str(), rest.to_vec()),
         None => ("", Vec::new()),
     };
-    if let Some(flag) = ABSENT.iter().find(|flag| rest.iter().any(|word| word.starts_with(*flag))) {
+    if let Some(flag) =
+        UNSUPPORTED_FLAGS.iter().find(|flag| rest.iter().any(|word| word.starts_with(*flag)))
+    {
         return process.fail(1, format!("{flag} is not in this lab")).await;
     }
     match name {
         "" => {
-            process.out(help::ROOT).await?;
+            process.print(help::ROOT).await?;
             Ok(0)
         }
-        "decode" => run(&process, &rest, DECODE, help::DECODE_ABOUT, help::DECODE, decode).await,
-        "encode" => run(&process, &rest, ENCODE, help::ENCODE_ABOUT, help::ENCODE, encode).await,
-        "analyze" => run(&process, &rest, ANALYZE, "", help::ANALYZE, database::analyze).await,
-        "extract" => run(&process, &rest, EXTRACT, "", help::EXTRACT, database::extract).await,
+        "decode" => {
+            run_subcommand(&process, &rest, DECODE, help::DECODE_ABOUT, help::DECODE, decode).await
+        }
+        "encode" => {
+            run_subcommand(&process, &rest, ENCODE, help::ENCODE_ABOUT, help::ENCODE, encode).await
+        }
+        "analyze" => {
+            run_subcommand(&process, &rest, ANALYZE, "", help::ANALYZE, database::analyze).await
+        }
+        "extract" => {
+            run_subcommand(&process, &rest, EXTRACT, "", help::EXTRACT, database::extract).await
+        }
         name if COMMANDS.contains(&(name, false)) => {
             process.fail(1, format!("{name} is not in this lab")).await
         }
         name => {
             let why = cobra::unknown_command("auger", COMMANDS.iter().map(|(name, _)| *name), name);
-            process.err(format!("Error: {why}\nRun 'auger --help' for usage.\n")).await?;
-            process.out(format!("{why}\n")).await?;
+            process.eprint(format!("Error: {why}\nRun 'auger --help' for usage.\n")).await?;
+            process.print(format!("{why}\n")).await?;
             Ok(1)
         }
     }
 }
 
-async fn run(
+async fn run_subcommand(
     process: &Process,
     words: &[String],
     specs: &'static [Spec],
     about: &str,
     usage: &str,
-    work: Run,
+    work: CommandFn,
 ) -> ToolResult {
     let mut flags = FlagSet::default();
     flags.declare(specs, false);
@@ -121,31 +131,31 @@ async fn run(
         Err(why) => Err(why),
         Ok(_) if flags.bool("help") => Ok([about, usage].concat().into()),
         Ok(_) if [help::ANALYZE, help::EXTRACT].contains(&usage) => {
-            database_file(process, flags.text("file")).await.and_then(|bytes| work(&flags, &bytes))
+            read_database(process, flags.text("file")).await.and_then(|bytes| work(&flags, &bytes))
         }
-        Ok(_) => match input(process, flags.text("file")).await {
+        Ok(_) => match read_input(process, flags.text("file")).await {
             Ok(bytes) => work(&flags, &bytes),
             Err(why) => Err(why),
         },
     };
     match done {
         Ok(bytes) => {
-            process.out(bytes).await?;
+            process.print(bytes).await?;
             Ok(0)
         }
         Err(why) => {
-            process.err(format!("Error: {why}\n{usage}\n")).await?;
-            process.out(format!("{why}\n")).await?;
+            process.eprint(format!("Error: {why}\n{usage}\n")).await?;
+            process.print(format!("{why}\n")).await?;
             Ok(1)
         }
     }
 }
 
-async fn database_file(process: &Process, name: &str) -> Result<Vec<u8>, String> {
-    let path = process.path(name);
+async fn read_database(process: &Process, name: &str) -> Result<Vec<u8>, String> {
+    let path = process.absolute_path(name);
     // Like bbolt, wait for the lock of a running member.
     if !process.files().is_dir(&path) {
-        process.kernel.data_dir_is_free(&path).await;
+        process.kernel.until_data_dir_unlocked(&path).await;
     }
     process.kernel.fetch_data_dirs(std::slice::from_ref(&path)).await;
     process.files().read(&path).map_err(|why| match why {
@@ -155,41 +165,41 @@ async fn database_file(process: &Process, name: &str) -> Result<Vec<u8>, String>
 }
 
 /// Reads a file or stdin, without the newline that etcdctl prints after a value.
-async fn input(process: &Process, file: &str) -> Result<Vec<u8>, String> {
+async fn read_input(process: &Process, file: &str) -> Result<Vec<u8>, String> {
     let mut bytes = match file {
-        "" => process.stdin().all().await,
+        "" => process.stdin().read_to_end().await,
         // The real auger does not report a missing file either.
-        name => process.files().read(&process.path(name)).unwrap_or_default(),
+        name => process.files().read(&process.absolute_path(name)).unwrap_or_default(),
     };
     bytes.pop_if(|last| *last == b'\n');
     if bytes.is_empty() { Err("no input data".into()) } else { Ok(bytes) }
 }
 
 fn decode(flags: &FlagSet, bytes: &[u8]) -> Result<Vec<u8>, String> {
-    convert(bytes, Media::read(flags.text("output"))?, flags.bool("meta-only"))
+    convert(bytes, MediaType::parse(flags.text("output"))?, flags.bool("meta-only"))
 }
 
 /// Converts a stored value. `is_short` asks for only its version and kind.
-fn convert(bytes: &[u8], media: Media, is_short: bool) -> Result<Vec<u8>, String> {
+fn convert(bytes: &[u8], media: MediaType, is_short: bool) -> Result<Vec<u8>, String> {
     let found = bytes.windows(protobuf::PREFIX.len()).position(|part| part == protobuf::PREFIX);
     let Some(at) = found else { return decode_json(bytes, media, is_short) };
     let value = &bytes[at..];
-    if media == Media::Protobuf && !is_short {
-        let object = protobuf::envelope(value);
+    if media == MediaType::Protobuf && !is_short {
+        let object = protobuf::object_range(value);
         return Ok(object.map(|object| value[object].to_vec()).unwrap_or_default());
     }
     let object = protobuf::decode(value).map_err(|why| {
         format!("error decoding from application/vnd.kubernetes.storagebinary: {why}")
     })?;
     match media {
-        _ if is_short => Ok(summary(&object)),
-        Media::Yaml => Ok(yaml::write(&object).into()),
+        _ if is_short => Ok(format_type_meta(&object)),
+        MediaType::Yaml => Ok(yaml::write(&object).into()),
         _ => protobuf::encode_json(&object),
     }
 }
 
 /// Decodes the first JSON in the input, skipping leading text such as a key.
-fn decode_json(bytes: &[u8], media: Media, is_short: bool) -> Result<Vec<u8>, String> {
+fn decode_json(bytes: &[u8], media: MediaType, is_short: bool) -> Result<Vec<u8>, String> {
     let starts = bytes.iter().enumerate().filter(|(_, byte)| b"{[".contains(byte));
     let mut found = starts.filter_map(|(at, _)| {
         let text = &bytes[at..];
@@ -199,33 +209,33 @@ fn decode_json(bytes: &[u8], media: Media, is_short: bool) -> Result<Vec<u8>, St
         .next()
         .ok_or("error reading input, does not appear to contain valid JSON or binary data")?;
     match media {
-        _ if is_short => Ok(summary(&object)),
-        Media::Yaml => Ok(yaml::write(&object).into()),
-        Media::Json => Ok([text, b"\n"].concat()),
-        Media::Protobuf => Err("JSON as protobuf is not in this lab".into()),
+        _ if is_short => Ok(format_type_meta(&object)),
+        MediaType::Yaml => Ok(yaml::write(&object).into()),
+        MediaType::Json => Ok([text, b"\n"].concat()),
+        MediaType::Protobuf => Err("JSON as protobuf is not in this lab".into()),
     }
 }
 
-fn summary(object: &Value) -> Vec<u8> {
+fn format_type_meta(object: &Value) -> Vec<u8> {
     let text = |name: &str| object[name].text();
     format!("TypeMeta.APIVersion: {}\nTypeMeta.Kind: {}\n", text("apiVersion"), text("kind")).into()
 }
 
 fn encode(flags: &FlagSet, bytes: &[u8]) -> Result<Vec<u8>, String> {
     let text = String::from_utf8_lossy(bytes);
-    let (object, media) = match Media::read(flags.text("format"))? {
-        Media::Json => {
+    let (object, media) = match MediaType::parse(flags.text("format"))? {
+        MediaType::Json => {
             let object = serde_json::from_slice(bytes).map_err(|error| {
                 golang::unmarshal::unmarshal(bytes).err().unwrap_or_else(|| error.to_string())
             });
             (object?, "application/json")
         }
-        Media::Yaml => {
+        MediaType::Yaml => {
             let read = yaml::read(&text);
             let object = read.map_err(|why| format!("error converting YAML to JSON: {why}"))?;
             (object, "application/yaml")
         }
-        Media::Protobuf => {
+        MediaType::Protobuf => {
             let why =
                 "unsupported conversion: protobuf to kubernetes binary storage representation";
             return Err(why.into());
@@ -240,7 +250,7 @@ fn encode(flags: &FlagSet, bytes: &[u8]) -> Result<Vec<u8>, String> {
         }
     }
     // auger does not include the schemes of CRDs and APIServices.
-    let is_known = kinds::kind(version, kind).is_some()
+    let is_known = kinds::find_kind(version, kind).is_some()
         && !["CustomResourceDefinition", "APIService"].contains(&kind);
     if !is_known {
         return Err(unread(format!(

@@ -4,7 +4,7 @@
 //! Left out: `ABAC`, `Webhook`, and a configuration's conditions.
 
 mod node;
-mod rules;
+mod rbac;
 #[cfg(test)]
 mod tests;
 
@@ -13,8 +13,8 @@ use std::rc::Rc;
 use apimachinery::Value;
 use apimachinery::status::Status;
 
-use crate::answer::Named;
 use crate::request::{Request, Target};
+use crate::responses::ResourceName;
 use crate::serve::Server;
 
 const ALL: &str = "*";
@@ -29,7 +29,7 @@ pub(crate) struct User {
 
 impl User {
     /// An authenticated user.
-    pub(crate) fn known(name: &str, groups: impl IntoIterator<Item = String>) -> User {
+    pub(crate) fn authenticated(name: &str, groups: impl IntoIterator<Item = String>) -> User {
         let mut groups: Vec<String> = groups.into_iter().collect();
         groups.push("system:authenticated".into());
         User { name: name.into(), groups }
@@ -39,11 +39,11 @@ impl User {
         User { name: "system:anonymous".into(), groups: vec!["system:unauthenticated".into()] }
     }
 
-    pub(crate) fn is_known(&self) -> bool {
+    pub(crate) fn is_authenticated(&self) -> bool {
         !["", "system:anonymous"].contains(&self.name.as_str())
     }
 
-    fn is_in(&self, group: &str) -> bool {
+    fn is_in_group(&self, group: &str) -> bool {
         self.groups.iter().any(|own| own == group)
     }
 }
@@ -59,7 +59,7 @@ pub(crate) enum Mode {
 
 impl Mode {
     /// Parses the flag's values. The error is printed at startup.
-    pub(crate) fn read(names: &[String]) -> Result<Vec<Mode>, String> {
+    pub(crate) fn parse_all(names: &[String]) -> Result<Vec<Mode>, String> {
         let read = |name: &String| match name.as_str() {
             "AlwaysAllow" => Ok(Mode::AlwaysAllow),
             "AlwaysDeny" => Ok(Mode::AlwaysDeny),
@@ -76,11 +76,11 @@ impl Mode {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Attributes {
     pub(crate) verb: String,
-    pub(crate) what: What,
+    pub(crate) target: AuthzTarget,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum What {
+pub(crate) enum AuthzTarget {
     Objects(Target),
     /// A non-resource URL.
     Path(String),
@@ -88,13 +88,13 @@ pub(crate) enum What {
 
 impl Attributes {
     /// As `RequestInfo` reads it.
-    fn of(request: &Request) -> Attributes {
+    fn from_request(request: &Request) -> Attributes {
         let Some(target) = request.target() else {
             let verb = request.method.to_lowercase();
-            return Attributes { verb, what: What::Path(request.path.clone()) };
+            return Attributes { verb, target: AuthzTarget::Path(request.path.clone()) };
         };
         let verb = match (request.method.as_str(), &target.name) {
-            ("GET" | "HEAD", _) if request.is_set("watch") => "watch",
+            ("GET" | "HEAD", _) if request.is_query_set("watch") => "watch",
             ("GET" | "HEAD", Some(_)) => "get",
             ("GET" | "HEAD", None) => "list",
             ("POST", _) => "create",
@@ -108,13 +108,16 @@ impl Attributes {
             (None, "namespaces") if target.group.is_empty() => target.name.clone(),
             (namespace, _) => namespace.clone(),
         };
-        Attributes { verb: verb.into(), what: What::Objects(Target { namespace, ..target }) }
+        Attributes {
+            verb: verb.into(),
+            target: AuthzTarget::Objects(Target { namespace, ..target }),
+        }
     }
 
     fn namespace(&self) -> Option<&str> {
-        match &self.what {
-            What::Objects(target) => target.namespace.as_deref(),
-            What::Path(_) => None,
+        match &self.target {
+            AuthzTarget::Objects(target) => target.namespace.as_deref(),
+            AuthzTarget::Path(_) => None,
         }
     }
 
@@ -126,17 +129,17 @@ impl Attributes {
         }
     }
 
-    fn refused(&self, user: &User, why: &str) -> Status {
+    fn forbidden_error(&self, user: &User, why: &str) -> Status {
         let why = if why.is_empty() { String::new() } else { format!(": {why}") };
         let (name, verb) = (&user.name, &self.verb);
-        match &self.what {
-            What::Path(path) => {
+        match &self.target {
+            AuthzTarget::Path(path) => {
                 let message =
                     format!("forbidden: User \"{name}\" cannot {verb} path \"{path}\"{why}");
                 let details = Some(Value::Object(serde_json::Map::new()));
                 Status { details, ..Status::new(403, "Forbidden", message) }
             }
-            What::Objects(target) => {
+            AuthzTarget::Objects(target) => {
                 let place = match &target.namespace {
                     Some(namespace) => format!("in the namespace \"{namespace}\""),
                     None => "at the cluster scope".into(),
@@ -145,16 +148,16 @@ impl Attributes {
                 let why = format!(
                     "User \"{name}\" cannot {verb} resource \"{resource}\" in API group \"{group}\" {place}{why}"
                 );
-                let named = Named {
+                let named = ResourceName {
                     group: group.clone(),
                     plural: target.plural.clone(),
                     kind: String::new(),
                 };
                 match &target.name {
-                    Some(name) => named.forbidden(name, &why),
+                    Some(name) => named.forbidden_error(name, &why),
                     None => {
                         let message = format!("{} is forbidden: {why}", named.qualified());
-                        Status { message, ..named.forbidden("", &why) }
+                        Status { message, ..named.forbidden_error("", &why) }
                     }
                 }
             }
@@ -166,12 +169,12 @@ impl Attributes {
 ///
 /// # Errors
 /// The reasons for the denial, if the authorizers give any.
-pub(crate) async fn decide(
+pub(crate) async fn authorize(
     server: &Rc<Server>,
     user: &User,
     attributes: &Attributes,
 ) -> Result<String, String> {
-    if user.is_in(MASTERS) {
+    if user.is_in_group(MASTERS) {
         return Ok(String::new());
     }
     let mut reasons = Vec::new();
@@ -180,8 +183,8 @@ pub(crate) async fn decide(
         let decided = match mode {
             Mode::AlwaysAllow => return Ok(String::new()),
             Mode::AlwaysDeny => return Err("Everything is forbidden.".into()),
-            Mode::Node => node::decide(server, user, attributes).await,
-            Mode::Rbac => rules::decide(server, user, attributes).await,
+            Mode::Node => node::authorize(server, user, attributes).await,
+            Mode::Rbac => rbac::authorize(server, user, attributes).await,
         };
         match decided {
             Ok(reason) => return Ok(reason),
@@ -193,7 +196,7 @@ pub(crate) async fn decide(
 }
 
 /// Applies impersonation, authorizes the request and returns the effective user.
-pub(crate) async fn admit(
+pub(crate) async fn authorize_request(
     server: &Rc<Server>,
     user: User,
     request: &Request,
@@ -201,35 +204,35 @@ pub(crate) async fn admit(
     if server.modes.borrow().first() == Some(&Mode::AlwaysAllow) {
         return Ok(user);
     }
-    let user = impersonated(server, user, request).await?;
-    let attributes = Attributes::of(request);
-    let Err(why) = decide(server, &user, &attributes).await else { return Ok(user) };
-    let Some(account) = rules::account_of(&user, request.part()) else {
-        return Err(attributes.refused(&user, &why));
+    let user = impersonate(server, user, request).await?;
+    let attributes = Attributes::from_request(request);
+    let Err(why) = authorize(server, &user, &attributes).await else { return Ok(user) };
+    let Some(account) = rbac::controller_account(&user, request.client_component()) else {
+        return Err(attributes.forbidden_error(&user, &why));
     };
-    match decide(server, &account, &attributes).await {
+    match authorize(server, &account, &attributes).await {
         Ok(_) => Ok(account),
-        Err(why) => Err(attributes.refused(&account, &why)),
+        Err(why) => Err(attributes.forbidden_error(&account, &why)),
     }
 }
 
 /// Deleting an unreadable object needs a separate verb in addition to `delete`.
-pub(crate) async fn admit_unsafe_delete(
+pub(crate) async fn authorize_unsafe_delete(
     server: &Rc<Server>,
     user: &User,
     target: &Target,
-    named: &Named,
+    named: &ResourceName,
 ) -> Result<(), Status> {
     let verb = "unsafe-delete-ignore-read-errors";
-    let attributes = Attributes { verb: verb.into(), what: What::Objects(target.clone()) };
-    decide(server, user, &attributes).await.map(drop).map_err(|why| {
+    let attributes = Attributes { verb: verb.into(), target: AuthzTarget::Objects(target.clone()) };
+    authorize(server, user, &attributes).await.map(drop).map_err(|why| {
         let why = format!("not permitted to do \"{verb}\", reason: {why}");
-        named.forbidden(target.name.as_deref().unwrap_or_default(), &why)
+        named.forbidden_error(target.name.as_deref().unwrap_or_default(), &why)
     })
 }
 
 /// The identity named by `--as` and `--as-group`, if the user may impersonate it.
-async fn impersonated(server: &Rc<Server>, user: User, request: &Request) -> Result<User, Status> {
+async fn impersonate(server: &Rc<Server>, user: User, request: &Request) -> Result<User, Status> {
     let name = request.header("Impersonate-User").to_string();
     if name.is_empty() {
         return Ok(user);
@@ -250,11 +253,14 @@ async fn impersonated(server: &Rc<Server>, user: User, request: &Request) -> Res
             name: Some(name.into()),
             subresource: None,
         };
-        let attributes = Attributes { verb: "impersonate".into(), what: What::Objects(target) };
-        decide(server, &user, &attributes).await.map_err(|why| attributes.refused(&user, &why))?;
+        let attributes =
+            Attributes { verb: "impersonate".into(), target: AuthzTarget::Objects(target) };
+        authorize(server, &user, &attributes)
+            .await
+            .map_err(|why| attributes.forbidden_error(&user, &why))?;
     }
     let of_account = account.into_iter().flat_map(|(namespace, _)| {
         ["system:serviceaccounts".into(), format!("system:serviceaccounts:{namespace}")]
     });
-    Ok(User::known(&name, groups.into_iter().chain(of_account)))
+    Ok(User::authenticated(&name, groups.into_iter().chain(of_account)))
 }

@@ -9,36 +9,39 @@ use std::sync::LazyLock;
 
 use apimachinery::{ResourceExt, Value};
 
-use super::{Attributes, User, What, rules};
+use super::{Attributes, AuthzTarget, User, rbac};
 use crate::bootstrap;
 use crate::request::Target;
 use crate::serve::Server;
 
-pub(super) async fn decide(
+pub(super) async fn authorize(
     server: &Rc<Server>,
     user: &User,
     attributes: &Attributes,
 ) -> Result<String, String> {
-    let node = user.name.strip_prefix("system:node:").filter(|_| user.is_in("system:nodes"));
+    let node = user.name.strip_prefix("system:node:").filter(|_| user.is_in_group("system:nodes"));
     let Some(node) = node else { return Err(String::new()) };
-    if let What::Objects(target) = &attributes.what {
+    if let AuthzTarget::Objects(target) = &attributes.target {
         match target.plural.as_str() {
-            "secrets" | "configmaps" => return read(server, node, &attributes.verb, target).await,
-            "leases" => return lease(node, &attributes.verb, target),
+            "secrets" | "configmaps" => {
+                return authorize_read(server, node, &attributes.verb, target).await;
+            }
+            "leases" => return authorize_lease(node, &attributes.verb, target),
             _ => {}
         }
     }
     let mut rules = ROLE["rules"].items().iter();
     rules
-        .find(|rule| rules::allows(rule, attributes))
+        .find(|rule| rbac::rule_allows(rule, attributes))
         .map(|_| String::new())
         .ok_or_else(String::new)
 }
 
 /// The role of every node.
-static ROLE: LazyLock<Value> = LazyLock::new(|| bootstrap::role("system:node").unwrap_or_default());
+static ROLE: LazyLock<Value> =
+    LazyLock::new(|| bootstrap::find_cluster_role("system:node").unwrap_or_default());
 
-fn lease(node: &str, verb: &str, target: &Target) -> Result<String, String> {
+fn authorize_lease(node: &str, verb: &str, target: &Target) -> Result<String, String> {
     if !["get", "create", "update", "patch", "delete"].contains(&verb) {
         return Err("can only get, create, update, patch, or delete a node lease".into());
     }
@@ -51,7 +54,7 @@ fn lease(node: &str, verb: &str, target: &Target) -> Result<String, String> {
     }
 }
 
-async fn read(
+async fn authorize_read(
     server: &Rc<Server>,
     node: &str,
     verb: &str,
@@ -64,13 +67,13 @@ async fn read(
         return Err("No Object name found".into());
     };
     let Some(pods) = server.registry.get("", "v1", "pods") else { return Err(String::new()) };
-    server.follow(&pods);
-    pods.cache.ready().await;
+    server.start_cache(&pods);
+    pods.cache.wait_until_ready().await;
     let is_used =
         pods.cache.objects().iter().filter_map(|stored| stored.object.as_ref().ok()).any(|pod| {
             pod["spec"]["nodeName"] == node
                 && pod["metadata"]["namespace"] == namespace.as_str()
-                && uses(&pod["spec"], &target.plural, name)
+                && references_object(&pod["spec"], &target.plural, name)
         });
     match is_used {
         true => Ok(String::new()),
@@ -79,7 +82,7 @@ async fn read(
 }
 
 /// Whether anything below a pod's spec refers to an object of that name.
-fn uses(value: &Value, plural: &str, name: &str) -> bool {
+fn references_object(value: &Value, plural: &str, name: &str) -> bool {
     let refers = |field: &str, of: &Value| match (plural, field) {
         ("secrets", "secretName") => of == name,
         ("secrets", "secret" | "secretRef" | "secretKeyRef" | "imagePullSecrets") => {
@@ -89,10 +92,10 @@ fn uses(value: &Value, plural: &str, name: &str) -> bool {
         _ => false,
     };
     match value {
-        Value::Object(fields) => {
-            fields.iter().any(|(field, of)| refers(field, of) || uses(of, plural, name))
-        }
-        Value::Array(items) => items.iter().any(|item| uses(item, plural, name)),
+        Value::Object(fields) => fields
+            .iter()
+            .any(|(field, of)| refers(field, of) || references_object(of, plural, name)),
+        Value::Array(items) => items.iter().any(|item| references_object(item, plural, name)),
         _ => false,
     }
 }

@@ -6,18 +6,18 @@ use super::*;
 use crate::bootstrap;
 use crate::tests::bench::Bench;
 
-fn objects(verb: &str, path: &str) -> Attributes {
+fn resource_attributes(verb: &str, path: &str) -> Attributes {
     let message = proto::http::Request { target: path.into(), ..Default::default() };
     let target = Request::new(message).target().expect("a path of objects");
-    Attributes { verb: verb.into(), what: What::Objects(target) }
+    Attributes { verb: verb.into(), target: AuthzTarget::Objects(target) }
 }
 
-fn path(path: &str) -> Attributes {
-    Attributes { verb: "get".into(), what: What::Path(path.into()) }
+fn path_attributes(path: &str) -> Attributes {
+    Attributes { verb: "get".into(), target: AuthzTarget::Path(path.into()) }
 }
 
-fn known(name: &str, groups: &[&str]) -> User {
-    User::known(name, groups.iter().map(|group| group.to_string()))
+fn authenticated_user(name: &str, groups: &[&str]) -> User {
+    User::authenticated(name, groups.iter().map(|group| group.to_string()))
 }
 
 /// A server with the bootstrap objects plus `more`.
@@ -25,16 +25,18 @@ fn server(more: &[Value]) -> Bench {
     let bench = Bench::new();
     let server = bench.server.clone();
     server.modes.replace(vec![Mode::Node, Mode::Rbac]);
-    bench.run(async move { bootstrap::write(&server, 6443, apimachinery::Value::Null).await });
+    bench.run(
+        async move { bootstrap::ensure_objects(&server, 6443, apimachinery::Value::Null).await },
+    );
     for object in more {
-        bench.ask("POST", object.clone()).unwrap();
+        bench.send("POST", object.clone()).unwrap();
     }
     bench
 }
 
-fn decided(bench: &Bench, user: &User, attributes: Attributes) -> Result<String, String> {
+fn run_authorizer(bench: &Bench, user: &User, attributes: Attributes) -> Result<String, String> {
     let (server, user) = (bench.server.clone(), user.clone());
-    bench.run(async move { decide(&server, &user, &attributes).await }).0
+    bench.run(async move { authorize(&server, &user, &attributes).await }).0
 }
 
 #[test]
@@ -54,25 +56,45 @@ fn rbac_allows_and_denies_by_role() {
     let scheduler = "RBAC: allowed by ClusterRoleBinding \"system:kube-scheduler\" of ClusterRole \
                      \"system:kube-scheduler\" to User \"system:kube-scheduler\"";
     let own = "RBAC: allowed by RoleBinding \"own/default\" of ClusterRole \"system:aggregate-to-edit\" to User \"alice\"";
-    let (no, alice) = (Err(String::new()), known("alice", &[]));
+    let (no, alice) = (Err(String::new()), authenticated_user("alice", &[]));
     for (user, attributes, answer) in [
-        (known("system:kube-scheduler", &[]), objects("list", "/api/v1/pods"), Ok(scheduler)),
-        (known("x", &["system:masters"]), objects("delete", "/api/v1/nodes/a"), Ok("")),
-        (alice.clone(), objects("get", "/api/v1/namespaces/default/secrets/a"), Ok(own)),
+        (
+            authenticated_user("system:kube-scheduler", &[]),
+            resource_attributes("list", "/api/v1/pods"),
+            Ok(scheduler),
+        ),
+        (
+            authenticated_user("x", &["system:masters"]),
+            resource_attributes("delete", "/api/v1/nodes/a"),
+            Ok(""),
+        ),
+        (
+            alice.clone(),
+            resource_attributes("get", "/api/v1/namespaces/default/secrets/a"),
+            Ok(own),
+        ),
         // `edit` is an aggregated role, and no controller has filled in its rules.
-        (known("bob", &[]), objects("get", "/api/v1/namespaces/default/secrets/a"), no.clone()),
-        (alice.clone(), objects("get", "/api/v1/namespaces/other/secrets/a"), no.clone()),
-        (alice.clone(), objects("list", "/api/v1/nodes"), no.clone()),
-        (User::anonymous(), path("/apis"), no),
+        (
+            authenticated_user("bob", &[]),
+            resource_attributes("get", "/api/v1/namespaces/default/secrets/a"),
+            no.clone(),
+        ),
+        (
+            alice.clone(),
+            resource_attributes("get", "/api/v1/namespaces/other/secrets/a"),
+            no.clone(),
+        ),
+        (alice.clone(), resource_attributes("list", "/api/v1/nodes"), no.clone()),
+        (User::anonymous(), path_attributes("/apis"), no),
     ] {
         assert_eq!(
-            decided(&bench, &user, attributes.clone()),
+            run_authorizer(&bench, &user, attributes.clone()),
             answer.map(String::from),
             "{attributes:?}"
         );
     }
-    assert!(decided(&bench, &User::anonymous(), path("/version")).is_ok());
-    assert!(decided(&bench, &alice, path("/apis/apps/v1")).is_ok());
+    assert!(run_authorizer(&bench, &User::anonymous(), path_attributes("/version")).is_ok());
+    assert!(run_authorizer(&bench, &alice, path_attributes("/apis/apps/v1")).is_ok());
 }
 
 #[test]
@@ -86,7 +108,7 @@ fn a_node_reads_only_objects_its_pods_use() {
         },
     });
     let bench = server(&[pod]);
-    let node = |name: &str| known(&format!("system:node:{name}"), &["system:nodes"]);
+    let node = |name: &str| authenticated_user(&format!("system:node:{name}"), &["system:nodes"]);
     let no = "no relationship found between node 'node02' and this object";
     let secret = "/api/v1/namespaces/default/secrets/db";
     for (user, verb, path, answer) in [
@@ -103,22 +125,27 @@ fn a_node_reads_only_objects_its_pods_use() {
         ),
     ] {
         let answer = answer.map(String::from).map_err(String::from);
-        assert_eq!(decided(&bench, &user, objects(verb, path)), answer, "{verb} {path}");
+        assert_eq!(
+            run_authorizer(&bench, &user, resource_attributes(verb, path)),
+            answer,
+            "{verb} {path}"
+        );
     }
 }
 
 #[test]
 fn a_denial_names_the_user_verb_and_scope() {
     let bench = server(&[]);
-    let ask = |method: &str, target: &str| {
+    let run_query = |method: &str, target: &str| {
         let message = proto::http::Request {
             method: method.into(),
             target: target.into(),
             ..Default::default()
         };
         let (server, request) = (bench.server.clone(), Request::new(message));
-        let admitted =
-            bench.run(async move { admit(&server, known("alice", &[]), &request).await });
+        let admitted = bench.run(async move {
+            authorize_request(&server, authenticated_user("alice", &[]), &request).await
+        });
         admitted.0.unwrap_err().message
     };
     for (method, target, text) in [
@@ -141,6 +168,6 @@ fn a_denial_names_the_user_verb_and_scope() {
         ),
         ("GET", "/foo", "forbidden: User \"alice\" cannot get path \"/foo\""),
     ] {
-        assert_eq!(ask(method, target), text);
+        assert_eq!(run_query(method, target), text);
     }
 }

@@ -5,8 +5,8 @@
 //! share one queue. Existing objects are left unchanged, and failed writes are retried. Left out:
 //! reconciling objects that were modified.
 
-mod groups;
-mod masters;
+mod api_services;
+mod master_leases;
 mod roles;
 
 use std::cell::RefCell;
@@ -14,16 +14,16 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 use std::task::Poll;
 
-use apimachinery::resources::of_kind;
+use apimachinery::resources::find_by_kind;
 use apimachinery::{ResourceExt, Value};
-use golang::time::iso8601_ms;
+use golang::time::format_iso8601_ms;
 use posix::{Kernel, LocalFuture};
 use proto::http::{self, Header};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-pub(crate) use groups::{register, withdraw};
-pub(crate) use masters::run as stay;
+pub(crate) use api_services::{register, unregister};
+pub(crate) use master_leases::run as stay;
 
 use crate::built_in;
 use crate::meta;
@@ -31,30 +31,30 @@ use crate::objects::ObjectRef;
 use crate::request::Request;
 use crate::serve::Server;
 
-const OWN: &str = "kube-apiserver";
-const FLOWS: &str = "api-priority-and-fairness-config-producer-v1";
-const FLOWS_STATUS: &str = "api-priority-and-fairness-config-consumer-v1";
-const RANGE_STATUS: &str = "kubernetes-service-cidr-controller";
+const APISERVER_MANAGER: &str = "kube-apiserver";
+const FLOW_MANAGER: &str = "api-priority-and-fairness-config-producer-v1";
+const FLOW_STATUS_MANAGER: &str = "api-priority-and-fairness-config-consumer-v1";
+const CIDR_STATUS_MANAGER: &str = "kubernetes-service-cidr-controller";
 const NAMESPACES: [&str; 4] = ["kube-system", "kube-public", "default", "kube-node-lease"];
 /// The number of concurrent writes.
-const LANES: usize = 24;
+const CONCURRENCY: usize = 24;
 /// The cluster IP of the `kubernetes` service.
 const ADDRESS: &str = "10.96.0.1";
 /// The delay before a failed write is retried.
-const PAUSE_US: u64 = 1_000_000;
+const RETRY_US: u64 = 1_000_000;
 
 /// A field manager and the object it writes.
-type Job = (&'static str, Value);
+type BootstrapObject = (&'static str, Value);
 
 /// A bootstrap ClusterRole by name.
-pub(crate) fn role(name: &str) -> Option<Value> {
-    roles::objects("ClusterRole").into_iter().find(|role| role["metadata"]["name"] == name)
+pub(crate) fn find_cluster_role(name: &str) -> Option<Value> {
+    roles::objects_of_kind("ClusterRole").into_iter().find(|role| role["metadata"]["name"] == name)
 }
 
 /// Creates the missing objects. `trusted` is the authentication data for extension API servers.
-pub(crate) async fn write(server: &Rc<Server>, port: u16, trusted: Value) {
-    while built_in::write_taken_ports(server).await.is_err() {
-        server.kernel.sleep_us(PAUSE_US).await;
+pub(crate) async fn ensure_objects(server: &Rc<Server>, port: u16, trusted: Value) {
+    while built_in::rebuild_port_bitmap(server).await.is_err() {
+        server.kernel.sleep_us(RETRY_US).await;
     }
     let range = json!({
         "apiVersion": "networking.k8s.io/v1",
@@ -63,22 +63,40 @@ pub(crate) async fn write(server: &Rc<Server>, port: u16, trusted: Value) {
         "spec": { "cidrs": [built_in::RANGE] },
     });
     let namespaces = NAMESPACES.map(|name| {
-        (OWN, json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": name } }))
+        (
+            APISERVER_MANAGER,
+            json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": name } }),
+        )
     });
-    let levels = roles::objects("PriorityLevelConfiguration").into_iter().map(|it| (FLOWS, it));
-    let first = mixed([vec![(OWN, range)], levels.collect(), namespaces.into(), groups::own()]);
-    all(server, first).await;
-    let flows = roles::objects("FlowSchema").into_iter().map(|object| (FLOWS, object));
-    all(server, flows.collect()).await;
+    let levels = roles::objects_of_kind("PriorityLevelConfiguration")
+        .into_iter()
+        .map(|it| (FLOW_MANAGER, it));
+    let first = interleave([
+        vec![(APISERVER_MANAGER, range)],
+        levels.collect(),
+        namespaces.into(),
+        api_services::built_in_services(),
+    ]);
+    create_all(server, first).await;
+    let flows =
+        roles::objects_of_kind("FlowSchema").into_iter().map(|object| (FLOW_MANAGER, object));
+    create_all(server, flows.collect()).await;
     let kinds = ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"];
-    let rules = kinds.into_iter().flat_map(roles::objects).map(|object| (OWN, object));
-    let rest = classes().into_iter().chain([since(server)]).chain(extension(trusted)).chain(rules);
-    all(server, rest.collect()).await;
-    all(server, itself(server, port)).await;
+    let rules = kinds
+        .into_iter()
+        .flat_map(roles::objects_of_kind)
+        .map(|object| (APISERVER_MANAGER, object));
+    let rest = priority_classes()
+        .into_iter()
+        .chain([token_tracking_config(server)])
+        .chain(extension_auth_config(trusted))
+        .chain(rules);
+    create_all(server, rest.collect()).await;
+    create_all(server, identity_objects(server, port)).await;
 }
 
 /// Interleaves the lists.
-fn mixed(lists: [Vec<Job>; 4]) -> Vec<Job> {
+fn interleave(lists: [Vec<BootstrapObject>; 4]) -> Vec<BootstrapObject> {
     let mut lists = lists.map(Vec::into_iter);
     let mut mixed = Vec::new();
     loop {
@@ -91,7 +109,7 @@ fn mixed(lists: [Vec<Job>; 4]) -> Vec<Job> {
 }
 
 /// Creates objects concurrently and returns when all exist.
-async fn all(server: &Rc<Server>, jobs: Vec<Job>) {
+async fn create_all(server: &Rc<Server>, jobs: Vec<BootstrapObject>) {
     let queue = RefCell::new(VecDeque::from(jobs));
     let lane = || async {
         loop {
@@ -101,7 +119,7 @@ async fn all(server: &Rc<Server>, jobs: Vec<Job>) {
         }
     };
     let mut lanes: Vec<LocalFuture<'_, ()>> = Vec::new();
-    lanes.resize_with(LANES, || Box::pin(lane()));
+    lanes.resize_with(CONCURRENCY, || Box::pin(lane()));
     std::future::poll_fn(|cx| {
         lanes.retain_mut(|lane| lane.as_mut().poll(cx).is_pending());
         if lanes.is_empty() { Poll::Ready(()) } else { Poll::Pending }
@@ -111,7 +129,7 @@ async fn all(server: &Rc<Server>, jobs: Vec<Job>) {
 
 async fn create(server: &Rc<Server>, manager: &str, object: Value) {
     let (kind, meta) = (object["kind"].string(), &object["metadata"]);
-    let Some(of) = of_kind(object["apiVersion"].text(), &kind) else { return };
+    let Some(of) = find_by_kind(object["apiVersion"].text(), &kind) else { return };
     let Some(resource) = server.registry.get(&of.group, &of.version, &of.plural) else { return };
     let (name, namespace) = (meta["name"].string(), meta["namespace"].as_str().map(String::from));
     let place = |subresource| ObjectRef {
@@ -128,14 +146,14 @@ async fn create(server: &Rc<Server>, manager: &str, object: Value) {
                 "This FlowSchema references the PriorityLevelConfiguration object named \"{level}\" and it exists"
             );
             (
-                FLOWS_STATUS,
+                FLOW_STATUS_MANAGER,
                 json!({ "type": "Dangling", "status": "False", "reason": "Found", "message": message }),
             )
         }
         "ServiceCIDR" => {
             let message = "Kubernetes default Service CIDR is ready";
             (
-                RANGE_STATUS,
+                CIDR_STATUS_MANAGER,
                 json!({ "type": "Ready", "status": "True", "reason": "", "message": message }),
             )
         }
@@ -144,13 +162,13 @@ async fn create(server: &Rc<Server>, manager: &str, object: Value) {
     let api_version = object["apiVersion"].clone();
     let mut is_new = false;
     loop {
-        match place("").create(&request(manager, "", &Value::Null), object.clone()).await {
+        match place("").create(&internal_request(manager, "", &Value::Null), object.clone()).await {
             Ok(_) => is_new = true,
             // The write may have succeeded despite the error.
             Err(status) if status.code >= 500 => {
                 is_new = true;
                 if place("").get().await.is_err() {
-                    server.kernel.sleep_us(PAUSE_US).await;
+                    server.kernel.sleep_us(RETRY_US).await;
                     continue;
                 }
             }
@@ -170,21 +188,22 @@ async fn create(server: &Rc<Server>, manager: &str, object: Value) {
         "metadata": { "name": name },
         "status": { "conditions": [condition] },
     });
-    let status = request(by, "application/apply-patch+yaml", &status);
+    let status = internal_request(by, "application/apply-patch+yaml", &status);
     while place("status").patch(&status).await.is_err_and(|why| why.code >= 500) {
-        server.kernel.sleep_us(PAUSE_US).await;
+        server.kernel.sleep_us(RETRY_US).await;
     }
 }
 
 /// An internal request with the given field manager.
-fn request(manager: &str, content: &str, body: &Value) -> Request {
-    let headers = vec![Header::new("User-Agent", OWN), Header::new("Content-Type", content)];
+fn internal_request(manager: &str, content: &str, body: &Value) -> Request {
+    let headers =
+        vec![Header::new("User-Agent", APISERVER_MANAGER), Header::new("Content-Type", content)];
     let target = format!("/?fieldManager={manager}&force=true");
     let body = if body.is_null() { String::new() } else { body.to_string() };
     Request::new(http::Request { target, headers, body: body.into(), ..http::Request::default() })
 }
 
-fn classes() -> [Job; 2] {
+fn priority_classes() -> [BootstrapObject; 2] {
     [
         (
             "system-node-critical",
@@ -205,13 +224,13 @@ fn classes() -> [Job; 2] {
             "value": value,
             "description": description,
         });
-        (OWN, object)
+        (APISERVER_MANAGER, object)
     })
 }
 
 /// The ConfigMap that records when tracking of legacy service account tokens began.
-fn since(server: &Server) -> Job {
-    let today = &iso8601_ms(server.kernel.wall_us())[..10];
+fn token_tracking_config(server: &Server) -> BootstrapObject {
+    let today = &format_iso8601_ms(server.kernel.wall_us())[..10];
     let object = json!({
         "apiVersion": "v1",
         "kind": "ConfigMap",
@@ -221,11 +240,11 @@ fn since(server: &Server) -> Job {
         },
         "data": { "since": today },
     });
-    (OWN, object)
+    (APISERVER_MANAGER, object)
 }
 
 /// The authentication settings for extension API servers (`controller/clusterauthenticationtrust`).
-fn extension(trusted: Value) -> Option<Job> {
+fn extension_auth_config(trusted: Value) -> Option<BootstrapObject> {
     let object = json!({
         "apiVersion": "v1",
         "kind": "ConfigMap",
@@ -233,18 +252,18 @@ fn extension(trusted: Value) -> Option<Job> {
         "data": trusted,
     });
     let is_empty = object["data"].as_object().is_none_or(serde_json::Map::is_empty);
-    (!is_empty).then_some((OWN, object))
+    (!is_empty).then_some((APISERVER_MANAGER, object))
 }
 
 /// This server's advertised address.
-fn address(kernel: &Rc<dyn Kernel>) -> String {
+fn advertise_address(kernel: &Rc<dyn Kernel>) -> String {
     kernel.resolve(kernel.name()).unwrap_or_else(|| "127.0.0.1".into())
 }
 
 /// The `kubernetes` service, its endpoints, and this server's identity Lease.
-fn itself(server: &Server, port: u16) -> Vec<Job> {
+fn identity_objects(server: &Server, port: u16) -> Vec<BootstrapObject> {
     let kernel = &server.kernel;
-    let address = address(kernel);
+    let address = advertise_address(kernel);
     let behind = json!([{ "name": "https", "port": port, "protocol": "TCP" }]);
     let identity = identity(kernel.name());
     let service = json!({
@@ -291,25 +310,25 @@ fn itself(server: &Server, port: u16) -> Vec<Job> {
             "name": identity,
             "namespace": "kube-system",
             "labels": {
-                "apiserver.kubernetes.io/identity": OWN,
+                "apiserver.kubernetes.io/identity": APISERVER_MANAGER,
                 "kubernetes.io/hostname": kernel.name(),
             },
             "annotations": { "kubernetes.io/peer-advertise-address": format!("{address}:{port}") },
         },
         "spec": {
-            "holderIdentity": format!("{identity}_{}", meta::uid(kernel)),
+            "holderIdentity": format!("{identity}_{}", meta::new_uid(kernel)),
             "leaseDurationSeconds": 3600,
-            "renewTime": format!("{}000Z", &iso8601_ms(kernel.wall_us())[..23]),
+            "renewTime": format!("{}000Z", &format_iso8601_ms(kernel.wall_us())[..23]),
         },
     });
-    [lease, service, endpoints, slice].map(|object| (OWN, object)).into()
+    [lease, service, endpoints, slice].map(|object| (APISERVER_MANAGER, object)).into()
 }
 
 /// The API server's identity: a hash of its host name.
 fn identity(host: &str) -> String {
     const LETTERS: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
     let mut text = Vec::new();
-    for part in [host, OWN] {
+    for part in [host, APISERVER_MANAGER] {
         text.extend(u16::try_from(part.len()).unwrap_or(u16::MAX).to_be_bytes());
         text.extend(part.as_bytes());
     }

@@ -12,19 +12,19 @@ const TEXT: &str = include_str!("../../data/bootstrap.txt");
 const GROUP: &str = "rbac.authorization.k8s.io";
 
 /// The objects of a kind, in their order.
-pub(super) fn objects(kind: &str) -> Vec<Value> {
+pub(super) fn objects_of_kind(kind: &str) -> Vec<Value> {
     let begins = format!("# {kind}");
     let lines = TEXT.lines().skip_while(|line| *line != begins).skip(1);
-    lines.take_while(|line| !line.starts_with("# ")).map(|line| object(kind, line)).collect()
+    lines.take_while(|line| !line.starts_with("# ")).map(|line| parse_object(kind, line)).collect()
 }
 
-fn object(kind: &str, line: &str) -> Value {
+fn parse_object(kind: &str, line: &str) -> Value {
     let (name, rest) = line.split_once(' ').unwrap_or((line, ""));
     let (namespace, name) =
         name.split_once('/').map_or((None, name), |(space, name)| (Some(space), name));
     let mut object = match kind {
-        "Role" | "ClusterRole" => role(rest),
-        "RoleBinding" | "ClusterRoleBinding" => binding(kind, name, rest),
+        "Role" | "ClusterRole" => parse_role(rest),
+        "RoleBinding" | "ClusterRoleBinding" => parse_binding(kind, name, rest),
         _ => {
             let spec: Value = serde_json::from_str(rest).unwrap_or_default();
             return json!({
@@ -47,7 +47,7 @@ fn object(kind: &str, line: &str) -> Value {
     object
 }
 
-fn role(text: &str) -> Value {
+fn parse_role(text: &str) -> Value {
     let list = |words: &str| -> Value {
         let words = words.split(',').map(|word| if word == "-" { "" } else { word });
         words.collect()
@@ -79,12 +79,12 @@ fn role(text: &str) -> Value {
     role
 }
 
-fn binding(kind: &str, name: &str, text: &str) -> Value {
-    let usual = {
+fn parse_binding(kind: &str, name: &str, text: &str) -> Value {
+    let fallback = {
         let account = name.rsplit(':').next().unwrap_or_default();
         format!("{}/{name} ServiceAccount:kube-system/{account}", kind.trim_end_matches("Binding"))
     };
-    let text = if text.is_empty() { &usual } else { text };
+    let text = if text.is_empty() { &fallback } else { text };
     let mut words = text.split(' ');
     let (of, role) = words.next().and_then(|word| word.split_once('/')).unwrap_or_default();
     let subject = |word: &str| {

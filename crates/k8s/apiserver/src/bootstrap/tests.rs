@@ -10,8 +10,8 @@ fn identity_is_derived_from_the_host_name() {
 }
 
 /// The keys written by a standalone Kubernetes 1.36 API server.
-fn measured_keys() -> Vec<String> {
-    let text = test_support::recording("data/golden/apiserver-bootstrap-writes.txt");
+fn recorded_keys() -> Vec<String> {
+    let text = test_support::read_recording("data/golden/apiserver-bootstrap-writes.txt");
     let text = text.lines().take_while(|line| !line.starts_with("213 "));
     let keys = text.filter(|line| line.contains(" CREATE "));
     keys.filter_map(|line| line.split(' ').nth(4)).map(String::from).collect()
@@ -21,11 +21,11 @@ fn measured_keys() -> Vec<String> {
 fn bootstrap_writes_match_a_real_server() {
     let bench = Bench::new();
     let server = bench.server.clone();
-    let ((), took_us) = bench.run(async move { write(&server, 6443, Value::Null).await });
+    let ((), took_us) = bench.run(async move { ensure_objects(&server, 6443, Value::Null).await });
     assert!(took_us < 500_000, "{took_us}");
     let written = bench.written.borrow().clone();
     assert_eq!(written.len(), 196);
-    let measured = measured_keys();
+    let measured = recorded_keys();
     assert!(!measured.is_empty());
     let missing = measured.iter().filter(|key| !written.contains(key)).map(String::as_str);
     let expected = [
@@ -38,7 +38,7 @@ fn bootstrap_writes_match_a_real_server() {
 
     let mut different = Vec::new();
     for (key, real) in measured::objects().into_iter().filter(|(key, _)| written.contains(key)) {
-        measured::differences(&real, &bench.object(&key), &key, &mut different);
+        measured::collect_differences(&real, &bench.object(&key), &key, &mut different);
     }
     let paths = different.iter().filter_map(|text| text.split(" : ").next());
     let paths: Vec<&str> = paths.filter_map(|path| path.strip_prefix("/registry/")).collect();
@@ -74,7 +74,7 @@ fn a_second_start_changes_nothing() {
     let bench = Bench::new();
     for _ in 0..2 {
         let server = bench.server.clone();
-        bench.run(async move { write(&server, 6443, Value::Null).await });
+        bench.run(async move { ensure_objects(&server, 6443, Value::Null).await });
     }
     assert_eq!(bench.written.borrow().len(), 196);
     assert_eq!(bench.revision(), 209);
@@ -84,8 +84,8 @@ fn a_second_start_changes_nothing() {
 fn bootstrap_value_sizes_match_a_real_server() {
     let bench = Bench::new();
     let server = bench.server.clone();
-    bench.run(async move { write(&server, 6443, Value::Null).await });
-    let text = test_support::recording("data/golden/apiserver-bootstrap-writes.txt");
+    bench.run(async move { ensure_objects(&server, 6443, Value::Null).await });
+    let text = test_support::read_recording("data/golden/apiserver-bootstrap-writes.txt");
     let (sizes, mut same, mut others) = (bench.sizes.borrow(), 0, Vec::new());
     for line in text.lines() {
         let [_, "CREATE", _, size, key, ..] = line.split(' ').collect::<Vec<_>>()[..] else {

@@ -8,7 +8,7 @@ use serde_json::{Map, json};
 
 /// Kind, path and value. A path only follows fields that exist. `[]` means each item, and `|`
 /// separates alternative fields.
-const OF_KINDS: &str = r#"
+const KIND_DEFAULTS: &str = r#"
 CSIDriver spec.attachRequired true
 CSIDriver spec.podInfoOnMount|storageCapacity|requiresRepublish|seLinuxMount|preventPodSchedulingIfMissing false
 CSIDriver spec.fsGroupPolicy "ReadWriteOnceWithFSType"
@@ -77,7 +77,7 @@ ValidatingAdmissionPolicyBinding spec.matchResources.namespaceSelector|objectSel
 "#;
 
 /// For both mutating and validating webhooks.
-const OF_WEBHOOKS: &str = r#"
+const WEBHOOK_DEFAULTS: &str = r#"
 webhooks[].failurePolicy "Fail"
 webhooks[].matchPolicy "Equivalent"
 webhooks[].namespaceSelector|objectSelector {}
@@ -87,7 +87,7 @@ webhooks[].clientConfig.service.port 443
 "#;
 
 /// Below the `spec` of a pod or of its template.
-const OF_PODS: &str = r#"
+const POD_DEFAULTS: &str = r#"
 dnsPolicy "ClusterFirst"
 restartPolicy "Always"
 securityContext {}
@@ -103,7 +103,7 @@ volumes[].ephemeral.volumeClaimTemplate.spec.volumeMode "Filesystem"
 "#;
 
 /// Below a container.
-const OF_CONTAINERS: &str = r#"
+const CONTAINER_DEFAULTS: &str = r#"
 terminationMessagePath "/dev/termination-log"
 terminationMessagePolicy "File"
 ports[].protocol "TCP"
@@ -122,17 +122,17 @@ lifecycle.postStart|preStop.httpGet.scheme "HTTP"
 
 const CONTAINERS: [&str; 3] = ["containers", "initContainers", "ephemeralContainers"];
 
-pub(super) fn fill(object: &mut Value) {
+pub(super) fn apply(object: &mut Value) {
     let kind = object["kind"].string();
     if kind.ends_with("WebhookConfiguration") {
-        put_all(object, OF_WEBHOOKS.lines());
+        apply_table(object, WEBHOOK_DEFAULTS.lines());
     }
     // Must see which fields are unset before the table fills them.
     if kind == "Job" {
-        job(object);
+        set_job_defaults(object);
     }
-    let own = OF_KINDS.lines().filter_map(|line| line.strip_prefix(&kind)?.strip_prefix(' '));
-    put_all(object, own);
+    let own = KIND_DEFAULTS.lines().filter_map(|line| line.strip_prefix(&kind)?.strip_prefix(' '));
+    apply_table(object, own);
     let template = match kind.as_str() {
         "Pod" => Some(""),
         "PodTemplate" => Some("/template"),
@@ -146,12 +146,12 @@ pub(super) fn fill(object: &mut Value) {
         _ => None,
     };
     if let Some(spec) = template.and_then(|path| object.pointer_mut(&format!("{path}/spec"))) {
-        pod_spec(spec);
+        set_pod_spec_defaults(spec);
     }
     match kind.as_str() {
-        "Pod" => pod(&mut object["spec"]),
+        "Pod" => set_pod_defaults(&mut object["spec"]),
         "Deployment" => {
-            rolling(
+            set_rolling_update_defaults(
                 &mut object["spec"]["strategy"],
                 &json!({ "maxUnavailable": "25%", "maxSurge": "25%" }),
             );
@@ -161,7 +161,7 @@ pub(super) fn fill(object: &mut Value) {
             if count.is_null() {
                 *count = "1".into();
             }
-            rolling(
+            set_rolling_update_defaults(
                 &mut object["spec"]["updateStrategy"],
                 &json!({ "maxUnavailable": 1, "maxSurge": 0 }),
             );
@@ -169,33 +169,36 @@ pub(super) fn fill(object: &mut Value) {
         "StatefulSet" => {
             let strategy = &mut object["spec"]["updateStrategy"];
             let is_bare = strategy["type"].text().is_empty();
-            put(strategy, "type", &"RollingUpdate".into());
+            set_if_unset(strategy, "type", &"RollingUpdate".into());
             if is_bare || !strategy["rollingUpdate"].is_null() {
-                rolling(strategy, &json!({ "partition": 0, "maxUnavailable": 1 }));
+                set_rolling_update_defaults(
+                    strategy,
+                    &json!({ "partition": 0, "maxUnavailable": 1 }),
+                );
             }
         }
         "ReplicationController" => {
             let labels = object["spec"]["template"]["metadata"]["labels"].clone();
             if !labels.is_null() {
-                put(&mut object["metadata"], "labels", &labels);
-                put(&mut object["spec"], "selector", &labels);
+                set_if_unset(&mut object["metadata"], "labels", &labels);
+                set_if_unset(&mut object["spec"], "selector", &labels);
             }
         }
-        "Service" => service(object),
+        "Service" => set_service_defaults(object),
         "NetworkPolicy" => {
             let has_egress = !is_unset(object["spec"].get("egress"));
             let types = if has_egress { json!(["Ingress", "Egress"]) } else { json!(["Ingress"]) };
-            put(&mut object["spec"], "policyTypes", &types);
+            set_if_unset(&mut object["spec"], "policyTypes", &types);
         }
         "RoleBinding" | "ClusterRoleBinding" => {
             let subjects = object.get_mut("subjects").and_then(Value::as_array_mut);
             for subject in subjects.into_iter().flatten() {
                 if ["User", "Group"].contains(&subject["kind"].text()) {
-                    put(subject, "apiGroup", &"rbac.authorization.k8s.io".into());
+                    set_if_unset(subject, "apiGroup", &"rbac.authorization.k8s.io".into());
                 }
             }
         }
-        "LimitRange" => limits(&mut object["spec"]["limits"]),
+        "LimitRange" => set_limit_defaults(&mut object["spec"]["limits"]),
         "Namespace" => {
             let name = object["metadata"]["name"].clone();
             if name.as_str().is_some_and(|name| !name.is_empty()) {
@@ -206,16 +209,16 @@ pub(super) fn fill(object: &mut Value) {
     }
 }
 
-fn put_all<'t>(object: &mut Value, lines: impl Iterator<Item = &'t str>) {
+fn apply_table<'t>(object: &mut Value, lines: impl Iterator<Item = &'t str>) {
     for (path, value) in lines.filter_map(|line| line.split_once(' ')) {
         if let Ok(value) = serde_json::from_str(value) {
-            put(object, path, &value);
+            set_if_unset(object, path, &value);
         }
     }
 }
 
 /// Sets the field at `path` if it is unset.
-fn put(value: &mut Value, path: &str, default: &Value) {
+fn set_if_unset(value: &mut Value, path: &str, default: &Value) {
     let (step, rest) = path.split_once('.').map_or((path, None), |(step, rest)| (step, Some(rest)));
     let names = step.trim_end_matches("[]");
     for name in names.split('|') {
@@ -228,9 +231,9 @@ fn put(value: &mut Value, path: &str, default: &Value) {
             (None, _) | (_, None) => {}
             (Some(rest), Some(field)) if names.len() < step.len() => {
                 let items = field.as_array_mut().into_iter().flatten();
-                items.for_each(|item| put(item, rest, default));
+                items.for_each(|item| set_if_unset(item, rest, default));
             }
-            (Some(rest), Some(field)) => put(field, rest, default),
+            (Some(rest), Some(field)) => set_if_unset(field, rest, default),
         }
     }
 }
@@ -245,54 +248,54 @@ fn is_unset(value: Option<&Value>) -> bool {
 }
 
 /// Defaults the parameters of a `RollingUpdate` strategy.
-fn rolling(strategy: &mut Value, defaults: &Value) {
+fn set_rolling_update_defaults(strategy: &mut Value, defaults: &Value) {
     if strategy["type"] != "RollingUpdate" {
         return;
     }
-    put(strategy, "rollingUpdate", &json!({}));
+    set_if_unset(strategy, "rollingUpdate", &json!({}));
     for (name, value) in defaults.as_object().into_iter().flatten() {
-        put(&mut strategy["rollingUpdate"], name, value);
+        set_if_unset(&mut strategy["rollingUpdate"], name, value);
     }
 }
 
-fn job(object: &mut Value) {
+fn set_job_defaults(object: &mut Value) {
     let labels = object["spec"]["template"]["metadata"]["labels"].clone();
     if labels.is_object() {
-        put(&mut object["metadata"], "labels", &labels);
+        set_if_unset(&mut object["metadata"], "labels", &labels);
     }
     let spec = &mut object["spec"];
     if spec["parallelism"].is_null() {
-        put(spec, "completions", &1.into());
+        set_if_unset(spec, "completions", &1.into());
     }
     let retries = if spec["backoffLimitPerIndex"].is_null() { 6 } else { i32::MAX };
-    put(spec, "backoffLimit", &retries.into());
+    set_if_unset(spec, "backoffLimit", &retries.into());
     let is_plain = spec["podFailurePolicy"].is_null();
     let replaces = if is_plain { "TerminatingOrFailed" } else { "Failed" };
-    put(spec, "podReplacementPolicy", &replaces.into());
+    set_if_unset(spec, "podReplacementPolicy", &replaces.into());
 }
 
-fn pod_spec(spec: &mut Value) {
+fn set_pod_spec_defaults(spec: &mut Value) {
     let account = spec.get("serviceAccountName").filter(|own| !is_unset(Some(own)));
     let account = account.or(spec.get("serviceAccount")).cloned();
     if let (Some(account), Some(fields)) = (account, spec.as_object_mut()) {
         fields.insert("serviceAccountName".into(), account.clone());
         fields.insert("serviceAccount".into(), account);
     }
-    put_all(spec, OF_PODS.lines());
+    apply_table(spec, POD_DEFAULTS.lines());
     for volume in spec.get_mut("volumes").and_then(Value::as_array_mut).into_iter().flatten() {
         if volume.as_object().is_some_and(|fields| fields.keys().all(|name| name == "name")) {
             volume["emptyDir"] = json!({});
         }
         if let Some(image) = volume.get_mut("image") {
             let policy = pull_policy(image["reference"].text());
-            put(image, "pullPolicy", &policy.into());
+            set_if_unset(image, "pullPolicy", &policy.into());
         }
     }
     for container in containers(spec) {
-        put_all(container, OF_CONTAINERS.lines());
+        apply_table(container, CONTAINER_DEFAULTS.lines());
         let image = container.get("image").and_then(Value::as_str).unwrap_or_default();
         let policy = pull_policy(image);
-        put(container, "imagePullPolicy", &policy.into());
+        set_if_unset(container, "imagePullPolicy", &policy.into());
     }
 }
 
@@ -314,19 +317,19 @@ fn pull_policy(image: &str) -> &'static str {
 }
 
 /// Defaults that apply to pods but not to templates.
-fn pod(spec: &mut Value) {
-    put(spec, "enableServiceLinks", &true.into());
+fn set_pod_defaults(spec: &mut Value) {
+    set_if_unset(spec, "enableServiceLinks", &true.into());
     let is_on_host = spec.get("hostNetwork") == Some(&true.into());
     for container in containers(spec) {
         let limits = container.get("resources").and_then(|own| own.get("limits")).cloned();
         if let Some(limits) = limits {
-            put(&mut container["resources"], "requests", &json!({}));
+            set_if_unset(&mut container["resources"], "requests", &json!({}));
             fill_missing(&mut container["resources"]["requests"], &limits);
         }
         let ports = container.get_mut("ports").and_then(Value::as_array_mut);
         for port in ports.into_iter().flatten().filter(|_| is_on_host) {
             let own = port["containerPort"].clone();
-            put(port, "hostPort", &own);
+            set_if_unset(port, "hostPort", &own);
         }
     }
 }
@@ -340,7 +343,7 @@ fn fill_missing(fields: &mut Value, from: &Value) {
     }
 }
 
-fn service(object: &mut Value) {
+fn set_service_defaults(object: &mut Value) {
     let Some(spec) = object.get_mut("spec").filter(|spec| spec.is_object()) else { return };
     for port in spec.get_mut("ports").and_then(Value::as_array_mut).into_iter().flatten() {
         if port.get("targetPort").is_none_or(|target| *target == 0 || *target == "") {
@@ -348,24 +351,28 @@ fn service(object: &mut Value) {
         }
     }
     if spec["sessionAffinity"] == "ClientIP" {
-        put(spec, "sessionAffinityConfig", &json!({ "clientIP": { "timeoutSeconds": 10_800 } }));
+        set_if_unset(
+            spec,
+            "sessionAffinityConfig",
+            &json!({ "clientIP": { "timeoutSeconds": 10_800 } }),
+        );
     } else if let Some(fields) = spec.as_object_mut() {
         fields.remove("sessionAffinityConfig");
     }
     let kind = spec["type"].string();
     let is_outside = ["NodePort", "LoadBalancer"].contains(&kind.as_str());
     if is_outside || (kind == "ClusterIP" && !is_unset(spec.get("externalIPs"))) {
-        put(spec, "externalTrafficPolicy", &"Cluster".into());
+        set_if_unset(spec, "externalTrafficPolicy", &"Cluster".into());
     }
     if is_outside || kind == "ClusterIP" {
-        put(spec, "internalTrafficPolicy", &"Cluster".into());
+        set_if_unset(spec, "internalTrafficPolicy", &"Cluster".into());
     }
     if kind == "LoadBalancer" {
-        put(spec, "allocateLoadBalancerNodePorts", &true.into());
+        set_if_unset(spec, "allocateLoadBalancerNodePorts", &true.into());
     }
 }
 
-fn limits(limits: &mut Value) {
+fn set_limit_defaults(limits: &mut Value) {
     let own = limits.as_array_mut().into_iter().flatten();
     for limit in own.filter(|limit| limit.get("type") == Some(&"Container".into())) {
         let mut default = limit.get("default").cloned().unwrap_or_else(|| Map::new().into());

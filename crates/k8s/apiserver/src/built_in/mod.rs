@@ -4,31 +4,31 @@
 //! Other kinds are stored as given. Left out: limit ranges, quotas, user-defined admission, a new
 //! node's taint and the finalizers of volumes (which only a controller would remove).
 
-mod checks;
 mod defaults;
 mod pods;
 mod services;
 mod templates;
+mod validation;
 
 use apimachinery::{ResourceExt, Value};
 use proto::etcdserverpb::RangeRequest;
 use serde_json::json;
 
-pub(crate) use checks::name;
-pub(crate) use services::{RANGE, write_taken_ports};
+pub(crate) use services::{RANGE, rebuild_port_bitmap};
+pub(crate) use validation::validate_name;
 
-use crate::answer::{Cause, Outcome};
 use crate::etcd::prefix_end;
 use crate::meta;
 use crate::objects::ObjectRef;
+use crate::responses::{FieldError, Outcome};
 use crate::serve::Server;
-use crate::storage::Stored;
+use crate::storage::StoredObject;
 
 /// The annotation that counts changes to a DaemonSet's pod template.
 const TEMPLATE_GENERATION: &str = "deprecated.daemonset.template.generation";
 
 /// Fields that a field selector may name beside name and namespace.
-pub(crate) fn selectable(kind: &str) -> &'static [&'static str] {
+pub(crate) fn selectable_fields(kind: &str) -> &'static [&'static str] {
     match kind {
         "Pod" => {
             &["spec.nodeName", "spec.restartPolicy", "spec.serviceAccountName", "status.phase"]
@@ -56,7 +56,7 @@ pub(crate) fn selectable(kind: &str) -> &'static [&'static str] {
 }
 
 /// Fills in the defaults of its kind.
-pub(crate) fn fill(object: &mut Value) {
+pub(crate) fn set_defaults(object: &mut Value) {
     if object["kind"] == "Secret"
         && let Some(texts) = object["stringData"].as_object().cloned()
     {
@@ -66,22 +66,22 @@ pub(crate) fn fill(object: &mut Value) {
         }
         object.as_object_mut().map(|fields| fields.remove("stringData"));
     }
-    defaults::fill(object);
+    defaults::apply(object);
 }
 
 /// Runs admission and sets the initial values of a new object. May reject it.
 pub(crate) async fn admit(place: &ObjectRef<'_>, object: &mut Value) -> Outcome<()> {
     let kind = object["kind"].string();
     if !has_generation(&kind) {
-        meta::of(object).remove("generation");
+        meta::metadata_mut(object).remove("generation");
     }
     match kind.as_str() {
         "Pod" => pods::admit(place, object).await?,
-        "Service" => services::begin(place, object).await?,
+        "Service" => services::assign_cluster_ip(place, object).await?,
         "Namespace" => {
             let given = object["spec"]["finalizers"].as_array();
             if given.into_iter().flatten().all(|name| name != "kubernetes") {
-                pods::push(&mut object["spec"], "finalizers", "kubernetes".into());
+                pods::append_to_list(&mut object["spec"], "finalizers", "kubernetes".into());
             }
             object["status"] = json!({ "phase": "Active" });
         }
@@ -94,7 +94,7 @@ pub(crate) async fn admit(place: &ObjectRef<'_>, object: &mut Value) -> Outcome<
                 "message": "Local APIServices are always available",
             }]);
         }
-        "Job" => select_own(object),
+        "Job" => generate_job_selector(object),
         "PersistentVolume" => {
             let now = meta::now(&place.server.kernel);
             object["status"] = json!({ "phase": "Pending", "lastPhaseTransitionTime": now });
@@ -102,7 +102,7 @@ pub(crate) async fn admit(place: &ObjectRef<'_>, object: &mut Value) -> Outcome<
         "PersistentVolumeClaim" => {
             object["status"] = json!({ "phase": "Pending" });
             let has_class = !object["spec"]["storageClassName"].is_null();
-            if !has_class && let Some(class) = default_class(place.server).await? {
+            if !has_class && let Some(class) = default_storage_class(place.server).await? {
                 object["spec"]["storageClassName"] = class;
             }
         }
@@ -116,13 +116,13 @@ pub(crate) async fn admit(place: &ObjectRef<'_>, object: &mut Value) -> Outcome<
 }
 
 /// Prepares an update: carries over retained fields and advances counters.
-pub(crate) fn revise(
+pub(crate) fn prepare_for_update(
     place: &ObjectRef<'_>,
     before: &Value,
     object: &mut Value,
-) -> Result<(), Cause> {
+) -> Result<(), FieldError> {
     match object["kind"].text() {
-        "Service" => services::revise(place, before, object),
+        "Service" => services::keep_allocations(place, before, object),
         "DaemonSet" => {
             let count = &before["metadata"]["annotations"][TEMPLATE_GENERATION];
             let count: i64 = count.as_str().and_then(|text| text.parse().ok()).unwrap_or(0);
@@ -145,21 +145,21 @@ pub(crate) fn revise(
 }
 
 /// Updates allocations after an object has changed.
-pub(crate) async fn changed(place: &ObjectRef<'_>, before: &Value, object: &Value) {
+pub(crate) async fn after_update(place: &ObjectRef<'_>, before: &Value, object: &Value) {
     if object["kind"] == "Service" {
-        services::changed(place, before, object).await;
+        services::sync_node_ports(place, before, object).await;
     }
 }
 
 /// Releases the allocations of a deleted object.
-pub(crate) async fn end(place: &ObjectRef<'_>, object: &Value) {
+pub(crate) async fn after_delete(place: &ObjectRef<'_>, object: &Value) {
     if object["kind"] == "Service" {
-        services::end(place, object).await;
+        services::release_allocations(place, object).await;
     }
 }
 
 /// Generates the selector and labels that tie a Job's pods to its UID.
-fn select_own(job: &mut Value) {
+fn generate_job_selector(job: &mut Value) {
     if job["spec"]["manualSelector"] == true {
         return;
     }
@@ -181,8 +181,8 @@ fn select_own(job: &mut Value) {
     job["spec"]["selector"]["matchLabels"]["batch.kubernetes.io/controller-uid"] = uid;
 }
 
-async fn default_class(server: &Server) -> Outcome<Option<Value>> {
-    let classes = all(server, "storage.k8s.io", "storageclasses").await?;
+async fn default_storage_class(server: &Server) -> Outcome<Option<Value>> {
+    let classes = list_objects(server, "storage.k8s.io", "storageclasses").await?;
     let is_default = |class: &&Value| {
         let annotations = class.annotations();
         annotations["storageclass.kubernetes.io/is-default-class"] == "true"
@@ -193,7 +193,7 @@ async fn default_class(server: &Server) -> Outcome<Option<Value>> {
 }
 
 /// Looks up an object in the cache, then in etcd.
-async fn known(
+async fn find_object(
     server: &Server,
     group: &str,
     plural: &str,
@@ -213,7 +213,7 @@ async fn known(
 }
 
 /// All objects of a resource, as etcd has them.
-async fn all(server: &Server, group: &str, plural: &str) -> Outcome<Vec<Value>> {
+async fn list_objects(server: &Server, group: &str, plural: &str) -> Outcome<Vec<Value>> {
     let Some(resource) = server.registry.get(group, "v1", plural) else { return Ok(Vec::new()) };
     let prefix = format!("{}{}/", server.prefix, resource.dir);
     let range = RangeRequest {
@@ -221,9 +221,11 @@ async fn all(server: &Server, group: &str, plural: &str) -> Outcome<Vec<Value>> 
         range_end: prefix_end(&prefix),
         ..RangeRequest::default()
     };
-    let answer = server.etcd.range(&range).await.map_err(|error| error.told())?;
-    let objects =
-        answer.kvs.iter().map(|kv| Stored::of(server.etcd.encryption(), kv, resource.form).object);
+    let answer = server.etcd.range(&range).await.map_err(|error| error.to_status())?;
+    let objects = answer
+        .kvs
+        .iter()
+        .map(|kv| StoredObject::decode(server.etcd.encryption(), kv, resource.encoding).object);
     Ok(objects.filter_map(Result::ok).collect())
 }
 
@@ -262,8 +264,8 @@ fn has_generation(kind: &str) -> bool {
 }
 
 /// Kind-specific validation, in addition to that of the metadata.
-pub(crate) fn check(object: &Value, before: Option<&Value>) -> Vec<Cause> {
-    checks::check(object, before)
+pub(crate) fn validate(object: &Value, before: Option<&Value>) -> Vec<FieldError> {
+    validation::validate(object, before)
 }
 
 #[cfg(test)]

@@ -10,9 +10,9 @@ use posix::limits::PODS;
 use serde_json::json;
 
 use super::defaults::containers;
-use crate::answer::Outcome;
 use crate::meta;
 use crate::objects::ObjectRef;
+use crate::responses::Outcome;
 
 const TOKEN_DIR: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TOKEN_VOLUME: &str = "kube-api-access-";
@@ -22,13 +22,13 @@ const TOLERATED_S: i64 = 300;
 pub(super) async fn admit(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
     if pod["metadata"]["annotations"]["kubernetes.io/config.mirror"].is_null() {
         if place.resource.cache.count() >= PODS.max {
-            return Err(forbidden(place, &PODS.exceeded()));
+            return Err(forbidden_error(place, &PODS.exceeded_error()));
         }
-        account(place, pod).await?;
+        admit_service_account(place, pod).await?;
     }
-    priority(place, pod).await?;
-    tolerations(&mut pod["spec"]);
-    pod["status"] = json!({ "phase": "Pending", "qosClass": quality(&pod["spec"]) });
+    admit_priority(place, pod).await?;
+    add_default_tolerations(&mut pod["spec"]);
+    pod["status"] = json!({ "phase": "Pending", "qosClass": qos_class(&pod["spec"]) });
     if pod["spec"]
         .get("schedulingGates")
         .and_then(Value::as_array)
@@ -44,16 +44,17 @@ pub(super) async fn admit(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()>
     Ok(())
 }
 
-fn forbidden(place: &ObjectRef<'_>, why: &str) -> Status {
-    place.resource.named.forbidden(place.name, why)
+fn forbidden_error(place: &ObjectRef<'_>, why: &str) -> Status {
+    place.resource.name.forbidden_error(place.name, why)
 }
 
 /// Sets the pod's service account and mounts its token volume.
-async fn account(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
+async fn admit_service_account(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
     let given = pod["spec"].get("serviceAccountName").and_then(Value::as_str).unwrap_or_default();
     let name = if given.is_empty() { "default" } else { given }.to_string();
     let namespace = place.namespace.unwrap_or_default();
-    let account = super::known(place.server, "", "serviceaccounts", Some(namespace), &name).await?;
+    let account =
+        super::find_object(place.server, "", "serviceaccounts", Some(namespace), &name).await?;
     let account = match account {
         Some(account) => account,
         None if name == "default" => Value::Null,
@@ -61,7 +62,7 @@ async fn account(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
             let why = format!(
                 "error looking up service account {namespace}/{name}: serviceaccount \"{name}\" not found"
             );
-            return Err(forbidden(place, &why));
+            return Err(forbidden_error(place, &why));
         }
     };
     let spec = &mut pod["spec"];
@@ -84,10 +85,10 @@ async fn account(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
 fn mount_token(place: &ObjectRef<'_>, spec: &mut Value) {
     let volumes = spec.get("volumes").and_then(Value::as_array).into_iter().flatten();
     let mut names = volumes.filter_map(|volume| volume["name"].as_str());
-    let there = names.find(|name| name.starts_with(TOKEN_VOLUME)).map(String::from);
-    let is_there = there.is_some();
-    let name =
-        there.unwrap_or_else(|| format!("{TOKEN_VOLUME}{}", meta::ending(&place.server.kernel)));
+    let existing = names.find(|name| name.starts_with(TOKEN_VOLUME)).map(String::from);
+    let is_there = existing.is_some();
+    let name = existing
+        .unwrap_or_else(|| format!("{TOKEN_VOLUME}{}", meta::random_suffix(&place.server.kernel)));
     let mut is_needed = false;
     for container in containers(spec) {
         let mounts = container.get("volumeMounts").and_then(Value::as_array);
@@ -95,7 +96,7 @@ fn mount_token(place: &ObjectRef<'_>, spec: &mut Value) {
             continue;
         }
         let mount = json!({ "name": name, "readOnly": true, "mountPath": TOKEN_DIR });
-        push(container, "volumeMounts", mount);
+        append_to_list(container, "volumeMounts", mount);
         is_needed = true;
     }
     if !is_there && is_needed {
@@ -109,32 +110,32 @@ fn mount_token(place: &ObjectRef<'_>, spec: &mut Value) {
         ]);
         let volume =
             json!({ "name": name, "projected": { "sources": sources, "defaultMode": 420 } });
-        push(spec, "volumes", volume);
+        append_to_list(spec, "volumes", volume);
     }
 }
 
 /// Adds to a list that may be missing.
-pub(super) fn push(object: &mut Value, field: &str, item: Value) {
+pub(super) fn append_to_list(object: &mut Value, field: &str, item: Value) {
     match object.get_mut(field).and_then(Value::as_array_mut) {
         Some(items) => items.push(item),
         None => object[field] = json!([item]),
     }
 }
 
-async fn priority(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
+async fn admit_priority(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
     let (group, plural) = ("scheduling.k8s.io", "priorityclasses");
     let name = pod["spec"].get("priorityClassName").and_then(Value::as_str).unwrap_or_default();
     let class = match name {
         "" => {
-            let all = super::all(place.server, group, plural).await?;
+            let all = super::list_objects(place.server, group, plural).await?;
             let default = all.into_iter().filter(|class| class["globalDefault"] == true);
             default.min_by_key(|class| class["value"].as_i64())
         }
-        name => match super::known(place.server, group, plural, None, name).await? {
+        name => match super::find_object(place.server, group, plural, None, name).await? {
             Some(class) => Some(class),
             None => {
                 let why = format!("no PriorityClass with name {name} was found");
-                return Err(forbidden(place, &why));
+                return Err(forbidden_error(place, &why));
             }
         },
     };
@@ -147,7 +148,7 @@ async fn priority(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
             "the integer value of priority ({given}) must not be provided in pod spec; priority admission controller \
              computed {value} from the given PriorityClass name"
         );
-        return Err(forbidden(place, &why));
+        return Err(forbidden_error(place, &why));
     }
     if let Some(name) = class["metadata"]["name"].as_str() {
         pod["spec"]["priorityClassName"] = name.into();
@@ -157,7 +158,7 @@ async fn priority(place: &ObjectRef<'_>, pod: &mut Value) -> Outcome<()> {
     Ok(())
 }
 
-fn tolerations(spec: &mut Value) {
+fn add_default_tolerations(spec: &mut Value) {
     for key in ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"] {
         let fits = |own: &Value| {
             let is = |field: &str, value: &str| {
@@ -170,13 +171,13 @@ fn tolerations(spec: &mut Value) {
             let toleration = json!({
                 "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": TOLERATED_S,
             });
-            push(spec, "tolerations", toleration);
+            append_to_list(spec, "tolerations", toleration);
         }
     }
 }
 
 /// The QoS class (`apis/core/v1/helper/qos`).
-fn quality(spec: &Value) -> &'static str {
+fn qos_class(spec: &Value) -> &'static str {
     let lists = ["containers", "initContainers"].map(|name| spec[name].as_array());
     let (mut has_any, mut has_all) = (false, true);
     for container in lists.into_iter().flatten().flatten() {
@@ -206,11 +207,11 @@ mod tests {
     fn qos_class_follows_from_requests_and_limits() {
         let pod = |resources: Value| json!({ "containers": [{ "resources": resources }] });
         let all = json!({ "cpu": "1", "memory": "1Gi" });
-        assert_eq!(quality(&pod(json!({}))), "BestEffort");
-        assert_eq!(quality(&pod(json!({ "requests": { "cpu": "100m" } }))), "Burstable");
-        assert_eq!(quality(&pod(json!({ "requests": all, "limits": all }))), "Guaranteed");
+        assert_eq!(qos_class(&pod(json!({}))), "BestEffort");
+        assert_eq!(qos_class(&pod(json!({ "requests": { "cpu": "100m" } }))), "Burstable");
+        assert_eq!(qos_class(&pod(json!({ "requests": all, "limits": all }))), "Guaranteed");
         assert_eq!(
-            quality(&pod(json!({ "requests": { "ephemeral-storage": "1" } }))),
+            qos_class(&pod(json!({ "requests": { "ephemeral-storage": "1" } }))),
             "BestEffort"
         );
     }

@@ -12,12 +12,12 @@ use apimachinery::{ResourceExt, Value};
 use golang::base64::encode_padded;
 use serde_json::json;
 
-use crate::answer::{Cause, Outcome, internal};
+use crate::responses::{FieldError, Outcome, internal_error};
 
 use crate::objects::{DeleteOptions, ObjectRef};
 use crate::request::Request;
 use crate::serve::Server;
-use crate::storage::{self, Form};
+use crate::storage::{self, Encoding};
 
 /// `10.96.0.0/12`, as kubeadm sets it.
 pub(crate) const RANGE: &str = "10.96.0.0/12";
@@ -27,10 +27,10 @@ const ADDRESSES: u32 = 1 << 20;
 const FIXED_ADDRESSES: u32 = 256;
 const PORTS: std::ops::RangeInclusive<i64> = 30_000..=32_767;
 const FIXED_PORTS: u64 = 86;
-const ROUNDS_MAX: u32 = 8;
+const ATTEMPTS_MAX: u32 = 8;
 
 /// Allocates a cluster IP for a new service, unless it is headless or an `ExternalName`.
-pub(super) async fn begin(place: &ObjectRef<'_>, service: &mut Value) -> Outcome<()> {
+pub(super) async fn assign_cluster_ip(place: &ObjectRef<'_>, service: &mut Value) -> Outcome<()> {
     service["status"] = json!({ "loadBalancer": {} });
     let spec = &mut service["spec"];
     if spec["type"] == "ExternalName" {
@@ -50,21 +50,21 @@ pub(super) async fn begin(place: &ObjectRef<'_>, service: &mut Value) -> Outcome
         spec["ipFamilies"] =
             if is_apart && !is_single { json!(["IPv4", "IPv6"]) } else { json!(["IPv4"]) };
     }
-    let address = if is_headless { given } else { take(place, &given).await? };
+    let address = if is_headless { given } else { allocate_ip(place, &given).await? };
     let spec = &mut service["spec"];
     spec["clusterIP"] = address.clone().into();
     spec["clusterIPs"] = json!([address]);
-    ports(place, &Value::Null, service)
-        .map_err(|cause| place.resource.named.invalid(place.name, &[cause]))
+    allocate_node_ports(place, &Value::Null, service)
+        .map_err(|cause| place.resource.name.invalid_error(place.name, &[cause]))
 }
 
 /// Allocates the given address, or a random one if it is empty.
-async fn take(place: &ObjectRef<'_>, given: &str) -> Outcome<String> {
+async fn allocate_ip(place: &ObjectRef<'_>, given: &str) -> Outcome<String> {
     let server = place.server;
     let refuse = |why: String| {
         let value = json!([given]).to_string();
-        let cause = Cause::invalid("spec.clusterIPs", &value, &why);
-        place.resource.named.invalid(place.name, &[cause])
+        let cause = FieldError::invalid("spec.clusterIPs", &value, &why);
+        place.resource.name.invalid_error(place.name, &[cause])
     };
     if !given.is_empty() && !is_in_range(given) {
         return Err(refuse(format!(
@@ -72,7 +72,7 @@ async fn take(place: &ObjectRef<'_>, given: &str) -> Outcome<String> {
              IPs is {RANGE}"
         )));
     }
-    for _ in 0..ROUNDS_MAX {
+    for _ in 0..ATTEMPTS_MAX {
         let any = u64::from(ADDRESSES - FIXED_ADDRESSES - 1);
         let address = match given {
             "" => {
@@ -81,7 +81,7 @@ async fn take(place: &ObjectRef<'_>, given: &str) -> Outcome<String> {
             }
             given => given.to_string(),
         };
-        let own = parent(place);
+        let own = parent_ref(place);
         match write_address(server, &address, &own).await {
             Ok(_) => return Ok(address),
             Err(status) if status.reason == "AlreadyExists" && given.is_empty() => {}
@@ -93,7 +93,7 @@ async fn take(place: &ObjectRef<'_>, given: &str) -> Outcome<String> {
             Err(status) => return Err(status),
         }
     }
-    Err(internal("failed to allocate a serviceIP: range is full"))
+    Err(internal_error("failed to allocate a serviceIP: range is full"))
 }
 
 fn is_in_range(address: &str) -> bool {
@@ -101,7 +101,7 @@ fn is_in_range(address: &str) -> bool {
     address.is_ok_and(|address| (BASE + 1..BASE + ADDRESSES - 1).contains(&address))
 }
 
-fn parent(place: &ObjectRef<'_>) -> Value {
+fn parent_ref(place: &ObjectRef<'_>) -> Value {
     json!({ "resource": "services", "namespace": place.namespace, "name": place.name })
 }
 
@@ -125,34 +125,38 @@ pub(crate) async fn write_address(
     let place =
         ObjectRef { server, resource: &resource, namespace: None, name: address, subresource: "" };
     // An IPAddress is not a service, so the recursion ends here.
-    Ok(Box::pin(place.create(&Request::own(), object)).await?.0)
+    Ok(Box::pin(place.create(&Request::internal(), object)).await?.0)
 }
 
 /// Allocates node ports for the service types that need them.
-pub(super) fn ports(
+pub(super) fn allocate_node_ports(
     place: &ObjectRef<'_>,
     before: &Value,
     service: &mut Value,
-) -> Result<(), Cause> {
+) -> Result<(), FieldError> {
     let spec = &mut service["spec"];
     let is_outside = match spec["type"].as_str() {
         Some("NodePort") => true,
         Some("LoadBalancer") => spec["allocateLoadBalancerNodePorts"] != false,
         _ => false,
     };
-    let own: BTreeSet<i64> = of(before).collect();
+    let own: BTreeSet<i64> = node_ports(before).collect();
     let uid = before["metadata"]["uid"].clone();
     let services = place.resource.cache.objects();
     let others = services.iter().filter_map(|stored| stored.object.as_ref().ok());
     let others = others.filter(|other| uid.is_null() || other["metadata"]["uid"] != uid);
-    let mut used: BTreeSet<i64> = others.flat_map(of).collect();
+    let mut used: BTreeSet<i64> = others.flat_map(node_ports).collect();
     for (at, port) in
         spec.get_mut("ports").and_then(Value::as_array_mut).into_iter().flatten().enumerate()
     {
         match port.get("nodePort").and_then(Value::as_i64).filter(|port| *port != 0) {
             Some(given) => {
                 let refuse = |why: String| {
-                    Cause::invalid(&format!("spec.ports[{at}].nodePort"), &given.to_string(), &why)
+                    FieldError::invalid(
+                        &format!("spec.ports[{at}].nodePort"),
+                        &given.to_string(),
+                        &why,
+                    )
                 };
                 if !PORTS.contains(&given) {
                     let text = "provided port is not in the valid range. The range of valid ports is 30000-32767";
@@ -180,20 +184,20 @@ pub(super) fn ports(
 }
 
 /// The node ports that a service has.
-fn of(service: &Value) -> impl Iterator<Item = i64> {
+fn node_ports(service: &Value) -> impl Iterator<Item = i64> {
     let ports = service["spec"]["ports"].items().iter();
     ports.filter_map(|port| port["nodePort"].as_i64()).filter(|port| *port != 0)
 }
 
 /// Keeps the allocated values that an update omits.
-pub(super) fn revise(
+pub(super) fn keep_allocations(
     place: &ObjectRef<'_>,
     before: &Value,
     service: &mut Value,
-) -> Result<(), Cause> {
+) -> Result<(), FieldError> {
     let (old, new) = (&before["spec"], &mut service["spec"]);
     if new["type"] == "ExternalName" || old["type"] == "ExternalName" {
-        return ports(place, before, service);
+        return allocate_node_ports(place, before, service);
     }
     for field in ["clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy", "healthCheckNodePort"]
     {
@@ -211,11 +215,11 @@ pub(super) fn revise(
             port["nodePort"] = kept.clone();
         }
     }
-    ports(place, before, service)
+    allocate_node_ports(place, before, service)
 }
 
 /// Releases the IP and ports of a service that was deleted or could not be created.
-pub(super) async fn end(place: &ObjectRef<'_>, service: &Value) {
+pub(super) async fn release_allocations(place: &ObjectRef<'_>, service: &Value) {
     let address = service["spec"]["clusterIP"].text();
     let addresses = place.server.registry.get("networking.k8s.io", "v1", "ipaddresses");
     if let Some(resource) = addresses.filter(|_| is_in_range(address)) {
@@ -228,25 +232,25 @@ pub(super) async fn end(place: &ObjectRef<'_>, service: &Value) {
         };
         let _ = Box::pin(place.delete(&DeleteOptions::default())).await;
     }
-    changed(place, &Value::Null, service).await;
+    sync_node_ports(place, &Value::Null, service).await;
 }
 
 /// Updates the node port bitmap if the service's ports changed.
-pub(super) async fn changed(place: &ObjectRef<'_>, before: &Value, service: &Value) {
-    if of(before).eq(of(service)) {
+pub(super) async fn sync_node_ports(place: &ObjectRef<'_>, before: &Value, service: &Value) {
+    if node_ports(before).eq(node_ports(service)) {
         return;
     }
-    let _ = write_taken_ports(place.server).await;
+    let _ = rebuild_port_bitmap(place.server).await;
 }
 
 /// Rewrites the node port bitmap from all services.
-pub(crate) async fn write_taken_ports(server: &Server) -> Outcome<()> {
-    let services = super::all(server, "", "services").await?;
-    write_ports(server, services.iter().flat_map(of)).await
+pub(crate) async fn rebuild_port_bitmap(server: &Server) -> Outcome<()> {
+    let services = super::list_objects(server, "", "services").await?;
+    write_port_bitmap(server, services.iter().flat_map(node_ports)).await
 }
 
 /// The bitmap is a big-endian integer with one bit per port.
-async fn write_ports(server: &Server, taken: impl Iterator<Item = i64>) -> Outcome<()> {
+async fn write_port_bitmap(server: &Server, taken: impl Iterator<Item = i64>) -> Outcome<()> {
     let mut bits = vec![0_u8; 346];
     for port in taken.filter(|port| PORTS.contains(port)) {
         let at = usize::try_from(port - PORTS.start()).unwrap_or(0);
@@ -261,19 +265,20 @@ async fn write_ports(server: &Server, taken: impl Iterator<Item = i64>) -> Outco
         "data": encode_padded(&bits[first..]),
     });
     let key = format!("{}/ranges/servicenodeports", server.prefix);
-    let there =
-        storage::get(&server.etcd, &key, Form::BuiltIn).await.map_err(|error| error.told())?;
-    let is_same = there
+    let existing = storage::get(&server.etcd, &key, Encoding::BuiltIn)
+        .await
+        .map_err(|error| error.to_status())?;
+    let is_same = existing
         .as_ref()
-        .and_then(|there| there.object.as_ref().ok())
-        .is_some_and(|there| there["data"].text() == object["data"]);
+        .and_then(|existing| existing.object.as_ref().ok())
+        .is_some_and(|existing| existing["data"].text() == object["data"]);
     if is_same {
         return Ok(());
     }
-    let bytes = storage::bytes_of(&server.etcd, &object).map_err(internal)?;
-    let revision = there.map_or(0, |there| there.revision);
+    let bytes = storage::encode_object(&server.etcd, &object).map_err(internal_error)?;
+    let revision = existing.map_or(0, |existing| existing.revision);
     let written = storage::put(&server.etcd, &key, bytes, revision, 0).await;
-    written.map(|_| ()).map_err(|error| error.told())
+    written.map(|_| ()).map_err(|error| error.to_status())
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use serde_json::json;
 use crate::tests::bench::Bench;
 use crate::tests::measured;
 
-fn text<'v>(object: &'v Value, path: &str) -> &'v str {
+fn text_at<'v>(object: &'v Value, path: &str) -> &'v str {
     object.pointer(path).and_then(Value::as_str).unwrap_or_default()
 }
 
@@ -16,7 +16,7 @@ fn bench() -> Bench {
     for name in ["default", "kube-system", "kube-flannel"] {
         let namespace =
             json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": name } });
-        bench.ask("POST", namespace).unwrap();
+        bench.send("POST", namespace).unwrap();
     }
     for (namespace, name) in
         [("kube-system", "coredns"), ("kube-system", "kube-proxy"), ("kube-flannel", "flannel")]
@@ -24,7 +24,7 @@ fn bench() -> Bench {
         let account = json!({
             "apiVersion": "v1", "kind": "ServiceAccount", "metadata": { "name": name, "namespace": namespace },
         });
-        bench.ask("POST", account).unwrap();
+        bench.send("POST", account).unwrap();
     }
     for (name, value) in
         [("system-node-critical", 2_000_001_000), ("system-cluster-critical", 2_000_000_000)]
@@ -33,17 +33,17 @@ fn bench() -> Bench {
             "apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": { "name": name },
             "value": value,
         });
-        bench.ask("POST", class).unwrap();
+        bench.send("POST", class).unwrap();
     }
     bench
 }
 
 /// Merges the managed fields of all managers, except those of subresources.
-fn own_fields(object: &mut Value) {
+fn merge_managed_fields(object: &mut Value) {
     let mut all = json!({});
     for entry in object["metadata"]["managedFields"].items() {
         if entry["subresource"].is_null() {
-            apimachinery::patch::merge(&mut all, &entry["fieldsV1"]);
+            apimachinery::patch::apply_merge(&mut all, &entry["fieldsV1"]);
         }
     }
     object["metadata"]["managedFields"] = all;
@@ -57,7 +57,8 @@ fn manifests_are_stored_as_on_a_real_server() {
     // ControllerRevisions are copies, and Nodes have many writers.
     let others = ["ControllerRevision", "Node"];
     let objects = measured::objects().into_iter();
-    for (key, mut real) in objects.filter(|(_, object)| !others.contains(&text(object, "/kind"))) {
+    for (key, mut real) in objects.filter(|(_, object)| !others.contains(&text_at(object, "/kind")))
+    {
         let applied = &real["metadata"]["annotations"][APPLIED];
         let Some(mut own) =
             applied.as_str().and_then(|text| serde_json::from_str::<Value>(text).ok())
@@ -65,15 +66,15 @@ fn manifests_are_stored_as_on_a_real_server() {
             continue;
         };
         own["metadata"]["annotations"][APPLIED] = applied.clone();
-        let made = match bench.ask("POST", own) {
+        let created = match bench.send("POST", own) {
             Err(status) if status.reason == "AlreadyExists" => continue,
-            made => made.unwrap(),
+            created => created.unwrap(),
         };
-        kinds.push(text(&real, "/kind").to_string());
-        assert_eq!(made["metadata"]["name"], real["metadata"]["name"]);
+        kinds.push(text_at(&real, "/kind").to_string());
+        assert_eq!(created["metadata"]["name"], real["metadata"]["name"]);
         let mut own = bench.object(&key);
-        [&mut real, &mut own].into_iter().for_each(own_fields);
-        measured::differences(&real, &own, &key, &mut wrong);
+        [&mut real, &mut own].into_iter().for_each(merge_managed_fields);
+        measured::collect_differences(&real, &own, &key, &mut wrong);
     }
     // Ignore fields that controllers added later.
     wrong.retain(|text| {
@@ -105,10 +106,10 @@ fn pod_admission_matches_a_real_server() {
                 pod["spec"][field] = real["spec"][field].clone();
             }
         }
-        bench.ask("POST", pod).unwrap();
+        bench.send("POST", pod).unwrap();
         let mut own = bench.object(&key);
         for object in [&mut real, &mut own] {
-            own_fields(object);
+            merge_managed_fields(object);
             let name = object["spec"]["volumes"].items().iter().find_map(|volume| {
                 volume["name"].as_str().filter(|name| name.starts_with("kube-api-access-"))
             });
@@ -117,7 +118,7 @@ fn pod_admission_matches_a_real_server() {
             object["status"] = object["status"]["qosClass"].clone();
             object["spec"]["nodeName"] = Value::Null;
         }
-        measured::differences(&real, &own, &key, &mut wrong);
+        measured::collect_differences(&real, &own, &key, &mut wrong);
         count += 1;
     }
     assert_eq!(count, 11, "pods compared");
@@ -199,7 +200,7 @@ fn validation_errors_match_a_real_server() {
         ),
     ] {
         object["metadata"]["namespace"] = "default".into();
-        assert_eq!(bench.ask("POST", object).unwrap_err().message, message);
+        assert_eq!(bench.send("POST", object).unwrap_err().message, message);
     }
     let keys = bench.written.borrow();
     assert!(!keys.iter().any(|key| key.starts_with("/registry/services/")), "{keys:?}");
@@ -220,9 +221,9 @@ fn immutable_fields_cannot_be_changed() {
             },
         })
     };
-    bench.ask("POST", deployment("web")).unwrap();
+    bench.send("POST", deployment("web")).unwrap();
     assert_eq!(
-        bench.ask("PUT", deployment("shop")).unwrap_err().message,
+        bench.send("PUT", deployment("shop")).unwrap_err().message,
         "Deployment.apps \"web\" is invalid: spec.selector: Invalid value: {\"matchLabels\":{\"app\":\"shop\"}}: \
          field is immutable",
     );
@@ -232,18 +233,18 @@ fn immutable_fields_cannot_be_changed() {
             "spec": { "containers": [{ "name": name, "image": image }] },
         })
     };
-    let mut stored = bench.ask("POST", pod("nginx", "c")).unwrap();
+    let mut stored = bench.send("POST", pod("nginx", "c")).unwrap();
     stored["spec"]["containers"][0]["image"] = "nginx:1.28".into();
-    let stored = bench.ask("PUT", stored).unwrap();
+    let stored = bench.send("PUT", stored).unwrap();
     assert_eq!(stored["metadata"]["generation"], 2);
     let mut other = stored.clone();
     other["spec"]["containers"][0]["name"] = "d".into();
-    let message = bench.ask("PUT", other).unwrap_err().message;
+    let message = bench.send("PUT", other).unwrap_err().message;
     let begins = "Pod \"p\" is invalid: spec: Forbidden: pod updates may not change fields other than `spec.containers";
     assert!(message.starts_with(begins), "{message}");
     let mut assigned = stored;
     assigned["spec"]["nodeName"] = "another-node".into();
-    let message = bench.ask("PUT", assigned).unwrap_err().message;
+    let message = bench.send("PUT", assigned).unwrap_err().message;
     assert!(message.starts_with(begins), "{message}");
 }
 
@@ -256,21 +257,24 @@ fn services_allocate_and_release_ips_and_ports() {
             "spec": { "type": kind, "ports": [{ "port": 80 }], "selector": { "app": "web" } },
         })
     };
-    let made = bench.ask("POST", service("NodePort")).unwrap();
-    let address = format!("/registry/ipaddresses/{}", text(&made, "/spec/clusterIP"));
-    let ports = || text(&bench.object("/registry/ranges/servicenodeports"), "/data").to_string();
+    let created = bench.send("POST", service("NodePort")).unwrap();
+    let address = format!("/registry/ipaddresses/{}", text_at(&created, "/spec/clusterIP"));
+    let ports = || text_at(&bench.object("/registry/ranges/servicenodeports"), "/data").to_string();
     assert_eq!(bench.object(&address)["spec"]["parentRef"]["name"], "s");
-    assert!((30_086..=32_767).contains(&made["spec"]["ports"][0]["nodePort"].as_i64().unwrap()));
+    assert!((30_086..=32_767).contains(&created["spec"]["ports"][0]["nodePort"].as_i64().unwrap()));
     assert!(!ports().is_empty());
     let order = bench.written.borrow().clone();
     let place = |key: &str| order.iter().position(|own| own == key);
     assert!(place(&address) < place("/registry/services/specs/default/s"));
 
-    let made = bench.ask("PUT", service("ClusterIP")).unwrap();
-    assert_eq!(made["spec"]["ports"], json!([{ "port": 80, "protocol": "TCP", "targetPort": 80 }]));
-    assert_eq!(format!("/registry/ipaddresses/{}", text(&made, "/spec/clusterIP")), address);
+    let created = bench.send("PUT", service("ClusterIP")).unwrap();
+    assert_eq!(
+        created["spec"]["ports"],
+        json!([{ "port": 80, "protocol": "TCP", "targetPort": 80 }])
+    );
+    assert_eq!(format!("/registry/ipaddresses/{}", text_at(&created, "/spec/clusterIP")), address);
     assert_eq!(ports(), "");
-    bench.ask("DELETE", service("ClusterIP")).unwrap();
+    bench.send("DELETE", service("ClusterIP")).unwrap();
     assert_eq!(bench.object(&address), Value::Null);
 }
 
@@ -306,10 +310,10 @@ fn stored_sizes_of_kubectl_objects_match_a_real_server() {
     });
     let namespace =
         json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": "team-a" } });
-    bench.ask_as("kubectl-create", "POST", deployment).unwrap();
-    let service = bench.ask_as("kubectl-expose", "POST", service).unwrap();
-    bench.ask_as("kubectl-create", "POST", namespace).unwrap();
-    let address = text(&service, "/spec/clusterIP");
+    bench.send_as("kubectl-create", "POST", deployment).unwrap();
+    let service = bench.send_as("kubectl-expose", "POST", service).unwrap();
+    bench.send_as("kubectl-create", "POST", namespace).unwrap();
+    let address = text_at(&service, "/spec/clusterIP");
     let shorter = "10.103.160.202".len() - address.len();
     for (key, size) in [
         ("/registry/deployments/default/nginx", 1054),
@@ -337,16 +341,16 @@ fn server_side_apply_creates_updates_and_skips_no_ops() {
             },
         })
     };
-    let made = bench.ask("PATCH", web("nginx")).unwrap();
-    assert_eq!(made["spec"]["progressDeadlineSeconds"], 600);
-    assert_eq!(made["metadata"]["generation"], 1);
-    let owned = &made["metadata"]["managedFields"][0];
+    let created = bench.send("PATCH", web("nginx")).unwrap();
+    assert_eq!(created["spec"]["progressDeadlineSeconds"], 600);
+    assert_eq!(created["metadata"]["generation"], 1);
+    let owned = &created["metadata"]["managedFields"][0];
     assert_eq!(owned["operation"], "Apply");
     assert!(owned["fieldsV1"]["f:spec"]["f:progressDeadlineSeconds"].is_null(), "{owned}");
     let revision = bench.revision();
-    bench.ask("PATCH", web("nginx")).unwrap();
+    bench.send("PATCH", web("nginx")).unwrap();
     assert_eq!(bench.revision(), revision);
-    let next = bench.ask("PATCH", web("nginx:1.28")).unwrap();
+    let next = bench.send("PATCH", web("nginx:1.28")).unwrap();
     let container = &next["spec"]["template"]["spec"]["containers"][0];
     assert_eq!(container["image"], "nginx:1.28");
     assert_eq!(next["metadata"]["generation"], 2);
@@ -362,9 +366,9 @@ fn no_damaged_manifest_panics() {
             let object = apimachinery::yaml::read_file(&bytes).unwrap_or_default();
             let [version, kind] = ["apiVersion", "kind"].map(|field| object[field].text());
             // kubectl sends only the kinds that the server has.
-            if apimachinery::resources::of_kind(version, kind).is_some() {
+            if apimachinery::resources::find_by_kind(version, kind).is_some() {
                 for method in ["POST", "PUT", "PATCH", "DELETE"] {
-                    let _ = bench.ask(method, object.clone());
+                    let _ = bench.send(method, object.clone());
                 }
             }
         }

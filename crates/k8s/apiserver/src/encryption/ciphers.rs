@@ -24,7 +24,7 @@ pub(super) enum Cipher {
     Secretbox,
 }
 
-const SHORT: &str = "the stored data was shorter than the required size";
+const TOO_SHORT_ERROR: &str = "the stored data was shorter than the required size";
 const AES_BLOCK: usize = 16;
 const TAG: usize = 16;
 
@@ -39,14 +39,14 @@ impl Cipher {
     }
 
     /// Encrypts a value. The key and nonce must have valid lengths.
-    pub(super) fn seal(self, key: &[u8], nonce: &[u8], of: &[u8], value: &[u8]) -> Vec<u8> {
+    pub(super) fn encrypt(self, key: &[u8], nonce: &[u8], of: &[u8], value: &[u8]) -> Vec<u8> {
         let sealed = match (self, key.len()) {
-            (Cipher::Cbc, 16) => cbc_seal::<Aes128>(key, nonce, value),
-            (Cipher::Cbc, 24) => cbc_seal::<Aes192>(key, nonce, value),
-            (Cipher::Cbc, _) => cbc_seal::<Aes256>(key, nonce, value),
-            (Cipher::Gcm, 16) => gcm::<Aes128>(key, nonce, of, value, true),
-            (Cipher::Gcm, 24) => gcm::<Aes192>(key, nonce, of, value, true),
-            (Cipher::Gcm, _) => gcm::<Aes256>(key, nonce, of, value, true),
+            (Cipher::Cbc, 16) => cbc_encrypt::<Aes128>(key, nonce, value),
+            (Cipher::Cbc, 24) => cbc_encrypt::<Aes192>(key, nonce, value),
+            (Cipher::Cbc, _) => cbc_encrypt::<Aes256>(key, nonce, value),
+            (Cipher::Gcm, 16) => gcm_transform::<Aes128>(key, nonce, of, value, true),
+            (Cipher::Gcm, 24) => gcm_transform::<Aes192>(key, nonce, of, value, true),
+            (Cipher::Gcm, _) => gcm_transform::<Aes256>(key, nonce, of, value, true),
             (Cipher::Secretbox, _) => secretbox_seal(key, nonce, value),
         };
         let sealed = sealed.expect("the configuration was checked");
@@ -54,28 +54,28 @@ impl Cipher {
     }
 
     /// The error is Go's.
-    pub(super) fn open(self, key: &[u8], of: &[u8], stored: &[u8]) -> Result<Vec<u8>, String> {
-        let (nonce, data) = stored.split_at_checked(self.nonce_len()).ok_or(SHORT)?;
+    pub(super) fn decrypt(self, key: &[u8], of: &[u8], stored: &[u8]) -> Result<Vec<u8>, String> {
+        let (nonce, data) = stored.split_at_checked(self.nonce_len()).ok_or(TOO_SHORT_ERROR)?;
         match (self, key.len()) {
-            (Cipher::Cbc, 16) => cbc_open::<Aes128>(key, nonce, data),
-            (Cipher::Cbc, 24) => cbc_open::<Aes192>(key, nonce, data),
-            (Cipher::Cbc, _) => cbc_open::<Aes256>(key, nonce, data),
+            (Cipher::Cbc, 16) => cbc_decrypt::<Aes128>(key, nonce, data),
+            (Cipher::Cbc, 24) => cbc_decrypt::<Aes192>(key, nonce, data),
+            (Cipher::Cbc, _) => cbc_decrypt::<Aes256>(key, nonce, data),
             (Cipher::Gcm, length) => {
                 let opened = match length {
-                    16 => gcm::<Aes128>(key, nonce, of, data, false),
-                    24 => gcm::<Aes192>(key, nonce, of, data, false),
-                    _ => gcm::<Aes256>(key, nonce, of, data, false),
+                    16 => gcm_transform::<Aes128>(key, nonce, of, data, false),
+                    24 => gcm_transform::<Aes192>(key, nonce, of, data, false),
+                    _ => gcm_transform::<Aes256>(key, nonce, of, data, false),
                 };
                 opened.ok_or_else(|| "cipher: message authentication failed".into())
             }
-            (Cipher::Secretbox, _) if data.len() < TAG => Err(SHORT.into()),
+            (Cipher::Secretbox, _) if data.len() < TAG => Err(TOO_SHORT_ERROR.into()),
             (Cipher::Secretbox, _) => secretbox_open(key, nonce, data)
                 .ok_or_else(|| "output array was not large enough for encryption".into()),
         }
     }
 }
 
-fn cbc_seal<A>(key: &[u8], iv: &[u8], value: &[u8]) -> Option<Vec<u8>>
+fn cbc_encrypt<A>(key: &[u8], iv: &[u8], value: &[u8]) -> Option<Vec<u8>>
 where
     A: BlockCipherEncrypt + KeyInit,
 {
@@ -83,7 +83,7 @@ where
     Some(cipher.encrypt_padded_vec::<Pkcs7>(value))
 }
 
-fn cbc_open<A>(key: &[u8], iv: &[u8], data: &[u8]) -> Result<Vec<u8>, String>
+fn cbc_decrypt<A>(key: &[u8], iv: &[u8], data: &[u8]) -> Result<Vec<u8>, String>
 where
     A: BlockCipherDecrypt + KeyInit,
 {
@@ -95,12 +95,18 @@ where
     cipher.decrypt_padded_vec::<Pkcs7>(data).map_err(|_| "invalid padding on input".into())
 }
 
-fn gcm<A>(key: &[u8], nonce: &[u8], aad: &[u8], msg: &[u8], seals: bool) -> Option<Vec<u8>>
+fn gcm_transform<A>(
+    key: &[u8],
+    nonce: &[u8],
+    aad: &[u8],
+    msg: &[u8],
+    seals: bool,
+) -> Option<Vec<u8>>
 where
     A: BlockCipherEncrypt + BlockSizeUser<BlockSize = U16> + KeyInit,
 {
     let cipher = AesGcm::<A, U12>::new_from_slice(key).ok()?;
-    let nonce = array(nonce)?;
+    let nonce = as_array(nonce)?;
     let payload = Payload { msg, aad };
     match seals {
         true => cipher.encrypt(nonce, payload).ok(),
@@ -108,7 +114,7 @@ where
     }
 }
 
-fn array<N: ArraySize>(bytes: &[u8]) -> Option<&Array<u8, N>> {
+fn as_array<N: ArraySize>(bytes: &[u8]) -> Option<&Array<u8, N>> {
     bytes.try_into().ok()
 }
 

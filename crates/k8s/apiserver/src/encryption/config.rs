@@ -5,11 +5,11 @@
 
 use apimachinery::{ResourceExt, Value, yaml};
 use golang::base64::decode_padded;
-use golang::json::{Object, array, string};
+use golang::json::{Object, encode_array, encode_string};
 use golang::quote::quote;
 
 use super::ciphers::Cipher;
-use crate::answer::Cause;
+use crate::responses::FieldError;
 
 /// The keys of one provider.
 #[derive(Debug, PartialEq)]
@@ -37,9 +37,9 @@ pub(super) struct Rule {
 }
 
 /// A provider's YAML field, its name in Go's struct, and its cipher with the valid key lengths.
-type Known = (&'static str, &'static str, Option<(Cipher, &'static [usize])>);
+type ProviderSpec = (&'static str, &'static str, Option<(Cipher, &'static [usize])>);
 
-const PROVIDERS: [Known; 5] = [
+const PROVIDERS: [ProviderSpec; 5] = [
     ("aesgcm", "AESGCM", Some((Cipher::Gcm, &[16, 24, 32]))),
     ("aescbc", "AESCBC", Some((Cipher::Cbc, &[16, 24, 32]))),
     ("secretbox", "Secretbox", Some((Cipher::Secretbox, &[32]))),
@@ -68,14 +68,14 @@ pub(super) fn parse(name: &str, text: &str) -> Result<Vec<Rule>, String> {
             unknown.iter().map(|path| format!("unknown field \"{path}\"")).collect();
         return Err(undecodable(format!("strict decoding error: {}", unknown.join(", "))));
     }
-    let wrong: Vec<String> = check(&config).iter().map(Cause::text).collect();
+    let wrong: Vec<String> = validate(&config).iter().map(FieldError::text).collect();
     match &wrong[..] {
         [] => {}
         [one] => return Err(parsing(one.clone())),
         all => return Err(parsing(format!("[{}]", all.join(", ")))),
     }
     let building = |why: String| format!("building transformers: {why}");
-    build(&config).map_err(building)
+    build_rules(&config).map_err(building)
 }
 
 fn check_type(config: &Value, whole: &str) -> Result<(), String> {
@@ -145,10 +145,10 @@ fn unknown_fields(config: &Value) -> Vec<String> {
 }
 
 /// `ValidateEncryptionConfiguration`.
-fn check(config: &Value) -> Vec<Cause> {
+fn validate(config: &Value) -> Vec<FieldError> {
     let mut causes = Vec::new();
-    let missing = |field: &str, what: &str| {
-        Cause::required(field, &format!("at least one {what} is required"))
+    let missing = |field: &str, noun: &str| {
+        FieldError::required(field, &format!("at least one {noun} is required"))
     };
     if config["resources"].items().is_empty() {
         return vec![missing("resources", "resources")];
@@ -171,9 +171,9 @@ fn check(config: &Value) -> Vec<Cause> {
     causes
 }
 
-fn check_names(names: &[&str], field: &str) -> Vec<Cause> {
+fn check_names(names: &[&str], field: &str) -> Vec<FieldError> {
     let mut causes = Vec::new();
-    let all = array(names.iter().map(|name| string(name)).collect());
+    let all = encode_array(names.iter().map(|name| encode_string(name)).collect());
     let parsed: Vec<(String, String)> = names.iter().map(|name| parse_resource(name)).collect();
     let pairs = || {
         let others = |at| parsed.iter().skip(at + 1).map(move |other| (at, other));
@@ -181,7 +181,7 @@ fn check_names(names: &[&str], field: &str) -> Vec<Cause> {
     };
     if pairs().any(|(one, other)| one == other) {
         let why = "the same resource cannot be specified multiple times";
-        causes.push(Cause::invalid(field, &all, why));
+        causes.push(FieldError::invalid(field, &all, why));
     }
     let overlap = |one: &(String, String), other: &(String, String)| {
         let is_all = |it: &(String, String)| it.0 == "*" && it.1 == "*";
@@ -191,7 +191,7 @@ fn check_names(names: &[&str], field: &str) -> Vec<Cause> {
     if pairs().any(|(one, other)| overlap(one, other)) {
         let why = "using overlapping resources such as 'secrets' and '*.' in the same resource list is not allowed as \
                    they will be masked";
-        causes.push(Cause::invalid(field, &all, why));
+        causes.push(FieldError::invalid(field, &all, why));
     }
     for (at, (name, (group, resource))) in names.iter().zip(&parsed).enumerate() {
         let why = match (*name, group.as_str()) {
@@ -216,46 +216,46 @@ fn check_names(names: &[&str], field: &str) -> Vec<Cause> {
             }
             _ => continue,
         };
-        causes.push(Cause::invalid(&format!("{field}[{at}]"), &string(name), why));
+        causes.push(FieldError::invalid(&format!("{field}[{at}]"), &encode_string(name), why));
     }
     causes
 }
 
-fn check_provider(provider: &Value, field: &str) -> Vec<Cause> {
+fn check_provider(provider: &Value, field: &str) -> Vec<FieldError> {
     let given: Vec<_> =
         PROVIDERS.iter().filter(|(name, _, _)| !provider[*name].is_null()).collect();
     let (name, cipher) = match given[..] {
         [(name, _, cipher)] => (name, cipher),
         [] => {
             let why = "provider does not contain any of the expected providers: KMS, AESGCM, AESCBC, Secretbox, Identity";
-            return vec![Cause::invalid(field, &shown(provider), why)];
+            return vec![FieldError::invalid(field, &format_provider(provider), why)];
         }
         _ => {
             let why = "more than one provider specified in a single element, should split into different list elements";
-            return vec![Cause::invalid(field, &shown(provider), why)];
+            return vec![FieldError::invalid(field, &format_provider(provider), why)];
         }
     };
     let Some((_, lengths)) = cipher else { return Vec::new() };
     let (keys, field) = (&provider[*name]["keys"], format!("{field}.{name}.keys"));
     if keys.items().is_empty() {
-        return vec![Cause::required(&field, "at least one keys is required")];
+        return vec![FieldError::required(&field, "at least one keys is required")];
     }
     let each = keys.items().iter().enumerate();
     each.flat_map(|(at, key)| check_key(key, &format!("{field}[{at}]"), lengths)).collect()
 }
 
-fn check_key(key: &Value, field: &str, lengths: &[usize]) -> Vec<Cause> {
+fn check_key(key: &Value, field: &str, lengths: &[usize]) -> Vec<FieldError> {
     let mut causes = Vec::new();
     let (name, secret) = (key["name"].text(), key["secret"].text());
     if name.is_empty() {
         let field = format!("{field}.name");
-        causes.push(Cause::required(&field, "name is a mandatory field for a key"));
+        causes.push(FieldError::required(&field, "name is a mandatory field for a key"));
     }
     let field = format!("{field}.secret");
-    let redacted = |why: &str| Cause::invalid(&field, "\"REDACTED\"", why);
+    let redacted = |why: &str| FieldError::invalid(&field, "\"REDACTED\"", why);
     match decode_padded(secret) {
         _ if secret.is_empty() => {
-            causes.push(Cause::required(&field, "secret is a mandatory field for a key"));
+            causes.push(FieldError::required(&field, "secret is a mandatory field for a key"));
         }
         None => causes.push(redacted("secrets must be base64 encoded")),
         Some(bytes) if !lengths.contains(&bytes.len()) => {
@@ -272,7 +272,7 @@ fn check_key(key: &Value, field: &str, lengths: &[usize]) -> Vec<Cause> {
 }
 
 /// A provider as Go's struct prints itself.
-fn shown(provider: &Value) -> String {
+fn format_provider(provider: &Value) -> String {
     let shown = PROVIDERS.iter().fold(Object::new(), |shown, (name, field, cipher)| {
         let given = &provider[*name];
         let value = match cipher {
@@ -281,16 +281,16 @@ fn shown(provider: &Value) -> String {
             Some(_) => {
                 let key = |key: &Value| {
                     let named = Object::new().string("Name", key["name"].text());
-                    named.string("Secret", key["secret"].text()).end()
+                    named.string("Secret", key["secret"].text()).finish()
                 };
                 Object::new()
-                    .raw("Keys", array(given["keys"].items().iter().map(key).collect()))
-                    .end()
+                    .raw("Keys", encode_array(given["keys"].items().iter().map(key).collect()))
+                    .finish()
             }
         };
         shown.raw(field, value)
     });
-    shown.end()
+    shown.finish()
 }
 
 /// `leases.coordination.k8s.io`, `secrets`, `*.apps`, `*.`.
@@ -300,7 +300,7 @@ fn parse_resource(name: &str) -> (String, String) {
 }
 
 /// Builds the rules from a validated configuration.
-fn build(config: &Value) -> Result<Vec<Rule>, String> {
+fn build_rules(config: &Value) -> Result<Vec<Rule>, String> {
     let mut rules: Vec<Rule> = Vec::new();
     for entry in config["resources"].items() {
         let resources: Vec<_> =

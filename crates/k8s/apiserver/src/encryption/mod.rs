@@ -19,7 +19,7 @@ use posix::Kernel;
 use config::{Keys, Provider, Rule};
 
 /// How all encrypted values begin.
-const SEALED: &[u8] = b"k8s:enc:";
+const ENCRYPTED_PREFIX: &[u8] = b"k8s:enc:";
 
 /// The encryption rules for the etcd keys under a prefix.
 #[derive(Default)]
@@ -31,18 +31,18 @@ pub(crate) struct Encryption {
 
 /// A decrypted value.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Opened {
+pub(crate) struct Decrypted {
     pub(crate) value: Bytes,
     /// The current configuration would write it with another provider or key.
     pub(crate) is_stale: bool,
 }
 
 /// The length of the prefix that names a value's provider and key. `None` if it is unencrypted.
-pub(crate) fn cipher_of(stored: &[u8]) -> Option<usize> {
-    let rest = stored.strip_prefix(SEALED)?;
+pub(crate) fn provider_prefix_len(stored: &[u8]) -> Option<usize> {
+    let rest = stored.strip_prefix(ENCRYPTED_PREFIX)?;
     // `aescbc:v1:key1:`.
     let ends = rest.iter().enumerate().filter(|(_, byte)| **byte == b':');
-    ends.map(|(at, _)| SEALED.len() + at + 1).nth(2)
+    ends.map(|(at, _)| ENCRYPTED_PREFIX.len() + at + 1).nth(2)
 }
 
 impl Encryption {
@@ -54,37 +54,37 @@ impl Encryption {
     }
 
     /// Switches to a reloaded configuration.
-    pub(crate) fn replace(&self, other: Encryption) {
+    pub(crate) fn replace_rules(&self, other: Encryption) {
         self.rules.replace(other.rules.take());
     }
 
     /// Encrypts a value for storage.
-    pub(crate) fn seal(&self, kernel: &Rc<dyn Kernel>, key: &str, value: Bytes) -> Bytes {
+    pub(crate) fn encrypt(&self, kernel: &Rc<dyn Kernel>, key: &str, value: Bytes) -> Bytes {
         let rules = self.rules.borrow();
         let Some(Provider::Keys(keys)) = self.providers(&rules, key).next() else { return value };
         let Some((name, secret)) = keys.all.first() else { return value };
         let words = std::iter::repeat_with(|| kernel.random_u64().to_le_bytes());
         let nonce: Vec<u8> = words.flatten().take(keys.cipher.nonce_len()).collect();
-        let sealed = keys.cipher.seal(secret, &nonce, key.as_bytes(), &value);
+        let sealed = keys.cipher.encrypt(secret, &nonce, key.as_bytes(), &value);
         [keys.prefix.as_bytes(), name.as_bytes(), b":", &sealed].concat().into()
     }
 
     /// Decrypts a stored value. Fails if no key matches or the value is corrupt.
-    pub(crate) fn open(&self, key: &str, stored: &Bytes) -> Result<Opened, String> {
+    pub(crate) fn decrypt(&self, key: &str, stored: &Bytes) -> Result<Decrypted, String> {
         let rules = self.rules.borrow();
         let (mut errors, mut has_any) = (Vec::new(), false);
         for (turn, provider) in self.providers(&rules, key).enumerate() {
             has_any = true;
             match provider {
-                Provider::Identity if stored.starts_with(SEALED) => {}
+                Provider::Identity if stored.starts_with(ENCRYPTED_PREFIX) => {}
                 Provider::Identity => {
-                    return Ok(Opened { value: stored.clone(), is_stale: turn > 0 });
+                    return Ok(Decrypted { value: stored.clone(), is_stale: turn > 0 });
                 }
-                Provider::Keys(keys) => match keys.open(key, stored) {
+                Provider::Keys(keys) => match keys.decrypt(key, stored) {
                     None => {}
                     Some(Ok((value, is_first))) => {
                         let is_stale = turn > 0 || !is_first;
-                        return Ok(Opened { value: value.into(), is_stale });
+                        return Ok(Decrypted { value: value.into(), is_stale });
                     }
                     Some(Err(why)) if errors.contains(&why) => {}
                     Some(Err(why)) => errors.push(why),
@@ -93,10 +93,10 @@ impl Encryption {
         }
         match &errors[..] {
             [] if has_any => Err("no matching prefix found".into()),
-            [] if stored.starts_with(SEALED) => {
+            [] if stored.starts_with(ENCRYPTED_PREFIX) => {
                 Err("identity transformer tried to read encrypted data".into())
             }
-            [] => Ok(Opened { value: stored.clone(), is_stale: false }),
+            [] => Ok(Decrypted { value: stored.clone(), is_stale: false }),
             [one] => Err(one.clone()),
             all => Err(format!("[{}]", all.join(", "))),
         }
@@ -140,12 +140,12 @@ impl Encryption {
 impl Keys {
     /// The decrypted value, and whether the write key decrypted it. `None` if another provider
     /// encrypted it.
-    fn open(&self, of: &str, stored: &[u8]) -> Option<Result<(Vec<u8>, bool), String>> {
+    fn decrypt(&self, of: &str, stored: &[u8]) -> Option<Result<(Vec<u8>, bool), String>> {
         let rest = stored.strip_prefix(self.prefix.as_bytes())?;
         let mut errors = Vec::new();
         for (turn, (name, secret)) in self.all.iter().enumerate() {
             let own = rest.strip_prefix(name.as_bytes()).and_then(|rest| rest.strip_prefix(b":"));
-            match own.map(|data| self.cipher.open(secret, of.as_bytes(), data)) {
+            match own.map(|data| self.cipher.decrypt(secret, of.as_bytes(), data)) {
                 None => {}
                 Some(Ok(value)) => return Some(Ok((value, turn == 0))),
                 Some(Err(why)) => errors.push(why),

@@ -67,7 +67,7 @@ fn values_encrypted_by_a_real_server_can_be_decrypted() {
         (MAP_KEY, MAP, "ConfigMap", "app"),
         ("/registry/serviceaccounts/default/robot", ACCOUNT, "ServiceAccount", "robot"),
     ] {
-        let opened = encryption.open(key, &stored(value)).unwrap();
+        let opened = encryption.decrypt(key, &stored(value)).unwrap();
         let object = protobuf::decode(&opened.value).unwrap();
         assert_eq!((&object["kind"], &object["metadata"]["name"]), (&kind.into(), &name.into()));
         assert!(!opened.is_stale);
@@ -77,13 +77,13 @@ fn values_encrypted_by_a_real_server_can_be_decrypted() {
 #[test]
 fn decryption_needs_the_key_named_in_the_value() {
     let renamed = encryption(&config("other"));
-    let why = renamed.open(SECRET_KEY, &stored(SECRET)).unwrap_err();
+    let why = renamed.decrypt(SECRET_KEY, &stored(SECRET)).unwrap_err();
     assert_eq!(why, "no matching key was found for the provided AES transformer");
-    let plain = Encryption::default().open(SECRET_KEY, &stored(SECRET)).unwrap_err();
+    let plain = Encryption::default().decrypt(SECRET_KEY, &stored(SECRET)).unwrap_err();
     assert_eq!(plain, "identity transformer tried to read encrypted data");
     // With AES-GCM a value belongs to its key in etcd.
     let moved =
-        encryption(&config("key1")).open("/registry/configmaps/default/moved", &stored(MAP));
+        encryption(&config("key1")).decrypt("/registry/configmaps/default/moved", &stored(MAP));
     assert_eq!(moved.unwrap_err(), "cipher: message authentication failed");
 }
 
@@ -97,16 +97,16 @@ fn encryption_round_trips() {
         (MAP_KEY, "k8s:enc:aesgcm:v1:g1:"),
         ("/registry/serviceaccounts/a/b", "k8s:enc:secretbox:v1:s1:"),
     ] {
-        let sealed = encryption.seal(&kernel, key, value.clone());
+        let sealed = encryption.encrypt(&kernel, key, value.clone());
         assert!(sealed.starts_with(begins.as_bytes()));
-        assert_ne!(sealed, encryption.seal(&kernel, key, value.clone()), "no two are the same");
-        let opened = encryption.open(key, &sealed).unwrap();
-        assert_eq!(opened, Opened { value: value.clone(), is_stale: false });
+        assert_ne!(sealed, encryption.encrypt(&kernel, key, value.clone()), "no two are the same");
+        let opened = encryption.decrypt(key, &sealed).unwrap();
+        assert_eq!(opened, Decrypted { value: value.clone(), is_stale: false });
     }
     // Unencrypted values stay readable and are marked stale.
-    let old = encryption.open(SECRET_KEY, &value).unwrap();
-    assert_eq!(old, Opened { value: value.clone(), is_stale: true });
-    assert_eq!(encryption.seal(&kernel, "/registry/pods/a/b", value.clone()), value);
+    let old = encryption.decrypt(SECRET_KEY, &value).unwrap();
+    assert_eq!(old, Decrypted { value: value.clone(), is_stale: true });
+    assert_eq!(encryption.encrypt(&kernel, "/registry/pods/a/b", value.clone()), value);
 }
 
 #[test]
@@ -129,11 +129,11 @@ fn rules_are_found_by_resource_then_group_then_all() {
         ("bakery.example/ovens/a/b", "all"),
     ] {
         let sealed =
-            encryption.seal(&kernel, &format!("/registry/{key}"), Bytes::from_static(b"x"));
+            encryption.encrypt(&kernel, &format!("/registry/{key}"), Bytes::from_static(b"x"));
         assert!(sealed.starts_with(format!("k8s:enc:aescbc:v1:{name}:").as_bytes()), "{key}");
     }
     let range =
-        encryption.seal(&kernel, "/registry/ranges/servicenodeports", Bytes::from_static(b"x"));
+        encryption.encrypt(&kernel, "/registry/ranges/servicenodeports", Bytes::from_static(b"x"));
     assert_eq!(range, "x", "what is no object is never encrypted");
 }
 
@@ -221,8 +221,8 @@ fn no_damaged_configuration_panics() {
     for bytes in test_support::mutations(config("one").as_bytes(), 1_500) {
         let text = apimachinery::yaml::decode_lossy(&bytes);
         if let Ok(encryption) = Encryption::new("/registry", "enc.yaml", &text) {
-            let sealed = encryption.seal(&kernel, key, Bytes::from_static(b"value"));
-            assert!(encryption.open(key, &sealed).is_ok(), "{text}");
+            let sealed = encryption.encrypt(&kernel, key, Bytes::from_static(b"value"));
+            assert!(encryption.decrypt(key, &sealed).is_ok(), "{text}");
         }
     }
 }

@@ -16,13 +16,13 @@ use prost::Message;
 use proto::etcdserverpb::StatusResponse;
 use proto::{Code, Metadata, method};
 
-use super::{Failure, within};
+use super::{Failure, with_deadline};
 use crate::log::Log;
 
 /// How long a request may take in all.
 const REQUEST_US: u64 = 60_000_000;
 /// The delay between rounds when all endpoints refuse connections.
-const PAUSE_US: u64 = 200_000;
+const RETRY_US: u64 = 200_000;
 /// How long the first connection may take.
 const DIAL_US: u64 = 20_000_000;
 /// How long a status request may take.
@@ -33,15 +33,15 @@ pub(crate) struct Client {
     log: Log,
     /// At least one.
     endpoints: Vec<Endpoint>,
-    turn: Cell<usize>,
+    failover_count: Cell<usize>,
     /// The revision in `compact_rev_key`.
     pub(super) compacted: Cell<i64>,
     /// Reads the client certificate again, as each new connection does.
-    reload: Option<Reload>,
+    reload: Option<TlsReloader>,
     reachability: Reachability,
 }
 
-pub(crate) type Reload = Rc<dyn Fn() -> Option<ClientConfig>>;
+pub(crate) type TlsReloader = Rc<dyn Fn() -> Option<ClientConfig>>;
 
 /// One etcd endpoint.
 pub(crate) struct Endpoint {
@@ -49,7 +49,7 @@ pub(crate) struct Endpoint {
     host: String,
     peer: RefCell<Rc<Peer>>,
     /// The reconnect backoff, while it is unreachable.
-    pause: Cell<Option<Pause>>,
+    backoff: Cell<Option<Backoff>>,
 }
 
 impl Endpoint {
@@ -61,7 +61,7 @@ impl Endpoint {
     pub(crate) async fn status(&self, kernel: &Rc<dyn Kernel>) -> Option<StatusResponse> {
         let (peer, metadata) = (self.peer(), Metadata::default());
         let call = peer.call(&**kernel, method::maintenance::STATUS, &metadata, Bytes::new());
-        match within(kernel, kernel.now_us() + STATUS_US, call).await {
+        match with_deadline(kernel, kernel.now_us() + STATUS_US, call).await {
             Some(Ok(CallResult::Reply(Ok(bytes)))) => StatusResponse::decode(bytes).ok(),
             _ => None,
         }
@@ -70,19 +70,19 @@ impl Endpoint {
 
 /// gRPC's reconnect `backoff`: one second, then 1.6 times longer each time.
 #[derive(Clone, Copy, Debug, Default)]
-struct Pause {
+struct Backoff {
     /// The last delay, without jitter.
     last_us: u64,
     next_us: u64,
 }
 
-impl Pause {
+impl Backoff {
     fn grow(&mut self, kernel: &Rc<dyn Kernel>) {
         let (pause_us, percent) = match self.last_us {
             0 => (1_000_000, 100),
             last_us => ((last_us * 8 / 5).min(120_000_000), 80 + kernel.random_u64() % 41),
         };
-        *self = Pause { last_us: pause_us, next_us: kernel.now_us() + pause_us * percent / 100 };
+        *self = Backoff { last_us: pause_us, next_us: kernel.now_us() + pause_us * percent / 100 };
     }
 }
 
@@ -90,23 +90,23 @@ impl Pause {
 struct Channel {
     /// The channel and subchannel numbers.
     numbers: (u32, u32),
-    pause: Pause,
+    backoff: Backoff,
 }
 
 /// The channel used for the server's own requests.
-const OWN: (u32, u32) = (5, 6);
+const MAIN_CHANNEL: (u32, u32) = (5, 6);
 
 impl Channel {
     fn new(numbers: (u32, u32)) -> Channel {
-        Channel { numbers, pause: Pause::default() }
+        Channel { numbers, backoff: Backoff::default() }
     }
 }
 
 /// A connection error in gRPC's wording.
-fn in_grpc(why: &DialError) -> String {
+fn format_grpc_error(why: &DialError) -> String {
     match why {
         DialError::Dial(text) => format!("transport: Error while dialing: {text}"),
-        DialError::Distrust(_) | DialError::NoTls => {
+        DialError::Untrusted(_) | DialError::NoTls => {
             format!("transport: authentication handshake failed: {why}")
         }
         DialError::Alert(_) | DialError::Eof => format!("error reading server preface: {why}"),
@@ -126,14 +126,14 @@ impl Client {
             let host = rest.split('/').next().unwrap_or_default();
             let tls = (scheme == "https").then(|| tls.clone());
             let peer = RefCell::new(Rc::new(Peer::new(host, tls)));
-            Endpoint { url: url.clone(), host: host.into(), peer, pause: Cell::default() }
+            Endpoint { url: url.clone(), host: host.into(), peer, backoff: Cell::default() }
         };
-        let (turn, compacted, reload, reachability) = Default::default();
+        let (failover_count, compacted, reload, reachability) = Default::default();
         Client {
             kernel,
             log,
             endpoints: urls.iter().map(endpoint).collect(),
-            turn,
+            failover_count,
             compacted,
             reload,
             reachability,
@@ -141,7 +141,7 @@ impl Client {
     }
 
     /// Makes the client pick up a renewed certificate when it reconnects.
-    pub(crate) fn reloading(self, reload: Reload) -> Client {
+    pub(crate) fn with_tls_reload(self, reload: TlsReloader) -> Client {
         Client { reload: Some(reload), ..self }
     }
 
@@ -153,54 +153,54 @@ impl Client {
     ///
     /// # Errors
     /// No endpoint accepted a connection within the real client's dial timeout.
-    pub(crate) async fn ready(&self) -> Result<(), String> {
+    pub(crate) async fn wait_until_connected(&self) -> Result<(), String> {
         let until_us = self.kernel.now_us() + DIAL_US;
         // Two of the channels are for etcd health checks.
-        let mut channels = [Channel::new((1, 3)), Channel::new((2, 4)), Channel::new(OWN)];
+        let mut channels = [Channel::new((1, 3)), Channel::new((2, 4)), Channel::new(MAIN_CHANNEL)];
         loop {
-            let next = channels.iter_mut().min_by_key(|channel| channel.pause.next_us);
+            let next = channels.iter_mut().min_by_key(|channel| channel.backoff.next_us);
             let channel = next.expect("there are three");
-            if channel.pause.next_us >= until_us {
+            if channel.backoff.next_us >= until_us {
                 self.kernel.clock().sleep_until_us(until_us).await;
                 return Err("etcd grpc connection not ready: context deadline exceeded".into());
             }
-            self.kernel.clock().sleep_until_us(channel.pause.next_us).await;
+            self.kernel.clock().sleep_until_us(channel.backoff.next_us).await;
             for (turn, endpoint) in self.endpoints.iter().enumerate() {
                 let peer = endpoint.peer();
                 let dial = peer.connect(&*self.kernel);
-                match within(&self.kernel, until_us, dial).await {
+                match with_deadline(&self.kernel, until_us, dial).await {
                     Some(Ok(())) => {
-                        self.turn.set(turn);
+                        self.failover_count.set(turn);
                         return Ok(());
                     }
-                    Some(Err(why)) => self.complain(channel.numbers, endpoint, &why).await,
+                    Some(Err(why)) => self.log_dial_error(channel.numbers, endpoint, &why).await,
                     None => {}
                 }
             }
-            channel.pause.grow(&self.kernel);
+            channel.backoff.grow(&self.kernel);
         }
     }
 
-    async fn complain(&self, numbers: (u32, u32), endpoint: &Endpoint, why: &DialError) {
+    async fn log_dial_error(&self, numbers: (u32, u32), endpoint: &Endpoint, why: &DialError) {
         let (channel, subchannel) = numbers;
         let host = &endpoint.host;
         let text = format!(
             "[core] [Channel #{channel} SubChannel #{subchannel}]grpc: addrConn.createTransport failed to connect to \
              {{Addr: \"{host}\", ServerName: \"{host}\", }}. Err: connection error: desc = \"{}\"",
-            in_grpc(why)
+            format_grpc_error(why)
         );
-        self.log.line('W', "logging.go:55", &text).await;
+        self.log.write_line('W', "logging.go:55", &text).await;
     }
 
     /// The state that the page's diagram shows.
-    pub(crate) fn connection(&self) -> Connection {
+    pub(crate) fn connection_state(&self) -> Connection {
         let endpoints = self.hosts().into_iter().map(String::from).collect();
         Connection { endpoints, is_broken: self.reachability.is_broken(self.kernel.now_us()) }
     }
 
     /// A counter that grows whenever a connection is given up.
-    pub(crate) fn connections(&self) -> usize {
-        self.turn.get()
+    pub(crate) fn connection_count(&self) -> usize {
+        self.failover_count.get()
     }
 
     /// Its members' addresses.
@@ -208,29 +208,29 @@ impl Client {
         self.endpoints.iter().map(|endpoint| &*endpoint.host).collect()
     }
 
-    pub(crate) fn endpoint(&self) -> &Endpoint {
-        &self.endpoints[self.turn.get() % self.endpoints.len()]
+    pub(crate) fn current_endpoint(&self) -> &Endpoint {
+        &self.endpoints[self.failover_count.get() % self.endpoints.len()]
     }
 
     /// Fails over to the next endpoint, unless another task already has.
     fn fail_over(&self, turn: usize) {
-        if self.turn.get() == turn {
-            self.endpoint().peer().forget();
-            self.turn.set(turn + 1);
+        if self.failover_count.get() == turn {
+            self.current_endpoint().peer().disconnect();
+            self.failover_count.set(turn + 1);
         }
     }
 
     /// Logs a refused connection once per backoff interval, as the real client does.
-    async fn refused(&self, endpoint: &Endpoint, why: &DialError) {
-        let mut pause = endpoint.pause.get().unwrap_or_default();
+    async fn log_refusal_throttled(&self, endpoint: &Endpoint, why: &DialError) {
+        let mut pause = endpoint.backoff.get().unwrap_or_default();
         if pause.next_us <= self.kernel.now_us() {
             pause.grow(&self.kernel);
-            endpoint.pause.set(Some(pause));
+            endpoint.backoff.set(Some(pause));
             let reload = self.reload.as_ref().filter(|_| endpoint.url.starts_with("https://"));
             if let Some(tls) = reload.and_then(|reload| reload()) {
                 endpoint.peer.replace(Rc::new(Peer::new(&endpoint.host, Some(Rc::new(tls)))));
             }
-            self.complain(OWN, endpoint, why).await;
+            self.log_dial_error(MAIN_CHANNEL, endpoint, why).await;
         }
     }
 
@@ -242,22 +242,22 @@ impl Client {
         let (kernel, request) = (&self.kernel, Bytes::from(request.encode_to_vec()));
         let until_us = kernel.now_us() + REQUEST_US;
         let mut refused = 0;
-        self.reachability.sent(kernel.now_us());
+        self.reachability.record_request(kernel.now_us());
         while kernel.now_us() < until_us {
-            let (turn, endpoint) = (self.turn.get(), self.endpoint());
+            let (turn, endpoint) = (self.failover_count.get(), self.current_endpoint());
             let metadata = Metadata::default();
             let peer = endpoint.peer();
             let sent = peer.call(&**kernel, method, &metadata, request.clone());
-            match within(kernel, until_us, sent).await.ok_or(Failure::TimedOut)? {
+            match with_deadline(kernel, until_us, sent).await.ok_or(Failure::TimedOut)? {
                 Ok(CallResult::Reply(Ok(bytes))) => {
-                    endpoint.pause.take();
-                    self.reachability.answered();
+                    endpoint.backoff.take();
+                    self.reachability.record_response();
                     return A::decode(bytes).map_err(|error| {
                         Failure::Status(proto::Status::new(Code::Internal, error.to_string()))
                     });
                 }
                 Ok(CallResult::Reply(Err(status))) => {
-                    self.reachability.answered();
+                    self.reachability.record_response();
                     return Err(Failure::Status(status));
                 }
                 Ok(CallResult::ConnectionLost | CallResult::Refused) => {
@@ -266,12 +266,12 @@ impl Client {
                     return Err(Failure::Status(proto::Status::new(Code::Unavailable, text)));
                 }
                 Err(why) => {
-                    self.refused(endpoint, &why).await;
+                    self.log_refusal_throttled(endpoint, &why).await;
                     self.fail_over(turn);
                     refused += 1;
                     if refused % self.endpoints.len() == 0 {
-                        self.reachability.failed();
-                        kernel.sleep_us(PAUSE_US).await;
+                        self.reachability.record_failure();
+                        kernel.sleep_us(RETRY_US).await;
                     }
                 }
             }
@@ -279,27 +279,33 @@ impl Client {
         Err(Failure::TimedOut)
     }
 
-    /// Opens a watch stream on the current endpoint's existing connection. Also returns its `turn`.
-    pub(super) fn watch(&self) -> (Box<dyn Stream>, usize) {
+    /// Opens a watch stream on the current endpoint's existing connection. Also returns its `failover_count`.
+    pub(super) fn open_watch(&self) -> (Box<dyn Stream>, usize) {
         let metadata = Metadata { require_leader: true, ..Metadata::default() };
-        let stream = self.endpoint().peer().open(&*self.kernel, method::watch::WATCH, metadata);
-        (stream, self.turn.get())
+        let stream = self.current_endpoint().peer().open_stream(
+            &*self.kernel,
+            method::watch::WATCH,
+            metadata,
+        );
+        (stream, self.failover_count.get())
     }
 
     /// Fails over after a stream has ended. Resolves once an endpoint is connected.
-    pub(super) async fn watch_again(&self, turn: usize) {
+    pub(super) async fn reconnect_watch(&self, turn: usize) {
         self.fail_over(turn);
         loop {
-            self.kernel.sleep_us(PAUSE_US).await;
-            let (turn, endpoint) = (self.turn.get(), self.endpoint());
+            self.kernel.sleep_us(RETRY_US).await;
+            let (turn, endpoint) = (self.failover_count.get(), self.current_endpoint());
             let until_us = self.kernel.now_us() + DIAL_US;
             let peer = endpoint.peer();
             let dial = peer.connect(&*self.kernel);
-            match within(&self.kernel, until_us, dial).await {
-                Some(Ok(())) if self.turn.get() == turn => return endpoint.pause.set(None),
+            match with_deadline(&self.kernel, until_us, dial).await {
+                Some(Ok(())) if self.failover_count.get() == turn => {
+                    return endpoint.backoff.set(None);
+                }
                 Some(Ok(())) => {}
                 Some(Err(why)) => {
-                    self.refused(endpoint, &why).await;
+                    self.log_refusal_throttled(endpoint, &why).await;
                     self.fail_over(turn);
                 }
                 None => self.fail_over(turn),

@@ -17,7 +17,7 @@ use proto::etcdserverpb::{
 use proto::method;
 use proto::mvccpb::KeyValue;
 
-use super::{Client, Etcd, Failure, Watch, operation};
+use super::{Client, Etcd, Failure, Watch, to_request_op};
 use crate::serve::Server;
 
 const NAME: &str = "compact_rev_key";
@@ -25,7 +25,7 @@ const KEY: Bytes = Bytes::from_static(NAME.as_bytes());
 
 /// The state that a server saw in the previous round.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Seen {
+struct CompactorState {
     /// The version of `compact_rev_key`.
     version: i64,
     revision: i64,
@@ -34,7 +34,7 @@ struct Seen {
 /// Compacts each cluster for as long as the server runs.
 pub(crate) async fn run(server: Rc<Server>, interval_us: u64) {
     let etcd: &Etcd = &server.etcd;
-    let mut seen = vec![Seen::default(); etcd.clients().count()];
+    let mut seen = vec![CompactorState::default(); etcd.clients().count()];
     loop {
         server.kernel.sleep_us(interval_us).await;
         for (client, seen) in etcd.clients().zip(&mut seen) {
@@ -47,7 +47,7 @@ pub(crate) async fn run(server: Rc<Server>, interval_us: u64) {
                         Failure::TimedOut => "context deadline exceeded".into(),
                     };
                     let text = format!("etcd: endpoint ([{hosts}]) compact failed: {why}");
-                    etcd.settings.log.line('E', "compact.go:207", &text).await;
+                    etcd.settings.log.write_line('E', "compact.go:207", &text).await;
                 }
             }
         }
@@ -56,7 +56,7 @@ pub(crate) async fn run(server: Rc<Server>, interval_us: u64) {
 
 /// Follows the compactions of all API servers in the cluster with this index, so that the watch
 /// cache stops serving the revisions that etcd has dropped.
-pub(crate) async fn follow(server: Rc<Server>, index: usize) {
+pub(crate) async fn watch_compactions(server: Rc<Server>, index: usize) {
     let Some(client) = server.etcd.clients().nth(index) else { return };
     let take = |kv: &KeyValue| {
         let revision = std::str::from_utf8(&kv.value).ok().and_then(|text| text.parse().ok());
@@ -76,7 +76,11 @@ pub(crate) async fn follow(server: Rc<Server>, index: usize) {
     }
 }
 
-async fn compact(etcd: &Etcd, client: &Client, seen: Seen) -> Result<Seen, Failure> {
+async fn compact(
+    etcd: &Etcd,
+    client: &Client,
+    seen: CompactorState,
+) -> Result<CompactorState, Failure> {
     let put =
         PutRequest { key: KEY, value: seen.revision.to_string().into(), ..PutRequest::default() };
     let get = RangeRequest { key: KEY, ..RangeRequest::default() };
@@ -88,22 +92,22 @@ async fn compact(etcd: &Etcd, client: &Client, seen: Seen) -> Result<Seen, Failu
             range_end: Bytes::new(),
             target_union: Some(TargetUnion::Version(seen.version)),
         }],
-        success: vec![operation(Request::RequestPut(put))],
-        failure: vec![operation(Request::RequestRange(get))],
+        success: vec![to_request_op(Request::RequestPut(put))],
+        failure: vec![to_request_op(Request::RequestRange(get))],
     };
-    let answer = etcd.txn_of(client, &txn).await?;
+    let answer = etcd.txn_with_client(client, &txn).await?;
     let revision = answer.header.map_or(0, |header| header.revision);
     if !answer.succeeded {
-        let there = answer.responses.into_iter().find_map(|it| match it.response {
+        let existing = answer.responses.into_iter().find_map(|it| match it.response {
             Some(Response::ResponseRange(range)) => range.kvs.into_iter().next(),
             _ => None,
         });
-        return Ok(Seen { version: there.map_or(0, |kv| kv.version), revision });
+        return Ok(CompactorState { version: existing.map_or(0, |kv| kv.version), revision });
     }
     // The first round has no earlier revision to compact to.
     if seen.revision != 0 {
         let request = CompactionRequest { revision: seen.revision, ..CompactionRequest::default() };
         let _: CompactionResponse = client.call(method::kv::COMPACT, &request).await?;
     }
-    Ok(Seen { version: seen.version + 1, revision })
+    Ok(CompactorState { version: seen.version + 1, revision })
 }

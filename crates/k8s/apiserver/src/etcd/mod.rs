@@ -21,13 +21,13 @@ use proto::etcdserverpb::{
 use proto::{Code, method};
 
 pub(crate) use client::Client;
-pub(crate) use compact::{follow as follow_compactions, run as compact};
-pub(crate) use watch::{Over, Watch};
+pub(crate) use compact::{run as compact, watch_compactions as follow_compactions};
+pub(crate) use watch::{Watch, WatchError};
 
 use crate::audit::Audit;
 use crate::encryption::Encryption;
 use crate::log::Log;
-use crate::metrics::Requests;
+use crate::metrics::RequestMetrics;
 use crate::report::RevisionHistory;
 
 pub(crate) struct Etcd {
@@ -35,11 +35,11 @@ pub(crate) struct Etcd {
     main: Client,
     pub(crate) settings: Settings,
     pub(crate) audit: Rc<Audit>,
-    pub(crate) requests: Requests,
+    pub(crate) requests: RequestMetrics,
     pub(crate) revisions: RevisionHistory,
     /// Whether every endpoint that has answered supports progress requests.
     has_progress: Cell<Option<bool>>,
-    events: Cell<Option<Shared>>,
+    event_lease: Cell<Option<SharedLease>>,
 }
 
 /// The etcd settings from the command line.
@@ -50,11 +50,11 @@ pub(crate) struct Settings {
     /// Encryption at rest.
     pub(crate) encryption: Encryption,
     /// Store all kinds as JSON instead of protobuf.
-    pub(crate) keeps_json: bool,
+    pub(crate) stores_json: bool,
     /// Lists come from the watch cache.
     pub(crate) has_cache: bool,
     /// Separate clients by key prefix (`--etcd-servers-overrides`).
-    pub(crate) others: Vec<(String, Rc<Client>)>,
+    pub(crate) overrides: Vec<(String, Rc<Client>)>,
     /// The timeouts of the health and readiness checks.
     pub(crate) health_us: u64,
     pub(crate) ready_us: u64,
@@ -70,9 +70,9 @@ impl Default for Settings {
             prefix: "/registry".into(),
             log: Log::default(),
             encryption: Encryption::default(),
-            keeps_json: false,
+            stores_json: false,
             has_cache: true,
-            others: Vec::new(),
+            overrides: Vec::new(),
             health_us: 2_000_000,
             ready_us: 2_000_000,
             event_ttl_s: 3_600,
@@ -83,7 +83,7 @@ impl Default for Settings {
 
 /// An etcd lease shared by many events, since one lease per event would be expensive.
 #[derive(Clone, Copy)]
-struct Shared {
+struct SharedLease {
     id: i64,
     until_us: u64,
     keys: u32,
@@ -102,7 +102,7 @@ pub(crate) enum Failure {
 
 impl Failure {
     /// The error as the API server returns it to its client.
-    pub(crate) fn told(&self) -> Status {
+    pub(crate) fn to_status(&self) -> Status {
         match self {
             Failure::Status(status) => Status::new(500, "", status.message.clone()),
             Failure::TimedOut => Status::new(
@@ -116,13 +116,13 @@ impl Failure {
 
 impl Etcd {
     pub(crate) fn new(kernel: Rc<dyn Kernel>, main: Client, settings: Settings) -> Etcd {
-        let audit = Audit::of(&*kernel);
-        let (requests, revisions, has_progress, events) = Default::default();
-        Etcd { kernel, main, settings, audit, requests, revisions, has_progress, events }
+        let audit = Audit::for_machine(&*kernel);
+        let (requests, revisions, has_progress, event_lease) = Default::default();
+        Etcd { kernel, main, settings, audit, requests, revisions, has_progress, event_lease }
     }
 
     /// Whether watches can be asked for their progress. If not, consistent lists go to etcd.
-    pub(crate) fn has_progress(&self) -> bool {
+    pub(crate) fn supports_progress(&self) -> bool {
         self.has_progress.get() == Some(true)
     }
 
@@ -136,14 +136,17 @@ impl Etcd {
                     left.push(endpoint);
                     continue;
                 };
-                let is_supported = answers_progress_requests(&status.version);
+                let is_supported = supports_progress_requests(&status.version);
                 self.has_progress.set(Some(is_supported && self.has_progress.get() != Some(false)));
                 if !is_supported {
                     let text = format!(
                         "RequestWatchProgress feature is not supported by \"{}\" endpoint",
                         endpoint.url
                     );
-                    self.settings.log.line('I', "feature_support_checker.go:169", &text).await;
+                    self.settings
+                        .log
+                        .write_line('I', "feature_support_checker.go:169", &text)
+                        .await;
                 }
             }
             self.kernel.sleep_us(pause_us).await;
@@ -153,8 +156,8 @@ impl Etcd {
 
     /// The last compaction by an API server in the cluster that holds a key. The server does not
     /// notice `etcdctl compact`.
-    pub(crate) fn compacted(&self, key: &str) -> i64 {
-        self.client(key.as_bytes()).compacted.get()
+    pub(crate) fn compacted_revision(&self, key: &str) -> i64 {
+        self.client_for_key(key.as_bytes()).compacted.get()
     }
 
     /// The current revision of the cluster that holds a key.
@@ -168,17 +171,17 @@ impl Etcd {
     }
 
     /// The client for the cluster that holds a key.
-    pub(crate) fn client(&self, key: &[u8]) -> &Client {
+    pub(crate) fn client_for_key(&self, key: &[u8]) -> &Client {
         let own =
-            self.settings.others.iter().find(|(prefix, _)| key.starts_with(prefix.as_bytes()));
+            self.settings.overrides.iter().find(|(prefix, _)| key.starts_with(prefix.as_bytes()));
         own.map_or(&self.main, |(_, client)| client)
     }
 
     /// All distinct clients.
     pub(crate) fn clients(&self) -> impl Iterator<Item = &Client> {
-        let others = self.settings.others.iter().map(|(_, client)| client);
+        let others = self.settings.overrides.iter().map(|(_, client)| client);
         let is_first = |(at, client): &(usize, &Rc<Client>)| {
-            !self.settings.others[..*at].iter().any(|(_, earlier)| Rc::ptr_eq(earlier, client))
+            !self.settings.overrides[..*at].iter().any(|(_, earlier)| Rc::ptr_eq(earlier, client))
         };
         let others = others.enumerate().filter(is_first).map(|(_, client)| &**client);
         std::iter::once(&self.main).chain(others)
@@ -186,30 +189,30 @@ impl Etcd {
 
     pub(crate) async fn range(&self, request: &RangeRequest) -> Result<RangeResponse, Failure> {
         let sent_us = self.kernel.now_us();
-        let (client, known) = (self.client(&request.key), self.revisions.latest());
+        let (client, known) = (self.client_for_key(&request.key), self.revisions.latest());
         let answer: Result<RangeResponse, _> = client.call(method::kv::RANGE, request).await;
         if let Ok(RangeResponse { header: Some(header), .. }) = &answer
             && std::ptr::eq(client, &self.main)
             && !request.serializable
         {
-            let (connections, now_us) = (client.connections(), self.kernel.now_us());
+            let (connections, now_us) = (client.connection_count(), self.kernel.now_us());
             self.revisions.record(known, header.revision, connections, now_us);
         }
         let operation = if request.range_end.is_empty() { "get" } else { "list" };
-        self.count(operation, &request.key, sent_us, answer.is_ok());
-        self.note(&answer).await;
+        self.record_request(operation, &request.key, sent_us, answer.is_ok());
+        self.log_error(&answer).await;
         answer
     }
 
-    fn count(&self, operation: &'static str, key: &[u8], sent_us: u64, is_ok: bool) {
+    fn record_request(&self, operation: &'static str, key: &[u8], sent_us: u64, is_ok: bool) {
         if let Some(key) = key.strip_prefix(self.settings.prefix.as_bytes()) {
             let took_us = self.kernel.now_us() - sent_us;
-            self.requests.add(operation, &String::from_utf8_lossy(key), took_us, is_ok);
+            self.requests.record(operation, &String::from_utf8_lossy(key), took_us, is_ok);
         }
     }
 
     /// Logs etcd errors that occur while serving a request (`responsewriters/status.go`).
-    async fn note<A>(&self, answer: &Result<A, Failure>) {
+    async fn log_error<A>(&self, answer: &Result<A, Failure>) {
         // A compacted revision is handled separately.
         if let Err(Failure::Status(status)) = answer
             && status.message.starts_with("etcdserver: ")
@@ -222,9 +225,12 @@ impl Etcd {
                  desc:{why:?}}}: {why}",
                 status.code as u32
             );
-            let (why, logger) = (klog::value("err", &why), klog::value("logger", "UnhandledError"));
+            let (why, logger) = (
+                klog::format_key_value("err", &why),
+                klog::format_key_value("logger", "UnhandledError"),
+            );
             let text = format!("\"Unhandled Error\"{why}{logger}");
-            self.settings.log.line('E', "status.go:71", &text).await;
+            self.settings.log.write_line('E', "status.go:71", &text).await;
         }
     }
 
@@ -232,8 +238,9 @@ impl Etcd {
     pub(crate) async fn probe(&self, key: &str, timeout_us: u64) -> Result<(), String> {
         let request = RangeRequest { key: key.to_string().into(), ..RangeRequest::default() };
         let until_us = self.kernel.now_us() + timeout_us;
-        let asked = self.client(&request.key).call::<RangeResponse>(method::kv::RANGE, &request);
-        match within(&self.kernel, until_us, asked).await {
+        let call =
+            self.client_for_key(&request.key).call::<RangeResponse>(method::kv::RANGE, &request);
+        match with_deadline(&self.kernel, until_us, call).await {
             Some(Ok(_)) => Ok(()),
             Some(Err(Failure::Status(status))) => Err(status.message),
             Some(Err(Failure::TimedOut)) | None => Err("context deadline exceeded".into()),
@@ -250,62 +257,72 @@ impl Etcd {
             _ => "update",
         };
         let sent_us = self.kernel.now_us();
-        let answer = self.txn_of(self.client(key), request).await;
-        self.count(operation, key, sent_us, answer.is_ok());
+        let answer = self.txn_with_client(self.client_for_key(key), request).await;
+        self.record_request(operation, key, sent_us, answer.is_ok());
         answer
     }
 
-    async fn txn_of(&self, client: &Client, request: &TxnRequest) -> Result<TxnResponse, Failure> {
+    async fn txn_with_client(
+        &self,
+        client: &Client,
+        request: &TxnRequest,
+    ) -> Result<TxnResponse, Failure> {
         let sent_us = self.kernel.now_us();
         let answer = client.call(method::kv::TXN, request).await;
-        self.note(&answer).await;
+        self.log_error(&answer).await;
         let answer = answer?;
-        self.audit.wrote(&self.settings.prefix, request, &answer, sent_us, self.kernel.now_us());
+        self.audit.record_txn(
+            &self.settings.prefix,
+            request,
+            &answer,
+            sent_us,
+            self.kernel.now_us(),
+        );
         Ok(answer)
     }
 
     /// Records a write seen by a watch.
-    pub(crate) fn heard(&self, write: WriteView) {
-        self.audit.heard(&self.settings.prefix, write);
+    pub(crate) fn record_watched_write(&self, write: WriteView) {
+        self.audit.record_watched_write(&self.settings.prefix, write);
     }
 
     /// Grants a lease in the cluster that holds `key`.
-    pub(crate) async fn lease(&self, key: &str, ttl_s: i64) -> Result<i64, Failure> {
+    pub(crate) async fn grant_lease(&self, key: &str, ttl_s: i64) -> Result<i64, Failure> {
         let request = LeaseGrantRequest { ttl: ttl_s, id: 0 };
-        let client = self.client(key.as_bytes());
+        let client = self.client_for_key(key.as_bytes());
         let granted = client.call(method::lease::LEASE_GRANT, &request).await;
-        self.note(&granted).await;
+        self.log_error(&granted).await;
         granted.map(|granted: LeaseGrantResponse| granted.id)
     }
 
     /// The lease for one more event, which is to be written at that key.
     pub(crate) async fn event_lease(&self, key: &str) -> Result<i64, Failure> {
         let now_us = self.kernel.now_us();
-        let fits = |lease: &Shared| lease.until_us > now_us && lease.keys < LEASE_KEYS_MAX;
-        let lease = match self.events.get().filter(fits) {
-            Some(lease) => Shared { keys: lease.keys + 1, ..lease },
+        let fits = |lease: &SharedLease| lease.until_us > now_us && lease.keys < LEASE_KEYS_MAX;
+        let lease = match self.event_lease.get().filter(fits) {
+            Some(lease) => SharedLease { keys: lease.keys + 1, ..lease },
             None => {
                 // Extend the TTL so that the last event on this lease also gets its full lifetime.
                 let ttl_s = self.settings.event_ttl_s;
                 let reuse_s = self.settings.lease_reuse_s.min(ttl_s / 20);
-                let id = self.lease(key, ttl_s + reuse_s).await?;
+                let id = self.grant_lease(key, ttl_s + reuse_s).await?;
                 let reuse_us = u64::try_from(reuse_s).unwrap_or(0) * 1_000_000;
-                Shared { id, until_us: now_us + reuse_us, keys: 1 }
+                SharedLease { id, until_us: now_us + reuse_us, keys: 1 }
             }
         };
-        self.events.set(Some(lease));
+        self.event_lease.set(Some(lease));
         Ok(lease.id)
     }
 }
 
 /// Older releases can report progress before they have sent all events.
-fn answers_progress_requests(version: &str) -> bool {
+fn supports_progress_requests(version: &str) -> bool {
     let numbers: Vec<u32> = version.split(['.', '-']).map_while(|it| it.parse().ok()).collect();
     numbers >= vec![3, 5, 13] || numbers.starts_with(&[3, 4]) && numbers >= vec![3, 4, 31]
 }
 
 /// Runs `work` with a deadline; `None` on timeout.
-pub(crate) async fn within<T>(
+pub(crate) async fn with_deadline<T>(
     kernel: &Rc<dyn Kernel>,
     until_us: u64,
     work: impl Future<Output = T>,
@@ -333,6 +350,6 @@ pub(crate) fn prefix_end(prefix: &str) -> Bytes {
     Bytes::from_static(&[0])
 }
 
-pub(crate) fn operation(request: Request) -> RequestOp {
+pub(crate) fn to_request_op(request: Request) -> RequestOp {
     RequestOp { request: Some(request) }
 }

@@ -19,14 +19,14 @@ use super::{Client, Etcd, prefix_end};
 pub(crate) struct Watch {
     prefix: String,
     /// The revision that it waits for.
-    next: Cell<i64>,
+    next_revision: Cell<i64>,
     /// With the client's turn in which it was opened.
     stream: RefCell<Option<(Rc<dyn Stream>, usize)>>,
 }
 
 /// A watch error that the client does not retry by itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Over {
+pub(crate) enum WatchError {
     /// The next revision has been compacted.
     Compacted,
     /// etcd's error message.
@@ -36,29 +36,29 @@ pub(crate) enum Over {
 impl Watch {
     /// Watches the changes after revision `after`.
     pub(crate) fn new(prefix: String, after: i64) -> Watch {
-        Watch { prefix, next: Cell::new(after + 1), stream: RefCell::default() }
+        Watch { prefix, next_revision: Cell::new(after + 1), stream: RefCell::default() }
     }
 
     /// The next watch response. Calling it again after an error restarts the watch.
-    pub(crate) async fn next(&self, etcd: &Etcd) -> Result<WatchResponse, Over> {
-        self.next_from(etcd.client(self.prefix.as_bytes())).await
+    pub(crate) async fn next(&self, etcd: &Etcd) -> Result<WatchResponse, WatchError> {
+        self.next_from(etcd.client_for_key(self.prefix.as_bytes())).await
     }
 
     /// Like `next`, in a given cluster.
-    pub(super) async fn next_from(&self, client: &Client) -> Result<WatchResponse, Over> {
+    pub(super) async fn next_from(&self, client: &Client) -> Result<WatchResponse, WatchError> {
         loop {
             let (stream, turn) = self.open(client);
             let why = match stream.next().await {
                 Ok(message) => match WatchResponse::decode(message) {
                     Ok(response) if !response.canceled => {
-                        self.saw(&response);
+                        self.advance_revision(&response);
                         return Ok(response);
                     }
                     Ok(response) => {
                         self.stream.take();
                         return Err(match response.compact_revision {
-                            0 => Over::Failed(response.cancel_reason),
-                            _ => Over::Compacted,
+                            0 => WatchError::Failed(response.cancel_reason),
+                            _ => WatchError::Compacted,
                         });
                     }
                     Err(error) => CallResult::Reply(Err(proto::Status::new(
@@ -69,15 +69,15 @@ impl Watch {
                 Err(why) => why,
             };
             self.stream.take();
-            client.watch_again(turn).await;
-            if let Some(over) = over(why) {
+            client.reconnect_watch(turn).await;
+            if let Some(over) = halt_error(why) {
                 return Err(over);
             }
         }
     }
 
     /// Requests a progress notification. etcd only answers if the watch is synced.
-    pub(crate) fn ask_progress(&self) {
+    pub(crate) fn request_progress(&self) {
         if let Some((stream, _)) = &*self.stream.borrow() {
             send(&**stream, RequestUnion::ProgressRequest(WatchProgressRequest {}));
         }
@@ -87,11 +87,11 @@ impl Watch {
         if let Some(open) = &*self.stream.borrow() {
             return open.clone();
         }
-        let (stream, turn) = client.watch();
+        let (stream, turn) = client.open_watch();
         let create = WatchCreateRequest {
             key: Bytes::from(self.prefix.clone()),
             range_end: prefix_end(&self.prefix),
-            start_revision: self.next.get(),
+            start_revision: self.next_revision.get(),
             progress_notify: true,
             prev_kv: true,
             ..WatchCreateRequest::default()
@@ -102,7 +102,7 @@ impl Watch {
         open
     }
 
-    fn saw(&self, response: &WatchResponse) {
+    fn advance_revision(&self, response: &WatchResponse) {
         let last = response.events.last().and_then(|event| event.kv.as_ref());
         let seen = match last {
             Some(kv) => kv.mod_revision,
@@ -110,19 +110,19 @@ impl Watch {
             None if response.created => return,
             None => response.header.map_or(0, |header| header.revision),
         };
-        self.next.set(self.next.get().max(seen + 1));
+        self.next_revision.set(self.next_revision.get().max(seen + 1));
     }
 }
 
 /// The errors that reopening the stream does not fix (`isHaltErr`, and "no leader").
-fn over(why: CallResult) -> Option<Over> {
+fn halt_error(why: CallResult) -> Option<WatchError> {
     match why {
         CallResult::ConnectionLost | CallResult::Refused => None,
-        CallResult::Reply(Ok(_)) => Some(Over::Failed("EOF".into())),
+        CallResult::Reply(Ok(_)) => Some(WatchError::Failed("EOF".into())),
         CallResult::Reply(Err(status)) => {
             let may_pass = matches!(status.code, Code::Unavailable | Code::Internal);
             let is_over = !may_pass || status.message == error::no_leader().message;
-            is_over.then_some(Over::Failed(status.message))
+            is_over.then_some(WatchError::Failed(status.message))
         }
     }
 }
@@ -145,12 +145,15 @@ mod tests {
             status(Code::Unavailable),
             status(Code::Internal),
         ] {
-            assert_eq!(over(why), None);
+            assert_eq!(halt_error(why), None);
         }
-        let failed = |text: &str| Some(Over::Failed(text.into()));
-        assert_eq!(over(status(Code::PermissionDenied)), failed("why"));
-        assert_eq!(over(CallResult::Reply(Ok(Bytes::new()))), failed("EOF"));
+        let failed = |text: &str| Some(WatchError::Failed(text.into()));
+        assert_eq!(halt_error(status(Code::PermissionDenied)), failed("why"));
+        assert_eq!(halt_error(CallResult::Reply(Ok(Bytes::new()))), failed("EOF"));
         let no_leader = error::no_leader();
-        assert_eq!(over(CallResult::Reply(Err(no_leader.clone()))), failed(&no_leader.message));
+        assert_eq!(
+            halt_error(CallResult::Reply(Err(no_leader.clone()))),
+            failed(&no_leader.message)
+        );
     }
 }

@@ -1,17 +1,17 @@
 //! Flags of `kube-apiserver` (`cmd/kube-apiserver/app/options`): those that do something here, and the rest.
 
-mod idle;
+mod ignored;
 
 use cobra::pflag::{FlagSet, Kind, Spec};
 
-use idle::IDLE;
+use ignored::IGNORED;
 
 use crate::authz::Mode;
 
 const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
 
 /// The flags that have an effect.
-const OWN: &[Spec] = &[
+const SUPPORTED: &[Spec] = &[
     Spec::new("advertise-address", Kind::Text, "", ""),
     Spec::new("authorization-mode", Kind::Slice, "AlwaysAllow", ""),
     Spec::new("bind-address", Kind::Text, "0.0.0.0", ""),
@@ -50,52 +50,52 @@ pub(crate) struct Flags(FlagSet);
 
 /// Why the program cannot start.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Unfit {
+pub(crate) enum FlagError {
     /// A flag parsing error, printed after `Error: `.
-    Words(String),
+    Parse(String),
     /// A validation error, printed as a log line.
-    Options(String),
+    Validation(String),
 }
 
 /// One of `--etcd-servers-overrides`.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Override {
+pub(crate) struct EtcdOverride {
     pub(crate) group: String,
     pub(crate) resource: String,
     pub(crate) servers: Vec<String>,
 }
 
 impl Flags {
-    pub(crate) fn read(program: &str, words: &[String]) -> Result<Flags, Unfit> {
+    pub(crate) fn parse(program: &str, words: &[String]) -> Result<Flags, FlagError> {
         if words.iter().any(|word| word == "--help" || word == "-h") {
-            return Err(Unfit::Words("--help is not in this lab".into()));
+            return Err(FlagError::Parse("--help is not in this lab".into()));
         }
         let mut flags = FlagSet::default();
-        flags.declare(OWN, false);
-        flags.declare(IDLE, false);
-        let others = flags.parse(words).map_err(Unfit::Words)?;
+        flags.declare(SUPPORTED, false);
+        flags.declare(IGNORED, false);
+        let others = flags.parse(words).map_err(FlagError::Parse)?;
         if !others.is_empty() {
             let others: Vec<String> =
                 others.iter().map(|word| golang::quote::quote(word.as_bytes())).collect();
             let text =
                 format!("\"{program}\" does not take any arguments, got [{}]", others.join(" "));
-            return Err(Unfit::Words(text));
+            return Err(FlagError::Parse(text));
         }
         let flags = Flags(flags);
-        match &flags.wrong()[..] {
+        match &flags.validate()[..] {
             [] => Ok(flags),
-            [one] => Err(Unfit::Options(one.clone())),
-            all => Err(Unfit::Options(format!("[{}]", all.join(", ")))),
+            [one] => Err(FlagError::Validation(one.clone())),
+            all => Err(FlagError::Validation(format!("[{}]", all.join(", ")))),
         }
     }
 
     /// `Options.Validate`, as far as the flags have an effect.
-    fn wrong(&self) -> Vec<String> {
+    fn validate(&self) -> Vec<String> {
         let mut wrong = Vec::new();
-        if self.servers().is_empty() {
+        if self.etcd_servers().is_empty() {
             wrong.push("--etcd-servers must be specified".to_string());
         }
-        if self.overrides().is_none() {
+        if self.etcd_overrides().is_none() {
             wrong.push(
                 "--etcd-servers-overrides invalid, must be of format: group/resource#servers, where servers are URLs, \
                  semicolon separated"
@@ -112,13 +112,13 @@ impl Flags {
                  application/vnd.kubernetes.protobuf, application/yaml"
             )),
         }
-        if self.reloads() && self.text("encryption-provider-config").is_empty() {
+        if self.should_reload_encryption() && self.text("encryption-provider-config").is_empty() {
             wrong.push(
                 "--encryption-provider-config-automatic-reload must be set with --encryption-provider-config"
                     .to_string(),
             );
         }
-        wrong.extend(Mode::read(&self.0.slice("authorization-mode")).err());
+        wrong.extend(Mode::parse_all(&self.0.slice("authorization-mode")).err());
         let port = self.0.int("secure-port");
         if !(1..=65_535).contains(&port) {
             wrong.push(format!(
@@ -129,8 +129,8 @@ impl Flags {
     }
 
     /// The flags that were given but have no effect.
-    pub(crate) fn idle(&self) -> Vec<&'static str> {
-        IDLE.iter().map(|spec| spec.name).filter(|name| self.0.changed(name)).collect()
+    pub(crate) fn ignored_flags(&self) -> Vec<&'static str> {
+        IGNORED.iter().map(|spec| spec.name).filter(|name| self.0.changed(name)).collect()
     }
 
     pub(crate) fn text(&self, name: &str) -> &str {
@@ -149,18 +149,18 @@ impl Flags {
         self.0.int(name)
     }
 
-    pub(crate) fn servers(&self) -> Vec<String> {
+    pub(crate) fn etcd_servers(&self) -> Vec<String> {
         self.0.slice("etcd-servers")
     }
 
     /// Parses `--etcd-servers-overrides`. `None` if it is malformed.
-    pub(crate) fn overrides(&self) -> Option<Vec<Override>> {
+    pub(crate) fn etcd_overrides(&self) -> Option<Vec<EtcdOverride>> {
         let read = |text: &String| {
             let (resource, servers) = text.split_once('#')?;
             let (group, resource) = resource.split_once('/').filter(|(_, it)| !it.contains('/'))?;
             let servers: Vec<String> = servers.split(';').map(String::from).collect();
             let is_fit = servers.iter().all(|server| !server.is_empty() && !server.contains('#'));
-            is_fit.then(|| Override { group: group.into(), resource: resource.into(), servers })
+            is_fit.then(|| EtcdOverride { group: group.into(), resource: resource.into(), servers })
         };
         self.0.slice("etcd-servers-overrides").iter().map(read).collect()
     }
@@ -170,17 +170,17 @@ impl Flags {
     }
 
     /// Whether the encryption configuration is reloaded automatically.
-    pub(crate) fn reloads(&self) -> bool {
+    pub(crate) fn should_reload_encryption(&self) -> bool {
         self.0.bool("encryption-provider-config-automatic-reload")
     }
 
     /// The authorization modes.
-    pub(crate) fn modes(&self) -> Vec<Mode> {
-        Mode::read(&self.0.slice("authorization-mode")).unwrap_or_default()
+    pub(crate) fn authorization_modes(&self) -> Vec<Mode> {
+        Mode::parse_all(&self.0.slice("authorization-mode")).unwrap_or_default()
     }
 
     /// `/registry`.
-    pub(crate) fn prefix(&self) -> String {
+    pub(crate) fn etcd_prefix(&self) -> String {
         format!("/{}", self.0.text("etcd-prefix").trim_matches('/'))
     }
 

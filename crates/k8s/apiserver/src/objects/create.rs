@@ -4,11 +4,11 @@ use apimachinery::status::Status;
 use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
-use crate::answer::{Outcome, bad_request};
-use crate::fields::{self};
+use crate::managed_fields::{self};
 use crate::request::Request;
-use crate::storage::{self, Form, Written, with_revision};
-use crate::{built_in, definitions, meta};
+use crate::responses::{Outcome, bad_request_error};
+use crate::storage::{self, Encoding, WriteResult, with_revision};
+use crate::{built_in, crds, meta};
 
 use super::*;
 
@@ -21,18 +21,20 @@ impl ObjectRef<'_> {
         request: &Request,
         body: Value,
     ) -> Outcome<(Value, Vec<String>)> {
-        let (mut object, warnings) = self.read(request, body)?;
+        let (mut object, warnings) = self.decode_body(request, body)?;
         if !object.meta_text("resourceVersion").is_empty() {
-            return Err(bad_request("resourceVersion should not be set on objects to be created"));
+            return Err(bad_request_error(
+                "resourceVersion should not be set on objects to be created",
+            ));
         }
         self.check_namespace().await?;
-        self.begin(&mut object);
-        let manager = self.manager(request);
+        self.init_metadata(&mut object);
+        let manager = self.field_manager(request);
         let bare = json!({ "metadata": {} });
         if object["metadata"]["managedFields"].is_null() {
-            fields::update(&bare, &mut object, &manager);
+            managed_fields::update(&bare, &mut object, &manager);
         }
-        Ok((self.admit(request, object).await?, warnings))
+        Ok((self.admit_and_store(request, object).await?, warnings))
     }
 
     /// Rejects objects in a missing or terminating namespace (`NamespaceLifecycle`), if this server
@@ -47,7 +49,7 @@ impl ObjectRef<'_> {
             name,
             subresource: "",
         };
-        let namespace = match place.remembered().await {
+        let namespace = match place.cached_namespace().await {
             Some(namespace) => namespace,
             None => place.get().await?,
         };
@@ -56,84 +58,88 @@ impl ObjectRef<'_> {
         }
         let message = format!(
             "{} \"{}\" is forbidden: unable to create new content in namespace {name} because it is being terminated",
-            self.resource.named.qualified(),
+            self.resource.name.qualified(),
             self.name
         );
         Err(Status::new(403, "Forbidden", message))
     }
 
     /// The cached namespace, after a short wait if it is missing. `None` if etcd must be asked.
-    async fn remembered(&self) -> Option<Value> {
+    async fn cached_namespace(&self) -> Option<Value> {
         let cache = &self.resource.cache;
-        let known = || cache.get(&self.key()).and_then(|stored| self.object(&stored).ok());
+        let known = || cache.get(&self.key()).and_then(|stored| self.decoded_object(&stored).ok());
         if cache.revision() > 0 && known().is_none() {
             self.server.kernel.sleep_us(MISSING_NAMESPACE_US).await;
         }
         let is_ending =
-            self.server.ending_namespaces.is_one(self.name, self.server.kernel.now_us());
+            self.server.terminating_namespaces.contains(self.name, self.server.kernel.now_us());
         known().filter(|namespace| !is_ending || namespace["status"]["phase"] != "Active")
     }
 
     /// Admits, validates and stores a new object. Fields added from here on have no manager.
-    pub(super) async fn admit(&self, request: &Request, mut object: Value) -> Outcome<Value> {
+    pub(super) async fn admit_and_store(
+        &self,
+        request: &Request,
+        mut object: Value,
+    ) -> Outcome<Value> {
         if self.is_built_in() {
             built_in::admit(self, &mut object).await?;
             // A CertificateSigningRequest records its requester.
-            if object["kind"] == "CertificateSigningRequest" && request.user.is_known() {
+            if object["kind"] == "CertificateSigningRequest" && request.user.is_authenticated() {
                 object["spec"]["username"] = request.user.name.as_str().into();
                 object["spec"]["groups"] = json!(request.user.groups);
             }
-        } else if self.resource.is_definition() {
-            definitions::begin(&mut object);
+        } else if self.resource.is_crd() {
+            crds::init_status(&mut object);
         }
-        let added = match self.check(&object, None) {
-            Ok(()) => self.add(request, object.clone()).await,
+        let added = match self.validate(&object, None) {
+            Ok(()) => self.store_new(request, object.clone()).await,
             Err(status) => Err(status),
         };
         if self.is_built_in() {
             match &added {
-                Ok(object) if !request.is_dry() => {
-                    built_in::changed(self, &Value::Null, object).await
+                Ok(object) if !request.is_dry_run() => {
+                    built_in::after_update(self, &Value::Null, object).await
                 }
-                _ => built_in::end(self, &object).await,
+                _ => built_in::after_delete(self, &object).await,
             }
         }
         added
     }
 
     pub(super) fn is_built_in(&self) -> bool {
-        self.resource.form == Form::BuiltIn && !self.resource.is_definition()
+        self.resource.encoding == Encoding::BuiltIn && !self.resource.is_crd()
     }
 
-    pub(super) async fn add(&self, request: &Request, object: Value) -> Outcome<Value> {
-        if request.is_dry() {
-            let there = storage::get(&self.server.etcd, &self.key(), self.resource.form)
+    pub(super) async fn store_new(&self, request: &Request, object: Value) -> Outcome<Value> {
+        if request.is_dry_run() {
+            let existing = storage::get(&self.server.etcd, &self.key(), self.resource.encoding)
                 .await
-                .map_err(|error| error.told())?;
-            return match there {
-                Some(_) => Err(self.resource.named.already_exists(self.name)),
+                .map_err(|error| error.to_status())?;
+            return match existing {
+                Some(_) => Err(self.resource.name.already_exists_error(self.name)),
                 None => Ok(object),
             };
         }
         let etcd = &self.server.etcd;
-        let bytes = self.encoded(&object)?;
-        let lease = match self.resource.named.kind.as_str() {
-            "Event" => etcd.event_lease(&self.key()).await.map_err(|error| error.told())?,
+        let bytes = self.encode(&object)?;
+        let lease = match self.resource.name.kind.as_str() {
+            "Event" => etcd.event_lease(&self.key()).await.map_err(|error| error.to_status())?,
             _ => 0,
         };
         let written = storage::put(etcd, &self.key(), bytes, 0, lease).await;
-        match written.map_err(|error| error.told())? {
-            Written::Done(revision) => Ok(with_revision(object, revision)),
-            Written::Changed(_) => Err(self.resource.named.already_exists(self.name)),
+        match written.map_err(|error| error.to_status())? {
+            WriteResult::Done(revision) => Ok(with_revision(object, revision)),
+            WriteResult::Conflict(_) => Err(self.resource.name.already_exists_error(self.name)),
         }
     }
 
     /// Sets the server-generated metadata of a new object.
-    pub(super) fn begin(&self, object: &mut Value) {
+    pub(super) fn init_metadata(&self, object: &mut Value) {
         let kernel = &self.server.kernel;
-        let (uid, now, name) = (meta::uid(kernel), meta::now(kernel), self.name);
+        let (uid, now, name) = (meta::new_uid(kernel), meta::now(kernel), self.name);
         let namespace = self.namespace;
-        let fields = meta::of(object);
+        let fields = meta::metadata_mut(object);
         for gone in
             ["deletionTimestamp", "deletionGracePeriodSeconds", "selfLink", "resourceVersion"]
         {

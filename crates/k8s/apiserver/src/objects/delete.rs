@@ -4,9 +4,9 @@ use apimachinery::status::Status;
 use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
-use crate::answer::Outcome;
 use crate::request::Request;
-use crate::{definitions, endings, meta};
+use crate::responses::Outcome;
+use crate::{crds, graceful_deletion, meta};
 
 use super::*;
 
@@ -16,7 +16,7 @@ const IMMORTAL: [&str; 3] = ["default", "kube-public", "kube-system"];
 impl ObjectRef<'_> {
     /// The eviction that `kubectl drain` requests. PodDisruptionBudgets are not checked.
     pub(crate) async fn evict(&self, request: &Request) -> Outcome<Value> {
-        let options = DeleteOptions::of_eviction(request, self.name)?;
+        let options = DeleteOptions::for_eviction(request, self.name)?;
         ObjectRef { subresource: "", ..*self }.delete(&options).await?;
         Ok(Status::new(201, "", "").to_json())
     }
@@ -24,29 +24,29 @@ impl ObjectRef<'_> {
     /// Deletes a value only if it is unreadable (`corrupt_obj_deleter.go`). Its finalizers and
     /// dependents are unknown, so there is no waiting and no cleanup.
     pub(crate) async fn delete_corrupt(&self, options: &DeleteOptions) -> Outcome<Value> {
-        let (etcd, key, named) = (&self.server.etcd, self.key(), &self.resource.named);
-        for _ in 0..ROUNDS_MAX {
-            let stored = self.stored().await?;
+        let (etcd, key, named) = (&self.server.etcd, self.key(), &self.resource.name);
+        for _ in 0..ATTEMPTS_MAX {
+            let stored = self.read_from_etcd().await?;
             if stored.object.is_ok() {
                 let why =
                     "unsafe deletion is not allowed because the object is decodable from storage";
-                return Err(self.invalid_object(why));
+                return Err(self.precondition_error(why));
             }
-            if !options.is_dry() {
+            if !options.is_dry_run() {
                 let written = storage::delete(etcd, &key, stored.revision).await;
-                if let Written::Changed(_) = written.map_err(|error| error.told())? {
+                if let WriteResult::Conflict(_) = written.map_err(|error| error.to_status())? {
                     continue;
                 }
             }
             let details = Some(json!({ "name": self.name, "kind": named.kind }));
             return Ok(Status { details, ..Status::new(200, "", "") }.to_json());
         }
-        Err(named.modified(self.name))
+        Err(named.modified_error(self.name))
     }
 
     pub(crate) async fn delete(&self, options: &DeleteOptions) -> Outcome<Value> {
-        let (is_dry, waits_for, options) = (options.is_dry(), options.finalizer(), &options.0);
-        let named = &self.resource.named;
+        let (is_dry, waits_for, options) = (options.is_dry_run(), options.finalizer(), &options.0);
+        let named = &self.resource.name;
         if named.kind == "Namespace" && IMMORTAL.contains(&self.name) {
             let message = format!(
                 "namespaces \"{}\" is forbidden: this namespace may not be deleted",
@@ -55,16 +55,16 @@ impl ObjectRef<'_> {
             return Err(Status::new(403, "Forbidden", message));
         }
         if named.kind == "Namespace" {
-            self.server.ending_namespaces.add(self.name, self.server.kernel.now_us());
+            self.server.terminating_namespaces.add(self.name, self.server.kernel.now_us());
         }
         let kernel = &self.server.kernel;
         let now = meta::now(kernel);
         let left = std::cell::Cell::new(false);
-        let object = self.change(is_dry, |before| {
+        let object = self.guaranteed_update(is_dry, |before| {
             for (field, name) in [("uid", "UID"), ("resourceVersion", "ResourceVersion")] {
                 let (wanted, is) = (&options["preconditions"][field], before.meta_text(field));
                 if let Some(wanted) = wanted.as_str().filter(|wanted| *wanted != is) {
-                    return Err(named.conflict(
+                    return Err(named.conflict_error(
                         self.name,
                         &format!(
                             "the {name} in the precondition ({wanted}) does not match the {name} in record ({is}). The \
@@ -74,31 +74,31 @@ impl ObjectRef<'_> {
                 }
             }
             let mut object = before.clone();
-            if self.resource.is_definition() {
-                definitions::end(&mut object, &now);
+            if self.resource.is_crd() {
+                crds::mark_terminating(&mut object, &now);
             }
-            if let Some(ending) = endings::begin(before, options, kernel) {
+            if let Some(ending) = graceful_deletion::mark_terminating(before, options, kernel) {
                 left.set(true);
-                return Ok(Next::Put(ending));
+                return Ok(WriteAction::Put(ending));
             }
-            let fields = meta::of(&mut object);
+            let fields = meta::metadata_mut(&mut object);
             let mut finalizers: Vec<Value> =
                 fields.get("finalizers").and_then(Value::as_array).cloned().unwrap_or_default();
             finalizers.extend(waits_for.filter(|it| !finalizers.contains(&json!(it))).map(Value::from));
             left.set(!finalizers.is_empty());
             if finalizers.is_empty() {
-                return Ok(Next::Delete);
+                return Ok(WriteAction::Delete);
             }
             fields.insert("finalizers".into(), finalizers.into());
             // The grace period is already zero, so nothing changes.
             if before["metadata"]["deletionGracePeriodSeconds"] == 0 {
-                return Ok(Next::Put(before.clone()));
+                return Ok(WriteAction::Put(before.clone()));
             }
             fields.insert("deletionTimestamp".into(), now.clone().into());
             fields.insert("deletionGracePeriodSeconds".into(), 0.into());
             let generation = fields.get("generation").and_then(Value::as_i64).unwrap_or(0);
             fields.insert("generation".into(), (generation + 1).into());
-            Ok(Next::Put(object))
+            Ok(WriteAction::Put(object))
         });
         let object = object.await?;
         if left.get() {

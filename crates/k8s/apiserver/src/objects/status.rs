@@ -3,10 +3,10 @@
 use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
-use crate::answer::Outcome;
-use crate::fields::{self};
+use crate::managed_fields::{self};
 use crate::meta;
 use crate::request::Request;
+use crate::responses::Outcome;
 
 use super::*;
 
@@ -14,11 +14,11 @@ impl ObjectRef<'_> {
     /// `pods/binding`: assigns a pod to a node.
     pub(crate) async fn bind(&self, request: &Request, binding: &Value) -> Outcome<Value> {
         let node = &binding["target"]["name"];
-        let bound = self.change(request.is_dry(), |before| {
+        let bound = self.guaranteed_update(request.is_dry_run(), |before| {
             let old = before["spec"]["nodeName"].text();
             if !old.is_empty() {
                 let why = format!("pod {} is already assigned to node \"{old}\"", self.name);
-                return Err(self.resource.named.conflict(self.name, &why));
+                return Err(self.resource.name.conflict_error(self.name, &why));
             }
             let mut pod = before.clone();
             pod["spec"]["nodeName"] = node.clone();
@@ -26,8 +26,8 @@ impl ObjectRef<'_> {
             pod["status"]["conditions"] = json!([{
                 "type": "PodScheduled", "status": "True", "lastProbeTime": null, "lastTransitionTime": now,
             }]);
-            fields::update(before, &mut pod, &self.manager(request));
-            Ok(Next::Put(pod))
+            managed_fields::update(before, &mut pod, &self.field_manager(request));
+            Ok(WriteAction::Put(pod))
         });
         bound.await?;
         Ok(json!({ "kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success" }))
@@ -39,8 +39,8 @@ impl ObjectRef<'_> {
         let merge = |before: &Value| {
             let mut next = before.clone();
             next["spec"]["finalizers"] = finalizers.clone();
-            self.merged(request, before, next)
+            self.prepare_update(request, before, next)
         };
-        self.change(request.is_dry(), merge).await
+        self.guaranteed_update(request.is_dry_run(), merge).await
     }
 }

@@ -2,32 +2,33 @@
 
 use apimachinery::{ResourceExt, Value};
 
-use super::{NONE, Object, UNKNOWN, UNSET, first, text_or};
+use super::{NONE, RowSource, UNKNOWN, UNSET, join_truncated, text_or};
 
 /// The number of metrics listed before the rest are summarised.
 const SHOWN_MAX: usize = 2;
 
-pub(super) fn autoscaler(of: &Object<'_>) -> Vec<Value> {
-    let Object { spec, status, .. } = *of;
+pub(super) fn autoscaler_cells(of: &RowSource<'_>) -> Vec<Value> {
+    let RowSource { spec, status, .. } = *of;
     let target = &spec["scaleTargetRef"];
-    let least = spec["minReplicas"].as_i64().map(|least| least.to_string());
+    let min_replicas = spec["minReplicas"].as_i64().map(|min_replicas| min_replicas.to_string());
     let now = status["currentMetrics"].items();
     let measures = spec["metrics"].items().iter().enumerate();
-    let measures: Vec<String> =
-        measures.map(|(at, spec)| measure(spec, now.get(at).unwrap_or(&Value::Null))).collect();
+    let measures: Vec<String> = measures
+        .map(|(at, spec)| format_metric(spec, now.get(at).unwrap_or(&Value::Null)))
+        .collect();
     let measures =
-        if measures.is_empty() { NONE.into() } else { first(&measures, SHOWN_MAX, ", ") };
+        if measures.is_empty() { NONE.into() } else { join_truncated(&measures, SHOWN_MAX, ", ") };
     vec![
         format!("{}/{}", target["kind"].text(), target["name"].text()).into(),
         measures.into(),
-        least.unwrap_or_else(|| UNSET.into()).into(),
+        min_replicas.unwrap_or_else(|| UNSET.into()).into(),
         spec["maxReplicas"].int().into(),
         status["currentReplicas"].int().into(),
         of.age(),
     ]
 }
 
-fn measure(spec: &Value, status: &Value) -> String {
+fn format_metric(spec: &Value, status: &Value) -> String {
     let kind = spec["type"].text();
     let field = match kind {
         "External" => "external",

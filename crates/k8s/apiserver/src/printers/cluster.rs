@@ -4,29 +4,32 @@ use std::collections::BTreeSet;
 
 use apimachinery::{ResourceExt, Value};
 
-use super::{NONE, Object, UNKNOWN, count, joined, text_or};
+use super::{NONE, RowSource, UNKNOWN, count_items, join_texts, text_or};
 
-pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
-    let Object { all, spec, status, .. } = *of;
+pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
+    let RowSource { object, spec, status, .. } = *of;
     let cells = match kind {
-        "Node" => node(of),
+        "Node" => node_cells(of),
         "ComponentStatus" => {
-            let condition = &all["conditions"][0];
+            let condition = &object["conditions"][0];
             let is = if condition["status"] == "True" { "Healthy" } else { "Unhealthy" };
             vec![is.into(), condition["message"].clone(), condition["error"].text().into()]
         }
         "Namespace" => vec![status["phase"].text().into(), of.age()],
         "ConfigMap" => {
-            vec![(count(&all["data"]) + count(&all["binaryData"])).into(), of.age()]
+            vec![
+                (count_items(&object["data"]) + count_items(&object["binaryData"])).into(),
+                of.age(),
+            ]
         }
-        "Secret" => vec![all["type"].clone(), count(&all["data"]).into(), of.age()],
+        "Secret" => vec![object["type"].clone(), count_items(&object["data"]).into(), of.age()],
         "ServiceAccount" | "DeviceClass" | "ResourceClaimTemplate" => vec![of.age()],
         "Lease" => vec![spec["holderIdentity"].text().into(), of.age()],
-        "RuntimeClass" => vec![all["handler"].text().into(), of.age()],
+        "RuntimeClass" => vec![object["handler"].text().into(), of.age()],
         "PriorityClass" => {
-            let is_global = all["globalDefault"] == true;
-            let policy = all["preemptionPolicy"].text();
-            vec![all["value"].int().into(), is_global.into(), of.age(), policy.into()]
+            let is_global = object["globalDefault"] == true;
+            let policy = object["preemptionPolicy"].text();
+            vec![object["value"].int().into(), is_global.into(), of.age(), policy.into()]
         }
         "ResourceQuota" => {
             let (mut requests, mut limits) = (Vec::new(), Vec::new());
@@ -53,7 +56,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             };
             vec![name.into(), available.into(), of.age()]
         }
-        "ResourceClaim" => vec![claim(of).into(), of.age()],
+        "ResourceClaim" => vec![resource_claim_state(of).into(), of.age()],
         "ResourceSlice" => {
             let pool = spec["pool"]["name"].text();
             vec![spec["nodeName"].text().into(), spec["driver"].clone(), pool.into(), of.age()]
@@ -61,7 +64,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
         "DeviceTaintRule" => {
             let taint = &spec["taint"];
             let added = &taint["timeAdded"];
-            let added = if added.is_null() { String::new() } else { of.since(added) };
+            let added = if added.is_null() { String::new() } else { of.time_since(added) };
             let texts = ["key", "value", "effect"].map(|field| taint[field].text().into());
             texts.into_iter().chain([added.into(), of.age()]).collect()
         }
@@ -82,7 +85,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
     Some(cells)
 }
 
-fn node(of: &Object<'_>) -> Vec<Value> {
+fn node_cells(of: &RowSource<'_>) -> Vec<Value> {
     let (info, conditions) = (&of.status["nodeInfo"], of.status["conditions"].items());
     let ready = match conditions.iter().rfind(|own| own["type"] == "Ready") {
         None => "Unknown",
@@ -91,14 +94,14 @@ fn node(of: &Object<'_>) -> Vec<Value> {
     };
     let cordoned = (of.spec["unschedulable"] == true).then_some("SchedulingDisabled");
     let mut roles = BTreeSet::new();
-    for (label, value) in of.all["metadata"]["labels"].as_object().into_iter().flatten() {
+    for (label, value) in of.object["metadata"]["labels"].as_object().into_iter().flatten() {
         let role = match label.strip_prefix("node-role.kubernetes.io/") {
             None if label == "kubernetes.io/role" => value.text(),
             role => role.unwrap_or_default(),
         };
         roles.extend(Some(role).filter(|role| !role.is_empty()));
     }
-    let roles = if roles.is_empty() { NONE.into() } else { joined(roles, ",") };
+    let roles = if roles.is_empty() { NONE.into() } else { join_texts(roles, ",") };
     let address = |kind: &str| -> Value {
         let own = of.status["addresses"].items().iter().find(|own| own["type"] == kind);
         own.map_or(NONE, |own| own["address"].text()).into()
@@ -109,7 +112,7 @@ fn node(of: &Object<'_>) -> Vec<Value> {
         architecture => format!("{kernel} ({architecture})"),
     };
     vec![
-        joined([ready].into_iter().chain(cordoned), ",").into(),
+        join_texts([ready].into_iter().chain(cordoned), ",").into(),
         roles.into(),
         of.age(),
         info["kubeletVersion"].text().into(),
@@ -122,18 +125,18 @@ fn node(of: &Object<'_>) -> Vec<Value> {
 }
 
 /// All of an event's row, which does not begin with its name.
-pub(super) fn event(of: &Object<'_>) -> Vec<Value> {
-    let (all, series) = (of.all, &of.all["series"]);
+pub(super) fn event_cells(of: &RowSource<'_>) -> Vec<Value> {
+    let (all, series) = (of.object, &of.object["series"]);
     let first = match all["firstTimestamp"].is_null() {
-        true => of.since(&all["eventTime"]),
-        false => of.since(&all["firstTimestamp"]),
+        true => of.time_since(&all["eventTime"]),
+        false => of.time_since(&all["firstTimestamp"]),
     };
     let last = if !series.is_null() {
-        of.since(&series["lastObservedTime"])
+        of.time_since(&series["lastObservedTime"])
     } else if all["lastTimestamp"].is_null() {
         first.clone()
     } else {
-        of.since(&all["lastTimestamp"])
+        of.time_since(&all["lastTimestamp"])
     };
     let count = if series.is_null() { all["count"].int().max(1) } else { series["count"].int() };
     let about = &all["involvedObject"];
@@ -152,7 +155,7 @@ pub(super) fn event(of: &Object<'_>) -> Vec<Value> {
         all["reason"].text().into(),
         target.into(),
         about["fieldPath"].text().into(),
-        joined(source, ", ").into(),
+        join_texts(source, ", ").into(),
         all["message"].text().trim().into(),
         first.into(),
         count.into(),
@@ -161,7 +164,7 @@ pub(super) fn event(of: &Object<'_>) -> Vec<Value> {
 }
 
 /// The state of a ResourceClaim.
-fn claim(of: &Object<'_>) -> String {
+fn resource_claim_state(of: &RowSource<'_>) -> String {
     let is_allocated = !of.status["allocation"].is_null();
     let is_reserved = is_allocated && !of.status["reservedFor"].items().is_empty();
     let states = [
@@ -170,5 +173,5 @@ fn claim(of: &Object<'_>) -> String {
         ("allocated", is_allocated),
         ("reserved", is_reserved),
     ];
-    joined(states.into_iter().filter(|(_, is)| *is).map(|(word, _)| word), ",")
+    join_texts(states.into_iter().filter(|(_, is)| *is).map(|(word, _)| word), ",")
 }

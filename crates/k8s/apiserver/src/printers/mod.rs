@@ -7,13 +7,13 @@ mod autoscaling;
 mod cluster;
 mod network;
 mod pods;
-mod rules;
+mod policy;
 mod storage;
 mod workloads;
 
 use std::collections::BTreeSet;
 
-use apimachinery::age::{human, parse_time};
+use apimachinery::age::{human_duration, parse_time};
 use apimachinery::{ResourceExt, Value};
 
 use crate::registry::Column;
@@ -136,50 +136,50 @@ pub(crate) fn rows(objects: &[Value], is_list: bool, now_s: i64) -> Vec<(&Value,
 }
 
 fn cells(object: &Value, now_s: i64) -> Vec<Value> {
-    let of = Object { all: object, spec: &object["spec"], status: &object["status"], now_s };
+    let of = RowSource { object, spec: &object["spec"], status: &object["status"], now_s };
     let kind = object["kind"].text();
     if kind == "Event" {
-        return cluster::event(&of);
+        return cluster::event_cells(&of);
     }
     let cells = match kind {
-        "Pod" => Some(pods::pod(&of)),
-        "HorizontalPodAutoscaler" => Some(autoscaling::autoscaler(&of)),
+        "Pod" => Some(pods::pod_cells(&of)),
+        "HorizontalPodAutoscaler" => Some(autoscaling::autoscaler_cells(&of)),
         _ => None,
     };
     let cells = cells
         .or_else(|| workloads::cells(kind, &of))
         .or_else(|| network::cells(kind, &of))
         .or_else(|| cluster::cells(kind, &of))
-        .or_else(|| rules::cells(kind, &of))
+        .or_else(|| policy::cells(kind, &of))
         .or_else(|| storage::cells(kind, &of))
         .unwrap_or_else(|| vec![object["metadata"]["creationTimestamp"].clone()]);
     [object["metadata"]["name"].clone()].into_iter().chain(cells).collect()
 }
 
 /// An object whose row is made.
-struct Object<'v> {
-    all: &'v Value,
+struct RowSource<'v> {
+    object: &'v Value,
     spec: &'v Value,
     status: &'v Value,
     now_s: i64,
 }
 
-impl Object<'_> {
+impl RowSource<'_> {
     fn age(&self) -> Value {
-        self.since(&self.all["metadata"]["creationTimestamp"]).into()
+        self.time_since(&self.object["metadata"]["creationTimestamp"]).into()
     }
 
     /// How long ago that was.
-    fn since(&self, time: &Value) -> String {
+    fn time_since(&self, time: &Value) -> String {
         match time.as_str().map(parse_time) {
             None => UNKNOWN.into(),
             Some(None) => "<invalid>".into(),
-            Some(Some(then_s)) => human(self.now_s - then_s),
+            Some(Some(then_s)) => human_duration(self.now_s - then_s),
         }
     }
 
     fn is_terminating(&self) -> bool {
-        !self.all["metadata"]["deletionTimestamp"].is_null()
+        !self.object["metadata"]["deletionTimestamp"].is_null()
     }
 }
 
@@ -187,29 +187,31 @@ fn text_or<'v>(value: &'v Value, other: &'v str) -> &'v str {
     value.as_str().filter(|text| !text.is_empty()).unwrap_or(other)
 }
 
-fn count(value: &Value) -> usize {
+fn count_items(value: &Value) -> usize {
     value.as_array().map(Vec::len).or(value.as_object().map(serde_json::Map::len)).unwrap_or(0)
 }
 
 /// A number or a text such as `25%`.
-fn shown(value: &Value) -> String {
+fn format_int_or_string(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), ToString::to_string)
 }
 
-fn joined<'v>(texts: impl IntoIterator<Item = &'v str>, between: &str) -> String {
+fn join_texts<'v>(texts: impl IntoIterator<Item = &'v str>, between: &str) -> String {
     texts.into_iter().collect::<Vec<_>>().join(between)
 }
 
 /// `a=b,c=d`.
-fn pairs(map: &Value) -> String {
+fn format_labels(map: &Value) -> String {
     let pair = |(key, value): (&String, &Value)| format!("{key}={}", value.text());
     let pairs: Vec<String> = map.as_object().into_iter().flatten().map(pair).collect();
     if pairs.is_empty() { NONE.into() } else { pairs.join(",") }
 }
 
 /// A `LabelSelector` in the syntax of `-l`.
-fn selector(selector: &Value) -> String {
-    match apimachinery::selector::Selector::of(selector).map(|selector| selector.to_string()) {
+fn format_selector(selector: &Value) -> String {
+    match apimachinery::selector::Selector::from_label_selector(selector)
+        .map(|selector| selector.to_string())
+    {
         Ok(text) if text.is_empty() => NONE.into(),
         Ok(text) => text,
         Err(_) => "<error>".into(),
@@ -217,18 +219,18 @@ fn selector(selector: &Value) -> String {
 }
 
 /// The first ones, and how many more there are.
-fn first(texts: &[String], most: usize, between: &str) -> String {
-    match texts.len().saturating_sub(most) {
+fn join_truncated(texts: &[String], max: usize, between: &str) -> String {
+    match texts.len().saturating_sub(max) {
         0 => texts.join(between),
-        more => format!("{} + {more} more...", texts[..most].join(between)),
+        more => format!("{} + {more} more...", texts[..max].join(between)),
     }
 }
 
 /// The external addresses of a load balancer.
-fn balanced(status: &Value) -> String {
+fn load_balancer_addresses(status: &Value) -> String {
     let outside = status["loadBalancer"]["ingress"].items().iter();
     let outside = outside.map(|own| text_or(&own["ip"], own["hostname"].text()));
-    joined(outside.filter(|own| !own.is_empty()).collect::<BTreeSet<_>>(), ",")
+    join_texts(outside.filter(|own| !own.is_empty()).collect::<BTreeSet<_>>(), ",")
 }
 
 #[cfg(test)]

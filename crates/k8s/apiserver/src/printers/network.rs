@@ -2,31 +2,34 @@
 
 use apimachinery::{ResourceExt, Value};
 
-use super::{NONE, Object, UNSET, balanced, first, joined, pairs, selector, text_or};
+use super::{
+    NONE, RowSource, UNSET, format_labels, format_selector, join_texts, join_truncated,
+    load_balancer_addresses, text_or,
+};
 
 /// The number of endpoints listed before the rest are summarised.
 const SHOWN_MAX: usize = 3;
 
-pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
-    let Object { all, spec, .. } = *of;
+pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
+    let RowSource { object, spec, .. } = *of;
     let cells = match kind {
-        "Service" => service(of),
-        "Endpoints" => vec![endpoints(all).into(), of.age()],
+        "Service" => service_cells(of),
+        "Endpoints" => vec![format_endpoints(object).into(), of.age()],
         "EndpointSlice" => {
             let port = |port: &Value| match port["port"].as_i64() {
                 Some(port) => port.to_string(),
                 None => port["name"].as_str().unwrap_or("*").into(),
             };
-            let ports: Vec<String> = all["ports"].items().iter().map(port).collect();
+            let ports: Vec<String> = object["ports"].items().iter().map(port).collect();
             let addresses =
-                all["endpoints"].items().iter().flat_map(|own| own["addresses"].items());
+                object["endpoints"].items().iter().flat_map(|own| own["addresses"].items());
             let addresses: Vec<String> = addresses.map(|own| own.text().into()).collect();
-            let shown = |texts: &[String]| match first(texts, SHOWN_MAX, ",") {
+            let shown = |texts: &[String]| match join_truncated(texts, SHOWN_MAX, ",") {
                 nothing if nothing.is_empty() => UNSET.into(),
                 shown => shown,
             };
             vec![
-                all["addressType"].clone(),
+                object["addressType"].clone(),
                 shown(&ports).into(),
                 shown(&addresses).into(),
                 of.age(),
@@ -36,8 +39,8 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             let ports = if spec["tls"].items().is_empty() { "80" } else { "80, 443" };
             vec![
                 spec["ingressClassName"].as_str().unwrap_or(NONE).into(),
-                hosts(spec["rules"].items()).into(),
-                balanced(of.status).into(),
+                format_hosts(spec["rules"].items()).into(),
+                load_balancer_addresses(of.status).into(),
                 ports.into(),
                 of.age(),
             ]
@@ -55,15 +58,15 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
         "NetworkPolicy" => {
             let chosen = match spec["podSelector"].is_null() {
                 true => NONE.into(),
-                false => selector(&spec["podSelector"]),
+                false => format_selector(&spec["podSelector"]),
             };
             vec![chosen.into(), of.age()]
         }
         "ServiceCIDR" => {
-            vec![joined(spec["cidrs"].items().iter().map(Value::text), ",").into(), of.age()]
+            vec![join_texts(spec["cidrs"].items().iter().map(Value::text), ",").into(), of.age()]
         }
         // The row includes the age although there is no column for it.
-        "IPAddress" => vec![parent(&spec["parentRef"]).into(), of.age()],
+        "IPAddress" => vec![format_parent_ref(&spec["parentRef"]).into(), of.age()],
         _ => return None,
     };
     Some(cells)
@@ -73,20 +76,20 @@ pub(super) fn is_default_class(object: &Value) -> bool {
     object["metadata"]["annotations"]["ingressclass.kubernetes.io/is-default-class"] == "true"
 }
 
-fn service(of: &Object<'_>) -> Vec<Value> {
+fn service_cells(of: &RowSource<'_>) -> Vec<Value> {
     let spec = of.spec;
     let fixed = spec["externalIPs"].items().iter().map(Value::text);
     let outside = match spec["type"].text() {
         "ExternalName" => spec["externalName"].text().into(),
         "LoadBalancer" => {
-            let balanced = balanced(of.status);
+            let balanced = load_balancer_addresses(of.status);
             let own = Some(balanced.as_str()).filter(|own| !own.is_empty());
-            match joined(own.into_iter().chain(fixed), ",") {
+            match join_texts(own.into_iter().chain(fixed), ",") {
                 nothing if nothing.is_empty() => "<pending>".into(),
                 outside => outside,
             }
         }
-        "ClusterIP" | "NodePort" => match joined(fixed, ",") {
+        "ClusterIP" | "NodePort" => match join_texts(fixed, ",") {
             nothing if nothing.is_empty() => NONE.into(),
             outside => outside,
         },
@@ -105,11 +108,11 @@ fn service(of: &Object<'_>) -> Vec<Value> {
         outside.into(),
         ports.into(),
         of.age(),
-        pairs(&spec["selector"]).into(),
+        format_labels(&spec["selector"]).into(),
     ]
 }
 
-fn endpoints(object: &Value) -> String {
+fn format_endpoints(object: &Value) -> String {
     let subsets = object["subsets"].items();
     if subsets.is_empty() {
         return NONE.into();
@@ -129,11 +132,11 @@ fn endpoints(object: &Value) -> String {
             }));
         }
     }
-    first(&all, SHOWN_MAX, ",")
+    join_truncated(&all, SHOWN_MAX, ",")
 }
 
 /// A fourth rule makes it a summary, even if it names no host.
-fn hosts(rules: &[Value]) -> String {
+fn format_hosts(rules: &[Value]) -> String {
     let mut named: Vec<&str> = Vec::new();
     for rule in rules {
         if named.len() == SHOWN_MAX {
@@ -145,7 +148,7 @@ fn hosts(rules: &[Value]) -> String {
 }
 
 /// `services/default/nginx`.
-fn parent(parent: &Value) -> String {
+fn format_parent_ref(parent: &Value) -> String {
     if parent.is_null() {
         return NONE.into();
     }

@@ -3,17 +3,17 @@
 use apimachinery::age::parse_time;
 use apimachinery::{ResourceExt, Value};
 
-use super::{NONE, Object, text_or};
+use super::{NONE, RowSource, text_or};
 
 /// Restart totals over a pod's containers.
 #[derive(Default)]
-struct Seen {
+struct RestartStats {
     restarts: i64,
     /// When a restarted container last terminated.
     last_s: Option<i64>,
 }
 
-impl Seen {
+impl RestartStats {
     fn add(&mut self, container: &Value) {
         self.restarts += container["restartCount"].int();
         let ended = &container["lastState"]["terminated"]["finishedAt"];
@@ -21,7 +21,7 @@ impl Seen {
     }
 }
 
-pub(super) fn pod(of: &Object<'_>) -> Vec<Value> {
+pub(super) fn pod_cells(of: &RowSource<'_>) -> Vec<Value> {
     let status = of.status;
     let conditions = status["conditions"].items();
     let mut reason = text_or(&status["reason"], status["phase"].text()).to_string();
@@ -37,7 +37,7 @@ pub(super) fn pod(of: &Object<'_>) -> Vec<Value> {
         .collect();
     let total = of.spec["containers"].items().len() + sidecars.len();
 
-    let (mut ready, mut all, mut lasting) = (0, Seen::default(), Seen::default());
+    let (mut ready, mut all, mut lasting) = (0, RestartStats::default(), RestartStats::default());
     let mut is_beginning = false;
     for (at, container) in status["initContainerStatuses"].items().iter().enumerate() {
         all.add(container);
@@ -46,32 +46,34 @@ pub(super) fn pod(of: &Object<'_>) -> Vec<Value> {
             lasting.add(container);
         }
         let is_started = is_sidecar && container["started"] == true;
-        if !(is_over(container) || is_started) {
+        if !(has_succeeded(container) || is_started) {
             let count = of.spec["initContainers"].items().len();
-            reason = beginning(&container["state"], at, count);
+            reason = init_status(&container["state"], at, count);
             is_beginning = true;
             break;
         }
-        ready += i64::from(!is_over(container) && container["ready"] == true);
+        ready += i64::from(!has_succeeded(container) && container["ready"] == true);
     }
-    if !is_beginning || is_true(conditions, "Initialized") {
+    if !is_beginning || is_condition_true(conditions, "Initialized") {
         all = lasting;
         let containers = status["containerStatuses"].items();
         containers.iter().for_each(|container| all.add(container));
         let is_running = |own: &&Value| {
-            own["ready"] == true && own["state"]["running"].is_object() && word(own).is_none()
+            own["ready"] == true
+                && own["state"]["running"].is_object()
+                && container_reason(own).is_none()
         };
         let running = containers.iter().filter(is_running).count();
         ready += i64::try_from(running).unwrap_or(0);
         // The first container with a reason takes precedence.
-        if let Some(word) = containers.iter().find_map(word) {
+        if let Some(word) = containers.iter().find_map(container_reason) {
             reason = word;
         }
         let failed = |own: &&Value| own["state"]["terminated"]["exitCode"].int() != 0;
         if reason == "Completed" {
-            if running > 0 && is_true(conditions, "Ready") {
+            if running > 0 && is_condition_true(conditions, "Ready") {
                 reason = "Running".into();
-            } else if let Some(word) = containers.iter().find(failed).and_then(word) {
+            } else if let Some(word) = containers.iter().find(failed).and_then(container_reason) {
                 reason = word;
             } else if running > 0 {
                 reason = "NotReady".into();
@@ -87,13 +89,19 @@ pub(super) fn pod(of: &Object<'_>) -> Vec<Value> {
 
     let restarts = match all.last_s {
         Some(last_s) if all.restarts != 0 => {
-            format!("{} ({} ago)", all.restarts, apimachinery::age::human(of.now_s - last_s))
+            format!(
+                "{} ({} ago)",
+                all.restarts,
+                apimachinery::age::human_duration(of.now_s - last_s)
+            )
         }
         _ => all.restarts.to_string(),
     };
     let gates = of.spec["readinessGates"].items();
-    let open =
-        gates.iter().filter(|gate| is_true(conditions, gate["conditionType"].text())).count();
+    let open = gates
+        .iter()
+        .filter(|gate| is_condition_true(conditions, gate["conditionType"].text()))
+        .count();
     let gates = if gates.is_empty() { NONE.into() } else { format!("{open}/{}", gates.len()) };
     vec![
         format!("{ready}/{total}").into(),
@@ -107,21 +115,21 @@ pub(super) fn pod(of: &Object<'_>) -> Vec<Value> {
     ]
 }
 
-fn is_true(conditions: &[Value], kind: &str) -> bool {
+fn is_condition_true(conditions: &[Value], kind: &str) -> bool {
     conditions.iter().find(|own| own["type"] == kind).is_some_and(|own| own["status"] == "True")
 }
 
 /// Whether a container has exited successfully.
-fn is_over(container: &Value) -> bool {
+fn has_succeeded(container: &Value) -> bool {
     let ended = &container["state"]["terminated"];
     ended.is_object() && ended["exitCode"].int() == 0
 }
 
 /// The status of a pod that is running its init containers.
-fn beginning(state: &Value, at: usize, count: usize) -> String {
+fn init_status(state: &Value, at: usize, count: usize) -> String {
     let waits = state["waiting"]["reason"].text();
     if state["terminated"].is_object() {
-        format!("Init:{}", end(&state["terminated"]))
+        format!("Init:{}", termination_reason(&state["terminated"]))
     } else if !waits.is_empty() && waits != "PodInitializing" {
         format!("Init:{waits}")
     } else {
@@ -130,16 +138,16 @@ fn beginning(state: &Value, at: usize, count: usize) -> String {
 }
 
 /// The reason why a container is waiting or has terminated.
-fn word(container: &Value) -> Option<String> {
+fn container_reason(container: &Value) -> Option<String> {
     let state = &container["state"];
     let waits = state["waiting"]["reason"].text();
     match waits.is_empty() {
         false => Some(waits.into()),
-        true => state["terminated"].is_object().then(|| end(&state["terminated"])),
+        true => state["terminated"].is_object().then(|| termination_reason(&state["terminated"])),
     }
 }
 
-fn end(ended: &Value) -> String {
+fn termination_reason(ended: &Value) -> String {
     match (ended["reason"].text(), ended["signal"].int()) {
         ("", 0) => format!("ExitCode:{}", ended["exitCode"].int()),
         ("", signal) => format!("Signal:{signal}"),

@@ -4,13 +4,13 @@ use std::cmp::Reverse;
 
 use apimachinery::{ResourceExt, Value};
 
-use super::{Object, UNSET, count, joined, text_or};
+use super::{RowSource, UNSET, count_items, join_texts, text_or};
 
-pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
-    let Object { all, spec, status, .. } = *of;
+pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
+    let RowSource { object, spec, status, .. } = *of;
     let phase = if of.is_terminating() { "Terminating" } else { status["phase"].text() };
     // An older way to name the class still counts.
-    let class = &all["metadata"]["annotations"]["volume.beta.kubernetes.io/storage-class"];
+    let class = &object["metadata"]["annotations"]["volume.beta.kubernetes.io/storage-class"];
     let class = class.as_str().unwrap_or(spec["storageClassName"].text());
     let attributes = spec["volumeAttributesClassName"].as_str().unwrap_or(UNSET);
     let mode = spec["volumeMode"].as_str().unwrap_or(UNSET);
@@ -24,7 +24,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             };
             vec![
                 text_or(&spec["capacity"]["storage"], "0").into(),
-                access(&spec["accessModes"]).into(),
+                format_access_modes(&spec["accessModes"]).into(),
                 spec["persistentVolumeReclaimPolicy"].text().into(),
                 phase.into(),
                 claim.into(),
@@ -41,7 +41,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
                 true => ("", String::new()),
                 false => {
                     let capacity = text_or(&status["capacity"]["storage"], "0");
-                    (capacity, access(&status["accessModes"]))
+                    (capacity, format_access_modes(&status["accessModes"]))
                 }
             };
             vec![
@@ -56,25 +56,26 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             ]
         }
         "StorageClass" => vec![
-            all["provisioner"].text().into(),
-            text_or(&all["reclaimPolicy"], "Delete").into(),
-            text_or(&all["volumeBindingMode"], "Immediate").into(),
-            is(&all["allowVolumeExpansion"], false),
+            object["provisioner"].text().into(),
+            text_or(&object["reclaimPolicy"], "Delete").into(),
+            text_or(&object["volumeBindingMode"], "Immediate").into(),
+            is(&object["allowVolumeExpansion"], false),
             of.age(),
         ],
-        "VolumeAttributesClass" => vec![all["driverName"].text().into(), of.age()],
+        "VolumeAttributesClass" => vec![object["driverName"].text().into(), of.age()],
         "VolumeAttachment" => {
             let volume = spec["source"]["persistentVolumeName"].text();
             let texts = [spec["attacher"].text(), volume, spec["nodeName"].text()];
             let texts = texts.into_iter().map(Value::from);
             texts.chain([is(&status["attached"], false), of.age()]).collect()
         }
-        "CSINode" => vec![count(&spec["drivers"]).into(), of.age()],
+        "CSINode" => vec![count_items(&spec["drivers"]).into(), of.age()],
         "CSIDriver" => {
             let tokens = &spec["tokenRequests"];
             let audiences = tokens.items().iter().map(|own| own["audience"].text());
-            let tokens = if tokens.is_null() { UNSET.into() } else { joined(audiences, ",") };
-            let modes = joined(spec["volumeLifecycleModes"].items().iter().map(Value::text), ",");
+            let tokens = if tokens.is_null() { UNSET.into() } else { join_texts(audiences, ",") };
+            let modes =
+                join_texts(spec["volumeLifecycleModes"].items().iter().map(Value::text), ",");
             vec![
                 is(&spec["attachRequired"], true),
                 is(&spec["podInfoOnMount"], false),
@@ -86,14 +87,17 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
             ]
         }
         "CSIStorageCapacity" => {
-            vec![all["storageClassName"].text().into(), text_or(&all["capacity"], UNSET).into()]
+            vec![
+                object["storageClassName"].text().into(),
+                text_or(&object["capacity"], UNSET).into(),
+            ]
         }
         _ => return None,
     };
     Some(cells)
 }
 
-fn access(modes: &Value) -> String {
+fn format_access_modes(modes: &Value) -> String {
     let known = [
         ("ReadWriteOnce", "RWO"),
         ("ReadOnlyMany", "ROX"),
@@ -101,7 +105,7 @@ fn access(modes: &Value) -> String {
         ("ReadWriteOncePod", "RWOP"),
     ];
     let given = known.into_iter().filter(|(mode, _)| modes.items().iter().any(|own| own == mode));
-    joined(given.map(|(_, short)| short), ",")
+    join_texts(given.map(|(_, short)| short), ",")
 }
 
 /// The name of the class that a claim without one gets: of several the newest, then the first by name.

@@ -15,7 +15,10 @@ const CHANGED: [&str; 3] = ["nginx", "nginx-r4ddr", "apiserver-wlv32tlttr4jl3gtr
 fn row(object: &Value) -> Vec<(String, String)> {
     let heads = columns(object["kind"].as_str().unwrap()).into_iter();
     let (_, cells) = rows(std::slice::from_ref(object), true, NOW_S).remove(0);
-    heads.map(|column| column.name.to_uppercase()).zip(cells.iter().map(super::shown)).collect()
+    heads
+        .map(|column| column.name.to_uppercase())
+        .zip(cells.iter().map(super::format_int_or_string))
+        .collect()
 }
 
 /// One line of a table, with its headers.
@@ -25,7 +28,7 @@ struct Line {
 }
 
 /// All tables of a transcript.
-fn lines(text: &str) -> Vec<Line> {
+fn parse_tables(text: &str) -> Vec<Line> {
     let (mut word, mut heads, mut lines) = ("", Vec::new(), Vec::new());
     for line in text.lines() {
         if let Some(command) = line.strip_prefix("$ kubectl ") {
@@ -61,14 +64,14 @@ fn lines(text: &str) -> Vec<Line> {
 fn rows_are_those_of_a_real_cluster() {
     let objects = measured::objects();
     let mut objects: Vec<Value> = objects.into_iter().map(|(_, object)| object).collect();
-    let text = test_support::recording("data/golden/kubectl-1.36.txt");
+    let text = test_support::read_recording("data/golden/kubectl-1.36.txt");
     let kept = |cells: &[(String, String)]| -> Vec<(String, String)> {
         let passing = ["AGE", "LAST SEEN", "NAMESPACE", "LABELS"];
         cells.iter().filter(|(head, _)| !passing.contains(&head.as_str())).cloned().collect()
     };
     let (mut same, mut wrong) = (0, Vec::new());
     let mut known = std::collections::BTreeSet::new();
-    for line in lines(&text) {
+    for line in parse_tables(&text) {
         let of_kind =
             apimachinery::resources::find(apimachinery::resources::builtin(), line.kind.as_str());
         let Some(of_kind) = of_kind else { continue };
@@ -177,7 +180,7 @@ fn pod_status_shows_the_blocking_reason() {
     ] {
         let state = |state: &Value| json!({ "name": "a", "state": state, "ready": !state["running"].is_null(), "restartCount": 0 });
         let init: Vec<Value> = init.as_array().unwrap().iter().map(state).collect();
-        let beside: Vec<Value> = init.iter().map(|_| json!({ "name": "a" })).collect();
+        let init_specs: Vec<Value> = init.iter().map(|_| json!({ "name": "a" })).collect();
         let mut status = more.clone();
         status["phase"] = phase.into();
         status["initContainerStatuses"] = init.into();
@@ -185,7 +188,7 @@ fn pod_status_shows_the_blocking_reason() {
         let pod = json!({
             "kind": "Pod",
             "metadata": { "name": "p", "creationTimestamp": "2027-01-15T08:00:00Z" },
-            "spec": { "containers": [{ "name": "c" }], "initContainers": beside },
+            "spec": { "containers": [{ "name": "c" }], "initContainers": init_specs },
             "status": status,
         });
         let row = format!("p|{word}|0|0s|<none>|<none>|<none>|<none>");

@@ -1,12 +1,15 @@
 //! Rows of workload kinds.
 
-use apimachinery::age::{human, parse_time};
+use apimachinery::age::{human_duration, parse_time};
 use apimachinery::{ResourceExt, Value};
 
-use super::{NONE, Object, UNSET, count, joined, pairs, selector, shown};
+use super::{
+    NONE, RowSource, UNSET, count_items, format_int_or_string, format_labels, format_selector,
+    join_texts,
+};
 
-pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
-    let Object { spec, status, .. } = *of;
+pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
+    let RowSource { spec, status, .. } = *of;
     let number = |value: &Value| -> Value { value.int().into() };
     let replicas = || {
         vec![
@@ -20,7 +23,7 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
         "Deployment" => {
             let counts = [number(&status["updatedReplicas"]), number(&status["availableReplicas"])];
             let cells = [ready().into()].into_iter().chain(counts).chain([of.age()]);
-            let chosen = match selector(&spec["selector"]) {
+            let chosen = match format_selector(&spec["selector"]) {
                 nothing if nothing == NONE => String::new(),
                 chosen => chosen,
             };
@@ -28,11 +31,11 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
         }
         "ReplicaSet" => {
             let cells = replicas().into_iter().chain([of.age()]);
-            (cells.collect(), &spec["template"], Some(selector(&spec["selector"])))
+            (cells.collect(), &spec["template"], Some(format_selector(&spec["selector"])))
         }
         "ReplicationController" => {
             let cells = replicas().into_iter().chain([of.age()]);
-            (cells.collect(), &spec["template"], Some(pairs(&spec["selector"])))
+            (cells.collect(), &spec["template"], Some(format_labels(&spec["selector"])))
         }
         "StatefulSet" => (vec![ready().into(), of.age()], &spec["template"], None),
         "DaemonSet" => {
@@ -43,27 +46,30 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
                 "updatedNumberScheduled",
                 "numberAvailable",
             ];
-            let nodes = pairs(&spec["template"]["spec"]["nodeSelector"]);
+            let nodes = format_labels(&spec["template"]["spec"]["nodeSelector"]);
             let cells = counts.into_iter().map(|name| number(&status[name]));
             let cells = cells.chain([nodes.into(), of.age()]).collect();
-            (cells, &spec["template"], Some(selector(&spec["selector"])))
+            (cells, &spec["template"], Some(format_selector(&spec["selector"])))
         }
-        "Job" => (job(of), &spec["template"], Some(selector(&spec["selector"]))),
+        "Job" => (job_cells(of), &spec["template"], Some(format_selector(&spec["selector"]))),
         "CronJob" => {
             let jobs = &spec["jobTemplate"]["spec"];
-            (cron_job(of), &jobs["template"], Some(selector(&jobs["selector"])))
+            (cron_job_cells(of), &jobs["template"], Some(format_selector(&jobs["selector"])))
         }
         "PodTemplate" => {
-            let template = &of.all["template"];
-            let labels = pairs(template.labels());
+            let template = &of.object["template"];
+            let labels = format_labels(template.labels());
             (Vec::new(), template, Some(labels))
         }
         "ControllerRevision" => {
-            let cells = vec![controller(of.all).into(), number(&of.all["revision"]), of.age()];
+            let cells =
+                vec![controller_name(of.object).into(), number(&of.object["revision"]), of.age()];
             return Some(cells);
         }
         "PodDisruptionBudget" => {
-            let limit = |value: &Value| if value.is_null() { "N/A".into() } else { shown(value) };
+            let limit = |value: &Value| {
+                if value.is_null() { "N/A".into() } else { format_int_or_string(value) }
+            };
             let cells = vec![
                 limit(&spec["minAvailable"]).into(),
                 limit(&spec["maxUnavailable"]).into(),
@@ -75,14 +81,14 @@ pub(super) fn cells(kind: &str, of: &Object<'_>) -> Option<Vec<Value>> {
         _ => return None,
     };
     let containers = template["spec"]["containers"].items();
-    let all = |field: &str| joined(containers.iter().map(|own| own[field].text()), ",").into();
+    let all = |field: &str| join_texts(containers.iter().map(|own| own[field].text()), ",").into();
     cells.extend([all("name"), all("image")]);
     cells.extend(chosen.map(Value::from));
     Some(cells)
 }
 
-fn job(of: &Object<'_>) -> Vec<Value> {
-    let Object { spec, status, .. } = *of;
+fn job_cells(of: &RowSource<'_>) -> Vec<Value> {
+    let RowSource { spec, status, .. } = *of;
     let (done, at_once) = (status["succeeded"].int(), spec["parallelism"].int());
     let completions = match spec["completions"].as_i64() {
         Some(wanted) => format!("{done}/{wanted}"),
@@ -91,7 +97,7 @@ fn job(of: &Object<'_>) -> Vec<Value> {
     };
     let time = |field: &str| status[field].as_str().and_then(parse_time);
     let duration = time("startTime")
-        .map(|begun_s| human(time("completionTime").unwrap_or(of.now_s) - begun_s))
+        .map(|begun_s| human_duration(time("completionTime").unwrap_or(of.now_s) - begun_s))
         .unwrap_or_default();
     let has = |kind: &&str| {
         let condition = status["conditions"].items().iter().find(|own| own["type"] == *kind);
@@ -110,27 +116,27 @@ fn job(of: &Object<'_>) -> Vec<Value> {
     vec![word.into(), completions.into(), duration.into(), of.age()]
 }
 
-fn cron_job(of: &Object<'_>) -> Vec<Value> {
-    let Object { spec, status, .. } = *of;
+fn cron_job_cells(of: &RowSource<'_>) -> Vec<Value> {
+    let RowSource { spec, status, .. } = *of;
     let suspended = match spec["suspend"].as_bool() {
         None => UNSET,
         Some(true) => "True",
         Some(false) => "False",
     };
     let last = &status["lastScheduleTime"];
-    let last = if last.is_null() { NONE.into() } else { of.since(last) };
+    let last = if last.is_null() { NONE.into() } else { of.time_since(last) };
     vec![
         spec["schedule"].clone(),
         spec["timeZone"].as_str().unwrap_or(NONE).into(),
         suspended.into(),
-        count(&status["active"]).into(),
+        count_items(&status["active"]).into(),
         last.into(),
         of.age(),
     ]
 }
 
 /// `daemonset.apps/kube-proxy`.
-fn controller(object: &Value) -> String {
+fn controller_name(object: &Value) -> String {
     let owners = object["metadata"]["ownerReferences"].items();
     let Some(owner) = owners.iter().find(|owner| owner["controller"] == true) else {
         return NONE.into();

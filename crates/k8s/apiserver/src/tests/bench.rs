@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use actor::{HostInput, HostOptions, HostOutput};
-use apimachinery::resources::{builtin, of_kind};
+use apimachinery::resources::{builtin, find_by_kind};
 use apimachinery::{ResourceExt, Value};
 use bytes::Bytes;
 use machine::Machine;
-use posix::{Kernel, LocalFuture, NotStarted, Process, Programs};
+use posix::{Kernel, LocalFuture, Process, Programs, SpawnError};
 use prost::Message;
 use proto::etcdserverpb::compare::TargetUnion;
 use proto::etcdserverpb::request_op::Request as Operation;
@@ -21,26 +21,26 @@ use proto::etcdserverpb::{
 use proto::mvccpb::KeyValue;
 use proto::{Profile, http};
 
-use crate::answer::Outcome;
 use crate::etcd::{Client, Etcd, Settings};
 use crate::log::Log;
 use crate::objects::{DeleteOptions, ObjectRef};
 use crate::registry::Resource;
 use crate::request::Request;
+use crate::responses::Outcome;
 use crate::serve::Server;
 
 /// The response latency, as between a console and a member.
-const ANSWER_US: u64 = 20_000;
+const LATENCY_US: u64 = 20_000;
 
-struct Nothing;
+struct NoPrograms;
 
-impl Programs for Nothing {
+impl Programs for NoPrograms {
     fn locate(&self, _: &dyn Kernel, _: &str, _: &str) -> Option<String> {
         None
     }
 
-    fn startable(&self, _: &Process) -> Result<(), NotStarted> {
-        Err(NotStarted::NotInPath)
+    fn check_startable(&self, _: &Process) -> Result<(), SpawnError> {
+        Err(SpawnError::NotInPath)
     }
 
     fn run(&self, _: Process) -> LocalFuture<'static, i32> {
@@ -75,7 +75,7 @@ impl Bench {
             has_etcd: false,
             has_kubernetes: true,
         };
-        let machine = Machine::new(&options, Box::new(Nothing), Rc::new(()));
+        let machine = Machine::new(&options, Box::new(NoPrograms), Rc::new(()));
         let urls = ["http://127.0.0.1:2379".to_string()];
         let client = Client::new(machine.kernel(), &urls, &Rc::default(), Log::default());
         let etcd = Etcd::new(machine.kernel(), client, Settings::default());
@@ -98,7 +98,7 @@ impl Bench {
 
     /// Runs `work` to completion. Also returns how long it took.
     pub(crate) fn run<T: 'static>(&self, work: impl Future<Output = T> + 'static) -> (T, u64) {
-        self.run_with(work, |output| self.answer(output))
+        self.run_with(work, |output| self.handle_output(output))
     }
 
     /// Like `run`, with `world` answering the machine's calls.
@@ -117,13 +117,13 @@ impl Bench {
             }
             let answers: Vec<HostInput> =
                 self.machine.take_outputs().into_iter().filter_map(&world).collect();
-            self.machine.advance(self.server.kernel.now_us() + ANSWER_US);
-            answers.into_iter().for_each(|answer| self.machine.answer(answer));
+            self.machine.advance(self.server.kernel.now_us() + LATENCY_US);
+            answers.into_iter().for_each(|answer| self.machine.deliver_input(answer));
         }
         panic!("the work does not end");
     }
 
-    pub(crate) fn answer(&self, output: HostOutput) -> Option<HostInput> {
+    pub(crate) fn handle_output(&self, output: HostOutput) -> Option<HostInput> {
         let HostOutput::Call { call, method, request, .. } = output else { return None };
         let bytes = match method.as_str() {
             proto::method::kv::RANGE => {
@@ -155,16 +155,16 @@ impl Bench {
 
     fn txn(&self, txn: TxnRequest) -> TxnResponse {
         let holds = txn.compare.iter().all(|compare| {
-            let there = self.keys.borrow().get(&compare.key).map_or(0, |kv| kv.mod_revision);
-            compare.target_union == Some(TargetUnion::ModRevision(there))
+            let existing = self.keys.borrow().get(&compare.key).map_or(0, |kv| kv.mod_revision);
+            compare.target_union == Some(TargetUnion::ModRevision(existing))
         });
         let operations = if holds { txn.success } else { txn.failure };
         let responses = operations.into_iter().filter_map(|operation| operation.request);
-        let responses = responses.map(|operation| self.act(operation)).collect();
+        let responses = responses.map(|operation| self.apply_operation(operation)).collect();
         TxnResponse { header: self.header(), succeeded: holds, responses }
     }
 
-    fn act(&self, operation: Operation) -> ResponseOp {
+    fn apply_operation(&self, operation: Operation) -> ResponseOp {
         let response = match operation {
             Operation::RequestRange(range) => Response::ResponseRange(self.range(&range)),
             Operation::RequestPut(put) => {
@@ -217,12 +217,12 @@ impl Bench {
     }
 
     /// `POST`, `PUT`, `DELETE`, or `PATCH` to apply an object, by kubectl.
-    pub(crate) fn ask(&self, method: &'static str, object: Value) -> Outcome<Value> {
-        self.ask_as("kubectl", method, object)
+    pub(crate) fn send(&self, method: &'static str, object: Value) -> Outcome<Value> {
+        self.send_as("kubectl", method, object)
     }
 
-    /// Like `ask`, with the given field manager.
-    pub(crate) fn ask_as(
+    /// Like `send`, with the given field manager.
+    pub(crate) fn send_as(
         &self,
         manager: &'static str,
         method: &'static str,
@@ -230,7 +230,7 @@ impl Bench {
     ) -> Outcome<Value> {
         let server = self.server.clone();
         let work = async move {
-            let of = of_kind(object["apiVersion"].text(), object["kind"].text()).unwrap();
+            let of = find_by_kind(object["apiVersion"].text(), object["kind"].text()).unwrap();
             let resource = server.registry.get(&of.group, &of.version, &of.plural).unwrap();
             let (name, namespace) = (object.name().to_string(), object.namespace().to_string());
             let place = ObjectRef {
@@ -255,7 +255,7 @@ impl Bench {
                     });
                     place.patch(&request).await.map(|done| done.0)
                 }
-                _ => place.delete(&DeleteOptions::of(&request)?).await,
+                _ => place.delete(&DeleteOptions::from_request(&request)?).await,
             }
         };
         self.run(work).0

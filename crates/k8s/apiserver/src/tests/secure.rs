@@ -5,23 +5,23 @@ use certs::DialError;
 
 use super::session::Session;
 
-const AS_IT_IS: (&str, &str) = ("", "");
+const NO_REPLACEMENT: (&str, &str) = ("", "");
 const MAPS: &str = "/api/v1/namespaces/default/configmaps";
 
 #[test]
 fn clients_and_server_authenticate_with_certificates() {
     let session = Session::new();
-    session.start(AS_IT_IS, "");
+    session.start(NO_REPLACEMENT, "");
     let admin = session.client("ca", "admin");
-    session.wait(&admin);
-    let (status, body) = session.ask(&admin, "GET", "/api/v1/namespaces/default", "").unwrap();
+    session.wait_until_ready(&admin);
+    let (status, body) = session.request(&admin, "GET", "/api/v1/namespaces/default", "").unwrap();
     assert!(status == 200 && body.contains("\"Active\""), "{body}");
 
     let distrusts = session.client("etcd-ca", "admin");
     let why = "tls: failed to verify certificate: x509: certificate signed by unknown authority";
-    let answer = session.ask(&distrusts, "GET", "/version", "");
+    let answer = session.request(&distrusts, "GET", "/version", "");
     assert!(
-        matches!(&answer, Err(DialError::Distrust(text)) if text.starts_with(why)),
+        matches!(&answer, Err(DialError::Untrusted(text)) if text.starts_with(why)),
         "{answer:?}"
     );
 
@@ -31,7 +31,7 @@ fn clients_and_server_authenticate_with_certificates() {
         ("old", "x509: certificate has expired or is not yet valid: current time "),
     ] {
         let (status, body) =
-            session.ask(&session.client("ca", name), "GET", "/version", "").unwrap();
+            session.request(&session.client("ca", name), "GET", "/version", "").unwrap();
         assert!(status == 401 && body.contains("\"message\":\"Unauthorized\""), "{body}");
         let log = session.log();
         let last = log.lines().last().unwrap();
@@ -45,23 +45,26 @@ fn clients_and_server_authenticate_with_certificates() {
     }
 
     let plain = std::rc::Rc::new(certs::Peer::new("127.0.0.1:6443", None));
-    let said = (400, "Client sent an HTTP request to an HTTPS server.\n".to_string());
-    assert_eq!(session.ask(&plain, "GET", "/readyz", ""), Ok(said));
+    let expected = (400, "Client sent an HTTP request to an HTTPS server.\n".to_string());
+    assert_eq!(session.request(&plain, "GET", "/readyz", ""), Ok(expected));
 }
 
 #[test]
 fn tls_sessions_are_renewed_after_either_server_restarts() {
     let session = Session::new();
-    session.start(AS_IT_IS, "");
+    session.start(NO_REPLACEMENT, "");
     let admin = session.client("ca", "admin");
-    session.wait(&admin);
+    session.wait_until_ready(&admin);
     session.restart_etcd();
-    assert_eq!(session.ask(&admin, "GET", "/healthz/etcd", ""), Ok((200, "ok".into())));
+    assert_eq!(session.request(&admin, "GET", "/healthz/etcd", ""), Ok((200, "ok".into())));
     session.kill();
     let refused = "dial tcp 127.0.0.1:6443: connect: connection refused";
-    assert_eq!(session.ask(&admin, "GET", "/version", ""), Err(DialError::Dial(refused.into())));
-    session.start(AS_IT_IS, "");
-    session.wait(&admin);
+    assert_eq!(
+        session.request(&admin, "GET", "/version", ""),
+        Err(DialError::Dial(refused.into()))
+    );
+    session.start(NO_REPLACEMENT, "");
+    session.wait_until_ready(&admin);
 }
 
 #[test]
@@ -85,9 +88,9 @@ fn the_log_says_why_etcd_cannot_be_reached() {
     ] {
         let session = Session::new();
         let status = session.start(flag, "");
-        session.pass(19_900_000);
+        session.advance(19_900_000);
         assert_eq!(status.get().is_some(), warning.is_empty(), "{}", session.log());
-        session.pass(200_000);
+        session.advance(200_000);
         assert_eq!(status.get(), Some(255));
         let log = session.log();
         let last = "] Error creating leases: error creating storage factory: ";
@@ -127,14 +130,14 @@ fn a_missing_file_stops_startup() {
     ] {
         let session = Session::new();
         let status = session.start(flag, "");
-        session.pass(1_000_000);
+        session.advance(1_000_000);
         let log = session.log();
         assert_eq!(status.get(), Some(1), "{log}");
         assert!(log.ends_with(&format!("run.go:72] \"command failed\" err=\"{why}\"\n")), "{log}");
     }
     let session = Session::new();
-    let status = session.start(AS_IT_IS, "--bogus");
-    session.pass(1_000_000);
+    let status = session.start(NO_REPLACEMENT, "--bogus");
+    session.advance(1_000_000);
     assert_eq!((status.get(), session.log().as_str()), (Some(1), "Error: unknown flag: --bogus\n"));
 }
 
@@ -146,36 +149,36 @@ fn a_secret_is_encrypted_on_its_way_to_etcd() {
         "kind: EncryptionConfiguration\napiVersion: apiserver.config.k8s.io/v1\nresources:\n- resources: [secrets]\n  \
          providers: [aescbc: {keys: [{name: key1, secret: AAECAwQFBgcICQoLDA0ODw==}]}]\n",
     );
-    session.start(AS_IT_IS, "--encryption-provider-config=enc.yaml");
+    session.start(NO_REPLACEMENT, "--encryption-provider-config=enc.yaml");
     let admin = session.client("ca", "admin");
-    session.wait(&admin);
+    session.wait_until_ready(&admin);
     let secrets = "/api/v1/namespaces/default/secrets";
     let body = "{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"metadata\":{\"name\":\"db\"},\"stringData\":{\"a\":\"s3cr3t\"}}";
-    assert_eq!(session.ask(&admin, "POST", secrets, body).unwrap().0, 201);
+    assert_eq!(session.request(&admin, "POST", secrets, body).unwrap().0, 201);
     let value = session.value("/registry/secrets/default/db");
     assert!(value.starts_with(b"k8s:enc:aescbc:v1:key1:"));
-    let (_, read) = session.ask(&admin, "GET", &format!("{secrets}/db"), "").unwrap();
+    let (_, read) = session.request(&admin, "GET", &format!("{secrets}/db"), "").unwrap();
     assert!(read.contains("\"a\":\"czNjcjN0\""), "{read}");
 }
 
 #[test]
 fn health_is_reported_per_check() {
     let session = Session::new();
-    session.start(AS_IT_IS, "--authorization-mode=Node,RBAC");
+    session.start(NO_REPLACEMENT, "--authorization-mode=Node,RBAC");
     let (admin, alice) = (session.client("ca", "admin"), session.client("ca", "alice"));
-    session.wait(&admin);
-    let (_, all) = session.ask(&alice, "GET", "/readyz?verbose", "").unwrap();
+    session.wait_until_ready(&admin);
+    let (_, all) = session.request(&alice, "GET", "/readyz?verbose", "").unwrap();
     assert!(all.starts_with("[+]ping ok\n[+]log ok\n[+]etcd ok\n[+]etcd-readiness ok\n"), "{all}");
     assert!(all.ends_with("[+]shutdown ok\nreadyz check passed\n"), "{all}");
     let target = "/livez?verbose&exclude=etcd&exclude=foo";
-    let (_, some) = session.ask(&admin, "GET", target, "").unwrap();
+    let (_, some) = session.request(&admin, "GET", target, "").unwrap();
     assert!(some.contains("\n[+]etcd excluded: ok\n"), "{some}");
     let warning =
         "warn: some health checks cannot be excluded: no matches for \"foo\"\nlivez check passed\n";
     assert!(some.ends_with(warning), "{some}");
-    assert_eq!(session.ask(&admin, "GET", "/livez/nope", "").unwrap().0, 404);
+    assert_eq!(session.request(&admin, "GET", "/livez/nope", "").unwrap().0, 404);
     // Overall health is public, but individual checks need permission.
-    let (status, why) = session.ask(&alice, "GET", "/healthz/etcd", "").unwrap();
+    let (status, why) = session.request(&alice, "GET", "/healthz/etcd", "").unwrap();
     assert!(status == 403 && why.contains("cannot get path \\\"/healthz/etcd\\\""), "{why}");
-    assert_eq!(session.ask(&alice, "GET", MAPS, "").unwrap().0, 403);
+    assert_eq!(session.request(&alice, "GET", MAPS, "").unwrap().0, 403);
 }

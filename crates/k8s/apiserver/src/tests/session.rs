@@ -11,7 +11,7 @@ use certs::{DialError, Peer};
 use executor::TaskId;
 use pki::handshake::{ClientConfig, RANDOM_BYTES, ServerConfig};
 use pki::sessions::Sessions;
-use pki::{Certificate, Issuer, KeyPair, PrivateKey, Subject, Usage, issue, pem, pool};
+use pki::{Certificate, Issuer, KeyPair, PrivateKey, Subject, Usage, issue, parse_cert_pool, pem};
 use posix::{CallResult, Env, Fd, FileRef, Io, Kernel, Kind, Process, User};
 use prost::Message;
 use proto::http::{self, METHOD, Response};
@@ -28,7 +28,7 @@ const FLAGS: &str = "--etcd-servers=https://127.0.0.1:2379 --etcd-cafile=etcd-ca
     --etcd-keyfile=client.key --tls-cert-file=apiserver.crt --tls-private-key-file=apiserver.key \
     --client-ca-file=ca.crt";
 
-type Owner = (Certificate, PrivateKey);
+type CertifiedKey = (Certificate, PrivateKey);
 
 pub(crate) struct Session {
     bench: Bench,
@@ -48,11 +48,13 @@ impl Session {
         let kernel = bench.server.kernel.clone();
         let now_s = i64::try_from(kernel.wall_us() / 1_000_000).unwrap();
         let mut files = BTreeMap::new();
-        let mut add = |name: &str, who: &str, usage: Usage, by: Option<&Owner>| {
+        let mut add = |name: &str, subject_name: &str, usage: Usage, by: Option<&CertifiedKey>| {
             let key = PrivateKey::from_seed(name.as_bytes());
-            let signer = by.map_or(Issuer::Own(&key), |(by, key)| Issuer::Authority(by, key));
-            let (common_name, organization) = who.split_once('/').unwrap_or((who, ""));
-            let hosts: &[&str] = if usage == Usage::Both { &["127.0.0.1"] } else { &[] };
+            let signer =
+                by.map_or(Issuer::SelfSigned(&key), |(by, key)| Issuer::Authority(by, key));
+            let (common_name, organization) =
+                subject_name.split_once('/').unwrap_or((subject_name, ""));
+            let hosts: &[&str] = if usage == Usage::ServerAndClient { &["127.0.0.1"] } else { &[] };
             let not_before_s = now_s - 2 * DAY_S;
             let not_after_s = if name == "old" { now_s - DAY_S } else { now_s + DAY_S };
             let subject =
@@ -64,18 +66,18 @@ impl Session {
         };
         let ca = add("ca", "kubernetes", Usage::Authority, None);
         let etcd_ca = add("etcd-ca", "etcd-ca", Usage::Authority, None);
-        add("apiserver", "kube-apiserver", Usage::Both, Some(&ca));
+        add("apiserver", "kube-apiserver", Usage::ServerAndClient, Some(&ca));
         add("admin", "kubernetes-admin/system:masters", Usage::Client, Some(&ca));
         add("alice", "alice", Usage::Client, Some(&ca));
         add("old", "alice", Usage::Client, Some(&ca));
-        add("etcd", "etcd", Usage::Both, Some(&etcd_ca));
+        add("etcd", "etcd", Usage::ServerAndClient, Some(&etcd_ca));
         add("client", "kube-apiserver-etcd-client", Usage::Client, Some(&etcd_ca));
         for (name, bytes) in &files {
             kernel.files().write(format!("/root/{name}").as_bytes(), bytes, User::ROOT).unwrap();
         }
         let config = ServerConfig {
             key_pair: KeyPair::parse(&files["etcd.crt"], &files["etcd.key"]).unwrap(),
-            client_roots: Some(pool(&files["etcd-ca.crt"]).unwrap()),
+            client_roots: Some(parse_cert_pool(&files["etcd-ca.crt"]).unwrap()),
         };
         let Ok(Kind::File(log)) = kernel.files().create(b"/root/api.log", User::ROOT) else {
             panic!("it can be made")
@@ -100,7 +102,8 @@ impl Session {
             proc: self.kernel.add_process(0, None),
             depth: 0,
         };
-        let (status, program) = (Rc::new(Cell::new(None)), crate::find("kube-apiserver").unwrap());
+        let (status, program) =
+            (Rc::new(Cell::new(None)), crate::find_program("kube-apiserver").unwrap());
         let slot = status.clone();
         let task = self.kernel.executor().spawn(async move {
             let result = program(process).await;
@@ -133,7 +136,7 @@ impl Session {
     }
 
     /// Advances the simulation.
-    pub(crate) fn pass(&self, us: u64) {
+    pub(crate) fn advance(&self, us: u64) {
         let kernel = self.kernel.clone();
         self.run(async move { kernel.sleep_us(us).await });
     }
@@ -145,7 +148,7 @@ impl Session {
     /// A client that trusts one CA and presents one certificate (none if empty).
     pub(crate) fn client(&self, authority: &str, certificate: &str) -> Rc<Peer> {
         let mut config = ClientConfig {
-            roots: pool(&self.files[&format!("{authority}.crt")]).unwrap(),
+            roots: parse_cert_pool(&self.files[&format!("{authority}.crt")]).unwrap(),
             ..ClientConfig::default()
         };
         if !certificate.is_empty() {
@@ -156,7 +159,7 @@ impl Session {
     }
 
     /// Status and body of an answer.
-    pub(crate) fn ask(
+    pub(crate) fn request(
         &self,
         client: &Rc<Peer>,
         method: &str,
@@ -180,12 +183,12 @@ impl Session {
     }
 
     /// Waits until `/readyz` succeeds.
-    pub(crate) fn wait(&self, client: &Rc<Peer>) {
+    pub(crate) fn wait_until_ready(&self, client: &Rc<Peer>) {
         for _ in 0..200 {
-            if matches!(self.ask(client, "GET", "/readyz", ""), Ok((200, _))) {
+            if matches!(self.request(client, "GET", "/readyz", ""), Ok((200, _))) {
                 return;
             }
-            self.pass(100_000);
+            self.advance(100_000);
         }
         panic!("it is never ready: {}", self.log());
     }
@@ -194,10 +197,10 @@ impl Session {
     fn route(&self, output: HostOutput) -> Option<HostInput> {
         match output {
             HostOutput::Call { call, address, method, metadata, request } => match &*address {
-                ETCD => Some(match self.of_etcd(&method, &metadata, &request) {
+                ETCD => Some(match self.handle_etcd_tls(&method, &metadata, &request) {
                     Some(result) => HostInput::Reply { call, result },
                     None => {
-                        return self.bench.answer(HostOutput::Call {
+                        return self.bench.handle_output(HostOutput::Call {
                             call,
                             address,
                             method,
@@ -221,7 +224,7 @@ impl Session {
     }
 
     /// The fake etcd's TLS layer. `None` for a call that passes through.
-    fn of_etcd(
+    fn handle_etcd_tls(
         &self,
         method: &str,
         metadata: &Metadata,
@@ -231,22 +234,22 @@ impl Session {
         match (method, metadata.tls_session) {
             (HELLO, _) => {
                 let random = |_| vec![7; RANDOM_BYTES];
-                Some(etcd.hello(request, random).map(Into::into).ok_or_else(closed))
+                Some(etcd.handle_hello(request, random).map(Into::into).ok_or_else(closed))
             }
             (FINISHED, _) => {
-                let said = ClientFinished::decode(request).unwrap();
-                let transcript = etcd.greeted(said.session).unwrap();
+                let finished = ClientFinished::decode(request).unwrap();
+                let transcript = etcd.take_transcript(finished.session).unwrap();
                 let now_s = i64::try_from(self.kernel.wall_us() / 1_000_000).unwrap();
-                let (chain, signature) = (&said.certificates, &said.signature);
+                let (chain, signature) = (&finished.certificates, &finished.signature);
                 match etcd.config.check_client(&transcript, chain, signature, now_s) {
                     Err(fault) => Some(Err(alert(fault.alert()))),
                     Ok(_) => {
-                        etcd.open(said.session, ());
+                        etcd.establish(finished.session, ());
                         Some(Ok(bytes::Bytes::new()))
                     }
                 }
             }
-            (_, Some(session)) if etcd.who(session).is_some() => None,
+            (_, Some(session)) if etcd.identity(session).is_some() => None,
             _ => Some(Err(closed())),
         }
     }

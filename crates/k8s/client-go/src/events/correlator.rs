@@ -7,7 +7,7 @@ use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 /// The size of each LRU cache.
-const RECENT_MAX: usize = 4_096;
+const CACHE_ENTRIES_MAX: usize = 4_096;
 /// Similar events are combined from this many distinct messages on.
 const SIMILAR_MAX: usize = 10;
 /// The count of similar events resets after this long without one.
@@ -27,30 +27,30 @@ pub(super) struct CorrelatedEvent {
 #[derive(Default)]
 pub(super) struct Correlator {
     /// Messages, and when the last one came.
-    similar: Recent<(BTreeSet<String>, u64)>,
+    similar: LruCache<(BTreeSet<String>, u64)>,
     /// Count, name and first time.
-    seen: Recent<(u64, Value, Value)>,
+    seen: LruCache<(u64, Value, Value)>,
     /// Token buckets: the credit in microseconds, and when it was last updated.
-    budgets: Recent<(u64, u64)>,
+    token_buckets: LruCache<(u64, u64)>,
 }
 
 /// An LRU cache: each key's last use and its value.
-struct Recent<T> {
+struct LruCache<T> {
     all: BTreeMap<String, (u64, T)>,
     uses: u64,
 }
 
-impl<T> Default for Recent<T> {
-    fn default() -> Recent<T> {
-        Recent { all: BTreeMap::new(), uses: 0 }
+impl<T> Default for LruCache<T> {
+    fn default() -> LruCache<T> {
+        LruCache { all: BTreeMap::new(), uses: 0 }
     }
 }
 
-impl<T> Recent<T> {
+impl<T> LruCache<T> {
     /// The value for a key, inserted if missing.
-    fn get(&mut self, key: &str, new: impl FnOnce() -> T) -> &mut T {
+    fn get_or_insert_with(&mut self, key: &str, new: impl FnOnce() -> T) -> &mut T {
         self.uses += 1;
-        if !self.all.contains_key(key) && self.all.len() >= RECENT_MAX {
+        if !self.all.contains_key(key) && self.all.len() >= CACHE_ENTRIES_MAX {
             let oldest = self.all.iter().min_by_key(|(_, (used, _))| *used);
             let oldest = oldest.map(|(key, _)| key.clone());
             oldest.and_then(|key| self.all.remove(&key));
@@ -63,7 +63,7 @@ impl<T> Recent<T> {
 }
 
 /// A cache key made of the event's source, object and type, and the fields in `more`.
-fn key(event: &Value, more: &[&str]) -> String {
+fn cache_key(event: &Value, more: &[&str]) -> String {
     let (source, object) = (&event["source"], &event["involvedObject"]);
     let mut parts = vec![&source["component"], &source["host"]];
     parts.extend(["kind", "namespace", "name", "uid", "apiVersion"].map(|field| &object[field]));
@@ -75,10 +75,10 @@ fn key(event: &Value, more: &[&str]) -> String {
 impl Correlator {
     /// The write to make for an event; `None` if it is rate-limited.
     pub(super) fn correlate(&mut self, mut event: Value, now_us: u64) -> Option<CorrelatedEvent> {
-        let whole = key(&event, &["/involvedObject/fieldPath", "/reason", "/message"]);
-        let group = key(&event, &["/reason", "/reportingComponent", "/reportingInstance"]);
+        let whole = cache_key(&event, &["/involvedObject/fieldPath", "/reason", "/message"]);
+        let group = cache_key(&event, &["/reason", "/reportingComponent", "/reportingInstance"]);
         let message = event["message"].string();
-        let (messages, last_us) = self.similar.get(&group, Default::default);
+        let (messages, last_us) = self.similar.get_or_insert_with(&group, Default::default);
         if now_us - *last_us > SIMILAR_US {
             messages.clear();
         }
@@ -91,7 +91,9 @@ impl Correlator {
             event["reportingComponent"] = "".into();
             event["reportingInstance"] = "".into();
         }
-        let seen = self.seen.get(if is_one_of_many { &group } else { &whole }, Default::default);
+        let seen = self
+            .seen
+            .get_or_insert_with(if is_one_of_many { &group } else { &whole }, Default::default);
         let (count, name, first) = seen;
         *count += 1;
         let patch = match *count {
@@ -110,7 +112,8 @@ impl Correlator {
         };
         // Rate-limited events have still been counted above.
         let full = BURST * REFILL_US;
-        let (saved_us, at_us) = self.budgets.get(&key(&event, &[]), || (full, now_us));
+        let (saved_us, at_us) =
+            self.token_buckets.get_or_insert_with(&cache_key(&event, &[]), || (full, now_us));
         *saved_us = (*saved_us + now_us - *at_us).min(full);
         *at_us = now_us;
         *saved_us = saved_us.checked_sub(REFILL_US)?;
@@ -139,11 +142,11 @@ mod tests {
         let first = correlator.correlate(event(0, "no"), 0).expect("it is heard");
         assert_eq!(first, CorrelatedEvent { event: event(0, "no"), patch: None });
         for number in 1..25 {
-            let told = correlator.correlate(event(number, "no"), 0).expect("it is heard");
+            let correlated = correlator.correlate(event(number, "no"), 0).expect("it is heard");
             let patch = json!({ "count": number + 1, "lastTimestamp": number, "message": "no" });
-            assert_eq!(told.patch, Some(patch));
-            assert_eq!(told.event["metadata"]["name"], "web.0");
-            assert_eq!(told.event["firstTimestamp"], 0);
+            assert_eq!(correlated.patch, Some(patch));
+            assert_eq!(correlated.event["metadata"]["name"], "web.0");
+            assert_eq!(correlated.event["firstTimestamp"], 0);
         }
         assert_eq!(correlator.correlate(event(25, "no"), REFILL_US - 1), None);
         let later = correlator.correlate(event(26, "no"), REFILL_US).expect("it is heard");
@@ -178,13 +181,13 @@ mod tests {
 
     #[test]
     fn the_least_recently_used_entry_is_evicted() {
-        let mut recent = Recent::default();
-        for number in 0..RECENT_MAX {
-            recent.get(&number.to_string(), || number);
+        let mut recent = LruCache::default();
+        for number in 0..CACHE_ENTRIES_MAX {
+            recent.get_or_insert_with(&number.to_string(), || number);
         }
-        recent.get("0", || 0);
-        recent.get("new", || 0);
-        assert_eq!(recent.all.len(), RECENT_MAX);
+        recent.get_or_insert_with("0", || 0);
+        recent.get_or_insert_with("new", || 0);
+        assert_eq!(recent.all.len(), CACHE_ENTRIES_MAX);
         assert!(recent.all.contains_key("0") && !recent.all.contains_key("1"));
     }
 }

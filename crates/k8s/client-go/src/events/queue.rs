@@ -12,13 +12,13 @@ use apimachinery::{ResourceExt, Value};
 
 use super::correlator::{CorrelatedEvent, Correlator};
 use crate::api::Api;
-use crate::program::Running;
+use crate::program::TaskGroup;
 
 /// More are dropped.
 const WAITING_MAX: usize = 1_000;
 const TRIES_MAX: u32 = 12;
 /// The delay between attempts. The first is a random fraction of it, to spread out clients.
-const PAUSE_US: u64 = 10_000_000;
+const RETRY_US: u64 = 10_000_000;
 /// The status code for an unreachable server.
 const UNAVAILABLE: u16 = 503;
 
@@ -28,14 +28,14 @@ pub(crate) struct Queue {
     waiting: RefCell<VecDeque<(Api, Value)>>,
     correlator: RefCell<Correlator>,
     is_sending: Cell<bool>,
-    sender: RefCell<Option<Running>>,
+    sender: RefCell<Option<TaskGroup>>,
     /// The timestamp of the newest event, in nanoseconds.
     newest: Cell<u64>,
 }
 
 impl Queue {
     /// A strictly increasing timestamp, so that event names sort in order.
-    pub(super) fn moment(&self, nanos: u64) -> u64 {
+    pub(super) fn unique_timestamp(&self, nanos: u64) -> u64 {
         self.newest.set(nanos.max(self.newest.get() + 1));
         self.newest.get()
     }
@@ -45,16 +45,16 @@ impl Queue {
         if waiting.len() >= WAITING_MAX {
             return;
         }
-        waiting.push_back((api.apart(), event));
+        waiting.push_back((api.without_event_queue(), event));
         drop(waiting);
         if !self.is_sending.replace(true) {
-            let mut sender = Running::new(api.kernel.clone());
-            sender.add(send_all(Rc::downgrade(self)));
+            let mut sender = TaskGroup::new(api.kernel.clone());
+            sender.spawn(send_all(Rc::downgrade(self)));
             self.sender.replace(Some(sender));
         }
     }
 
-    fn next(&self) -> Option<(Api, Value)> {
+    fn pop(&self) -> Option<(Api, Value)> {
         let next = self.waiting.borrow_mut().pop_front();
         self.is_sending.set(next.is_some());
         next
@@ -70,10 +70,10 @@ impl Queue {
 
 /// Holds only a weak reference across awaits, so that dropping the queue cancels this task.
 async fn send_all(queue: Weak<Queue>) {
-    while let Some((api, event)) = queue.upgrade().and_then(|queue| queue.next()) {
-        let told = queue.upgrade().and_then(|queue| queue.correlate(&api, event));
-        if let Some(told) = told {
-            send(&api, &told).await;
+    while let Some((api, event)) = queue.upgrade().and_then(|queue| queue.pop()) {
+        let correlated = queue.upgrade().and_then(|queue| queue.correlate(&api, event));
+        if let Some(correlated) = correlated {
+            send(&api, &correlated).await;
         }
     }
 }
@@ -86,18 +86,18 @@ async fn send(api: &Api, CorrelatedEvent { event, patch }: &CorrelatedEvent) {
     let path = format!("{group}/namespaces/{}/events", event.namespace());
     for number in 1..=TRIES_MAX {
         let changed = match patch {
-            Some(patch) => Some(api.merge(&format!("{path}/{}", event.name()), patch).await),
+            Some(patch) => Some(api.merge_patch(&format!("{path}/{}", event.name()), patch).await),
             None => None,
         };
-        let told = match changed {
+        let result = match changed {
             Some(Err(status)) if status.code == 404 => api.create(&path, event).await,
             Some(changed) => changed,
             None => api.create(&path, event).await,
         };
-        if !told.is_err_and(|status| status.code == UNAVAILABLE) {
+        if !result.is_err_and(|status| status.code == UNAVAILABLE) {
             return;
         }
-        let pause_us = if number == 1 { api.kernel.random_u64() % PAUSE_US } else { PAUSE_US };
+        let pause_us = if number == 1 { api.kernel.random_u64() % RETRY_US } else { RETRY_US };
         api.kernel.sleep_us(pause_us).await;
     }
 }

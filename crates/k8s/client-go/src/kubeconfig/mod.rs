@@ -11,7 +11,7 @@ use std::rc::Rc;
 
 use apimachinery::{ResourceExt, Value, kubeconfig};
 use pki::handshake::ClientConfig;
-use pki::{KeyPair, pool};
+use pki::{KeyPair, parse_cert_pool};
 use posix::{ByteString, Process};
 
 /// A server and the credentials for it.
@@ -25,15 +25,15 @@ pub struct Config {
 }
 
 /// The process whose files are read, and the base directory for relative paths.
-struct Source<'p> {
+struct FileSource<'p> {
     process: &'p Process,
-    folder: ByteString,
+    dir: ByteString,
 }
 
 impl Config {
     /// A server without TLS: `host:port`, or its URL.
-    pub fn plain(url: &str) -> Config {
-        let (_, address) = split(url);
+    pub fn without_tls(url: &str) -> Config {
+        let (_, address) = parse_server_url(url);
         Config { address, ..Config::default() }
     }
 
@@ -41,24 +41,28 @@ impl Config {
     ///
     /// # Errors
     /// The message that the real programs exit with.
-    pub fn read(process: &Process, file: &str, master: &str) -> Result<Config, String> {
+    pub fn load(process: &Process, file: &str, master: &str) -> Result<Config, String> {
         if file.is_empty() {
-            return Config::of(&Value::Null, master, &Source::new(process, ""));
+            return Config::from_document(&Value::Null, master, &FileSource::new(process, ""));
         }
-        let path = process.path(file);
+        let path = process.absolute_path(file);
         let no =
-            |doing: &str, why: posix::FsError| format!("{doing} {file}: {}", why.to_lowercase());
+            |action: &str, why: posix::FsError| format!("{action} {file}: {}", why.to_lowercase());
         process.files().node(&path).map_err(|why| no("stat", why))?;
         let text = process.files().read(&path);
         let text = text
             .map_err(|why| format!("error loading config file \"{file}\": {}", no("open", why)))?;
-        let config = kubeconfig::read(&text);
+        let config = kubeconfig::parse(&text);
         let config =
             config.map_err(|why| format!("error loading config file \"{file}\": {why}"))?;
-        Config::of(&config, master, &Source::new(process, file))
+        Config::from_document(&config, master, &FileSource::new(process, file))
     }
 
-    fn of(config: &Value, master: &str, source: &Source<'_>) -> Result<Config, String> {
+    fn from_document(
+        config: &Value,
+        master: &str,
+        source: &FileSource<'_>,
+    ) -> Result<Config, String> {
         let current = config["current-context"].text();
         let has_any = ["clusters", "contexts", "users"]
             .iter()
@@ -67,19 +71,20 @@ impl Config {
             let why = "no configuration has been provided, try setting KUBERNETES_MASTER environment variable";
             return Err(format!("invalid configuration: {why}"));
         }
-        let (mut errors, context) = (Vec::new(), item(config, "contexts", "context", current));
+        let (mut errors, context) =
+            (Vec::new(), find_entry(config, "contexts", "context", current));
         if !current.is_empty() && context.is_null() {
             errors.push(format!("context was not found for specified context: {current}"));
         }
         let (user_name, cluster_name) = (context["user"].string(), context["cluster"].string());
-        let user = item(config, "users", "user", &user_name);
-        let cluster = item(config, "clusters", "cluster", &cluster_name);
+        let user = find_entry(config, "users", "user", &user_name);
+        let cluster = find_entry(config, "clusters", "cluster", &cluster_name);
         let server = match master {
             "" => cluster["server"].string(),
             master => master.to_string(),
         };
         let mut material = |of: &Value, field: &str, called: &str, name: &str| {
-            source.material(of, field).unwrap_or_else(|(path, why)| {
+            source.data_or_file(of, field).unwrap_or_else(|(path, why)| {
                 errors.push(format!("unable to read {called} {path} for {name} due to {why}"));
                 None
             })
@@ -112,14 +117,15 @@ impl Config {
             ..ClientConfig::default()
         };
         if let Some(authority) = authority {
-            let unfit = "unable to load root certificates: unable to parse bytes as PEM block";
-            tls.roots = pool(&authority).map_err(|_| unfit.to_string())?;
+            let parse_error =
+                "unable to load root certificates: unable to parse bytes as PEM block";
+            tls.roots = parse_cert_pool(&authority).map_err(|_| parse_error.to_string())?;
         }
         if let (Some(certificate), Some(key)) = (certificate, key) {
             let pair = KeyPair::parse(&certificate, &key).map_err(|error| error.to_string())?;
             tls.key_pair = Some(pair);
         }
-        let (is_secure, address) = split(&server);
+        let (is_secure, address) = parse_server_url(&server);
         let token = match (user["token"].string(), user["tokenFile"].string()) {
             (token, file) if !token.is_empty() || file.is_empty() => token,
             (_, file) => {
@@ -131,21 +137,21 @@ impl Config {
     }
 }
 
-impl<'p> Source<'p> {
-    fn new(process: &'p Process, file: &str) -> Source<'p> {
-        let folder = posix::path::parent(&process.path(file)).into();
-        Source { process, folder }
+impl<'p> FileSource<'p> {
+    fn new(process: &'p Process, file: &str) -> FileSource<'p> {
+        let dir = posix::path::parent(&process.absolute_path(file)).into();
+        FileSource { process, dir }
     }
 
     fn read(&self, name: &str) -> Result<Vec<u8>, String> {
-        let path = posix::path::normal(&self.folder, name);
+        let path = posix::path::normalise(&self.dir, name);
         let bytes = self.process.files().read(&path);
         bytes.map_err(|why| format!("open {path}: {}", why.to_lowercase()))
     }
 
     /// The contents of `field-data`, or of the file that `field` names. The error holds that path
     /// and the reason.
-    fn material(&self, of: &Value, field: &str) -> Result<Option<Vec<u8>>, (String, String)> {
+    fn data_or_file(&self, of: &Value, field: &str) -> Result<Option<Vec<u8>>, (String, String)> {
         let data = of[format!("{field}-data")].text();
         let name = of[field].text();
         if !data.is_empty() {
@@ -154,22 +160,22 @@ impl<'p> Source<'p> {
         if name.is_empty() {
             return Ok(None);
         }
-        let path = posix::path::normal(&self.folder, name).into_text();
+        let path = posix::path::normalise(&self.dir, name).into_text();
         self.read(name).map(Some).map_err(|why| (path, why))
     }
 }
 
 /// The named entry of a list; null if there is none.
-fn item<'v>(config: &'v Value, list: &str, kind: &str, name: &str) -> &'v Value {
+fn find_entry<'v>(config: &'v Value, list: &str, kind: &str, name: &str) -> &'v Value {
     let mut entries = config[list].items().iter();
     entries.find(|entry| entry["name"] == name).map_or(&Value::Null, |entry| &entry[kind])
 }
 
 /// Whether a URL wants TLS, and its `host:port`.
-fn split(url: &str) -> (bool, String) {
+fn parse_server_url(url: &str) -> (bool, String) {
     let (scheme, rest) = url.split_once("://").unwrap_or(("http", url));
     let host = rest.split(['/', '?', '#']).next().unwrap_or_default();
     let has_port = host.rsplit_once(':').is_some_and(|(_, port)| !port.ends_with(']'));
-    let usual = if scheme == "https" { 443 } else { 80 };
-    (scheme == "https", if has_port { host.into() } else { format!("{host}:{usual}") })
+    let default_port = if scheme == "https" { 443 } else { 80 };
+    (scheme == "https", if has_port { host.into() } else { format!("{host}:{default_port}") })
 }

@@ -5,20 +5,20 @@ use std::rc::Rc;
 
 use actor::HostOptions;
 use machine::Machine;
-use posix::{Env, Io, Kernel, LocalFuture, NotStarted, Programs, User};
+use posix::{Env, Io, Kernel, LocalFuture, Programs, SpawnError, User};
 use proto::Profile;
 
 use super::*;
 
-struct Nothing;
+struct NoPrograms;
 
-impl Programs for Nothing {
+impl Programs for NoPrograms {
     fn locate(&self, _: &dyn Kernel, _: &str, _: &str) -> Option<String> {
         None
     }
 
-    fn startable(&self, _: &Process) -> Result<(), NotStarted> {
-        Err(NotStarted::NotInPath)
+    fn check_startable(&self, _: &Process) -> Result<(), SpawnError> {
+        Err(SpawnError::NotInPath)
     }
 
     fn run(&self, _: Process) -> LocalFuture<'static, i32> {
@@ -42,7 +42,7 @@ fn process(text: &str) -> Process {
         has_etcd: false,
         has_kubernetes: true,
     };
-    let kernel = Machine::new(&options, Box::new(Nothing), Rc::new(())).kernel();
+    let kernel = Machine::new(&options, Box::new(NoPrograms), Rc::new(())).kernel();
     // Some of them are there already.
     let _ = ["/etc", "/etc/conf"].map(|path| kernel.make_dir(path.as_bytes(), User::ROOT));
     kernel.files().write(b"/etc/conf/own", text.as_bytes(), User::ROOT).unwrap();
@@ -70,10 +70,10 @@ users: [{name: admin, user: {token: abc}}]
 #[test]
 fn the_current_context_selects_server_and_user() {
     let process = process(CONFIG);
-    let config = Config::read(&process, "conf/own", "").unwrap();
+    let config = Config::load(&process, "conf/own", "").unwrap();
     assert_eq!((config.address.as_str(), config.token.as_str()), ("172.30.1.2:6443", "abc"));
     assert!(config.tls.is_some());
-    let config = Config::read(&process, "conf/own", "http://127.0.0.1:8080").unwrap();
+    let config = Config::load(&process, "conf/own", "http://127.0.0.1:8080").unwrap();
     assert_eq!((config.address.as_str(), config.tls.is_some()), ("127.0.0.1:8080", false));
 }
 
@@ -112,6 +112,6 @@ fn invalid_kubeconfigs_are_reported() {
                 .into(),
         ),
     ] {
-        assert_eq!(Config::read(&process(&text), file, "").map(|it| it.address), Err(why));
+        assert_eq!(Config::load(&process(&text), file, "").map(|it| it.address), Err(why));
     }
 }

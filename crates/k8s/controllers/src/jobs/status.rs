@@ -5,11 +5,11 @@ use std::rc::Rc;
 
 use apimachinery::age::parse_time;
 use apimachinery::{ResourceExt, Value};
-use client_go::stamp;
+use client_go::format_timestamp;
 use serde_json::json;
 
 use super::{INDEX, is_tracked};
-use crate::replicasets::{has_ended, is_active, is_ready};
+use crate::replicasets::{is_active, is_ready, is_terminated};
 
 /// The interim condition that decides a job's outcome, with its reason and message.
 #[derive(Debug, Clone, Copy)]
@@ -19,17 +19,17 @@ struct Verdict {
     message: &'static str,
 }
 
-const REACHED: Verdict = Verdict {
+const COMPLETIONS_REACHED: Verdict = Verdict {
     kind: "SuccessCriteriaMet",
     reason: "CompletionsReached",
     message: "Reached expected number of succeeded pods",
 };
-const TOO_OFTEN: Verdict = Verdict {
+const BACKOFF_LIMIT_EXCEEDED: Verdict = Verdict {
     kind: "FailureTarget",
     reason: "BackoffLimitExceeded",
     message: "Job has reached the specified backoff limit",
 };
-const TOO_LATE: Verdict = Verdict {
+const DEADLINE_EXCEEDED: Verdict = Verdict {
     kind: "FailureTarget",
     reason: "DeadlineExceeded",
     message: "Job was active longer than specified deadline",
@@ -37,38 +37,38 @@ const TOO_LATE: Verdict = Verdict {
 
 /// Counts of finished pods.
 #[derive(Debug)]
-pub(super) struct Tally {
+pub(super) struct PodCounts {
     pub(super) succeeded: u64,
     pub(super) failed: u64,
     /// The completed indexes.
     indexes: BTreeSet<u64>,
     /// The UIDs of pods recorded in the status that may still have their finalizer.
-    noted: BTreeSet<String>,
+    recorded: BTreeSet<String>,
 }
 
-pub(super) fn condition<'s>(status: &'s Value, kind: &str) -> &'s Value {
+pub(super) fn find_condition<'s>(status: &'s Value, kind: &str) -> &'s Value {
     let mut all = status["conditions"].items().iter();
     all.find(|it| it["type"] == kind).unwrap_or(&Value::Null)
 }
 
-pub(super) fn is_set(status: &Value, kind: &str) -> bool {
-    condition(status, kind)["status"] == "True"
+pub(super) fn is_condition_true(status: &Value, kind: &str) -> bool {
+    find_condition(status, kind)["status"] == "True"
 }
 
-fn is_numbered(job: &Value) -> bool {
+fn is_indexed(job: &Value) -> bool {
     job["spec"]["completionMode"] == "Indexed"
 }
 
-fn uids(status: &Value, field: &str) -> Vec<String> {
+fn uncounted_uids(status: &Value, field: &str) -> Vec<String> {
     let all = status["uncountedTerminatedPods"][field].items().iter();
     all.filter_map(|uid| Some(uid.as_str()?.to_string())).collect()
 }
 
-fn count(status: &Value, field: &str) -> u64 {
+fn counter(status: &Value, field: &str) -> u64 {
     status[field].as_u64().unwrap_or(0)
 }
 
-fn index_of(pod: &Value) -> Option<u64> {
+fn completion_index(pod: &Value) -> Option<u64> {
     pod.annotations()[INDEX].as_str()?.parse().ok()
 }
 
@@ -97,33 +97,34 @@ fn format_indexes(indexes: &BTreeSet<u64>) -> String {
     ranges.iter().map(text).collect::<Vec<_>>().join(",")
 }
 
-impl Tally {
+impl PodCounts {
     /// The counts in a status, including its uncounted terminated pods.
-    pub(super) fn of(job: &Value, status: &Value, pods: &[Rc<Value>]) -> Tally {
-        let (succeeded, failed) = (uids(status, "succeeded"), uids(status, "failed"));
+    pub(super) fn from_status(job: &Value, status: &Value, pods: &[Rc<Value>]) -> PodCounts {
+        let (succeeded, failed) =
+            (uncounted_uids(status, "succeeded"), uncounted_uids(status, "failed"));
         let indexes = parse_indexes(status["completedIndexes"].text());
-        let mut noted: BTreeSet<String> = succeeded.iter().chain(&failed).cloned().collect();
-        if is_numbered(job) {
+        let mut recorded: BTreeSet<String> = succeeded.iter().chain(&failed).cloned().collect();
+        if is_indexed(job) {
             let is_in = |pod: &&Rc<Value>| {
                 pod["status"]["phase"] == "Succeeded"
-                    && index_of(pod).is_some_and(|index| indexes.contains(&index))
+                    && completion_index(pod).is_some_and(|index| indexes.contains(&index))
             };
-            noted.extend(pods.iter().filter(is_in).map(|pod| pod.uid().to_string()));
+            recorded.extend(pods.iter().filter(is_in).map(|pod| pod.uid().to_string()));
         }
-        Tally {
-            succeeded: count(status, "succeeded") + succeeded.len() as u64,
-            failed: count(status, "failed") + failed.len() as u64,
+        PodCounts {
+            succeeded: counter(status, "succeeded") + succeeded.len() as u64,
+            failed: counter(status, "failed") + failed.len() as u64,
             indexes,
-            noted,
+            recorded,
         }
     }
 
-    pub(super) fn has_noted(&self, pod: &Value) -> bool {
-        self.noted.contains(pod.uid())
+    pub(super) fn is_recorded(&self, pod: &Value) -> bool {
+        self.recorded.contains(pod.uid())
     }
 
     /// How many pods should be running now.
-    pub(super) fn wanted(&self, job: &Value, active: usize) -> usize {
+    pub(super) fn desired_active(&self, job: &Value, active: usize) -> usize {
         let spec = &job["spec"];
         let parallelism = spec["parallelism"].as_u64().unwrap_or(1);
         let wanted = match spec["completions"].as_u64() {
@@ -138,12 +139,12 @@ impl Tally {
     }
 
     /// Indexes that are neither running nor completed; none for a non-indexed job.
-    pub(super) fn open(&self, job: &Value, pods: &[Rc<Value>]) -> Vec<u64> {
-        if !is_numbered(job) {
+    pub(super) fn pending_indexes(&self, job: &Value, pods: &[Rc<Value>]) -> Vec<u64> {
+        if !is_indexed(job) {
             return Vec::new();
         }
         let active = pods.iter().filter(|pod| is_active(pod));
-        let taken: BTreeSet<u64> = active.filter_map(|pod| index_of(pod)).collect();
+        let taken: BTreeSet<u64> = active.filter_map(|pod| completion_index(pod)).collect();
         let all = 0..job["spec"]["completions"].as_u64().unwrap_or(0);
         let is_open = |index: &u64| !taken.contains(index) && !self.indexes.contains(index);
         let parallelism = job["spec"]["parallelism"].as_u64().unwrap_or(1);
@@ -152,8 +153,9 @@ impl Tally {
 }
 
 /// The job's next status.
-pub(super) fn next(job: &Value, pods: &[Rc<Value>], now_s: i64) -> Value {
-    let (spec, now) = (&job["spec"], stamp(u64::try_from(now_s).unwrap_or(0) * 1_000_000));
+pub(super) fn compute(job: &Value, pods: &[Rc<Value>], now_s: i64) -> Value {
+    let (spec, now) =
+        (&job["spec"], format_timestamp(u64::try_from(now_s).unwrap_or(0) * 1_000_000));
     let mut status = job["status"].clone();
     if !status.is_object() {
         status = json!({});
@@ -162,25 +164,25 @@ pub(super) fn next(job: &Value, pods: &[Rc<Value>], now_s: i64) -> Value {
     if status["startTime"].is_null() && !is_suspended {
         status["startTime"] = now.clone().into();
     }
-    note(job, pods, &mut status);
+    track_terminated_pods(job, pods, &mut status);
     let active = pods.iter().filter(|pod| is_active(pod)).count();
     let leaves =
-        |pod: &&Rc<Value>| !pod["metadata"]["deletionTimestamp"].is_null() && !has_ended(pod);
+        |pod: &&Rc<Value>| !pod["metadata"]["deletionTimestamp"].is_null() && !is_terminated(pod);
     let terminating = pods.iter().filter(leaves).count();
     let ready = pods.iter().filter(|pod| is_active(pod) && is_ready(pod)).count();
     status["ready"] = ready.into();
     status["terminating"] = terminating.into();
-    set(&mut status, "active", active as u64);
-    let tally = Tally::of(job, &status, pods);
-    decide(job, pods, &tally, &mut status, active, now_s);
-    match is_set(&status, "Suspended") {
+    set_counter(&mut status, "active", active as u64);
+    let tally = PodCounts::from_status(job, &status, pods);
+    decide_outcome(job, pods, &tally, &mut status, active, now_s);
+    match is_condition_true(&status, "Suspended") {
         false if is_suspended => {
             let text =
                 Verdict { kind: "Suspended", reason: "JobSuspended", message: "Job suspended" };
-            add(&mut status, text, "True", &now);
+            set_condition(&mut status, text, "True", &now);
         }
         true if !is_suspended => {
-            add(
+            set_condition(
                 &mut status,
                 Verdict { kind: "Suspended", reason: "JobResumed", message: "Job resumed" },
                 "False",
@@ -190,18 +192,18 @@ pub(super) fn next(job: &Value, pods: &[Rc<Value>], now_s: i64) -> Value {
         }
         _ => {}
     }
-    let is_counted = tally.noted.iter().all(|uid| {
+    let is_counted = tally.recorded.iter().all(|uid| {
         let pod = pods.iter().find(|pod| pod.uid() == uid);
         pod.is_none_or(|pod| !is_tracked(pod))
     });
     if is_counted && terminating == 0 && active == 0 {
-        finish(job, &mut status, &now);
+        add_final_condition(job, &mut status, &now);
     }
     status
 }
 
 /// Records terminated pods as uncounted, and counts those whose finalizer has been removed.
-fn note(job: &Value, pods: &[Rc<Value>], status: &mut Value) {
+fn track_terminated_pods(job: &Value, pods: &[Rc<Value>], status: &mut Value) {
     let is_patient = job["spec"]["podReplacementPolicy"] == "Failed";
     let has_succeeded = |pod: &Value| pod["status"]["phase"] == "Succeeded";
     // A deleted pod may never report a final phase.
@@ -216,45 +218,45 @@ fn note(job: &Value, pods: &[Rc<Value>], status: &mut Value) {
     };
     let mut uncounted = json!({});
     for (field, ended) in [("succeeded", of(&has_succeeded)), ("failed", of(&has_failed))] {
-        if field == "succeeded" && is_numbered(job) {
+        if field == "succeeded" && is_indexed(job) {
             continue;
         }
-        let known = uids(status, field);
+        let known = uncounted_uids(status, field);
         let is_there = |uid: &String| tracked.iter().any(|pod| pod.uid() == uid);
         let (mut left, done): (Vec<String>, Vec<String>) = known.into_iter().partition(is_there);
-        set_counted(status, field, done.len() as u64);
+        add_to_counter(status, field, done.len() as u64);
         let new: Vec<String> = ended.into_iter().filter(|uid| !left.contains(uid)).collect();
         left.extend(new);
         if !left.is_empty() {
             uncounted[field] = left.into();
         }
     }
-    if is_numbered(job) {
+    if is_indexed(job) {
         let mut indexes = parse_indexes(status["completedIndexes"].text());
         let ended = tracked.iter().filter(|pod| has_succeeded(pod));
-        indexes.extend(ended.filter_map(|pod| index_of(pod)));
+        indexes.extend(ended.filter_map(|pod| completion_index(pod)));
         if !indexes.is_empty() {
             status["completedIndexes"] = format_indexes(&indexes).into();
         }
-        set(status, "succeeded", indexes.len() as u64);
+        set_counter(status, "succeeded", indexes.len() as u64);
     }
     status["uncountedTerminatedPods"] = uncounted;
 }
 
 /// Sets a counter, omitting it if it is 0.
-fn set(status: &mut Value, field: &str, number: u64) {
+fn set_counter(status: &mut Value, field: &str, number: u64) {
     match status.as_object_mut() {
         Some(fields) if number == 0 => drop(fields.remove(field)),
         _ => status[field] = number.into(),
     }
 }
 
-fn set_counted(status: &mut Value, field: &str, more: u64) {
-    let number = count(status, field) + more;
-    set(status, field, number);
+fn add_to_counter(status: &mut Value, field: &str, more: u64) {
+    let number = counter(status, field) + more;
+    set_counter(status, field, number);
 }
 
-fn add(status: &mut Value, verdict: Verdict, is_true: &str, now: &str) {
+fn set_condition(status: &mut Value, verdict: Verdict, is_true: &str, now: &str) {
     let Verdict { kind, reason, message } = verdict;
     let mut all = status["conditions"].items().to_vec();
     all.retain(|it| it["type"] != kind);
@@ -266,15 +268,17 @@ fn add(status: &mut Value, verdict: Verdict, is_true: &str, now: &str) {
 }
 
 /// Decides whether the job has succeeded or failed.
-fn decide(
+fn decide_outcome(
     job: &Value,
     pods: &[Rc<Value>],
-    tally: &Tally,
+    tally: &PodCounts,
     status: &mut Value,
     active: usize,
     now_s: i64,
 ) {
-    if is_set(status, REACHED.kind) || is_set(status, TOO_OFTEN.kind) {
+    if is_condition_true(status, COMPLETIONS_REACHED.kind)
+        || is_condition_true(status, BACKOFF_LIMIT_EXCEEDED.kind)
+    {
         return;
     }
     let spec = &job["spec"];
@@ -286,20 +290,25 @@ fn decide(
         Some(completions) => tally.succeeded >= completions,
         None => tally.succeeded > 0,
     };
-    let verdict = if tally.failed > limit || restarts(spec, pods) >= limit.max(1) {
-        TOO_OFTEN
+    let verdict = if tally.failed > limit || count_restarts(spec, pods) >= limit.max(1) {
+        BACKOFF_LIMIT_EXCEEDED
     } else if is_late && spec["suspend"] != true {
-        TOO_LATE
+        DEADLINE_EXCEEDED
     } else if is_done && active == 0 {
-        REACHED
+        COMPLETIONS_REACHED
     } else {
         return;
     };
-    add(status, verdict, "True", &stamp(u64::try_from(now_s).unwrap_or(0) * 1_000_000));
+    set_condition(
+        status,
+        verdict,
+        "True",
+        &format_timestamp(u64::try_from(now_s).unwrap_or(0) * 1_000_000),
+    );
 }
 
 /// The total container restarts, which count with `restartPolicy: OnFailure`.
-fn restarts(spec: &Value, pods: &[Rc<Value>]) -> u64 {
+fn count_restarts(spec: &Value, pods: &[Rc<Value>]) -> u64 {
     if spec["template"]["spec"]["restartPolicy"] != "OnFailure" {
         return 0;
     }
@@ -309,19 +318,19 @@ fn restarts(spec: &Value, pods: &[Rc<Value>]) -> u64 {
     let of = |pod: &Rc<Value>| -> u64 {
         let all = ["initContainerStatuses", "containerStatuses"].into_iter();
         let all = all.flat_map(|field| pod["status"][field].items().iter());
-        all.map(|it| count(it, "restartCount")).sum()
+        all.map(|it| counter(it, "restartCount")).sum()
     };
     pods.iter().filter(live).map(of).sum()
 }
 
 /// Adds the final `Complete` or `Failed` condition once all pods are counted.
-fn finish(job: &Value, status: &mut Value, now: &str) {
+fn add_final_condition(job: &Value, status: &mut Value, now: &str) {
     for (first, last) in [("SuccessCriteriaMet", "Complete"), ("FailureTarget", "Failed")] {
         // The interim condition must have been stored first.
-        if !is_set(&job["status"], first) || is_set(status, last) {
+        if !is_condition_true(&job["status"], first) || is_condition_true(status, last) {
             continue;
         }
-        let mut condition = condition(status, first).clone();
+        let mut condition = find_condition(status, first).clone();
         condition["type"] = last.into();
         for field in ["lastProbeTime", "lastTransitionTime"] {
             condition[field] = now.into();
@@ -341,13 +350,14 @@ mod tests {
     use super::*;
 
     fn pod(uid: &str, phase: &str, is_tracked: bool) -> Rc<Value> {
-        let finalizers = if is_tracked { json!([super::super::TRACKED]) } else { json!([]) };
+        let finalizers =
+            if is_tracked { json!([super::super::TRACKING_FINALIZER]) } else { json!([]) };
         Rc::new(json!({
             "metadata": { "uid": uid, "finalizers": finalizers }, "status": { "phase": phase },
         }))
     }
 
-    fn kinds(status: &Value) -> Vec<&str> {
+    fn condition_types(status: &Value) -> Vec<&str> {
         let all = status["conditions"].items().iter();
         all.filter_map(|it| it["type"].as_str()).collect()
     }
@@ -355,17 +365,21 @@ mod tests {
     #[test]
     fn a_pod_is_noted_then_counted_and_then_the_job_is_complete() {
         let mut job = json!({ "spec": { "completions": 1, "backoffLimit": 6 }, "status": {} });
-        job["status"] = next(&job, &[pod("a", "Running", true)], 1_000);
+        job["status"] = compute(&job, &[pod("a", "Running", true)], 1_000);
         assert_eq!(job["status"]["active"], 1);
         let ended = [pod("a", "Succeeded", true)];
-        job["status"] = next(&job, &ended, 1_001);
+        job["status"] = compute(&job, &ended, 1_001);
         assert_eq!(job["status"]["uncountedTerminatedPods"], json!({ "succeeded": ["a"] }));
-        assert_eq!(kinds(&job["status"]), ["SuccessCriteriaMet"]);
-        assert_eq!(next(&job, &ended, 1_002), job["status"], "nothing to do but to free the pod");
-        job["status"] = next(&job, &[pod("a", "Succeeded", false)], 1_003);
+        assert_eq!(condition_types(&job["status"]), ["SuccessCriteriaMet"]);
+        assert_eq!(
+            compute(&job, &ended, 1_002),
+            job["status"],
+            "nothing to do but to free the pod"
+        );
+        job["status"] = compute(&job, &[pod("a", "Succeeded", false)], 1_003);
         assert_eq!(job["status"]["succeeded"], 1);
         assert_eq!(job["status"]["uncountedTerminatedPods"], json!({}));
-        assert_eq!(kinds(&job["status"]), ["SuccessCriteriaMet", "Complete"]);
+        assert_eq!(condition_types(&job["status"]), ["SuccessCriteriaMet", "Complete"]);
         assert_eq!(job["status"]["completionTime"], "1970-01-01T00:16:43Z");
     }
 
@@ -373,16 +387,16 @@ mod tests {
     fn failures_end_a_job_once_they_are_more_than_its_limit() {
         let mut job = json!({ "spec": { "completions": 1, "backoffLimit": 1 }, "status": {} });
         let one = [pod("a", "Failed", true)];
-        job["status"] = next(&job, &one, 1_000);
-        assert!(kinds(&job["status"]).is_empty());
+        job["status"] = compute(&job, &one, 1_000);
+        assert!(condition_types(&job["status"]).is_empty());
         let two = [pod("a", "Failed", false), pod("b", "Failed", true)];
-        job["status"] = next(&job, &two, 1_001);
+        job["status"] = compute(&job, &two, 1_001);
         assert_eq!(
-            (&job["status"]["failed"], &kinds(&job["status"])[..]),
+            (&job["status"]["failed"], &condition_types(&job["status"])[..]),
             (&json!(1), &["FailureTarget"][..])
         );
-        job["status"] = next(&job, &[pod("b", "Failed", false)], 1_002);
-        assert_eq!(kinds(&job["status"]), ["FailureTarget", "Failed"]);
+        job["status"] = compute(&job, &[pod("b", "Failed", false)], 1_002);
+        assert_eq!(condition_types(&job["status"]), ["FailureTarget", "Failed"]);
         assert_eq!(job["status"]["failed"], 2);
     }
 

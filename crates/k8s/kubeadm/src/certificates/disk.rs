@@ -3,7 +3,7 @@
 use pki::{Certificate, PrivateKey, PublicKey, pem};
 
 use crate::context::Context;
-use crate::failure::{Outcome, While};
+use crate::failure::{Outcome, WrapErr};
 
 /// A CA certificate with its key.
 pub(crate) struct Authority {
@@ -11,35 +11,39 @@ pub(crate) struct Authority {
     pub(crate) key: PrivateKey,
 }
 
-pub(crate) fn encode(certificate: &[u8]) -> String {
+pub(crate) fn encode_certificate(certificate: &[u8]) -> String {
     pem::encode("CERTIFICATE", certificate)
 }
 
 /// The first certificate of a file's contents.
 pub(crate) fn first_certificate(bytes: &[u8]) -> Result<Certificate, String> {
-    let blocks = pem::blocks(bytes);
+    let blocks = pem::parse_blocks(bytes);
     let block = blocks.iter().find(|block| block.label == "CERTIFICATE");
     let block = block.ok_or("data does not contain any valid RSA or ECDSA certificates")?;
     Certificate::parse(&block.bytes).map_err(|error| error.to_string())
 }
 
-pub(crate) fn certificate(context: &Context, folder: &str, file: &str) -> Outcome<Certificate> {
+pub(crate) fn load_certificate(
+    context: &Context,
+    folder: &str,
+    file: &str,
+) -> Outcome<Certificate> {
     let path = format!("{folder}/{file}.crt");
-    let read = context.read(&path).and_then(|bytes| {
+    let read = context.read_file(&path).and_then(|bytes| {
         first_certificate(&bytes).map_err(|why| format!("error reading {path}: {why}"))
     });
-    read.while_doing(&format!("couldn't load the certificate file {path}"))
+    read.wrap_err(&format!("couldn't load the certificate file {path}"))
 }
 
-pub(crate) fn key(context: &Context, folder: &str, file: &str) -> Outcome<PrivateKey> {
+pub(crate) fn load_key(context: &Context, folder: &str, file: &str) -> Outcome<PrivateKey> {
     let path = format!("{folder}/{file}.key");
-    key_file(context, &path).while_doing(&format!("couldn't load the private key file {path}"))
+    load_key_file(context, &path).wrap_err(&format!("couldn't load the private key file {path}"))
 }
 
-fn key_file(context: &Context, path: &str) -> Outcome<PrivateKey> {
-    let bytes = context.read(path)?;
+fn load_key_file(context: &Context, path: &str) -> Outcome<PrivateKey> {
+    let bytes = context.read_file(path)?;
     PrivateKey::parse_pem(&bytes).map_err(|error| match error {
-        pki::Error::NotInLab(_) => error.into(),
+        pki::Error::Unsupported(_) => error.into(),
         _ => {
             let why = "data does not contain a valid RSA or ECDSA private key";
             format!("error reading private key file {path}: {why}").into()
@@ -48,39 +52,39 @@ fn key_file(context: &Context, path: &str) -> Outcome<PrivateKey> {
 }
 
 /// An authority's certificate and key.
-pub(crate) fn pair(context: &Context, folder: &str, file: &str) -> Outcome<Authority> {
+pub(crate) fn load_pair(context: &Context, folder: &str, file: &str) -> Outcome<Authority> {
     let certificate =
-        certificate(context, folder, file).while_doing("failed to load certificate")?;
-    let key = key(context, folder, file).while_doing("failed to load key")?;
+        load_certificate(context, folder, file).wrap_err("failed to load certificate")?;
+    let key = load_key(context, folder, file).wrap_err("failed to load key")?;
     Ok(Authority { certificate, key })
 }
 
 /// Loads a CA for signing, with the error messages of the phases that use it.
-pub(crate) fn authority(context: &Context, folder: &str, file: &str) -> Outcome<Authority> {
-    let there = ["crt", "key"].iter().any(|end| context.exists(&format!("{folder}/{file}.{end}")));
-    if !there {
+pub(crate) fn load_authority(context: &Context, folder: &str, file: &str) -> Outcome<Authority> {
+    let exists = ["crt", "key"].iter().any(|end| context.exists(&format!("{folder}/{file}.{end}")));
+    if !exists {
         return Err(format!("couldn't load {file} certificate authority from {folder}").into());
     }
-    let what = format!("failure loading {file} certificate authority");
-    let authority = pair(context, folder, file).while_doing(&what)?;
-    match authority.certificate.may_sign() {
+    let error_prefix = format!("failure loading {file} certificate authority");
+    let authority = load_pair(context, folder, file).wrap_err(&error_prefix)?;
+    match authority.certificate.can_sign() {
         true => Ok(authority),
         false => Err(format!("{file} certificate is not a certificate authority").into()),
     }
 }
 
 /// Writes a certificate, in DER, and its key.
-pub(crate) fn write(
+pub(crate) fn write_pair(
     context: &Context,
     folder: &str,
     file: &str,
     certificate: &[u8],
     key: &PrivateKey,
 ) -> Outcome {
-    context.write(&format!("{folder}/{file}.key"), key.to_pem(), 0o600)?;
-    context.write(&format!("{folder}/{file}.crt"), encode(certificate), 0o644)
+    context.write_file(&format!("{folder}/{file}.key"), key.to_pem(), 0o600)?;
+    context.write_file(&format!("{folder}/{file}.crt"), encode_certificate(certificate), 0o644)
 }
 
-pub(crate) fn encode_public(key: &PublicKey) -> String {
+pub(crate) fn encode_public_key(key: &PublicKey) -> String {
     pem::encode("PUBLIC KEY", &key.to_der())
 }

@@ -1,7 +1,7 @@
 //! `kubeadm certs check-expiration`: the table of all certificates with the time that they have left.
 
 use apimachinery::Value;
-use apimachinery::age::human;
+use apimachinery::age::human_duration;
 use golang::tabwriter::Columns;
 use posix::format_time;
 use serde_json::json;
@@ -12,7 +12,7 @@ use crate::context::Context;
 use crate::failure::Outcome;
 
 /// A row of the table.
-struct Line {
+struct Row {
     name: &'static str,
     /// None where it is missing.
     not_after_s: Option<i64>,
@@ -22,14 +22,14 @@ struct Line {
 }
 
 /// Certificates, then authorities.
-fn lines(context: &Context, config: &Config) -> Outcome<[Vec<Line>; 2]> {
-    let folder = config.certificates();
+fn collect_rows(context: &Context, config: &Config) -> Outcome<[Vec<Row>; 2]> {
+    let folder = config.certificates_dir();
     let has_key = |file: &str| context.exists(&format!("{folder}/{file}.key"));
     let mut certificates = Vec::new();
-    for one in renew::managed(config) {
-        let there = one.exists(context, config);
-        let certificate = there.then(|| one.read(context, config)).transpose()?;
-        certificates.push(Line {
+    for one in renew::managed_certificates(config) {
+        let exists = one.exists(context, config);
+        let certificate = exists.then(|| one.read(context, config)).transpose()?;
+        certificates.push(Row {
             name: one.name(),
             not_after_s: certificate.map(|certificate| certificate.not_after_s),
             authority: one.authority().name,
@@ -38,10 +38,10 @@ fn lines(context: &Context, config: &Config) -> Outcome<[Vec<Line>; 2]> {
     }
     let mut authorities = Vec::new();
     for spec in ALL.iter().filter(|spec| spec.is_authority() && spec.is_managed(config)) {
-        let there = context.exists(&format!("{folder}/{}.crt", spec.file));
+        let exists = context.exists(&format!("{folder}/{}.crt", spec.file));
         let certificate =
-            there.then(|| disk::certificate(context, &folder, spec.file)).transpose()?;
-        authorities.push(Line {
+            exists.then(|| disk::load_certificate(context, &folder, spec.file)).transpose()?;
+        authorities.push(Row {
             name: spec.name,
             not_after_s: certificate.map(|certificate| certificate.not_after_s),
             authority: "",
@@ -53,7 +53,7 @@ fn lines(context: &Context, config: &Config) -> Outcome<[Vec<Line>; 2]> {
 }
 
 /// Formats a row: name, expiry, residual time, CA, and whether it is externally managed.
-fn row(line: &Line, now_s: i64) -> String {
+fn format_row(line: &Row, now_s: i64) -> String {
     let by = match line.authority {
         "" => String::new(),
         name => format!("{name}\t"),
@@ -63,16 +63,16 @@ fn row(line: &Line, now_s: i64) -> String {
         return format!("!MISSING! {}\t\t\t{by}\n", line.name);
     };
     let expires = format_time(not_after_s.saturating_mul(1_000_000), "%b %d, %Y %H:%M UTC");
-    let left = human(not_after_s - now_s);
+    let left = human_duration(not_after_s - now_s);
     let external = if line.is_external { "yes" } else { "no" };
     format!("{}\t{expires}\t{left}\t{by}{external:8}\n", line.name)
 }
 
 /// The table, in columns.
-pub(crate) fn table(context: &Context, config: &Config) -> Outcome<String> {
-    let [certificates, authorities] = lines(context, config)?;
-    let rows = |lines: &[Line]| -> String {
-        lines.iter().map(|line| row(line, context.now_s())).collect()
+pub(crate) fn format_table(context: &Context, config: &Config) -> Outcome<String> {
+    let [certificates, authorities] = collect_rows(context, config)?;
+    let rows = |lines: &[Row]| -> String {
+        lines.iter().map(|line| format_row(line, context.now_s())).collect()
     };
     let text = format!(
         "CERTIFICATE\tEXPIRES\tRESIDUAL TIME\tCERTIFICATE AUTHORITY\tEXTERNALLY MANAGED\n{}\n\
@@ -84,9 +84,9 @@ pub(crate) fn table(context: &Context, config: &Config) -> Outcome<String> {
 }
 
 /// The same data as a machine-readable object.
-pub(crate) fn object(context: &Context, config: &Config) -> Outcome<Value> {
+pub(crate) fn to_json(context: &Context, config: &Config) -> Outcome<Value> {
     let now_s = context.now_s();
-    let item = |line: &Line| match line.not_after_s {
+    let item = |line: &Row| match line.not_after_s {
         Some(not_after_s) => {
             let mut item = json!({
                 "name": line.name,
@@ -101,8 +101,8 @@ pub(crate) fn object(context: &Context, config: &Config) -> Outcome<Value> {
         }
         None => json!({ "name": line.name, "missing": true }),
     };
-    let [certificates, authorities] = lines(context, config)?;
-    let list = |lines: &[Line]| lines.iter().map(item).collect::<Vec<_>>();
+    let [certificates, authorities] = collect_rows(context, config)?;
+    let list = |lines: &[Row]| lines.iter().map(item).collect::<Vec<_>>();
     Ok(json!({
         "apiVersion": "output.kubeadm.k8s.io/v1alpha3",
         "kind": "CertificateExpirationInfo",

@@ -1,23 +1,23 @@
 //! The certificates of a control plane node, with their subjects and CAs
 //! (`phases/certs/certlist.go`).
 //!
-//! [`make`] generates missing ones, [`disk`] reads and writes them, [`shared`] completes those of a
+//! [`generate`] generates missing ones, [`disk`] reads and writes them, [`shared`] completes those of a
 //! joining control plane node, [`expiration`] reports their expiry and [`renew`] renews them. Left
 //! out: CSRs for an external CA, and curves other than P-256.
 
 pub(crate) mod disk;
 pub(crate) mod expiration;
-pub(crate) mod make;
+pub(crate) mod generate;
 pub(crate) mod renew;
 pub(crate) mod shared;
 
 use pki::extension::{CLIENT_AUTH, SERVER_AUTH};
 
-use crate::config::{Config, texts};
+use crate::config::{Config, string_list};
 
 /// The set of SANs that a certificate gets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Names {
+enum SanSet {
     None,
     ApiServer,
     Etcd,
@@ -38,26 +38,26 @@ pub(crate) struct Spec {
     common_name: &'static str,
     organization: &'static str,
     usages: &'static [&'static [u8]],
-    names: Names,
+    names: SanSet,
 }
 
-const fn authority(
+const fn authority_spec(
     name: &'static str,
     long_name: &'static str,
     file: &'static str,
     common_name: &'static str,
 ) -> Spec {
-    let (organization, names) = ("", Names::None);
+    let (organization, names) = ("", SanSet::None);
     Spec { name, long_name, file, authority: None, common_name, organization, usages: &[], names }
 }
 
-const BOTH: &[&[u8]] = &[SERVER_AUTH, CLIENT_AUTH];
+const SERVER_AND_CLIENT: &[&[u8]] = &[SERVER_AUTH, CLIENT_AUTH];
 /// The group with full access, to which kubeadm's admin belongs.
 pub(crate) const ADMINS: &str = "kubeadm:cluster-admins";
 
 /// In the order in which `kubeadm init` makes them.
 pub(crate) static ALL: [Spec; 10] = [
-    authority(
+    authority_spec(
         "ca",
         "self-signed Kubernetes CA to provision identities for other Kubernetes components",
         "ca",
@@ -71,7 +71,7 @@ pub(crate) static ALL: [Spec; 10] = [
         common_name: "kube-apiserver",
         organization: "",
         usages: &[SERVER_AUTH],
-        names: Names::ApiServer,
+        names: SanSet::ApiServer,
     },
     Spec {
         name: "apiserver-kubelet-client",
@@ -81,9 +81,9 @@ pub(crate) static ALL: [Spec; 10] = [
         common_name: "kube-apiserver-kubelet-client",
         organization: "",
         usages: &[CLIENT_AUTH],
-        names: Names::None,
+        names: SanSet::None,
     },
-    authority(
+    authority_spec(
         "front-proxy-ca",
         "self-signed CA to provision identities for front proxy",
         "front-proxy-ca",
@@ -97,9 +97,14 @@ pub(crate) static ALL: [Spec; 10] = [
         common_name: "front-proxy-client",
         organization: "",
         usages: &[CLIENT_AUTH],
-        names: Names::None,
+        names: SanSet::None,
     },
-    authority("etcd-ca", "self-signed CA to provision identities for etcd", "etcd/ca", "etcd-ca"),
+    authority_spec(
+        "etcd-ca",
+        "self-signed CA to provision identities for etcd",
+        "etcd/ca",
+        "etcd-ca",
+    ),
     Spec {
         name: "etcd-server",
         long_name: "certificate for serving etcd",
@@ -107,8 +112,8 @@ pub(crate) static ALL: [Spec; 10] = [
         authority: Some("etcd-ca"),
         common_name: "",
         organization: "",
-        usages: BOTH,
-        names: Names::Etcd,
+        usages: SERVER_AND_CLIENT,
+        names: SanSet::Etcd,
     },
     Spec {
         name: "etcd-peer",
@@ -117,8 +122,8 @@ pub(crate) static ALL: [Spec; 10] = [
         authority: Some("etcd-ca"),
         common_name: "",
         organization: "",
-        usages: BOTH,
-        names: Names::EtcdPeer,
+        usages: SERVER_AND_CLIENT,
+        names: SanSet::EtcdPeer,
     },
     Spec {
         name: "etcd-healthcheck-client",
@@ -128,7 +133,7 @@ pub(crate) static ALL: [Spec; 10] = [
         common_name: "kube-etcd-healthcheck-client",
         organization: "",
         usages: &[CLIENT_AUTH],
-        names: Names::None,
+        names: SanSet::None,
     },
     Spec {
         name: "apiserver-etcd-client",
@@ -138,24 +143,24 @@ pub(crate) static ALL: [Spec; 10] = [
         common_name: "kube-apiserver-etcd-client",
         organization: "",
         usages: &[CLIENT_AUTH],
-        names: Names::None,
+        names: SanSet::None,
     },
 ];
 
 /// # Panics
 /// If the name is unknown.
-pub(crate) fn spec(name: &str) -> &'static Spec {
+pub(crate) fn find_spec(name: &str) -> &'static Spec {
     ALL.iter().find(|spec| spec.name == name).expect("a certificate's name")
 }
 
 /// Names of hosts, sorted, and addresses in their order; each once.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Hosts {
+pub(crate) struct AltNames {
     pub(crate) names: Vec<String>,
     pub(crate) addresses: Vec<String>,
 }
 
-impl Hosts {
+impl AltNames {
     fn add(&mut self, host: &str) {
         let list = match host.parse::<core::net::IpAddr>() {
             Ok(_) => &mut self.addresses,
@@ -184,31 +189,32 @@ impl Spec {
 
     /// The subject's common name.
     fn common_name(&self, config: &Config) -> String {
-        if self.common_name.is_empty() { config.node() } else { self.common_name.into() }
+        if self.common_name.is_empty() { config.node_name() } else { self.common_name.into() }
     }
 
     /// The subject alternative names.
-    pub(crate) fn hosts(&self, config: &Config) -> Hosts {
-        let mut hosts = Hosts::default();
-        let (node, address) = (config.node(), config.address());
+    pub(crate) fn alt_names(&self, config: &Config) -> AltNames {
+        let mut hosts = AltNames::default();
+        let (node, address) = (config.node_name(), config.advertise_address());
         let mut add = |all: &[String]| all.iter().for_each(|host| hosts.add(host));
         let own: &[String] = &match self.names {
-            Names::None => Vec::new(),
-            Names::ApiServer => {
-                let domain = format!("kubernetes.default.svc.{}", config.network("dnsDomain"));
+            SanSet::None => Vec::new(),
+            SanSet::ApiServer => {
+                let domain =
+                    format!("kubernetes.default.svc.{}", config.networking_field("dnsDomain"));
                 let names = ["kubernetes", "kubernetes.default", "kubernetes.default.svc", &domain];
                 add(&names.map(String::from));
                 add(&[node, config.service_address(1), address]);
-                let endpoint = config.server();
+                let endpoint = config.control_plane_url();
                 let endpoint = endpoint.trim_start_matches("https://");
                 add(&[endpoint.rsplit_once(':').map_or(endpoint, |(host, _)| host).into()]);
-                texts(&config.cluster["apiServer"]["certSANs"])
+                string_list(&config.cluster["apiServer"]["certSANs"])
             }
-            Names::Etcd | Names::EtcdPeer => {
+            SanSet::Etcd | SanSet::EtcdPeer => {
                 add(&[node, "localhost".into(), address, "127.0.0.1".into(), "::1".into()]);
                 let field =
-                    if self.names == Names::Etcd { "serverCertSANs" } else { "peerCertSANs" };
-                texts(&config.cluster["etcd"]["local"][field])
+                    if self.names == SanSet::Etcd { "serverCertSANs" } else { "peerCertSANs" };
+                string_list(&config.cluster["etcd"]["local"][field])
             }
         };
         add(own);

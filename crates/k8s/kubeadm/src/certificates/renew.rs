@@ -7,10 +7,10 @@ use pki::Certificate;
 use pki::extension::Content;
 
 use super::disk;
-use super::make::{Wanted, new_key, signed};
-use super::{ALL, Hosts, Spec, make, spec};
+use super::generate::{CertConfig, new_key, new_signed};
+use super::{ALL, AltNames, Spec, find_spec, generate};
 use crate::config::Config;
-use crate::context::{Context, KUBERNETES};
+use crate::context::{Context, KUBERNETES_DIR};
 use crate::failure::Outcome;
 use crate::kubeconfig;
 
@@ -31,7 +31,7 @@ pub(crate) fn all() -> Vec<Renewable> {
 }
 
 /// Those that a cluster with this configuration has.
-pub(crate) fn managed(config: &Config) -> Vec<Renewable> {
+pub(crate) fn managed_certificates(config: &Config) -> Vec<Renewable> {
     all().into_iter().filter(|one| one.authority().is_managed(config)).collect()
 }
 
@@ -52,30 +52,34 @@ impl Renewable {
 
     pub(crate) fn authority(self) -> &'static Spec {
         match self {
-            Renewable::File(own) => spec(own.authority.unwrap_or("ca")),
-            Renewable::Kubeconfig(_) => spec("ca"),
+            Renewable::File(own) => find_spec(own.authority.unwrap_or("ca")),
+            Renewable::Kubeconfig(_) => find_spec("ca"),
         }
     }
 
     pub(crate) fn exists(self, context: &Context, config: &Config) -> bool {
         match self {
             Renewable::File(spec) => {
-                context.exists(&format!("{}/{}.crt", config.certificates(), spec.file))
+                context.exists(&format!("{}/{}.crt", config.certificates_dir(), spec.file))
             }
-            Renewable::Kubeconfig(spec) => context.exists(&format!("{KUBERNETES}/{}", spec.file)),
+            Renewable::Kubeconfig(spec) => {
+                context.exists(&format!("{KUBERNETES_DIR}/{}", spec.file))
+            }
         }
     }
 
     pub(crate) fn read(self, context: &Context, config: &Config) -> Outcome<Certificate> {
         match self {
-            Renewable::File(spec) => disk::certificate(context, &config.certificates(), spec.file),
-            Renewable::Kubeconfig(spec) => kubeconfig::embedded(context, spec.file),
+            Renewable::File(spec) => {
+                disk::load_certificate(context, &config.certificates_dir(), spec.file)
+            }
+            Renewable::Kubeconfig(spec) => kubeconfig::embedded_certificate(context, spec.file),
         }
     }
 
     /// Renews the certificate. Returns false if its CA is external.
     pub(crate) fn renew(self, context: &Context, config: &Config) -> Outcome<bool> {
-        let folder = config.certificates();
+        let folder = config.certificates_dir();
         let by = self.authority().file;
         if context.exists(&format!("{folder}/{by}.crt"))
             && !context.exists(&format!("{folder}/{by}.key"))
@@ -83,7 +87,7 @@ impl Renewable {
             return Ok(false);
         }
         let old = self.read(context, config)?;
-        let authority = disk::authority(context, &folder, by)?;
+        let authority = disk::load_authority(context, &folder, by)?;
         let usages = old.extensions.iter().find_map(|extension| match extension.content() {
             Some(Content::ExtKeyUsage(usages)) => Some(usages),
             _ => None,
@@ -92,24 +96,26 @@ impl Renewable {
         let usages: Vec<&[u8]> = usages.iter().map(Vec::as_slice).collect();
         let name = old.subject_name();
         let addresses = old.ip_addresses.iter().map(ToString::to_string).collect();
-        let wanted = Wanted {
+        let wanted = CertConfig {
             common_name: &old.common_name,
-            organization: name.last("O"),
+            organization: name.last_value("O"),
             usages: &usages,
-            hosts: &Hosts { names: old.dns_names.clone(), addresses },
+            alt_names: &AltNames { names: old.dns_names.clone(), addresses },
         };
         let key = new_key(context, config)?;
-        let certificate = signed(context, config, &wanted, &key, &authority)?;
+        let certificate = new_signed(context, config, &wanted, &key, &authority)?;
         match self {
-            Renewable::File(spec) => disk::write(context, &folder, spec.file, &certificate, &key)?,
+            Renewable::File(spec) => {
+                disk::write_pair(context, &folder, spec.file, &certificate, &key)?
+            }
             Renewable::Kubeconfig(spec) => {
-                let path = format!("{KUBERNETES}/{}", spec.file);
+                let path = format!("{KUBERNETES_DIR}/{}", spec.file);
                 let mut kubeconfig = kubeconfig::read(context, &path)?;
                 let user = apimachinery::kubeconfig::first_user(&mut kubeconfig);
-                let certificate = disk::encode(&certificate);
+                let certificate = disk::encode_certificate(&certificate);
                 user["client-certificate-data"] = encode_padded(certificate.as_bytes()).into();
                 user["client-key-data"] = encode_padded(key.to_pem().as_bytes()).into();
-                context.write(&path, yaml::write(&kubeconfig), 0o600)?;
+                context.write_file(&path, yaml::write(&kubeconfig), 0o600)?;
             }
         }
         Ok(true)
@@ -120,14 +126,14 @@ impl Renewable {
 pub(crate) async fn renew(context: &Context, config: &Config, one: Renewable) -> Outcome {
     let long_name = one.long_name();
     if !one.exists(context, config) {
-        return Ok(context.say(format!("MISSING! {long_name}")).await?);
+        return Ok(context.print_line(format!("MISSING! {long_name}")).await?);
     }
     let text = match one.renew(context, config)? {
         true => format!("{long_name} renewed"),
         false => {
-            make::is_external(context, config)?;
+            generate::is_external_ca(context, config)?;
             format!("Detected external {}, {long_name} can't be renewed", one.authority().file)
         }
     };
-    Ok(context.say(text).await?)
+    Ok(context.print_line(text).await?)
 }

@@ -3,7 +3,7 @@
 use apimachinery::{ResourceExt, Value, yaml};
 use serde_json::json;
 
-use super::{BOOTSTRAP_GROUP, Config, VERSION, check, control_plane_taint, merge};
+use super::{BOOTSTRAP_GROUP, Config, VERSION, control_plane_taint, merge, validation};
 
 pub(super) const REGISTRY: &str = "registry.k8s.io";
 const SOCKET: &str = "unix:///var/run/containerd/containerd.sock";
@@ -27,7 +27,7 @@ fn timeouts() -> Value {
     })
 }
 
-fn registration(name: &str) -> Value {
+fn node_registration(name: &str) -> Value {
     json!({
         "criSocket": SOCKET,
         "imagePullPolicy": "IfNotPresent",
@@ -46,18 +46,18 @@ pub(crate) fn token() -> Value {
     })
 }
 
-pub(super) fn init() -> Value {
+pub(super) fn init_configuration() -> Value {
     json!({
         "apiVersion": API_VERSION,
         "bootstrapTokens": [token()],
         "kind": "InitConfiguration",
         "localAPIEndpoint": { "advertiseAddress": "", "bindPort": 6443 },
-        "nodeRegistration": registration(""),
+        "nodeRegistration": node_registration(""),
         "timeouts": timeouts(),
     })
 }
 
-pub(super) fn cluster() -> Value {
+pub(super) fn cluster_configuration() -> Value {
     json!({
         "apiServer": {},
         "apiVersion": API_VERSION,
@@ -79,7 +79,7 @@ pub(super) fn cluster() -> Value {
 }
 
 /// `JoinConfiguration`.
-pub(crate) fn join_defaults(node: &str) -> Value {
+pub(crate) fn join_configuration(node: &str) -> Value {
     let token = "abcdef.0123456789abcdef";
     json!({
         "apiVersion": API_VERSION,
@@ -93,7 +93,7 @@ pub(crate) fn join_defaults(node: &str) -> Value {
             "tlsBootstrapToken": token,
         },
         "kind": "JoinConfiguration",
-        "nodeRegistration": registration(node),
+        "nodeRegistration": node_registration(node),
         "timeouts": timeouts(),
     })
 }
@@ -101,46 +101,46 @@ pub(crate) fn join_defaults(node: &str) -> Value {
 impl Config {
     /// As `kubeadm config print init-defaults` shows it.
     pub(crate) fn example() -> Config {
-        let mut config = Config::plain();
+        let mut config = Config::static_defaults();
         config.init["bootstrapTokens"][0]["token"] = "abcdef.0123456789abcdef".into();
         config.init["localAPIEndpoint"]["advertiseAddress"] = "1.2.3.4".into();
         config.init["nodeRegistration"]["name"] = "node".into();
         config.cluster["kubernetesVersion"] = "1.37.0".into();
-        config.fill_components();
+        config.set_component_defaults();
         config
     }
 
     /// Defaults alone, before anything is known of the machine.
-    pub(super) fn plain() -> Config {
+    pub(super) fn static_defaults() -> Config {
         Config {
-            init: init(),
-            cluster: cluster(),
+            init: init_configuration(),
+            cluster: cluster_configuration(),
             kubelet: Value::Null,
             proxy: Value::Null,
-            has_own_kubelet: false,
-            has_own_proxy: false,
+            has_custom_kubelet: false,
+            has_custom_proxy: false,
             initial_cluster: Vec::new(),
         }
     }
 
     /// Merges the user's kubelet and kube-proxy settings over their defaults.
-    pub(super) fn fill_components(&mut self) {
+    pub(super) fn set_component_defaults(&mut self) {
         let known = "a configuration in this program is YAML";
         let mut kubelet = yaml::read(KUBELET).expect(known);
-        let authority = format!("{}/ca.crt", self.certificates());
+        let authority = format!("{}/ca.crt", self.certificates_dir());
         kubelet["authentication"]["x509"]["clientCAFile"] = authority.into();
-        kubelet["clusterDNS"] = json!([self.service_address(check::DNS_NUMBER)]);
-        kubelet["clusterDomain"] = self.network("dnsDomain").into();
-        merge_given(&mut kubelet, &self.kubelet);
+        kubelet["clusterDNS"] = json!([self.service_address(validation::DNS_INDEX)]);
+        kubelet["clusterDomain"] = self.networking_field("dnsDomain").into();
+        merge_overrides(&mut kubelet, &self.kubelet);
         self.kubelet = kubelet;
         let mut proxy = yaml::read(PROXY).expect(known);
-        proxy["clusterCIDR"] = self.network("podSubnet").into();
-        merge_given(&mut proxy, &self.proxy);
+        proxy["clusterCIDR"] = self.networking_field("podSubnet").into();
+        merge_overrides(&mut proxy, &self.proxy);
         self.proxy = proxy;
     }
 
     /// Adds the control plane taint unless the user has set taints.
-    pub(super) fn fill_taints(&mut self) {
+    pub(super) fn set_default_taints(&mut self) {
         let taints = &mut self.init["nodeRegistration"]["taints"];
         if taints.is_null() {
             *taints = json!([control_plane_taint()]);
@@ -148,15 +148,15 @@ impl Config {
     }
 
     /// Resolves a label such as `stable-1` to the lab's version.
-    pub(crate) fn settle_version(&mut self) -> Result<(), String> {
+    pub(crate) fn resolve_version(&mut self) -> Result<(), String> {
         let wanted = self.cluster["kubernetesVersion"].string();
-        let version = check::version(&wanted)?;
+        let version = validation::parse_version(&wanted)?;
         self.cluster["kubernetesVersion"] = version.unwrap_or_else(|| VERSION.into()).into();
         Ok(())
     }
 }
 
-fn merge_given(into: &mut Value, given: &Value) {
+fn merge_overrides(into: &mut Value, given: &Value) {
     if given.is_object() {
         merge(into, given);
     }

@@ -4,13 +4,13 @@ use apimachinery::yaml::Documents;
 use apimachinery::{ResourceExt, Value, yaml};
 use serde_json::json;
 
-use super::{Config, check, defaults, merge, schema, without_empty};
+use super::{Config, defaults, merge, omit_empty, schema, validation};
 use crate::context::Context;
 use crate::failure::Outcome;
 
 const GROUP: &str = "kubeadm.k8s.io/";
 /// Removed API versions, each with the last kubeadm release that supported it.
-const OLD: [(&str, &str); 6] = [
+const REMOVED_VERSIONS: [(&str, &str); 6] = [
     ("v1alpha1", "v1.11"),
     ("v1alpha2", "v1.12"),
     ("v1alpha3", "v1.14"),
@@ -19,7 +19,7 @@ const OLD: [(&str, &str); 6] = [
     ("v1beta3", "v1.36"),
 ];
 /// Flags that may be combined with `--config`.
-const BESIDE: [&str; 14] = [
+const ALLOWED_WITH_CONFIG: [&str; 14] = [
     "config",
     "ignore-preflight-errors",
     "dry-run",
@@ -37,17 +37,17 @@ const BESIDE: [&str; 14] = [
 ];
 
 /// The address used if the host name does not resolve.
-const NOWHERE: &str = "0.0.0.0";
+const FALLBACK_ADDRESS: &str = "0.0.0.0";
 
 /// The document of a kind.
-pub(crate) fn of_kind(documents: &[Value], kind: &str) -> Option<Value> {
+pub(crate) fn find_document(documents: &[Value], kind: &str) -> Option<Value> {
     documents.iter().find(|document| document["kind"] == kind).cloned()
 }
 
 /// All configurations of a file, those of Kubernetes' programs included. Unknown fields are warned of.
-pub(crate) async fn documents(context: &Context, path: &str) -> Outcome<Vec<Value>> {
+pub(crate) async fn read_documents(context: &Context, path: &str) -> Outcome<Vec<Value>> {
     let bytes = context
-        .read(path)
+        .read_file(path)
         .map_err(|why| format!("unable to read config from \"{path}\" : {why}"))?;
     let bytes = yaml::decode_lossy(&bytes);
     let mut all: Vec<Value> = Vec::new();
@@ -80,19 +80,19 @@ pub(crate) async fn documents(context: &Context, path: &str) -> Outcome<Vec<Valu
     let name = |document: &Value| (document["apiVersion"].string(), document["kind"].string());
     all.sort_by_key(name);
     for document in &all {
-        look(context, document).await?;
+        check_document(context, document).await?;
     }
     Ok(all)
 }
 
 /// Warns about unknown fields in a document and rejects invalid ones.
-async fn look(context: &Context, document: &Value) -> Outcome {
+async fn check_document(context: &Context, document: &Value) -> Outcome {
     let (api_version, kind) = (document["apiVersion"].string(), document["kind"].string());
     let (group, version) = api_version.split_once('/').unwrap_or_default();
     if ["kubelet.config.k8s.io", "kubeproxy.config.k8s.io"].contains(&group) {
         return Ok(());
     }
-    let old = OLD.iter().find(|(old, _)| api_version == format!("{GROUP}{old}"));
+    let old = REMOVED_VERSIONS.iter().find(|(old, _)| api_version == format!("{GROUP}{old}"));
     if let Some((_, last)) = old {
         return Err(format!(
             "your configuration file uses an old API spec: \"{api_version}\" (kind: \"{kind}\"). \
@@ -106,7 +106,9 @@ async fn look(context: &Context, document: &Value) -> Outcome {
         "schema.GroupVersionKind{{Group:\"{group}\", Version:\"{version}\", Kind:\"{kind}\"}}"
     );
     let place = "initconfiguration.go:332";
-    let Some(fields) = schema::of(&kind).filter(|_| api_version == "kubeadm.k8s.io/v1beta4") else {
+    let Some(fields) =
+        schema::fields_for_kind(&kind).filter(|_| api_version == "kubeadm.k8s.io/v1beta4")
+    else {
         context.warn(place, &format!("unknown configuration {go}")).await?;
         let text = format!(
             "[config] WARNING: Ignored configuration document with GroupVersionKind {api_version}, \
@@ -118,10 +120,10 @@ async fn look(context: &Context, document: &Value) -> Outcome {
     let warning = |why: &str| format!("error unmarshaling configuration {go}: {why}");
     let tokens = document["bootstrapTokens"].items().iter();
     let mut tokens = tokens.map(|token| token["token"].string());
-    let bad_token = tokens.find(|token| !token.is_empty() && !check::is_token(token));
+    let bad_token = tokens.find(|token| !token.is_empty() && !validation::is_token(token));
     let read = match bad_token {
-        Some(token) => Err(not_a_token(&token)),
-        None => schema::unknown(&kind, document, fields),
+        Some(token) => Err(invalid_token_error(&token)),
+        None => schema::unknown_fields(&kind, document, fields),
     };
     match read {
         Ok(unknown) if unknown.is_empty() => {}
@@ -140,7 +142,7 @@ async fn look(context: &Context, document: &Value) -> Outcome {
 }
 
 /// The error for a malformed token, with the pattern as Go quotes it.
-pub(crate) fn not_a_token(token: &str) -> String {
+pub(crate) fn invalid_token_error(token: &str) -> String {
     let token = golang::quote::quote(token.as_bytes());
     format!(
         "the bootstrap token {token} was not of the form \
@@ -149,14 +151,15 @@ pub(crate) fn not_a_token(token: &str) -> String {
 }
 
 /// Rejects flags that cannot be combined with `--config`.
-pub(crate) fn check_mixed(context: &Context) -> Outcome {
+pub(crate) fn check_mixed_flags(context: &Context) -> Outcome {
     if !context.flags.changed("config") {
         return Ok(());
     }
     let flags = context.flags.sorted();
     let changed = flags.iter().filter(|flag| flag.changed).map(|flag| flag.spec.name);
-    let mixed: Vec<&str> =
-        changed.filter(|name| !BESIDE.contains(name) && !name.starts_with("skip-")).collect();
+    let mixed: Vec<&str> = changed
+        .filter(|name| !ALLOWED_WITH_CONFIG.contains(name) && !name.starts_with("skip-"))
+        .collect();
     match mixed.is_empty() {
         true => Ok(()),
         false => Err(format!("can not mix '--config' with arguments [{}]", mixed.join(" ")).into()),
@@ -164,39 +167,41 @@ pub(crate) fn check_mixed(context: &Context) -> Outcome {
 }
 
 /// The address that the machine's host name resolves to.
-pub(crate) fn own_address(context: &Context) -> String {
+pub(crate) fn host_address(context: &Context) -> String {
     let own = context.process.kernel.resolve(&context.process.host_name());
-    own.unwrap_or_else(|| NOWHERE.into())
+    own.unwrap_or_else(|| FALLBACK_ADDRESS.into())
 }
 
 impl Config {
     /// Loads the configuration from the flags or the `--config` file.
     pub(crate) async fn load(context: &Context) -> Outcome<Config> {
-        check_mixed(context)?;
-        let mut config = Config::plain();
+        check_mixed_flags(context)?;
+        let mut config = Config::static_defaults();
         match context.flags.text("config") {
-            "" => config.take_flags(context)?,
-            path => config.take_file(context, path).await?,
+            "" => config.apply_flags(context)?,
+            path => config.apply_file(context, path).await?,
         }
         let name = context.flags.text("node-name");
         if !name.is_empty() {
             config.init["nodeRegistration"]["name"] = name.into();
         }
-        config.settle(context)?;
+        config.default_and_validate(context)?;
         Ok(config)
     }
 
-    async fn take_file(&mut self, context: &Context, path: &str) -> Outcome {
-        let documents = documents(context, path).await?;
-        let (init, cluster) =
-            (of_kind(&documents, "InitConfiguration"), of_kind(&documents, "ClusterConfiguration"));
+    async fn apply_file(&mut self, context: &Context, path: &str) -> Outcome {
+        let documents = read_documents(context, path).await?;
+        let (init, cluster) = (
+            find_document(&documents, "InitConfiguration"),
+            find_document(&documents, "ClusterConfiguration"),
+        );
         if init.is_none() && cluster.is_none() {
             let text = "no InitConfiguration or ClusterConfiguration kind was found in the \
                         configuration file";
             return Err(text.into());
         }
         if let Some(mut init) = init {
-            without_empty(&mut init, &["taints"]);
+            omit_empty(&mut init, &["taints"]);
             merge(&mut self.init, &init);
             let tokens = self.init["bootstrapTokens"].as_array_mut().into_iter().flatten();
             for token in tokens {
@@ -208,20 +213,20 @@ impl Config {
             }
         }
         if let Some(cluster) = cluster {
-            self.take_cluster(cluster);
+            self.apply_cluster_config(cluster);
         }
-        self.take_components(&documents);
+        self.apply_component_configs(&documents);
         Ok(())
     }
 
-    fn take_components(&mut self, documents: &[Value]) {
-        let kubelet = of_kind(documents, "KubeletConfiguration");
-        let proxy = of_kind(documents, "KubeProxyConfiguration");
-        (self.has_own_kubelet, self.has_own_proxy) = (kubelet.is_some(), proxy.is_some());
+    fn apply_component_configs(&mut self, documents: &[Value]) {
+        let kubelet = find_document(documents, "KubeletConfiguration");
+        let proxy = find_document(documents, "KubeProxyConfiguration");
+        (self.has_custom_kubelet, self.has_custom_proxy) = (kubelet.is_some(), proxy.is_some());
         (self.kubelet, self.proxy) = (kubelet.unwrap_or_default(), proxy.unwrap_or_default());
     }
 
-    fn take_flags(&mut self, context: &Context) -> Outcome {
+    fn apply_flags(&mut self, context: &Context) -> Outcome {
         let flags = &context.flags;
         let texts = [
             ("control-plane-endpoint", "controlPlaneEndpoint"),
@@ -257,8 +262,8 @@ impl Config {
         }
         let token = flags.text("token");
         if !token.is_empty() {
-            if !check::is_token(token) {
-                return Err(not_a_token(token).into());
+            if !validation::is_token(token) {
+                return Err(invalid_token_error(token).into());
             }
             self.init["bootstrapTokens"][0]["token"] = token.into();
         }
@@ -270,20 +275,20 @@ impl Config {
     }
 
     /// Fills in dynamic defaults (node name, address, a random token, the version), then validates.
-    fn settle(&mut self, context: &Context) -> Outcome {
+    fn default_and_validate(&mut self, context: &Context) -> Outcome {
         let tokens = self.init["bootstrapTokens"].as_array_mut().into_iter().flatten();
         for token in tokens.filter(|token| token["token"].text().is_empty()) {
             token["token"] = random_token(context).into();
         }
-        let name = match self.node() {
+        let name = match self.node_name() {
             name if name.is_empty() => context.process.host_name(),
             name => name,
         };
         self.init["nodeRegistration"]["name"] = name.trim().to_lowercase().into();
-        self.fill_taints();
-        let address = self.address();
+        self.set_default_taints();
+        let address = self.advertise_address();
         if address.is_empty() {
-            self.init["localAPIEndpoint"]["advertiseAddress"] = own_address(context).into();
+            self.init["localAPIEndpoint"]["advertiseAddress"] = host_address(context).into();
         } else if address.parse::<core::net::IpAddr>().is_err() {
             return Err(format!(
                 "couldn't use \"{address}\" as \"apiserver-advertise-address\", must be ipv4 or \
@@ -291,30 +296,30 @@ impl Config {
             )
             .into());
         }
-        self.settle_version()?;
+        self.resolve_version()?;
         let endpoint = self.cluster["controlPlaneEndpoint"].string();
         if !endpoint.is_empty() && !endpoint.contains(':') {
             let port = self.port();
             self.cluster["controlPlaneEndpoint"] = format!("{endpoint}:{port}").into();
         }
-        without_empty(&mut self.cluster, &[]);
-        self.fill_components();
-        self.check()?;
+        omit_empty(&mut self.cluster, &[]);
+        self.set_component_defaults();
+        self.validate()?;
         if !self.cluster["featureGates"].is_null()
             || !context.flags.text("feature-gates").is_empty()
         {
-            return Err(crate::failure::Failure::absent("a feature gate"));
+            return Err(crate::failure::Failure::unsupported("a feature gate"));
         }
         if !self.init["patches"].is_null() || !context.flags.text("patches").is_empty() {
-            return Err(crate::failure::Failure::absent("a directory of patches"));
+            return Err(crate::failure::Failure::unsupported("a directory of patches"));
         }
         Ok(())
     }
 
     /// An API server must have an address of this machine.
     pub(crate) fn check_address(&self) -> Outcome {
-        match self.address().as_str() {
-            address @ (NOWHERE | "::") => {
+        match self.advertise_address().as_str() {
+            address @ (FALLBACK_ADDRESS | "::") => {
                 Err(format!("cannot use \"{address}\" as the bind address for the API Server")
                     .into())
             }
@@ -323,26 +328,26 @@ impl Config {
     }
 
     /// The configuration that a cluster keeps, for a node of it.
-    pub(crate) fn of_cluster(
+    pub(crate) fn from_cluster(
         context: &Context,
         cluster: &str,
         kubelet: &str,
         address: &str,
     ) -> Outcome<Config> {
-        let mut config = Config::plain();
+        let mut config = Config::static_defaults();
         let cluster = yaml::read(cluster).and_then(|cluster| {
-            let fields = schema::of("ClusterConfiguration").unwrap_or_default();
-            schema::unknown("ClusterConfiguration", &cluster, fields).map(|_| cluster)
+            let fields = schema::fields_for_kind("ClusterConfiguration").unwrap_or_default();
+            schema::unknown_fields("ClusterConfiguration", &cluster, fields).map(|_| cluster)
         });
         let cluster =
             cluster.map_err(|why| format!("failed to decode cluster configuration data: {why}"))?;
         if cluster.is_object() {
-            config.take_cluster(cluster);
+            config.apply_cluster_config(cluster);
         }
         config.kubelet =
             yaml::read(kubelet).map_err(|why| format!("failed to get component configs: {why}"))?;
         config.init["localAPIEndpoint"]["advertiseAddress"] = address.into();
-        config.settle(context)?;
+        config.default_and_validate(context)?;
         Ok(config)
     }
 }
@@ -351,7 +356,7 @@ impl Config {
 pub(crate) fn random_token(context: &Context) -> String {
     const LETTERS: &[u8; 36] = b"0123456789abcdefghijklmnopqrstuvwxyz";
     let letter = |byte: u8| char::from(LETTERS[usize::from(byte) % LETTERS.len()]);
-    let mut token: String = context.random(22).into_iter().map(letter).collect();
+    let mut token: String = context.random_bytes(22).into_iter().map(letter).collect();
     token.insert(6, '.');
     token
 }

@@ -1,20 +1,23 @@
 //! kubeadm's configuration, `kubeadm.k8s.io/v1beta4`, from flags or a file, plus defaults.
 //!
 //! It stays a JSON tree, so that `kubeadm-config` and `kubeadm config print` show exactly the
-//! values in use. [`load`] reads files, [`check`] validates, and [`defaults`] has the defaults.
+//! values in use. [`load`] reads files, [`validation`] validates, and [`defaults`] has the defaults.
 //! Left out: patches, feature gates, and dual stack.
 
-mod check;
 mod defaults;
 mod load;
 mod schema;
+mod validation;
 
 use apimachinery::{ResourceExt, Value, yaml};
 use serde_json::json;
 
-pub(crate) use check::{Faults, is_token, is_token_id};
-pub(crate) use defaults::{RESET, UPGRADE, join_defaults};
-pub(crate) use load::{check_mixed, documents, not_a_token, of_kind, own_address, random_token};
+pub(crate) use defaults::{RESET, UPGRADE, join_configuration};
+pub(crate) use load::{
+    check_mixed_flags, find_document, host_address, invalid_token_error, random_token,
+    read_documents,
+};
+pub(crate) use validation::{ErrorList, is_token, is_token_id};
 
 pub(crate) const VERSION: &str = "v1.37.2";
 pub(crate) const ETCD_TAG: &str = "3.7.4-0";
@@ -35,8 +38,8 @@ pub(crate) struct Config {
     pub(crate) kubelet: Value,
     pub(crate) proxy: Value,
     /// The kubelet's configuration is the user's own.
-    pub(crate) has_own_kubelet: bool,
-    pub(crate) has_own_proxy: bool,
+    pub(crate) has_custom_kubelet: bool,
+    pub(crate) has_custom_proxy: bool,
     /// The names and peer URLs for etcd's initial cluster. Empty to start a new cluster.
     pub(crate) initial_cluster: Vec<(String, String)>,
 }
@@ -44,23 +47,23 @@ pub(crate) struct Config {
 /// A flag for a program of the control plane.
 pub(crate) type Argument = (String, String);
 
-pub(crate) fn texts(value: &Value) -> Vec<String> {
+pub(crate) fn string_list(value: &Value) -> Vec<String> {
     value.items().iter().map(Value::string).collect()
 }
 
 /// `extraArgs`.
-pub(crate) fn arguments(value: &Value) -> Vec<Argument> {
+pub(crate) fn parse_extra_args(value: &Value) -> Vec<Argument> {
     let all = value.items().iter();
     all.map(|argument| (argument["name"].string(), argument["value"].string())).collect()
 }
 
 impl Config {
-    pub(crate) fn node(&self) -> String {
+    pub(crate) fn node_name(&self) -> String {
         self.init["nodeRegistration"]["name"].string()
     }
 
     /// The advertise address of this node's API server.
-    pub(crate) fn address(&self) -> String {
+    pub(crate) fn advertise_address(&self) -> String {
         self.init["localAPIEndpoint"]["advertiseAddress"].string()
     }
 
@@ -69,19 +72,19 @@ impl Config {
     }
 
     /// The URL of this node's API server.
-    pub(crate) fn local_server(&self) -> String {
-        format!("https://{}:{}", self.address(), self.port())
+    pub(crate) fn local_server_url(&self) -> String {
+        format!("https://{}:{}", self.advertise_address(), self.port())
     }
 
     /// The URL of the control plane endpoint.
-    pub(crate) fn server(&self) -> String {
+    pub(crate) fn control_plane_url(&self) -> String {
         match self.cluster["controlPlaneEndpoint"].string() {
-            endpoint if endpoint.is_empty() => self.local_server(),
+            endpoint if endpoint.is_empty() => self.local_server_url(),
             endpoint => format!("https://{endpoint}"),
         }
     }
 
-    pub(crate) fn certificates(&self) -> String {
+    pub(crate) fn certificates_dir(&self) -> String {
         self.cluster["certificatesDir"].string()
     }
 
@@ -99,30 +102,30 @@ impl Config {
     }
 
     /// Merges a `ClusterConfiguration` over the defaults, of which an external etcd replaces the local.
-    fn take_cluster(&mut self, mut cluster: Value) {
-        without_empty(&mut cluster, &[]);
+    fn apply_cluster_config(&mut self, mut cluster: Value) {
+        omit_empty(&mut cluster, &[]);
         if cluster["etcd"]["external"].is_object() {
             self.cluster["etcd"] = json!({});
         }
         merge(&mut self.cluster, &cluster);
     }
 
-    pub(crate) fn data_dir(&self) -> String {
+    pub(crate) fn etcd_data_dir(&self) -> String {
         self.cluster["etcd"]["local"]["dataDir"].string()
     }
 
-    pub(crate) fn socket(&self) -> String {
+    pub(crate) fn cri_socket(&self) -> String {
         self.init["nodeRegistration"]["criSocket"].string()
     }
 
     /// `podSubnet`, `serviceSubnet`, `dnsDomain`.
-    pub(crate) fn network(&self, field: &str) -> String {
+    pub(crate) fn networking_field(&self, field: &str) -> String {
         self.cluster["networking"][field].string()
     }
 
     /// The address at this index in the service subnet, such as 10 for DNS.
     pub(crate) fn service_address(&self, number: u32) -> String {
-        check::address_in(&self.network("serviceSubnet"), number).unwrap_or_default()
+        validation::nth_address(&self.networking_field("serviceSubnet"), number).unwrap_or_default()
     }
 
     /// The image of a control plane component.
@@ -193,7 +196,7 @@ pub(crate) fn merge(into: &mut Value, more: &Value) {
 
 /// Emulates Go's `omitempty`: drops nulls, empty strings and empty lists, except the fields in
 /// `kept`.
-pub(crate) fn without_empty(value: &mut Value, kept: &[&str]) {
+pub(crate) fn omit_empty(value: &mut Value, kept: &[&str]) {
     let Value::Object(fields) = value else { return };
     let is_empty = |value: &Value| match value {
         Value::Null => true,
@@ -202,11 +205,11 @@ pub(crate) fn without_empty(value: &mut Value, kept: &[&str]) {
         _ => false,
     };
     fields.retain(|name, value| kept.contains(&name.as_str()) || !is_empty(value));
-    fields.values_mut().for_each(|value| without_empty(value, kept));
+    fields.values_mut().for_each(|value| omit_empty(value, kept));
 }
 
 /// A node's taint as Kubernetes writes it: `KEY=VALUE:EFFECT`.
-pub(crate) fn taint_text(taint: &Value) -> String {
+pub(crate) fn format_taint(taint: &Value) -> String {
     let (key, value, effect) =
         (taint["key"].string(), taint["value"].string(), taint["effect"].string());
     match value.is_empty() {

@@ -197,7 +197,7 @@ const JOIN: Fields = &[
 ];
 
 /// The fields of a kind; `None` if it is not checked.
-pub(super) fn of(kind: &str) -> Option<Fields> {
+pub(super) fn fields_for_kind(kind: &str) -> Option<Fields> {
     match kind {
         "ClusterConfiguration" => Some(CLUSTER),
         "InitConfiguration" => Some(INIT),
@@ -210,13 +210,17 @@ pub(super) fn of(kind: &str) -> Option<Fields> {
 ///
 /// # Errors
 /// Go's message for a value of the wrong type.
-pub(super) fn unknown(kind: &str, value: &Value, fields: Fields) -> Result<Vec<String>, String> {
+pub(super) fn unknown_fields(
+    kind: &str,
+    value: &Value,
+    fields: Fields,
+) -> Result<Vec<String>, String> {
     let mut found = Vec::new();
-    look(kind, "", value, &Object("", fields), &mut found)?;
+    check_value(kind, "", value, &Object("", fields), &mut found)?;
     Ok(found)
 }
 
-fn look(
+fn check_value(
     kind: &str,
     path: &str,
     value: &Value,
@@ -235,7 +239,7 @@ fn look(
         (Value::Number(number), Number) if number.is_i64() => return Ok(()),
         (Value::Array(items), List(_, inner)) => {
             for (at, item) in items.iter().enumerate() {
-                look(kind, &format!("{path}[{at}]"), item, inner, found)?;
+                check_value(kind, &format!("{path}[{at}]"), item, inner, found)?;
             }
             return Ok(());
         }
@@ -244,7 +248,7 @@ fn look(
                 let dot = if path.is_empty() { "" } else { "." };
                 let path = format!("{path}{dot}{name}");
                 match fields.iter().find(|(own, _)| own == name) {
-                    Some((_, wanted)) => look(kind, &path, value, wanted, found)?,
+                    Some((_, wanted)) => check_value(kind, &path, value, wanted, found)?,
                     None => found.push(path),
                 }
             }

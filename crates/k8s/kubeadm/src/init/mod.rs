@@ -14,15 +14,15 @@ use std::borrow::Cow;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-pub(crate) use cluster::{authority_hash, join_command, mark};
-pub(crate) use local::data_dir;
+pub(crate) use cluster::{ca_cert_hash, join_command, mark_control_plane};
+pub(crate) use local::create_etcd_data_dir;
 pub(crate) use phases::{FLAGS, PHASES};
-pub(crate) use preflight::{Checks, ignored, pulling};
+pub(crate) use preflight::{Checks, announce_image_pull, ignored_checks};
 
 use apimachinery::ResourceExt;
 
-use crate::certificates::make;
-use crate::config::{Config, texts};
+use crate::certificates::generate;
+use crate::config::{Config, string_list};
 use crate::context::Context;
 use crate::dry_run;
 use crate::failure::Outcome;
@@ -33,75 +33,75 @@ pub(crate) struct Init {
     pub(crate) context: Rc<Context>,
     pub(crate) config: Config,
     /// The CA is external.
-    is_external: bool,
+    is_external_ca: bool,
     /// The key that encrypts the shared certificates; empty until there is one.
     certificate_key: RefCell<String>,
     /// The output directory of a dry run.
-    dry_folder: Option<String>,
+    dry_run_dir: Option<String>,
 }
 
 impl Init {
     pub(crate) async fn new(context: Rc<Context>) -> Outcome<Init> {
         let config = Config::load(&context).await?;
-        ignored(&context, &config)?;
+        ignored_checks(&context, &config)?;
         config.check_address()?;
-        let is_external = make::is_external(&context, &config)?;
+        let is_external_ca = generate::is_external_ca(&context, &config)?;
         let certificate_key = config.init["certificateKey"].text();
         let certificate_key = RefCell::new(certificate_key.into());
         let is_dry = context.flags.bool("dry-run") || config.init["dryRun"] == true;
-        let dry_folder = match is_dry {
+        let dry_run_dir = match is_dry {
             true => {
                 let (variable, name) = ("KUBEADM_INIT_DRYRUN_DIR", "kubeadm-init-dryrun");
-                Some(dry_run::folder(&context, variable, name).await?)
+                Some(dry_run::create_dir(&context, variable, name).await?)
             }
             false => None,
         };
-        Ok(Init { context, config, is_external, certificate_key, dry_folder })
+        Ok(Init { context, config, is_external_ca, certificate_key, dry_run_dir })
     }
 
-    fn is_dry(&self) -> bool {
-        self.dry_folder.is_some()
+    fn is_dry_run(&self) -> bool {
+        self.dry_run_dir.is_some()
     }
 
     /// The dry-run directory if there is one, otherwise `own`.
-    fn folder(&self, own: &str) -> String {
-        self.dry_folder.clone().unwrap_or_else(|| own.into())
+    fn output_dir(&self, own: &str) -> String {
+        self.dry_run_dir.clone().unwrap_or_else(|| own.into())
     }
 
     /// The configuration, with the certificate directory redirected in a dry run.
-    fn with_certificates(&self) -> Cow<'_, Config> {
-        let Some(folder) = &self.dry_folder else { return Cow::Borrowed(&self.config) };
+    fn config_with_cert_dir(&self) -> Cow<'_, Config> {
+        let Some(folder) = &self.dry_run_dir else { return Cow::Borrowed(&self.config) };
         let mut config = self.config.clone();
         config.cluster["certificatesDir"] = folder.as_str().into();
         Cow::Owned(config)
     }
 
     /// Where the kubeconfigs are.
-    fn kubeconfigs(&self) -> String {
-        if let Some(folder) = &self.dry_folder {
+    fn kubeconfig_dir(&self) -> String {
+        if let Some(folder) = &self.dry_run_dir {
             return folder.clone();
         }
         match self.context.flags.text("kubeconfig-dir") {
-            "" => crate::context::KUBERNETES.into(),
+            "" => crate::context::KUBERNETES_DIR.into(),
             folder => folder.trim_end_matches('/').into(),
         }
     }
 
     /// The admin's kubeconfig.
-    fn admin(&self) -> String {
-        if let Some(folder) = &self.dry_folder {
+    fn admin_kubeconfig(&self) -> String {
+        if let Some(folder) = &self.dry_run_dir {
             return format!("{folder}/admin.conf");
         }
         match self.context.flags.text("kubeconfig") {
-            "" => crate::context::ADMIN.into(),
+            "" => crate::context::ADMIN_KUBECONFIG.into(),
             path => path.into(),
         }
     }
 
-    fn skipped(&self) -> Vec<String> {
+    fn skipped_phases(&self) -> Vec<String> {
         let mut skipped = self.context.flags.slice("skip-phases");
         if skipped.is_empty() {
-            skipped = texts(&self.config.init["skipPhases"]);
+            skipped = string_list(&self.config.init["skipPhases"]);
         }
         for (addon, phase) in [("dns", "addon/coredns"), ("proxy", "addon/kube-proxy")] {
             if self.config.cluster[addon]["disabled"] == true {
@@ -115,9 +115,11 @@ impl Init {
 /// Runs all phases.
 pub(crate) async fn init(context: Rc<Context>) -> Outcome {
     let mut init = Init::new(context.clone()).await?;
-    context.say(format!("[init] Using Kubernetes version: {}", init.config.version())).await?;
-    let skipped = init.skipped();
-    workflow::check_names(PHASES, &skipped)?;
+    context
+        .print_line(format!("[init] Using Kubernetes version: {}", init.config.version()))
+        .await?;
+    let skipped = init.skipped_phases();
+    workflow::check_phase_names(PHASES, &skipped)?;
     // An add-on that is skipped now is not wanted later either.
     for (phase, addon) in [("addon/coredns", "dns"), ("addon/kube-proxy", "proxy")] {
         if skipped.iter().any(|name| name == phase || name == "addon") {
@@ -128,7 +130,7 @@ pub(crate) async fn init(context: Rc<Context>) -> Outcome {
 }
 
 /// Runs one phase and its subphases. `above` is its parent's full name with a trailing slash.
-pub(crate) async fn phase(
+pub(crate) async fn run_phase(
     context: Rc<Context>,
     phase: &'static Phase<Init>,
     above: &str,

@@ -4,8 +4,8 @@
 //! machines would always pass.
 
 use super::Init;
-use crate::config::{Config, Faults, texts};
-use crate::context::{Context, MANIFESTS};
+use crate::config::{Config, ErrorList, string_list};
+use crate::context::{Context, MANIFESTS_DIR};
 use crate::failure::Outcome;
 use crate::kubelet;
 use crate::manifests::{API_SERVER, CONTROLLER_MANAGER, ETCD, SCHEDULER};
@@ -17,18 +17,18 @@ const NO_RUNTIME: &str = "could not connect to the container runtime: failed to 
     file or directory\"";
 
 /// The lower-case names of the checks whose errors are only warnings.
-pub(crate) fn ignored(context: &Context, config: &Config) -> Outcome<Vec<String>> {
+pub(crate) fn ignored_checks(context: &Context, config: &Config) -> Outcome<Vec<String>> {
     let mut names = context.flags.slice("ignore-preflight-errors");
-    names.extend(texts(&config.init["nodeRegistration"]["ignorePreflightErrors"]));
+    names.extend(string_list(&config.init["nodeRegistration"]["ignorePreflightErrors"]));
     let mut names: Vec<String> = names.iter().map(|name| name.to_lowercase()).collect();
     names.sort();
     names.dedup();
-    let mut faults = Faults::default();
+    let mut faults = ErrorList::default();
     if names.len() > 1 && names.iter().any(|name| name == "all") {
         let why = "don't specify individual checks if 'all' is used";
-        faults.invalid("ignore-preflight-errors", &names.join(","), why);
+        faults.add_invalid("ignore-preflight-errors", &names.join(","), why);
     }
-    faults.end()?;
+    faults.into_result()?;
     Ok(names)
 }
 
@@ -45,10 +45,10 @@ impl<'c> Checks<'c> {
     }
 
     async fn warn(&self, name: &str, text: &str) -> Outcome {
-        Ok(self.context.process.err(format!("\t[WARNING {name}]: {text}\n")).await?)
+        Ok(self.context.process.eprint(format!("\t[WARNING {name}]: {text}\n")).await?)
     }
 
-    pub(crate) async fn error(&mut self, name: &str, text: &str) -> Outcome {
+    pub(crate) async fn add_error(&mut self, name: &str, text: &str) -> Outcome {
         let name_small = name.to_lowercase();
         if self.ignored.iter().any(|ignored| *ignored == "all" || *ignored == name_small) {
             return self.warn(name, text).await;
@@ -57,7 +57,7 @@ impl<'c> Checks<'c> {
         Ok(())
     }
 
-    pub(crate) async fn end(&mut self) -> Outcome {
+    pub(crate) async fn finish(&mut self) -> Outcome {
         if self.errors.is_empty() {
             return Ok(());
         }
@@ -66,74 +66,74 @@ impl<'c> Checks<'c> {
              doing, you can make a check non-fatal with `--ignore-preflight-errors=...`\n",
             std::mem::take(&mut self.errors)
         );
-        self.context.process.err(text).await?;
+        self.context.process.eprint(text).await?;
         Err("preflight checks failed".into())
     }
 
-    pub(crate) async fn root(&mut self) -> Outcome {
+    pub(crate) async fn check_root_user(&mut self) -> Outcome {
         if !self.context.process.user.is_root() {
-            self.error("IsPrivilegedUser", "user is not running as root").await?;
+            self.add_error("IsPrivilegedUser", "user is not running as root").await?;
         }
-        self.end().await
+        self.finish().await
     }
 
-    async fn port(&mut self, port: u64) -> Outcome {
+    async fn check_port_free(&mut self, port: u64) -> Outcome {
         let number = u16::try_from(port).unwrap_or(0);
         if self.context.process.kernel.listen(&format!(":{number}")).is_err() {
-            self.error(&format!("Port-{port}"), &format!("Port {port} is in use")).await?;
+            self.add_error(&format!("Port-{port}"), &format!("Port {port} is in use")).await?;
         }
         Ok(())
     }
 
-    pub(crate) async fn file(&mut self, path: &str) -> Outcome {
+    pub(crate) async fn check_file_absent(&mut self, path: &str) -> Outcome {
         if self.context.exists(path) {
             let name = format!("FileAvailable-{}", path.replace('/', "-"));
-            self.error(&name, &format!("{path} already exists")).await?;
+            self.add_error(&name, &format!("{path} already exists")).await?;
         }
         Ok(())
     }
 
-    async fn directory(&mut self, path: &str) -> Outcome {
-        let full = self.context.process.path(path);
+    async fn check_dir_empty(&mut self, path: &str) -> Outcome {
+        let full = self.context.process.absolute_path(path);
         self.context.process.kernel.fetch_data_dirs(std::slice::from_ref(&full)).await;
         if !self.context.process.files().list(&full).is_empty() {
             let name = format!("DirAvailable-{}", path.replace('/', "-"));
-            self.error(&name, &format!("{path} is not empty")).await?;
+            self.add_error(&name, &format!("{path} is not empty")).await?;
         }
         Ok(())
     }
 
     /// The checks for a control plane node. For the first one they include the general node checks.
-    pub(crate) async fn control_plane(&mut self, config: &Config, is_first: bool) -> Outcome {
+    pub(crate) async fn check_control_plane(&mut self, config: &Config, is_first: bool) -> Outcome {
         for port in [config.port(), 10_259, 10_257] {
-            self.port(port).await?;
+            self.check_port_free(port).await?;
         }
         for name in [API_SERVER, CONTROLLER_MANAGER, SCHEDULER, ETCD] {
-            self.file(&format!("{MANIFESTS}/{name}.yaml")).await?;
+            self.check_file_absent(&format!("{MANIFESTS_DIR}/{name}.yaml")).await?;
         }
         if is_first {
-            self.node(&config.node()).await?;
+            self.check_node(&config.node_name()).await?;
         }
         if let Some(external) = config.external_etcd() {
             // A joining node may not have the client certificate yet.
             if is_first {
                 for why in crate::etcd::check_external(self.context, external).await {
-                    self.error("ExternalEtcdVersion", &why).await?;
+                    self.add_error("ExternalEtcdVersion", &why).await?;
                 }
             }
-            return self.end().await;
+            return self.finish().await;
         }
         for port in [2_379, 2_380] {
-            self.port(port).await?;
+            self.check_port_free(port).await?;
         }
-        self.directory(&config.data_dir()).await?;
-        self.end().await
+        self.check_dir_empty(&config.etcd_data_dir()).await?;
+        self.finish().await
     }
 
     /// The checks for every node.
-    pub(crate) async fn node(&mut self, node: &str) -> Outcome {
-        if self.context.run(&["crictl", "version"]).await != 0 {
-            self.error("CRI", NO_RUNTIME).await?;
+    pub(crate) async fn check_node(&mut self, node: &str) -> Outcome {
+        if self.context.run_program(&["crictl", "version"]).await != 0 {
+            self.add_error("CRI", NO_RUNTIME).await?;
         }
         if self.context.process.kernel.resolve(node).is_none() {
             let text = format!("hostname \"{node}\" could not be reached");
@@ -143,32 +143,32 @@ impl<'c> Checks<'c> {
         }
         if !kubelet::has_service(self.context) {
             self.warn("Service-kubelet", "kubelet service does not exist").await?;
-        } else if self.context.run(&["systemctl", "is-enabled", "kubelet"]).await != 0 {
+        } else if self.context.run_program(&["systemctl", "is-enabled", "kubelet"]).await != 0 {
             let text =
                 "kubelet service is not enabled, please run 'systemctl enable kubelet.service'";
             self.warn("Service-kubelet", text).await?;
         }
-        self.port(10_250).await
+        self.check_port_free(10_250).await
     }
 }
 
 pub(super) async fn run(init: &Init) -> Outcome {
     let (context, config) = (&init.context, &init.config);
-    context.say("[preflight] Running pre-flight checks").await?;
-    let mut checks = Checks::new(context, ignored(context, config)?);
-    checks.root().await?;
-    checks.control_plane(config, true).await?;
-    pulling(context, init.is_dry()).await
+    context.print_line("[preflight] Running pre-flight checks").await?;
+    let mut checks = Checks::new(context, ignored_checks(context, config)?);
+    checks.check_root_user().await?;
+    checks.check_control_plane(config, true).await?;
+    announce_image_pull(context, init.is_dry_run()).await
 }
 
-pub(crate) async fn pulling(context: &Context, is_dry: bool) -> Outcome {
+pub(crate) async fn announce_image_pull(context: &Context, is_dry: bool) -> Outcome {
     if is_dry {
         let text = "[preflight] Would pull the required images (like 'kubeadm config images pull')";
-        return Ok(context.say(text).await?);
+        return Ok(context.print_line(text).await?);
     }
     let text = "[preflight] Pulling images required for setting up a Kubernetes cluster\n\
                 [preflight] This might take a minute or two, depending on the speed of your \
                 internet connection\n[preflight] You can also perform this action beforehand using \
                 'kubeadm config images pull'";
-    Ok(context.say(text).await?)
+    Ok(context.print_line(text).await?)
 }

@@ -4,34 +4,34 @@ use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
 use crate::config::{
-    Faults, check_mixed, control_plane_taint, documents, is_token, join_defaults, merge, of_kind,
-    own_address, texts,
+    ErrorList, check_mixed_flags, control_plane_taint, find_document, host_address, is_token,
+    join_configuration, merge, read_documents, string_list,
 };
-use crate::context::{ADMIN, Context};
+use crate::context::{ADMIN_KUBECONFIG, Context};
 use crate::failure::{Failure, Outcome};
 
 const BAD_TOKEN: &str = "the bootstrap token is invalid";
 /// Flags without effect for a worker.
-const OF_CONTROL_PLANES: [&str; 3] =
+const CONTROL_PLANE_FLAGS: [&str; 3] =
     ["certificate-key", "apiserver-advertise-address", "apiserver-bind-port"];
 
 /// `JoinConfiguration`, from flags or a file.
 pub(super) async fn load(context: &Context) -> Outcome<Value> {
-    check_mixed(context)?;
+    check_mixed_flags(context)?;
     let flags = &context.flags;
     if flags.changed("patches") {
-        return Err(Failure::absent("--patches"));
+        return Err(Failure::unsupported("--patches"));
     }
     // Phases without discovery flags find the cluster through `admin.conf`.
     let of_admin = flags.find("discovery-file").is_none();
-    if of_admin && !context.exists(ADMIN) {
+    if of_admin && !context.exists(ADMIN_KUBECONFIG) {
         return Err(format!(
-            "File {ADMIN} does not exists. Please use 'kubeadm join phase control-plane-prepare' \
+            "File {ADMIN_KUBECONFIG} does not exists. Please use 'kubeadm join phase control-plane-prepare' \
              subcommands to generate it."
         )
         .into());
     }
-    let mut join = join_defaults("");
+    let mut join = join_configuration("");
     join["discovery"] = json!({});
     match flags.text("config") {
         "" => {
@@ -39,7 +39,7 @@ pub(super) async fn load(context: &Context) -> Outcome<Value> {
                 "" => flags.text("token").to_string(),
                 own => own.to_string(),
             };
-            if let Some(endpoint) = context.words.first() {
+            if let Some(endpoint) = context.args.first() {
                 join["discovery"]["bootstrapToken"] = json!({
                     "apiServerEndpoint": endpoint,
                     "caCertHashes": flags.slice("discovery-token-ca-cert-hash"),
@@ -53,7 +53,7 @@ pub(super) async fn load(context: &Context) -> Outcome<Value> {
                 join["discovery"]["file"]["kubeConfigPath"] = flags.text("discovery-file").into();
             }
             if of_admin {
-                join["discovery"] = json!({ "file": { "kubeConfigPath": ADMIN } });
+                join["discovery"] = json!({ "file": { "kubeConfigPath": ADMIN_KUBECONFIG } });
             }
             if flags.bool("control-plane") {
                 join["controlPlane"] = json!({
@@ -66,22 +66,22 @@ pub(super) async fn load(context: &Context) -> Outcome<Value> {
                         },
                     },
                 });
-            } else if OF_CONTROL_PLANES.iter().any(|flag| flags.changed(flag)) {
+            } else if CONTROL_PLANE_FLAGS.iter().any(|flag| flags.changed(flag)) {
                 let text = format!(
                     "[preflight] WARNING: --control-plane is also required when passing \
                      control-plane related flags such as [{}]",
-                    OF_CONTROL_PLANES.join(", ")
+                    CONTROL_PLANE_FLAGS.join(", ")
                 );
                 context.warn("join.go:402", &text).await?;
             }
         }
         path => {
-            let all = documents(context, path).await?;
-            let found = of_kind(&all, "JoinConfiguration");
+            let all = read_documents(context, path).await?;
+            let found = find_document(&all, "JoinConfiguration");
             let none =
                 "no JoinConfiguration found in config file \"{path}\"".replace("{path}", path);
             let mut found = found.ok_or(none)?;
-            crate::config::without_empty(&mut found, &["taints"]);
+            crate::config::omit_empty(&mut found, &["taints"]);
             merge(&mut join, &found);
             let discovery = &mut join["discovery"];
             if discovery["tlsBootstrapToken"].text().is_empty() {
@@ -98,17 +98,17 @@ pub(super) async fn load(context: &Context) -> Outcome<Value> {
         join["nodeRegistration"]["name"] = context.process.host_name().to_lowercase().into();
     }
     if !join["controlPlane"].is_null() {
-        settle(context, &mut join);
+        set_defaults(context, &mut join);
     }
-    check(context, &join)?;
+    validate(context, &join)?;
     Ok(join)
 }
 
 /// Fills in the defaults for a control plane node.
-fn settle(context: &Context, join: &mut Value) {
+fn set_defaults(context: &Context, join: &mut Value) {
     let endpoint = &mut join["controlPlane"]["localAPIEndpoint"];
     if endpoint["advertiseAddress"].text().is_empty() {
-        endpoint["advertiseAddress"] = own_address(context).into();
+        endpoint["advertiseAddress"] = host_address(context).into();
     }
     if endpoint["bindPort"].is_null() {
         endpoint["bindPort"] = 6443.into();
@@ -119,16 +119,19 @@ fn settle(context: &Context, join: &mut Value) {
     }
 }
 
-fn check(context: &Context, join: &Value) -> Outcome {
-    let mut faults = Faults::default();
-    faults.certificate_key("controlPlane.certificateKey", &join["controlPlane"]["certificateKey"]);
+fn validate(context: &Context, join: &Value) -> Outcome {
+    let mut faults = ErrorList::default();
+    faults.check_certificate_key(
+        "controlPlane.certificateKey",
+        &join["controlPlane"]["certificateKey"],
+    );
     let discovery = &join["discovery"];
     let (token, file) = (&discovery["bootstrapToken"], &discovery["file"]);
     let later = discovery["tlsBootstrapToken"].string();
     match (token.is_null(), file.is_null()) {
-        (true, true) => faults.invalid("discovery", "", "bootstrapToken or file must be set"),
+        (true, true) => faults.add_invalid("discovery", "", "bootstrapToken or file must be set"),
         (false, false) => {
-            faults.invalid("discovery", "", "bootstrapToken and file cannot both be set");
+            faults.add_invalid("discovery", "", "bootstrapToken and file cannot both be set");
         }
         _ => {}
     }
@@ -138,36 +141,36 @@ fn check(context: &Context, join: &Value) -> Outcome {
     if !file.is_null() {
         let path = file["kubeConfigPath"].string();
         let why = match path.split_once("://") {
-            Some(("https", _)) => return Err(Failure::absent("a discovery file from a URL")),
+            Some(("https", _)) => return Err(Failure::unsupported("a discovery file from a URL")),
             Some(_) => Some("if a URL is used, the scheme must be https"),
             None if !context.exists(&path) => Some("not a valid HTTPS URL or a file on disk"),
             None => None,
         };
         if let Some(why) = why {
-            faults.invalid("discovery.file.kubeConfigPath", &path, why);
+            faults.add_invalid("discovery.file.kubeConfigPath", &path, why);
         }
     }
     if (!token.is_null() || !file.is_null() && !later.is_empty()) && !is_token(&later) {
-        faults.invalid("discovery.tlsBootstrapToken", &later, BAD_TOKEN);
+        faults.add_invalid("discovery.tlsBootstrapToken", &later, BAD_TOKEN);
     }
-    faults.end()
+    faults.into_result()
 }
 
-fn check_token(token: &Value, faults: &mut Faults) {
+fn check_token(token: &Value, faults: &mut ErrorList) {
     let field = |name: &str| format!("discovery.bootstrapToken.{name}");
-    if texts(&token["caCertHashes"]).is_empty() && token["unsafeSkipCAVerification"] != true {
+    if string_list(&token["caCertHashes"]).is_empty() && token["unsafeSkipCAVerification"] != true {
         let why = "using token-based discovery without caCertHashes can be unsafe. Set \
                    unsafeSkipCAVerification as true in your kubeadm config file or pass \
                    --discovery-token-unsafe-skip-ca-verification flag to continue";
-        faults.invalid(&field("caCertHashes"), "", why);
+        faults.add_invalid(&field("caCertHashes"), "", why);
     }
     let own = token["token"].string();
     if !is_token(&own) {
-        faults.invalid(&field("token"), &own, BAD_TOKEN);
+        faults.add_invalid(&field("token"), &own, BAD_TOKEN);
     }
     let endpoint = token["apiServerEndpoint"].string();
     if !endpoint.contains(':') {
         let why = format!("address {endpoint}: missing port in address");
-        faults.invalid(&field("apiServerEndpoint"), &endpoint, why);
+        faults.add_invalid(&field("apiServerEndpoint"), &endpoint, why);
     }
 }

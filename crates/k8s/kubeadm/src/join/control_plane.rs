@@ -7,10 +7,10 @@ use super::Join;
 use crate::api::Client;
 use crate::certificates::shared;
 use crate::config::Config;
-use crate::context::{ADMIN, KUBERNETES, MANIFESTS};
+use crate::context::{ADMIN_KUBECONFIG, KUBERNETES_DIR, MANIFESTS_DIR};
 use crate::etcd::{Etcd, peer_url};
-use crate::failure::{Failure, Outcome, While};
-use crate::init::{Checks, data_dir, mark, pulling};
+use crate::failure::{Failure, Outcome, WrapErr};
+use crate::init::{Checks, announce_image_pull, create_etcd_data_dir, mark_control_plane};
 use crate::manifests::{self, CONTROL_PLANE, ETCD};
 use crate::{copy_certs, dry_run, kubeconfig};
 
@@ -25,7 +25,7 @@ fn certificate_key(join: &Join) -> String {
 /// Checks that the cluster can take another control plane node, and that this machine can be one.
 pub(super) async fn preflight(join: &Join, config: &Config, checks: &mut Checks<'_>) -> Outcome {
     let context = &join.context;
-    if let Err(why) = is_ready(join, config).await {
+    if let Err(why) = check_cluster_ready(join, config).await {
         return Err(format!(
             "
 One or more conditions for hosting a new control plane instance is not satisfied.
@@ -42,23 +42,23 @@ Please ensure that:
         .into());
     }
     context
-        .say(
+        .print_line(
             "[preflight] Running pre-flight checks before initializing the new control plane \
              instance",
         )
         .await?;
-    checks.control_plane(config, false).await?;
-    pulling(context, join.is_dry()).await
+    checks.check_control_plane(config, false).await?;
+    announce_image_pull(context, join.is_dry_run()).await
 }
 
-async fn is_ready(join: &Join, config: &Config) -> Outcome {
+async fn check_cluster_ready(join: &Join, config: &Config) -> Outcome {
     if config.cluster["controlPlaneEndpoint"].text().is_empty() {
         let why = "unable to add a new control plane instance to a cluster that doesn't have a \
                    stable controlPlaneEndpoint address";
         return Err(why.into());
     }
     match certificate_key(join).is_empty() {
-        true => shared::check(&join.context, config).await,
+        true => shared::check_present(&join.context, config).await,
         false => Ok(()),
     }
 }
@@ -68,47 +68,49 @@ pub(super) async fn download_certificates(join: &Join) -> Outcome {
     if key.is_empty() {
         return Ok(());
     }
-    let (config, client) = (join.with_certificates().await?, join.client().await?);
+    let (config, client) = (join.config_with_cert_dir().await?, join.bootstrap_client().await?);
     let done = copy_certs::download(&join.context, &config, &client, &key).await;
-    done.while_doing("error downloading certs")
+    done.wrap_err("error downloading certs")
 }
 
-pub(super) async fn certificates(join: &Join) -> Outcome {
+pub(super) async fn generate_certificates(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
     }
-    if let Some(folder) = join.dry_folder.as_ref().filter(|_| certificate_key(join).is_empty()) {
-        copy_certs::copy(&join.context, &join.config().await?.certificates(), folder)?;
+    if let Some(folder) = join.dry_run_dir.as_ref().filter(|_| certificate_key(join).is_empty()) {
+        copy_certs::copy_to_dir(&join.context, &join.config().await?.certificates_dir(), folder)?;
     }
-    let done = shared::complete(&join.context, &join.with_certificates().await?).await;
-    done.while_doing("error creating PKI assets")
+    let done =
+        shared::ensure_certificates(&join.context, &join.config_with_cert_dir().await?).await;
+    done.wrap_err("error creating PKI assets")
 }
 
-pub(super) async fn kubeconfigs(join: &Join) -> Outcome {
+pub(super) async fn write_kubeconfigs(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
     }
-    let (context, config) = (&join.context, join.with_certificates().await?);
-    let folder = join.folder(KUBERNETES);
-    context.say("[kubeconfig] Generating kubeconfig files").await?;
-    context.say(format!("[kubeconfig] Using kubeconfig folder \"{folder}\"")).await?;
-    for spec in KUBECONFIGS.iter().flat_map(|file| kubeconfig::of_file(file)) {
+    let (context, config) = (&join.context, join.config_with_cert_dir().await?);
+    let folder = join.output_dir(KUBERNETES_DIR);
+    context.print_line("[kubeconfig] Generating kubeconfig files").await?;
+    context.print_line(format!("[kubeconfig] Using kubeconfig folder \"{folder}\"")).await?;
+    for spec in KUBECONFIGS.iter().flat_map(|file| kubeconfig::specs_for_file(file)) {
         let done = kubeconfig::write(context, &config, &folder, spec).await;
-        done.while_doing("error generating kubeconfig files")?;
+        done.wrap_err("error generating kubeconfig files")?;
     }
     Ok(())
 }
 
 /// Writes all manifests except etcd's, whose member must be added first.
-pub(super) async fn manifests(join: &Join) -> Outcome {
+pub(super) async fn write_manifests(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
     }
-    let (context, config, folder) = (&join.context, join.config().await?, join.folder(MANIFESTS));
-    context.say(format!("[control-plane] Using manifest folder \"{folder}\"")).await?;
+    let (context, config, folder) =
+        (&join.context, join.config().await?, join.output_dir(MANIFESTS_DIR));
+    context.print_line(format!("[control-plane] Using manifest folder \"{folder}\"")).await?;
     for name in CONTROL_PLANE {
         let text = format!("[control-plane] Creating static Pod manifest for \"{name}\"");
-        context.say(text).await?;
+        context.print_line(text).await?;
         manifests::write(context, &config, &folder, name)?;
     }
     Ok(())
@@ -120,16 +122,16 @@ pub(super) async fn check_etcd(join: &Join) -> Outcome {
     }
     let (context, config) = (&join.context, join.config().await?);
     if config.external_etcd().is_some() {
-        return Ok(context.say("[check-etcd] Skipping etcd check in external mode").await?);
+        return Ok(context.print_line("[check-etcd] Skipping etcd check in external mode").await?);
     }
-    context.say("[check-etcd] Checking that the etcd cluster is healthy").await?;
-    if join.is_dry() {
+    context.print_line("[check-etcd] Checking that the etcd cluster is healthy").await?;
+    if join.is_dry_run() {
         let text = "[dryrun] Would check that the etcd cluster is healthy";
-        return Ok(context.say(text).await?);
+        return Ok(context.print_line(text).await?);
     }
-    let admin = Client::of_file(context, ADMIN)?;
-    let etcd = Etcd::of_cluster(context, &config, &admin).await?;
-    etcd.check().await.while_doing("etcd cluster is not healthy")
+    let admin = Client::from_file(context, ADMIN_KUBECONFIG)?;
+    let etcd = Etcd::from_cluster(context, &config, &admin).await?;
+    etcd.check_health().await.wrap_err("etcd cluster is not healthy")
 }
 
 /// Adds this machine's etcd as a learner, and promotes it once it has caught up.
@@ -140,60 +142,65 @@ pub(super) async fn join_etcd(join: &Join) -> Outcome {
     let (context, mut config) = (&join.context, join.config().await?);
     if config.external_etcd().is_some() {
         let text = "[control-plane-join] Using external etcd - no local stacked instance added";
-        return Ok(context.say(text).await?);
+        return Ok(context.print_line(text).await?);
     }
     let url = peer_url(&config);
-    if let Some(folder) = &join.dry_folder {
+    if let Some(folder) = &join.dry_run_dir {
         let text = format!(
             "[control-plane-join] Would ensure that \"{}\" directory is present\n\
              [etcd] Would add etcd member: {url}\n\
              [etcd] Creating static Pod manifest for \"{ETCD}\"",
-            config.data_dir()
+            config.etcd_data_dir()
         );
-        context.say(text).await?;
+        context.print_line(text).await?;
         manifests::write(context, &config, folder, ETCD)?;
-        dry_run::show_file(context, folder, &format!("{MANIFESTS}/{ETCD}.yaml")).await?;
+        dry_run::print_file(context, folder, &format!("{MANIFESTS_DIR}/{ETCD}.yaml")).await?;
         let text = "[etcd] Would wait for the new etcd member to join the cluster";
-        return Ok(context.say(text).await?);
+        return Ok(context.print_line(text).await?);
     }
-    let what = "error creating local etcd static pod manifest file";
-    let admin = join.admin()?;
-    data_dir(context, &config)?;
-    let mut etcd = Etcd::of_cluster(context, &config, &admin).await.while_doing(what)?;
-    config.initial_cluster = etcd.add(&config.node(), &url).await.while_doing(what)?;
-    context.say("[etcd] Announced new etcd member joining to the existing etcd cluster").await?;
-    context.say(format!("[etcd] Creating static Pod manifest for \"{ETCD}\"")).await?;
-    manifests::write(context, &config, MANIFESTS, ETCD).while_doing(what)?;
-    etcd.promote(&url).await.while_doing(what)?;
+    let error_prefix = "error creating local etcd static pod manifest file";
+    let admin = join.admin_client()?;
+    create_etcd_data_dir(context, &config)?;
+    let mut etcd = Etcd::from_cluster(context, &config, &admin).await.wrap_err(error_prefix)?;
+    config.initial_cluster =
+        etcd.add_learner(&config.node_name(), &url).await.wrap_err(error_prefix)?;
+    context
+        .print_line("[etcd] Announced new etcd member joining to the existing etcd cluster")
+        .await?;
+    context.print_line(format!("[etcd] Creating static Pod manifest for \"{ETCD}\"")).await?;
+    manifests::write(context, &config, MANIFESTS_DIR, ETCD).wrap_err(error_prefix)?;
+    etcd.promote(&url).await.wrap_err(error_prefix)?;
     let text =
         "[etcd] Waiting for the new etcd member to join the cluster. This can take up to 40s";
-    context.say(text).await?;
+    context.print_line(text).await?;
     let late = |_: Failure| Failure::from("timeout waiting for etcd cluster to be available");
-    etcd.check().await.map_err(late).while_doing(what)
+    etcd.check_health().await.map_err(late).wrap_err(error_prefix)
 }
 
 /// Labels and taints the node as a control plane node.
-pub(super) async fn mark_this(join: &Join) -> Outcome {
+pub(super) async fn run_mark_control_plane(join: &Join) -> Outcome {
     if !join.is_control_plane() {
         return Ok(());
     }
     let (context, config) = (&join.context, join.config().await?);
-    if join.is_dry() {
-        let text =
-            format!("[control-plane-join] Would mark node {} as a control-plane", config.node());
-        return Ok(context.say(text).await?);
+    if join.is_dry_run() {
+        let text = format!(
+            "[control-plane-join] Would mark node {} as a control-plane",
+            config.node_name()
+        );
+        return Ok(context.print_line(text).await?);
     }
-    let marked = mark(context, &config, &join.admin()?).await;
-    marked.while_doing("error applying control-plane label and taints")
+    let marked = mark_control_plane(context, &config, &join.admin_client()?).await;
+    marked.wrap_err("error applying control-plane label and taints")
 }
 
 /// Waits until this machine's control plane components are healthy.
-pub(super) async fn wait(join: &Join) -> Outcome {
-    if !join.is_control_plane() || join.is_dry() {
+pub(super) async fn wait_until_healthy(join: &Join) -> Outcome {
+    if !join.is_control_plane() || join.is_dry_run() {
         return Ok(());
     }
     let (context, config) = (&join.context, join.config().await?);
-    let own = Client::at(context, ADMIN, &config.local_server())?;
-    let all = crate::wait::control_plane(context, &config, &own).await;
-    all.while_doing("failed while waiting for the control plane to start")
+    let own = Client::from_file_with_server(context, ADMIN_KUBECONFIG, &config.local_server_url())?;
+    let all = crate::wait::for_control_plane(context, &config, &own).await;
+    all.wrap_err("failed while waiting for the control plane to start")
 }

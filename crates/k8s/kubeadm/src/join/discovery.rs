@@ -11,10 +11,10 @@ use serde_json::json;
 
 use crate::api::{Client, poll};
 use crate::certificates::disk;
-use crate::config::texts;
-use crate::context::{ADMIN, Context};
-use crate::failure::{Outcome, While};
-use crate::init::authority_hash;
+use crate::config::string_list;
+use crate::context::{ADMIN_KUBECONFIG, Context};
+use crate::failure::{Outcome, WrapErr};
+use crate::init::ca_cert_hash;
 use crate::kubeconfig;
 
 const FOUND: &str = "couldn't validate the identity of the API Server";
@@ -23,38 +23,43 @@ const NO_CREDENTIALS: &str = "could not find authentication credentials for the 
                               without authentication credentials but with the TLSBootstrapToken flag";
 
 /// The kubeconfig for the rest of the join. A control plane node uses `admin.conf` if it exists.
-pub(super) async fn kubeconfig(context: &Context, join: &Value, is_dry: bool) -> Outcome<Value> {
-    if !join["controlPlane"].is_null() && context.exists(ADMIN) {
-        return kubeconfig::read(context, ADMIN).while_doing(&format!("Error loading {ADMIN}"));
+pub(super) async fn discover_kubeconfig(
+    context: &Context,
+    join: &Value,
+    is_dry: bool,
+) -> Outcome<Value> {
+    if !join["controlPlane"].is_null() && context.exists(ADMIN_KUBECONFIG) {
+        return kubeconfig::read(context, ADMIN_KUBECONFIG)
+            .wrap_err(&format!("Error loading {ADMIN_KUBECONFIG}"));
     }
     match join["discovery"]["file"]["kubeConfigPath"].as_str() {
-        Some(path) => of_file(context, join, path).await,
-        None => discover(context, join, is_dry).await.while_doing(FOUND),
+        Some(path) => discover_by_file(context, join, path).await,
+        None => discover_by_token(context, join, is_dry).await.wrap_err(FOUND),
     }
 }
 
 /// The discovery timeout, as text and in microseconds.
-fn patience(join: &Value) -> (String, u64) {
+fn discovery_timeout(join: &Value) -> (String, u64) {
     let limit = join["timeouts"]["discovery"].string();
     let limit_ns = golang::duration::parse_ns(&limit).unwrap_or(0);
     (limit, u64::try_from(limit_ns / 1_000).unwrap_or(0))
 }
 
 /// An item of a kubeconfig's list by its name.
-fn named<'v>(list: &'v Value, name: &Value) -> &'v Value {
+fn find_entry<'v>(list: &'v Value, name: &Value) -> &'v Value {
     let mut items = list.items().iter();
     items.find(|item| item["name"] == *name).unwrap_or(&Value::Null)
 }
 
 /// A user's credentials, with referenced files embedded.
-fn credentials(context: &Context, user: &Value) -> Outcome<Value> {
+fn embed_credentials(context: &Context, user: &Value) -> Outcome<Value> {
     let mut found = json!({});
     for field in ["client-certificate", "client-key"] {
         let data = format!("{field}-data");
         if let Some(given) = user[data.as_str()].as_str() {
             found[data] = given.into();
         } else if let Some(path) = user[field].as_str() {
-            found[data] = encode_padded(&context.read(path)?).into();
+            found[data] = encode_padded(&context.read_file(path)?).into();
         }
     }
     if let Some(token) = user["token"].as_str() {
@@ -65,44 +70,45 @@ fn credentials(context: &Context, user: &Value) -> Outcome<Value> {
 
 /// File discovery, from a kubeconfig such as the one in `cluster-info`. The server's certificate
 /// must verify.
-async fn of_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> {
-    let given = kubeconfig::read(context, path).while_doing(FOUND)?;
-    let current = &named(&given["contexts"], &given["current-context"])["context"];
+async fn discover_by_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> {
+    let given = kubeconfig::read(context, path).wrap_err(FOUND)?;
+    let current = &find_entry(&given["contexts"], &given["current-context"])["context"];
     let clusters = &given["clusters"];
     if clusters.as_array().is_none_or(Vec::is_empty) {
         let why = "the provided kubeconfig file must have at least one Cluster defined";
         return Err(format!("{FOUND}: {why}").into());
     }
     // An unnamed cluster takes precedence.
-    let cluster = match &named(clusters, &"".into())["cluster"] {
-        Value::Null => &named(clusters, &current["cluster"])["cluster"],
+    let cluster = match &find_entry(clusters, &"".into())["cluster"] {
+        Value::Null => &find_entry(clusters, &current["cluster"])["cluster"],
         nameless => nameless,
     };
     if cluster.is_null() {
         let why = "the provided kubeconfig file is malformed: the current context is invalid";
         return Err(format!("{FOUND}: {why}").into());
     }
-    let user = credentials(context, &named(&given["users"], &current["user"])["user"]);
-    let user = user.while_doing(FOUND)?;
+    let user = embed_credentials(context, &find_entry(&given["users"], &current["user"])["user"]);
+    let user = user.wrap_err(FOUND)?;
     let server = cluster["server"].string();
-    let authority = kubeconfig::authority_of(context, cluster).ok();
-    let trusted = authority.as_ref().map(|authority| disk::encode(&authority.der));
+    let authority = kubeconfig::cluster_ca(context, cluster).ok();
+    let trusted = authority.as_ref().map(|authority| disk::encode_certificate(&authority.der));
     let own = trusted.clone().unwrap_or_default();
-    let mut asking = kubeconfig::document(&server, &own, "it", "it", user.clone());
+    let mut asking = kubeconfig::build(&server, &own, "it", "it", user.clone());
     if trusted.is_none() {
         // Fall back to the system's CAs.
         asking["clusters"][0]["cluster"] = json!({ "server": server });
     }
-    let client = Client::of_document(context, &asking).while_doing(FOUND)?;
-    let (limit, limit_us) = patience(join);
-    let ask = async || match client.object("ConfigMap", "kube-public", "cluster-info").await {
-        Ok(info) => Ok(Some(info)),
-        Err(status) if status.reason == "Forbidden" => Ok(None),
-        Err(status) => Err(status.into()),
-    };
+    let client = Client::from_kubeconfig(context, &asking).wrap_err(FOUND)?;
+    let (limit, limit_us) = discovery_timeout(join);
+    let fetch_info =
+        async || match client.get_object("ConfigMap", "kube-public", "cluster-info").await {
+            Ok(info) => Ok(Some(info)),
+            Err(status) if status.reason == "Forbidden" => Ok(None),
+            Err(status) => Err(status.into()),
+        };
     let late =
         format!("{FOUND}: Abort reading the cluster-info ConfigMap after timeout of {limit}");
-    let info = poll(context, limit_us, ask).await.while_doing(&late)?;
+    let info = poll(context, limit_us, fetch_info).await.wrap_err(&late)?;
     let known = match info {
         Some(info) => yaml::read(info["data"]["kubeconfig"].text()).unwrap_or_default(),
         None => {
@@ -123,7 +129,7 @@ async fn of_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> 
     }
     let trusted = match trusted {
         Some(trusted) => trusted,
-        None => disk::encode(&kubeconfig::authority_of(context, known)?.der),
+        None => disk::encode_certificate(&kubeconfig::cluster_ca(context, known)?.der),
     };
     let user = match join["discovery"]["tlsBootstrapToken"].string() {
         token if !token.is_empty() => json!({ "token": token }),
@@ -133,21 +139,21 @@ async fn of_file(context: &Context, join: &Value, path: &str) -> Outcome<Value> 
         _ => user,
     };
     let name = format!("system:node:{}", join["nodeRegistration"]["name"].string());
-    Ok(kubeconfig::document(&server, &trusted, "kubernetes", &name, user))
+    Ok(kubeconfig::build(&server, &trusted, "kubernetes", &name, user))
 }
 
 /// Token discovery: fetches the public `cluster-info` and verifies it.
-async fn discover(context: &Context, join: &Value, is_dry: bool) -> Outcome<Value> {
+async fn discover_by_token(context: &Context, join: &Value, is_dry: bool) -> Outcome<Value> {
     let token = &join["discovery"]["bootstrapToken"];
     let url = format!("https://{}", token["apiServerEndpoint"].string());
-    let (_, limit_us) = patience(join);
-    let client = Client::of_url(context, &url)?.dry_run_if(context, is_dry);
+    let (_, limit_us) = discovery_timeout(join);
+    let client = Client::insecure_from_url(context, &url)?.dry_run_if(context, is_dry);
     let own = token["token"].string();
     let (id, secret) = own.split_once('.').unwrap_or_default();
     let signature = |info: &Value| info["data"][format!("jws-kubeconfig-{id}")].string();
-    let ask = async || {
-        let info = client.object("ConfigMap", "kube-public", "cluster-info").await;
-        let info = info.while_doing("failed to request the cluster-info ConfigMap")?;
+    let fetch_info = async || {
+        let info = client.get_object("ConfigMap", "kube-public", "cluster-info").await;
+        let info = info.wrap_err("failed to request the cluster-info ConfigMap")?;
         match signature(&info).is_empty() {
             true => Err(format!(
                 "could not find a JWS signature in the cluster-info ConfigMap for token ID \"{id}\""
@@ -156,7 +162,7 @@ async fn discover(context: &Context, join: &Value, is_dry: bool) -> Outcome<Valu
             false => Ok(info),
         }
     };
-    let info = poll(context, limit_us, ask).await?;
+    let info = poll(context, limit_us, fetch_info).await?;
     let text_of_it = info["data"]["kubeconfig"].string();
     if text_of_it.is_empty() {
         let why = "there is no kubeconfig key in the cluster-info ConfigMap. This API Server isn't \
@@ -172,10 +178,10 @@ async fn discover(context: &Context, join: &Value, is_dry: bool) -> Outcome<Valu
         format!("couldn't parse the kubeconfig file in the cluster-info ConfigMap: {why}")
     })?;
     let cluster = &document["clusters"][0]["cluster"];
-    let authority = kubeconfig::authority_of(context, cluster)
-        .while_doing("failed to parse cluster CA from the cluster-info ConfigMap")?;
-    let (pins, hash) = (texts(&token["caCertHashes"]), authority_hash(&authority));
-    check_pins(&pins).while_doing("invalid discovery token CA certificate hash")?;
+    let authority = kubeconfig::cluster_ca(context, cluster)
+        .wrap_err("failed to parse cluster CA from the cluster-info ConfigMap")?;
+    let (pins, hash) = (string_list(&token["caCertHashes"]), ca_cert_hash(&authority));
+    check_pins(&pins).wrap_err("invalid discovery token CA certificate hash")?;
     if !pins.is_empty() && !pins.iter().any(|pin| pin.eq_ignore_ascii_case(&hash)) {
         let pins: Vec<String> = pins.iter().map(|pin| pin.to_lowercase()).collect();
         return Err(format!(
@@ -185,11 +191,11 @@ async fn discover(context: &Context, join: &Value, is_dry: bool) -> Outcome<Valu
         )
         .into());
     }
-    let trusted = disk::encode(&authority.der);
+    let trusted = disk::encode_certificate(&authority.der);
     let user = json!({ "token": join["discovery"]["tlsBootstrapToken"] });
     let name = format!("system:node:{}", join["nodeRegistration"]["name"].string());
     let server = cluster["server"].string();
-    Ok(kubeconfig::document(&server, &trusted, "kubernetes", &name, user))
+    Ok(kubeconfig::build(&server, &trusted, "kubernetes", &name, user))
 }
 
 /// Rejects malformed CA hashes.

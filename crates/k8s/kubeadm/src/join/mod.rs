@@ -20,10 +20,10 @@ use apimachinery::{ResourceExt, Value};
 pub(crate) use phases::{FLAGS, PHASES};
 
 use crate::api::Client;
-use crate::config::{Config, texts};
-use crate::context::{ADMIN, Context};
+use crate::config::{Config, string_list};
+use crate::context::{ADMIN_KUBECONFIG, Context};
 use crate::dry_run;
-use crate::failure::{Outcome, While};
+use crate::failure::{Outcome, WrapErr};
 use crate::init::Checks;
 use crate::workflow::{self, Phase};
 
@@ -60,7 +60,7 @@ pub(crate) struct Join {
     /// `JoinConfiguration`.
     join: Value,
     /// The output directory of a dry run.
-    dry_folder: Option<String>,
+    dry_run_dir: Option<String>,
     /// The bootstrap kubeconfig from discovery.
     kubeconfig: RefCell<Option<Value>>,
     config: RefCell<Option<Config>>,
@@ -69,33 +69,33 @@ pub(crate) struct Join {
 impl Join {
     async fn new(context: Rc<Context>) -> Outcome<Join> {
         let join = config::load(&context).await?;
-        let dry_folder = match context.flags.bool("dry-run") || join["dryRun"] == true {
+        let dry_run_dir = match context.flags.bool("dry-run") || join["dryRun"] == true {
             true => {
                 let (variable, name) = ("KUBEADM_JOIN_DRYRUN_DIR", "kubeadm-join-dryrun");
-                Some(dry_run::folder(&context, variable, name).await?)
+                Some(dry_run::create_dir(&context, variable, name).await?)
             }
             false => None,
         };
         let (kubeconfig, config) = (RefCell::default(), RefCell::default());
-        Ok(Join { context, join, dry_folder, kubeconfig, config })
+        Ok(Join { context, join, dry_run_dir, kubeconfig, config })
     }
 
     fn is_control_plane(&self) -> bool {
         !self.join["controlPlane"].is_null()
     }
 
-    fn is_dry(&self) -> bool {
-        self.dry_folder.is_some()
+    fn is_dry_run(&self) -> bool {
+        self.dry_run_dir.is_some()
     }
 
     /// The dry-run directory if there is one, otherwise `own`.
-    fn folder(&self, own: &str) -> String {
-        self.dry_folder.clone().unwrap_or_else(|| own.into())
+    fn output_dir(&self, own: &str) -> String {
+        self.dry_run_dir.clone().unwrap_or_else(|| own.into())
     }
 
-    fn checks(&self) -> Checks<'_> {
+    fn preflight_checks(&self) -> Checks<'_> {
         let mut ignored = self.context.flags.slice("ignore-preflight-errors");
-        ignored.extend(texts(&self.join["nodeRegistration"]["ignorePreflightErrors"]));
+        ignored.extend(string_list(&self.join["nodeRegistration"]["ignorePreflightErrors"]));
         Checks::new(&self.context, ignored.iter().map(|name| name.to_lowercase()).collect())
     }
 
@@ -105,21 +105,22 @@ impl Join {
         if let Some(known) = known {
             return Ok(known);
         }
-        let found = discovery::kubeconfig(&self.context, &self.join, self.is_dry()).await?;
+        let found =
+            discovery::discover_kubeconfig(&self.context, &self.join, self.is_dry_run()).await?;
         self.kubeconfig.replace(Some(found.clone()));
         Ok(found)
     }
 
     /// A client with the bootstrap credentials.
-    async fn client(&self) -> Outcome<Client> {
-        let client = Client::of_document(&self.context, &self.kubeconfig().await?)?;
-        Ok(client.dry_run_if(&self.context, self.is_dry()))
+    async fn bootstrap_client(&self) -> Outcome<Client> {
+        let client = Client::from_kubeconfig(&self.context, &self.kubeconfig().await?)?;
+        Ok(client.dry_run_if(&self.context, self.is_dry_run()))
     }
 
     /// A client with the admin's credentials.
-    fn admin(&self) -> Outcome<Client> {
-        let what = "couldn't create Kubernetes client";
-        Client::of_file(&self.context, ADMIN).while_doing(what)
+    fn admin_client(&self) -> Outcome<Client> {
+        let error_prefix = "couldn't create Kubernetes client";
+        Client::from_file(&self.context, ADMIN_KUBECONFIG).wrap_err(error_prefix)
     }
 
     /// The cluster's configuration, adapted to this node.
@@ -135,24 +136,25 @@ impl Join {
 
     async fn read_config(&self) -> Outcome<Config> {
         let (context, join) = (&*self.context, &self.join);
-        let client = self.client().await?;
+        let client = self.bootstrap_client().await?;
         context
-            .out(
+            .print(
                 "[preflight] Reading configuration from the \"kubeadm-config\" ConfigMap in \
                  namespace \"kube-system\"...\n[preflight] Use 'kubeadm init phase upload-config \
                  kubeadm --config your-config-file' to re-upload it.\n",
             )
             .await?;
-        let what = "failed to get config map";
-        let cluster = client.data("kube-system", "kubeadm-config", "ClusterConfiguration").await;
-        let kubelet = client.data("kube-system", "kubelet-config", "kubelet").await;
+        let error_prefix = "failed to get config map";
+        let cluster =
+            client.config_map_entry("kube-system", "kubeadm-config", "ClusterConfiguration").await;
+        let kubelet = client.config_map_entry("kube-system", "kubelet-config", "kubelet").await;
         let cluster = cluster
-            .while_doing(what)
-            .while_doing("unable to fetch the kubeadm-config ConfigMap")?;
+            .wrap_err(error_prefix)
+            .wrap_err("unable to fetch the kubeadm-config ConfigMap")?;
         let endpoint = &join["controlPlane"]["localAPIEndpoint"];
         let address = endpoint["advertiseAddress"].string();
-        let kubelet = kubelet.while_doing(what)?;
-        let mut config = Config::of_cluster(context, &cluster, &kubelet, &address)?;
+        let kubelet = kubelet.wrap_err(error_prefix)?;
+        let mut config = Config::from_cluster(context, &cluster, &kubelet, &address)?;
         config.init["nodeRegistration"] = join["nodeRegistration"].clone();
         if !endpoint.is_null() {
             config.init["localAPIEndpoint"] = endpoint.clone();
@@ -162,9 +164,9 @@ impl Join {
     }
 
     /// The configuration, with the certificate directory redirected in a dry run.
-    async fn with_certificates(&self) -> Outcome<Config> {
+    async fn config_with_cert_dir(&self) -> Outcome<Config> {
         let mut config = self.config().await?;
-        if let Some(folder) = &self.dry_folder {
+        if let Some(folder) = &self.dry_run_dir {
             config.cluster["certificatesDir"] = folder.as_str().into();
         }
         Ok(config)
@@ -176,18 +178,18 @@ pub(crate) async fn join(context: Rc<Context>) -> Outcome {
     let join = Join::new(context.clone()).await?;
     let mut skipped = context.flags.slice("skip-phases");
     if skipped.is_empty() {
-        skipped = texts(&join.join["skipPhases"]);
+        skipped = string_list(&join.join["skipPhases"]);
     }
-    workflow::check_names(PHASES, &skipped)?;
+    workflow::check_phase_names(PHASES, &skipped)?;
     workflow::run(PHASES, "", &join, &skipped).await?;
     let done = if join.is_control_plane() { CONTROL_PLANE_DONE } else { WORKER_DONE };
     let is_external = join.config.borrow().as_ref().is_some_and(|it| it.external_etcd().is_some());
     let member = "* A new etcd member was added to the local/stacked etcd cluster.";
-    Ok(context.out(done.replace(member, if is_external { "" } else { member })).await?)
+    Ok(context.print(done.replace(member, if is_external { "" } else { member })).await?)
 }
 
 /// Runs one phase and its subphases. `above` is its parent's full name with a trailing slash.
-pub(crate) async fn phase(
+pub(crate) async fn run_phase(
     context: Rc<Context>,
     phase: &'static Phase<Join>,
     above: &str,

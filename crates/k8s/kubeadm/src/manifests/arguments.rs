@@ -3,15 +3,15 @@
 
 use apimachinery::Value;
 
-use crate::certificates::make;
+use crate::certificates::generate;
 use crate::config::{self, Argument, Config};
-use crate::context::{Context, KUBERNETES};
+use crate::context::{Context, KUBERNETES_DIR};
 use crate::etcd::peer_url;
 
 use super::{API_SERVER, CONTROLLER_MANAGER, SCHEDULER};
 
 /// A component's section of the configuration.
-pub(super) fn component<'c>(config: &'c Config, name: &str) -> &'c Value {
+pub(super) fn component_config<'c>(config: &'c Config, name: &str) -> &'c Value {
     match name {
         API_SERVER => &config.cluster["apiServer"],
         CONTROLLER_MANAGER => &config.cluster["controllerManager"],
@@ -21,37 +21,37 @@ pub(super) fn component<'c>(config: &'c Config, name: &str) -> &'c Value {
 }
 
 /// A component's `extraArgs`.
-pub(super) fn own(config: &Config, name: &str) -> Vec<Argument> {
-    config::arguments(&component(config, name)["extraArgs"])
+pub(super) fn extra_args(config: &Config, name: &str) -> Vec<Argument> {
+    config::parse_extra_args(&component_config(config, name)["extraArgs"])
 }
 
 /// Where etcd's clients reach this member.
 pub(super) fn client_url(config: &Config) -> String {
-    format!("https://{}:2379", config.address())
+    format!("https://{}:2379", config.advertise_address())
 }
 
 /// A program's name and all its flags.
-pub(super) fn command(context: &Context, config: &Config, name: &str) -> Vec<String> {
+pub(super) fn command_line(context: &Context, config: &Config, name: &str) -> Vec<String> {
     let mut base: Vec<Argument> = match name {
-        API_SERVER => api_server(config),
-        CONTROLLER_MANAGER => controller_manager(context, config),
-        SCHEDULER => with_kubeconfig("scheduler.conf"),
-        _ => etcd(config),
+        API_SERVER => api_server_args(config),
+        CONTROLLER_MANAGER => controller_manager_args(context, config),
+        SCHEDULER => kubeconfig_args("scheduler.conf"),
+        _ => etcd_args(config),
     };
     base.sort();
-    let own = own(config, name);
+    let own = extra_args(config, name);
     base.retain(|(name, _)| !own.iter().any(|(other, _)| other == name));
     let all = base.into_iter().chain(own).map(|(name, value)| format!("--{name}={value}"));
     std::iter::once(name.to_string()).chain(all).collect()
 }
 
-fn pairs<const N: usize>(arguments: [(&str, &str); N]) -> Vec<Argument> {
+fn from_pairs<const N: usize>(arguments: [(&str, &str); N]) -> Vec<Argument> {
     arguments.map(|(name, value)| (name.into(), value.into())).into()
 }
 
-fn with_kubeconfig(file: &str) -> Vec<Argument> {
-    let path = &format!("{KUBERNETES}/{file}");
-    pairs([
+fn kubeconfig_args(file: &str) -> Vec<Argument> {
+    let path = &format!("{KUBERNETES_DIR}/{file}");
+    from_pairs([
         ("authentication-kubeconfig", path),
         ("authorization-kubeconfig", path),
         ("bind-address", "127.0.0.1"),
@@ -61,15 +61,15 @@ fn with_kubeconfig(file: &str) -> Vec<Argument> {
 }
 
 /// Flags whose values are files in the certificate directory.
-fn files<const N: usize>(config: &Config, files: [(&str, &str); N]) -> Vec<Argument> {
-    let folder = config.certificates();
+fn certificate_args<const N: usize>(config: &Config, files: [(&str, &str); N]) -> Vec<Argument> {
+    let folder = config.certificates_dir();
     files.map(|(name, file)| (name.into(), format!("{folder}/{file}"))).into()
 }
 
-fn api_server(config: &Config) -> Vec<Argument> {
-    let domain = config.network("dnsDomain");
-    let mut all = pairs([
-        ("advertise-address", &config.address()),
+fn api_server_args(config: &Config) -> Vec<Argument> {
+    let domain = config.networking_field("dnsDomain");
+    let mut all = from_pairs([
+        ("advertise-address", &config.advertise_address()),
         ("allow-privileged", "true"),
         ("authorization-mode", "Node,RBAC"),
         ("enable-admission-plugins", "NodeRestriction"),
@@ -82,9 +82,9 @@ fn api_server(config: &Config) -> Vec<Argument> {
         ("requestheader-username-headers", "X-Remote-User"),
         ("secure-port", &config.port().to_string()),
         ("service-account-issuer", &format!("https://kubernetes.default.svc.{domain}")),
-        ("service-cluster-ip-range", &config.network("serviceSubnet")),
+        ("service-cluster-ip-range", &config.networking_field("serviceSubnet")),
     ]);
-    all.extend(files(
+    all.extend(certificate_args(
         config,
         [
             ("client-ca-file", "ca.crt"),
@@ -104,21 +104,21 @@ fn api_server(config: &Config) -> Vec<Argument> {
     ));
     if let Some(external) = config.external_etcd() {
         all.retain(|(name, _)| !name.starts_with("etcd-"));
-        all.push(("etcd-servers".into(), config::texts(&external["endpoints"]).join(",")));
+        all.push(("etcd-servers".into(), config::string_list(&external["endpoints"]).join(",")));
         for field in config::EXTERNAL_FILES {
             let flag = format!("etcd-{}", field.to_lowercase());
             all.extend(external[field].as_str().map(|path| (flag, path.into())));
         }
     }
-    if super::argument(&own(config, API_SERVER), "authorization-config").is_some() {
+    if super::find_argument(&extra_args(config, API_SERVER), "authorization-config").is_some() {
         all.retain(|(name, _)| name != "authorization-mode");
     }
     all
 }
 
-fn controller_manager(context: &Context, config: &Config) -> Vec<Argument> {
-    let mut all = with_kubeconfig("controller-manager.conf");
-    all.extend(files(
+fn controller_manager_args(context: &Context, config: &Config) -> Vec<Argument> {
+    let mut all = kubeconfig_args("controller-manager.conf");
+    all.extend(certificate_args(
         config,
         [
             ("client-ca-file", "ca.crt"),
@@ -130,36 +130,36 @@ fn controller_manager(context: &Context, config: &Config) -> Vec<Argument> {
         ],
     ));
     // With an external CA there is no key to sign with.
-    if matches!(make::is_external(context, config), Ok(true)) {
+    if matches!(generate::is_external_ca(context, config), Ok(true)) {
         let signing = all.iter_mut().filter(|(name, _)| name.starts_with("cluster-signing-"));
         signing.for_each(|(_, value)| value.clear());
     }
-    all.extend(pairs([
+    all.extend(from_pairs([
         ("cluster-name", &config.cluster_name()),
         ("controllers", "*,bootstrapsigner,tokencleaner"),
         ("use-service-account-credentials", "true"),
     ]));
-    let pods = config.network("podSubnet");
+    let pods = config.networking_field("podSubnet");
     if !pods.is_empty() {
-        all.extend(pairs([
+        all.extend(from_pairs([
             ("allocate-node-cidrs", "true"),
             ("cluster-cidr", &pods),
-            ("service-cluster-ip-range", &config.network("serviceSubnet")),
+            ("service-cluster-ip-range", &config.networking_field("serviceSubnet")),
         ]));
     }
     all
 }
 
-fn etcd(config: &Config) -> Vec<Argument> {
-    let (node, client) = (config.node(), client_url(config));
+fn etcd_args(config: &Config) -> Vec<Argument> {
+    let (node, client) = (config.node_name(), client_url(config));
     let peer = peer_url(config);
     let of_member = |(name, url): &(String, String)| format!("{name}={url}");
     let initial: Vec<String> = config.initial_cluster.iter().map(of_member).collect();
     let initial = if initial.is_empty() { format!("{node}={peer}") } else { initial.join(",") };
-    let mut all = pairs([
+    let mut all = from_pairs([
         ("advertise-client-urls", &client),
         ("client-cert-auth", "true"),
-        ("data-dir", &config.data_dir()),
+        ("data-dir", &config.etcd_data_dir()),
         ("feature-gates", "InitialCorruptCheck=true"),
         ("initial-advertise-peer-urls", &peer),
         ("initial-cluster", &initial),
@@ -172,9 +172,9 @@ fn etcd(config: &Config) -> Vec<Argument> {
         ("watch-progress-notify-interval", "5s"),
     ]);
     if !config.initial_cluster.is_empty() {
-        all.extend(pairs([("initial-cluster-state", "existing")]));
+        all.extend(from_pairs([("initial-cluster-state", "existing")]));
     }
-    all.extend(files(
+    all.extend(certificate_args(
         config,
         [
             ("cert-file", "etcd/server.crt"),

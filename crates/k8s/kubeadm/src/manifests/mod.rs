@@ -6,8 +6,8 @@ mod arguments;
 use apimachinery::{ResourceExt, Value, yaml};
 use serde_json::{Map, json};
 
-use crate::config::{Argument, Config, EXTERNAL_FILES, texts};
-use crate::context::{Context, KUBERNETES};
+use crate::config::{Argument, Config, EXTERNAL_FILES, string_list};
+use crate::context::{Context, KUBERNETES_DIR};
 use crate::failure::Outcome;
 
 pub(crate) const API_SERVER: &str = "kube-apiserver";
@@ -17,7 +17,7 @@ pub(crate) const ETCD: &str = "etcd";
 pub(crate) const CONTROL_PLANE: [&str; 3] = [API_SERVER, CONTROLLER_MANAGER, SCHEDULER];
 
 /// Directories that the system's CA certificates may link into. They are mounted if they exist.
-const AUTHORITIES: [&str; 5] = [
+const CA_DIRS: [&str; 5] = [
     "/etc/pki/ca-trust",
     "/etc/pki/tls/certs",
     "/etc/ca-certificates",
@@ -32,26 +32,26 @@ struct ProbeTiming {
     period_s: u64,
 }
 
-const ALIVE: ProbeTiming = ProbeTiming { failures: 8, delay_s: 10, period_s: 10 };
-const READY: ProbeTiming = ProbeTiming { failures: 3, delay_s: 0, period_s: 1 };
+const LIVENESS: ProbeTiming = ProbeTiming { failures: 8, delay_s: 10, period_s: 10 };
+const READINESS: ProbeTiming = ProbeTiming { failures: 3, delay_s: 0, period_s: 1 };
 
 /// A component's health endpoint.
-struct Health {
+struct HealthEndpoint {
     host: String,
     port: u64,
     scheme: &'static str,
 }
 
-impl Health {
-    fn probe(&self, path: &str, patience: &ProbeTiming) -> Value {
+impl HealthEndpoint {
+    fn build_probe(&self, path: &str, timing: &ProbeTiming) -> Value {
         let mut probe = json!({
-            "failureThreshold": patience.failures,
+            "failureThreshold": timing.failures,
             "httpGet": { "path": path, "port": "probe-port", "scheme": self.scheme },
-            "periodSeconds": patience.period_s,
+            "periodSeconds": timing.period_s,
             "timeoutSeconds": 15,
         });
-        if patience.delay_s > 0 {
-            probe["initialDelaySeconds"] = patience.delay_s.into();
+        if timing.delay_s > 0 {
+            probe["initialDelaySeconds"] = timing.delay_s.into();
         }
         // A component that listens on all interfaces is probed at the pod's IP.
         if !["0.0.0.0", "::", ""].contains(&self.host.as_str()) {
@@ -82,26 +82,30 @@ impl Mount {
 }
 
 /// The value of a flag that the configuration sets.
-fn argument(arguments: &[Argument], name: &str) -> Option<String> {
+fn find_argument(arguments: &[Argument], name: &str) -> Option<String> {
     arguments.iter().rev().find(|(own, _)| own == name).map(|(_, value)| value.clone())
 }
 
-fn health(config: &Config, name: &str) -> Health {
-    let own = arguments::own(config, name);
+fn health_endpoint(config: &Config, name: &str) -> HealthEndpoint {
+    let own = arguments::extra_args(config, name);
     let local = || "127.0.0.1".to_string();
     match name {
-        API_SERVER => Health { host: config.address(), port: config.port(), scheme: "HTTPS" },
-        CONTROLLER_MANAGER | SCHEDULER => Health {
-            host: argument(&own, "bind-address").unwrap_or_else(local),
+        API_SERVER => HealthEndpoint {
+            host: config.advertise_address(),
+            port: config.port(),
+            scheme: "HTTPS",
+        },
+        CONTROLLER_MANAGER | SCHEDULER => HealthEndpoint {
+            host: find_argument(&own, "bind-address").unwrap_or_else(local),
             port: if name == SCHEDULER { 10_259 } else { 10_257 },
             scheme: "HTTPS",
         },
         _ => {
-            let url = argument(&own, "listen-metrics-urls").unwrap_or_default();
+            let url = find_argument(&own, "listen-metrics-urls").unwrap_or_default();
             let url = url.split(',').next().unwrap_or_default();
             let (scheme, place) = url.split_once("://").unwrap_or_default();
             let (host, port) = place.rsplit_once(':').unwrap_or((place, ""));
-            Health {
+            HealthEndpoint {
                 host: if host.is_empty() { local() } else { host.into() },
                 port: port.parse().unwrap_or(2_381),
                 scheme: if scheme == "https" { "HTTPS" } else { "HTTP" },
@@ -111,13 +115,13 @@ fn health(config: &Config, name: &str) -> Health {
 }
 
 fn mounts(context: &Context, config: &Config, name: &str) -> Vec<Mount> {
-    let folder = config.certificates();
+    let folder = config.certificates_dir();
     let kubeconfig = |file: &str| {
-        Mount::new("kubeconfig", &format!("{KUBERNETES}/{file}"), true, "FileOrCreate")
+        Mount::new("kubeconfig", &format!("{KUBERNETES_DIR}/{file}"), true, "FileOrCreate")
     };
     let mut mounts = match name {
         ETCD => vec![
-            Mount::new("etcd-data", &config.data_dir(), false, "DirectoryOrCreate"),
+            Mount::new("etcd-data", &config.etcd_data_dir(), false, "DirectoryOrCreate"),
             Mount::new("etcd-certs", &format!("{folder}/etcd"), false, "DirectoryOrCreate"),
         ],
         SCHEDULER => vec![kubeconfig("scheduler.conf")],
@@ -126,8 +130,9 @@ fn mounts(context: &Context, config: &Config, name: &str) -> Vec<Mount> {
                 Mount::directory("ca-certs", "/etc/ssl/certs"),
                 Mount::directory("k8s-certs", &folder),
             ];
-            let there = AUTHORITIES.into_iter().filter(|path| context.exists(path));
-            mounts.extend(there.map(|path| Mount::directory(&path[1..].replace('/', "-"), path)));
+            let existing = CA_DIRS.into_iter().filter(|path| context.exists(path));
+            mounts
+                .extend(existing.map(|path| Mount::directory(&path[1..].replace('/', "-"), path)));
             if name == CONTROLLER_MANAGER {
                 mounts.push(kubeconfig("controller-manager.conf"));
             } else if let Some(external) = config.external_etcd() {
@@ -145,7 +150,7 @@ fn mounts(context: &Context, config: &Config, name: &str) -> Vec<Mount> {
             mounts
         }
     };
-    let extra = arguments::component(config, name)["extraVolumes"].as_array().cloned();
+    let extra = arguments::component_config(config, name)["extraVolumes"].as_array().cloned();
     for volume in extra.unwrap_or_default() {
         let text = |field: &str| volume[field].string();
         mounts.retain(|mount| mount.name != text("name"));
@@ -164,16 +169,16 @@ fn mounts(context: &Context, config: &Config, name: &str) -> Vec<Mount> {
 }
 
 /// Variables that the configuration sets, by name.
-fn variables(config: &Config, name: &str) -> Vec<Value> {
-    let all = arguments::component(config, name)["extraEnvs"].as_array().cloned();
+fn extra_envs(config: &Config, name: &str) -> Vec<Value> {
+    let all = arguments::component_config(config, name)["extraEnvs"].as_array().cloned();
     let mut all = all.unwrap_or_default();
     all.sort_by_key(|variable| variable["name"].to_string());
     all
 }
 
 /// The pod of a program of the control plane.
-pub(crate) fn pod(context: &Context, config: &Config, name: &str) -> Value {
-    let health = health(config, name);
+pub(crate) fn build_static_pod(context: &Context, config: &Config, name: &str) -> Value {
+    let health = health_endpoint(config, name);
     let (alive, ready) = match name {
         CONTROLLER_MANAGER => ("/healthz", None),
         _ => ("/livez", Some("/readyz")),
@@ -208,20 +213,20 @@ pub(crate) fn pod(context: &Context, config: &Config, name: &str) -> Value {
     let mut volumes: Vec<&Mount> = mounts.iter().collect();
     volumes.sort_by(|a, b| a.name.cmp(&b.name));
     let mut container = json!({
-        "command": arguments::command(context, config, name),
+        "command": arguments::command_line(context, config, name),
         "image": config.image(name),
         "imagePullPolicy": "IfNotPresent",
-        "livenessProbe": health.probe(alive, &ALIVE),
+        "livenessProbe": health.build_probe(alive, &LIVENESS),
         "name": name,
         "ports": [{ "containerPort": health.port, "name": "probe-port", "protocol": "TCP" }],
         "resources": { "requests": requests },
-        "startupProbe": health.probe(started, &starting),
+        "startupProbe": health.build_probe(started, &starting),
         "volumeMounts": mounts.iter().map(inside).collect::<Vec<_>>(),
     });
     if let Some(ready) = ready {
-        container["readinessProbe"] = health.probe(ready, &READY);
+        container["readinessProbe"] = health.build_probe(ready, &READINESS);
     }
-    let variables = variables(config, name);
+    let variables = extra_envs(config, name);
     if !variables.is_empty() {
         container["env"] = variables.into();
     }
@@ -231,7 +236,7 @@ pub(crate) fn pod(context: &Context, config: &Config, name: &str) -> Value {
         "namespace": "kube-system",
     });
     let annotation = match name {
-        API_SERVER => Some(("kube-apiserver.advertise-address.endpoint", endpoint(config))),
+        API_SERVER => Some(("kube-apiserver.advertise-address.endpoint", api_endpoint(config))),
         ETCD => Some(("etcd.advertise-client-urls", arguments::client_url(config))),
         _ => None,
     };
@@ -256,17 +261,17 @@ pub(crate) fn pod(context: &Context, config: &Config, name: &str) -> Value {
 }
 
 /// `172.30.1.2:6443`.
-pub(crate) fn endpoint(config: &Config) -> String {
-    format!("{}:{}", config.address(), config.port())
+pub(crate) fn api_endpoint(config: &Config) -> String {
+    format!("{}:{}", config.advertise_address(), config.port())
 }
 
 /// Writes a component's manifest into a directory.
 pub(crate) fn write(context: &Context, config: &Config, folder: &str, name: &str) -> Outcome {
-    let pod = yaml::write(&pod(context, config, name));
-    context.write(&format!("{folder}/{name}.yaml"), pod, 0o600)
+    let pod = yaml::write(&build_static_pod(context, config, name));
+    context.write_file(&format!("{folder}/{name}.yaml"), pod, 0o600)
 }
 
 /// The program and its flags in a manifest.
-pub(crate) fn command_in(manifest: &Value) -> Vec<String> {
-    texts(&manifest["spec"]["containers"][0]["command"])
+pub(crate) fn container_command(manifest: &Value) -> Vec<String> {
+    string_list(&manifest["spec"]["containers"][0]["command"])
 }

@@ -5,22 +5,22 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use actor::{HostInput, HostOptions, HostOutput};
-use apimachinery::json::compact;
+use apimachinery::json::marshal;
 use apimachinery::status::Status;
 use apimachinery::{Value, yaml};
 use bytes::Bytes;
 use machine::Machine;
-use posix::{Files, Io, Kernel, LocalFuture, NotStarted, Process, Programs, Time, User};
+use posix::{Files, Io, Kernel, LocalFuture, Process, Programs, SpawnError, Time, User};
 use prost::Message;
 use proto::Profile;
 use proto::http::{METHOD, Request, Response};
 use proto::tls::closed;
 use serde_json::json;
 
-use super::members::{Members, member};
+use super::members::{FakeEtcd, member};
 
 /// The response latency.
-const ANSWER_US: u64 = 20_000;
+const LATENCY_US: u64 = 20_000;
 /// 2026-12-24 01:44:27.
 pub(super) const EPOCH_US: u64 = 1_798_076_667_000_000;
 
@@ -29,19 +29,19 @@ const INFO: &str = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
 /// The command lines of the external programs that were run.
 type Calls = Rc<RefCell<Vec<String>>>;
 
-struct Installed(Calls);
+struct FakePrograms(Calls);
 
-impl Programs for Installed {
+impl Programs for FakePrograms {
     fn locate(&self, _: &dyn Kernel, _: &str, name: &str) -> Option<String> {
         Some(format!("/usr/bin/{name}"))
     }
 
-    fn startable(&self, _: &Process) -> Result<(), NotStarted> {
+    fn check_startable(&self, _: &Process) -> Result<(), SpawnError> {
         Ok(())
     }
 
     fn run(&self, process: Process) -> LocalFuture<'static, i32> {
-        match crate::find(&process.name()) {
+        match crate::find_program(&process.name()) {
             Some(program) => {
                 Box::pin(async move { program(process).await.unwrap_or_else(|exit| exit.0) })
             }
@@ -60,12 +60,12 @@ pub(super) struct Bench {
     /// By path.
     pub(super) objects: RefCell<BTreeMap<String, Value>>,
     /// The fake etcd's members.
-    pub(super) members: Members,
+    pub(super) members: FakeEtcd,
 }
 
 /// The result of a command.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Done {
+pub(super) struct CommandOutput {
     pub(super) status: i32,
     pub(super) out: String,
     pub(super) err: String,
@@ -81,8 +81,8 @@ impl Bench {
             ..HostOptions::default()
         };
         let calls = Calls::default();
-        let machine = Machine::new(&options, Box::new(Installed(calls.clone())), Rc::new(()));
-        let members = Members::default();
+        let machine = Machine::new(&options, Box::new(FakePrograms(calls.clone())), Rc::new(()));
+        let members = FakeEtcd::default();
         members.all.replace(vec![member(1, "controlplane", "172.30.1.2")]);
         let bench = Bench { machine, calls, objects: RefCell::default(), members };
         bench.write("/etc/hosts", "127.0.0.1 localhost\n172.30.1.2 controlplane\n");
@@ -96,7 +96,7 @@ impl Bench {
             "/usr/share/ca-certificates",
             "/usr/local/share/ca-certificates",
         ] {
-            self::make_folder(&bench.machine, folder);
+            self::make_dir(&bench.machine, folder);
         }
         bench
     }
@@ -125,20 +125,20 @@ impl Bench {
     }
 
     /// Takes the external commands run since the last call.
-    pub(super) fn calls(&self) -> Vec<String> {
+    pub(super) fn take_calls(&self) -> Vec<String> {
         self.calls.take()
     }
 
-    pub(super) fn pass_s(&self, seconds: u64) {
+    pub(super) fn advance_s(&self, seconds: u64) {
         self.machine.advance(self.machine.clock().now_us() + seconds * 1_000_000);
     }
 
     /// Runs `kubeadm` with these words, as root.
-    pub(super) fn kubeadm(&self, line: &str) -> Done {
+    pub(super) fn kubeadm(&self, line: &str) -> CommandOutput {
         self.kubeadm_as(User::ROOT, line)
     }
 
-    pub(super) fn kubeadm_as(&self, user: User, line: &str) -> Done {
+    pub(super) fn kubeadm_as(&self, user: User, line: &str) -> CommandOutput {
         let kernel = self.machine.kernel().as_user(user);
         let words = std::iter::once("kubeadm").chain(line.split_whitespace());
         let process = Process {
@@ -154,7 +154,7 @@ impl Bench {
         let status = Rc::new(RefCell::new(None));
         let slot = status.clone();
         self.machine.spawn(async move { *slot.borrow_mut() = Some(process.run().await.status()) });
-        let mut done = Done { status: 0, out: String::new(), err: String::new() };
+        let mut done = CommandOutput { status: 0, out: String::new(), err: String::new() };
         for _ in 0..100_000 {
             self.machine.run();
             let mut answers = Vec::new();
@@ -165,7 +165,7 @@ impl Bench {
                         if stderr { &mut done.err } else { &mut done.out }.push_str(&text);
                     }
                     HostOutput::Call { call, address, method, request, .. } => {
-                        answers.push(self.answer(call, &address, &method, request));
+                        answers.push(self.handle_call(call, &address, &method, request));
                     }
                     _ => {}
                 }
@@ -174,16 +174,16 @@ impl Bench {
                 done.status = status;
                 return done;
             }
-            self.machine.advance(self.machine.clock().now_us() + ANSWER_US);
-            answers.into_iter().for_each(|answer| self.machine.answer(answer));
+            self.machine.advance(self.machine.clock().now_us() + LATENCY_US);
+            answers.into_iter().for_each(|answer| self.machine.deliver_input(answer));
         }
         panic!("kubeadm {line} does not end");
     }
 
-    fn answer(&self, call: u64, address: &str, method: &str, request: Bytes) -> HostInput {
+    fn handle_call(&self, call: u64, address: &str, method: &str, request: Bytes) -> HostInput {
         if address == "172.30.1.2:2379" && self.exists("/etc/kubernetes/manifests/etcd.yaml") {
             let file = |end: &str| self.read(&format!("/etc/kubernetes/pki/etcd/server.{end}"));
-            let result = self.members.answer(method, &request, &(file("crt"), file("key")));
+            let result = self.members.handle(method, &request, &(file("crt"), file("key")));
             return HostInput::Reply { call, result };
         }
         // The fake API server uses plain HTTP, which clients accept.
@@ -192,7 +192,7 @@ impl Bench {
             if is_greeting { Request::default() } else { Request::decode(request).unwrap() };
         let (status, body) = match address {
             "127.0.0.1:10248" if self.exists("/var/lib/kubelet/config.yaml") => {
-                self.bootstrap();
+                self.fake_tls_bootstrap();
                 (200, Value::from("ok"))
             }
             "172.30.1.2:6443" if self.exists("/etc/kubernetes/manifests/kube-apiserver.yaml") => {
@@ -203,12 +203,12 @@ impl Bench {
         if is_greeting {
             return HostInput::Reply { call, result: Err(closed()) };
         }
-        let response = Response { status, headers: Vec::new(), body: compact(&body).into() };
+        let response = Response { status, headers: Vec::new(), body: marshal(&body).into() };
         HostInput::Reply { call, result: Ok(response.encode_to_vec().into()) }
     }
 
     /// Fakes the TLS bootstrap: `kubelet.conf` appears once the bootstrap kubeconfig exists.
-    fn bootstrap(&self) {
+    fn fake_tls_bootstrap(&self) {
         let (first, own) =
             ("/etc/kubernetes/bootstrap-kubelet.conf", "/etc/kubernetes/kubelet.conf");
         if self.exists(first) && !self.exists(own) {
@@ -239,7 +239,7 @@ impl Bench {
             "GET" if path == "/version" => (200, json!({ "gitVersion": "v1.37.2" })),
             "GET" if ["/livez", "/healthz"].contains(&path.as_str()) => (200, "ok".into()),
             "GET" => match objects.get(&path) {
-                Some(object) if path == INFO => (200, signed(object, &objects)),
+                Some(object) if path == INFO => (200, sign_cluster_info(object, &objects)),
                 Some(object) => (200, object.clone()),
                 None if ["/nodes", "/pods", "/secrets"].iter().any(|it| path.ends_with(it)) => {
                     let below = format!("{path}/");
@@ -292,7 +292,7 @@ impl Bench {
 }
 
 /// `cluster-info` as the controller manager would sign it.
-fn signed(info: &Value, objects: &BTreeMap<String, Value>) -> Value {
+fn sign_cluster_info(info: &Value, objects: &BTreeMap<String, Value>) -> Value {
     let mut info = info.clone();
     let text = info["data"]["kubeconfig"].as_str().unwrap().to_string();
     let tokens = objects.iter().filter(|(path, _)| path.contains("/secrets/bootstrap-token-"));
@@ -310,6 +310,6 @@ fn signed(info: &Value, objects: &BTreeMap<String, Value>) -> Value {
     info
 }
 
-fn make_folder(machine: &Machine, path: &str) {
+fn make_dir(machine: &Machine, path: &str) {
     machine.make_dirs(path.as_bytes(), User::ROOT).unwrap();
 }

@@ -4,10 +4,10 @@ use pki::extension::Content;
 use pki::{Certificate, ExtKeyUsage, VerifyOptions, pem, verify};
 
 use super::bench::EPOCH_US;
-use super::{bench, fine};
+use super::{bench, run_ok};
 
 /// The output of real kubeadm.
-const MADE: &str = r#"[certs] Using certificateDir folder "/etc/kubernetes/pki"
+const FIRST_OUTPUT: &str = r#"[certs] Using certificateDir folder "/etc/kubernetes/pki"
 [certs] Generating "ca" certificate and key
 [certs] Generating "apiserver" certificate and key
 [certs] apiserver serving cert is signed for DNS names [controlplane kubernetes kubernetes.default kubernetes.default.svc kubernetes.default.svc.cluster.local] and IPs [10.96.0.1 172.30.1.2]
@@ -23,7 +23,7 @@ const MADE: &str = r#"[certs] Using certificateDir folder "/etc/kubernetes/pki"
 [certs] Generating "apiserver-etcd-client" certificate and key
 [certs] Generating "sa" key and public key
 "#;
-const AGAIN: &str = r#"[certs] Using certificateDir folder "/etc/kubernetes/pki"
+const REPEAT_OUTPUT: &str = r#"[certs] Using certificateDir folder "/etc/kubernetes/pki"
 [certs] Using existing ca certificate authority
 [certs] Using existing apiserver certificate and key on disk
 [certs] Using existing apiserver-kubelet-client certificate and key on disk
@@ -39,13 +39,13 @@ const AGAIN: &str = r#"[certs] Using certificateDir folder "/etc/kubernetes/pki"
 const TABLE: &str = include_str!("../../tests/recorded/check-expiration.txt");
 
 fn certificate(text: &str) -> Certificate {
-    Certificate::parse(&pem::blocks(text.as_bytes())[0].bytes).unwrap()
+    Certificate::parse(&pem::parse_blocks(text.as_bytes())[0].bytes).unwrap()
 }
 
 #[test]
 fn certificates_are_generated_once_with_the_right_usages() {
     let bench = bench();
-    assert_eq!(fine(&bench, "init phase certs all --config c.yaml"), MADE);
+    assert_eq!(run_ok(&bench, "init phase certs all --config c.yaml"), FIRST_OUTPUT);
     let read = |file: &str| certificate(&bench.read(&format!("/etc/kubernetes/pki/{file}.crt")));
     let now_s = (EPOCH_US / 1_000_000) as i64;
     // Subject, CA, a valid host, and usage.
@@ -84,7 +84,7 @@ fn certificates_are_generated_once_with_the_right_usages() {
     ] {
         let (own, roots) = (read(file), [read(by)]);
         assert_eq!(
-            (own.common_name.as_str(), own.subject_name().last("O")),
+            (own.common_name.as_str(), own.subject_name().last_value("O")),
             (subject, ""),
             "{file}"
         );
@@ -102,37 +102,40 @@ fn certificates_are_generated_once_with_the_right_usages() {
     {
         assert_eq!(bench.mode(&format!("/etc/kubernetes/pki/{file}")), mode, "{file}");
     }
-    assert_eq!(fine(&bench, "init phase certs all --config c.yaml"), AGAIN);
+    assert_eq!(run_ok(&bench, "init phase certs all --config c.yaml"), REPEAT_OUTPUT);
 }
 
 #[test]
 fn certificates_are_renewed_in_place() {
     let bench = bench();
-    fine(&bench, "init phase certs all --config c.yaml");
-    let said = fine(&bench, "init phase kubeconfig all --config c.yaml");
-    assert!(said.ends_with("[kubeconfig] Writing \"scheduler.conf\" kubeconfig file\n"), "{said}");
-    let again = fine(&bench, "init phase kubeconfig admin --config c.yaml");
+    run_ok(&bench, "init phase certs all --config c.yaml");
+    let output = run_ok(&bench, "init phase kubeconfig all --config c.yaml");
+    assert!(
+        output.ends_with("[kubeconfig] Writing \"scheduler.conf\" kubeconfig file\n"),
+        "{output}"
+    );
+    let again = run_ok(&bench, "init phase kubeconfig admin --config c.yaml");
     assert_eq!(
         again,
         "[kubeconfig] Using existing kubeconfig file: \"/etc/kubernetes/admin.conf\"\n"
     );
     // The recording was made one second later.
-    bench.pass_s(1);
-    assert_eq!(fine(&bench, "certs check-expiration --config c.yaml"), TABLE);
+    bench.advance_s(1);
+    assert_eq!(run_ok(&bench, "certs check-expiration --config c.yaml"), TABLE);
     let (crt, key) = ("/etc/kubernetes/pki/etcd/server.crt", "/etc/kubernetes/pki/etcd/server.key");
     let before = (certificate(&bench.read(crt)), bench.read(key));
-    bench.pass_s(100 * 86_400);
-    let renewed = fine(&bench, "certs renew etcd-server --config c.yaml");
+    bench.advance_s(100 * 86_400);
+    let renewed = run_ok(&bench, "certs renew etcd-server --config c.yaml");
     assert_eq!(renewed, "certificate for serving etcd renewed\n");
     let after = (certificate(&bench.read(crt)), bench.read(key));
     assert_eq!(after.0.ip_addresses, before.0.ip_addresses);
     assert_eq!((&after.0.subject, &after.0.dns_names), (&before.0.subject, &before.0.dns_names));
     assert!(after.0.not_after_s - before.0.not_after_s >= 100 * 86_400 && after.1 != before.1);
-    let table = fine(&bench, "certs check-expiration --config c.yaml");
+    let table = run_ok(&bench, "certs check-expiration --config c.yaml");
     assert!(table.contains("etcd-peer                  Dec 24, 2027 01:44 UTC   264d"), "{table}");
     assert!(table.contains("etcd-server                Apr 02, 2028"), "{table}");
     bench.remove("/etc/kubernetes/scheduler.conf");
-    let all = fine(&bench, "certs renew all --config c.yaml");
+    let all = run_ok(&bench, "certs renew all --config c.yaml");
     let missing =
         "MISSING! certificate embedded in the kubeconfig file for the scheduler manager to use\n";
     assert!(all.contains(missing) && all.matches(" renewed\n").count() == 10, "{all}");

@@ -3,7 +3,7 @@
 use apimachinery::Value;
 
 use super::bench::Bench;
-use super::{bench, fine};
+use super::{bench, run_ok};
 
 /// From a real dry run, whose output matches a real run except for the health checks. The line
 /// about the API server's kubelet client certificate is new in 1.37.
@@ -32,13 +32,13 @@ fn object(bench: &Bench, path: &str) -> Value {
 
 /// The command that joins a worker, in one line.
 fn join_command(bench: &Bench) -> String {
-    fine(bench, "token create --print-join-command").trim_start_matches("kubeadm ").trim().into()
+    run_ok(bench, "token create --print-join-command").trim_start_matches("kubeadm ").trim().into()
 }
 
 #[test]
 fn init_output_and_objects_match_real_kubeadm() {
     let bench = bench();
-    let out = fine(&bench, "init --config c.yaml");
+    let out = run_ok(&bench, "init --config c.yaml");
     assert!(out.starts_with(
         "[init] Using Kubernetes version: v1.37.2\n[preflight] Running pre-flight checks\n"
     ));
@@ -64,7 +64,7 @@ fn init_output_and_objects_match_real_kubeadm() {
         "kubeadm join 172.30.1.2:6443 --token abcdef.0123456789abcdef \\\n\
                           \t--discovery-token-ca-cert-hash sha256:"
     ));
-    let calls = bench.calls();
+    let calls = bench.take_calls();
     let kubelet =
         ["systemctl stop kubelet", "systemctl daemon-reload", "systemctl restart kubelet"];
     assert_eq!(calls[calls.len() - 3..], kubelet);
@@ -104,7 +104,7 @@ fn init_output_and_objects_match_real_kubeadm() {
 #[test]
 fn existing_files_fail_the_init_preflight() {
     let bench = bench();
-    fine(&bench, "init --config c.yaml");
+    run_ok(&bench, "init --config c.yaml");
     let done = bench.kubeadm("init --config c.yaml");
     let expected = "[preflight] Some fatal errors occurred:
 \t[ERROR FileAvailable--etc-kubernetes-manifests-kube-apiserver.yaml]: /etc/kubernetes/manifests/kube-apiserver.yaml already exists
@@ -123,17 +123,17 @@ To see the stack trace of this error execute with --v=5 or higher
 #[test]
 fn tokens_are_created_listed_and_deleted() {
     let bench = bench();
-    fine(&bench, "init --config c.yaml");
-    let made = fine(
+    run_ok(&bench, "init --config c.yaml");
+    let created = run_ok(
         &bench,
         "token create 123456.0123456789012345 --ttl 2h --description x --usages signing --groups=",
     );
-    assert_eq!(made, "123456.0123456789012345\n");
-    bench.pass_s(60);
+    assert_eq!(created, "123456.0123456789012345\n");
+    bench.advance_s(60);
     let expected = "\
 TOKEN                     TTL         EXPIRES                USAGES                   DESCRIPTION                                                EXTRA GROUPS
 123456.0123456789012345   1h          2026-12-24T03:44:";
-    let list = fine(&bench, "token list");
+    let list = run_ok(&bench, "token list");
     assert!(list.starts_with(expected), "{list}");
     let first = "abcdef.0123456789abcdef   23h         2026-12-25T01:44:";
     assert!(list.lines().nth(2).unwrap().starts_with(first), "{list}");
@@ -143,19 +143,19 @@ TOKEN                     TTL         EXPIRES                USAGES             
         again.err.starts_with("error: a token with id \"abcdef\" already exists\n"),
         "{again:?}"
     );
-    assert_eq!(fine(&bench, "token delete 123456"), "bootstrap token \"123456\" deleted\n");
-    assert_eq!(fine(&bench, "token list").lines().count(), 2);
+    assert_eq!(run_ok(&bench, "token delete 123456"), "bootstrap token \"123456\" deleted\n");
+    assert_eq!(run_ok(&bench, "token list").lines().count(), 2);
 }
 
 #[test]
 fn an_upgrade_reverts_manual_manifest_edits() {
     let bench = bench();
-    fine(&bench, "init --config c.yaml");
+    run_ok(&bench, "init --config c.yaml");
     let path = "/etc/kubernetes/manifests/etcd.yaml";
     let whole = bench.read(path);
     bench.write(path, &whole.replace("path: /var/lib/etcd\n", "path: /var/lib/etcd-restored\n"));
     assert_ne!(bench.read(path), whole);
-    let out = fine(&bench, "upgrade apply v1.37.2 --yes");
+    let out = run_ok(&bench, "upgrade apply v1.37.2 --yes");
     assert_eq!(bench.read(path), whole);
     for line in [
         "[upgrade/staticpods] Renewing etcd-server certificate",
@@ -175,7 +175,7 @@ fn an_upgrade_reverts_manual_manifest_edits() {
 #[test]
 fn a_worker_joins_only_a_cluster_it_can_verify() {
     let bench = bench();
-    fine(&bench, "init --config c.yaml");
+    run_ok(&bench, "init --config c.yaml");
     let command = join_command(&bench);
     // Reuse the machine as a worker with another name, while its control plane keeps running.
     for path in ["/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.crt", "/var/lib/kubelet"] {
@@ -206,7 +206,7 @@ fn a_worker_joins_only_a_cluster_it_can_verify() {
         format!("none of the public keys \"sha256:{hash}\" are pinned: sha256:{}", "0".repeat(64));
     assert!(wrong.status == 1 && wrong.err.contains(&expected), "{wrong:?}");
     assert!(!bench.exists("/etc/kubernetes/kubelet.conf"));
-    let out = fine(&bench, &format!("{command} --node-name node01"));
+    let out = run_ok(&bench, &format!("{command} --node-name node01"));
     assert!(out.contains("\nThis node has joined the cluster:\n"), "{out}");
     let kubeconfig = bench.read("/etc/kubernetes/kubelet.conf");
     assert!(
@@ -221,9 +221,9 @@ fn a_worker_joins_only_a_cluster_it_can_verify() {
 #[test]
 fn reset_removes_the_nodes_state() {
     let bench = bench();
-    fine(&bench, "init --config c.yaml");
+    run_ok(&bench, "init --config c.yaml");
     bench.write("/var/lib/etcd/member/snap/db", "x");
-    let out = fine(&bench, "reset -f");
+    let out = run_ok(&bench, "reset -f");
     assert!(
         out.contains("[reset] Deleted contents of the etcd data directory: /var/lib/etcd\n"),
         "{out}"
@@ -236,7 +236,7 @@ fn reset_removes_the_nodes_state() {
     {
         assert!(!bench.exists(path), "{path}");
     }
-    fine(&bench, "init --config c.yaml");
+    run_ok(&bench, "init --config c.yaml");
 }
 
 #[test]
@@ -247,8 +247,8 @@ fn the_control_plane_does_not_start_without_a_kubelet() {
         "failed to load admin kubeconfig: open /etc/kubernetes/admin.conf: \
                                no such file or directory"
     ));
-    fine(&bench, "init phase certs all --config c.yaml");
-    fine(&bench, "init phase kubeconfig all --config c.yaml");
+    run_ok(&bench, "init phase certs all --config c.yaml");
+    run_ok(&bench, "init phase kubeconfig all --config c.yaml");
     let done = bench.kubeadm("init phase wait-control-plane --config c.yaml");
     let expected = "error: error execution phase wait-control-plane: cannot obtain client without \
                     bootstrap: could not bootstrap the admin user in file admin.conf: unable to \

@@ -1,28 +1,28 @@
 //! Multiple control plane nodes: shared certificates, and preflight failures. Complete joins are
 //! tested in `lab`, which has several machines.
 
-use super::bench::{Bench, Done};
+use super::bench::{Bench, CommandOutput};
 use super::members::member;
-use super::{CONFIGURATION, bench, fine};
+use super::{CONFIGURATION, bench, run_ok};
 
 const KEY: &str = "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
 const HINT: &str = "To see the stack trace of this error execute with --v=5 or higher\n";
 const SECRET: &str = "/api/v1/namespaces/kube-system/secrets/kubeadm-certs";
 
 /// A cluster that more control planes can join.
-fn shared() -> Bench {
+fn joinable_cluster() -> Bench {
     let bench = bench();
     bench.write(
         "/root/c.yaml",
         &format!("{CONFIGURATION}controlPlaneEndpoint: controlplane:6443\n"),
     );
-    fine(&bench, "init --config c.yaml --upload-certs");
+    run_ok(&bench, "init --config c.yaml --upload-certs");
     bench
 }
 
 /// Joins the machine to its own cluster under another node name, as far as that can get.
-fn join(bench: &Bench, more: &str) -> Done {
-    let command = fine(bench, "token create --print-join-command");
+fn join(bench: &Bench, more: &str) -> CommandOutput {
+    let command = run_ok(bench, "token create --print-join-command");
     bench.remove("/etc/kubernetes/kubelet.conf");
     bench.remove("/etc/kubernetes/admin.conf");
     bench.write("/etc/hosts", "172.30.1.2 controlplane\n172.30.2.2 other\n");
@@ -32,7 +32,7 @@ fn join(bench: &Bench, more: &str) -> Done {
 
 #[test]
 fn uploaded_certificates_can_be_downloaded_with_the_key() {
-    let bench = shared();
+    let bench = joinable_cluster();
     let secret = bench.objects.borrow()[SECRET].clone();
     let all = secret["data"].as_object().unwrap();
     assert_eq!(
@@ -53,7 +53,7 @@ fn uploaded_certificates_can_be_downloaded_with_the_key() {
     let token = format!("/api/v1/namespaces/kube-system/secrets/{}", owner.as_str().unwrap());
     assert!(bench.objects.borrow().contains_key(&token), "{token}");
     // The token lasts two hours and has no usages.
-    let list = fine(&bench, "token list");
+    let list = run_ok(&bench, "token list");
     let own = list.lines().find(|line| line.contains("Proxy for managing TTL")).unwrap();
     assert!(
         own.contains("   1h          2026-12-24T03:44:") && own.contains("   <none>  "),
@@ -61,14 +61,14 @@ fn uploaded_certificates_can_be_downloaded_with_the_key() {
     );
 
     let again =
-        fine(&bench, &format!("init phase upload-certs --upload-certs --certificate-key {KEY}"));
+        run_ok(&bench, &format!("init phase upload-certs --upload-certs --certificate-key {KEY}"));
     let expected = format!(
         "[upload-certs] Storing the certificates in Secret \"kubeadm-certs\" in the \"kube-system\" \
          Namespace\n[upload-certs] Using certificate key:\n{KEY}\n"
     );
     assert_eq!(again, expected);
     let command =
-        fine(&bench, &format!("token create --print-join-command --certificate-key {KEY}"));
+        run_ok(&bench, &format!("token create --print-join-command --certificate-key {KEY}"));
     assert!(command.ends_with(&format!(" --control-plane --certificate-key {KEY}\n")), "{command}");
 
     // The key is enough to download the files.
@@ -83,7 +83,7 @@ fn uploaded_certificates_can_be_downloaded_with_the_key() {
 
 #[test]
 fn a_wrong_key_or_expired_secret_fails_the_download() {
-    let bench = shared();
+    let bench = joinable_cluster();
     let with_key = format!("--certificate-key {KEY} --ignore-preflight-errors=all");
     let phase = "error: error execution phase control-plane-prepare/download-certs: error \
                  downloading certs: ";
@@ -91,7 +91,7 @@ fn a_wrong_key_or_expired_secret_fails_the_download() {
     let why = "error decoding secret data with provided key: cipher: message authentication failed";
     assert!(done.err.ends_with(&format!("{phase}{why}\n{HINT}")), "{done:?}");
 
-    let bench = shared();
+    let bench = joinable_cluster();
     bench.objects.borrow_mut().remove(SECRET);
     let done = join(&bench, &with_key);
     let why = "error downloading the secret: Secret \"kubeadm-certs\" was not found in the \
@@ -103,14 +103,14 @@ fn a_wrong_key_or_expired_secret_fails_the_download() {
     let why = "certificateKey: Invalid value: \"0011\": invalid certificate key size 2, the key \
                must be an AES key of size 32";
     assert_eq!(done.err, format!("error: {why}\n{HINT}"));
-    let done = join(&shared(), "--certificate-key xyz");
+    let done = join(&joinable_cluster(), "--certificate-key xyz");
     let why = "controlPlane.certificateKey: Invalid value: \"xyz\": certificate key decoding error: \
                encoding/hex: invalid byte: U+0078 'x'";
     assert_eq!(done.err, format!("error: {why}\n{HINT}"));
 }
 
 /// The full error message around a reason.
-fn not_ready(why: &str) -> String {
+fn not_ready_error(why: &str) -> String {
     format!(
         "error: error execution phase preflight:\x20
 One or more conditions for hosting a new control plane instance is not satisfied.
@@ -129,22 +129,22 @@ Please ensure that:
 #[test]
 fn a_cluster_without_an_endpoint_has_one_control_plane() {
     let bench = bench();
-    fine(&bench, "init --config c.yaml");
+    run_ok(&bench, "init --config c.yaml");
     let why = "unable to add a new control plane instance to a cluster that doesn't have a stable \
                controlPlaneEndpoint address";
     let done = join(&bench, "");
-    assert_eq!((done.status, done.err), (1, not_ready(why)));
+    assert_eq!((done.status, done.err), (1, not_ready_error(why)));
 }
 
 #[test]
 fn certificates_copied_by_hand_must_be_all_there_and_only_the_shared_ones() {
-    let bench = shared();
+    let bench = joinable_cluster();
     let folder = "/etc/kubernetes/pki";
-    let missing = |called: &str, what: &str, file: &str| {
+    let missing = |called: &str, noun: &str, file: &str| {
         format!(
-            "failure loading {what} for {called}: couldn't load the {} file {folder}/{file}: open \
+            "failure loading {noun} for {called}: couldn't load the {} file {folder}/{file}: open \
              {folder}/{file}: no such file or directory",
-            if what == "key" { "private key" } else { what }
+            if noun == "key" { "private key" } else { noun }
         )
     };
     bench.remove(&format!("{folder}/sa.key"));
@@ -154,10 +154,10 @@ fn certificates_copied_by_hand_must_be_all_there_and_only_the_shared_ones() {
         missing("service account", "key", "sa.key"),
         missing("etcd CA", "certificate", "etcd/ca.crt")
     );
-    assert_eq!(join(&bench, "").err, not_ready(&why));
+    assert_eq!(join(&bench, "").err, not_ready_error(&why));
 
     // The whole directory was copied, including the other machine's certificates.
-    let done = join(&shared(), "--ignore-preflight-errors=all");
+    let done = join(&joinable_cluster(), "--ignore-preflight-errors=all");
     let why = "error: error execution phase control-plane-prepare/certs: error creating PKI assets: \
                failed to write or validate certificate \"apiserver\": certificate apiserver is \
                invalid: x509: certificate is valid for controlplane, kubernetes, \
@@ -168,10 +168,10 @@ fn certificates_copied_by_hand_must_be_all_there_and_only_the_shared_ones() {
 
 #[test]
 fn reset_removes_the_local_etcd_member() {
-    let bench = shared();
+    let bench = joinable_cluster();
     let all = [member(1, "controlplane", "172.30.1.2"), member(2, "other", "172.30.2.2")];
     bench.members.all.replace(all.into());
-    fine(&bench, "reset -f");
+    run_ok(&bench, "reset -f");
     let left: Vec<u64> = bench.members.all.borrow().iter().map(|member| member.id).collect();
     assert_eq!(left, [2]);
 }

@@ -1,10 +1,10 @@
 //! `--dry-run` and individual phases: their output, and that a dry run changes nothing.
 
 use super::bench::Bench;
-use super::{bench, fine};
+use super::{bench, run_ok};
 
 /// The step lines of the output, with the dry-run directory replaced by `DIR`.
-fn steps(out: &str) -> Vec<String> {
+fn step_lines(out: &str) -> Vec<String> {
     let path = out.split('"').find(|word| word.starts_with("/etc/kubernetes/tmp/"));
     let folder: Vec<&str> = path.expect("a folder").split('/').take(5).collect();
     let out = out.replace(&folder.join("/"), "DIR");
@@ -13,9 +13,9 @@ fn steps(out: &str) -> Vec<String> {
 }
 
 /// Creates a cluster and clears the machine for joining under another name.
-fn joinable(bench: &Bench) -> String {
-    fine(bench, "init --config c.yaml");
-    let command = fine(bench, "token create --print-join-command");
+fn prepare_join(bench: &Bench) -> String {
+    run_ok(bench, "init --config c.yaml");
+    let command = run_ok(bench, "token create --print-join-command");
     for path in ["/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.crt", "/var/lib/kubelet"] {
         bench.remove(path);
     }
@@ -29,7 +29,7 @@ fn a_dry_run_init_prints_the_steps_of_real_kubeadm() {
     let done = bench.kubeadm("init --dry-run --skip-phases preflight --config c.yaml");
     assert_eq!(done.status, 0, "{done:?}");
     assert!(done.err.contains("] Using dry-run directory /etc/kubernetes/tmp/kubeadm-init-dryrun"));
-    let mut ours = steps(&done.out);
+    let mut ours = step_lines(&done.out);
     // Skip a rule and its binding that are new in 1.37.
     let new = ours.iter().position(|line| line.contains("access the kubelet API")).unwrap();
     ours.drain(new..new + 2);
@@ -42,15 +42,15 @@ fn a_dry_run_init_prints_the_steps_of_real_kubeadm() {
     for path in ["/etc/kubernetes/manifests", "/etc/kubernetes/pki", "/var/lib/kubelet"] {
         assert!(!bench.exists(path), "{path}");
     }
-    assert!(bench.objects.borrow().is_empty() && bench.calls().is_empty());
+    assert!(bench.objects.borrow().is_empty() && bench.take_calls().is_empty());
 }
 
 #[test]
 fn a_dry_join_reads_the_cluster_and_leaves_the_machine_alone() {
     let bench = bench();
-    let words = joinable(&bench);
+    let words = prepare_join(&bench);
     let before = bench.objects.borrow().clone();
-    bench.calls();
+    bench.take_calls();
     let done = bench.kubeadm(&format!("join {words} --node-name node01 --dry-run"));
     assert_eq!(done.status, 0, "{done:?}");
     let expected = [
@@ -60,7 +60,7 @@ fn a_dry_join_reads_the_cluster_and_leaves_the_machine_alone() {
         "[dryrun] Would write file \"/var/lib/kubelet/config.yaml\" with content:",
         "[kubelet-wait] Would wait for the kubelet to be bootstrapped",
     ];
-    let steps = steps(&done.out);
+    let steps = step_lines(&done.out);
     let mut rest = steps.iter();
     for line in expected {
         assert!(rest.any(|step| step == line), "{line}\n{steps:#?}");
@@ -68,22 +68,23 @@ fn a_dry_join_reads_the_cluster_and_leaves_the_machine_alone() {
     assert!(done.out.ends_with("on the control-plane to see this node join the cluster.\n\n"));
     assert_eq!(*bench.objects.borrow(), before);
     assert!(
-        !bench.exists("/var/lib/kubelet") && bench.calls().iter().all(|it| !it.contains("start"))
+        !bench.exists("/var/lib/kubelet")
+            && bench.take_calls().iter().all(|it| !it.contains("start"))
     );
 }
 
 #[test]
 fn running_the_join_phases_separately_joins_the_node() {
     let bench = bench();
-    let words = joinable(&bench);
+    let words = prepare_join(&bench);
     let node = "--node-name node01";
-    let out = fine(&bench, &format!("join phase preflight {words} {node}"));
+    let out = run_ok(&bench, &format!("join phase preflight {words} {node}"));
     assert!(out.starts_with("[preflight] Running pre-flight checks\n"), "{out}");
-    let out = fine(&bench, &format!("join phase kubelet-start {words} {node}"));
+    let out = run_ok(&bench, &format!("join phase kubelet-start {words} {node}"));
     assert!(out.ends_with("[kubelet-start] Starting the kubelet\n"), "{out}");
     assert!(bench.exists("/etc/kubernetes/bootstrap-kubelet.conf"));
     // This phase has no discovery flags and uses `admin.conf`.
-    let out = fine(&bench, "join phase kubelet-wait-bootstrap");
+    let out = run_ok(&bench, "join phase kubelet-wait-bootstrap");
     assert!(
         out.ends_with("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap\n")
     );
@@ -99,7 +100,7 @@ fn running_the_join_phases_separately_joins_the_node() {
 #[test]
 fn phases_that_are_skipped_are_not_done() {
     let bench = bench();
-    let words = joinable(&bench);
+    let words = prepare_join(&bench);
     // Preflight would fail on this file.
     bench.write("/etc/kubernetes/pki/ca.crt", "");
     let refused = bench.kubeadm(&format!("join {words} --node-name node01"));
@@ -108,7 +109,7 @@ fn phases_that_are_skipped_are_not_done() {
         "{refused:?}"
     );
     let skipping = "--skip-phases preflight,kubelet-wait-bootstrap";
-    let out = fine(&bench, &format!("join {words} --node-name node01 {skipping}"));
+    let out = run_ok(&bench, &format!("join {words} --node-name node01 {skipping}"));
     assert!(!out.contains("pre-flight checks") && !out.contains("[kubelet-check]"), "{out}");
     let wrong = bench.kubeadm(&format!("join {words} --skip-phases nope"));
     assert!(wrong.err.starts_with("error: invalid phase name: nope\n"), "{wrong:?}");
@@ -117,13 +118,13 @@ fn phases_that_are_skipped_are_not_done() {
 #[test]
 fn file_discovery_finds_the_cluster_from_a_kubeconfig() {
     let bench = bench();
-    joinable(&bench);
+    prepare_join(&bench);
     let info = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
     let info = bench.objects.borrow()[info]["data"]["kubeconfig"].as_str().unwrap().to_string();
     bench.write("/root/info.conf", &info);
     let join = "join --node-name node01 --discovery-file";
-    let alone = bench.kubeadm(&format!("{join} info.conf"));
-    assert!(alone.err.contains("could not find authentication credentials for the TLS bootstrap"));
+    let result = bench.kubeadm(&format!("{join} info.conf"));
+    assert!(result.err.contains("could not find authentication credentials for the TLS bootstrap"));
     for (file, why) in [
         ("nope.conf", "not a valid HTTPS URL or a file on disk"),
         ("http://a/b", "if a URL is used, the scheme must be https"),
@@ -136,7 +137,7 @@ fn file_discovery_finds_the_cluster_from_a_kubeconfig() {
     let both = bench.kubeadm(&format!("{join} info.conf a:1 --token abcdef.0123456789abcdef"));
     assert!(both.err.contains("bootstrapToken and file cannot both be set"), "{both:?}");
     let token = "--tls-bootstrap-token abcdef.0123456789abcdef";
-    let out = fine(&bench, &format!("{join} info.conf {token}"));
+    let out = run_ok(&bench, &format!("{join} info.conf {token}"));
     assert!(out.contains("\nThis node has joined the cluster:\n"), "{out}");
     let own = bench.read("/etc/kubernetes/kubelet.conf");
     assert!(own.contains("token: abcdef.0123456789abcdef\n"), "{own}");
@@ -145,12 +146,12 @@ fn file_discovery_finds_the_cluster_from_a_kubeconfig() {
 #[test]
 fn a_dry_reset_and_a_dry_upgrade_change_nothing() {
     let bench = bench();
-    fine(&bench, "init --config c.yaml");
+    run_ok(&bench, "init --config c.yaml");
     bench.write("/var/lib/etcd/member/snap/db", "x");
     let manifest = "/etc/kubernetes/manifests/etcd.yaml";
     let (before, objects) = (bench.read(manifest), bench.objects.borrow().clone());
-    bench.calls();
-    let out = fine(&bench, "reset --dry-run");
+    bench.take_calls();
+    let out = run_ok(&bench, "reset --dry-run");
     let expected = "[preflight] Running pre-flight checks
 [dryrun] Would remove the etcd member on this node from the etcd cluster
 [dryrun] Would delete contents of the etcd data directory: /var/lib/etcd
@@ -173,19 +174,19 @@ fn a_dry_reset_and_a_dry_upgrade_change_nothing() {
         assert!(done.out.contains(text), "{text}\n{}", done.out);
     }
     assert!(bench.read(manifest) == before && *bench.objects.borrow() == objects);
-    assert!(bench.calls().is_empty());
+    assert!(bench.take_calls().is_empty());
     assert!(bench.exists("/var/lib/etcd/member/snap/db"));
 }
 
 #[test]
 fn reset_phases_can_run_individually() {
     let bench = bench();
-    fine(&bench, "init --config c.yaml");
-    fine(&bench, "reset phase cleanupnode");
+    run_ok(&bench, "init --config c.yaml");
+    run_ok(&bench, "reset phase cleanupnode");
     assert!(!bench.exists("/etc/kubernetes/admin.conf"));
-    let help = fine(&bench, "join --help");
+    let help = run_ok(&bench, "join --help");
     assert!(help.contains("\nkubelet-wait-bootstrap  Wait for the kubelet to bootstrap itself\n"));
     assert!(!help.contains("check-etcd"));
-    let help = fine(&bench, "reset phase cleanup-node --help");
+    let help = run_ok(&bench, "reset phase cleanup-node --help");
     assert!(help.contains("\nAliases:\n  cleanup-node, cleanupnode\n"), "{help}");
 }

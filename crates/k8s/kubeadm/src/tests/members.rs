@@ -15,7 +15,7 @@ use proto::tls::{FINISHED, HELLO, closed};
 use proto::{Code, method};
 
 #[derive(Default)]
-pub(super) struct Members {
+pub(super) struct FakeEtcd {
     pub(super) all: RefCell<Vec<Member>>,
     sessions: RefCell<Option<Sessions<()>>>,
 }
@@ -31,9 +31,9 @@ pub(super) fn member(id: u64, name: &str, ip: &str) -> Member {
     }
 }
 
-impl Members {
+impl FakeEtcd {
     /// `pair` is the server's certificate and key, in PEM.
-    pub(super) fn answer(
+    pub(super) fn handle(
         &self,
         method: &str,
         request: &[u8],
@@ -46,7 +46,7 @@ impl Members {
         });
         match method {
             HELLO => sessions
-                .hello(request, |_| vec![7; RANDOM_BYTES])
+                .handle_hello(request, |_| vec![7; RANDOM_BYTES])
                 .map(Bytes::from)
                 .ok_or_else(closed),
             FINISHED => Ok(Bytes::new()),

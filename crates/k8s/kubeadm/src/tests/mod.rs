@@ -10,7 +10,7 @@ mod dry_run;
 mod members;
 mod refusals;
 
-use bench::{Bench, Done};
+use bench::{Bench, CommandOutput};
 
 /// The configuration used for the recordings.
 const CONFIGURATION: &str = "apiVersion: kubeadm.k8s.io/v1beta4
@@ -37,8 +37,8 @@ fn bench() -> Bench {
 }
 
 /// Runs a command that must succeed with nothing on stderr.
-fn fine(bench: &Bench, line: &str) -> String {
-    let Done { status, out, err } = bench.kubeadm(line);
+fn run_ok(bench: &Bench, line: &str) -> String {
+    let CommandOutput { status, out, err } = bench.kubeadm(line);
     assert_eq!((status, err.as_str()), (0, ""), "kubeadm {line}\n{out}");
     out
 }
@@ -48,8 +48,8 @@ fn manifests_are_those_of_the_real_one() {
     let bench = bench();
     let recorded = "  local:\n    imageTag: 3.6.8-0\nkubernetesVersion: v1.36.2\n";
     bench.write("/root/old.yaml", &format!("{CONFIGURATION}etcd:\n{recorded}"));
-    fine(&bench, "init phase etcd local --config old.yaml");
-    fine(&bench, "init phase control-plane all --config old.yaml");
+    run_ok(&bench, "init phase etcd local --config old.yaml");
+    run_ok(&bench, "init phase control-plane all --config old.yaml");
     for (name, expected) in [
         ("etcd", include_str!("../../tests/recorded/etcd.yaml")),
         ("kube-apiserver", include_str!("../../tests/recorded/kube-apiserver.yaml")),
@@ -71,7 +71,7 @@ fn extra_args_override_default_flags_and_come_last() {
     let own = "etcd:\n  local:\n    dataDir: /data\n    extraArgs:\n    - name: snapshot-count\n      \
                value: \"5\"\n    - name: listen-metrics-urls\n      value: http://0.0.0.0:2999\n";
     bench.write("/root/own.yaml", &format!("{CONFIGURATION}{own}"));
-    fine(&bench, "init phase etcd local --config own.yaml");
+    run_ok(&bench, "init phase etcd local --config own.yaml");
     let manifest = bench.read("/etc/kubernetes/manifests/etcd.yaml");
     let flags: Vec<&str> = manifest.lines().filter(|line| line.starts_with("    - --")).collect();
     assert_eq!(flags.len(), 19, "{manifest}");
@@ -89,13 +89,13 @@ fn extra_args_override_default_flags_and_come_last() {
 #[test]
 fn defaults_are_printed_as_the_real_one_prints_them() {
     let bench = bench();
-    let out = fine(
+    let out = run_ok(
         &bench,
         "config print init-defaults --component-configs \
          KubeletConfiguration,KubeProxyConfiguration",
     );
     assert_eq!(out, include_str!("../../tests/recorded/init-defaults.txt"));
-    let images = fine(&bench, "config images list --image-repository example.org/k8s");
+    let images = run_ok(&bench, "config images list --image-repository example.org/k8s");
     let expected = "example.org/k8s/kube-apiserver:v1.37.2
 example.org/k8s/kube-controller-manager:v1.37.2
 example.org/k8s/kube-scheduler:v1.37.2
@@ -106,17 +106,17 @@ example.org/k8s/etcd:3.7.4-0
 ";
     assert_eq!(images, expected);
     assert!(
-        fine(&bench, "config images list").contains("registry.k8s.io/coredns/coredns:v1.14.6\n")
+        run_ok(&bench, "config images list").contains("registry.k8s.io/coredns/coredns:v1.14.6\n")
     );
-    assert_eq!(fine(&bench, "version -o short"), "v1.37.2\n");
+    assert_eq!(run_ok(&bench, "version -o short"), "v1.37.2\n");
 }
 
 #[test]
 fn help_has_cobras_layout() {
     let bench = bench();
-    let help = fine(&bench, "init phase certs --help");
+    let help = run_ok(&bench, "init phase certs --help");
     assert_eq!(help, include_str!("../../tests/recorded/help-certs.txt"));
-    let init = fine(&bench, "init --help");
+    let init = run_ok(&bench, "init --help");
     let phases = include_str!("../../tests/recorded/phases.txt");
     assert!(init.contains(phases), "{init}");
 }

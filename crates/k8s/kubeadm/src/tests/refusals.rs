@@ -2,7 +2,7 @@
 
 use posix::User;
 
-use super::{CONFIGURATION, bench, fine};
+use super::{CONFIGURATION, bench, run_ok};
 
 const HINT: &str = "To see the stack trace of this error execute with --v=5 or higher\n";
 const HEAD: &str = "apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\n";
@@ -161,36 +161,36 @@ fn commands_are_refused_as_by_the_real_one() {
 fn missing_or_mismatched_keys_are_reported() {
     let bench = bench();
     let apiserver = "init phase certs apiserver --config c.yaml";
-    let said = |expected: &str| {
+    let message = |expected: &str| {
         let done = bench.kubeadm(apiserver);
         assert_eq!((done.status, done.err), (1, format!("error: {expected}\n{HINT}")));
     };
-    said(
+    message(
         "error execution phase certs/apiserver: couldn't load CA certificate ca: couldn't load ca \
          certificate authority from /etc/kubernetes/pki",
     );
-    fine(&bench, "init phase certs ca --config c.yaml");
+    run_ok(&bench, "init phase certs ca --config c.yaml");
     let key = "/etc/kubernetes/pki/ca.key";
     let whole = bench.read("/etc/kubernetes/pki/ca.crt");
     bench.write(key, "garbage\n");
-    said(
+    message(
         "error execution phase certs/apiserver: couldn't load CA certificate ca: failure loading \
          ca certificate authority: failed to load key: couldn't load the private key file \
          /etc/kubernetes/pki/ca.key: error reading private key file /etc/kubernetes/pki/ca.key: \
          data does not contain a valid RSA or ECDSA private key",
     );
-    let keyless = fine(&bench, "init phase certs ca --config c.yaml");
+    let keyless = run_ok(&bench, "init phase certs ca --config c.yaml");
     assert_eq!(keyless, "[certs] Using existing ca keyless certificate authority\n");
     bench.remove(key);
-    said(
+    message(
         "invalid or incomplete external CA: failure loading key for apiserver: couldn't load the \
          private key file /etc/kubernetes/pki/apiserver.key: open \
          /etc/kubernetes/pki/apiserver.key: no such file or directory",
     );
     bench.remove("/etc/kubernetes/pki");
-    fine(&bench, "init phase certs ca --config c.yaml");
+    run_ok(&bench, "init phase certs ca --config c.yaml");
     bench.write("/etc/kubernetes/pki/ca.crt", &whole);
-    said(
+    message(
         "error execution phase certs/apiserver: unable to sign certificate: x509: provided \
          PrivateKey doesn't match parent's PublicKey",
     );

@@ -13,8 +13,8 @@ use apimachinery::ResourceExt;
 
 use crate::api::Client;
 use crate::config::{Config, VERSION};
-use crate::context::{ADMIN, Context, KUBERNETES, MANIFESTS};
-use crate::failure::{Failure, Outcome, While};
+use crate::context::{ADMIN_KUBECONFIG, Context, KUBERNETES_DIR, MANIFESTS_DIR};
+use crate::failure::{Failure, Outcome, WrapErr};
 use crate::init::Checks;
 use crate::manifests::{self, API_SERVER, CONTROL_PLANE};
 use crate::{dry_run, kubeconfig, kubelet, reset};
@@ -55,22 +55,24 @@ pub(crate) const PLAN: &[&str] = &[
 ];
 
 /// The cluster's configuration with this node's address and name.
-pub(crate) async fn fetch(context: &Context, client: &Client) -> Outcome<Config> {
-    let what = "failed to get config map";
-    let cluster = client.data("kube-system", "kubeadm-config", "ClusterConfiguration").await;
-    let kubelet = client.data("kube-system", "kubelet-config", "kubelet").await;
-    let kubelet = kubelet.while_doing("failed to get component configs")?;
+pub(crate) async fn fetch_config(context: &Context, client: &Client) -> Outcome<Config> {
+    let error_prefix = "failed to get config map";
+    let cluster =
+        client.config_map_entry("kube-system", "kubeadm-config", "ClusterConfiguration").await;
+    let kubelet = client.config_map_entry("kube-system", "kubelet-config", "kubelet").await;
+    let kubelet = kubelet.wrap_err("failed to get component configs")?;
     // Take this node's advertise address from the API server's manifest.
-    let manifest = kubeconfig::read(context, &format!("{MANIFESTS}/{API_SERVER}.yaml"));
+    let manifest = kubeconfig::read(context, &format!("{MANIFESTS_DIR}/{API_SERVER}.yaml"));
     let address = manifest.ok().and_then(|manifest| {
-        let all = manifests::command_in(&manifest);
+        let all = manifests::container_command(&manifest);
         all.iter()
             .find_map(|argument| argument.strip_prefix("--advertise-address=").map(String::from))
     });
-    let cluster = cluster.while_doing(what)?;
-    let mut config = Config::of_cluster(context, &cluster, &kubelet, &address.unwrap_or_default())?;
+    let cluster = cluster.wrap_err(error_prefix)?;
+    let mut config =
+        Config::from_cluster(context, &cluster, &kubelet, &address.unwrap_or_default())?;
     // Take the node name from the kubelet's certificate.
-    if let Ok(certificate) = kubeconfig::embedded(context, "kubelet.conf")
+    if let Ok(certificate) = kubeconfig::embedded_certificate(context, "kubelet.conf")
         && let Some(name) = certificate.common_name.strip_prefix("system:node:")
     {
         config.init["nodeRegistration"]["name"] = name.into();
@@ -78,72 +80,74 @@ pub(crate) async fn fetch(context: &Context, client: &Client) -> Outcome<Config>
     Ok(config)
 }
 
-fn refuse(context: &Context, flags: &[&str]) -> Outcome {
+fn reject_flags(context: &Context, flags: &[&str]) -> Outcome {
     match flags.iter().find(|flag| context.flags.changed(flag)) {
-        Some(flag) => Err(Failure::absent(format!("--{flag}"))),
+        Some(flag) => Err(Failure::unsupported(format!("--{flag}"))),
         None => Ok(()),
     }
 }
 
-async fn client(context: &Context, usual: &str) -> Outcome<Client> {
+async fn load_client(context: &Context, default_path: &str) -> Outcome<Client> {
     let file = match context.flags.changed("kubeconfig") {
         true => context.flags.text("kubeconfig"),
-        false => usual,
+        false => default_path,
     };
     let is_dry = context.flags.bool("dry-run");
     if is_dry {
-        context.say(format!("[dryrun] Creating a real client from \"{file}\"")).await?;
+        context.print_line(format!("[dryrun] Creating a real client from \"{file}\"")).await?;
     }
-    let what = format!("couldn't create a Kubernetes client from file \"{file}\"");
-    let client = Client::of_file(context, file).while_doing(&what)?;
+    let error_prefix = format!("couldn't create a Kubernetes client from file \"{file}\"");
+    let client = Client::from_file(context, file).wrap_err(&error_prefix)?;
     Ok(client.dry_run_if(context, is_dry))
 }
 
-async fn dry_folder(context: &Context) -> Outcome<String> {
-    dry_run::folder(context, "KUBEADM_UPGRADE_DRYRUN_DIR", "kubeadm-upgrade-dryrun").await
+async fn create_dry_run_dir(context: &Context) -> Outcome<String> {
+    dry_run::create_dir(context, "KUBEADM_UPGRADE_DRYRUN_DIR", "kubeadm-upgrade-dryrun").await
 }
 
 /// Replaces the kubelet's configuration with the cluster's.
-async fn kubelet_config(context: &Context, config: &Config) -> Outcome {
-    let path = format!("{}/{}", kubelet::FOLDER, kubelet::CONFIGURATION);
+async fn update_kubelet_config(context: &Context, config: &Config) -> Outcome {
+    let path = format!("{}/{}", kubelet::DIR, kubelet::CONFIGURATION);
     let number = context.process.kernel.random_u64() % 10_000_000_000;
     let backup =
-        format!("{KUBERNETES}/tmp/kubeadm-kubelet-config{number}/{}", kubelet::CONFIGURATION);
+        format!("{KUBERNETES_DIR}/tmp/kubeadm-kubelet-config{number}/{}", kubelet::CONFIGURATION);
     if context.flags.bool("dry-run") {
-        let folder = dry_folder(context).await?;
-        context.say(format!("[dryrun] Would back up kubelet config file to {backup}")).await?;
-        kubelet::write_shared(context, config, &folder).await?;
-        dry_run::show_file(context, &folder, &path).await?;
+        let folder = create_dry_run_dir(context).await?;
+        context
+            .print_line(format!("[dryrun] Would back up kubelet config file to {backup}"))
+            .await?;
+        kubelet::write_shared_config(context, config, &folder).await?;
+        dry_run::print_file(context, &folder, &path).await?;
     } else {
-        context.say(format!("[upgrade] Backing up kubelet config file to {backup}")).await?;
-        let old = context.read(&path).while_doing("error backing up the kubelet config file")?;
-        context.write(&backup, old, 0o600)?;
-        kubelet::write_shared(context, config, kubelet::FOLDER).await?;
+        context.print_line(format!("[upgrade] Backing up kubelet config file to {backup}")).await?;
+        let old = context.read_file(&path).wrap_err("error backing up the kubelet config file")?;
+        context.write_file(&backup, old, 0o600)?;
+        kubelet::write_shared_config(context, config, kubelet::DIR).await?;
     }
     let text = "[upgrade/kubelet-config] The kubelet configuration for this node was successfully \
                 upgraded!";
-    Ok(context.say(text).await?)
+    Ok(context.print_line(text).await?)
 }
 
 const DRY_DONE: &str = "[upgrade/successful] Finished dryrunning successfully!";
 
-async fn reading(context: &Context, prefix: &str) -> Outcome {
+async fn announce_config_read(context: &Context, prefix: &str) -> Outcome {
     let text = format!(
         "[{prefix}] Reading configuration from the \"kubeadm-config\" ConfigMap in namespace \
          \"kube-system\"...\n[{prefix}] Use 'kubeadm init phase upload-config kubeadm --config \
          your-config-file' to re-upload it."
     );
-    Ok(context.say(text).await?)
+    Ok(context.print_line(text).await?)
 }
 
 /// Checks the control plane's health before the upgrade.
-async fn health(context: &Context, client: &Client) -> Outcome {
-    context.say("[upgrade] Running cluster health checks").await?;
+async fn check_health(context: &Context, client: &Client) -> Outcome {
+    context.print_line("[upgrade] Running cluster health checks").await?;
     let ignored = context.flags.slice("ignore-preflight-errors");
     let mut checks = Checks::new(context, ignored.iter().map(|name| name.to_lowercase()).collect());
     let label = "node-role.kubernetes.io/control-plane";
     let nodes = client.get("/api/v1/nodes").await;
-    let nodes = nodes.while_doing(&format!("could not list nodes labeled with \"{label}\""))?;
+    let nodes = nodes.wrap_err(&format!("could not list nodes labeled with \"{label}\""))?;
     let all = nodes["items"].items().iter();
     let is_ready = |node: &apimachinery::Value| {
         let mut conditions = node["status"]["conditions"].items().iter();
@@ -156,35 +160,35 @@ async fn health(context: &Context, client: &Client) -> Outcome {
     if !not_ready.is_empty() {
         let text =
             format!("there are NotReady control-planes in the cluster: [{}]", not_ready.join(" "));
-        checks.error("ControlPlaneNodesReady", &text).await?;
+        checks.add_error("ControlPlaneNodesReady", &text).await?;
     }
     let missing: Vec<String> = CONTROL_PLANE
         .iter()
-        .map(|name| format!("{MANIFESTS}/{name}.yaml"))
+        .map(|name| format!("{MANIFESTS_DIR}/{name}.yaml"))
         .filter(|path| !context.exists(path))
         .collect();
     if !missing.is_empty() {
         let text = format!("manifest files not found: [{}]", missing.join(" "));
-        checks.error("StaticPodManifest", &text).await?;
+        checks.add_error("StaticPodManifest", &text).await?;
     }
-    checks.end().await
+    checks.finish().await
 }
 
 /// The API server's version.
 async fn server_version(client: &Client) -> Outcome<String> {
-    let version = client.get("/version").await.while_doing("Unable to fetch cluster version")?;
+    let version = client.get("/version").await.wrap_err("Unable to fetch cluster version")?;
     Ok(version["gitVersion"].as_str().unwrap_or(VERSION).into())
 }
 
 pub(crate) async fn plan(context: Rc<Context>) -> Outcome {
     let context = &*context;
-    refuse(context, &["config", "print-config"])?;
-    let client = client(context, ADMIN).await?;
-    context.say("[preflight] Running pre-flight checks.").await?;
-    Checks::new(context, Vec::new()).root().await?;
-    reading(context, "upgrade/config").await?;
-    fetch(context, &client).await.while_doing("[upgrade/init config] FATAL")?;
-    health(context, &client).await.while_doing("[upgrade/health] FATAL")?;
+    reject_flags(context, &["config", "print-config"])?;
+    let client = load_client(context, ADMIN_KUBECONFIG).await?;
+    context.print_line("[preflight] Running pre-flight checks.").await?;
+    Checks::new(context, Vec::new()).check_root_user().await?;
+    announce_config_read(context, "upgrade/config").await?;
+    fetch_config(context, &client).await.wrap_err("[upgrade/init config] FATAL")?;
+    check_health(context, &client).await.wrap_err("[upgrade/health] FATAL")?;
     let version = server_version(&client).await?;
     let plain = version.trim_start_matches('v');
     // The lab's is the newest there is, so there is nothing to plan.
@@ -195,65 +199,65 @@ pub(crate) async fn plan(context: Rc<Context>) -> Outcome {
          [upgrade/versions] Target version: {VERSION}\n\
          [upgrade/versions] Latest version in the v1.37 series: {VERSION}"
     );
-    Ok(context.say(text).await?)
+    Ok(context.print_line(text).await?)
 }
 
 pub(crate) async fn apply(context: Rc<Context>) -> Outcome {
     let context = &*context;
-    let Some(version) = context.words.first() else {
+    let Some(version) = context.args.first() else {
         return Err("missing one or more required arguments. Required arguments: [version]".into());
     };
-    refuse(context, &["config", "patches", "print-config", "skip-phases"])?;
+    reject_flags(context, &["config", "patches", "print-config", "skip-phases"])?;
     let is_dry = context.flags.bool("dry-run");
-    let client = client(context, ADMIN).await?;
-    reading(context, "upgrade").await?;
-    let mut config = fetch(context, &client).await.while_doing("[upgrade] FATAL")?;
+    let client = load_client(context, ADMIN_KUBECONFIG).await?;
+    announce_config_read(context, "upgrade").await?;
+    let mut config = fetch_config(context, &client).await.wrap_err("[upgrade] FATAL")?;
     let phase = "error execution phase preflight";
-    context.say("[upgrade/preflight] Running preflight checks").await?;
-    Checks::new(context, Vec::new()).root().await.while_doing(phase)?;
-    health(context, &client).await.while_doing(phase)?;
+    context.print_line("[upgrade/preflight] Running preflight checks").await?;
+    Checks::new(context, Vec::new()).check_root_user().await.wrap_err(phase)?;
+    check_health(context, &client).await.wrap_err(phase)?;
     config.cluster["kubernetesVersion"] = version.as_str().into();
-    config.settle_version().while_doing(phase)?;
+    config.resolve_version().wrap_err(phase)?;
     let wanted = config.version();
     context
-        .say(format!(
+        .print_line(format!(
             "[upgrade/preflight] You have chosen to upgrade the cluster version to \"{wanted}\""
         ))
         .await?;
-    let there = server_version(&client).await.while_doing(phase)?;
+    let current_version = server_version(&client).await.wrap_err(phase)?;
     let text = format!(
-        "[upgrade/versions] Cluster version: {there}\n[upgrade/versions] kubeadm version: {VERSION}"
+        "[upgrade/versions] Cluster version: {current_version}\n[upgrade/versions] kubeadm version: {VERSION}"
     );
-    context.say(text).await?;
+    context.print_line(text).await?;
     if wanted != VERSION {
-        return Err(Failure::absent(format!("Kubernetes {wanted}")));
+        return Err(Failure::unsupported(format!("Kubernetes {wanted}")));
     }
     if !["yes", "force", "dry-run"].iter().any(|flag| context.flags.bool(flag)) {
-        reset::confirm(context, "upgrade").await.while_doing(phase)?;
+        reset::confirm(context, "upgrade").await.wrap_err(phase)?;
     }
-    pulling(context).await?;
+    announce_image_pull(context).await?;
     if is_dry {
-        static_pods::show(context, &config).await?;
-        kubelet_config(context, &config).await?;
-        return Ok(context.say(DRY_DONE).await?);
+        static_pods::print_dry_run(context, &config).await?;
+        update_kubelet_config(context, &config).await?;
+        return Ok(context.print_line(DRY_DONE).await?);
     }
     let limit = "5m0s";
     context
-        .say(format!(
+        .print_line(format!(
             "[upgrade/control-plane] Upgrading your static Pod-hosted control plane to version \
              \"{wanted}\" (timeout: {limit})..."
         ))
         .await?;
     static_pods::upgrade(context, &config, &client).await?;
     context
-        .say(
+        .print_line(
             "[upgrade/control-plane] The control plane instance for this node was successfully \
                  upgraded!",
         )
         .await?;
-    kubelet_config(context, &config).await?;
+    update_kubelet_config(context, &config).await?;
     context
-        .out(format!(
+        .print(format!(
             "\n[upgrade] SUCCESS! A control plane node of your cluster was upgraded to \
              \"{wanted}\".\n\n[upgrade] Now please proceed with upgrading the rest of the nodes by \
              following the right order.\n"
@@ -262,59 +266,67 @@ pub(crate) async fn apply(context: Rc<Context>) -> Outcome {
     Ok(())
 }
 
-pub(crate) async fn node(context: Rc<Context>) -> Outcome {
+pub(crate) async fn upgrade_node(context: Rc<Context>) -> Outcome {
     let context = &*context;
-    refuse(context, &["config", "patches", "skip-phases"])?;
+    reject_flags(context, &["config", "patches", "skip-phases"])?;
     let is_dry = context.flags.bool("dry-run");
-    let is_control_plane = context.exists(&format!("{MANIFESTS}/{API_SERVER}.yaml"));
-    let kubelet = format!("{KUBERNETES}/kubelet.conf");
-    let client = client(context, if is_control_plane { ADMIN } else { &kubelet }).await?;
-    reading(context, "upgrade").await?;
-    let config = fetch(context, &client)
+    let is_control_plane = context.exists(&format!("{MANIFESTS_DIR}/{API_SERVER}.yaml"));
+    let kubelet = format!("{KUBERNETES_DIR}/kubelet.conf");
+    let client =
+        load_client(context, if is_control_plane { ADMIN_KUBECONFIG } else { &kubelet }).await?;
+    announce_config_read(context, "upgrade").await?;
+    let config = fetch_config(context, &client)
         .await
-        .while_doing("unable to fetch the kubeadm-config ConfigMap")?;
-    context.say("[upgrade/preflight] Running pre-flight checks").await?;
-    Checks::new(context, Vec::new()).root().await.while_doing("error execution phase preflight")?;
+        .wrap_err("unable to fetch the kubeadm-config ConfigMap")?;
+    context.print_line("[upgrade/preflight] Running pre-flight checks").await?;
+    Checks::new(context, Vec::new())
+        .check_root_user()
+        .await
+        .wrap_err("error execution phase preflight")?;
     if !is_control_plane {
         let text = "[upgrade/preflight] Skipping prepull. Not a control plane node.\n\
                     [upgrade/control-plane] Skipping phase. Not a control plane node.";
-        context.say(text).await?;
+        context.print_line(text).await?;
     } else {
-        control_plane_of_node(context, &config, &client).await?;
+        upgrade_node_control_plane(context, &config, &client).await?;
     }
-    kubelet_config(context, &config).await?;
+    update_kubelet_config(context, &config).await?;
     match is_dry {
-        true => Ok(context.say(DRY_DONE).await?),
+        true => Ok(context.print_line(DRY_DONE).await?),
         false => Ok(()),
     }
 }
 
-async fn control_plane_of_node(context: &Context, config: &Config, client: &Client) -> Outcome {
-    pulling(context).await?;
+async fn upgrade_node_control_plane(
+    context: &Context,
+    config: &Config,
+    client: &Client,
+) -> Outcome {
+    announce_image_pull(context).await?;
     let text = format!(
         "[upgrade/control-plane] Upgrading your Static Pod-hosted control plane instance to \
          version \"{}\"...",
         config.version()
     );
-    context.say(text).await?;
+    context.print_line(text).await?;
     if context.flags.bool("dry-run") {
-        return static_pods::show(context, config).await;
+        return static_pods::print_dry_run(context, config).await;
     }
     static_pods::upgrade(context, config, client).await?;
     let text = "[upgrade/control-plane] The control plane instance for this node was successfully \
                 upgraded!";
-    Ok(context.say(text).await?)
+    Ok(context.print_line(text).await?)
 }
 
-async fn pulling(context: &Context) -> Outcome {
+async fn announce_image_pull(context: &Context) -> Outcome {
     if context.flags.bool("dry-run") {
         let text = "[upgrade/preflight] Would pull the required images (like 'kubeadm config \
                     images pull')";
-        return Ok(context.say(text).await?);
+        return Ok(context.print_line(text).await?);
     }
     let text = "[upgrade/preflight] Pulling images required for setting up a Kubernetes cluster\n\
                 [upgrade/preflight] This might take a minute or two, depending on the speed of \
                 your internet connection\n[upgrade/preflight] You can also perform this action \
                 beforehand using 'kubeadm config images pull'";
-    Ok(context.say(text).await?)
+    Ok(context.print_line(text).await?)
 }

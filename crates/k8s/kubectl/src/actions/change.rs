@@ -3,18 +3,18 @@
 use apimachinery::{ResourceExt, Value, kinds, strategic};
 use proto::http::Header;
 
-use crate::client::{Request, query};
+use crate::client::{Request, encode_query};
 use crate::context::{Context, DryRun};
-use crate::failure::{Failure, Outcome, all};
+use crate::failure::{Failure, Outcome, aggregate};
 use crate::output::Printer;
-use crate::requested::{Rules, Target, find_local, find_words};
-use apimachinery::place::at;
+use crate::targets::{ArgRules, Target, find_local, find_with_args};
+use apimachinery::field_path::get_or_insert;
 
 const LOCAL: &str = "error: you must specify resources by --filename when --local is set.\n\
                      Example resource specifications include:\n   '-f rsrc.yaml'\n   '--filename=rsrc.json'";
 
 /// Fetches the objects that the arguments name, or reads them from files with `--local`.
-pub(super) async fn find(context: &Context, words: &[String]) -> Outcome<Vec<Target>> {
+pub(super) async fn find_targets(context: &Context, words: &[String]) -> Outcome<Vec<Target>> {
     let found = if context.flags.bool("local") {
         if !words.is_empty() {
             return Err(LOCAL.into());
@@ -22,14 +22,15 @@ pub(super) async fn find(context: &Context, words: &[String]) -> Outcome<Vec<Tar
         find_local(context).await?
     } else {
         let allows_bare_kind = context.path.starts_with("kubectl rollout ");
-        find_words(context, words, Rules { allows_bare_kind, ..Rules::default() }, true).await?
+        find_with_args(context, words, ArgRules { allows_bare_kind, ..ArgRules::default() }, true)
+            .await?
     };
-    all(found.failures)?;
+    aggregate(found.failures)?;
     Ok(found.targets)
 }
 
 /// Sends the changes as a patch and returns the server's updated object.
-pub(super) async fn send(
+pub(super) async fn send_patch(
     context: &Context,
     target: &Target,
     changed: &Value,
@@ -37,18 +38,18 @@ pub(super) async fn send(
 ) -> Outcome<Value> {
     let object = &target.object;
     let [version, name] = ["apiVersion", "kind"].map(|field| object[field].as_str());
-    let kind = kinds::kind(version.unwrap_or_default(), name.unwrap_or_default());
+    let kind = kinds::find_kind(version.unwrap_or_default(), name.unwrap_or_default());
     let (patch, way) = match kind {
         Some(kind) => (strategic::diff(kind, object, changed)?, "strategic-merge-patch"),
         None => (apimachinery::patch::diff(object, changed), "merge-patch"),
     };
-    let query = query(&[
+    let query = encode_query(&[
         ("dryRun", if dry_run == DryRun::Server { "All" } else { "" }),
         ("fieldManager", context.flags.text("field-manager")),
     ]);
-    let mut request = Request::with("PATCH", format!("{}{query}", target.path()), &patch);
+    let mut request = Request::with_body("PATCH", format!("{}{query}", target.path()), &patch);
     request.headers = vec![Header::new("Content-Type", format!("application/{way}+json"))];
-    context.client().await?.object(request.about(target.about())).await
+    context.client().await?.fetch_object(request.with_subject(target.error_subject())).await
 }
 
 /// Modifies an object in place, or fails.
@@ -56,7 +57,7 @@ pub(super) type Edit<'a> = dyn Fn(&mut Value) -> Result<(), Failure> + 'a;
 
 /// Edits each object, sends the patch and prints the result. `refused` prefixes errors from the
 /// server.
-pub(super) async fn edit(
+pub(super) async fn edit_and_patch(
     context: &Context,
     targets: Vec<Target>,
     done: &str,
@@ -70,17 +71,18 @@ pub(super) async fn edit(
             "cannot specify --local and --dry-run=server - did you mean --dry-run=client?".into()
         );
     }
-    let printer = Printer::new(context, &format!("{done}{}", dry_run.suffix())).await?.typed();
+    let printer =
+        Printer::new(context, &format!("{done}{}", dry_run.suffix())).await?.with_struct_order();
     let mut failures = Vec::new();
     for target in targets {
         let mut changed = target.object.clone();
         if let Err(failure) = edit(&mut changed) {
             // Prefix errors about a whole object with its name, except for `set selector`.
             let text = failure.text();
-            let is_told = done == "selector updated"
+            let should_print = done == "selector updated"
                 || text.starts_with("error: ")
-                || matches!(failure, Failure::Many(_));
-            failures.push(match is_told {
+                || matches!(failure, Failure::Aggregate(_));
+            failures.push(match should_print {
                 true => failure,
                 false => {
                     let (kinds, name) = (&target.resource.name, &target.name);
@@ -91,17 +93,17 @@ pub(super) async fn edit(
         if changed == target.object {
             continue;
         }
-        context.record(&mut changed);
+        context.record_change_cause(&mut changed);
         if is_local || dry_run == DryRun::Client {
             printer.print(context, &changed).await?;
             continue;
         }
-        match send(context, &target, &changed, dry_run).await {
+        match send_patch(context, &target, &changed, dry_run).await {
             Ok(object) => printer.print(context, &object).await?,
             Err(failure) => failures.push(Failure::Text(format!("{refused} {}", failure.text()))),
         }
     }
-    all(failures)
+    aggregate(failures)
 }
 
 /// The pod spec of a pod or workload.
@@ -121,5 +123,5 @@ pub(super) fn pod_spec(object: &mut Value) -> Result<&mut Value, Failure> {
             )));
         }
     };
-    Ok(at(object, path))
+    Ok(get_or_insert(object, path))
 }

@@ -5,23 +5,23 @@
 //! Left out: `set subject`, and attaching to the pod that `run` started.
 
 mod change;
-mod described;
-mod made;
+mod describe_command;
+mod generated;
 mod nodes;
-mod progress;
 mod revisions;
 mod rollout;
+mod rollout_status;
 mod set;
 mod taint;
 
-use crate::command_tree::{Command, Run};
+use crate::command_tree::{Action, Command};
 use crate::commands::program;
 use crate::flags::{self, Groups};
 use crate::generate::{RUN, autoscale, expose};
 use cobra::pflag::Spec;
 
 /// Appends a command's own flags to the shared ones.
-const fn with<const COUNT: usize>(
+const fn append_flags<const COUNT: usize>(
     shared: Groups,
     own: &'static [Spec],
 ) -> [&'static [Spec]; COUNT] {
@@ -34,10 +34,11 @@ const fn with<const COUNT: usize>(
     all
 }
 
-const RUN_FLAGS: Groups = &with::<{ flags::RUN.len() + 1 }>(flags::RUN, RUN.flags);
-const EXPOSE_FLAGS: Groups = &with::<{ flags::EXPOSE.len() + 1 }>(flags::EXPOSE, expose::FLAGS);
+const RUN_FLAGS: Groups = &append_flags::<{ flags::RUN.len() + 1 }>(flags::RUN, RUN.flags);
+const EXPOSE_FLAGS: Groups =
+    &append_flags::<{ flags::EXPOSE.len() + 1 }>(flags::EXPOSE, expose::FLAGS);
 const AUTOSCALE_FLAGS: Groups =
-    &with::<{ flags::AUTOSCALE.len() + 1 }>(flags::AUTOSCALE, autoscale::FLAGS);
+    &append_flags::<{ flags::AUTOSCALE.len() + 1 }>(flags::AUTOSCALE, autoscale::FLAGS);
 
 pub(crate) fn commands() -> Vec<Command> {
     let rollout = vec![
@@ -54,18 +55,18 @@ pub(crate) fn commands() -> Vec<Command> {
         Command::new("resources", flags::SET_RESOURCES, program!(set::resources)),
         Command::new("selector", flags::SET_SELECTOR, program!(set::selector)),
         Command::new("serviceaccount", flags::SET_IMAGE, program!(set::service_account))
-            .aliases(&["sa"]),
-        Command::new("subject", flags::SET_SUBJECT, Run::Absent),
+            .with_aliases(&["sa"]),
+        Command::new("subject", flags::SET_SUBJECT, Action::Unsupported),
     ];
     vec![
-        Command::new("autoscale", AUTOSCALE_FLAGS, program!(made::autoscale)),
+        Command::new("autoscale", AUTOSCALE_FLAGS, program!(generated::autoscale)),
         Command::new("cordon", flags::CORDON, program!(nodes::cordon)),
-        Command::new("describe", flags::DESCRIBE, program!(described::run)),
+        Command::new("describe", flags::DESCRIBE, program!(describe_command::run)),
         Command::new("drain", flags::DRAIN, program!(nodes::drain)),
-        Command::new("expose", EXPOSE_FLAGS, program!(made::expose)),
-        Command::new("rollout", &[], Run::Group).below(rollout),
-        Command::new("run", RUN_FLAGS, program!(made::run)),
-        Command::new("set", &[], Run::Group).below(set),
+        Command::new("expose", EXPOSE_FLAGS, program!(generated::expose)),
+        Command::new("rollout", &[], Action::Group).with_subcommands(rollout),
+        Command::new("run", RUN_FLAGS, program!(generated::run)),
+        Command::new("set", &[], Action::Group).with_subcommands(set),
         Command::new("taint", flags::TAINT, program!(taint::run)),
         Command::new("uncordon", flags::CORDON, program!(nodes::uncordon)),
     ]

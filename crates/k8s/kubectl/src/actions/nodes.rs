@@ -6,94 +6,96 @@ use apimachinery::{ResourceExt, Value};
 use golang::url::query_escape;
 use serde_json::json;
 
-use super::change::send;
+use super::change::send_patch;
 use crate::client::Request;
 use crate::context::{Context, DryRun};
-use crate::describe::{Describer, controller, unix_s};
-use crate::failure::{Failure, Outcome, all};
+use crate::describe::{Describer, controller_ref, parse_unix_s};
+use crate::failure::{Failure, Outcome, aggregate};
 use crate::output::Printer;
-use crate::requested::{Target, list};
-use apimachinery::place::at;
+use crate::targets::{Target, list};
+use apimachinery::field_path::get_or_insert;
 
 const SECOND_US: u64 = 1_000_000;
 
 pub(super) async fn cordon(context: &Context) -> Outcome {
-    let nodes = nodes(context).await?;
-    close(context, &nodes, true).await
+    let nodes = find_nodes(context).await?;
+    set_unschedulable(context, &nodes, true).await
 }
 
 pub(super) async fn uncordon(context: &Context) -> Outcome {
-    let nodes = nodes(context).await?;
-    close(context, &nodes, false).await
+    let nodes = find_nodes(context).await?;
+    set_unschedulable(context, &nodes, false).await
 }
 
-async fn nodes(context: &Context) -> Outcome<Vec<Target>> {
+async fn find_nodes(context: &Context) -> Outcome<Vec<Target>> {
     let selector = context.flags.text("selector");
-    if context.words.is_empty() && selector.is_empty() {
+    if context.args.is_empty() && selector.is_empty() {
         let name = context.path.rsplit(' ').next().unwrap_or_default();
-        return Err(context.usage(format!("USAGE: {name} NODE [flags]")));
+        return Err(context.usage_error(format!("USAGE: {name} NODE [flags]")));
     }
-    if !context.words.is_empty() && !selector.is_empty() {
-        return Err(context.usage("error: cannot specify both a node name and a --selector option"));
+    if !context.args.is_empty() && !selector.is_empty() {
+        return Err(
+            context.usage_error("error: cannot specify both a node name and a --selector option")
+        );
     }
     let client = context.client().await?;
-    let resource = client.resource(context, "nodes").await?;
+    let resource = client.resource_by_name(context, "nodes").await?;
     if !selector.is_empty() {
         return list(context, &resource, "").await;
     }
     let mut nodes = Vec::new();
-    for word in &context.words {
+    for word in &context.args {
         let name = word.strip_prefix("node/").unwrap_or(word).to_string();
         let mut node = Target { resource: resource.clone(), name, ..Target::default() };
-        node.object = client.object(node.get()).await?;
+        node.object = client.fetch_object(node.get_request()).await?;
         nodes.push(node);
     }
     Ok(nodes)
 }
 
-async fn say(context: &Context, object: &Value, done: &str, dry_run: DryRun) -> Outcome {
+async fn print_result(context: &Context, object: &Value, done: &str, dry_run: DryRun) -> Outcome {
     let printer = Printer::new(context, &format!("{done}{}", dry_run.suffix())).await?;
     printer.print(context, object).await
 }
 
-async fn close(context: &Context, nodes: &[Target], closes: bool) -> Outcome {
+async fn set_unschedulable(context: &Context, nodes: &[Target], closes: bool) -> Outcome {
     let dry_run = context.dry_run().await?;
     let done = if closes { "cordoned" } else { "uncordoned" };
     for node in nodes {
         if (node.object["spec"]["unschedulable"] == true) == closes {
-            say(context, &node.object, &format!("already {done}"), dry_run).await?;
+            print_result(context, &node.object, &format!("already {done}"), dry_run).await?;
             continue;
         }
         if dry_run != DryRun::Client {
             let mut changed = node.object.clone();
             match changed["spec"].as_object_mut() {
                 Some(spec) if !closes => drop(spec.remove("unschedulable")),
-                _ => *at(&mut changed, &["spec", "unschedulable"]) = json!(true),
+                _ => *get_or_insert(&mut changed, &["spec", "unschedulable"]) = json!(true),
             }
-            if let Err(failure) = send(context, node, &changed, dry_run).await {
+            if let Err(failure) = send_patch(context, node, &changed, dry_run).await {
                 let (verb, name) = (done.trim_end_matches("ed"), &node.name);
                 let why = failure.text();
-                context.err(format!("error: unable to {verb} node \"{name}\": {why}\n")).await?;
+                context.eprint(format!("error: unable to {verb} node \"{name}\": {why}\n")).await?;
                 continue;
             }
         }
-        say(context, &node.object, done, dry_run).await?;
+        print_result(context, &node.object, done, dry_run).await?;
     }
     Ok(())
 }
 
 pub(super) async fn drain(context: &Context) -> Outcome {
-    let nodes = nodes(context).await?;
-    close(context, &nodes, true).await?;
+    let nodes = find_nodes(context).await?;
+    set_unschedulable(context, &nodes, true).await?;
     let dry_run = context.dry_run().await?;
     let (mut failures, mut left) = (Vec::new(), String::new());
     for node in &nodes {
-        match empty(context, node, dry_run).await {
-            Ok(()) => say(context, &node.object, "drained", dry_run).await?,
+        match drain_node(context, node, dry_run).await {
+            Ok(()) => print_result(context, &node.object, "drained", dry_run).await?,
             Err(failure) => {
                 let (name, why) = (&node.name, failure.text());
                 let text = format!("unable to drain node \"{name}\" due to error: {why}");
-                context.err(format!("error: {text}, continuing command...\n")).await?;
+                context.eprint(format!("error: {text}, continuing command...\n")).await?;
                 left.push_str(&format!(" {name}\n"));
                 failures.push(failure);
             }
@@ -102,30 +104,30 @@ pub(super) async fn drain(context: &Context) -> Outcome {
     if failures.is_empty() {
         return Ok(());
     }
-    context.err(format!("There are pending nodes to be drained:\n{left}")).await?;
+    context.eprint(format!("There are pending nodes to be drained:\n{left}")).await?;
     // kubectl reports an aggregate error even for a single failure, and aggregates have no `error:
     // ` prefix.
     let failures = match &mut failures[..] {
-        [Failure::Many(inner)] => std::mem::take(inner),
+        [Failure::Aggregate(inner)] => std::mem::take(inner),
         _ => failures,
     };
-    let lines = failures.iter().map(|failure| failure.known_text() + "\n");
-    context.err(lines.collect::<String>()).await?;
+    let lines = failures.iter().map(|failure| failure.standard_message() + "\n");
+    context.eprint(lines.collect::<String>()).await?;
     Err(Failure::Silent(1))
 }
 
 /// The drain decision for a pod.
 #[derive(Debug, PartialEq)]
 enum DrainDecision {
-    Goes,
+    Remove,
     /// Removed, with a warning.
-    GoesWith(&'static str),
-    Stays,
-    StaysWith(&'static str),
-    Prevents(String),
+    RemoveWithWarning(&'static str),
+    Skip,
+    SkipWithWarning(&'static str),
+    Block(String),
 }
 
-async fn empty(context: &Context, node: &Target, dry_run: DryRun) -> Outcome {
+async fn drain_node(context: &Context, node: &Target, dry_run: DryRun) -> Outcome {
     let client = context.client().await?;
     let describer = Describer {
         api: client,
@@ -141,38 +143,38 @@ async fn empty(context: &Context, node: &Target, dry_run: DryRun) -> Outcome {
     }
     let (mut going, mut warnings, mut faults) = (Vec::new(), Vec::new(), Vec::new());
     for pod in describer.list("/api/v1/pods", &terms).await? {
-        let name = name(&pod);
-        match fate(context, &pod, describer.now_s).await {
-            DrainDecision::Goes => going.push(pod),
-            DrainDecision::GoesWith(why) => {
-                note(&mut warnings, why, name);
+        let name = pod_name(&pod);
+        match drain_decision(context, &pod, describer.now_s).await {
+            DrainDecision::Remove => going.push(pod),
+            DrainDecision::RemoveWithWarning(why) => {
+                add_pod_reason(&mut warnings, why, name);
                 going.push(pod);
             }
-            DrainDecision::Stays => {}
-            DrainDecision::StaysWith(why) => note(&mut warnings, why, name),
-            DrainDecision::Prevents(why) => note(&mut faults, &why, name),
+            DrainDecision::Skip => {}
+            DrainDecision::SkipWithWarning(why) => add_pod_reason(&mut warnings, why, name),
+            DrainDecision::Block(why) => add_pod_reason(&mut faults, &why, name),
         }
     }
-    let said = |notes: &[(String, Vec<String>)], prefix: &str| -> Vec<String> {
+    let format_notes = |notes: &[(String, Vec<String>)], prefix: &str| -> Vec<String> {
         notes.iter().map(|(why, pods)| format!("{prefix}{why}: {}", pods.join(", "))).collect()
     };
-    let faults = said(&faults, "cannot delete ").into_iter().map(Failure::Text).collect();
-    all(faults)?;
+    let faults = format_notes(&faults, "cannot delete ").into_iter().map(Failure::Text).collect();
+    aggregate(faults)?;
     if !warnings.is_empty() {
-        context.err(format!("Warning: {}\n", said(&warnings, "").join("; "))).await?;
+        context.eprint(format!("Warning: {}\n", format_notes(&warnings, "").join("; "))).await?;
     }
     let evicts = going.is_empty() || dry_run == DryRun::Client || can_evict(context).await?;
     for pod in &going {
         if evicts {
-            context.out(format!("evicting pod {}{}\n", name(pod), dry_run.suffix())).await?;
+            context.print(format!("evicting pod {}{}\n", pod_name(pod), dry_run.suffix())).await?;
         }
         if dry_run != DryRun::Client {
-            remove(context, pod, dry_run, evicts).await?;
+            evict_or_delete(context, pod, dry_run, evicts).await?;
         }
     }
     if dry_run == DryRun::None {
         for pod in &going {
-            wait(context, pod, if evicts { "evicted" } else { "deleted" }).await?;
+            wait_for_delete(context, pod, if evicts { "evicted" } else { "deleted" }).await?;
         }
     }
     Ok(())
@@ -183,72 +185,74 @@ async fn can_evict(context: &Context) -> Outcome<bool> {
     if context.flags.bool("disable-eviction") {
         return Ok(false);
     }
-    let known = context.client().await?.object(Request::get("/api/v1")).await?;
+    let known = context.client().await?.fetch_object(Request::get("/api/v1")).await?;
     let mut known = known["resources"].items().iter();
     Ok(known.any(|one| one["name"] == "pods/eviction"))
 }
 
-fn name(pod: &Value) -> String {
+fn pod_name(pod: &Value) -> String {
     let [namespace, name] = ["namespace", "name"].map(|field| pod.meta_text(field));
     format!("{namespace}/{name}")
 }
 
-fn note(notes: &mut Vec<(String, Vec<String>)>, why: &str, pod: String) {
+fn add_pod_reason(notes: &mut Vec<(String, Vec<String>)>, why: &str, pod: String) {
     match notes.iter_mut().find(|(known, _)| known == why) {
         Some((_, pods)) => pods.push(pod),
         None => notes.push((why.into(), vec![pod])),
     }
 }
 
-async fn fate(context: &Context, pod: &Value, now_s: i64) -> DrainDecision {
+async fn drain_decision(context: &Context, pod: &Value, now_s: i64) -> DrainDecision {
     let flags = &context.flags;
-    let (metadata, owner) = (&pod["metadata"], controller(pod));
+    let (metadata, owner) = (&pod["metadata"], controller_ref(pod));
     let has_ended = ["Succeeded", "Failed"].contains(&pod["status"]["phase"].text());
-    let patience_s = flags.int("skip-wait-for-delete-timeout");
-    let deleted_s = unix_s(&metadata["deletionTimestamp"]);
-    if patience_s > 0 && deleted_s.is_some_and(|then_s| now_s - then_s > patience_s) {
-        return DrainDecision::Stays;
+    let timeout_s = flags.int("skip-wait-for-delete-timeout");
+    let deleted_s = parse_unix_s(&metadata["deletionTimestamp"]);
+    if timeout_s > 0 && deleted_s.is_some_and(|then_s| now_s - then_s > timeout_s) {
+        return DrainDecision::Skip;
     }
     if let Some(owner) = owner.filter(|owner| owner["kind"] == "DaemonSet" && !has_ended) {
         let (namespace, name) = (metadata["namespace"].string(), owner["name"].string());
         let path = format!("/apis/apps/v1/namespaces/{namespace}/daemonsets/{name}");
         let known = match context.client().await {
-            Ok(client) => client.object(Request::get(path)).await,
+            Ok(client) => client.fetch_object(Request::get(path)).await,
             Err(failure) => Err(failure),
         };
         return match known {
-            Err(failure) if failure.is("NotFound") && flags.bool("force") => {
-                DrainDecision::GoesWith("deleting Pods of a DaemonSet that is gone")
+            Err(failure) if failure.has_reason("NotFound") && flags.bool("force") => {
+                DrainDecision::RemoveWithWarning("deleting Pods of a DaemonSet that is gone")
             }
-            Err(failure) => DrainDecision::Prevents(failure.text()),
+            Err(failure) => DrainDecision::Block(failure.text()),
             Ok(_) if flags.bool("ignore-daemonsets") => {
-                DrainDecision::StaysWith("ignoring DaemonSet-managed Pods")
+                DrainDecision::SkipWithWarning("ignoring DaemonSet-managed Pods")
             }
-            Ok(_) => DrainDecision::Prevents(
+            Ok(_) => DrainDecision::Block(
                 "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)".into(),
             ),
         };
     }
     if !metadata["annotations"]["kubernetes.io/config.mirror"].is_null() {
-        return DrainDecision::Stays;
+        return DrainDecision::Skip;
     }
     let volumes = pod["spec"]["volumes"].items();
     let has_data = !has_ended && volumes.iter().any(|volume| !volume["emptyDir"].is_null());
     if has_data && !flags.bool("delete-emptydir-data") {
         let why = "Pods with local storage (use --delete-emptydir-data to override)";
-        return DrainDecision::Prevents(why.into());
+        return DrainDecision::Block(why.into());
     }
     // The last filter decides the outcome.
     match (owner.is_none() && !has_ended, flags.bool("force")) {
-        (true, true) => DrainDecision::GoesWith("deleting Pods that declare no controller"),
-        (true, false) => DrainDecision::Prevents(
-            "Pods that declare no controller (use --force to override)".into(),
-        ),
-        _ => DrainDecision::Goes,
+        (true, true) => {
+            DrainDecision::RemoveWithWarning("deleting Pods that declare no controller")
+        }
+        (true, false) => {
+            DrainDecision::Block("Pods that declare no controller (use --force to override)".into())
+        }
+        _ => DrainDecision::Remove,
     }
 }
 
-async fn remove(context: &Context, pod: &Value, dry_run: DryRun, evicts: bool) -> Outcome {
+async fn evict_or_delete(context: &Context, pod: &Value, dry_run: DryRun, evicts: bool) -> Outcome {
     let [namespace, name] = ["namespace", "name"].map(|field| pod.meta_text(field));
     let mut options = json!({});
     let grace_s = context.flags.int("grace-period");
@@ -267,27 +271,29 @@ async fn remove(context: &Context, pod: &Value, dry_run: DryRun, evicts: bool) -
     });
     loop {
         let request = match evicts {
-            true => Request::with("POST", format!("{path}/eviction"), &eviction),
-            false => Request::with("DELETE", &path, &options),
+            true => Request::with_body("POST", format!("{path}/eviction"), &eviction),
+            false => Request::with_body("DELETE", &path, &options),
         };
-        let what = format!("error when evicting pods/\"{name}\" -n \"{namespace}\"");
-        match context.client().await?.object(request).await {
+        let error_prefix = format!("error when evicting pods/\"{name}\" -n \"{namespace}\"");
+        match context.client().await?.fetch_object(request).await {
             Ok(_) => return Ok(()),
-            Err(failure) if failure.is("NotFound") => return Ok(()),
+            Err(failure) if failure.has_reason("NotFound") => return Ok(()),
             Err(failure) if !evicts => return Err(failure),
-            Err(failure) if failure.is("TooManyRequests") => {
+            Err(failure) if failure.has_reason("TooManyRequests") => {
                 let why = failure.text();
-                context.err(format!("{what} (will retry after 5s): {why}\n")).await?;
+                context.eprint(format!("{error_prefix} (will retry after 5s): {why}\n")).await?;
                 context.process.kernel.sleep_us(5 * SECOND_US).await;
             }
-            Err(failure) => return Err(Failure::Text(format!("{what}: {}", failure.text()))),
+            Err(failure) => {
+                return Err(Failure::Text(format!("{error_prefix}: {}", failure.text())));
+            }
         }
     }
 }
 
 /// Waits until the pod is deleted or replaced by one with the same name.
-async fn wait(context: &Context, pod: &Value, done: &str) -> Outcome {
-    let full = name(pod);
+async fn wait_for_delete(context: &Context, pod: &Value, done: &str) -> Outcome {
+    let full = pod_name(pod);
     let (namespace, name) = full.split_once('/').unwrap_or(("", &full));
     let path = format!("/api/v1/namespaces/{namespace}/pods/{name}");
     let timeout_ns = context.flags.duration_ns("timeout");
@@ -297,10 +303,10 @@ async fn wait(context: &Context, pod: &Value, done: &str) -> Outcome {
         _ => u64::MAX,
     };
     loop {
-        match context.client().await?.object(Request::get(path.clone())).await {
+        match context.client().await?.fetch_object(Request::get(path.clone())).await {
             Ok(now) if now["metadata"]["uid"] == pod["metadata"]["uid"] => {}
-            Err(failure) if !failure.is("NotFound") => return Err(failure),
-            _ => return context.out(format!("pod/{name} {done}\n")).await,
+            Err(failure) if !failure.has_reason("NotFound") => return Err(failure),
+            _ => return context.print(format!("pod/{name} {done}\n")).await,
         }
         if kernel.now_us() >= end_us {
             let timeout = golang::duration::format_ns(timeout_ns);

@@ -7,9 +7,9 @@ use apimachinery::{ResourceExt, Value, kinds, strategic};
 use golang::url::query_escape;
 
 use crate::context::Context;
-use crate::describe::{Describer, is_controlled_by, selector};
+use crate::describe::{Describer, format_selector, is_controlled_by};
 use crate::failure::{Failure, Outcome};
-use crate::requested::Target;
+use crate::targets::Target;
 
 const REVISION: &str = "deployment.kubernetes.io/revision";
 pub(super) const CAUSE: &str = "kubernetes.io/change-cause";
@@ -23,12 +23,12 @@ pub(super) struct Revision {
     pub(super) patch: Option<Value>,
 }
 
-fn cause(object: &Value) -> String {
+fn change_cause(object: &Value) -> String {
     object.annotations()[CAUSE].text().into()
 }
 
 /// An object's revisions, by revision number.
-pub(super) async fn revisions(
+pub(super) async fn list_revisions(
     context: &Context,
     target: &Target,
 ) -> Outcome<BTreeMap<i64, Revision>> {
@@ -46,13 +46,13 @@ pub(super) async fn revisions(
                     Value::Null => 0,
                     revision => revision.as_str()?.parse().ok()?,
                 };
-                Some((revision, Revision { cause: cause(&set), object: set, patch: None }))
+                Some((revision, Revision { cause: change_cause(&set), object: set, patch: None }))
             });
             Ok(numbered.collect())
         }
         "DaemonSet" | "StatefulSet" => {
             let path = format!("/apis/apps/v1/namespaces/{}/controllerrevisions", target.namespace);
-            let terms = query_escape(&selector(&object["spec"]["selector"]));
+            let terms = query_escape(&format_selector(&object["spec"]["selector"]));
             let kept = describer.list(&path, &format!("labelSelector={terms}")).await;
             let kept = kept.map_err(|failure| {
                 let why = failure.text();
@@ -61,12 +61,12 @@ pub(super) async fn revisions(
             let mut found = BTreeMap::new();
             for one in kept.iter().filter(|one| is_controlled_by(one, object)) {
                 let patch = one["data"].clone();
-                let then = match kinds::kind("apps/v1", kind) {
+                let then = match kinds::find_kind("apps/v1", kind) {
                     Some(kind) => strategic::apply(kind, object, &patch)?,
                     None => object.clone(),
                 };
                 let revision = one["revision"].int();
-                let one = Revision { object: then, cause: cause(one), patch: Some(patch) };
+                let one = Revision { object: then, cause: change_cause(one), patch: Some(patch) };
                 found.insert(revision, one);
             }
             Ok(found)
@@ -74,16 +74,16 @@ pub(super) async fn revisions(
         _ => {
             let group = &target.resource.group[..];
             let full = if group.is_empty() { kind.into() } else { format!("{kind}.{group}") };
-            let (what, who) = match context.path.ends_with(" undo") {
+            let (noun, handler_name) = match context.path.ends_with(" undo") {
                 true => ("rollbacker", "rollbacker"),
                 false => ("history", "history viewer"),
             };
             let is_workload =
                 ["Job", "Pod", "ReplicaSet", "ReplicationController", "CronJob"].contains(&kind);
             Err(Failure::Text(match is_workload {
-                true => format!("no {who} has been implemented for \"{full}\""),
+                true => format!("no {handler_name} has been implemented for \"{full}\""),
                 false => format!(
-                    "error retrieving {what} for \"{full}\", no visitor method exists for {{{group} {kind}}}"
+                    "error retrieving {noun} for \"{full}\", no visitor method exists for {{{group} {kind}}}"
                 ),
             }))
         }

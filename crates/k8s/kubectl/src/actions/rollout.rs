@@ -8,41 +8,41 @@ use golang::tabwriter::Columns;
 use proto::http::Header;
 use serde_json::json;
 
-use super::change::{find, send};
-use super::progress::progress;
-use super::revisions::{CAUSE, Revision, revisions};
-use crate::client::{Request, query};
+use super::change::{find_targets, send_patch};
+use super::revisions::{CAUSE, Revision, list_revisions};
+use super::rollout_status::status_message;
+use crate::client::{Request, encode_query};
 use crate::commands::create::LAST_APPLIED;
 use crate::context::{Context, DryRun};
-use crate::describe::{Page, bare_template, template};
-use crate::failure::{Failure, Outcome, all};
+use crate::describe::{Description, template_without_hash, write_template};
+use crate::failure::{Failure, Outcome, aggregate};
 use crate::manifests;
 use crate::output::Printer;
-use crate::requested::Target;
-use apimachinery::place::at;
+use crate::targets::Target;
+use apimachinery::field_path::get_or_insert;
 
-async fn targets(context: &Context) -> Outcome<Vec<Target>> {
-    if context.words.is_empty() && !manifests::are_given(context) {
+async fn find_workloads(context: &Context) -> Outcome<Vec<Target>> {
+    if context.args.is_empty() && !manifests::are_given(context) {
         return Err("required resource not specified".into());
     }
-    let targets = find(context, &context.words).await?;
+    let targets = find_targets(context, &context.args).await?;
     if targets.is_empty() {
         let (namespace, _) = context.namespace()?;
-        context.err(format!("No resources found in {namespace} namespace.\n")).await?;
+        context.eprint(format!("No resources found in {namespace} namespace.\n")).await?;
     }
     Ok(targets)
 }
 
 /// An error prefixed with the object, such as `deployments.apps "web"`.
-fn about(target: &Target, why: &str) -> Failure {
+fn target_error(target: &Target, why: &str) -> Failure {
     Failure::Text(format!("error: {} \"{}\" {why}", target.resource.full_name(), target.name))
 }
 
 /// Describes a pod template with unaligned tabs, as `rollout` prints it.
-fn shown(of: &Value) -> String {
-    let mut page = Page::default();
-    template(&mut page, of);
-    page.with_tabs()
+fn describe_template(of: &Value) -> String {
+    let mut page = Description::default();
+    write_template(&mut page, of);
+    page.into_unaligned()
 }
 
 pub(super) async fn history(context: &Context) -> Outcome {
@@ -50,10 +50,10 @@ pub(super) async fn history(context: &Context) -> Outcome {
     if revision < 0 {
         return Err(Failure::Text(format!("revision must be a positive integer: {revision}")));
     }
-    for target in targets(context).await? {
-        let mut revisions = revisions(context, &target).await?;
+    for target in find_workloads(context).await? {
+        let mut revisions = list_revisions(context, &target).await?;
         if !context.flags.text("output").is_empty() {
-            let printer = Printer::new(context, "").await?.typed();
+            let printer = Printer::new(context, "").await?.with_struct_order();
             if revision > 0 {
                 let set =
                     revisions.get(&revision).ok_or("unable to find the specified revision")?;
@@ -70,11 +70,11 @@ pub(super) async fn history(context: &Context) -> Outcome {
         } else if revision > 0 {
             let one = revisions.get_mut(&revision);
             let one = one.ok_or("unable to find the specified revision")?;
-            let template = at(&mut one.object, &["spec", "template"]);
+            let template = get_or_insert(&mut one.object, &["spec", "template"]);
             if one.patch.is_none() && !one.cause.is_empty() {
-                *at(template, &["metadata", "annotations", CAUSE]) = json!(one.cause);
+                *get_or_insert(template, &["metadata", "annotations", CAUSE]) = json!(one.cause);
             }
-            format!("with revision #{revision}\n{}", shown(template))
+            format!("with revision #{revision}\n{}", describe_template(template))
         } else {
             let rows = revisions.iter().map(|(revision, one)| {
                 let cause = if one.cause.is_empty() { "<none>" } else { &one.cause };
@@ -91,11 +91,11 @@ pub(super) async fn history(context: &Context) -> Outcome {
 pub(super) async fn undo(context: &Context) -> Outcome {
     let to = context.flags.int("to-revision");
     let dry_run = context.dry_run().await?;
-    for target in targets(context).await? {
+    for target in find_workloads(context).await? {
         if !target.object["metadata"]["annotations"][LAST_APPLIED].is_null() {
             let name = format!("{}/{}", target.resource.kind_name(), target.name);
             context
-                .err(format!(
+                .eprint(format!(
                     "Warning: resource {name} was previously managed with 'kubectl apply'. Rolling back will not \
                      update the {LAST_APPLIED} annotation, which may cause unexpected behavior on future 'kubectl \
                      apply' operations. Consider using 'kubectl apply' with your previous configuration file \
@@ -117,7 +117,7 @@ async fn roll_back(
     to: i64,
     dry_run: DryRun,
 ) -> Outcome<String> {
-    let mut revisions = revisions(context, target).await?;
+    let mut revisions = list_revisions(context, target).await?;
     let missing = || Failure::Text(format!("unable to find specified revision {to} in history"));
     let is_deployment = target.resource.kind == "Deployment";
     let Revision { object: mut set, patch, .. } = if to == 0 {
@@ -133,7 +133,7 @@ async fn roll_back(
     };
     if dry_run == DryRun::Client {
         let will = if is_deployment { "" } else { "will roll back to " };
-        return Ok(format!("{will}{}", shown(&set["spec"]["template"])));
+        return Ok(format!("{will}{}", describe_template(&set["spec"]["template"])));
     }
     let object = &target.object;
     if is_deployment && object["spec"]["paused"] == true {
@@ -141,13 +141,15 @@ async fn roll_back(
                     again"
             .into());
     }
-    if bare_template(&set) == bare_template(object) {
+    if template_without_hash(&set) == template_without_hash(object) {
         return Ok(format!("skipped rollback (current template already matches revision {to})"));
     }
     if let Some(patch) = patch {
-        return restore(context, target, to, dry_run, &patch, "strategic-merge-patch").await;
+        return apply_rollback_patch(context, target, to, dry_run, &patch, "strategic-merge-patch")
+            .await;
     }
-    if let Some(labels) = at(&mut set, &["spec", "template", "metadata", "labels"]).as_object_mut()
+    if let Some(labels) =
+        get_or_insert(&mut set, &["spec", "template", "metadata", "labels"]).as_object_mut()
     {
         labels.remove("pod-template-hash");
     }
@@ -166,10 +168,10 @@ async fn roll_back(
         {"op": "replace", "path": "/spec/template", "value": set["spec"]["template"]},
         {"op": "replace", "path": "/metadata/annotations", "value": annotations},
     ]);
-    restore(context, target, to, dry_run, &patch, "json-patch").await
+    apply_rollback_patch(context, target, to, dry_run, &patch, "json-patch").await
 }
 
-async fn restore(
+async fn apply_rollback_patch(
     context: &Context,
     target: &Target,
     to: i64,
@@ -177,10 +179,10 @@ async fn restore(
     patch: &Value,
     way: &str,
 ) -> Outcome<String> {
-    let query = query(&[("dryRun", if dry_run == DryRun::Server { "All" } else { "" })]);
-    let mut request = Request::with("PATCH", format!("{}{query}", target.path()), patch);
+    let query = encode_query(&[("dryRun", if dry_run == DryRun::Server { "All" } else { "" })]);
+    let mut request = Request::with_body("PATCH", format!("{}{query}", target.path()), patch);
     request.headers = vec![Header::new("Content-Type", format!("application/{way}+json"))];
-    match context.client().await?.object(request.about(target.about())).await {
+    match context.client().await?.fetch_object(request.with_subject(target.error_subject())).await {
         Ok(_) => Ok("rolled back".into()),
         Err(failure) => {
             Err(Failure::Text(format!("failed restoring revision {to}: {}", failure.text())))
@@ -189,10 +191,10 @@ async fn restore(
 }
 
 pub(super) async fn pause(context: &Context) -> Outcome {
-    switch(context, "paused", |object| match object["spec"]["paused"] == true {
+    patch_workloads(context, "paused", |object| match object["spec"]["paused"] == true {
         true => Err("is already paused"),
         false => {
-            *at(object, &["spec", "paused"]) = json!(true);
+            *get_or_insert(object, &["spec", "paused"]) = json!(true);
             Ok(())
         }
     })
@@ -200,7 +202,7 @@ pub(super) async fn pause(context: &Context) -> Outcome {
 }
 
 pub(super) async fn resume(context: &Context) -> Outcome {
-    switch(context, "resumed", |object| match object["spec"].as_object_mut() {
+    patch_workloads(context, "resumed", |object| match object["spec"].as_object_mut() {
         Some(spec) if spec.get("paused") == Some(&json!(true)) => {
             spec.remove("paused");
             Ok(())
@@ -211,29 +213,32 @@ pub(super) async fn resume(context: &Context) -> Outcome {
 }
 
 pub(super) async fn restart(context: &Context) -> Outcome {
-    let now = golang::time::iso8601_ms(context.process.kernel.wall_us());
+    let now = golang::time::format_iso8601_ms(context.process.kernel.wall_us());
     let now = format!("{}Z", &now[..19]);
-    switch(context, "restarted", |object| {
+    patch_workloads(context, "restarted", |object| {
         if object["spec"]["paused"] == true {
             return Err("can't restart paused deployment (run rollout resume first)");
         }
         let annotations = ["spec", "template", "metadata", "annotations"];
-        *at(at(object, &annotations), &["kubectl.kubernetes.io/restartedAt"]) = json!(now);
+        *get_or_insert(
+            get_or_insert(object, &annotations),
+            &["kubectl.kubernetes.io/restartedAt"],
+        ) = json!(now);
         Ok(())
     })
     .await
 }
 
-async fn switch(
+async fn patch_workloads(
     context: &Context,
     done: &str,
     edit: impl Fn(&mut Value) -> Result<(), &'static str>,
 ) -> Outcome {
     let mut failures = Vec::new();
     let printer = Printer::new(context, done).await?;
-    for target in targets(context).await? {
+    for target in find_workloads(context).await? {
         let (kind, mut changed) = (&target.resource.kind[..], target.object.clone());
-        let knows = match done {
+        let is_supported = match done {
             "restarted" => ["Deployment", "DaemonSet", "StatefulSet"].contains(&kind),
             _ => kind == "Deployment",
         };
@@ -242,12 +247,12 @@ async fn switch(
             "resumed" => "resuming",
             _ => "restarting",
         };
-        if !knows {
-            failures.push(about(&target, &format!("{verb} is not supported")));
+        if !is_supported {
+            failures.push(target_error(&target, &format!("{verb} is not supported")));
         } else if let Err(why) = edit(&mut changed) {
-            failures.push(about(&target, why));
+            failures.push(target_error(&target, why));
         } else {
-            match send(context, &target, &changed, DryRun::None).await {
+            match send_patch(context, &target, &changed, DryRun::None).await {
                 Ok(object) => printer.print(context, &object).await?,
                 Err(failure) => {
                     failures.push(Failure::Text(format!("failed to patch: {}", failure.text())));
@@ -255,7 +260,7 @@ async fn switch(
             }
         }
     }
-    all(failures)
+    aggregate(failures)
 }
 
 pub(super) async fn status(context: &Context) -> Outcome {
@@ -263,21 +268,21 @@ pub(super) async fn status(context: &Context) -> Outcome {
     if revision < 0 {
         return Err(Failure::Text(format!("revision must be a positive integer: {revision}")));
     }
-    for target in targets(context).await? {
-        let (text, mut is_done) = progress(&target.object, revision)?;
-        context.out(text).await?;
+    for target in find_workloads(context).await? {
+        let (text, mut is_done) = status_message(&target.object, revision)?;
+        context.print(text).await?;
         is_done |= !context.flags.bool("watch");
         if !is_done {
-            follow(context, &target, revision).await?;
+            watch_status(context, &target, revision).await?;
         }
     }
     Ok(())
 }
 
 /// Prints each status change until the rollout completes or `--timeout` expires.
-async fn follow(context: &Context, target: &Target, revision: i64) -> Outcome {
+async fn watch_status(context: &Context, target: &Target, revision: i64) -> Outcome {
     let name = format!("metadata.name={}", target.name);
-    let query = query(&[
+    let query = encode_query(&[
         ("fieldSelector", &name),
         ("resourceVersion", target.object.meta_text("resourceVersion")),
         ("watch", "true"),
@@ -305,8 +310,8 @@ async fn follow(context: &Context, target: &Target, revision: i64) -> Outcome {
             "DELETED" => return Err("object has been deleted".into()),
             _ => continue,
         }
-        let (text, is_done) = progress(&event["object"], revision)?;
-        context.out(text).await?;
+        let (text, is_done) = status_message(&event["object"], revision)?;
+        context.print(text).await?;
         if is_done {
             return Ok(());
         }

@@ -7,31 +7,31 @@ use std::collections::BTreeMap;
 use apimachinery::{ResourceExt, Value};
 use serde_json::{Value as Json, json};
 
-use super::change::{edit, find, pod_spec};
+use super::change::{edit_and_patch, find_targets, pod_spec};
 use crate::context::Context;
-use crate::failure::{Failure, Outcome, all};
-use crate::generate::{env_var_faults, label_selector, limits};
+use crate::failure::{Failure, Outcome, aggregate};
+use crate::generate::{env_var_faults, parse_label_selector, parse_resource_limits};
 use crate::manifests;
-use apimachinery::place::at;
+use apimachinery::field_path::get_or_insert;
 
 const NO_RESOURCE: &str =
     "one or more resources must be specified as <resource> <name> or <resource>/<name>";
 
 /// Splits the arguments into resources and changes.
-fn parted<'w>(words: &'w [String], what: &str) -> Result<(&'w [String], &'w [String]), String> {
+fn split_args<'w>(words: &'w [String], noun: &str) -> Result<(&'w [String], &'w [String]), String> {
     let is_pair = |word: &String| {
         word.find('=').is_some_and(|at| at > 0) || (word.ends_with('-') && word != "-")
     };
     let at = words.iter().position(is_pair).unwrap_or(words.len());
     let (resources, pairs) = words.split_at(at);
     match pairs.iter().find(|word| !is_pair(word)) {
-        Some(word) => Err(format!("all resources must be specified before {what} changes: {word}")),
+        Some(word) => Err(format!("all resources must be specified before {noun} changes: {word}")),
         None => Ok((resources, pairs)),
     }
 }
 
 /// The containers and init containers whose names satisfy `fits`.
-fn containers(spec: &mut Value, fits: impl Fn(&str) -> bool) -> Vec<&mut Value> {
+fn select_containers(spec: &mut Value, fits: impl Fn(&str) -> bool) -> Vec<&mut Value> {
     let mut found = Vec::new();
     if let Some(spec) = spec.as_object_mut() {
         for (field, list) in spec.iter_mut() {
@@ -44,26 +44,26 @@ fn containers(spec: &mut Value, fits: impl Fn(&str) -> bool) -> Vec<&mut Value> 
     found
 }
 
-fn fits(name: &str, pattern: &str) -> bool {
+fn matches_pattern(name: &str, pattern: &str) -> bool {
     match pattern.split_once('*') {
         None => name == pattern,
         Some((start, "")) => name.starts_with(start),
         Some((start, rest)) => name.strip_prefix(start).is_some_and(|name| {
             let mut ends = name.char_indices().map(|(at, _)| at);
-            ends.any(|at| fits(&name[at..], rest))
+            ends.any(|at| matches_pattern(&name[at..], rest))
         }),
     }
 }
 
 pub(super) async fn image(context: &Context) -> Outcome {
-    let (resources, pairs) = parted(&context.words, "image")?;
+    let (resources, pairs) = split_args(&context.args, "image")?;
     let mut images = BTreeMap::new();
     for pair in pairs {
         let (name, image) =
             pair.split_once('=').ok_or_else(|| format!("invalid image format: {pair}"))?;
         images.insert(name, image);
     }
-    let targets = find(context, resources).await?;
+    let targets = find_targets(context, resources).await?;
     let mut faults: Vec<Failure> = Vec::new();
     if resources.is_empty() && !manifests::are_given(context) {
         faults.push(NO_RESOURCE.into());
@@ -76,95 +76,97 @@ pub(super) async fn image(context: &Context) -> Outcome {
                 .into(),
         );
     }
-    all(faults)?;
+    aggregate(faults)?;
     let change = |object: &mut Value| {
         let spec = pod_spec(object)?;
         let mut faults = Vec::new();
         for (name, image) in &images {
-            let found = containers(spec, |own| *name == "*" || own == *name);
+            let found = select_containers(spec, |own| *name == "*" || own == *name);
             if found.is_empty() {
                 let why = format!("error: unable to find container named \"{name}\"");
                 faults.push(Failure::Text(why));
             }
             found.into_iter().for_each(|container| container["image"] = json!(image));
         }
-        all(faults)
+        aggregate(faults)
     };
     let refused = "failed to patch image update to pod template:";
-    edit(context, targets, "image updated", refused, &change).await
+    edit_and_patch(context, targets, "image updated", refused, &change).await
 }
 
 pub(super) async fn resources(context: &Context) -> Outcome {
     let flags = &context.flags;
-    let [most, least] = ["limits", "requests"].map(|flag| flags.text(flag));
-    let targets = find(context, &context.words).await?;
-    if most.is_empty() && least.is_empty() {
+    let [limit_spec, request_spec] = ["limits", "requests"].map(|flag| flags.text(flag));
+    let targets = find_targets(context, &context.args).await?;
+    if limit_spec.is_empty() && request_spec.is_empty() {
         return Err(
             "you must specify an update to requests or limits (in the form of --requests/--limits)"
                 .into(),
         );
     }
-    let parse = |spec: &str| limits(spec).map_err(|why| why.replacen("Invalid", "invalid", 1));
-    let (most, least) = (parse(most)?, parse(least)?);
+    let parse = |spec: &str| {
+        parse_resource_limits(spec).map_err(|why| why.replacen("Invalid", "invalid", 1))
+    };
+    let (limit_spec, request_spec) = (parse(limit_spec)?, parse(request_spec)?);
     let pattern = flags.text("containers");
     let change = |object: &mut Value| {
-        let found = containers(pod_spec(object)?, |name| fits(name, pattern));
+        let found = select_containers(pod_spec(object)?, |name| matches_pattern(name, pattern));
         if found.is_empty() {
             let why = format!("error: unable to find container named {pattern}");
             return Err(Failure::Text(why));
         }
         for container in found {
-            for (field, amounts) in [("limits", &most), ("requests", &least)] {
+            for (field, amounts) in [("limits", &limit_spec), ("requests", &request_spec)] {
                 for (name, amount) in amounts.as_object().into_iter().flatten() {
-                    *at(container, &["resources", field, name]) = amount.clone();
+                    *get_or_insert(container, &["resources", field, name]) = amount.clone();
                 }
             }
         }
         Ok(())
     };
     let refused = "failed to patch resources update to pod template";
-    edit(context, targets, "resource requirements updated", refused, &change).await
+    edit_and_patch(context, targets, "resource requirements updated", refused, &change).await
 }
 
 pub(super) async fn service_account(context: &Context) -> Outcome {
-    let (name, resources) = context.words.split_last().ok_or("serviceaccount is required")?;
-    let targets = find(context, resources).await?;
+    let (name, resources) = context.args.split_last().ok_or("serviceaccount is required")?;
+    let targets = find_targets(context, resources).await?;
     let change = |object: &mut Value| {
         let spec = pod_spec(object)?;
-        *at(spec, &["serviceAccountName"]) = json!(name);
+        *get_or_insert(spec, &["serviceAccountName"]) = json!(name);
         Ok(())
     };
     let refused = "failed to patch ServiceAccountName";
-    edit(context, targets, "serviceaccount updated", refused, &change).await
+    edit_and_patch(context, targets, "serviceaccount updated", refused, &change).await
 }
 
 pub(super) async fn selector(context: &Context) -> Outcome {
-    let (spec, resources) = context.words.split_last().ok_or("one selector is required")?;
-    let selector = label_selector(spec)?;
-    let targets = find(context, resources).await?;
+    let (spec, resources) = context.args.split_last().ok_or("one selector is required")?;
+    let selector = parse_label_selector(spec)?;
+    let targets = find_targets(context, resources).await?;
     let change = |object: &mut Value| match object["kind"] == "Service" {
         true if !selector["matchExpressions"].is_null() => {
-            Err(Failure::not_here(format!("the selector {spec} of a Service")))
+            Err(Failure::unsupported(format!("the selector {spec} of a Service")))
         }
         true => {
-            *at(object, &["spec", "selector"]) = selector["matchLabels"].clone();
+            *get_or_insert(object, &["spec", "selector"]) = selector["matchLabels"].clone();
             Ok(())
         }
         false => Err("setting a selector is only supported for Services".into()),
     };
-    edit(context, targets, "selector updated", "failed to patch", &change).await
+    edit_and_patch(context, targets, "selector updated", "failed to patch", &change).await
 }
 
 pub(super) async fn env(context: &Context) -> Outcome {
     let flags = &context.flags;
     if flags.bool("resolve") {
-        return Err(Failure::not_here("--resolve"));
+        return Err(Failure::unsupported("--resolve"));
     }
     let is_change = |word: &String| word.find('=').is_some_and(|at| at > 0) || word.ends_with('-');
-    let at = context.words.iter().position(is_change).unwrap_or(context.words.len());
-    let (resources, words) = context.words.split_at(at);
+    let at = context.args.iter().position(is_change).unwrap_or(context.args.len());
+    let (resources, words) = context.args.split_at(at);
     if !words.iter().all(is_change) {
-        let words = context.words.join(" ");
+        let words = context.args.join(" ");
         return Err(Failure::Text(format!(
             "all resources must be specified before environment changes: {words}"
         )));
@@ -183,18 +185,18 @@ pub(super) async fn env(context: &Context) -> Outcome {
         );
     }
     let given: Vec<String> = flags.slice("env").into_iter().chain(words.iter().cloned()).collect();
-    let (mut new, gone) = variables(&given)?;
+    let (mut new, gone) = parse_env_changes(&given)?;
     if !from.is_empty() {
-        new.extend(imported(context, from, &keys).await?);
+        new.extend(import_env_refs(context, from, &keys).await?);
     }
     let prefix = flags.text("prefix");
     for variable in new.iter_mut().filter(|_| !prefix.is_empty()) {
         variable["name"] = json!(format!("{prefix}{}", variable["name"].text()));
     }
-    let targets = find(context, resources).await?;
+    let targets = find_targets(context, resources).await?;
     let pattern = flags.text("containers");
     let change = |object: &mut Value| {
-        let found = containers(pod_spec(object)?, |name| fits(name, pattern));
+        let found = select_containers(pod_spec(object)?, |name| matches_pattern(name, pattern));
         for container in found {
             let old = container["env"].items().to_vec();
             let new_one = |old: &Value| new.iter().find(|new| new["name"] == old["name"]);
@@ -224,16 +226,16 @@ pub(super) async fn env(context: &Context) -> Outcome {
         for target in targets {
             let mut object = target.object;
             change(&mut object)?;
-            context.out(listed(&mut object, pattern)?).await?;
+            context.print(format_env_list(&mut object, pattern)?).await?;
         }
         return Ok(());
     }
     let refused = "failed to patch env update to pod template:";
-    edit(context, targets, "env updated", refused, &change).await
+    edit_and_patch(context, targets, "env updated", refused, &change).await
 }
 
 /// Variables to set, and names of those to remove.
-fn variables(words: &[String]) -> Result<(Vec<Value>, Vec<String>), String> {
+fn parse_env_changes(words: &[String]) -> Result<(Vec<Value>, Vec<String>), String> {
     let (mut new, mut gone) = (Vec::new(), Vec::new());
     for word in words {
         match (word.split_once('='), word.strip_suffix('-')) {
@@ -262,9 +264,9 @@ fn variables(words: &[String]) -> Result<(Vec<Value>, Vec<String>), String> {
 }
 
 /// References to the keys of a config map or secret.
-async fn imported(context: &Context, from: &str, keys: &[String]) -> Outcome<Vec<Value>> {
+async fn import_env_refs(context: &Context, from: &str, keys: &[String]) -> Outcome<Vec<Value>> {
     let mut variables = Vec::new();
-    for source in find(context, &[from.to_string()]).await? {
+    for source in find_targets(context, &[from.to_string()]).await? {
         let field = match source.object["kind"].as_str() {
             Some("ConfigMap") => "configMapKeyRef",
             Some("Secret") => "secretKeyRef",
@@ -274,10 +276,10 @@ async fn imported(context: &Context, from: &str, keys: &[String]) -> Outcome<Vec
             if !keys.is_empty() && !keys.contains(key) {
                 continue;
             }
-            let is_plain = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
-            let name = key.replace(|letter| !is_plain(letter), "_").to_uppercase();
+            let is_plain = |character: char| character.is_ascii_alphanumeric() || character == '_';
+            let name = key.replace(|character| !is_plain(character), "_").to_uppercase();
             if name != *key {
-                context.err(format!("Warning: key {key} transferred to {name}\n")).await?;
+                context.eprint(format!("Warning: key {key} transferred to {name}\n")).await?;
             }
             let reference = json!({"name": source.name, "key": key});
             variables.push(json!({"name": name, "valueFrom": {field: reference}}));
@@ -287,10 +289,10 @@ async fn imported(context: &Context, from: &str, keys: &[String]) -> Outcome<Vec
 }
 
 /// The environment of an object's containers, as `--list` shows it.
-fn listed(object: &mut Value, pattern: &str) -> Outcome<String> {
+fn format_env_list(object: &mut Value, pattern: &str) -> Outcome<String> {
     let [kind, name] = [&object["kind"], &object["metadata"]["name"]].map(|value| value.string());
     let mut text = String::new();
-    for container in containers(pod_spec(object)?, |name| fits(name, pattern)) {
+    for container in select_containers(pod_spec(object)?, |name| matches_pattern(name, pattern)) {
         let of = |value: &Value| value.string();
         text += &format!("# {kind} {name}, container {}\n", of(&container["name"]));
         for variable in container["env"].items() {
@@ -327,7 +329,7 @@ mod tests {
             ("web", "x*", false),
             ("web", "web", true),
         ] {
-            assert_eq!(fits(name, pattern), expected, "{name} {pattern}");
+            assert_eq!(matches_pattern(name, pattern), expected, "{name} {pattern}");
         }
     }
 }

@@ -4,12 +4,12 @@ use apimachinery::selector::names;
 use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
-use super::change::send;
+use super::change::send_patch;
 use crate::context::{Context, DryRun};
-use crate::describe::taint;
-use crate::failure::{Failure, Outcome, all};
+use crate::describe::format_taint;
+use crate::failure::{Failure, Outcome, aggregate};
 use crate::output::Printer;
-use crate::requested::{Target, list};
+use crate::targets::{Target, list};
 
 /// The taints to add and to remove.
 #[derive(Debug, Default, PartialEq)]
@@ -20,8 +20,8 @@ struct Changes {
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let is_taint = |word: &String| word.contains(['=', ':']) || word.ends_with('-');
-    let at = context.words.iter().position(is_taint).unwrap_or(context.words.len());
-    let (resources, specs) = context.words.split_at(at);
+    let at = context.args.iter().position(is_taint).unwrap_or(context.args.len());
+    let (resources, specs) = context.args.split_at(at);
     if let Some(word) = specs.iter().find(|word| !is_taint(word)) {
         return Err(Failure::Text(format!(
             "all resources must be specified before taint changes: {word}"
@@ -33,9 +33,9 @@ pub(super) async fn run(context: &Context) -> Outcome {
     if specs.is_empty() {
         return Err("at least one taint update is required".into());
     }
-    let changes = parse(specs).map_err(|why| context.usage(why))?;
+    let changes = parse(specs).map_err(|why| context.usage_error(why))?;
     let client = context.client().await?;
-    let resource = client.resource(context, kind).await?;
+    let resource = client.resource_by_name(context, kind).await?;
     if resource.kind != "Node" {
         let kind = kind.to_lowercase();
         return Err(Failure::Text(format!(
@@ -55,7 +55,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         for name in names {
             let mut target =
                 Target { resource: resource.clone(), name: name.clone(), ..Target::default() };
-            target.object = client.object(target.get()).await?;
+            target.object = client.fetch_object(target.get_request()).await?;
             targets.push(target);
         }
         targets
@@ -65,9 +65,9 @@ pub(super) async fn run(context: &Context) -> Outcome {
         let mut changed = target.object.clone();
         let done = changes.apply(&mut changed, context.flags.bool("overwrite"))?;
         // Like the real kubectl, print no dry-run suffix.
-        let printer = Printer::new(context, done).await?.typed();
+        let printer = Printer::new(context, done).await?.with_struct_order();
         if dry_run != DryRun::Client {
-            changed = send(context, &target, &changed, dry_run).await?;
+            changed = send_patch(context, &target, &changed, dry_run).await?;
         }
         printer.print(context, &changed).await?;
     }
@@ -78,14 +78,14 @@ fn parse(specs: &[String]) -> Result<Changes, String> {
     let mut changes = Changes::default();
     for spec in specs {
         if let Some(spec) = spec.strip_suffix('-') {
-            changes.remove.push(parse_one(spec)?);
+            changes.remove.push(parse_taint(spec)?);
             continue;
         }
-        let new = parse_one(spec)?;
+        let new = parse_taint(spec)?;
         if new["effect"].is_null() {
             return Err(format!("invalid taint spec: {spec}"));
         }
-        if changes.add.iter().any(|known| is_same(known, &new)) {
+        if changes.add.iter().any(|known| is_same_taint(known, &new)) {
             let text = |field: &str| new[field].string();
             let shown = format!("{{{} {} {} <nil>}}", text("key"), text("value"), text("effect"));
             return Err(format!("duplicated taints with the same key and effect: {shown}"));
@@ -96,13 +96,13 @@ fn parse(specs: &[String]) -> Result<Changes, String> {
 }
 
 /// `key[=value][:effect]`
-fn parse_one(spec: &str) -> Result<Value, String> {
+fn parse_taint(spec: &str) -> Result<Value, String> {
     let fault = || format!("invalid taint spec: {spec}");
     let named = |taint: Value| {
         let text = |field: &str| taint[field].text();
-        let mut faults = names::label_value(text("value"));
+        let mut faults = names::validate_label_value(text("value"));
         if faults.is_empty() {
-            faults = names::label_key(text("key"));
+            faults = names::validate_label_key(text("key"));
         }
         match faults.is_empty() {
             true => Ok(taint),
@@ -124,7 +124,7 @@ fn parse_one(spec: &str) -> Result<Value, String> {
     }
 }
 
-fn is_same(one: &Value, other: &Value) -> bool {
+fn is_same_taint(one: &Value, other: &Value) -> bool {
     one["key"] == other["key"] && one["effect"] == other["effect"]
 }
 
@@ -151,7 +151,7 @@ impl Changes {
     /// Updates a node's taints and returns the verb to print.
     fn apply(&self, node: &mut Value, overwrites: bool) -> Outcome<&'static str> {
         let old = node["spec"]["taints"].items().to_vec();
-        let is_old = |new: &&Value| old.iter().any(|old| is_same(old, new));
+        let is_old = |new: &&Value| old.iter().any(|old| is_same_taint(old, new));
         let known: Vec<&str> =
             self.add.iter().filter(is_old).filter_map(|new| new["key"].as_str()).collect();
         if !overwrites && !known.is_empty() {
@@ -163,7 +163,7 @@ impl Changes {
         }
         let mut taints = self.add.clone();
         taints.extend(
-            old.iter().filter(|old| !self.add.iter().any(|new| is_same(old, new))).cloned(),
+            old.iter().filter(|old| !self.add.iter().any(|new| is_same_taint(old, new))).cloned(),
         );
         let is_more = taints.len() != old.len();
         let mut is_less = false;
@@ -172,15 +172,15 @@ impl Changes {
             let count = taints.len();
             taints.retain(|one| match gone["effect"].is_null() {
                 true => one["key"] != gone["key"],
-                false => !is_same(one, gone),
+                false => !is_same_taint(one, gone),
             });
             is_less = taints.len() != count;
             if !is_less {
-                let gone = golang::quote::quote(taint(gone).as_bytes());
+                let gone = golang::quote::quote(format_taint(gone).as_bytes());
                 faults.push(format!("taint {gone} not found"));
             }
         }
-        all(faults.into_iter().map(Failure::Text).collect())?;
+        aggregate(faults.into_iter().map(Failure::Text).collect())?;
         if let Some(spec) = node["spec"].as_object_mut() {
             match taints.is_empty() {
                 true => spec.remove("taints"),
@@ -200,7 +200,7 @@ impl Changes {
 mod tests {
     use super::*;
 
-    fn tainted(specs: &[&str], node: &mut Value) -> Result<&'static str, String> {
+    fn apply_taints(specs: &[&str], node: &mut Value) -> Result<&'static str, String> {
         let specs: Vec<String> = specs.iter().map(|spec| spec.to_string()).collect();
         parse(&specs)?.apply(node, false).map_err(|failure| failure.text())
     }
@@ -208,13 +208,13 @@ mod tests {
     #[test]
     fn taints_are_added_and_removed() {
         let mut node = json!({"metadata": {"name": "a"}, "spec": {}});
-        assert_eq!(tainted(&["wet=paint:NoSchedule"], &mut node), Ok("tainted"));
+        assert_eq!(apply_taints(&["wet=paint:NoSchedule"], &mut node), Ok("tainted"));
         let why = "node a already has wet taint(s) with same effect(s) and --overwrite is false";
-        assert_eq!(tainted(&["wet:NoSchedule"], &mut node), Err(why.into()));
-        assert_eq!(tainted(&["wet-"], &mut node), Ok("untainted"));
+        assert_eq!(apply_taints(&["wet:NoSchedule"], &mut node), Err(why.into()));
+        assert_eq!(apply_taints(&["wet-"], &mut node), Ok("untainted"));
         assert_eq!(node["spec"], json!({}));
-        assert_eq!(tainted(&["wet-"], &mut node), Err("taint \"wet\" not found".into()));
+        assert_eq!(apply_taints(&["wet-"], &mut node), Err("taint \"wet\" not found".into()));
         let why = "invalid taint effect: Sometimes, unsupported taint effect";
-        assert_eq!(tainted(&["a=b:Sometimes"], &mut node), Err(why.into()));
+        assert_eq!(apply_taints(&["a=b:Sometimes"], &mut node), Err(why.into()));
     }
 }

@@ -11,7 +11,7 @@ const AGE_MAX_US: u64 = 6 * 3_600 * 1_000_000;
 
 pub(super) struct Cache {
     process: Process,
-    folder: ByteString,
+    dir: ByteString,
 }
 
 impl Cache {
@@ -29,12 +29,12 @@ impl Cache {
         let host = url.split_once("://").map_or(url, |(_, host)| host);
         let is_plain = |c: &char| c.is_ascii_alphanumeric() || ['-', '.', '/'].contains(c);
         let host: String = host.chars().map(|c| if is_plain(&c) { c } else { '_' }).collect();
-        let folder = process.path(format!("{root}/discovery/{host}"));
-        Cache { process, folder }
+        let dir = process.absolute_path(format!("{root}/discovery/{host}"));
+        Cache { process, dir }
     }
 
     pub(super) fn read(&self, name: &str) -> Option<Value> {
-        let path = path::join(&self.folder, name);
+        let path = path::join(&self.dir, name);
         let written_us = self.process.files().node(&path).ok()?.modified_us();
         if self.process.kernel.wall_us().saturating_sub(written_us) > AGE_MAX_US {
             return None;
@@ -44,9 +44,9 @@ impl Cache {
 
     /// Best effort: write errors are ignored.
     pub(super) fn write(&self, name: &str, value: &Value) {
-        let path = path::join(&self.folder, name);
+        let path = path::join(&self.dir, name);
         let (files, user) = (self.process.files(), self.process.user);
-        let text = apimachinery::json::compact(value) + "\n";
+        let text = apimachinery::json::marshal(value) + "\n";
         if files.make_dirs(path::parent(&path), user).is_ok() {
             let _ = files.write(&path, text.as_bytes(), user);
         }

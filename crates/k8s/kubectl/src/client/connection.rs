@@ -6,9 +6,9 @@ use std::task::Poll;
 
 use apimachinery::Value;
 use bytes::Bytes;
-use certs::{ConnectError, greet};
+use certs::{ConnectError, start_handshake};
 use pki::handshake::ClientConfig;
-use pki::{ExtKeyUsage, KeyPair, VerifyOptions, pool, verify};
+use pki::{ExtKeyUsage, KeyPair, VerifyOptions, parse_cert_pool, verify};
 use posix::{CallResult, Process, Stream};
 use prost::Message;
 use proto::Metadata;
@@ -33,7 +33,7 @@ pub(crate) struct Request {
     pub(crate) headers: Vec<Header>,
     pub(crate) body: Vec<u8>,
     /// Resource and name (`pods x`), added to errors that do not include them.
-    pub(crate) about: String,
+    pub(crate) subject: String,
 }
 
 impl Request {
@@ -42,13 +42,17 @@ impl Request {
     }
 
     /// A request with a JSON body.
-    pub(crate) fn with(method: &'static str, target: impl Into<String>, body: &Value) -> Request {
-        let body = apimachinery::json::compact(body).into_bytes();
+    pub(crate) fn with_body(
+        method: &'static str,
+        target: impl Into<String>,
+        body: &Value,
+    ) -> Request {
+        let body = apimachinery::json::marshal(body).into_bytes();
         let headers = vec![Header::new("Content-Type", "application/json")];
         Request { method, target: target.into(), headers, body, ..Request::default() }
     }
 
-    pub(crate) fn header(mut self, header: Header) -> Request {
+    pub(crate) fn with_header(mut self, header: Header) -> Request {
         self.headers.push(header);
         self
     }
@@ -57,11 +61,11 @@ impl Request {
     /// whole collection.
     pub(super) fn has_empty_name(&self) -> bool {
         let path = self.target.split('?').next().unwrap_or_default();
-        !self.about.is_empty() && (path.ends_with('/') || path.contains("//"))
+        !self.subject.is_empty() && (path.ends_with('/') || path.contains("//"))
     }
 
-    pub(crate) fn about(self, about: impl Into<String>) -> Request {
-        Request { about: about.into(), ..self }
+    pub(crate) fn with_subject(self, about: impl Into<String>) -> Request {
+        Request { subject: about.into(), ..self }
     }
 }
 
@@ -71,22 +75,22 @@ pub(crate) struct Connection {
     server: Server,
     metadata: Metadata,
     /// The resolved address and TLS session. All requests share them, as with HTTP/2.
-    way: RefCell<Option<Way>>,
+    route: RefCell<Option<Route>>,
     headers: Vec<Header>,
     trace: Trace,
     pub(super) warnings: Cell<usize>,
 }
 
 /// An address and the metadata sent with each request to it.
-type Way = (String, Metadata);
+type Route = (String, Metadata);
 
 /// Splits a streamed response into lines.
-pub(crate) struct Lines {
+pub(crate) struct LineReader {
     stream: Box<dyn Stream>,
     buffer: Vec<u8>,
 }
 
-impl Lines {
+impl LineReader {
     /// The next line, without its end; None once the server has closed the stream.
     pub(crate) async fn next(&mut self) -> Option<Vec<u8>> {
         loop {
@@ -108,14 +112,14 @@ impl Lines {
 impl Connection {
     pub(crate) async fn new(context: &Context, server: Server) -> Outcome<Connection> {
         let process = context.process.clone();
-        let headers = credentials(context, &server).await?;
+        let headers = auth_headers(context, &server).await?;
         let trace = Trace(context.flags.int("v"));
-        trace.files(&process, &context.paths().there(&process)).await?;
+        trace.log_config_files(&process, &context.kubeconfig_paths().existing(&process)).await?;
         Ok(Connection {
             process,
             server,
             metadata: Metadata::default(),
-            way: RefCell::default(),
+            route: RefCell::default(),
             headers,
             trace,
             warnings: Cell::new(0),
@@ -132,53 +136,53 @@ impl Connection {
     }
 
     /// The path and query, with the `timeout` parameter that client-go adds.
-    fn target(&self, request: &Request) -> String {
+    fn path_and_query(&self, request: &Request) -> String {
         let Some(ns) = self.timeout() else { return request.target.clone() };
         let sign = if request.target.contains('?') { '&' } else { '?' };
         format!("{}{sign}timeout={}", request.target, golang::duration::format_ns(ns))
     }
 
-    fn failed(&self, request: &Request, why: impl Into<String>) -> Failure {
+    fn request_error(&self, request: &Request, why: impl Into<String>) -> Failure {
         let mut method = request.method.to_lowercase();
         method.replace_range(..1, &request.method[..1]);
-        let url = format!("{}{}", self.server.url, self.target(request));
-        Failure::Unanswered { method, url, why: why.into() }
+        let url = format!("{}{}", self.server.url, self.path_and_query(request));
+        Failure::Transport { method, url, why: why.into() }
     }
 
-    fn broken(&self, request: &Request, end: &CallResult) -> Failure {
+    fn transport_error(&self, request: &Request, end: &CallResult) -> Failure {
         match end {
-            CallResult::Refused => self.failed(request, self.refused()),
-            _ => self.failed(request, "EOF"),
+            CallResult::Refused => self.request_error(request, self.refused_message()),
+            _ => self.request_error(request, "EOF"),
         }
     }
 
-    fn refused(&self) -> String {
+    fn refused_message(&self) -> String {
         let host = self.process.kernel.resolve(&self.server.host);
         let host = host.as_deref().unwrap_or(&self.server.host);
         format!("dial tcp {host}:{}: connect: connection refused", self.server.port)
     }
 
     /// Encodes the request and logs it if `-v` is high enough.
-    async fn told(&self, request: &Request) -> Outcome<Bytes> {
-        let http = self.http(request);
+    async fn encode_and_log(&self, request: &Request) -> Outcome<Bytes> {
+        let http = self.build_http_request(request);
         let url = format!("{}{}", self.server.url, http.target);
-        self.trace.request(&self.process, &url, &http).await?;
+        self.trace.log_request(&self.process, &url, &http).await?;
         Ok(http.encode_to_vec().into())
     }
 
     /// Logs the response and its latency if `-v` is high enough.
-    async fn ended(
+    async fn log_response(
         &self,
         request: &Request,
         response: Option<&Response>,
         since_us: u64,
     ) -> Outcome {
-        let url = format!("{}{}", self.server.url, self.target(request));
+        let url = format!("{}{}", self.server.url, self.path_and_query(request));
         let took_us = self.process.kernel.now_us() - since_us;
-        Ok(self.trace.response(&self.process, request.method, &url, response, took_us).await?)
+        Ok(self.trace.log_response(&self.process, request.method, &url, response, took_us).await?)
     }
 
-    fn http(&self, request: &Request) -> Http {
+    fn build_http_request(&self, request: &Request) -> Http {
         let host = format!("{}:{}", self.server.host, self.server.port);
         let mut headers = vec![Header::new("Host", host)];
         let own = [
@@ -192,15 +196,15 @@ impl Connection {
         headers.extend(self.headers.iter().chain(&request.headers).cloned());
         Http {
             method: request.method.into(),
-            target: self.target(request),
+            target: self.path_and_query(request),
             headers,
             body: request.body.clone().into(),
         }
     }
 
     /// The address and session to use, and whether they are reused from an earlier request.
-    async fn way(&self, request: &Request) -> Outcome<(Way, bool)> {
-        let known = self.way.borrow().clone();
+    async fn reuse_or_connect(&self, request: &Request) -> Outcome<(Route, bool)> {
+        let known = self.route.borrow().clone();
         match known {
             Some(way) => Ok((way, true)),
             None => Ok((self.connect(request).await?, false)),
@@ -209,9 +213,9 @@ impl Connection {
 
     /// Whether a reused connection turned out to be dead, so that the request should reconnect. Any
     /// failure drops the cached connection.
-    fn is_lost(&self, was_there: bool, end: &CallResult) -> bool {
+    fn should_reconnect(&self, was_there: bool, end: &CallResult) -> bool {
         if !matches!(end, CallResult::Reply(Ok(_))) {
-            self.way.replace(None);
+            self.route.replace(None);
         }
         let is_over = match end {
             CallResult::Refused => true,
@@ -223,7 +227,7 @@ impl Connection {
 
     /// Picks the address and opens the TLS session. Without TLS there is no handshake to probe the
     /// addresses with, so the first one is used.
-    async fn connect(&self, request: &Request) -> Outcome<Way> {
+    async fn connect(&self, request: &Request) -> Outcome<Route> {
         let hosts = self.process.kernel.addresses(&self.server.host);
         let mut why = format!("dial tcp: lookup {}: no such host", self.server.host);
         for (turn, host) in hosts.iter().enumerate() {
@@ -234,7 +238,7 @@ impl Connection {
             match self.handshake(&address).await {
                 Ok(tls_session) => {
                     let way = (address, Metadata { tls_session, ..self.metadata.clone() });
-                    self.way.replace(Some(way.clone()));
+                    self.route.replace(Some(way.clone()));
                     return Ok(way);
                 }
                 Err(other) if turn == 0 || !other.starts_with("dial tcp") => why = other,
@@ -244,28 +248,28 @@ impl Connection {
                 break;
             }
         }
-        Err(self.failed(request, why))
+        Err(self.request_error(request, why))
     }
 
     /// Returns the TLS session ID, or `None` if the server has no certificate, which the lab
     /// allows.
     async fn handshake(&self, address: &str) -> Result<Option<u64>, String> {
         let config = tls_config(&self.process, &self.server)?;
-        let told = |error: ConnectError| match error {
-            ConnectError::Refused => self.refused(),
+        let format_error = |error: ConnectError| match error {
+            ConnectError::Refused => self.refused_message(),
             ConnectError::Lost | ConnectError::NoTls => "EOF".into(),
             ConnectError::Alert(alert) => format!("remote error: {alert}"),
         };
-        let mut greeted = pin!(greet(&self.process, address));
+        let mut hello = pin!(start_handshake(&self.process, address));
         let mut limit = pin!(self.process.kernel.sleep_us(HANDSHAKE_US));
-        let greeted = std::future::poll_fn(|cx| match greeted.as_mut().poll(cx) {
+        let hello = std::future::poll_fn(|cx| match hello.as_mut().poll(cx) {
             Poll::Pending => limit.as_mut().poll(cx).map(|()| None),
-            Poll::Ready(greeted) => Poll::Ready(Some(greeted)),
+            Poll::Ready(hello) => Poll::Ready(Some(hello)),
         });
         let late = || "net/http: TLS handshake timeout".to_string();
-        let server = match greeted.await.ok_or_else(late)? {
+        let server = match hello.await.ok_or_else(late)? {
             Err(ConnectError::NoTls) => return Ok(None),
-            other => other.map_err(told)?,
+            other => other.map_err(format_error)?,
         };
         if !config.insecure_skip_verify {
             let name = self.server.cluster.text("tls-server-name");
@@ -277,12 +281,12 @@ impl Connection {
             verify(&server.chain, &options)
                 .map_err(|error| format!("tls: failed to verify certificate: {error}"))?;
         }
-        server.finish(&self.process, &config).await.map(Some).map_err(told)
+        server.finish(&self.process, &config).await.map(Some).map_err(format_error)
     }
 
     /// Sends the request and waits for the complete response.
     pub(crate) async fn call(&self, request: &Request) -> Outcome<Response> {
-        let mut running = pin!(self.call_without_limit(request));
+        let mut running = pin!(self.call_without_timeout(request));
         let limit_us = self.timeout().and_then(|ns| u64::try_from(ns / 1_000).ok());
         let mut limit = limit_us.map(|us| Box::pin(self.process.kernel.sleep_us(us)));
         std::future::poll_fn(|cx| {
@@ -293,35 +297,35 @@ impl Connection {
             timer.as_mut().poll(cx).map(|()| {
                 let why =
                     "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
-                Err(self.failed(request, why))
+                Err(self.request_error(request, why))
             })
         })
         .await
     }
 
-    async fn call_without_limit(&self, request: &Request) -> Outcome<Response> {
+    async fn call_without_timeout(&self, request: &Request) -> Outcome<Response> {
         let kernel = &self.process.kernel;
-        let message = self.told(request).await?;
+        let message = self.encode_and_log(request).await?;
         let since_us = kernel.now_us();
         let answer = loop {
-            let ((address, metadata), was_there) = match self.way(request).await {
+            let ((address, metadata), was_there) = match self.reuse_or_connect(request).await {
                 Ok(way) => way,
                 Err(failure) => break Err(failure),
             };
             let end = kernel.call(&address, METHOD, metadata, message.clone()).await;
-            if self.is_lost(was_there, &end) {
+            if self.should_reconnect(was_there, &end) {
                 continue;
             }
             break match end {
                 CallResult::Reply(Ok(bytes)) => {
                     // Status 0: the server died without responding.
                     let response = Response::decode(bytes).ok().filter(|it| it.status != 0);
-                    response.ok_or_else(|| self.failed(request, "EOF"))
+                    response.ok_or_else(|| self.request_error(request, "EOF"))
                 }
-                other => Err(self.broken(request, &other)),
+                other => Err(self.transport_error(request, &other)),
             };
         };
-        self.ended(request, answer.as_ref().ok(), since_us).await?;
+        self.log_response(request, answer.as_ref().ok(), since_us).await?;
         answer
     }
 
@@ -330,34 +334,35 @@ impl Connection {
         &self,
         request: &Request,
     ) -> Outcome<(Response, Box<dyn Stream>)> {
-        let message = self.told(request).await?;
+        let message = self.encode_and_log(request).await?;
         let since_us = self.process.kernel.now_us();
         let (stream, head) = loop {
-            let ((address, metadata), was_there) = self.way(request).await?;
-            let stream = self.process.kernel.open(&address, METHOD, metadata);
+            let ((address, metadata), was_there) = self.reuse_or_connect(request).await?;
+            let stream = self.process.kernel.open_stream(&address, METHOD, metadata);
             stream.send(message.clone());
             match stream.next().await {
                 Ok(bytes) => {
-                    let head = Response::decode(bytes).map_err(|_| self.failed(request, "EOF"));
+                    let head =
+                        Response::decode(bytes).map_err(|_| self.request_error(request, "EOF"));
                     break (stream, head);
                 }
-                Err(end) if self.is_lost(was_there, &end) => {}
-                Err(end) => break (stream, Err(self.broken(request, &end))),
+                Err(end) if self.should_reconnect(was_there, &end) => {}
+                Err(end) => break (stream, Err(self.transport_error(request, &end))),
             }
         };
-        self.ended(request, head.as_ref().ok(), since_us).await?;
+        self.log_response(request, head.as_ref().ok(), since_us).await?;
         Ok((head?, stream))
     }
 
     /// Opens a streamed response: the head, then lines.
-    pub(crate) async fn open(&self, request: &Request) -> Outcome<(Response, Lines)> {
+    pub(crate) async fn open_lines(&self, request: &Request) -> Outcome<(Response, LineReader)> {
         let (head, stream) = self.open_stream(request).await?;
         let buffer = if head.status == 200 { head.body.to_vec() } else { Vec::new() };
-        Ok((head, Lines { stream, buffer }))
+        Ok((head, LineReader { stream, buffer }))
     }
 
     /// Prints the server's `Warning` headers, deduplicated per response.
-    pub(crate) async fn warn(&self, response: &Response) -> Outcome {
+    pub(crate) async fn print_warnings(&self, response: &Response) -> Outcome {
         let mut seen: Vec<&str> = Vec::new();
         for header in &response.headers {
             let text = header.value.split_once('"').and_then(|(_, text)| text.rsplit_once('"'));
@@ -367,7 +372,7 @@ impl Connection {
                 seen.push(text);
                 self.warnings.update(|count| count + 1);
                 let plain = text.replace("\\\"", "\"").replace("\\\\", "\\");
-                self.process.err(format!("Warning: {plain}\n")).await?;
+                self.process.eprint(format!("Warning: {plain}\n")).await?;
             }
         }
         Ok(())
@@ -376,7 +381,7 @@ impl Connection {
 
 /// The authentication and impersonation headers. Prompts the user if an `https` server has no
 /// credentials configured.
-async fn credentials(context: &Context, server: &Server) -> Outcome<Vec<Header>> {
+async fn auth_headers(context: &Context, server: &Server) -> Outcome<Vec<Header>> {
     let user = &server.user;
     let mut headers = Vec::new();
     if !user.text("as").is_empty() {
@@ -392,7 +397,7 @@ async fn credentials(context: &Context, server: &Server) -> Outcome<Vec<Header>>
     let mut token = user.text("token").to_string();
     if token.is_empty() && !user.text("tokenFile").is_empty() {
         let name = user.text("tokenFile");
-        let bytes = context.read(name).await.map_err(|why| format!("open {name}: {why}"))?;
+        let bytes = context.read_file(name).await.map_err(|why| format!("open {name}: {why}"))?;
         token = String::from_utf8_lossy(&bytes).trim().to_string();
     }
     let has_certificate = ["client-certificate", "client-certificate-data"]
@@ -405,21 +410,21 @@ async fn credentials(context: &Context, server: &Server) -> Outcome<Vec<Header>>
         return Ok(headers);
     }
     if ["exec", "auth-provider"].iter().any(|field| user.fields.contains_key(*field)) {
-        return Err(Failure::not_here("a user's exec or auth-provider"));
+        return Err(Failure::unsupported("a user's exec or auth-provider"));
     }
     if has_certificate {
         return Ok(headers);
     }
     if name.is_empty() {
-        context.out("Please enter Username: ").await?;
-        let line = context.process.stdin().line().await;
+        context.print("Please enter Username: ").await?;
+        let line = context.process.stdin().read_line().await;
         let Some((line, _)) = line else { return Err("EOF".into()) };
         name = String::from_utf8_lossy(&line).trim().to_string();
-        context.out("Please enter Password: ").await?;
+        context.print("Please enter Password: ").await?;
         if !context.process.kernel.is_terminal() {
             return Err("error reading input for Password".into());
         }
-        let line = context.process.stdin().line().await.unwrap_or_default().0;
+        let line = context.process.stdin().read_line().await.unwrap_or_default().0;
         password = String::from_utf8_lossy(&line).trim().to_string();
     }
     let pair = golang::base64::encode_padded(format!("{name}:{password}").as_bytes());
@@ -432,12 +437,12 @@ fn tls_config(process: &Process, server: &Server) -> Result<ClientConfig, String
         insecure_skip_verify: server.cluster.bool("insecure-skip-tls-verify"),
         ..ClientConfig::default()
     };
-    if let Some(authority) = material(process, &server.cluster, "certificate-authority")? {
-        let unfit = "unable to load root certificates: unable to parse bytes as PEM block";
-        config.roots = pool(&authority).map_err(|_| unfit.to_string())?;
+    if let Some(authority) = data_or_file(process, &server.cluster, "certificate-authority")? {
+        let parse_error = "unable to load root certificates: unable to parse bytes as PEM block";
+        config.roots = parse_cert_pool(&authority).map_err(|_| parse_error.to_string())?;
     }
-    let certificate = material(process, &server.user, "client-certificate")?;
-    let key = material(process, &server.user, "client-key")?;
+    let certificate = data_or_file(process, &server.user, "client-certificate")?;
+    let key = data_or_file(process, &server.user, "client-key")?;
     if let (Some(certificate), Some(key)) = (certificate, key) {
         let pair = KeyPair::parse(&certificate, &key).map_err(|error| error.to_string())?;
         config.key_pair = Some(pair);
@@ -446,7 +451,11 @@ fn tls_config(process: &Process, server: &Server) -> Result<ClientConfig, String
 }
 
 /// The decoded `<field>-data`, or else the contents of the file that `<field>` names.
-fn material(process: &Process, stanza: &Stanza, field: &str) -> Result<Option<Vec<u8>>, String> {
+fn data_or_file(
+    process: &Process,
+    stanza: &Stanza,
+    field: &str,
+) -> Result<Option<Vec<u8>>, String> {
     let data = stanza.text(&format!("{field}-data"));
     if !data.is_empty() {
         return Ok(golang::base64::decode_padded(data));
@@ -456,11 +465,11 @@ fn material(process: &Process, stanza: &Stanza, field: &str) -> Result<Option<Ve
         return Ok(None);
     }
     let path = match stanza.origin.is_empty() || name.starts_with('/') {
-        true => process.path(name),
+        true => process.absolute_path(name),
         // A relative path is resolved against the kubeconfig that contains it.
         false => {
-            let origin = process.path(&stanza.origin);
-            posix::path::normal(posix::path::parent(&origin), name)
+            let origin = process.absolute_path(&stanza.origin);
+            posix::path::normalise(posix::path::parent(&origin), name)
         }
     };
     let bytes = process.files().read(&path);

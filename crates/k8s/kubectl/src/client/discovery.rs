@@ -24,36 +24,39 @@ pub(crate) struct Discovery {
     /// The resources of all versions, with each group's preferred version first.
     resources: Vec<Resource>,
     /// Whether this came from the on-disk cache.
-    pub(super) is_old: bool,
+    pub(super) is_cached: bool,
 }
 
 impl Discovery {
     /// Reads the on-disk cache, unless it has expired.
-    pub(super) fn cached(cache: &Cache) -> Option<Discovery> {
+    pub(super) fn from_cache(cache: &Cache) -> Option<Discovery> {
         let groups = cache.read("servergroups.json")?;
         let mut discovery =
-            Discovery { groups: read_groups(&groups), resources: Vec::new(), is_old: true };
+            Discovery { groups: read_groups(&groups), resources: Vec::new(), is_cached: true };
         for (group, version) in discovery.versions() {
-            let list = cache.read(&file_of(&group, &version));
-            discovery.add(&group, &version, &list.unwrap_or_default());
+            let list = cache.read(&cache_file(&group, &version));
+            discovery.add_resources(&group, &version, &list.unwrap_or_default());
         }
         Some(discovery)
     }
 
     /// Runs discovery against the server and updates the cache.
     pub(super) async fn load(client: &Client, cache: &Cache) -> Outcome<Discovery> {
-        let core = client.object(Request::get(client.timed("/api"))).await;
+        let core = client.fetch_object(Request::get(client.add_timeout_param("/api"))).await;
         let core = match core {
             // A server without the core group is acceptable.
-            Err(failure) if failure.is("NotFound") => None,
+            Err(failure) if failure.has_reason("NotFound") => None,
             core => Some(core?),
         };
-        let mut groups = match client.object(Request::get(client.timed("/apis"))).await {
-            // So is a server with only the core group.
-            Err(failure) if core.is_none() && !failure.is("NotFound") => return Err(failure),
-            Err(_) => json!({"kind": "APIGroupList", "apiVersion": "v1", "groups": []}),
-            Ok(groups) => groups,
-        };
+        let mut groups =
+            match client.fetch_object(Request::get(client.add_timeout_param("/apis"))).await {
+                // So is a server with only the core group.
+                Err(failure) if core.is_none() && !failure.has_reason("NotFound") => {
+                    return Err(failure);
+                }
+                Err(_) => json!({"kind": "APIGroupList", "apiVersion": "v1", "groups": []}),
+                Ok(groups) => groups,
+            };
         if let Some(core) = core {
             let versions = core["versions"].items().iter();
             let versions: Vec<Value> = versions
@@ -68,19 +71,19 @@ impl Discovery {
         cache.write("servergroups.json", &groups);
         let mut discovery = Discovery { groups: read_groups(&groups), ..Discovery::default() };
         let versions = discovery.versions();
-        let asked = versions.iter().map(|(group, version)| -> posix::LocalFuture<'_, _> {
+        let requests = versions.iter().map(|(group, version)| -> posix::LocalFuture<'_, _> {
             let path = match group.is_empty() {
                 true => format!("/api/{version}"),
                 false => format!("/apis/{group}/{version}"),
             };
-            Box::pin(client.object(Request::get(client.timed(&path))))
+            Box::pin(client.fetch_object(Request::get(client.add_timeout_param(&path))))
         });
-        let answers = join_all(asked.collect()).await;
+        let answers = join_all(requests.collect()).await;
         for ((group, version), answer) in versions.iter().zip(answers) {
             // Like kubectl, skip a version that is listed but not served.
             let Ok(list) = answer else { continue };
-            cache.write(&file_of(group, version), &list);
-            discovery.add(group, version, &list);
+            cache.write(&cache_file(group, version), &list);
+            discovery.add_resources(group, version, &list);
         }
         Ok(discovery)
     }
@@ -96,18 +99,18 @@ impl Discovery {
         all
     }
 
-    fn add(&mut self, group: &str, version: &str, list: &Value) {
+    fn add_resources(&mut self, group: &str, version: &str, list: &Value) {
         let rows = list["resources"].items().iter();
-        self.resources.extend(rows.map(|row| Resource::read(group, version, row)));
+        self.resources.extend(rows.map(|row| Resource::from_discovery(group, version, row)));
     }
 
-    fn whole(&self) -> impl Iterator<Item = &Resource> {
+    fn top_level_resources(&self) -> impl Iterator<Item = &Resource> {
         self.resources.iter().filter(|resource| !resource.name.contains('/'))
     }
 
     /// All resources except subresources, in their group's preferred version.
-    pub(crate) fn preferred(&self) -> impl Iterator<Item = &Resource> {
-        self.whole().filter(|resource| {
+    pub(crate) fn preferred_resources(&self) -> impl Iterator<Item = &Resource> {
+        self.top_level_resources().filter(|resource| {
             self.groups
                 .iter()
                 .any(|group| group.name == resource.group && group.preferred == resource.version)
@@ -115,23 +118,25 @@ impl Discovery {
     }
 
     /// The resources in a category such as `all`.
-    pub(crate) fn category(&self, name: &str) -> Vec<String> {
+    pub(crate) fn expand_category(&self, name: &str) -> Vec<String> {
         let is_in = |resource: &&Resource| resource.categories.iter().any(|other| other == name);
-        self.preferred().filter(is_in).map(Resource::full_name).collect()
+        self.preferred_resources().filter(is_in).map(Resource::full_name).collect()
     }
 
     /// The resource that a word names: `pods`, `pod`, `po`, `deployments.apps`, `deployments.v1.apps`, `Pod`.
     pub(crate) fn find(&self, word: &str) -> Option<&Resource> {
         let (name, group) = word.split_once('.').unwrap_or((word, ""));
-        let full =
-            group.split_once('.').and_then(|(version, group)| self.row(name, group, version));
+        let full = group
+            .split_once('.')
+            .and_then(|(version, group)| self.find_by_name(name, group, version));
         let kind = || {
-            self.whole().find(|row| row.kind == name && (group.is_empty() || row.group == group))
+            self.top_level_resources()
+                .find(|row| row.kind == name && (group.is_empty() || row.group == group))
         };
-        full.or_else(|| self.row(name, group, "")).or_else(kind)
+        full.or_else(|| self.find_by_name(name, group, "")).or_else(kind)
     }
 
-    fn row(&self, name: &str, group: &str, version: &str) -> Option<&Resource> {
+    fn find_by_name(&self, name: &str, group: &str, version: &str) -> Option<&Resource> {
         let name = name.to_lowercase();
         let is_there = |row: &&Resource| version.is_empty() || row.version == version;
         let by_name = |row: &&Resource| row.name == name || row.singular == name;
@@ -139,7 +144,7 @@ impl Discovery {
         let exact = |row: &&Resource| group.is_empty() || row.group == group;
         // A group may be abbreviated to a prefix.
         let near = |row: &&Resource| row.group.starts_with(group);
-        let rows = || self.whole().filter(is_there);
+        let rows = || self.top_level_resources().filter(is_there);
         rows()
             .filter(exact)
             .find(by_name)
@@ -149,12 +154,12 @@ impl Discovery {
     }
 
     /// The resource of an object's `apiVersion` and `kind`.
-    pub(crate) fn of(&self, api_version: &str, kind: &str) -> Option<&Resource> {
-        self.whole().find(|row| row.kind == kind && row.api_version() == api_version)
+    pub(crate) fn find_by_kind(&self, api_version: &str, kind: &str) -> Option<&Resource> {
+        self.top_level_resources().find(|row| row.kind == kind && row.api_version() == api_version)
     }
 }
 
-fn file_of(group: &str, version: &str) -> String {
+fn cache_file(group: &str, version: &str) -> String {
     let slash = if group.is_empty() { "" } else { "/" };
     format!("{group}{slash}{version}/serverresources.json")
 }

@@ -19,7 +19,7 @@ use posix::Stream;
 use proto::http::{Header, Response};
 
 pub(crate) use crate::failure::Failure;
-pub(crate) use connection::{Connection, Lines, Request};
+pub(crate) use connection::{Connection, LineReader, Request};
 pub(crate) use discovery::{Discovery, join_all};
 pub(crate) use resource::Resource;
 
@@ -44,7 +44,7 @@ pub(crate) struct Client {
 
 impl Api for Client {
     fn get<'a>(&'a self, path: &'a str) -> posix::LocalFuture<'a, Result<Value, Failure>> {
-        Box::pin(self.object(Request::get(path)))
+        Box::pin(self.fetch_object(Request::get(path)))
     }
 }
 
@@ -63,36 +63,39 @@ impl Client {
     }
 
     /// Opens a streamed response without checking its status.
-    pub(crate) async fn open(&self, request: &Request) -> Outcome<(Response, Box<dyn Stream>)> {
+    pub(crate) async fn open_unchecked(
+        &self,
+        request: &Request,
+    ) -> Outcome<(Response, Box<dyn Stream>)> {
         self.connection.open_stream(request).await
     }
 
     /// The number of warnings that the server has sent.
-    pub(crate) fn warnings(&self) -> usize {
+    pub(crate) fn warning_count(&self) -> usize {
         self.connection.warnings.get()
     }
 
     /// Returns the response without checking its status.
-    pub(crate) async fn answer(&self, request: &Request) -> Outcome<Response> {
+    pub(crate) async fn send_unchecked(&self, request: &Request) -> Outcome<Response> {
         self.connection.call(request).await
     }
 
     /// The body of a successful response.
-    pub(crate) async fn body(&self, request: Request) -> Outcome<Vec<u8>> {
+    pub(crate) async fn fetch_body(&self, request: Request) -> Outcome<Vec<u8>> {
         if request.has_empty_name() {
             return Err("resource name may not be empty".into());
         }
         let response = self.connection.call(&request).await?;
-        self.connection.warn(&response).await?;
+        self.connection.print_warnings(&response).await?;
         match response.status {
             200..=206 => Ok(response.body.to_vec()),
-            _ => Err(refusal(&request, &response)),
+            _ => Err(response_error(&request, &response)),
         }
     }
 
     /// The response body, parsed as a JSON object.
-    pub(crate) async fn object(&self, request: Request) -> Outcome<Value> {
-        let body = self.body(request).await?;
+    pub(crate) async fn fetch_object(&self, request: Request) -> Outcome<Value> {
+        let body = self.fetch_body(request).await?;
         match serde_json::from_slice(&body) {
             Ok(value @ Value::Object(_)) => Ok(value),
             _ => {
@@ -103,8 +106,8 @@ impl Client {
     }
 
     /// Streams watch events until the server closes the stream.
-    pub(crate) async fn watch(&self, request: Request) -> Outcome<Lines> {
-        let (mut head, mut lines) = self.connection.open(&request).await?;
+    pub(crate) async fn watch(&self, request: Request) -> Outcome<LineReader> {
+        let (mut head, mut lines) = self.connection.open_lines(&request).await?;
         if head.status == 200 {
             return Ok(lines);
         }
@@ -112,18 +115,18 @@ impl Client {
         if head.body.is_empty() {
             head.body = lines.next().await.unwrap_or_default().into();
         }
-        Err(refusal(&request, &head))
+        Err(response_error(&request, &head))
     }
 
     /// Upgrades the request to a WebSocket that carries a container's streams.
     pub(crate) async fn open_stream(&self, request: Request) -> Outcome<Box<dyn Stream>> {
         let request = request
-            .header(Header::new("Connection", "Upgrade"))
-            .header(Header::new("Upgrade", "websocket"))
-            .header(Header::new("Sec-Websocket-Protocol", "v5.channel.k8s.io"));
+            .with_header(Header::new("Connection", "Upgrade"))
+            .with_header(Header::new("Upgrade", "websocket"))
+            .with_header(Header::new("Sec-Websocket-Protocol", "v5.channel.k8s.io"));
         match self.connection.open_stream(&request).await? {
             (head, stream) if head.status == 101 => Ok(stream),
-            (head, _) => Err(refusal(&request, &head)),
+            (head, _) => Err(response_error(&request, &head)),
         }
     }
 
@@ -132,8 +135,8 @@ impl Client {
         if let Some(discovery) = &*self.discovery.borrow() {
             return Ok(discovery.clone());
         }
-        match Discovery::cached(&self.cache) {
-            Some(discovery) => Ok(self.keep(discovery)),
+        match Discovery::from_cache(&self.cache) {
+            Some(discovery) => Ok(self.cache_discovery(discovery)),
             None => self.discover(context, 5).await,
         }
     }
@@ -142,7 +145,7 @@ impl Client {
     /// kubectl makes.
     pub(crate) async fn discover(&self, context: &Context, tries: u32) -> Outcome<Rc<Discovery>> {
         match Discovery::load(self, &self.cache).await {
-            Ok(discovery) => Ok(self.keep(discovery)),
+            Ok(discovery) => Ok(self.cache_discovery(discovery)),
             Err(failure) => {
                 let why = golang::quote::quote(failure.text().as_bytes());
                 let text = format!("\"Couldn't get current server API group list\" err={why}");
@@ -154,28 +157,33 @@ impl Client {
         }
     }
 
-    fn keep(&self, discovery: Discovery) -> Rc<Discovery> {
+    fn cache_discovery(&self, discovery: Discovery) -> Rc<Discovery> {
         let discovery = Rc::new(discovery);
         self.discovery.replace(Some(discovery.clone()));
         discovery
     }
 
     /// Runs `look`, and retries with fresh discovery if the cached information has no match.
-    async fn look_up(
+    async fn look_up_resource(
         &self,
         context: &Context,
         look: impl Fn(&Discovery) -> Option<Resource>,
     ) -> Outcome<Option<Resource>> {
         let discovery = self.discovery(context).await?;
         match look(&discovery) {
-            None if discovery.is_old => Ok(look(&*self.discover(context, 5).await?)),
+            None if discovery.is_cached => Ok(look(&*self.discover(context, 5).await?)),
             found => Ok(found),
         }
     }
 
     /// The resource that a word of the command line names.
-    pub(crate) async fn resource(&self, context: &Context, word: &str) -> Outcome<Resource> {
-        let found = self.look_up(context, |discovery| discovery.find(word).cloned()).await?;
+    pub(crate) async fn resource_by_name(
+        &self,
+        context: &Context,
+        word: &str,
+    ) -> Outcome<Resource> {
+        let found =
+            self.look_up_resource(context, |discovery| discovery.find(word).cloned()).await?;
         found.ok_or_else(|| {
             let (name, group) = word.split_once('.').unwrap_or((word, ""));
             let place = match group {
@@ -187,18 +195,21 @@ impl Client {
     }
 
     /// The resource of an object, if the server has its kind.
-    pub(crate) async fn resource_of(
+    pub(crate) async fn resource_for_object(
         &self,
         context: &Context,
         object: &Value,
     ) -> Outcome<Option<Resource>> {
         let text = |name: &str| object[name].text();
         let (api_version, kind) = (text("apiVersion"), text("kind"));
-        self.look_up(context, |discovery| discovery.of(api_version, kind).cloned()).await
+        self.look_up_resource(context, |discovery| {
+            discovery.find_by_kind(api_version, kind).cloned()
+        })
+        .await
     }
 
     /// Adds the default timeout to a discovery path.
-    fn timed(&self, path: &str) -> String {
+    fn add_timeout_param(&self, path: &str) -> String {
         match self.connection.timeout() {
             Some(_) => path.to_string(),
             None => format!("{path}?timeout={DISCOVERY_TIMEOUT}"),
@@ -208,13 +219,13 @@ impl Client {
 
 /// The error for an unsuccessful response: the `Status` in its body, or one derived from the HTTP
 /// code.
-fn refusal(request: &Request, response: &Response) -> Failure {
+fn response_error(request: &Request, response: &Response) -> Failure {
     let body: Option<Value> = serde_json::from_slice(&response.body).ok();
     if let Some(status) = body.as_ref().and_then(Status::from_json) {
         return Failure::Status(status);
     }
     let kind = proto::http::header(&response.headers, "Content-Type").unwrap_or_default();
-    let said = match kind.starts_with("text/") {
+    let body_text = match kind.starts_with("text/") {
         true => String::from_utf8_lossy(&response.body).trim().to_string(),
         false => "unknown".into(),
     };
@@ -225,11 +236,11 @@ fn refusal(request: &Request, response: &Response) -> Failure {
         404 => ("NotFound", "the server could not find the requested resource"),
         400 => ("BadRequest", "the server rejected our request for an unknown reason"),
         401 => ("Unauthorized", "the server has asked for the client to provide credentials"),
-        403 => ("Forbidden", said.as_str()),
+        403 => ("Forbidden", body_text.as_str()),
         405 => {
             ("MethodNotAllowed", "the server does not allow this method on the requested resource")
         }
-        415 => ("UnsupportedMediaType", said.as_str()),
+        415 => ("UnsupportedMediaType", body_text.as_str()),
         422 => ("Invalid", "the server rejected our request due to an error in our request"),
         429 => (
             "TooManyRequests",
@@ -245,9 +256,9 @@ fn refusal(request: &Request, response: &Response) -> Failure {
     let (reason, mut message) = match code {
         _ if !reason.is_empty() => (reason, message.to_string()),
         500.. => {
-            let said = golang::quote::quote(said.as_bytes());
+            let body_text = golang::quote::quote(body_text.as_bytes());
             let text = format!(
-                "an error on the server ({said}) has prevented the request from succeeding"
+                "an error on the server ({body_text}) has prevented the request from succeeding"
             );
             ("InternalError", text)
         }
@@ -258,15 +269,15 @@ fn refusal(request: &Request, response: &Response) -> Failure {
             ),
         ),
     };
-    if !request.about.is_empty() {
+    if !request.subject.is_empty() {
         let verb = request.method.to_lowercase();
-        message = format!("{message} ({verb} {})", request.about);
+        message = format!("{message} ({verb} {})", request.subject);
     }
     Failure::Status(Status::new(code, reason, message))
 }
 
 /// A query string, escaped and sorted by name like `url.Values.Encode`.
-pub(crate) fn query(pairs: &[(&str, &str)]) -> String {
+pub(crate) fn encode_query(pairs: &[(&str, &str)]) -> String {
     let mut pairs: Vec<_> = pairs.iter().filter(|(_, value)| !value.is_empty()).collect();
     pairs.sort_by_key(|(name, _)| *name);
     let texts: Vec<String> =
@@ -278,7 +289,7 @@ pub(crate) fn query(pairs: &[(&str, &str)]) -> String {
 }
 
 /// The `Accept` header that requests a server-side `Table`.
-pub(crate) fn table_header() -> Header {
+pub(crate) fn accept_table_header() -> Header {
     let table = "application/json;as=Table;v=v1;g=meta.k8s.io";
     let older = "application/json;as=Table;v=v1beta1;g=meta.k8s.io";
     Header::new("Accept", format!("{table},{older},application/json"))

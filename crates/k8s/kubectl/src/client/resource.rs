@@ -19,7 +19,7 @@ pub(crate) struct Resource {
 }
 
 impl Resource {
-    pub(super) fn read(group: &str, version: &str, value: &Value) -> Resource {
+    pub(super) fn from_discovery(group: &str, version: &str, value: &Value) -> Resource {
         let text = |name: &str| value[name].string();
         let texts = |name: &str| {
             let items = value[name].items().iter();
@@ -43,12 +43,12 @@ impl Resource {
     }
 
     /// The resource of an object, from the built-in table instead of discovery.
-    pub(crate) fn known(object: &Value) -> Resource {
+    pub(crate) fn from_builtin(object: &Value) -> Resource {
         let text = |name: &str| object[name].text();
         let (api_version, kind) = (text("apiVersion"), text("kind"));
         let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
         let singular = kind.to_lowercase();
-        let (name, is_namespaced) = match apimachinery::resources::of_kind(api_version, kind) {
+        let (name, is_namespaced) = match apimachinery::resources::find_by_kind(api_version, kind) {
             Some(known) => (known.plural.clone(), known.namespaced),
             None => (format!("{singular}s"), true),
         };

@@ -2,7 +2,7 @@
 //! `rest/request.go`). Timestamps are simulated time. Left out: other log lines at these levels,
 //! and the connection phases at level 9.
 
-use golang::klog::value;
+use golang::klog::format_key_value;
 use golang::quote::quote;
 use posix::{Exit, Process};
 use proto::http::{Header, Request, Response};
@@ -21,44 +21,50 @@ const BODY_MAX: [usize; 2] = [1_024, 10_240];
 pub(super) struct Trace(pub(super) i64);
 
 impl Trace {
-    pub(super) async fn files(self, process: &Process, names: &[&str]) -> Result<(), Exit> {
+    pub(super) async fn log_config_files(
+        self,
+        process: &Process,
+        names: &[&str],
+    ) -> Result<(), Exit> {
         for name in names.iter().filter(|_| self.0 >= 6) {
             let text = format!("Config loaded from file:  {name}");
-            process.err(klog::line(process, 'I', "loader.go:408", &text)).await?;
+            process.eprint(klog::format_line(process, 'I', "loader.go:408", &text)).await?;
         }
         Ok(())
     }
 
-    pub(super) async fn request(
+    pub(super) async fn log_request(
         self,
         process: &Process,
         url: &str,
         request: &Request,
     ) -> Result<(), Exit> {
         let method = &request.method;
-        let headers: Vec<Header> = shown(&request.headers).collect();
+        let headers: Vec<Header> = masked_headers(&request.headers).collect();
         let text = match self.0 {
             ..7 => return Ok(()),
             7 | 8 => format!(
                 " verb=\"{method}\" url={}{}",
-                quoted(url),
-                value("headers", &lines(&headers))
+                quote_text(url),
+                format_key_value("headers", &format_headers(&headers))
             ),
             _ => {
                 let option = |header: &Header| {
-                    format!(" -H {}", quoted(&format!("{}: {}", header.name, header.value)))
+                    format!(" -H {}", quote_text(&format!("{}: {}", header.name, header.value)))
                 };
                 let options: String = headers.iter().map(option).collect();
-                value("curlCommand", &format!("curl -v -X{method} {options} '{url}'\n"))
+                format_key_value("curlCommand", &format!("curl -v -X{method} {options} '{url}'\n"))
             }
         };
         if self.0 >= 8 {
-            self.body(process, "Request Body", &request.body).await?;
+            self.log_body(process, "Request Body", &request.body).await?;
         }
-        process.err(klog::line(process, 'I', REQUEST, &format!("\"Request\"{text}"))).await
+        process
+            .eprint(klog::format_line(process, 'I', REQUEST, &format!("\"Request\"{text}")))
+            .await
     }
 
-    pub(super) async fn response(
+    pub(super) async fn log_response(
         self,
         process: &Process,
         method: &str,
@@ -71,44 +77,44 @@ impl Trace {
         }
         let mut text = String::from("\"Response\"");
         if self.0 == 6 || self.0 > 8 {
-            text.push_str(&format!(" verb=\"{method}\" url={}", quoted(url)));
+            text.push_str(&format!(" verb=\"{method}\" url={}", quote_text(url)));
         }
-        let status = response.map(|it| format!("{} {}", it.status, phrase(it.status)));
+        let status = response.map(|it| format!("{} {}", it.status, reason_phrase(it.status)));
         text.push_str(&format!(" status=\"{}\"", status.unwrap_or_default()));
         if self.0 >= 8 {
             let headers: Vec<Header> =
-                response.map(|it| shown(&it.headers).collect()).unwrap_or_default();
-            text.push_str(&value("headers", &lines(&headers)));
+                response.map(|it| masked_headers(&it.headers).collect()).unwrap_or_default();
+            text.push_str(&format_key_value("headers", &format_headers(&headers)));
         }
         text.push_str(&format!(" milliseconds={}", took_us / 1_000));
-        process.err(klog::line(process, 'I', RESPONSE, &text)).await?;
+        process.eprint(klog::format_line(process, 'I', RESPONSE, &text)).await?;
         match response {
             Some(response) if self.0 >= 8 => {
-                self.body(process, "Response Body", &response.body).await
+                self.log_body(process, "Response Body", &response.body).await
             }
             _ => Ok(()),
         }
     }
 
-    async fn body(self, process: &Process, title: &str, body: &[u8]) -> Result<(), Exit> {
+    async fn log_body(self, process: &Process, title: &str, body: &[u8]) -> Result<(), Exit> {
         let text = String::from_utf8_lossy(body);
-        let most = match self.0 {
+        let max = match self.0 {
             8 => BODY_MAX[0],
             9 => BODY_MAX[1],
             _ => usize::MAX,
         };
-        let end = text.floor_char_boundary(most.min(text.len()));
+        let end = text.floor_char_boundary(max.min(text.len()));
         let rest = match text.len() - end {
             0 => String::new(),
             more => format!(" [truncated {more} chars]"),
         };
-        let shown = value("body", &format!("{}{rest}", &text[..end]));
-        process.err(klog::line(process, 'I', BODY, &format!("\"{title}\"{shown}"))).await
+        let shown = format_key_value("body", &format!("{}{rest}", &text[..end]));
+        process.eprint(klog::format_line(process, 'I', BODY, &format!("\"{title}\"{shown}"))).await
     }
 }
 
 /// The headers to log: sorted, with credentials masked.
-fn shown(headers: &[Header]) -> impl Iterator<Item = Header> {
+fn masked_headers(headers: &[Header]) -> impl Iterator<Item = Header> {
     let mut headers: Vec<Header> = headers.iter().filter(|it| it.name != "Host").cloned().collect();
     headers.sort_by(|a, b| a.name.cmp(&b.name));
     headers.into_iter().map(|header| match header.name.as_str() {
@@ -120,16 +126,16 @@ fn shown(headers: &[Header]) -> impl Iterator<Item = Header> {
     })
 }
 
-fn lines(headers: &[Header]) -> String {
+fn format_headers(headers: &[Header]) -> String {
     headers.iter().map(|header| format!("{}: {}\n", header.name, header.value)).collect()
 }
 
-fn quoted(text: &str) -> String {
+fn quote_text(text: &str) -> String {
     quote(text.as_bytes())
 }
 
 /// The HTTP reason phrase of a status code.
-fn phrase(status: u32) -> &'static str {
+fn reason_phrase(status: u32) -> &'static str {
     match status {
         101 => "Switching Protocols",
         200 => "OK",
@@ -160,7 +166,7 @@ mod tests {
     #[test]
     fn credentials_are_not_shown() {
         let headers = [Header::new("Authorization", "Bearer x"), Header::new("Accept", "*/*")];
-        let shown: Vec<Header> = shown(&headers).collect();
-        assert_eq!(lines(&shown), "Accept: */*\nAuthorization: Bearer <masked>\n");
+        let shown: Vec<Header> = masked_headers(&headers).collect();
+        assert_eq!(format_headers(&shown), "Accept: */*\nAuthorization: Bearer <masked>\n");
     }
 }

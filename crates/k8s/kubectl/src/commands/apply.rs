@@ -7,13 +7,13 @@
 use apimachinery::{ResourceExt, Value, kinds, patch, strategic};
 use serde_json::json;
 
-use super::delete::Deletion;
-use super::write::{LAST_APPLIED, Patch, Writer, last_applied, save_config};
+use super::delete::DeleteOptions;
+use super::write::{LAST_APPLIED, PatchType, Writer, last_applied, save_config};
 use crate::context::{Context, DryRun};
-use crate::failure::{Failure, Outcome, all};
+use crate::failure::{Failure, Outcome, aggregate};
 use crate::manifests;
 use crate::output::Printer;
-use crate::requested::{Target, target};
+use crate::targets::{Target, resolve_manifest};
 
 const CONFLICT: &str = "\
 Please review the fields above--they currently have other managers. Here
@@ -30,25 +30,25 @@ See https://kubernetes.io/docs/reference/using-api/server-side-apply/#conflicts"
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
-    if !context.words.is_empty() {
-        return Err(context.usage(format!("Unexpected args: [{}]", context.words.join(" "))));
+    if !context.args.is_empty() {
+        return Err(context.usage_error(format!("Unexpected args: [{}]", context.args.join(" "))));
     }
     let mut writer = Writer::new(context).await?;
     let is_remote = flags.bool("server-side");
     if is_remote && !flags.changed("field-manager") {
         writer.manager = "kubectl".into();
     }
-    Deletion::policy(flags.text("cascade"))?;
+    DeleteOptions::propagation_policy(flags.text("cascade"))?;
     manifests::require(context)?;
     let (namespace, is_explicit) = context.namespace()?;
-    check(context, writer.dry_run)?;
+    check_flags(context, writer.dry_run)?;
     let files = manifests::read(context, flags.text("validate") != "false").await?;
     if files.is_empty() {
         return Err("no objects passed to apply".into());
     }
     let (mut targets, mut failures) = (Vec::new(), Vec::new());
     for manifest in files {
-        match target(context, manifest, &namespace, is_explicit).await {
+        match resolve_manifest(context, manifest, &namespace, is_explicit).await {
             Ok(target) => targets.push(target),
             Err(failure) => failures.push(failure),
         }
@@ -57,8 +57,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let mut applied = Vec::new();
     for target in targets {
         let outcome = match is_remote {
-            true => apply_remotely(context, &writer, &target).await,
-            false => apply(context, &writer, target).await,
+            true => apply_server_side(context, &writer, &target).await,
+            false => apply_client_side(context, &writer, target).await,
         };
         let (object, operation) = match outcome {
             Ok(done) => done,
@@ -73,7 +73,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         }
         applied.push(object);
     }
-    all(failures)?;
+    aggregate(failures)?;
     if shows_objects {
         let object = match applied.len() {
             1 => applied.remove(0),
@@ -85,7 +85,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
 }
 
 /// Rejects conflicting and unimplemented flags.
-fn check(context: &Context, dry_run: DryRun) -> Outcome {
+fn check_flags(context: &Context, dry_run: DryRun) -> Outcome {
     let flags = &context.flags;
     let is_remote = flags.bool("server-side");
     if flags.bool("force-conflicts") && !is_remote {
@@ -106,33 +106,34 @@ fn check(context: &Context, dry_run: DryRun) -> Outcome {
     }
     for flag in ["prune", "applyset"] {
         if flags.changed(flag) {
-            return Err(Failure::not_here(format!("apply --{flag}")));
+            return Err(Failure::unsupported(format!("apply --{flag}")));
         }
     }
     Ok(())
 }
 
-async fn apply_remotely(
+async fn apply_server_side(
     context: &Context,
     writer: &Writer<'_>,
     target: &Target,
 ) -> Outcome<(Value, &'static str)> {
-    let body = apimachinery::json::compact(&target.object);
+    let body = apimachinery::json::marshal(&target.object);
     let force = if context.flags.bool("force-conflicts") { "true" } else { "false" };
-    let patched = writer.patch_with(target, Patch::Apply, &body, &[("force", force)]).await;
+    let patched =
+        writer.patch_with_params(target, PatchType::Apply, &body, &[("force", force)]).await;
     match patched {
         Ok(object) => {
             let upgraded = super::csaupgrade::upgrade(context, writer, target, &object).await?;
             Ok((upgraded.unwrap_or(object), "serverside-applied"))
         }
-        Err(failure) if failure.is("Conflict") => {
+        Err(failure) if failure.has_reason("Conflict") => {
             Err(Failure::Text(format!("{}\n{CONFLICT}", failure.text())))
         }
         Err(failure) => Err(failure),
     }
 }
 
-async fn apply(
+async fn apply_client_side(
     context: &Context,
     writer: &Writer<'_>,
     mut target: Target,
@@ -145,24 +146,25 @@ async fn apply(
             )));
         }
     }
-    let told = told(&target);
+    let description = describe_target(&target);
     let mut modified = target.object.clone();
     save_config(&mut modified);
     let current = match writer.get(&target).await {
         Ok(current) => current,
-        Err(failure) if failure.is("NotFound") => {
+        Err(failure) if failure.has_reason("NotFound") => {
             target.object = modified;
             prune_nulls(&mut target.object);
             if writer.dry_run != DryRun::Client {
                 let created = writer.create(&target).await;
                 target.object =
-                    created.map_err(|failure| failure.about("creating", &target.source))?;
+                    created.map_err(|failure| failure.with_source("creating", &target.source))?;
             }
             return Ok((target.object, "created"));
         }
         Err(failure) => {
-            let doing = format!("retrieving current configuration of:\n{told}\nfrom server for:");
-            return Err(failure.about(&doing, &target.source));
+            let action =
+                format!("retrieving current configuration of:\n{description}\nfrom server for:");
+            return Err(failure.with_source(&action, &target.source));
         }
     };
     let annotation = current.annotations()[LAST_APPLIED].as_str();
@@ -173,47 +175,55 @@ async fn apply(
              apply. kubectl apply should only be used on resources created declaratively by either kubectl create \
              --save-config or kubectl apply. The missing annotation will be patched automatically.\n"
         );
-        context.err(text).await?;
+        context.eprint(text).await?;
     }
     let original =
         annotation.and_then(|text| serde_json::from_str(text).ok()).unwrap_or_else(|| json!({}));
-    let (kind, patch) = difference(&original, &modified, &current)?;
-    let text = apimachinery::json::compact(&patch);
+    let (kind, patch) = three_way_patch(&original, &modified, &current)?;
+    let text = apimachinery::json::marshal(&patch);
     if text == "{}" {
         warn_of_deletion(context, &current).await?;
         return Ok((current, "unchanged"));
     }
     let patched = match writer.dry_run {
-        DryRun::Client => locally(&current, kind, &patch).map_err(Failure::Text),
+        DryRun::Client => patch_locally(&current, kind, &patch).map_err(Failure::Text),
         _ => writer.patch(&target, kind, &text).await,
     };
     let patched = patched.map_err(|failure| {
-        let doing = format!("applying patch:\n{text}\nto:\n{told}\nfor:");
-        failure.about("patching", &target.source).about(&doing, &target.source)
+        let action = format!("applying patch:\n{text}\nto:\n{description}\nfor:");
+        failure.with_source("patching", &target.source).with_source(&action, &target.source)
     })?;
     warn_of_deletion(context, &patched).await?;
     Ok((patched, "configured"))
 }
 
 /// The three-way patch from the live object to the manifest.
-fn difference(original: &Value, modified: &Value, current: &Value) -> Outcome<(Patch, Value)> {
+fn three_way_patch(
+    original: &Value,
+    modified: &Value,
+    current: &Value,
+) -> Outcome<(PatchType, Value)> {
     let text = |name: &str| modified[name].text();
-    match kinds::kind(text("apiVersion"), text("kind")) {
+    match kinds::find_kind(text("apiVersion"), text("kind")) {
         Some(kind) => {
-            let patch = strategic::three_way(kind, original, modified, current)?;
-            Ok((Patch::Strategic, patch))
+            let patch = strategic::three_way_diff(kind, original, modified, current)?;
+            Ok((PatchType::Strategic, patch))
         }
-        None => Ok((Patch::Merge, patch::three_way(original, modified, current))),
+        None => Ok((PatchType::Merge, patch::three_way_diff(original, modified, current))),
     }
 }
 
 /// Applies a patch locally, without a server.
-pub(super) fn locally(object: &Value, kind: Patch, patch: &Value) -> Result<Value, String> {
+pub(super) fn patch_locally(
+    object: &Value,
+    kind: PatchType,
+    patch: &Value,
+) -> Result<Value, String> {
     let mut patched = object.clone();
     match kind {
-        Patch::Strategic => {
+        PatchType::Strategic => {
             let text = |name: &str| object[name].text();
-            let Some(known) = kinds::kind(text("apiVersion"), text("kind")) else {
+            let Some(known) = kinds::find_kind(text("apiVersion"), text("kind")) else {
                 let (api_version, kind) = (text("apiVersion"), text("kind"));
                 return Err(format!(
                     "strategic merge patch is not supported for {api_version}, Kind={kind} locally, try --type merge"
@@ -221,14 +231,14 @@ pub(super) fn locally(object: &Value, kind: Patch, patch: &Value) -> Result<Valu
             };
             return strategic::apply(known, object, patch);
         }
-        Patch::Json => patch::json(&mut patched, patch)?,
-        Patch::Merge | Patch::Apply => patch::merge(&mut patched, patch),
+        PatchType::Json => patch::apply_json(&mut patched, patch)?,
+        PatchType::Merge | PatchType::Apply => patch::apply_merge(&mut patched, patch),
     }
     Ok(patched)
 }
 
 /// Identifies the object in error messages.
-fn told(target: &Target) -> String {
+fn describe_target(target: &Target) -> String {
     let resource = &target.resource;
     let api_version = resource.api_version();
     format!(
@@ -246,7 +256,7 @@ async fn warn_of_deletion(context: &Context, object: &Value) -> Outcome {
     let name = metadata["name"].text();
     let text =
         format!("Warning: Detected changes to resource {name} which is currently being deleted.\n");
-    context.err(text).await
+    context.eprint(text).await
 }
 
 fn prune_nulls(value: &mut Value) {
@@ -261,20 +271,20 @@ fn prune_nulls(value: &mut Value) {
 }
 
 /// `kubectl apply view-last-applied`
-pub(super) async fn view(context: &Context) -> Outcome {
+pub(super) async fn view_last_applied(context: &Context) -> Outcome {
     let output = context.flags.text("output");
     if !["yaml", "json"].contains(&output) {
         let text = format!(
             "Unexpected -o output mode: {output}, the flag 'output' must be one of yaml|json"
         );
-        return Err(context.usage(text));
+        return Err(context.usage_error(text));
     }
-    let rules = crate::requested::Rules {
+    let rules = crate::targets::ArgRules {
         allows_bare_kind: context.flags.bool("all"),
         ..Default::default()
     };
-    let found = crate::requested::find(context, rules, true).await?;
-    all(found.failures)?;
+    let found = crate::targets::find(context, rules, true).await?;
+    aggregate(found.failures)?;
     for target in found.targets {
         let annotation = target.object.annotations()[LAST_APPLIED].as_str();
         let Some(annotation) = annotation else {
@@ -285,23 +295,23 @@ pub(super) async fn view(context: &Context) -> Outcome {
         };
         let value: Value = serde_json::from_str(annotation).unwrap_or_default();
         let text = match output {
-            "json" => apimachinery::json::indented(&value).replace("    ", "  ") + "\n",
+            "json" => apimachinery::json::marshal_indent(&value).replace("    ", "  ") + "\n",
             _ => apimachinery::yaml::write(&value),
         };
-        context.out(text).await?;
+        context.print(text).await?;
     }
     Ok(())
 }
 
 /// `kubectl apply set-last-applied`
-pub(super) async fn set(context: &Context) -> Outcome {
+pub(super) async fn set_last_applied(context: &Context) -> Outcome {
     let writer = Writer::new(context).await?;
     let operation = format!("configured{}", writer.dry_run.suffix());
     let (namespace, is_explicit) = context.namespace()?;
     for manifest in manifests::read(context, false).await? {
-        let target = target(context, manifest, &namespace, is_explicit).await?;
-        let there = writer.get(&target).await?;
-        if there["metadata"]["annotations"][LAST_APPLIED].is_null()
+        let target = resolve_manifest(context, manifest, &namespace, is_explicit).await?;
+        let existing = writer.get(&target).await?;
+        if existing["metadata"]["annotations"][LAST_APPLIED].is_null()
             && !context.flags.bool("create-annotation")
         {
             return Err(Failure::Text(format!(
@@ -315,8 +325,8 @@ pub(super) async fn set(context: &Context) -> Outcome {
         let object = match writer.dry_run {
             DryRun::Client => target.object,
             _ => {
-                let patch = apimachinery::json::compact(&patch);
-                writer.patch(&target, Patch::Merge, &patch).await?
+                let patch = apimachinery::json::marshal(&patch);
+                writer.patch(&target, PatchType::Merge, &patch).await?
             }
         };
         Printer::new(context, &operation).await?.print(context, &object).await?;

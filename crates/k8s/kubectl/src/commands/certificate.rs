@@ -2,32 +2,38 @@
 //! effect here: an existing condition is not added again.
 
 use apimachinery::ResourceExt;
-use golang::time::iso8601_ms;
+use golang::time::format_iso8601_ms;
 use serde_json::json;
 
 use crate::client::Request;
 use crate::context::Context;
-use crate::failure::{Failure, Outcome, all};
+use crate::failure::{Failure, Outcome, aggregate};
 use crate::output::Printer;
-use crate::requested::{Rules, find_words};
-use apimachinery::place::at;
+use crate::targets::{ArgRules, find_with_args};
+use apimachinery::field_path::get_or_insert;
 
 pub(super) async fn approve(context: &Context) -> Outcome {
-    judge(context, "Approved", "Denied", "KubectlApprove", "approved").await
+    set_approval_condition(context, "Approved", "Denied", "KubectlApprove", "approved").await
 }
 
 pub(super) async fn deny(context: &Context) -> Outcome {
-    judge(context, "Denied", "Approved", "KubectlDeny", "denied").await
+    set_approval_condition(context, "Denied", "Approved", "KubectlDeny", "denied").await
 }
 
-async fn judge(context: &Context, wanted: &str, other: &str, reason: &str, done: &str) -> Outcome {
-    if context.words.is_empty() && !crate::manifests::are_given(context) {
+async fn set_approval_condition(
+    context: &Context,
+    wanted: &str,
+    other: &str,
+    reason: &str,
+    done: &str,
+) -> Outcome {
+    if context.args.is_empty() && !crate::manifests::are_given(context) {
         return Err("one or more CSRs must be specified as <name> or -f <filename>".into());
     }
     let kind = "certificatesigningrequests";
-    let words: Vec<String> = context.words.iter().map(|name| format!("{kind}/{name}")).collect();
-    let found = find_words(context, &words, Rules::default(), true).await?;
-    let printer = Printer::new(context, done).await?.typed();
+    let words: Vec<String> = context.args.iter().map(|name| format!("{kind}/{name}")).collect();
+    let found = find_with_args(context, &words, ArgRules::default(), true).await?;
+    let printer = Printer::new(context, done).await?.with_struct_order();
     let client = context.client().await?;
     for target in &found.targets {
         let mut object = target.object.clone();
@@ -41,7 +47,7 @@ async fn judge(context: &Context, wanted: &str, other: &str, reason: &str, done:
         }
         if !has(wanted) {
             let verb = context.path.rsplit(' ').next().unwrap_or_default();
-            let now = iso8601_ms(context.process.kernel.wall_us());
+            let now = format_iso8601_ms(context.process.kernel.wall_us());
             let now = format!("{}Z", now.get(..19).unwrap_or_default());
             let mut conditions = conditions;
             conditions.push(json!({
@@ -51,12 +57,13 @@ async fn judge(context: &Context, wanted: &str, other: &str, reason: &str, done:
                 "message": format!("This CSR was {done} by kubectl certificate {verb}."),
                 "lastUpdateTime": now,
             }));
-            *at(&mut object, &["status", "conditions"]) = conditions.into();
+            *get_or_insert(&mut object, &["status", "conditions"]) = conditions.into();
             let path = format!("{}/approval", target.path());
-            let request = Request::with("PUT", path, &object).about(target.about());
-            client.object(request).await?;
+            let request =
+                Request::with_body("PUT", path, &object).with_subject(target.error_subject());
+            client.fetch_object(request).await?;
         }
         printer.print(context, &target.object).await?;
     }
-    all(found.failures)
+    aggregate(found.failures)
 }

@@ -11,15 +11,15 @@ complete -o default -F __start_kubectl kubectl
 ";
 
 pub(super) async fn run(context: &Context) -> Outcome {
-    match &context.words[..] {
-        [] => Err(context.usage("Shell not specified.")),
+    match &context.args[..] {
+        [] => Err(context.usage_error("Shell not specified.")),
         [shell] => match shell.as_str() {
-            "bash" => context.out(BASH).await,
+            "bash" => context.print(BASH).await,
             "fish" | "powershell" | "zsh" => {
-                Err(Failure::not_here(format!("completion for {shell}")))
+                Err(Failure::unsupported(format!("completion for {shell}")))
             }
-            _ => Err(context.usage(format!("Unsupported shell type \"{shell}\"."))),
+            _ => Err(context.usage_error(format!("Unsupported shell type \"{shell}\"."))),
         },
-        _ => Err(context.usage("Too many arguments. Expected only the shell type.")),
+        _ => Err(context.usage_error("Too many arguments. Expected only the shell type.")),
     }
 }

@@ -9,41 +9,41 @@ use posix::ustar::{self, Entry};
 use posix::{ByteString, Kind};
 
 use super::{exec, pods};
-use crate::client::{Client, Request, query};
+use crate::client::{Client, Request, encode_query};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 use crate::files::go_error;
-use crate::requested::Target;
+use crate::targets::Target;
 
 /// The size of each chunk sent to a container.
-const PIECE_BYTES: usize = 32 << 10;
+const CHUNK_BYTES: usize = 32 << 10;
 const BAD_SPEC: &str = "filespec must match the canonical format: [[namespace/]pod:]file/path";
 
 /// `[[namespace/]pod:]file/path`.
 #[derive(Debug, PartialEq, Eq)]
-struct Spec<'w> {
+struct FileSpec<'w> {
     namespace: &'w str,
     /// Empty for a local file.
     pod: &'w str,
     file: &'w str,
 }
 
-impl<'w> Spec<'w> {
-    fn read(word: &'w str) -> Result<Spec<'w>, &'static str> {
+impl<'w> FileSpec<'w> {
+    fn parse(word: &'w str) -> Result<FileSpec<'w>, &'static str> {
         let Some((pod, file)) = word.split_once(':') else {
-            return Ok(Spec { namespace: "", pod: "", file: word });
+            return Ok(FileSpec { namespace: "", pod: "", file: word });
         };
         match pod.split('/').collect::<Vec<_>>()[..] {
             [""] => Err(BAD_SPEC),
-            [pod] => Ok(Spec { namespace: "", pod, file }),
-            [namespace, pod] => Ok(Spec { namespace, pod, file }),
+            [pod] => Ok(FileSpec { namespace: "", pod, file }),
+            [namespace, pod] => Ok(FileSpec { namespace, pod, file }),
             _ => Err(BAD_SPEC),
         }
     }
 }
 
 /// The shortest equivalent path (Go's `path.Clean`).
-fn clean(path: &str) -> String {
+fn clean_path(path: &str) -> String {
     let mut parts: Vec<&str> = Vec::new();
     for part in path.split('/').filter(|part| !["", "."].contains(part)) {
         match part {
@@ -60,20 +60,20 @@ fn clean(path: &str) -> String {
 }
 
 /// A path's directory and base name, as Go splits them.
-fn parted(path: &str) -> (String, String) {
-    let whole = clean(path);
+fn split_path(path: &str) -> (String, String) {
+    let whole = clean_path(path);
     match whole.rsplit_once('/') {
         Some((folder, "")) => (format!("{folder}/"), "/".into()),
-        Some((folder, name)) => (clean(&format!("{folder}/")), name.into()),
+        Some((folder, name)) => (clean_path(&format!("{folder}/")), name.into()),
         None => (".".into(), whole),
     }
 }
 
 pub(super) async fn run(context: &Context) -> Outcome {
-    let [from, to] = &context.words[..] else {
+    let [from, to] = &context.args[..] else {
         return Err("source and destination are required".into());
     };
-    let (from, to) = (Spec::read(from)?, Spec::read(to)?);
+    let (from, to) = (FileSpec::parse(from)?, FileSpec::parse(to)?);
     if !from.pod.is_empty() && !to.pod.is_empty() {
         return Err("one of src or dest must be a local file specification".into());
     }
@@ -81,43 +81,43 @@ pub(super) async fn run(context: &Context) -> Outcome {
         return Err("filepath can not be empty".into());
     }
     if !from.pod.is_empty() {
-        return from_pod(context, &from, to.file).await;
+        return copy_from_pod(context, &from, to.file).await;
     }
     if !to.pod.is_empty() {
-        return to_pod(context, from.file, &to).await;
+        return copy_to_pod(context, from.file, &to).await;
     }
     Err("one of src or dest must be a remote file specification".into())
 }
 
-async fn to_pod(context: &Context, file: &str, to: &Spec<'_>) -> Outcome {
-    let local = context.process.path(file);
+async fn copy_to_pod(context: &Context, file: &str, to: &FileSpec<'_>) -> Outcome {
+    let local = context.process.absolute_path(file);
     if !context.process.files().exists(&local) {
         return Err(format!("{file} doesn't exist in local filesystem").into());
     }
-    let remote = Remote::find(context, to).await?;
-    let mut path = clean(to.file);
-    if remote.is_folder(&path).await? {
-        path = clean(&format!("{path}/{}", parted(file).1));
+    let remote = RemoteContainer::find(context, to).await?;
+    let mut path = clean_path(to.file);
+    if remote.is_dir(&path).await? {
+        path = clean_path(&format!("{path}/{}", split_path(file).1));
     }
-    let (folder, name) = parted(&path);
-    let archive = ustar::write(&pack(context, &local, &name)?);
+    let (folder, name) = split_path(&path);
+    let archive = ustar::write(&archive_entries(context, &local, &name)?);
     let mut command = vec!["tar"];
     if context.flags.bool("no-preserve") {
         command.extend(["--no-same-permissions", "--no-same-owner"]);
     }
     command.extend(["-xmf", "-", "-C", &folder]);
     let mut out = Vec::new();
-    let end = remote.run(&command, Some(archive), &mut out, true).await?;
-    context.out(out).await?;
-    remote.end(end).await
+    let end = remote.exec(&command, Some(archive), &mut out, true).await?;
+    context.print(out).await?;
+    remote.check_status(end).await
 }
 
 /// The archive entries for `top`. Only empty directories get their own entry.
-fn pack(context: &Context, top: &ByteString, name: &str) -> Outcome<Vec<Entry>> {
+fn archive_entries(context: &Context, top: &ByteString, name: &str) -> Outcome<Vec<Entry>> {
     let files = context.process.files();
     let failed = |error| Failure::Text(format!("open {top}: {}", go_error(error)));
     let mut all = vec![(top.clone(), files.node(top).map_err(failed)?)];
-    all.extend(files.below(top));
+    all.extend(files.descendants(top));
     let mut entries = Vec::new();
     for (path, node) in &all {
         let mut stored = [name.as_bytes(), &path[top.len()..]].concat();
@@ -144,18 +144,18 @@ fn pack(context: &Context, top: &ByteString, name: &str) -> Outcome<Vec<Entry>> 
     Ok(entries)
 }
 
-async fn from_pod(context: &Context, from: &Spec<'_>, file: &str) -> Outcome {
-    let remote = Remote::find(context, from).await?;
-    let (archive, end) = remote.archive(from.file).await?;
+async fn copy_from_pod(context: &Context, from: &FileSpec<'_>, file: &str) -> Outcome {
+    let remote = RemoteContainer::find(context, from).await?;
+    let (archive, end) = remote.fetch_archive(from.file).await?;
     // Unpack nothing on failure. How much the real kubectl has unpacked by then depends on timing.
-    remote.end(end).await?;
+    remote.check_status(end).await?;
     let entries = match ustar::read(&archive) {
         Ok(entries) => entries,
-        Err(ustar::Damage::NotTar) => return Err("archive/tar: invalid tar header".into()),
-        Err(ustar::Damage::Truncated) => return Err("unexpected EOF".into()),
+        Err(ustar::ArchiveError::NotTar) => return Err("archive/tar: invalid tar header".into()),
+        Err(ustar::ArchiveError::Truncated) => return Err("unexpected EOF".into()),
     };
     // Strip leading `../` components, which would escape the container's root.
-    let prefix = clean(from.file.trim_start_matches('/'));
+    let prefix = clean_path(from.file.trim_start_matches('/'));
     let prefix = prefix.trim_start_matches("../");
     let prefix = if [".", ".."].contains(&prefix) { "" } else { prefix };
     let (files, user) = (context.process.files(), context.process.user);
@@ -164,8 +164,8 @@ async fn from_pod(context: &Context, from: &Spec<'_>, file: &str) -> Outcome {
         let Some(rest) = name.strip_prefix(prefix) else {
             return Err("tar contents corrupted".into());
         };
-        let top = clean(file);
-        let target = clean(&format!("{top}/{rest}"));
+        let top = clean_path(file);
+        let target = clean_path(&format!("{top}/{rest}"));
         let is_inside = top == "." && !target.starts_with("..")
             || top == "/"
             || target
@@ -174,15 +174,18 @@ async fn from_pod(context: &Context, from: &Spec<'_>, file: &str) -> Outcome {
         if !is_inside {
             let text =
                 format!("warning: file \"{target}\" is outside target destination, skipping\n");
-            context.err(text).await?;
+            context.eprint(text).await?;
             continue;
         }
-        let path = context.process.path(&target);
-        let failed =
-            |what: &str, error| Failure::Text(format!("{what} {target}: {}", go_error(error)));
+        let path = context.process.absolute_path(&target);
+        let failed = |operation: &str, error| {
+            Failure::Text(format!("{operation} {target}: {}", go_error(error)))
+        };
         if let Some(ustar::Link::Symbolic(to)) = &entry.link {
             let to = String::from_utf8_lossy(to);
-            context.err(format!("warning: skipping symlink: \"{target}\" -> \"{to}\"\n")).await?;
+            context
+                .eprint(format!("warning: skipping symlink: \"{target}\" -> \"{to}\"\n"))
+                .await?;
             continue;
         }
         match entry.bytes {
@@ -198,23 +201,23 @@ async fn from_pod(context: &Context, from: &Spec<'_>, file: &str) -> Outcome {
 }
 
 /// A container in which commands can run.
-struct Remote<'c> {
+struct RemoteContainer<'c> {
     context: &'c Context,
     client: &'c Client,
     pod: Target,
     container: String,
 }
 
-impl<'c> Remote<'c> {
-    async fn find(context: &'c Context, spec: &Spec<'_>) -> Outcome<Remote<'c>> {
+impl<'c> RemoteContainer<'c> {
+    async fn find(context: &'c Context, spec: &FileSpec<'_>) -> Outcome<RemoteContainer<'c>> {
         let client = context.client().await?;
-        let resource = client.resource(context, "pods").await?;
+        let resource = client.resource_by_name(context, "pods").await?;
         let namespace = match spec.namespace {
             "" => context.namespace()?.0,
             own => own.into(),
         };
         let mut pod = Target { resource, namespace, name: spec.pod.into(), ..Target::default() };
-        pod.object = client.object(Request::get(pod.path())).await?;
+        pod.object = client.fetch_object(Request::get(pod.path())).await?;
         let phase = pod.object["status"]["phase"].text();
         if ["Succeeded", "Failed"].contains(&phase) {
             return Err(format!(
@@ -222,28 +225,29 @@ impl<'c> Remote<'c> {
             )
             .into());
         }
-        let container = pods::container(context, &pod, context.flags.text("container")).await?;
-        Ok(Remote { context, client, pod, container })
+        let container =
+            pods::select_container(context, &pod, context.flags.text("container")).await?;
+        Ok(RemoteContainer { context, client, pod, container })
     }
 
     /// Runs a command to completion and returns the server's final status, or `None` if the
-    /// connection broke. Prints stderr if `told` is set.
-    async fn run(
+    /// connection broke. Prints stderr if `prints_stderr` is set.
+    async fn exec(
         &self,
         command: &[&str],
         input: Option<Vec<u8>>,
         out: &mut Vec<u8>,
-        told: bool,
+        prints_stderr: bool,
     ) -> Outcome<Option<Vec<u8>>> {
         let stdin = if input.is_some() { "true" } else { "" };
         let flags = [("container", &*self.container), ("stderr", "true"), ("stdin", stdin)];
-        let flags = query(&[&flags[..], &[("stdout", "true")]].concat());
+        let flags = encode_query(&[&flags[..], &[("stdout", "true")]].concat());
         let words: String =
             command.iter().map(|word| format!("command={}&", query_escape(word))).collect();
         let request = Request::get(format!("{}/exec?{words}{}", self.pod.path(), &flags[1..]));
         let stream = self.client.open_stream(request).await?;
         if let Some(input) = input {
-            for piece in input.chunks(PIECE_BYTES) {
+            for piece in input.chunks(CHUNK_BYTES) {
                 stream.send([&[exec::STDIN], piece].concat().into());
             }
             stream.send(vec![exec::CLOSE, exec::STDIN].into());
@@ -252,49 +256,51 @@ impl<'c> Remote<'c> {
             let Ok(message) = stream.next().await else { return Ok(None) };
             match message.split_first() {
                 Some((&exec::STDOUT, bytes)) => out.extend_from_slice(bytes),
-                Some((&exec::STDERR, bytes)) if told => self.context.err(bytes).await?,
+                Some((&exec::STDERR, bytes)) if prints_stderr => self.context.eprint(bytes).await?,
                 Some((&exec::ERROR, bytes)) => return Ok(Some(bytes.to_vec())),
                 _ => {}
             }
         }
     }
 
-    async fn end(&self, status: Option<Vec<u8>>) -> Outcome {
+    async fn check_status(&self, status: Option<Vec<u8>>) -> Outcome {
         match status {
-            Some(status) => exec::end(self.context, &status).await,
+            Some(status) => exec::handle_exit_status(self.context, &status).await,
             None => Err(exec::LOST.into()),
         }
     }
 
-    async fn is_folder(&self, path: &str) -> Outcome<bool> {
-        let end = self.run(&["test", "-d", path], None, &mut Vec::new(), false).await?;
+    async fn is_dir(&self, path: &str) -> Outcome<bool> {
+        let end = self.exec(&["test", "-d", path], None, &mut Vec::new(), false).await?;
         let status: Value = serde_json::from_slice(&end.unwrap_or_default()).unwrap_or_default();
         Ok(status["status"] == "Success")
     }
 
     /// Archives a remote path with `tar`. Reconnects up to `--retries` times.
-    async fn archive(&self, file: &str) -> Outcome<(Vec<u8>, Option<Vec<u8>>)> {
-        let most = self.context.flags.int("retries");
+    async fn fetch_archive(&self, file: &str) -> Outcome<(Vec<u8>, Option<Vec<u8>>)> {
+        let max_retries = self.context.flags.int("retries");
         let (mut archive, mut retries, mut from) = (Vec::new(), 0, 0);
         loop {
             let resuming = format!("tar cf - {file} | tail -c+{from}");
-            let command = match most {
+            let command = match max_retries {
                 0 => vec!["tar", "cf", "-", file],
                 _ => vec!["sh", "-c", &resuming],
             };
-            let end = self.run(&command, None, &mut archive, true).await?;
-            if end.is_some() || most == 0 {
+            let end = self.exec(&command, None, &mut archive, true).await?;
+            if end.is_some() || max_retries == 0 {
                 return Ok((archive, end));
             }
-            if most > 0 && retries >= most {
+            if max_retries > 0 && retries >= max_retries {
                 let text = format!("Dropping out copy after {retries} retries\n");
-                self.context.out(text).await?;
+                self.context.print(text).await?;
                 return Ok((archive, end));
             }
             retries += 1;
-            let text =
-                format!("Resuming copy at {} bytes, retry {retries}/{most}\n", archive.len());
-            self.context.out(text).await?;
+            let text = format!(
+                "Resuming copy at {} bytes, retry {retries}/{max_retries}\n",
+                archive.len()
+            );
+            self.context.print(text).await?;
             from = archive.len() + 1;
         }
     }
@@ -313,7 +319,7 @@ mod tests {
             ("/..", "/"),
             ("", "."),
         ] {
-            assert_eq!(clean(path), name, "{path}");
+            assert_eq!(clean_path(path), name, "{path}");
         }
         for (path, folder, name) in [
             ("/a/b/", "/a", "b"),
@@ -322,16 +328,16 @@ mod tests {
             ("/", "/", "/"),
             (".", ".", "."),
         ] {
-            assert_eq!(parted(path), (folder.to_string(), name.to_string()), "{path}");
+            assert_eq!(split_path(path), (folder.to_string(), name.to_string()), "{path}");
         }
     }
 
     #[test]
     fn a_colon_separates_pod_and_file() {
-        let spec = |namespace, pod, file| Ok(Spec { namespace, pod, file });
-        assert_eq!(Spec::read("a/b:c:d"), spec("a", "b", "c:d"));
-        assert_eq!(Spec::read("/a/b"), spec("", "", "/a/b"));
-        assert_eq!(Spec::read(":a"), Err(BAD_SPEC));
-        assert_eq!(Spec::read("a/b/c:d"), Err(BAD_SPEC));
+        let spec = |namespace, pod, file| Ok(FileSpec { namespace, pod, file });
+        assert_eq!(FileSpec::parse("a/b:c:d"), spec("a", "b", "c:d"));
+        assert_eq!(FileSpec::parse("/a/b"), spec("", "", "/a/b"));
+        assert_eq!(FileSpec::parse(":a"), Err(BAD_SPEC));
+        assert_eq!(FileSpec::parse("a/b/c:d"), Err(BAD_SPEC));
     }
 }

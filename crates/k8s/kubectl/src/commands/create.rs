@@ -8,33 +8,33 @@ use super::write::Writer;
 pub(crate) use super::write::{LAST_APPLIED, save_config};
 use crate::client::{Request, Resource};
 use crate::context::{Context, DryRun};
-use crate::failure::{Failure, Outcome, all};
-use crate::files::OfProcess;
+use crate::failure::{Failure, Outcome, aggregate};
+use crate::files::ProcessFiles;
 use crate::generate::{Generator, GeneratorArgs};
 use crate::manifests;
 use crate::output::Printer;
-use crate::requested::target;
+use crate::targets::resolve_manifest;
 
 pub(super) async fn run(context: &Context) -> Outcome {
-    if !context.words.is_empty() {
-        return Err(context.usage(format!("Unexpected args: [{}]", context.words.join(" "))));
+    if !context.args.is_empty() {
+        return Err(context.usage_error(format!("Unexpected args: [{}]", context.args.join(" "))));
     }
     let writer = Writer::new(context).await?;
     let dry_run = writer.dry_run;
     let printer = Printer::new(context, &format!("created{}", dry_run.suffix())).await?;
     manifests::require(context)?;
-    if raw::is_asked(context) {
+    if raw::is_requested(context) {
         if context.flags.bool("edit") {
-            return Err(raw::excludes("--edit"));
+            return Err(raw::conflicting_flag_error("--edit"));
         }
         if !context.flags.text("selector").is_empty() {
-            return Err(raw::excludes("--selector (-l)"));
+            return Err(raw::conflicting_flag_error("--selector (-l)"));
         }
         return raw::send(context, "POST").await;
     }
     if context.flags.bool("edit") {
         context.client().await?.discovery(context).await?;
-        return Err(Failure::not_here("create --edit"));
+        return Err(Failure::unsupported("create --edit"));
     }
     let (namespace, is_explicit) = context.namespace()?;
     let validates = context.flags.text("validate") != "false";
@@ -44,7 +44,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     }
     let mut failures = Vec::new();
     for manifest in files {
-        let mut target = match target(context, manifest, &namespace, is_explicit).await {
+        let mut target = match resolve_manifest(context, manifest, &namespace, is_explicit).await {
             Ok(target) => target,
             Err(failure) => {
                 failures.push(failure);
@@ -58,42 +58,42 @@ pub(super) async fn run(context: &Context) -> Outcome {
             match writer.create(&target).await {
                 Ok(object) => target.object = object,
                 Err(failure) => {
-                    failures.push(failure.about("creating", &target.source));
+                    failures.push(failure.with_source("creating", &target.source));
                     continue;
                 }
             }
         }
         printer.print(context, &target.object).await?;
     }
-    all(failures)
+    aggregate(failures)
 }
 
 pub(crate) async fn generate(context: &Context, generator: &Generator) -> Outcome {
     let writer = Writer::new(context).await?;
     let printer = Printer::new(context, &format!("created{}", writer.dry_run.suffix())).await?;
-    let printer = printer.typed();
+    let printer = printer.with_struct_order();
     let (namespace, is_explicit) = context.namespace()?;
-    let files = OfProcess(&context.process);
-    let asked = GeneratorArgs {
-        words: &context.words,
-        dashed: &context.dashed,
+    let files = ProcessFiles(&context.process);
+    let args = GeneratorArgs {
+        positional: &context.args,
+        trailing: &context.trailing_args,
         flags: &context.flags,
         files: &files,
         namespace: is_explicit.then_some(namespace.as_str()),
     };
-    let objects = (generator.make)(&asked)?;
+    let objects = (generator.generate)(&args)?;
     for mut object in objects {
         if generator.name == "job" && !context.flags.text("from").is_empty() {
-            take_template(context, &namespace, &mut object).await?;
+            copy_cron_job_template(context, &namespace, &mut object).await?;
         }
         if context.flags.bool("save-config") {
             save_config(&mut object);
         }
         if writer.dry_run != DryRun::Client {
-            let resource = Resource::known(&object);
+            let resource = Resource::from_builtin(&object);
             let namespace = object["metadata"]["namespace"].as_str().unwrap_or(&namespace);
-            let created = writer.create_at(&resource, namespace, &object).await;
-            object = created.map_err(|failure| told(generator.name, failure))?;
+            let created = writer.create_in_namespace(&resource, namespace, &object).await;
+            object = created.map_err(|failure| wrap_create_error(generator.name, failure))?;
         }
         printer.print(context, &object).await?;
     }
@@ -101,13 +101,13 @@ pub(crate) async fn generate(context: &Context, generator: &Generator) -> Outcom
 }
 
 /// Fills a job from the template of the CronJob that `--from` names.
-async fn take_template(context: &Context, namespace: &str, job: &mut Value) -> Outcome {
+async fn copy_cron_job_template(context: &Context, namespace: &str, job: &mut Value) -> Outcome {
     let Some((kind, name)) = context.flags.text("from").split_once('/') else {
         return Err("from must be an existing cronjob".into());
     };
     let client = context.client().await?;
-    let resource = client.resource(context, kind).await?;
-    let cron = client.object(Request::get(resource.object_path(namespace, name))).await?;
+    let resource = client.resource_by_name(context, kind).await?;
+    let cron = client.fetch_object(Request::get(resource.object_path(namespace, name))).await?;
     if cron["kind"] != "CronJob" {
         return Err(format!("unknown object type *v1.{}", cron["kind"].text()).into());
     }
@@ -127,7 +127,7 @@ async fn take_template(context: &Context, namespace: &str, job: &mut Value) -> O
 }
 
 /// Most generators wrap the server's error in their own message.
-fn told(name: &str, failure: Failure) -> Failure {
+fn wrap_create_error(name: &str, failure: Failure) -> Failure {
     let text = failure.text();
     match name.split_once(' ') {
         _ if name == "namespace" => failure,

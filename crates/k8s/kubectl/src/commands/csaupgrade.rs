@@ -4,10 +4,10 @@
 use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
-use super::write::{LAST_APPLIED, Patch, Writer};
+use super::write::{LAST_APPLIED, PatchType, Writer};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
-use crate::requested::Target;
+use crate::targets::Target;
 
 const TRIES: u32 = 5;
 /// The field manager that owns only the last-applied annotation.
@@ -20,42 +20,45 @@ pub(super) async fn upgrade(
     target: &Target,
     object: &Value,
 ) -> Outcome<Option<Value>> {
-    let tell = async |what: &str, failure: Failure| {
+    let warn = async |action: &str, failure: Failure| {
         let text = format!(
-            "Warning: {what}. This is non-fatal and will be retried next time you apply. Error: {}\n",
+            "Warning: {action}. This is non-fatal and will be retried next time you apply. Error: {}\n",
             failure.text()
         );
-        context.err(text).await.map(|()| None)
+        context.eprint(text).await.map(|()| None)
     };
-    let kept = match keep(writer, target, object).await {
+    let kept = match preserve_last_applied(writer, target, object).await {
         Ok(kept) => kept,
         Err(failure) => {
-            let what = format!("failed to migrate {LAST_APPLIED} for Server-Side Apply");
-            return tell(&what, failure).await;
+            let action = format!("failed to migrate {LAST_APPLIED} for Server-Side Apply");
+            return warn(&action, failure).await;
         }
     };
     let object = kept.as_ref().unwrap_or(object);
     match migrate(writer, target, object).await {
         Ok(false) => Ok(kept),
         Ok(true) => {
-            let body = apimachinery::json::compact(&target.object);
+            let body = apimachinery::json::marshal(&target.object);
             let force = if context.flags.bool("force-conflicts") { "true" } else { "false" };
-            match writer.patch_with(target, Patch::Apply, &body, &[("force", force)]).await {
+            match writer
+                .patch_with_params(target, PatchType::Apply, &body, &[("force", force)])
+                .await
+            {
                 Ok(object) => Ok(Some(object)),
                 Err(failure) => {
-                    let what = "failed to re-apply configuration after performing Server-Side Apply migration";
-                    tell(what, failure).await
+                    let action = "failed to re-apply configuration after performing Server-Side Apply migration";
+                    warn(action, failure).await
                 }
             }
         }
         Err(failure) => {
-            tell("server rejected managed fields migration to Server-Side Apply", failure).await
+            warn("server rejected managed fields migration to Server-Side Apply", failure).await
         }
     }
 }
 
 /// The managers that own the last-applied annotation through `operation`.
-fn owners<'o>(object: &'o Value, operation: &str) -> Vec<&'o str> {
+fn last_applied_owners<'o>(object: &'o Value, operation: &str) -> Vec<&'o str> {
     let owns = |entry: &&Value| {
         let annotations = &entry["fieldsV1"]["f:metadata"]["f:annotations"];
         entry["operation"] == operation && !annotations[format!("f:{LAST_APPLIED}")].is_null()
@@ -65,10 +68,14 @@ fn owners<'o>(object: &'o Value, operation: &str) -> Vec<&'o str> {
 }
 
 /// Gives the last-applied annotation an owner so that the server does not remove it.
-async fn keep(writer: &Writer<'_>, target: &Target, object: &Value) -> Outcome<Option<Value>> {
+async fn preserve_last_applied(
+    writer: &Writer<'_>,
+    target: &Target,
+    object: &Value,
+) -> Outcome<Option<Value>> {
     let annotation = &object["metadata"]["annotations"][LAST_APPLIED];
     let is_default = writer.manager == "kubectl";
-    if !is_default || annotation.is_null() || !owners(object, "Apply").is_empty() {
+    if !is_default || annotation.is_null() || !last_applied_owners(object, "Apply").is_empty() {
         return Ok(None);
     }
     let mut metadata = json!({"name": target.name, "annotations": {LAST_APPLIED: annotation}});
@@ -77,17 +84,22 @@ async fn keep(writer: &Writer<'_>, target: &Target, object: &Value) -> Outcome<O
     }
     let [version, kind] = ["apiVersion", "kind"].map(|field| &object[field]);
     let patch = json!({"apiVersion": version, "kind": kind, "metadata": metadata});
-    let text = apimachinery::json::compact(&patch);
-    writer.managed_by(LAST_APPLIED_MANAGER).patch(target, Patch::Apply, &text).await.map(Some)
+    let text = apimachinery::json::marshal(&patch);
+    writer
+        .with_field_manager(LAST_APPLIED_MANAGER)
+        .patch(target, PatchType::Apply, &text)
+        .await
+        .map(Some)
 }
 
 async fn migrate(writer: &Writer<'_>, target: &Target, object: &Value) -> Outcome<bool> {
-    let old: Vec<String> = owners(object, "Update").into_iter().map(String::from).collect();
+    let old: Vec<String> =
+        last_applied_owners(object, "Update").into_iter().map(String::from).collect();
     let mut object = object.clone();
     for tried in 1.. {
         let before = object["metadata"]["managedFields"].items().to_vec();
         let mut entries = before.clone();
-        old.iter().for_each(|name| adopt(&mut entries, name, &writer.manager));
+        old.iter().for_each(|name| transfer_fields(&mut entries, name, &writer.manager));
         if entries == before {
             return Ok(false);
         }
@@ -99,10 +111,10 @@ async fn migrate(writer: &Writer<'_>, target: &Target, object: &Value) -> Outcom
                 "value": object["metadata"]["resourceVersion"],
             },
         ]);
-        let text = apimachinery::json::compact(&patch);
-        match writer.patch(target, Patch::Json, &text).await {
+        let text = apimachinery::json::marshal(&patch);
+        match writer.patch(target, PatchType::Json, &text).await {
             Ok(_) => return Ok(true),
-            Err(failure) if failure.is("Conflict") && tried < TRIES => {}
+            Err(failure) if failure.has_reason("Conflict") && tried < TRIES => {}
             Err(failure) => return Err(failure),
         }
         object = writer.get(target).await?;
@@ -111,7 +123,7 @@ async fn migrate(writer: &Writer<'_>, target: &Target, object: &Value) -> Outcom
 }
 
 /// Transfers the old manager's `Update` fields to the new manager's `Apply` entry.
-fn adopt(entries: &mut Vec<Value>, old: &str, new: &str) {
+fn transfer_fields(entries: &mut Vec<Value>, old: &str, new: &str) {
     let is = |entry: &Value, name: &str, operation: &str| {
         let is_whole = entry["subresource"].as_str().is_none_or(str::is_empty);
         entry["manager"] == name && entry["operation"] == operation && is_whole
@@ -126,16 +138,16 @@ fn adopt(entries: &mut Vec<Value>, old: &str, new: &str) {
     entries[at]["manager"] = new.into();
     entries[at]["operation"] = "Apply".into();
     if let Some(theirs) = theirs {
-        unite(&mut entries[at]["fieldsV1"], theirs);
+        union_fields(&mut entries[at]["fieldsV1"], theirs);
     }
     entries.retain(|entry| !is(entry, old, "Update"));
 }
 
-fn unite(fields: &mut Value, more: Value) {
+fn union_fields(fields: &mut Value, more: Value) {
     match (fields, more) {
         (Value::Object(fields), Value::Object(more)) => {
             for (name, value) in more {
-                unite(fields.entry(name).or_insert_with(|| json!({})), value);
+                union_fields(fields.entry(name).or_insert_with(|| json!({})), value);
             }
         }
         (fields, more) => *fields = more,
@@ -153,14 +165,14 @@ mod tests {
         let other = entry("other", "Update", json!({"f:data": {"f:c": {}}}));
         let new = entry("kubectl", "Apply", json!({"f:data": {"f:b": {}}}));
         let both = entry("kubectl", "Apply", json!({"f:data": {"f:a": {}, "f:b": {}}}));
-        let alone = entry("kubectl", "Apply", json!({"f:data": {"f:a": {}}}));
+        let sole_entry = entry("kubectl", "Apply", json!({"f:data": {"f:a": {}}}));
         for (before, after) in [
             (vec![new.clone(), old.clone(), other.clone()], vec![both, other.clone()]),
-            (vec![old, other.clone()], vec![alone, other.clone()]),
+            (vec![old, other.clone()], vec![sole_entry, other.clone()]),
             (vec![other.clone()], vec![other]),
         ] {
             let mut entries = before;
-            adopt(&mut entries, "old", "kubectl");
+            transfer_fields(&mut entries, "old", "kubectl");
             assert_eq!(entries, after);
         }
     }

@@ -4,14 +4,14 @@ use apimachinery::Value;
 use serde_json::json;
 
 use super::raw;
-use super::waiting::{limit_us, timed_out, until};
+use super::waiting::{timeout_error, timeout_or_week_us, until};
 use crate::client::Request;
 use crate::context::{Context, DryRun};
-use crate::failure::{Failure, Outcome, all};
-use crate::requested::{Rules, Target, find};
+use crate::failure::{Failure, Outcome, aggregate};
+use crate::targets::{ArgRules, Target, find};
 
 /// Deletion and output options.
-pub(super) struct Deletion {
+pub(super) struct DeleteOptions {
     pub(super) dry_run: DryRun,
     /// The grace period in seconds. Negative means the default for the object's kind.
     pub(super) grace: i64,
@@ -22,8 +22,8 @@ pub(super) struct Deletion {
     pub(super) shows_names: bool,
 }
 
-impl Deletion {
-    pub(super) fn policy(cascade: &str) -> Outcome<&'static str> {
+impl DeleteOptions {
+    pub(super) fn propagation_policy(cascade: &str) -> Outcome<&'static str> {
         match cascade {
             "background" | "true" => Ok("Background"),
             "foreground" => Ok("Foreground"),
@@ -34,7 +34,7 @@ impl Deletion {
         }
     }
 
-    async fn one(&self, context: &Context, target: &Target) -> Outcome<Value> {
+    async fn delete_one(&self, context: &Context, target: &Target) -> Outcome<Value> {
         let mut options = json!({
             "kind": "DeleteOptions",
             "apiVersion": "v1",
@@ -46,11 +46,12 @@ impl Deletion {
         if self.dry_run == DryRun::Server {
             options["dryRun"] = json!(["All"]);
         }
-        let request = Request::with("DELETE", target.path(), &options).about(target.about());
-        context.client().await?.object(request).await
+        let request = Request::with_body("DELETE", target.path(), &options)
+            .with_subject(target.error_subject());
+        context.client().await?.fetch_object(request).await
     }
 
-    fn told(&self, target: &Target) -> String {
+    fn deleted_message(&self, target: &Target) -> String {
         let kind = target.resource.kind_name();
         if self.shows_names {
             return format!("{kind}/{}\n", target.name);
@@ -74,43 +75,48 @@ impl Deletion {
         for target in targets {
             if self.dry_run == DryRun::Client {
                 count += 1;
-                context.out(self.told(&target)).await?;
+                context.print(self.deleted_message(&target)).await?;
                 continue;
             }
-            match self.one(context, &target).await {
+            match self.delete_one(context, &target).await {
                 Ok(answer) => {
                     count += 1;
-                    context.out(self.told(&target)).await?;
+                    context.print(self.deleted_message(&target)).await?;
                     let uid = match answer["kind"] == "Status" {
                         true => answer["details"]["uid"].clone(),
                         false => answer["metadata"]["uid"].clone(),
                     };
                     deleted.push((target, uid));
                 }
-                Err(failure) if failure.is("NotFound") && self.ignores_missing => count += 1,
+                Err(failure) if failure.has_reason("NotFound") && self.ignores_missing => {
+                    count += 1
+                }
                 Err(failure) => {
                     count += 1;
-                    failures.push(failure.about("deleting", &target.source));
+                    failures.push(failure.with_source("deleting", &target.source));
                 }
             }
         }
-        all(failures)?;
+        aggregate(failures)?;
         if count == 0 {
-            return context.out("No resources found\n").await;
+            return context.print("No resources found\n").await;
         }
         if !self.waits || self.dry_run != DryRun::None {
             return Ok(());
         }
-        let until_us = context.process.kernel.now_us().saturating_add(limit_us(self.timeout_ns));
+        let until_us =
+            context.process.kernel.now_us().saturating_add(timeout_or_week_us(self.timeout_ns));
         for (target, uid) in &deleted {
             let is_gone = |object: Option<&Value>| {
                 let is_other = object.is_none_or(|object| object["metadata"]["uid"] != *uid);
                 Ok(is_other.then_some(()))
             };
             match until(context, target, until_us, &is_gone).await {
-                Err(failure) if failure.is("Forbidden") || failure.is("MethodNotAllowed") => {}
+                Err(failure)
+                    if failure.has_reason("Forbidden")
+                        || failure.has_reason("MethodNotAllowed") => {}
                 Err(Failure::Text(text)) if text.starts_with("timed out") => {
-                    return Err(timed_out(target));
+                    return Err(timeout_error(target));
                 }
                 other => other?,
             }
@@ -121,7 +127,7 @@ impl Deletion {
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
-    let policy = Deletion::policy(flags.text("cascade"))?;
+    let policy = DeleteOptions::propagation_policy(flags.text("cascade"))?;
     let (_, is_explicit) = context.namespace()?;
     let selects = flags.bool("all")
         || !flags.text("selector").is_empty()
@@ -137,13 +143,13 @@ pub(super) async fn run(context: &Context) -> Outcome {
         grace => grace,
     };
     let dry_run = context.dry_run().await?;
-    if raw::is_asked(context) {
+    if raw::is_requested(context) {
         if flags.bool("interactive") {
             return Err("--interactive can not be used with --raw".into());
         }
         return raw::send(context, "DELETE").await;
     }
-    let found = find(context, Rules::default(), false).await?;
+    let found = find(context, ArgRules::default(), false).await?;
     let output = flags.text("output");
     if !["", "name"].contains(&output) {
         return Err(Failure::Text(format!(
@@ -156,18 +162,18 @@ pub(super) async fn run(context: &Context) -> Outcome {
     if is_forced {
         let text = "Warning: Immediate deletion does not wait for confirmation that the running resource has been \
                     terminated. The resource may continue to run on the cluster indefinitely.\n";
-        context.err(text).await?;
+        context.eprint(text).await?;
     }
     let is_above = |target: &Target| !target.resource.is_namespaced;
     if is_explicit && !flags.bool("all-namespaces") && found.targets.iter().any(is_above) {
         let text =
             "Warning: deleting cluster-scoped resources, not scoped to the provided namespace\n";
-        context.err(text).await?;
+        context.eprint(text).await?;
     }
-    if flags.bool("interactive") && !is_confirmed(context, &found.targets).await? {
+    if flags.bool("interactive") && !confirm(context, &found.targets).await? {
         return Ok(());
     }
-    let deletion = Deletion {
+    let deletion = DeleteOptions {
         dry_run,
         grace,
         policy,
@@ -181,9 +187,9 @@ pub(super) async fn run(context: &Context) -> Outcome {
 }
 
 /// Asks the user to confirm the deletion.
-async fn is_confirmed(context: &Context, targets: &[Target]) -> Outcome<bool> {
+async fn confirm(context: &Context, targets: &[Target]) -> Outcome<bool> {
     if targets.is_empty() {
-        context.out("No resources found\n").await?;
+        context.print("No resources found\n").await?;
         return Ok(false);
     }
     let mut text =
@@ -191,11 +197,11 @@ async fn is_confirmed(context: &Context, targets: &[Target]) -> Outcome<bool> {
     for target in targets {
         text.push_str(&format!("{}/{}\n", target.resource.kind_name(), target.name));
     }
-    context.out(text + "Do you want to continue? (y/N): ").await?;
-    let line = context.process.stdin().line().await.unwrap_or_default().0;
+    context.print(text + "Do you want to continue? (y/N): ").await?;
+    let line = context.process.stdin().read_line().await.unwrap_or_default().0;
     let is_yes = line.trim_ascii().eq_ignore_ascii_case(b"y");
     if !is_yes {
-        context.out("deletion is cancelled\n").await?;
+        context.print("deletion is cancelled\n").await?;
     }
     Ok(is_yes)
 }

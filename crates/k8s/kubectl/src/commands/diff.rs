@@ -4,36 +4,36 @@
 use apimachinery::{ResourceExt, Value, kinds, patch, strategic, yaml};
 use posix::{ByteString, path};
 
-use super::write::{LAST_APPLIED, Patch, Writer, save_config};
+use super::write::{LAST_APPLIED, PatchType, Writer, save_config};
 use crate::context::{Context, DryRun};
-use crate::failure::{Failure, Outcome, all};
+use crate::failure::{Failure, Outcome, aggregate};
 use crate::manifests;
-use crate::requested::{Target, target};
-use apimachinery::place::at;
+use crate::targets::{Target, resolve_manifest};
+use apimachinery::field_path::get_or_insert;
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
-    if !context.words.is_empty() {
-        let words = context.words.join(" ");
-        return Err(context.usage(format!("Unexpected args: [{words}]")));
+    if !context.args.is_empty() {
+        let words = context.args.join(" ");
+        return Err(context.usage_error(format!("Unexpected args: [{words}]")));
     }
     manifests::require(context)?;
     if flags.bool("prune") {
-        return Err(Failure::not_here("diff --prune"));
+        return Err(Failure::unsupported("diff --prune"));
     }
     let mut writer = Writer::new(context).await?;
     writer.dry_run = DryRun::Server;
     let (namespace, is_explicit) = context.namespace()?;
     let mut pairs = Vec::new();
     for manifest in manifests::read(context, false).await? {
-        let target = target(context, manifest, &namespace, is_explicit).await?;
+        let target = resolve_manifest(context, manifest, &namespace, is_explicit).await?;
         let live = match writer.get(&target).await {
             Ok(live) => Some(live),
-            Err(failure) if failure.is("NotFound") => None,
+            Err(failure) if failure.has_reason("NotFound") => None,
             Err(failure) => return Err(failure),
         };
-        let merged = merged(context, &writer, &target, live.as_ref()).await?;
-        pairs.push((name(&target), live, merged));
+        let merged = merged_object(context, &writer, &target, live.as_ref()).await?;
+        pairs.push((file_name(&target), live, merged));
     }
     let root = context.process.env.get("TMPDIR").cloned().unwrap_or_else(|| "/tmp".into());
     let number = context.process.kernel.random_u64() % 10_000_000_000;
@@ -45,7 +45,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
     }
     let mut differs = false;
     for (name, live, merged) in pairs {
-        let texts = [live, Some(merged)].map(|object| object.map(|object| shown(context, object)));
+        let texts =
+            [live, Some(merged)].map(|object| object.map(|object| format_object(context, object)));
         if texts[0] == texts[1] {
             continue;
         }
@@ -58,7 +59,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         differs = true;
         // As when `diff` compares directories, each file's diff is preceded by its command line.
         let [left, right] = &sides;
-        context.out(format!("diff -u -N {left} {right}\n")).await?;
+        context.print(format!("diff -u -N {left} {right}\n")).await?;
         let words: [ByteString; 5] =
             ["diff".into(), "-u".into(), "-N".into(), left.clone(), right.clone()];
         context.process.child(words).run().await;
@@ -70,14 +71,14 @@ pub(super) async fn run(context: &Context) -> Outcome {
 }
 
 /// `bakery.example.v1.Oven.default.stone`
-fn name(target: &Target) -> String {
+fn file_name(target: &Target) -> String {
     let resource = &target.resource;
     let parts =
         [&resource.group, &resource.version, &resource.kind, &target.namespace, &target.name];
     parts.map(String::as_str).join(".")
 }
 
-fn shown(context: &Context, mut object: Value) -> String {
+fn format_object(context: &Context, mut object: Value) -> String {
     if let (false, Some(metadata)) =
         (context.flags.bool("show-managed-fields"), object["metadata"].as_object_mut())
     {
@@ -87,16 +88,18 @@ fn shown(context: &Context, mut object: Value) -> String {
 }
 
 /// The object as the server would store it after applying the manifest.
-async fn merged(
+async fn merged_object(
     context: &Context,
     writer: &Writer<'_>,
     target: &Target,
     live: Option<&Value>,
 ) -> Outcome<Value> {
     if context.flags.bool("server-side") {
-        let body = apimachinery::json::compact(&target.object);
+        let body = apimachinery::json::marshal(&target.object);
         let force = if context.flags.bool("force-conflicts") { "true" } else { "false" };
-        return writer.patch_with(target, Patch::Apply, &body, &[("force", force)]).await;
+        return writer
+            .patch_with_params(target, PatchType::Apply, &body, &[("force", force)])
+            .await;
     }
     let Some(live) = live else { return writer.create(target).await };
     let annotation = live.annotations()[LAST_APPLIED].as_str();
@@ -105,7 +108,7 @@ async fn merged(
     // The last-applied annotation itself must not show up in the diff.
     let mut modified = target.object.clone();
     save_config(&mut modified);
-    *at(&mut modified, &["metadata", "annotations", LAST_APPLIED]) =
+    *get_or_insert(&mut modified, &["metadata", "annotations", LAST_APPLIED]) =
         live["metadata"]["annotations"][LAST_APPLIED].clone();
     if annotation.is_none()
         && let Some(annotations) = modified["metadata"]["annotations"].as_object_mut()
@@ -113,11 +116,13 @@ async fn merged(
         annotations.remove(LAST_APPLIED);
     }
     let text = |name: &str| modified[name].text();
-    let (kind, difference) = match kinds::kind(text("apiVersion"), text("kind")) {
-        Some(kind) => (Patch::Strategic, strategic::three_way(kind, &original, &modified, live)?),
-        None => (Patch::Merge, patch::three_way(&original, &modified, live)),
+    let (kind, difference) = match kinds::find_kind(text("apiVersion"), text("kind")) {
+        Some(kind) => {
+            (PatchType::Strategic, strategic::three_way_diff(kind, &original, &modified, live)?)
+        }
+        None => (PatchType::Merge, patch::three_way_diff(&original, &modified, live)),
     };
-    let patch = apimachinery::json::compact(&difference);
+    let patch = apimachinery::json::marshal(&difference);
     match patch.as_str() {
         "{}" => Ok(live.clone()),
         _ => writer.patch(target, kind, &patch).await,
@@ -125,13 +130,15 @@ async fn merged(
 }
 
 /// Exits with status 2 on errors, because 1 means that there are differences.
-pub(super) async fn command(context: &Context) -> Outcome {
+pub(super) async fn run_with_exit_status(context: &Context) -> Outcome {
     match run(context).await {
         Err(Failure::Silent(status)) => Err(Failure::Silent(status)),
         Err(failure) => {
-            let (text, _) =
-                all(vec![failure]).err().map(|failure| failure.message()).unwrap_or_default();
-            context.err(text).await?;
+            let (text, _) = aggregate(vec![failure])
+                .err()
+                .map(|failure| failure.message_and_status())
+                .unwrap_or_default();
+            context.eprint(text).await?;
             Err(Failure::Silent(2))
         }
         Ok(()) => Ok(()),

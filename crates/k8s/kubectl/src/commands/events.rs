@@ -1,15 +1,15 @@
 //! `kubectl events` (`pkg/cmd/events`): lists events, oldest first.
 
-use apimachinery::age::{human, parse_time};
+use apimachinery::age::{human_duration, parse_time};
 use apimachinery::{ResourceExt, Value};
 use golang::tabwriter::Columns;
 use serde_json::json;
 
-use crate::client::{Request, query};
+use crate::client::{Request, encode_query};
 use crate::context::Context;
 use crate::failure::Outcome;
 use crate::output::Printer;
-use crate::requested::pages;
+use crate::targets::fetch_pages;
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
@@ -28,7 +28,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
             let Some((kind, name)) = object.split_once('/') else {
                 return Err("--for must be in resource/name form".into());
             };
-            let resource = client.resource(context, kind).await?;
+            let resource = client.resource_by_name(context, kind).await?;
             let (kind, version) = (&resource.kind, resource.api_version());
             format!(
                 "involvedObject.kind={kind},involvedObject.apiVersion={version},involvedObject.name={name}"
@@ -41,11 +41,11 @@ pub(super) async fn run(context: &Context) -> Outcome {
     };
     let printer = match flags.text("output") {
         "" => None,
-        _ => Some(Printer::new(context, "").await?.typed()),
+        _ => Some(Printer::new(context, "").await?.with_struct_order()),
     };
     let now_s = i64::try_from(context.process.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX);
-    let row = |event: &Value| row(event, is_everywhere, now_s);
-    let mut columns = Columns::new(6, 3).remembering();
+    let row = |event: &Value| format_row(event, is_everywhere, now_s);
+    let mut columns = Columns::new(6, 3).remember_widths();
     let head = match flags.bool("no-headers") {
         true => String::new(),
         false => {
@@ -53,10 +53,10 @@ pub(super) async fn run(context: &Context) -> Outcome {
             format!("{namespace}LAST SEEN\tTYPE\tREASON\tOBJECT\tMESSAGE\n")
         }
     };
-    let events = client.resource(context, "events").await?;
+    let events = client.resource_by_name(context, "events").await?;
     if flags.bool("watch") {
         let pairs = [("fieldSelector", about.as_str()), ("watch", "true")];
-        let request = Request::get(format!("{}{}", events.path(scope), query(&pairs)));
+        let request = Request::get(format!("{}{}", events.path(scope), encode_query(&pairs)));
         let mut lines = client.watch(request).await?;
         let mut head = head;
         while let Some(line) = lines.next().await {
@@ -69,7 +69,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
                 Some(printer) => printer.print(context, object).await?,
                 None => {
                     let text = std::mem::take(&mut head) + &row(object);
-                    context.out(columns.align(&text)).await?;
+                    context.print(columns.align(&text)).await?;
                 }
             }
         }
@@ -77,16 +77,16 @@ pub(super) async fn run(context: &Context) -> Outcome {
     }
     let mut all: Vec<Value> = Vec::new();
     for mut page in
-        pages(context, &events, scope, &[("fieldSelector", &about)], Request::get).await?
+        fetch_pages(context, &events, scope, &[("fieldSelector", &about)], Request::get).await?
     {
         all.append(page["items"].as_array_mut().unwrap_or(&mut Vec::new()));
     }
     all.retain(is_shown);
     if all.is_empty() {
         let place = if is_everywhere { ".".into() } else { format!(" in {namespace} namespace.") };
-        return context.err(format!("No events found{place}\n")).await;
+        return context.eprint(format!("No events found{place}\n")).await;
     }
-    all.sort_by_key(|event| last(event).as_str().and_then(parse_time));
+    all.sort_by_key(|event| last_seen(event).as_str().and_then(parse_time));
     if let Some(printer) = printer {
         for event in &mut all {
             (event["kind"], event["apiVersion"]) = (json!("Event"), json!("v1"));
@@ -95,31 +95,32 @@ pub(super) async fn run(context: &Context) -> Outcome {
         return printer.print(context, &list).await;
     }
     let rows: String = all.iter().map(row).collect();
-    context.out(columns.align(&(head + &rows))).await
+    context.print(columns.align(&(head + &rows))).await
 }
 
 /// The time at which the event was last observed.
-fn last(event: &Value) -> &Value {
+fn last_seen(event: &Value) -> &Value {
     [&event["series"]["lastObservedTime"], &event["lastTimestamp"]]
         .into_iter()
         .find(|time| time.is_string())
         .unwrap_or(&event["eventTime"])
 }
 
-fn age(time: &Value, now_s: i64) -> String {
+fn format_age(time: &Value, now_s: i64) -> String {
     let then_s = time.as_str().and_then(parse_time);
-    then_s.map_or_else(|| "<unknown>".into(), |then_s| human(now_s - then_s))
+    then_s.map_or_else(|| "<unknown>".into(), |then_s| human_duration(now_s - then_s))
 }
 
-fn row(event: &Value, has_namespace: bool, now_s: i64) -> String {
+fn format_row(event: &Value, has_namespace: bool, now_s: i64) -> String {
     let text = |value: &Value| value.text().trim().to_string();
     let first = match &event["eventTime"] {
         Value::Null => &event["firstTimestamp"],
         time => time,
     };
-    let first = age(first, now_s);
-    let many =
-        |time: &Value, count: &Value| format!("{} (x{count} over {first})", age(time, now_s));
+    let first = format_age(first, now_s);
+    let many = |time: &Value, count: &Value| {
+        format!("{} (x{count} over {first})", format_age(time, now_s))
+    };
     let seen = match (&event["series"], &event["count"]) {
         (Value::Object(series), _) => many(&event["series"]["lastObservedTime"], &series["count"]),
         (_, count) if count.as_i64() > Some(1) => many(&event["lastTimestamp"], count),

@@ -10,10 +10,10 @@ use golang::url::query_escape;
 use posix::Stream;
 
 use super::pods;
-use crate::client::{Request, query};
+use crate::client::{Request, encode_query};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
-use crate::requested::{Rules, find_words};
+use crate::targets::{ArgRules, find_with_args};
 
 pub(super) const STDIN: u8 = 0;
 pub(super) const STDOUT: u8 = 1;
@@ -25,67 +25,67 @@ pub(super) const LOST: &str = "error reading from error stream: next reader: web
                                closure): unexpected EOF";
 
 pub(super) async fn exec(context: &Context) -> Outcome {
-    if context.flags.dash().is_none() && context.words.len() > 1 {
-        return Err(context.usage(
+    if context.flags.args_len_at_dash().is_none() && context.args.len() > 1 {
+        return Err(context.usage_error(
             "exec [POD] [COMMAND] is not supported anymore. Use exec [POD] -- [COMMAND] instead",
         ));
     }
-    if context.words.is_empty() && !crate::manifests::are_given(context) {
+    if context.args.is_empty() && !crate::manifests::are_given(context) {
         return Err("pod, type/name or --filename must be specified".into());
     }
-    if context.dashed.is_empty() {
+    if context.trailing_args.is_empty() {
         return Err("you must specify at least one command for the container".into());
     }
-    join(context, "exec").await
+    stream_container(context, "exec").await
 }
 
 pub(super) async fn attach(context: &Context) -> Outcome {
-    match context.words.len() {
-        0 => Err(context.usage("at least 1 argument is required for attach")),
-        1 | 2 => join(context, "attach").await,
-        count => Err(context.usage(format!(
+    match context.args.len() {
+        0 => Err(context.usage_error("at least 1 argument is required for attach")),
+        1 | 2 => stream_container(context, "attach").await,
+        count => Err(context.usage_error(format!(
             "expected POD, TYPE/NAME, or TYPE NAME, (at most 2 arguments) saw {count}"
         ))),
     }
 }
 
-async fn join(context: &Context, verb: &str) -> Outcome {
+async fn stream_container(context: &Context, verb: &str) -> Outcome {
     let flags = &context.flags;
-    let words: Vec<String> = match &context.words[..] {
+    let words: Vec<String> = match &context.args[..] {
         [word] if !word.contains('/') => vec![format!("pod/{word}")],
         words => words.to_vec(),
     };
-    let mut found = find_words(context, &words, Rules::default(), true).await?;
+    let mut found = find_with_args(context, &words, ArgRules::default(), true).await?;
     if let Some(failure) = found.failures.pop() {
         return Err(failure);
     }
     let Some(target) = found.targets.pop() else { return Err("pod not found".into()) };
-    let pod = pods::of(context, target).await?;
+    let pod = pods::first_for_target(context, target).await?;
     let phase = pod.object["status"]["phase"].text();
     if ["Succeeded", "Failed"].contains(&phase) {
-        let doing = if verb == "exec" { "exec into" } else { "attach" };
+        let action = if verb == "exec" { "exec into" } else { "attach" };
         let text =
-            format!("cannot {doing} a container in a completed pod; current phase is {phase}");
+            format!("cannot {action} a container in a completed pod; current phase is {phase}");
         return Err(text.into());
     }
-    let container = pods::container(context, &pod, flags.text("container")).await?;
+    let container = pods::select_container(context, &pod, flags.text("container")).await?;
     let takes_stdin = flags.bool("stdin");
     let mut is_terminal = takes_stdin && flags.bool("tty");
     if is_terminal && !context.process.kernel.is_terminal() {
         is_terminal = false;
         if !flags.bool("quiet") {
             let text = "Unable to use a TTY - input is not a terminal or the right kind of file\n";
-            context.err(text).await?;
+            context.eprint(text).await?;
         }
     }
     if verb == "attach" && !flags.bool("quiet") {
         let text = "All commands and output from this session will be recorded in container logs, including credentials \
                     and sensitive information passed through the command prompt.\nIf you don't see a command prompt, try \
                     pressing enter.\n";
-        context.err(text).await?;
+        context.eprint(text).await?;
     }
     let yes = |is_so: bool| if is_so { "true" } else { "" };
-    let query = query(&[
+    let query = encode_query(&[
         ("container", container.as_str()),
         ("stderr", yes(!is_terminal)),
         ("stdin", yes(takes_stdin)),
@@ -93,12 +93,13 @@ async fn join(context: &Context, verb: &str) -> Outcome {
         ("tty", yes(is_terminal)),
     ]);
     // Empty arguments must be sent too.
-    let command = context.dashed.iter().map(|word| format!("command={}&", query_escape(word)));
+    let command =
+        context.trailing_args.iter().map(|word| format!("command={}&", query_escape(word)));
     let command: String = command.collect();
     let request = Request::get(format!("{}/{verb}?{command}{}", pod.path(), &query[1..]));
     let stream = context.client().await?.open_stream(request).await?;
-    let mut writing = pin!(write(context, &*stream, takes_stdin));
-    let mut reading = pin!(read(context, &*stream));
+    let mut writing = pin!(forward_stdin(context, &*stream, takes_stdin));
+    let mut reading = pin!(forward_output(context, &*stream));
     std::future::poll_fn(|cx| {
         if let Poll::Ready(outcome) = reading.as_mut().poll(cx) {
             return Poll::Ready(outcome);
@@ -110,11 +111,11 @@ async fn join(context: &Context, verb: &str) -> Outcome {
 }
 
 /// Forwards stdin. Never returns, because the end of input does not end the command.
-async fn write(context: &Context, stream: &dyn Stream, takes_stdin: bool) {
+async fn forward_stdin(context: &Context, stream: &dyn Stream, takes_stdin: bool) {
     if takes_stdin {
         let mut input = context.process.stdin();
         loop {
-            let piece = input.some().await;
+            let piece = input.read_some().await;
             if piece.is_empty() {
                 break;
             }
@@ -125,23 +126,23 @@ async fn write(context: &Context, stream: &dyn Stream, takes_stdin: bool) {
     std::future::pending().await
 }
 
-async fn read(context: &Context, stream: &dyn Stream) -> Outcome {
+async fn forward_output(context: &Context, stream: &dyn Stream) -> Outcome {
     loop {
         let Ok(message) = stream.next().await else {
             return Err(LOST.into());
         };
         let Some((channel, bytes)) = message.split_first() else { continue };
         match *channel {
-            STDOUT => context.out(bytes).await?,
-            STDERR => context.err(bytes).await?,
-            ERROR => return end(context, bytes).await,
+            STDOUT => context.print(bytes).await?,
+            STDERR => context.eprint(bytes).await?,
+            ERROR => return handle_exit_status(context, bytes).await,
             _ => {}
         }
     }
 }
 
 /// Handles the server's final status message.
-pub(super) async fn end(context: &Context, status: &[u8]) -> Outcome {
+pub(super) async fn handle_exit_status(context: &Context, status: &[u8]) -> Outcome {
     const UNKNOWN: &str = "error stream protocol error: unknown error";
     let status: Value = serde_json::from_slice(status).unwrap_or_default();
     let text = |name: &str| status[name].text();
@@ -152,7 +153,7 @@ pub(super) async fn end(context: &Context, status: &[u8]) -> Outcome {
             let mut codes = causes.filter(|cause| cause["reason"] == "ExitCode");
             let code = codes.next().and_then(|cause| cause["message"].as_str()?.parse().ok());
             let Some(code) = code else { return Err(UNKNOWN.into()) };
-            context.err(format!("command terminated with exit code {code}\n")).await?;
+            context.eprint(format!("command terminated with exit code {code}\n")).await?;
             Err(Failure::Silent(code))
         }
         ("Failure", _) => Err(text("message").into()),

@@ -5,17 +5,17 @@ use apimachinery::Value;
 use serde_json::json;
 
 use super::{raw, watch};
-use crate::client::{Request, Resource, table_header};
+use crate::client::{Request, Resource, accept_table_header};
 use crate::context::Context;
-use crate::failure::{Failure, Outcome, all};
+use crate::failure::{Failure, Outcome, aggregate};
 use crate::output::Printer;
-use crate::output::table::{self, Options, sorted, table};
-use crate::requested::{self, Requested, Rules, Target, find};
+use crate::output::table::{self, Options, sort_by_path, to_table};
+use crate::targets::{self, ArgRules, Target, TargetSelection, find};
 
-const RULES: Rules = Rules { allows_bare_kind: true, one_kind: false, validates: false };
+const RULES: ArgRules = ArgRules { allows_bare_kind: true, one_kind: false, validates: false };
 
 /// Whether the output is a human-readable table.
-pub(super) fn is_table(context: &Context) -> bool {
+pub(super) fn is_table_output(context: &Context) -> bool {
     let flags = &context.flags;
     let output = flags.text("output");
     output == "wide" || output.is_empty() && flags.text("template").is_empty()
@@ -23,7 +23,7 @@ pub(super) fn is_table(context: &Context) -> bool {
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
-    if raw::is_asked(context) {
+    if raw::is_requested(context) {
         return raw::get(context).await;
     }
     context.namespace()?;
@@ -33,29 +33,29 @@ pub(super) async fn run(context: &Context) -> Outcome {
             true => "--watch requested, --sort-by will be ignored for watch events received",
             false => "--watch-only requested, --sort-by will be ignored",
         };
-        context.err(format!("warning: {text}\n")).await?;
+        context.eprint(format!("warning: {text}\n")).await?;
     }
-    if !watches && context.words.is_empty() && !crate::manifests::are_given(context) {
+    if !watches && context.args.is_empty() && !crate::manifests::are_given(context) {
         let text = "You must specify the type of resource to get. Use \"kubectl api-resources\" for a complete list of \
                     supported resources.\n\n";
-        context.err(text).await?;
-        return Err(context.usage(
+        context.eprint(text).await?;
+        return Err(context.usage_error(
             "Required resource not specified.\nUse \"kubectl explain <resource>\" for a detailed description of that \
              resource (e.g. kubectl explain pods).",
         ));
     }
-    check(context)?;
+    check_flags(context)?;
     if watches {
         return watch::run(context).await;
     }
-    match is_table(context) {
-        true => tables(context).await,
-        false => objects(context).await,
+    match is_table_output(context) {
+        true => print_tables(context).await,
+        false => print_objects(context).await,
     }
 }
 
 /// Rejects conflicting and unimplemented flags.
-fn check(context: &Context) -> Outcome {
+fn check_flags(context: &Context) -> Outcome {
     let flags = &context.flags;
     let output = flags.text("output");
     if flags.bool("show-labels") && !["", "wide"].contains(&output) {
@@ -67,7 +67,7 @@ fn check(context: &Context) -> Outcome {
         return Err(Failure::Text(text));
     }
     if !flags.bool("server-print") {
-        return Err(Failure::not_here("get --server-print=false"));
+        return Err(Failure::unsupported("get --server-print=false"));
     }
     let watches = flags.bool("watch") || flags.bool("watch-only");
     if flags.bool("output-watch-events") && !watches {
@@ -84,10 +84,10 @@ struct Rows {
     table: Value,
 }
 
-async fn tables(context: &Context) -> Outcome {
-    let requested = requested::requested(context, &context.words, RULES).await?;
+async fn print_tables(context: &Context) -> Outcome {
+    let requested = targets::parse_selection(context, &context.args, RULES).await?;
     let (namespace, _) = context.namespace()?;
-    let (all_rows, failures) = rows(context, requested, &namespace).await?;
+    let (all_rows, failures) = fetch_tables(context, requested, &namespace).await?;
     let mut kinds: Vec<&Resource> = all_rows.iter().map(|rows| &rows.resource).collect();
     kinds.dedup();
     let with_kind = kinds.len() > 1 || context.flags.bool("show-kind");
@@ -96,17 +96,17 @@ async fn tables(context: &Context) -> Outcome {
         is_all_namespaced &= resource.is_namespaced;
         let sort_by = context.flags.text("sort-by");
         if let (false, Some(rows)) = (sort_by.is_empty(), table["rows"].as_array_mut()) {
-            sorted(sort_by, rows, |row| &row["object"])?;
+            sort_by_path(sort_by, rows, |row| &row["object"])?;
         }
-        let mut options = Options::of(context);
+        let mut options = Options::from_flags(context);
         options.with_namespace &= resource.is_namespaced;
         options.kind = with_kind.then(|| resource.kind_name());
         let separates = has_printed && !options.no_headers;
-        let text = table::Printer::new(options).text(&table, None);
+        let text = table::Printer::new(options).render(&table, None);
         if text.is_empty() {
             continue;
         }
-        context.out(if separates { format!("\n{text}") } else { text }).await?;
+        context.print(if separates { format!("\n{text}") } else { text }).await?;
         has_printed = true;
     }
     if !has_printed && failures.is_empty() && !context.flags.bool("ignore-not-found") {
@@ -114,20 +114,20 @@ async fn tables(context: &Context) -> Outcome {
             true => format!(" in {namespace} namespace."),
             false => String::new(),
         };
-        context.err(format!("No resources found{place}\n")).await?;
+        context.eprint(format!("No resources found{place}\n")).await?;
     }
-    all(failures)
+    aggregate(failures)
 }
 
 /// Fetches tables in request order, merging consecutive ones of the same resource.
-async fn rows(
+async fn fetch_tables(
     context: &Context,
-    requested: Requested,
+    requested: TargetSelection,
     namespace: &str,
 ) -> Outcome<(Vec<Rows>, Vec<Failure>)> {
     let (mut all_rows, mut failures): (Vec<Rows>, _) = (Vec::new(), Vec::new());
     let mut add = |resource: &Resource, answer: Value| {
-        let mut table = table(context, answer);
+        let mut table = to_table(context, answer);
         match all_rows.last_mut() {
             Some(last) if last.resource == *resource => {
                 let more = table["rows"].take();
@@ -143,19 +143,19 @@ async fn rows(
     };
     let whole = if context.flags.text("sort-by").is_empty() { "" } else { "Object" };
     let targets = match requested {
-        Requested::Kinds(resources) => {
+        TargetSelection::Kinds(resources) => {
             let scope = if context.flags.bool("all-namespaces") { "" } else { namespace };
             for resource in resources {
-                let request = |path| Request::get(path).header(table_header());
+                let request = |path| Request::get(path).with_header(accept_table_header());
                 let more = [("includeObject", whole)];
-                match requested::pages(context, &resource, scope, &more, request).await {
+                match targets::fetch_pages(context, &resource, scope, &more, request).await {
                     Ok(pages) => pages.into_iter().for_each(|page| add(&resource, page)),
                     Err(failure) => failures.push(failure),
                 }
             }
             return Ok((all_rows, failures));
         }
-        Requested::Named(named) => named
+        TargetSelection::Named(named) => named
             .into_iter()
             .map(|(resource, name)| {
                 let is_inside = resource.is_namespaced;
@@ -163,10 +163,10 @@ async fn rows(
                 Target { resource, namespace, name, ..Target::default() }
             })
             .collect(),
-        Requested::Files(files) => {
+        TargetSelection::Files(files) => {
             let mut targets = Vec::new();
             for manifest in files {
-                match requested::target(context, manifest, namespace, false).await {
+                match targets::resolve_manifest(context, manifest, namespace, false).await {
                     Ok(target) => targets.push(target),
                     Err(failure) => failures.push(failure),
                 }
@@ -175,9 +175,10 @@ async fn rows(
         }
     };
     for target in targets {
-        match target.fetch(context, &[table_header()]).await {
+        match target.fetch(context, &[accept_table_header()]).await {
             Ok(answer) => add(&target.resource, answer),
-            Err(failure) if failure.is("NotFound") && context.flags.bool("ignore-not-found") => {}
+            Err(failure)
+                if failure.has_reason("NotFound") && context.flags.bool("ignore-not-found") => {}
             Err(failure) => failures.push(failure),
         }
     }
@@ -185,22 +186,22 @@ async fn rows(
 }
 
 /// Prints a single object, or a `List` of several.
-async fn objects(context: &Context) -> Outcome {
+async fn print_objects(context: &Context) -> Outcome {
     let mut found = find(context, RULES, true).await?;
     if context.flags.bool("ignore-not-found") {
-        found.failures.retain(|failure| !failure.is("NotFound"));
+        found.failures.retain(|failure| !failure.has_reason("NotFound"));
         if found.targets.is_empty() {
-            return all(found.failures);
+            return aggregate(found.failures);
         }
     }
     if found.is_single && !found.failures.is_empty() {
-        return all(found.failures);
+        return aggregate(found.failures);
     }
-    let printer = Printer::of_get(context).await?;
+    let printer = Printer::for_get(context).await?;
     let mut items: Vec<Value> = found.targets.into_iter().map(|target| target.object).collect();
     let sort_by = context.flags.text("sort-by");
     if !sort_by.is_empty() && items.len() > 1 {
-        sorted(sort_by, &mut items, |item| item)?;
+        sort_by_path(sort_by, &mut items, |item| item)?;
     }
     let object = match found.is_single && items.len() == 1 {
         true => items.remove(0),
@@ -212,5 +213,5 @@ async fn objects(context: &Context) -> Outcome {
         }),
     };
     printer.print(context, &object).await?;
-    all(found.failures)
+    aggregate(found.failures)
 }

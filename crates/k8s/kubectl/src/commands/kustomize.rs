@@ -5,22 +5,22 @@ use crate::failure::Outcome;
 use crate::kustomize::build;
 
 pub(super) async fn run(context: &Context) -> Outcome {
-    let folder = match &context.words[..] {
+    let folder = match &context.args[..] {
         [] => ".",
         [folder] => folder,
         _ => return Err("specify one path to kustomization.yaml".into()),
     };
     let built = build(&context.process, folder)?;
     for warning in built.warnings {
-        context.err(warning + "\n").await?;
+        context.eprint(warning + "\n").await?;
     }
     let texts: Vec<String> = built.objects.iter().map(apimachinery::yaml::write).collect();
     let text = texts.join("---\n");
     let output = context.flags.text("output");
     if output.is_empty() {
-        return context.out(text).await;
+        return context.print(text).await;
     }
-    let (files, full) = (context.process.files(), context.process.path(output));
+    let (files, full) = (context.process.files(), context.process.absolute_path(output));
     files
         .write(&full, text.as_bytes(), context.process.kernel.user())
         .map_err(|error| format!("open {output}: {}", crate::files::go_error(error)).into())

@@ -3,50 +3,50 @@
 use apimachinery::kinds::time;
 
 use super::pods;
-use crate::client::{Client, Request, join_all, query};
+use crate::client::{Client, Request, encode_query, join_all};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
-use crate::requested::{Rules, Target, find_words, list};
+use crate::targets::{ArgRules, Target, find_with_args, list};
 
 const USAGE: &str = "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\nPOD or TYPE/NAME is a required \
                      argument for the logs command";
 /// The default `--tail` when a selector is given.
-const TAIL_OF_MANY: i64 = 10;
+const SELECTOR_TAIL: i64 = 10;
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
     let selector = flags.text("selector");
-    let container = match &context.words[..] {
-        [] if selector.is_empty() => return Err(context.usage(USAGE)),
+    let container = match &context.args[..] {
+        [] if selector.is_empty() => return Err(context.usage_error(USAGE)),
         [_] if !selector.is_empty() => {
-            return Err(context.usage("only a selector (-l) or a POD name is allowed"));
+            return Err(context.usage_error("only a selector (-l) or a POD name is allowed"));
         }
         [] | [_] => flags.text("container"),
         [_, container] => container,
-        _ => return Err(context.usage(USAGE)),
+        _ => return Err(context.usage_error(USAGE)),
     };
-    check(context, container)?;
-    let pods = pods(context).await?;
+    check_flags(context, container)?;
+    let pods = find_pods(context).await?;
     let mut sources = Vec::new();
     for pod in &pods {
         let names = match flags.bool("all-containers") {
-            true => pods::containers(pod),
-            false => vec![pods::container(context, pod, container).await?],
+            true => pods::container_names(pod),
+            false => vec![pods::select_container(context, pod, container).await?],
         };
         sources.extend(names.into_iter().map(|name| (pod, name)));
     }
     let client = context.client().await?;
     if !flags.bool("follow") {
         for (pod, container) in &sources {
-            let shown = show(context, client, pod, container).await;
-            skip(context, shown).await?;
+            let shown = print_log(context, client, pod, container).await;
+            maybe_ignore_error(context, shown).await?;
         }
         return Ok(());
     }
-    let most = usize::try_from(flags.int("max-log-requests")).unwrap_or(0);
-    if sources.len() > 1 && sources.len() > most {
+    let max = usize::try_from(flags.int("max-log-requests")).unwrap_or(0);
+    if sources.len() > 1 && sources.len() > max {
         return Err(Failure::Text(format!(
-            "you are attempting to follow {} log streams, but maximum allowed concurrency is {most}, use --max-log-requests \
+            "you are attempting to follow {} log streams, but maximum allowed concurrency is {max}, use --max-log-requests \
              to increase the limit",
             sources.len()
         )));
@@ -60,27 +60,27 @@ pub(super) async fn run(context: &Context) -> Outcome {
 
 async fn follow(context: &Context, client: &Client, pod: &Target, container: &str) -> Outcome {
     let followed = async {
-        let mut lines = client.watch(request(context, pod, container)?).await?;
+        let mut lines = client.watch(build_request(context, pod, container)?).await?;
         while let Some(line) = lines.next().await {
-            context.out(prefixed(context, pod, container, &line)).await?;
+            context.print(prefix_line(context, pod, container, &line)).await?;
         }
         Ok(())
     };
     let followed = followed.await;
-    skip(context, followed).await
+    maybe_ignore_error(context, followed).await
 }
 
 /// With `--ignore-errors`, prints a failure and continues.
-async fn skip(context: &Context, outcome: Outcome) -> Outcome {
+async fn maybe_ignore_error(context: &Context, outcome: Outcome) -> Outcome {
     match outcome {
         Err(failure) if context.flags.bool("ignore-errors") => {
-            context.out(format!("error: {}\n", failure.text())).await
+            context.print(format!("error: {}\n", failure.text())).await
         }
         outcome => outcome,
     }
 }
 
-fn check(context: &Context, container: &str) -> Outcome {
+fn check_flags(context: &Context, container: &str) -> Outcome {
     let flags = &context.flags;
     since_time(context)?;
     if !flags.text("since-time").is_empty() && flags.duration_ns("since") != 0 {
@@ -91,7 +91,7 @@ fn check(context: &Context, container: &str) -> Outcome {
             "--all-containers=true should not be specified with container name {container}"
         )));
     }
-    if flags.changed("container") && context.words.len() == 2 {
+    if flags.changed("container") && context.args.len() == 2 {
         return Err("only one of -c or an inline [CONTAINER] arg is allowed".into());
     }
     if flags.int("limit-bytes") < 0 {
@@ -114,18 +114,18 @@ fn since_time(context: &Context) -> Outcome<String> {
     }
 }
 
-async fn pods(context: &Context) -> Outcome<Vec<Target>> {
+async fn find_pods(context: &Context) -> Outcome<Vec<Target>> {
     let (namespace, _) = context.namespace()?;
-    let Some(word) = context.words.first() else {
-        let resource = context.client().await?.resource(context, "pods").await?;
+    let Some(word) = context.args.first() else {
+        let resource = context.client().await?.resource_by_name(context, "pods").await?;
         let pods = list(context, &resource, &namespace).await?;
         if pods.is_empty() {
-            context.err(format!("No resources found in {namespace} namespace.\n")).await?;
+            context.eprint(format!("No resources found in {namespace} namespace.\n")).await?;
         }
         return Ok(pods);
     };
     let word = if word.contains('/') { word.clone() } else { format!("pod/{word}") };
-    let mut found = find_words(context, &[word], Rules::default(), true).await?;
+    let mut found = find_with_args(context, &[word], ArgRules::default(), true).await?;
     if let Some(failure) = found.failures.pop() {
         return Err(match failure {
             Failure::Status(status) => Failure::Text(format!(
@@ -137,23 +137,23 @@ async fn pods(context: &Context) -> Outcome<Vec<Target>> {
     }
     let Some(target) = found.targets.pop() else { return Err("expected a resource".into()) };
     match context.flags.bool("all-pods") {
-        true => pods::all_of(context, target).await,
-        false => Ok(vec![pods::of(context, target).await?]),
+        true => pods::all_for_target(context, target).await,
+        false => Ok(vec![pods::first_for_target(context, target).await?]),
     }
 }
 
-fn request(context: &Context, pod: &Target, container: &str) -> Outcome<Request> {
+fn build_request(context: &Context, pod: &Target, container: &str) -> Outcome<Request> {
     let flags = &context.flags;
     let bool = |flag: &str| if flags.bool(flag) { "true" } else { "" };
     let number = |number: i64| if number > 0 { number.to_string() } else { String::new() };
     let tail = match flags.int("tail") {
         -1 if !flags.text("selector").is_empty() && !flags.changed("tail") => {
-            TAIL_OF_MANY.to_string()
+            SELECTOR_TAIL.to_string()
         }
         -1 => String::new(),
         lines => lines.to_string(),
     };
-    let query = query(&[
+    let query = encode_query(&[
         ("container", container),
         ("follow", bool("follow")),
         ("insecureSkipTLSVerifyBackend", bool("insecure-skip-tls-verify-backend")),
@@ -167,18 +167,19 @@ fn request(context: &Context, pod: &Target, container: &str) -> Outcome<Request>
     Ok(Request::get(format!("{}/log{query}", pod.path())))
 }
 
-async fn show(context: &Context, client: &Client, pod: &Target, container: &str) -> Outcome {
-    let body = client.body(request(context, pod, container)?).await?;
+async fn print_log(context: &Context, client: &Client, pod: &Target, container: &str) -> Outcome {
+    let body = client.fetch_body(build_request(context, pod, container)?).await?;
     if !has_prefix(context) {
-        return context.out(body).await;
+        return context.print(body).await;
     }
     for line in body.split_inclusive(|byte| *byte == b'\n') {
-        let mut shown = prefixed(context, pod, container, line.strip_suffix(b"\n").unwrap_or(line));
+        let mut shown =
+            prefix_line(context, pod, container, line.strip_suffix(b"\n").unwrap_or(line));
         // A line truncated by a limit has no newline.
         if !line.ends_with(b"\n") {
             shown.pop();
         }
-        context.out(shown).await?;
+        context.print(shown).await?;
     }
     Ok(())
 }
@@ -188,7 +189,7 @@ fn has_prefix(context: &Context) -> bool {
 }
 
 /// The line with its newline and, if requested, a pod and container prefix.
-fn prefixed(context: &Context, pod: &Target, container: &str, line: &[u8]) -> Vec<u8> {
+fn prefix_line(context: &Context, pod: &Target, container: &str, line: &[u8]) -> Vec<u8> {
     let prefix = match has_prefix(context) {
         true => format!("[pod/{}/{container}] ", pod.name),
         false => String::new(),

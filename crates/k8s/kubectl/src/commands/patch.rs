@@ -2,12 +2,12 @@
 
 use apimachinery::Value;
 
-use super::apply::locally;
-use super::write::{Patch, Writer};
+use super::apply::patch_locally;
+use super::write::{PatchType, Writer};
 use crate::context::{Context, DryRun};
-use crate::failure::{Failure, Outcome, all};
+use crate::failure::{Failure, Outcome, aggregate};
 use crate::output::Printer;
-use crate::requested::{Rules, find, find_local};
+use crate::targets::{ArgRules, find, find_local};
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
@@ -22,7 +22,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         );
     }
     let is_local = flags.bool("local");
-    if is_local && !context.words.is_empty() {
+    if is_local && !context.args.is_empty() {
         return Err("cannot specify --local and server resources".into());
     }
     if is_local && writer.dry_run == DryRun::Server {
@@ -31,9 +31,9 @@ pub(super) async fn run(context: &Context) -> Outcome {
         );
     }
     let kind = match flags.text("type").to_lowercase().as_str() {
-        "json" => Patch::Json,
-        "merge" => Patch::Merge,
-        "strategic" | "" => Patch::Strategic,
+        "json" => PatchType::Json,
+        "merge" => PatchType::Merge,
+        "strategic" | "" => PatchType::Strategic,
         _ => {
             let other = flags.text("type");
             return Err(Failure::Text(format!(
@@ -44,24 +44,24 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let text = match file {
         "" => given.to_string(),
         file => {
-            let bytes = context.read(file).await;
+            let bytes = context.read_file(file).await;
             let bytes =
                 bytes.map_err(|why| format!("unable to read patch file: open {file}: {why}"))?;
             String::from_utf8_lossy(&bytes).into_owned()
         }
     };
-    let text = as_json(&text).map_err(|why| {
+    let text = yaml_to_json(&text).map_err(|why| {
         format!("unable to parse {}: {why}", golang::quote::quote(given.as_bytes()))
     })?;
     let found = match is_local {
         true => find_local(context).await?,
-        false => find(context, Rules::default(), true).await?,
+        false => find(context, ArgRules::default(), true).await?,
     };
     let mut failures = found.failures;
     for target in found.targets {
         let patched = if is_local || writer.dry_run == DryRun::Client {
             match serde_json::from_str(&text) {
-                Ok(patch) => locally(&target.object, kind, &patch).map_err(Failure::Text),
+                Ok(patch) => patch_locally(&target.object, kind, &patch).map_err(Failure::Text),
                 Err(_) => Err("invalid JSON patch".into()),
             }
         } else {
@@ -69,7 +69,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         };
         let patched = match patched {
             Ok(patched) => patched,
-            Err(failure) if failure.is("UnsupportedMediaType") => {
+            Err(failure) if failure.has_reason("UnsupportedMediaType") => {
                 let (api_version, name) = (target.resource.api_version(), &target.resource.kind);
                 failures.push(Failure::Text(format!(
                     "{} is not supported by {api_version}, Kind={name}: {}",
@@ -84,20 +84,20 @@ pub(super) async fn run(context: &Context) -> Outcome {
             }
         };
         if !is_local && writer.dry_run == DryRun::None {
-            context.record_after(&target).await?;
+            context.patch_change_cause(&target).await?;
         }
         let done = if patched == target.object { "patched (no change)" } else { "patched" };
         let operation = format!("{done}{}", writer.dry_run.suffix());
         Printer::new(context, &operation).await?.print(context, &patched).await?;
     }
-    all(failures)
+    aggregate(failures)
 }
 
 /// Converts YAML to JSON. Text that starts with `{` is passed through, even if it is malformed.
-fn as_json(text: &str) -> Result<String, String> {
+fn yaml_to_json(text: &str) -> Result<String, String> {
     if text.trim_start().starts_with('{') {
         return Ok(text.to_string());
     }
     let value: Value = apimachinery::yaml::read(text)?;
-    Ok(apimachinery::json::compact(&value))
+    Ok(apimachinery::json::marshal(&value))
 }

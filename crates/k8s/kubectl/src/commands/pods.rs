@@ -2,24 +2,24 @@
 
 use apimachinery::{ResourceExt, Value};
 
-use crate::client::{Request, query};
+use crate::client::{Request, encode_query};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
-use crate::requested::Target;
+use crate::targets::Target;
 
 /// The pod itself, or the first one of a controller or a service.
-pub(super) async fn of(context: &Context, target: Target) -> Outcome<Target> {
+pub(super) async fn first_for_target(context: &Context, target: Target) -> Outcome<Target> {
     let is_pod = target.resource.kind == "Pod";
-    let mut pods = all_of(context, target).await?;
+    let mut pods = all_for_target(context, target).await?;
     let (count, pod) = (pods.len(), pods.remove(0));
     if !is_pod && count > 1 && context.path.ends_with("logs") {
-        context.err(format!("Found {count} pods, using pod/{}\n", pod.name)).await?;
+        context.eprint(format!("Found {count} pods, using pod/{}\n", pod.name)).await?;
     }
     Ok(pod)
 }
 
 /// Every pod of a controller or a service; there is at least one.
-pub(super) async fn all_of(context: &Context, target: Target) -> Outcome<Vec<Target>> {
+pub(super) async fn all_for_target(context: &Context, target: Target) -> Outcome<Vec<Target>> {
     if target.resource.kind == "Pod" {
         return Ok(vec![target]);
     }
@@ -31,13 +31,16 @@ pub(super) async fn all_of(context: &Context, target: Target) -> Outcome<Vec<Tar
     let pairs = pairs.map(|(name, value)| format!("{name}={}", value.text()));
     let labels = pairs.collect::<Vec<_>>().join(",");
     if labels.is_empty() {
-        return Err(format!("no pods of {} are known", target.about()).into());
+        return Err(format!("no pods of {} are known", target.error_subject()).into());
     }
     let client = context.client().await?;
-    let resource = client.resource(context, "pods").await?;
-    let path =
-        format!("{}{}", resource.path(&target.namespace), query(&[("labelSelector", &labels)]));
-    let list = client.object(Request::get(path)).await?;
+    let resource = client.resource_by_name(context, "pods").await?;
+    let path = format!(
+        "{}{}",
+        resource.path(&target.namespace),
+        encode_query(&[("labelSelector", &labels)])
+    );
+    let list = client.fetch_object(Request::get(path)).await?;
     let pod = |object: &Value| Target {
         resource: resource.clone(),
         namespace: target.namespace.clone(),
@@ -52,7 +55,7 @@ pub(super) async fn all_of(context: &Context, target: Target) -> Outcome<Vec<Tar
 }
 
 /// The names of a pod's containers, in the order in which they start.
-pub(super) fn containers(pod: &Target) -> Vec<String> {
+pub(super) fn container_names(pod: &Target) -> Vec<String> {
     let names = |field: &str| {
         let all = pod.object["spec"][field].items().iter();
         all.filter_map(|container| container["name"].as_str()).map(String::from).collect::<Vec<_>>()
@@ -62,7 +65,11 @@ pub(super) fn containers(pod: &Target) -> Vec<String> {
 
 /// The named container. Defaults to the one in the default-container annotation, or else the pod's
 /// first.
-pub(super) async fn container(context: &Context, pod: &Target, name: &str) -> Outcome<String> {
+pub(super) async fn select_container(
+    context: &Context,
+    pod: &Target,
+    name: &str,
+) -> Outcome<String> {
     let spec = &pod.object["spec"];
     let names = |field: &str, note: &str| -> Vec<String> {
         let all = spec[field].items().iter();
@@ -91,7 +98,7 @@ pub(super) async fn container(context: &Context, pod: &Target, name: &str) -> Ou
     let Some(first) = own.first() else { return Err("pod has no containers".into()) };
     if all.len() > 1 && !context.flags.bool("quiet") {
         let text = format!("Defaulted container \"{first}\" out of: {}\n", all.join(", "));
-        context.err(text).await?;
+        context.eprint(text).await?;
     }
     Ok(first.clone())
 }

@@ -3,7 +3,7 @@
 
 use std::task::Poll;
 
-use posix::{Caller, LocalFuture};
+use posix::{IncomingCall, LocalFuture};
 use prost::Message;
 use proto::http::{self, Header, Response};
 
@@ -12,7 +12,7 @@ use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 
 /// Unimplemented flags, rejected because they would change the proxy's behaviour.
-const ABSENT: [&str; 8] = [
+const UNSUPPORTED_FLAGS: [&str; 8] = [
     "www",
     "address",
     "unix-socket",
@@ -26,23 +26,23 @@ const METHODS: [&str; 7] = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OP
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
-    for flag in ABSENT {
+    for flag in UNSUPPORTED_FLAGS {
         if flags.changed(flag) {
-            return Err(Failure::not_here(format!("proxy --{flag}")));
+            return Err(Failure::unsupported(format!("proxy --{flag}")));
         }
     }
     let client = context.client().await?;
     let wanted = flags.int("port");
     let Some(port) = u16::try_from(wanted).ok().filter(|port| *port > 0) else {
         return Err(match wanted {
-            0 => Failure::not_here("proxy --port=0"),
+            0 => Failure::unsupported("proxy --port=0"),
             _ => format!("listen tcp: address {wanted}: invalid port").into(),
         });
     };
     let place = format!("127.0.0.1:{port}");
     let listener = context.process.kernel.listen(&place);
     let listener = listener.map_err(|why| format!("listen tcp {place}: bind: {why}"))?;
-    context.out(format!("Starting to serve on {place}\n")).await?;
+    context.print(format!("Starting to serve on {place}\n")).await?;
     let mut served: Vec<LocalFuture<'_, ()>> = Vec::new();
     let mut accepting = listener.accept();
     std::future::poll_fn(|cx| {
@@ -56,27 +56,31 @@ pub(super) async fn run(context: &Context) -> Outcome {
     .await
 }
 
-async fn serve(context: &Context, client: &Client, caller: Box<dyn Caller>) {
+async fn serve(context: &Context, client: &Client, caller: Box<dyn IncomingCall>) {
     let is_stream = caller.request().is_none();
     let message = match caller.request() {
         Some(message) => Some(message.clone()),
-        None => caller.next().await,
+        None => caller.next_message().await,
     };
-    let Some(asked) = message.and_then(|bytes| http::Request::decode(bytes).ok()) else { return };
-    let Some(method) = METHODS.into_iter().find(|method| *method == asked.method) else { return };
+    let Some(incoming) = message.and_then(|bytes| http::Request::decode(bytes).ok()) else {
+        return;
+    };
+    let Some(method) = METHODS.into_iter().find(|method| *method == incoming.method) else {
+        return;
+    };
     let is_own =
         |header: &Header| ["host", "authorization"].contains(&header.name.to_lowercase().as_str());
-    let headers = asked.headers.into_iter().filter(|header| !is_own(header)).collect();
-    let (target, body) = (asked.target, asked.body.to_vec());
+    let headers = incoming.headers.into_iter().filter(|header| !is_own(header)).collect();
+    let (target, body) = (incoming.target, incoming.body.to_vec());
     let request = Request { method, target, headers, body, ..Request::default() };
     if !is_stream {
-        let response = match client.answer(&request).await {
+        let response = match client.send_unchecked(&request).await {
             Ok(response) => response,
-            Err(failure) => unanswered(context, &failure).await,
+            Err(failure) => proxy_error_response(context, &failure).await,
         };
         return caller.end(Ok(response.encode_to_vec().into()));
     }
-    match client.open(&request).await {
+    match client.open_unchecked(&request).await {
         Ok((head, stream)) => {
             caller.send(head.encode_to_vec().into());
             while let Ok(piece) = stream.next().await {
@@ -84,15 +88,15 @@ async fn serve(context: &Context, client: &Client, caller: Box<dyn Caller>) {
             }
         }
         Err(failure) => {
-            caller.send(unanswered(context, &failure).await.encode_to_vec().into());
+            caller.send(proxy_error_response(context, &failure).await.encode_to_vec().into());
         }
     }
     caller.end(Ok(bytes::Bytes::new()));
 }
 
-async fn unanswered(context: &Context, failure: &Failure) -> Response {
+async fn proxy_error_response(context: &Context, failure: &Failure) -> Response {
     let why = match failure {
-        Failure::Unanswered { why, .. } => why.clone(),
+        Failure::Transport { why, .. } => why.clone(),
         other => other.text(),
     };
     let text = format!("Error while proxying request: {why}");

@@ -5,14 +5,14 @@ use crate::client::Request;
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 
-pub(super) fn is_asked(context: &Context) -> bool {
+pub(super) fn is_requested(context: &Context) -> bool {
     !context.flags.text("raw").is_empty()
 }
 
 /// The validated `--raw` path.
-fn target(context: &Context) -> Outcome<&str> {
+fn validated_path(context: &Context) -> Outcome<&str> {
     if !context.flags.text("output").is_empty() {
-        return Err(excludes("--output"));
+        return Err(conflicting_flag_error("--output"));
     }
     let target = context.flags.text("raw");
     if !target.starts_with('/') {
@@ -24,29 +24,29 @@ fn target(context: &Context) -> Outcome<&str> {
     Ok(target)
 }
 
-pub(super) fn excludes(flag: &str) -> Failure {
+pub(super) fn conflicting_flag_error(flag: &str) -> Failure {
     Failure::Text(format!("--raw and {flag} are mutually exclusive"))
 }
 
 pub(super) async fn get(context: &Context) -> Outcome {
     let flags = &context.flags;
-    if !context.words.is_empty() {
+    if !context.args.is_empty() {
         return Err("arguments may not be passed when --raw is specified".into());
     }
     if flags.bool("watch") || flags.bool("watch-only") || !flags.text("selector").is_empty() {
         return Err("--raw may not be specified with other flags that filter the server request or alter the output"
             .into());
     }
-    let target = target(context)?;
+    let target = validated_path(context)?;
     let client = context.client().await?;
     let goes_on = ["watch=1", "watch=true", "follow=true"].iter().any(|part| target.contains(part));
     if !goes_on {
-        let body = client.body(Request::get(target)).await?;
-        return context.out(body).await;
+        let body = client.fetch_body(Request::get(target)).await?;
+        return context.print(body).await;
     }
     let mut lines = client.watch(Request::get(target)).await?;
     while let Some(line) = lines.next().await {
-        context.out([&line[..], b"\n"].concat()).await?;
+        context.print([&line[..], b"\n"].concat()).await?;
     }
     Ok(())
 }
@@ -61,12 +61,13 @@ pub(super) async fn send(context: &Context, method: &'static str) -> Outcome {
         return Err("--raw cannot read from a url".into());
     }
     if context.flags.bool("recursive") {
-        return Err(excludes("--recursive"));
+        return Err(conflicting_flag_error("--recursive"));
     }
-    let mut request = Request { method, ..Request::get(target(context)?) };
+    let mut request = Request { method, ..Request::get(validated_path(context)?) };
     if let Some(file) = files.first() {
-        request.body = context.read(file).await.map_err(|why| format!("open {file}: {why}"))?;
+        request.body =
+            context.read_file(file).await.map_err(|why| format!("open {file}: {why}"))?;
     }
-    let body = context.client().await?.body(request).await?;
-    context.out(body).await
+    let body = context.client().await?.fetch_body(request).await?;
+    context.print(body).await
 }

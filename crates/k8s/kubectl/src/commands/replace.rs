@@ -1,19 +1,19 @@
 //! `kubectl replace`.
 
-use super::delete::Deletion;
+use super::delete::DeleteOptions;
 use super::raw;
 use super::write::{Writer, save_config};
 use crate::context::{Context, DryRun};
-use crate::failure::{Outcome, all};
+use crate::failure::{Outcome, aggregate};
 use crate::manifests;
 use crate::output::Printer;
-use crate::requested::target;
+use crate::targets::resolve_manifest;
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
     let writer = Writer::new(context).await?;
     let printer = Printer::new(context, &format!("replaced{}", writer.dry_run.suffix())).await?;
-    let policy = Deletion::policy(flags.text("cascade"))?;
+    let policy = DeleteOptions::propagation_policy(flags.text("cascade"))?;
     manifests::require(context)?;
     let (namespace, is_explicit) = context.namespace()?;
     let forces = flags.bool("force");
@@ -26,18 +26,18 @@ pub(super) async fn run(context: &Context) -> Outcome {
     if forces && writer.dry_run != DryRun::None {
         return Err("--dry-run can not be used when --force is set".into());
     }
-    if raw::is_asked(context) {
+    if raw::is_requested(context) {
         return raw::send(context, "PUT").await;
     }
     let (mut targets, mut failures) = (Vec::new(), Vec::new());
     for manifest in manifests::read(context, flags.text("validate") != "false").await? {
-        match target(context, manifest, &namespace, is_explicit).await {
+        match resolve_manifest(context, manifest, &namespace, is_explicit).await {
             Ok(target) => targets.push(target),
             Err(failure) => failures.push(failure),
         }
     }
     if forces {
-        let deletion = Deletion {
+        let deletion = DeleteOptions {
             dry_run: DryRun::None,
             grace: flags.int("grace-period"),
             policy,
@@ -60,8 +60,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
         match replaced {
             Ok(object) => printer.print(context, &object).await?,
             Err(failure) if forces => failures.push(failure),
-            Err(failure) => failures.push(failure.about("replacing", &target.source)),
+            Err(failure) => failures.push(failure.with_source("replacing", &target.source)),
         }
     }
-    all(failures)
+    aggregate(failures)
 }

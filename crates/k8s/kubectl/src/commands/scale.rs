@@ -3,14 +3,14 @@
 use apimachinery::ResourceExt;
 use serde_json::json;
 
-use super::waiting::limit_us;
+use super::waiting::timeout_or_week_us;
 use super::write::Writer;
-use crate::client::{Request, query};
+use crate::client::{Request, encode_query};
 use crate::context::{Context, DryRun};
-use crate::failure::{Failure, Outcome, all};
+use crate::failure::{Failure, Outcome, aggregate};
 use crate::output::Printer;
-use crate::requested::{Rules, Target, find};
-use apimachinery::place::at;
+use crate::targets::{ArgRules, Target, find};
+use apimachinery::field_path::get_or_insert;
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
@@ -26,24 +26,24 @@ pub(super) async fn run(context: &Context) -> Outcome {
     if flags.int("current-replicas") < -1 {
         return Err("The --current-replicas must specify an integer of -1 or greater".into());
     }
-    let rules = Rules { allows_bare_kind: flags.bool("all"), ..Rules::default() };
+    let rules = ArgRules { allows_bare_kind: flags.bool("all"), ..ArgRules::default() };
     let found = find(context, rules, true).await?;
     if !flags.text("resource-version").is_empty() && found.targets.len() > 1 {
         return Err("cannot use --resource-version with multiple resources".into());
     }
     if found.targets.is_empty() {
-        all(found.failures)?;
+        aggregate(found.failures)?;
         return Err("no objects passed to scale".into());
     }
     for mut target in found.targets {
         if writer.dry_run != DryRun::Client {
             scale(context, &target, writer.dry_run).await?;
-            context.record_after(&target).await?;
+            context.patch_change_cause(&target).await?;
         }
-        *at(&mut target.object, &["spec", "replicas"]) = flags.int("replicas").into();
+        *get_or_insert(&mut target.object, &["spec", "replicas"]) = flags.int("replicas").into();
         printer.print(context, &target.object).await?;
     }
-    all(found.failures)
+    aggregate(found.failures)
 }
 
 async fn scale(context: &Context, target: &Target, dry_run: DryRun) -> Outcome {
@@ -51,35 +51,39 @@ async fn scale(context: &Context, target: &Target, dry_run: DryRun) -> Outcome {
     let client = context.client().await?;
     let wanted = flags.int("replicas");
     let path = format!("{}/scale", target.path());
-    let dry_run = query(&[("dryRun", if dry_run == DryRun::Server { "All" } else { "" })]);
+    let dry_run = encode_query(&[("dryRun", if dry_run == DryRun::Server { "All" } else { "" })]);
     let (current, version) = (flags.int("current-replicas"), flags.text("resource-version"));
     if current == -1 && version.is_empty() {
         let patch = json!({"spec": {"replicas": wanted}});
-        let mut request = Request::with("PATCH", format!("{path}{dry_run}"), &patch);
+        let mut request = Request::with_body("PATCH", format!("{path}{dry_run}"), &patch);
         request.headers[0].value = "application/merge-patch+json".into();
-        client.object(request.about(target.about())).await?;
+        client.fetch_object(request.with_subject(target.error_subject())).await?;
     } else {
-        let mut scale = client.object(Request::get(&path).about(target.about())).await?;
-        let there = scale["spec"]["replicas"].int();
-        if current != -1 && current != there {
-            return Err(Failure::Text(format!("Expected replicas to be {current}, was {there}")));
-        }
-        let there = scale["metadata"]["resourceVersion"].string();
-        if !version.is_empty() && version != there {
+        let mut scale =
+            client.fetch_object(Request::get(&path).with_subject(target.error_subject())).await?;
+        let current_replicas = scale["spec"]["replicas"].int();
+        if current != -1 && current != current_replicas {
             return Err(Failure::Text(format!(
-                "Expected resource version to be {version}, was {there}"
+                "Expected replicas to be {current}, was {current_replicas}"
             )));
         }
-        *at(&mut scale, &["spec", "replicas"]) = wanted.into();
-        let request = Request::with("PUT", format!("{path}{dry_run}"), &scale);
-        client.object(request.about(target.about())).await?;
+        let current_replicas = scale["metadata"]["resourceVersion"].string();
+        if !version.is_empty() && version != current_replicas {
+            return Err(Failure::Text(format!(
+                "Expected resource version to be {version}, was {current_replicas}"
+            )));
+        }
+        *get_or_insert(&mut scale, &["spec", "replicas"]) = wanted.into();
+        let request = Request::with_body("PUT", format!("{path}{dry_run}"), &scale);
+        client.fetch_object(request.with_subject(target.error_subject())).await?;
     }
     if flags.duration_ns("timeout") == 0 || !dry_run.is_empty() {
         return Ok(());
     }
-    let until_us = context.process.kernel.now_us() + limit_us(flags.duration_ns("timeout"));
+    let until_us =
+        context.process.kernel.now_us() + timeout_or_week_us(flags.duration_ns("timeout"));
     loop {
-        let scale = client.object(Request::get(&path)).await?;
+        let scale = client.fetch_object(Request::get(&path)).await?;
         let is_there = scale["status"]["replicas"].int() == wanted;
         if scale["spec"]["replicas"].as_i64() != Some(wanted) || is_there {
             return Ok(());

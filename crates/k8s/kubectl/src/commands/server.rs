@@ -10,11 +10,11 @@ use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 use crate::output::Printer;
 
-pub(super) async fn resources(context: &Context) -> Outcome {
+pub(super) async fn api_resources(context: &Context) -> Outcome {
     let flags = &context.flags;
-    if !context.words.is_empty() {
-        let words = context.words.join(" ");
-        return Err(context.usage(format!("unexpected arguments: [{words}]")));
+    if !context.args.is_empty() {
+        let words = context.args.join(" ");
+        return Err(context.usage_error(format!("unexpected arguments: [{words}]")));
     }
     let (output, sort_by) = (flags.text("output"), flags.text("sort-by"));
     if !["", "name", "kind"].contains(&sort_by) {
@@ -23,9 +23,9 @@ pub(super) async fn resources(context: &Context) -> Outcome {
     if !["", "wide", "name"].contains(&output) {
         return match output {
             "json" | "yaml" | "kyaml" => {
-                Err(Failure::not_here(format!("api-resources -o {output}")))
+                Err(Failure::unsupported(format!("api-resources -o {output}")))
             }
-            _ => Err(crate::output::unknown(output, "json,kyaml,name,wide,yaml")),
+            _ => Err(crate::output::unknown_format_error(output, "json,kyaml,name,wide,yaml")),
         };
     }
     let client = context.client().await?;
@@ -41,7 +41,7 @@ pub(super) async fn resources(context: &Context) -> Outcome {
             && verbs.iter().all(|verb| resource.verbs.contains(verb))
             && categories.iter().all(|category| resource.categories.contains(category))
     };
-    let mut shown: Vec<&Resource> = discovery.preferred().filter(is_shown).collect();
+    let mut shown: Vec<&Resource> = discovery.preferred_resources().filter(is_shown).collect();
     let key = |resource: &Resource| match sort_by {
         "name" => resource.name.clone(),
         "kind" => resource.kind.clone(),
@@ -51,7 +51,7 @@ pub(super) async fn resources(context: &Context) -> Outcome {
     let mut text = String::new();
     if output == "name" {
         text = shown.iter().map(|resource| resource.full_name() + "\n").collect();
-        return context.out(text).await;
+        return context.print(text).await;
     }
     let wide = output == "wide";
     if !flags.bool("no-headers") {
@@ -68,13 +68,13 @@ pub(super) async fn resources(context: &Context) -> Outcome {
         }
         text.push('\n');
     }
-    context.out(Columns::new(6, 3).align(&text)).await
+    context.print(Columns::new(6, 3).align(&text)).await
 }
 
-pub(super) async fn versions(context: &Context) -> Outcome {
-    if !context.words.is_empty() {
-        let words = context.words.join(" ");
-        return Err(context.usage(format!("unexpected arguments: [{words}]")));
+pub(super) async fn api_versions(context: &Context) -> Outcome {
+    if !context.args.is_empty() {
+        let words = context.args.join(" ");
+        return Err(context.usage_error(format!("unexpected arguments: [{words}]")));
     }
     let discovery = context.client().await?.discover(context, 0).await.map_err(|failure| {
         format!("couldn't get available api versions from server: {}", failure.text())
@@ -87,19 +87,19 @@ pub(super) async fn versions(context: &Context) -> Outcome {
         );
     }
     versions.sort();
-    context.out(versions.concat()).await
+    context.print(versions.concat()).await
 }
 
-pub(super) async fn info(context: &Context) -> Outcome {
+pub(super) async fn cluster_info(context: &Context) -> Outcome {
     let client = context.client().await?;
     let selector = "labelSelector=kubernetes.io%2Fcluster-service%3Dtrue";
     let path = format!("/api/v1/namespaces/kube-system/services?{selector}");
-    let services = match client.object(Request::get(path)).await {
+    let services = match client.fetch_object(Request::get(path)).await {
         Ok(services) => services,
-        Err(failure) if failure.is("NotFound") => json!({}),
+        Err(failure) if failure.has_reason("NotFound") => json!({}),
         Err(failure) => {
             let help = "\nTo further debug and diagnose cluster problems, use 'kubectl cluster-info dump'.\n";
-            context.out(help).await?;
+            context.print(help).await?;
             return Err(failure);
         }
     };
@@ -117,33 +117,33 @@ pub(super) async fn info(context: &Context) -> Outcome {
     text.push_str(
         "\nTo further debug and diagnose cluster problems, use 'kubectl cluster-info dump'.\n",
     );
-    context.out(text).await
+    context.print(text).await
 }
 
 pub(super) async fn can_i(context: &Context) -> Outcome {
     let flags = &context.flags;
     if flags.bool("list") {
-        return Err(Failure::not_here("auth can-i --list"));
+        return Err(Failure::unsupported("auth can-i --list"));
     }
     let (namespace, _) = context.namespace()?;
-    let [verb, what, names @ ..] = &context.words[..] else {
+    let [verb, resource_arg, names @ ..] = &context.args[..] else {
         return Err("you must specify two arguments: verb resource or verb resource/resourceName.\nSee 'kubectl auth can-i \
                     -h' for help and examples."
             .into());
     };
     let scope = if flags.bool("all-namespaces") { "" } else { &namespace };
     let client = context.client().await?;
-    let spec = if what.starts_with('/') {
-        json!({"nonResourceAttributes": {"verb": verb, "path": what}})
+    let spec = if resource_arg.starts_with('/') {
+        json!({"nonResourceAttributes": {"verb": verb, "path": resource_arg}})
     } else {
-        let (kind, name) = what.split_once('/').unwrap_or((what, ""));
+        let (kind, name) = resource_arg.split_once('/').unwrap_or((resource_arg, ""));
         let name = names.first().map_or(name, String::as_str);
-        let (group, resource) = match client.resource(context, kind).await {
+        let (group, resource) = match client.resource_by_name(context, kind).await {
             _ if kind == "*" => (String::new(), kind.to_string()),
             Ok(resource) => (resource.group, resource.name),
             Err(Failure::Text(_)) => {
                 let text = format!("Warning: the server doesn't have a resource type '{kind}'\n\n");
-                context.err(text).await?;
+                context.eprint(text).await?;
                 (String::new(), kind.to_string())
             }
             Err(failure) => return Err(failure),
@@ -157,7 +157,7 @@ pub(super) async fn can_i(context: &Context) -> Outcome {
         "kind": "SelfSubjectAccessReview", "apiVersion": "authorization.k8s.io/v1", "spec": spec,
     });
     let path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
-    let answer = client.object(Request::with("POST", path, &review)).await?;
+    let answer = client.fetch_object(Request::with_body("POST", path, &review)).await?;
     let status = &answer["status"];
     let allowed = status["allowed"] == true;
     let mut text = String::from(if allowed { "yes" } else { "no" });
@@ -166,16 +166,16 @@ pub(super) async fn can_i(context: &Context) -> Outcome {
         text.push_str(&format!(" - {reason}"));
     }
     if !flags.bool("quiet") {
-        context.out(text + "\n").await?;
+        context.print(text + "\n").await?;
     }
     if allowed { Ok(()) } else { Err(Failure::Silent(1)) }
 }
 
-pub(super) async fn who(context: &Context) -> Outcome {
+pub(super) async fn whoami(context: &Context) -> Outcome {
     let client = context.client().await?;
     let review = json!({"kind": "SelfSubjectReview", "apiVersion": "authentication.k8s.io/v1"});
     let path = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
-    let answer = client.object(Request::with("POST", path, &review)).await?;
+    let answer = client.fetch_object(Request::with_body("POST", path, &review)).await?;
     if !context.flags.text("output").is_empty() {
         return Printer::new(context, "").await?.print(context, &answer).await;
     }
@@ -187,5 +187,5 @@ pub(super) async fn who(context: &Context) -> Outcome {
     if !groups.is_empty() {
         text.push_str(&format!("Groups\t[{}]\n", groups.join(" ")));
     }
-    context.out(Columns::new(6, 3).align(&text)).await
+    context.print(Columns::new(6, 3).align(&text)).await
 }

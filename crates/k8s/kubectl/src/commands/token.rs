@@ -9,12 +9,12 @@ use crate::output::Printer;
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
-    let [name] = &context.words[..] else {
-        let count = context.words.len();
-        return Err(context.usage(format!("exactly one NAME is required, got {count}")));
+    let [name] = &context.args[..] else {
+        let count = context.args.len();
+        return Err(context.usage_error(format!("exactly one NAME is required, got {count}")));
     };
     if !flags.text("bound-object-kind").is_empty() {
-        return Err(Failure::not_here("create token --bound-object-kind"));
+        return Err(Failure::unsupported("create token --bound-object-kind"));
     }
     let seconds = flags.duration_ns("duration") / 1_000_000_000;
     if seconds < 0 {
@@ -28,7 +28,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
         json!({"kind": "TokenRequest", "apiVersion": "authentication.k8s.io/v1", "spec": spec});
     let (namespace, _) = context.namespace()?;
     let path = format!("/api/v1/namespaces/{namespace}/serviceaccounts/{name}/token");
-    let answer = context.client().await?.object(Request::with("POST", path, &wanted)).await;
+    let answer =
+        context.client().await?.fetch_object(Request::with_body("POST", path, &wanted)).await;
     let answer = answer.map_err(|failure| match failure {
         Failure::Status(status) => format!("failed to create token: {}", status.message).into(),
         other => other,
@@ -37,7 +38,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         return Printer::new(context, "").await?.print(context, &answer).await;
     }
     match answer["status"]["token"].as_str() {
-        Some(token) if !token.is_empty() => context.out(format!("{token}\n")).await,
+        Some(token) if !token.is_empty() => context.print(format!("{token}\n")).await,
         _ => Err("failed to create token: no token in server response".into()),
     }
 }

@@ -4,80 +4,81 @@
 use apimachinery::{ResourceExt, Value};
 use golang::tabwriter::Columns;
 
-use crate::client::{Request, query};
+use crate::client::{Request, encode_query};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 use crate::quantity::Quantity;
 
 pub(super) async fn node(context: &Context) -> Outcome {
-    let measured = measured(context, "nodes", "").await?;
+    let measured = fetch_metrics(context, "nodes", "").await?;
     if measured.is_empty() {
         return Err("metrics not available yet".into());
     }
     let client = context.client().await?;
     let total = if context.flags.bool("show-capacity") { "capacity" } else { "allocatable" };
-    let mut text = head(context, "NAME\tCPU(cores)\tCPU(%)\tMEMORY(bytes)\tMEMORY(%)\t\n");
+    let mut text = format_header(context, "NAME\tCPU(cores)\tCPU(%)\tMEMORY(bytes)\tMEMORY(%)\t\n");
     for one in measured {
         let name = one.name();
-        let node = client.object(Request::get(format!("/api/v1/nodes/{name}"))).await?;
+        let node = client.fetch_object(Request::get(format!("/api/v1/nodes/{name}"))).await?;
         let share = |resource: &str| {
-            let used = amount(&one["usage"][resource]).map_or(0, |amount| amount.milli());
-            let total = amount(&node["status"][total][resource]).map_or(0, |amount| amount.milli());
+            let used = parse_quantity(&one["usage"][resource]).map_or(0, |amount| amount.milli());
+            let total =
+                parse_quantity(&node["status"][total][resource]).map_or(0, |amount| amount.milli());
             if total == 0 { 0 } else { used * 100 / total }
         };
-        let (cpu, memory) = usage(&[&one["usage"]]);
+        let (cpu, memory) = format_total_usage(&[&one["usage"]]);
         text.push_str(&format!(
             "{name}\t{cpu}\t{}%\t{memory}\t{}%\t\n",
             share("cpu"),
             share("memory")
         ));
     }
-    context.out(Columns::new(6, 3).align(&text)).await
+    context.print(Columns::new(6, 3).align(&text)).await
 }
 
 pub(super) async fn pod(context: &Context) -> Outcome {
     let flags = &context.flags;
     for flag in ["containers", "sum", "show-swap"] {
         if flags.bool(flag) {
-            return Err(Failure::not_here(format!("top pod --{flag}")));
+            return Err(Failure::unsupported(format!("top pod --{flag}")));
         }
     }
     let (namespace, _) = context.namespace()?;
     let is_everywhere = flags.bool("all-namespaces");
     let scope = if is_everywhere { String::new() } else { format!("namespaces/{namespace}/") };
-    let measured = measured(context, "pods", &scope).await?;
+    let measured = fetch_metrics(context, "pods", &scope).await?;
     if measured.is_empty() {
         let place = if is_everywhere { "".into() } else { format!(" in {namespace} namespace.") };
-        return context.err(format!("No resources found{place}\n")).await;
+        return context.eprint(format!("No resources found{place}\n")).await;
     }
     let column = if is_everywhere { "NAMESPACE\t" } else { "" };
-    let mut text = head(context, &format!("{column}NAME\tCPU(cores)\tMEMORY(bytes)\t\n"));
+    let mut text = format_header(context, &format!("{column}NAME\tCPU(cores)\tMEMORY(bytes)\t\n"));
     for one in measured {
         let field = |name: &str| one["metadata"][name].string();
         let place = if is_everywhere { field("namespace") + "\t" } else { String::new() };
         let containers = one["containers"].items().iter();
         let uses: Vec<&Value> = containers.map(|container| &container["usage"]).collect();
-        let (cpu, memory) = usage(&uses);
+        let (cpu, memory) = format_total_usage(&uses);
         text.push_str(&format!("{place}{}\t{cpu}\t{memory}\t\n", field("name")));
     }
-    context.out(Columns::new(6, 3).align(&text)).await
+    context.print(Columns::new(6, 3).align(&text)).await
 }
 
-fn head(context: &Context, names: &str) -> String {
+fn format_header(context: &Context, names: &str) -> String {
     if context.flags.bool("no-headers") { String::new() } else { names.into() }
 }
 
 /// The metrics API's items, sorted by name or by `--sort-by`.
-async fn measured(context: &Context, kind: &str, scope: &str) -> Outcome<Vec<Value>> {
+async fn fetch_metrics(context: &Context, kind: &str, scope: &str) -> Outcome<Vec<Value>> {
     let flags = &context.flags;
     let sort_by = flags.text("sort-by");
     if !["", "cpu", "memory"].contains(&sort_by) {
         return Err("--sort-by accepts only cpu or memory".into());
     }
     let selector = flags.text("selector");
-    if !context.words.is_empty() && !selector.is_empty() {
-        let what = if kind == "nodes" { "--selector" } else { "selector" };
-        return Err(format!("only one of NAME or {what} can be provided").into());
+    if !context.args.is_empty() && !selector.is_empty() {
+        let selector_name = if kind == "nodes" { "--selector" } else { "selector" };
+        return Err(format!("only one of NAME or {selector_name} can be provided").into());
     }
     let client = context.client().await?;
     let discovery = client.discover(context, 0).await?;
@@ -86,19 +87,25 @@ async fn measured(context: &Context, kind: &str, scope: &str) -> Outcome<Vec<Val
         return Err("Metrics API not available".into());
     };
     let path = format!("/apis/metrics.k8s.io/{version}/{scope}{kind}");
-    let mut all = match &context.words[..] {
+    let mut all = match &context.args[..] {
         [] => {
-            let path = format!("{path}{}", query(&[("labelSelector", selector)]));
-            let mut list = client.object(Request::get(path)).await?;
+            let path = format!("{path}{}", encode_query(&[("labelSelector", selector)]));
+            let mut list = client.fetch_object(Request::get(path)).await?;
             std::mem::take(list["items"].as_array_mut().unwrap_or(&mut Vec::new()))
         }
-        [name] => vec![client.object(Request::get(format!("{path}/{name}"))).await?],
-        _ => return Err(context.usage(format!("{} [NAME | -l label]", kind.trim_end_matches('s')))),
+        [name] => vec![client.fetch_object(Request::get(format!("{path}/{name}"))).await?],
+        _ => {
+            return Err(
+                context.usage_error(format!("{} [NAME | -l label]", kind.trim_end_matches('s')))
+            );
+        }
     };
     let used = |one: &Value| {
         let containers = one["containers"].items().iter();
         let uses = containers.map(|container| &container["usage"]).chain([&one["usage"]]);
-        uses.filter_map(|usage| amount(&usage[sort_by])).map(|amount| amount.milli()).sum::<i128>()
+        uses.filter_map(|usage| parse_quantity(&usage[sort_by]))
+            .map(|amount| amount.milli())
+            .sum::<i128>()
     };
     let name = |one: &Value| {
         let field = |name: &str| one["metadata"][name].string();
@@ -108,14 +115,14 @@ async fn measured(context: &Context, kind: &str, scope: &str) -> Outcome<Vec<Val
     Ok(all)
 }
 
-fn amount(value: &Value) -> Option<Quantity> {
+fn parse_quantity(value: &Value) -> Option<Quantity> {
     Quantity::parse(value.as_str()?).ok()
 }
 
 /// Total CPU and memory usage, formatted.
-fn usage(uses: &[&Value]) -> (String, String) {
+fn format_total_usage(uses: &[&Value]) -> (String, String) {
     let sum = |resource: &str| {
-        let amounts = uses.iter().filter_map(|usage| amount(&usage[resource]));
+        let amounts = uses.iter().filter_map(|usage| parse_quantity(&usage[resource]));
         amounts.map(|amount| amount.milli()).sum::<i128>()
     };
     (format!("{}m", sum("cpu")), format!("{}Mi", sum("memory") / 1000 / (1024 * 1024)))

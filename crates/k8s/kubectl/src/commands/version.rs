@@ -10,7 +10,7 @@ use crate::failure::{Failure, Outcome};
 const CLIENT: &str = "v1.37.2";
 const KUSTOMIZE: &str = "v5.8.1";
 
-fn client() -> Value {
+fn client_version() -> Value {
     json!({
         "major": "1",
         "minor": "37",
@@ -25,28 +25,28 @@ fn client() -> Value {
 }
 
 pub(super) async fn run(context: &Context) -> Outcome {
-    if !context.words.is_empty() {
-        let words = context.words.join(" ");
+    if !context.args.is_empty() {
+        let words = context.args.join(" ");
         return Err(Failure::Text(format!("extra arguments: [{words}]")));
     }
     let output = context.flags.text("output");
     if !["", "yaml", "json"].contains(&output) {
         return Err(r#"--output must be 'yaml' or 'json'"#.into());
     }
-    let mut versions = json!({"clientVersion": client(), "kustomizeVersion": KUSTOMIZE});
+    let mut versions = json!({"clientVersion": client_version(), "kustomizeVersion": KUSTOMIZE});
     // Print the client version even if the server is unreachable.
     let mut failure = None;
     if !context.flags.bool("client") {
-        match server(context).await {
+        match server_version(context).await {
             Ok(version) => versions["serverVersion"] = version,
             Err(why) => failure = Some(why),
         }
     }
     match output {
-        "yaml" => context.out(apimachinery::yaml::write(&versions) + "\n").await?,
+        "yaml" => context.print(apimachinery::yaml::write(&versions) + "\n").await?,
         "json" => {
             context
-                .out(apimachinery::json::indented(&versions).replace("    ", "  ") + "\n")
+                .print(apimachinery::json::marshal_indent(&versions).replace("    ", "  ") + "\n")
                 .await?
         }
         _ => {
@@ -54,12 +54,12 @@ pub(super) async fn run(context: &Context) -> Outcome {
             if let Some(version) = versions["serverVersion"]["gitVersion"].as_str() {
                 text.push_str(&format!("Server Version: {version}\n"));
             }
-            context.out(text).await?;
+            context.print(text).await?;
         }
     }
     failure.map_or(Ok(()), Err)
 }
 
-async fn server(context: &Context) -> Outcome<Value> {
-    context.client().await?.object(Request::get("/version?timeout=32s")).await
+async fn server_version(context: &Context) -> Outcome<Value> {
+    context.client().await?.fetch_object(Request::get("/version?timeout=32s")).await
 }

@@ -3,12 +3,12 @@
 use apimachinery::Value;
 use apimachinery::jsonpath::{Template, go_text};
 
-use super::waiting::{limit_us, until};
+use super::waiting::{timeout_or_week_us, until};
 use crate::context::Context;
-use crate::failure::{Failure, Outcome, all};
+use crate::failure::{Failure, Outcome, aggregate};
 use crate::output::Printer;
-use crate::output::columns::relaxed;
-use crate::requested::{Rules, Target, find};
+use crate::output::columns::relaxed_jsonpath;
+use crate::targets::{ArgRules, Target, find};
 
 enum Condition {
     Deleted,
@@ -23,23 +23,23 @@ pub(super) async fn run(context: &Context) -> Outcome {
     context.server()?;
     let given = flags.slice("for");
     let conditions: Vec<Condition> =
-        given.iter().map(|text| parse(text)).collect::<Result<_, _>>()?;
+        given.iter().map(|text| parse_condition(text)).collect::<Result<_, _>>()?;
     if conditions.is_empty() {
         return Err("unrecognized condition: []".into());
     }
     let limit_us = match flags.duration_ns("timeout") {
         0 => 0,
-        ns => limit_us(ns),
+        ns => timeout_or_week_us(ns),
     };
     let until_us = context.process.kernel.now_us().saturating_add(limit_us);
-    let rules = Rules { allows_bare_kind: flags.bool("all"), ..Rules::default() };
+    let rules = ArgRules { allows_bare_kind: flags.bool("all"), ..ArgRules::default() };
     let is_for_creation =
         conditions.iter().any(|condition| matches!(condition, Condition::Created));
     let is_for_deletion =
         conditions.iter().any(|condition| matches!(condition, Condition::Deleted));
     let mut found = find(context, rules, true).await?;
     while is_for_creation && found.targets.is_empty() {
-        let other = found.failures.iter().position(|failure| !failure.is("NotFound"));
+        let other = found.failures.iter().position(|failure| !failure.has_reason("NotFound"));
         if let Some(at) = other {
             return Err(found.failures.remove(at));
         }
@@ -50,7 +50,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
         found = find(context, rules, true).await?;
     }
     if is_for_deletion {
-        found.failures.retain(|failure| !failure.is("NotFound"));
+        found.failures.retain(|failure| !failure.has_reason("NotFound"));
     }
     let mut failures = found.failures;
     if found.targets.is_empty() && failures.is_empty() && !is_for_deletion {
@@ -58,7 +58,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     }
     for target in found.targets {
         for condition in &conditions {
-            match met(context, &target, condition, until_us, limit_us == 0).await {
+            match wait_for_condition(context, &target, condition, until_us, limit_us == 0).await {
                 Ok(()) => printer.print(context, &target.object).await?,
                 Err(failure) => {
                     failures.push(failure);
@@ -67,10 +67,10 @@ pub(super) async fn run(context: &Context) -> Outcome {
             }
         }
     }
-    all(failures)
+    aggregate(failures)
 }
 
-async fn met(
+async fn wait_for_condition(
     context: &Context,
     target: &Target,
     condition: &Condition,
@@ -88,9 +88,9 @@ async fn met(
             }
             (_, None) => return Ok(None),
             (Condition::Created, Some(_)) => true,
-            (Condition::Status { name, value }, Some(object)) => has_status(object, name, value),
+            (Condition::Status { name, value }, Some(object)) => has_condition(object, name, value),
             (Condition::JsonPath { template, value }, Some(object)) => {
-                has_value(object, template, value.as_deref())?
+                matches_jsonpath(object, template, value.as_deref())?
             }
         };
         Ok(is_met.then_some(()))
@@ -107,7 +107,7 @@ async fn met(
     }
 }
 
-fn parse(text: &str) -> Outcome<Condition> {
+fn parse_condition(text: &str) -> Outcome<Condition> {
     if let Some(rest) = text.strip_prefix("condition=") {
         let (name, value) = rest.split_once('=').unwrap_or((rest, "true"));
         return Ok(Condition::Status { name: name.into(), value: value.into() });
@@ -124,7 +124,7 @@ fn parse(text: &str) -> Outcome<Condition> {
                         --for=jsonpath='{.status.readyReplicas}'=3"
                 .into());
         }
-        let path = relaxed(path)?;
+        let path = relaxed_jsonpath(path)?;
         if path.is_empty() {
             return Err("jsonpath expression cannot be empty".into());
         }
@@ -138,7 +138,7 @@ fn parse(text: &str) -> Outcome<Condition> {
     }
 }
 
-fn has_status(object: &Value, name: &str, value: &str) -> bool {
+fn has_condition(object: &Value, name: &str, value: &str) -> bool {
     let is =
         |value: &Value, text: &str| value.as_str().is_some_and(|v| v.eq_ignore_ascii_case(text));
     let conditions = object["status"]["conditions"].as_array();
@@ -153,8 +153,8 @@ fn has_status(object: &Value, name: &str, value: &str) -> bool {
     !is_old && is(&condition["status"], value)
 }
 
-fn has_value(object: &Value, template: &Template, wanted: Option<&str>) -> Outcome<bool> {
-    let found = template.find(object)?;
+fn matches_jsonpath(object: &Value, template: &Template, wanted: Option<&str>) -> Outcome<bool> {
+    let found = template.find_results(object)?;
     let value = match &found[..] {
         [] => return Ok(false),
         [values] => match &values[..] {

@@ -3,43 +3,48 @@
 use apimachinery::{ResourceExt, Value};
 use serde_json::json;
 
-use super::get::is_table;
-use crate::client::{Request, query, table_header};
+use super::get::is_table_output;
+use crate::client::{Request, accept_table_header, encode_query};
 use crate::context::Context;
 use crate::failure::Outcome;
 use crate::output::Printer;
-use crate::output::table::{self, Options, table};
-use crate::requested::{Requested, Rules, pages, requested};
+use crate::output::table::{self, Options, to_table};
+use crate::targets::{ArgRules, TargetSelection, fetch_pages, parse_selection};
 
-const RULES: Rules = Rules { allows_bare_kind: true, one_kind: true, validates: false };
+const RULES: ArgRules = ArgRules { allows_bare_kind: true, one_kind: true, validates: false };
 
 /// Prints events as table rows or in the `-o` format.
-enum Output {
+enum EventPrinter {
     Table(table::Printer),
     Objects(Printer),
 }
 
-impl Output {
+impl EventPrinter {
     async fn print(&mut self, context: &Context, event: &str, object: Value) -> Outcome {
         let shows_events = context.flags.bool("output-watch-events");
         match self {
-            Output::Table(printer) => {
-                let text = printer.text(&table(context, object), shows_events.then_some(event));
-                context.out(text).await
+            EventPrinter::Table(printer) => {
+                let text =
+                    printer.render(&to_table(context, object), shows_events.then_some(event));
+                context.print(text).await
             }
-            Output::Objects(printer) if shows_events && context.flags.text("output") != "name" => {
+            EventPrinter::Objects(printer)
+                if shows_events && context.flags.text("output") != "name" =>
+            {
                 printer.print(context, &json!({"type": event, "object": object})).await
             }
-            Output::Objects(printer) => printer.print(context, &object).await,
+            EventPrinter::Objects(printer) => printer.print(context, &object).await,
         }
     }
 }
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
-    let (resource, name) = match requested(context, &context.words, RULES).await? {
-        Requested::Kinds(mut resources) if resources.len() == 1 => (resources.remove(0), None),
-        Requested::Named(mut named) if named.len() == 1 => {
+    let (resource, name) = match parse_selection(context, &context.args, RULES).await? {
+        TargetSelection::Kinds(mut resources) if resources.len() == 1 => {
+            (resources.remove(0), None)
+        }
+        TargetSelection::Named(mut named) if named.len() == 1 => {
             let (resource, name) = named.remove(0);
             (resource, Some(name))
         }
@@ -51,46 +56,49 @@ pub(super) async fn run(context: &Context) -> Outcome {
     };
     let (namespace, _) = context.namespace()?;
     let scope = if flags.bool("all-namespaces") { "" } else { &namespace };
-    let mut output = match is_table(context) {
-        true => Output::Table(table::Printer::new(Options::of(context))),
-        false => Output::Objects(Printer::of_get(context).await?),
+    let mut output = match is_table_output(context) {
+        true => EventPrinter::Table(table::Printer::new(Options::from_flags(context))),
+        false => EventPrinter::Objects(Printer::for_get(context).await?),
     };
-    let shape = |request: Request| match is_table(context) {
-        true => request.header(table_header()),
+    let shape = |request: Request| match is_table_output(context) {
+        true => request.with_header(accept_table_header()),
         false => request,
     };
     let client = context.client().await?;
     let mut version = "0".to_string();
-    let mut there = Vec::new();
+    let mut existing = Vec::new();
     let mut fields = flags.text("field-selector").to_string();
     match &name {
         Some(name) => {
             let request = Request::get(resource.object_path(scope, name));
             let about = format!("{} {name}", resource.full_name());
-            there.push(client.object(shape(request).about(about)).await?);
+            existing.push(client.fetch_object(shape(request).with_subject(about)).await?);
             fields = format!("metadata.name={name}");
         }
         None => {
             let pages =
-                pages(context, &resource, scope, &[], |path| shape(Request::get(path))).await?;
+                fetch_pages(context, &resource, scope, &[], |path| shape(Request::get(path)))
+                    .await?;
             for page in pages {
                 version = page["metadata"]["resourceVersion"].as_str().unwrap_or("0").into();
                 match page["items"].as_array() {
-                    Some(items) if !is_table(context) => there.extend(items.iter().map(|item| {
-                        let mut item = item.clone();
-                        if item.is_object() && item["kind"].is_null() {
-                            item["kind"] = resource.kind.as_str().into();
-                            item["apiVersion"] = resource.api_version().into();
-                        }
-                        item
-                    })),
-                    _ => there.push(page),
+                    Some(items) if !is_table_output(context) => {
+                        existing.extend(items.iter().map(|item| {
+                            let mut item = item.clone();
+                            if item.is_object() && item["kind"].is_null() {
+                                item["kind"] = resource.kind.as_str().into();
+                                item["apiVersion"] = resource.api_version().into();
+                            }
+                            item
+                        }))
+                    }
+                    _ => existing.push(page),
                 }
             }
         }
     }
     if !flags.bool("watch-only") {
-        for object in there {
+        for object in existing {
             output.print(context, "ADDED", object).await?;
         }
     }
@@ -100,8 +108,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
         ("resourceVersion", &version),
         ("watch", "true"),
     ];
-    let request = Request::get(format!("{}{}", resource.path(scope), query(&pairs)));
-    let mut lines = client.watch(shape(request).about(resource.full_name())).await?;
+    let request = Request::get(format!("{}{}", resource.path(scope), encode_query(&pairs)));
+    let mut lines = client.watch(shape(request).with_subject(resource.full_name())).await?;
     // A single-object watch starts with the current state, which has already been printed.
     let mut is_known = name.is_some();
     while let Some(line) = lines.next().await {

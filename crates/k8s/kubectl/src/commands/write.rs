@@ -4,28 +4,28 @@
 use apimachinery::Value;
 use proto::http::Header;
 
-use crate::client::{Request, Resource, query};
+use crate::client::{Request, Resource, encode_query};
 use crate::context::{Context, DryRun};
 use crate::failure::{Failure, Outcome};
-use crate::requested::Target;
-use apimachinery::place::at;
+use crate::targets::Target;
+use apimachinery::field_path::get_or_insert;
 
 /// The patch type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Patch {
+pub(super) enum PatchType {
     Json,
     Merge,
     Strategic,
     Apply,
 }
 
-impl Patch {
+impl PatchType {
     pub(super) fn content_type(self) -> &'static str {
         match self {
-            Patch::Json => "application/json-patch+json",
-            Patch::Merge => "application/merge-patch+json",
-            Patch::Strategic => "application/strategic-merge-patch+json",
-            Patch::Apply => "application/apply-patch+yaml",
+            PatchType::Json => "application/json-patch+json",
+            PatchType::Merge => "application/merge-patch+json",
+            PatchType::Strategic => "application/strategic-merge-patch+json",
+            PatchType::Apply => "application/apply-patch+yaml",
         }
     }
 }
@@ -45,7 +45,7 @@ impl<'c> Writer<'c> {
         let dry_run = context.dry_run().await?;
         let flags = &context.flags;
         let validation = match flags.find("validate") {
-            Some(_) => validation(context)?,
+            Some(_) => field_validation(context)?,
             None => "",
         };
         let (manager, subresource) =
@@ -54,11 +54,11 @@ impl<'c> Writer<'c> {
     }
 
     /// A copy that uses another field manager.
-    pub(super) fn managed_by(&self, name: &str) -> Writer<'c> {
+    pub(super) fn with_field_manager(&self, name: &str) -> Writer<'c> {
         Writer { manager: name.into(), ..*self }
     }
 
-    fn query(&self, more: &[(&str, &str)]) -> String {
+    fn query_string(&self, more: &[(&str, &str)]) -> String {
         let dry_run = if self.dry_run == DryRun::Server { "All" } else { "" };
         let mut pairs = vec![
             ("dryRun", dry_run),
@@ -66,7 +66,7 @@ impl<'c> Writer<'c> {
             ("fieldValidation", self.validation),
         ];
         pairs.extend(more);
-        query(&pairs)
+        encode_query(&pairs)
     }
 
     fn path(&self, target: &Target) -> String {
@@ -77,7 +77,7 @@ impl<'c> Writer<'c> {
     }
 
     pub(super) async fn get(&self, target: &Target) -> Outcome<Value> {
-        self.context.client().await?.object(target.get()).await
+        self.context.client().await?.fetch_object(target.get_request()).await
     }
 
     pub(super) async fn create(&self, target: &Target) -> Outcome<Value> {
@@ -85,57 +85,62 @@ impl<'c> Writer<'c> {
         if let Some(metadata) = object["metadata"].as_object_mut() {
             metadata.remove("resourceVersion");
         }
-        self.create_at(&target.resource, &target.namespace, &object).await
+        self.create_in_namespace(&target.resource, &target.namespace, &object).await
     }
 
-    pub(super) async fn create_at(
+    pub(super) async fn create_in_namespace(
         &self,
         resource: &Resource,
         namespace: &str,
         object: &Value,
     ) -> Outcome<Value> {
-        let path = format!("{}{}", resource.path(namespace), self.query(&[]));
-        let request = Request::with("POST", path, object).about(resource.full_name());
-        self.context.client().await?.object(request).await
+        let path = format!("{}{}", resource.path(namespace), self.query_string(&[]));
+        let request = Request::with_body("POST", path, object).with_subject(resource.full_name());
+        self.context.client().await?.fetch_object(request).await
     }
 
     /// An object without a `resourceVersion` unconditionally replaces the live one.
     pub(super) async fn replace(&self, target: &Target) -> Outcome<Value> {
         let mut object = target.object.clone();
         if object["metadata"]["resourceVersion"].as_str().is_none_or(str::is_empty) {
-            let there = self.get(target).await?;
-            *at(&mut object, &["metadata", "resourceVersion"]) =
-                there["metadata"]["resourceVersion"].clone();
+            let existing = self.get(target).await?;
+            *get_or_insert(&mut object, &["metadata", "resourceVersion"]) =
+                existing["metadata"]["resourceVersion"].clone();
         }
-        let path = format!("{}{}", self.path(target), self.query(&[]));
-        let request = Request::with("PUT", path, &object).about(target.about());
-        self.context.client().await?.object(request).await
+        let path = format!("{}{}", self.path(target), self.query_string(&[]));
+        let request = Request::with_body("PUT", path, &object).with_subject(target.error_subject());
+        self.context.client().await?.fetch_object(request).await
     }
 
-    pub(super) async fn patch(&self, target: &Target, kind: Patch, patch: &str) -> Outcome<Value> {
-        self.patch_with(target, kind, patch, &[]).await
-    }
-
-    pub(super) async fn patch_with(
+    pub(super) async fn patch(
         &self,
         target: &Target,
-        kind: Patch,
+        kind: PatchType,
+        patch: &str,
+    ) -> Outcome<Value> {
+        self.patch_with_params(target, kind, patch, &[]).await
+    }
+
+    pub(super) async fn patch_with_params(
+        &self,
+        target: &Target,
+        kind: PatchType,
         patch: &str,
         more: &[(&str, &str)],
     ) -> Outcome<Value> {
         let request = Request {
             method: "PATCH",
-            target: format!("{}{}", self.path(target), self.query(more)),
+            target: format!("{}{}", self.path(target), self.query_string(more)),
             headers: vec![Header::new("Content-Type", kind.content_type())],
             body: patch.into(),
-            about: target.about(),
+            subject: target.error_subject(),
         };
-        self.context.client().await?.object(request).await
+        self.context.client().await?.fetch_object(request).await
     }
 }
 
 /// Maps `--validate` to the server's `fieldValidation` parameter.
-pub(super) fn validation(context: &Context) -> Outcome<&'static str> {
+pub(super) fn field_validation(context: &Context) -> Outcome<&'static str> {
     let given = context.flags.text("validate");
     match golang::number::parse_bool(given) {
         Ok(true) => return Ok("Strict"),
@@ -157,17 +162,17 @@ pub(crate) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-config
 /// Stores the object in its last-applied annotation, for a later `apply`.
 pub(crate) fn save_config(object: &mut Value) {
     let text = last_applied(object);
-    *at(object, &["metadata", "annotations", LAST_APPLIED]) = text.into();
+    *get_or_insert(object, &["metadata", "annotations", LAST_APPLIED]) = text.into();
 }
 
 /// The value of the last-applied annotation: the object as one line of JSON, without that
 /// annotation.
 pub(super) fn last_applied(object: &Value) -> String {
     let mut object = object.clone();
-    let annotations = at(&mut object, &["metadata", "annotations"]);
+    let annotations = get_or_insert(&mut object, &["metadata", "annotations"]);
     match annotations.as_object_mut() {
         Some(annotations) => drop(annotations.remove(LAST_APPLIED)),
         None => *annotations = Value::Object(serde_json::Map::new()),
     }
-    apimachinery::json::compact(&object) + "\n"
+    apimachinery::json::marshal(&object) + "\n"
 }

@@ -1,43 +1,43 @@
 //! Describes certificate signing requests and the server's IP address allocation objects.
 
-use apimachinery::age::human;
+use apimachinery::age::human_duration;
 use apimachinery::{ResourceExt, Value};
 use golang::base64::decode_padded;
 use pki::extension::{AlternativeName, Content};
 use pki::{Request, pem};
 
-use super::config::{cluster_head, conditions};
-use super::page::Page;
+use super::config::{cluster_header, write_conditions};
+use super::description::Description;
 use super::related::Describer;
-use super::time::date;
-use super::value::{joined, label_set};
+use super::time::format_date;
+use super::value::{format_labels, join_or};
 use crate::client::Failure;
 
 pub(super) async fn signing_request(
     describer: &Describer<'_>,
     object: &Value,
-) -> Result<Page, Failure> {
+) -> Result<Description, Failure> {
     let (metadata, spec, status) = (&object["metadata"], &object["spec"], &object["status"]);
     let events = describer.events(object).await;
     let file = decode_padded(spec["request"].text()).unwrap_or_default();
-    let request = match &pem::blocks(&file)[..] {
+    let request = match &pem::parse_blocks(&file)[..] {
         [block, ..] if block.label == "CERTIFICATE REQUEST" => {
             Request::parse(&block.bytes).map_err(|error| error.to_string())
         }
         _ => Err("PEM block type must be CERTIFICATE REQUEST".into()),
     };
     let request = request.map_err(|why| format!("Error parsing CSR: {why}"))?;
-    let mut page = Page::default();
-    page.field(0, "Name", metadata["name"].text());
-    page.field(0, "Labels", label_set(&metadata["labels"]));
-    page.field(0, "Annotations", label_set(&metadata["annotations"]));
-    page.field(0, "CreationTimestamp", date(&metadata["creationTimestamp"]));
-    page.field(0, "Requesting User", spec["username"].text());
+    let mut page = Description::default();
+    page.write_field(0, "Name", metadata["name"].text());
+    page.write_field(0, "Labels", format_labels(&metadata["labels"]));
+    page.write_field(0, "Annotations", format_labels(&metadata["annotations"]));
+    page.write_field(0, "CreationTimestamp", format_date(&metadata["creationTimestamp"]));
+    page.write_field(0, "Requesting User", spec["username"].text());
     if !spec["signerName"].text().is_empty() {
-        page.field(0, "Signer", spec["signerName"].text());
+        page.write_field(0, "Signer", spec["signerName"].text());
     }
     if let Some(seconds) = spec["expirationSeconds"].as_i64() {
-        page.field(0, "Requested Duration", human(seconds));
+        page.write_field(0, "Requested Duration", human_duration(seconds));
     }
     let has = |kind: &str| status["conditions"].items().iter().any(|one| one["type"] == kind);
     let mut state = match (has("Denied"), has("Approved")) {
@@ -52,24 +52,24 @@ pub(super) async fn signing_request(
     if !status["certificate"].text().is_empty() {
         state += ",Issued";
     }
-    page.field(0, "Status", state);
-    subject(&mut page, &request);
-    describer.show_events(&mut page, events);
+    page.write_field(0, "Status", state);
+    write_subject(&mut page, &request);
+    describer.write_events(&mut page, events);
     Ok(page)
 }
 
 /// A title and one value a line, if there are any.
-fn list(page: &mut Page, title: &str, values: &[String]) {
+fn write_list(page: &mut Description, title: &str, values: &[String]) {
     if !values.is_empty() {
-        page.line(0, format!("\t{title}:\t{}", values.join("\n\t\t")));
+        page.write_line(0, format!("\t{title}:\t{}", values.join("\n\t\t")));
     }
 }
 
-fn subject(page: &mut Page, request: &Request) {
+fn write_subject(page: &mut Description, request: &Request) {
     let name = request.subject_name();
-    page.line(0, "Subject:");
-    page.line(0, format!("\tCommon Name:\t{}", name.last("CN")));
-    page.line(0, format!("\tSerial Number:\t{}", name.last("serialNumber")));
+    page.write_line(0, "Subject:");
+    page.write_line(0, format!("\tCommon Name:\t{}", name.last_value("CN")));
+    page.write_line(0, format!("\tSerial Number:\t{}", name.last_value("serialNumber")));
     for (title, short) in [
         ("Organization", "O"),
         ("Organizational Unit", "OU"),
@@ -78,7 +78,7 @@ fn subject(page: &mut Page, request: &Request) {
         ("Province", "ST"),
     ] {
         let parts = name.0.iter().filter(|part| part.kind.short == short);
-        list(page, title, &parts.map(|part| part.text.clone()).collect::<Vec<_>>());
+        write_list(page, title, &parts.map(|part| part.text.clone()).collect::<Vec<_>>());
     }
     let names = request.extensions.iter().filter_map(|extension| match extension.content() {
         Some(Content::AlternativeNames(names)) => Some(names),
@@ -101,38 +101,38 @@ fn subject(page: &mut Page, request: &Request) {
         ("IP Addresses", addresses),
     ];
     if lists.iter().any(|(_, values)| !values.is_empty()) {
-        page.line(0, "Subject Alternative Names:");
+        page.write_line(0, "Subject Alternative Names:");
     }
-    lists.iter().for_each(|(title, values)| list(page, title, values));
+    lists.iter().for_each(|(title, values)| write_list(page, title, values));
 }
 
-pub(super) async fn service_cidr(describer: &Describer<'_>, object: &Value) -> Page {
+pub(super) async fn service_cidr(describer: &Describer<'_>, object: &Value) -> Description {
     let events = describer.events(object).await;
-    let mut page = cluster_head(object);
-    page.field(0, "CIDRs", joined(&object["spec"]["cidrs"], ", ", ""));
+    let mut page = cluster_header(object);
+    page.write_field(0, "CIDRs", join_or(&object["spec"]["cidrs"], ", ", ""));
     if !object["status"]["conditions"].items().is_empty() {
-        page.line(0, "Status:");
-        conditions(&mut page, object);
+        page.write_line(0, "Status:");
+        write_conditions(&mut page, object);
     }
-    describer.show_events(&mut page, events);
+    describer.write_events(&mut page, events);
     page
 }
 
-pub(super) async fn ip_address(describer: &Describer<'_>, object: &Value) -> Page {
+pub(super) async fn ip_address(describer: &Describer<'_>, object: &Value) -> Description {
     let events = describer.events(object).await;
-    let mut page = cluster_head(object);
+    let mut page = cluster_header(object);
     let parent = &object["spec"]["parentRef"];
     if !parent.is_null() {
-        page.line(0, "Parent Reference:");
+        page.write_line(0, "Parent Reference:");
         for (title, field) in [
             ("Group", "group"),
             ("Resource", "resource"),
             ("Namespace", "namespace"),
             ("Name", "name"),
         ] {
-            page.field(1, title, parent[field].text());
+            page.write_field(1, title, parent[field].text());
         }
     }
-    describer.show_events(&mut page, events);
+    describer.write_events(&mut page, events);
     page
 }

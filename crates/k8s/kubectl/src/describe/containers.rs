@@ -3,68 +3,73 @@
 use apimachinery::{ResourceExt, Value};
 use golang::quote::quote;
 
-use super::page::Page;
+use super::description::Description;
 use super::resources;
-use super::time::date;
-use super::value::{fields, show, texts, truth};
+use super::time::format_date;
+use super::value::{format_bool, format_value, sorted_fields, string_list};
 
 /// The differences between describing a pod and describing a template.
-pub(super) struct Setting<'a> {
+pub(super) struct DescribeOptions<'a> {
     /// The pod, for resolving `fieldRef` values.
     pub(super) pod: Option<&'a Value>,
     pub(super) statuses: &'a Value,
     /// The extra indent of a template. Container names get half of it.
-    pub(super) space: &'a str,
+    pub(super) indent: &'a str,
 }
 
-pub(super) fn describe(page: &mut Page, title: &str, containers: &Value, setting: &Setting<'_>) {
+pub(super) fn describe(
+    page: &mut Description,
+    title: &str,
+    containers: &Value,
+    setting: &DescribeOptions<'_>,
+) {
     let containers = containers.items();
     let none = if containers.is_empty() { " <none>" } else { "" };
-    page.line(0, format!("{}{title}:{none}", setting.space));
+    page.write_line(0, format!("{}{title}:{none}", setting.indent));
     for container in containers {
         let name = container["name"].text();
         let status = setting.statuses.items().iter().find(|status| status["name"] == name);
-        let indent = if setting.space.is_empty() { "" } else { " " };
-        page.line(1, format!("{indent}{name}:"));
-        basics(page, container, status);
+        let indent = if setting.indent.is_empty() { "" } else { " " };
+        page.write_line(1, format!("{indent}{name}:"));
+        write_basic_info(page, container, status);
         for (title, field) in [("Command", "command"), ("Args", "args")] {
-            let words = texts(&container[field]);
+            let words = string_list(&container[field]);
             if !words.is_empty() {
-                page.line(2, format!("{title}:"));
+                page.write_line(2, format!("{title}:"));
                 let lines = words.into_iter().flat_map(|word| word.split('\n'));
-                lines.for_each(|line| page.line(3, line));
+                lines.for_each(|line| page.write_line(3, line));
             }
         }
         if let Some(status) = status {
-            state(page, "State", &status["state"]);
+            write_state(page, "State", &status["state"]);
             if !status["lastState"]["terminated"].is_null() {
-                state(page, "Last State", &status["lastState"]);
+                write_state(page, "Last State", &status["lastState"]);
             }
-            page.field(2, "Ready", truth(&status["ready"]));
-            page.field(2, "Restart Count", status["restartCount"].int());
+            page.write_field(2, "Ready", format_bool(&status["ready"]));
+            page.write_field(2, "Restart Count", status["restartCount"].int());
         }
-        requirements(page, 2, &container["resources"]);
+        write_resources(page, 2, &container["resources"]);
         for (title, field) in [
             ("Liveness", "livenessProbe"),
             ("Readiness", "readinessProbe"),
             ("Startup", "startupProbe"),
         ] {
             if !container[field].is_null() {
-                page.field(2, title, probe(&container[field]));
+                page.write_field(2, title, format_probe(&container[field]));
             }
         }
-        environment(page, container, setting.pod);
-        mounts(page, container);
+        write_env(page, container, setting.pod);
+        write_mounts(page, container);
     }
 }
 
-fn basics(page: &mut Page, container: &Value, status: Option<&Value>) {
+fn write_basic_info(page: &mut Description, container: &Value, status: Option<&Value>) {
     if let Some(status) = status {
-        page.field(2, "Container ID", status["containerID"].text());
+        page.write_field(2, "Container ID", status["containerID"].text());
     }
-    page.field(2, "Image", container["image"].text());
+    page.write_field(2, "Image", container["image"].text());
     if let Some(status) = status {
-        page.field(2, "Image ID", status["imageID"].text());
+        page.write_field(2, "Image ID", status["imageID"].text());
     }
     for (title, field) in [("Port", "containerPort"), ("Host Port", "hostPort")] {
         let ports = container["ports"].items().iter().map(|port| {
@@ -75,59 +80,59 @@ fn basics(page: &mut Page, container: &Value, status: Option<&Value>) {
             }
         });
         match &ports.collect::<Vec<_>>()[..] {
-            [] => page.field(2, title, "<none>"),
-            [port] => page.field(2, title, port),
-            ports => page.field(2, &format!("{title}s"), ports.join(", ")),
+            [] => page.write_field(2, title, "<none>"),
+            [port] => page.write_field(2, title, port),
+            ports => page.write_field(2, &format!("{title}s"), ports.join(", ")),
         }
     }
     let profile = &container["securityContext"]["seccompProfile"];
     if !profile.is_null() {
-        page.field(2, "SeccompProfile", profile["type"].text());
+        page.write_field(2, "SeccompProfile", profile["type"].text());
         if profile["type"] == "Localhost" {
-            page.field(3, "LocalhostProfile", profile["localhostProfile"].text());
+            page.write_field(3, "LocalhostProfile", profile["localhostProfile"].text());
         }
     }
 }
 
-fn state(page: &mut Page, title: &str, state: &Value) {
+fn write_state(page: &mut Description, title: &str, state: &Value) {
     let (running, waiting, ended) = (&state["running"], &state["waiting"], &state["terminated"]);
     if !running.is_null() {
-        page.field(2, title, "Running");
-        page.field(3, "Started", date(&running["startedAt"]));
+        page.write_field(2, title, "Running");
+        page.write_field(3, "Started", format_date(&running["startedAt"]));
     } else if ended.is_null() || !waiting.is_null() {
-        page.field(2, title, "Waiting");
+        page.write_field(2, title, "Waiting");
         if !waiting["reason"].text().is_empty() {
-            page.field(3, "Reason", waiting["reason"].text());
+            page.write_field(3, "Reason", waiting["reason"].text());
         }
     } else {
-        page.field(2, title, "Terminated");
+        page.write_field(2, title, "Terminated");
         for (title, field) in [("Reason", "reason"), ("Message", "message")] {
             if !ended[field].text().is_empty() {
-                page.field(3, title, ended[field].text());
+                page.write_field(3, title, ended[field].text());
             }
         }
-        page.field(3, "Exit Code", ended["exitCode"].int());
+        page.write_field(3, "Exit Code", ended["exitCode"].int());
         if ended["signal"].int() > 0 {
-            page.field(3, "Signal", ended["signal"].int());
+            page.write_field(3, "Signal", ended["signal"].int());
         }
-        page.field(3, "Started", date(&ended["startedAt"]));
-        page.field(3, "Finished", date(&ended["finishedAt"]));
+        page.write_field(3, "Started", format_date(&ended["startedAt"]));
+        page.write_field(3, "Finished", format_date(&ended["finishedAt"]));
     }
 }
 
 /// Limits and requests.
-pub(super) fn requirements(page: &mut Page, level: usize, requirements: &Value) {
+pub(super) fn write_resources(page: &mut Description, level: usize, requirements: &Value) {
     for (title, field) in [("Limits", "limits"), ("Requests", "requests")] {
-        if fields(&requirements[field]).next().is_some() {
-            page.line(level, format!("{title}:"));
+        if sorted_fields(&requirements[field]).next().is_some() {
+            page.write_line(level, format!("{title}:"));
         }
-        for (name, amount) in fields(&requirements[field]) {
-            page.field(level + 1, name, resources::canonical(amount));
+        for (name, amount) in sorted_fields(&requirements[field]) {
+            page.write_field(level + 1, name, resources::format_quantity(amount));
         }
     }
 }
 
-fn probe(probe: &Value) -> String {
+fn format_probe(probe: &Value) -> String {
     let number = |field: &str| probe[field].int();
     let numbers = format!(
         "delay={}s timeout={}s period={}s successThreshold={} failureThreshold={}",
@@ -141,14 +146,14 @@ fn probe(probe: &Value) -> String {
     if !probe["exec"].is_null() {
         let command = match &probe["exec"]["command"] {
             Value::Null => "[]".into(),
-            command => show(command),
+            command => format_value(command),
         };
         return format!("exec {command} {numbers}");
     }
     if !http.is_null() {
         let (host, path) = (http["host"].text(), http["path"].text());
         let host = if host.contains(':') { format!("[{host}]") } else { host.to_string() };
-        let port = show(&http["port"]);
+        let port = format_value(&http["port"]);
         let scheme = match http["scheme"].text().to_lowercase() {
             scheme if scheme.is_empty() => scheme,
             scheme => scheme + ":",
@@ -157,7 +162,11 @@ fn probe(probe: &Value) -> String {
         return format!("http-get {scheme}//{host}:{port}{slash}{path} {numbers}");
     }
     if !tcp.is_null() {
-        return format!("tcp-socket {}:{} {numbers}", tcp["host"].text(), show(&tcp["port"]));
+        return format!(
+            "tcp-socket {}:{} {numbers}",
+            tcp["host"].text(),
+            format_value(&tcp["port"])
+        );
     }
     if !grpc.is_null() {
         return format!("grpc <pod>:{} {} {numbers}", grpc["port"].int(), grpc["service"].text());
@@ -165,10 +174,10 @@ fn probe(probe: &Value) -> String {
     format!("unknown {numbers}")
 }
 
-fn environment(page: &mut Page, container: &Value, pod: Option<&Value>) {
+fn write_env(page: &mut Description, container: &Value, pod: Option<&Value>) {
     let sources = container["envFrom"].items();
     if !sources.is_empty() {
-        page.line(2, "Environment Variables from:");
+        page.write_line(2, "Environment Variables from:");
     }
     for source in sources {
         let (kind, from) = match &source["configMapRef"] {
@@ -180,16 +189,19 @@ fn environment(page: &mut Page, container: &Value, pod: Option<&Value>) {
             prefix => format!(" with prefix '{prefix}'"),
         };
         let optional = from["optional"] == true;
-        page.line(3, format!("{}\t{kind}{prefix}\tOptional: {optional}", from["name"].text()));
+        page.write_line(
+            3,
+            format!("{}\t{kind}{prefix}\tOptional: {optional}", from["name"].text()),
+        );
     }
     let variables = container["env"].items();
-    page.line(2, if variables.is_empty() { "Environment:\t<none>" } else { "Environment:" });
+    page.write_line(2, if variables.is_empty() { "Environment:\t<none>" } else { "Environment:" });
     for variable in variables {
         let (name, from) = (variable["name"].text(), &variable["valueFrom"]);
         if from.is_null() {
             for (index, line) in variable["value"].text().split('\n').enumerate() {
                 let name = if index == 0 { format!("{name}:") } else { String::new() };
-                page.line(3, format!("{name}\t{line}"));
+                page.write_line(3, format!("{name}\t{line}"));
             }
             continue;
         }
@@ -197,10 +209,10 @@ fn environment(page: &mut Page, container: &Value, pod: Option<&Value>) {
         if !field.is_null() {
             let path = field["fieldPath"].text();
             let value = pod.map(|pod| field_ref_value(pod, path)).unwrap_or_default();
-            page.line(3, format!("{name}:\t{value} ({}:{path})", field["apiVersion"].text()));
+            page.write_line(3, format!("{name}:\t{value} ({}:{path})", field["apiVersion"].text()));
         } else if !resource.is_null() {
-            let value = resources::of_container(container, resource);
-            page.line(3, format!("{name}:\t{value} ({})", resource["resource"].text()));
+            let value = resources::resource_field_value(container, resource);
+            page.write_line(3, format!("{name}:\t{value} ({})", resource["resource"].text()));
         } else {
             let (from, words) = match &from["secretKeyRef"] {
                 Value::Null => (&from["configMapKeyRef"], "of config map"),
@@ -210,7 +222,7 @@ fn environment(page: &mut Page, container: &Value, pod: Option<&Value>) {
             let optional = from["optional"] == true;
             let value =
                 format!("<set to the key '{key}' {words} '{object}'>\tOptional: {optional}");
-            page.line(3, format!("{name}:\t{value}"));
+            page.write_line(3, format!("{name}:\t{value}"));
         }
     }
 }
@@ -219,7 +231,7 @@ fn environment(page: &mut Page, container: &Value, pod: Option<&Value>) {
 fn field_ref_value(pod: &Value, path: &str) -> String {
     let metadata = &pod["metadata"];
     let map = |field: &str| {
-        let pairs = fields(&metadata[field]);
+        let pairs = sorted_fields(&metadata[field]);
         let lines = pairs.map(|(key, value)| format!("{key}={}", quote(value.text().as_bytes())));
         lines.collect::<Vec<_>>().join("\n")
     };
@@ -237,7 +249,7 @@ fn field_ref_value(pod: &Value, path: &str) -> String {
     }
 }
 
-fn mounts(page: &mut Page, container: &Value) {
+fn write_mounts(page: &mut Description, container: &Value) {
     let sorted = |list: &'static str, key: &'static str| {
         let mut entries: Vec<&Value> = container[list].items().iter().collect();
         entries.sort_by_key(|entry| entry[key].text());
@@ -245,7 +257,7 @@ fn mounts(page: &mut Page, container: &Value) {
     };
     let mounts = sorted("volumeMounts", "mountPath");
     let none = if mounts.is_empty() { "\t<none>" } else { "" };
-    page.line(2, format!("Mounts:{none}"));
+    page.write_line(2, format!("Mounts:{none}"));
     for mount in mounts {
         let access = if mount["readOnly"] == true { "ro" } else { "rw" };
         let part = match mount["subPath"].text() {
@@ -253,13 +265,16 @@ fn mounts(page: &mut Page, container: &Value) {
             path => format!(",path={}", quote(path.as_bytes())),
         };
         let (path, name) = (mount["mountPath"].text(), mount["name"].text());
-        page.line(3, format!("{path} from {name} ({access}{part})"));
+        page.write_line(3, format!("{path} from {name} ({access}{part})"));
     }
     let devices = sorted("volumeDevices", "devicePath");
     if !devices.is_empty() {
-        page.line(2, format!("Devices:{none}"));
+        page.write_line(2, format!("Devices:{none}"));
     }
     for device in devices {
-        page.line(3, format!("{} from {}", device["devicePath"].text(), device["name"].text()));
+        page.write_line(
+            3,
+            format!("{} from {}", device["devicePath"].text(), device["name"].text()),
+        );
     }
 }

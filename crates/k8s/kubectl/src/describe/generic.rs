@@ -2,13 +2,13 @@
 
 use apimachinery::{ResourceExt, Value};
 
-use super::config::head;
-use super::page::Page;
+use super::config::namespaced_header;
+use super::description::Description;
 use super::related::Describer;
-use super::value::{fields, show};
+use super::value::{format_value, sorted_fields};
 
 /// Fields to skip: those already in the header, and `managedFields`.
-const SHOWN: [&str; 5] = [
+const SKIPPED_FIELDS: [&str; 5] = [
     ".metadata.managedFields",
     ".metadata.name",
     ".metadata.namespace",
@@ -16,48 +16,48 @@ const SHOWN: [&str; 5] = [
     ".metadata.annotations",
 ];
 
-pub(super) async fn generic(describer: &Describer<'_>, object: &Value) -> Page {
+pub(super) async fn generic(describer: &Describer<'_>, object: &Value) -> Description {
     let events = describer.events(object).await;
-    let mut page = head(object);
-    tree(&mut page, 0, object, "");
-    describer.show_events(&mut page, events);
+    let mut page = namespaced_header(object);
+    write_tree(&mut page, 0, object, "");
+    describer.write_events(&mut page, events);
     page
 }
 
-fn tree(page: &mut Page, level: usize, object: &Value, path: &str) {
-    for (field, value) in fields(object) {
+fn write_tree(page: &mut Description, level: usize, object: &Value, path: &str) {
+    for (field, value) in sorted_fields(object) {
         let path = format!("{path}.{field}");
-        if SHOWN.contains(&&path[..]) {
+        if SKIPPED_FIELDS.contains(&&path[..]) {
             continue;
         }
-        let title = words(field);
+        let title = field_label(field);
         match value {
             Value::Object(_) => {
-                page.line(level, format!("{title}:"));
-                tree(page, level + 1, value, &path);
+                page.write_line(level, format!("{title}:"));
+                write_tree(page, level + 1, value, &path);
             }
             Value::Array(_) => {
-                page.line(level, format!("{title}:"));
+                page.write_line(level, format!("{title}:"));
                 for item in value.items() {
                     match item {
-                        Value::Object(_) => tree(page, level + 1, item, &path),
-                        other => page.line(level + 1, show(other)),
+                        Value::Object(_) => write_tree(page, level + 1, item, &path),
+                        other => page.write_line(level + 1, format_value(other)),
                     }
                 }
             }
-            other => page.field(level, &title, show(other)),
+            other => page.write_field(level, &title, format_value(other)),
         }
     }
 }
 
 /// `creationTimestamp` becomes `Creation Timestamp`. Names with characters other than letters and
 /// `-` are unchanged.
-fn words(field: &str) -> String {
+fn field_label(field: &str) -> String {
     const ACRONYMS: [&str; 4] = ["API", "URL", "UID", "GUID"];
     if !field.chars().all(|c| c.is_alphabetic() || c == '-') {
         return field.into();
     }
-    let parts = camel_parts(field);
+    let parts = split_camel_case(field);
     let mut words: Vec<String> = Vec::new();
     let mut index = 0;
     while let Some(part) = parts.get(index) {
@@ -90,13 +90,13 @@ fn words(field: &str) -> String {
 
 /// Splits like `fatih/camelcase`: into runs of one case, with the last capital moving to the
 /// lower-case run that follows it.
-fn camel_parts(field: &str) -> Vec<String> {
+fn split_camel_case(field: &str) -> Vec<String> {
     let kind = |c: char| (c.is_lowercase(), c.is_uppercase());
     let mut runs: Vec<String> = Vec::new();
-    for letter in field.chars() {
+    for character in field.chars() {
         match runs.last_mut() {
-            Some(run) if run.ends_with(|last| kind(last) == kind(letter)) => run.push(letter),
-            _ => runs.push(letter.into()),
+            Some(run) if run.ends_with(|last| kind(last) == kind(character)) => run.push(character),
+            _ => runs.push(character.into()),
         }
     }
     for index in 1..runs.len() {
@@ -127,7 +127,7 @@ mod tests {
             ("x1", "x1"),
             ("spec", "Spec"),
         ] {
-            assert_eq!(words(field), expected);
+            assert_eq!(field_label(field), expected);
         }
     }
 }

@@ -1,17 +1,17 @@
 //! `kubectl describe` (`pkg/describe`): a human-readable description of an object and related
 //! objects. There is one file per family of kinds. Other kinds are shown as a tree of fields.
 
-mod access;
 mod certificate;
 mod config;
 mod containers;
+mod description;
 mod generic;
 mod job;
 mod network;
 mod node;
-mod page;
 mod pod;
 mod policy;
+mod rbac;
 mod related;
 mod resources;
 mod storage;
@@ -23,11 +23,11 @@ mod workload;
 use apimachinery::{ResourceExt, Value};
 
 use crate::client::Failure;
-pub(crate) use page::{Page, taint};
-pub(crate) use pod::template;
-pub(crate) use related::{Describer, bare_template, is_controlled_by};
-pub(crate) use time::unix_s;
-pub(crate) use value::{controller, selector};
+pub(crate) use description::{Description, format_taint};
+pub(crate) use pod::write_template;
+pub(crate) use related::{Describer, is_controlled_by, template_without_hash};
+pub(crate) use time::parse_unix_s;
+pub(crate) use value::{controller_ref, format_selector};
 
 impl Describer<'_> {
     /// Describes an object that has already been fetched.
@@ -42,7 +42,7 @@ impl Describer<'_> {
             ("", "Node") => node::node(self, object).await?,
             ("", "LimitRange") => config::limit_range(object),
             ("", "ResourceQuota") => config::quota(object),
-            ("", "PersistentVolume") => storage::volume(self, object).await,
+            ("", "PersistentVolume") => storage::persistent_volume(self, object).await,
             ("", "PersistentVolumeClaim") => storage::persistent_claim(self, object).await?,
             ("", "Namespace") => config::namespace(self, object).await?,
             ("", "Endpoints") => network::endpoints(self, object).await,
@@ -70,13 +70,13 @@ impl Describer<'_> {
             }
             ("storage.k8s.io", "CSINode") => storage::csi_node(self, object).await,
             ("policy", "PodDisruptionBudget") => policy::disruption_budget(self, object).await,
-            ("rbac.authorization.k8s.io", "Role" | "ClusterRole") => access::role(object),
+            ("rbac.authorization.k8s.io", "Role" | "ClusterRole") => rbac::role(object),
             ("rbac.authorization.k8s.io", "RoleBinding" | "ClusterRoleBinding") => {
-                access::binding(object)
+                rbac::binding(object)
             }
             ("scheduling.k8s.io", "PriorityClass") => storage::priority_class(self, object).await,
             _ => generic::generic(self, object).await,
         };
-        Ok(page.aligned())
+        Ok(page.into_aligned())
     }
 }

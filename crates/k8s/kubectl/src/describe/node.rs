@@ -5,15 +5,17 @@
 use apimachinery::{ResourceExt, Value};
 use golang::url::query_escape;
 
-use super::page::Page;
+use super::description::Description;
 use super::related::Describer;
-use super::resources::{Amounts, add, amounts, canonical, of_pod, percent};
-use super::time::{age, date};
-use super::value::{fields, joined};
+use super::resources::{
+    ResourceList, add_resource_list, format_quantity, parse_resource_list, percent, pod_totals,
+};
+use super::time::{format_age, format_date};
+use super::value::{join_or, sorted_fields};
 use crate::client::Failure;
 use crate::quantity::Quantity;
 
-pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Page, Failure> {
+pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Description, Failure> {
     let (metadata, spec, status) = (&node["metadata"], &node["spec"], &node["status"]);
     let name = metadata["name"].text();
     let terms = format!("spec.nodeName={name},status.phase!=Failed,status.phase!=Succeeded");
@@ -27,41 +29,42 @@ pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Page
     // Some components refer to a node in events by UID, others by name.
     let mut events = describer.events(node).await;
     if let (Some(events), Some(more)) =
-        (&mut events, describer.events_about("Node", metadata, name).await)
+        (&mut events, describer.search_events("Node", metadata, name).await)
     {
         events.extend(more);
     }
     let lease = format!("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{name}");
     let lease = describer.api.get(&lease).await;
 
-    let mut page = Page::default();
-    page.field(0, "Name", name);
+    let mut page = Description::default();
+    page.write_field(0, "Name", name);
     let roles = roles(node);
-    page.field(0, "Roles", if roles.is_empty() { "<none>".into() } else { roles.join(",") });
-    page.labels("Labels", &metadata["labels"]);
-    page.annotations("Annotations", &metadata["annotations"]);
-    page.field(0, "CreationTimestamp", date(&metadata["creationTimestamp"]));
-    page.taints(&spec["taints"]);
-    page.field(0, "Unschedulable", spec["unschedulable"] == true);
+    page.write_field(0, "Roles", if roles.is_empty() { "<none>".into() } else { roles.join(",") });
+    page.write_labels("Labels", &metadata["labels"]);
+    page.write_annotations("Annotations", &metadata["annotations"]);
+    page.write_field(0, "CreationTimestamp", format_date(&metadata["creationTimestamp"]));
+    page.write_taints(&spec["taints"]);
+    page.write_field(0, "Unschedulable", spec["unschedulable"] == true);
     match lease {
-        Ok(lease) => show_lease(&mut page, &lease["spec"]),
+        Ok(lease) => write_lease(&mut page, &lease["spec"]),
         Err(failure) => {
             let why = failure.text();
-            page.field(0, "Lease", format!("Failed to get lease: {why}"));
+            page.write_field(0, "Lease", format!("Failed to get lease: {why}"));
         }
     }
-    conditions(&mut page, status["conditions"].items());
-    page.line(0, "Addresses:");
+    write_conditions(&mut page, status["conditions"].items());
+    page.write_line(0, "Addresses:");
     for address in status["addresses"].items() {
-        page.field(1, address["type"].text(), address["address"].text());
+        page.write_field(1, address["type"].text(), address["address"].text());
     }
     for (title, field) in [("Capacity", "capacity"), ("Allocatable", "allocatable")] {
-        if fields(&status[field]).next().is_some() {
-            page.line(0, format!("{title}:"));
+        if sorted_fields(&status[field]).next().is_some() {
+            page.write_line(0, format!("{title}:"));
         }
-        fields(&status[field]).for_each(|(name, amount)| page.field(1, name, canonical(amount)));
+        sorted_fields(&status[field])
+            .for_each(|(name, amount)| page.write_field(1, name, format_quantity(amount)));
     }
-    page.line(0, "System Info:");
+    page.write_line(0, "System Info:");
     for (title, field) in [
         ("Machine ID", "machineID"),
         ("System UUID", "systemUUID"),
@@ -73,28 +76,28 @@ pub(super) async fn node(describer: &Describer<'_>, node: &Value) -> Result<Page
         ("Container Runtime Version", "containerRuntimeVersion"),
         ("Kubelet Version", "kubeletVersion"),
     ] {
-        page.field(1, title, status["nodeInfo"][field].text());
+        page.write_field(1, title, status["nodeInfo"][field].text());
     }
     if !spec["podCIDR"].text().is_empty() {
-        page.field(0, "PodCIDR", spec["podCIDR"].text());
+        page.write_field(0, "PodCIDR", spec["podCIDR"].text());
     }
     if !spec["podCIDRs"].items().is_empty() {
-        page.field(0, "PodCIDRs", joined(&spec["podCIDRs"], ",", ""));
+        page.write_field(0, "PodCIDRs", join_or(&spec["podCIDRs"], ",", ""));
     }
     if !spec["providerID"].text().is_empty() {
-        page.field(0, "ProviderID", spec["providerID"].text());
+        page.write_field(0, "ProviderID", spec["providerID"].text());
     }
     match pods {
-        Some(pods) => show_pods(&mut page, status, &pods, describer.now_s),
-        None => page.field(0, "Pods", "not authorized"),
+        Some(pods) => write_pods(&mut page, status, &pods, describer.now_s),
+        None => page.write_field(0, "Pods", "not authorized"),
     }
-    describer.show_events(&mut page, events);
+    describer.write_events(&mut page, events);
     Ok(page)
 }
 
 /// A node's roles, from its labels.
 pub(crate) fn roles(node: &Value) -> Vec<&str> {
-    let labels = fields(node.labels()).filter_map(|(key, value)| {
+    let labels = sorted_fields(node.labels()).filter_map(|(key, value)| {
         match key.strip_prefix("node-role.kubernetes.io/") {
             Some(role) => Some(role),
             None => (key == "kubernetes.io/role").then_some(value.text()),
@@ -106,88 +109,89 @@ pub(crate) fn roles(node: &Value) -> Vec<&str> {
     roles
 }
 
-fn show_lease(page: &mut Page, spec: &Value) {
-    page.line(0, "Lease:");
+fn write_lease(page: &mut Description, spec: &Value) {
+    page.write_line(0, "Lease:");
     let time = |field: &str| match &spec[field] {
         Value::Null => "<unset>".into(),
-        time => date(time),
+        time => format_date(time),
     };
     let holder =
         if spec["holderIdentity"].is_null() { "<unset>" } else { spec["holderIdentity"].text() };
-    page.field(1, "HolderIdentity", holder);
-    page.field(1, "AcquireTime", time("acquireTime"));
-    page.field(1, "RenewTime", time("renewTime"));
+    page.write_field(1, "HolderIdentity", holder);
+    page.write_field(1, "AcquireTime", time("acquireTime"));
+    page.write_field(1, "RenewTime", time("renewTime"));
 }
 
-fn conditions(page: &mut Page, conditions: &[Value]) {
+fn write_conditions(page: &mut Description, conditions: &[Value]) {
     if !conditions.is_empty() {
-        page.line(0, "Conditions:");
+        page.write_line(0, "Conditions:");
         let heads =
             ["Type", "Status", "LastHeartbeatTime", "LastTransitionTime", "Reason", "Message"];
-        page.heads(1, &heads);
+        page.write_headers(1, &heads);
     }
     for condition in conditions {
         let [kind, status, reason, message] =
             ["type", "status", "reason", "message"].map(|field| condition[field].text());
         let [beat, change] =
-            ["lastHeartbeatTime", "lastTransitionTime"].map(|field| date(&condition[field]));
-        page.line(1, format!("{kind} \t{status} \t{beat} \t{change} \t{reason} \t{message}"));
+            ["lastHeartbeatTime", "lastTransitionTime"].map(|field| format_date(&condition[field]));
+        page.write_line(1, format!("{kind} \t{status} \t{beat} \t{change} \t{reason} \t{message}"));
     }
 }
 
-fn show_pods(page: &mut Page, status: &Value, pods: &[Value], now_s: i64) {
-    let there = match amounts(&status["allocatable"]) {
-        there if there.is_empty() => amounts(&status["capacity"]),
-        there => there,
+fn write_pods(page: &mut Description, status: &Value, pods: &[Value], now_s: i64) {
+    let allocatable = match parse_resource_list(&status["allocatable"]) {
+        allocatable if allocatable.is_empty() => parse_resource_list(&status["capacity"]),
+        allocatable => allocatable,
     };
-    page.field(0, "Non-terminated Pods", format!("({} in total)", pods.len()));
-    page.line(
+    page.write_field(0, "Non-terminated Pods", format!("({} in total)", pods.len()));
+    page.write_line(
         1,
         "Namespace\tName\t\tCPU Requests\tCPU Limits\tMemory Requests\tMemory Limits\tAge",
     );
-    page.line(
+    page.write_line(
         1,
         "---------\t----\t\t------------\t----------\t---------------\t-------------\t---",
     );
-    let [mut requests, mut limits] = [Amounts::new(), Amounts::new()];
+    let [mut requests, mut limits] = [ResourceList::new(), ResourceList::new()];
     for pod in pods {
-        let [request, limit] = ["requests", "limits"].map(|field| of_pod(pod, field));
-        let cells = ["cpu", "memory"]
-            .map(|name| [&request, &limit].map(|amounts| share(amounts, &there, name)).join("\t"));
+        let [request, limit] = ["requests", "limits"].map(|field| pod_totals(pod, field));
+        let cells = ["cpu", "memory"].map(|name| {
+            [&request, &limit].map(|amounts| format_usage(amounts, &allocatable, name)).join("\t")
+        });
         let metadata = &pod["metadata"];
         let (namespace, name) = (metadata["namespace"].text(), metadata["name"].text());
-        let age = age(&metadata["creationTimestamp"], now_s);
-        page.line(1, format!("{namespace}\t{name}\t\t{}\t{age}", cells.join("\t")));
-        add(&mut requests, &request);
-        add(&mut limits, &limit);
+        let age = format_age(&metadata["creationTimestamp"], now_s);
+        page.write_line(1, format!("{namespace}\t{name}\t\t{}\t{age}", cells.join("\t")));
+        add_resource_list(&mut requests, &request);
+        add_resource_list(&mut limits, &limit);
     }
-    page.line(0, "Allocated resources:");
-    page.line(1, "(Total limits may be over 100 percent, i.e., overcommitted.)");
-    page.heads(1, &["Resource", "Requests", "Limits"]);
-    let huge = there.keys().filter(|name| name.starts_with("hugepages-"));
+    page.write_line(0, "Allocated resources:");
+    page.write_line(1, "(Total limits may be over 100 percent, i.e., overcommitted.)");
+    page.write_headers(1, &["Resource", "Requests", "Limits"]);
+    let huge = allocatable.keys().filter(|name| name.starts_with("hugepages-"));
     for name in ["cpu", "memory", "ephemeral-storage"].into_iter().chain(huge.map(String::as_str)) {
-        let is_there = there.get(name).is_some_and(|amount| !amount.is_zero());
+        let is_there = allocatable.get(name).is_some_and(|amount| !amount.is_zero());
         let [request, limit] = [&requests, &limits].map(|amounts| match is_there {
-            true => share(amounts, &there, name),
+            true => format_usage(amounts, &allocatable, name),
             false => format!("{} (0%)", amounts.get(name).cloned().unwrap_or_default()),
         });
-        page.line(1, format!("{name}\t{request}\t{limit}"));
+        page.write_line(1, format!("{name}\t{request}\t{limit}"));
     }
     let is_usual = |name: &str| {
         ["cpu", "memory", "ephemeral-storage", "pods"].contains(&name)
             || name.starts_with("hugepages-")
     };
-    for name in there.keys().filter(|name| !is_usual(name)) {
+    for name in allocatable.keys().filter(|name| !is_usual(name)) {
         let [request, limit] =
             [&requests, &limits].map(|amounts| amounts.get(name).cloned().unwrap_or_default());
-        page.line(1, format!("{name}\t{request}\t{limit}"));
+        page.write_line(1, format!("{name}\t{request}\t{limit}"));
     }
 }
 
 /// `100m (2%)`
-fn share(taken: &Amounts, there: &Amounts, name: &str) -> String {
-    let [taken, there] =
-        [taken, there].map(|amounts| amounts.get(name).cloned().unwrap_or_default());
+fn format_usage(taken: &ResourceList, allocatable: &ResourceList, name: &str) -> String {
+    let [taken, allocatable] =
+        [taken, allocatable].map(|amounts| amounts.get(name).cloned().unwrap_or_default());
     let count = |amount: &Quantity| if name == "cpu" { amount.milli() } else { amount.value() };
-    format!("{taken} ({}%)", percent(count(&taken), count(&there)))
+    format!("{taken} ({}%)", percent(count(&taken), count(&allocatable)))
 }

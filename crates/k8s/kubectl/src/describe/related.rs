@@ -4,9 +4,9 @@
 use apimachinery::{ResourceExt, Value};
 use golang::url::query_escape;
 
-use super::page::Page;
+use super::description::Description;
 use super::time;
-use super::value::selector;
+use super::value::format_selector;
 use crate::client::{Api, Failure};
 
 /// The API client and options for describing objects.
@@ -22,16 +22,16 @@ pub(crate) struct Describer<'a> {
 
 /// Pods of a controller, by phase.
 #[derive(Default)]
-pub(super) struct Counts {
+pub(super) struct PodCounts {
     running: usize,
     waiting: usize,
     succeeded: usize,
     failed: usize,
 }
 
-impl std::fmt::Display for Counts {
+impl std::fmt::Display for PodCounts {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Counts { running, waiting, succeeded, failed } = self;
+        let PodCounts { running, waiting, succeeded, failed } = self;
         write!(f, "{running} Running / {waiting} Waiting / {succeeded} Succeeded / {failed} Failed")
     }
 }
@@ -64,7 +64,7 @@ impl Describer<'_> {
         }
     }
 
-    pub(super) async fn in_namespace(
+    pub(super) async fn list_in_namespace(
         &self,
         group: &str,
         resource: &str,
@@ -75,14 +75,18 @@ impl Describer<'_> {
     }
 
     /// Counts the pods that match a selector and are controlled by `object`.
-    pub(super) async fn pods(&self, object: &Value, terms: &str) -> Result<Counts, Failure> {
+    pub(super) async fn count_pods(
+        &self,
+        object: &Value,
+        terms: &str,
+    ) -> Result<PodCounts, Failure> {
         let query = match terms {
             "" => String::new(),
             terms => format!("labelSelector={}", query_escape(terms)),
         };
         let namespace = object.namespace();
-        let mut counts = Counts::default();
-        for pod in self.in_namespace("/api/v1", "pods", namespace, &query).await? {
+        let mut counts = PodCounts::default();
+        for pod in self.list_in_namespace("/api/v1", "pods", namespace, &query).await? {
             if !is_controlled_by(&pod, object) {
                 continue;
             }
@@ -104,16 +108,22 @@ impl Describer<'_> {
         deployment: &Value,
     ) -> Result<(Vec<Value>, Option<Value>), Failure> {
         let namespace = deployment.namespace();
-        let query =
-            format!("labelSelector={}", query_escape(&selector(&deployment["spec"]["selector"])));
-        let mut sets = self.in_namespace("/apis/apps/v1", "replicasets", namespace, &query).await?;
+        let query = format!(
+            "labelSelector={}",
+            query_escape(&format_selector(&deployment["spec"]["selector"]))
+        );
+        let mut sets =
+            self.list_in_namespace("/apis/apps/v1", "replicasets", namespace, &query).await?;
         sets.retain(|set| is_controlled_by(set, deployment));
         sets.sort_by_key(|set| {
             let metadata = &set["metadata"];
-            (time::unix_s(&metadata["creationTimestamp"]), metadata["name"].text().to_string())
+            (
+                time::parse_unix_s(&metadata["creationTimestamp"]),
+                metadata["name"].text().to_string(),
+            )
         });
-        let template = bare_template(deployment);
-        let new = sets.iter().position(|set| bare_template(set) == template);
+        let template = template_without_hash(deployment);
+        let new = sets.iter().position(|set| template_without_hash(set) == template);
         let new = new.map(|at| sets.remove(at));
         Ok((sets, new))
     }
@@ -121,10 +131,10 @@ impl Describer<'_> {
     /// The events about an object, or `None` if events are turned off.
     pub(super) async fn events(&self, object: &Value) -> Option<Vec<Value>> {
         let metadata = &object["metadata"];
-        self.events_about(object["kind"].text(), metadata, metadata["uid"].text()).await
+        self.search_events(object["kind"].text(), metadata, metadata["uid"].text()).await
     }
 
-    pub(super) async fn events_about(
+    pub(super) async fn search_events(
         &self,
         kind: &str,
         metadata: &Value,
@@ -153,17 +163,17 @@ impl Describer<'_> {
     }
 
     /// `DescribeEvents`
-    pub(super) fn show_events(&self, page: &mut Page, events: Option<Vec<Value>>) {
+    pub(super) fn write_events(&self, page: &mut Description, events: Option<Vec<Value>>) {
         let Some(mut events) = events else { return };
         if events.is_empty() {
-            page.field(0, "Events", "<none>");
+            page.write_field(0, "Events", "<none>");
             return;
         }
         page.flush();
-        events.sort_by_key(|event| time::unix_s(&event["lastTimestamp"]));
-        page.line(0, "Events:");
-        page.line(1, "Type\tReason\tAge\tFrom\tMessage");
-        page.line(1, "----\t------\t----\t----\t-------");
+        events.sort_by_key(|event| time::parse_unix_s(&event["lastTimestamp"]));
+        page.write_line(0, "Events:");
+        page.write_line(1, "Type\tReason\tAge\tFrom\tMessage");
+        page.write_line(1, "----\t------\t----\t----\t-------");
         for event in &events {
             let first = match &event["eventTime"] {
                 Value::Null => &event["firstTimestamp"],
@@ -171,7 +181,7 @@ impl Describer<'_> {
             };
             let (series, count) = (&event["series"], event["count"].int());
             let repeated = |last: &Value, count: i64| {
-                let [last, first] = [last, first].map(|time| time::age(time, self.now_s));
+                let [last, first] = [last, first].map(|time| time::format_age(time, self.now_s));
                 format!("{last} (x{count} over {first})")
             };
             let age = if !series.is_null() {
@@ -179,7 +189,7 @@ impl Describer<'_> {
             } else if count > 1 {
                 repeated(&event["lastTimestamp"], count)
             } else {
-                time::age(first, self.now_s)
+                time::format_age(first, self.now_s)
             };
             let source = match event["source"]["component"].text() {
                 "" => event["reportingComponent"].text(),
@@ -191,17 +201,17 @@ impl Describer<'_> {
                 path => format!("{path}: {message}"),
             };
             let [kind, reason] = ["type", "reason"].map(|field| event[field].text());
-            page.line(1, format!("{kind}\t{reason}\t{age}\t{source}\t{message}"));
+            page.write_line(1, format!("{kind}\t{reason}\t{age}\t{source}\t{message}"));
         }
     }
 }
 
 pub(crate) fn is_controlled_by(object: &Value, owner: &Value) -> bool {
-    super::value::controller(object).is_some_and(|it| it["uid"] == owner["metadata"]["uid"])
+    super::value::controller_ref(object).is_some_and(|it| it["uid"] == owner["metadata"]["uid"])
 }
 
 /// A pod template without the `pod-template-hash` label and without empty fields.
-pub(crate) fn bare_template(object: &Value) -> Value {
+pub(crate) fn template_without_hash(object: &Value) -> Value {
     let mut template = object["spec"]["template"].clone();
     if let Some(labels) = template["metadata"]["labels"].as_object_mut() {
         labels.remove("pod-template-hash");

@@ -7,25 +7,25 @@ use std::collections::BTreeMap;
 
 use apimachinery::{ResourceExt, Value};
 
-use super::value::fields;
+use super::value::sorted_fields;
 use crate::quantity::Quantity;
 
-pub(super) type Amounts = BTreeMap<String, Quantity>;
+pub(super) type ResourceList = BTreeMap<String, Quantity>;
 
 /// A quantity in canonical form. Unparsable text is returned unchanged.
-pub(super) fn canonical(amount: &Value) -> String {
-    let amount = super::value::show(amount);
+pub(super) fn format_quantity(amount: &Value) -> String {
+    let amount = super::value::format_value(amount);
     Quantity::parse(&amount).map_or(amount, |quantity| quantity.to_string())
 }
 
-pub(super) fn amounts(list: &Value) -> Amounts {
-    let amounts = fields(list).filter_map(|(name, amount)| {
-        Some((name.clone(), Quantity::parse(&super::value::show(amount)).ok()?))
+pub(super) fn parse_resource_list(list: &Value) -> ResourceList {
+    let amounts = sorted_fields(list).filter_map(|(name, amount)| {
+        Some((name.clone(), Quantity::parse(&super::value::format_value(amount)).ok()?))
     });
     amounts.collect()
 }
 
-pub(super) fn add(sum: &mut Amounts, more: &Amounts) {
+pub(super) fn add_resource_list(sum: &mut ResourceList, more: &ResourceList) {
     for (name, amount) in more {
         match sum.get_mut(name) {
             Some(sum) => sum.add(amount),
@@ -36,46 +36,46 @@ pub(super) fn add(sum: &mut Amounts, more: &Amounts) {
     }
 }
 
-fn raise(most: &mut Amounts, other: &Amounts) {
+fn max_resource_list(peak: &mut ResourceList, other: &ResourceList) {
     for (name, amount) in other {
-        if most.get(name).is_none_or(|known| amount.is_more_than(known)) {
-            most.insert(name.clone(), amount.clone());
+        if peak.get(name).is_none_or(|known| amount.is_more_than(known)) {
+            peak.insert(name.clone(), amount.clone());
         }
     }
 }
 
 /// A pod's effective `requests` or `limits`: the sum over its containers, or the peak of its init
 /// containers if that is higher.
-pub(super) fn of_pod(pod: &Value, field: &str) -> Amounts {
+pub(super) fn pod_totals(pod: &Value, field: &str) -> ResourceList {
     let spec = &pod["spec"];
-    let mut sum = Amounts::new();
+    let mut sum = ResourceList::new();
     for container in spec["containers"].items() {
-        add(&mut sum, &amounts(&container["resources"][field]));
+        add_resource_list(&mut sum, &parse_resource_list(&container["resources"][field]));
     }
-    let (mut staying, mut most) = (Amounts::new(), Amounts::new());
+    let (mut staying, mut peak) = (ResourceList::new(), ResourceList::new());
     for container in spec["initContainers"].items() {
-        let own = amounts(&container["resources"][field]);
+        let own = parse_resource_list(&container["resources"][field]);
         if container["restartPolicy"] == "Always" {
-            add(&mut sum, &own);
-            add(&mut staying, &own);
-            raise(&mut most, &staying);
+            add_resource_list(&mut sum, &own);
+            add_resource_list(&mut staying, &own);
+            max_resource_list(&mut peak, &staying);
         } else {
             let mut now = own;
-            add(&mut now, &staying);
-            raise(&mut most, &now);
+            add_resource_list(&mut now, &staying);
+            max_resource_list(&mut peak, &now);
         }
     }
-    raise(&mut sum, &most);
-    for (name, amount) in amounts(&spec["resources"][field]) {
+    max_resource_list(&mut sum, &peak);
+    for (name, amount) in parse_resource_list(&spec["resources"][field]) {
         if matches!(&name[..], "cpu" | "memory") || name.starts_with("hugepages-") {
             sum.insert(name, amount);
         }
     }
-    let mut overhead = amounts(&spec["overhead"]);
+    let mut overhead = parse_resource_list(&spec["overhead"]);
     if field == "limits" {
         overhead.retain(|name, _| sum.get(name).is_some_and(|limit| !limit.is_zero()));
     }
-    add(&mut sum, &overhead);
+    add_resource_list(&mut sum, &overhead);
     sum
 }
 
@@ -93,26 +93,26 @@ pub(super) fn percent(part: i128, whole: i128) -> i64 {
     while (part << shift) / whole < 1 << 52 {
         shift += 1;
     }
-    let quotient = rounded(part << shift, whole);
+    let quotient = divide_rounded(part << shift, whole);
     // The product has up to seven more bits, so round it to 53 bits again.
     let mut product = quotient * 100;
     let mut lost = 0;
     while product >> lost >= 1 << 53 {
         lost += 1;
     }
-    product = rounded(product, 1 << lost) << lost;
+    product = divide_rounded(product, 1 << lost) << lost;
     i64::try_from(product >> shift).unwrap_or(i64::MIN)
 }
 
 /// Divides, rounding to nearest with ties to even.
-fn rounded(part: u128, whole: u128) -> u128 {
+fn divide_rounded(part: u128, whole: u128) -> u128 {
     let (quotient, rest) = (part / whole, part % whole);
     let is_up = rest * 2 > whole || (rest * 2 == whole && quotient % 2 == 1);
     quotient + u128::from(is_up)
 }
 
 /// The value of a `resourceFieldRef`, in units of its divisor, rounded up.
-pub(super) fn of_container(container: &Value, reference: &Value) -> String {
+pub(super) fn resource_field_value(container: &Value, reference: &Value) -> String {
     let resource = reference["resource"].text();
     let Some((field, name)) = resource.split_once('.') else { return String::new() };
     let is_known =
@@ -120,8 +120,10 @@ pub(super) fn of_container(container: &Value, reference: &Value) -> String {
     if !is_known {
         return String::new();
     }
-    let amount = amounts(&container["resources"][field]).remove(name).unwrap_or_default();
-    let divisor = Quantity::parse(&super::value::show(&reference["divisor"])).unwrap_or_default();
+    let amount =
+        parse_resource_list(&container["resources"][field]).remove(name).unwrap_or_default();
+    let divisor =
+        Quantity::parse(&super::value::format_value(&reference["divisor"])).unwrap_or_default();
     let (amount, divisor) = match name {
         "cpu" => (amount.milli(), if divisor.is_zero() { 1_000 } else { divisor.milli() }),
         _ => (amount.value(), if divisor.is_zero() { 1 } else { divisor.value() }),
@@ -134,7 +136,7 @@ pub(super) fn of_container(container: &Value, reference: &Value) -> String {
 }
 
 /// `qos.GetPodQOS`
-pub(super) fn quality(pod: &Value) -> String {
+pub(super) fn pod_qos_class(pod: &Value) -> String {
     let known = pod["status"]["qosClass"].text();
     if !known.is_empty() {
         return known.into();
@@ -152,7 +154,8 @@ pub(super) fn quality(pod: &Value) -> String {
 }
 
 fn qos_class_of(requirements: &Value) -> &'static str {
-    let [requests, limits] = ["requests", "limits"].map(|field| amounts(&requirements[field]));
+    let [requests, limits] =
+        ["requests", "limits"].map(|field| parse_resource_list(&requirements[field]));
     if requests.is_empty() && limits.is_empty() {
         return "BestEffort";
     }
@@ -201,7 +204,7 @@ mod tests {
             "initContainers": [sidecar, of("200m")],
             "containers": [of("100m")],
         }});
-        assert_eq!(of_pod(&pod, "requests")["cpu"].to_string(), "250m");
-        assert_eq!(quality(&pod), "Burstable");
+        assert_eq!(pod_totals(&pod, "requests")["cpu"].to_string(), "250m");
+        assert_eq!(pod_qos_class(&pod), "Burstable");
     }
 }

@@ -5,18 +5,18 @@
 
 use apimachinery::{ResourceExt, Value};
 
-use super::page::{Page, cut};
-use super::resources::canonical;
+use super::description::{Description, truncate};
+use super::resources::format_quantity;
 use super::storage;
-use super::value::{fields, show_or, texts};
+use super::value::{format_or, sorted_fields, string_list};
 
 /// A volume source with scalar fields: its name in the spec, its type description, and its (title,
 /// field) pairs. `field|text` gives the text to show if the field is missing.
-type Plain = (&'static str, &'static str, &'static [(&'static str, &'static str)]);
+type SimpleSource = (&'static str, &'static str, &'static [(&'static str, &'static str)]);
 
 const READ_ONLY: (&str, &str) = ("ReadOnly", "readOnly|false");
 
-const PLAIN: &[Plain] = &[
+const SIMPLE_SOURCES: &[SimpleSource] = &[
     (
         "hostPath",
         "HostPath (bare host directory volume)",
@@ -100,7 +100,7 @@ const PLAIN: &[Plain] = &[
 ];
 
 /// Volume sources that are not described.
-const ABSENT: [&str; 10] = [
+const UNSUPPORTED: [&str; 10] = [
     "iscsi",
     "rbd",
     "azureDisk",
@@ -113,121 +113,129 @@ const ABSENT: [&str; 10] = [
     "flexVolume",
 ];
 
-pub(super) fn describe(page: &mut Page, volumes: &Value, space: &str) {
+pub(super) fn describe(page: &mut Description, volumes: &Value, space: &str) {
     let volumes = volumes.items();
     if volumes.is_empty() {
-        page.line(0, format!("{space}Volumes:\t<none>"));
+        page.write_line(0, format!("{space}Volumes:\t<none>"));
         return;
     }
-    page.line(0, format!("{space}Volumes:"));
+    page.write_line(0, format!("{space}Volumes:"));
     let indent = if space.is_empty() { "" } else { " " };
     for volume in volumes {
-        page.line(1, format!("{indent}{}:", volume["name"].text()));
-        source(page, volume);
+        page.write_line(1, format!("{indent}{}:", volume["name"].text()));
+        write_source(page, volume);
     }
 }
 
 /// Describes the source field of `volume`.
-pub(super) fn source(page: &mut Page, volume: &Value) {
-    let plain = PLAIN.iter().find(|(field, ..)| !volume[field].is_null());
+pub(super) fn write_source(page: &mut Description, volume: &Value) {
+    let plain = SIMPLE_SOURCES.iter().find(|(field, ..)| !volume[field].is_null());
     if let Some((field, kind, shown)) = plain {
-        page.field(2, "Type", kind);
+        page.write_field(2, "Type", kind);
         for (title, name) in *shown {
             let (name, missing) = name.split_once('|').unwrap_or((name, ""));
-            page.field(2, title, show_or(&volume[field][name], missing));
+            page.write_field(2, title, format_or(&volume[field][name], missing));
         }
         return;
     }
     let (empty, projected) = (&volume["emptyDir"], &volume["projected"]);
     let (downward, csi) = (&volume["downwardAPI"], &volume["csi"]);
     if !empty.is_null() {
-        page.field(2, "Type", "EmptyDir (a temporary directory that shares a pod's lifetime)");
-        page.field(2, "Medium", empty["medium"].text());
-        let limit = match canonical(&empty["sizeLimit"]) {
+        page.write_field(
+            2,
+            "Type",
+            "EmptyDir (a temporary directory that shares a pod's lifetime)",
+        );
+        page.write_field(2, "Medium", empty["medium"].text());
+        let limit = match format_quantity(&empty["sizeLimit"]) {
             limit if empty["sizeLimit"].is_null() || limit == "0" => "<unset>".into(),
             limit => limit,
         };
-        page.field(2, "SizeLimit", limit);
+        page.write_field(2, "SizeLimit", limit);
     } else if !projected.is_null() {
-        self::projected(page, projected);
+        self::write_projected(page, projected);
     } else if !downward.is_null() {
-        page.field(2, "Type", "DownwardAPI (a volume populated by information about the pod)");
-        page.line(2, "Items:");
+        page.write_field(
+            2,
+            "Type",
+            "DownwardAPI (a volume populated by information about the pod)",
+        );
+        page.write_line(2, "Items:");
         for item in downward["items"].items() {
             for from in [&item["fieldRef"]["fieldPath"], &item["resourceFieldRef"]["resource"]] {
                 if !from.is_null() {
-                    page.line(3, format!("{} -> {}", from.text(), item["path"].text()));
+                    page.write_line(3, format!("{} -> {}", from.text(), item["path"].text()));
                 }
             }
         }
     } else if !csi.is_null() {
-        page.field(2, "Type", "CSI (a Container Storage Interface (CSI) volume source)");
-        page.field(2, "Driver", csi["driver"].text());
-        page.field(2, "FSType", csi["fsType"].text());
-        page.field_if(2, "VolumeHandle", &csi["volumeHandle"]);
-        page.field(2, "ReadOnly", csi["readOnly"] == true);
-        attributes(page, &csi["volumeAttributes"]);
+        page.write_field(2, "Type", "CSI (a Container Storage Interface (CSI) volume source)");
+        page.write_field(2, "Driver", csi["driver"].text());
+        page.write_field(2, "FSType", csi["fsType"].text());
+        page.write_optional_field(2, "VolumeHandle", &csi["volumeHandle"]);
+        page.write_field(2, "ReadOnly", csi["readOnly"] == true);
+        write_attributes(page, &csi["volumeAttributes"]);
     } else if !volume["ephemeral"].is_null() {
         let kind = "EphemeralVolume (an inline specification for a volume that gets created and deleted with \
                     the pod)";
-        page.field(2, "Type", kind);
+        page.write_field(2, "Type", kind);
         let template = &volume["ephemeral"]["volumeClaimTemplate"];
         if !template.is_null() {
-            storage::claim(page, template, 2);
+            storage::write_claim_template(page, template, 2);
         }
-    } else if ABSENT.iter().any(|field| !volume[field].is_null()) {
-        page.line(1, "<not in this lab>");
+    } else if UNSUPPORTED.iter().any(|field| !volume[field].is_null()) {
+        page.write_line(1, "<not in this lab>");
     } else {
-        page.line(1, "<unknown>");
+        page.write_line(1, "<unknown>");
     }
 }
 
-fn projected(page: &mut Page, projected: &Value) {
+fn write_projected(page: &mut Description, projected: &Value) {
     let kind = "Projected (a volume that contains injected data from multiple sources)";
-    page.field(2, "Type", kind);
+    page.write_field(2, "Type", kind);
     for source in projected["sources"].items() {
         let [secret, map] = ["secret", "configMap"].map(|field| &source[field]);
         let mut named = |title: &str, from: &Value| {
-            page.field(2, title, from["name"].text());
-            page.field(2, "Optional", from["optional"] == true);
+            page.write_field(2, title, from["name"].text());
+            page.write_field(2, "Optional", from["optional"] == true);
         };
         if !secret.is_null() {
             named("SecretName", secret);
         } else if !source["downwardAPI"].is_null() {
-            page.field(2, "DownwardAPI", true);
+            page.write_field(2, "DownwardAPI", true);
         } else if !map.is_null() {
             named("ConfigMapName", map);
         } else if !source["serviceAccountToken"].is_null() {
             let seconds = &source["serviceAccountToken"]["expirationSeconds"];
-            page.field(2, "TokenExpirationSeconds", show_or(seconds, "0"));
+            page.write_field(2, "TokenExpirationSeconds", format_or(seconds, "0"));
         }
     }
 }
 
-fn attributes(page: &mut Page, attributes: &Value) {
-    let lines: Vec<String> = fields(attributes)
+fn write_attributes(page: &mut Description, attributes: &Value) {
+    let lines: Vec<String> = sorted_fields(attributes)
         .map(|(key, value)| format!("{key}={}", value.text()))
-        .map(|line| if line.len() > 140 { format!("{}...", cut(&line, 140)) } else { line })
+        .map(|line| if line.len() > 140 { format!("{}...", truncate(&line, 140)) } else { line })
         .collect();
     match &lines[..] {
-        [] => page.line(2, "VolumeAttributes:\t<none>"),
+        [] => page.write_line(2, "VolumeAttributes:\t<none>"),
         [first, rest @ ..] => {
-            page.line(2, format!("VolumeAttributes:\t    {first}"));
+            page.write_line(2, format!("VolumeAttributes:\t    {first}"));
             // Like the real kubectl, indent each line again after its tab.
-            rest.iter().for_each(|line| page.line(2, format!("    \t    {line}")));
+            rest.iter().for_each(|line| page.write_line(2, format!("    \t    {line}")));
         }
     }
 }
 
 /// Abbreviated access modes, such as `RWO,ROX`.
-pub(super) fn access_modes(modes: &Value) -> String {
-    let modes = texts(modes);
+pub(super) fn format_access_modes(modes: &Value) -> String {
+    let modes = string_list(modes);
     let short = [
         ("ReadWriteOnce", "RWO"),
         ("ReadOnlyMany", "ROX"),
         ("ReadWriteMany", "RWX"),
         ("ReadWriteOncePod", "RWOP"),
     ];
-    let there = short.iter().filter(|(mode, _)| modes.contains(mode));
-    there.map(|(_, short)| *short).collect::<Vec<_>>().join(",")
+    let existing = short.iter().filter(|(mode, _)| modes.contains(mode));
+    existing.map(|(_, short)| *short).collect::<Vec<_>>().join(",")
 }

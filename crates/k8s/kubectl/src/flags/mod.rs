@@ -1,17 +1,17 @@
 //! The names, types and defaults of all flags except the generators', grouped as kubectl adds them.
 //! Left out: help texts.
 
-mod around;
+mod utility;
 
 use cobra::pflag::{Kind, Spec};
 
-pub(crate) use around::*;
+pub(crate) use utility::*;
 
-const fn text(name: &'static str) -> Spec {
+const fn string(name: &'static str) -> Spec {
     Spec::new(name, Kind::Text, "", "")
 }
 
-const fn text_or(name: &'static str, default: &'static str) -> Spec {
+const fn string_or(name: &'static str, default: &'static str) -> Spec {
     Spec::new(name, Kind::Text, default, "")
 }
 
@@ -19,7 +19,7 @@ const fn bool(name: &'static str) -> Spec {
     Spec::new(name, Kind::Bool, "false", "")
 }
 
-const fn yes(name: &'static str) -> Spec {
+const fn default_true(name: &'static str) -> Spec {
     Spec::new(name, Kind::Bool, "true", "")
 }
 
@@ -44,53 +44,53 @@ pub(crate) type Groups = &'static [&'static [Spec]];
 
 /// Global flags.
 pub(crate) const GLOBAL: Groups = &[&[
-    text("kubeconfig"),
-    text("cache-dir"),
-    text("client-certificate"),
-    text("client-key"),
-    text("token"),
-    text("as"),
-    text("as-uid"),
+    string("kubeconfig"),
+    string("cache-dir"),
+    string("client-certificate"),
+    string("client-key"),
+    string("token"),
+    string("as"),
+    string("as-uid"),
     array("as-group"),
     array("as-user-extra"),
-    text("username"),
-    text("password"),
-    text("cluster"),
-    text("user"),
-    text("namespace").short('n'),
-    text("context"),
-    text("server").short('s'),
-    text("tls-server-name"),
+    string("username"),
+    string("password"),
+    string("cluster"),
+    string("user"),
+    string("namespace").short('n'),
+    string("context"),
+    string("server").short('s'),
+    string("tls-server-name"),
     bool("insecure-skip-tls-verify"),
-    text("certificate-authority"),
-    text_or("request-timeout", "0"),
+    string("certificate-authority"),
+    string_or("request-timeout", "0"),
     bool("disable-compression"),
     bool("match-server-version"),
     bool("warnings-as-errors"),
-    text("kuberc"),
-    text_or("profile", "none"),
-    text_or("profile-output", "profile.pprof"),
+    string("kuberc"),
+    string_or("profile", "none"),
+    string_or("profile-output", "profile.pprof"),
     int("v", "0").short('v'),
-    text("vmodule"),
+    string("vmodule"),
     duration("log-flush-frequency", "5s"),
 ]];
 
 const PRINT: &[Spec] = &[
-    text("output").short('o'),
-    text("template"),
-    yes("allow-missing-template-keys"),
+    string("output").short('o'),
+    string("template"),
+    default_true("allow-missing-template-keys"),
     bool("show-managed-fields"),
 ];
 const FILES: &[Spec] =
-    &[slice("filename").short('f'), text("kustomize").short('k'), bool("recursive").short('R')];
-const DRY_RUN: &[Spec] = &[text_or("dry-run", "none").bare("unchanged")];
-const VALIDATE: &[Spec] = &[text_or("validate", "strict").bare("strict")];
-const SELECTOR: &[Spec] = &[text("selector").short('l')];
+    &[slice("filename").short('f'), string("kustomize").short('k'), bool("recursive").short('R')];
+const DRY_RUN: &[Spec] = &[string_or("dry-run", "none").no_opt_default("unchanged")];
+const VALIDATE: &[Spec] = &[string_or("validate", "strict").no_opt_default("strict")];
+const SELECTOR: &[Spec] = &[string("selector").short('l')];
 const SAVE: &[Spec] = &[bool("save-config")];
 const RECORD: &[Spec] = &[bool("record")];
-const SUBRESOURCE: &[Spec] = &[text("subresource")];
+const SUBRESOURCE: &[Spec] = &[string("subresource")];
 const DELETE: &[Spec] = &[
-    text_or("cascade", "background").bare("background"),
+    string_or("cascade", "background").no_opt_default("background"),
     bool("force"),
     int("grace-period", "-1"),
     duration("timeout", "0s"),
@@ -99,7 +99,7 @@ const WAIT: &[Spec] = &[bool("wait")];
 
 /// Flags common to all generators.
 pub(crate) const GENERATOR: Groups =
-    &[PRINT, SAVE, VALIDATE, DRY_RUN, &[text_or("field-manager", "kubectl-create")]];
+    &[PRINT, SAVE, VALIDATE, DRY_RUN, &[string_or("field-manager", "kubectl-create")]];
 pub(crate) const RUN: Groups = &[
     PRINT,
     SAVE,
@@ -109,15 +109,15 @@ pub(crate) const RUN: Groups = &[
     DELETE,
     WAIT,
     &[
-        text_or("field-manager", "kubectl-run"),
+        string_or("field-manager", "kubectl-run"),
         duration("pod-running-timeout", "1m0s"),
-        text_or("detach-keys", "ctrl-p,ctrl-q"),
+        string_or("detach-keys", "ctrl-p,ctrl-q"),
     ],
 ];
 pub(crate) const EXPOSE: Groups =
-    &[PRINT, SAVE, DRY_RUN, RECORD, FILES, &[text_or("field-manager", "kubectl-expose")]];
+    &[PRINT, SAVE, DRY_RUN, RECORD, FILES, &[string_or("field-manager", "kubectl-expose")]];
 pub(crate) const AUTOSCALE: Groups =
-    &[PRINT, SAVE, DRY_RUN, RECORD, FILES, &[text_or("field-manager", "kubectl-autoscale")]];
+    &[PRINT, SAVE, DRY_RUN, RECORD, FILES, &[string_or("field-manager", "kubectl-autoscale")]];
 
 pub(crate) const CREATE: Groups = &[
     PRINT,
@@ -128,10 +128,10 @@ pub(crate) const CREATE: Groups = &[
     SELECTOR,
     RECORD,
     &[
-        text_or("field-manager", "kubectl-create"),
+        string_or("field-manager", "kubectl-create"),
         bool("edit"),
         bool("windows-line-endings"),
-        text("raw"),
+        string("raw"),
     ],
 ];
 pub(crate) const GET: Groups = &[
@@ -140,18 +140,18 @@ pub(crate) const GET: Groups = &[
     SELECTOR,
     SUBRESOURCE,
     &[
-        text("raw"),
+        string("raw"),
         bool("watch").short('w'),
         bool("watch-only"),
         bool("output-watch-events"),
         bool("ignore-not-found"),
-        text("field-selector"),
+        string("field-selector"),
         bool("all-namespaces").short('A'),
-        yes("server-print"),
+        default_true("server-print"),
         int("chunk-size", "500"),
         bool("no-headers"),
         bool("show-labels"),
-        text("sort-by"),
+        string("sort-by"),
         slice("label-columns").short('L'),
         bool("show-kind"),
     ],
@@ -159,7 +159,7 @@ pub(crate) const GET: Groups = &[
 pub(crate) const DESCRIBE: Groups = &[
     FILES,
     SELECTOR,
-    &[bool("all-namespaces").short('A'), yes("show-events"), int("chunk-size", "500")],
+    &[bool("all-namespaces").short('A'), default_true("show-events"), int("chunk-size", "500")],
 ];
 pub(crate) const REMOVE: Groups = &[
     FILES,
@@ -167,14 +167,14 @@ pub(crate) const REMOVE: Groups = &[
     DRY_RUN,
     DELETE,
     &[
-        text("output").short('o'),
-        text("field-selector"),
+        string("output").short('o'),
+        string("field-selector"),
         bool("all"),
         bool("all-namespaces").short('A'),
         bool("ignore-not-found"),
         bool("now"),
-        yes("wait"),
-        text("raw"),
+        default_true("wait"),
+        string("raw"),
         bool("interactive").short('i'),
     ],
 ];
@@ -191,17 +191,17 @@ pub(crate) const APPLY: Groups = &[
     &[
         bool("server-side"),
         bool("force-conflicts"),
-        text_or("field-manager", "kubectl-client-side-apply"),
+        string_or("field-manager", "kubectl-client-side-apply"),
         bool("prune"),
         array("prune-allowlist"),
         bool("all"),
-        text("applyset"),
-        yes("overwrite"),
-        yes("openapi-patch"),
+        string("applyset"),
+        default_true("overwrite"),
+        default_true("openapi-patch"),
     ],
 ];
 pub(crate) const VIEW_LAST_APPLIED: Groups =
-    &[FILES, SELECTOR, &[text_or("output", "yaml").short('o'), bool("all")]];
+    &[FILES, SELECTOR, &[string_or("output", "yaml").short('o'), bool("all")]];
 pub(crate) const SET_LAST_APPLIED: Groups =
     &[PRINT, DRY_RUN, &[bool("create-annotation"), slice("filename").short('f')]];
 pub(crate) const DIFF: Groups = &[
@@ -210,7 +210,7 @@ pub(crate) const DIFF: Groups = &[
     &[
         bool("server-side"),
         bool("force-conflicts"),
-        text_or("field-manager", "kubectl-client-side-apply"),
+        string_or("field-manager", "kubectl-client-side-apply"),
         bool("show-managed-fields"),
         int("concurrency", "1"),
         bool("prune"),
@@ -227,7 +227,7 @@ pub(crate) const REPLACE: Groups = &[
     WAIT,
     RECORD,
     SUBRESOURCE,
-    &[text("raw"), text_or("field-manager", "kubectl-replace")],
+    &[string("raw"), string_or("field-manager", "kubectl-replace")],
 ];
 pub(crate) const PATCH: Groups = &[
     PRINT,
@@ -236,11 +236,11 @@ pub(crate) const PATCH: Groups = &[
     RECORD,
     SUBRESOURCE,
     &[
-        text("patch").short('p'),
-        text("patch-file"),
-        text_or("type", "strategic"),
+        string("patch").short('p'),
+        string("patch-file"),
+        string_or("type", "strategic"),
         bool("local"),
-        text_or("field-manager", "kubectl-patch"),
+        string_or("field-manager", "kubectl-patch"),
     ],
 ];
 pub(crate) const EDIT: Groups = &[
@@ -250,27 +250,38 @@ pub(crate) const EDIT: Groups = &[
     SAVE,
     RECORD,
     SUBRESOURCE,
-    &[bool("output-patch"), bool("windows-line-endings"), text_or("field-manager", "kubectl-edit")],
+    &[
+        bool("output-patch"),
+        bool("windows-line-endings"),
+        string_or("field-manager", "kubectl-edit"),
+    ],
 ];
-const MARKS: &[Spec] = &[
+const LABEL_ANNOTATE: &[Spec] = &[
     bool("overwrite"),
     bool("list"),
     bool("local"),
-    text("field-selector"),
+    string("field-selector"),
     bool("all"),
     bool("all-namespaces").short('A'),
-    text("resource-version"),
+    string("resource-version"),
 ];
-pub(crate) const LABEL: Groups =
-    &[PRINT, FILES, DRY_RUN, SELECTOR, RECORD, MARKS, &[text_or("field-manager", "kubectl-label")]];
+pub(crate) const LABEL: Groups = &[
+    PRINT,
+    FILES,
+    DRY_RUN,
+    SELECTOR,
+    RECORD,
+    LABEL_ANNOTATE,
+    &[string_or("field-manager", "kubectl-label")],
+];
 pub(crate) const ANNOTATE: Groups = &[
     PRINT,
     FILES,
     DRY_RUN,
     SELECTOR,
     RECORD,
-    MARKS,
-    &[text_or("field-manager", "kubectl-annotate")],
+    LABEL_ANNOTATE,
+    &[string_or("field-manager", "kubectl-annotate")],
 ];
 pub(crate) const SCALE: Groups = &[
     PRINT,
@@ -280,7 +291,7 @@ pub(crate) const SCALE: Groups = &[
     RECORD,
     &[
         bool("all"),
-        text("resource-version"),
+        string("resource-version"),
         int("current-replicas", "-1"),
         int("replicas", "0").required(),
         duration("timeout", "0s"),
@@ -290,9 +301,9 @@ pub(crate) const WAIT_FOR: Groups = &[
     PRINT,
     &[
         slice("filename").short('f'),
-        yes("recursive").short('R'),
-        text("selector").short('l'),
-        text("field-selector"),
+        default_true("recursive").short('R'),
+        string("selector").short('l'),
+        string("field-selector"),
         bool("all"),
         bool("all-namespaces").short('A'),
         bool("local"),
@@ -300,14 +311,17 @@ pub(crate) const WAIT_FOR: Groups = &[
         array("for"),
     ],
 ];
-const ROLLOUT_MANAGER: &[Spec] = &[text_or("field-manager", "kubectl-rollout")];
+const ROLLOUT_MANAGER: &[Spec] = &[string_or("field-manager", "kubectl-rollout")];
 pub(crate) const ROLLOUT: Groups = &[PRINT, FILES, SELECTOR, ROLLOUT_MANAGER];
 pub(crate) const ROLLOUT_HISTORY: Groups = &[PRINT, FILES, SELECTOR, &[int("revision", "0")]];
-pub(crate) const ROLLOUT_STATUS: Groups =
-    &[FILES, SELECTOR, &[yes("watch").short('w'), int("revision", "0"), duration("timeout", "0s")]];
+pub(crate) const ROLLOUT_STATUS: Groups = &[
+    FILES,
+    SELECTOR,
+    &[default_true("watch").short('w'), int("revision", "0"), duration("timeout", "0s")],
+];
 pub(crate) const ROLLOUT_UNDO: Groups =
     &[PRINT, FILES, SELECTOR, DRY_RUN, &[int("to-revision", "0")]];
-const SET: &[Spec] = &[bool("all"), bool("local"), text_or("field-manager", "kubectl-set")];
+const SET: &[Spec] = &[bool("all"), bool("local"), string_or("field-manager", "kubectl-set")];
 pub(crate) const SET_IMAGE: Groups = &[PRINT, FILES, SELECTOR, DRY_RUN, RECORD, SET];
 pub(crate) const SET_ENV: Groups = &[
     PRINT,
@@ -316,14 +330,14 @@ pub(crate) const SET_ENV: Groups = &[
     DRY_RUN,
     SET,
     &[
-        text_or("containers", "*").short('c'),
-        text("from"),
-        text("prefix"),
+        string_or("containers", "*").short('c'),
+        string("from"),
+        string("prefix"),
         array("env").short('e'),
         slice("keys"),
         bool("list"),
         bool("resolve"),
-        yes("overwrite"),
+        default_true("overwrite"),
     ],
 ];
 pub(crate) const SET_RESOURCES: Groups = &[
@@ -333,10 +347,10 @@ pub(crate) const SET_RESOURCES: Groups = &[
     DRY_RUN,
     RECORD,
     SET,
-    &[text_or("containers", "*").short('c'), text("limits"), text("requests")],
+    &[string_or("containers", "*").short('c'), string("limits"), string("requests")],
 ];
 pub(crate) const SET_SELECTOR: Groups =
-    &[PRINT, FILES, SELECTOR, DRY_RUN, RECORD, SET, &[text("resource-version")]];
+    &[PRINT, FILES, SELECTOR, DRY_RUN, RECORD, SET, &[string("resource-version")]];
 pub(crate) const SET_SUBJECT: Groups = &[
     PRINT,
     FILES,
@@ -355,7 +369,7 @@ pub(crate) const DRAIN: Groups = &[
         bool("delete-emptydir-data"),
         int("grace-period", "-1"),
         duration("timeout", "0s"),
-        text("pod-selector"),
+        string("pod-selector"),
         bool("disable-eviction"),
         int("skip-wait-for-delete-timeout", "0"),
         int("chunk-size", "500"),
@@ -366,5 +380,5 @@ pub(crate) const TAINT: Groups = &[
     SELECTOR,
     DRY_RUN,
     VALIDATE,
-    &[bool("overwrite"), bool("all"), text_or("field-manager", "kubectl-taint")],
+    &[bool("overwrite"), bool("all"), string_or("field-manager", "kubectl-taint")],
 ];

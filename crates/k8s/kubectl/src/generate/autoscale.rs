@@ -20,8 +20,8 @@ pub(crate) const FLAGS: &[Spec] = &[
 ];
 
 /// Validates the flags before the target is fetched.
-pub(crate) fn check(asked: &GeneratorArgs<'_>) -> Result<(), String> {
-    let [min, max] = ["min", "max"].map(|flag| asked.flags.int(flag));
+pub(crate) fn check_flags(args: &GeneratorArgs<'_>) -> Result<(), String> {
+    let [min, max] = ["min", "max"].map(|flag| args.flags.int(flag));
     if max < 1 {
         return Err(format!("--max=MAXPODS is required and must be at least 1, max: {max}"));
     }
@@ -30,17 +30,17 @@ pub(crate) fn check(asked: &GeneratorArgs<'_>) -> Result<(), String> {
             "--max=MAXPODS must be larger or equal to --min=MINPODS, max: {max}, min: {min}"
         ));
     }
-    if asked.flags.int("cpu-percent") > 0 && !asked.flags.text("cpu").is_empty() {
+    if args.flags.int("cpu-percent") > 0 && !args.flags.text("cpu").is_empty() {
         return Err("--cpu-percent and --cpu are mutually exclusive".into());
     }
-    metrics(asked).map(|_| ())
+    build_metrics(args).map(|_| ())
 }
 
 /// The autoscaler for `target`, an object of that resource (`deployments`).
 pub(crate) fn autoscaler(
     target: &Value,
     resource: &str,
-    asked: &GeneratorArgs<'_>,
+    args: &GeneratorArgs<'_>,
 ) -> Result<Value, String> {
     const SCALABLE: [&str; 4] =
         ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
@@ -54,39 +54,39 @@ pub(crate) fn autoscaler(
         ));
     }
     let target_name = target.name().to_string();
-    let name = match asked.flags.text("name") {
+    let name = match args.flags.text("name") {
         "" => &target_name,
         name => name,
     };
     let mut spec = json!({
-        "maxReplicas": asked.flags.int("max"),
+        "maxReplicas": args.flags.int("max"),
         "scaleTargetRef": {"apiVersion": version, "kind": kind, "name": target_name},
     });
-    let min = asked.flags.int("min");
+    let min = args.flags.int("min");
     set_unless_empty(&mut spec, "minReplicas", json!(min.max(0)));
-    set_unless_empty(&mut spec, "metrics", json!(metrics(asked)?));
+    set_unless_empty(&mut spec, "metrics", json!(build_metrics(args)?));
     Ok(json!({
         "apiVersion": "autoscaling/v2",
         "kind": "HorizontalPodAutoscaler",
-        "metadata": metadata(name, asked.namespace),
+        "metadata": metadata(name, args.namespace),
         "spec": spec,
         "status": {"currentMetrics": null, "desiredReplicas": 0},
     }))
 }
 
-fn metrics(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+fn build_metrics(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let mut metrics = Vec::new();
     let mut add = |name: &str, target: Value| {
         metrics.push(json!({"resource": {"name": name, "target": target}, "type": "Resource"}));
     };
-    let percent = asked.flags.int("cpu-percent");
+    let percent = args.flags.int("cpu-percent");
     if percent > 0 {
         add("cpu", json!({"averageUtilization": percent, "type": "Utilization"}));
     }
     for (name, unit) in [("cpu", "m"), ("memory", "Mi")] {
-        let text = asked.flags.text(name);
+        let text = args.flags.text(name);
         if !text.is_empty() {
-            add(name, target(name, text.trim(), unit)?);
+            add(name, parse_metric_target(name, text.trim(), unit)?);
         }
     }
     Ok(metrics)
@@ -94,7 +94,7 @@ fn metrics(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
 
 /// Parses a metric target: `70%` is a utilisation of the request, `500m` a quantity, and a bare
 /// number a quantity in `unit`.
-fn target(name: &str, text: &str, unit: &str) -> Result<Value, String> {
+fn parse_metric_target(name: &str, text: &str, unit: &str) -> Result<Value, String> {
     if text.is_empty() {
         return Err("empty input".into());
     }

@@ -1,15 +1,15 @@
 //! `create configmap` and the three kinds of `create secret`, and the hash that `--append-hash` adds to their names.
 
 use apimachinery::Value;
-use apimachinery::selector::names::data_key;
+use apimachinery::selector::names::validate_data_key;
 use cobra::pflag::{Kind, Spec};
 use golang::base64::encode_padded;
 use golang::json;
 use golang::quote::quote;
 use serde_json::{Map, json};
 
-use super::object::{metadata, name, set_unless_empty};
-use super::sources::{Entry, check_combination, env_files, files, literals};
+use super::object::{metadata, required_name, set_unless_empty};
+use super::sources::{Entry, add_env_files, add_files, add_literals, check_combination};
 use super::{Generator, GeneratorArgs, LIST};
 
 const FROM_FILE: Spec = Spec::new(
@@ -30,7 +30,7 @@ pub(super) const CONFIG_MAP: Generator = Generator {
     usage: "configmap NAME [--from-file=[key=]source] [--from-literal=key1=value1] \
             [--dry-run=server|client|none]",
     flags: &[FROM_FILE, FROM_LITERAL, FROM_ENV_FILE, APPEND_HASH],
-    make: config_map,
+    generate: config_map,
 };
 
 pub(super) const SECRET_GENERIC: Generator = Generator {
@@ -45,7 +45,7 @@ pub(super) const SECRET_GENERIC: Generator = Generator {
         APPEND_HASH,
         Spec::new("type", Kind::Text, "", "The secret's type."),
     ],
-    make: generic,
+    generate: generic_secret,
 };
 
 pub(super) const SECRET_TLS: Generator = Generator {
@@ -57,7 +57,7 @@ pub(super) const SECRET_TLS: Generator = Generator {
         Spec::new("cert", Kind::Text, "", "The file with the certificate (PEM)."),
         Spec::new("key", Kind::Text, "", "The file with the certificate's private key."),
     ],
-    make: tls,
+    generate: tls_secret,
 };
 
 pub(super) const SECRET_DOCKER_REGISTRY: Generator = Generator {
@@ -78,15 +78,15 @@ pub(super) const SECRET_DOCKER_REGISTRY: Generator = Generator {
             "Where the registry is.",
         ),
     ],
-    make: docker_registry,
+    generate: docker_registry_secret,
 };
 
-fn config_map(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
-    let name = name(asked, CONFIG_MAP.name)?;
-    check_combination(asked)?;
+fn config_map(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+    let name = required_name(args, CONFIG_MAP.name)?;
+    check_combination(args)?;
     let (mut data, mut binary) = (Map::new(), Map::new());
     let mut add = |(key, bytes): Entry| {
-        let faults = data_key(&key);
+        let faults = validate_data_key(&key);
         let quoted = quote(key.as_bytes());
         if !faults.is_empty() {
             let faults = faults.join(",");
@@ -107,35 +107,35 @@ fn config_map(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
         };
         Ok(())
     };
-    files(&asked.flags.slice("from-file"), asked.files, &mut add)?;
-    literals(&asked.flags.slice("from-literal"), &mut add)?;
-    env_files(&asked.flags.slice("from-env-file"), "config", asked.files, &mut add)?;
+    add_files(&args.flags.slice("from-file"), args.files, &mut add)?;
+    add_literals(&args.flags.slice("from-literal"), &mut add)?;
+    add_env_files(&args.flags.slice("from-env-file"), "config", args.files, &mut add)?;
 
     let mut hashed = json!({"kind": "ConfigMap", "name": name, "data": data});
     set_unless_empty(&mut hashed, "binaryData", Value::Object(binary.clone()));
     let mut object = json!({
         "apiVersion": "v1",
         "kind": "ConfigMap",
-        "metadata": metadata(&with_hash(name, asked, &hashed), asked.namespace),
+        "metadata": metadata(&name_with_hash(name, args, &hashed), args.namespace),
     });
     set_unless_empty(&mut object, "data", Value::Object(data));
     set_unless_empty(&mut object, "binaryData", Value::Object(binary));
     Ok(vec![object])
 }
 
-fn generic(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
-    let name = name(asked, SECRET_GENERIC.name)?;
-    check_combination(asked)?;
+fn generic_secret(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+    let name = required_name(args, SECRET_GENERIC.name)?;
+    check_combination(args)?;
     let mut data = Map::new();
     let mut add = |entry| add_to_secret(&mut data, entry);
-    literals(&asked.flags.slice("from-literal"), &mut add)?;
-    files(&asked.flags.slice("from-file"), asked.files, &mut add)?;
-    env_files(&asked.flags.slice("from-env-file"), "secret", asked.files, &mut add)?;
-    Ok(vec![secret(name, asked, asked.flags.text("type"), data)])
+    add_literals(&args.flags.slice("from-literal"), &mut add)?;
+    add_files(&args.flags.slice("from-file"), args.files, &mut add)?;
+    add_env_files(&args.flags.slice("from-env-file"), "secret", args.files, &mut add)?;
+    Ok(vec![build_secret(name, args, args.flags.text("type"), data)])
 }
 
 fn add_to_secret(data: &mut Map<String, Value>, (key, bytes): Entry) -> Result<(), String> {
-    let faults = data_key(&key);
+    let faults = validate_data_key(&key);
     if !faults.is_empty() {
         let key = quote(key.as_bytes());
         return Err(format!("{key} is not valid key name for a Secret {}", faults.join(";")));
@@ -147,36 +147,36 @@ fn add_to_secret(data: &mut Map<String, Value>, (key, bytes): Entry) -> Result<(
     Ok(())
 }
 
-fn tls(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
-    let name = name(asked, SECRET_TLS.name)?;
-    let (cert, key) = (asked.flags.text("cert"), asked.flags.text("key"));
+fn tls_secret(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+    let name = required_name(args, SECRET_TLS.name)?;
+    let (cert, key) = (args.flags.text("cert"), args.flags.text("key"));
     if cert.is_empty() || key.is_empty() {
         return Err("key and cert must be specified".into());
     }
     let read = |path: &str| {
-        asked.files.read(path).map_err(|why| format!("Cannot read file {path}, open {path}: {why}"))
+        args.files.read(path).map_err(|why| format!("Cannot read file {path}, open {path}: {why}"))
     };
     let (cert, key) = (read(cert)?, read(key)?);
     pki::KeyPair::parse(&cert, &key).map_err(|error| error.to_string())?;
     let mut data = Map::new();
     add_to_secret(&mut data, ("tls.crt".into(), cert))?;
     add_to_secret(&mut data, ("tls.key".into(), key))?;
-    Ok(vec![secret(name, asked, "kubernetes.io/tls", data)])
+    Ok(vec![build_secret(name, args, "kubernetes.io/tls", data)])
 }
 
-fn docker_registry(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+fn docker_registry_secret(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     const KEY: &str = ".dockerconfigjson";
-    let name = name(asked, SECRET_DOCKER_REGISTRY.name)?;
+    let name = required_name(args, SECRET_DOCKER_REGISTRY.name)?;
     let [user, password, email, server] =
         ["docker-username", "docker-password", "docker-email", "docker-server"]
-            .map(|flag| asked.flags.text(flag));
-    let mut sources = asked.flags.slice("from-file");
+            .map(|flag| args.flags.text(flag));
+    let mut sources = args.flags.slice("from-file");
     let mut data = Map::new();
     if !sources.is_empty() {
         for source in sources.iter_mut().filter(|source| !source.contains('=')) {
             *source = format!("{KEY}={source}");
         }
-        files(&sources, asked.files, &mut |entry| add_to_secret(&mut data, entry))?;
+        add_files(&sources, args.files, &mut |entry| add_to_secret(&mut data, entry))?;
     } else if [user, password, server].contains(&"") {
         return Err(
             "either --from-file or the combination of --docker-username, --docker-password and \
@@ -185,23 +185,28 @@ fn docker_registry(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
         );
     } else {
         let login = json::Object::new()
-            .string_or_none("username", user)
-            .string_or_none("password", password)
-            .string_or_none("email", email)
-            .string_or_none("auth", &encode_padded(format!("{user}:{password}").as_bytes()));
-        let logins = json::Object::new().raw(server, login.end()).end();
-        let config = json::Object::new().raw("auths", logins).end();
+            .string_omit_empty("username", user)
+            .string_omit_empty("password", password)
+            .string_omit_empty("email", email)
+            .string_omit_empty("auth", &encode_padded(format!("{user}:{password}").as_bytes()));
+        let logins = json::Object::new().raw(server, login.finish()).finish();
+        let config = json::Object::new().raw("auths", logins).finish();
         add_to_secret(&mut data, (KEY.into(), config.into()))?;
     }
-    Ok(vec![secret(name, asked, "kubernetes.io/dockerconfigjson", data)])
+    Ok(vec![build_secret(name, args, "kubernetes.io/dockerconfigjson", data)])
 }
 
-fn secret(name: &str, asked: &GeneratorArgs<'_>, kind: &str, data: Map<String, Value>) -> Value {
+fn build_secret(
+    name: &str,
+    args: &GeneratorArgs<'_>,
+    kind: &str,
+    data: Map<String, Value>,
+) -> Value {
     let hashed = json!({"kind": "Secret", "type": kind, "name": name, "data": data});
     let mut object = json!({
         "apiVersion": "v1",
         "kind": "Secret",
-        "metadata": metadata(&with_hash(name, asked, &hashed), asked.namespace),
+        "metadata": metadata(&name_with_hash(name, args, &hashed), args.namespace),
     });
     set_unless_empty(&mut object, "data", Value::Object(data));
     set_unless_empty(&mut object, "type", json!(kind));
@@ -209,11 +214,11 @@ fn secret(name: &str, asked: &GeneratorArgs<'_>, kind: &str, data: Map<String, V
 }
 
 /// The name, with a ten-character hash of name and contents if `--append-hash` is set.
-fn with_hash(name: &str, asked: &GeneratorArgs<'_>, hashed: &Value) -> String {
-    if !asked.flags.bool("append-hash") {
+fn name_with_hash(name: &str, args: &GeneratorArgs<'_>, hashed: &Value) -> String {
+    if !args.flags.bool("append-hash") {
         return name.to_string();
     }
-    let digest = pki::Digest::Sha256.of(apimachinery::json::compact(hashed).as_bytes());
+    let digest = pki::Digest::Sha256.compute(apimachinery::json::marshal(hashed).as_bytes());
     let hex: String = digest.iter().take(5).map(|byte| format!("{byte:02x}")).collect();
     // Replace vowels and vowel-like digits with consonants, so that a hash cannot spell a word.
     let letters = hex.chars().map(|digit| match digit {

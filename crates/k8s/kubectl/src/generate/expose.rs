@@ -7,9 +7,9 @@ use cobra::pflag::{Kind, Spec};
 use golang::quote::quote;
 use serde_json::json;
 
-use super::object::{int_or_string, labelled, parse_labels, set_unless_empty};
+use super::object::{int_or_string, metadata_with_labels, parse_labels, set_unless_empty};
 use super::{GeneratorArgs, overrides};
-use apimachinery::place::at;
+use apimachinery::field_path::get_or_insert;
 
 /// Its own flags, without those that all generators share and those that name files.
 pub(crate) const FLAGS: &[Spec] = &[
@@ -30,8 +30,8 @@ pub(crate) const FLAGS: &[Spec] = &[
 ];
 
 /// The service for `target`.
-pub(crate) fn service(target: &Value, asked: &GeneratorArgs<'_>) -> Result<Value, String> {
-    let flags = asked.flags;
+pub(crate) fn service(target: &Value, args: &GeneratorArgs<'_>) -> Result<Value, String> {
+    let flags = args.flags;
     let target = Target::new(target)?;
     let selector = match flags.text("selector") {
         "" => target.selector().map_err(|why| {
@@ -51,7 +51,7 @@ pub(crate) fn service(target: &Value, asked: &GeneratorArgs<'_>) -> Result<Value
         return Err("selector must be specified".into());
     }
     let labels = match flags.text("labels") {
-        "" => texts(target.object.labels()),
+        "" => string_map(target.object.labels()),
         spec => parse_labels(spec)?,
     };
     let own_name = target.object.name();
@@ -60,7 +60,7 @@ pub(crate) fn service(target: &Value, asked: &GeneratorArgs<'_>) -> Result<Value
         name => name,
     };
     let mut spec = json!({"selector": selector});
-    set_unless_empty(&mut spec, "ports", json!(service_ports(&ports, &offered, asked)?));
+    set_unless_empty(&mut spec, "ports", json!(service_ports(&ports, &offered, args)?));
     let kind = flags.text("type");
     for (field, value) in [("type", kind), ("clusterIP", flags.text("cluster-ip"))] {
         set_unless_empty(&mut spec, field, json!(value));
@@ -80,33 +80,33 @@ pub(crate) fn service(target: &Value, asked: &GeneratorArgs<'_>) -> Result<Value
     let service = json!({
         "apiVersion": "v1",
         "kind": "Service",
-        "metadata": labelled(name, None, &labels),
+        "metadata": metadata_with_labels(name, None, &labels),
         "spec": spec,
         "status": {"loadBalancer": {}},
     });
     let mut service = overrides::apply(service, flags)?;
-    if let Some(namespace) = asked.namespace {
-        *at(&mut service, &["metadata", "namespace"]) = json!(namespace);
+    if let Some(namespace) = args.namespace {
+        *get_or_insert(&mut service, &["metadata", "namespace"]) = json!(namespace);
     }
     Ok(service)
 }
 
 /// A port and its protocols.
-type Offered = (String, Vec<String>);
+type PortProtocols = (String, Vec<String>);
 
 fn service_ports(
     ports: &[String],
-    offered: &[Offered],
-    asked: &GeneratorArgs<'_>,
+    offered: &[PortProtocols],
+    args: &GeneratorArgs<'_>,
 ) -> Result<Vec<Value>, String> {
-    let protocol = asked.flags.text("protocol");
+    let protocol = args.flags.text("protocol");
     let mut entries = Vec::new();
     for (index, text) in ports.iter().enumerate() {
         let port = golang::number::parse_int(text, 10).map_err(|_| {
             format!("strconv.Atoi: parsing {}: invalid syntax", quote(text.as_bytes()))
         })?;
         let mut add = |name: String, protocol: &str| {
-            let target = match asked.flags.text("target-port") {
+            let target = match args.flags.text("target-port") {
                 "" => json!(port),
                 target => int_or_string(target),
             };
@@ -174,14 +174,14 @@ impl<'a> Target<'a> {
                 (&selector["matchLabels"], fault)
             }
         };
-        match texts(labels) {
+        match string_map(labels) {
             labels if labels.is_empty() && !fault.is_empty() => Err(fault),
             labels => Ok(labels),
         }
     }
 
     /// Its ports, in order of first appearance.
-    fn ports(&self) -> Vec<Offered> {
+    fn ports(&self) -> Vec<PortProtocols> {
         let spec = &self.object["spec"];
         let (entries, field): (Vec<&Value>, _) = match self.kind {
             "Service" => (spec["ports"].items().iter().collect(), "port"),
@@ -191,7 +191,7 @@ impl<'a> Target<'a> {
                 (containers.flat_map(|one| one["ports"].items()).collect(), "containerPort")
             }
         };
-        let mut ports: Vec<Offered> = Vec::new();
+        let mut ports: Vec<PortProtocols> = Vec::new();
         for entry in entries {
             let port = entry[field].to_string();
             let protocol = entry["protocol"].as_str().unwrap_or("TCP").to_string();
@@ -204,7 +204,7 @@ impl<'a> Target<'a> {
     }
 }
 
-fn texts(value: &Value) -> BTreeMap<String, String> {
+fn string_map(value: &Value) -> BTreeMap<String, String> {
     let fields = value.as_object().into_iter().flatten();
     fields.map(|(key, value)| (key.clone(), value.text().into())).collect()
 }

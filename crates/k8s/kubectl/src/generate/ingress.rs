@@ -4,7 +4,7 @@ use apimachinery::Value;
 use cobra::pflag::{Kind, Spec};
 use serde_json::{Map, json};
 
-use super::object::{int_or_string, metadata, name, set_unless_empty};
+use super::object::{int_or_string, metadata, required_name, set_unless_empty};
 use super::{Generator, GeneratorArgs, LIST};
 
 pub(super) const INGRESS: Generator = Generator {
@@ -22,12 +22,12 @@ pub(super) const INGRESS: Generator = Generator {
         Spec::new("default-backend", Kind::Text, "", "Who gets what no rule fits: service:port."),
         Spec::new("annotation", LIST, "", "An annotation, key=value."),
     ],
-    make: ingress,
+    generate: ingress,
 };
 
-fn ingress(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
-    let name = name(asked, INGRESS.name)?;
-    let (rules, fallback) = (asked.flags.slice("rule"), asked.flags.text("default-backend"));
+fn ingress(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+    let name = required_name(args, INGRESS.name)?;
+    let (rules, fallback) = (args.flags.slice("rule"), args.flags.text("default-backend"));
     if rules.is_empty() && fallback.is_empty() {
         return Err("not enough information provided: every ingress has to either specify a default-backend \
                     (which catches all traffic) or a list of rules (which catch specific paths)"
@@ -36,7 +36,7 @@ fn ingress(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let rules: Vec<Rule<'_>> =
         rules.iter().map(|rule| Rule::parse(rule)).collect::<Result<_, _>>()?;
     let mut annotations = Map::new();
-    for annotation in asked.flags.slice("annotation") {
+    for annotation in args.flags.slice("annotation") {
         let Some((key, value)) = annotation.split_once('=') else {
             return Err(format!(
                 "annotation {annotation} is invalid and should be in format key=[value]"
@@ -45,18 +45,18 @@ fn ingress(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
         annotations.insert(key.into(), json!(value));
     }
     let mut spec = json!({});
-    set_unless_empty(&mut spec, "ingressClassName", json!(asked.flags.text("class")));
+    set_unless_empty(&mut spec, "ingressClassName", json!(args.flags.text("class")));
     if !fallback.is_empty() {
         match fallback.split(':').collect::<Vec<_>>()[..] {
-            [service, port] => spec["defaultBackend"] = backend(service, port),
+            [service, port] => spec["defaultBackend"] = build_backend(service, port),
             _ => {
                 return Err("default-backend should be in format servicename:serviceport".into());
             }
         }
     }
-    set_unless_empty(&mut spec, "rules", json!(by_host(&rules)));
-    set_unless_empty(&mut spec, "tls", json!(secrets(&rules)));
-    let mut metadata = metadata(name, asked.namespace);
+    set_unless_empty(&mut spec, "rules", json!(group_by_host(&rules)));
+    set_unless_empty(&mut spec, "tls", json!(tls_entries(&rules)));
+    let mut metadata = metadata(name, args.namespace);
     set_unless_empty(&mut metadata, "annotations", Value::Object(annotations));
     Ok(vec![json!({
         "apiVersion": "networking.k8s.io/v1",
@@ -101,7 +101,7 @@ impl<'a> Rule<'a> {
     }
 }
 
-fn backend(service: &str, port: &str) -> Value {
+fn build_backend(service: &str, port: &str) -> Value {
     let port = match int_or_string(port) {
         Value::String(name) => json!({"name": name}),
         number => json!({"number": number}),
@@ -110,14 +110,15 @@ fn backend(service: &str, port: &str) -> Value {
 }
 
 /// Groups rules by host, in order of first appearance.
-fn by_host(rules: &[Rule<'_>]) -> Vec<Value> {
+fn group_by_host(rules: &[Rule<'_>]) -> Vec<Value> {
     let mut hosts: Vec<(&str, Vec<Value>)> = Vec::new();
     for rule in rules {
         let (path, kind) = match rule.path.strip_suffix('*') {
             Some(prefix) => (prefix, "Prefix"),
             None => (&rule.path[..], "Exact"),
         };
-        let mut entry = json!({"backend": backend(rule.service, rule.port), "pathType": kind});
+        let mut entry =
+            json!({"backend": build_backend(rule.service, rule.port), "pathType": kind});
         set_unless_empty(&mut entry, "path", json!(path));
         match hosts.iter_mut().find(|(host, _)| *host == rule.host) {
             Some((_, paths)) => paths.push(entry),
@@ -133,7 +134,7 @@ fn by_host(rules: &[Rule<'_>]) -> Vec<Value> {
 }
 
 /// Groups TLS hosts by secret. Only a host's first TLS rule counts.
-fn secrets(rules: &[Rule<'_>]) -> Vec<Value> {
+fn tls_entries(rules: &[Rule<'_>]) -> Vec<Value> {
     let mut seen: Vec<&str> = Vec::new();
     let mut secrets: Vec<(&str, Vec<&str>)> = Vec::new();
     for rule in rules {

@@ -4,34 +4,34 @@
 //! nested subcommand. `run` is a generator too ([`RUN`]). [`expose`] and [`autoscale`] need an
 //! existing object, which their callers fetch first.
 
-mod access;
-mod asked;
 pub(crate) mod autoscale;
 mod config;
 pub(crate) mod expose;
+mod generator;
 mod ingress;
 mod network;
 mod object;
 mod overrides;
 mod policy;
+mod rbac;
 mod run;
 mod sources;
-mod valid;
+mod validation;
 mod workload;
 
-pub(crate) use asked::{Disk, Generator, GeneratorArgs};
-pub(crate) use object::label_selector;
-pub(crate) use policy::limits;
+pub(crate) use generator::{FileReader, Generator, GeneratorArgs};
+pub(crate) use object::parse_label_selector;
+pub(crate) use policy::parse_resource_limits;
 pub(crate) use run::RUN;
-pub(crate) use valid::env_var_name as env_var_faults;
+pub(crate) use validation::validate_env_var_name as env_var_faults;
 
 /// A repeatable flag whose value is not split at commas.
 const LIST: cobra::pflag::Kind = cobra::pflag::Kind::Array;
 
 /// The subcommands of `kubectl create`.
 pub(crate) const GENERATORS: &[Generator] = &[
-    access::CLUSTER_ROLE,
-    access::CLUSTER_ROLE_BINDING,
+    rbac::CLUSTER_ROLE,
+    rbac::CLUSTER_ROLE_BINDING,
     config::CONFIG_MAP,
     workload::CRONJOB,
     workload::DEPLOYMENT,
@@ -41,8 +41,8 @@ pub(crate) const GENERATORS: &[Generator] = &[
     policy::BUDGET,
     policy::PRIORITY_CLASS,
     policy::QUOTA,
-    access::ROLE,
-    access::ROLE_BINDING,
+    rbac::ROLE,
+    rbac::ROLE_BINDING,
     config::SECRET_DOCKER_REGISTRY,
     config::SECRET_GENERIC,
     config::SECRET_TLS,
@@ -50,5 +50,5 @@ pub(crate) const GENERATORS: &[Generator] = &[
     network::EXTERNAL_NAME,
     network::LOAD_BALANCER,
     network::NODE_PORT,
-    access::SERVICE_ACCOUNTS,
+    rbac::SERVICE_ACCOUNTS,
 ];

@@ -1,13 +1,13 @@
 //! `create service` with its four types.
 
 use apimachinery::Value;
-use apimachinery::selector::names::subdomain;
+use apimachinery::selector::names::validate_dns_subdomain;
 use cobra::pflag::{Kind, Spec};
 use golang::{number, quote};
 use serde_json::json;
 
-use super::object::{metadata, name, set_unless_empty};
-use super::{Generator, GeneratorArgs, valid};
+use super::object::{metadata, required_name, set_unless_empty};
+use super::{Generator, GeneratorArgs, validation};
 
 const TCP: Spec = Spec::new("tcp", Kind::Slice, "", "A port, or port:targetPort.");
 
@@ -19,7 +19,7 @@ pub(super) const CLUSTER_IP: Generator = Generator {
         TCP,
         Spec::new("clusterip", Kind::Text, "", "An address of your own, or None for no address."),
     ],
-    make: |asked| service(asked, "ClusterIP"),
+    generate: |asked| service(asked, "ClusterIP"),
 };
 
 pub(super) const NODE_PORT: Generator = Generator {
@@ -27,7 +27,7 @@ pub(super) const NODE_PORT: Generator = Generator {
     aliases: &[],
     usage: "nodeport NAME [--tcp=port:targetPort] [--dry-run=server|client|none]",
     flags: &[TCP, Spec::new("node-port", Kind::Int, "0", "The port on every node.")],
-    make: |asked| service(asked, "NodePort"),
+    generate: |asked| service(asked, "NodePort"),
 };
 
 pub(super) const LOAD_BALANCER: Generator = Generator {
@@ -35,7 +35,7 @@ pub(super) const LOAD_BALANCER: Generator = Generator {
     aliases: &[],
     usage: "loadbalancer NAME [--tcp=port:targetPort] [--dry-run=server|client|none]",
     flags: &[TCP],
-    make: |asked| service(asked, "LoadBalancer"),
+    generate: |asked| service(asked, "LoadBalancer"),
 };
 
 pub(super) const EXTERNAL_NAME: Generator = Generator {
@@ -46,33 +46,33 @@ pub(super) const EXTERNAL_NAME: Generator = Generator {
         TCP,
         Spec::new("external-name", Kind::Text, "", "What the service's name leads to.").required(),
     ],
-    make: |asked| service(asked, "ExternalName"),
+    generate: |asked| service(asked, "ExternalName"),
 };
 
-fn service(asked: &GeneratorArgs<'_>, kind: &str) -> Result<Vec<Value>, String> {
-    let name = name(asked, &format!("service {}", kind.to_lowercase()))?;
-    let (cluster_ip, external) = (asked.flags.text("clusterip"), asked.flags.text("external-name"));
-    let pairs = asked.flags.slice("tcp");
+fn service(args: &GeneratorArgs<'_>, kind: &str) -> Result<Vec<Value>, String> {
+    let name = required_name(args, &format!("service {}", kind.to_lowercase()))?;
+    let (cluster_ip, external) = (args.flags.text("clusterip"), args.flags.text("external-name"));
+    let pairs = args.flags.slice("tcp");
     if pairs.is_empty() && cluster_ip != "None" && kind != "ExternalName" {
         return Err("at least one tcp port specifier must be provided".into());
     }
-    if kind == "ExternalName" && !subdomain(external).is_empty() {
+    if kind == "ExternalName" && !validate_dns_subdomain(external).is_empty() {
         return Err(format!("invalid service external name {external}"));
     }
     let mut ports = Vec::new();
     for pair in &pairs {
-        let (port, target) = port_pair(pair)?;
+        let (port, target) = parse_port_pair(pair)?;
         let mut entry = json!({
             "name": pair.replace(':', "-"),
             "port": port,
             "protocol": "TCP",
             "targetPort": target,
         });
-        set_unless_empty(&mut entry, "nodePort", json!(asked.flags.int("node-port")));
+        set_unless_empty(&mut entry, "nodePort", json!(args.flags.int("node-port")));
         ports.push(entry);
     }
     let labels = json!({"app": name});
-    let mut metadata = metadata(name, asked.namespace);
+    let mut metadata = metadata(name, args.namespace);
     metadata["labels"] = labels.clone();
     let mut spec = json!({"selector": labels, "type": kind});
     set_unless_empty(&mut spec, "ports", json!(ports));
@@ -88,7 +88,7 @@ fn service(asked: &GeneratorArgs<'_>, kind: &str) -> Result<Vec<Value>, String> 
 }
 
 /// Port and target port of `80`, `80:8080` or `80:http`.
-fn port_pair(pair: &str) -> Result<(u16, Value), String> {
+fn parse_port_pair(pair: &str) -> Result<(u16, Value), String> {
     let mut parts = pair.split(':');
     let port = parts.next().unwrap_or_default();
     let port = number::parse_uint(port, 10).and_then(|number| {
@@ -103,7 +103,7 @@ fn port_pair(pair: &str) -> Result<(u16, Value), String> {
     match number::parse_int(target, 10) {
         Ok(number) if (1..=65535).contains(&number) => Ok((port, json!(number))),
         Ok(_) => Err("must be between 1 and 65535, inclusive".into()),
-        Err(_) => match valid::port_name(target) {
+        Err(_) => match validation::validate_port_name(target) {
             faults if faults.is_empty() => Ok((port, json!(target))),
             faults => Err(faults.join(",")),
         },

@@ -9,8 +9,11 @@ use serde_json::json;
 use super::GeneratorArgs;
 
 /// The single, required NAME argument of `kubectl create COMMAND`.
-pub(super) fn name<'a>(asked: &GeneratorArgs<'a>, command: &str) -> Result<&'a str, String> {
-    match asked.words {
+pub(super) fn required_name<'a>(
+    args: &GeneratorArgs<'a>,
+    command: &str,
+) -> Result<&'a str, String> {
+    match args.positional {
         [name] => Ok(name),
         words => Err(format!(
             "exactly one NAME is required, got {}\nSee 'kubectl create {command} -h' for help and examples",
@@ -28,7 +31,7 @@ pub(super) fn metadata(name: &str, namespace: Option<&str>) -> Value {
 }
 
 /// The same with `labels`, which are left out when there are none.
-pub(super) fn labelled(
+pub(super) fn metadata_with_labels(
     name: &str,
     namespace: Option<&str>,
     labels: &BTreeMap<String, String>,
@@ -75,7 +78,7 @@ pub(super) fn parse_labels(spec: &str) -> Result<BTreeMap<String, String>, Strin
 }
 
 /// `metav1.ParseToLabelSelector`: converts `-l` syntax to a `LabelSelector`.
-pub(crate) fn label_selector(text: &str) -> Result<Value, String> {
+pub(crate) fn parse_label_selector(text: &str) -> Result<Value, String> {
     let selector = Selector::parse(text)
         .map_err(|why| format!("couldn't parse the selector string \"{text}\": {why}"))?;
     let (mut labels, mut expressions) = (BTreeMap::new(), Vec::new());

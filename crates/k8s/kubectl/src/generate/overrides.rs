@@ -17,22 +17,22 @@ pub(super) fn apply(mut object: Value, flags: &FlagSet) -> Result<Value, String>
     }
     let change: Value = serde_json::from_str(text).map_err(|_| "Invalid JSON Patch")?;
     match flags.text("override-type") {
-        "" | "merge" => patch::merge(&mut object, &change),
-        "json" => patch::json(&mut object, &change)?,
+        "" | "merge" => patch::apply_merge(&mut object, &change),
+        "json" => patch::apply_json(&mut object, &change)?,
         "strategic" => {
-            if let Some(kind) = kind(&object) {
+            if let Some(kind) = kind_of(&object) {
                 object = strategic::apply(kind, &object, &change)?;
             }
         }
         other => return Err(format!("invalid override type: {other}")),
     }
     // kubectl decodes the result into the kind's Go struct.
-    match kind(&object) {
-        Some(kind) => kinds::typed(kind, &object),
+    match kind_of(&object) {
+        Some(kind) => kinds::to_typed(kind, &object),
         None => Ok(object),
     }
 }
 
-fn kind(object: &Value) -> Option<&'static kinds::Kind> {
-    kinds::kind(object["apiVersion"].as_str()?, object["kind"].as_str()?)
+fn kind_of(object: &Value) -> Option<&'static kinds::Kind> {
+    kinds::find_kind(object["apiVersion"].as_str()?, object["kind"].as_str()?)
 }

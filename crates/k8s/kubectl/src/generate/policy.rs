@@ -4,7 +4,9 @@ use apimachinery::Value;
 use cobra::pflag::{Kind, Spec};
 use serde_json::{Map, json};
 
-use super::object::{int_or_string, label_selector, metadata, name, set_unless_empty};
+use super::object::{
+    int_or_string, metadata, parse_label_selector, required_name, set_unless_empty,
+};
 use super::{Generator, GeneratorArgs};
 use crate::quantity::Quantity;
 
@@ -13,8 +15,8 @@ pub(super) const NAMESPACE: Generator = Generator {
     aliases: &["ns"],
     usage: "namespace NAME [--dry-run=server|client|none]",
     flags: &[],
-    make: |asked| {
-        let metadata = metadata(name(asked, NAMESPACE.name)?, None);
+    generate: |asked| {
+        let metadata = metadata(required_name(asked, NAMESPACE.name)?, None);
         Ok(vec![json!({
             "apiVersion": "v1", "kind": "Namespace", "metadata": metadata, "spec": {}, "status": {},
         })])
@@ -30,7 +32,7 @@ pub(super) const QUOTA: Generator = Generator {
         Spec::new("hard", Kind::Text, "", "Upper limits: resource=quantity, separated by commas."),
         Spec::new("scopes", Kind::Text, "", "Which objects count, separated by commas."),
     ],
-    make: quota,
+    generate: quota,
 };
 
 pub(super) const BUDGET: Generator = Generator {
@@ -47,7 +49,7 @@ pub(super) const BUDGET: Generator = Generator {
         ),
         Spec::new("selector", Kind::Text, "", "Labels of the pods, key=value."),
     ],
-    make: budget,
+    generate: disruption_budget,
 };
 
 pub(super) const PRIORITY_CLASS: Generator = Generator {
@@ -70,14 +72,14 @@ pub(super) const PRIORITY_CLASS: Generator = Generator {
             "Whom its pods may drive out.",
         ),
     ],
-    make: priority_class,
+    generate: priority_class,
 };
 
-fn quota(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
-    let name = name(asked, QUOTA.name)?;
+fn quota(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+    let name = required_name(args, QUOTA.name)?;
     let mut spec = json!({});
-    set_unless_empty(&mut spec, "hard", limits(asked.flags.text("hard"))?);
-    let scopes = asked.flags.text("scopes");
+    set_unless_empty(&mut spec, "hard", parse_resource_limits(args.flags.text("hard"))?);
+    let scopes = args.flags.text("scopes");
     if !scopes.is_empty() {
         let scopes: Vec<&str> = scopes.split(',').collect();
         if scopes.contains(&"") {
@@ -85,14 +87,14 @@ fn quota(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
         }
         spec["scopes"] = json!(scopes);
     }
-    let metadata = metadata(name, asked.namespace);
+    let metadata = metadata(name, args.namespace);
     Ok(vec![json!({
         "apiVersion": "v1", "kind": "ResourceQuota", "metadata": metadata, "spec": spec, "status": {},
     })])
 }
 
 /// Parses `cpu=2,memory=4Gi`. Also used by `set resources`.
-pub(crate) fn limits(spec: &str) -> Result<Value, String> {
+pub(crate) fn parse_resource_limits(spec: &str) -> Result<Value, String> {
     let mut limits = Map::new();
     for pair in spec.split(',').filter(|_| !spec.is_empty()) {
         match pair.split('=').collect::<Vec<_>>()[..] {
@@ -108,28 +110,28 @@ pub(crate) fn limits(spec: &str) -> Result<Value, String> {
     Ok(Value::Object(limits))
 }
 
-fn budget(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
-    let name = name(asked, BUDGET.name)?;
-    let [selector, least, most] =
-        ["selector", "min-available", "max-unavailable"].map(|flag| asked.flags.text(flag));
+fn disruption_budget(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+    let name = required_name(args, BUDGET.name)?;
+    let [selector, min_available, max_unavailable] =
+        ["selector", "min-available", "max-unavailable"].map(|flag| args.flags.text(flag));
     let is_amount = |text: &str| {
         let digits = text.strip_suffix('%').unwrap_or(text);
         !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())
     };
-    let (field, amount) = match (least, most) {
+    let (field, amount) = match (min_available, max_unavailable) {
         _ if selector.is_empty() => return Err("a selector must be specified".into()),
         ("", "") => return Err("one of min-available or max-unavailable must be specified".into()),
-        (least, "") if is_amount(least) => ("minAvailable", least),
-        ("", most) if is_amount(most) => ("maxUnavailable", most),
+        (min_available, "") if is_amount(min_available) => ("minAvailable", min_available),
+        ("", max_unavailable) if is_amount(max_unavailable) => ("maxUnavailable", max_unavailable),
         (_, "") => return Err("invalid format specified for min-available".into()),
         ("", _) => return Err("invalid format specified for max-unavailable".into()),
         _ => return Err("min-available and max-unavailable cannot be both specified".into()),
     };
-    let selector = label_selector(selector)?;
+    let selector = parse_label_selector(selector)?;
     Ok(vec![json!({
         "apiVersion": "policy/v1",
         "kind": "PodDisruptionBudget",
-        "metadata": metadata(name, asked.namespace),
+        "metadata": metadata(name, args.namespace),
         "spec": {field: int_or_string(amount), "selector": selector},
         "status": {
             "currentHealthy": 0, "desiredHealthy": 0, "disruptionsAllowed": 0, "expectedPods": 0,
@@ -137,15 +139,15 @@ fn budget(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     })])
 }
 
-fn priority_class(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+fn priority_class(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     let mut object = json!({
         "apiVersion": "scheduling.k8s.io/v1",
         "kind": "PriorityClass",
-        "metadata": metadata(name(asked, PRIORITY_CLASS.name)?, None),
-        "preemptionPolicy": asked.flags.text("preemption-policy"),
-        "value": asked.flags.int("value"),
+        "metadata": metadata(required_name(args, PRIORITY_CLASS.name)?, None),
+        "preemptionPolicy": args.flags.text("preemption-policy"),
+        "value": args.flags.int("value"),
     });
-    set_unless_empty(&mut object, "globalDefault", json!(asked.flags.bool("global-default")));
-    set_unless_empty(&mut object, "description", json!(asked.flags.text("description")));
+    set_unless_empty(&mut object, "globalDefault", json!(args.flags.bool("global-default")));
+    set_unless_empty(&mut object, "description", json!(args.flags.text("description")));
     Ok(vec![object])
 }

@@ -10,9 +10,9 @@ use cobra::pflag::{Kind, Spec};
 use golang::quote::quote;
 use serde_json::json;
 
-use super::object::{labelled, parse_labels, set_unless_empty};
-use super::{Generator, GeneratorArgs, LIST, overrides, valid};
-use apimachinery::place::at;
+use super::object::{metadata_with_labels, parse_labels, set_unless_empty};
+use super::{Generator, GeneratorArgs, LIST, overrides, validation};
+use apimachinery::field_path::get_or_insert;
 
 pub(crate) const RUN: Generator = Generator {
     name: "run",
@@ -66,11 +66,11 @@ pub(crate) const RUN: Generator = Generator {
         ),
         Spec::new("quiet", Kind::Bool, "false", "Whether prompts are left out.").short('q'),
     ],
-    make: run,
+    generate: run,
 };
 
-fn run(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
-    let flags = asked.flags;
+fn run(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+    let flags = args.flags;
     let mut annotations = BTreeMap::new();
     let mut invalid = Vec::new();
     for pair in flags.slice("annotations") {
@@ -84,14 +84,14 @@ fn run(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     if !invalid.is_empty() {
         return Err(format!("invalid annotations format: {}", invalid.join(", ")));
     }
-    let asked_labels = match flags.text("labels") {
+    let requested_labels = match flags.text("labels") {
         "" => BTreeMap::new(),
         spec => parse_labels(spec)?,
     };
     let mut env = Vec::new();
     for pair in flags.slice("env") {
         match pair.split_once('=') {
-            Some((name, value)) if valid::env_var_name(name).is_empty() => {
+            Some((name, value)) if validation::validate_env_var_name(name).is_empty() => {
                 let mut variable = json!({"name": name});
                 set_unless_empty(&mut variable, "value", json!(value));
                 env.push(variable);
@@ -116,15 +116,15 @@ fn run(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
             "invalid image pull policy: {pull}, valid values are: Always, IfNotPresent, Never"
         ));
     }
-    let (name, more) = asked.words.split_first().ok_or("NAME is required for run")?;
-    let port = check(asked)?;
+    let (name, more) = args.positional.split_first().ok_or("NAME is required for run")?;
+    let port = check_flags(args)?;
 
-    let mut labels = asked_labels.clone();
+    let mut labels = requested_labels.clone();
     if labels.is_empty() {
         labels.insert("run".into(), name.clone());
     }
     let mut container = json!({"name": name, "image": flags.text("image"), "resources": {}});
-    let words: Vec<&String> = more.iter().chain(asked.dashed).collect();
+    let words: Vec<&String> = more.iter().chain(args.trailing).collect();
     let field = if flags.bool("command") { "command" } else { "args" };
     set_unless_empty(&mut container, field, json!(words));
     set_unless_empty(&mut container, "env", json!(env));
@@ -142,7 +142,7 @@ fn run(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
     if flags.bool("privileged") {
         container["securityContext"] = json!({"privileged": true});
     }
-    let mut metadata = labelled(name, None, &labels);
+    let mut metadata = metadata_with_labels(name, None, &labels);
     set_unless_empty(&mut metadata, "annotations", json!(annotations));
     let pod = json!({
         "apiVersion": "v1",
@@ -156,7 +156,7 @@ fn run(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
         objects.push(json!({
             "apiVersion": "v1",
             "kind": "Service",
-            "metadata": labelled(name, None, &asked_labels),
+            "metadata": metadata_with_labels(name, None, &requested_labels),
             "spec": {
                 "ports": [{"port": port, "protocol": "TCP", "targetPort": port}],
                 "selector": labels,
@@ -164,22 +164,22 @@ fn run(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
             "status": {"loadBalancer": {}},
         }));
     }
-    if let Some(namespace) = asked.namespace {
+    if let Some(namespace) = args.namespace {
         for object in &mut objects {
-            *at(object, &["metadata", "namespace"]) = json!(namespace);
+            *get_or_insert(object, &["metadata", "namespace"]) = json!(namespace);
         }
     }
     Ok(objects)
 }
 
 /// Validates the flag combinations. Returns the port, if there is one.
-fn check(asked: &GeneratorArgs<'_>) -> Result<Option<i64>, String> {
-    let flags = asked.flags;
+fn check_flags(args: &GeneratorArgs<'_>) -> Result<Option<i64>, String> {
+    let flags = args.flags;
     let image = flags.text("image");
     if image.is_empty() {
         return Err("--image is required".into());
     }
-    if !is_reference(image) {
+    if !is_image_reference(image) {
         let image = quote(image.as_bytes());
         return Err(format!("invalid image name {image}: invalid reference format"));
     }
@@ -211,7 +211,7 @@ fn check(asked: &GeneratorArgs<'_>) -> Result<Option<i64>, String> {
 }
 
 /// Whether this is a valid image reference: `[host[:port]/]path[:tag][@digest]`.
-fn is_reference(image: &str) -> bool {
+fn is_image_reference(image: &str) -> bool {
     let (rest, digest) = match image.split_once('@') {
         Some((rest, digest)) => (rest, Some(digest)),
         None => (image, None),
@@ -289,10 +289,10 @@ mod tests {
             "[::1]:5000/web",
             "web@sha256:00112233445566778899aabbccddeeff",
         ] {
-            assert!(is_reference(image), "{image}");
+            assert!(is_image_reference(image), "{image}");
         }
         for image in ["shop web", "Web", "web:", "web:a/b", "a..b", "/web", "web@sha256:1", ""] {
-            assert!(!is_reference(image), "{image}");
+            assert!(!is_image_reference(image), "{image}");
         }
     }
 }

@@ -1,24 +1,24 @@
 //! The data sources of `create configmap` and `create secret`: literals, files, directories and env
 //! files.
 
-use super::{Disk, GeneratorArgs, valid};
+use super::{FileReader, GeneratorArgs, validation};
 
 /// A key and its value. Entries are added in command-line order.
 pub(super) type Entry = (String, Vec<u8>);
 
 /// Adds an entry or rejects it.
-pub(super) type Add<'a> = dyn FnMut(Entry) -> Result<(), String> + 'a;
+pub(super) type AddEntryFn<'a> = dyn FnMut(Entry) -> Result<(), String> + 'a;
 
 /// Env files cannot be combined with other sources.
-pub(super) fn check_combination(asked: &GeneratorArgs<'_>) -> Result<(), String> {
-    let given = |flag: &str| !asked.flags.slice(flag).is_empty();
+pub(super) fn check_combination(args: &GeneratorArgs<'_>) -> Result<(), String> {
+    let given = |flag: &str| !args.flags.slice(flag).is_empty();
     match given("from-env-file") && (given("from-file") || given("from-literal")) {
         true => Err("from-env-file cannot be combined with from-file or from-literal".into()),
         false => Ok(()),
     }
 }
 
-pub(super) fn literals(literals: &[String], add: &mut Add<'_>) -> Result<(), String> {
+pub(super) fn add_literals(literals: &[String], add: &mut AddEntryFn<'_>) -> Result<(), String> {
     for literal in literals {
         match literal.split_once('=') {
             Some((key, value)) if !key.is_empty() => add((key.into(), value.into()))?,
@@ -28,9 +28,13 @@ pub(super) fn literals(literals: &[String], add: &mut Add<'_>) -> Result<(), Str
     Ok(())
 }
 
-pub(super) fn files(sources: &[String], disk: &dyn Disk, add: &mut Add<'_>) -> Result<(), String> {
+pub(super) fn add_files(
+    sources: &[String],
+    disk: &dyn FileReader,
+    add: &mut AddEntryFn<'_>,
+) -> Result<(), String> {
     for source in sources {
-        let (key, path) = file_source(source)?;
+        let (key, path) = parse_file_source(source)?;
         if let Some(names) = disk.list(path) {
             if source.contains('=') {
                 return Err("cannot give a key name for a directory path".into());
@@ -49,7 +53,7 @@ pub(super) fn files(sources: &[String], disk: &dyn Disk, add: &mut Add<'_>) -> R
 }
 
 /// Key and path of `[key=]path`.
-fn file_source(source: &str) -> Result<(&str, &str), String> {
+fn parse_file_source(source: &str) -> Result<(&str, &str), String> {
     match source.split('=').collect::<Vec<_>>()[..] {
         [path] => Ok((path.trim_end_matches('/').rsplit('/').next().unwrap_or(path), path)),
         ["", path] => Err(format!("key name for file path {path} missing")),
@@ -60,11 +64,11 @@ fn file_source(source: &str) -> Result<(&str, &str), String> {
 }
 
 /// `kind` (`config` or `secret`) names the file in the error for a directory.
-pub(super) fn env_files(
+pub(super) fn add_env_files(
     paths: &[String],
     kind: &str,
-    disk: &dyn Disk,
-    add: &mut Add<'_>,
+    disk: &dyn FileReader,
+    add: &mut AddEntryFn<'_>,
 ) -> Result<(), String> {
     for path in paths {
         if disk.list(path).is_some() {
@@ -87,7 +91,7 @@ pub(super) fn env_files(
                 continue;
             }
             let (key, value) = line.split_once('=').unwrap_or((line, ""));
-            let faults = valid::env_var_name(key);
+            let faults = validation::validate_env_var_name(key);
             if !faults.is_empty() {
                 let key = golang::quote::quote(key.as_bytes());
                 return Err(format!("{key} is not a valid key name: {}", faults.join(";")));

@@ -4,7 +4,7 @@ use apimachinery::Value;
 use cobra::pflag::{Kind, Spec};
 use serde_json::json;
 
-use super::object::{metadata, name, set_unless_empty};
+use super::object::{metadata, required_name, set_unless_empty};
 use super::{Generator, GeneratorArgs};
 
 pub(super) const DEPLOYMENT: Generator = Generator {
@@ -17,7 +17,7 @@ pub(super) const DEPLOYMENT: Generator = Generator {
         Spec::new("port", Kind::Int, "-1", "A port that the first container listens on."),
         Spec::new("replicas", Kind::Int, "1", "How many pods there are to be.").short('r'),
     ],
-    make: deployment,
+    generate: deployment,
 };
 
 pub(super) const JOB: Generator = Generator {
@@ -33,7 +33,7 @@ pub(super) const JOB: Generator = Generator {
             "A cron job whose template is used, such as cronjob/tidy.",
         ),
     ],
-    make: job,
+    generate: job,
 };
 
 pub(super) const CRONJOB: Generator = Generator {
@@ -45,32 +45,34 @@ pub(super) const CRONJOB: Generator = Generator {
         Spec::new("schedule", Kind::Text, "", "When to run it, as cron has it.").required(),
         Spec::new("restart", Kind::Text, "", "When to start it again: OnFailure or Never."),
     ],
-    make: cronjob,
+    generate: cronjob,
 };
 
-fn deployment(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
-    let name = name(asked, DEPLOYMENT.name)?;
-    let images = asked.flags.slice("image");
-    if images.len() > 1 && !asked.dashed.is_empty() {
+fn deployment(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+    let name = required_name(args, DEPLOYMENT.name)?;
+    let images = args.flags.slice("image");
+    if images.len() > 1 && !args.trailing.is_empty() {
         return Err("cannot specify multiple --image options and command".into());
     }
-    let mut containers: Vec<Value> =
-        images.iter().map(|image| container(&container_name(image), image, asked.dashed)).collect();
-    let port = asked.flags.int("port");
+    let mut containers: Vec<Value> = images
+        .iter()
+        .map(|image| container(&container_name(image), image, args.trailing))
+        .collect();
+    let port = args.flags.int("port");
     if let Some(first) = containers.first_mut()
         && port >= 0
     {
         first["ports"] = json!([{"containerPort": port}]);
     }
     let labels = json!({"app": name});
-    let mut metadata = metadata(name, asked.namespace);
+    let mut metadata = metadata(name, args.namespace);
     metadata["labels"] = labels.clone();
     Ok(vec![json!({
         "apiVersion": "apps/v1",
         "kind": "Deployment",
         "metadata": metadata,
         "spec": {
-            "replicas": asked.flags.int("replicas"),
+            "replicas": args.flags.int("replicas"),
             "selector": {"matchLabels": labels},
             "strategy": {},
             "template": {"metadata": {"labels": labels}, "spec": {"containers": containers}},
@@ -94,45 +96,45 @@ fn container_name(image: &str) -> String {
     if !bare.contains(['_', '.']) {
         return bare.to_string();
     }
-    let digest = pki::Digest::Sha256.of(image.as_bytes());
+    let digest = pki::Digest::Sha256.compute(image.as_bytes());
     let suffix =
         digest.iter().take(5).map(|byte| char::from(LETTERS[usize::from(*byte) % LETTERS.len()]));
     format!("{}-{}", bare.replace(['_', '.'], "-"), suffix.collect::<String>())
 }
 
-fn job(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
-    let name = name(asked, JOB.name)?;
-    let (image, from) = (asked.flags.text("image"), asked.flags.text("from"));
+fn job(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+    let name = required_name(args, JOB.name)?;
+    let (image, from) = (args.flags.text("image"), args.flags.text("from"));
     if image.is_empty() == from.is_empty() {
         return Err("either --image or --from must be specified".into());
     }
-    if !from.is_empty() && !asked.dashed.is_empty() {
+    if !from.is_empty() && !args.trailing.is_empty() {
         return Err("cannot specify --from and command".into());
     }
     Ok(vec![json!({
         "apiVersion": "batch/v1",
         "kind": "Job",
-        "metadata": metadata(name, asked.namespace),
-        "spec": job_spec(name, image, asked.dashed, "Never"),
+        "metadata": metadata(name, args.namespace),
+        "spec": job_spec(name, image, args.trailing, "Never"),
         "status": {},
     })])
 }
 
-fn cronjob(asked: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
-    let name = name(asked, CRONJOB.name)?;
-    let restart = match asked.flags.text("restart") {
+fn cronjob(args: &GeneratorArgs<'_>) -> Result<Vec<Value>, String> {
+    let name = required_name(args, CRONJOB.name)?;
+    let restart = match args.flags.text("restart") {
         "" => "OnFailure",
         restart => restart,
     };
     Ok(vec![json!({
         "apiVersion": "batch/v1",
         "kind": "CronJob",
-        "metadata": metadata(name, asked.namespace),
+        "metadata": metadata(name, args.namespace),
         "spec": {
-            "schedule": asked.flags.text("schedule"),
+            "schedule": args.flags.text("schedule"),
             "jobTemplate": {
                 "metadata": {"name": name},
-                "spec": job_spec(name, asked.flags.text("image"), asked.dashed, restart),
+                "spec": job_spec(name, args.flags.text("image"), args.trailing, restart),
             },
         },
         "status": {},

@@ -6,7 +6,7 @@ use serde_json::Map;
 
 /// A field's type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Shape {
+pub(crate) enum FieldType {
     Text,
     Bool,
     /// In base64.
@@ -18,61 +18,61 @@ pub(crate) enum Shape {
 #[derive(Debug)]
 pub(crate) struct Field {
     pub(crate) name: &'static str,
-    pub(crate) shape: Shape,
+    pub(crate) shape: FieldType,
     /// It is written even if it is empty.
-    pub(crate) stays: bool,
+    pub(crate) is_always_written: bool,
     pub(crate) is_secret: bool,
 }
 
-const fn field(name: &'static str, shape: Shape) -> Field {
-    Field { name, shape, stays: false, is_secret: false }
+const fn field(name: &'static str, shape: FieldType) -> Field {
+    Field { name, shape, is_always_written: false, is_secret: false }
 }
 
-const fn secret(name: &'static str, shape: Shape) -> Field {
-    Field { name, shape, stays: false, is_secret: true }
+const fn secret_field(name: &'static str, shape: FieldType) -> Field {
+    Field { name, shape, is_always_written: false, is_secret: true }
 }
 
-const fn stays(name: &'static str) -> Field {
-    Field { name, shape: Shape::Text, stays: true, is_secret: false }
+const fn always_written_field(name: &'static str) -> Field {
+    Field { name, shape: FieldType::Text, is_always_written: true, is_secret: false }
 }
 
 pub(crate) const CLUSTER: &[Field] = &[
-    stays("server"),
-    field("tls-server-name", Shape::Text),
-    field("insecure-skip-tls-verify", Shape::Bool),
-    field("certificate-authority", Shape::Text),
-    field("certificate-authority-data", Shape::Bytes),
-    field("proxy-url", Shape::Text),
-    field("disable-compression", Shape::Bool),
-    field("extensions", Shape::Other),
+    always_written_field("server"),
+    field("tls-server-name", FieldType::Text),
+    field("insecure-skip-tls-verify", FieldType::Bool),
+    field("certificate-authority", FieldType::Text),
+    field("certificate-authority-data", FieldType::Bytes),
+    field("proxy-url", FieldType::Text),
+    field("disable-compression", FieldType::Bool),
+    field("extensions", FieldType::Other),
 ];
 
 pub(crate) const AUTH: &[Field] = &[
-    field("client-certificate", Shape::Text),
-    field("client-certificate-data", Shape::Bytes),
-    field("client-key", Shape::Text),
-    secret("client-key-data", Shape::Bytes),
-    secret("token", Shape::Text),
-    field("tokenFile", Shape::Text),
-    field("as", Shape::Text),
-    field("as-uid", Shape::Text),
-    field("as-groups", Shape::Other),
-    field("as-user-extra", Shape::Other),
-    field("username", Shape::Text),
-    secret("password", Shape::Text),
-    field("auth-provider", Shape::Other),
-    field("exec", Shape::Other),
-    field("extensions", Shape::Other),
+    field("client-certificate", FieldType::Text),
+    field("client-certificate-data", FieldType::Bytes),
+    field("client-key", FieldType::Text),
+    secret_field("client-key-data", FieldType::Bytes),
+    secret_field("token", FieldType::Text),
+    field("tokenFile", FieldType::Text),
+    field("as", FieldType::Text),
+    field("as-uid", FieldType::Text),
+    field("as-groups", FieldType::Other),
+    field("as-user-extra", FieldType::Other),
+    field("username", FieldType::Text),
+    secret_field("password", FieldType::Text),
+    field("auth-provider", FieldType::Other),
+    field("exec", FieldType::Other),
+    field("extensions", FieldType::Other),
 ];
 
 pub(crate) const CONTEXT: &[Field] = &[
-    stays("cluster"),
-    stays("user"),
-    field("namespace", Shape::Text),
-    field("extensions", Shape::Other),
+    always_written_field("cluster"),
+    always_written_field("user"),
+    field("namespace", FieldType::Text),
+    field("extensions", FieldType::Other),
 ];
 
-pub(super) fn list_type(list: &str) -> &'static str {
+pub(super) fn go_list_type(list: &str) -> &'static str {
     match list {
         "clusters" => "[]v1.NamedCluster",
         "contexts" => "[]v1.NamedContext",
@@ -80,7 +80,7 @@ pub(super) fn list_type(list: &str) -> &'static str {
     }
 }
 
-pub(super) fn map_type(list: &str) -> &'static str {
+pub(super) fn go_map_type(list: &str) -> &'static str {
     match list {
         "clusters" => "map[string]*api.Cluster",
         "contexts" => "map[string]*api.Context",
@@ -89,7 +89,7 @@ pub(super) fn map_type(list: &str) -> &'static str {
 }
 
 /// Type-checks the known fields. Unknown fields are dropped, as in Go.
-pub(super) fn checked(
+pub(super) fn check_types(
     mut given: Map<String, Value>,
     known: &[Field],
     list: &str,
@@ -99,16 +99,16 @@ pub(super) fn checked(
     for field in known {
         let Some(value) = given.remove(field.name) else { continue };
         let fits = match field.shape {
-            Shape::Text | Shape::Bytes => value.is_string(),
-            Shape::Bool => value.is_boolean(),
-            Shape::Other => field.name != "exec" || value.is_object(),
+            FieldType::Text | FieldType::Bytes => value.is_string(),
+            FieldType::Bool => value.is_boolean(),
+            FieldType::Other => field.name != "exec" || value.is_object(),
         };
         if !fits && !value.is_null() {
             let wanted = match field.shape {
-                Shape::Bytes => "[]uint8",
-                Shape::Bool => "bool",
-                Shape::Other => "v1.ExecConfig",
-                Shape::Text => "string",
+                FieldType::Bytes => "[]uint8",
+                FieldType::Bool => "bool",
+                FieldType::Other => "v1.ExecConfig",
+                FieldType::Text => "string",
             };
             return Err(format!(
                 "json: cannot unmarshal {} into Go struct field Config.{list}.{item}.{} of type {wanted}",

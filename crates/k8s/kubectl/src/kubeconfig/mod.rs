@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use apimachinery::{ResourceExt, Value};
 use serde_json::{Map, json};
 
-pub(crate) use fields::{AUTH, CLUSTER, CONTEXT, Field, Shape};
+pub(crate) use fields::{AUTH, CLUSTER, CONTEXT, Field, FieldType};
 pub(crate) use paths::Paths;
 
 /// A cluster, a user or a context.
@@ -60,7 +60,7 @@ pub(crate) struct Config {
     pub(crate) clusters: Stanzas,
     pub(crate) users: Stanzas,
     pub(crate) contexts: Stanzas,
-    pub(crate) current: String,
+    pub(crate) current_context: String,
     /// `preferences` and `extensions`.
     pub(crate) others: Map<String, Value>,
 }
@@ -88,22 +88,23 @@ impl Config {
 
     /// Parses a kubeconfig file. Errors match those of Go's decoder.
     pub(crate) fn parse(bytes: &[u8], origin: &str) -> Result<Config, String> {
-        let (mut config, file) = (Config::default(), apimachinery::kubeconfig::read(bytes)?);
+        let (mut config, file) = (Config::default(), apimachinery::kubeconfig::parse(bytes)?);
         for (list, item, known) in KINDS {
             for entry in file[list].items() {
                 let name = entry["name"].string();
                 let given = entry[item].as_object().cloned().unwrap_or_default();
-                let fields = fields::checked(given, known, list, item)?;
+                let fields = fields::check_types(given, known, list, item)?;
                 let stanza = Stanza { fields, origin: origin.into() };
                 if config.stanzas_mut(list).insert(name.clone(), stanza).is_some() {
-                    let (list_type, map_type) = (fields::list_type(list), fields::map_type(list));
+                    let (list_type, map_type) =
+                        (fields::go_list_type(list), fields::go_map_type(list));
                     return Err(format!(
                         "error converting *{list_type} into *{map_type}: duplicate name \"{name}\" in list: {list_type}"
                     ));
                 }
             }
         }
-        config.current = file["current-context"].string();
+        config.current_context = file["current-context"].string();
         for name in ["extensions", "preferences"] {
             let value = file.get(name).cloned().filter(|it| !it.is_null() && *it != json!({}));
             config.others.extend(value.map(|value| (name.to_string(), value)));
@@ -117,7 +118,7 @@ impl Config {
         for (list, item, known) in KINDS {
             let entries = self.stanzas(list).iter().map(|(name, stanza)| {
                 let mut fields = stanza.fields.clone();
-                for field in known.iter().filter(|field| field.stays) {
+                for field in known.iter().filter(|field| field.is_always_written) {
                     fields.entry(field.name).or_insert_with(|| "".into());
                 }
                 json!({"name": name, item: fields})
@@ -128,19 +129,19 @@ impl Config {
         }
         config.insert("apiVersion".into(), "v1".into());
         config.insert("kind".into(), "Config".into());
-        config.insert("current-context".into(), self.current.as_str().into());
+        config.insert("current-context".into(), self.current_context.as_str().into());
         Value::Object(config)
     }
 
     /// Merges in a later file. Existing entries win.
-    fn add(&mut self, later: Config) {
+    fn merge(&mut self, later: Config) {
         for (list, ..) in KINDS {
             for (name, stanza) in later.stanzas(list) {
                 self.stanzas_mut(list).entry(name.clone()).or_insert_with(|| stanza.clone());
             }
         }
-        if self.current.is_empty() {
-            self.current = later.current;
+        if self.current_context.is_empty() {
+            self.current_context = later.current_context;
         }
         for (name, value) in later.others {
             self.others.entry(name).or_insert(value);
@@ -159,7 +160,7 @@ mod tests {
         let second = "clusters:\n- name: c\n  cluster: {server: x}\ncontexts:\n- name: day\n  context: {cluster: z}\n\
                       current-context: night\n";
         let mut config = Config::parse(first.as_bytes(), "a").expect("well formed");
-        config.add(Config::parse(second.as_bytes(), "b").expect("well formed"));
+        config.merge(Config::parse(second.as_bytes(), "b").expect("well formed"));
         let written = apimachinery::yaml::write(&config.to_value());
         assert_eq!(
             written,

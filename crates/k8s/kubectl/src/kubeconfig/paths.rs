@@ -39,23 +39,24 @@ impl Paths {
     }
 
     /// The files that exist.
-    pub(crate) fn there(&self, process: &Process) -> Vec<&str> {
+    pub(crate) fn existing(&self, process: &Process) -> Vec<&str> {
         let mut all = self.all();
-        all.retain(|name| process.files().exists(&process.path(name)));
+        all.retain(|name| process.files().exists(&process.absolute_path(name)));
         all
     }
 
     /// The file that receives new entries and is named in messages.
     pub(crate) fn default_file(&self, process: &Process) -> &str {
         let all = self.all();
-        let there = all.iter().find(|name| process.files().node(&process.path(name)).is_ok());
-        there.or(all.last()).copied().unwrap_or_default()
+        let existing =
+            all.iter().find(|name| process.files().node(&process.absolute_path(name)).is_ok());
+        existing.or(all.last()).copied().unwrap_or_default()
     }
 
     /// Merges all files. A missing file is skipped unless `--kubeconfig` names it.
     pub(crate) fn load(&self, process: &Process) -> Result<Config, String> {
         if let Some(name) = &self.explicit
-            && let Err(error) = process.files().node(&process.path(name))
+            && let Err(error) = process.files().node(&process.absolute_path(name))
         {
             return Err(format!("stat {name}: {}", go_error(error)));
         }
@@ -68,7 +69,7 @@ impl Paths {
         let mut errors = Vec::new();
         for name in self.all() {
             match load_file(process, name) {
-                Ok(Some(config)) => merged.add(config),
+                Ok(Some(config)) => merged.merge(config),
                 Ok(None) => {}
                 Err(error) => errors.push(format!("error loading config file \"{name}\": {error}")),
             }
@@ -82,12 +83,14 @@ impl Paths {
 
     /// Writes each difference between `old` and `new` to the file that its entry came from.
     pub(crate) fn save(&self, process: &Process, old: &Config, new: &Config) -> Result<(), String> {
-        if old.current != new.current {
-            let target = match new.current.is_empty() {
+        if old.current_context != new.current_context {
+            let target = match new.current_context.is_empty() {
                 false => self.default_file(process).to_string(),
-                true => self.file_with_current(process)?,
+                true => self.current_context_file(process)?,
             };
-            change(process, &target, |config| config.current.clone_from(&new.current))?;
+            modify_file(process, &target, |config| {
+                config.current_context.clone_from(&new.current_context)
+            })?;
         }
         for (list, ..) in KINDS {
             let (before, after) = (old.stanzas(list), new.stanzas(list));
@@ -97,12 +100,12 @@ impl Paths {
             };
             for (name, stanza) in after.iter().filter(|(name, new)| before.get(*name) != Some(new))
             {
-                change(process, &place(stanza), |config| {
+                modify_file(process, &place(stanza), |config| {
                     config.stanzas_mut(list).insert(name.clone(), stanza.clone());
                 })?;
             }
             for (name, stanza) in before.iter().filter(|(name, _)| !after.contains_key(*name)) {
-                change(process, &place(stanza), |config| {
+                modify_file(process, &place(stanza), |config| {
                     config.stanzas_mut(list).remove(name);
                 })?;
             }
@@ -110,9 +113,9 @@ impl Paths {
         Ok(())
     }
 
-    fn file_with_current(&self, process: &Process) -> Result<String, String> {
+    fn current_context_file(&self, process: &Process) -> Result<String, String> {
         for name in self.all() {
-            if load_file(process, name)?.is_some_and(|config| !config.current.is_empty()) {
+            if load_file(process, name)?.is_some_and(|config| !config.current_context.is_empty()) {
                 return Ok(name.to_string());
             }
         }
@@ -122,20 +125,24 @@ impl Paths {
 
 /// Parses a file, or returns `None` if it does not exist.
 fn load_file(process: &Process, name: &str) -> Result<Option<Config>, String> {
-    match process.files().read(&process.path(name)) {
+    match process.files().read(&process.absolute_path(name)) {
         Ok(bytes) => Config::parse(&bytes, name).map(Some),
         Err(posix::NOT_FOUND) => Ok(None),
         Err(error) => Err(format!("open {name}: {}", go_error(error))),
     }
 }
 
-fn change(process: &Process, name: &str, change: impl FnOnce(&mut Config)) -> Result<(), String> {
+fn modify_file(
+    process: &Process,
+    name: &str,
+    change: impl FnOnce(&mut Config),
+) -> Result<(), String> {
     let mut config = load_file(process, name)?.unwrap_or_default();
     change(&mut config);
     let files: &dyn Files = process.files();
-    let target = process.path(name);
+    let target = process.absolute_path(name);
     let is_new = files.node(&target).is_err();
-    let failed = |doing: &str, error| format!("{doing} {name}: {}", go_error(error));
+    let failed = |action: &str, error| format!("{action} {name}: {}", go_error(error));
     let folder = path::parent(&target);
     files.make_dirs(folder, process.user).map_err(|error| failed("mkdir", error))?;
     let text = apimachinery::yaml::write(&config.to_value());

@@ -53,13 +53,13 @@ impl<'c> SelectedConfig<'c> {
 
     fn context_name(&self) -> &str {
         match self.flags.text("context") {
-            "" => &self.config.current,
+            "" => &self.config.current_context,
             name => name,
         }
     }
 
     /// The name of the cluster or user, and whether a flag set it explicitly.
-    fn name(&self, flag: &str, field: &str) -> (String, bool) {
+    fn entry_name(&self, flag: &str, field: &str) -> (String, bool) {
         match self.flags.text(flag) {
             "" => {
                 let context = self.config.contexts.get(self.context_name());
@@ -70,9 +70,9 @@ impl<'c> SelectedConfig<'c> {
     }
 
     fn cluster(&self) -> Option<Stanza> {
-        let (name, is_asked_for) = self.name("cluster", "cluster");
+        let (name, is_explicit) = self.entry_name("cluster", "cluster");
         let known = self.config.clusters.get(&name);
-        if known.is_none() && is_asked_for {
+        if known.is_none() && is_explicit {
             return None;
         }
         let mut cluster = known.cloned().unwrap_or_default();
@@ -100,9 +100,9 @@ impl<'c> SelectedConfig<'c> {
     }
 
     fn user(&self) -> Option<Stanza> {
-        let (name, is_asked_for) = self.name("user", "user");
+        let (name, is_explicit) = self.entry_name("user", "user");
         let known = self.config.users.get(&name);
-        if known.is_none() && is_asked_for {
+        if known.is_none() && is_explicit {
             return None;
         }
         let mut user = known.cloned().unwrap_or_default();
@@ -120,17 +120,18 @@ impl<'c> SelectedConfig<'c> {
     }
 
     /// Validates the selected configuration (`ConfirmUsable`).
-    fn check(&self) -> Result<(), Failure> {
+    fn validate(&self) -> Result<(), Failure> {
         let mut errors = Vec::new();
         let context = self.context_name();
         if !context.is_empty() && !self.config.contexts.contains_key(context) {
             errors.push(format!("context was not found for specified context: {context}"));
         }
-        let can_read = |path: &str| match self.process.files().read(&self.process.path(path)) {
-            Ok(_) => None,
-            Err(error) => Some(format!("open {path}: {}", go_error(error))),
-        };
-        let name = self.name("user", "user").0;
+        let can_read =
+            |path: &str| match self.process.files().read(&self.process.absolute_path(path)) {
+                Ok(_) => None,
+                Err(error) => Some(format!("open {path}: {}", go_error(error))),
+            };
+        let name = self.entry_name("user", "user").0;
         if let Some(user) = self.user() {
             let has = |field: &str| !user.text(field).is_empty();
             let (cert, key) = (has("client-certificate"), has("client-key"));
@@ -157,7 +158,7 @@ impl<'c> SelectedConfig<'c> {
                 ));
             }
         }
-        let name = self.name("cluster", "cluster").0;
+        let name = self.entry_name("cluster", "cluster").0;
         match self.cluster() {
             None => errors.push(format!("no server found for cluster \"{name}\"")),
             Some(cluster) => {
@@ -178,7 +179,7 @@ impl<'c> SelectedConfig<'c> {
             "" => {}
             name => return Ok((name.to_string(), true)),
         }
-        self.check()?;
+        self.validate()?;
         let context = self.config.contexts.get(self.context_name());
         let name = context.map(|context| context.text("namespace")).filter(|name| !name.is_empty());
         Ok((name.unwrap_or("default").to_string(), false))
@@ -186,7 +187,7 @@ impl<'c> SelectedConfig<'c> {
 
     pub(crate) fn server(&self) -> Result<Server, Failure> {
         let (user_name, cluster_name) =
-            (self.name("user", "user").0, self.name("cluster", "cluster").0);
+            (self.entry_name("user", "user").0, self.entry_name("cluster", "cluster").0);
         let user = self.user();
         let user = user.ok_or_else(|| format!("auth info \"{user_name}\" does not exist"))?;
         let context = self.flags.text("context");
@@ -196,46 +197,46 @@ impl<'c> SelectedConfig<'c> {
         let cluster = self.cluster();
         let cluster =
             cluster.ok_or_else(|| format!("cluster \"{cluster_name}\" does not exist"))?;
-        self.check()?;
-        let timeout_ns = timeout(self.flags.text("request-timeout"))?;
-        let server = address(cluster.text("server"))?;
+        self.validate()?;
+        let timeout_ns = parse_timeout(self.flags.text("request-timeout"))?;
+        let server = parse_server_url(cluster.text("server"))?;
         Ok(Server { timeout_ns, cluster, user, ..server })
     }
 }
 
 /// `--request-timeout`: a duration, or whole seconds.
-fn timeout(text: &str) -> Result<i64, Failure> {
-    const WRONG: &str = "Invalid timeout value. Timeout must be a single integer in seconds, or an integer followed \
+fn parse_timeout(text: &str) -> Result<i64, Failure> {
+    const INVALID_TIMEOUT: &str = "Invalid timeout value. Timeout must be a single integer in seconds, or an integer followed \
                          by a corresponding time unit (e.g. 1s | 2m | 3h)";
     match text.parse::<u32>() {
         _ if text.is_empty() => Ok(0),
         Ok(seconds) => Ok(i64::from(seconds) * 1_000_000_000),
-        Err(_) => golang::duration::parse_ns(text).map_err(|_| WRONG.into()),
+        Err(_) => golang::duration::parse_ns(text).map_err(|_| INVALID_TIMEOUT.into()),
     }
 }
 
 /// The parts of `--server`, with `http` where no scheme is given.
-fn address(given: &str) -> Result<Server, Failure> {
+fn parse_server_url(given: &str) -> Result<Server, Failure> {
     let text = given.trim_end_matches('/');
     let (scheme, rest) = text.split_once("://").unwrap_or(("http", text));
     let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
     let is_secure = scheme == "https";
-    let usual = if is_secure { 443 } else { 80 };
+    let default_port = if is_secure { 443 } else { 80 };
     let (host, port) = match authority.rsplit_once(':') {
         // A colon inside a bracketed IPv6 address does not start a port.
-        Some((_, after)) if after.ends_with(']') => (authority, usual),
-        Some((host, "")) => (host, usual),
+        Some((_, after)) if after.ends_with(']') => (authority, default_port),
+        Some((host, "")) => (host, default_port),
         Some((host, port)) => match port.parse() {
             Ok(number) => (host, number),
             Err(_) => {
-                return Err(Failure::Unanswered {
+                return Err(Failure::Transport {
                     method: "parse".into(),
                     url: format!("{scheme}://{rest}"),
                     why: format!("invalid port \":{port}\" after host"),
                 });
             }
         },
-        None => (authority, usual),
+        None => (authority, default_port),
     };
     let host = host.trim_start_matches('[').trim_end_matches(']').to_string();
     Ok(Server { url: format!("{scheme}://{rest}"), is_secure, host, port, ..Server::default() })

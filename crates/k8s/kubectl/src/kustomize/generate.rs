@@ -3,30 +3,30 @@
 use apimachinery::{ResourceExt, Value};
 use serde_json::{Map, json};
 
-use super::{Kustomization, Resource, append, texts};
+use super::{Kustomization, Resource, append_resources, string_list};
 
 impl Kustomization<'_> {
-    pub(super) fn generate(&self, resources: &mut Vec<Resource>) -> Result<(), String> {
+    pub(super) fn run_generators(&self, resources: &mut Vec<Resource>) -> Result<(), String> {
         for (field, kind) in [("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret")] {
-            for wanted in self.wanted[field].items() {
-                let made = self.make(kind, wanted)?;
+            for wanted in self.spec[field].items() {
+                let generated = self.generate_resource(kind, wanted)?;
                 let behavior = wanted["behavior"].as_str().unwrap_or("create");
                 if ["", "create", "unspecified"].contains(&behavior) {
-                    append(resources, vec![made])
+                    append_resources(resources, vec![generated])
                         .map_err(|why| format!("merging from generator: {why}"))?;
                     continue;
                 }
-                let name = made.name().to_string();
+                let name = generated.name().to_string();
                 let is_it =
                     |other: &&mut Resource| other.kind() == kind && other.names.contains(&name);
                 let Some(old) = resources.iter_mut().find(is_it) else {
-                    let id = made.id(&name);
+                    let id = generated.id(&name);
                     return Err(format!(
                         "merging from generator: id {id} does not exist; cannot merge or replace"
                     ));
                 };
                 for field in ["data", "binaryData"] {
-                    let Some(new) = made.object[field].as_object() else { continue };
+                    let Some(new) = generated.object[field].as_object() else { continue };
                     let data = old.object.get_mut(field).and_then(Value::as_object_mut);
                     match data.filter(|_| behavior == "merge") {
                         Some(data) => data.extend(new.clone()),
@@ -38,9 +38,9 @@ impl Kustomization<'_> {
         Ok(())
     }
 
-    fn make(&self, kind: &str, wanted: &Value) -> Result<Resource, String> {
+    fn generate_resource(&self, kind: &str, wanted: &Value) -> Result<Resource, String> {
         let (mut data, mut binary) = (Map::new(), Map::new());
-        for (name, bytes) in self.pairs(wanted)? {
+        for (name, bytes) in self.load_pairs(wanted)? {
             match String::from_utf8(bytes) {
                 Ok(text) if kind == "ConfigMap" => data.insert(name, text.into()),
                 Ok(text) => {
@@ -67,7 +67,7 @@ impl Kustomization<'_> {
             }
         }
         // A generator's own options override the global `generatorOptions`.
-        let options = [&self.wanted["generatorOptions"], &wanted["options"]];
+        let options = [&self.spec["generatorOptions"], &wanted["options"]];
         for field in ["labels", "annotations"] {
             for (name, value) in options.iter().filter_map(|from| from[field].as_object()).flatten()
             {
@@ -82,10 +82,10 @@ impl Kustomization<'_> {
     }
 
     /// Keys and values from env files, files and literals.
-    fn pairs(&self, wanted: &Value) -> Result<Vec<(String, Vec<u8>)>, String> {
+    fn load_pairs(&self, wanted: &Value) -> Result<Vec<(String, Vec<u8>)>, String> {
         let mut pairs = Vec::new();
-        for file in texts(&wanted["envs"]).chain(wanted["env"].as_str()) {
-            for line in String::from_utf8_lossy(&self.read(file)?).lines() {
+        for file in string_list(&wanted["envs"]).chain(wanted["env"].as_str()) {
+            for line in String::from_utf8_lossy(&self.read_file(file)?).lines() {
                 let line = line.trim_start();
                 if !line.is_empty() && !line.starts_with('#') {
                     let (name, value) = line.split_once('=').unwrap_or((line, ""));
@@ -93,12 +93,12 @@ impl Kustomization<'_> {
                 }
             }
         }
-        for source in texts(&wanted["files"]) {
+        for source in string_list(&wanted["files"]) {
             let last = source.rsplit('/').next().unwrap_or(source);
             let (name, file) = source.split_once('=').unwrap_or((last, source));
-            pairs.push((name.to_string(), self.read(file)?));
+            pairs.push((name.to_string(), self.read_file(file)?));
         }
-        for source in texts(&wanted["literals"]) {
+        for source in string_list(&wanted["literals"]) {
             let Some((name, value)) = source.split_once('=').filter(|(name, _)| !name.is_empty())
             else {
                 return Err(format!("invalid literal source {source}, expected key=value"));

@@ -1,19 +1,19 @@
 //! Kustomize (`kustomize/api`): builds the objects of a directory with a `kustomization.yaml`.
 //!
-//! [`Kustomization`] is one such directory. Its objects pass through the transformers in [`change`], and
+//! [`Kustomization`] is one such directory. Its objects pass through the transformers in [`transform`], and
 //! finally [`names`] updates name references. Rejected with an error: components, replacements,
 //! variables, Helm charts, plugins, remote bases.
 
-mod change;
 mod generate;
 mod names;
+mod transform;
 
 use apimachinery::yaml::Documents;
 use apimachinery::{ResourceExt, Value};
 use posix::{Process, path};
 
 use crate::client::Resource as Kind;
-use apimachinery::place::at;
+use apimachinery::field_path::get_or_insert;
 
 /// An object being built.
 #[derive(Clone, Debug)]
@@ -45,36 +45,40 @@ impl Resource {
 
     fn rename(&mut self, name: String) {
         self.names.push(name.clone());
-        *at(&mut self.object, &["metadata", "name"]) = name.into();
+        *get_or_insert(&mut self.object, &["metadata", "name"]) = name.into();
     }
 
     /// Kustomize's resource ID: `Deployment.v1.apps/web.[noNs]`.
     fn id(&self, name: &str) -> String {
         let or =
             |text: &str, other: &str| if text.is_empty() { other.into() } else { text.to_string() };
-        let kind = Kind::known(&self.object);
+        let kind = Kind::from_builtin(&self.object);
         let (group, namespace) = (or(&kind.group, "[noGrp]"), or(self.namespace(), "[noNs]"));
         format!("{}.{}.{group}/{name}.{namespace}", kind.kind, kind.version)
     }
 }
 
 /// The built objects, and warnings about the `kustomization.yaml`.
-pub(crate) struct Built {
+pub(crate) struct BuildOutput {
     pub(crate) objects: Vec<Value>,
     pub(crate) warnings: Vec<String>,
 }
 
-pub(crate) fn build(process: &Process, folder: &str) -> Result<Built, String> {
-    let root = process.path(folder).to_string();
-    confirm(process, folder, &root).map_err(|why| format!("must build at directory: {why}"))?;
+pub(crate) fn build(process: &Process, folder: &str) -> Result<BuildOutput, String> {
+    let root = process.absolute_path(folder).to_string();
+    check_is_dir(process, folder, &root)
+        .map_err(|why| format!("must build at directory: {why}"))?;
     let mut warnings = Vec::new();
     let mut resources = Kustomization::load(process, root, &mut warnings)?.build(&mut warnings)?;
-    names::finish(&mut resources);
-    Ok(Built { objects: resources.into_iter().map(|resource| resource.object).collect(), warnings })
+    names::finish_build(&mut resources);
+    Ok(BuildOutput {
+        objects: resources.into_iter().map(|resource| resource.object).collect(),
+        warnings,
+    })
 }
 
 /// Checks that `full` is a directory. `given` is the path as the user wrote it.
-fn confirm(process: &Process, given: &str, full: &str) -> Result<(), String> {
+fn check_is_dir(process: &Process, given: &str, full: &str) -> Result<(), String> {
     let files = process.files();
     if !files.exists(full.as_bytes()) {
         let why = format!("lstat {full}: no such file or directory");
@@ -86,7 +90,7 @@ fn confirm(process: &Process, given: &str, full: &str) -> Result<(), String> {
     }
 }
 
-const NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
+const FILE_NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 const FIELDS: &[&str] = &[
     "apiVersion",
     "kind",
@@ -108,7 +112,7 @@ const FIELDS: &[&str] = &[
     "secretGenerator",
     "generatorOptions",
 ];
-const ABSENT: &[&str] = &[
+const UNSUPPORTED: &[&str] = &[
     "openapi",
     "imageTags",
     "replacements",
@@ -126,7 +130,7 @@ const ABSENT: &[&str] = &[
     "buildMetadata",
 ];
 /// Deprecated fields and their replacements.
-const OLD: [(&str, &str); 4] = [
+const DEPRECATED: [(&str, &str); 4] = [
     ("bases", "resources"),
     ("commonLabels", "labels"),
     ("patchesJson6902", "patches"),
@@ -137,7 +141,7 @@ const OLD: [(&str, &str); 4] = [
 struct Kustomization<'a> {
     process: &'a Process,
     root: String,
-    wanted: Value,
+    spec: Value,
 }
 
 impl<'a> Kustomization<'a> {
@@ -147,7 +151,7 @@ impl<'a> Kustomization<'a> {
         warnings: &mut Vec<String>,
     ) -> Result<Kustomization<'a>, String> {
         let read = |name: &&str| process.files().read(&path::join(&root, name)).ok();
-        let mut found = NAMES.iter().filter_map(read);
+        let mut found = FILE_NAMES.iter().filter_map(read);
         let Some(bytes) = found.next() else {
             return Err(format!(
                 "unable to find one of 'kustomization.yaml', 'kustomization.yml' or 'Kustomization' in directory '{root}'"
@@ -157,11 +161,11 @@ impl<'a> Kustomization<'a> {
             return Err(format!("Found multiple kustomization files under: {root}\n"));
         }
         let text = String::from_utf8_lossy(&bytes);
-        let wanted = Documents::new(&text).next().unwrap_or(Ok(Value::Null));
-        let wanted = wanted.map_err(|why| format!("invalid Kustomization: {why}"))?;
-        let fields = wanted.as_object().cloned().unwrap_or_default();
+        let spec = Documents::new(&text).next().unwrap_or(Ok(Value::Null));
+        let spec = spec.map_err(|why| format!("invalid Kustomization: {why}"))?;
+        let fields = spec.as_object().cloned().unwrap_or_default();
         for name in fields.keys() {
-            if ABSENT.contains(&name.as_str()) {
+            if UNSUPPORTED.contains(&name.as_str()) {
                 return Err(format!("kustomize's {name} is not in this lab"));
             }
             if !FIELDS.contains(&name.as_str()) {
@@ -171,7 +175,7 @@ impl<'a> Kustomization<'a> {
         if fields.keys().all(|name| ["apiVersion", "kind"].contains(&name.as_str())) {
             return Err("kustomization.yaml is empty".into());
         }
-        for (old, new) in OLD {
+        for (old, new) in DEPRECATED {
             if fields.contains_key(old) {
                 warnings.push(format!(
                     "# Warning: '{old}' is deprecated. Please use '{new}' instead. Run 'kustomize edit fix' to update your \
@@ -179,24 +183,24 @@ impl<'a> Kustomization<'a> {
                 ));
             }
         }
-        Ok(Kustomization { process, root, wanted })
+        Ok(Kustomization { process, root, spec })
     }
 
     fn build(&self, warnings: &mut Vec<String>) -> Result<Vec<Resource>, String> {
         let mut resources = Vec::new();
-        for name in texts(&self.wanted["resources"]).chain(texts(&self.wanted["bases"])) {
-            self.add(name, &mut resources, warnings)
+        for name in string_list(&self.spec["resources"]).chain(string_list(&self.spec["bases"])) {
+            self.add_resources(name, &mut resources, warnings)
                 .map_err(|why| format!("accumulating resources: {why}"))?;
         }
-        self.generate(&mut resources)?;
-        self.change(&mut resources)?;
+        self.run_generators(&mut resources)?;
+        self.transform(&mut resources)?;
         // `$patch: delete` leaves an empty object.
         resources.retain(|one| one.object.as_object().is_some_and(|fields| !fields.is_empty()));
         Ok(resources)
     }
 
     /// Adds the objects of a file, or the build output of another directory.
-    fn add(
+    fn add_resources(
         &self,
         name: &str,
         resources: &mut Vec<Resource>,
@@ -205,12 +209,13 @@ impl<'a> Kustomization<'a> {
         if name.contains("://") || name.starts_with("github.com/") {
             return Err(format!("{name} is elsewhere, which is not in this lab"));
         }
-        let full = path::normal(self.root.as_bytes(), name).to_string();
-        let file = match self.read(name) {
+        let full = path::normalise(self.root.as_bytes(), name).to_string();
+        let file = match self.read_file(name) {
             Ok(bytes) => {
-                let objects = objects(&bytes)
+                let objects = parse_objects(&bytes)
                     .map_err(|why| format!("accumulating resources from '{name}': {why}"))?;
-                match append(resources, objects.into_iter().map(Resource::new).collect()) {
+                match append_resources(resources, objects.into_iter().map(Resource::new).collect())
+                {
                     Ok(()) => return Ok(()),
                     Err(why) => format!("merging resources from '{name}': {why}"),
                 }
@@ -218,7 +223,7 @@ impl<'a> Kustomization<'a> {
             Err(why) => format!("accumulating resources from '{name}': {why}"),
         };
         let below = || {
-            confirm(self.process, &full, &full)
+            check_is_dir(self.process, &full, &full)
                 .map_err(|why| format!("must build at directory: {why}"))?;
             if format!("{}/", self.root).starts_with(&format!("{full}/")) {
                 return Err(format!(
@@ -231,7 +236,7 @@ impl<'a> Kustomization<'a> {
             let built = folder.build(warnings);
             let built =
                 built.map_err(|why| format!("recursed accumulation of path '{full}': {why}"))?;
-            append(resources, built)
+            append_resources(resources, built)
                 .map_err(|why| format!("recursed merging from path '{full}': {why}"))
         };
         let mut below = below;
@@ -239,8 +244,8 @@ impl<'a> Kustomization<'a> {
     }
 
     /// Reads a file, which must be in or below this directory.
-    fn read(&self, name: &str) -> Result<Vec<u8>, String> {
-        let full = path::normal(self.root.as_bytes(), name).to_string();
+    fn read_file(&self, name: &str) -> Result<Vec<u8>, String> {
+        let full = path::normalise(self.root.as_bytes(), name).to_string();
         let files = self.process.files();
         if !files.exists(full.as_bytes()) {
             let why = format!("lstat {full}: no such file or directory");
@@ -258,7 +263,7 @@ impl<'a> Kustomization<'a> {
 }
 
 /// The objects in a file, with lists flattened.
-fn objects(bytes: &[u8]) -> Result<Vec<Value>, String> {
+fn parse_objects(bytes: &[u8]) -> Result<Vec<Value>, String> {
     let mut objects = Vec::new();
     for document in Documents::new(&apimachinery::yaml::decode_lossy(bytes)) {
         let mut object = document?;
@@ -277,7 +282,7 @@ fn objects(bytes: &[u8]) -> Result<Vec<Value>, String> {
     Ok(objects)
 }
 
-fn append(resources: &mut Vec<Resource>, more: Vec<Resource>) -> Result<(), String> {
+fn append_resources(resources: &mut Vec<Resource>, more: Vec<Resource>) -> Result<(), String> {
     for resource in more {
         let id = resource.id(resource.name());
         if resources.iter().any(|other| other.id(other.name()) == id) {
@@ -288,6 +293,6 @@ fn append(resources: &mut Vec<Resource>, more: Vec<Resource>) -> Result<(), Stri
     Ok(())
 }
 
-fn texts(list: &Value) -> impl Iterator<Item = &str> {
+fn string_list(list: &Value) -> impl Iterator<Item = &str> {
     list.items().iter().filter_map(Value::as_str)
 }

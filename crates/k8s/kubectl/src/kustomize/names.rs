@@ -6,29 +6,29 @@ use serde_json::json;
 use super::Resource;
 use crate::client::Resource as Kind;
 
-pub(super) fn finish(resources: &mut [Resource]) {
+pub(super) fn finish_build(resources: &mut [Resource]) {
     for one in resources.iter_mut().filter(|one| one.has_hash) {
-        let name = format!("{}-{}", one.name(), hash(&one.object));
+        let name = format!("{}-{}", one.name(), content_hash(&one.object));
         one.rename(name);
     }
     let all = resources.to_vec();
     for one in resources.iter_mut() {
-        let is_known = kinds::kind(one.object["apiVersion"].text(), one.kind());
+        let is_known = kinds::find_kind(one.object["apiVersion"].text(), one.kind());
         if is_known.is_some() && !["ConfigMap", "Secret"].contains(&one.kind()) {
             let namespace = one.namespace().to_string();
-            follow(&mut one.object, "", &all, &namespace);
+            update_references(&mut one.object, "", &all, &namespace);
         }
     }
     resources.sort_by_key(|one| {
-        let kind = Kind::known(&one.object);
+        let kind = Kind::from_builtin(&one.object);
         let or =
             |text: &str, other: &str| if text.is_empty() { other.into() } else { text.to_string() };
         let place = (or(one.namespace(), "~X"), or(one.name(), "~N"));
-        (rank(&kind.kind), or(&kind.group, "~G"), kind.version, kind.kind, place)
+        (sort_rank(&kind.kind), or(&kind.group, "~G"), kind.version, kind.kind, place)
     });
 }
 
-const FIRST: [&str; 22] = [
+const ORDER_FIRST: [&str; 22] = [
     "Namespace",
     "ResourceQuota",
     "StorageClass",
@@ -52,16 +52,16 @@ const FIRST: [&str; 22] = [
     "CronJob",
     "PodDisruptionBudget",
 ];
-const LAST: [&str; 2] = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
+const ORDER_LAST: [&str; 2] = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
 
-fn rank(kind: &str) -> usize {
-    let first = FIRST.iter().position(|other| *other == kind);
-    let last = LAST.iter().position(|other| *other == kind);
-    first.or(last.map(|at| FIRST.len() + 1 + at)).unwrap_or(FIRST.len())
+fn sort_rank(kind: &str) -> usize {
+    let first = ORDER_FIRST.iter().position(|other| *other == kind);
+    let last = ORDER_LAST.iter().position(|other| *other == kind);
+    first.or(last.map(|at| ORDER_FIRST.len() + 1 + at)).unwrap_or(ORDER_FIRST.len())
 }
 
 /// A ten-character hash of the contents, excluding the name.
-fn hash(object: &Value) -> String {
+fn content_hash(object: &Value) -> String {
     let mut hashed = json!({"kind": object["kind"], "name": "", "data": object["data"]});
     if hashed["data"].is_null() {
         hashed["data"] = "".into();
@@ -71,7 +71,7 @@ fn hash(object: &Value) -> String {
             hashed[field] = object[field].clone();
         }
     }
-    let digest = pki::Digest::Sha256.of(apimachinery::json::compact(&hashed).as_bytes());
+    let digest = pki::Digest::Sha256.compute(apimachinery::json::marshal(&hashed).as_bytes());
     let hex: String = digest.iter().take(5).map(|byte| format!("{byte:02x}")).collect();
     // Replace vowels and vowel-like digits with consonants, so that a hash cannot spell a word.
     let letter = |digit| match digit {
@@ -86,7 +86,7 @@ fn hash(object: &Value) -> String {
 }
 
 /// The kind that a reference field points to. `above` is the parent field.
-fn meant<'a>(above: &str, name: &str, sibling: Option<&'a str>) -> Option<&'a str> {
+fn referenced_kind<'a>(above: &str, name: &str, sibling: Option<&'a str>) -> Option<&'a str> {
     Some(match (above, name) {
         ("configMapRef" | "configMapKeyRef" | "configMap", "name") => "ConfigMap",
         ("secretRef" | "secretKeyRef" | "secret" | "secrets" | "imagePullSecrets", "name") => {
@@ -104,16 +104,16 @@ fn meant<'a>(above: &str, name: &str, sibling: Option<&'a str>) -> Option<&'a st
 }
 
 /// Updates references to renamed objects.
-fn follow(value: &mut Value, above: &str, all: &[Resource], namespace: &str) {
+fn update_references(value: &mut Value, above: &str, all: &[Resource], namespace: &str) {
     if let Value::Array(items) = value {
-        items.iter_mut().for_each(|item| follow(item, above, all, namespace));
+        items.iter_mut().for_each(|item| update_references(item, above, all, namespace));
     }
     let sibling = value["kind"].as_str().map(String::from);
     let Value::Object(fields) = value else { return };
     for (name, value) in fields {
-        let kind = meant(above, name, sibling.as_deref());
+        let kind = referenced_kind(above, name, sibling.as_deref());
         let (Some(kind), Some(old)) = (kind, value.as_str()) else {
-            follow(value, name, all, namespace);
+            update_references(value, name, all, namespace);
             continue;
         };
         let is_it =

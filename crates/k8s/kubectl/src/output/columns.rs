@@ -15,7 +15,7 @@ pub(crate) struct CustomColumns {
 }
 
 /// `name`, `.name`, `{name}` and `{.name}` are the same.
-pub(crate) fn relaxed(path: &str) -> Result<String, Failure> {
+pub(crate) fn relaxed_jsonpath(path: &str) -> Result<String, Failure> {
     let inner = path.strip_prefix('{').and_then(|path| path.strip_suffix('}')).unwrap_or(path);
     let inner = inner.strip_prefix('.').unwrap_or(inner);
     if path.is_empty() {
@@ -51,9 +51,11 @@ impl CustomColumns {
     pub(crate) fn parse_file(text: &str) -> Outcome<CustomColumns> {
         const FORM: &str = "Expected format is one line of space separated headers, one line of space separated column specs.";
         let mut lines = text.lines();
-        let mut line = |what: &str| match lines.next() {
+        let mut line = |error_prefix: &str| match lines.next() {
             Some(line) => Ok(line.split_whitespace().collect::<Vec<_>>()),
-            None => Err(Failure::Text(format!("invalid template, missing {what} line. {FORM}"))),
+            None => {
+                Err(Failure::Text(format!("invalid template, missing {error_prefix} line. {FORM}")))
+            }
         };
         let (headers, paths) = (line("header")?, line("spec")?);
         if headers.len() != paths.len() {
@@ -69,13 +71,13 @@ impl CustomColumns {
     fn new(pairs: &[(&str, &str)], no_headers: bool) -> Outcome<CustomColumns> {
         let mut columns = Vec::new();
         for (header, path) in pairs {
-            let template = Template::parse(&relaxed(path)?)?.allow_missing(true);
+            let template = Template::parse(&relaxed_jsonpath(path)?)?.allow_missing(true);
             columns.push((header.to_string(), template));
         }
         Ok(CustomColumns { columns, no_headers, has_headers: Cell::new(false) })
     }
 
-    pub(crate) fn text(&self, object: &Value) -> Outcome<String> {
+    pub(crate) fn render(&self, object: &Value) -> Outcome<String> {
         let mut text = String::new();
         if !self.no_headers && !self.has_headers.replace(true) {
             let headers: Vec<&str> =
@@ -86,7 +88,7 @@ impl CustomColumns {
         for object in object["items"].as_array().map_or(one, Vec::as_slice) {
             let mut cells = Vec::new();
             for (_, template) in &self.columns {
-                let found = template.find(object)?;
+                let found = template.find_results(object)?;
                 let values: Vec<String> = found
                     .iter()
                     .flatten()

@@ -66,12 +66,12 @@ impl Printer {
             "name" => Format::Name(String::new()),
             "json" => Format::Json,
             "yaml" => Format::Yaml,
-            "kyaml" => return Err(Failure::not_here("-o kyaml")),
-            _ => match json_path(context, output, template).await? {
+            "kyaml" => return Err(Failure::unsupported("-o kyaml")),
+            _ => match parse_jsonpath(context, output, template).await? {
                 Some(format) => format,
-                None => match go_template(context, output, template).await? {
+                None => match parse_go_template(context, output, template).await? {
                     Some(format) => format,
-                    None => return Err(unknown(given, FORMATS)),
+                    None => return Err(unknown_format_error(given, FORMATS)),
                 },
             },
         };
@@ -80,55 +80,57 @@ impl Printer {
     }
 
     /// Like `new`, with the additional formats of `get`.
-    pub(crate) async fn of_get(context: &Context) -> Outcome<Printer> {
+    pub(crate) async fn for_get(context: &Context) -> Outcome<Printer> {
         let output = context.flags.text("output");
         let no_headers = context.flags.bool("no-headers");
         let columns = match output.split_once('=').unwrap_or((output, "")) {
             ("custom-columns", "") => context.flags.text("template"),
             ("custom-columns", spec) => spec,
             ("custom-columns-file", name) => {
-                let bytes = context.read(name).await;
+                let bytes = context.read_file(name).await;
                 let bytes = bytes.map_err(|why| {
                     format!("error reading template {name}, open {name}: {why}\n")
                 })?;
                 let columns = CustomColumns::parse_file(&String::from_utf8_lossy(&bytes))?;
-                return Ok(Printer::with(Format::Columns(columns)));
+                return Ok(Printer::from_format(Format::Columns(columns)));
             }
             _ => {
                 return Printer::new(context, "").await.map_err(|failure| match failure {
-                    Failure::Text(text) if text.ends_with(FORMATS) => unknown(output, GET_FORMATS),
+                    Failure::Text(text) if text.ends_with(FORMATS) => {
+                        unknown_format_error(output, GET_FORMATS)
+                    }
                     other => other,
                 });
             }
         };
-        Ok(Printer::with(Format::Columns(CustomColumns::parse(columns, no_headers)?)))
+        Ok(Printer::from_format(Format::Columns(CustomColumns::parse(columns, no_headers)?)))
     }
 
-    fn with(format: Format) -> Printer {
+    fn from_format(format: Format) -> Printer {
         Printer { format, shows_managed: false, is_typed: false, printed: Cell::new(0) }
     }
 
     /// For objects that kubectl knows as Go structs.
-    pub(crate) fn typed(self) -> Printer {
+    pub(crate) fn with_struct_order(self) -> Printer {
         Printer { is_typed: true, ..self }
     }
 
     pub(crate) async fn print(&self, context: &Context, object: &Value) -> Outcome {
-        context.out(self.text(object)?).await
+        context.print(self.render(object)?).await
     }
 
-    pub(crate) fn text(&self, object: &Value) -> Outcome<String> {
+    pub(crate) fn render(&self, object: &Value) -> Outcome<String> {
         let count = self.printed.get();
         self.printed.set(count + 1);
         Ok(match &self.format {
-            Format::Name(operation) => names(object, operation),
-            Format::Json if self.is_typed => typed::json(&self.shown(object)) + "\n",
-            Format::Json => json::indented(&self.shown(object)) + "\n",
+            Format::Name(operation) => format_names(object, operation),
+            Format::Json if self.is_typed => typed::to_json(&self.printable_object(object)) + "\n",
+            Format::Json => json::marshal_indent(&self.printable_object(object)) + "\n",
             Format::Yaml => {
                 let separator = if count > 0 { "---\n" } else { "" };
-                format!("{separator}{}", yaml::write(&self.shown(object)))
+                format!("{separator}{}", yaml::write(&self.printable_object(object)))
             }
-            Format::Columns(columns) => columns.text(object)?,
+            Format::Columns(columns) => columns.render(object)?,
             Format::Go { template, text } => template.execute(object).map_err(|why| {
                 format!("error executing template {}: {why}", golang::quote::quote(text.as_bytes()))
             })?,
@@ -137,12 +139,12 @@ impl Printer {
                     true => template.execute_as_json(object),
                     false => template.execute(object),
                 };
-                filled.map_err(|why| failed(text, object, &why))?
+                filled.map_err(|why| template_error(text, object, &why))?
             }
         })
     }
 
-    fn shown(&self, object: &Value) -> Value {
+    fn printable_object(&self, object: &Value) -> Value {
         let mut object = object.clone();
         if !self.shows_managed {
             hide_managed_fields(&mut object);
@@ -161,9 +163,9 @@ fn hide_managed_fields(object: &mut Value) {
 }
 
 /// `pod/x` followed by the operation, with one line per item of a list.
-fn names(object: &Value, operation: &str) -> String {
+fn format_names(object: &Value, operation: &str) -> String {
     if let Some(items) = object["items"].as_array() {
-        return items.iter().map(|item| names(item, operation)).collect();
+        return items.iter().map(|item| format_names(item, operation)).collect();
     }
     let api_version = object["apiVersion"].text();
     let kind = object["kind"].as_str().unwrap_or("<unknown>").to_lowercase();
@@ -175,13 +177,17 @@ fn names(object: &Value, operation: &str) -> String {
     }
 }
 
-pub(crate) fn unknown(output: &str, formats: &str) -> Failure {
+pub(crate) fn unknown_format_error(output: &str, formats: &str) -> Failure {
     Failure::Text(format!(
         "unable to match a printer suitable for the output format \"{output}\", allowed formats are: {formats}"
     ))
 }
 
-async fn go_template(context: &Context, output: &str, template: &str) -> Outcome<Option<Format>> {
+async fn parse_go_template(
+    context: &Context,
+    output: &str,
+    template: &str,
+) -> Outcome<Option<Format>> {
     let (name, given) = output.split_once('=').unwrap_or((output, ""));
     if !["template", "go-template", "go-template-file", "templatefile"].contains(&name) {
         return Ok(None);
@@ -191,7 +197,7 @@ async fn go_template(context: &Context, output: &str, template: &str) -> Outcome
         return Err("template format specified but no template given".into());
     }
     if name.ends_with("file") {
-        let bytes = context.read(&text).await;
+        let bytes = context.read_file(&text).await;
         let bytes =
             bytes.map_err(|why| format!("error reading --template {text}, open {text}: {why}"))?;
         text = String::from_utf8_lossy(&bytes).into_owned();
@@ -202,7 +208,11 @@ async fn go_template(context: &Context, output: &str, template: &str) -> Outcome
     Ok(Some(Format::Go { template, text }))
 }
 
-async fn json_path(context: &Context, output: &str, template: &str) -> Outcome<Option<Format>> {
+async fn parse_jsonpath(
+    context: &Context,
+    output: &str,
+    template: &str,
+) -> Outcome<Option<Format>> {
     let (name, given) = output.split_once('=').unwrap_or((output, ""));
     if !["jsonpath", "jsonpath-file", "jsonpath-as-json"].contains(&name) {
         return Ok(None);
@@ -212,7 +222,7 @@ async fn json_path(context: &Context, output: &str, template: &str) -> Outcome<O
         return Err("template format specified but no template given".into());
     }
     if name == "jsonpath-file" {
-        let bytes = context.read(&text).await;
+        let bytes = context.read_file(&text).await;
         let bytes =
             bytes.map_err(|why| format!("error reading --template {text}, open {text}: {why}"))?;
         text = String::from_utf8_lossy(&bytes).into_owned();
@@ -223,7 +233,7 @@ async fn json_path(context: &Context, output: &str, template: &str) -> Outcome<O
     Ok(Some(Format::JsonPath { template, text, as_json: name == "jsonpath-as-json" }))
 }
 
-fn failed(template: &str, object: &Value, why: &str) -> Failure {
+fn template_error(template: &str, object: &Value, why: &str) -> Failure {
     let quoted = golang::quote::quote(template.as_bytes());
     let object = apimachinery::jsonpath::go_syntax(object);
     Failure::Text(format!(

@@ -3,7 +3,7 @@
 //!
 //! If the server returns no table, the fallback shows each object's name and age.
 
-use apimachinery::age::{human, parse_time};
+use apimachinery::age::{human_duration, parse_time};
 use apimachinery::kinds::quantity;
 use apimachinery::{ResourceExt, Value};
 use golang::tabwriter::Columns;
@@ -25,7 +25,7 @@ pub(crate) struct Options {
 }
 
 impl Options {
-    pub(crate) fn of(context: &Context) -> Options {
+    pub(crate) fn from_flags(context: &Context) -> Options {
         let flags = &context.flags;
         Options {
             wide: flags.text("output") == "wide",
@@ -48,11 +48,11 @@ pub(crate) struct Printer {
 
 impl Printer {
     pub(crate) fn new(options: Options) -> Printer {
-        Printer { options, columns: Columns::new(6, 3).remembering(), definitions: Vec::new() }
+        Printer { options, columns: Columns::new(6, 3).remember_widths(), definitions: Vec::new() }
     }
 
     /// Formats a table's rows, with a header the first time. `event` is an optional first column.
-    pub(crate) fn text(&mut self, table: &Value, event: Option<&str>) -> String {
+    pub(crate) fn render(&mut self, table: &Value, event: Option<&str>) -> String {
         let given = table["columnDefinitions"].as_array().filter(|columns| !columns.is_empty());
         let rows = table["rows"].items();
         if rows.is_empty() {
@@ -64,24 +64,24 @@ impl Printer {
         {
             self.definitions = columns.clone();
             if !self.options.no_headers {
-                text = self.head(event.is_some()) + "\n";
+                text = self.format_header(event.is_some()) + "\n";
             }
         }
         for row in rows {
-            text.push_str(&self.row(row, event));
+            text.push_str(&self.format_row(row, event));
             text.push('\n');
         }
         self.columns.align(&text)
     }
 
     /// The visible columns and their indexes.
-    fn shown(&self) -> impl Iterator<Item = (usize, &Value)> {
+    fn visible_columns(&self) -> impl Iterator<Item = (usize, &Value)> {
         let is_shown =
             |(_, column): &(usize, &Value)| self.options.wide || column["priority"].int() == 0;
         self.definitions.iter().enumerate().filter(is_shown)
     }
 
-    fn head(&self, has_event: bool) -> String {
+    fn format_header(&self, has_event: bool) -> String {
         let mut names: Vec<String> = Vec::new();
         if has_event {
             names.push("EVENT".into());
@@ -89,7 +89,7 @@ impl Printer {
         if self.options.with_namespace {
             names.push("NAMESPACE".into());
         }
-        let own = self.shown().map(|(_, column)| column["name"].text());
+        let own = self.visible_columns().map(|(_, column)| column["name"].text());
         names.extend(own.map(str::to_uppercase));
         let label = |name: &String| name.rsplit('/').next().unwrap_or_default().to_uppercase();
         names.extend(self.options.labels.iter().map(label));
@@ -99,14 +99,14 @@ impl Printer {
         names.join("\t")
     }
 
-    fn row(&self, row: &Value, event: Option<&str>) -> String {
+    fn format_row(&self, row: &Value, event: Option<&str>) -> String {
         let metadata = &row["object"]["metadata"];
         let mut cells: Vec<String> = event.map(|event| format!("{event:<8}")).into_iter().collect();
         if self.options.with_namespace {
             cells.push(metadata["namespace"].text().into());
         }
-        for (at, column) in self.shown() {
-            let cell = cell(&row["cells"][at]);
+        for (at, column) in self.visible_columns() {
+            let cell = format_cell(&row["cells"][at]);
             let is_name = column["format"] == "name" && column["type"] == "string";
             match &self.options.kind {
                 Some(kind) if is_name => cells.push(format!("{kind}/{cell}")),
@@ -117,14 +117,14 @@ impl Printer {
             cells.push(metadata["labels"][label].text().into());
         }
         if self.options.show_labels {
-            cells.push(labels(&metadata["labels"]));
+            cells.push(format_labels(&metadata["labels"]));
         }
         cells.join("\t")
     }
 }
 
 /// `a=b,c=d`, or `<none>`.
-fn labels(labels: &Value) -> String {
+fn format_labels(labels: &Value) -> String {
     let pairs = labels.as_object().into_iter().flatten();
     let pairs: Vec<String> =
         pairs.map(|(name, value)| format!("{name}={}", value.text())).collect();
@@ -132,12 +132,12 @@ fn labels(labels: &Value) -> String {
 }
 
 /// A cell's text, up to the end of its first line.
-fn cell(value: &Value) -> String {
+fn format_cell(value: &Value) -> String {
     let text = match value {
         Value::Null => String::new(),
         Value::String(text) => text.clone(),
-        Value::Number(number) => apimachinery::json::number(number),
-        other => apimachinery::json::compact(other),
+        Value::Number(number) => apimachinery::json::format_number(number),
+        other => apimachinery::json::marshal(other),
     };
     let text = match text.find(['\n', '\r', '\u{c}']) {
         Some(at) => format!("{}...", &text[..at]),
@@ -147,13 +147,13 @@ fn cell(value: &Value) -> String {
 }
 
 /// Converts a response to a table, unless it already is one.
-pub(crate) fn table(context: &Context, answer: Value) -> Value {
+pub(crate) fn to_table(context: &Context, answer: Value) -> Value {
     if answer["kind"] == "Table" {
         return answer;
     }
     let row = |object: &Value| {
         let born = object.meta_text("creationTimestamp");
-        let age = age(context, born);
+        let age = format_age(context, born);
         json!({"cells": [object["metadata"]["name"], age], "object": object})
     };
     let rows: Vec<Value> = match answer["items"].as_array() {
@@ -172,20 +172,20 @@ pub(crate) fn table(context: &Context, answer: Value) -> Value {
 }
 
 /// The age of a timestamp, formatted like `duration.HumanDuration`.
-pub(crate) fn age(context: &Context, moment: &str) -> String {
+pub(crate) fn format_age(context: &Context, moment: &str) -> String {
     let now_s = i64::try_from(context.process.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX);
     match parse_time(moment) {
-        Some(then_s) => human(now_s - then_s),
+        Some(then_s) => human_duration(now_s - then_s),
         None => "<unknown>".into(),
     }
 }
 
 /// Sorts for `--sort-by`. Fails if no item has the field.
-pub(crate) fn sorted(path: &str, items: &mut [Value], part: fn(&Value) -> &Value) -> Outcome {
-    let field = super::columns::relaxed(path)?;
+pub(crate) fn sort_by_path(path: &str, items: &mut [Value], part: fn(&Value) -> &Value) -> Outcome {
+    let field = super::columns::relaxed_jsonpath(path)?;
     let template = apimachinery::jsonpath::Template::parse(&field)?.allow_missing(true);
     let value = |item: &Value| -> Option<Value> {
-        let found = template.find(part(item)).ok()?;
+        let found = template.find_results(part(item)).ok()?;
         found.into_iter().next()?.into_iter().next().map(std::borrow::Cow::into_owned)
     };
     if !items.is_empty() && items.iter().all(|item| value(item).is_none()) {
@@ -197,13 +197,13 @@ pub(crate) fn sorted(path: &str, items: &mut [Value], part: fn(&Value) -> &Value
     let are_amounts = items.iter().filter_map(value).all(|value| amount(&value).is_some());
     match are_amounts {
         true => items.sort_by_key(|item| value(item).and_then(|it| amount(&it)).map(|it| it.nanos)),
-        false => items.sort_by(|a, b| order(value(a).as_ref(), value(b).as_ref())),
+        false => items.sort_by(|a, b| compare_values(value(a).as_ref(), value(b).as_ref())),
     }
     Ok(())
 }
 
 /// Missing values sort first, then nulls (`isLess`).
-fn order(a: Option<&Value>, b: Option<&Value>) -> std::cmp::Ordering {
+fn compare_values(a: Option<&Value>, b: Option<&Value>) -> std::cmp::Ordering {
     use std::cmp::Ordering;
     match (a, b) {
         (Some(Value::String(a)), Some(Value::String(b))) => a.cmp(b),
@@ -235,7 +235,7 @@ mod tests {
                 {"cells": ["b", null, "gas"], "object": {"metadata": {"namespace": "n"}}},
             ],
         });
-        let text = |options| Printer::new(options).text(&table, None);
+        let text = |options| Printer::new(options).render(&table, None);
         assert_eq!(text(Options::default()), "NAME   HEAT\na      90\nb      \n");
         let options = Options {
             with_namespace: true,
@@ -254,7 +254,7 @@ mod tests {
         let order = |values: &[Value]| -> Vec<String> {
             let mut items: Vec<Value> = values.iter().map(|value| json!({"at": value})).collect();
             items.push(json!({}));
-            sorted(".at", &mut items, |item| item).unwrap();
+            sort_by_path(".at", &mut items, |item| item).unwrap();
             items.iter().map(|item| item.get("at").map_or("".into(), Value::to_string)).collect()
         };
         assert_eq!(order(&[json!("b"), json!(null), json!("a")]), ["", "null", "\"a\"", "\"b\""]);

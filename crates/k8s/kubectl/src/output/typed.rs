@@ -1,24 +1,24 @@
 //! Serialises JSON like a Go struct: struct fields in declaration order, map keys in byte order.
 
-use apimachinery::json::{compact, indented};
-use apimachinery::kinds::{Shape, Type, kind};
+use apimachinery::json::{marshal, marshal_indent};
+use apimachinery::kinds::{FieldType, Type, find_kind};
 use apimachinery::{ResourceExt, Value};
-use golang::json::string;
+use golang::json::encode_string;
 
 /// Indented JSON. The fields of an unknown kind are in byte order.
-pub(super) fn json(object: &Value) -> String {
+pub(super) fn to_json(object: &Value) -> String {
     let text = |name: &str| object[name].text();
-    match kind(text("apiVersion"), text("kind")) {
+    match find_kind(text("apiVersion"), text("kind")) {
         Some(kind) => {
             let mut text = String::new();
-            write(object, Some(kind.get()), 0, &mut text);
+            write_value(object, Some(kind.struct_type()), 0, &mut text);
             text
         }
-        None => indented(object),
+        None => marshal_indent(object),
     }
 }
 
-fn write(value: &Value, of: Option<&'static Type>, depth: usize, text: &mut String) {
+fn write_value(value: &Value, of: Option<&'static Type>, depth: usize, text: &mut String) {
     let line = |depth: usize, text: &mut String| {
         text.push('\n');
         text.push_str(&"    ".repeat(depth));
@@ -28,7 +28,7 @@ fn write(value: &Value, of: Option<&'static Type>, depth: usize, text: &mut Stri
             for (at, item) in items.iter().enumerate() {
                 text.push(if at == 0 { '[' } else { ',' });
                 line(depth + 1, text);
-                write(item, of, depth + 1, text);
+                write_value(item, of, depth + 1, text);
             }
             line(depth, text);
             text.push(']');
@@ -39,7 +39,7 @@ fn write(value: &Value, of: Option<&'static Type>, depth: usize, text: &mut Stri
                 names.extend([("kind", None), ("apiVersion", None)]);
             }
             if let Some(of) = of {
-                declared(of, &mut names);
+                collect_fields(of, &mut names);
             }
             let is_known = |name: &str| names.iter().any(|(known, _)| *known == name);
             // A map's values may themselves be structs.
@@ -48,28 +48,29 @@ fn write(value: &Value, of: Option<&'static Type>, depth: usize, text: &mut Stri
             let mut others: Vec<_> = others.collect();
             others.sort_unstable_by_key(|(name, _)| *name);
             names.extend(others);
-            let there = names.iter().filter_map(|(name, of)| Some((name, fields.get(*name)?, of)));
-            for (at, (name, value, of)) in there.enumerate() {
+            let existing =
+                names.iter().filter_map(|(name, of)| Some((name, fields.get(*name)?, of)));
+            for (at, (name, value, of)) in existing.enumerate() {
                 text.push(if at == 0 { '{' } else { ',' });
                 line(depth + 1, text);
-                text.push_str(&string(name));
+                text.push_str(&encode_string(name));
                 text.push_str(": ");
-                write(value, *of, depth + 1, text);
+                write_value(value, *of, depth + 1, text);
             }
             line(depth, text);
             text.push('}');
         }
-        leaf => text.push_str(&compact(leaf)),
+        leaf => text.push_str(&marshal(leaf)),
     }
 }
 
 /// Collects a struct's fields and their struct types, expanding inline fields in place.
-fn declared(of: &'static Type, names: &mut Vec<(&str, Option<&'static Type>)>) {
+fn collect_fields(of: &'static Type, names: &mut Vec<(&str, Option<&'static Type>)>) {
     for field in &of.fields {
         match (field.name, &field.shape) {
-            ("", Shape::Struct(inline)) => declared(inline.get(), names),
-            (_, Shape::Map(_)) => names.push((field.name, None)),
-            (name, _) => names.push((name, field.element())),
+            ("", FieldType::Struct(inline)) => collect_fields(inline.resolve(), names),
+            (_, FieldType::Map(_)) => names.push((field.name, None)),
+            (name, _) => names.push((name, field.element_type())),
         }
     }
 }
@@ -87,7 +88,7 @@ mod tests {
             "metadata": {"labels": {"b": "1", "a": "2"}, "name": "web"},
             "spec": {"restartPolicy": "Always", "containers": [{"image": "x", "name": "web"}]},
         });
-        let text = json(&pod);
+        let text = to_json(&pod);
         let places = [
             "kind",
             "apiVersion",

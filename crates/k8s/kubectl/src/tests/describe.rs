@@ -4,28 +4,28 @@ use std::task::{Context, Poll, Waker};
 
 use apimachinery::status::Status;
 use apimachinery::{ResourceExt, Value, resources};
-use golang::url::unescaped;
+use golang::url::query_unescape_lossy;
 use serde_json::json;
 
-use super::{compare, recordings, words};
+use super::{assert_output_matches, recordings, split_words};
 use crate::client::{Api, Failure};
 use crate::describe::Describer;
 
 /// The objects of a fake API server. Selectors support `=` and `!=`.
-struct World(Vec<Value>);
+struct FakeApi(Vec<Value>);
 
-fn at<'v>(object: &'v Value, path: &str) -> &'v str {
+fn text_at<'v>(object: &'v Value, path: &str) -> &'v str {
     path.split('.').fold(object, |value, field| &value[field]).text()
 }
 
-impl World {
+impl FakeApi {
     /// Parses a list, sorting fields as a server does.
-    fn read(text: &str) -> World {
+    fn parse(text: &str) -> FakeApi {
         let list: Value = serde_json::from_str(text).expect("is JSON");
-        World(list["items"].as_array().expect("is a list").clone())
+        FakeApi(list["items"].as_array().expect("is a list").clone())
     }
 
-    fn answer(&self, path: &str) -> Result<Value, Failure> {
+    fn respond(&self, path: &str) -> Result<Value, Failure> {
         let (path, query) = path.split_once('?').unwrap_or((path, ""));
         let mut parts: Vec<&str> = path.split('/').skip(1).collect();
         parts.drain(..if parts[0] == "api" { 2 } else { 3 });
@@ -42,16 +42,16 @@ impl World {
         let fits = |object: &&Value| {
             let terms = query.split('&').filter_map(|part| part.split_once('='));
             object["kind"] == kind
-                && (namespace.is_empty() || at(object, "metadata.namespace") == namespace)
-                && name.is_none_or(|name| at(object, "metadata.name") == name)
+                && (namespace.is_empty() || text_at(object, "metadata.namespace") == namespace)
+                && name.is_none_or(|name| text_at(object, "metadata.name") == name)
                 && terms.filter(|(key, _)| key.ends_with("Selector")).all(|(key, terms)| {
-                    unescaped(terms).split(',').all(|term| {
+                    query_unescape_lossy(terms).split(',').all(|term| {
                         let (field, wanted) = term.split_once('=').unwrap_or((term, ""));
                         let is_not = field.ends_with('!');
                         let field = field.trim_end_matches('!');
                         let value = match key {
                             "labelSelector" => object.labels()[field].as_str(),
-                            _ => Some(at(object, field)),
+                            _ => Some(text_at(object, field)),
                         };
                         (value == Some(wanted)) != is_not
                     })
@@ -65,7 +65,7 @@ impl World {
             }
             (Some(_), Some(object)) => Ok(object.clone()),
             (Some(name), None) => {
-                let full = known.map_or(resource.to_string(), |known| known.qualified());
+                let full = known.map_or(resource.to_string(), |known| known.qualified_name());
                 let why = format!("{full} \"{name}\" not found");
                 Err(Failure::Status(Status::new(404, "NotFound", why)))
             }
@@ -73,14 +73,14 @@ impl World {
     }
 }
 
-impl Api for World {
+impl Api for FakeApi {
     fn get<'a>(&'a self, path: &'a str) -> posix::LocalFuture<'a, Result<Value, Failure>> {
-        Box::pin(std::future::ready(self.answer(path)))
+        Box::pin(std::future::ready(self.respond(path)))
     }
 }
 
 /// The object that a command such as `describe svc web` targets.
-fn find<'w>(world: &'w World, words: &[String]) -> Option<&'w Value> {
+fn find<'w>(world: &'w FakeApi, words: &[String]) -> Option<&'w Value> {
     let [resource, name, ..] = words else { return None };
     let kind = match &resource[..] {
         "cm" => "ConfigMap",
@@ -94,10 +94,10 @@ fn find<'w>(world: &'w World, words: &[String]) -> Option<&'w Value> {
         "svc" => "Service",
         _ => return None,
     };
-    world.0.iter().find(|object| object["kind"] == kind && at(object, "metadata.name") == name)
+    world.0.iter().find(|object| object["kind"] == kind && text_at(object, "metadata.name") == name)
 }
 
-fn describe(world: &World, object: &Value, now_s: i64) -> String {
+fn describe(world: &FakeApi, object: &Value, now_s: i64) -> String {
     let describer = Describer { api: world, now_s, shows_events: true, chunk_size: 500 };
     let mut text = Box::pin(describer.describe(object));
     match text.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
@@ -108,16 +108,16 @@ fn describe(world: &World, object: &Value, now_s: i64) -> String {
 
 #[test]
 fn a_workload_is_described_as_recorded() {
-    let mut world = World(Vec::new());
+    let mut world = FakeApi(Vec::new());
     let mut count = 0;
     for recorded in recordings("describe/workload.trycmd") {
         if !recorded.input.is_empty() {
-            world = World::read(&recorded.input);
+            world = FakeApi::parse(&recorded.input);
         }
-        let words = words(&recorded.command).unwrap_or_default();
+        let words = split_words(&recorded.command).unwrap_or_default();
         let Some(object) = words.get(2..).and_then(|words| find(&world, words)) else { continue };
         let text = describe(&world, object, 1_791_000_000);
-        compare(&recorded.command, &text, &recorded.output);
+        assert_output_matches(&recorded.command, &text, &recorded.output);
         count += 1;
     }
     assert_eq!(count, 8, "descriptions compared");
@@ -126,8 +126,8 @@ fn a_workload_is_described_as_recorded() {
 /// The transcript is from kubectl 1.36. 1.37 prints more about probes.
 #[test]
 fn a_cluster_is_described_as_in_the_transcript() {
-    let transcript = test_support::recording("data/golden/kubectl-1.36.txt");
-    let world = World::read(include_str!("../../tests/fixtures/cluster-1.36.json"));
+    let transcript = test_support::read_recording("data/golden/kubectl-1.36.txt");
+    let world = FakeApi::parse(include_str!("../../tests/fixtures/cluster-1.36.json"));
     let mut count = 0;
     for part in transcript.split("\n$ kubectl describe ").skip(1) {
         let (command, rest) = part.split_once('\n').expect("is a line");
@@ -147,7 +147,7 @@ fn a_cluster_is_described_as_in_the_transcript() {
         let text = describe(&world, object, 1_795_224_233);
         let lines = if command.contains("| head") { expected.lines().count() } else { usize::MAX };
         let text: Vec<&str> = text.lines().take(lines).collect();
-        compare(command, &text.join("\n"), &expected);
+        assert_output_matches(command, &text.join("\n"), &expected);
         count += 1;
     }
     assert_eq!(count, 7, "descriptions compared");
@@ -156,18 +156,18 @@ fn a_cluster_is_described_as_in_the_transcript() {
 /// Recorded with kubectl 1.37.2 against a stub server with the same objects.
 #[test]
 fn all_kinds_are_described_as_recorded() {
-    let world = World::read(include_str!("../../tests/fixtures/kinds.json"));
+    let world = FakeApi::parse(include_str!("../../tests/fixtures/kinds.json"));
     let recorded = format!("\n{}", include_str!("../../tests/fixtures/kinds.txt"));
     assert_eq!(recorded.matches("\n$ ").count(), 36, "recorded descriptions");
     for part in recorded.split("\n$ ").skip(1) {
         let (title, expected) = part.split_once('\n').expect("is a line");
         let (kind, name) = title.split_once(' ').expect("are two words");
         let is_meant =
-            |object: &&Value| object["kind"] == kind && at(object, "metadata.name") == name;
+            |object: &&Value| object["kind"] == kind && text_at(object, "metadata.name") == name;
         let object = world.0.iter().find(is_meant).expect("is there");
         // 2026-12-23T23:41:00Z
         let text = describe(&world, object, 1_798_069_260);
-        compare(title, text.trim_end(), expected.trim_end());
+        assert_output_matches(title, text.trim_end(), expected.trim_end());
     }
 }
 
@@ -175,18 +175,18 @@ fn all_kinds_are_described_as_recorded() {
 #[test]
 fn objects_of_any_shape_are_described() {
     let odd = [json!(3), json!("é".repeat(200)), json!([3]), json!({"a": [null]}), json!(null)];
-    let world = World::read(include_str!("../../tests/fixtures/kinds.json"));
+    let world = FakeApi::parse(include_str!("../../tests/fixtures/kinds.json"));
     let mut count = 0;
     for object in &world.0 {
         let mut paths = Vec::new();
-        places(object, String::new(), &mut paths);
+        collect_paths(object, String::new(), &mut paths);
         for path in
             paths.iter().filter(|path| !["/kind", "/apiVersion"].contains(&&path[..])).step_by(3)
         {
             let mut changed = object.clone();
             *changed.pointer_mut(path).expect("is there") = odd[count % odd.len()].clone();
             let own = [changed.clone()];
-            let world = World(own.into_iter().chain(world.0.iter().cloned()).collect());
+            let world = FakeApi(own.into_iter().chain(world.0.iter().cloned()).collect());
             let describer =
                 Describer { api: &world, now_s: 0, shows_events: true, chunk_size: 500 };
             let mut text = Box::pin(describer.describe(&changed));
@@ -197,17 +197,17 @@ fn objects_of_any_shape_are_described() {
     assert!(count >= 100, "only {count} objects were described");
 }
 
-fn places(value: &Value, path: String, found: &mut Vec<String>) {
+fn collect_paths(value: &Value, path: String, found: &mut Vec<String>) {
     let escaped = |name: &str| name.replace('~', "~0").replace('/', "~1");
     match value {
         Value::Object(fields) => {
             for (name, value) in fields {
-                places(value, format!("{path}/{}", escaped(name)), found);
+                collect_paths(value, format!("{path}/{}", escaped(name)), found);
             }
         }
         Value::Array(items) => {
             for (at, value) in items.iter().enumerate() {
-                places(value, format!("{path}/{at}"), found);
+                collect_paths(value, format!("{path}/{at}"), found);
             }
         }
         _ => {}

@@ -3,11 +3,11 @@
 use apimachinery::{ResourceExt, Value};
 use cobra::pflag::FlagSet;
 
-use super::{Files, compare, recordings, words};
+use super::{Files, assert_output_matches, recordings, split_words};
 use crate::flags as groups;
-use crate::generate::{Disk, GENERATORS, Generator, GeneratorArgs, RUN};
+use crate::generate::{FileReader, GENERATORS, Generator, GeneratorArgs, RUN};
 
-impl Disk for Files {
+impl FileReader for Files {
     fn read(&self, path: &str) -> Result<Vec<u8>, String> {
         self.get(path).map(|bytes| bytes.to_vec()).ok_or_else(|| "no such file or directory".into())
     }
@@ -47,7 +47,7 @@ fn run(mut line: &[String]) -> (Result<Vec<Value>, String>, FlagSet) {
         }
     };
     line = &line[generator.name.split(' ').count()..];
-    let (line, dashed) = match line.iter().position(|word| word == "--") {
+    let (line, trailing) = match line.iter().position(|word| word == "--") {
         Some(at) => (&line[..at], &line[at + 1..]),
         None => (line, &[][..]),
     };
@@ -60,27 +60,29 @@ fn run(mut line: &[String]) -> (Result<Vec<Value>, String>, FlagSet) {
     };
     let files = files();
     let namespace = flags.text("namespace");
-    let asked = GeneratorArgs {
-        words: &words,
-        dashed,
+    let args = GeneratorArgs {
+        positional: &words,
+        trailing,
         flags: &flags,
         files: &files,
         namespace: Some(namespace).filter(|name| !name.is_empty()),
     };
-    ((generator.make)(&asked), flags)
+    ((generator.generate)(&args), flags)
 }
 
-fn check(path: &str) {
+fn check_recording(path: &str) {
     let mut count = 0;
     for recorded in recordings(path) {
         // Skip commands that create files first. The test already has those files.
         let command = recorded.command.rsplit("; ").next().unwrap_or_default();
-        let Some(words) = words(command).filter(|words| words[0] == "kubectl") else { continue };
+        let Some(words) = split_words(command).filter(|words| words[0] == "kubectl") else {
+            continue;
+        };
         if !words.iter().any(|word| word.starts_with("--dry-run")) {
             continue;
         }
-        let (made, flags) = run(&words[1..]);
-        let output = match (made, flags.text("output")) {
+        let (generated, flags) = run(&words[1..]);
+        let output = match (generated, flags.text("output")) {
             (Err(error), _) => format!("error: {error}\n"),
             (Ok(objects), "yaml") => {
                 objects.iter().map(apimachinery::yaml::write).collect::<Vec<_>>().join("---\n")
@@ -95,7 +97,7 @@ fn check(path: &str) {
             }
             _ => continue,
         };
-        compare(command, &output, &recorded.output);
+        assert_output_matches(command, &output, &recorded.output);
         count += 1;
     }
     assert!(count > 0, "{path}: no command was compared");
@@ -103,27 +105,27 @@ fn check(path: &str) {
 
 #[test]
 fn workloads_are_made_as_recorded() {
-    check("create/workloads.trycmd");
+    check_recording("create/workloads.trycmd");
 }
 
 #[test]
 fn access_is_made_as_recorded() {
-    check("create/access.trycmd");
+    check_recording("create/access.trycmd");
 }
 
 #[test]
 fn config_is_made_as_recorded() {
-    check("create/config.trycmd");
+    check_recording("create/config.trycmd");
 }
 
 #[test]
 fn network_is_made_as_recorded() {
-    check("create/network.trycmd");
+    check_recording("create/network.trycmd");
 }
 
 #[test]
 fn pods_are_run_as_recorded() {
-    check("run/pods.trycmd");
+    check_recording("run/pods.trycmd");
 }
 
 /// Recorded with kubectl 1.37.2.
@@ -141,6 +143,6 @@ fn unusual_arguments_match_the_recording() {
             }
             Err(error) => format!("error: {error}"),
         };
-        compare(&line, text.trim_end(), expected.trim_end());
+        assert_output_matches(&line, text.trim_end(), expected.trim_end());
     }
 }

@@ -8,7 +8,7 @@ mod whole;
 use std::collections::BTreeMap;
 
 /// A command and the real kubectl's output.
-struct Recorded {
+struct RecordedCommand {
     command: String,
     /// Lines of a here-document, if it reads one.
     input: String,
@@ -16,12 +16,12 @@ struct Recorded {
 }
 
 /// The commands of a recording under `tests/conformance/kube`.
-fn recordings(path: &str) -> Vec<Recorded> {
-    parse(&test_support::recording(&format!("conformance/kube/{path}")))
+fn recordings(path: &str) -> Vec<RecordedCommand> {
+    parse(&test_support::read_recording(&format!("conformance/kube/{path}")))
 }
 
-fn parse(text: &str) -> Vec<Recorded> {
-    let mut all: Vec<Recorded> = Vec::new();
+fn parse(text: &str) -> Vec<RecordedCommand> {
+    let mut all: Vec<RecordedCommand> = Vec::new();
     let blocks = text.split("```console\n").skip(1);
     for block in blocks.filter_map(|block| block.split("\n```").next()) {
         for command in format!("\n{block}\n").split("\n$ ").skip(1) {
@@ -40,7 +40,7 @@ fn parse(text: &str) -> Vec<Recorded> {
             // One empty line ends every output.
             let output =
                 output.strip_suffix("\n\n").map_or(output.clone(), |text| format!("{text}\n"));
-            all.push(Recorded { command: first.into(), input, output });
+            all.push(RecordedCommand { command: first.into(), input, output });
         }
     }
     all
@@ -48,19 +48,19 @@ fn parse(text: &str) -> Vec<Recorded> {
 
 /// Splits a simple command into words like a shell. `None` if it has pipes, redirections or
 /// expansions.
-fn words(command: &str) -> Option<Vec<String>> {
+fn split_words(command: &str) -> Option<Vec<String>> {
     let mut words = Vec::new();
     let (mut word, mut quote) = (None::<String>, None);
-    for letter in command.chars() {
-        match (letter, quote) {
+    for character in command.chars() {
+        match (character, quote) {
             ('\'' | '"', None) => {
-                quote = Some(letter);
+                quote = Some(character);
                 word.get_or_insert_default();
             }
-            (_, Some(mark)) if mark == letter => quote = None,
+            (_, Some(mark)) if mark == character => quote = None,
             ('|' | ';' | '>' | '<' | '&' | '$', None) => return None,
             (' ', None) => words.extend(word.take()),
-            _ => word.get_or_insert_default().push(letter),
+            _ => word.get_or_insert_default().push(character),
         }
     }
     words.extend(word);
@@ -68,7 +68,7 @@ fn words(command: &str) -> Option<Vec<String>> {
 }
 
 /// Asserts that the texts match. `[..]` matches anything within a line.
-fn compare(command: &str, output: &str, expected: &str) {
+fn assert_output_matches(command: &str, output: &str, expected: &str) {
     let (mut lines, mut wanted) = (output.lines(), expected.lines());
     loop {
         let (line, want) = (lines.next(), wanted.next());

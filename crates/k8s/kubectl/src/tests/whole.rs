@@ -1,9 +1,9 @@
 //! Checks that every command and flag of the real kubectl is either implemented or reported as not
 //! in this lab. Run with `--nocapture` for the lists.
 
-use crate::command_tree::Run;
+use crate::command_tree::Action;
 use crate::commands;
-use crate::commands::absent::{IDLE, given, is_absent};
+use crate::commands::unsupported::{IGNORED, find_given_flag, is_unsupported};
 
 /// The commands of kubectl 1.37.2 with their own flags, as `name/letter`. A trailing `?` marks a
 /// hidden flag.
@@ -20,7 +20,7 @@ fn every_command_and_flag_is_known_or_named_as_absent() {
         let found = match cobra::find(&root, (), &words) {
             Ok(found) if found.path == path => found,
             // Subcommands of an unimplemented command are unimplemented too.
-            Ok(found) if matches!(found.command.run, Run::Absent) => {
+            Ok(found) if matches!(found.command.run, Action::Unsupported) => {
                 absent.push(path);
                 continue;
             }
@@ -29,7 +29,7 @@ fn every_command_and_flag_is_known_or_named_as_absent() {
                 continue;
             }
         };
-        if let Run::Absent = found.command.run {
+        if let Action::Unsupported = found.command.run {
             absent.push(path);
             continue;
         }
@@ -37,13 +37,13 @@ fn every_command_and_flag_is_known_or_named_as_absent() {
         for flag in flags.split_whitespace() {
             let name = flag.trim_end_matches('?');
             let (name, letter) = name.split_once('/').unwrap_or((name, ""));
-            if is_absent(path, name) {
+            if is_unsupported(path, name) {
                 flags_absent.push(format!("{path} --{name}"));
                 continue;
             }
             match found.flags.find(name) {
                 Some(own) if own.spec.shorthand == letter.chars().next() => {
-                    match IDLE.contains(&name) {
+                    match IGNORED.contains(&name) {
                         true => flags_idle += 1,
                         false => flags_known += 1,
                     }
@@ -63,7 +63,7 @@ fn every_command_and_flag_is_known_or_named_as_absent() {
 #[test]
 fn unimplemented_flags_are_rejected_by_name() {
     let root = commands::tree();
-    for (line, told) in [
+    for (line, expected) in [
         ("get pods --proxy-url=x", Some("--proxy-url")),
         ("diff --show-secrets", Some("kubectl diff --show-secrets")),
         ("apply --prune-allowlist=v1/Pod", Some("kubectl apply --prune-allowlist")),
@@ -74,6 +74,10 @@ fn unimplemented_flags_are_rejected_by_name() {
         let mut found =
             cobra::find(&root, (), &words).unwrap_or_else(|why| panic!("{line}: {why}"));
         let why = found.flags.parse(&found.words).err();
-        assert_eq!(given(&found.path, &found.flags, why.as_deref()).as_deref(), told, "{line}");
+        assert_eq!(
+            find_given_flag(&found.path, &found.flags, why.as_deref()).as_deref(),
+            expected,
+            "{line}"
+        );
     }
 }

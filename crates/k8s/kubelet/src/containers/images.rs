@@ -15,23 +15,23 @@ use super::tags;
 pub(crate) struct Image {
     /// The full name: `docker.io/library/nginx:latest`.
     pub(crate) name: String,
-    pub(crate) holds: Holds,
+    pub(crate) contents: ImageContents,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Holds {
+pub(crate) enum ImageContents {
     /// etcd, etcdctl and etcdutl.
     Etcd(Release),
     /// A single Kubernetes component.
     Program(&'static str),
     /// A stub that runs until it is signalled.
-    Service(&'static Service),
+    Service(&'static StubService),
     /// A shell, which exits at once without a command or terminal.
     Shell,
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Service {
+pub(crate) struct StubService {
     /// The last part of its image's name.
     name: &'static str,
     /// The project's newest major version.
@@ -41,59 +41,59 @@ pub(crate) struct Service {
     pub(crate) has_shell: bool,
 }
 
-const fn service(name: &'static str, major: u32, command: &'static str) -> Service {
-    Service { name, major, command, log: "", has_shell: true }
+const fn stub_service(name: &'static str, major: u32, command: &'static str) -> StubService {
+    StubService { name, major, command, log: "", has_shell: true }
 }
 
 /// The stub services that the lab recognises.
-const SERVICES: &[Service] = &[
-    Service {
+const SERVICES: &[StubService] = &[
+    StubService {
         name: "coredns",
         major: 1,
         command: "/coredns",
         log: ".:53\nCoreDNS-1.14.2\nlinux/amd64, go1.26.3, \n",
         has_shell: false,
     },
-    Service {
+    StubService {
         name: "kube-proxy",
         major: 1,
         command: "/usr/local/bin/kube-proxy",
         log: "",
         has_shell: false,
     },
-    Service {
+    StubService {
         name: "nginx",
         major: 1,
         command: "nginx -g daemon\u{a0}off;",
         log: "/docker-entrypoint.sh: Configuration complete; ready for start up\n",
         has_shell: true,
     },
-    Service { name: "pause", major: 3, command: "/pause", log: "", has_shell: false },
-    service("agnhost", 2, "/agnhost pause"),
-    service("caddy", 2, "caddy run --config /etc/caddy/Caddyfile --adapter caddyfile"),
-    service("cassandra", 5, "cassandra -f"),
-    service("elasticsearch", 9, "/usr/local/bin/docker-entrypoint.sh eswrapper"),
-    service("flannel", 0, "/opt/bin/flanneld"),
-    service("ghost", 6, "node current/index.js"),
-    service("grafana", 13, "/run.sh"),
-    service("haproxy", 3, "haproxy -W -db -f /usr/local/etc/haproxy/haproxy.cfg"),
-    service("hpa-example", 1, "apache2-foreground"),
-    service("httpd", 2, "httpd-foreground"),
-    service("mariadb", 13, "mariadbd"),
-    service("memcached", 1, "memcached"),
-    service("mongo", 8, "mongod"),
-    service("mysql", 9, "mysqld"),
-    service("nginx-slim", 0, "nginx -g daemon\u{a0}off;"),
-    service("postgres", 19, "postgres"),
-    service("prometheus", 3, "/bin/prometheus"),
-    service("rabbitmq", 4, "rabbitmq-server"),
-    service("redis", 8, "redis-server"),
-    service("registry", 3, "registry serve /etc/distribution/config.yml"),
-    service("tomcat", 11, "catalina.sh run"),
-    service("traefik", 3, "traefik"),
-    service("weave-kube", 2, "/home/weave/launch.sh"),
-    service("weave-npc", 2, "/usr/bin/weave-npc"),
-    service("wordpress", 7, "apache2-foreground"),
+    StubService { name: "pause", major: 3, command: "/pause", log: "", has_shell: false },
+    stub_service("agnhost", 2, "/agnhost pause"),
+    stub_service("caddy", 2, "caddy run --config /etc/caddy/Caddyfile --adapter caddyfile"),
+    stub_service("cassandra", 5, "cassandra -f"),
+    stub_service("elasticsearch", 9, "/usr/local/bin/docker-entrypoint.sh eswrapper"),
+    stub_service("flannel", 0, "/opt/bin/flanneld"),
+    stub_service("ghost", 6, "node current/index.js"),
+    stub_service("grafana", 13, "/run.sh"),
+    stub_service("haproxy", 3, "haproxy -W -db -f /usr/local/etc/haproxy/haproxy.cfg"),
+    stub_service("hpa-example", 1, "apache2-foreground"),
+    stub_service("httpd", 2, "httpd-foreground"),
+    stub_service("mariadb", 13, "mariadbd"),
+    stub_service("memcached", 1, "memcached"),
+    stub_service("mongo", 8, "mongod"),
+    stub_service("mysql", 9, "mysqld"),
+    stub_service("nginx-slim", 0, "nginx -g daemon\u{a0}off;"),
+    stub_service("postgres", 19, "postgres"),
+    stub_service("prometheus", 3, "/bin/prometheus"),
+    stub_service("rabbitmq", 4, "rabbitmq-server"),
+    stub_service("redis", 8, "redis-server"),
+    stub_service("registry", 3, "registry serve /etc/distribution/config.yml"),
+    stub_service("tomcat", 11, "catalina.sh run"),
+    stub_service("traefik", 3, "traefik"),
+    stub_service("weave-kube", 2, "/home/weave/launch.sh"),
+    stub_service("weave-npc", 2, "/usr/bin/weave-npc"),
+    stub_service("wordpress", 7, "apache2-foreground"),
 ];
 
 /// Images with a shell and no service, each with its newest major version.
@@ -123,28 +123,28 @@ const ETCD_WITH_SHELL: (u64, u64) = (5, 21);
 
 /// containerd's pull error, with its gRPC code.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Refusal {
+pub(crate) struct PullError {
     code: &'static str,
     text: String,
 }
 
-impl fmt::Display for Refusal {
+impl fmt::Display for PullError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "rpc error: code = {} desc = {}", self.code, self.text)
     }
 }
 
-impl Refusal {
+impl PullError {
     /// The error as the kubelet reports it, which omits the code `Unknown`.
-    pub(crate) fn told_by_kubelet(&self) -> String {
+    pub(crate) fn kubelet_message(&self) -> String {
         if self.code == "Unknown" { self.text.clone() } else { self.to_string() }
     }
 }
 
 impl Image {
     /// Resolves an image reference.
-    pub(crate) fn pull(reference: &str) -> Result<Image, Refusal> {
-        let name = full_name(reference);
+    pub(crate) fn pull(reference: &str) -> Result<Image, PullError> {
+        let name = normalise_reference(reference);
         // With a digest no tag is needed.
         let tagged = name.split('@').next().unwrap_or(&name);
         let tag = tagged.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));
@@ -154,21 +154,21 @@ impl Image {
             let text = format!(
                 "failed to pull and unpack image \"{name}\": failed to resolve reference \"{name}\": {why}"
             );
-            Err(Refusal { code, text })
+            Err(PullError { code, text })
         };
         let known = if last == "etcd" {
             let version = tag.trim_start_matches('v').split('-').next().unwrap_or_default();
-            Some(Release::parse(version).map(Holds::Etcd))
+            Some(Release::parse(version).map(ImageContents::Etcd))
         } else if let Some(program) = PROGRAMS.iter().find(|known| **known == last) {
-            Some(tags::is_of_kubernetes(tag).then_some(Holds::Program(program)))
+            Some(tags::is_kubernetes_release(tag).then_some(ImageContents::Program(program)))
         } else if let Some((_, major)) = SHELLS.iter().find(|(known, _)| *known == last) {
-            Some(tags::exists(tag, *major).then_some(Holds::Shell))
+            Some(tags::exists(tag, *major).then_some(ImageContents::Shell))
         } else {
             let service = SERVICES.iter().find(|known| known.name == last);
-            service.map(|it| tags::exists(tag, it.major).then_some(Holds::Service(it)))
+            service.map(|it| tags::exists(tag, it.major).then_some(ImageContents::Service(it)))
         };
         match known {
-            Some(Some(holds)) => Ok(Image { name, holds }),
+            Some(Some(contents)) => Ok(Image { name, contents }),
             Some(None) => refused("NotFound", &format!("{name}: not found")),
             None if path == format!("registry.k8s.io/{last}") => {
                 refused("NotFound", &format!("{name}: not found"))
@@ -185,7 +185,7 @@ impl Image {
 
     /// Whether the image is a stub service.
     pub(crate) fn is_stub(&self) -> bool {
-        matches!(self.holds, Holds::Service(_))
+        matches!(self.contents, ImageContents::Service(_))
     }
 
     /// A made-up size in bytes, derived from the name.
@@ -199,21 +199,21 @@ impl Image {
 
     /// The default command.
     pub(crate) fn entrypoint(&self) -> Vec<String> {
-        match &self.holds {
-            Holds::Etcd(_) => vec!["/usr/local/bin/etcd".into()],
-            Holds::Program(name) => vec![format!("/usr/local/bin/{name}")],
-            Holds::Service(service) => {
+        match &self.contents {
+            ImageContents::Etcd(_) => vec!["/usr/local/bin/etcd".into()],
+            ImageContents::Program(name) => vec![format!("/usr/local/bin/{name}")],
+            ImageContents::Service(service) => {
                 service.command.split(' ').map(|word| word.replace('\u{a0}', " ")).collect()
             }
-            Holds::Shell => vec!["sh".into()],
+            ImageContents::Shell => vec!["sh".into()],
         }
     }
 
     /// Whether the image contains this executable.
-    pub(crate) fn has(&self, word: &str) -> bool {
+    pub(crate) fn has_executable(&self, word: &str) -> bool {
         let base = word.rsplit('/').next().unwrap_or(word);
-        match &self.holds {
-            Holds::Etcd(release) => {
+        match &self.contents {
+            ImageContents::Etcd(release) => {
                 let version = release.to_string();
                 let mut parts =
                     version.split('.').skip(1).filter_map(|part| part.parse::<u64>().ok());
@@ -221,17 +221,17 @@ impl Image {
                 ["etcd", "etcdctl", "etcdutl"].contains(&base)
                     || place <= ETCD_WITH_SHELL && ["sh", "bash"].contains(&base)
             }
-            Holds::Program(name) => base == *name,
-            Holds::Service(service) => {
+            ImageContents::Program(name) => base == *name,
+            ImageContents::Service(service) => {
                 service.has_shell || service.command.split(' ').next() == Some(word)
             }
-            Holds::Shell => true,
+            ImageContents::Shell => true,
         }
     }
 }
 
 /// Normalises a reference as containerd does.
-fn full_name(reference: &str) -> String {
+fn normalise_reference(reference: &str) -> String {
     let (first, rest) = reference.split_once('/').unwrap_or(("", reference));
     let is_host = first.contains(['.', ':']) || first == "localhost";
     let path = match (is_host, first) {
@@ -255,14 +255,15 @@ mod tests {
             ("registry.k8s.io/etcd:3.7.4-0", "registry.k8s.io/etcd:3.7.4-0"),
             ("localhost:5000/x", "localhost:5000/x:latest"),
         ] {
-            assert_eq!(full_name(short), full);
+            assert_eq!(normalise_reference(short), full);
         }
     }
 
     #[test]
     fn an_old_image_of_etcd_has_a_shell_and_a_new_one_has_none() {
         let has_shell = |tag: &str| {
-            Image::pull(&format!("registry.k8s.io/etcd:{tag}")).map(|image| image.has("sh"))
+            Image::pull(&format!("registry.k8s.io/etcd:{tag}"))
+                .map(|image| image.has_executable("sh"))
         };
         assert_eq!((has_shell("3.5.1-0"), has_shell("3.7.4-0")), (Ok(true), Ok(false)));
     }
@@ -271,7 +272,7 @@ mod tests {
     fn missing_images_fail_with_the_registry_error() {
         let why = |reference: &str| {
             let refusal = Image::pull(reference).expect_err("there is none");
-            refusal.told_by_kubelet().replace(&full_name(reference), "IT")
+            refusal.kubelet_message().replace(&normalise_reference(reference), "IT")
         };
         let resolve =
             "failed to pull and unpack image \"IT\": failed to resolve reference \"IT\": ";

@@ -5,12 +5,12 @@ use std::rc::Rc;
 use executor::PipeReader;
 use posix::{Fd, FileRef, Kernel};
 
-const PIECE_BYTES: usize = 64 << 10;
+const CHUNK_BYTES: usize = 64 << 10;
 /// A longer log loses its older half. A real kubelet rotates it at 10 MiB.
 const LOG_BYTES_MAX: usize = 1 << 20;
 
 /// Copies a pipe into a log until the writer closes it.
-pub(super) async fn write(
+pub(super) async fn copy_from_pipe(
     kernel: &Rc<dyn Kernel>,
     reader: PipeReader,
     stream: &str,
@@ -19,7 +19,7 @@ pub(super) async fn write(
     let log = Fd::file(kernel, file.clone(), true);
     let mut rest: Vec<u8> = Vec::new();
     loop {
-        let bytes = reader.read(PIECE_BYTES).await;
+        let bytes = reader.read(CHUNK_BYTES).await;
         let is_over = bytes.is_empty();
         rest.extend(bytes);
         if is_over && !rest.is_empty() {
@@ -53,7 +53,7 @@ pub(crate) struct Line<'l> {
 }
 
 /// Parses a log, skipping malformed lines.
-pub(crate) fn lines(log: &[u8]) -> impl Iterator<Item = Line<'_>> {
+pub(crate) fn parse_lines(log: &[u8]) -> impl Iterator<Item = Line<'_>> {
     log.split(|byte| *byte == b'\n').filter_map(|line| {
         let mut parts = line.splitn(4, |byte| *byte == b' ');
         let time = std::str::from_utf8(parts.next()?).ok()?;

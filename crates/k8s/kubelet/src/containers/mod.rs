@@ -13,10 +13,10 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use posix::{Attributes, Bell, ByteString, Env, Kernel, Mount, Root, User};
+use posix::{Attributes, ByteString, ContainerRoot, Env, Kernel, Mount, Notify, User};
 
 pub(crate) use images::Image;
-pub(crate) use log::{Line, lines};
+pub(crate) use log::{Line, parse_lines};
 pub(crate) use run::{exec, start, stop};
 
 /// Where containerd has a container's own files.
@@ -30,7 +30,7 @@ pub(crate) struct Runtime {
     /// The pulled images and their pull times.
     pub(crate) images: RefCell<BTreeMap<String, u64>>,
     /// Rings whenever a container has changed.
-    pub(crate) bell: Bell,
+    pub(crate) notify: Notify,
     /// The number of running `containerd` processes.
     pub(crate) servers: Cell<u32>,
 }
@@ -46,7 +46,7 @@ pub(crate) struct Sandbox {
     pub(crate) created_us: u64,
     pub(crate) is_ready: Cell<bool>,
     /// Rings when one of its containers has changed, so that only this pod's worker wakes.
-    pub(crate) bell: Rc<Bell>,
+    pub(crate) notify: Rc<Notify>,
 }
 
 /// The configuration of a container.
@@ -54,7 +54,7 @@ pub(crate) struct ContainerConfig {
     pub(crate) pod: Rc<Sandbox>,
     pub(crate) name: String,
     pub(crate) image: Image,
-    pub(crate) words: Vec<String>,
+    pub(crate) argv: Vec<String>,
     pub(crate) env: Env,
     pub(crate) cwd: String,
     pub(crate) mounts: Vec<Mount>,
@@ -69,13 +69,13 @@ pub(crate) struct ContainerConfig {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum State {
     Running,
-    Exited { code: i32, finished_us: u64, why: &'static str, message: String },
+    Exited { code: i32, finished_us: u64, reason: &'static str, message: String },
 }
 
 pub(crate) struct Container {
     pub(crate) id: String,
-    pub(crate) wish: ContainerConfig,
-    pub(crate) root: Rc<Root>,
+    pub(crate) config: ContainerConfig,
+    pub(crate) root: Rc<ContainerRoot>,
     /// The pid of its init process.
     pub(crate) pid: u32,
     /// The path of its log on the machine.
@@ -92,9 +92,9 @@ impl Container {
 
 /// The machine's container runtime.
 pub(crate) fn runtime(kernel: &dyn Kernel) -> Rc<Runtime> {
-    kernel.residents().get::<Runtime>().unwrap_or_else(|| {
+    kernel.extensions().get::<Runtime>().unwrap_or_else(|| {
         let runtime = Rc::new(Runtime::default());
-        kernel.residents().add(runtime.clone());
+        kernel.extensions().add(runtime.clone());
         runtime
     })
 }
@@ -112,7 +112,7 @@ impl Runtime {
         namespace: &str,
         name: &str,
         uid: &str,
-        bell: Rc<Bell>,
+        notify: Rc<Notify>,
     ) -> Rc<Sandbox> {
         let sandbox = Rc::new(Sandbox {
             id: new_id(kernel),
@@ -122,39 +122,39 @@ impl Runtime {
             node: node.into(),
             created_us: kernel.wall_us(),
             is_ready: Cell::new(true),
-            bell,
+            notify,
         });
         self.pods.borrow_mut().push(sandbox.clone());
         sandbox
     }
 
     /// All containers of a pod, the oldest first.
-    pub(crate) fn of_pod(&self, uid: &str) -> Vec<Rc<Container>> {
+    pub(crate) fn pod_containers(&self, uid: &str) -> Vec<Rc<Container>> {
         let containers = self.containers.borrow();
-        containers.iter().filter(|container| container.wish.pod.uid == uid).cloned().collect()
+        containers.iter().filter(|container| container.config.pod.uid == uid).cloned().collect()
     }
 
     /// The newest container of that name in a pod.
-    pub(crate) fn newest(&self, uid: &str, name: &str) -> Option<Rc<Container>> {
-        self.of_pod(uid).into_iter().rfind(|container| container.wish.name == name)
+    pub(crate) fn newest_container(&self, uid: &str, name: &str) -> Option<Rc<Container>> {
+        self.pod_containers(uid).into_iter().rfind(|container| container.config.name == name)
     }
 
     /// Removes an exited container and its files.
-    pub(crate) fn remove(&self, kernel: &dyn Kernel, container: &Container) {
-        let _ = kernel.files().remove_all(posix::path::parent(&container.root.folder));
+    pub(crate) fn remove_container(&self, kernel: &dyn Kernel, container: &Container) {
+        let _ = kernel.files().remove_all(posix::path::parent(&container.root.dir));
         let _ = kernel.files().remove_file(&container.log);
         self.containers.borrow_mut().retain(|other| other.id != container.id);
-        self.changed(container);
+        self.notify_change(container);
     }
 
-    fn changed(&self, container: &Container) {
-        container.wish.pod.bell.ring();
-        self.bell.ring();
+    fn notify_change(&self, container: &Container) {
+        container.config.pod.notify.notify_all();
+        self.notify.notify_all();
     }
 
     /// Removes a sandbox that has no containers.
     pub(crate) fn remove_pod(&self, sandbox: &Sandbox) {
         self.pods.borrow_mut().retain(|other| other.id != sandbox.id);
-        self.bell.ring();
+        self.notify.notify_all();
     }
 }

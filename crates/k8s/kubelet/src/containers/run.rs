@@ -5,24 +5,25 @@ use std::rc::Rc;
 
 use executor::pipe;
 use posix::{
-    Env, Fd, Io, Kernel, Mount, Proc, Process, ProgramFile, Root, USUAL_PATH, User, Watch, path,
+    ContainerRoot, DEFAULT_PATH, Env, Fd, Io, Kernel, Mount, Proc, Process, ProcessFuture,
+    ProgramFile, User, path,
 };
 
-use super::images::Holds;
+use super::images::ImageContents;
 use super::{Container, ContainerConfig, ROOTS, Runtime, State, log, new_id};
 
 const PIPE_BYTES: usize = 64 << 10;
 /// Host paths mounted into every container.
-const SHARED: [&str; 1] = ["/dev"];
-const FOLDERS: &str = "/etc /home /opt /root /run /srv /tmp /usr/bin /usr/local/bin /usr/sbin /var/lib /var/log /var/tmp";
+const SHARED_PATHS: [&str; 1] = ["/dev"];
+const DIRS: &str = "/etc /home /opt /root /run /srv /tmp /usr/bin /usr/local/bin /usr/sbin /var/lib /var/log /var/tmp";
 const RUN_MODE: u32 = 0o755;
 /// The exit code when runc cannot start the process.
 const NOT_STARTED: i32 = 128;
 
 /// There is no such program in the container.
-pub(crate) struct NotFound(String);
+pub(crate) struct ExecutableNotFound(String);
 
-impl NotFound {
+impl ExecutableNotFound {
     /// runc's error message.
     pub(crate) fn text(&self) -> String {
         let word = &self.0;
@@ -37,18 +38,20 @@ impl NotFound {
 pub(crate) fn start(
     kernel: &Rc<dyn Kernel>,
     runtime: &Rc<Runtime>,
-    wish: ContainerConfig,
+    config: ContainerConfig,
 ) -> Rc<Container> {
     let id = new_id(&**kernel);
-    let root = Rc::new(root(&**kernel, &id, &wish));
-    let pod = &wish.pod;
-    let folder = format!("/var/log/pods/{}_{}_{}/{}", pod.namespace, pod.name, pod.uid, wish.name);
-    let log = format!("{folder}/{}.log", wish.attempt);
+    let root = Rc::new(build_rootfs(&**kernel, &id, &config));
+    let pod = &config.pod;
+    let folder =
+        format!("/var/log/pods/{}_{}_{}/{}", pod.namespace, pod.name, pod.uid, config.name);
+    let log = format!("{folder}/{}.log", config.attempt);
     let files = kernel.files();
     let _ = files.make_dirs(folder.as_bytes(), User::ROOT);
     let _ = files.make_dirs(b"/var/log/containers", User::ROOT);
-    let link = format!("/var/log/containers/{}_{}_{}-{id}.log", pod.name, pod.namespace, wish.name);
-    let _ = files.make_link(link.as_bytes(), log.as_bytes(), User::ROOT);
+    let link =
+        format!("/var/log/containers/{}_{}_{}-{id}.log", pod.name, pod.namespace, config.name);
+    let _ = files.make_symlink(link.as_bytes(), log.as_bytes(), User::ROOT);
     let proc = kernel.add_process(1, None);
     let mut container = Container {
         id,
@@ -57,19 +60,19 @@ pub(crate) fn start(
         log: log.as_str().into(),
         started_us: kernel.wall_us(),
         state: RefCell::new(State::Running),
-        wish,
+        config,
     };
-    let words = container.wish.words.clone();
-    let running = match inside(kernel, &container, &words, proc) {
+    let words = container.config.argv.clone();
+    let running = match container_process(kernel, &container, &words, proc) {
         Err(missing) => {
             let message = format!(
                 "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create \
                  failed: unable to start container process: error during container init: {}",
                 missing.text()
             );
-            let (why, finished_us) = ("StartError", kernel.wall_us());
+            let (reason, finished_us) = ("StartError", kernel.wall_us());
             *container.state.get_mut() =
-                State::Exited { code: NOT_STARTED, finished_us, why, message };
+                State::Exited { code: NOT_STARTED, finished_us, reason, message };
             None
         }
         Ok(process) => Some(process),
@@ -77,14 +80,14 @@ pub(crate) fn start(
     let container = Rc::new(container);
     runtime.containers.borrow_mut().push(container.clone());
     if let Some(process) = running {
-        follow(kernel, runtime, &container, process);
+        supervise(kernel, runtime, &container, process);
     }
-    runtime.changed(&container);
+    runtime.notify_change(&container);
     container
 }
 
 /// Runs the process, logging its output and recording its exit.
-fn follow(
+fn supervise(
     kernel: &Rc<dyn Kernel>,
     runtime: &Rc<Runtime>,
     container: &Rc<Container>,
@@ -100,34 +103,34 @@ fn follow(
         kernel
             .clone()
             .executor()
-            .spawn(async move { log::write(&kernel, reader, stream, file).await });
+            .spawn(async move { log::copy_from_pipe(&kernel, reader, stream, file).await });
     }
     let (ended, runtime, kernel) = (container.clone(), runtime.clone(), kernel.clone());
-    let watch = begin(process, &container.wish);
+    let watch = spawn_entrypoint(process, &container.config);
     kernel.clone().executor().spawn(async move {
         let end = watch.await;
         // Other processes in the container die with its init process.
         kernel.signal_tree(ended.pid, posix::SIGKILL);
         let code = end.status();
-        let why = if code == 0 { "Completed" } else { "Error" };
+        let reason = if code == 0 { "Completed" } else { "Error" };
         let message = String::new();
-        ended.state.replace(State::Exited { code, finished_us: kernel.wall_us(), why, message });
-        runtime.changed(&ended);
+        ended.state.replace(State::Exited { code, finished_us: kernel.wall_us(), reason, message });
+        runtime.notify_change(&ended);
     });
 }
 
 /// Starts the process: a real lab program or a stub service.
-fn begin(process: Process, wish: &ContainerConfig) -> Watch {
-    let Holds::Service(service) = &wish.image.holds else { return process.run() };
+fn spawn_entrypoint(process: Process, config: &ContainerConfig) -> ProcessFuture {
+    let ImageContents::Service(service) = &config.image.contents else { return process.run() };
     let service = *service;
-    if wish.words.first() != wish.image.entrypoint().first() {
+    if config.argv.first() != config.image.entrypoint().first() {
         return process.run();
     }
     let proc = process.proc.clone();
-    proc.becomes(&process.args);
-    proc.watch(Box::pin(async move {
-        let signals = process.proc.catch();
-        let _ = process.out(service.log).await;
+    proc.set_argv(&process.args);
+    proc.run_main(Box::pin(async move {
+        let signals = process.proc.catch_signals();
+        let _ = process.print(service.log).await;
         signals.next().await;
         0
     }))
@@ -141,36 +144,36 @@ pub(crate) fn exec(
     kernel: &Rc<dyn Kernel>,
     container: &Container,
     words: &[String],
-) -> Result<Process, NotFound> {
-    inside(kernel, container, words, kernel.add_process(container.pid, None))
+) -> Result<Process, ExecutableNotFound> {
+    container_process(kernel, container, words, kernel.add_process(container.pid, None))
 }
 
-fn inside(
+fn container_process(
     kernel: &Rc<dyn Kernel>,
     container: &Container,
     words: &[String],
     proc: Rc<Proc>,
-) -> Result<Process, NotFound> {
-    let wish = &container.wish;
+) -> Result<Process, ExecutableNotFound> {
+    let config = &container.config;
     let first = words.first().map(String::as_str).unwrap_or_default();
-    if !wish.image.has(first) {
+    if !config.image.has_executable(first) {
         // Release the process table entry.
-        drop(proc.watch(Box::pin(async { NOT_STARTED })));
-        return Err(NotFound(first.into()));
+        drop(proc.run_main(Box::pin(async { NOT_STARTED })));
+        return Err(ExecutableNotFound(first.into()));
     }
-    let inside = kernel.as_container(container.root.clone()).as_user(wish.user);
-    let inside = inside.with_attributes(wish.attributes.clone());
-    let home = if wish.user.is_root() { "/root" } else { "/" };
-    let mut env: Env = [("PATH", USUAL_PATH), ("HOSTNAME", &wish.host_name), ("HOME", home)]
+    let inside = kernel.as_container(container.root.clone()).as_user(config.user);
+    let inside = inside.with_attributes(config.attributes.clone());
+    let home = if config.user.is_root() { "/root" } else { "/" };
+    let mut env: Env = [("PATH", DEFAULT_PATH), ("HOSTNAME", &config.host_name), ("HOME", home)]
         .map(|(name, value)| (name.to_string(), value.into()))
         .into();
-    env.extend(wish.env.clone());
+    env.extend(config.env.clone());
     Ok(Process {
         args: words.iter().map(|word| word.as_str().into()).collect(),
         env,
-        cwd: if wish.cwd.is_empty() { "/".into() } else { wish.cwd.as_str().into() },
-        user: wish.user,
-        io: Io::console(&inside).with(1, Fd::Null).with(2, Fd::Null),
+        cwd: if config.cwd.is_empty() { "/".into() } else { config.cwd.as_str().into() },
+        user: config.user,
+        io: Io::console(&inside).with_fd(1, Fd::Null).with_fd(2, Fd::Null),
         kernel: inside,
         proc,
         depth: 0,
@@ -178,16 +181,16 @@ fn inside(
 }
 
 /// Builds the container's root filesystem and mounts.
-fn root(kernel: &dyn Kernel, id: &str, wish: &ContainerConfig) -> Root {
+fn build_rootfs(kernel: &dyn Kernel, id: &str, config: &ContainerConfig) -> ContainerRoot {
     let files = kernel.files();
     let folder = format!("{ROOTS}/{id}/rootfs");
-    for inner in FOLDERS.split(' ') {
+    for inner in DIRS.split(' ') {
         let _ = files.make_dirs(format!("{folder}{inner}").as_bytes(), User::ROOT);
     }
     for inner in ["/tmp", "/var/tmp"] {
         let _ = files.set_mode(format!("{folder}{inner}").as_bytes(), 0o1777);
     }
-    if let Holds::Etcd(release) = &wish.image.holds {
+    if let ImageContents::Etcd(release) = &config.image.contents {
         for name in ["etcd", "etcdctl", "etcdutl"] {
             let path = format!("{folder}/usr/local/bin/{name}");
             let program = ProgramFile { name: name.into(), release: *release };
@@ -195,22 +198,22 @@ fn root(kernel: &dyn Kernel, id: &str, wish: &ContainerConfig) -> Root {
             let _ = files.set_mode(path.as_bytes(), RUN_MODE);
         }
     }
-    let mut mounts: Vec<Mount> = SHARED
+    let mut mounts: Vec<Mount> = SHARED_PATHS
         .iter()
-        .map(|path| Mount { inside: (*path).into(), outside: (*path).into() })
+        .map(|path| Mount { container_path: (*path).into(), host_path: (*path).into() })
         .collect();
-    mounts.extend(wish.mounts.iter().cloned());
+    mounts.extend(config.mounts.iter().cloned());
     // Create the mount points, so that they show up in directory listings.
     for mount in &mounts {
-        let place = path::join(&folder, &mount.inside[1..]);
-        let _ = match files.is_dir(&mount.outside) {
+        let place = path::join(&folder, &mount.container_path[1..]);
+        let _ = match files.is_dir(&mount.host_path) {
             true => files.make_dirs(&place, User::ROOT),
             false => files
                 .make_dirs(path::parent(&place), User::ROOT)
                 .and_then(|()| files.write(&place, b"", User::ROOT)),
         };
     }
-    Root { folder: folder.as_str().into(), mounts, host_name: wish.host_name.clone() }
+    ContainerRoot { dir: folder.as_str().into(), mounts, host_name: config.host_name.clone() }
 }
 
 /// Stops a container with SIGTERM, then SIGKILL after the grace period.
@@ -225,7 +228,7 @@ pub(crate) async fn stop(
     let mut timer = std::pin::pin!(kernel.clock().sleep_until_us(until_us));
     let mut is_late = false;
     while container.is_running() {
-        let mut changed = std::pin::pin!(runtime.bell.next());
+        let mut changed = std::pin::pin!(runtime.notify.notified());
         std::future::poll_fn(|cx| {
             if changed.as_mut().poll(cx).is_ready() {
                 return std::task::Poll::Ready(());

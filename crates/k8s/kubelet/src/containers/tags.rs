@@ -78,14 +78,14 @@ pub(super) fn exists(tag: &str, major: u32) -> bool {
     let version = first.strip_prefix('v').unwrap_or(first);
     let is_number = version.starts_with(|c: char| c.is_ascii_digit());
     let is_known = match is_number {
-        true => is_version(version, major) || is_day(first),
-        false => is_word(first),
+        true => is_version(version, major) || is_date(first),
+        false => is_variant(first),
     };
-    is_known && words.all(is_word)
+    is_known && words.all(is_variant)
 }
 
 /// Whether Kubernetes has had such a release.
-pub(super) fn is_of_kubernetes(tag: &str) -> bool {
+pub(super) fn is_kubernetes_release(tag: &str) -> bool {
     let Some(version) = tag.strip_prefix('v') else { return false };
     let parts: Vec<Option<u32>> = version.split('.').map(|part| part.parse().ok()).collect();
     matches!(parts[..], [Some(1), Some(minor), Some(_)] if minor <= KUBERNETES_MINOR)
@@ -104,12 +104,12 @@ fn is_version(word: &str, major: u32) -> bool {
 }
 
 /// A date tag such as `20260127`, used for development builds.
-fn is_day(word: &str) -> bool {
+fn is_date(word: &str) -> bool {
     word.len() == 8 && word.starts_with("20") && word.bytes().all(|it| it.is_ascii_digit())
 }
 
 /// `alpine`, `alpine3.22`, `bookworm`, `rc1`, `12`.
-fn is_word(word: &str) -> bool {
+fn is_variant(word: &str) -> bool {
     let name = word.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.');
     !word.is_empty() && (name.is_empty() || WORDS.contains(&name) || STAGES.contains(&name))
 }
@@ -143,9 +143,9 @@ mod tests {
 
     #[test]
     fn kubernetes_tags_need_a_full_version() {
-        assert!(is_of_kubernetes("v1.11.3") && is_of_kubernetes("v1.37.2"));
+        assert!(is_kubernetes_release("v1.11.3") && is_kubernetes_release("v1.37.2"));
         for wrong in ["1.37.2", "v1.37", "v1.99.0", "v2.0.0", "latest", "v1.37.x"] {
-            assert!(!is_of_kubernetes(wrong), "{wrong}");
+            assert!(!is_kubernetes_release(wrong), "{wrong}");
         }
     }
 }

@@ -18,13 +18,14 @@ spec:
   - { name: data }
 ";
 
-fn why(manifest: &str) -> String {
-    read(manifest.as_bytes(), "/m/web.yaml", "node01").expect_err("it is no good pod")
+fn rejection_reason(manifest: &str) -> String {
+    load_static_pod(manifest.as_bytes(), "/m/web.yaml", "node01").expect_err("it is no good pod")
 }
 
 #[test]
 fn a_comment_leaves_a_pod_as_it_is() {
-    let read = |text: &str| read(text.as_bytes(), "/m/web.yaml", "node01").expect("a good pod");
+    let read =
+        |text: &str| load_static_pod(text.as_bytes(), "/m/web.yaml", "node01").expect("a good pod");
     let pod = read(POD);
     assert_eq!(pod["metadata"]["name"], "web-node01");
     assert_eq!(pod["spec"]["volumes"][1]["emptyDir"], json!({}));
@@ -57,7 +58,7 @@ fn manifest_errors_match_the_real_kubelet() {
         (POD, "", no_parse),
     ] {
         assert!(POD.contains(from), "{from}");
-        assert_eq!(why(&POD.replace(from, to)), text);
+        assert_eq!(rejection_reason(&POD.replace(from, to)), text);
     }
 }
 
@@ -66,8 +67,8 @@ fn no_damaged_manifest_panics() {
     let etcd = include_str!("../../../kubeadm/tests/recorded/etcd.yaml");
     for valid in [POD, etcd] {
         for bytes in test_support::mutations(valid.as_bytes(), 700) {
-            if let Ok(pod) = read(&bytes, "/m/web.yaml", "node01") {
-                pod_fields::unsupported(&pod);
+            if let Ok(pod) = load_static_pod(&bytes, "/m/web.yaml", "node01") {
+                pod_fields::unsupported_features(&pod);
             }
         }
     }

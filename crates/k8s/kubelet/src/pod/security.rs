@@ -4,21 +4,22 @@
 use apimachinery::{ResourceExt, Value};
 use posix::{Access, Attributes, User, path};
 
-use crate::volumes::{Lacking, id};
+use crate::volumes::{SetupError, as_u32};
 
 /// A setting of the container, or else of its pod.
-fn effective<'v>(pod: &'v Value, container: &'v Value, field: &str) -> &'v Value {
+fn effective_setting<'v>(pod: &'v Value, container: &'v Value, field: &str) -> &'v Value {
     container["securityContext"].get(field).unwrap_or(&pod["spec"]["securityContext"][field])
 }
 
-pub(super) fn user(pod: &Value, container: &Value) -> Result<User, Lacking> {
-    let [user, group] = ["runAsUser", "runAsGroup"].map(|it| id(effective(pod, container, it)));
+pub(super) fn resolve_user(pod: &Value, container: &Value) -> Result<User, SetupError> {
+    let [user, group] =
+        ["runAsUser", "runAsGroup"].map(|it| as_u32(effective_setting(pod, container, it)));
     let why = match user {
         None => "container has runAsNonRoot and image will run as root",
         Some(0) => "container's runAsUser breaks non-root policy",
         Some(_) => "",
     };
-    if why.is_empty() || *effective(pod, container, "runAsNonRoot") != true {
+    if why.is_empty() || *effective_setting(pod, container, "runAsNonRoot") != true {
         return Ok(User { id: user.unwrap_or(0), group: group.unwrap_or(0) });
     }
     let message = format!(
@@ -28,14 +29,14 @@ pub(super) fn user(pod: &Value, container: &Value) -> Result<User, Lacking> {
         pod.uid(),
         container["name"].text()
     );
-    Err(Lacking { reason: "CreateContainerConfigError", message })
+    Err(SetupError { reason: "CreateContainerConfigError", message })
 }
 
-pub(super) fn attributes(pod: &Value, container: &Value) -> Attributes {
+pub(super) fn process_attributes(pod: &Value, container: &Value) -> Attributes {
     let (spec, mut attributes) = (&pod["spec"], Attributes::default());
     let context = &spec["securityContext"];
     let groups = std::iter::once(&context["fsGroup"]).chain(context["supplementalGroups"].items());
-    attributes.groups = groups.filter_map(id).collect();
+    attributes.groups = groups.filter_map(as_u32).collect();
     attributes.has_private_network = spec["hostNetwork"] != true;
     if container["securityContext"]["readOnlyRootFilesystem"] == true {
         attributes.restrictions =
@@ -50,7 +51,7 @@ pub(super) fn attributes(pod: &Value, container: &Value) -> Attributes {
         let is_writable =
             mount["readOnly"] != true && spec["volumes"].items().iter().any(takes_writes);
         let access = if is_writable { Access::ReadWrite } else { Access::ReadOnly };
-        attributes.restrictions.push((path::normal(b"/", mount["mountPath"].text()), access));
+        attributes.restrictions.push((path::normalise(b"/", mount["mountPath"].text()), access));
     }
     attributes
 }

@@ -6,100 +6,107 @@
 //! rather than something wrong. Each candidate keeps the typed prefix exactly and quotes the rest
 //! to match any open quote.
 
+mod candidates;
 mod commands;
 mod etcdctl;
 #[cfg(feature = "kubernetes")]
 mod kubernetes;
-mod offers;
 mod others;
 mod system;
 #[cfg(test)]
 mod tests;
 
-use actor::Answer;
-use bash::scan::{self, Place, Scan, Simple};
+use actor::HostReply;
+use bash::scan::{self, EndContext, Scan, SimpleCommand};
 use host_query::Completion;
-use key_query::{Look, Looked};
+use key_query::{KeyQuery, KeyReply};
 use posix::Files;
 use proto::Profile;
 
-use crate::names::Names;
-use offers::{Offers, Typed};
+use crate::shell_snapshot::ShellSnapshot;
+use candidates::{Candidates, Prefix};
 
-pub(crate) use commands::names_of_commands;
-pub(crate) use etcdctl::api_of;
+pub(crate) use commands::command_names;
+pub(crate) use etcdctl::api_version;
 
 /// The inputs to completion other than the line.
 pub(crate) struct State<'a> {
     pub(crate) profile: Profile,
-    pub(crate) names: &'a Names,
+    pub(crate) names: &'a ShellSnapshot,
     pub(crate) files: &'a dyn Files,
-    pub(crate) looked: Option<&'a Looked>,
+    pub(crate) key_reply: Option<&'a KeyReply>,
     /// Whether the Kubernetes programs are installed.
     #[cfg_attr(not(feature = "kubernetes"), expect(dead_code, reason = "nobody else asks"))]
     pub(crate) has_kubernetes: bool,
 }
 
 /// Completes at `cursor`, a byte offset into `line` that is rounded down to a character boundary.
-pub(crate) fn complete(line: &str, cursor: u32, state: &State<'_>) -> Answer {
+pub(crate) fn complete(line: &str, cursor: u32, state: &State<'_>) -> HostReply {
     let mut cursor = line.len().min(cursor as usize);
     while !line.is_char_boundary(cursor) {
         cursor -= 1;
     }
     let text = &line[..cursor];
-    let scan = scan::scan(text, &|name| state.names.value(name));
-    let mut asked = Asked { looked: state.looked, want: None };
-    let offers = offers_at(text, &scan, state, &mut asked);
-    match (asked.want, offers) {
-        (Some(look), _) => Answer::Need(look),
-        (None, Some(offers)) => Answer::Completion(offers.completion(text, &scan.word)),
+    let scan = scan::scan(text, &|name| state.names.variable(name));
+    let mut lookup = ClusterLookup { key_reply: state.key_reply, pending_query: None };
+    let offers = candidates_at(text, &scan, state, &mut lookup);
+    match (lookup.pending_query, offers) {
+        (Some(look), _) => HostReply::Need(look),
+        (None, Some(offers)) => HostReply::Completion(offers.into_completion(text, &scan.word)),
         (None, None) => {
             let start = scan.word.start as u32;
-            Answer::Completion(Completion { start, ..Completion::default() })
+            HostReply::Completion(Completion { start, ..Completion::default() })
         }
     }
 }
 
 /// The cluster snapshot, or the request for one.
-pub(crate) struct Asked<'a> {
-    looked: Option<&'a Looked>,
-    want: Option<Look>,
+pub(crate) struct ClusterLookup<'a> {
+    key_reply: Option<&'a KeyReply>,
+    pending_query: Option<KeyQuery>,
 }
 
-impl<'a> Asked<'a> {
+impl<'a> ClusterLookup<'a> {
     /// Returns the snapshot. If there is none yet, records the request, and the caller repeats the
     /// completion with the result.
-    fn look(&mut self, want: impl FnOnce() -> Look) -> Option<&'a Looked> {
-        if self.looked.is_none() {
-            self.want = Some(want());
+    fn get_or_request(&mut self, want: impl FnOnce() -> KeyQuery) -> Option<&'a KeyReply> {
+        if self.key_reply.is_none() {
+            self.pending_query = Some(want());
         }
-        self.looked
+        self.key_reply
     }
 }
 
-fn offers_at(text: &str, scan: &Scan, state: &State<'_>, asked: &mut Asked<'_>) -> Option<Offers> {
-    if let Place::Name { from, braces } = scan.place {
-        return Some(others::variables(text, from, braces, state));
+fn candidates_at(
+    text: &str,
+    scan: &Scan,
+    state: &State<'_>,
+    lookup: &mut ClusterLookup<'_>,
+) -> Option<Candidates> {
+    if let EndContext::VariableName { from, braces } = scan.context {
+        return Some(others::complete_variable(text, from, braces, state));
     }
-    let typed = Typed::new(scan.word.value.as_deref()?);
-    match scan.place {
-        Place::Command => commands::at_command(typed, &scan.last, state, asked),
-        Place::Target => Some(others::files(typed, state, others::Wanted::Files)),
-        Place::Argument => argument(typed, &scan.last, state, asked),
-        Place::Name { .. } | Place::Nothing => None,
+    let typed = Prefix::new(scan.word.value.as_deref()?);
+    match scan.context {
+        EndContext::Command => commands::complete_command_word(typed, &scan.last, state, lookup),
+        EndContext::RedirectTarget => {
+            Some(others::complete_path(typed, state, others::EntryFilter::Files))
+        }
+        EndContext::Argument => complete_argument(typed, &scan.last, state, lookup),
+        EndContext::VariableName { .. } | EndContext::Other => None,
     }
 }
 
 /// An argument of the command whose words so far are known.
-fn argument(
-    typed: Typed<'_>,
-    simple: &Simple,
+fn complete_argument(
+    typed: Prefix<'_>,
+    simple: &SimpleCommand,
     state: &State<'_>,
-    asked: &mut Asked<'_>,
-) -> Option<Offers> {
-    let simple = commands::unwrapped(state.names.expand_aliases(simple.clone()));
+    lookup: &mut ClusterLookup<'_>,
+) -> Option<Candidates> {
+    let simple = commands::strip_wrappers(state.names.expand_aliases(simple.clone()));
     let Some((name, words)) = simple.words.split_first() else {
-        return commands::at_command(typed, &simple, state, asked);
+        return commands::complete_command_word(typed, &simple, state, lookup);
     };
     let name = name.as_deref()?;
     let base = name.rsplit('/').next().unwrap_or(name);
@@ -108,18 +115,20 @@ fn argument(
     }
     #[cfg(feature = "kubernetes")]
     if state.has_kubernetes && kubernetes::TOOLS.iter().any(|(tool, _)| *tool == base) {
-        return kubernetes::offers(base, typed, words, state, asked);
+        return kubernetes::complete_word(base, typed, words, state, lookup);
     }
     match base {
-        "etcdctl" | "etcdutl" => etcdctl::offers(typed, &simple, state, asked),
-        "etcd" => Some(others::etcd(typed, words, state)),
-        "lab" => others::lab(typed, words, state, asked),
+        "etcdctl" | "etcdutl" => etcdctl::complete_word(typed, &simple, state, lookup),
+        "etcd" => Some(others::complete_etcd(typed, words, state)),
+        "lab" => others::complete_lab(typed, words, state, lookup),
         "ssh" | "scp" | "ping" | "systemctl" | "journalctl" => {
-            system::offers(base, typed, words, state)
+            system::complete_word(base, typed, words, state)
         }
-        "export" | "unset" | "declare" | "local" => others::exports(typed, state, asked),
-        "type" | "which" | "command" => Some(commands::named(typed, state)),
-        "cd" | "mkdir" | "rmdir" => Some(others::files(typed, state, others::Wanted::Directories)),
-        _ => commands::file_argument(base, typed, state),
+        "export" | "unset" | "declare" | "local" => others::complete_export(typed, state, lookup),
+        "type" | "which" | "command" => Some(commands::complete_command_name(typed, state)),
+        "cd" | "mkdir" | "rmdir" => {
+            Some(others::complete_path(typed, state, others::EntryFilter::Directories))
+        }
+        _ => commands::complete_file_argument(base, typed, state),
     }
 }

@@ -1,18 +1,18 @@
 //! Completes files, variables, `lab`, `etcd` flags and cluster keys.
 
-use bash::scan::assignment;
+use bash::scan::split_assignment;
 use etcdctl::outline::{self, Api};
-use key_query::{Look, LookRange, Looked};
-use posix::{path, texts};
+use key_query::{KeyQuery, KeyQueryRange, KeyReply};
+use posix::{path, to_strings};
 
-use super::offers::{End, Offers, Typed};
-use super::{Asked, State, etcdctl as tool};
-use crate::names::lab_members;
+use super::candidates::{Candidates, Prefix, Suffix};
+use super::{ClusterLookup, State, etcdctl as tool};
+use crate::shell_snapshot::lab_members;
 use tools::etcd::flag_names;
 
 /// Which directory entries to offer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Wanted {
+pub(super) enum EntryFilter {
     Files,
     Directories,
 }
@@ -23,86 +23,95 @@ const KEYS_MAX: u32 = 2000;
 const WHOLE_KEYS_MAX: usize = 12;
 
 /// Entries of a directory. Those that begin with a dot are offered when a dot is typed.
-pub(super) fn files(typed: Typed<'_>, state: &State<'_>, wanted: Wanted) -> Offers {
-    let mut offers = Offers::new(typed);
+pub(super) fn complete_path(
+    typed: Prefix<'_>,
+    state: &State<'_>,
+    wanted: EntryFilter,
+) -> Candidates {
+    let mut offers = Candidates::new(typed);
     let cut = typed.text.rfind('/').map_or(0, |at| at + 1);
-    let (above, begun) = typed.text.split_at(cut);
+    let (above, name_prefix) = typed.text.split_at(cut);
     let directory =
-        path::normal(state.names.cwd.as_bytes(), if above.is_empty() { "." } else { above });
-    for name in texts(&state.files.list(&directory)) {
-        if name.starts_with('.') && !begun.starts_with('.') {
+        path::normalise(state.names.cwd.as_bytes(), if above.is_empty() { "." } else { above });
+    for name in to_strings(&state.files.list(&directory)) {
+        if name.starts_with('.') && !name_prefix.starts_with('.') {
             continue;
         }
-        let path = path::normal(&directory, &name);
+        let path = path::normalise(&directory, &name);
         if state.files.is_dir(&path) {
             let (value, shown) = (format!("{above}{name}/"), format!("{name}/"));
-            offers.add_shown(&value, &shown, "", End::Open);
-        } else if wanted == Wanted::Files {
-            offers.add_shown(&format!("{above}{name}"), &name, "", End::Space);
+            offers.add_labelled(&value, &shown, "", Suffix::Open);
+        } else if wanted == EntryFilter::Files {
+            offers.add_labelled(&format!("{above}{name}"), &name, "", Suffix::Space);
         }
     }
     offers
 }
 
 /// Variable names. Only the name is treated as typed text, without the `$`.
-pub(super) fn variables(text: &str, from: usize, braces: bool, state: &State<'_>) -> Offers {
-    let mut offers = Offers::new(Typed::new(&text[from..]));
-    for name in state.names.variables() {
+pub(super) fn complete_variable(
+    text: &str,
+    from: usize,
+    braces: bool,
+    state: &State<'_>,
+) -> Candidates {
+    let mut offers = Candidates::new(Prefix::new(&text[from..]));
+    for name in state.names.variable_names() {
         offers.add_variable(name, braces);
     }
     offers
 }
 
 /// `export NAME` and `export NAME=value`.
-pub(super) fn exports(
-    typed: Typed<'_>,
+pub(super) fn complete_export(
+    typed: Prefix<'_>,
     state: &State<'_>,
-    asked: &mut Asked<'_>,
-) -> Option<Offers> {
-    if assignment(typed.text).is_some() {
-        return assigned(typed, state, asked);
+    lookup: &mut ClusterLookup<'_>,
+) -> Option<Candidates> {
+    if split_assignment(typed.text).is_some() {
+        return complete_assignment(typed, state, lookup);
     }
-    let mut offers = Offers::new(typed);
-    for name in state.names.variables() {
-        offers.add(name, "", End::Open);
+    let mut offers = Candidates::new(typed);
+    for name in state.names.variable_names() {
+        offers.add(name, "", Suffix::Open);
     }
-    add_settings(&mut offers, state);
+    add_etcdctl_variables(&mut offers, state);
     Some(offers)
 }
 
 /// Adds the environment variables that `etcdctl` reads, each followed by `=`.
-pub(super) fn add_settings(offers: &mut Offers, state: &State<'_>) {
-    offers.add("ETCDCTL_API=", "the API version that etcdctl uses: 2 or 3", End::Open);
-    let root = outline::place(state.profile, Api::V3, &[]).unwrap_or_default();
+pub(super) fn add_etcdctl_variables(offers: &mut Candidates, state: &State<'_>) {
+    offers.add("ETCDCTL_API=", "the API version that etcdctl uses: 2 or 3", Suffix::Open);
+    let root = outline::completion_context(state.profile, Api::V3, &[]).unwrap_or_default();
     for flag in root.flags.iter().filter(|flag| flag.name != "help") {
         let name = flag.name.to_ascii_uppercase().replace('-', "_");
-        offers.add(&format!("ETCDCTL_{name}="), flag.about, End::Open);
+        offers.add(&format!("ETCDCTL_{name}="), flag.about, Suffix::Open);
     }
 }
 
 /// The value of `NAME=value`.
-pub(super) fn assigned(
-    typed: Typed<'_>,
+pub(super) fn complete_assignment(
+    typed: Prefix<'_>,
     state: &State<'_>,
-    asked: &mut Asked<'_>,
-) -> Option<Offers> {
-    let (name, _) = assignment(typed.text)?;
-    let typed = typed.after(name.len() + 1);
+    lookup: &mut ClusterLookup<'_>,
+) -> Option<Candidates> {
+    let (name, _) = split_assignment(typed.text)?;
+    let typed = typed.skip(name.len() + 1);
     if name == "ETCDCTL_API" {
-        let mut offers = Offers::new(typed);
-        offers.add("2", "set, get, ls, mk, rm, cluster-health", End::Space);
-        offers.add("3", "put, get, del, txn, endpoint health", End::Space);
+        let mut offers = Candidates::new(typed);
+        offers.add("2", "set, get, ls, mk, rm, cluster-health", Suffix::Space);
+        offers.add("3", "put, get, del, txn, endpoint health", Suffix::Space);
         return Some(offers);
     }
     let Some(setting) = name.strip_prefix("ETCDCTL_") else {
-        return Some(files(typed, state, Wanted::Files));
+        return Some(complete_path(typed, state, EntryFilter::Files));
     };
     let flag = setting.to_ascii_lowercase().replace('_', "-");
-    tool::value(typed, &flag, Api::V3, state, asked)
+    tool::complete_flag_value(typed, &flag, Api::V3, state, lookup)
 }
 
 /// The `lab` commands and their descriptions.
-const LAB: &[(&str, &str)] = &[
+const LAB_COMMANDS: &[(&str, &str)] = &[
     ("kill", "kill a member, like kill -9"),
     ("stop", "shut a member down gracefully"),
     ("start", "start a member"),
@@ -132,92 +141,102 @@ const LAB: &[(&str, &str)] = &[
     ("help", "list the lab commands"),
 ];
 
-pub(super) fn lab(
-    typed: Typed<'_>,
+pub(super) fn complete_lab(
+    typed: Prefix<'_>,
     words: &[Option<String>],
     state: &State<'_>,
-    asked: &mut Asked<'_>,
-) -> Option<Offers> {
+    lookup: &mut ClusterLookup<'_>,
+) -> Option<Candidates> {
     let words: Vec<&str> = words.iter().map(|word| word.as_deref().unwrap_or("?")).collect();
-    let mut offers = Offers::new(typed);
+    let mut offers = Candidates::new(typed);
     let choices: &[&str] = match words[..] {
         [] => {
-            LAB.iter().for_each(|(verb, about)| offers.add(verb, about, End::Space));
+            LAB_COMMANDS.iter().for_each(|(verb, about)| offers.add(verb, about, Suffix::Space));
             return Some(offers);
         }
         ["kill" | "stop" | "start" | "pause" | "resume" | "wipe" | "trap" | "disk" | "wait"] => {
-            let looked = asked.look(Look::default)?;
-            members(&mut offers, state, looked);
+            let key_reply = lookup.get_or_request(KeyQuery::default)?;
+            add_members(&mut offers, state, key_reply);
             return Some(offers);
         }
-        ["download", ..] => return Some(files(typed, state, Wanted::Files)),
+        ["download", ..] => return Some(complete_path(typed, state, EntryFilter::Files)),
         ["disk", _] => &["slow", "full", "rot", "heal"],
         ["speed"] => &["0.05", "1", "max", "auto"],
         ["step"] => &["event", "message", "commit", "role"],
         _ => return None,
     };
-    choices.iter().for_each(|choice| offers.add(choice, "", End::Space));
+    choices.iter().for_each(|choice| offers.add(choice, "", Suffix::Space));
     Some(offers)
 }
 
 /// The members by name: those of the cluster, and those that have a data directory here.
-fn members(offers: &mut Offers, state: &State<'_>, looked: &Looked) {
-    for member in looked.members.iter().filter(|member| !member.name.is_empty()) {
-        offers.add(&member.name, &member.client_urls.join(","), End::Space);
+fn add_members(offers: &mut Candidates, state: &State<'_>, key_reply: &KeyReply) {
+    for member in key_reply.members.iter().filter(|member| !member.name.is_empty()) {
+        offers.add(&member.name, &member.client_urls.join(","), Suffix::Space);
     }
     for name in lab_members(state.files) {
-        offers.add(&name, "", End::Space);
+        offers.add(&name, "", Suffix::Space);
     }
 }
 
 /// `etcd` has flags only.
-pub(super) fn etcd(typed: Typed<'_>, words: &[Option<String>], state: &State<'_>) -> Offers {
+pub(super) fn complete_etcd(
+    typed: Prefix<'_>,
+    words: &[Option<String>],
+    state: &State<'_>,
+) -> Candidates {
     let last = words.last().and_then(Option::as_deref).unwrap_or_default();
     let bare = |word: &str| word.trim_start_matches('-').to_string();
     let flag = |name: &str| flag_names(state.profile).find(|(known, _)| *known == name);
     let (name, typed) = match typed.text.split_once('=') {
-        Some((name, _)) if name.starts_with('-') => (bare(name), typed.after(name.len() + 1)),
+        Some((name, _)) if name.starts_with('-') => (bare(name), typed.skip(name.len() + 1)),
         _ if last.starts_with('-') && !last.contains('=') => (bare(last), typed),
         _ => (String::new(), typed),
     };
-    let mut offers = Offers::new(typed);
+    let mut offers = Candidates::new(typed);
     if let Some((name, false)) = flag(&name) {
         match name {
             "initial-cluster-state" => {
-                offers.add("new", "", End::Space);
-                offers.add("existing", "", End::Space);
+                offers.add("new", "", Suffix::Space);
+                offers.add("existing", "", Suffix::Space);
             }
-            "data-dir" | "wal-dir" => return files(typed, state, Wanted::Directories),
-            name if name.ends_with("-file") => return files(typed, state, Wanted::Files),
+            "data-dir" | "wal-dir" => return complete_path(typed, state, EntryFilter::Directories),
+            name if name.ends_with("-file") => {
+                return complete_path(typed, state, EntryFilter::Files);
+            }
             _ => {}
         }
         return offers;
     }
     // Go accepts one dash or two. Candidates always have two.
     for (name, is_switch) in flag_names(state.profile) {
-        let end = if is_switch { End::Space } else { End::Open };
+        let end = if is_switch { Suffix::Space } else { Suffix::Open };
         let value = if is_switch { format!("--{name}") } else { format!("--{name}=") };
-        offers.add_shown(&value, &format!("--{name}"), "", end);
+        offers.add_labelled(&value, &format!("--{name}"), "", end);
     }
     offers
 }
 
 /// The cluster's keys with the typed prefix. If there are many, each is cut at the next `/`.
-pub(super) fn keys(typed: Typed<'_>, asked: &mut Asked<'_>) -> Option<Offers> {
-    let range = || LookRange::prefix(typed.text.as_bytes(), KEYS_MAX);
-    let looked = asked.look(|| Look { ranges: vec![range()], ..Look::default() })?;
-    let pairs = looked.ranges.first();
+pub(super) fn complete_key(
+    typed: Prefix<'_>,
+    lookup: &mut ClusterLookup<'_>,
+) -> Option<Candidates> {
+    let range = || KeyQueryRange::prefix(typed.text.as_bytes(), KEYS_MAX);
+    let key_reply =
+        lookup.get_or_request(|| KeyQuery { ranges: vec![range()], ..KeyQuery::default() })?;
+    let pairs = key_reply.ranges.first();
     let keys = pairs.into_iter().flat_map(|pairs| &pairs.pairs);
     // Keys that are not UTF-8 cannot be typed.
     let keys: Vec<&str> = keys.filter_map(|pair| std::str::from_utf8(&pair.key).ok()).collect();
-    let mut offers = Offers::new(typed);
-    offers.more = pairs.is_some_and(|pairs| pairs.count > pairs.pairs.len() as u64);
+    let mut offers = Candidates::new(typed);
+    offers.is_truncated = pairs.is_some_and(|pairs| pairs.count > pairs.pairs.len() as u64);
     add_paths(&mut offers, typed, &keys);
     Some(offers)
 }
 
 /// Adds slash-separated names, in full or up to the next slash.
-pub(super) fn add_paths(offers: &mut Offers, typed: Typed<'_>, paths: &[&str]) {
+pub(super) fn add_paths(offers: &mut Candidates, typed: Prefix<'_>, paths: &[&str]) {
     let whole = paths.len() <= WHOLE_KEYS_MAX;
     let mut groups: Vec<(&str, usize)> = Vec::new();
     for path in paths.iter().filter(|path| path.starts_with(typed.text)) {
@@ -234,9 +253,9 @@ pub(super) fn add_paths(offers: &mut Offers, typed: Typed<'_>, paths: &[&str]) {
     }
     for (part, count) in groups {
         if count > 1 || (!whole && part.ends_with('/')) {
-            offers.add(part, &format!("{count} keys"), End::Open);
+            offers.add(part, &format!("{count} keys"), Suffix::Open);
         } else {
-            offers.add(part, "", End::Space);
+            offers.add(part, "", Suffix::Space);
         }
     }
 }
@@ -248,7 +267,7 @@ mod tests {
     #[test]
     fn every_offered_lab_command_exists() {
         for (verb, _) in
-            LAB.iter().filter(|(verb, _)| !["help", "answer", "download"].contains(verb))
+            LAB_COMMANDS.iter().filter(|(verb, _)| !["help", "answer", "download"].contains(verb))
         {
             let answer = session_input::parse_lab_words(&[verb.to_string()]);
             let unknown = answer.is_err_and(|text| text.starts_with("unknown command"));

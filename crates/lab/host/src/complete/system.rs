@@ -2,8 +2,8 @@
 //! `journalctl`.
 
 use super::State;
-use super::offers::{End, Offers, Typed};
-use super::others::{Wanted, files};
+use super::candidates::{Candidates, Prefix, Suffix};
+use super::others::{EntryFilter, complete_path};
 
 /// The verbs of `systemctl`, with whether they take units, and their descriptions.
 const VERBS: &[(&str, bool, &str)] = &[
@@ -32,15 +32,15 @@ const VERBS: &[(&str, bool, &str)] = &[
 ];
 
 /// Candidates for an argument of `tool`. `words` are its earlier arguments.
-pub(super) fn offers(
+pub(super) fn complete_word(
     tool: &str,
-    typed: Typed<'_>,
+    typed: Prefix<'_>,
     words: &[Option<String>],
     state: &State<'_>,
-) -> Option<Offers> {
+) -> Option<Candidates> {
     let words: Vec<&str> = words.iter().map(|word| word.as_deref().unwrap_or("?")).collect();
     if tool == "journalctl" {
-        return journalctl(typed, &words, state);
+        return complete_journalctl(typed, &words, state);
     }
     // The short options that take a value.
     let with_value = match tool {
@@ -49,21 +49,21 @@ pub(super) fn offers(
         "ping" => "WIcisw",
         _ => "nopst",
     };
-    let (operands, value_of) = operands(&words, with_value);
+    let (operands, value_of) = parse_operands(&words, with_value);
     match (tool, value_of) {
         _ if typed.text.starts_with('-') => None,
-        ("ssh" | "scp", Some('i' | 'F')) => Some(files(typed, state, Wanted::Files)),
+        ("ssh" | "scp", Some('i' | 'F')) => Some(complete_path(typed, state, EntryFilter::Files)),
         (_, Some(_)) => None,
-        ("systemctl", None) => systemctl(typed, &operands, state),
+        ("systemctl", None) => complete_systemctl(typed, &operands, state),
         // The files of another machine cannot be listed from here.
         ("scp", None) if typed.text.contains(':') => None,
         ("scp", None) => {
-            let mut offers = files(typed, state, Wanted::Files);
+            let mut offers = complete_path(typed, state, EntryFilter::Files);
             add_hosts(&mut offers, typed, ":", state);
             Some(offers)
         }
         _ => operands.is_empty().then(|| {
-            let mut offers = Offers::new(typed);
+            let mut offers = Candidates::new(typed);
             add_hosts(&mut offers, typed, "", state);
             offers
         }),
@@ -71,7 +71,7 @@ pub(super) fn offers(
 }
 
 /// The words that are not options, and the option whose value comes next, if any.
-fn operands<'a>(words: &[&'a str], with_value: &str) -> (Vec<&'a str>, Option<char>) {
+fn parse_operands<'a>(words: &[&'a str], with_value: &str) -> (Vec<&'a str>, Option<char>) {
     let (mut operands, mut value_of) = (Vec::new(), None);
     for word in words {
         if value_of.take().is_some() {
@@ -91,38 +91,43 @@ fn operands<'a>(words: &[&'a str], with_value: &str) -> (Vec<&'a str>, Option<ch
 }
 
 /// Adds the names in `/etc/hosts`, each after the `USER@` that was typed and followed by `suffix`.
-fn add_hosts(offers: &mut Offers, typed: Typed<'_>, suffix: &str, state: &State<'_>) {
+fn add_hosts(offers: &mut Candidates, typed: Prefix<'_>, suffix: &str, state: &State<'_>) {
     let user = &typed.text[..typed.text.find('@').map_or(0, |at| at + 1)];
-    let end = if suffix.is_empty() { End::Space } else { End::Open };
+    let end = if suffix.is_empty() { Suffix::Space } else { Suffix::Open };
     let hosts = state.files.read(b"/etc/hosts").unwrap_or_default();
-    for (name, address) in machine::host_entries(&String::from_utf8_lossy(&hosts)) {
+    for (name, address) in machine::parse_hosts(&String::from_utf8_lossy(&hosts)) {
         offers.add(&format!("{user}{name}{suffix}"), &address, end);
     }
 }
 
-fn systemctl(typed: Typed<'_>, operands: &[&str], state: &State<'_>) -> Option<Offers> {
+fn complete_systemctl(
+    typed: Prefix<'_>,
+    operands: &[&str],
+    state: &State<'_>,
+) -> Option<Candidates> {
     let Some(verb) = operands.first() else {
-        let mut offers = Offers::new(typed);
-        VERBS.iter().for_each(|(verb, _, about)| offers.add(verb, about, End::Space));
+        let mut offers = Candidates::new(typed);
+        VERBS.iter().for_each(|(verb, _, about)| offers.add(verb, about, Suffix::Space));
         return Some(offers);
     };
     let takes_units = VERBS.iter().any(|(known, takes_units, _)| known == verb && *takes_units);
-    takes_units.then(|| units(typed, state))
+    takes_units.then(|| complete_unit(typed, state))
 }
 
-fn journalctl(typed: Typed<'_>, words: &[&str], state: &State<'_>) -> Option<Offers> {
-    const LONG: &str = "--unit=";
-    if typed.text.starts_with(LONG) {
-        return Some(units(typed.after(LONG.len()), state));
+fn complete_journalctl(typed: Prefix<'_>, words: &[&str], state: &State<'_>) -> Option<Candidates> {
+    const LONG_OPTIONS: &str = "--unit=";
+    if typed.text.starts_with(LONG_OPTIONS) {
+        return Some(complete_unit(typed.skip(LONG_OPTIONS.len()), state));
     }
-    let wants_unit = words.last() == Some(&"--unit") || operands(words, "SUgoptu").1 == Some('u');
-    wants_unit.then(|| units(typed, state))
+    let wants_unit =
+        words.last() == Some(&"--unit") || parse_operands(words, "SUgoptu").1 == Some('u');
+    wants_unit.then(|| complete_unit(typed, state))
 }
 
-fn units(typed: Typed<'_>, state: &State<'_>) -> Offers {
-    let mut offers = Offers::new(typed);
+fn complete_unit(typed: Prefix<'_>, state: &State<'_>) -> Candidates {
+    let mut offers = Candidates::new(typed);
     for name in systemd::unit_files(state.files) {
-        offers.add(&name, "", End::Space);
+        offers.add(&name, "", Suffix::Space);
     }
     offers
 }

@@ -2,16 +2,16 @@
 
 use std::rc::Rc;
 
-use actor::{Answer, HostOptions};
+use actor::{HostOptions, HostReply};
 use bash::scan::scan;
-use key_query::{KnownMember, LeaseView, Look, Looked, NodeView, PairView, PairsView};
+use key_query::{KeyQuery, KeyReply, KnownMember, LeaseView, NodeView, PairView, PairsView};
 use posix::User;
 use proptest::prelude::*;
 use proto::Profile;
 
 use super::{State, complete};
-use crate::host::machine;
-use crate::names::Names;
+use crate::host::build_machine;
+use crate::shell_snapshot::ShellSnapshot;
 
 /// Words and fragments that are meaningful to the completer.
 const PIECES: &[&str] = &[
@@ -93,11 +93,11 @@ const PIECES: &[&str] = &[
     "*",
 ];
 
-fn looked(look: &Look) -> Looked {
+fn fake_key_reply(look: &KeyQuery) -> KeyReply {
     let key = |key: &[u8]| PairView { key: key.to_vec(), ..PairView::default() };
     let all: [&[u8]; 7] =
         [b"a key", b"it's", b"/a/b", b"/a/$x", "é".as_bytes(), b"\xff\xfe", b"a\nb"];
-    let within = |range: &key_query::LookRange| PairsView {
+    let within = |range: &key_query::KeyQueryRange| PairsView {
         pairs: all.iter().filter(|k| k.starts_with(&range.key)).map(|k| key(k)).collect(),
         count: 7,
         ..PairsView::default()
@@ -107,7 +107,7 @@ fn looked(look: &Look) -> Looked {
         value: value.map(String::from),
         ..NodeView::default()
     };
-    Looked {
+    KeyReply {
         ranges: look.ranges.iter().map(within).collect(),
         leases: vec![LeaseView { id: 0x1234, ..LeaseView::default() }],
         v2: vec![node("/d", None), node("/d/k", Some("v"))],
@@ -117,26 +117,26 @@ fn looked(look: &Look) -> Looked {
             client_urls: vec!["http://127.0.0.1:2379".into()],
             ..KnownMember::default()
         }],
-        ..Looked::default()
+        ..KeyReply::default()
     }
 }
 
-fn check(line: &str, cursor: u32, profile: Profile) {
-    let kernel = machine(&HostOptions::default(), &Rc::default()).kernel();
+fn check_completion(line: &str, cursor: u32, profile: Profile) {
+    let kernel = build_machine(&HostOptions::default(), &Rc::default()).kernel();
     for path in ["/root/a b", "/root/it's", "/root/é", "/root/-x", "/root/a.txt"] {
         kernel.write(path.as_bytes(), b"x", User::ROOT).expect("room");
     }
     kernel.make_dirs(b"/root/dir/sub", User::ROOT).expect("room");
-    let names = Names::for_tests("/root", &[("HOME", "/root"), ("X", "a b")]);
+    let names = ShellSnapshot::for_tests("/root", &[("HOME", "/root"), ("X", "a b")]);
     let has_kubernetes = cfg!(feature = "kubernetes");
     let state =
-        State { profile, names: &names, files: kernel.files(), looked: None, has_kubernetes };
+        State { profile, names: &names, files: kernel.files(), key_reply: None, has_kubernetes };
     let mut answer = complete(line, cursor, &state);
-    if let Answer::Need(look) = &answer {
-        let looked = looked(look);
-        answer = complete(line, cursor, &State { looked: Some(&looked), ..state });
+    if let HostReply::Need(look) = &answer {
+        let key_reply = fake_key_reply(look);
+        answer = complete(line, cursor, &State { key_reply: Some(&key_reply), ..state });
     }
-    let Answer::Completion(completion) = answer else { panic!("asked twice: {line:?}") };
+    let HostReply::Completion(completion) = answer else { panic!("asked twice: {line:?}") };
     assert!(completion.candidates.len() <= 200);
     let mut end = line.len().min(cursor as usize);
     while !line.is_char_boundary(end) {
@@ -144,7 +144,7 @@ fn check(line: &str, cursor: u32, profile: Profile) {
     }
     let start = completion.start as usize;
     assert!(start <= end && line.is_char_boundary(start));
-    let lookup = |name: &str| names.value(name);
+    let lookup = |name: &str| names.variable(name);
     let before = scan(&line[..end], &lookup);
     for candidate in &completion.candidates {
         let text = format!("{}{}", &line[..start], candidate.text);
@@ -159,9 +159,9 @@ fn check(line: &str, cursor: u32, profile: Profile) {
         assert_eq!(words[..others.len()], others[..], "{line:?} became {text:?}");
         assert_eq!(after.commands, before.commands, "{line:?} became {text:?}");
         let is_word = words.len() > others.len() && before.last.words.len() == others.len();
-        if let (true, Some(begun)) = (is_word, before.word.value.as_ref()) {
-            let grown = words[others.len()].as_ref().is_none_or(|word| word.starts_with(begun));
-            let is_name = matches!(before.place, bash::scan::Place::Name { .. });
+        if let (true, Some(prefix)) = (is_word, before.word.value.as_ref()) {
+            let grown = words[others.len()].as_ref().is_none_or(|word| word.starts_with(prefix));
+            let is_name = matches!(before.context, bash::scan::EndContext::VariableName { .. });
             assert!(grown || is_name, "{line:?} became {text:?}");
         }
     }
@@ -172,7 +172,7 @@ proptest! {
 
     #[test]
     fn any_line_and_any_cursor_get_an_answer(line in "\\PC{0,40}", cursor in 0u32..60) {
-        check(&line, cursor, Profile::V3_4);
+        check_completion(&line, cursor, Profile::V3_4);
     }
 
     #[test]
@@ -184,14 +184,14 @@ proptest! {
         let piece = |(piece, space): &(&str, bool)| format!("{piece}{}", if *space { " " } else { "" });
         let line: String = pieces.iter().map(piece).collect();
         let profile = if later { Profile::V3_5 } else { Profile::V3_4 };
-        check(&line, line.len() as u32, profile);
-        check(&line, (line.len() as u32).saturating_sub(cut), profile);
+        check_completion(&line, line.len() as u32, profile);
+        check_completion(&line, (line.len() as u32).saturating_sub(cut), profile);
     }
 }
 
 #[test]
 fn long_lines_are_scanned_only_once() {
     for piece in ["$(", "'", "\"", "`", "${a", "a ", "$((", "<<E\n", "\\", "(", ")"] {
-        check(&piece.repeat(20_000), u32::MAX, Profile::V3_4);
+        check_completion(&piece.repeat(20_000), u32::MAX, Profile::V3_4);
     }
 }

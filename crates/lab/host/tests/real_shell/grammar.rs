@@ -17,7 +17,7 @@ impl Rng {
         (self.next() % end as u64) as usize
     }
 
-    fn of<'a>(&mut self, all: &[&'a str]) -> &'a str {
+    fn pick<'a>(&mut self, all: &[&'a str]) -> &'a str {
         all[self.below(all.len())]
     }
 }
@@ -50,12 +50,12 @@ const NUMBERS: &[&str] = &["0", "1", "2", "5", "-1", "10", "3"];
 const FILES: &[&str] = &["f1", "f2", "b.txt", "new"];
 
 /// A short script.
-pub(super) fn script(seed: u64) -> String {
-    let chance = &mut Rng(seed.wrapping_mul(0x5851_f42d_4c95_7f2d).wrapping_add(1));
+pub(super) fn random_script(seed: u64) -> String {
+    let rng = &mut Rng(seed.wrapping_mul(0x5851_f42d_4c95_7f2d).wrapping_add(1));
     let mut text = String::new();
     text.push_str("printf 'pear 3\\napple 10\\nfig 2\\napple 7\\n\\nkiwi,x 1\\n' > f1; printf 'b\\na\\nc a b\\n' > f2\n");
-    if chance.below(5) == 0 {
-        text.push_str(chance.of(&[
+    if rng.below(5) == 0 {
+        text.push_str(rng.pick(&[
             "set -u",
             "set -e",
             "set -o pipefail",
@@ -65,134 +65,145 @@ pub(super) fn script(seed: u64) -> String {
         ]));
         text.push('\n');
     }
-    for _ in 0..2 + chance.below(4) {
-        text.push_str(&statement(chance, 0));
+    for _ in 0..2 + rng.below(4) {
+        text.push_str(&random_statement(rng, 0));
         text.push('\n');
     }
     text
 }
 
-fn quoted(value: &str) -> String {
+fn quote(value: &str) -> String {
     format!("'{}'", value.replace('\'', "'\\''"))
 }
 
-fn statement(chance: &mut Rng, depth: usize) -> String {
+fn random_statement(rng: &mut Rng, depth: usize) -> String {
     let kinds = if depth > 2 { 8 } else { 17 };
-    match chance.below(kinds) {
-        0 | 1 => format!("{}={}", chance.of(NAMES), quoted(chance.of(VALUES))),
-        2..=4 => output(chance),
-        5 => filter(chance),
-        6 => assignment(chance),
-        7 => format!("{} > {}; cat {}", output(chance), chance.of(FILES), chance.of(FILES)),
+    match rng.below(kinds) {
+        0 | 1 => format!("{}={}", rng.pick(NAMES), quote(rng.pick(VALUES))),
+        2..=4 => random_output_command(rng),
+        5 => random_filter(rng),
+        6 => random_assignment(rng),
+        7 => {
+            format!("{} > {}; cat {}", random_output_command(rng), rng.pick(FILES), rng.pick(FILES))
+        }
         8 => {
-            let name = chance.of(NAMES);
-            let words: Vec<String> = (0..1 + chance.below(3)).map(|_| word(chance)).collect();
-            let body = statement(chance, depth + 1);
+            let name = rng.pick(NAMES);
+            let words: Vec<String> = (0..1 + rng.below(3)).map(|_| random_word(rng)).collect();
+            let body = random_statement(rng, depth + 1);
             format!("for {name} in {}; do {body}; done", words.join(" "))
         }
         9 => {
-            let (yes, no) = (statement(chance, depth + 1), statement(chance, depth + 1));
-            format!("if {}; then {yes}; else {no}; fi", condition(chance))
+            let (yes, no) = (random_statement(rng, depth + 1), random_statement(rng, depth + 1));
+            format!("if {}; then {yes}; else {no}; fi", random_condition(rng))
         }
         10 => {
-            let (first, second) = (statement(chance, depth + 1), statement(chance, depth + 1));
-            let (pattern, other) = (chance.of(PATTERNS), chance.of(PATTERNS));
-            let end = chance.of(&[";;", ";;", ";&", ";;&"]);
-            format!("case {} in {pattern}) {first} {end} {other}|z) {second};; esac", word(chance))
+            let (first, second) =
+                (random_statement(rng, depth + 1), random_statement(rng, depth + 1));
+            let (pattern, other) = (rng.pick(PATTERNS), rng.pick(PATTERNS));
+            let end = rng.pick(&[";;", ";;", ";&", ";;&"]);
+            format!(
+                "case {} in {pattern}) {first} {end} {other}|z) {second};; esac",
+                random_word(rng)
+            )
         }
         11 => {
-            let (first, second) = (statement(chance, depth + 1), statement(chance, depth + 1));
-            format!("{first} {} {second}", chance.of(&["&&", "||", ";"]))
+            let (first, second) =
+                (random_statement(rng, depth + 1), random_statement(rng, depth + 1));
+            format!("{first} {} {second}", rng.pick(&["&&", "||", ";"]))
         }
-        12 => format!("({})", statement(chance, depth + 1)),
+        12 => format!("({})", random_statement(rng, depth + 1)),
         13 => {
-            let body = statement(chance, depth + 1);
-            let local = format!("local {}={}", chance.of(NAMES), quoted(chance.of(VALUES)));
-            format!("f() {{ {local}; {body}; }}; f {} {}; echo \"$?\"", word(chance), word(chance))
+            let body = random_statement(rng, depth + 1);
+            let local = format!("local {}={}", rng.pick(NAMES), quote(rng.pick(VALUES)));
+            format!(
+                "f() {{ {local}; {body}; }}; f {} {}; echo \"$?\"",
+                random_word(rng),
+                random_word(rng)
+            )
         }
-        14 => format!("{{ {}; }} | {}", statement(chance, depth + 1), reader(chance)),
+        14 => format!("{{ {}; }} | {}", random_statement(rng, depth + 1), random_stdin_reader(rng)),
         15 => format!(
             "i{depth}=0; while ((i{depth} < {})); do ((i{depth}++)); {}; done",
-            1 + chance.below(3),
-            statement(chance, depth + 1)
+            1 + rng.below(3),
+            random_statement(rng, depth + 1)
         ),
-        _ => format!("x=$( {}); echo \"[$x]\"", statement(chance, depth + 1)),
+        _ => format!("x=$( {}); echo \"[$x]\"", random_statement(rng, depth + 1)),
     }
 }
 
-fn assignment(chance: &mut Rng) -> String {
-    let name = chance.of(NAMES);
-    match chance.below(7) {
-        0 => format!("{name}+={}", quoted(chance.of(VALUES))),
-        1 => format!("{name}=({} {})", word(chance), word(chance)),
-        2 => format!("{name}+=({})", word(chance)),
+fn random_assignment(rng: &mut Rng) -> String {
+    let name = rng.pick(NAMES);
+    match rng.below(7) {
+        0 => format!("{name}+={}", quote(rng.pick(VALUES))),
+        1 => format!("{name}=({} {})", random_word(rng), random_word(rng)),
+        2 => format!("{name}+=({})", random_word(rng)),
         3 => format!("unset {name}"),
-        4 => format!("read -r {name} {} <<< {}", chance.of(NAMES), word(chance)),
-        5 => format!("set -- {} {}", word(chance), word(chance)),
-        _ => format!("(({name} = {}))", number(chance, 0)),
+        4 => format!("read -r {name} {} <<< {}", rng.pick(NAMES), random_word(rng)),
+        5 => format!("set -- {} {}", random_word(rng), random_word(rng)),
+        _ => format!("(({name} = {}))", random_arithmetic(rng, 0)),
     }
 }
 
-fn output(chance: &mut Rng) -> String {
-    let (first, second) = (word(chance), word(chance));
-    match chance.below(5) {
+fn random_output_command(rng: &mut Rng) -> String {
+    let (first, second) = (random_word(rng), random_word(rng));
+    match rng.below(5) {
         0 => format!("echo {first} {second}"),
         1 => format!("printf '<%s>' {first} {second}; echo"),
         2 => format!("printf '%5s|%-4s|%q\\n' {first} {second} {first}"),
-        3 => format!("echo $(({}))", number(chance, 0)),
+        3 => format!("echo $(({}))", random_arithmetic(rng, 0)),
         _ => format!("echo {first} \"$?\""),
     }
 }
 
-fn condition(chance: &mut Rng) -> String {
-    let (left, right) = (word(chance), chance.of(PATTERNS));
-    match chance.below(8) {
+fn random_condition(rng: &mut Rng) -> String {
+    let (left, right) = (random_word(rng), rng.pick(PATTERNS));
+    match rng.below(8) {
         0 => format!("[[ {left} == {right} ]]"),
-        1 => format!("[ -n \"{}\" ]", expansion(chance)),
-        2 => format!("[[ -z {left} || -f {} ]]", chance.of(FILES)),
-        3 => format!("(({} > {}))", number(chance, 0), number(chance, 0)),
+        1 => format!("[ -n \"{}\" ]", random_expansion(rng)),
+        2 => format!("[[ -z {left} || -f {} ]]", rng.pick(FILES)),
+        3 => format!("(({} > {}))", random_arithmetic(rng, 0), random_arithmetic(rng, 0)),
         4 => {
-            format!("grep -q {} f1", quoted(chance.of(&["apple", "^f", "x$", "nothing", "[0-9]$"])))
+            format!("grep -q {} f1", quote(rng.pick(&["apple", "^f", "x$", "nothing", "[0-9]$"])))
         }
         5 => "! false".into(),
-        6 => format!("[[ {left} =~ {} ]]", chance.of(&["^a", "([a-z]+).(.)", "[0-9]+$", "b|c"])),
-        _ => format!("test {} = \"{}\"", quoted(chance.of(VALUES)), expansion(chance)),
+        6 => format!("[[ {left} =~ {} ]]", rng.pick(&["^a", "([a-z]+).(.)", "[0-9]+$", "b|c"])),
+        _ => format!("test {} = \"{}\"", quote(rng.pick(VALUES)), random_expansion(rng)),
     }
 }
 
-fn word(chance: &mut Rng) -> String {
-    match chance.below(7) {
-        0 => quoted(chance.of(VALUES)),
-        1 => chance.of(&["*", "f?", "a{b,c}d", "{1..3}", "x", "7", "\\$x", "no*thing"]).into(),
-        2 | 3 => expansion(chance),
-        4 => format!("\"{}\"", expansion(chance)),
-        5 => format!("\"$(printf '%s' {})\"", quoted(chance.of(VALUES))),
-        _ => format!("pre\"{}\"post", expansion(chance)),
+fn random_word(rng: &mut Rng) -> String {
+    match rng.below(7) {
+        0 => quote(rng.pick(VALUES)),
+        1 => rng.pick(&["*", "f?", "a{b,c}d", "{1..3}", "x", "7", "\\$x", "no*thing"]).into(),
+        2 | 3 => random_expansion(rng),
+        4 => format!("\"{}\"", random_expansion(rng)),
+        5 => format!("\"$(printf '%s' {})\"", quote(rng.pick(VALUES))),
+        _ => format!("pre\"{}\"post", random_expansion(rng)),
     }
 }
 
-fn expansion(chance: &mut Rng) -> String {
-    let name = chance.of(NAMES);
-    match chance.below(20) {
+fn random_expansion(rng: &mut Rng) -> String {
+    let name = rng.pick(NAMES);
+    match rng.below(20) {
         0..=3 => format!("${name}"),
-        4 => format!("${{{name}:-{}}}", chance.of(&["d", "x y", "$a", ""])),
+        4 => format!("${{{name}:-{}}}", rng.pick(&["d", "x y", "$a", ""])),
         5 => format!("${{#{name}}}"),
-        6 => format!("${{{name}#{}}}", chance.of(PATTERNS)),
-        7 => format!("${{{name}##{}}}", chance.of(PATTERNS)),
-        8 => format!("${{{name}%{}}}", chance.of(PATTERNS)),
+        6 => format!("${{{name}#{}}}", rng.pick(PATTERNS)),
+        7 => format!("${{{name}##{}}}", rng.pick(PATTERNS)),
+        8 => format!("${{{name}%{}}}", rng.pick(PATTERNS)),
         9 => format!(
             "${{{name}/{}/{}}}",
-            chance.of(&["a", "?", "[a-z]", "b*", " ", "#a", "%c"]),
-            chance.of(&["Z", "", "<&>"])
+            rng.pick(&["a", "?", "[a-z]", "b*", " ", "#a", "%c"]),
+            rng.pick(&["Z", "", "<&>"])
         ),
         10 => format!(
             "${{{name}//{}/{}}}",
-            chance.of(&["a", "?", "[a-z]", ",", " "]),
-            chance.of(&["Z", "", "-"])
+            rng.pick(&["a", "?", "[a-z]", ",", " "]),
+            rng.pick(&["Z", "", "-"])
         ),
-        11 => format!("${{{name}:{}}}", chance.of(&["0", "1", " -2", "3:1", "1:2", "0:-1"])),
-        12 => format!("${{{name}{}}}", chance.of(&["^", "^^", ",", ",,", "^^[a-c]"])),
-        13 => format!("${{{name}[{}]}}", chance.of(&["0", "1", "@", "*", "-1"])),
+        11 => format!("${{{name}:{}}}", rng.pick(&["0", "1", " -2", "3:1", "1:2", "0:-1"])),
+        12 => format!("${{{name}{}}}", rng.pick(&["^", "^^", ",", ",,", "^^[a-c]"])),
+        13 => format!("${{{name}[{}]}}", rng.pick(&["0", "1", "@", "*", "-1"])),
         14 => format!("${{#{name}[@]}}"),
         15 => "$@".into(),
         16 => "$*".into(),
@@ -202,45 +213,45 @@ fn expansion(chance: &mut Rng) -> String {
     }
 }
 
-fn number(chance: &mut Rng, depth: usize) -> String {
-    if depth > 2 || chance.below(3) == 0 {
-        return chance.of(&["1", "2", "7", "0", "010", "0x1f", "i", "2#101", "$#"]).into();
+fn random_arithmetic(rng: &mut Rng, depth: usize) -> String {
+    if depth > 2 || rng.below(3) == 0 {
+        return rng.pick(&["1", "2", "7", "0", "010", "0x1f", "i", "2#101", "$#"]).into();
     }
-    let (left, right) = (number(chance, depth + 1), number(chance, depth + 1));
-    match chance.below(5) {
-        0 => format!("({left} {} {right})", chance.of(&["+", "-", "*", "&", "|", "^", "<<"])),
-        1 => format!("{left} {} {right}", chance.of(&["+", "-", "*", "<", ">=", "==", "&&", "||"])),
-        2 => format!("{left} {} {}", chance.of(&["/", "%", "**"]), 1 + chance.below(5)),
+    let (left, right) = (random_arithmetic(rng, depth + 1), random_arithmetic(rng, depth + 1));
+    match rng.below(5) {
+        0 => format!("({left} {} {right})", rng.pick(&["+", "-", "*", "&", "|", "^", "<<"])),
+        1 => format!("{left} {} {right}", rng.pick(&["+", "-", "*", "<", ">=", "==", "&&", "||"])),
+        2 => format!("{left} {} {}", rng.pick(&["/", "%", "**"]), 1 + rng.below(5)),
         3 => format!("{left} ? {right} : {left}"),
-        _ => format!("{}{left}", chance.of(&["-", "!", "~", "+ "])),
+        _ => format!("{}{left}", rng.pick(&["-", "!", "~", "+ "])),
     }
 }
 
 /// A command that reads standard input.
-fn reader(chance: &mut Rng) -> String {
-    let count = chance.of(NUMBERS).trim_start_matches('-').to_string();
-    match chance.below(18) {
+fn random_stdin_reader(rng: &mut Rng) -> String {
+    let count = rng.pick(NUMBERS).trim_start_matches('-').to_string();
+    match rng.below(18) {
         0 => "sort".into(),
         1 => format!(
             "sort {}",
-            chance.of(&["-r", "-n", "-u", "-k2n", "-k2,2nr -k1", "-t, -k2", "-f", "-rn", "-b"])
+            rng.pick(&["-r", "-n", "-u", "-k2n", "-k2,2nr -k1", "-t, -k2", "-f", "-rn", "-b"])
         ),
-        2 => format!("uniq {}", chance.of(&["", "-c", "-d", "-u", "-i"])),
+        2 => format!("uniq {}", rng.pick(&["", "-c", "-d", "-u", "-i"])),
         3 => format!("head -n {count}"),
         4 => format!("tail -n {count}"),
         5 => format!("tail -n +{count}"),
-        6 => format!("wc {}", chance.of(&["-l", "-w", "-c", "-m"])),
+        6 => format!("wc {}", rng.pick(&["-l", "-w", "-c", "-m"])),
         7 => format!(
             "cut {}",
-            chance.of(&["-d' ' -f1", "-d' ' -f2-", "-c1-3", "-d, -f2", "-s -d, -f1", "-c2"])
+            rng.pick(&["-d' ' -f1", "-d' ' -f2-", "-c1-3", "-d, -f2", "-s -d, -f1", "-c2"])
         ),
         8 => format!(
             "tr {}",
-            chance.of(&["a-z A-Z", "-d a", "-s ' '", "' ' '\\n'", "-cd 'a-z\\n'", "a b"])
+            rng.pick(&["a-z A-Z", "-d a", "-s ' '", "' ' '\\n'", "-cd 'a-z\\n'", "a b"])
         ),
         9 => format!(
             "sed {}",
-            quoted(chance.of(&[
+            quote(rng.pick(&[
                 "s/a/X/",
                 "s/a/X/g",
                 "2d",
@@ -254,11 +265,11 @@ fn reader(chance: &mut Rng) -> String {
         ),
         10 => format!(
             "sed -n {}",
-            quoted(chance.of(&["2p", "/a/p", "2,3p", "$p", "/pear/,/fig/p", "s/a/b/p", "="]))
+            quote(rng.pick(&["2p", "/a/p", "2,3p", "$p", "/pear/,/fig/p", "s/a/b/p", "="]))
         ),
         11 => format!(
             "grep {}",
-            chance.of(&[
+            rng.pick(&[
                 "a",
                 "-v a",
                 "-c a",
@@ -274,7 +285,7 @@ fn reader(chance: &mut Rng) -> String {
         ),
         12 => format!(
             "awk {}",
-            quoted(chance.of(&[
+            quote(rng.pick(&[
                 "{print $1}",
                 "{print $2, $1}",
                 "NR==2",
@@ -287,9 +298,9 @@ fn reader(chance: &mut Rng) -> String {
         ),
         13 => "while read -r x y; do echo \"$y-$x\"; done".into(),
         14 => "xargs echo".into(),
-        15 => format!("xargs -n{} echo", 1 + chance.below(3)),
-        16 => chance
-            .of(&[
+        15 => format!("xargs -n{} echo", 1 + rng.below(3)),
+        16 => rng
+            .pick(&[
                 "tac",
                 "rev",
                 "nl",
@@ -305,10 +316,10 @@ fn reader(chance: &mut Rng) -> String {
     }
 }
 
-fn filter(chance: &mut Rng) -> String {
-    let file = chance.of(&["f1", "f2"]);
-    let (first, second) = (reader(chance), reader(chance));
-    match chance.below(3) {
+fn random_filter(rng: &mut Rng) -> String {
+    let file = rng.pick(&["f1", "f2"]);
+    let (first, second) = (random_stdin_reader(rng), random_stdin_reader(rng));
+    match rng.below(3) {
         0 => format!("{first} < {file}"),
         1 => format!("cat {file} | {first} | {second}"),
         _ => format!("{first} < {file} | {second}"),

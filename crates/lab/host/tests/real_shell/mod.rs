@@ -25,7 +25,7 @@ const SCRIPTS: u64 = 300;
 /// Scripts per bash process, because starting one is most of the cost.
 const BATCH: usize = 50;
 /// The separator between the scripts' outputs.
-const MARK: &str = "\u{1}end of script ";
+const SEPARATOR: &str = "\u{1}end of script ";
 
 /// bash's exit status after a stack overflow.
 const SEGMENTATION_FAULT: i32 = 128 + 11;
@@ -36,7 +36,7 @@ const TIMED_OUT: i32 = 124;
 const RUN_US_MAX: u64 = 20_000_000;
 
 /// Standard output and status in this shell.
-fn here(script: &str) -> (String, i32) {
+fn run_in_lab(script: &str) -> (String, i32) {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("a clock");
     let epoch_us = now.as_micros() as u64;
     let mut host = Host::new(HostOptions { epoch_us, ..HostOptions::default() });
@@ -68,14 +68,14 @@ fn here(script: &str) -> (String, i32) {
 }
 
 /// Runs several scripts in the system's bash. `None` if bash is not installed.
-fn there(scripts: &[String], folder: &Path) -> Option<Vec<(String, i32)>> {
+fn run_in_real_bash(scripts: &[String], folder: &Path) -> Option<Vec<(String, i32)>> {
     let mut all = String::new();
     for (at, script) in scripts.iter().enumerate() {
         let own = folder.join(format!("{at}"));
         fs::create_dir_all(&own).expect("a folder");
         fs::write(folder.join(format!("{at}.sh")), script).expect("a file");
         all.push_str(&format!(
-            "cd {at}; timeout 20 bash ../{at}.sh; echo '{MARK}'$?; cd \"$OLDPWD\"\n"
+            "cd {at}; timeout 20 bash ../{at}.sh; echo '{SEPARATOR}'$?; cd \"$OLDPWD\"\n"
         ));
     }
     let output = Command::new("bash")
@@ -93,7 +93,7 @@ fn there(scripts: &[String], folder: &Path) -> Option<Vec<(String, i32)>> {
     let mut rest = text.as_ref();
     let mut results = Vec::new();
     for _ in scripts {
-        let (out, after) = rest.split_once(MARK).expect("an end for each script");
+        let (out, after) = rest.split_once(SEPARATOR).expect("an end for each script");
         let (status, after) = after.split_once('\n').expect("a line");
         results.push((out.to_string(), status.parse().expect("a status")));
         rest = after;
@@ -101,7 +101,7 @@ fn there(scripts: &[String], folder: &Path) -> Option<Vec<(String, i32)>> {
     Some(results)
 }
 
-fn scratch() -> PathBuf {
+fn scratch_dir() -> PathBuf {
     let folder = std::env::temp_dir().join(format!("etcd-lab-shell-{}", std::process::id()));
     fs::create_dir_all(&folder).expect("a folder for scripts");
     folder
@@ -117,7 +117,7 @@ fn corpus() -> Vec<String> {
 
 /// Each line of `mistakes.txt` run plain, with `set -e` and with `set -u`, to compare which errors
 /// end a script.
-fn mistakes() -> impl Iterator<Item = String> {
+fn error_scripts() -> impl Iterator<Item = String> {
     let script = |line, mode| format!("{mode}trap 'echo end' EXIT\n{line}\necho next $?\n");
     let modes = ["", "set -e\n", "set -u\n"];
     let lines = include_str!("mistakes.txt").lines();
@@ -130,15 +130,15 @@ fn scripts_behave_as_in_bash() {
     let first =
         std::env::var("ETCD_LAB_SHELL_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(0);
     let mut scripts = corpus();
-    scripts.extend(mistakes());
+    scripts.extend(error_scripts());
     let written = scripts.len();
-    scripts.extend((first..first + count.unwrap_or(SCRIPTS)).map(grammar::script));
-    let folder = scratch();
+    scripts.extend((first..first + count.unwrap_or(SCRIPTS)).map(grammar::random_script));
+    let folder = scratch_dir();
     let (mut differ, mut report) = (0, String::new());
     let mut compared = 0;
     for (batch, scripts) in scripts.chunks(BATCH).enumerate() {
         let own = folder.join(format!("batch{batch}"));
-        let Some(results) = there(scripts, &own) else {
+        let Some(results) = run_in_real_bash(scripts, &own) else {
             test_support::skip("there is no bash on this machine to compare with");
             return;
         };
@@ -148,7 +148,7 @@ fn scripts_behave_as_in_bash() {
                 continue;
             }
             compared += 1;
-            let (ours, code) = here(script);
+            let (ours, code) = run_in_lab(script);
             if (&ours, code) != (&out, status) {
                 differ += 1;
                 if ours.len() + out.len() > 20_000 {

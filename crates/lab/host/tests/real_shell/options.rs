@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::process::{Command, Stdio};
 
-use posix::Effect;
-use tools::Words;
+use posix::OptionSupport;
+use tools::ArgParser;
 
 /// A system program's stdout and stderr. `None` if it is not installed.
-fn told(program: &str, words: &[&str]) -> Option<String> {
+fn real_program_output(program: &str, words: &[&str]) -> Option<String> {
     let mut command = Command::new(program);
     command.args(words).env_clear().env("PATH", "/usr/bin:/bin:/usr/sbin").env("LC_ALL", "C.UTF-8");
     let output = command.env("COLUMNS", "200").stdin(Stdio::null()).output().ok()?;
@@ -19,7 +19,7 @@ fn told(program: &str, words: &[&str]) -> Option<String> {
 }
 
 /// The options at the beginning of the lines of a help text.
-fn listed(help: &str) -> Vec<String> {
+fn parse_help_options(help: &str) -> Vec<String> {
     let mut found = Vec::new();
     for line in help.lines().filter(|line| line.starts_with(' ')) {
         let line = line.trim_start();
@@ -46,13 +46,13 @@ fn listed(help: &str) -> Vec<String> {
 }
 
 /// The letters of a usage such as `[-46A] [-b ADDRESS]`.
-fn letters(usage: &str) -> Vec<String> {
+fn parse_usage_letters(usage: &str) -> Vec<String> {
     let groups = usage.split("[-").skip(1).filter_map(|group| group.split([' ', ']']).next());
     groups.flat_map(str::chars).map(|letter| format!("-{letter}")).collect()
 }
 
 /// Single-dash long options, as openssl and Go programs list them.
-fn words(help: &str) -> Vec<String> {
+fn parse_single_dash_options(help: &str) -> Vec<String> {
     let lines = help.lines().filter_map(|line| line.trim_start().strip_prefix('-'));
     let name = |line: &str| {
         let end = line.find(|c: char| c == '=' || c.is_whitespace()).unwrap_or(line.len());
@@ -64,18 +64,18 @@ fn words(help: &str) -> Vec<String> {
 
 /// Counts by tool, and the options missing from the tables.
 #[derive(Default)]
-struct Count {
+struct OptionCoverage {
     by_tool: BTreeMap<String, [usize; 3]>,
     missing: Vec<String>,
 }
 
-impl Count {
-    fn add(&mut self, tool: &str, option: &str, effect: Option<Effect>) {
+impl OptionCoverage {
+    fn add(&mut self, tool: &str, option: &str, effect: Option<OptionSupport>) {
         let row = self.by_tool.entry(tool.into()).or_default();
         match effect {
-            Some(Effect::Obeyed) => row[0] += 1,
-            Some(Effect::Idle) => row[1] += 1,
-            Some(Effect::Absent) => row[2] += 1,
+            Some(OptionSupport::Implemented) => row[0] += 1,
+            Some(OptionSupport::Ignored) => row[1] += 1,
+            Some(OptionSupport::Unsupported) => row[2] += 1,
             None => self.missing.push(format!("{tool} {option}")),
         }
     }
@@ -97,22 +97,22 @@ impl Count {
 
 #[test]
 fn every_option_of_a_real_tool_is_in_a_table() {
-    let (mut count, mut skipped) = (Count::default(), Vec::new());
-    for tool in tools::all() {
-        let Words::Options(options) = tool.words else { continue };
+    let (mut count, mut skipped) = (OptionCoverage::default(), Vec::new());
+    for tool in tools::all_tools() {
+        let ArgParser::Options(options) = tool.arg_parser else { continue };
         let name = tool.names[0];
         // Not comparable: Debian's awk is mawk, `less` shows its help in a pager, and the others
         // differ between implementations.
         if ["awk", "less", "hostname", "clear", "which"].contains(&name) {
             continue;
         }
-        let Some(help) = told(name, &["--help"]) else {
+        let Some(help) = real_program_output(name, &["--help"]) else {
             skipped.push(name);
             continue;
         };
         let found = match name {
-            "ssh" | "scp" => letters(&help),
-            _ => listed(&help),
+            "ssh" | "scp" => parse_usage_letters(&help),
+            _ => parse_help_options(&help),
         };
         if found.is_empty() {
             skipped.push(name);
@@ -123,11 +123,15 @@ fn every_option_of_a_real_tool_is_in_a_table() {
             if (name, &*option) == ("cut", "-M") {
                 continue;
             }
-            let usual = ["--help", "--version"].contains(&&*option);
+            let is_standard = ["--help", "--version"].contains(&&*option);
             count.add(
                 name,
                 &option,
-                if usual { Some(Effect::Absent) } else { options.effect(&option) },
+                if is_standard {
+                    Some(OptionSupport::Unsupported)
+                } else {
+                    options.support_for(&option)
+                },
             );
         }
     }
@@ -139,18 +143,22 @@ fn every_option_of_a_real_tool_is_in_a_table() {
 
 #[test]
 fn every_option_of_the_real_systemctl_and_journalctl_is_in_a_table() {
-    let mut count = Count::default();
+    let mut count = OptionCoverage::default();
     for name in ["systemctl", "journalctl"] {
-        let Some(help) = told(name, &["--help"]) else {
+        let Some(help) = real_program_output(name, &["--help"]) else {
             test_support::skip(format_args!("there is no {name} on this machine to compare with"));
             continue;
         };
-        let options = systemd::options(name).expect("crate systemd has it");
-        let found = listed(&help);
+        let options = systemd::program_options(name).expect("crate systemd has it");
+        let found = parse_help_options(&help);
         assert!(found.len() > 30, "{name} tells of {} options", found.len());
         for option in found {
-            let usual = ["-h", "--help", "--version"].contains(&&*option);
-            let effect = if usual { Some(Effect::Absent) } else { options.effect(&option) };
+            let is_standard = ["-h", "--help", "--version"].contains(&&*option);
+            let effect = if is_standard {
+                Some(OptionSupport::Unsupported)
+            } else {
+                options.support_for(&option)
+            };
             count.add(name, &option, effect);
         }
     }
@@ -166,19 +174,20 @@ fn every_option_of_openssl_and_cfssl_is_in_a_table() {
     let all = commands("openssl", openssl)
         .chain(commands("cfssl", "gencert genkey sign certinfo print-defaults"))
         .chain([("cfssljson", "")]);
-    let mut count = Count::default();
+    let mut count = OptionCoverage::default();
     for (program, command) in all {
         let line = [command, if program == "openssl" { "-help" } else { "-h" }];
-        let Some(help) = told(program, line.strip_prefix(&[""]).unwrap_or(&line)) else {
+        let Some(help) = real_program_output(program, line.strip_prefix(&[""]).unwrap_or(&line))
+        else {
             test_support::skip(format_args!(
                 "there is no {program} on this machine to compare with"
             ));
             continue;
         };
-        let found = words(&help);
+        let found = parse_single_dash_options(&help);
         assert!(!found.is_empty(), "{program} {command} tells of nothing");
         for option in found {
-            let effect = certs::option_of(program, command, &option);
+            let effect = certs::option_effect(program, command, &option);
             count.add(&format!("{program} {command}"), &format!("-{option}"), effect);
         }
     }
@@ -186,7 +195,7 @@ fn every_option_of_openssl_and_cfssl_is_in_a_table() {
 }
 
 /// Removes the lines of openssl's error queue, which start with a thread ID.
-fn without_queue(text: &str) -> String {
+fn strip_error_queue(text: &str) -> String {
     text.lines().filter(|line| !line.contains(":error:")).map(|line| format!("{line}\n")).collect()
 }
 
@@ -216,7 +225,7 @@ fn unknown_options_are_rejected_as_by_the_real_program() {
         "su --no-such",
     ] {
         let program = line.split(' ').next().unwrap_or_default();
-        if told(program, &["--help"]).is_none() {
+        if real_program_output(program, &["--help"]).is_none() {
             test_support::skip(format_args!(
                 "there is no {program} on this machine to compare with"
             ));
@@ -224,25 +233,30 @@ fn unknown_options_are_rejected_as_by_the_real_program() {
         }
         // sudo breaks the lines of its usage where the terminal ends.
         let script = format!("export COLUMNS=80; {line} 2>&1 </dev/null; echo \"? $?\"");
-        let real = told("bash", &["-c", &script]).expect("it runs other scripts");
-        assert_eq!(without_queue(&super::here(&script).0), without_queue(&real), "{line}");
+        let real = real_program_output("bash", &["-c", &script]).expect("it runs other scripts");
+        assert_eq!(
+            strip_error_queue(&super::run_in_lab(&script).0),
+            strip_error_queue(&real),
+            "{line}"
+        );
     }
 }
 
 #[test]
 fn every_option_of_a_real_builtin_is_in_a_table() {
-    let Some(names) = told("bash", &["-c", "compgen -b"]) else {
+    let Some(names) = real_program_output("bash", &["-c", "compgen -b"]) else {
         test_support::skip("there is no bash on this machine to compare with");
         return;
     };
-    let mut count = Count::default();
+    let mut count = OptionCoverage::default();
     for name in names.lines() {
         assert!(bash::is_builtin(name), "{name}");
-        let usage = told("bash", &["-c", &format!("help -s '{name}'")]).unwrap_or_default();
+        let usage =
+            real_program_output("bash", &["-c", &format!("help -s '{name}'")]).unwrap_or_default();
         let letters = usage.split(['[', ' ', ']', '|']).filter_map(|word| word.strip_prefix('-'));
         for letter in letters.filter(|word| word.bytes().all(|byte| byte.is_ascii_alphanumeric())) {
             for letter in letter.chars() {
-                if let Some(effect) = bash::option_of_builtin(name, &format!("-{letter}")) {
+                if let Some(effect) = bash::builtin_option_support(name, &format!("-{letter}")) {
                     count.add(name, &format!("-{letter}"), effect);
                 }
             }

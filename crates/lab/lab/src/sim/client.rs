@@ -7,8 +7,8 @@ use proto::etcdserverpb::LeaseGrantResponse;
 use super::host::{Agent, CallEvent};
 use super::ops::Kind;
 use super::rng::Rng;
-use super::swarm::Mix;
-use super::view::{AgentContext, Outcome, Phase, User};
+use super::shared::{AgentContext, Outcome, Phase, User};
+use super::swarm::Workload;
 use crate::Micros;
 
 /// Pause after something went wrong.
@@ -17,7 +17,7 @@ const BACK_OFF_US: Micros = 100_000;
 enum State {
     Idle { until_us: Micros },
     Waiting { call: u64, kind: Kind, deadline_us: Micros },
-    Over,
+    Finished,
 }
 
 pub(crate) struct Client {
@@ -26,35 +26,35 @@ pub(crate) struct Client {
     weights: Vec<u64>,
     pause_us: Micros,
     /// Its preferred endpoint.
-    home: Option<String>,
+    preferred_endpoint: Option<String>,
     state: State,
 }
 
 impl Client {
-    pub(crate) fn new(mut rng: Rng, mix: &Mix) -> Self {
-        let user = if rng.percent(60) { User::Root } else { User::Limited };
-        let until_us = rng.within(100_000, 2_000_000);
+    pub(crate) fn new(mut rng: Rng, mix: &Workload) -> Self {
+        let user = if rng.roll_percent(60) { User::Root } else { User::Limited };
+        let until_us = rng.in_range(100_000, 2_000_000);
         Client {
             rng,
             user,
             weights: mix.weights.clone(),
             pause_us: mix.pause_us,
-            home: None,
+            preferred_endpoint: None,
             state: State::Idle { until_us },
         }
     }
 
-    fn ask(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        let Some(kind) = self.rng.weighted(&self.weights).map(|at| Kind::ALL[at]) else {
+    fn send_request(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let Some(kind) = self.rng.weighted_index(&self.weights).map(|at| Kind::ALL[at]) else {
             return;
         };
-        let (method, request) = kind.request(&mut self.rng, ctx.view);
-        let elsewhere = self.rng.percent(20);
-        let address = match &self.home {
+        let (method, request) = kind.random_request(&mut self.rng, ctx.shared);
+        let elsewhere = self.rng.roll_percent(20);
+        let address = match &self.preferred_endpoint {
             Some(home) if !elsewhere => home.clone(),
-            _ => ctx.view.some_endpoint(&mut self.rng),
+            _ => ctx.shared.random_endpoint(&mut self.rng),
         };
-        self.home.get_or_insert(address.clone());
+        self.preferred_endpoint.get_or_insert(address.clone());
         let call = ctx.call(address, self.user, method, request);
         let timeout_us = self.rng.pick(&[500_000, 2_000_000, 9_000_000]);
         self.state = State::Waiting { call, kind, deadline_us: now + timeout_us };
@@ -65,15 +65,15 @@ impl Client {
         self.state = State::Idle { until_us };
     }
 
-    fn learn(&mut self, kind: Kind, reply: &Bytes, ctx: &mut AgentContext<'_>) {
-        ctx.view.learn_revision(reply);
+    fn record_reply(&mut self, kind: Kind, reply: &Bytes, ctx: &mut AgentContext<'_>) {
+        ctx.shared.record_revision(reply);
         match kind {
             Kind::LeaseGrant => {
                 if let Ok(response) = LeaseGrantResponse::decode(reply.clone()) {
-                    ctx.view.learn_lease(response.id);
+                    ctx.shared.record_lease(response.id);
                 }
             }
-            Kind::MemberList => ctx.view.learn_members(reply),
+            Kind::MemberList => ctx.shared.record_members(reply),
             _ => {}
         }
     }
@@ -84,48 +84,54 @@ impl Agent for Client {
         match self.state {
             State::Idle { until_us } => Some(until_us),
             State::Waiting { deadline_us, .. } => Some(deadline_us),
-            State::Over => None,
+            State::Finished => None,
         }
     }
 
     fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         match self.state {
-            State::Idle { .. } if ctx.view.phase != Phase::Load => self.state = State::Over,
-            State::Idle { .. } => self.ask(now, ctx),
+            State::Idle { .. } if ctx.shared.phase != Phase::Load => self.state = State::Finished,
+            State::Idle { .. } => self.send_request(now, ctx),
             State::Waiting { call, kind, .. } => {
                 ctx.cancel(call);
-                ctx.view.count(kind.name(), Outcome::Unknown);
-                self.home = None;
+                ctx.shared.count_outcome(kind.name(), Outcome::Unknown);
+                self.preferred_endpoint = None;
                 self.pause(now, 0);
             }
-            State::Over => {}
+            State::Finished => {}
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
+    fn handle_event(
+        &mut self,
+        now: Micros,
+        call: u64,
+        event: CallEvent,
+        ctx: &mut AgentContext<'_>,
+    ) {
         let State::Waiting { call: waiting, kind, .. } = self.state else { return };
         if waiting != call {
             return;
         }
-        let (how, least_us) = match heard {
+        let (outcome, least_us) = match event {
             CallEvent::Reply(Ok(reply)) => {
-                self.learn(kind, &reply, ctx);
+                self.record_reply(kind, &reply, ctx);
                 (Outcome::Done, 0)
             }
             CallEvent::Reply(Err(status)) => {
-                ctx.view.learn_failure(kind.name(), self.user, &status);
+                ctx.shared.record_failure(kind.name(), self.user, &status);
                 (Outcome::Failed, 20_000)
             }
             CallEvent::Refused => {
-                self.home = None;
+                self.preferred_endpoint = None;
                 (Outcome::Failed, BACK_OFF_US)
             }
             CallEvent::Lost | CallEvent::Message(_) => {
-                self.home = None;
+                self.preferred_endpoint = None;
                 (Outcome::Unknown, BACK_OFF_US)
             }
         };
-        ctx.view.count(kind.name(), how);
+        ctx.shared.count_outcome(kind.name(), outcome);
         self.pause(now, least_us);
     }
 }

@@ -17,9 +17,9 @@ use proto::v3electionpb::{
 use proto::v3lockpb::{LockRequest, LockResponse, UnlockRequest};
 
 use super::host::{Agent, CallEvent};
-use super::ops::encoded;
+use super::ops::encode_message;
 use super::rng::Rng;
-use super::view::{AgentContext, Outcome, Phase, User};
+use super::shared::{AgentContext, Outcome, Phase, User};
 use crate::Micros;
 
 /// The load never writes here, as its ranges start at `k/`.
@@ -30,7 +30,7 @@ const BACK_OFF_US: Micros = 200_000;
 
 /// The interval in which a client relied on a lock or leadership.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Hold {
+pub(crate) struct HoldInterval {
     pub(crate) name: &'static [u8],
     pub(crate) key: Bytes,
     pub(crate) from_us: Micros,
@@ -38,11 +38,12 @@ pub(crate) struct Hold {
 }
 
 /// Describes each overlap between holds.
-pub(crate) fn overlaps(holds: &[Hold]) -> Vec<String> {
-    let mut sorted: Vec<&Hold> = holds.iter().filter(|hold| hold.from_us < hold.until_us).collect();
+pub(crate) fn find_overlaps(holds: &[HoldInterval]) -> Vec<String> {
+    let mut sorted: Vec<&HoldInterval> =
+        holds.iter().filter(|hold| hold.from_us < hold.until_us).collect();
     sorted.sort_by_key(|hold| (hold.name, hold.from_us));
     let mut found = Vec::new();
-    let mut longest: Option<&Hold> = None;
+    let mut longest: Option<&HoldInterval> = None;
     for hold in sorted {
         let before = longest.filter(|before| before.name == hold.name);
         if let Some(before) = before.filter(|before| before.until_us > hold.from_us) {
@@ -66,10 +67,10 @@ enum State {
     Idle,
     Granting,
     /// Waiting to acquire.
-    Queueing,
+    Acquiring,
     Holding,
     /// Querying the leader, or proclaiming a value as the leader.
-    Asking,
+    QueryingLeader,
     Proclaiming,
     Releasing,
 }
@@ -91,7 +92,7 @@ pub(crate) struct Contender {
 
 impl Contender {
     pub(crate) fn new(mut rng: Rng) -> Self {
-        let wake_us = Some(rng.within(500_000, 4_000_000));
+        let wake_us = Some(rng.in_range(500_000, 4_000_000));
         let name = rng.pick(&[LOCK, ELECTION]);
         Contender {
             rng,
@@ -110,7 +111,7 @@ impl Contender {
         self.name == LOCK
     }
 
-    fn ask(
+    fn send_request(
         &mut self,
         now: Micros,
         state: State,
@@ -118,49 +119,49 @@ impl Contender {
         request: Bytes,
         ctx: &mut AgentContext<'_>,
     ) {
-        let address = ctx.view.some_endpoint(&mut self.rng);
+        let address = ctx.shared.random_endpoint(&mut self.rng);
         self.state = state;
         self.call = Some(ctx.call(address, User::Root, method, request));
         self.wake_us = Some(now + TIMEOUT_US);
     }
 
-    fn grant(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        let ttl_s = self.rng.within(2, 6);
+    fn grant_lease(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let ttl_s = self.rng.in_range(2, 6);
         self.lease_until_us = now + ttl_s * 1_000_000;
-        let request = encoded(&LeaseGrantRequest { ttl: ttl_s as i64, id: 0 });
-        self.ask(now, State::Granting, method::lease::LEASE_GRANT, request, ctx);
+        let request = encode_message(&LeaseGrantRequest { ttl: ttl_s as i64, id: 0 });
+        self.send_request(now, State::Granting, method::lease::LEASE_GRANT, request, ctx);
     }
 
-    fn queue(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+    fn acquire(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         let (name, lease) = (Bytes::from_static(self.name), self.lease);
         let (method, request) = if self.is_lock() {
-            (method::lock::LOCK, encoded(&LockRequest { name, lease }))
+            (method::lock::LOCK, encode_message(&LockRequest { name, lease }))
         } else {
-            let value = ctx.view.fresh_value();
-            (method::election::CAMPAIGN, encoded(&CampaignRequest { name, lease, value }))
+            let value = ctx.shared.fresh_value();
+            (method::election::CAMPAIGN, encode_message(&CampaignRequest { name, lease, value }))
         };
-        self.ask(now, State::Queueing, method, request, ctx);
+        self.send_request(now, State::Acquiring, method, request, ctx);
     }
 
-    fn won(&mut self, now: Micros, reply: Bytes, ctx: &mut AgentContext<'_>) {
+    fn handle_acquired(&mut self, now: Micros, reply: Bytes, ctx: &mut AgentContext<'_>) {
         self.leader = if self.is_lock() {
             let key = LockResponse::decode(reply).unwrap_or_default().key;
             LeaderKey { key, ..LeaderKey::default() }
         } else {
             CampaignResponse::decode(reply).unwrap_or_default().leader.unwrap_or_default()
         };
-        self.hold = ctx.view.holds.len();
-        ctx.view.holds.push(Hold {
+        self.hold = ctx.shared.holds.len();
+        ctx.shared.holds.push(HoldInterval {
             name: self.name,
             key: self.leader.key.clone(),
             from_us: now,
             until_us: self.lease_until_us,
         });
-        self.keep(now);
+        self.keep_holding(now);
     }
 
     /// Holds on, for a moment or for longer than the lease lives.
-    fn keep(&mut self, now: Micros) {
+    fn keep_holding(&mut self, now: Micros) {
         self.state = State::Holding;
         let longest_us = self.rng.pick(&[100_000, 1_000_000, 7_000_000]);
         self.wake_us = Some(now + self.rng.below(longest_us));
@@ -168,30 +169,44 @@ impl Contender {
 
     fn use_or_release(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         let leader = Some(self.leader.clone());
-        if !self.is_lock() && ctx.view.phase == Phase::Load && self.rng.percent(60) {
-            if self.rng.percent(50) {
-                let request = encoded(&LeaderRequest { name: Bytes::from_static(self.name) });
-                return self.ask(now, State::Asking, method::election::LEADER, request, ctx);
+        if !self.is_lock() && ctx.shared.phase == Phase::Load && self.rng.roll_percent(60) {
+            if self.rng.roll_percent(50) {
+                let request =
+                    encode_message(&LeaderRequest { name: Bytes::from_static(self.name) });
+                return self.send_request(
+                    now,
+                    State::QueryingLeader,
+                    method::election::LEADER,
+                    request,
+                    ctx,
+                );
             }
-            let request = encoded(&ProclaimRequest { leader, value: ctx.view.fresh_value() });
-            return self.ask(now, State::Proclaiming, method::election::PROCLAIM, request, ctx);
+            let request =
+                encode_message(&ProclaimRequest { leader, value: ctx.shared.fresh_value() });
+            return self.send_request(
+                now,
+                State::Proclaiming,
+                method::election::PROCLAIM,
+                request,
+                ctx,
+            );
         }
-        let hold = &mut ctx.view.holds[self.hold];
+        let hold = &mut ctx.shared.holds[self.hold];
         hold.until_us = hold.until_us.min(now);
         let (method, request) = if self.is_lock() {
             let key = self.leader.key.clone();
-            (method::lock::UNLOCK, encoded(&UnlockRequest { key }))
+            (method::lock::UNLOCK, encode_message(&UnlockRequest { key }))
         } else {
-            (method::election::RESIGN, encoded(&ResignRequest { leader }))
+            (method::election::RESIGN, encode_message(&ResignRequest { leader }))
         };
-        self.ask(now, State::Releasing, method, request, ctx);
+        self.send_request(now, State::Releasing, method, request, ctx);
     }
 
     /// Checks that there is no other leader during its hold.
-    fn learn_leader(&self, now: Micros, reply: Bytes, ctx: &mut AgentContext<'_>) {
+    fn check_leader(&self, now: Micros, reply: Bytes, ctx: &mut AgentContext<'_>) {
         let kv = LeaderResponse::decode(reply).unwrap_or_default().kv.unwrap_or_default();
         if now < self.lease_until_us && kv.key != self.leader.key {
-            ctx.view.violations.push(format!(
+            ctx.shared.violations.push(format!(
                 "mutual exclusion: {} leads until {} us, and at {now} us {} was said to",
                 self.leader.key.escape_ascii(),
                 self.lease_until_us,
@@ -200,25 +215,25 @@ impl Contender {
         }
     }
 
-    fn rest(&mut self, now: Micros) {
+    fn go_idle(&mut self, now: Micros) {
         self.state = State::Idle;
         self.wake_us = Some(now + BACK_OFF_US + self.rng.below(2_000_000));
     }
 
     /// A failed query or proclamation does not affect the hold. Any other failure starts over.
-    fn failed(&mut self, now: Micros) {
+    fn handle_failure(&mut self, now: Micros) {
         match self.state {
-            State::Asking | State::Proclaiming => self.keep(now),
-            _ => self.rest(now),
+            State::QueryingLeader | State::Proclaiming => self.keep_holding(now),
+            _ => self.go_idle(now),
         }
     }
 
-    fn kind(&self) -> &'static str {
+    fn op_name(&self) -> &'static str {
         match self.state {
             State::Granting | State::Idle => "lease grant",
-            State::Queueing if self.is_lock() => "lock",
-            State::Queueing | State::Holding => "campaign",
-            State::Asking => "leader",
+            State::Acquiring if self.is_lock() => "lock",
+            State::Acquiring | State::Holding => "campaign",
+            State::QueryingLeader => "leader",
             State::Proclaiming => "proclaim",
             State::Releasing if self.is_lock() => "unlock",
             State::Releasing => "resign",
@@ -235,46 +250,52 @@ impl Agent for Contender {
         match (self.state, self.call.take()) {
             (_, Some(call)) => {
                 ctx.cancel(call);
-                ctx.view.count(self.kind(), Outcome::Unknown);
-                self.failed(now);
+                ctx.shared.count_outcome(self.op_name(), Outcome::Unknown);
+                self.handle_failure(now);
             }
             (State::Holding, None) => self.use_or_release(now, ctx),
-            (_, None) if ctx.view.phase == Phase::Last => self.wake_us = None,
-            (_, None) => self.grant(now, ctx),
+            (_, None) if ctx.shared.phase == Phase::Last => self.wake_us = None,
+            (_, None) => self.grant_lease(now, ctx),
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
+    fn handle_event(
+        &mut self,
+        now: Micros,
+        call: u64,
+        event: CallEvent,
+        ctx: &mut AgentContext<'_>,
+    ) {
         if self.call.take_if(|open| *open == call).is_none() {
             return;
         }
-        let kind = self.kind();
-        let reply = match heard {
+        let kind = self.op_name();
+        let reply = match event {
             CallEvent::Reply(Ok(reply)) => reply,
             CallEvent::Reply(Err(status)) => {
-                ctx.view.count(kind, Outcome::Failed);
-                ctx.view.learn_failure(kind, User::Root, &status);
-                return self.failed(now);
+                ctx.shared.count_outcome(kind, Outcome::Failed);
+                ctx.shared.record_failure(kind, User::Root, &status);
+                return self.handle_failure(now);
             }
             CallEvent::Refused | CallEvent::Lost | CallEvent::Message(_) => {
-                ctx.view.count(kind, Outcome::Unknown);
-                return self.failed(now);
+                ctx.shared.count_outcome(kind, Outcome::Unknown);
+                return self.handle_failure(now);
             }
         };
-        ctx.view.count(kind, Outcome::Done);
-        ctx.view.learn_revision(&reply);
+        ctx.shared.count_outcome(kind, Outcome::Done);
+        ctx.shared.record_revision(&reply);
         match self.state {
             State::Granting => {
                 self.lease = LeaseGrantResponse::decode(reply).unwrap_or_default().id;
-                self.queue(now, ctx);
+                self.acquire(now, ctx);
             }
-            State::Queueing => self.won(now, reply, ctx),
-            State::Asking => {
-                self.learn_leader(now, reply, ctx);
-                self.keep(now);
+            State::Acquiring => self.handle_acquired(now, reply, ctx),
+            State::QueryingLeader => {
+                self.check_leader(now, reply, ctx);
+                self.keep_holding(now);
             }
-            State::Proclaiming => self.keep(now),
-            State::Idle | State::Holding | State::Releasing => self.rest(now),
+            State::Proclaiming => self.keep_holding(now),
+            State::Idle | State::Holding | State::Releasing => self.go_idle(now),
         }
     }
 }
@@ -283,8 +304,13 @@ impl Agent for Contender {
 mod tests {
     use super::*;
 
-    fn hold(name: &'static [u8], key: &'static str, from_us: Micros, until_us: Micros) -> Hold {
-        Hold { name, key: key.into(), from_us, until_us }
+    fn hold(
+        name: &'static [u8],
+        key: &'static str,
+        from_us: Micros,
+        until_us: Micros,
+    ) -> HoldInterval {
+        HoldInterval { name, key: key.into(), from_us, until_us }
     }
 
     #[test]
@@ -296,11 +322,11 @@ mod tests {
             hold(LOCK, "late", 50, 40),
             hold(ELECTION, "other", 15, 25),
         ];
-        assert_eq!(overlaps(&holds), Vec::<String>::new());
+        assert_eq!(find_overlaps(&holds), Vec::<String>::new());
         holds.push(hold(LOCK, "three", 30, 35));
         holds.push(hold(LOCK, "four", 89, 95));
         assert_eq!(
-            overlaps(&holds),
+            find_overlaps(&holds),
             [
                 "mutual exclusion: three was given at 30 us, and two may rely on it until 90 us",
                 "mutual exclusion: four was given at 89 us, and two may rely on it until 90 us",

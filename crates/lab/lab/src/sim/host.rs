@@ -7,8 +7,8 @@ use cluster::{Actor, HostInput, HostOutput};
 use proto::Status;
 
 use super::rng::Rng;
-use super::swarm::Mix;
-use super::view::{AgentContext, Phase, View};
+use super::shared::{AgentContext, Phase, SharedState};
+use super::swarm::Workload;
 use super::{admin, client, contender, lease_holder, liveness, operator, v2, watcher};
 use crate::Micros;
 use crate::clients::ClientReport;
@@ -31,15 +31,21 @@ pub(crate) trait Agent {
     fn next_wake(&self) -> Option<Micros>;
     /// That time has come.
     fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>);
-    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>);
+    fn handle_event(
+        &mut self,
+        now: Micros,
+        call: u64,
+        event: CallEvent,
+        ctx: &mut AgentContext<'_>,
+    );
     /// The result that it still awaits at the end of a run, if any.
-    fn missing(&self, _: &View) -> Option<String> {
+    fn awaited_result(&self, _: &SharedState) -> Option<String> {
         None
     }
 }
 
 pub(crate) struct Clients {
-    view: View,
+    shared: SharedState,
     agents: Vec<Box<dyn Agent>>,
     owners: BTreeMap<u64, usize>,
     last_call: u64,
@@ -48,12 +54,12 @@ pub(crate) struct Clients {
 }
 
 impl Clients {
-    pub(crate) fn new(seed: u64, mix: &Mix, endpoints: Vec<String>) -> Self {
+    pub(crate) fn new(seed: u64, mix: &Workload, endpoints: Vec<String>) -> Self {
         let mut agents: Vec<Box<dyn Agent>> = Vec::new();
-        let mut who = 0;
+        let mut stream_id = 0;
         let mut rng = || {
-            who += 1;
-            Rng::of_client(seed, who)
+            stream_id += 1;
+            Rng::for_client(seed, stream_id)
         };
         let members = endpoints.len();
         for _ in 0..mix.clients {
@@ -62,19 +68,19 @@ impl Clients {
         for number in 0..mix.lease_holders {
             agents.push(Box::new(lease_holder::LeaseHolder::new(rng(), number)));
         }
-        agents.push(Box::new(watcher::Watcher::of_everything(rng())));
+        agents.push(Box::new(watcher::Watcher::for_all_keys(rng())));
         for _ in 0..mix.watchers {
             agents.push(Box::new(watcher::Watcher::new(rng())));
         }
         agents.push(Box::new(operator::Operator::new(rng(), members, mix.operator)));
-        agents.push(Box::new(admin::Login::new(rng())));
+        agents.push(Box::new(admin::LoginAgent::new(rng())));
         if mix.auth {
-            agents.push(Box::new(admin::Auth::new(rng())));
+            agents.push(Box::new(admin::AuthAgent::new(rng())));
         }
         if mix.quota {
-            agents.push(Box::new(admin::Space::new(rng())));
+            agents.push(Box::new(admin::QuotaAgent::new(rng())));
         }
-        agents.push(Box::new(liveness::LastRound::new(rng())));
+        agents.push(Box::new(liveness::LivenessProbe::new(rng())));
         for _ in 0..mix.contenders {
             agents.push(Box::new(contender::Contender::new(rng())));
         }
@@ -82,7 +88,7 @@ impl Clients {
             agents.push(Box::new(v2::V2Client::new(rng(), mix.pause_us)));
         }
         Clients {
-            view: View::new(endpoints, mix),
+            shared: SharedState::new(endpoints, mix),
             agents,
             owners: BTreeMap::new(),
             last_call: 0,
@@ -92,14 +98,14 @@ impl Clients {
     }
 
     /// Runs `act` on one agent.
-    fn with(
+    fn with_agent(
         &mut self,
         at: usize,
         out: &mut Vec<HostOutput>,
         act: impl FnOnce(&mut dyn Agent, &mut AgentContext<'_>),
     ) {
         let mut ctx = AgentContext {
-            view: &mut self.view,
+            shared: &mut self.shared,
             out,
             owners: &mut self.owners,
             last_call: &mut self.last_call,
@@ -116,7 +122,7 @@ impl Actor for Clients {
     fn turn(&mut self, now: Micros, inputs: Vec<HostInput>) -> Vec<HostOutput> {
         let mut out = Vec::new();
         for input in inputs {
-            let (call, heard) = match input {
+            let (call, event) = match input {
                 HostInput::Reply { call, result } => (call, CallEvent::Reply(result)),
                 HostInput::Message { call, message } => (call, CallEvent::Message(message)),
                 HostInput::Refused { call } => (call, CallEvent::Refused),
@@ -124,14 +130,14 @@ impl Actor for Clients {
                 _ => continue,
             };
             let Some(at) = self.owners.get(&call).copied() else { continue };
-            if !matches!(heard, CallEvent::Message(_)) {
+            if !matches!(event, CallEvent::Message(_)) {
                 self.owners.remove(&call);
             }
-            self.with(at, &mut out, |agent, ctx| agent.hear(now, call, heard, ctx));
+            self.with_agent(at, &mut out, |agent, ctx| agent.handle_event(now, call, event, ctx));
         }
         for at in 0..self.agents.len() {
             if self.agents[at].next_wake().is_some_and(|wake| wake <= now) {
-                self.with(at, &mut out, |agent, ctx| agent.wake(now, ctx));
+                self.with_agent(at, &mut out, |agent, ctx| agent.wake(now, ctx));
             }
         }
         // An agent that is late is woken with the next turn, never in the past.
@@ -147,17 +153,18 @@ impl Actor for Clients {
 
 impl SimulatedClients for Clients {
     fn finish(&mut self) {
-        self.view.phase = Phase::Last;
-        self.view.alarms_to_undo = self.quota;
+        self.shared.phase = Phase::Last;
+        self.shared.alarms_to_undo = self.quota;
     }
 
     fn take_losses(&mut self) -> Vec<u64> {
-        std::mem::take(&mut self.view.losses)
+        std::mem::take(&mut self.shared.losses)
     }
 
     fn report(&self) -> ClientReport {
-        let mut report = self.view.report();
-        report.missing = self.agents.iter().filter_map(|a| a.missing(&self.view)).collect();
+        let mut report = self.shared.report();
+        report.missing =
+            self.agents.iter().filter_map(|a| a.awaited_result(&self.shared)).collect();
         report
     }
 }

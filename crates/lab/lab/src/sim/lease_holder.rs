@@ -10,9 +10,9 @@ use proto::etcdserverpb::{
 use proto::method;
 
 use super::host::{Agent, CallEvent};
-use super::ops::encoded;
+use super::ops::encode_message;
 use super::rng::Rng;
-use super::view::{AgentContext, Outcome, Phase, User};
+use super::shared::{AgentContext, Outcome, Phase, User};
 use crate::Micros;
 
 const TIMEOUT_US: Micros = 8_000_000;
@@ -40,7 +40,7 @@ pub(crate) struct LeaseHolder {
 
 impl LeaseHolder {
     pub(crate) fn new(mut rng: Rng, number: u64) -> Self {
-        let wake_us = Some(rng.within(500_000, 4_000_000));
+        let wake_us = Some(rng.in_range(500_000, 4_000_000));
         LeaseHolder {
             rng,
             number,
@@ -60,69 +60,69 @@ impl LeaseHolder {
         ctx: &mut AgentContext<'_>,
     ) -> u64 {
         self.wake_us = Some(now + TIMEOUT_US);
-        let address = ctx.view.some_endpoint(&mut self.rng);
+        let address = ctx.shared.random_endpoint(&mut self.rng);
         ctx.call(address, User::Root, method, request)
     }
 
     fn grant(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        self.ttl_s = self.rng.within(2, 6);
+        self.ttl_s = self.rng.in_range(2, 6);
         let request = LeaseGrantRequest { ttl: self.ttl_s as i64, id: 0 };
-        let call = self.call(now, method::lease::LEASE_GRANT, encoded(&request), ctx);
+        let call = self.call(now, method::lease::LEASE_GRANT, encode_message(&request), ctx);
         self.state = State::Granting(call);
     }
 
     fn put(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         let request = PutRequest {
             key: format!("k/lease-{}", self.number).into(),
-            value: ctx.view.fresh_value(),
+            value: ctx.shared.fresh_value(),
             lease: self.lease,
             ..PutRequest::default()
         };
-        let call = self.call(now, method::kv::PUT, encoded(&request), ctx);
+        let call = self.call(now, method::kv::PUT, encode_message(&request), ctx);
         self.state = State::Putting(call);
     }
 
     fn renew(&mut self, now: Micros, stream: Option<u64>, ctx: &mut AgentContext<'_>) {
         if self.renewals_left == 0 {
-            return self.let_go(now, stream, ctx);
+            return self.release(now, stream, ctx);
         }
         self.renewals_left -= 1;
         let stream = stream.unwrap_or_else(|| {
-            let address = ctx.view.some_endpoint(&mut self.rng);
-            ctx.open(address, User::Root, method::lease::LEASE_KEEP_ALIVE)
+            let address = ctx.shared.random_endpoint(&mut self.rng);
+            ctx.open_stream(address, User::Root, method::lease::LEASE_KEEP_ALIVE)
         });
         ctx.send(stream, &LeaseKeepAliveRequest { id: self.lease });
         self.state = State::Renewing(Some(stream));
         self.wake_us = Some(now + self.ttl_s * 1_000_000 / 3);
     }
 
-    fn let_go(&mut self, now: Micros, stream: Option<u64>, ctx: &mut AgentContext<'_>) {
+    fn release(&mut self, now: Micros, stream: Option<u64>, ctx: &mut AgentContext<'_>) {
         if let Some(stream) = stream {
             ctx.cancel(stream);
         }
-        if self.rng.percent(40) {
+        if self.rng.roll_percent(40) {
             let request = LeaseRevokeRequest { id: self.lease };
-            let call = self.call(now, method::lease::LEASE_REVOKE, encoded(&request), ctx);
+            let call = self.call(now, method::lease::LEASE_REVOKE, encode_message(&request), ctx);
             self.state = State::Revoking(call);
         } else {
-            self.rest(now);
+            self.go_idle(now);
         }
     }
 
-    fn rest(&mut self, now: Micros) {
+    fn go_idle(&mut self, now: Micros) {
         self.state = State::Idle;
         self.wake_us = Some(now + BACK_OFF_US + self.rng.below(3_000_000));
     }
 
-    fn granted(&mut self, now: Micros, reply: Bytes, ctx: &mut AgentContext<'_>) {
-        let Ok(response) = LeaseGrantResponse::decode(reply) else { return self.rest(now) };
+    fn handle_grant(&mut self, now: Micros, reply: Bytes, ctx: &mut AgentContext<'_>) {
+        let Ok(response) = LeaseGrantResponse::decode(reply) else { return self.go_idle(now) };
         self.lease = response.id;
         self.renewals_left = self.rng.below(12);
-        ctx.view.learn_lease(response.id);
+        ctx.shared.record_lease(response.id);
         self.put(now, ctx);
     }
 
-    fn kind(&self) -> &'static str {
+    fn op_name(&self) -> &'static str {
         match self.state {
             State::Granting(_) => "lease grant",
             State::Putting(_) => "put",
@@ -139,15 +139,15 @@ impl Agent for LeaseHolder {
 
     fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         match self.state {
-            State::Idle if ctx.view.phase == Phase::Last => self.wake_us = None,
+            State::Idle if ctx.shared.phase == Phase::Last => self.wake_us = None,
             State::Idle => self.grant(now, ctx),
             State::Granting(call) | State::Putting(call) | State::Revoking(call) => {
                 ctx.cancel(call);
-                ctx.view.count(self.kind(), Outcome::Unknown);
-                self.rest(now);
+                ctx.shared.count_outcome(self.op_name(), Outcome::Unknown);
+                self.go_idle(now);
             }
             State::Renewing(stream) => {
-                if ctx.view.phase == Phase::Last {
+                if ctx.shared.phase == Phase::Last {
                     self.renewals_left = 0;
                 }
                 self.renew(now, stream, ctx);
@@ -155,49 +155,55 @@ impl Agent for LeaseHolder {
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
-        match (self.state, heard) {
-            (State::Renewing(Some(stream)), heard) if stream == call => match heard {
+    fn handle_event(
+        &mut self,
+        now: Micros,
+        call: u64,
+        event: CallEvent,
+        ctx: &mut AgentContext<'_>,
+    ) {
+        match (self.state, event) {
+            (State::Renewing(Some(stream)), event) if stream == call => match event {
                 CallEvent::Message(message) => {
-                    ctx.view.count("keep-alive", Outcome::Done);
+                    ctx.shared.count_outcome("keep-alive", Outcome::Done);
                     let ended =
                         LeaseKeepAliveResponse::decode(message).is_ok_and(|reply| reply.ttl <= 0);
                     if ended {
                         ctx.cancel(stream);
-                        self.rest(now);
+                        self.go_idle(now);
                     }
                 }
-                heard => {
-                    if let CallEvent::Reply(Err(status)) = heard {
-                        ctx.view.learn_failure("keep-alive", User::Root, &status);
+                event => {
+                    if let CallEvent::Reply(Err(status)) = event {
+                        ctx.shared.record_failure("keep-alive", User::Root, &status);
                     }
-                    ctx.view.count("keep-alive", Outcome::Failed);
+                    ctx.shared.count_outcome("keep-alive", Outcome::Failed);
                     self.state = State::Renewing(None);
                     self.wake_us = Some(now + BACK_OFF_US);
                 }
             },
             (
                 State::Granting(waiting) | State::Putting(waiting) | State::Revoking(waiting),
-                heard,
+                event,
             ) if waiting == call => {
-                let kind = self.kind();
-                match heard {
+                let kind = self.op_name();
+                match event {
                     CallEvent::Reply(Ok(reply)) => {
-                        ctx.view.count(kind, Outcome::Done);
+                        ctx.shared.count_outcome(kind, Outcome::Done);
                         match self.state {
-                            State::Granting(_) => self.granted(now, reply, ctx),
+                            State::Granting(_) => self.handle_grant(now, reply, ctx),
                             State::Putting(_) => self.renew(now, None, ctx),
-                            _ => self.rest(now),
+                            _ => self.go_idle(now),
                         }
                     }
                     CallEvent::Reply(Err(status)) => {
-                        ctx.view.count(kind, Outcome::Failed);
-                        ctx.view.learn_failure(kind, User::Root, &status);
-                        self.rest(now);
+                        ctx.shared.count_outcome(kind, Outcome::Failed);
+                        ctx.shared.record_failure(kind, User::Root, &status);
+                        self.go_idle(now);
                     }
                     _ => {
-                        ctx.view.count(kind, Outcome::Unknown);
-                        self.rest(now);
+                        ctx.shared.count_outcome(kind, Outcome::Unknown);
+                        self.go_idle(now);
                     }
                 }
             }

@@ -5,18 +5,18 @@
 
 use std::collections::BTreeMap;
 
-use frame::{Action, DiskFault, Kind, MachineOptions, SessionOptions};
+use frame::{Action, DiskFault, MachineOptions, ProcessAction, SessionOptions};
 use member::MemberInfo;
 
 use super::faults::Fault;
+use super::hosting::Hosting;
 use super::rng::Rng;
-use super::site::Site;
-use super::swarm::Swarm;
+use super::swarm::SwarmConfig;
 use super::{KILL_JOINER_PERCENT, SimOptions, actor_of};
 use crate::{InProcess, Lab, Micros};
 
 /// Machines without a member at first.
-const SPARE: u32 = 2;
+const SPARE_MACHINES: u32 = 2;
 /// The releases of a rolling upgrade, in order.
 const RELEASES: [&str; 2] = ["3.5.37", "3.6.17"];
 /// A member that has not joined after this long gets an updated `--initial-cluster`.
@@ -27,21 +27,21 @@ const DAY_S: i64 = 86_400;
 
 /// A machine that can run a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Place {
+pub(crate) struct MemberMachine {
     pub(crate) name: String,
     pub(crate) address: String,
     /// Whether members use peer TLS.
     pub(crate) has_tls: bool,
 }
 
-impl Place {
+impl MemberMachine {
     /// The member's peer URL, with the machine's address or name.
     pub(crate) fn peer_url(&self, by_name: bool) -> String {
         let host = if by_name { &self.name } else { &self.address };
         format!("{}://{host}:2380", if self.has_tls { "https" } else { "http" })
     }
 
-    pub(crate) fn is_at(&self, urls: &[String]) -> bool {
+    pub(crate) fn matches_peer_urls(&self, urls: &[String]) -> bool {
         urls.iter().any(|url| [false, true].iter().any(|by_name| self.peer_url(*by_name) == *url))
     }
 
@@ -51,12 +51,12 @@ impl Place {
 }
 
 /// A client and these machines, with nothing on them but etcd's programs.
-pub(crate) fn build(session: &mut SessionOptions, has_tls: bool) -> Vec<Place> {
+pub(crate) fn build(session: &mut SessionOptions, has_tls: bool) -> Vec<MemberMachine> {
     let place = |number| {
         let (name, address) = (format!("m{number}"), format!("10.240.0.{}", 10 + number));
-        Place { name, address, has_tls }
+        MemberMachine { name, address, has_tls }
     };
-    let places: Vec<Place> = (1..=session.members + SPARE).map(place).collect();
+    let places: Vec<MemberMachine> = (1..=session.members + SPARE_MACHINES).map(place).collect();
     let machine = |name: &str, address: &str| MachineOptions {
         name: name.into(),
         address: address.into(),
@@ -76,7 +76,7 @@ enum PlannedAction {
 }
 
 pub(crate) struct Machines {
-    places: Vec<Place>,
+    machines: Vec<MemberMachine>,
     /// How many of them have a member at first.
     members: usize,
     /// The pending actions, by time and planning order.
@@ -95,11 +95,15 @@ pub(crate) struct Machines {
 }
 
 impl Machines {
-    pub(crate) fn new(options: SimOptions, swarm: &Swarm, places: Vec<Place>) -> Self {
-        let mut rng = Rng::of_faults(options.seed, 5);
+    pub(crate) fn new(
+        options: SimOptions,
+        swarm: &SwarmConfig,
+        machines: Vec<MemberMachine>,
+    ) -> Self {
+        let mut rng = Rng::for_faults(options.seed, 5);
         let mut this = Machines {
             members: swarm.session.members as usize,
-            places,
+            machines,
             planned_actions: BTreeMap::new(),
             planned: 0,
             restart_ms: rng.pick(&[0, 1, 100, 1_000, 3_000]),
@@ -109,16 +113,16 @@ impl Machines {
             joined: BTreeMap::new(),
             rng,
         };
-        if this.places[0].has_tls {
-            this.type_at(1, "client", this.certificates());
+        if this.machines[0].has_tls {
+            this.schedule_line(1, "client", this.certificates_script());
         }
-        let all: Vec<(String, String)> = this.places[..this.members]
+        let all: Vec<(String, String)> = this.machines[..this.members]
             .iter()
             .map(|place| (place.name.clone(), place.peer_url(false)))
             .collect();
         for at in 0..this.members {
-            let name = this.places[at].name.clone();
-            this.type_at(1, &name, this.installation(at, &all, false));
+            let name = this.machines[at].name.clone();
+            this.schedule_line(1, &name, this.install_script(at, &all, false));
         }
         if options.upgrades {
             this.plan_upgrades(options.duration_us);
@@ -127,18 +131,18 @@ impl Machines {
         this
     }
 
-    fn plan(&mut self, time: Micros, planned_action: PlannedAction) {
+    fn schedule(&mut self, time: Micros, planned_action: PlannedAction) {
         self.planned += 1;
         self.planned_actions.insert((time, self.planned), planned_action);
     }
 
-    fn type_at(&mut self, time: Micros, machine: &str, line: String) {
-        self.plan(time, PlannedAction::Type(machine.into(), line));
+    fn schedule_line(&mut self, time: Micros, machine: &str, line: String) {
+        self.schedule(time, PlannedAction::Type(machine.into(), line));
     }
 
     /// The script that creates a CA and a certificate per machine, on the client.
-    fn certificates(&self) -> String {
-        let hosts = self.places.iter().map(|place| format!("{}={}", place.name, place.address));
+    fn certificates_script(&self) -> String {
+        let hosts = self.machines.iter().map(|place| format!("{}={}", place.name, place.address));
         let hosts: Vec<String> = hosts.collect();
         format!(
             "mkdir -p pki; cd pki\n\
@@ -155,9 +159,9 @@ impl Machines {
 
     /// The script that sets up a member on a machine. A new member starts with an empty directory.
     /// One that has already begun to join keeps its data, since it may have voted.
-    fn installation(&self, at: usize, all: &[(String, String)], joins: bool) -> String {
-        let place = &self.places[at];
-        let Place { name, address, .. } = place;
+    fn install_script(&self, at: usize, all: &[(String, String)], joins: bool) -> String {
+        let place = &self.machines[at];
+        let MemberMachine { name, address, .. } = place;
         let own_url = all.iter().find(|(other, _)| other == name).map(|(_, url)| url.clone());
         let all: Vec<String> = all.iter().map(|(name, url)| format!("{name}={url}")).collect();
         let (mut before, mut flags) = (String::new(), String::new());
@@ -202,15 +206,16 @@ impl Machines {
 
     /// A rolling upgrade over the whole run, by the archive of each release.
     fn plan_upgrades(&mut self, duration_us: Micros) {
-        let steps = (RELEASES.len() * self.places.len()) as u64;
+        let steps = (RELEASES.len() * self.machines.len()) as u64;
         let pause_us = duration_us / (steps + 1);
         let mut time = pause_us;
         for release in RELEASES {
-            self.plan(time, PlannedAction::Release(release));
-            for at in 0..self.places.len() {
-                let name = self.places[at].name.clone();
-                let line = format!("{}\nsystemctl restart --no-block etcd", download(release));
-                self.type_at(time, &name, line);
+            self.schedule(time, PlannedAction::Release(release));
+            for at in 0..self.machines.len() {
+                let name = self.machines[at].name.clone();
+                let line =
+                    format!("{}\nsystemctl restart --no-block etcd", download_command(release));
+                self.schedule_line(time, &name, line);
                 time += pause_us;
             }
         }
@@ -220,20 +225,21 @@ impl Machines {
     fn plan_skews(&mut self, duration_us: Micros) {
         let mut time = 3_000_000;
         loop {
-            time += self.rng.within(1_000_000, 15_000_000);
+            time += self.rng.in_range(1_000_000, 15_000_000);
             if time >= duration_us {
                 return;
             }
-            let name = self.places[self.rng.below(self.places.len() as u64) as usize].name.clone();
+            let name =
+                self.machines[self.rng.below(self.machines.len() as u64) as usize].name.clone();
             let by_s = self.rng.pick(&[-5, 2, 60, -3_600, DAY_S, 400 * DAY_S, -2 * DAY_S]);
-            let cure_us = time + self.rng.within(100_000, 6_000_000);
+            let cure_us = time + self.rng.in_range(100_000, 6_000_000);
             let clock = |by_s| PlannedAction::Act(Action::Clock { machine: name.clone(), by_s });
-            self.plan(time, clock(by_s));
-            self.plan(cure_us, clock(-by_s));
+            self.schedule(time, clock(by_s));
+            self.schedule(cure_us, clock(-by_s));
         }
     }
 
-    fn act(&mut self, run: &mut InProcess, action: &Action) {
+    fn apply_action(&mut self, run: &mut InProcess, action: &Action) {
         // An action that does not apply is refused, as intended.
         let done = run.lab_mut().act(action).is_ok();
         match action {
@@ -247,46 +253,53 @@ impl Machines {
 }
 
 /// The command that installs a release over the existing binaries.
-fn download(release: &str) -> String {
+fn download_command(release: &str) -> String {
     format!(
         "cd /tmp; wget -q https://github.com/etcd-io/etcd/releases/download/v{release}/etcd-v{release}-linux-amd64.tar.gz \
          && tar -xf etcd-v{release}-linux-amd64.tar.gz && install etcd-v{release}-linux-amd64/etcd* /usr/bin/; cd"
     )
 }
 
-impl Site for Machines {
+impl Hosting for Machines {
     fn endpoints(&self, _: &Lab) -> Vec<String> {
-        self.places[..self.members].iter().map(|place| format!("{}:2379", place.address)).collect()
+        self.machines[..self.members]
+            .iter()
+            .map(|place| format!("{}:2379", place.address))
+            .collect()
     }
 
     /// Starts and stops go through `systemctl`. Other faults are applied directly.
-    fn take_faults(&mut self, _: &mut InProcess, faults: Vec<Fault>) {
+    fn schedule_faults(&mut self, _: &mut InProcess, faults: Vec<Fault>) {
         for (time, action) in faults {
             let verb = match &action {
-                Action::Member { kind: Kind::Start, member } => Some(("start", member.clone())),
-                Action::Member { kind: Kind::Stop, member } => Some(("stop", member.clone())),
+                Action::Member { kind: ProcessAction::Start, member } => {
+                    Some(("start", member.clone()))
+                }
+                Action::Member { kind: ProcessAction::Stop, member } => {
+                    Some(("stop", member.clone()))
+                }
                 _ => None,
             };
             match verb {
                 Some((verb, machine)) => {
-                    self.type_at(time, &machine, format!("systemctl {verb} --no-block etcd"));
+                    self.schedule_line(time, &machine, format!("systemctl {verb} --no-block etcd"));
                 }
-                None => self.plan(time, PlannedAction::Act(action)),
+                None => self.schedule(time, PlannedAction::Act(action)),
             }
         }
     }
 
-    fn next_us(&self) -> Option<Micros> {
+    fn next_action_us(&self) -> Option<Micros> {
         self.planned_actions.first_key_value().map(|((time, _), _)| *time)
     }
 
-    fn act_now(&mut self, run: &mut InProcess) {
+    fn run_due_actions(&mut self, run: &mut InProcess) {
         let now = run.lab().now();
         while let Some(entry) =
             self.planned_actions.first_entry().filter(|entry| entry.key().0 <= now)
         {
             match entry.remove() {
-                PlannedAction::Act(action) => self.act(run, &action),
+                PlannedAction::Act(action) => self.apply_action(run, &action),
                 PlannedAction::Type(machine, line) => {
                     run.lab_mut().exec(&machine, &line).expect("the machines are known");
                 }
@@ -297,29 +310,31 @@ impl Site for Machines {
         run.take_events();
     }
 
-    fn lose(&mut self, run: &mut InProcess, ids: Vec<u64>) {
+    fn destroy_members(&mut self, run: &mut InProcess, ids: Vec<u64>) {
         for id in ids {
             if let Some(at) = actor_of(run, id) {
                 let machine = run.lab().world().name(cluster::ActorId::Member(at)).to_string();
-                self.act(run, &Action::Lose { machine });
+                self.apply_action(run, &Action::Lose { machine });
             }
         }
     }
 
-    fn look(&mut self, run: &mut InProcess, members: &[MemberInfo]) {
+    fn start_new_members(&mut self, run: &mut InProcess, members: &[MemberInfo]) {
         let now = run.lab().now();
         for member in members.iter().filter(|member| !member.is_started()) {
             let reported_us = self.joined.get(&member.id).copied();
             if reported_us.is_some_and(|reported_us| now < reported_us + TIMEOUT_US) {
                 continue;
             }
-            let found = self.places.iter().position(|place| place.is_at(&member.peer_urls));
+            let found =
+                self.machines.iter().position(|place| place.matches_peer_urls(&member.peer_urls));
             // The first members have no names either before they have published them.
-            let Some(at) = found.filter(|at| reported_us.is_some() || !self.is_first(*at, member))
+            let Some(at) =
+                found.filter(|at| reported_us.is_some() || !self.is_initial_member(*at, member))
             else {
                 continue;
             };
-            let name = self.places[at].name.clone();
+            let name = self.machines[at].name.clone();
             let known = |other: &MemberInfo| {
                 let own = if other.id == member.id { &name } else { &other.name };
                 other.peer_urls.first().map(|url| (own.clone(), url.clone()))
@@ -328,51 +343,54 @@ impl Site for Machines {
             let mut lines = Vec::new();
             if reported_us.is_none() {
                 lines.push("systemctl stop etcd 2>/dev/null; rm -rf /var/lib/etcd".to_string());
-                lines.extend(self.release.map(download));
-                if self.rng.percent(KILL_JOINER_PERCENT) {
-                    let kill = Action::Member { kind: Kind::Kill, member: name.clone() };
-                    let kill_us = now + self.rng.within(10_000, 1_000_000);
-                    self.plan(kill_us, PlannedAction::Act(kill));
+                lines.extend(self.release.map(download_command));
+                if self.rng.roll_percent(KILL_JOINER_PERCENT) {
+                    let kill = Action::Member { kind: ProcessAction::Kill, member: name.clone() };
+                    let kill_us = now + self.rng.in_range(10_000, 1_000_000);
+                    self.schedule(kill_us, PlannedAction::Act(kill));
                 }
             }
-            lines.push(self.installation(at, &all, true));
+            lines.push(self.install_script(at, &all, true));
             self.joined.insert(member.id, now);
-            self.type_at(now, &name, lines.join("\n"));
+            self.schedule_line(now, &name, lines.join("\n"));
         }
         self.stop_removed(run, members);
-        self.act_now(run);
+        self.run_due_actions(run);
     }
 
     fn heal(&mut self, run: &mut InProcess, members: &[MemberInfo]) {
         self.planned_actions.clear();
         run.lab_mut().world_mut().end_crashes();
-        self.act(run, &Action::Heal);
+        self.apply_action(run, &Action::Heal);
         for (machine, by_s) in std::mem::take(&mut self.skews_s) {
-            self.act(run, &Action::Clock { machine, by_s: -by_s });
+            self.apply_action(run, &Action::Clock { machine, by_s: -by_s });
         }
         self.skews_s.clear();
         let now = run.lab().now();
-        for place in self.places.clone() {
+        for place in self.machines.clone() {
             let member = place.name.clone();
-            self.act(run, &Action::Member { kind: Kind::Resume, member: member.clone() });
-            self.act(run, &Action::Disk { member, fault: DiskFault::Heal });
-            if members.iter().any(|member| place.is_at(&member.peer_urls)) {
-                self.type_at(now, &place.name, "systemctl start --no-block etcd".into());
+            self.apply_action(
+                run,
+                &Action::Member { kind: ProcessAction::Resume, member: member.clone() },
+            );
+            self.apply_action(run, &Action::Disk { member, fault: DiskFault::Heal });
+            if members.iter().any(|member| place.matches_peer_urls(&member.peer_urls)) {
+                self.schedule_line(now, &place.name, "systemctl start --no-block etcd".into());
             }
         }
         self.joined.values_mut().for_each(|reported_us| *reported_us = 0);
-        self.look(run, members);
+        self.start_new_members(run, members);
     }
 
-    fn joined(&self) -> u32 {
+    fn joined_count(&self) -> u32 {
         self.joined.len() as u32
     }
 }
 
 impl Machines {
     /// Whether this is an initial member, which starts without the operator.
-    fn is_first(&self, at: usize, member: &MemberInfo) -> bool {
-        let urls = [self.places[at].peer_url(false)];
+    fn is_initial_member(&self, at: usize, member: &MemberInfo) -> bool {
+        let urls = [self.machines[at].peer_url(false)];
         at < self.members && member::id::member_id(&urls, "etcd-cluster", None) == member.id
     }
 
@@ -384,15 +402,15 @@ impl Machines {
             return;
         }
         let (world, now) = (run.lab().world(), run.lab().now());
-        for place in self.places.clone() {
+        for place in self.machines.clone() {
             let Ok(at) = world.member_named(&place.name) else { continue };
-            if members.iter().any(|member| place.is_at(&member.peer_urls)) {
+            if members.iter().any(|member| place.matches_peer_urls(&member.peer_urls)) {
                 self.removed_us.remove(&place.name);
                 continue;
             }
             let removed_us = *self.removed_us.entry(place.name.clone()).or_insert(now);
             if now > removed_us + REMOVAL_GRACE_US && world.process(at).is_alive() {
-                self.type_at(now, &place.name, "systemctl stop --no-block etcd".into());
+                self.schedule_line(now, &place.name, "systemctl stop --no-block etcd".into());
             }
         }
     }

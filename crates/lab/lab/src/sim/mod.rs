@@ -8,6 +8,7 @@ mod client;
 mod contender;
 mod faults;
 mod host;
+mod hosting;
 mod kubernetes;
 mod lease_holder;
 mod liveness;
@@ -16,39 +17,38 @@ mod operator;
 mod ops;
 mod processes;
 mod rng;
-mod site;
+mod shared;
 mod swarm;
 mod v2;
-mod view;
 mod watcher;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster::{DiskTally, Planted, Tally};
+use cluster::{DiskTally, EventCounts, InjectedBug};
 use member::MemberInfo;
 
 use crate::clients::OpCount;
 use crate::{InProcess, Lab, Micros};
+use hosting::Hosting;
 use machines::Machines;
 use operator::Task;
 use processes::Processes;
 use rng::Rng;
-use site::Site;
-use swarm::Swarm;
+use swarm::SwarmConfig;
 
 /// How long the load continues after all faults are repaired.
 const AFTER_HEALING_US: Micros = 5_000_000;
 /// A graceful stop takes no longer than that.
 const STOPPING_US: Micros = 2_000_000;
 /// Time for the last round and for all leases to end, on top.
-const LAST_US: Micros = 25_000_000;
+const LAST_PHASE_US: Micros = 25_000_000;
 /// Extra time for members that still lag at the end.
 const TIMEOUT_US: Micros = 3_000_000;
 /// Extra time for operators, who may still have two machines to rebuild, with a timeout for each
 /// request.
 const OPERATORS_US: Micros = 60_000_000;
 /// How often the run checks whether a new member needs a process.
-const LOOK_US: Micros = 250_000;
+const POLL_US: Micros = 250_000;
 /// Percentage of new members that are killed while catching up.
 const KILL_JOINER_PERCENT: u64 = 40;
 
@@ -70,7 +70,7 @@ pub struct SimReport {
     pub ops: BTreeMap<&'static str, OpCount>,
     /// Error texts that clients received, with counts.
     pub refusals: BTreeMap<String, u64>,
-    pub tally: Tally,
+    pub tally: EventCounts,
     pub disks: DiskTally,
     /// Violations of checked properties, and of liveness at the end.
     pub failures: Vec<String>,
@@ -86,7 +86,7 @@ pub struct SimOptions {
     /// Virtual time under faults; the recovery comes on top.
     pub duration_us: Micros,
     /// A fault outside of Raft's assumptions, to prove the checkers.
-    pub planted: Option<Planted>,
+    pub planted: Option<InjectedBug>,
     /// Members begin as 3.4, and are replaced one by one, release by release.
     pub upgrades: bool,
     /// Each member is a service on a separate machine, managed by simulated operators.
@@ -113,41 +113,41 @@ pub fn simulate(options: SimOptions) -> SimReport {
     if options.kubernetes {
         return kubernetes::simulate(options);
     }
-    simulate_swarm(options, Swarm::draw(options.seed, options.planted))
+    simulate_swarm(options, SwarmConfig::generate(options.seed, options.planted))
 }
 
-fn simulate_swarm(options: SimOptions, mut swarm: Swarm) -> SimReport {
+fn simulate_swarm(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
     if options.upgrades {
         swarm.session.profile = "3.4".into();
         if !options.machines {
             // A joining member would run the first release.
-            swarm.mix.operator = Task::Ask;
+            swarm.workload.operator = Task::List;
         }
         // As in real etcd, releases differ in two decisions at apply time and would diverge: who
         // may compact with auth enabled, and whether nested transactions count against an exhausted
         // quota.
-        (swarm.mix.auth, swarm.mix.quota) = (false, false);
+        (swarm.workload.auth, swarm.workload.quota) = (false, false);
         swarm.flags.quota_backend_bytes = 0;
         // 3.6 keeps tombstones that older ones drop, so states differ until the next compaction.
         swarm.flags.digest_every_entries = 0;
     }
-    let mut site: Box<dyn Site> = match options.machines {
+    let mut site: Box<dyn Hosting> = match options.machines {
         false => Box::new(Processes::new(options.seed, &swarm)),
         true => {
-            let has_tls = Rng::of_faults(options.seed, 6).percent(30);
-            swarm.mix.places = machines::build(&mut swarm.session, has_tls);
+            let has_tls = Rng::for_faults(options.seed, 6).roll_percent(30);
+            swarm.workload.machines = machines::build(&mut swarm.session, has_tls);
             swarm.world.flags = Some(Box::new(swarm.flags.clone()));
-            Box::new(Machines::new(options, &swarm, swarm.mix.places.clone()))
+            Box::new(Machines::new(options, &swarm, swarm.workload.machines.clone()))
         }
     };
     let lab = Lab::with_flags(swarm.session.clone(), swarm.world.clone(), swarm.flags.clone());
     let mut run = InProcess::new(lab.expect("simulated sessions have good options"));
     run.lab_mut().world_mut().judge_clients();
     let endpoints = site.endpoints(run.lab());
-    let clients = host::Clients::new(options.seed, &swarm.mix, endpoints);
+    let clients = host::Clients::new(options.seed, &swarm.workload, endpoints);
     run.lab_mut().add_clients(Box::new(clients));
-    let (faults, planned) = faults::draw(options, &swarm);
-    site.take_faults(&mut run, planned);
+    let (faults, planned) = faults::generate(options, &swarm);
+    site.schedule_faults(&mut run, planned);
     let mut driver = Driver { run, site };
     driver.run_until(options.duration_us);
     driver.heal_all();
@@ -158,15 +158,15 @@ fn simulate_swarm(options: SimOptions, mut swarm: Swarm) -> SimReport {
     if let Some(clients) = driver.run.lab_mut().clients_mut() {
         clients.finish();
     }
-    driver.run_until(options.duration_us + AFTER_HEALING_US + LAST_US);
+    driver.run_until(options.duration_us + AFTER_HEALING_US + LAST_PHASE_US);
     // The cluster itself may have written something just now.
     let timeout_us = if options.machines { OPERATORS_US } else { TIMEOUT_US };
     let timeout_us = driver.run.lab().now() + timeout_us;
     let lags = |driver: &mut Driver| {
-        !driver.not_alive().is_empty() || options.machines && driver.is_missing_something()
+        !driver.liveness_failures().is_empty() || options.machines && driver.is_awaiting_results()
     };
     while lags(&mut driver) && driver.run.lab().now() < timeout_us {
-        let next = driver.run.lab().now() + LOOK_US;
+        let next = driver.run.lab().now() + POLL_US;
         driver.run_until(next);
     }
     driver.report(options, &swarm, faults, Vec::new())
@@ -181,7 +181,7 @@ pub fn simulate_scene(options: SimOptions, scene: &frame::Scene) -> SimReport {
 /// Advances the world and runs the site that manages the members.
 struct Driver {
     run: InProcess,
-    site: Box<dyn Site>,
+    site: Box<dyn Hosting>,
 }
 
 /// The world's index of the member with this id.
@@ -194,16 +194,16 @@ impl Driver {
     fn run_until(&mut self, until: Micros) {
         while self.run.lab().now() < until {
             let now = self.run.lab().now();
-            let mut next = (now + LOOK_US).min(until);
-            if let Some(due_us) = self.site.next_us().filter(|due_us| *due_us < next) {
+            let mut next = (now + POLL_US).min(until);
+            if let Some(due_us) = self.site.next_action_us().filter(|due_us| *due_us < next) {
                 next = due_us.max(now + 1);
             }
             self.run.run_until(next);
-            self.site.act_now(&mut self.run);
+            self.site.run_due_actions(&mut self.run);
             let lost = self.run.lab_mut().clients_mut().map(|clients| clients.take_losses());
-            self.site.lose(&mut self.run, lost.unwrap_or_default());
+            self.site.destroy_members(&mut self.run, lost.unwrap_or_default());
             let members = self.members();
-            self.site.look(&mut self.run, &members);
+            self.site.start_new_members(&mut self.run, &members);
         }
     }
 
@@ -216,12 +216,12 @@ impl Driver {
             all.filter(|at| !world.membership(*at).is_empty())
                 .max_by_key(|at| world.facts(*at).applied)
         };
-        let who = world.leader().or_else(by_applied);
-        who.map(|at| world.membership(at).to_vec()).unwrap_or_default()
+        let source = world.leader().or_else(by_applied);
+        source.map(|at| world.membership(at).to_vec()).unwrap_or_default()
     }
 
     /// Whether any client still awaits a required result.
-    fn is_missing_something(&mut self) -> bool {
+    fn is_awaiting_results(&mut self) -> bool {
         let clients = self.run.lab_mut().clients_mut();
         clients.is_some_and(|clients| !clients.report().missing.is_empty())
     }
@@ -235,7 +235,7 @@ impl Driver {
     }
 
     /// The liveness failures that remain after all faults were repaired.
-    fn not_alive(&self) -> Vec<String> {
+    fn liveness_failures(&self) -> Vec<String> {
         let world = self.run.lab().world();
         let members = self.members();
         let mut found = Vec::new();
@@ -266,7 +266,7 @@ impl Driver {
     fn report(
         mut self,
         options: SimOptions,
-        swarm: &Swarm,
+        swarm: &SwarmConfig,
         faults: u32,
         mut failures: Vec<String>,
     ) -> SimReport {
@@ -274,7 +274,7 @@ impl Driver {
         let clients = clients.unwrap_or_default();
         failures.extend(self.run.lab_mut().world_mut().finish_checks().iter().cloned());
         failures.extend(clients.violations.iter().cloned());
-        failures.extend(self.not_alive());
+        failures.extend(self.liveness_failures());
         failures.extend(clients.missing.iter().map(|text| format!("liveness: {text}")));
         let lab = self.run.lab();
         let all = 0..lab.world().member_count() as u16;
@@ -283,7 +283,7 @@ impl Driver {
         SimReport {
             seed: options.seed,
             members: swarm.session.members,
-            joined: self.site.joined(),
+            joined: self.site.joined_count(),
             profile: swarm.session.profile.clone(),
             releases: releases.collect(),
             faults,
@@ -307,7 +307,7 @@ mod tests {
     #[test]
     fn liveness_is_checked_after_message_loss_has_ended() {
         for seed in 1..=3 {
-            let mut swarm = Swarm::draw(seed, None);
+            let mut swarm = SwarmConfig::generate(seed, None);
             swarm.session.members = 3;
             swarm.world.network.loss_ppm = 900_000;
             let report = simulate_swarm(SimOptions::new(seed, 3_000_000), swarm);

@@ -12,10 +12,10 @@ use proto::etcdserverpb::{
 use proto::method;
 
 use super::host::{Agent, CallEvent};
-use super::machines::Place;
-use super::ops::encoded;
+use super::machines::MemberMachine;
+use super::ops::encode_message;
 use super::rng::Rng;
-use super::view::{AgentContext, Outcome, Phase, User, View};
+use super::shared::{AgentContext, Outcome, Phase, SharedState, User};
 use crate::Micros;
 
 /// Members that are added in one run at most.
@@ -26,7 +26,7 @@ const TIMEOUT_US: Micros = 9_000_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Task {
     /// Only lists the members.
-    Ask,
+    List,
     /// Changes the membership at random.
     Change,
     /// Disks get lost, and it replaces their members.
@@ -45,7 +45,7 @@ pub(crate) struct Operator {
 }
 
 /// Client port of the nth added member. Its peer port is one higher.
-fn added_port(number: u32) -> u16 {
+fn added_member_port(number: u32) -> u16 {
     (3000 + 10 * number) as u16
 }
 
@@ -61,11 +61,11 @@ fn is_safe_to_remove(id: u64, members: &[Member]) -> bool {
 
 impl Operator {
     pub(crate) fn new(mut rng: Rng, members: usize, task: Task) -> Self {
-        let wake_us = Some(rng.within(1_000_000, 4_000_000));
+        let wake_us = Some(rng.in_range(1_000_000, 4_000_000));
         Operator { rng, task, members, additions: 0, updates: 0, waiting: None, wake_us }
     }
 
-    fn ask(
+    fn send_request(
         &mut self,
         now: Micros,
         name: &'static str,
@@ -73,20 +73,26 @@ impl Operator {
         request: bytes::Bytes,
         ctx: &mut AgentContext<'_>,
     ) {
-        let address = ctx.view.some_endpoint(&mut self.rng);
+        let address = ctx.shared.random_endpoint(&mut self.rng);
         let call = ctx.call(address, User::Root, path, request);
         self.waiting = Some((call, name));
         self.wake_us = Some(now + TIMEOUT_US);
     }
 
-    fn list(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        let request = MemberListRequest { linearizable: self.rng.percent(50) };
-        self.ask(now, "member list", method::cluster::MEMBER_LIST, encoded(&request), ctx);
+    fn list_members(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let request = MemberListRequest { linearizable: self.rng.roll_percent(50) };
+        self.send_request(
+            now,
+            "member list",
+            method::cluster::MEMBER_LIST,
+            encode_message(&request),
+            ctx,
+        );
     }
 
     /// Changes something about the members that were just listed.
-    fn change(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        let members = ctx.view.members.clone();
+    fn change_membership(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let members = ctx.shared.members.clone();
         let voters: Vec<&Member> = members.iter().filter(|member| !member.is_learner).collect();
         if voters.is_empty() {
             // The list came from a joining member that knows no peers yet.
@@ -94,33 +100,47 @@ impl Operator {
         }
         if let Some(learner) = members.iter().find(|member| member.is_learner) {
             let id = learner.id;
-            if self.rng.percent(75) {
-                let request = encoded(&MemberPromoteRequest { id });
-                self.ask(now, "member promote", method::cluster::MEMBER_PROMOTE, request, ctx);
+            if self.rng.roll_percent(75) {
+                let request = encode_message(&MemberPromoteRequest { id });
+                self.send_request(
+                    now,
+                    "member promote",
+                    method::cluster::MEMBER_PROMOTE,
+                    request,
+                    ctx,
+                );
             } else {
-                self.remove(now, id, ctx);
+                self.remove_member(now, id, ctx);
             }
             return;
         }
         if let Some(unstarted) = members.iter().find(|member| member.name.is_empty()) {
-            if self.rng.percent(10) {
-                self.remove(now, unstarted.id, ctx);
+            if self.rng.roll_percent(10) {
+                self.remove_member(now, unstarted.id, ctx);
             }
             return;
         }
-        let (most, least) = (self.members + 2, self.members.max(2) - 1);
+        let (members_max, voters_min) = (self.members + 2, self.members.max(2) - 1);
         match self.rng.below(5) {
-            0 | 1 if members.len() < most && self.additions < ADDITIONS_MAX => self.add(now, ctx),
-            2 | 3 if voters.len() > least => {
+            0 | 1 if members.len() < members_max && self.additions < ADDITIONS_MAX => {
+                self.add_member(now, ctx)
+            }
+            2 | 3 if voters.len() > voters_min => {
                 let id = voters[self.rng.below(voters.len() as u64) as usize].id;
-                self.remove(now, id, ctx);
+                self.remove_member(now, id, ctx);
             }
             4 => {
                 let id = voters[self.rng.below(voters.len() as u64) as usize].id;
                 self.updates += 1;
-                let peer_ur_ls = vec![self.other_url(id, ctx)];
-                let request = encoded(&MemberUpdateRequest { id, peer_ur_ls });
-                self.ask(now, "member update", method::cluster::MEMBER_UPDATE, request, ctx);
+                let peer_ur_ls = vec![self.alternative_peer_url(id, ctx)];
+                let request = encode_message(&MemberUpdateRequest { id, peer_ur_ls });
+                self.send_request(
+                    now,
+                    "member update",
+                    method::cluster::MEMBER_UPDATE,
+                    request,
+                    ctx,
+                );
             }
             _ => {}
         }
@@ -128,75 +148,83 @@ impl Operator {
 
     /// A different but still working peer URL for a member. On a single machine any URL works. With
     /// separate machines it switches between name and address.
-    fn other_url(&self, id: u64, ctx: &AgentContext<'_>) -> String {
-        let member = ctx.view.members.iter().find(|member| member.id == id);
+    fn alternative_peer_url(&self, id: u64, ctx: &AgentContext<'_>) -> String {
+        let member = ctx.shared.members.iter().find(|member| member.id == id);
         let urls = member.map(|member| &member.peer_ur_ls[..]).unwrap_or_default();
-        match ctx.view.places.iter().find(|place| place.is_at(urls)) {
+        match ctx.shared.machines.iter().find(|place| place.matches_peer_urls(urls)) {
             Some(place) => place.peer_url(urls.contains(&place.peer_url(false))),
             None => format!("http://127.0.0.1:{}", 9000 + self.updates),
         }
     }
 
     /// A peer URL for a new member, or `None` if every machine already has one.
-    fn new_url(&self, ctx: &AgentContext<'_>) -> Option<String> {
-        let View { places, members, .. } = &*ctx.view;
-        if places.is_empty() {
-            return Some(format!("http://127.0.0.1:{}", added_port(self.additions + 1) + 1));
+    fn new_peer_url(&self, ctx: &AgentContext<'_>) -> Option<String> {
+        let SharedState { machines, members, .. } = &*ctx.shared;
+        if machines.is_empty() {
+            return Some(format!("http://127.0.0.1:{}", added_member_port(self.additions + 1) + 1));
         }
-        let is_free = |place: &&Place| members.iter().all(|other| !place.is_at(&other.peer_ur_ls));
-        places.iter().find(is_free).map(|place| place.peer_url(false))
+        let is_free = |place: &&MemberMachine| {
+            members.iter().all(|other| !place.matches_peer_urls(&other.peer_ur_ls))
+        };
+        machines.iter().find(is_free).map(|place| place.peer_url(false))
     }
 
     /// Takes the next step towards full membership. Once that is reached, destroys some disks.
-    fn replace(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        let members = ctx.view.members.clone();
+    fn replace_lost_members(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let members = ctx.shared.members.clone();
         if members.is_empty() {
             return;
         }
-        if let Some(dead) = members.iter().find(|member| ctx.view.lost.contains(&member.id)) {
-            return self.remove(now, dead.id, ctx);
+        if let Some(dead) = members.iter().find(|member| ctx.shared.lost.contains(&member.id)) {
+            return self.remove_member(now, dead.id, ctx);
         }
         if members.len() < self.members {
-            return self.add(now, ctx);
+            return self.add_member(now, ctx);
         }
         if let Some(learner) = members.iter().find(|member| member.is_learner) {
-            let request = encoded(&MemberPromoteRequest { id: learner.id });
-            return self.ask(now, "member promote", method::cluster::MEMBER_PROMOTE, request, ctx);
+            let request = encode_message(&MemberPromoteRequest { id: learner.id });
+            return self.send_request(
+                now,
+                "member promote",
+                method::cluster::MEMBER_PROMOTE,
+                request,
+                ctx,
+            );
         }
         let all_run = members.iter().all(|member| !member.name.is_empty());
-        let most = (members.len() as u64 - 1) / 2;
-        let may_lose = all_run && self.additions + most as u32 <= ADDITIONS_MAX;
-        if may_lose && ctx.view.phase == Phase::Load && self.rng.percent(40) {
-            for _ in 0..most {
+        let losses_max = (members.len() as u64 - 1) / 2;
+        let may_lose = all_run && self.additions + losses_max as u32 <= ADDITIONS_MAX;
+        if may_lose && ctx.shared.phase == Phase::Load && self.rng.roll_percent(40) {
+            for _ in 0..losses_max {
                 let id = members[self.rng.below(members.len() as u64) as usize].id;
-                if ctx.view.lost.insert(id) {
-                    ctx.view.losses.push(id);
+                if ctx.shared.lost.insert(id) {
+                    ctx.shared.losses.push(id);
                 }
             }
         }
     }
 
-    fn add(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        let Some(url) = self.new_url(ctx) else { return };
+    fn add_member(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let Some(url) = self.new_peer_url(ctx) else { return };
         self.additions += 1;
-        let is_learner = self.rng.percent(60);
+        let is_learner = self.rng.roll_percent(60);
         let peer_ur_ls = vec![url];
-        let request = encoded(&MemberAddRequest { peer_ur_ls, is_learner });
+        let request = encode_message(&MemberAddRequest { peer_ur_ls, is_learner });
         let name = if is_learner { "member add learner" } else { "member add" };
-        self.ask(now, name, method::cluster::MEMBER_ADD, request, ctx);
+        self.send_request(now, name, method::cluster::MEMBER_ADD, request, ctx);
     }
 
-    fn remove(&mut self, now: Micros, id: u64, ctx: &mut AgentContext<'_>) {
-        if !is_safe_to_remove(id, &ctx.view.members) {
+    fn remove_member(&mut self, now: Micros, id: u64, ctx: &mut AgentContext<'_>) {
+        if !is_safe_to_remove(id, &ctx.shared.members) {
             return;
         }
-        let request = encoded(&MemberRemoveRequest { id });
-        self.ask(now, "member remove", method::cluster::MEMBER_REMOVE, request, ctx);
+        let request = encode_message(&MemberRemoveRequest { id });
+        self.send_request(now, "member remove", method::cluster::MEMBER_REMOVE, request, ctx);
     }
 
-    fn rest(&mut self, now: Micros) {
+    fn go_idle(&mut self, now: Micros) {
         self.waiting = None;
-        self.wake_us = Some(now + self.rng.within(200_000, 1_500_000));
+        self.wake_us = Some(now + self.rng.in_range(200_000, 1_500_000));
     }
 }
 
@@ -208,37 +236,47 @@ impl Agent for Operator {
     fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
         if let Some((call, name)) = self.waiting.take() {
             ctx.cancel(call);
-            ctx.view.count(name, Outcome::Unknown);
-            return self.rest(now);
+            ctx.shared.count_outcome(name, Outcome::Unknown);
+            return self.go_idle(now);
         }
         // Keep the member list current until the end, because the last round calls every member.
-        self.list(now, ctx);
+        self.list_members(now, ctx);
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
+    fn handle_event(
+        &mut self,
+        now: Micros,
+        call: u64,
+        event: CallEvent,
+        ctx: &mut AgentContext<'_>,
+    ) {
         let Some((waiting, name)) = self.waiting else { return };
         if waiting != call {
             return;
         }
-        self.rest(now);
-        match heard {
+        self.go_idle(now);
+        match event {
             CallEvent::Reply(Ok(reply)) => {
-                ctx.view.count(name, Outcome::Done);
+                ctx.shared.count_outcome(name, Outcome::Done);
                 if name == "member list" {
-                    ctx.view.learn_members(&reply);
+                    ctx.shared.record_members(&reply);
                     match self.task {
-                        Task::Change if ctx.view.phase == Phase::Load => self.change(now, ctx),
-                        Task::Replace => self.replace(now, ctx),
+                        Task::Change if ctx.shared.phase == Phase::Load => {
+                            self.change_membership(now, ctx)
+                        }
+                        Task::Replace => self.replace_lost_members(now, ctx),
                         _ => {}
                     }
                 }
             }
             CallEvent::Reply(Err(status)) => {
-                ctx.view.count(name, Outcome::Failed);
-                ctx.view.learn_failure(name, User::Root, &status);
+                ctx.shared.count_outcome(name, Outcome::Failed);
+                ctx.shared.record_failure(name, User::Root, &status);
             }
-            CallEvent::Refused => ctx.view.count(name, Outcome::Failed),
-            CallEvent::Lost | CallEvent::Message(_) => ctx.view.count(name, Outcome::Unknown),
+            CallEvent::Refused => ctx.shared.count_outcome(name, Outcome::Failed),
+            CallEvent::Lost | CallEvent::Message(_) => {
+                ctx.shared.count_outcome(name, Outcome::Unknown)
+            }
         }
     }
 }

@@ -10,7 +10,7 @@ use proto::etcdserverpb::*;
 use proto::method;
 
 use super::rng::Rng;
-use super::view::View;
+use super::shared::SharedState;
 
 /// A kind of operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -95,95 +95,107 @@ impl Kind {
     }
 
     /// Generates a request: the gRPC path and the message.
-    pub(crate) fn request(self, rng: &mut Rng, view: &mut View) -> (&'static str, Bytes) {
+    pub(crate) fn random_request(
+        self,
+        rng: &mut Rng,
+        view: &mut SharedState,
+    ) -> (&'static str, Bytes) {
         match self {
-            Kind::Put => (method::kv::PUT, encoded(&put(rng, view, true))),
-            Kind::Delete => (method::kv::DELETE_RANGE, encoded(&delete(rng, view))),
-            Kind::Txn => (method::kv::TXN, encoded(&txn(rng, view, 1))),
-            Kind::Range => (method::kv::RANGE, encoded(&range(rng, view))),
+            Kind::Put => (method::kv::PUT, encode_message(&random_put(rng, view, true))),
+            Kind::Delete => (method::kv::DELETE_RANGE, encode_message(&random_delete(rng, view))),
+            Kind::Txn => (method::kv::TXN, encode_message(&random_txn(rng, view, 1))),
+            Kind::Range => (method::kv::RANGE, encode_message(&random_range(rng, view))),
             Kind::SerializableRange => {
-                let range = RangeRequest { serializable: true, ..range(rng, view) };
-                (method::kv::RANGE, encoded(&range))
+                let range = RangeRequest { serializable: true, ..random_range(rng, view) };
+                (method::kv::RANGE, encode_message(&range))
             }
             Kind::OldRange => {
-                let revision = old_revision(rng, view);
-                let serializable = rng.percent(30);
-                let range = RangeRequest { revision, serializable, ..range(rng, view) };
-                (method::kv::RANGE, encoded(&range))
+                let revision = random_revision(rng, view);
+                let serializable = rng.roll_percent(30);
+                let range = RangeRequest { revision, serializable, ..random_range(rng, view) };
+                (method::kv::RANGE, encode_message(&range))
             }
             Kind::ReadTxn => {
-                let serializable = rng.percent(30);
-                let ops = |rng: &mut Rng, view: &mut View| -> Vec<RequestOp> {
-                    let range = |rng: &mut Rng, view: &mut View| {
-                        let range = RangeRequest { serializable, ..range(rng, view) };
+                let serializable = rng.roll_percent(30);
+                let ops = |rng: &mut Rng, view: &mut SharedState| -> Vec<RequestOp> {
+                    let range = |rng: &mut Rng, view: &mut SharedState| {
+                        let range = RangeRequest { serializable, ..random_range(rng, view) };
                         RequestOp { request: Some(Union::RequestRange(range)) }
                     };
-                    (0..rng.within(1, 3)).map(|_| range(rng, view)).collect()
+                    (0..rng.in_range(1, 3)).map(|_| range(rng, view)).collect()
                 };
-                let compare = vec![compare(rng, view)];
+                let compare = vec![random_compare(rng, view)];
                 let (success, failure) = (ops(rng, view), ops(rng, view));
-                (method::kv::TXN, encoded(&TxnRequest { compare, success, failure }))
+                (method::kv::TXN, encode_message(&TxnRequest { compare, success, failure }))
             }
             Kind::Compact => {
-                let revision = old_revision(rng, view);
-                let physical = rng.percent(30);
-                (method::kv::COMPACT, encoded(&CompactionRequest { revision, physical }))
+                let revision = random_revision(rng, view);
+                let physical = rng.roll_percent(30);
+                (method::kv::COMPACT, encode_message(&CompactionRequest { revision, physical }))
             }
             Kind::LeaseGrant => {
-                let id = if rng.percent(30) { rng.within(1, 20) as i64 } else { 0 };
-                let ttl = rng.within(1, 8) as i64;
-                (method::lease::LEASE_GRANT, encoded(&LeaseGrantRequest { ttl, id }))
+                let id = if rng.roll_percent(30) { rng.in_range(1, 20) as i64 } else { 0 };
+                let ttl = rng.in_range(1, 8) as i64;
+                (method::lease::LEASE_GRANT, encode_message(&LeaseGrantRequest { ttl, id }))
             }
-            Kind::LeaseRevoke => {
-                (method::lease::LEASE_REVOKE, encoded(&LeaseRevokeRequest { id: lease(rng, view) }))
-            }
+            Kind::LeaseRevoke => (
+                method::lease::LEASE_REVOKE,
+                encode_message(&LeaseRevokeRequest { id: random_lease(rng, view) }),
+            ),
             Kind::LeaseTimeToLive => {
-                let request = LeaseTimeToLiveRequest { id: lease(rng, view), keys: true };
-                (method::lease::LEASE_TIME_TO_LIVE, encoded(&request))
+                let request = LeaseTimeToLiveRequest { id: random_lease(rng, view), keys: true };
+                (method::lease::LEASE_TIME_TO_LIVE, encode_message(&request))
             }
-            Kind::LeaseLeases => (method::lease::LEASE_LEASES, encoded(&LeaseLeasesRequest {})),
+            Kind::LeaseLeases => {
+                (method::lease::LEASE_LEASES, encode_message(&LeaseLeasesRequest {}))
+            }
             Kind::MoveLeader => {
-                let target_id = view.some_voter(rng);
-                (method::maintenance::MOVE_LEADER, encoded(&MoveLeaderRequest { target_id }))
+                let target_id = view.random_voter(rng);
+                (method::maintenance::MOVE_LEADER, encode_message(&MoveLeaderRequest { target_id }))
             }
             Kind::HashKv => {
-                let revision = if rng.percent(50) { 0 } else { old_revision(rng, view) };
-                (method::maintenance::HASH_KV, encoded(&HashKvRequest { revision }))
+                let revision = if rng.roll_percent(50) { 0 } else { random_revision(rng, view) };
+                (method::maintenance::HASH_KV, encode_message(&HashKvRequest { revision }))
             }
-            Kind::Hash => (method::maintenance::HASH, encoded(&HashRequest {})),
-            Kind::Defragment => (method::maintenance::DEFRAGMENT, encoded(&DefragmentRequest {})),
-            Kind::Status => (method::maintenance::STATUS, encoded(&StatusRequest {})),
+            Kind::Hash => (method::maintenance::HASH, encode_message(&HashRequest {})),
+            Kind::Defragment => {
+                (method::maintenance::DEFRAGMENT, encode_message(&DefragmentRequest {}))
+            }
+            Kind::Status => (method::maintenance::STATUS, encode_message(&StatusRequest {})),
             Kind::MemberList => {
-                let linearizable = rng.percent(50);
-                (method::cluster::MEMBER_LIST, encoded(&MemberListRequest { linearizable }))
+                let linearizable = rng.roll_percent(50);
+                (method::cluster::MEMBER_LIST, encode_message(&MemberListRequest { linearizable }))
             }
-            Kind::AlarmList => (method::maintenance::ALARM, encoded(&alarm(AlarmAction::Get, 0))),
+            Kind::AlarmList => (
+                method::maintenance::ALARM,
+                encode_message(&build_alarm_request(AlarmAction::Get, 0)),
+            ),
         }
     }
 }
 
-pub(crate) fn encoded(message: &impl Message) -> Bytes {
+pub(crate) fn encode_message(message: &impl Message) -> Bytes {
     message.encode_to_vec().into()
 }
 
-pub(crate) fn alarm(action: AlarmAction, member_id: u64) -> AlarmRequest {
+pub(crate) fn build_alarm_request(action: AlarmAction, member_id: u64) -> AlarmRequest {
     let kind = if action == AlarmAction::Get { AlarmType::None } else { AlarmType::Nospace };
     AlarmRequest { action: action as i32, member_id, alarm: kind as i32 }
 }
 
 /// A put with a unique value.
-pub(crate) fn put(rng: &mut Rng, view: &mut View, alone: bool) -> PutRequest {
+pub(crate) fn random_put(rng: &mut Rng, view: &mut SharedState, is_standalone: bool) -> PutRequest {
     let mut put = PutRequest {
-        key: key(rng, view),
+        key: random_key(rng, view),
         value: view.fresh_value(),
-        prev_kv: rng.percent(30),
+        prev_kv: rng.roll_percent(30),
         ..PutRequest::default()
     };
     match rng.below(10) {
-        0 | 1 => put.lease = lease(rng, view),
+        0 | 1 => put.lease = random_lease(rng, view),
         2 => put.ignore_lease = true,
         // The request is then no longer unique, which is fine outside a transaction.
-        3 if alone => {
+        3 if is_standalone => {
             put.ignore_value = true;
             put.value = Bytes::new();
         }
@@ -192,20 +204,20 @@ pub(crate) fn put(rng: &mut Rng, view: &mut View, alone: bool) -> PutRequest {
     put
 }
 
-fn delete(rng: &mut Rng, view: &mut View) -> DeleteRangeRequest {
-    let (key, range_end) = span(rng, view);
-    DeleteRangeRequest { key, range_end, prev_kv: rng.percent(50) }
+fn random_delete(rng: &mut Rng, view: &mut SharedState) -> DeleteRangeRequest {
+    let (key, range_end) = random_key_range(rng, view);
+    DeleteRangeRequest { key, range_end, prev_kv: rng.roll_percent(50) }
 }
 
-fn range(rng: &mut Rng, view: &mut View) -> RangeRequest {
-    let (key, range_end) = span(rng, view);
+fn random_range(rng: &mut Rng, view: &mut SharedState) -> RangeRequest {
+    let (key, range_end) = random_key_range(rng, view);
     let mut range = RangeRequest { key, range_end, ..RangeRequest::default() };
-    if rng.percent(30) {
-        range.limit = rng.within(1, 4) as i64;
+    if rng.roll_percent(30) {
+        range.limit = rng.in_range(1, 4) as i64;
     }
-    range.keys_only = rng.percent(10);
-    range.count_only = rng.percent(10);
-    if rng.percent(25) {
+    range.keys_only = rng.roll_percent(10);
+    range.count_only = rng.roll_percent(10);
+    if rng.roll_percent(25) {
         let order = [SortOrder::None, SortOrder::Ascend, SortOrder::Descend];
         let target = [
             SortTarget::Key,
@@ -222,36 +234,39 @@ fn range(rng: &mut Rng, view: &mut View) -> RangeRequest {
 
 /// A transaction of up to three operations per branch. Its puts mostly use different keys, as etcd
 /// rejects duplicates.
-fn txn(rng: &mut Rng, view: &mut View, depth: u32) -> TxnRequest {
-    let compare = (0..rng.below(3)).map(|_| compare(rng, view)).collect();
+fn random_txn(rng: &mut Rng, view: &mut SharedState, depth: u32) -> TxnRequest {
+    let compare = (0..rng.below(3)).map(|_| random_compare(rng, view)).collect();
     let mut branch = |rng: &mut Rng| -> Vec<RequestOp> {
         let count = rng.below(4);
-        (0..count).map(|_| op(rng, view, depth)).collect()
+        (0..count).map(|_| random_op(rng, view, depth)).collect()
     };
     let (success, failure) = (branch(rng), branch(rng));
     TxnRequest { compare, success, failure }
 }
 
-fn op(rng: &mut Rng, view: &mut View, depth: u32) -> RequestOp {
+fn random_op(rng: &mut Rng, view: &mut SharedState, depth: u32) -> RequestOp {
     let request = match rng.below(8) {
-        0 | 1 => Union::RequestRange(range(rng, view)),
+        0 | 1 => Union::RequestRange(random_range(rng, view)),
         // Two events for one key at one revision confuse watchers, so avoid deletes whose overlap
         // with a put etcd does not detect.
         2 if depth > 0 => {
-            let delete = delete(rng, view);
+            let delete = random_delete(rng, view);
             let range_end =
                 if delete.range_end == [0][..] { Bytes::new() } else { delete.range_end };
             Union::RequestDeleteRange(DeleteRangeRequest { range_end, ..delete })
         }
-        3 if depth > 0 => Union::RequestTxn(txn(rng, view, depth - 1)),
-        _ => Union::RequestPut(put(rng, view, false)),
+        3 if depth > 0 => Union::RequestTxn(random_txn(rng, view, depth - 1)),
+        _ => Union::RequestPut(random_put(rng, view, false)),
     };
     RequestOp { request: Some(request) }
 }
 
-fn compare(rng: &mut Rng, view: &mut View) -> Compare {
-    let (key, range_end) =
-        if rng.percent(20) { span(rng, view) } else { (key(rng, view), Bytes::new()) };
+fn random_compare(rng: &mut Rng, view: &mut SharedState) -> Compare {
+    let (key, range_end) = if rng.roll_percent(20) {
+        random_key_range(rng, view)
+    } else {
+        (random_key(rng, view), Bytes::new())
+    };
     let results = [
         CompareResult::Equal,
         CompareResult::NotEqual,
@@ -260,8 +275,10 @@ fn compare(rng: &mut Rng, view: &mut View) -> Compare {
     ];
     let (target, union) = match rng.below(5) {
         0 => (CompareTarget::Version, TargetUnion::Version(rng.below(4) as i64)),
-        1 => (CompareTarget::Create, TargetUnion::CreateRevision(near(rng, view))),
-        2 => (CompareTarget::Mod, TargetUnion::ModRevision(near(rng, view))),
+        1 => {
+            (CompareTarget::Create, TargetUnion::CreateRevision(random_recent_revision(rng, view)))
+        }
+        2 => (CompareTarget::Mod, TargetUnion::ModRevision(random_recent_revision(rng, view))),
         3 => (CompareTarget::Value, TargetUnion::Value(view.fresh_value())),
         _ => (CompareTarget::Lease, TargetUnion::Lease(0)),
     };
@@ -274,23 +291,23 @@ fn compare(rng: &mut Rng, view: &mut View) -> Compare {
     }
 }
 
-fn near(rng: &mut Rng, view: &View) -> i64 {
-    if rng.percent(30) { 0 } else { (view.revision - rng.below(20) as i64).max(1) }
+fn random_recent_revision(rng: &mut Rng, view: &SharedState) -> i64 {
+    if rng.roll_percent(30) { 0 } else { (view.revision - rng.below(20) as i64).max(1) }
 }
 
-pub(crate) fn key(rng: &mut Rng, view: &View) -> Bytes {
+pub(crate) fn random_key(rng: &mut Rng, view: &SharedState) -> Bytes {
     format!("k/{:02}", rng.below(view.keys)).into()
 }
 
 /// One key, a range of them, all of the prefix, or all there are.
-pub(crate) fn span(rng: &mut Rng, view: &View) -> (Bytes, Bytes) {
-    let first = key(rng, view);
+pub(crate) fn random_key_range(rng: &mut Rng, view: &SharedState) -> (Bytes, Bytes) {
+    let first = random_key(rng, view);
     match rng.below(6) {
         0..=2 => (first, Bytes::new()),
         3 => {
             // At times the range is empty.
-            let other = key(rng, view);
-            if other < first && rng.percent(90) { (other, first) } else { (first, other) }
+            let other = random_key(rng, view);
+            if other < first && rng.roll_percent(90) { (other, first) } else { (first, other) }
         }
         4 => (Bytes::from_static(b"k/"), Bytes::from_static(b"k0")),
         _ => (first, Bytes::from_static(&[0])),
@@ -298,7 +315,7 @@ pub(crate) fn span(rng: &mut Rng, view: &View) -> (Bytes, Bytes) {
 }
 
 /// A revision that is usually recent, and sometimes old or in the future.
-pub(crate) fn old_revision(rng: &mut Rng, view: &View) -> i64 {
+pub(crate) fn random_revision(rng: &mut Rng, view: &SharedState) -> i64 {
     let revision = match rng.below(20) {
         0 => 1 + rng.below(view.revision.max(1) as u64) as i64,
         1 => view.revision + 1000,
@@ -308,12 +325,12 @@ pub(crate) fn old_revision(rng: &mut Rng, view: &View) -> i64 {
 }
 
 /// Some lease that was granted once, or one that never was.
-fn lease(rng: &mut Rng, view: &View) -> i64 {
-    if view.leases.is_empty() || rng.percent(5) {
+fn random_lease(rng: &mut Rng, view: &SharedState) -> i64 {
+    if view.leases.is_empty() || rng.roll_percent(5) {
         return 4711;
     }
     // Mostly one of the newest, which may still be there.
     let newest = &view.leases[view.leases.len().saturating_sub(3)..];
-    let all = rng.percent(30);
+    let all = rng.roll_percent(30);
     rng.pick(if all { &view.leases } else { newest })
 }

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use frame::{Action, DiskFault, Kind};
+use frame::{Action, DiskFault, ProcessAction};
 use member::{MemberConfig, MemberInfo, PeerConfig, Profile};
 
 use super::faults::Fault;
+use super::hosting::Hosting;
 use super::rng::Rng;
-use super::site::Site;
-use super::swarm::Swarm;
+use super::swarm::SwarmConfig;
 use super::{KILL_JOINER_PERCENT, actor_of};
 use crate::session::EPOCH_US;
 use crate::{InProcess, Lab};
@@ -22,11 +22,11 @@ pub(crate) struct Processes {
 }
 
 impl Processes {
-    pub(crate) fn new(seed: u64, swarm: &Swarm) -> Self {
+    pub(crate) fn new(seed: u64, swarm: &SwarmConfig) -> Self {
         Processes {
             flags: swarm.flags.clone(),
             profile: Profile::parse(&swarm.session.profile).expect("a drawn profile is known"),
-            rng: Rng::of_faults(seed, 3),
+            rng: Rng::for_faults(seed, 3),
             added: BTreeMap::new(),
         }
     }
@@ -59,7 +59,7 @@ impl Processes {
     }
 
     /// Adds a slot for a joining member.
-    fn add(&mut self, run: &mut InProcess, url: &str) -> Option<u16> {
+    fn add_joiner(&mut self, run: &mut InProcess, url: &str) -> Option<u16> {
         let port: u16 = url.rsplit_once(':')?.1.parse().ok()?;
         let lab = run.lab_mut();
         let seed = lab.options().seed;
@@ -79,30 +79,30 @@ impl Processes {
     }
 
     /// Sometimes kills a new member while it is catching up.
-    fn trouble(&mut self, run: &mut InProcess, name: &str) {
-        if !self.rng.percent(KILL_JOINER_PERCENT) {
+    fn maybe_kill_joiner(&mut self, run: &mut InProcess, name: &str) {
+        if !self.rng.roll_percent(KILL_JOINER_PERCENT) {
             return;
         }
         let now = run.lab().now();
-        let kill_us = now + self.rng.within(10_000, 1_000_000);
+        let kill_us = now + self.rng.in_range(10_000, 1_000_000);
         let world = run.lab_mut().world_mut();
         let act = |kind| Action::Member { kind, member: name.to_owned() };
-        world.schedule(kill_us, act(Kind::Kill));
-        world.schedule(kill_us + self.rng.within(10_000, 2_000_000), act(Kind::Start));
+        world.schedule(kill_us, act(ProcessAction::Kill));
+        world.schedule(kill_us + self.rng.in_range(10_000, 2_000_000), act(ProcessAction::Start));
     }
 }
 
-impl Site for Processes {
+impl Hosting for Processes {
     fn endpoints(&self, lab: &Lab) -> Vec<String> {
         lab.endpoints()
     }
 
-    fn take_faults(&mut self, run: &mut InProcess, faults: Vec<Fault>) {
+    fn schedule_faults(&mut self, run: &mut InProcess, faults: Vec<Fault>) {
         let world = run.lab_mut().world_mut();
         faults.into_iter().for_each(|(time, action)| world.schedule(time, action));
     }
 
-    fn lose(&mut self, run: &mut InProcess, ids: Vec<u64>) {
+    fn destroy_members(&mut self, run: &mut InProcess, ids: Vec<u64>) {
         for id in ids {
             if let Some(at) = actor_of(run, id) {
                 run.lab_mut().world_mut().lose_disk(at);
@@ -110,22 +110,22 @@ impl Site for Processes {
         }
     }
 
-    fn look(&mut self, run: &mut InProcess, members: &[MemberInfo]) {
+    fn start_new_members(&mut self, run: &mut InProcess, members: &[MemberInfo]) {
         for member in members.iter().filter(|member| !member.is_started()) {
             let Some(url) = member.peer_urls.first() else { continue };
             let actor = match self.added.get(url) {
                 Some((_, true)) => continue,
                 Some((actor, false)) => *actor,
-                None => match self.add(run, url) {
+                None => match self.add_joiner(run, url) {
                     Some(actor) => actor,
                     None => continue,
                 },
             };
             let name = Self::configure_joiner(run, actor, members, member.id);
-            let start = Action::Member { kind: Kind::Start, member: name.clone() };
+            let start = Action::Member { kind: ProcessAction::Start, member: name.clone() };
             if run.lab_mut().act(&start).is_ok() {
                 self.added.insert(url.clone(), (actor, true));
-                self.trouble(run, &name);
+                self.maybe_kill_joiner(run, &name);
             }
         }
     }
@@ -138,14 +138,15 @@ impl Site for Processes {
         for number in 1..=lab.world().member_count() {
             let member = format!("m{number}");
             // An action that does not apply is refused, as intended.
-            let _ = lab.act(&Action::Member { kind: Kind::Resume, member: member.clone() });
+            let _ =
+                lab.act(&Action::Member { kind: ProcessAction::Resume, member: member.clone() });
             let heal = DiskFault::Heal;
             let _ = lab.act(&Action::Disk { member: member.clone(), fault: heal });
-            let _ = lab.act(&Action::Member { kind: Kind::Start, member });
+            let _ = lab.act(&Action::Member { kind: ProcessAction::Start, member });
         }
     }
 
-    fn joined(&self) -> u32 {
+    fn joined_count(&self) -> u32 {
         self.added.values().filter(|(_, started)| *started).count() as u32
     }
 }

@@ -1,27 +1,27 @@
 //! The configuration of one seed's run. Each run picks a random subset of features (swarm testing),
 //! so that rare combinations occur and one kind of fault cannot mask another.
 
-use cluster::{NetworkOptions, Planted, WorldOptions};
+use cluster::{InjectedBug, NetworkOptions, WorldOptions};
 use frame::SessionOptions;
 use member::{AutoCompaction, MemberConfig};
 
-use super::machines::Place;
+use super::machines::MemberMachine;
 use super::operator::Task;
 use super::ops::Kind;
 use super::rng::Rng;
 
 /// All settings generated before a run.
 #[derive(Clone, Debug)]
-pub(crate) struct Swarm {
+pub(crate) struct SwarmConfig {
     pub(crate) session: SessionOptions,
     pub(crate) world: WorldOptions,
     pub(crate) flags: MemberConfig,
-    pub(crate) mix: Mix,
+    pub(crate) workload: Workload,
 }
 
 /// The clients' workload.
 #[derive(Clone, Debug)]
-pub(crate) struct Mix {
+pub(crate) struct Workload {
     pub(crate) clients: u64,
     /// Longest pause between two operations of a client.
     pub(crate) pause_us: u64,
@@ -43,12 +43,12 @@ pub(crate) struct Mix {
     /// Number of v2 clients. The members enable the v2 API if there are any.
     pub(crate) v2_clients: u64,
     /// The machines that can run members. Empty if all run on one machine.
-    pub(crate) places: Vec<Place>,
+    pub(crate) machines: Vec<MemberMachine>,
 }
 
-impl Swarm {
-    pub(crate) fn draw(seed: u64, planted: Option<Planted>) -> Self {
-        let mut rng = Rng::of_faults(seed, 1);
+impl SwarmConfig {
+    pub(crate) fn generate(seed: u64, injected_bug: Option<InjectedBug>) -> Self {
+        let mut rng = Rng::for_faults(seed, 1);
         let members = rng.pick(&[1, 3, 3, 3, 3, 5]);
         let profile = rng.pick(&["3.4", "3.5"]);
         let network = NetworkOptions {
@@ -62,26 +62,26 @@ impl Swarm {
             network,
             // The slower a disk, the more is lost with a crash.
             disk_latency_us: 1_000 + rng.pick(&[9_000, 9_000, 50_000]) * rng.below(1_000) / 1_000,
-            crash_keeps_torn_tail: rng.percent(50),
+            crash_keeps_torn_tail: rng.roll_percent(50),
             crash_after_vote_percent: rng.pick(&[0, 10, 40, 80]),
             crash_at_start_percent: rng.pick(&[0, 0, 10, 40]),
-            planted,
+            planted: injected_bug,
             ..WorldOptions::new(seed)
         };
-        let mut mix = Mix::draw(&mut rng);
+        let mut workload = Workload::generate(&mut rng);
         // As in etcd, a learner refuses defragmentation but can still raise the alarm, so runs with
         // a tiny quota have no learners.
-        if mix.quota || members == 1 && mix.operator == Task::Replace {
-            mix.operator = Task::Ask;
+        if workload.quota || members == 1 && workload.operator == Task::Replace {
+            workload.operator = Task::List;
         }
-        mix.v2_clients = Rng::of_faults(seed, 4).pick(&[0, 0, 0, 1, 3]);
+        workload.v2_clients = Rng::for_faults(seed, 4).pick(&[0, 0, 0, 1, 3]);
         let flags = MemberConfig {
             pre_vote: rng.pick(&[None, Some(false), Some(true)]),
             election_spread_ticks: rng.pick(&[10, 10, 3, 2]),
             snapshot_count: rng.pick(&[10, 20, 50, 200, 1000]),
             wal_segment_bytes: rng.pick(&[512, 4_096, 65_536, 64_000_000]),
             snapshot_catchup_entries: rng.pick(&[0, 5, 50, 500]),
-            quota_backend_bytes: if mix.quota { 40_000 + rng.below(60_000) as i64 } else { 0 },
+            quota_backend_bytes: if workload.quota { 40_000 + rng.below(60_000) as i64 } else { 0 },
             auto_compaction: match rng.below(4) {
                 0 => AutoCompaction::Periodic { retention_us: 2_000_000 },
                 _ => AutoCompaction::Off,
@@ -89,9 +89,9 @@ impl Swarm {
             watch_progress_interval_us: rng.pick(&[1_000_000, 5_000_000, 600_000_000]),
             digest_every_entries: rng.pick(&[20, 50, 100]),
             tells_entries: true,
-            enable_v2: mix.v2_clients > 0,
-            planted: match planted {
-                Some(Planted::Member(bug)) => Some(bug),
+            enable_v2: workload.v2_clients > 0,
+            planted: match injected_bug {
+                Some(InjectedBug::Member(bug)) => Some(bug),
                 _ => None,
             },
             ..MemberConfig::default()
@@ -102,33 +102,33 @@ impl Swarm {
             profile: profile.to_string(),
             ..SessionOptions::default()
         };
-        Swarm { session, world, flags, mix }
+        SwarmConfig { session, world, flags, workload }
     }
 }
 
-impl Mix {
-    fn draw(rng: &mut Rng) -> Self {
+impl Workload {
+    fn generate(rng: &mut Rng) -> Self {
         let mut weights: Vec<u64> = Vec::new();
         for kind in Kind::ALL {
-            let most = kind.weight_max();
-            weights.push(if rng.percent(70) { rng.within(1, most) } else { 0 });
+            let limit = kind.weight_max();
+            weights.push(if rng.roll_percent(70) { rng.in_range(1, limit) } else { 0 });
         }
         // Always include puts, or there is nothing to check.
         weights[0] = weights[0].max(3);
-        Mix {
-            clients: rng.within(2, 16),
+        Workload {
+            clients: rng.in_range(2, 16),
             pause_us: rng.pick(&[2_000, 20_000, 100_000]),
             keys: rng.pick(&[2, 8, 40]),
             weights,
             lease_holders: rng.below(4),
-            watchers: rng.within(1, 4),
-            operator: rng.pick(&[Task::Ask, Task::Change, Task::Change, Task::Replace]),
-            auth: rng.percent(20),
-            quota: rng.percent(12),
+            watchers: rng.in_range(1, 4),
+            operator: rng.pick(&[Task::List, Task::Change, Task::Change, Task::Replace]),
+            auth: rng.roll_percent(20),
+            quota: rng.roll_percent(12),
             value_bytes: rng.pick(&[8, 100, 1000]),
             contenders: rng.pick(&[0, 2, 3, 5]),
             v2_clients: 0,
-            places: Vec::new(),
+            machines: Vec::new(),
         }
     }
 }

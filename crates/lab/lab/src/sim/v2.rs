@@ -8,7 +8,7 @@ use proto::http::{Header, METHOD, Request, Response};
 
 use super::host::{Agent, CallEvent};
 use super::rng::Rng;
-use super::view::{AgentContext, Outcome, Phase, User};
+use super::shared::{AgentContext, Outcome, Phase, User};
 use crate::Micros;
 
 const BACK_OFF_US: Micros = 100_000;
@@ -32,7 +32,7 @@ enum Op {
 
 /// The result of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Answer {
+enum OpResult {
     /// The value that a read found.
     Found(u64),
     Changed,
@@ -46,18 +46,18 @@ enum Answer {
 
 /// One operation of the run.
 #[derive(Clone, Debug)]
-pub(crate) struct Done {
+pub(crate) struct OpRecord {
     key: u64,
     op: Op,
     asked_us: Micros,
     /// The result, its time, and the index of the change (0 for none).
-    answered: Option<(Answer, Micros, u64)>,
+    answered: Option<(OpResult, Micros, u64)>,
 }
 
 enum State {
     Idle { until_us: Micros },
-    Waiting { call: u64, done: Done, deadline_us: Micros },
-    Over,
+    Waiting { call: u64, record: OpRecord, deadline_us: Micros },
+    Finished,
 }
 
 pub(crate) struct V2Client {
@@ -70,25 +70,25 @@ pub(crate) struct V2Client {
 
 impl V2Client {
     pub(crate) fn new(mut rng: Rng, pause_us: Micros) -> Self {
-        let until_us = rng.within(500_000, 2_000_000);
+        let until_us = rng.in_range(500_000, 2_000_000);
         V2Client { rng, pause_us, state: State::Idle { until_us }, seen: vec![0] }
     }
 
-    fn ask(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        let key = self.rng.below(ctx.view.keys.min(4));
+    fn send_request(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let key = self.rng.below(ctx.shared.keys.min(4));
         let op = match self.rng.below(10) {
-            0..=3 => Op::Set(ctx.view.fresh_number()),
-            4 => Op::Make(ctx.view.fresh_number()),
-            5 => Op::Swap { from: self.rng.pick(&self.seen), to: ctx.view.fresh_number() },
+            0..=3 => Op::Set(ctx.shared.fresh_number()),
+            4 => Op::Make(ctx.shared.fresh_number()),
+            5 => Op::Swap { from: self.rng.pick(&self.seen), to: ctx.shared.fresh_number() },
             6 => Op::Delete,
             _ => Op::Get,
         };
-        let address = ctx.view.some_endpoint(&mut self.rng);
-        let request = request(key, op).encode_to_vec().into();
+        let address = ctx.shared.random_endpoint(&mut self.rng);
+        let request = build_request(key, op).encode_to_vec().into();
         let call = ctx.call(address, User::Root, METHOD, request);
         let deadline_us = now + self.rng.pick(&[500_000, 2_000_000, 9_000_000]);
-        let done = Done { key, op, asked_us: now, answered: None };
-        self.state = State::Waiting { call, done, deadline_us };
+        let record = OpRecord { key, op, asked_us: now, answered: None };
+        self.state = State::Waiting { call, record, deadline_us };
     }
 
     fn pause(&mut self, now: Micros, least_us: Micros) {
@@ -96,22 +96,28 @@ impl V2Client {
         self.state = State::Idle { until_us };
     }
 
-    fn learn(&mut self, now: Micros, mut done: Done, reply: &[u8], ctx: &mut AgentContext<'_>) {
-        done.answered = answer(done.op, reply).map(|(answer, index)| (answer, now, index));
-        let how = match done.answered {
-            Some((Answer::Found(value), ..)) => {
+    fn record_reply(
+        &mut self,
+        now: Micros,
+        mut done: OpRecord,
+        reply: &[u8],
+        ctx: &mut AgentContext<'_>,
+    ) {
+        done.answered = parse_reply(done.op, reply).map(|(answer, index)| (answer, now, index));
+        let outcome = match done.answered {
+            Some((OpResult::Found(value), ..)) => {
                 self.seen.push(value);
                 Outcome::Done
             }
-            Some((Answer::Changed, ..)) => Outcome::Done,
+            Some((OpResult::Changed, ..)) => Outcome::Done,
             Some(_) => Outcome::Failed,
             None => Outcome::Unknown,
         };
         if self.seen.len() > 4 {
             self.seen.remove(0);
         }
-        ctx.view.count(done.op.name(), how);
-        ctx.view.v2.push(done);
+        ctx.shared.count_outcome(done.op.name(), outcome);
+        ctx.shared.v2.push(done);
         self.pause(now, 0);
     }
 }
@@ -133,48 +139,55 @@ impl Agent for V2Client {
         match self.state {
             State::Idle { until_us } => Some(until_us),
             State::Waiting { deadline_us, .. } => Some(deadline_us),
-            State::Over => None,
+            State::Finished => None,
         }
     }
 
     fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        match std::mem::replace(&mut self.state, State::Over) {
-            State::Idle { .. } if ctx.view.phase != Phase::Load => {}
-            State::Idle { .. } => self.ask(now, ctx),
-            State::Waiting { call, done, .. } => {
+        match std::mem::replace(&mut self.state, State::Finished) {
+            State::Idle { .. } if ctx.shared.phase != Phase::Load => {}
+            State::Idle { .. } => self.send_request(now, ctx),
+            State::Waiting { call, record, .. } => {
                 ctx.cancel(call);
-                ctx.view.count(done.op.name(), Outcome::Unknown);
-                ctx.view.v2.push(done);
+                ctx.shared.count_outcome(record.op.name(), Outcome::Unknown);
+                ctx.shared.v2.push(record);
                 self.pause(now, 0);
             }
-            State::Over => {}
+            State::Finished => {}
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
+    fn handle_event(
+        &mut self,
+        now: Micros,
+        call: u64,
+        event: CallEvent,
+        ctx: &mut AgentContext<'_>,
+    ) {
         let waits = matches!(&self.state, State::Waiting { call: waiting, .. } if *waiting == call);
         if !waits {
             return;
         }
-        let State::Waiting { done, .. } = std::mem::replace(&mut self.state, State::Over) else {
+        let State::Waiting { record, .. } = std::mem::replace(&mut self.state, State::Finished)
+        else {
             return;
         };
-        match heard {
-            CallEvent::Reply(Ok(reply)) => self.learn(now, done, &reply, ctx),
+        match event {
+            CallEvent::Reply(Ok(reply)) => self.record_reply(now, record, &reply, ctx),
             CallEvent::Refused => {
-                ctx.view.count(done.op.name(), Outcome::Failed);
+                ctx.shared.count_outcome(record.op.name(), Outcome::Failed);
                 self.pause(now, BACK_OFF_US);
             }
             CallEvent::Reply(Err(_)) | CallEvent::Lost | CallEvent::Message(_) => {
-                ctx.view.count(done.op.name(), Outcome::Unknown);
-                ctx.view.v2.push(done);
+                ctx.shared.count_outcome(record.op.name(), Outcome::Unknown);
+                ctx.shared.v2.push(record);
                 self.pause(now, BACK_OFF_US);
             }
         }
     }
 }
 
-fn request(key: u64, op: Op) -> Request {
+fn build_request(key: u64, op: Op) -> Request {
     let form = Header::new("Content-Type", "application/x-www-form-urlencoded");
     let (method, query, body) = match op {
         Op::Set(value) => ("PUT", String::new(), format!("value={value}")),
@@ -193,16 +206,18 @@ fn request(key: u64, op: Op) -> Request {
 
 /// Parses a definite result and the index of its change. `None` if the outcome is unknown, as after
 /// a timeout inside the member.
-fn answer(op: Op, reply: &[u8]) -> Option<(Answer, u64)> {
+fn parse_reply(op: Op, reply: &[u8]) -> Option<(OpResult, u64)> {
     let response = Response::decode(reply).ok()?;
     let body = std::str::from_utf8(&response.body).ok()?;
     match response.status {
-        200 | 201 if op == Op::Get => Some((Answer::Found(number(body, "\"value\":\"")?), 0)),
-        200 | 201 => Some((Answer::Changed, number(body, "\"modifiedIndex\":")?)),
-        404 | 412 => match number(body, "\"errorCode\":")? {
-            100 => Some((Answer::NotFound, 0)),
-            101 => Some((Answer::Differs, 0)),
-            105 => Some((Answer::Exists, 0)),
+        200 | 201 if op == Op::Get => {
+            Some((OpResult::Found(number_after(body, "\"value\":\"")?), 0))
+        }
+        200 | 201 => Some((OpResult::Changed, number_after(body, "\"modifiedIndex\":")?)),
+        404 | 412 => match number_after(body, "\"errorCode\":")? {
+            100 => Some((OpResult::NotFound, 0)),
+            101 => Some((OpResult::Differs, 0)),
+            105 => Some((OpResult::Exists, 0)),
             _ => None,
         },
         _ => None,
@@ -210,7 +225,7 @@ fn answer(op: Op, reply: &[u8]) -> Option<(Answer, u64)> {
 }
 
 /// The number that follows the first such text.
-fn number(body: &str, before: &str) -> Option<u64> {
+fn number_after(body: &str, before: &str) -> Option<u64> {
     let (_, rest) = body.split_once(before)?;
     let end = rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len());
     rest[..end].parse().ok()
@@ -222,7 +237,7 @@ struct Register;
 impl Model for Register {
     type State = Option<u64>;
     type Input = (u64, Op);
-    type Output = Answer;
+    type Output = OpResult;
     type Key = u64;
 
     fn initial(&self) -> Option<u64> {
@@ -237,16 +252,16 @@ impl Model for Register {
         &self,
         state: &Option<u64>,
         (_, op): &(u64, Op),
-        output: Option<&Answer>,
+        output: Option<&OpResult>,
     ) -> Vec<Option<u64>> {
         let (expected, next) = match (*op, *state) {
-            (Op::Set(value), _) | (Op::Make(value), None) => (Answer::Changed, Some(value)),
-            (Op::Make(_), held) => (Answer::Exists, held),
-            (Op::Swap { from, to }, Some(held)) if from == held => (Answer::Changed, Some(to)),
-            (Op::Swap { .. }, Some(held)) => (Answer::Differs, Some(held)),
-            (Op::Delete, Some(_)) => (Answer::Changed, None),
-            (Op::Get, Some(held)) => (Answer::Found(held), Some(held)),
-            (Op::Swap { .. } | Op::Delete | Op::Get, None) => (Answer::NotFound, None),
+            (Op::Set(value), _) | (Op::Make(value), None) => (OpResult::Changed, Some(value)),
+            (Op::Make(_), held) => (OpResult::Exists, held),
+            (Op::Swap { from, to }, Some(held)) if from == held => (OpResult::Changed, Some(to)),
+            (Op::Swap { .. }, Some(held)) => (OpResult::Differs, Some(held)),
+            (Op::Delete, Some(_)) => (OpResult::Changed, None),
+            (Op::Get, Some(held)) => (OpResult::Found(held), Some(held)),
+            (Op::Swap { .. } | Op::Delete | Op::Get, None) => (OpResult::NotFound, None),
         };
         let fits = output.is_none_or(|output| *output == expected);
         if fits { vec![next] } else { Vec::new() }
@@ -254,13 +269,13 @@ impl Model for Register {
 }
 
 /// The violations in a history.
-pub(crate) fn violations(history: &[Done]) -> Vec<String> {
+pub(crate) fn find_violations(history: &[OpRecord]) -> Vec<String> {
     let operations: Vec<_> = history
         .iter()
         .map(|done| Operation {
             input: (done.key, done.op),
             call: done.asked_us,
-            done: done.answered.map(|(answer, at_us, _)| (answer, at_us)),
+            response: done.answered.map(|(answer, at_us, _)| (answer, at_us)),
         })
         .collect();
     let mut found = Vec::new();
@@ -268,16 +283,16 @@ pub(crate) fn violations(history: &[Done]) -> Vec<String> {
         let done = usize::try_from(stuck).ok().and_then(|at| history.get(at));
         found.push(format!("v2 keys: no order explains {done:?}"));
     }
-    found.extend(out_of_order(history));
+    found.extend(find_order_violation(history));
     found
 }
 
 /// Two changes of which one ended before the other began, with indices the other way round.
-fn out_of_order(history: &[Done]) -> Option<String> {
+fn find_order_violation(history: &[OpRecord]) -> Option<String> {
     let mut changes: Vec<(Micros, Micros, u64)> = history
         .iter()
         .filter_map(|done| match done.answered {
-            Some((Answer::Changed, at_us, index)) => Some((at_us, done.asked_us, index)),
+            Some((OpResult::Changed, at_us, index)) => Some((at_us, done.asked_us, index)),
             _ => None,
         })
         .collect();
@@ -302,25 +317,34 @@ fn out_of_order(history: &[Done]) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn done(op: Op, asked_us: Micros, answer: Answer, at_us: Micros, index: u64) -> Done {
-        Done { key: 1, op, asked_us, answered: Some((answer, at_us, index)) }
+    fn op_record(
+        op: Op,
+        asked_us: Micros,
+        answer: OpResult,
+        at_us: Micros,
+        index: u64,
+    ) -> OpRecord {
+        OpRecord { key: 1, op, asked_us, answered: Some((answer, at_us, index)) }
     }
 
     #[test]
     fn a_lost_write_and_an_index_that_falls_are_found() {
-        let write = done(Op::Set(7), 0, Answer::Changed, 10, 5);
-        let read = |answer| done(Op::Get, 20, answer, 30, 0);
-        assert_eq!(violations(&[write.clone(), read(Answer::Found(7))]), Vec::<String>::new());
-        let lost = violations(&[write.clone(), read(Answer::NotFound)]);
+        let write = op_record(Op::Set(7), 0, OpResult::Changed, 10, 5);
+        let read = |answer| op_record(Op::Get, 20, answer, 30, 0);
+        assert_eq!(
+            find_violations(&[write.clone(), read(OpResult::Found(7))]),
+            Vec::<String>::new()
+        );
+        let lost = find_violations(&[write.clone(), read(OpResult::NotFound)]);
         assert!(lost[0].starts_with("v2 keys: no order explains"), "{lost:?}");
-        let late = done(Op::Set(8), 11, Answer::Changed, 40, 4);
-        assert_eq!(violations(&[write, late]), ["v2 keys: index 4 was given after 5"]);
+        let late = op_record(Op::Set(8), 11, OpResult::Changed, 40, 4);
+        assert_eq!(find_violations(&[write, late]), ["v2 keys: index 4 was given after 5"]);
     }
 
     #[test]
     fn a_write_with_an_unknown_outcome_may_be_read_later() {
-        let unknown = Done { key: 1, op: Op::Set(9), asked_us: 0, answered: None };
-        let read = done(Op::Get, 20, Answer::Found(9), 30, 0);
-        assert_eq!(violations(&[unknown, read]), Vec::<String>::new());
+        let unknown = OpRecord { key: 1, op: Op::Set(9), asked_us: 0, answered: None };
+        let read = op_record(Op::Get, 20, OpResult::Found(9), 30, 0);
+        assert_eq!(find_violations(&[unknown, read]), Vec::<String>::new());
     }
 }

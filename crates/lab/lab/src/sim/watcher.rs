@@ -10,9 +10,9 @@ use proto::etcdserverpb::{
 use proto::{Code, Status, method};
 
 use super::host::{Agent, CallEvent};
-use super::ops::{old_revision, span};
+use super::ops::{random_key_range, random_revision};
 use super::rng::Rng;
-use super::view::{AgentContext, Outcome, Phase, User, View};
+use super::shared::{AgentContext, Outcome, Phase, SharedState, User};
 use crate::Micros;
 
 const BACK_OFF_US: Micros = 200_000;
@@ -32,7 +32,7 @@ pub(crate) struct Watcher {
     rng: Rng,
     user: User,
     /// It watches all keys, and must have seen everything at the end.
-    everything: bool,
+    watches_all_keys: bool,
     watches: Vec<Watch>,
     stream: Option<u64>,
     wake_us: Option<Micros>,
@@ -40,12 +40,12 @@ pub(crate) struct Watcher {
 
 impl Watcher {
     pub(crate) fn new(mut rng: Rng) -> Self {
-        let wake_us = Some(rng.within(500_000, 3_000_000));
-        let user = if rng.percent(60) { User::Root } else { User::Limited };
-        Watcher { rng, user, everything: false, watches: Vec::new(), stream: None, wake_us }
+        let wake_us = Some(rng.in_range(500_000, 3_000_000));
+        let user = if rng.roll_percent(60) { User::Root } else { User::Limited };
+        Watcher { rng, user, watches_all_keys: false, watches: Vec::new(), stream: None, wake_us }
     }
 
-    pub(crate) fn of_everything(rng: Rng) -> Self {
+    pub(crate) fn for_all_keys(rng: Rng) -> Self {
         let create = WatchCreateRequest {
             key: vec![0].into(),
             range_end: vec![0].into(),
@@ -54,16 +54,16 @@ impl Watcher {
         };
         let watches = vec![Watch { create, id: None, next_revision: 0 }];
         let user = User::Root;
-        Watcher { rng, user, everything: true, watches, stream: None, wake_us: Some(300_000) }
+        Watcher { rng, user, watches_all_keys: true, watches, stream: None, wake_us: Some(300_000) }
     }
 
-    fn drawn(&mut self, view: &View) -> Watch {
+    fn random_watch(&mut self, view: &SharedState) -> Watch {
         let rng = &mut self.rng;
-        let (key, range_end) = span(rng, view);
+        let (key, range_end) = random_key_range(rng, view);
         let start_revision = match rng.below(5) {
             0 | 1 => 0,
             2 => view.revision + rng.below(30) as i64,
-            _ => old_revision(rng, view),
+            _ => random_revision(rng, view),
         };
         let filters = match rng.below(6) {
             0 => vec![FilterType::Noput as i32],
@@ -74,55 +74,55 @@ impl Watcher {
             key,
             range_end,
             start_revision,
-            progress_notify: rng.percent(30),
+            progress_notify: rng.roll_percent(30),
             filters,
-            prev_kv: rng.percent(50),
-            fragment: rng.percent(30),
+            prev_kv: rng.roll_percent(50),
+            fragment: rng.roll_percent(30),
             watch_id: 0,
         };
         Watch { create, id: None, next_revision: start_revision }
     }
 
-    fn open(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        let address = ctx.view.some_endpoint(&mut self.rng);
-        let stream = ctx.open(address, self.user, method::watch::WATCH);
+    fn open_stream(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
+        let address = ctx.shared.random_endpoint(&mut self.rng);
+        let stream = ctx.open_stream(address, self.user, method::watch::WATCH);
         self.stream = Some(stream);
         if self.watches.is_empty() {
-            let watch = self.drawn(ctx.view);
+            let watch = self.random_watch(ctx.shared);
             self.watches.push(watch);
         }
         for watch in &mut self.watches {
             watch.id = None;
-            create(stream, watch, ctx);
+            send_create_request(stream, watch, ctx);
         }
-        self.wake_us = Some(now + self.rng.within(500_000, 6_000_000));
+        self.wake_us = Some(now + self.rng.in_range(500_000, 6_000_000));
     }
 
     /// Makes a random change to the stream or its watches.
-    fn change(&mut self, now: Micros, stream: u64, ctx: &mut AgentContext<'_>) {
-        self.wake_us = Some(now + self.rng.within(300_000, 4_000_000));
+    fn make_random_change(&mut self, now: Micros, stream: u64, ctx: &mut AgentContext<'_>) {
+        self.wake_us = Some(now + self.rng.in_range(300_000, 4_000_000));
         let place = self.rng.below(self.watches.len() as u64) as usize;
         match self.rng.below(4) {
             0 => {
                 // The client goes to another member.
                 ctx.cancel(stream);
-                self.open(now, ctx);
+                self.open_stream(now, ctx);
             }
-            1 if !self.everything && self.watches.len() < WATCHES_MAX => {
-                let mut watch = self.drawn(ctx.view);
-                create(stream, &mut watch, ctx);
+            1 if !self.watches_all_keys && self.watches.len() < WATCHES_MAX => {
+                let mut watch = self.random_watch(ctx.shared);
+                send_create_request(stream, &mut watch, ctx);
                 self.watches.push(watch);
             }
-            2 if !self.everything && !self.watches.is_empty() => {
+            2 if !self.watches_all_keys && !self.watches.is_empty() => {
                 if let Some(watch_id) = self.watches[place].id {
                     let cancel = RequestUnion::CancelRequest(WatchCancelRequest { watch_id });
                     ctx.send(stream, &WatchRequest { request_union: Some(cancel) });
                 }
             }
-            3 if !self.everything && self.rng.percent(30) => {
+            3 if !self.watches_all_keys && self.rng.roll_percent(30) => {
                 ctx.cancel(stream);
                 self.watches.clear();
-                self.open(now, ctx);
+                self.open_stream(now, ctx);
             }
             3 => {
                 let progress = RequestUnion::ProgressRequest(WatchProgressRequest {});
@@ -132,12 +132,12 @@ impl Watcher {
         }
     }
 
-    fn again(&mut self, now: Micros) {
+    fn schedule_reconnect(&mut self, now: Micros) {
         self.stream = None;
         self.wake_us = Some(now + BACK_OFF_US);
     }
 
-    fn message(
+    fn handle_response(
         &mut self,
         now: Micros,
         stream: u64,
@@ -145,12 +145,12 @@ impl Watcher {
         ctx: &mut AgentContext<'_>,
     ) {
         let revision = response.header.as_ref().map_or(0, |header| header.revision);
-        ctx.view.revision = ctx.view.revision.max(revision);
+        ctx.shared.revision = ctx.shared.revision.max(revision);
         if response.created {
-            return self.created(now, stream, &response, revision, ctx);
+            return self.handle_created(now, stream, &response, revision, ctx);
         }
         if response.watch_id == WHOLE_STREAM {
-            return ctx.view.count("watch progress", Outcome::Done);
+            return ctx.shared.count_outcome("watch progress", Outcome::Done);
         }
         let Some(place) = self.watches.iter().position(|w| w.id == Some(response.watch_id)) else {
             return;
@@ -158,12 +158,12 @@ impl Watcher {
         let watch = &mut self.watches[place];
         if response.canceled {
             if response.compact_revision > 0 {
-                ctx.view.count("watch compacted", Outcome::Done);
+                ctx.shared.count_outcome("watch compacted", Outcome::Done);
                 watch.next_revision = response.compact_revision;
                 watch.id = None;
-                return create(stream, watch, ctx);
+                return send_create_request(stream, watch, ctx);
             }
-            ctx.view.count("watch cancel", Outcome::Done);
+            ctx.shared.count_outcome("watch cancel", Outcome::Done);
             self.watches.remove(place);
             return;
         }
@@ -174,7 +174,7 @@ impl Watcher {
         }
     }
 
-    fn created(
+    fn handle_created(
         &mut self,
         now: Micros,
         stream: u64,
@@ -185,13 +185,13 @@ impl Watcher {
         // Watches are created in request order.
         let Some(watch) = self.watches.iter_mut().find(|watch| watch.id.is_none()) else { return };
         if response.canceled {
-            ctx.view.count("watch", Outcome::Failed);
+            ctx.shared.count_outcome("watch", Outcome::Failed);
             let status = Status::new(Code::Unknown, response.cancel_reason.clone());
-            ctx.view.learn_failure("watch", self.user, &status);
+            ctx.shared.record_failure("watch", self.user, &status);
             ctx.cancel(stream);
-            return self.again(now);
+            return self.schedule_reconnect(now);
         }
-        ctx.view.count("watch", Outcome::Done);
+        ctx.shared.count_outcome("watch", Outcome::Done);
         watch.id = Some(response.watch_id);
         if watch.next_revision == 0 {
             watch.next_revision = revision + 1;
@@ -199,7 +199,7 @@ impl Watcher {
     }
 }
 
-fn create(stream: u64, watch: &mut Watch, ctx: &mut AgentContext<'_>) {
+fn send_create_request(stream: u64, watch: &mut Watch, ctx: &mut AgentContext<'_>) {
     let request =
         WatchCreateRequest { start_revision: watch.next_revision, ..watch.create.clone() };
     let create = RequestUnion::CreateRequest(request);
@@ -212,43 +212,49 @@ impl Agent for Watcher {
     }
 
     fn wake(&mut self, now: Micros, ctx: &mut AgentContext<'_>) {
-        let last = ctx.view.phase == Phase::Last;
+        let last = ctx.shared.phase == Phase::Last;
         match self.stream {
-            None if last && !self.everything => self.wake_us = None,
-            None => self.open(now, ctx),
+            None if last && !self.watches_all_keys => self.wake_us = None,
+            None => self.open_stream(now, ctx),
             // The watch on all keys stays open to receive the remaining events.
-            Some(_) if last && self.everything => self.wake_us = None,
+            Some(_) if last && self.watches_all_keys => self.wake_us = None,
             Some(stream) if last => {
                 ctx.cancel(stream);
                 self.stream = None;
                 self.wake_us = None;
             }
-            Some(stream) => self.change(now, stream, ctx),
+            Some(stream) => self.make_random_change(now, stream, ctx),
         }
     }
 
-    fn hear(&mut self, now: Micros, call: u64, heard: CallEvent, ctx: &mut AgentContext<'_>) {
+    fn handle_event(
+        &mut self,
+        now: Micros,
+        call: u64,
+        event: CallEvent,
+        ctx: &mut AgentContext<'_>,
+    ) {
         if self.stream != Some(call) {
             return;
         }
-        match heard {
+        match event {
             CallEvent::Message(message) => {
                 if let Ok(response) = WatchResponse::decode(message) {
-                    self.message(now, call, response, ctx);
+                    self.handle_response(now, call, response, ctx);
                 }
             }
             CallEvent::Reply(result) => {
                 if let Err(status) = result {
-                    ctx.view.learn_failure("watch", self.user, &status);
+                    ctx.shared.record_failure("watch", self.user, &status);
                 }
-                self.again(now);
+                self.schedule_reconnect(now);
             }
-            CallEvent::Refused | CallEvent::Lost => self.again(now),
+            CallEvent::Refused | CallEvent::Lost => self.schedule_reconnect(now),
         }
     }
 
-    fn missing(&self, view: &View) -> Option<String> {
-        let watch = self.watches.first().filter(|_| self.everything)?;
+    fn awaited_result(&self, view: &SharedState) -> Option<String> {
+        let watch = self.watches.first().filter(|_| self.watches_all_keys)?;
         (watch.next_revision <= view.last_revision).then(|| {
             let next = watch.next_revision;
             format!("a watch of everything waits for revision {next} of {}", view.last_revision)

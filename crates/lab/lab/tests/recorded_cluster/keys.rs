@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use regex_lite::Regex;
 
-use super::told_alike::Alike;
+use super::told_alike::Normaliser;
 use crate::kubeadm::{ETCDCTL, Session};
 
 /// Expected differences and their reasons. Keys only in the recording have a `-`.
-const OTHERWISE: &[(&str, &str)] = &[
+const KNOWN_DIFFERENCES: &[(&str, &str)] = &[
     ("flannel", "the recorded cluster had flannel for its network"),
     (
         "storage-?version-?migrat|storagemigration|trust-?bundle|podcertificaterequestcleaner",
@@ -32,18 +32,20 @@ const OTHERWISE: &[(&str, &str)] = &[
 
 #[test]
 fn the_registry_has_the_keys_of_a_real_one() {
-    let recorded = test_support::recording("data/registry-keys.txt");
+    let recorded = test_support::read_recording("data/registry-keys.txt");
     let mut session = Session::new();
-    session.ok("kubectl create deployment nginx --image=nginx --replicas=3");
-    session.ok("kubectl expose deployment nginx --port=80");
-    session.ok("kubectl wait --for=condition=Available deployment/nginx; sleep 3");
-    let own = session.ok(&format!("{ETCDCTL} get '' --prefix --keys-only"));
-    let alike = Alike::new();
+    session.run_ok("kubectl create deployment nginx --image=nginx --replicas=3");
+    session.run_ok("kubectl expose deployment nginx --port=80");
+    session.run_ok("kubectl wait --for=condition=Available deployment/nginx; sleep 3");
+    let own = session.run_ok(&format!("{ETCDCTL} get '' --prefix --keys-only"));
+    let normaliser = Normaliser::new();
     let keys = |text: &str| -> BTreeSet<String> {
         let key = |line: &str| match line.rsplit_once('.') {
             // An event's name contains its timestamp.
-            Some((object, _)) if line.contains("/events/") => alike.lines(object, false).concat(),
-            _ => alike.lines(line, false).concat(),
+            Some((object, _)) if line.contains("/events/") => {
+                normaliser.normalise_lines(object, false).concat()
+            }
+            _ => normaliser.normalise_lines(line, false).concat(),
         };
         text.lines().filter(|line| !line.is_empty()).map(key).collect()
     };
@@ -52,7 +54,7 @@ fn the_registry_has_the_keys_of_a_real_one() {
     let lost = recorded.difference(&own).map(|key| format!("-{key}"));
     let new = own.difference(&recorded).map(|key| format!("+{key}"));
     let mut differing: Vec<String> = lost.chain(new).collect();
-    for (pattern, why) in OTHERWISE {
+    for (pattern, why) in KNOWN_DIFFERENCES {
         let pattern = Regex::new(pattern).expect("is well formed");
         let before = differing.len();
         differing.retain(|key| !pattern.is_match(key));

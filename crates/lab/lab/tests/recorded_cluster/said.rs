@@ -3,7 +3,7 @@
 
 use host::transcript;
 
-use super::told_alike::Alike;
+use super::told_alike::Normaliser;
 use crate::kubeadm::Session;
 
 const SCENE: &str = include_str!("../../../../../lessons/scenes/kubeadm.toml");
@@ -11,11 +11,11 @@ const MACHINES: [(&str, &str); 3] =
     [("controlplane", "172.30.1.2"), ("node01", "172.30.2.2"), ("node02", "172.30.3.2")];
 
 /// Sets up the transcripts' initial state.
-const BEFORE: &str = include_str!("before.sh");
+const SETUP: &str = include_str!("before.sh");
 
 /// Unrecorded commands that ran between recorded ones. Each runs before the step whose command and
 /// output start with the given text.
-const BETWEEN: &[(&str, &str)] = &[
+const UNRECORDED_COMMANDS: &[(&str, &str)] = &[
     (
         "kubectl rollout status deployment/web",
         "until kubectl rollout status deployment/web --watch=false | grep -q '2 out of 4'; do sleep 0.1; done",
@@ -47,7 +47,7 @@ const REWORDED: &[(&str, &str)] = &[
 
 /// Commands whose output is expected to differ, with the reason and the full diff. Recorded lines
 /// have a `-`.
-const OTHERWISE: &[(&str, &str, &str)] = &[
+const KNOWN_DIFFERENCES: &[(&str, &str, &str)] = &[
     (
         "kubectl get events --sort-by=.lastTimestamp | head -8",
         "a line was taken out of the recording",
@@ -152,12 +152,12 @@ const OTHERWISE: &[(&str, &str, &str)] = &[
         "kubectl get --raw '/api/v1/pods?limit=2' | python3 -c 'import json,sys,base64;d=json.load(sys.stdin);\
 print(d[\"metadata\"]);t=d[\"metadata\"][\"continue\"];print(base64.urlsafe_b64decode(t+\"=\"*(-len(t)%4)))'",
         "there is no python in this lab",
-        ANYTHING,
+        ANY_DIFFERENCE,
     ),
     (
         "timeout 3 kubectl get --raw '/api/v1/configmaps?watch=1&resourceVersion=2'",
         "the recording only tells about its output",
-        ANYTHING,
+        ANY_DIFFERENCE,
     ),
     (
         "kubectl get cm garbage",
@@ -191,7 +191,7 @@ deadline exceeded\") has prevented the request from succeeding
 ];
 
 /// Any difference will do.
-const ANYTHING: &str = "";
+const ANY_DIFFERENCE: &str = "";
 
 /// A command of a transcript.
 struct Step {
@@ -202,7 +202,7 @@ struct Step {
 }
 
 /// `$ command`, its output as it is, `[rc=1]` where it has failed, and an empty line.
-fn steps(text: &str) -> Vec<Step> {
+fn parse_steps(text: &str) -> Vec<Step> {
     let (mut steps, mut line) = (Vec::new(), 1);
     let text = text.strip_suffix('\n').unwrap_or(text);
     for part in format!("\n{text}").split("\n$ ").skip(1) {
@@ -218,22 +218,22 @@ fn steps(text: &str) -> Vec<Step> {
 }
 
 /// Replaces the recorded pod name in a command with the matching pod's name here.
-fn with_own_pod(session: &mut Session, command: &str) -> String {
+fn substitute_pod_name(session: &mut Session, command: &str) -> String {
     const RECORDED: &str = "nginx-7f8fbb96d-jwq9c";
     if !command.contains(RECORDED) {
         return command.into();
     }
     let find = "kubectl get pods -l app=nginx --field-selector spec.nodeName=node01 -o name";
-    let pods = session.ok(find);
+    let pods = session.run_ok(find);
     let pod = pods.lines().next().and_then(|pod| pod.strip_prefix("pod/")).expect("one is there");
     command.replace(RECORDED, pod)
 }
 
 /// The diff: missing recorded lines with `-`, and unexpected lines with `+`.
-fn difference(recorded: Vec<String>, status: i32, came: &[String], own_status: i32) -> String {
+fn format_diff(recorded: Vec<String>, status: i32, came: &[String], own_status: i32) -> String {
     let step = transcript::Step { status, output: recorded, ..transcript::Step::default() };
     let diff =
-        transcript::compare(&step, own_status, &(came.join("\n") + "\n"), "").unwrap_or_default();
+        transcript::diff_step(&step, own_status, &(came.join("\n") + "\n"), "").unwrap_or_default();
     let lines = diff.lines().filter(|line| line.starts_with(['-', '+']));
     lines.map(|line| format!("{}\n", line.trim_end())).collect()
 }
@@ -241,32 +241,36 @@ fn difference(recorded: Vec<String>, status: i32, came: &[String], own_status: i
 #[test]
 fn every_command_is_answered_as_by_a_real_cluster() {
     let transcripts = ["kubectl-1.36.txt", "kubectl-errors-and-tampering.txt"];
-    let steps =
-        transcripts.map(|name| steps(&test_support::recording(&format!("data/golden/{name}"))));
-    let mut session = Session::of(SCENE, &MACHINES);
-    session.ok(BEFORE);
-    let alike = Alike::new();
+    let steps = transcripts
+        .map(|name| parse_steps(&test_support::read_recording(&format!("data/golden/{name}"))));
+    let mut session = Session::from_scene(SCENE, &MACHINES);
+    session.run_ok(SETUP);
+    let normaliser = Normaliser::new();
     let (mut same, mut wrong) = (0, Vec::new());
     for (name, steps) in transcripts.iter().zip(steps) {
         for Step { line, command, status, output } in steps {
             let whole = format!("{command}\n{output}");
-            for (_, step_between) in BETWEEN.iter().filter(|(before, _)| whole.starts_with(before))
+            for (_, step_between) in
+                UNRECORDED_COMMANDS.iter().filter(|(before, _)| whole.starts_with(before))
             {
                 session.run(step_between);
             }
-            let entered = with_own_pod(&mut session, &command);
+            let entered = substitute_pod_name(&mut session, &command);
             let (own_status, own_output) = session.run(&entered);
             let output = REWORDED.iter().fold(output, |text, (old, new)| text.replace(old, new));
             let is_cut = command.contains("| head");
-            let (recorded, came) = (alike.lines(&output, is_cut), alike.lines(&own_output, is_cut));
-            let differs = difference(recorded, status, &came, own_status);
-            let excuse = OTHERWISE.iter().find(|(known, ..)| *known == command);
+            let (recorded, came) = (
+                normaliser.normalise_lines(&output, is_cut),
+                normaliser.normalise_lines(&own_output, is_cut),
+            );
+            let differs = format_diff(recorded, status, &came, own_status);
+            let excuse = KNOWN_DIFFERENCES.iter().find(|(known, ..)| *known == command);
             match excuse {
                 None if differs.is_empty() => same += 1,
                 Some(_) if differs.is_empty() => {
                     wrong.push(format!("$ {command}\nfits, and needs no excuse\n"))
                 }
-                Some((_, why, excused)) if [differs.as_str(), ANYTHING].contains(excused) => {
+                Some((_, why, excused)) if [differs.as_str(), ANY_DIFFERENCE].contains(excused) => {
                     println!("otherwise: {command}: {why}")
                 }
                 _ => wrong.push(format!("{name}:{line}: $ {command}\n{differs}")),

@@ -7,7 +7,7 @@
 use regex_lite::Regex;
 
 /// Patterns for values that vary between clusters, and their placeholders. The first match wins.
-const CHANCE: &[(&str, &str)] = &[
+const VOLATILE_PATTERNS: &[(&str, &str)] = &[
     (r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", "TIME"),
     (r"[A-Z][a-z]{2}, \d\d [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d \+0000", "TIME"),
     (r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "UID"),
@@ -38,94 +38,95 @@ const CHANCE: &[(&str, &str)] = &[
 ];
 
 /// The node that a randomly named pod was scheduled on.
-const PLACE: &str = r"\bnode0[12]\b";
+const NODE_PATTERN: &str = r"\bnode0[12]\b";
 
-pub(crate) struct Alike {
-    chance: Vec<(Regex, &'static str)>,
-    place: Regex,
+pub(crate) struct Normaliser {
+    volatile: Vec<(Regex, &'static str)>,
+    node: Regex,
 }
 
 /// A part of a line delimited by two or more spaces, and its starting column.
 struct Cell<'t> {
-    at: usize,
+    column: usize,
     text: &'t str,
 }
 
 impl Cell<'_> {
     fn end(&self) -> usize {
-        self.at + self.text.len()
+        self.column + self.text.len()
     }
 }
 
 /// Splits a line into cells. Leading spaces belong to the first cell, and trailing spaces precede
 /// an empty one.
-fn cells(line: &str) -> Vec<Cell<'_>> {
+fn split_cells(line: &str) -> Vec<Cell<'_>> {
     let start = line.len() - line.trim_start().len();
     let (mut cells, mut from) = (Vec::new(), 0);
     let mut search = start;
     while let Some(gap) = line[search..].find("  ").map(|at| at + search) {
         let next = line.len() - line[gap..].trim_start().len();
-        cells.push(Cell { at: from, text: &line[from..gap] });
+        cells.push(Cell { column: from, text: &line[from..gap] });
         (from, search) = (next, next);
     }
-    cells.push(Cell { at: from, text: &line[from..] });
+    cells.push(Cell { column: from, text: &line[from..] });
     cells
 }
 
-impl Alike {
-    pub(crate) fn new() -> Alike {
+impl Normaliser {
+    pub(crate) fn new() -> Normaliser {
         let regex = |pattern| Regex::new(pattern).expect("is well formed");
-        Alike {
-            chance: CHANCE.iter().map(|(pattern, to)| (regex(pattern), *to)).collect(),
-            place: regex(PLACE),
+        Normaliser {
+            volatile: VOLATILE_PATTERNS.iter().map(|(pattern, to)| (regex(pattern), *to)).collect(),
+            node: regex(NODE_PATTERN),
         }
     }
 
-    fn plain(&self, text: &str) -> String {
-        self.chance.iter().fold(text.to_string(), |text, (pattern, to)| {
+    fn mask_volatile(&self, text: &str) -> String {
+        self.volatile.iter().fold(text.to_string(), |text, (pattern, to)| {
             pattern.replace_all(&text, *to).into_owned()
         })
     }
 
     /// The normalised lines of an output. The last is empty if the output ends with a newline. If
     /// the table is truncated (`is_cut`), its column widths are unknown.
-    pub(crate) fn lines(&self, output: &str, is_cut: bool) -> Vec<String> {
-        let lines: Vec<Vec<Cell<'_>>> = output.split('\n').map(cells).collect();
-        let mut made = Vec::new();
+    pub(crate) fn normalise_lines(&self, output: &str, is_cut: bool) -> Vec<String> {
+        let lines: Vec<Vec<Cell<'_>>> = output.split('\n').map(split_cells).collect();
+        let mut normalised = Vec::new();
         // A table is a run of consecutive lines with several cells.
         for block in lines.chunk_by(|one, next| (one.len() > 1) == (next.len() > 1)) {
-            let from = made.len();
-            made.extend(block.iter().map(|line| self.line(block, line, is_cut)));
-            order_alike(&mut made[from..]);
+            let from = normalised.len();
+            normalised.extend(block.iter().map(|line| self.normalise_line(block, line, is_cut)));
+            sort_random_rows(&mut normalised[from..]);
         }
         // The number of repeated progress lines depends on timing.
-        made.dedup_by(|next, one| next == one && one.starts_with("Waiting for "));
-        made
+        normalised.dedup_by(|next, one| next == one && one.starts_with("Waiting for "));
+        normalised
     }
 
-    fn line(&self, block: &[Vec<Cell<'_>>], line: &[Cell<'_>], is_cut: bool) -> String {
-        let mut made = self.plain(line[0].text);
+    fn normalise_line(&self, block: &[Vec<Cell<'_>>], line: &[Cell<'_>], is_cut: bool) -> String {
+        let mut normalised = self.mask_volatile(line[0].text);
         for pair in line.windows(2) {
             let (before, cell) = (&pair[0], &pair[1]);
             let gaps = block.iter().flat_map(|line| line.windows(2));
-            let gaps = gaps.filter(|pair| pair[1].at == cell.at);
-            let gap = gaps.map(|pair| pair[1].at - pair[0].end()).min().unwrap_or(0);
+            let gaps = gaps.filter(|pair| pair[1].column == cell.column);
+            let gap = gaps.map(|pair| pair[1].column - pair[0].end()).min().unwrap_or(0);
             // Detect empty cells from the heading's columns.
-            let skipped = |heading: &&Cell<'_>| heading.at > before.end() && heading.at < cell.at;
+            let skipped =
+                |heading: &&Cell<'_>| heading.column > before.end() && heading.column < cell.column;
             let skipped = block[0].iter().filter(skipped).count();
-            made.push_str(&" ".repeat(if is_cut { 2 } else { gap }));
-            made.push_str(&"- ".repeat(skipped));
-            made.push_str(&self.plain(cell.text));
+            normalised.push_str(&" ".repeat(if is_cut { 2 } else { gap }));
+            normalised.push_str(&"- ".repeat(skipped));
+            normalised.push_str(&self.mask_volatile(cell.text));
         }
-        match made.contains("RANDOM") {
-            true => self.place.replace_all(&made, "NODE").into_owned(),
-            false => made,
+        match normalised.contains("RANDOM") {
+            true => self.node.replace_all(&normalised, "NODE").into_owned(),
+            false => normalised,
         }
     }
 }
 
 /// Sorts the rows whose order depends only on a random name.
-fn order_alike(rows: &mut [String]) {
+fn sort_random_rows(rows: &mut [String]) {
     let name = |row: &String| row.find("RANDOM").map(|at| row[..at].to_string());
     for rows in rows.chunk_by_mut(|one, next| name(one).is_some() && name(one) == name(next)) {
         rows.sort();
@@ -134,15 +135,15 @@ fn order_alike(rows: &mut [String]) {
 
 #[test]
 fn only_random_values_are_normalised() {
-    let alike = |text: &str| Alike::new().lines(text, false);
+    let normalise = |text: &str| Normaliser::new().normalise_lines(text, false);
     let one = "NAME                    READY   AGE   IP\n\
                nginx-7f8fbb96d-jwq9c   1/1     94s   10.244.1.2\n\
                web-7d876db474-pgkp7    1/1     4s    \n";
     let other = "NAME                     READY   AGE     IP\n\
                  nginx-7f8fbb96dd-jwq9c   1/1     2m94s   10.244.100.2\n\
                  web-7d876db474-pgkp7     1/1     4s      \n";
-    assert_eq!(alike(one), alike(other));
+    assert_eq!(normalise(one), normalise(other));
     for (from, to) in [("1/1 ", "0/1 "), ("READY   ", "READY  "), ("web", "wed"), ("\n", "")] {
-        assert_ne!(alike(one), alike(&one.replacen(from, to, 1)), "{from}");
+        assert_ne!(normalise(one), normalise(&one.replacen(from, to, 1)), "{from}");
     }
 }

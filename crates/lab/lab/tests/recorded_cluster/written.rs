@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use frame::kubernetes::WriteKind;
 use lab::InProcess;
 
-use super::told_alike::Alike;
+use super::told_alike::Normaliser;
 use crate::registry;
 
 /// The recording's sections in order, each with its command.
@@ -32,7 +32,7 @@ const KILLING: &str =
     "\n1709 CREATE v1 0 /registry/events/default/nginx-7f8fbb96d-8kngj.18e9eae900000000";
 
 /// Creates the commands' input files and pre-pulls the image.
-const BEFORE: &str = r#"crictl pull nginx
+const SETUP: &str = r#"crictl pull nginx
 cat > crontab.yaml <<END
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -51,35 +51,41 @@ END
 "#;
 
 /// Prefixes of derived objects, whose number of updates depends on how changes are batched.
-const FOLLOWING: [&str; 4] = ["/deployments/", "/replicasets/", "/endpoints/", "/endpointslices/"];
+const DERIVED_PREFIXES: [&str; 4] =
+    ["/deployments/", "/replicasets/", "/endpoints/", "/endpointslices/"];
 
 /// For each normalised key, the sequence of operations on every key that maps to it.
 type Writes = BTreeMap<String, Vec<Vec<WriteKind>>>;
 
-fn add(writes: &mut BTreeMap<String, Vec<WriteKind>>, key: &str, write_kind: WriteKind) {
+fn add_write(writes: &mut BTreeMap<String, Vec<WriteKind>>, key: &str, write_kind: WriteKind) {
     let write_kinds = writes.entry(key.into()).or_default();
-    let follows = FOLLOWING.iter().any(|directory| key.contains(directory));
+    let follows = DERIVED_PREFIXES.iter().any(|directory| key.contains(directory));
     if !follows || write_kind != WriteKind::Update || write_kinds.last() != Some(&write_kind) {
         write_kinds.push(write_kind);
     }
 }
 
-fn alike(writes: BTreeMap<String, Vec<WriteKind>>) -> Writes {
-    let (alike, mut made) = (Alike::new(), Writes::new());
+fn normalise_writes(writes: BTreeMap<String, Vec<WriteKind>>) -> Writes {
+    let (normaliser, mut normalised) = (Normaliser::new(), Writes::new());
     for (key, write_kinds) in writes {
         // An event's name contains its timestamp.
         let key = match key.rsplit_once('.') {
             Some((object, _)) if key.contains("/events/") => object,
             _ => &key,
         };
-        made.entry(alike.lines(key, false).concat()).or_default().push(write_kinds);
+        normalised
+            .entry(normaliser.normalise_lines(key, false).concat())
+            .or_default()
+            .push(write_kinds);
     }
-    made.values_mut().for_each(|all| all.sort_by_key(|write_kinds| format!("{write_kinds:?}")));
-    made
+    normalised
+        .values_mut()
+        .for_each(|all| all.sort_by_key(|write_kinds| format!("{write_kinds:?}")));
+    normalised
 }
 
 /// `1488 CREATE v1 1054 /registry/deployments/default/nginx`
-fn recorded(section: &str) -> Writes {
+fn recorded_writes(section: &str) -> Writes {
     let mut writes = BTreeMap::new();
     for line in section.lines().skip(1) {
         let words: Vec<&str> = line.split_whitespace().collect();
@@ -88,29 +94,29 @@ fn recorded(section: &str) -> Writes {
             "UPDATE" => WriteKind::Update,
             _ => WriteKind::Delete,
         };
-        add(&mut writes, words[4], write_kind);
+        add_write(&mut writes, words[4], write_kind);
     }
-    alike(writes)
+    normalise_writes(writes)
 }
 
-fn written(session: &mut InProcess, command: &str) -> Writes {
+fn actual_writes(session: &mut InProcess, command: &str) -> Writes {
     let newest = |session: &InProcess| {
-        registry::view(session).writes.iter().map(|write| write.revision).max().unwrap_or(0)
+        registry::server_view(session).writes.iter().map(|write| write.revision).max().unwrap_or(0)
     };
     let before = newest(session);
     registry::run(session, &format!("{command}; sleep 8"));
-    let mut own = registry::view(session).writes;
+    let mut own = registry::server_view(session).writes;
     own.retain(|write| write.revision > before && !write.key.contains("leases/"));
     own.sort_by_key(|write| write.revision);
     let mut writes = BTreeMap::new();
-    own.iter().for_each(|write| add(&mut writes, &write.key, write.deed));
-    alike(writes)
+    own.iter().for_each(|write| add_write(&mut writes, &write.key, write.kind));
+    normalise_writes(writes)
 }
 
-fn every_section_is_written_alike(scene: &str) {
-    let text = test_support::recording("data/golden/write-sequences.txt");
-    let mut session = registry::session_of(scene);
-    registry::run(&mut session, &format!("{BEFORE}sleep 3"));
+fn assert_writes_match(scene: &str) {
+    let text = test_support::read_recording("data/golden/write-sequences.txt");
+    let mut session = registry::session_from_scene(scene);
+    registry::run(&mut session, &format!("{SETUP}sleep 3"));
     let mut wrong = Vec::new();
     for (title, command) in SECTIONS {
         let section = text.split("== ").find(|section| section.starts_with(title));
@@ -118,8 +124,8 @@ fn every_section_is_written_alike(scene: &str) {
         if *title == "delete 1 pod" {
             section.push_str(KILLING);
         }
-        let recorded = recorded(&section);
-        let written = written(&mut session, command);
+        let recorded = recorded_writes(&section);
+        let written = actual_writes(&mut session, command);
         let keys: std::collections::BTreeSet<&String> =
             recorded.keys().chain(written.keys()).collect();
         for key in keys.into_iter().filter(|key| recorded.get(*key) != written.get(*key)) {
@@ -136,7 +142,7 @@ fn every_section_is_written_alike(scene: &str) {
 
 #[test]
 fn a_command_writes_the_same_as_on_a_real_server() {
-    every_section_is_written_alike(registry::SCENE);
+    assert_writes_match(registry::SCENE);
 }
 
 #[test]
@@ -144,5 +150,5 @@ fn a_command_writes_the_same_without_a_watch_cache() {
     let flag = "kube-apiserver --watch-cache=false ";
     let scene = registry::SCENE.replace("kube-apiserver ", flag);
     assert!(scene.contains(flag));
-    every_section_is_written_alike(&scene);
+    assert_writes_match(&scene);
 }

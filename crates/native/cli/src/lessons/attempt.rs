@@ -4,7 +4,7 @@
 use clap::{Arg, ArgMatches, Command, ValueHint};
 use frame::{GoalView, Micros};
 
-use super::prove::session_at;
+use super::verify::session_at_step;
 use crate::args;
 use crate::error::Result;
 use crate::output::outln;
@@ -31,45 +31,48 @@ pub(super) fn command() -> Command {
         )
         .arg(dir.default_value("lessons").help("Directory that contains index.toml"))
         .arg(args::option("step", "ID", "The step [default: the first]"))
-        .arg(args::number("seed", "Seed of an incident or an exam task").default_value("1"))
+        .arg(args::number_option("seed", "Seed of an incident or an exam task").default_value("1"))
         .after_help(EXAMPLES)
 }
 
 pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
-    let (id, dir): (String, String) = (args::value(matches, "id"), args::value(matches, "dir"));
-    let course = publish::compile(&super::read(&dir)?.0);
-    let lesson = course.lessons.iter().find(|it| super::is_in(&it.manifest, &id));
+    let (id, dir): (String, String) =
+        (args::required_value(matches, "id"), args::required_value(matches, "dir"));
+    let course = publish::compile(&super::read_sources(&dir)?.0);
+    let lesson = course.lessons.iter().find(|it| super::is_within(&it.manifest, &id));
     let scenario = course.scenarios.iter().find(|scenario| scenario.dir == id).and_then(|it| {
         let count = u8::try_from(it.variants.len()).ok()?;
-        it.variants.get(practice::variant(args::value(matches, "seed"), 0, count))
+        it.variants.get(practice::select_variant(args::required_value(matches, "seed"), 0, count))
     });
     let Some((compiled, text)) = lesson.or(scenario).and_then(|it| Some((it, it.lessons.first()?)))
     else {
-        let problem = course.problems.iter().find(|problem| super::is_in(&problem.file, &id));
+        let problem = course.problems.iter().find(|problem| super::is_within(&problem.file, &id));
         let unknown = || format!("{dir} has no lesson '{id}'");
         return Err(problem.map_or_else(unknown, |problem| format!("{dir}/{problem}")).into());
     };
-    let at = args::text(matches, "step").map_or(Ok(0), |name| {
+    let at = args::optional_text(matches, "step").map_or(Ok(0), |name| {
         let at = text.steps.iter().position(|step| step.id == name);
         at.ok_or_else(|| format!("lesson {id} has no step '{name}'"))
     })?;
     let script = std::io::read_to_string(std::io::stdin())
         .map_err(|error| format!("standard input: {error}"))?;
-    let mut session = session_at(compiled, at)?;
+    let mut session = session_at_step(compiled, at)?;
     let until_us = session.lab().now() + SCRIPT_TIMEOUT_US;
     let ended = session.exec(&script, until_us);
     let (code, output) = ended.ok_or("the script is incomplete or did not end within an hour")?;
     outln!("{output}exit status {code}")?;
-    let judged = session.judge()?;
-    for GoalView { text, met, reason } in &judged.goals {
+    let evaluation = session.judge()?;
+    for GoalView { text, met, reason } in &evaluation.goals {
         match met {
             true => outln!("met: {text}")?,
             false => outln!("not met: {text} ({reason})")?,
         }
     }
     let guidance = compiled.guidance.first().and_then(|steps| steps.get(at));
-    for condition in guidance.iter().flat_map(|guidance| guidance.shown(&judged.saves)) {
+    for condition in
+        guidance.iter().flat_map(|guidance| guidance.visible_conditions(&evaluation.saves))
+    {
         outln!("shown: {}", condition.name)?;
     }
-    Ok(u8::from(!judged.passes()))
+    Ok(u8::from(!evaluation.passes()))
 }

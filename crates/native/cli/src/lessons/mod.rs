@@ -3,18 +3,18 @@
 
 mod attempt;
 mod fork;
-mod prove;
+mod verify;
 
 use std::ops::RangeInclusive;
 use std::path::Path;
 
 use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint};
-use lesson::{BundleFile, Compiled, Sources};
+use lesson::{BundleFile, CompiledLesson, Sources};
 
 use crate::error::Result;
 use crate::output::{Progress, outln};
 use crate::{args, scenes};
-use prove::{Depth, Report, prove};
+use verify::{Depth, Report, verify_lesson};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -61,16 +61,16 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
 }
 
 fn check(matches: &ArgMatches) -> Result<u8> {
-    let dir: String = args::value(matches, "dir");
+    let dir: String = args::required_value(matches, "dir");
     let dir = dir.trim_end_matches('/');
-    let only = args::text(matches, "lesson");
-    let skipped = args::text(matches, "skip").unwrap_or_default();
-    let (sources, built_in) = read(dir)?;
+    let only = args::optional_text(matches, "lesson");
+    let skipped = args::optional_text(matches, "skip").unwrap_or_default();
+    let (sources, built_in) = read_sources(dir)?;
     let mut course = publish::compile(&sources);
     course.scenes.retain(|scene| !built_in.contains(&scene.file().as_str()));
-    let seeds = seeds(args::text(matches, "seeds").unwrap_or("1-5"))?;
+    let seeds = parse_seeds(args::optional_text(matches, "seeds").unwrap_or("1-5"))?;
     let depth = if matches.get_flag("quick") { Depth::SolutionOnly } else { Depth::AllWays };
-    let is_wanted = |file: &str| only.is_none_or(|id| !file.contains('/') || is_in(file, id));
+    let is_wanted = |file: &str| only.is_none_or(|id| !file.contains('/') || is_within(file, id));
     let mut failed = 0;
     for problem in course.problems.iter().filter(|problem| is_wanted(&problem.file)) {
         outln!("{dir}/{problem}")?;
@@ -91,23 +91,24 @@ fn check(matches: &ArgMatches) -> Result<u8> {
         (scenario.dir.as_str(), variants.collect())
     });
     for (id, variants) in lessons.chain(scenarios) {
-        if only.is_some_and(|only| !is_in(id, only)) {
+        if only.is_some_and(|only| !is_within(id, only)) {
             continue;
         }
         progress.advance();
-        if skipped.split(',').any(|skipped| is_in(id, skipped)) {
+        if skipped.split(',').any(|skipped| is_within(id, skipped)) {
             outln!("{id:<4} skipped")?;
             continue;
         }
         for (seed, compiled) in variants {
             count += 1;
             progress.set_message(format_args!("{id}{seed}"));
-            let (report, problems) = prove(compiled, args::text(matches, "step"), depth)?;
+            let (report, problems) =
+                verify_lesson(compiled, args::optional_text(matches, "step"), depth)?;
             for problem in report.warning.iter().chain(&problems) {
                 outln!("{dir}/{problem}")?;
             }
             failed += problems.len();
-            outln!("{}", line(&format!("{id}{seed}"), compiled, &report))?;
+            outln!("{}", format_report_line(&format!("{id}{seed}"), compiled, &report))?;
         }
     }
     let mut scenes = 0;
@@ -122,7 +123,7 @@ fn check(matches: &ArgMatches) -> Result<u8> {
             Ok(seconds) => outln!(
                 "scene {name}: etcd {}, {size}, {} checks hold after {seconds} virtual s",
                 options.profile,
-                scene.holds.len(),
+                scene.start_checks.len(),
             )?,
             Err(problems) => {
                 for problem in &problems {
@@ -145,13 +146,13 @@ fn check(matches: &ArgMatches) -> Result<u8> {
 }
 
 /// Whether the path is `dir` or is below it.
-fn is_in(path: &str, dir: &str) -> bool {
+fn is_within(path: &str, dir: &str) -> bool {
     let rest = path.strip_prefix(dir.trim_end_matches('/'));
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 /// Parses `N` or `FROM-TO`.
-fn seeds(text: &str) -> Result<RangeInclusive<u64>, String> {
+fn parse_seeds(text: &str) -> Result<RangeInclusive<u64>, String> {
     let (from, to) = text.split_once('-').unwrap_or((text, text));
     let range = from.parse().ok().zip(to.parse().ok()).map(|(from, to)| from..=to);
     let error = || format!("--seeds takes a seed or a range such as 1-5, not '{text}'");
@@ -159,7 +160,7 @@ fn seeds(text: &str) -> Result<RangeInclusive<u64>, String> {
 }
 
 /// A lesson's line in the report.
-fn line(id: &str, compiled: &Compiled, report: &Report) -> String {
+fn format_report_line(id: &str, compiled: &CompiledLesson, report: &Report) -> String {
     let languages: Vec<&str> =
         compiled.lessons.iter().map(|lesson| lesson.language.as_str()).collect();
     format!(
@@ -167,7 +168,7 @@ fn line(id: &str, compiled: &Compiled, report: &Report) -> String {
         report.steps,
         report.right,
         report.wrong,
-        report.shown,
+        report.examples,
         compiled.words_max,
         report.virtual_us.div_ceil(1_000_000),
         languages.join(" "),
@@ -176,7 +177,7 @@ fn line(id: &str, compiled: &Compiled, report: &Report) -> String {
 
 /// Reads a lessons directory and adds the built-in scenes and fixtures that it does not replace.
 /// Also returns the paths of those.
-fn read(dir: &str) -> Result<(Sources, Vec<&'static str>), String> {
+fn read_sources(dir: &str) -> Result<(Sources, Vec<&'static str>), String> {
     let (mut sources, mut added) = (publish::read(Path::new(dir))?, Vec::new());
     for (path, text) in scenes::BUILT_IN {
         if !sources.has_text(path) {
@@ -189,7 +190,7 @@ fn read(dir: &str) -> Result<(Sources, Vec<&'static str>), String> {
 
 /// The page's files for a lessons directory, and its problems as `FILE:LINE: REASON`.
 pub(crate) fn build(dir: &str) -> Result<(Vec<BundleFile>, Vec<String>), String> {
-    let (files, problems) = publish::build(&read(dir)?.0);
+    let (files, problems) = publish::build(&read_sources(dir)?.0);
     let dir = dir.trim_end_matches('/');
     Ok((files, problems.iter().map(|problem| format!("{dir}/{problem}")).collect()))
 }

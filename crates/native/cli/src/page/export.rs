@@ -35,13 +35,13 @@ pub(crate) fn command() -> Command {
 }
 
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let out: String = args::value(matches, "out");
+    let out: String = args::required_value(matches, "out");
     if out.is_empty() {
         return Err("OUT must name a directory".into());
     }
-    let earlier = earlier_files(Path::new(&out))?;
-    let mut page = Page::chosen(matches)?;
-    if let Some(dir) = args::text(matches, "lessons") {
+    let earlier = previous_export_files(Path::new(&out))?;
+    let mut page = Page::from_args(matches)?;
+    if let Some(dir) = args::optional_text(matches, "lessons") {
         let (files, problems) = lessons::build(dir)?;
         if !problems.is_empty() {
             errln!("{}\netcd-lab export: nothing was written", problems.join("\n"));
@@ -60,7 +60,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
 ///
 /// # Errors
 /// `out` holds something else.
-fn earlier_files(out: &Path) -> Result<BTreeSet<String>, String> {
+fn previous_export_files(out: &Path) -> Result<BTreeSet<String>, String> {
     let is_empty = match fs::read_dir(out) {
         Ok(mut entries) => entries.next().is_none(),
         Err(error) if error.kind() == ErrorKind::NotFound => true,
@@ -96,7 +96,7 @@ fn write(page: &Page, out: &Path, earlier: &BTreeSet<String>) -> Result<(), Stri
     put_list([&names[..], &stale].concat())?;
     names.sort_by_key(|name| [INDEX, SERVICE_WORKER].contains(name));
     for name in &names {
-        put(name, &page.bytes(name).ok_or_else(|| format!("the page's {name} is damaged"))?)?;
+        put(name, &page.file_bytes(name).ok_or_else(|| format!("the page's {name} is damaged"))?)?;
     }
     for path in stale.iter().map(|name| out.join(name)) {
         if let Err(error) = fs::remove_file(&path)

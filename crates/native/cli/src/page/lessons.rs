@@ -11,7 +11,7 @@ use super::{Page, SERVICE_WORKER};
 
 const LESSONS: &str = "lessons/";
 /// The start of the service worker's first line. A JSON object and `;` follow.
-const BUILD: &str = "const BUILD = ";
+const BUILD_PREFIX: &str = "const BUILD = ";
 
 /// The name before hashing.
 fn source_name(name: &str) -> String {
@@ -47,7 +47,8 @@ impl Page {
         let is_text = |name: &&String| {
             *name != SERVICE_WORKER && [".html", ".js"].iter().any(|suffix| name.ends_with(suffix))
         };
-        let texts = self.0.keys().filter(is_text).map(|name| Ok((name.clone(), self.text(name)?)));
+        let texts =
+            self.0.keys().filter(is_text).map(|name| Ok((name.clone(), self.file_text(name)?)));
         let mut texts: Vec<(String, String)> = texts.collect::<Result<_, String>>()?;
         let mut applied = 0;
         while let Some((old, new)) = renames.get(applied).cloned() {
@@ -76,9 +77,9 @@ impl Page {
         };
         let lessons = self.0.keys().filter(|name| name.starts_with(LESSONS));
         let lessons: Vec<(String, Value)> = lessons
-            .filter_map(|name| Some((name.clone(), self.bytes(name)?.len().into())))
+            .filter_map(|name| Some((name.clone(), self.file_bytes(name)?.len().into())))
             .collect();
-        self.edit_build(|build| {
+        self.edit_build_manifest(|build| {
             for name in build.get_mut("required")?.as_array_mut()? {
                 *name = renamed(name.as_str()?).into();
             }
@@ -91,16 +92,16 @@ impl Page {
     }
 
     /// Changes the service worker's description of the build.
-    pub(super) fn edit_build(
+    pub(super) fn edit_build_manifest(
         &mut self,
         edit: impl FnOnce(&mut Value) -> Option<()>,
     ) -> Result<(), String> {
-        let text = self.text(SERVICE_WORKER)?;
+        let text = self.file_text(SERVICE_WORKER)?;
         let edited = || {
-            let (json, script) = text.strip_prefix(BUILD)?.split_once(";\n")?;
+            let (json, script) = text.strip_prefix(BUILD_PREFIX)?.split_once(";\n")?;
             let mut build: Value = serde_json::from_str(json).ok()?;
             edit(&mut build)?;
-            Some(format!("{BUILD}{build};\n{script}"))
+            Some(format!("{BUILD_PREFIX}{build};\n{script}"))
         };
         self.insert(SERVICE_WORKER, edited().ok_or("the page's service worker has no file list")?);
         Ok(())

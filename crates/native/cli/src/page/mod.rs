@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use clap::{Arg, ArgMatches, ValueHint};
 use flate2::read::GzDecoder;
-use site::{Found, Pages};
+use site::{FileLookup, Pages};
 
 use crate::args;
 
@@ -48,8 +48,9 @@ pub(crate) fn options() -> [Arg; 2] {
 
 impl Page {
     /// The page that `--page` names, or else the embedded one.
-    pub(crate) fn chosen(matches: &ArgMatches) -> Result<Page, String> {
-        args::text(matches, "page").map_or_else(Page::embedded, |dir| Page::read(Path::new(dir)))
+    pub(crate) fn from_args(matches: &ArgMatches) -> Result<Page, String> {
+        args::optional_text(matches, "page")
+            .map_or_else(Page::embedded, |dir| Page::read(Path::new(dir)))
     }
 
     pub(crate) fn embedded() -> Result<Page, String> {
@@ -87,7 +88,7 @@ impl Page {
         Ok(page)
     }
 
-    fn bytes(&self, name: &str) -> Option<Vec<u8>> {
+    fn file_bytes(&self, name: &str) -> Option<Vec<u8>> {
         match self.0.get(name)? {
             Content::Plain(bytes) => Some(bytes.to_vec()),
             Content::Gzip(gzip) => {
@@ -97,8 +98,8 @@ impl Page {
         }
     }
 
-    fn text(&self, name: &str) -> Result<String, String> {
-        let text = self.bytes(name).and_then(|bytes| String::from_utf8(bytes).ok());
+    fn file_text(&self, name: &str) -> Result<String, String> {
+        let text = self.file_bytes(name).and_then(|bytes| String::from_utf8(bytes).ok());
         text.ok_or_else(|| format!("the page's {name} is missing or damaged"))
     }
 
@@ -108,14 +109,15 @@ impl Page {
 }
 
 impl Pages for Page {
-    fn find(&self, name: &str, accepts: &dyn Fn(&str) -> bool) -> Found {
+    fn find(&self, name: &str, accepts: &dyn Fn(&str) -> bool) -> FileLookup {
         match self.0.get(name) {
             Some(Content::Gzip(gzip)) if accepts("gzip") => {
-                Found::File { coding: Some("gzip"), body: Cow::Borrowed(gzip) }
+                FileLookup::File { coding: Some("gzip"), body: Cow::Borrowed(gzip) }
             }
-            _ => self
-                .bytes(name)
-                .map_or(Found::Nothing, |body| Found::File { coding: None, body: body.into() }),
+            _ => self.file_bytes(name).map_or(FileLookup::NotFound, |body| FileLookup::File {
+                coding: None,
+                body: body.into(),
+            }),
         }
     }
 }
@@ -134,10 +136,10 @@ mod tests {
         for (gzip, wanted) in [(true, (Some("gzip"), content)), (false, (None, b"<!doctype html>"))]
         {
             match pages.find("index.html", &|coding| coding == "gzip" && gzip) {
-                Found::File { coding, body } => assert_eq!((coding, &*body), wanted),
+                FileLookup::File { coding, body } => assert_eq!((coding, &*body), wanted),
                 _ => panic!("index.html was not found"),
             }
         }
-        assert!(matches!(pages.find("index.htm", &|_| true), Found::Nothing));
+        assert!(matches!(pages.find("index.htm", &|_| true), FileLookup::NotFound));
     }
 }

@@ -10,7 +10,7 @@ use std::time::Duration;
 use publish::SourceFile;
 use serde_json::json;
 use site::names::short_hash;
-use site::{Found, Pages};
+use site::{FileLookup, Pages};
 
 use super::{INDEX, Page};
 use crate::error::Result;
@@ -24,10 +24,10 @@ const WAIT_MAX: Duration = Duration::from_secs(25);
 
 /// The served page, shared between the server's threads and the [`Watcher`].
 #[derive(Clone, Default)]
-pub(crate) struct Preview(Arc<(Mutex<Served>, Condvar)>);
+pub(crate) struct Preview(Arc<(Mutex<ServedPage>, Condvar)>);
 
 #[derive(Default)]
-struct Served {
+struct ServedPage {
     page: Page,
     /// A hash of the page, which changes with the lessons.
     version: String,
@@ -37,31 +37,32 @@ struct Served {
     problems: Vec<String>,
 }
 
-impl Served {
-    fn state(&self) -> String {
+impl ServedPage {
+    fn state_hash(&self) -> String {
         short_hash(format!("{}{:?}", self.version, self.problems).as_bytes())
     }
 }
 
 impl Preview {
-    fn served(&self) -> MutexGuard<'_, Served> {
+    fn lock_page(&self) -> MutexGuard<'_, ServedPage> {
         self.0.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Pages for Preview {
-    fn find(&self, name: &str, accepts: &dyn Fn(&str) -> bool) -> Found {
+    fn find(&self, name: &str, accepts: &dyn Fn(&str) -> bool) -> FileLookup {
         let Some(known) = name.strip_prefix("preview/").and_then(|it| it.strip_suffix(".json"))
         else {
-            return self.served().page.find(name, accepts);
+            return self.lock_page().page.find(name, accepts);
         };
-        let waited = self.0.1.wait_timeout_while(self.served(), WAIT_MAX, |it| it.state() == known);
+        let waited =
+            self.0.1.wait_timeout_while(self.lock_page(), WAIT_MAX, |it| it.state_hash() == known);
         let (served, _) = waited.unwrap_or_else(PoisonError::into_inner);
-        let Served { version, is_complete, problems, .. } = &*served;
+        let ServedPage { version, is_complete, problems, .. } = &*served;
         let body = json!({
-            "state": served.state(), "version": version, "isComplete": is_complete, "problems": problems,
+            "state": served.state_hash(), "version": version, "isComplete": is_complete, "problems": problems,
         });
-        Found::File { coding: None, body: body.to_string().into_bytes().into() }
+        FileLookup::File { coding: None, body: body.to_string().into_bytes().into() }
     }
 }
 
@@ -78,7 +79,9 @@ impl Watcher<'_> {
     /// Builds the first version. Problems in lessons are not errors: the page shows them.
     pub(crate) fn new(mut base: Page, dir: &str) -> Result<Watcher<'_>> {
         // Nothing of a preview should be stored for offline use.
-        base.edit_build(|build| build.get_mut("isDevelopment").map(|it| *it = true.into()))?;
+        base.edit_build_manifest(|build| {
+            build.get_mut("isDevelopment").map(|it| *it = true.into())
+        })?;
         base.insert("preview.js", include_str!("preview.js"));
         base.insert("preview.css", include_str!("preview.css"));
         let built = Ok(publish::list(Path::new(dir))?);
@@ -107,10 +110,10 @@ impl Watcher<'_> {
             Ok((files, problems)) => (Some(files), problems),
             Err(text) => (None, vec![text]),
         };
-        let keeps_page = !problems.is_empty() && self.preview.served().is_complete;
+        let keeps_page = !problems.is_empty() && self.preview.lock_page().is_complete;
         if let Some(files) = files.filter(|_| !keeps_page) {
             let mut page = self.base.with_lessons(files)?;
-            let html = page.text(INDEX)?;
+            let html = page.file_text(INDEX)?;
             let version = short_hash(html.as_bytes());
             let tags = format!(
                 "<link rel=\"stylesheet\" href=\"./preview.css\">\
@@ -118,9 +121,9 @@ impl Watcher<'_> {
             );
             page.insert(INDEX, html.replacen("</head>", &tags, 1));
             let (is_complete, problems) = (problems.is_empty(), problems.clone());
-            *self.preview.served() = Served { page, version, is_complete, problems };
+            *self.preview.lock_page() = ServedPage { page, version, is_complete, problems };
         } else {
-            self.preview.served().problems.clone_from(&problems);
+            self.preview.lock_page().problems.clone_from(&problems);
         }
         self.preview.0.1.notify_all();
         problems.iter().try_for_each(|problem| outln!("{problem}"))?;

@@ -55,7 +55,7 @@ impl Copies {
     pub(super) fn copy_in(&mut self, session: &Session) -> Result<(), String> {
         self.start_dir = session.cluster.lab().prompt(CONSOLE).1.cwd;
         for (path, bytes) in &self.inputs {
-            let written = session.host.borrow_mut().write_file(&self.resolve(path), bytes);
+            let written = session.host.borrow_mut().write_file(&self.resolve_path(path), bytes);
             written
                 .map_err(|error| format!("--copy-in: cannot write {path} in the lab: {error}"))?;
         }
@@ -66,7 +66,7 @@ impl Copies {
     pub(super) fn copy_out(&self, session: &Session) -> bool {
         let mut all_copied = true;
         for (path, file) in &self.outputs {
-            let copied = match session.host.borrow().read_file(&self.resolve(path)) {
+            let copied = match session.host.borrow().read_file(&self.resolve_path(path)) {
                 Ok(bytes) => std::fs::write(file, bytes)
                     .map_err(|error| format!("cannot write {}: {error}", file.display())),
                 Err(error) => Err(format!("cannot read {path} in the lab: {error}")),
@@ -79,7 +79,7 @@ impl Copies {
         all_copied
     }
 
-    fn resolve(&self, path: &str) -> String {
+    fn resolve_path(&self, path: &str) -> String {
         match path.strip_prefix("~/") {
             Some(rest) => format!("/root/{rest}"),
             None if path.starts_with('/') => path.to_string(),

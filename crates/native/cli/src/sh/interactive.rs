@@ -52,8 +52,8 @@ pub(super) fn run(
         }
         // The session must not be borrowed here, because Tab completion reads it.
         let prompt = shell.prompt(&session.borrow().cluster);
-        let input = shell.read(&mut editor, &prompt)?;
-        shell.send(&mut session.borrow_mut().cluster, input)?;
+        let input = shell.read_input(&mut editor, &prompt)?;
+        shell.send_input(&mut session.borrow_mut().cluster, input)?;
     }
 }
 
@@ -98,7 +98,7 @@ impl Shell {
     }
 
     /// Returns the next line that was typed ahead or pasted, or else prompts for one.
-    fn read(&mut self, editor: &mut LineEditor, prompt: &str) -> Result<Input> {
+    fn read_input(&mut self, editor: &mut LineEditor, prompt: &str) -> Result<Input> {
         let input = match self.keyboard.next_for_prompt() {
             Ok(input) => {
                 if let Input::Line(line) = &input {
@@ -124,7 +124,7 @@ impl Shell {
     }
 
     /// Passes input to the lab's console.
-    fn send(&mut self, cluster: &mut InProcess, input: Input) -> Result<()> {
+    fn send_input(&mut self, cluster: &mut InProcess, input: Input) -> Result<()> {
         let lab = cluster.lab_mut();
         lab.keep_raw_output();
         let idle = self.running.is_empty();
@@ -164,7 +164,7 @@ impl Shell {
                     // The editor needs the terminal for itself, with its normal settings.
                     (terminal, spinner) = (None, None);
                 }
-                self.handle(cluster, event, downloads)?;
+                self.handle_event(cluster, event, downloads)?;
             }
             if self.running.is_empty() || self.incomplete {
                 return Ok(());
@@ -176,7 +176,7 @@ impl Shell {
             let (now, fast_until) = (cluster.lab().now(), self.last_input_us + FAST_US);
             let reading = cluster.lab().prompt(CONSOLE).1.is_reading;
             if reading && let Some(input) = self.keyboard.next_for_program()? {
-                self.send(cluster, input)?;
+                self.send_input(cluster, input)?;
                 // Deliver the input, so that the next iteration sees whether the program wants more.
                 cluster.run_until(now + 1_000);
                 continue;
@@ -201,12 +201,12 @@ impl Shell {
             }
             if interrupted {
                 errln!("^C");
-                self.send(cluster, Input::Interrupt)?;
+                self.send_input(cluster, Input::Interrupt)?;
             }
         }
     }
 
-    fn handle(
+    fn handle_event(
         &mut self,
         cluster: &mut InProcess,
         event: LabEvent,

@@ -57,18 +57,18 @@ impl Keyboard {
     /// Takes the next complete line or Ctrl-D, and echoes the keys that it consumes.
     pub(super) fn next_for_program(&mut self) -> Result<Option<Input>> {
         let mut echo = Vec::new();
-        let input = self.next(&mut echo);
-        output::stderr(&echo)?;
+        let input = self.next_input(&mut echo);
+        output::write_stderr(&echo)?;
         Ok(input)
     }
 
     /// Takes the next complete line or Ctrl-D. If there is none, the error is the incomplete line,
     /// which the user goes on editing at the prompt.
     pub(super) fn next_for_prompt(&mut self) -> Result<Input, String> {
-        self.next(&mut Vec::new()).ok_or_else(|| self.take_line())
+        self.next_input(&mut Vec::new()).ok_or_else(|| self.take_line())
     }
 
-    fn next(&mut self, echo: &mut Vec<u8>) -> Option<Input> {
+    fn next_input(&mut self, echo: &mut Vec<u8>) -> Option<Input> {
         while let Some(byte) = self.pending.pop_front() {
             match byte {
                 b'\n' | b'\r' => {

@@ -78,12 +78,12 @@ pub(crate) fn command() -> Command {
 
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let file = matches.get_one::<PathBuf>("file").map(PathBuf::as_path);
-    let command = args::text(matches, "command");
+    let command = args::optional_text(matches, "command");
     let terminal = file.is_none() && command.is_none() && std::io::stdin().is_terminal();
     let mut copies =
         Copies::new(&args::values(matches, "copy-in"), &args::values(matches, "copy-out"))?;
-    let mut downloads = Downloads::new(args::text(matches, "download-dir"))?;
-    let session = match args::text(matches, "scene") {
+    let mut downloads = Downloads::new(args::optional_text(matches, "download-dir"))?;
+    let session = match args::optional_text(matches, "scene") {
         Some(name) => start_scene(name, terminal)?,
         None => Session::start(args::session_options(matches), terminal)?,
     };
@@ -115,7 +115,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
 }
 
 fn start_scene(name: &str, terminal: bool) -> Result<Session> {
-    let scene = scenes::find(name)?;
+    let scene = scenes::load(name)?;
     let progress = Progress::spinner("Setting up the scene");
     // The project's tests check the built-in scenes.
     if scenes::is_file(name) {
@@ -127,7 +127,7 @@ fn start_scene(name: &str, terminal: bool) -> Result<Session> {
     let session = scenes::start(&scene.scene, terminal)?;
     drop(progress);
     if terminal {
-        scenes::describe(&scene.scene)?;
+        scenes::print_description(&scene.scene)?;
     }
     Ok(session)
 }
@@ -168,7 +168,7 @@ pub(crate) fn exec(
         }
         spinner.update(cluster.lab().now());
         if !cluster.run_window(deadline) {
-            errln!("etcd-lab: {}", limits::SCRIPT_HOURS.exceeded());
+            errln!("etcd-lab: {}", limits::SCRIPT_HOURS.exceeded_error());
             cluster.lab_mut().interrupt(CONSOLE)?;
             return Ok(None);
         }
@@ -178,8 +178,8 @@ pub(crate) fn exec(
 /// Passes the console's output through, byte for byte.
 fn print_output(cluster: &mut InProcess) -> Result<()> {
     cluster.lab_mut().take_raw_output().iter().try_for_each(|raw| match raw.stderr {
-        true => output::stderr(&raw.bytes),
-        false => output::stdout(&raw.bytes),
+        true => output::write_stderr(&raw.bytes),
+        false => output::write_stdout(&raw.bytes),
     })
 }
 

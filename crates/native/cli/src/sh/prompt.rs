@@ -72,9 +72,9 @@ fn history_file() -> Option<PathBuf> {
     Some(state.join("etcd-lab/history"))
 }
 
-type Complete = dyn Fn(&str, u32) -> Completion;
+type CompleteFn = dyn Fn(&str, u32) -> Completion;
 
-struct LabCompleter(Box<Complete>);
+struct LabCompleter(Box<CompleteFn>);
 
 impl Completer for LabCompleter {
     type Candidate = Pair;

@@ -1,20 +1,20 @@
 //! Recognises the two shell commands that `etcd-lab sh` must act on itself: `exit` and `ssh`.
 
-use host::lang::ast::{Item, Kind, Part, Word};
+use host::lang::ast::{CommandKind, Item, Word, WordPart};
 use host::lang::parse;
 
 /// The words of an item's first command, if that is a simple command that runs in the foreground
 /// and keeps the shell's standard input.
-fn simple_words(item: &Item) -> Option<&[Word]> {
+fn simple_command_words(item: &Item) -> Option<&[Word]> {
     let [command] = &item.and_or.first.commands[..] else { return None };
-    let Kind::Simple { words, .. } = &command.kind else { return None };
+    let CommandKind::Simple { words, .. } = &command.kind else { return None };
     let redirects_input = command.redirects.iter().any(|redirect| redirect.fd == 0);
     (!item.background && !redirects_input).then_some(&words[..])
 }
 
-fn literal(word: &Word) -> Option<&str> {
+fn literal_text(word: &Word) -> Option<&str> {
     match &word[..] {
-        [Part::Literal(text)] => Some(text),
+        [WordPart::Literal(text)] => Some(text),
         _ => None,
     }
 }
@@ -25,15 +25,16 @@ pub(super) fn has_exit(line: &str) -> bool {
     let items = parse(line).unwrap_or_default();
     items
         .iter()
-        .filter_map(simple_words)
-        .any(|words| words.first().and_then(literal) == Some("exit"))
+        .filter_map(simple_command_words)
+        .any(|words| words.first().and_then(literal_text) == Some("exit"))
 }
 
 /// The line and host of each top-level `ssh HOST` that has neither a command nor input. In a script
 /// it returns at once, which surprises users who paste an interactive session into a file.
 pub(super) fn interactive_logins(script: &str) -> Vec<(u32, String)> {
     let login = |item: &Item| {
-        let words: Vec<&str> = simple_words(item)?.iter().map(literal).collect::<Option<_>>()?;
+        let words: Vec<&str> =
+            simple_command_words(item)?.iter().map(literal_text).collect::<Option<_>>()?;
         let mut words = words.strip_prefix(&["ssh"])?.iter();
         let host = loop {
             match *words.next()? {

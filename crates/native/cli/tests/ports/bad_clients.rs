@@ -7,8 +7,8 @@ use proto::{Code, Status, method};
 use tokio::io::AsyncWriteExt as _;
 use tokio::net::TcpStream;
 
-use super::calls::{Client, exchange, revisions};
-use super::process::{Etcd, PROGRAM, within};
+use super::calls::{Client, exchange_bytes, revisions};
+use super::process::{Etcd, PROGRAM, with_deadline};
 
 const MIB: u64 = 1 << 20;
 /// HTTP/2's connection preface and an empty SETTINGS frame.
@@ -22,18 +22,18 @@ fn assert_growth_below(etcd: &Etcd, before: Option<u64>, bytes_max: u64) {
 }
 
 /// The status of a call with this body.
-async fn refusal(client: &Client, method: &str, body: &[u8]) -> Status {
-    let (mut sender, mut receiver) = client.stream(method).await;
+async fn rejection_status(client: &Client, method: &str, body: &[u8]) -> Status {
+    let (mut sender, mut receiver) = client.open_stream(method).await;
     sender.send_raw(body).expect("an open stream");
     let _ = sender.close();
-    within("a refusal", receiver.next()).await.expect_err("a refusal")
+    with_deadline("a refusal", receiver.next()).await.expect_err("a refusal")
 }
 
 #[tokio::test]
 async fn malformed_and_oversized_input_fails_alone() {
     let mut etcd = Etcd::new();
     etcd.start().await;
-    let client = Client::of(&etcd).await;
+    let client = Client::for_member(&etcd).await;
     let mut watch = client.watch("key0", 1).await;
 
     let after_preface = |frame: &[u8]| [PREFACE, frame].concat();
@@ -46,7 +46,7 @@ async fn malformed_and_oversized_input_fails_alone() {
         after_preface(b"\xff\xff\xff\0\0\0\0\0\x01"),
     ] {
         for port in [&etcd.client, &etcd.peer] {
-            exchange(&port.address, &bytes).await;
+            exchange_bytes(&port.address, &bytes).await;
         }
     }
 
@@ -57,16 +57,16 @@ async fn malformed_and_oversized_input_fails_alone() {
         (b"\0\xff\xff\xff\xff", Code::ResourceExhausted, "max (4294967295 vs. 2097152)"),
     ] {
         for method in [method::kv::PUT, method::watch::WATCH] {
-            let status = refusal(&client, method, body).await;
+            let status = rejection_status(&client, method, body).await;
             assert!(status.code == code && status.message.contains(text), "{method}: {status}");
         }
     }
     let large = client.try_put("key0", &vec![0; 1_600_000]).await;
     assert_eq!(large, Err(proto::error::request_too_large()));
 
-    let written = client.fill("key", 1).await;
+    let written = client.put_keys("key", 1).await;
     assert_eq!(revisions(&watch.next().await).next(), Some(2));
-    assert_eq!(Client::of(&etcd).await.keys().await, written);
+    assert_eq!(Client::for_member(&etcd).await.keys().await, written);
 }
 
 #[tokio::test]
@@ -85,12 +85,12 @@ async fn a_thousand_idle_connections_cost_little_and_exceed_the_soft_limit_of_op
     let mut idle = Vec::new();
     for number in 0..CONNECTIONS {
         let mut socket =
-            within("a connection", TcpStream::connect(&etcd.client.address)).await.unwrap();
+            with_deadline("a connection", TcpStream::connect(&etcd.client.address)).await.unwrap();
         socket.write_all([b"", &b"GET /heal"[..], PREFACE][number % 3]).await.unwrap();
         idle.push(socket);
         // Connections are accepted in order, so this also keeps the listener's backlog from filling.
         if number % 100 == 99 {
-            Client::of(&etcd).await.put("key", b"value").await;
+            Client::for_member(&etcd).await.put("key", b"value").await;
         }
     }
     assert_growth_below(&etcd, before, 100 * MIB);
@@ -101,10 +101,10 @@ async fn a_client_that_does_not_read_costs_bounded_memory_and_misses_no_event() 
     const WATCHERS: usize = 100;
     let mut etcd = Etcd::new();
     etcd.start().await;
-    let client = Client::of(&etcd).await;
+    let client = Client::for_member(&etcd).await;
     let mut reading = client.watch("key", 1).await;
-    let mut slow = Client::of(&etcd).await.watch("key", 1).await;
-    let mut stalled = Client::of(&etcd).await.watch("key", WATCHERS).await;
+    let mut slow = Client::for_member(&etcd).await.watch("key", 1).await;
+    let mut stalled = Client::for_member(&etcd).await.watch("key", WATCHERS).await;
     let before = real_etcd::resident_bytes(etcd.pid());
 
     // Twice the flow control window of a stream, and 800 MiB for the stalled one.

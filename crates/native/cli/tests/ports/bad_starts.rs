@@ -11,21 +11,23 @@ use super::certificates::Authority;
 use super::process::Etcd;
 
 /// All files below a directory, with their contents.
-fn files(path: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+fn read_files(path: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     match fs::read_dir(path) {
-        Ok(entries) => entries.flat_map(|entry| files(&entry.expect("an entry").path())).collect(),
+        Ok(entries) => {
+            entries.flat_map(|entry| read_files(&entry.expect("an entry").path())).collect()
+        }
         Err(_) => fs::read(path).map(|bytes| (path.into(), bytes)).into_iter().collect(),
     }
 }
 
 async fn assert_refused(etcd: &mut Etcd, message: &str) {
-    let before = files(&etcd.path("data"));
+    let before = read_files(&etcd.path("data"));
     etcd.spawn();
-    assert_eq!(etcd.exit().await.code(), Some(1), "{message}");
+    assert_eq!(etcd.wait_for_exit().await.code(), Some(1), "{message}");
     let log = etcd.log();
     let last = log.lines().last().unwrap_or_default();
     assert!(last.starts_with(r#"{"level":"fatal""#) && last.contains(message), "no {message}");
-    assert!(files(&etcd.path("data")) == before, "the files have changed before {message}");
+    assert!(read_files(&etcd.path("data")) == before, "the files have changed before {message}");
 }
 
 #[tokio::test]
@@ -69,11 +71,11 @@ async fn an_unreadable_key_is_reported() {
         ("text", "tls: failed to find any PEM data in key input"),
         ("other.key", "tls: private key does not match public key"),
     ] {
-        etcd.set(&format!("key-file={file}"));
+        etcd.set_flags(&format!("key-file={file}"));
         assert_refused(&mut etcd, message).await;
     }
     authority.secure_peers(&mut etcd);
-    etcd.set("key-file=own.key peer-key-file=text");
+    etcd.set_flags("key-file=own.key peer-key-file=text");
     assert_refused(&mut etcd, "tls: failed to find any PEM data in key input").await;
 }
 
@@ -81,20 +83,20 @@ async fn an_unreadable_key_is_reported() {
 async fn a_second_process_waits_for_a_locked_data_directory_and_refuses_a_locked_wal() {
     let mut first = Etcd::new();
     first.start().await;
-    let client = Client::of(&first).await;
-    let mut written = client.fill("before", 2).await;
+    let client = Client::for_member(&first).await;
+    let mut written = client.put_keys("before", 2).await;
 
     let mut second = Etcd::new();
-    second.set(&format!("wal-dir={}", first.path("data/member/wal").display()));
+    second.set_flags(&format!("wal-dir={}", first.path("data/member/wal").display()));
     assert_refused(&mut second, "fileutil: file already locked").await;
 
-    second.set(&format!("data-dir={}", first.path("data").display()));
+    second.set_flags(&format!("data-dir={}", first.path("data").display()));
     second.spawn();
     // The lock must outlast the replacements of the database file that these writes cause.
-    written.extend(client.fill("during", 2).await);
-    second.logged("db file is flocked by another process, or taking too long").await;
-    written.extend(client.fill("after", 2).await);
+    written.extend(client.put_keys("during", 2).await);
+    second.wait_for_log("db file is flocked by another process, or taking too long").await;
+    written.extend(client.put_keys("after", 2).await);
     first.stop(Signal::SIGTERM).await;
-    second.ready().await;
-    Client::of(&second).await.assert_has(&written).await;
+    second.wait_until_ready().await;
+    Client::for_member(&second).await.assert_has_keys(&written).await;
 }

@@ -32,7 +32,8 @@ fn subject(common_name: &str, usage: Usage) -> Subject<'_> {
 impl Authority {
     pub(super) fn new(name: &str) -> Authority {
         let key = PrivateKey::from_seed(name.as_bytes());
-        let der = issue(&subject(name, Usage::Authority), &key.public_key(), Issuer::Own(&key));
+        let der =
+            issue(&subject(name, Usage::Authority), &key.public_key(), Issuer::SelfSigned(&key));
         Authority { der, key }
     }
 
@@ -41,7 +42,7 @@ impl Authority {
         let own = Certificate::parse(&self.der).expect("a certificate");
         let (key, issuer) =
             (PrivateKey::from_seed(name.as_bytes()), Issuer::Authority(&own, &self.key));
-        let der = issue(&subject(name, Usage::Both), &key.public_key(), issuer);
+        let der = issue(&subject(name, Usage::ServerAndClient), &key.public_key(), issuer);
         (pem::encode("CERTIFICATE", &der), key.to_pem())
     }
 
@@ -56,14 +57,16 @@ impl Authority {
     pub(super) fn secure_clients(&self, etcd: &mut Etcd) {
         self.write_files(etcd);
         etcd.set_client_url(&format!("https://{}", etcd.client.address));
-        etcd.set("cert-file=own.crt key-file=own.key trusted-ca-file=ca.crt client-cert-auth=true");
+        etcd.set_flags(
+            "cert-file=own.crt key-file=own.key trusted-ca-file=ca.crt client-cert-auth=true",
+        );
     }
 
     pub(super) fn secure_peers(&self, etcd: &mut Etcd) {
         self.write_files(etcd);
         etcd.set_peer_url(&format!("https://{}", etcd.peer.address));
-        etcd.set("peer-cert-file=own.crt peer-key-file=own.key");
-        etcd.set("peer-trusted-ca-file=ca.crt peer-client-cert-auth=true");
+        etcd.set_flags("peer-cert-file=own.crt peer-key-file=own.key");
+        etcd.set_flags("peer-trusted-ca-file=ca.crt peer-client-cert-auth=true");
     }
 
     /// Connects to a server with a certificate of this authority.
@@ -77,8 +80,8 @@ impl Authority {
         });
         let roots = pem::encode("CERTIFICATE", &self.der);
         let tls = ClientTls::new(Trust::Roots(roots.as_bytes()), identity, H2).expect("settings");
-        let socket = socket::dial(&Address::of_url(address)).await.expect("a connection");
+        let socket = socket::dial(&Address::from_url(address)).await.expect("a connection");
         let socket = tls.connect("127.0.0.1", socket).await.expect("a trusted server");
-        Connection::over(socket, address).await.map(Client)
+        Connection::from_socket(socket, address).await.map(Client)
     }
 }

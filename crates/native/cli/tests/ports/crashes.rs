@@ -11,8 +11,8 @@ use real_etcd::{RealMember, find_etcd};
 use tokio::task::JoinSet;
 use transport::os::random_u64;
 
-use super::calls::{Client, Keys, http};
-use super::process::{Etcd, Port, start_all, until};
+use super::calls::{Client, Keys, http_request};
+use super::process::{Etcd, Port, retry_until_ok, start_all};
 
 /// The number of times that members are killed. `cargo xtask soak kills` sets it.
 const ROUNDS_VARIABLE: &str = "ETCD_LAB_KILL_ROUNDS";
@@ -29,22 +29,24 @@ struct Load {
 
 /// The acknowledged writes of all rounds.
 #[derive(Clone, Default)]
-struct Acknowledged(Arc<Mutex<Keys>>);
+struct AcknowledgedWrites(Arc<Mutex<Keys>>);
 
-impl Acknowledged {
+impl AcknowledgedWrites {
     fn keys(&self) -> std::sync::MutexGuard<'_, Keys> {
         self.0.lock().expect("no writer has panicked")
     }
 
-    async fn load(&self, members: &[Etcd]) -> Load {
+    async fn start_load(&self, members: &[Etcd]) -> Load {
         let mut clients = Vec::new();
         for member in members.iter().cycle().take(WRITERS) {
-            clients.push(Client::of(member).await);
+            clients.push(Client::for_member(member).await);
         }
-        Load { _writers: clients.into_iter().map(|client| self.clone().write(client)).collect() }
+        Load {
+            _writers: clients.into_iter().map(|client| self.clone().run_writer(client)).collect(),
+        }
     }
 
-    async fn write(self, client: Client) {
+    async fn run_writer(self, client: Client) {
         loop {
             let key = format!("{:016x}", random_u64());
             let value = Bytes::from(key.repeat(1 + random_u64() as usize % 16));
@@ -62,7 +64,7 @@ impl Acknowledged {
     async fn assert_kept(&self, members: &[Etcd]) {
         let written = self.keys().clone();
         for member in members {
-            Client::of(member).await.assert_has(&written).await;
+            Client::for_member(member).await.assert_has_keys(&written).await;
         }
     }
 }
@@ -71,13 +73,13 @@ impl Acknowledged {
 async fn kill_under_load(size: usize) {
     let rounds = std::env::var(ROUNDS_VARIABLE).map_or(3, |it| it.parse().expect("a number"));
     let (mut members, acknowledged) =
-        (Etcd::cluster(size, |etcd| etcd.set(FLAGS)), Acknowledged::default());
+        (Etcd::cluster(size, |etcd| etcd.set_flags(FLAGS)), AcknowledgedWrites::default());
     start_all(&mut members).await;
     for round in 0..rounds {
         let wanted = acknowledged.keys().len() + 50 + random_u64() as usize % 150;
-        let load = acknowledged.load(&members).await;
+        let load = acknowledged.start_load(&members).await;
         let enough = async || (acknowledged.keys().len() >= wanted).then_some(()).ok_or("too few");
-        until("acknowledged writes", enough).await;
+        retry_until_ok("acknowledged writes", enough).await;
         members.rotate_left(round % size);
         let killed = &mut members[..[size, 1, size, 2][round % 4].min(size)];
         for member in killed.iter_mut() {
@@ -102,16 +104,16 @@ async fn kill_9_of_three_members_loses_no_acknowledged_write() {
 
 #[tokio::test]
 async fn a_crash_between_the_steps_of_a_commit_or_snapshot_loses_no_acknowledged_write() {
-    let (mut members, acknowledged) = ([Etcd::new()], Acknowledged::default());
+    let (mut members, acknowledged) = ([Etcd::new()], AcknowledgedWrites::default());
     let gofail = Port::new();
-    members[0].set(FLAGS);
+    members[0].set_flags(FLAGS);
     members[0].env.insert("GOFAIL_HTTP", gofail.address.clone());
     members[0].start().await;
     for point in ["beforeCommit", "afterCommit", "raftBeforeWALSaveSnaphot", "walAfterSync"] {
-        let load = acknowledged.load(&members).await;
-        let set = http(&gofail.address, &format!("PUT /{point}"), "4*off->panic").await;
+        let load = acknowledged.start_load(&members).await;
+        let set = http_request(&gofail.address, &format!("PUT /{point}"), "4*off->panic").await;
         assert_eq!(set.0, 204);
-        assert_eq!(members[0].exit().await.code(), Some(2), "{point}");
+        assert_eq!(members[0].wait_for_exit().await.code(), Some(2), "{point}");
         drop(load);
         members[0].start().await;
         acknowledged.assert_kept(&members).await;
@@ -130,19 +132,19 @@ async fn real_etcd_starts_from_our_data_directory() {
     for signal in [Signal::SIGTERM, Signal::SIGKILL] {
         let mut etcd = Etcd::new();
         etcd.env.insert("ETCD_LAB_PROFILE", release.into());
-        etcd.set("snapshot-count=30");
+        etcd.set_flags("snapshot-count=30");
         etcd.start().await;
-        let client = Client::of(&etcd).await;
-        client.fill("key", 40).await;
+        let client = Client::for_member(&etcd).await;
+        client.put_keys("key", 40).await;
         client.compact(20).await.unwrap();
-        client.fill("key", 35).await;
+        client.put_keys("key", 35).await;
         let written = client.keys().await;
         etcd.stop(signal).await;
 
         let flags = ["--heartbeat-interval=10", "--election-timeout=100"];
         let real =
             RealMember::start(&program, &etcd.name, &etcd.path("data"), &flags).await.unwrap();
-        let client = Client::at(real.endpoint()).await;
+        let client = Client::connect(real.endpoint()).await;
         assert_eq!(client.keys().await, written, "{signal}");
         assert_eq!(client.compact(20).await, Err(proto::error::compacted()));
         client.put("new", b"value").await;

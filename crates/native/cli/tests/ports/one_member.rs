@@ -7,32 +7,32 @@ use proto::etcdserverpb::{
 };
 use proto::{Code, method};
 
-use super::calls::{Client, http, revisions};
+use super::calls::{Client, http_request, revisions};
 use super::certificates::Authority;
-use super::process::{Etcd, PROGRAM, Port, until};
+use super::process::{Etcd, PROGRAM, Port, retry_until_ok};
 
 #[tokio::test]
 async fn one_port_serves_grpc_and_http_and_a_restart_keeps_the_keys() {
     let mut etcd = Etcd::new();
     etcd.start().await;
-    let client = Client::of(&etcd).await;
+    let client = Client::for_member(&etcd).await;
     assert!(client.status().await.unwrap().version.starts_with("3.7."));
     let mut watch = client.watch("key1", 1).await;
-    let written = client.fill("key", 3).await;
+    let written = client.put_keys("key", 3).await;
     assert_eq!(client.keys().await, written);
     let event = watch.next().await.events.remove(0).kv.unwrap();
     assert_eq!(event.value, written["key1"].0);
-    let healthy = async || match http(&etcd.client.address, "GET /health", "").await {
+    let healthy = async || match http_request(&etcd.client.address, "GET /health", "").await {
         (200, body) => Ok(body),
         other => Err(other),
     };
-    assert_eq!(until("health", healthy).await.trim(), r#"{"health":"true","reason":""}"#);
+    assert_eq!(retry_until_ok("health", healthy).await.trim(), r#"{"health":"true","reason":""}"#);
 
     etcd.stop(Signal::SIGTERM).await;
     assert!(etcd.log().contains("closed etcd server"));
     assert_eq!(client.try_put("late", b"").await.unwrap_err().code, Code::Unavailable);
     etcd.start().await;
-    assert_eq!(Client::of(&etcd).await.keys().await, written);
+    assert_eq!(Client::for_member(&etcd).await.keys().await, written);
 }
 
 #[tokio::test]
@@ -42,12 +42,12 @@ async fn a_link_named_etcd_is_the_server_of_the_chosen_release() {
     etcd.program = vec![etcd.path("etcd").display().to_string()];
     etcd.env.insert("ETCD_LAB_PROFILE", "2.3".into());
     etcd.spawn();
-    assert_eq!(etcd.exit().await.code(), Some(1));
+    assert_eq!(etcd.wait_for_exit().await.code(), Some(1));
     assert!(etcd.log().contains(r#"ETCD_LAB_PROFILE="2.3" is not a release"#));
 
     etcd.env.insert("ETCD_LAB_PROFILE", "3.5".into());
     etcd.start().await;
-    assert!(Client::of(&etcd).await.status().await.unwrap().version.starts_with("3.5."));
+    assert!(Client::for_member(&etcd).await.status().await.unwrap().version.starts_with("3.5."));
 }
 
 #[tokio::test]
@@ -62,11 +62,11 @@ async fn only_clients_with_a_certificate_of_the_trusted_authority_are_served() {
         let put =
             async { trusted.connect(&etcd.client.address, own).await?.try_put("no", b"").await };
         assert_eq!(put.await.unwrap_err().code, Code::Unavailable);
-        etcd.logged(reason).await;
+        etcd.wait_for_log(reason).await;
     }
     let own = Some(trusted.issue("client"));
     let client = trusted.connect(&etcd.client.address, own).await.unwrap();
-    let written = client.fill("key", 1).await;
+    let written = client.put_keys("key", 1).await;
     assert_eq!(client.keys().await, written);
 }
 
@@ -76,7 +76,7 @@ async fn the_same_requests_give_another_token_in_another_run() {
     let root = || String::from("root");
     for _ in 0..2 {
         etcd.start().await;
-        let client = Client::of(&etcd).await;
+        let client = Client::for_member(&etcd).await;
         let user = AuthUserAddRequest { name: root(), password: root(), ..Default::default() };
         client.call::<()>(method::auth::USER_ADD, &user).await.unwrap();
         client
@@ -102,32 +102,40 @@ async fn failpoints_are_listed_set_and_deleted_over_http() {
     let (mut etcd, gofail) = (Etcd::new(), Port::new());
     etcd.env.insert("GOFAIL_HTTP", gofail.address.clone());
     etcd.start().await;
-    let (client, address) = (Client::of(&etcd).await, &gofail.address);
-    assert!(http(address, "GET /", "").await.1.contains("\nraftBeforeSave=\n"));
-    assert_eq!(http(address, "PUT /raftDropHeartbeat", "panic").await.0, 400);
-    assert_eq!(http(address, "PUT /raftBeforeSave", "return").await.0, 400);
+    let (client, address) = (Client::for_member(&etcd).await, &gofail.address);
+    assert!(http_request(address, "GET /", "").await.1.contains("\nraftBeforeSave=\n"));
+    assert_eq!(http_request(address, "PUT /raftDropHeartbeat", "panic").await.0, 400);
+    assert_eq!(http_request(address, "PUT /raftBeforeSave", "return").await.0, 400);
 
     let mut watch = client.watch("key", 1).await;
-    assert_eq!(http(address, "PUT /beforeSendWatchResponse", "1*sleep(1)").await.0, 204);
-    assert!(http(address, "GET /", "").await.1.contains("\nbeforeSendWatchResponse=1*sleep(1)\n"));
-    let count = async || http(address, "GET /beforeSendWatchResponse/count", "").await.1;
+    assert_eq!(http_request(address, "PUT /beforeSendWatchResponse", "1*sleep(1)").await.0, 204);
+    assert!(
+        http_request(address, "GET /", "")
+            .await
+            .1
+            .contains("\nbeforeSendWatchResponse=1*sleep(1)\n")
+    );
+    let count = async || http_request(address, "GET /beforeSendWatchResponse/count", "").await.1;
     assert_eq!(count().await, "0");
     client.put("key", b"").await;
     assert_eq!(revisions(&watch.next().await).next(), Some(2));
     assert_eq!(count().await, "1");
-    assert_eq!(http(address, "DELETE /beforeSendWatchResponse", "").await.0, 204);
-    assert_eq!(http(address, "GET /beforeSendWatchResponse", "").await.0, 404);
+    assert_eq!(http_request(address, "DELETE /beforeSendWatchResponse", "").await.0, 204);
+    assert_eq!(http_request(address, "GET /beforeSendWatchResponse", "").await.0, 404);
 
-    assert_eq!(http(address, "PUT /raftBeforeSave", "panic").await.0, 204);
+    assert_eq!(http_request(address, "PUT /raftBeforeSave", "panic").await.0, 204);
     assert!(client.try_put("lost", b"").await.is_err());
-    assert_eq!(etcd.exit().await.code(), Some(2));
+    assert_eq!(etcd.wait_for_exit().await.code(), Some(2));
     etcd.start().await;
-    assert_eq!(Client::of(&etcd).await.keys().await.into_keys().collect::<Vec<_>>(), ["key"]);
+    assert_eq!(
+        Client::for_member(&etcd).await.keys().await.into_keys().collect::<Vec<_>>(),
+        ["key"]
+    );
 }
 
 #[tokio::test]
 async fn a_data_directory_of_an_earlier_version_opens_whole() {
-    for version in crate::promises::versions_with("data.txt") {
+    for version in crate::promises::versions_with_file("data.txt") {
         let mut etcd = Etcd::new();
         let mut copy = std::process::Command::new("cp");
         assert!(

@@ -20,21 +20,23 @@ pub(super) const PROGRAM: &str = env!("CARGO_BIN_EXE_etcd-lab");
 const DEADLINE: Duration = Duration::from_secs(120);
 
 /// Awaits something that must not hang.
-pub(super) async fn within<T>(what: &str, future: impl Future<Output = T>) -> T {
+pub(super) async fn with_deadline<T>(description: &str, future: impl Future<Output = T>) -> T {
     let result = tokio::time::timeout(DEADLINE, future).await;
-    result.unwrap_or_else(|_| panic!("timed out: {what}"))
+    result.unwrap_or_else(|_| panic!("timed out: {description}"))
 }
 
 /// Repeats an attempt until it succeeds.
-pub(super) async fn until<T, E: std::fmt::Debug>(
-    what: &str,
+pub(super) async fn retry_until_ok<T, E: std::fmt::Debug>(
+    description: &str,
     mut attempt: impl AsyncFnMut() -> Result<T, E>,
 ) -> T {
     let started = Instant::now();
     loop {
-        match within(what, attempt()).await {
+        match with_deadline(description, attempt()).await {
             Ok(value) => return value,
-            Err(error) => assert!(started.elapsed() < DEADLINE, "timed out: {what}: {error:?}"),
+            Err(error) => {
+                assert!(started.elapsed() < DEADLINE, "timed out: {description}: {error:?}")
+            }
         }
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
@@ -87,8 +89,8 @@ impl Etcd {
             flags: BTreeMap::new(),
             process: None,
         };
-        etcd.set(&format!("name={} data-dir=data", etcd.name));
-        etcd.set("heartbeat-interval=10 election-timeout=100");
+        etcd.set_flags(&format!("name={} data-dir=data", etcd.name));
+        etcd.set_flags("heartbeat-interval=10 election-timeout=100");
         etcd.set_client_url(&format!("http://{}", etcd.client.address));
         etcd.set_peer_url(&format!("http://{}", etcd.peer.address));
         etcd
@@ -98,30 +100,32 @@ impl Etcd {
     pub(super) fn cluster(size: usize, prepare: impl Fn(&mut Etcd)) -> Vec<Etcd> {
         let mut members: Vec<Etcd> = (0..size).map(|_| Etcd::new()).collect();
         members.iter_mut().for_each(prepare);
-        let initial = members.iter().map(Etcd::initial_entry).collect::<Vec<_>>().join(",");
+        let initial = members.iter().map(Etcd::initial_cluster_entry).collect::<Vec<_>>().join(",");
         for member in members.iter_mut().filter(|_| size > 1) {
-            member.set_cluster(&initial);
+            member.set_initial_cluster(&initial);
         }
         members
     }
 
-    pub(super) fn set_cluster(&mut self, initial: &str) {
-        self.set(&format!("initial-cluster={initial} heartbeat-interval=50 election-timeout=500"));
+    pub(super) fn set_initial_cluster(&mut self, initial: &str) {
+        self.set_flags(&format!(
+            "initial-cluster={initial} heartbeat-interval=50 election-timeout=500"
+        ));
     }
 
     /// Sets flags, given as `name=value` and separated by spaces.
-    pub(super) fn set(&mut self, flags: &str) {
+    pub(super) fn set_flags(&mut self, flags: &str) {
         let pairs = flags.split(' ').map(|flag| flag.split_once('=').expect("name=value"));
         self.flags.extend(pairs.map(|(name, value)| (name.into(), value.into())));
     }
 
     pub(super) fn set_client_url(&mut self, url: &str) {
-        self.set(&format!("listen-client-urls={url} advertise-client-urls={url}"));
+        self.set_flags(&format!("listen-client-urls={url} advertise-client-urls={url}"));
     }
 
     pub(super) fn set_peer_url(&mut self, url: &str) {
-        self.set(&format!("listen-peer-urls={url} initial-advertise-peer-urls={url}"));
-        self.set(&format!("initial-cluster={}", self.initial_entry()));
+        self.set_flags(&format!("listen-peer-urls={url} initial-advertise-peer-urls={url}"));
+        self.set_flags(&format!("initial-cluster={}", self.initial_cluster_entry()));
     }
 
     pub(super) fn peer_url(&self) -> &str {
@@ -129,7 +133,7 @@ impl Etcd {
     }
 
     /// Its entry in `--initial-cluster`.
-    pub(super) fn initial_entry(&self) -> String {
+    pub(super) fn initial_cluster_entry(&self) -> String {
         format!("{}={}", self.name, self.peer_url())
     }
 
@@ -150,11 +154,11 @@ impl Etcd {
 
     pub(super) async fn start(&mut self) {
         self.spawn();
-        self.ready().await;
+        self.wait_until_ready().await;
     }
 
-    pub(super) async fn ready(&mut self) {
-        self.logged("ready to serve client requests").await;
+    pub(super) async fn wait_until_ready(&mut self) {
+        self.wait_for_log("ready to serve client requests").await;
     }
 
     pub(super) fn log(&self) -> String {
@@ -162,23 +166,23 @@ impl Etcd {
     }
 
     /// Waits for a text in the log.
-    pub(super) async fn logged(&mut self, text: &str) {
+    pub(super) async fn wait_for_log(&mut self, text: &str) {
         let attempt = async || {
-            let status = self.status();
+            let status = self.exit_status();
             let is_logged = self.log().contains(text);
             assert!(is_logged || status.is_none(), "ended with {status:?} before logging {text}");
             is_logged.then_some(()).ok_or("not logged")
         };
-        until(text, attempt).await;
+        retry_until_ok(text, attempt).await;
     }
 
     /// The exit status, once the process has ended.
-    pub(super) fn status(&mut self) -> Option<ExitStatus> {
+    pub(super) fn exit_status(&mut self) -> Option<ExitStatus> {
         self.process.as_mut().expect("a process").try_wait().expect("a child process")
     }
 
-    pub(super) async fn exit(&mut self) -> ExitStatus {
-        let status = until("the exit", async || self.status().ok_or("running")).await;
+    pub(super) async fn wait_for_exit(&mut self) -> ExitStatus {
+        let status = retry_until_ok("the exit", async || self.exit_status().ok_or("running")).await;
         self.process = None;
         status
     }
@@ -186,7 +190,7 @@ impl Etcd {
     /// Sends a signal, and checks that the process dies of it.
     pub(super) async fn stop(&mut self, signal: Signal) {
         signal::kill(Pid::from_raw(self.pid() as i32), signal).expect("a process");
-        assert_eq!(self.exit().await.signal(), Some(signal as i32));
+        assert_eq!(self.wait_for_exit().await.signal(), Some(signal as i32));
     }
 
     pub(super) fn pid(&self) -> u32 {
@@ -212,6 +216,6 @@ impl Drop for Etcd {
 pub(super) async fn start_all(members: &mut [Etcd]) {
     members.iter_mut().for_each(Etcd::spawn);
     for member in members {
-        member.ready().await;
+        member.wait_until_ready().await;
     }
 }

@@ -11,7 +11,7 @@ use tokio::time::{sleep, timeout};
 use super::Shared;
 
 /// Resolves when the server has sent nothing since a ping, for the whole timeout.
-pub(super) async fn until_silent(shared: &Shared, pings: Option<PingPong>) {
+pub(super) async fn wait_for_ping_timeout(shared: &Shared, pings: Option<PingPong>) {
     let Some((settings, mut pings)) = shared.settings.keep_alive.zip(pings) else {
         return pending().await;
     };

@@ -90,8 +90,8 @@ pub(crate) async fn handshake(link: Link, settings: Settings) -> Result<Connecti
         let pings = driver.ping_pong();
         let why = tokio::select! {
             biased;
-            _ = &mut driver => shared.read_failure(),
-            () = keep_alive::until_silent(&shared, pings) => {
+            _ = &mut driver => shared.read_error_message(),
+            () = keep_alive::wait_for_ping_timeout(&shared, pings) => {
                 "keepalive ping failed to receive ACK within timeout".to_string()
             }
         };
@@ -101,22 +101,26 @@ pub(crate) async fn handshake(link: Link, settings: Settings) -> Result<Connecti
 }
 
 impl Shared {
-    fn read_failure(&self) -> String {
+    fn read_error_message(&self) -> String {
         format!("error reading from server: {}", self.link.read_error().unwrap_or(EOF))
     }
 
     /// The error of a call whose connection has ended. gRPC gives the cause from 3.6 on.
-    fn lost(&self) -> CallError {
+    fn connection_lost_error(&self) -> CallError {
         if self.settings.profile < Profile::V3_6 {
             return CallError::ConnectionLost;
         }
-        let why = self.failure.get().cloned().unwrap_or_else(|| self.read_failure());
+        let why = self.failure.get().cloned().unwrap_or_else(|| self.read_error_message());
         CallError::Status(Status::new(Code::Unavailable, why))
     }
 }
 
 impl Connection {
-    fn head(&self, method: &'static str, metadata: Metadata) -> Result<Request<()>, http::Error> {
+    fn request_head(
+        &self,
+        method: &'static str,
+        metadata: Metadata,
+    ) -> Result<Request<()>, http::Error> {
         let Settings { profile, is_secure, .. } = self.shared.settings;
         // The name of a socket file need not be a valid authority.
         let authority = self.shared.link.authority().parse();
@@ -138,8 +142,8 @@ impl Connection {
         head.body(())
     }
 
-    fn start(&self, method: &'static str, metadata: Metadata) -> Result<Call, CallError> {
-        let head = self.head(method, metadata).map_err(|_| {
+    fn start_call(&self, method: &'static str, metadata: Metadata) -> Result<Call, CallError> {
+        let head = self.request_head(method, metadata).map_err(|_| {
             CallError::Status(Status::new(Code::Internal, "the token contains a control character"))
         })?;
         let started = self.sender.clone().send_request(head, false);
@@ -165,11 +169,11 @@ impl dial::Connection for Connection {
         metadata: Metadata,
         request: Bytes,
     ) -> LocalFuture<'_, Result<Bytes, CallError>> {
-        Box::pin(async move { self.start(method, metadata)?.unary(&request).await })
+        Box::pin(async move { self.start_call(method, metadata)?.unary(&request).await })
     }
 
-    fn open(&self, method: &'static str, metadata: Metadata) -> Box<dyn Stream> {
-        match self.start(method, metadata) {
+    fn open_stream(&self, method: &'static str, metadata: Metadata) -> Box<dyn Stream> {
+        match self.start_call(method, metadata) {
             Ok(call) => Box::new(call),
             Err(error) => Box::new(error),
         }

@@ -13,7 +13,7 @@ use h2::client::ResponseFuture;
 use h2::{Reason, RecvStream, SendStream};
 use http::{StatusCode, header, response};
 use proto::{Code, Status};
-use transport::grpc::{self, Frames};
+use transport::grpc::{self, FrameDecoder};
 
 use super::Shared;
 
@@ -25,7 +25,7 @@ pub(super) struct Call {
     shared: Rc<Shared>,
     requests: RefCell<SendStream<Bytes>>,
     response: RefCell<Response>,
-    frames: RefCell<Frames>,
+    frames: RefCell<FrameDecoder>,
 }
 
 enum Response {
@@ -42,14 +42,15 @@ impl Call {
     ) -> Call {
         shared.open_calls.set(shared.open_calls.get() + 1);
         shared.call_opened.notify_one();
-        let (response, frames) = (Response::Head(head), Frames::new(MESSAGE_BYTES_MAX));
+        let (response, frames) = (Response::Head(head), FrameDecoder::new(MESSAGE_BYTES_MAX));
         Call { shared, requests: requests.into(), response: response.into(), frames: frames.into() }
     }
 
     /// Sends the only request and waits for the only response.
     pub(super) async fn unary(self, request: &[u8]) -> Result<Bytes, CallError> {
-        self.write(grpc::frame(request), true);
-        let violation = |text| failure(Code::Internal, format!("cardinality violation: {text}"));
+        self.write(grpc::encode_frame(request), true);
+        let violation =
+            |text| status_error(Code::Internal, format!("cardinality violation: {text}"));
         let response = self.next().await?;
         let response = response.ok_or_else(|| {
             violation("received no response message from non-server-streaming RPC")
@@ -70,12 +71,12 @@ impl Call {
     fn poll_next(&self, context: &mut Context<'_>) -> Poll<Result<Option<Bytes>, CallError>> {
         let (mut response, mut frames) = (self.response.borrow_mut(), self.frames.borrow_mut());
         loop {
-            if let Some(message) = frames.take().map_err(CallError::Status)? {
+            if let Some(message) = frames.take_message().map_err(CallError::Status)? {
                 return Poll::Ready(Ok(Some(message)));
             }
             *response = match &mut *response {
-                Response::Ended(Ok(())) if frames.is_torn() => {
-                    Response::Ended(Err(failure(Code::Internal, "unexpected EOF".into())))
+                Response::Ended(Ok(())) if frames.has_partial_message() => {
+                    Response::Ended(Err(status_error(Code::Internal, "unexpected EOF".into())))
                 }
                 Response::Ended(result) => return Poll::Ready(result.clone().map(|()| None)),
                 Response::Head(head) => match ready!(Pin::new(head).poll(context)) {
@@ -83,7 +84,7 @@ impl Call {
                         let (head, body) = head.into_parts();
                         outcome_of_head(&head).map_or(Response::Body(body), Response::Ended)
                     }
-                    Err(error) => Response::Ended(Err(self.error_of(&error))),
+                    Err(error) => Response::Ended(Err(self.convert_error(&error))),
                 },
                 Response::Body(body) => match ready!(body.poll_data(context)) {
                     Some(Ok(piece)) => {
@@ -91,17 +92,17 @@ impl Call {
                         frames.add(&piece);
                         continue;
                     }
-                    Some(Err(error)) => Response::Ended(Err(self.error_of(&error))),
+                    Some(Err(error)) => Response::Ended(Err(self.convert_error(&error))),
                     None => Response::Ended(match ready!(body.poll_trailers(context)) {
                         Ok(trailers) => outcome_of_trailers(trailers.as_ref()),
-                        Err(error) => Err(self.error_of(&error)),
+                        Err(error) => Err(self.convert_error(&error)),
                     }),
                 },
             };
         }
     }
 
-    fn error_of(&self, error: &h2::Error) -> CallError {
+    fn convert_error(&self, error: &h2::Error) -> CallError {
         let (code, name) = match error.reason() {
             // h2 gives this error only to the streams after the last one that the server accepted.
             Some(_) if error.is_go_away() && error.is_remote() => return CallError::Refused,
@@ -114,19 +115,19 @@ impl Call {
                 Reason::INADEQUATE_SECURITY => (Code::PermissionDenied, reason),
                 _ => (Code::Internal, reason),
             },
-            _ => return self.shared.lost(),
+            _ => return self.shared.connection_lost_error(),
         };
-        failure(code, format!("stream terminated by RST_STREAM with error code: {name:?}"))
+        status_error(code, format!("stream terminated by RST_STREAM with error code: {name:?}"))
     }
 }
 
-fn failure(code: Code, message: String) -> CallError {
+fn status_error(code: Code, message: String) -> CallError {
     CallError::Status(Status::new(code, message))
 }
 
 /// The outcome of a call that ends with its headers, or whose server does not speak gRPC.
 fn outcome_of_head(head: &response::Parts) -> Option<Result<(), CallError>> {
-    if let Some(outcome) = grpc::status_of(&head.headers) {
+    if let Some(outcome) = grpc::parse_status(&head.headers) {
         return Some(outcome.map_err(CallError::Status));
     }
     let content_type = head.headers.get(header::CONTENT_TYPE).map(|it| it.as_bytes());
@@ -144,25 +145,25 @@ fn outcome_of_head(head: &response::Parts) -> Option<Result<(), CallError>> {
         _ => Code::Unknown,
     };
     if head.status == StatusCode::OK {
-        return Some(Err(failure(code, mismatch)));
+        return Some(Err(status_error(code, mismatch)));
     }
     let (number, reason) = (head.status.as_u16(), head.status.canonical_reason());
     let text = format!(
         "unexpected HTTP status code received from server: {number} ({}); {mismatch}",
         reason.unwrap_or_default()
     );
-    Some(Err(failure(code, text)))
+    Some(Err(status_error(code, text)))
 }
 
 fn outcome_of_trailers(trailers: Option<&http::HeaderMap>) -> Result<(), CallError> {
     let missing = "server closed the stream without sending trailers";
-    let outcome = trailers.and_then(grpc::status_of);
+    let outcome = trailers.and_then(grpc::parse_status);
     outcome.unwrap_or_else(|| Err(Status::new(Code::Internal, missing))).map_err(CallError::Status)
 }
 
 impl Stream for Call {
     fn send(&self, message: Bytes) {
-        self.write(grpc::frame(&message), false);
+        self.write(grpc::encode_frame(&message), false);
     }
 
     fn close_send(&self) {

@@ -15,12 +15,12 @@ use proto::{Code, Metadata, Profile, Status, http, method};
 use tokio::io::AsyncWriteExt as _;
 use transport::tls::{ServerSettings, ServerTls};
 
-use support::{Host, listen, on_one_thread, serve};
+use support::{Host, listen, run_with_timeout, serve};
 
 /// A `get` that outlasts a starved CPU.
 const GET: &str = "--command-timeout=200s get --print-value-only";
 
-fn value(value: impl Into<Bytes>) -> Result<Vec<u8>, Status> {
+fn range_response(value: impl Into<Bytes>) -> Result<Vec<u8>, Status> {
     let kvs = vec![KeyValue { value: value.into(), ..KeyValue::default() }];
     Ok(RangeResponse { kvs, ..RangeResponse::default() }.encode_to_vec())
 }
@@ -40,11 +40,14 @@ fn certificates(seed: &str) -> [Vec<u8>; 3] {
         not_after_s: 4_000_000_000,
     };
     let (ca_key, key) = (PrivateKey::from_seed(seed.as_bytes()), PrivateKey::from_seed(b"leaf"));
-    let ca =
-        pki::issue(&subject(seed, Usage::Authority), &ca_key.public_key(), Issuer::Own(&ca_key));
+    let ca = pki::issue(
+        &subject(seed, Usage::Authority),
+        &ca_key.public_key(),
+        Issuer::SelfSigned(&ca_key),
+    );
     let parsed = Certificate::parse(&ca).expect("a certificate");
     let issuer = Issuer::Authority(&parsed, &ca_key);
-    let leaf = pki::issue(&subject("alice", Usage::Both), &key.public_key(), issuer);
+    let leaf = pki::issue(&subject("alice", Usage::ServerAndClient), &key.public_key(), issuer);
     let pem = |der: &[u8]| pki::pem::encode("CERTIFICATE", der);
     [pem(&ca), pem(&leaf), key.to_pem()].map(String::into_bytes)
 }
@@ -55,17 +58,17 @@ async fn serve_tls([ca, cert, key]: [Vec<u8>; 3]) -> String {
     let tls = ServerTls::new(ServerSettings { info, ..ServerSettings::default() });
     let (listener, address) = listen().await;
     serve(listener, Some(tls.expect("valid settings")), |metadata, _| {
-        value(metadata.common_name.clone().unwrap_or_default())
+        range_response(metadata.common_name.clone().unwrap_or_default())
     });
     address
 }
 
 #[tokio::test]
 async fn a_call_carries_its_token_and_returns_its_value_or_status() {
-    on_one_thread(async {
+    run_with_timeout(async {
         let (listener, address) = listen().await;
         serve(listener, None, |metadata, _| match &metadata.token {
-            Some(token) => value(token.clone()),
+            Some(token) => range_response(token.clone()),
             None => Err(proto::error::permission_denied()),
         });
         let host = Host::new(Profile::V3_7);
@@ -81,7 +84,7 @@ async fn a_call_carries_its_token_and_returns_its_value_or_status() {
 
 #[tokio::test]
 async fn a_response_larger_than_the_flow_control_window_arrives_whole() {
-    on_one_thread(async {
+    run_with_timeout(async {
         let (listener, address) = listen().await;
         serve(listener, None, |_, _| Ok(vec![7; 5 << 20]));
         let connection =
@@ -94,9 +97,11 @@ async fn a_response_larger_than_the_flow_control_window_arrives_whole() {
 
 #[tokio::test]
 async fn an_endpoint_that_never_answers_does_not_get_the_call() {
-    on_one_thread(async {
+    run_with_timeout(async {
         let ((_silent, first), (listener, second)) = (listen().await, listen().await);
-        serve(listener, None, |_, request| value(RangeRequest::decode(request).unwrap().key));
+        serve(listener, None, |_, request| {
+            range_response(RangeRequest::decode(request).unwrap().key)
+        });
         let line = format!("--endpoints={first},{second} {GET} k");
         assert_eq!(Host::new(Profile::V3_7).etcdctl(&line).await, (0, "k\n".into()));
     })
@@ -107,14 +112,14 @@ async fn an_endpoint_that_never_answers_does_not_get_the_call() {
 #[tokio::test]
 async fn a_socket_file_is_dialled_and_a_missing_one_is_named() {
     use transport::socket;
-    on_one_thread(async {
+    run_with_timeout(async {
         let path = format!("/tmp/etcd-lab-{:x}.sock", transport::os::random_u64());
         let target = Target { address: Address::Unix(path.clone()), tls: None };
         let why = format!("dial unix {path}: connect: no such file or directory");
         let failed = Network::new(Profile::V3_7).dial(target, None).await.err();
         assert_eq!(failed, Some(DialError::Connect(why)));
         let listener = socket::Listener::bind(&socket::Address::Unix(path.clone())).await.unwrap();
-        serve(listener, None, |_, _| value("v"));
+        serve(listener, None, |_, _| range_response("v"));
         let line = format!("--endpoints=unix://{path} {GET} k");
         assert_eq!(Host::new(Profile::V3_7).etcdctl(&line).await, (0, "v\n".into()));
     })
@@ -123,7 +128,7 @@ async fn a_socket_file_is_dialled_and_a_missing_one_is_named() {
 
 #[tokio::test]
 async fn the_server_gets_the_name_in_the_clients_certificate() {
-    on_one_thread(async {
+    run_with_timeout(async {
         let host = Host::new(Profile::V3_7);
         for (name, pem) in ["ca", "cert", "key"].into_iter().zip(certificates("ca")) {
             host.files.write_file(name, &pem).unwrap();
@@ -137,7 +142,7 @@ async fn the_server_gets_the_name_in_the_clients_certificate() {
 
 #[tokio::test]
 async fn a_failed_handshake_reports_its_cause() {
-    on_one_thread(async {
+    run_with_timeout(async {
         let ([ca, ..], [other, ..]) = (certificates("ca"), certificates("other"));
         let address = serve_tls(certificates("ca")).await;
         let unknown = DialError::Handshake("x509: certificate signed by unknown authority".into());
@@ -154,7 +159,7 @@ async fn a_failed_handshake_reports_its_cause() {
 
 #[tokio::test]
 async fn pings_end_the_call_to_a_server_that_has_stopped_answering() {
-    on_one_thread(async {
+    run_with_timeout(async {
         const EMPTY_SETTINGS: [u8; 9] = [0, 0, 0, 4, 0, 0, 0, 0, 0];
         let (listener, address) = listen().await;
         let keep_alive = Some(KeepAlive { time_us: 10_000, timeout_us: 10_000 });
@@ -172,7 +177,7 @@ async fn pings_end_the_call_to_a_server_that_has_stopped_answering() {
 
 #[tokio::test]
 async fn the_v2_client_sends_its_request_over_http() {
-    on_one_thread(async {
+    run_with_timeout(async {
         let (listener, address) = listen().await;
         serve(listener, None, |_, request| {
             let http::Request { method, target, body, .. } =

@@ -8,17 +8,17 @@ use bytes::Bytes;
 use client::Network;
 use etcdctl::dial::Dialer;
 use etcdctl::files::MemoryFiles;
-use etcdctl::{Ended, Files, LocalFuture, Signal, System};
+use etcdctl::{ChildExit, Files, LocalFuture, Signal, System};
 use member::Input;
 use proto::{Metadata, Profile, Status};
 use tokio::task::{LocalSet, spawn_local};
-use transport::front::{Calls, Client, Front, Limits};
+use transport::front::{Calls, Client, FrontEnd, Limits};
 use transport::os;
 use transport::socket::{Address, Listener};
 use transport::tls::ServerTls;
 
 /// Runs a test, and fails it if it hangs.
-pub(crate) async fn on_one_thread(test: impl Future<Output = ()>) {
+pub(crate) async fn run_with_timeout(test: impl Future<Output = ()>) {
     let limited = tokio::time::timeout(Duration::from_secs(300), test);
     LocalSet::new().run_until(limited).await.expect("the test ends");
 }
@@ -36,7 +36,7 @@ pub(crate) fn serve(
     tls: Option<ServerTls>,
     answer: impl Fn(&Metadata, Bytes) -> Result<Vec<u8>, Status> + 'static,
 ) {
-    let (front, mut requests) = Front::new(Limits::default());
+    let (front, mut requests) = FrontEnd::new(Limits::default());
     let tls = Rc::new(tls);
     spawn_local(async move {
         loop {
@@ -62,7 +62,7 @@ pub(crate) fn serve(
                 }
                 Some(Input::Message { call, message }) => {
                     let result = answer(&Metadata::default(), message);
-                    let _ = result.as_ref().map(|message| calls.message(call, message));
+                    let _ = result.as_ref().map(|message| calls.send_message(call, message));
                     calls.reply(call, result.map(|_| Bytes::new()));
                 }
                 _ => {}
@@ -108,7 +108,7 @@ impl System for Host {
         Vec::new()
     }
 
-    fn stdin(&self) -> LocalFuture<'_, Vec<u8>> {
+    fn read_stdin(&self) -> LocalFuture<'_, Vec<u8>> {
         Box::pin(async { Vec::new() })
     }
 
@@ -140,12 +140,16 @@ impl System for Host {
         Some(&self.network)
     }
 
-    fn signal(&self) -> LocalFuture<'_, Signal> {
+    fn wait_for_signal(&self) -> LocalFuture<'_, Signal> {
         Box::pin(std::future::pending())
     }
 
-    fn run<'a>(&'a self, _: &'a [String], _: &'a [(String, String)]) -> LocalFuture<'a, Ended> {
-        Box::pin(async { Ended::NotStarted("this host has no programs".into()) })
+    fn run_program<'a>(
+        &'a self,
+        _: &'a [String],
+        _: &'a [(String, String)],
+    ) -> LocalFuture<'a, ChildExit> {
+        Box::pin(async { ChildExit::NotStarted("this host has no programs".into()) })
     }
 
     fn files(&self) -> &dyn Files {

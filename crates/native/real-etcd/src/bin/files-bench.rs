@@ -10,58 +10,59 @@ use std::process::Command;
 use std::time::Instant;
 
 use bytes::Bytes;
-use member::{Input, PeerConfig, Profile, Restore, restore, saved_db};
+use member::{Input, PeerConfig, Profile, Restore, restore, snapshot_db};
 use prost::Message;
 use proto::etcdserverpb::PutRequest;
 use proto::{Metadata, method};
-use real_etcd::{Connection, Files, RealMember, Solo, find_etcd, scratch_dir};
+use real_etcd::{Connection, Files, RealMember, SingleMember, create_scratch_dir, find_etcd};
 
 const KEYS: u64 = 100_000;
 const VALUE_BYTES: usize = 256;
 const PEER_URL: &str = "http://127.0.0.1:2380";
 
 fn main() {
-    ours();
+    bench_lab();
     let Some(program) = find_etcd() else {
         eprintln!("there is no etcd to measure (Debian: etcd-server)");
         return;
     };
-    let dir = scratch_dir().expect("a folder");
+    let dir = create_scratch_dir().expect("a folder");
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    runtime.expect("a runtime without threads").block_on(real(&program, &dir));
+    runtime.expect("a runtime without threads").block_on(bench_real_etcd(&program, &dir));
     let _ = std::fs::remove_dir_all(&dir);
 }
 
-fn row(what: &str, value: String, mode: &str) {
-    println!("row\t{what}\t{value}\t{mode}");
+fn print_row(label: &str, value: String, mode: &str) {
+    println!("row\t{label}\t{value}\t{mode}");
 }
 
-fn ms(started: Instant) -> String {
+fn format_elapsed_ms(started: Instant) -> String {
     format!("{:.0} ms", started.elapsed().as_secs_f64() * 1e3)
 }
 
-fn mb(bytes: usize) -> String {
+fn format_mb(bytes: usize) -> String {
     format!("{:.1} MB", bytes as f64 / 1e6)
 }
 
-fn put(number: u64) -> Bytes {
+fn put_request(number: u64) -> Bytes {
     let key = format!("key-{number:08}").into();
     let put = PutRequest { key, value: vec![b'v'; VALUE_BYTES].into(), ..PutRequest::default() };
     put.encode_to_vec().into()
 }
 
-fn ours() {
+fn bench_lab() {
     let mode = "ours, in one process, release";
-    let mut ours = Solo::launch(Solo::config(Profile::V3_4), Files::new());
-    ours.lead();
+    let mut ours =
+        SingleMember::start_without_waiting(SingleMember::config(Profile::V3_4), Files::new());
+    ours.wait_until_leader();
     for batch in 0..KEYS / 500 {
         let call = |number: u64| Input::Call {
             call: batch * 500 + number + 1,
             method: method::kv::PUT.into(),
             metadata: Metadata::default(),
-            request: put(batch * 500 + number),
+            request: put_request(batch * 500 + number),
         };
-        ours.turn((0..500).map(call).collect());
+        ours.run_turn((0..500).map(call).collect());
         for _ in 0..6 {
             ours.step();
         }
@@ -70,8 +71,8 @@ fn ours() {
     let killed = ours.files().clone();
     let started = Instant::now();
     let file = ours.snapshot(&Metadata::default());
-    row("snapshot of 100,000 keys", ms(started), mode);
-    row("its size", mb(file.len()), mode);
+    print_row("snapshot of 100,000 keys", format_elapsed_ms(started), mode);
+    print_row("its size", format_mb(file.len()), mode);
     let flags = Restore {
         name: "m1".into(),
         initial_cluster: vec![PeerConfig { name: "m1".into(), peer_urls: vec![PEER_URL.into()] }],
@@ -82,19 +83,20 @@ fn ours() {
     };
     let file = Bytes::from(file);
     let started = Instant::now();
-    let db = saved_db(&file, false).expect("our own sum");
+    let db = snapshot_db(&file, false).expect("our own sum");
     restore(&db, &flags).expect("our own snapshot");
-    row("restore", ms(started), mode);
+    print_row("restore", format_elapsed_ms(started), mode);
     let stopped = ours.stop();
-    for (what, files) in [("restart after SIGTERM", stopped), ("restart after SIGKILL", killed)] {
+    for (label, files) in [("restart after SIGTERM", stopped), ("restart after SIGKILL", killed)] {
         let started = Instant::now();
-        let mut again = Solo::launch(Solo::config(Profile::V3_4), files);
-        again.lead();
-        row(what, ms(started), mode);
+        let mut again =
+            SingleMember::start_without_waiting(SingleMember::config(Profile::V3_4), files);
+        again.wait_until_leader();
+        print_row(label, format_elapsed_ms(started), mode);
     }
 }
 
-async fn real(program: &Path, dir: &Path) {
+async fn bench_real_etcd(program: &Path, dir: &Path) {
     let data = dir.join("data");
     let member = RealMember::start(program, "m1", &data, &[]).await.expect("etcd starts");
     let connection = Connection::open(member.endpoint()).await.expect("a member that answers");
@@ -103,7 +105,7 @@ async fn real(program: &Path, dir: &Path) {
         let connection = connection.clone();
         tasks.spawn_local(async move {
             for number in 0..KEYS / 100 {
-                let request = put(lane * (KEYS / 100) + number);
+                let request = put_request(lane * (KEYS / 100) + number);
                 connection.call(method::kv::PUT, &Metadata::default(), &request).await.expect("OK");
             }
         });
@@ -119,19 +121,23 @@ async fn real(program: &Path, dir: &Path) {
     let path = file.to_string_lossy().into_owned();
     let started = Instant::now();
     run(&["--endpoints", member.endpoint(), "snapshot", "save", &path]);
-    row("snapshot of 100,000 keys", ms(started), mode);
-    row("its size", mb(std::fs::metadata(&file).map_or(0, |file| file.len() as usize)), mode);
+    print_row("snapshot of 100,000 keys", format_elapsed_ms(started), mode);
+    print_row(
+        "its size",
+        format_mb(std::fs::metadata(&file).map_or(0, |file| file.len() as usize)),
+        mode,
+    );
     let to = dir.join("restored").to_string_lossy().into_owned();
     let started = Instant::now();
     run(&["snapshot", "restore", &path, "--data-dir", &to]);
-    row("restore", ms(started), mode);
+    print_row("restore", format_elapsed_ms(started), mode);
     member.stop().expect("it ends");
     let started = Instant::now();
     let member = RealMember::start(program, "m1", &data, &[]).await.expect("etcd starts");
-    row("restart after SIGTERM", ms(started), mode);
+    print_row("restart after SIGTERM", format_elapsed_ms(started), mode);
     member.kill();
     let started = Instant::now();
     let member = RealMember::start(program, "m1", &data, &[]).await.expect("etcd starts");
-    row("restart after SIGKILL", ms(started), mode);
+    print_row("restart after SIGKILL", format_elapsed_ms(started), mode);
     drop(member);
 }

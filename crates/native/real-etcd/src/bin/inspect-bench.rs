@@ -25,13 +25,13 @@ fn main() -> Result<()> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     match arguments.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         ["write", path, size_mb, value_bytes, keys] => {
-            write(Path::new(path), size_mb.parse()?, value_bytes.parse()?, keys.parse()?)
+            write_snapshot(Path::new(path), size_mb.parse()?, value_bytes.parse()?, keys.parse()?)
         }
-        ["read", path] => read(Path::new(path)),
+        ["read", path] => measure_read(Path::new(path)),
         [] => CASES.into_iter().try_for_each(|(size_mb, value_bytes, keys)| {
             let path =
                 std::env::temp_dir().join(format!("inspect-bench-{}.db", std::process::id()));
-            write(&path, size_mb, value_bytes, keys)?;
+            write_snapshot(&path, size_mb, value_bytes, keys)?;
             // A new process, so that the peak memory is the reader's alone.
             let status = Command::new(std::env::current_exe()?).arg("read").arg(&path).status();
             fs::remove_file(&path)?;
@@ -41,12 +41,14 @@ fn main() -> Result<()> {
     }
 }
 
-fn write(path: &Path, size_mb: u64, value_bytes: usize, keys: u64) -> Result<()> {
+fn write_snapshot(path: &Path, size_mb: u64, value_bytes: usize, keys: u64) -> Result<()> {
     let (mut writer, value) = (bolt::Writer::default(), vec![b'v'; value_bytes]);
-    writer.bucket(b"key")?;
+    writer.begin_bucket(b"key")?;
     let (mut revision, mut message) = (2_u64, Vec::new());
-    // `left_out` is the size of the pages so far. Computing it copies the writer's buffers.
-    while !revision.is_multiple_of(1024) || writer.onward().left_out().end < size_mb * 1_000_000 {
+    // `omitted_range` is the size of the pages so far. Computing it copies the writer's buffers.
+    while !revision.is_multiple_of(1024)
+        || writer.continuation().omitted_range().end < size_mb * 1_000_000
+    {
         let number = revision % keys;
         let resource = RESOURCES[number as usize % RESOURCES.len()];
         let key = format!("/registry/{resource}/team-{}/app-{number}", number % 47);
@@ -76,7 +78,7 @@ impl Source for DiskFile {
     }
 }
 
-fn read(path: &Path) -> Result<()> {
+fn measure_read(path: &Path) -> Result<()> {
     let (source, start) = (DiskFile(File::open(path)?, fs::metadata(path)?.len()), Instant::now());
     let database = Database::open(source).map_err(|why| format!("{why:?}"))?;
     let (seconds, summary) = (start.elapsed().as_secs_f64(), database.summary());

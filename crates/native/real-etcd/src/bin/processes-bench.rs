@@ -8,15 +8,15 @@ use std::path::Path;
 use std::time::Duration;
 
 use frame::LoadKind;
-use real_etcd::{Measured, RealCluster, measure};
+use real_etcd::{Measurement, RealCluster, measure};
 use tokio::task::LocalSet;
 
 const MEMBERS: usize = 3;
 const ROUNDS: usize = 3;
-const MEASURE: Duration = Duration::from_secs(3);
+const MEASURE_DURATION: Duration = Duration::from_secs(3);
 
 struct Run {
-    measured: Measured,
+    measurement: Measurement,
     /// Of the largest member, at the end.
     resident_bytes: u64,
     version: String,
@@ -39,7 +39,7 @@ fn main() -> Result<(), String> {
             };
             rounds.push([run(real)?, run(ours)?]);
         }
-        report(&kind.what(in_flight), &rounds);
+        print_report(&kind.what(in_flight), &rounds);
     }
     Ok(())
 }
@@ -47,26 +47,28 @@ fn main() -> Result<(), String> {
 async fn run(program: &Path, dir: &Path, kind: LoadKind, in_flight: u32) -> Result<Run, String> {
     let cluster = RealCluster::start_in(dir, program, MEMBERS, &[]).await;
     let cluster = cluster.map_err(|error| error.to_string())?;
-    let measured =
-        measure(&cluster, kind, in_flight, MEASURE).await.map_err(|status| status.to_string())?;
+    let measurement = measure(&cluster, kind, in_flight, MEASURE_DURATION)
+        .await
+        .map_err(|status| status.to_string())?;
     let resident_bytes = cluster.resident_bytes().into_iter().max().unwrap_or(0);
-    Ok(Run { measured, resident_bytes, version: cluster.version().into() })
+    Ok(Run { measurement, resident_bytes, version: cluster.version().into() })
 }
 
-fn report(what: &str, rounds: &[[Run; 2]]) {
+fn print_report(label: &str, rounds: &[[Run; 2]]) {
     let median = |figure: &dyn Fn(&[Run; 2]) -> f64| {
         let mut figures: Vec<f64> = rounds.iter().map(figure).collect();
         figures.sort_by(f64::total_cmp);
         figures[figures.len() / 2]
     };
     for (side, name) in ["real etcd", "etcd-lab as"].into_iter().enumerate() {
-        let ratio = median(&|round| round[side].measured.per_second / round[0].measured.per_second);
+        let ratio =
+            median(&|round| round[side].measurement.per_second / round[0].measurement.per_second);
         println!(
-            "row\t{what}\t{:.0} /s = {ratio:.2} x real\t{name} {}: p99 {:.1} ms, {:.2} µs of CPU each, {:.0} MB",
-            median(&|round| round[side].measured.per_second),
+            "row\t{label}\t{:.0} /s = {ratio:.2} x real\t{name} {}: p99 {:.1} ms, {:.2} µs of CPU each, {:.0} MB",
+            median(&|round| round[side].measurement.per_second),
             rounds[0][side].version,
-            median(&|round| round[side].measured.p99.as_secs_f64() * 1e3),
-            median(&|round| round[side].measured.cpu.as_secs_f64() * 1e6),
+            median(&|round| round[side].measurement.p99.as_secs_f64() * 1e3),
+            median(&|round| round[side].measurement.cpu.as_secs_f64() * 1e6),
             median(&|round| round[side].resident_bytes as f64 / 1e6),
         );
     }

@@ -10,7 +10,7 @@ use real_etcd::{RealCluster, find_etcd, measure};
 use tokio::task::LocalSet;
 
 const MEMBERS: usize = 3;
-const MEASURE: Duration = Duration::from_secs(2);
+const MEASURE_DURATION: Duration = Duration::from_secs(2);
 
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -38,7 +38,7 @@ async fn bench(program: &std::path::Path, loads: &[(LoadKind, u32)]) -> Result<(
         // Use a fresh cluster for each load, because accumulated revisions would affect the result.
         let cluster = RealCluster::start(program, MEMBERS, &[]).await;
         let cluster = cluster.expect("etcd starts on this machine");
-        let per_second = measure(&cluster, *kind, *in_flight, MEASURE).await?.per_second;
+        let per_second = measure(&cluster, *kind, *in_flight, MEASURE_DURATION).await?.per_second;
         let mode = format!("real etcd {}, 3 members, tmpfs", cluster.version());
         println!("row\t{}\t{per_second:.0} /s\t{mode}", kind.what(*in_flight));
     }

@@ -15,9 +15,9 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use transport::file_lock::try_lock;
-use transport::os::{path_error, private_file};
+use transport::os::{path_error, private_file_options};
 
-use super::files::{Files, with_suffix};
+use super::files::{DurableFs, with_suffix};
 use crate::failpoints::Point;
 
 /// Routine updates are collected for this long, like etcd's `--backend-batch-interval`.
@@ -43,48 +43,48 @@ pub(super) struct Backend {
 
 impl Backend {
     /// `db` is the open and locked database, if there is one.
-    pub(super) fn start(path: PathBuf, db: Option<File>, files: Files) -> Backend {
+    pub(super) fn start(path: PathBuf, db: Option<File>, files: DurableFs) -> Backend {
         let (commands, queue) = mpsc::channel();
-        let pair = Pair { path, files, db, spare: None, missed: Vec::new(), new: Vec::new() };
+        let pair = DbFilePair { path, files, db, spare: None, missed: Vec::new(), new: Vec::new() };
         Backend { commands, thread: Some(std::thread::spawn(move || pair.run(&queue))) }
     }
 
     pub(super) fn update(&mut self, update: Update) -> Result<(), String> {
-        self.commands.send(Command::Update(update)).or_else(|_| self.failure())
+        self.commands.send(Command::Update(update)).or_else(|_| self.join_thread())
     }
 
     /// Waits until all updates are durable.
-    pub(super) fn wait(&mut self) -> Result<(), String> {
-        self.ask(None)
+    pub(super) fn wait_until_durable(&mut self) -> Result<(), String> {
+        self.commit_and_wait(None)
     }
 
     /// Makes another file the database.
-    pub(super) fn adopt(&mut self, from: PathBuf) -> Result<(), String> {
-        self.ask(Some(from))
+    pub(super) fn adopt_db(&mut self, from: PathBuf) -> Result<(), String> {
+        self.commit_and_wait(Some(from))
     }
 
-    fn ask(&mut self, from: Option<PathBuf>) -> Result<(), String> {
+    fn commit_and_wait(&mut self, from: Option<PathBuf>) -> Result<(), String> {
         let (done, answer) = mpsc::channel();
         let _ = self.commands.send(Command::Wait(from, done));
-        answer.recv().or_else(|_| self.failure())
+        answer.recv().or_else(|_| self.join_thread())
     }
 
     /// Commits the last updates and removes the spare file.
     pub(super) fn finish(mut self) -> Result<(), String> {
         self.commands = mpsc::channel().0;
-        self.failure()
+        self.join_thread()
     }
 
     /// The result of the thread, which has ended or is about to.
-    fn failure(&mut self) -> Result<(), String> {
+    fn join_thread(&mut self) -> Result<(), String> {
         let ended = self.thread.take().and_then(|thread| thread.join().ok());
         ended.unwrap_or_else(|| Err("the database thread panicked".into()))
     }
 }
 
-struct Pair {
+struct DbFilePair {
     path: PathBuf,
-    files: Files,
+    files: DurableFs,
     /// Both stay open so that they stay locked.
     db: Option<File>,
     spare: Option<File>,
@@ -93,7 +93,7 @@ struct Pair {
     new: Vec<Update>,
 }
 
-impl Pair {
+impl DbFilePair {
     fn run(mut self, queue: &mpsc::Receiver<Command>) -> Result<(), String> {
         let mut due: Option<Instant> = None;
         loop {
@@ -114,7 +114,7 @@ impl Pair {
             self.commit()?;
             match command {
                 Ok(Command::Wait(from, done)) => {
-                    from.map_or(Ok(()), |from| self.adopt(&from))?;
+                    from.map_or(Ok(()), |from| self.adopt_db(&from))?;
                     let _ = done.send(());
                 }
                 Err(RecvTimeoutError::Disconnected) => {
@@ -140,15 +140,16 @@ impl Pair {
             None => self.create_spare(&spare_path)?,
         };
         let mut updates = self.missed.iter().chain(&self.new);
-        let written =
-            updates.try_for_each(|it| apply(&spare, it)).and_then(|()| self.files.sync(&spare));
+        let written = updates
+            .try_for_each(|it| apply_update(&spare, it))
+            .and_then(|()| self.files.sync(&spare));
         written.map_err(|error| path_error("write", &spare_path, &error))?;
         // A second link keeps the old file while the new one takes its name.
         let _ = fs::remove_file(&old_path);
         let is_kept = self.db.is_some() && fs::hard_link(&self.path, &old_path).is_ok();
-        Point::BeforeCommit.pass();
+        Point::BeforeCommit.trigger();
         self.replace_db(&spare_path)?;
-        Point::AfterCommit.pass();
+        Point::AfterCommit.trigger();
         let old = self.db.replace(spare);
         self.spare = old.filter(|_| is_kept && fs::rename(&old_path, &spare_path).is_ok());
         self.missed = std::mem::take(&mut self.new);
@@ -174,7 +175,7 @@ impl Pair {
     fn create_spare(&self, path: &Path) -> Result<File, String> {
         // A file left by a crash may be a second link to the database.
         let _ = fs::remove_file(path);
-        let created = private_file().write(true).create_new(true).open(path);
+        let created = private_file_options().write(true).create_new(true).open(path);
         let mut spare = created.map_err(|error| path_error("open", path, &error))?;
         try_lock(&spare);
         if self.new.first().is_some_and(|update| !update.kept.is_empty()) {
@@ -184,7 +185,7 @@ impl Pair {
         Ok(spare)
     }
 
-    fn adopt(&mut self, from: &Path) -> Result<(), String> {
+    fn adopt_db(&mut self, from: &Path) -> Result<(), String> {
         let file = File::options().write(true).open(from);
         let file = file.map_err(|error| path_error("open", from, &error))?;
         try_lock(&file);
@@ -194,7 +195,7 @@ impl Pair {
     }
 }
 
-fn apply(mut file: &File, Update { kept, bytes }: &Update) -> io::Result<()> {
+fn apply_update(mut file: &File, Update { kept, bytes }: &Update) -> io::Result<()> {
     let (head, tail) =
         bytes.split_at_checked(kept.start as usize).ok_or(io::ErrorKind::InvalidInput)?;
     file.rewind()?;
@@ -218,14 +219,14 @@ mod tests {
             let dir = std::env::temp_dir().join(format!("backend-{}", transport::os::random_u64()));
             fs::create_dir(&dir).expect("a temporary directory");
             let (path, received) = (dir.join("db"), dir.join("received"));
-            let mut backend = Backend::start(path.clone(), None, Files { syncs: false });
+            let mut backend = Backend::start(path.clone(), None, DurableFs { syncs: false });
             let mut expected: Vec<u8> = Vec::new();
             for (kind, (from, to), bytes) in steps {
                 let start = usize::from(from).min(bytes.len()).min(expected.len());
                 let end = start + usize::from(to) % (expected.len() - start + 1);
                 if kind == 0 {
                     fs::write(&received, &bytes).expect("a writable directory");
-                    prop_assert_eq!(backend.adopt(received.clone()), Ok(()));
+                    prop_assert_eq!(backend.adopt_db(received.clone()), Ok(()));
                     expected = bytes;
                 } else {
                     expected = [&bytes[..start], &expected[start..end], &bytes[start..]].concat();
@@ -233,7 +234,7 @@ mod tests {
                     prop_assert_eq!(backend.update(update), Ok(()));
                 }
                 if kind < 5 {
-                    prop_assert_eq!(backend.wait(), Ok(()));
+                    prop_assert_eq!(backend.wait_until_durable(), Ok(()));
                     prop_assert_eq!(&fs::read(&path).expect("a database"), &expected);
                 }
             }

@@ -4,12 +4,12 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use etcdmain::{PurgeFailure, Unusable};
+use etcdmain::{DataDirError, PurgeFailure};
 use member::DiskFile;
 use transport::file_lock::try_lock;
-use transport::os::{make_private_dirs, path_error, uncarry};
+use transport::os::{decode_path, make_private_dirs, path_error};
 
-use super::files::Files;
+use super::files::DurableFs;
 
 /// The member's names for its files, whatever `--wal-dir` says.
 const WAL_DIR: &str = "member/wal/";
@@ -30,21 +30,21 @@ pub(crate) struct Locks {
     pub(super) directory: Option<File>,
     pub(super) db: Option<File>,
     /// The name of the last WAL file, and that file open for appending.
-    pub(super) log: Option<(String, File)>,
+    pub(super) wal: Option<(String, File)>,
 }
 
 /// A directory that this process may write to.
 pub(crate) struct OpenDir {
     pub(super) dir: DataDir,
     pub(super) locks: Locks,
-    pub(super) files: Files,
+    pub(super) files: DurableFs,
 }
 
 impl DataDir {
     /// An empty `wal_dir` means the default.
     pub(crate) fn new(data_dir: &str, wal_dir: &str) -> DataDir {
-        let root = uncarry(data_dir);
-        let wal = if wal_dir.is_empty() { root.join("member/wal") } else { uncarry(wal_dir) };
+        let root = decode_path(data_dir);
+        let wal = if wal_dir.is_empty() { root.join("member/wal") } else { decode_path(wal_dir) };
         DataDir { root, wal }
     }
 
@@ -57,65 +57,67 @@ impl DataDir {
         self.path(DB)
     }
 
-    fn snap(&self) -> PathBuf {
+    fn snap_dir(&self) -> PathBuf {
         self.root.join("member/snap")
     }
 
-    pub(crate) fn has_log(&self) -> bool {
+    pub(crate) fn has_wal(&self) -> bool {
         list(&self.wal, WAL_DIR).is_ok_and(|names| names.iter().any(|it| member::is_log_file(it)))
     }
 
     /// Creates the directory if it is missing, and returns whether it was (`fileutil.TouchDirAll`).
-    pub(crate) fn create(&self) -> Result<bool, Unusable> {
+    pub(crate) fn create(&self) -> Result<bool, DataDirError> {
         let is_new = !self.root.exists();
-        for (dir, what) in [(self.root.clone(), "data"), (self.root.join("member"), "member")] {
-            let failed =
-                |error| Unusable::Directory(format!("cannot access {what} directory: {error}"));
+        for (dir, label) in [(self.root.clone(), "data"), (self.root.join("member"), "member")] {
+            let failed = |error| {
+                DataDirError::Directory(format!("cannot access {label} directory: {error}"))
+            };
             make_private_dirs(&dir).map_err(|error| failed(path_error("mkdir", &dir, &error)))?;
             let probe = dir.join(".touch");
             fs::write(&probe, "").map_err(|error| failed(path_error("open", &probe, &error)))?;
             let _ = fs::remove_file(probe);
         }
-        let snap = self.snap();
-        make_private_dirs(&snap).map_err(|_| Unusable::Snapshots(snap.display().to_string()))?;
+        let snap = self.snap_dir();
+        make_private_dirs(&snap)
+            .map_err(|_| DataDirError::Snapshots(snap.display().to_string()))?;
         Ok(is_new)
     }
 
     /// `None` while another process uses the directory.
-    pub(crate) fn try_lock(&self) -> Result<Option<Locks>, Unusable> {
-        let directory = File::open(self.snap()).ok();
+    pub(crate) fn try_lock(&self) -> Result<Option<Locks>, DataDirError> {
+        let directory = File::open(self.snap_dir()).ok();
         if !directory.as_ref().is_none_or(try_lock) {
             return Ok(None);
         }
         let db = match File::options().read(true).write(true).open(self.db_path()) {
             Ok(file) => Some(file),
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
-                return Err(Unusable::Database(self.db_path().display().to_string()));
+                return Err(DataDirError::Database(self.db_path().display().to_string()));
             }
             Err(_) => None,
         };
-        Ok(db.as_ref().is_none_or(try_lock).then_some(Locks { directory, db, log: None }))
+        Ok(db.as_ref().is_none_or(try_lock).then_some(Locks { directory, db, wal: None }))
     }
 
     /// Locks the last WAL file before it is read: with `--wal-dir`, a process with another data
     /// directory may be appending to it. Also syncs it, because the member takes every entry that it
     /// reads as durable, and a killed process may have left some only in the page cache.
-    pub(crate) fn lock_log(&self, locks: &mut Locks, syncs: bool) -> Result<(), String> {
+    pub(crate) fn lock_wal(&self, locks: &mut Locks, syncs: bool) -> Result<(), String> {
         let names = list(&self.wal, WAL_DIR).unwrap_or_default();
         let Some(name) = names.into_iter().filter(|name| member::is_log_file(name)).max() else {
             return Ok(());
         };
-        let (files, path) = (Files { syncs }, self.path(&name));
+        let (files, path) = (DurableFs { syncs }, self.path(&name));
         let file = files.open_for_append(&path)?;
         files.sync(&file).map_err(|error| path_error("sync", &path, &error))?;
-        locks.log = Some((name, file));
+        locks.wal = Some((name, file));
         Ok(())
     }
 
     /// Removes the databases of earlier snapshots that a crash has left (`ReleaseSnapDBs`). Their
     /// names sort by index.
-    pub(super) fn remove_received_before(&self, name: &str) {
-        for other in list(&self.snap(), SNAP_DIR).unwrap_or_default() {
+    pub(super) fn release_snap_dbs(&self, name: &str) {
+        for other in list(&self.snap_dir(), SNAP_DIR).unwrap_or_default() {
             if other.trim_end_matches(".tmp").ends_with(RECEIVED_DB) && other.as_str() < name {
                 let _ = fs::remove_file(self.path(&other));
             }
@@ -125,7 +127,7 @@ impl DataDir {
     /// The WAL, the snapshots and the databases.
     pub(crate) fn read(&self) -> Result<Vec<DiskFile>, String> {
         let mut names = Vec::new();
-        for (dir, prefix) in [(&self.wal, WAL_DIR), (&self.snap(), SNAP_DIR)] {
+        for (dir, prefix) in [(&self.wal, WAL_DIR), (&self.snap_dir(), SNAP_DIR)] {
             match list(dir, prefix) {
                 Ok(found) => names.extend(found),
                 Err(error) if error.kind() == io::ErrorKind::NotFound => {}
@@ -146,9 +148,9 @@ impl DataDir {
 
     /// Creates the WAL directory, and makes all the directories durable.
     pub(crate) fn open(self, locks: Locks, syncs: bool) -> Result<OpenDir, String> {
-        let files = Files { syncs };
+        let files = DurableFs { syncs };
         make_private_dirs(&self.wal).map_err(|error| path_error("mkdir", &self.wal, &error))?;
-        for dir in [&self.wal, &self.snap(), &self.root.join("member")] {
+        for dir in [&self.wal, &self.snap_dir(), &self.root.join("member")] {
             files.sync_parent(dir)?;
         }
         // The directory above belongs to someone else, and may not be readable.
@@ -158,7 +160,7 @@ impl DataDir {
 
     /// Fails as etcd's periodic purge does once a directory has been moved or deleted.
     pub(super) fn check_listable(&self) -> Result<(), PurgeFailure> {
-        for (kind, dir) in [("snap", &self.snap()), ("wal", &self.wal)] {
+        for (kind, dir) in [("snap", &self.snap_dir()), ("wal", &self.wal)] {
             match fs::read_dir(dir) {
                 // Other errors, such as a lack of descriptors, pass.
                 Err(error) if error.kind() == io::ErrorKind::NotFound => {

@@ -4,11 +4,11 @@ use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use transport::os::{go_error, path_error, private_file};
+use transport::os::{go_error, path_error, private_file_options};
 
 /// File operations that are durable when they return, unless `--unsafe-no-fsync` is set.
 #[derive(Clone, Copy)]
-pub(crate) struct Files {
+pub(crate) struct DurableFs {
     pub(super) syncs: bool,
 }
 
@@ -19,7 +19,7 @@ pub(super) fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
     name.into()
 }
 
-impl Files {
+impl DurableFs {
     pub(super) fn sync(self, file: &File) -> io::Result<()> {
         if self.syncs { file.sync_data() } else { Ok(()) }
     }
@@ -35,7 +35,7 @@ impl Files {
 
     /// Opens a WAL file and locks it as etcd does, so that no real etcd appends to it too.
     pub(super) fn open_for_append(self, path: &Path) -> Result<File, String> {
-        let opened = private_file().read(true).append(true).create(true).open(path);
+        let opened = private_file_options().read(true).append(true).create(true).open(path);
         let file = opened.map_err(|error| path_error("open", path, &error))?;
         lock_range(&file)?;
         self.sync_parent(path)?;
@@ -45,7 +45,8 @@ impl Files {
     /// Replaces a file as a whole or not at all.
     pub(super) fn replace(self, path: &Path, bytes: &[u8]) -> Result<(), String> {
         let temporary = with_suffix(path, ".tmp");
-        let opened = private_file().write(true).create(true).truncate(true).open(&temporary);
+        let opened =
+            private_file_options().write(true).create(true).truncate(true).open(&temporary);
         let mut file = opened.map_err(|error| path_error("open", &temporary, &error))?;
         let written = file.write_all(bytes).and_then(|()| self.sync(&file));
         written.map_err(|error| path_error("write", &temporary, &error))?;

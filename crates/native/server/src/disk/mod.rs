@@ -19,11 +19,11 @@ use etcdmain::PurgeFailure;
 use member::{DiskOp, Input};
 use transport::os::path_error;
 
-use crate::driver::{Event, Events};
+use crate::driver::{Event, EventSender};
 use crate::failpoints::Point;
 use backend::{Backend, Update};
 use directory::{DB, RECEIVED_DB};
-use files::Files;
+use files::DurableFs;
 
 /// The member's handle on the disk thread.
 pub(crate) struct Disk {
@@ -33,7 +33,7 @@ pub(crate) struct Disk {
 }
 
 impl Disk {
-    pub(crate) fn start(open: OpenDir, events: Events) -> Disk {
+    pub(crate) fn start(open: OpenDir, events: EventSender) -> Disk {
         let (dir, (batches, queue)) = (open.dir.clone(), mpsc::channel());
         let thread = std::thread::spawn(move || {
             let result = Writer::new(open).run(&queue, &events);
@@ -78,7 +78,7 @@ impl Segment {
 
 struct Writer {
     dir: DataDir,
-    files: Files,
+    files: DurableFs,
     segment: Option<Segment>,
     backend: Backend,
     /// The files of a snapshot from the leader are being saved, and its WAL record is not yet.
@@ -89,20 +89,20 @@ struct Writer {
 impl Writer {
     fn new(OpenDir { dir, locks, files }: OpenDir) -> Writer {
         let backend = Backend::start(dir.db_path(), locks.db, files);
-        let segment = locks.log.map(|(path, file)| Segment::new(path, file));
+        let segment = locks.wal.map(|(path, file)| Segment::new(path, file));
         Writer { dir, files, segment, backend, is_receiving: false, _lock: locks.directory }
     }
 
     fn run(
         mut self,
         queue: &mpsc::Receiver<(u64, Vec<DiskOp>)>,
-        events: &Events,
+        events: &EventSender,
     ) -> Result<(), String> {
         let mut done = Vec::new();
         while let Ok(first) = queue.recv() {
             let queued: Vec<_> = queue.try_iter().collect();
             for (op, ops) in std::iter::once(first).chain(queued) {
-                ops.into_iter().try_for_each(|it| self.perform(it, op == 0))?;
+                ops.into_iter().try_for_each(|it| self.apply_op(it, op == 0))?;
                 done.extend((op != 0).then_some(op));
             }
             self.flush()?;
@@ -113,10 +113,12 @@ impl Writer {
     }
 
     /// `is_routine` means that the member does not wait for the operation.
-    fn perform(&mut self, op: DiskOp, is_routine: bool) -> Result<(), String> {
+    fn apply_op(&mut self, op: DiskOp, is_routine: bool) -> Result<(), String> {
         match op {
-            DiskOp::Append { path, bytes } => self.segment(path)?.buffer.extend_from_slice(&bytes),
-            DiskOp::Sync { path } => self.segment(path)?.must_sync = true,
+            DiskOp::Append { path, bytes } => {
+                self.open_segment(path)?.buffer.extend_from_slice(&bytes)
+            }
+            DiskOp::Sync { path } => self.open_segment(path)?.must_sync = true,
             DiskOp::Replace { path, bytes } if path == DB => {
                 self.update_db(Update { kept: 0..0, bytes }, is_routine)?;
             }
@@ -127,32 +129,32 @@ impl Writer {
                 return Err(format!("{path} cannot be updated in place"));
             }
             DiskOp::Replace { path, bytes } => {
-                self.settle()?;
+                self.complete_pending()?;
                 self.files.replace(&self.dir.path(&path), &bytes)?;
                 if path.ends_with(RECEIVED_DB) {
                     self.is_receiving = true;
-                    Point::BeforeSaveSnap.pass();
+                    Point::BeforeSaveSnap.trigger();
                 } else if path.ends_with(".snap") {
-                    Point::BeforeWalSaveSnapshot.pass();
+                    Point::BeforeWalSaveSnapshot.trigger();
                 }
             }
             DiskOp::Truncate { path, len } => {
-                self.settle()?;
+                self.complete_pending()?;
                 self.files.truncate(&self.dir.path(&path), len)?;
             }
             DiskOp::Rename { from, to } if to == DB => {
-                self.settle()?;
-                Point::BeforeOpenSnapshot.pass();
-                self.backend.adopt(self.dir.path(&from))?;
-                Point::AfterOpenSnapshot.pass();
-                self.dir.remove_received_before(&from);
+                self.complete_pending()?;
+                Point::BeforeOpenSnapshot.trigger();
+                self.backend.adopt_db(self.dir.path(&from))?;
+                Point::AfterOpenSnapshot.trigger();
+                self.dir.release_snap_dbs(&from);
             }
             DiskOp::Rename { from, to } => {
-                self.settle()?;
+                self.complete_pending()?;
                 self.files.rename(&self.dir.path(&from), &self.dir.path(&to))?;
             }
             DiskOp::Remove { path } => {
-                self.settle()?;
+                self.complete_pending()?;
                 self.files.remove(&self.dir.path(&path))?;
             }
         }
@@ -162,16 +164,16 @@ impl Writer {
     fn update_db(&mut self, update: Update, is_routine: bool) -> Result<(), String> {
         self.flush()?;
         self.backend.update(update)?;
-        if is_routine { Ok(()) } else { self.backend.wait() }
+        if is_routine { Ok(()) } else { self.backend.wait_until_durable() }
     }
 
     /// Completes all earlier operations.
-    fn settle(&mut self) -> Result<(), String> {
+    fn complete_pending(&mut self) -> Result<(), String> {
         self.flush()?;
-        self.backend.wait()
+        self.backend.wait_until_durable()
     }
 
-    fn segment(&mut self, path: String) -> Result<&mut Segment, String> {
+    fn open_segment(&mut self, path: String) -> Result<&mut Segment, String> {
         if self.segment.as_ref().is_some_and(|open| open.path != path) {
             self.close_segment()?;
         }
@@ -201,18 +203,18 @@ impl Writer {
         if buffer.is_empty() && !*must_sync {
             return Ok(());
         }
-        Point::BeforeSave.pass();
+        Point::BeforeSave.trigger();
         file.write_all(buffer).map_err(|it| path_error("write", self.dir.path(path), &it))?;
         buffer.clear();
         if std::mem::take(must_sync) {
-            Point::WalBeforeSync.pass();
+            Point::WalBeforeSync.trigger();
             self.files.sync(file).map_err(|it| path_error("sync", self.dir.path(path), &it))?;
-            Point::WalAfterSync.pass();
+            Point::WalAfterSync.trigger();
         }
-        Point::AfterSave.pass();
+        Point::AfterSave.trigger();
         if std::mem::take(&mut self.is_receiving) {
-            Point::AfterSaveSnap.pass();
-            Point::BeforeApplySnap.pass();
+            Point::AfterSaveSnap.trigger();
+            Point::BeforeApplySnap.trigger();
         }
         Ok(())
     }

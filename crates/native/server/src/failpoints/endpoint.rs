@@ -38,46 +38,49 @@ pub(super) fn start(address: String) -> Result<(), String> {
 async fn handle(request: Request<Incoming>) -> Result<Response<Body>, Infallible> {
     let (head, body) = request.into_parts();
     let Ok(body) = Limited::new(body, BODY_BYTES_MAX).collect().await else {
-        return Ok(Body::text(StatusCode::BAD_REQUEST, "failed ReadAll in PUT"));
+        return Ok(Body::text_response(StatusCode::BAD_REQUEST, "failed ReadAll in PUT"));
     };
     let name = head.uri.path().trim_start_matches('/');
     let changed = match head.method {
-        Method::GET => return Ok(get(name)),
-        Method::PUT => put(name, &String::from_utf8_lossy(&body.to_bytes())),
+        Method::GET => return Ok(handle_get(name)),
+        Method::PUT => handle_put(name, &String::from_utf8_lossy(&body.to_bytes())),
         Method::DELETE => {
             clear(name).map_err(|error| format!("failed to delete failpoint {error}"))
         }
-        _ => return Ok(Body::text(StatusCode::METHOD_NOT_ALLOWED, "Method not allowed")),
+        _ => return Ok(Body::text_response(StatusCode::METHOD_NOT_ALLOWED, "Method not allowed")),
     };
     if let Err(text) = changed {
-        return Ok(Body::text(StatusCode::BAD_REQUEST, &text));
+        return Ok(Body::text_response(StatusCode::BAD_REQUEST, &text));
     }
     let mut response = Response::new(Body::default());
     *response.status_mut() = StatusCode::NO_CONTENT;
     Ok(response)
 }
 
-fn put(name: &str, body: &str) -> Result<(), String> {
+fn handle_put(name: &str, body: &str) -> Result<(), String> {
     let is_list = name.eq_ignore_ascii_case("failpoints");
     let list = if is_list { parse_list(body)? } else { vec![(name, body)] };
     let all = list.into_iter().try_for_each(|(name, terms)| set(name, terms));
     all.map_err(|error| format!("fail to set failpoint: {error}"))
 }
 
-fn get(path: &str) -> Response<Body> {
+fn handle_get(path: &str) -> Response<Body> {
     if path.is_empty() {
         let line = |(name, _): &(&str, _)| format!("{name}={}", status(name).unwrap_or_default().0);
-        return Body::text(StatusCode::OK, &POINTS.iter().map(line).collect::<Vec<_>>().join("\n"));
+        return Body::text_response(
+            StatusCode::OK,
+            &POINTS.iter().map(line).collect::<Vec<_>>().join("\n"),
+        );
     }
     let counted = path.strip_suffix("/count");
     match (status(counted.unwrap_or(path)), counted) {
-        (Ok((terms, _)), None) => Body::text(StatusCode::OK, &terms),
-        (Ok((_, count)), Some(_)) => Response::new(Body::whole(count.to_string().into())),
+        (Ok((terms, _)), None) => Body::text_response(StatusCode::OK, &terms),
+        (Ok((_, count)), Some(_)) => Response::new(Body::from_bytes(count.to_string().into())),
         (Err(error), _) => {
             let is_internal = counted.is_some() && error == DISABLED;
             let code =
                 if is_internal { StatusCode::INTERNAL_SERVER_ERROR } else { StatusCode::NOT_FOUND };
-            Body::text(code, &format!("failed to GET: {error}"))
+            Body::text_response(code, &format!("failed to GET: {error}"))
         }
     }
 }

@@ -10,7 +10,7 @@ mod terms;
 mod turn;
 mod watch;
 
-pub(crate) use turn::Turns;
+pub(crate) use turn::TurnFailpoints;
 pub(crate) use watch::handle_client;
 
 use std::collections::BTreeMap;
@@ -71,7 +71,7 @@ points! {
 
 /// Whether any point is or can be set. Otherwise a point costs only the load of this flag.
 static IS_ENABLED: AtomicBool = AtomicBool::new(false);
-static SET: Mutex<BTreeMap<Point, Terms>> = Mutex::new(BTreeMap::new());
+static ACTIVE_POINTS: Mutex<BTreeMap<Point, Terms>> = Mutex::new(BTreeMap::new());
 /// Held during an HTTP request, so that the request that sets a point is answered before the crash.
 static REQUEST: Mutex<()> = Mutex::new(());
 
@@ -118,34 +118,34 @@ fn find(name: &str) -> Result<Point, &'static str> {
 
 fn set(name: &str, terms: &str) -> Result<(), String> {
     let (point, terms) = (find(name)?, Terms::parse(terms)?);
-    lock(&SET).insert(point, terms);
+    lock(&ACTIVE_POINTS).insert(point, terms);
     Ok(())
 }
 
 fn clear(name: &str) -> Result<(), &'static str> {
-    lock(&SET).remove(&find(name)?).map(drop).ok_or(DISABLED)
+    lock(&ACTIVE_POINTS).remove(&find(name)?).map(drop).ok_or(DISABLED)
 }
 
 /// The terms of a point, and how often they have acted.
 fn status(name: &str) -> Result<(String, u64), &'static str> {
-    let set = lock(&SET);
+    let set = lock(&ACTIVE_POINTS);
     set.get(&find(name)?).map(|terms| (terms.text.clone(), terms.count)).ok_or(DISABLED)
 }
 
 impl Point {
     /// Crashes the process or blocks the calling thread, if the point is set.
-    pub(crate) fn pass(self) {
-        if let Some(delay) = self.delay() {
+    pub(crate) fn trigger(self) {
+        if let Some(delay) = self.trigger_without_sleep() {
             std::thread::sleep(delay);
         }
     }
 
-    /// Like [`Point::pass`], but leaves the waiting to the caller.
-    fn delay(self) -> Option<Duration> {
+    /// Like [`Point::trigger`], but leaves the waiting to the caller.
+    fn trigger_without_sleep(self) -> Option<Duration> {
         if !is_enabled() {
             return None;
         }
-        let action = lock(&SET).get_mut(&self)?.next()?;
+        let action = lock(&ACTIVE_POINTS).get_mut(&self)?.next_action()?;
         match action {
             Action::Off => None,
             Action::Sleep(delay) => Some(delay),

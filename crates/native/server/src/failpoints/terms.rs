@@ -29,11 +29,11 @@ pub(super) struct Terms {
 
 impl Terms {
     pub(super) fn parse(text: &str) -> Result<Terms, String> {
-        let chain = text.trim_end().split("->").map(term).collect::<Result<_, _>>()?;
+        let chain = text.trim_end().split("->").map(parse_term).collect::<Result<_, _>>()?;
         Ok(Terms { text: text.into(), count: 0, chain })
     }
 
-    pub(super) fn next(&mut self) -> Option<Action> {
+    pub(super) fn next_action(&mut self) -> Option<Action> {
         let action = self.chain.iter_mut().find_map(|(conditions, action)| {
             conditions.iter_mut().all(Condition::allows).then_some(*action)
         })?;
@@ -57,7 +57,7 @@ impl Condition {
     }
 }
 
-fn term(mut text: &str) -> Result<(Vec<Condition>, Action), String> {
+fn parse_term(mut text: &str) -> Result<(Vec<Condition>, Action), String> {
     let mut conditions = Vec::new();
     while text.starts_with(|first: char| first.is_ascii_digit()) {
         let (number, rest) = text.split_at(text.find(['*', '%']).ok_or(BAD_PARSE)?);
@@ -75,7 +75,7 @@ fn term(mut text: &str) -> Result<(Vec<Condition>, Action), String> {
     let action = match name {
         "off" => Action::Off,
         "panic" => Action::Panic,
-        "sleep" => Action::Sleep(duration(argument).ok_or(BAD_PARSE)?),
+        "sleep" => Action::Sleep(parse_duration(argument).ok_or(BAD_PARSE)?),
         "return" | "print" | "break" => return Err(format!("not in this lab: the action {name}")),
         _ => return Err(BAD_PARSE.into()),
     };
@@ -83,7 +83,7 @@ fn term(mut text: &str) -> Result<(Vec<Condition>, Action), String> {
 }
 
 /// A number of milliseconds, or a Go duration in quotes.
-fn duration(argument: &str) -> Option<Duration> {
+fn parse_duration(argument: &str) -> Option<Duration> {
     let Some(quoted) = argument.strip_prefix('"') else {
         return argument.parse().ok().map(Duration::from_millis);
     };
@@ -100,7 +100,7 @@ mod tests {
         let mut terms =
             Terms::parse(r#"2*off->0.0%panic->1*sleep("1.5s")->100.0%1*sleep(7)"#).unwrap();
         let sleep = |ms| Some(Action::Sleep(Duration::from_millis(ms)));
-        let actions = [(); 5].map(|()| terms.next());
+        let actions = [(); 5].map(|()| terms.next_action());
         assert_eq!(actions, [Some(Action::Off), Some(Action::Off), sleep(1500), sleep(7), None]);
         assert_eq!(terms.count, 4);
     }

@@ -8,13 +8,13 @@ use super::{Point, is_enabled};
 
 /// Follows the member's role through its outputs.
 #[derive(Default)]
-pub(crate) struct Turns {
+pub(crate) struct TurnFailpoints {
     is_leader: bool,
 }
 
-impl Turns {
+impl TurnFailpoints {
     /// Passes the points that a turn with these effects has reached.
-    pub(crate) fn pass(&mut self, effects: &[Effect]) {
+    pub(crate) fn trigger(&mut self, effects: &[Effect]) {
         if !is_enabled() {
             return;
         }
@@ -26,7 +26,7 @@ impl Turns {
                     self.is_leader = *role == Role::Leader
                 }
                 Effect::Output(Output::Trace(Trace::Installed { .. })) => {
-                    Point::AfterApplySnap.pass()
+                    Point::AfterApplySnap.trigger()
                 }
                 Effect::Output(Output::Peer { label, .. }) => {
                     had_ready |=
@@ -36,15 +36,16 @@ impl Turns {
                     had_ready |= ops.iter().any(|op| matches!(op, DiskOp::Append { .. }));
                 }
                 Effect::Log(event) => match event.message {
-                    LogMessage::Compacted => Point::BeforeSetFinishedCompact.pass(),
-                    LogMessage::Defragmented => Point::DefragBeforeCopy.pass(),
+                    LogMessage::Compacted => Point::BeforeSetFinishedCompact.trigger(),
+                    LogMessage::Defragmented => Point::DefragBeforeCopy.trigger(),
                     _ => {}
                 },
                 _ => {}
             }
         }
         if had_ready {
-            if self.is_leader { Point::BeforeLeaderSend } else { Point::BeforeFollowerSend }.pass();
+            if self.is_leader { Point::BeforeLeaderSend } else { Point::BeforeFollowerSend }
+                .trigger();
         }
     }
 }

@@ -18,18 +18,18 @@ use super::{Point, is_enabled};
 pub(crate) async fn handle_client(
     connection: Arc<Connection>,
     request: Request<Incoming>,
-) -> Response<Delayed> {
+) -> Response<DelayedBody> {
     let is_watch = is_enabled() && request.uri().path() == proto::method::watch::WATCH;
-    connection.handle(request).await.map(|body| Delayed { body, is_watch, waiting: None })
+    connection.handle(request).await.map(|body| DelayedBody { body, is_watch, waiting: None })
 }
 
-pub(crate) struct Delayed {
+pub(crate) struct DelayedBody {
     body: Body,
     is_watch: bool,
     waiting: Option<(Pin<Box<Sleep>>, Frame<Bytes>)>,
 }
 
-impl hyper::body::Body for Delayed {
+impl hyper::body::Body for DelayedBody {
     type Data = Bytes;
     type Error = Infallible;
 
@@ -47,7 +47,7 @@ impl hyper::body::Body for Delayed {
             };
             let point =
                 (self.is_watch && frame.is_data()).then_some(Point::BeforeSendWatchResponse);
-            match point.and_then(Point::delay) {
+            match point.and_then(Point::trigger_without_sleep) {
                 Some(delay) => self.waiting = Some((Box::pin(tokio::time::sleep(delay)), frame)),
                 None => return Poll::Ready(Some(Ok(frame))),
             }

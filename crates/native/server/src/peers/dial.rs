@@ -57,7 +57,7 @@ impl Dialer {
         path: &str,
         headers: HeaderMap,
     ) -> Result<Response<Incoming>, String> {
-        let address = Address::of_url(url);
+        let address = Address::from_url(url);
         let mut socket = socket::dial(&address).await?;
         if is_secure(url) {
             socket = self.tls.connect(address.host(), socket).await?;
@@ -76,7 +76,7 @@ impl Dialer {
         let get = async {
             let (parts, body) = self.request(url, path, HeaderMap::new()).await?.into_parts();
             if parts.status != StatusCode::OK {
-                return Err(unexpected(parts.status));
+                return Err(unexpected_status_error(parts.status));
             }
             let body = Limited::new(body, BODY_BYTES_MAX).collect().await;
             Ok((parts.headers, body.map_err(|_| "unexpected EOF")?.to_bytes()))
@@ -85,7 +85,7 @@ impl Dialer {
     }
 }
 
-pub(super) fn unexpected(status: StatusCode) -> String {
+pub(super) fn unexpected_status_error(status: StatusCode) -> String {
     format!("unexpected http status {}", status.canonical_reason().unwrap_or_default())
 }
 

@@ -3,16 +3,16 @@
 
 use std::sync::Arc;
 
-use actor::{MemberNews, Stranger};
+use actor::{ForeignMember, MemberEvent};
 use http::{HeaderMap, HeaderName, HeaderValue, Request, Response, StatusCode, header};
 use hyper::body::Incoming;
 use hyper_util::rt::TokioIo;
 use proto::Release;
-use transport::front::{Body, Client, Front};
+use transport::front::{Body, Client, FrontEnd};
 use transport::socket::Socket;
 
-use super::dial::{TIMED_OUT, TIMEOUT, unexpected};
-use super::{Change, Local, link};
+use super::dial::{TIMED_OUT, TIMEOUT, unexpected_status_error};
+use super::{ConnectionChange, LocalMember, link};
 use crate::driver::Event;
 
 const PATH: &str = "/raft/etcd-lab";
@@ -23,13 +23,13 @@ const FROM: HeaderName = HeaderName::from_static("x-server-from");
 const TO: HeaderName = HeaderName::from_static("x-raft-to");
 const VERSION: HeaderName = HeaderName::from_static("x-server-version");
 
-pub(super) fn id_in(headers: &HeaderMap, name: &HeaderName) -> Option<u64> {
+pub(super) fn parse_id_header(headers: &HeaderMap, name: &HeaderName) -> Option<u64> {
     u64::from_str_radix(headers.get(name)?.to_str().ok()?, 16).ok()
 }
 
-impl Local {
+impl LocalMember {
     /// The headers with which both sides introduce themselves.
-    fn headers(&self, to: u64) -> HeaderMap {
+    fn handshake_headers(&self, to: u64) -> HeaderMap {
         let hex = |id: u64| format!("{id:x}");
         let values = [
             (header::CONNECTION, "Upgrade".into()),
@@ -44,34 +44,39 @@ impl Local {
     }
 
     /// The other side, from its headers.
-    fn stranger(&self, headers: &HeaderMap) -> Option<Stranger> {
+    fn parse_peer_identity(&self, headers: &HeaderMap) -> Option<ForeignMember> {
         let release = headers.get(VERSION).and_then(|it| Release::parse(it.to_str().ok()?));
-        let (id, cluster_id) = (id_in(headers, &FROM)?, id_in(headers, &CLUSTER_ID)?);
-        Some(Stranger { id, cluster_id, release: release.unwrap_or(self.release) })
+        let (id, cluster_id) =
+            (parse_id_header(headers, &FROM)?, parse_id_header(headers, &CLUSTER_ID)?);
+        Some(ForeignMember { id, cluster_id, release: release.unwrap_or(self.release) })
     }
 
-    fn mismatch(&self, peer: Stranger, is_refused: bool) -> MemberNews {
-        MemberNews::OtherCluster { id: self.id, cluster_id: self.cluster_id(), peer, is_refused }
+    fn cluster_mismatch_event(&self, peer: ForeignMember, is_refused: bool) -> MemberEvent {
+        MemberEvent::OtherCluster { id: self.id, cluster_id: self.cluster_id(), peer, is_refused }
     }
 }
 
 /// Connects to a peer. The error is the line for the log.
-pub(super) async fn dial(local: &Local, peer: u64, url: &str) -> Result<Socket, Box<MemberNews>> {
-    let unreachable = |error: String| Box::new(MemberNews::Unreachable { peer, error });
+pub(super) async fn dial(
+    local: &LocalMember,
+    peer: u64,
+    url: &str,
+) -> Result<Socket, Box<MemberEvent>> {
+    let unreachable = |error: String| Box::new(MemberEvent::Unreachable { peer, error });
     let upgrade = async {
-        let response = local.dialer.request(url, PATH, local.headers(peer)).await;
+        let response = local.dialer.request(url, PATH, local.handshake_headers(peer)).await;
         let response = response.map_err(unreachable)?;
-        if let Some(other) = local.stranger(response.headers())
+        if let Some(other) = local.parse_peer_identity(response.headers())
             && other.cluster_id != local.cluster_id()
         {
-            return Err(Box::new(local.mismatch(other, true)));
+            return Err(Box::new(local.cluster_mismatch_event(other, true)));
         }
         match response.status() {
             StatusCode::SWITCHING_PROTOCOLS => {}
             StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED => {
                 return Err(unreachable("not in this lab: a peer that is real etcd".into()));
             }
-            status => return Err(unreachable(unexpected(status))),
+            status => return Err(unreachable(unexpected_status_error(status))),
         }
         let upgraded = hyper::upgrade::on(response).await.map_err(|_| unreachable("EOF".into()))?;
         Ok(Box::new(TokioIo::new(upgraded)) as Socket)
@@ -83,10 +88,10 @@ pub(super) async fn dial(local: &Local, peer: u64, url: &str) -> Result<Socket, 
 
 /// Serves the peer port.
 #[derive(Clone)]
-pub(crate) struct Acceptor(pub(super) Arc<Local>);
+pub(crate) struct Acceptor(pub(super) Arc<LocalMember>);
 
 impl Acceptor {
-    pub(crate) async fn serve(self, front: &Front, socket: Socket, client: Client) {
+    pub(crate) async fn serve(self, front: &FrontEnd, socket: Socket, client: Client) {
         let connection = front.connection(client);
         let route = move |request: Request<Incoming>| {
             let (acceptor, connection) = (self.clone(), connection.clone());
@@ -102,21 +107,28 @@ impl Acceptor {
 
     fn upgrade(self, request: Request<Incoming>) -> Response<Body> {
         let (Acceptor(local), headers) = (self, request.headers());
-        let other =
-            local.stranger(headers).filter(|_| headers.get(header::UPGRADE) == Some(&PROTOCOL));
+        let other = local
+            .parse_peer_identity(headers)
+            .filter(|_| headers.get(header::UPGRADE) == Some(&PROTOCOL));
         let Some(other) = other else {
-            return Body::text(StatusCode::BAD_REQUEST, "unknown peer protocol");
+            return Body::text_response(StatusCode::BAD_REQUEST, "unknown peer protocol");
         };
-        let (peer, own_headers) = (other.id, local.headers(other.id));
+        let (peer, own_headers) = (other.id, local.handshake_headers(other.id));
         let mut response = if other.cluster_id != local.cluster_id() {
-            local.events.send(Event::News(local.mismatch(other, false)));
-            Body::text(StatusCode::PRECONDITION_FAILED, "cluster ID mismatch")
-        } else if id_in(headers, &TO) != Some(local.id) || peer == local.id || peer == 0 {
-            Body::text(StatusCode::PRECONDITION_FAILED, "to field mismatch")
+            local.events.send(Event::Log(local.cluster_mismatch_event(other, false)));
+            Body::text_response(StatusCode::PRECONDITION_FAILED, "cluster ID mismatch")
+        } else if parse_id_header(headers, &TO) != Some(local.id) || peer == local.id || peer == 0 {
+            Body::text_response(StatusCode::PRECONDITION_FAILED, "to field mismatch")
         } else {
             tokio::spawn(async move {
                 let Ok(upgraded) = hyper::upgrade::on(request).await else { return };
-                link::run(&local, peer, Box::new(TokioIo::new(upgraded)), Change::Accepted).await;
+                link::run(
+                    &local,
+                    peer,
+                    Box::new(TokioIo::new(upgraded)),
+                    ConnectionChange::Accepted,
+                )
+                .await;
             });
             let mut response = Response::new(Body::default());
             *response.status_mut() = StatusCode::SWITCHING_PROTOCOLS;

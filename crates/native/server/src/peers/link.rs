@@ -14,7 +14,7 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::sync::Notify;
 use transport::socket::Socket;
 
-use super::{Change, Local};
+use super::{ConnectionChange, LocalMember};
 use crate::driver::Event;
 
 const HEADER_BYTES: usize = 8;
@@ -68,34 +68,34 @@ impl Queue {
 }
 
 /// Reports the end of a connection, also when its task is aborted.
-struct Open<'l>(&'l Local, u64, Arc<Queue>);
+struct CloseGuard<'l>(&'l LocalMember, u64, Arc<Queue>);
 
-impl Drop for Open<'_> {
+impl Drop for CloseGuard<'_> {
     fn drop(&mut self) {
-        let Open(local, peer, queue) = self;
+        let CloseGuard(local, peer, queue) = self;
         *queue.state() = State { is_closed: true, ..State::default() };
-        local.report(*peer, Change::Closed(queue.clone()));
+        local.report_change(*peer, ConnectionChange::Closed(queue.clone()));
     }
 }
 
 /// Exchanges messages until the connection fails. `opened` announces its queue to the driver.
 pub(super) async fn run(
-    local: &Local,
+    local: &LocalMember,
     peer: u64,
     socket: Socket,
-    opened: fn(Arc<Queue>) -> Change,
+    opened: fn(Arc<Queue>) -> ConnectionChange,
 ) {
-    let open = Open(local, peer, Arc::default());
-    local.report(peer, opened(open.2.clone()));
+    let open = CloseGuard(local, peer, Arc::default());
+    local.report_change(peer, opened(open.2.clone()));
     let (reader, writer) = tokio::io::split(socket);
     tokio::select! {
         biased;
-        _ = write(writer, &open.2) => {}
-        _ = read(reader, |bytes| local.events.send(Event::Input(Input::Peer { from: peer, bytes }))) => {}
+        _ = write_loop(writer, &open.2) => {}
+        _ = read_loop(reader, |bytes| local.events.send(Event::Input(Input::Peer { from: peer, bytes }))) => {}
     }
 }
 
-async fn write(mut writer: impl AsyncWrite + Unpin, queue: &Queue) -> std::io::Result<()> {
+async fn write_loop(mut writer: impl AsyncWrite + Unpin, queue: &Queue) -> std::io::Result<()> {
     let mut keep_alive = tokio::time::interval(KEEP_ALIVE_INTERVAL);
     keep_alive.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
@@ -116,7 +116,7 @@ async fn write(mut writer: impl AsyncWrite + Unpin, queue: &Queue) -> std::io::R
 }
 
 /// Returns at the end of the stream, after a corrupt frame, or when the peer has gone silent.
-async fn read(mut reader: impl AsyncRead + Unpin, deliver: impl Fn(Bytes)) -> Option<()> {
+async fn read_loop(mut reader: impl AsyncRead + Unpin, deliver: impl Fn(Bytes)) -> Option<()> {
     let (mut buffer, mut silent_intervals) = (BytesMut::new(), 0);
     let mut intervals = tokio::time::interval(KEEP_ALIVE_INTERVAL);
     intervals.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -152,10 +152,10 @@ fn put_frame(out: &mut BytesMut, message: &[u8]) {
 }
 
 #[derive(Debug, PartialEq)]
-struct Corrupt;
+struct CorruptFrame;
 
 /// The next complete message. It is a copy, so that a stored value does not pin the whole buffer.
-fn take_message(buffer: &mut BytesMut) -> Result<Option<Bytes>, Corrupt> {
+fn take_message(buffer: &mut BytesMut) -> Result<Option<Bytes>, CorruptFrame> {
     while let Some((mut header, rest)) = buffer.split_at_checked(HEADER_BYTES) {
         let (length, checksum) = (header.get_u32(), header.get_u32());
         if length == KEEP_ALIVE {
@@ -164,7 +164,7 @@ fn take_message(buffer: &mut BytesMut) -> Result<Option<Bytes>, Corrupt> {
         }
         let Some(message) = rest.get(..length as usize) else { break };
         if crc32c::crc32c(message) != checksum {
-            return Err(Corrupt);
+            return Err(CorruptFrame);
         }
         let message = Bytes::copy_from_slice(message);
         buffer.advance(HEADER_BYTES + message.len());

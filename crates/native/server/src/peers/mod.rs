@@ -19,86 +19,86 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use actor::MemberNews;
+use actor::MemberEvent;
 use bytes::Bytes;
 use member::{Input, MemberInfo, PeerLabel};
 use primitives::MessageKind;
 use proto::Release;
 use tokio::task::AbortHandle;
 
-use crate::driver::{Event, Events};
+use crate::driver::{Event, EventSender};
 use link::Queue;
 
 /// How long a member waits before it dials a peer again.
-const REDIAL: Duration = Duration::from_millis(100);
+const REDIAL_INTERVAL: Duration = Duration::from_millis(100);
 const EARLY_MESSAGES_MAX: usize = 8;
 
 /// This member, as its connections need it.
-struct Local {
+struct LocalMember {
     id: u64,
     cluster_id: OnceLock<u64>,
     release: Release,
     dialer: Dialer,
-    events: Events,
+    events: EventSender,
 }
 
-impl Local {
+impl LocalMember {
     fn cluster_id(&self) -> u64 {
         self.cluster_id.get().copied().unwrap_or(0)
     }
 
-    fn report(&self, peer: u64, change: Change) {
+    fn report_change(&self, peer: u64, change: ConnectionChange) {
         self.events.send(Event::Peer(PeerEvent { peer, change }));
     }
 }
 
 pub(crate) struct PeerEvent {
     peer: u64,
-    change: Change,
+    change: ConnectionChange,
 }
 
-enum Change {
+enum ConnectionChange {
     Dialled(Arc<Queue>),
     Accepted(Arc<Queue>),
     Closed(Arc<Queue>),
     /// The reason, as a line for the log.
-    DialFailed(Box<MemberNews>),
+    DialFailed(Box<MemberEvent>),
 }
 
 #[derive(Default)]
 struct Peer {
-    dialling: Option<Dialling>,
+    dial_task: Option<DialTask>,
     dialled: Option<Arc<Queue>>,
     accepted: Option<Arc<Queue>>,
-    failure: Option<Box<MemberNews>>,
+    failure: Option<Box<MemberEvent>>,
     /// The messages that wait for the first dial. Raft would repeat its own, but the initial
     /// corruption check asks only once.
-    early: Option<Vec<Bytes>>,
+    early_messages: Option<Vec<Bytes>>,
     /// The latest snapshot message, while there is no dialled connection for it.
     snapshot: Option<Bytes>,
 }
 
 impl Peer {
-    fn greet(&mut self, queue: &Queue, greeting: &[u8]) {
+    fn send_greeting(&mut self, queue: &Queue, greeting: &[u8]) {
         queue.push(greeting);
-        self.early.take().iter().flatten().for_each(|message| queue.push(message));
+        self.early_messages.take().iter().flatten().for_each(|message| queue.push(message));
     }
 }
 
 /// The task that keeps a connection to a peer open. Dropping it closes that connection.
-struct Dialling {
+struct DialTask {
     urls: Vec<String>,
     task: AbortHandle,
 }
 
-impl Drop for Dialling {
+impl Drop for DialTask {
     fn drop(&mut self) {
         self.task.abort();
     }
 }
 
 pub(crate) struct Peers {
-    local: Arc<Local>,
+    local: Arc<LocalMember>,
     peers: BTreeMap<u64, Peer>,
     /// The ids in the last member list.
     listed: BTreeSet<u64>,
@@ -107,8 +107,9 @@ pub(crate) struct Peers {
 }
 
 impl Peers {
-    pub(crate) fn new(id: u64, release: Release, dialer: Dialer, events: Events) -> Peers {
-        let local = Arc::new(Local { id, cluster_id: OnceLock::new(), release, dialer, events });
+    pub(crate) fn new(id: u64, release: Release, dialer: Dialer, events: EventSender) -> Peers {
+        let local =
+            Arc::new(LocalMember { id, cluster_id: OnceLock::new(), release, dialer, events });
         Peers { local, peers: BTreeMap::new(), listed: BTreeSet::new(), greeting: Bytes::new() }
     }
 
@@ -122,7 +123,7 @@ impl Peers {
     }
 
     /// The ids of the member and of its cluster.
-    pub(crate) fn ids(&self) -> (u64, u64) {
+    pub(crate) fn local_ids(&self) -> (u64, u64) {
         (self.local.id, self.local.cluster_id())
     }
 
@@ -130,12 +131,12 @@ impl Peers {
     pub(crate) fn add(&mut self, members: &[MemberInfo]) {
         for member in members.iter().filter(|member| member.id != self.local.id) {
             let peer = self.peers.entry(member.id).or_default();
-            if peer.dialling.as_ref().is_none_or(|dialling| dialling.urls != member.peer_urls) {
+            if peer.dial_task.as_ref().is_none_or(|dialling| dialling.urls != member.peer_urls) {
                 let urls = member.peer_urls.clone();
                 let task = tokio::spawn(keep_dialling(self.local.clone(), member.id, urls.clone()));
-                peer.dialling = Some(Dialling { urls, task: task.abort_handle() });
+                peer.dial_task = Some(DialTask { urls, task: task.abort_handle() });
                 (peer.dialled, peer.failure) = (None, None);
-                peer.early = peer.accepted.is_none().then(Vec::new);
+                peer.early_messages = peer.accepted.is_none().then(Vec::new);
             }
         }
     }
@@ -146,7 +147,7 @@ impl Peers {
         let listed: BTreeSet<u64> = members.iter().map(|member| member.id).collect();
         for id in self.listed.difference(&listed) {
             if let Some(peer) = self.peers.get_mut(id) {
-                (peer.dialling, peer.dialled, peer.failure) = (None, None, None);
+                (peer.dial_task, peer.dialled, peer.failure) = (None, None, None);
             }
         }
         self.listed = listed;
@@ -160,7 +161,7 @@ impl Peers {
                 peer.snapshot = peer.accepted.is_some().then(|| bytes.clone());
             }
             Some(Peer { accepted: Some(queue), .. }) => queue.push(&bytes),
-            Some(Peer { early: Some(early), .. }) if early.len() < EARLY_MESSAGES_MAX => {
+            Some(Peer { early_messages: Some(early), .. }) if early.len() < EARLY_MESSAGES_MAX => {
                 early.push(bytes.clone());
             }
             _ => {}
@@ -171,30 +172,34 @@ impl Peers {
     }
 
     /// Records a change of a connection, and returns the member's input if the peer is now lost.
-    pub(crate) fn take(&mut self, PeerEvent { peer: id, change }: PeerEvent) -> Option<Input> {
+    pub(crate) fn handle_event(
+        &mut self,
+        PeerEvent { peer: id, change }: PeerEvent,
+    ) -> Option<Input> {
         let peer = self.peers.entry(id).or_default();
         match change {
-            Change::Dialled(queue) if !queue.is_closed() => {
-                peer.greet(&queue, &self.greeting);
+            ConnectionChange::Dialled(queue) if !queue.is_closed() => {
+                peer.send_greeting(&queue, &self.greeting);
                 if let Some(snapshot) = peer.snapshot.take() {
                     queue.push(&snapshot);
                 }
                 (peer.dialled, peer.failure) = (Some(queue), None);
             }
-            Change::Dialled(_) => {}
-            Change::Accepted(queue) => {
-                peer.greet(&queue, &self.greeting);
+            ConnectionChange::Dialled(_) => {}
+            ConnectionChange::Accepted(queue) => {
+                peer.send_greeting(&queue, &self.greeting);
                 peer.accepted = Some(queue);
             }
-            Change::DialFailed(news) => {
-                (peer.failure, peer.early) = (peer.dialling.is_some().then_some(news), None);
+            ConnectionChange::DialFailed(log_event) => {
+                (peer.failure, peer.early_messages) =
+                    (peer.dial_task.is_some().then_some(log_event), None);
             }
-            Change::Closed(queue) => {
+            ConnectionChange::Closed(queue) => {
                 let is_it = |open: &mut Arc<Queue>| Arc::ptr_eq(open, &queue);
                 let was_used =
                     peer.dialled.take_if(is_it).or(peer.accepted.take_if(is_it)).is_some();
                 peer.snapshot.take_if(|_| peer.accepted.is_none());
-                if peer.dialling.is_none() && peer.accepted.is_none() {
+                if peer.dial_task.is_none() && peer.accepted.is_none() {
                     self.peers.remove(&id);
                 }
                 return was_used.then_some(Input::PeerLost { peer: id });
@@ -204,7 +209,7 @@ impl Peers {
     }
 
     /// The prober's lines: why each unreachable peer cannot be dialled.
-    pub(crate) fn failures(&self) -> impl Iterator<Item = MemberNews> {
+    pub(crate) fn dial_failures(&self) -> impl Iterator<Item = MemberEvent> {
         self.peers.values().filter_map(|peer| peer.failure.as_deref().cloned())
     }
 
@@ -218,13 +223,13 @@ impl Peers {
     }
 }
 
-async fn keep_dialling(local: Arc<Local>, peer: u64, urls: Vec<String>) {
+async fn keep_dialling(local: Arc<LocalMember>, peer: u64, urls: Vec<String>) {
     for url in urls.iter().cycle() {
         match handshake::dial(&local, peer, url).await {
-            Ok(socket) => link::run(&local, peer, socket, Change::Dialled).await,
-            Err(news) => local.report(peer, Change::DialFailed(news)),
+            Ok(socket) => link::run(&local, peer, socket, ConnectionChange::Dialled).await,
+            Err(log_event) => local.report_change(peer, ConnectionChange::DialFailed(log_event)),
         }
-        tokio::time::sleep(REDIAL).await;
+        tokio::time::sleep(REDIAL_INTERVAL).await;
     }
 }
 
@@ -234,10 +239,10 @@ mod tests {
 
     #[test]
     fn early_messages_are_sent_once_after_the_greeting() {
-        let mut peer = Peer { early: Some(vec![Bytes::from("hash?")]), ..Peer::default() };
+        let mut peer = Peer { early_messages: Some(vec![Bytes::from("hash?")]), ..Peer::default() };
         let (first, second) = (Queue::default(), Queue::default());
-        peer.greet(&first, b"hello");
-        peer.greet(&second, b"hello");
+        peer.send_greeting(&first, b"hello");
+        peer.send_greeting(&second, b"hello");
         assert_eq!(first.take_messages(), ["hello", "hash?"]);
         assert_eq!(second.take_messages(), ["hello"]);
     }

@@ -30,7 +30,7 @@ pub(super) enum Family {
 }
 
 impl Method {
-    pub(super) fn named(name: &str) -> Option<Method> {
+    pub(super) fn from_name(name: &str) -> Option<Method> {
         use Family::{Ecdsa, Ed25519, Rsa};
         use Method::{Asymmetric, Hmac};
         Some(match name {
@@ -77,8 +77,10 @@ impl Key {
             Method::Hmac(algorithm) => return Ok(Key::Shared(hmac::Key::new(algorithm, private))),
             Method::Asymmetric(family, verification) => (family, verification),
         };
-        let private = first_block(private)?.map(|der| family.private_key(&der)).transpose()?;
-        let public = first_block(public)?.map(|der| family.public_key(&der)).transpose()?;
+        let private =
+            first_pem_block(private)?.map(|der| family.parse_private_key(&der)).transpose()?;
+        let public =
+            first_pem_block(public)?.map(|der| family.parse_public_key(&der)).transpose()?;
         let public = match (private.as_ref().map(PrivateKey::public_key), public) {
             (Some(derived), Some(public)) if derived != public => return Err(KEY_MISMATCH.into()),
             (derived, public) => derived.or(public).ok_or(MISSING_KEY)?,
@@ -125,7 +127,7 @@ impl PrivateKey {
 }
 
 impl Family {
-    fn invalid(self, which: &str) -> String {
+    fn invalid_key_error(self, which: &str) -> String {
         let name = match self {
             Family::Rsa(_) => "RSA",
             Family::Ecdsa(_) => "ECDSA",
@@ -135,7 +137,7 @@ impl Family {
     }
 
     /// Reads PKCS #8, or the family's own format: PKCS #1 or SEC 1.
-    fn private_key(self, der: &[u8]) -> Result<PrivateKey, String> {
+    fn parse_private_key(self, der: &[u8]) -> Result<PrivateKey, String> {
         let key = match self {
             Family::Rsa(padding) => {
                 let key = RsaKeyPair::from_pkcs8(der).or_else(|_| RsaKeyPair::from_der(der));
@@ -143,17 +145,17 @@ impl Family {
             }
             Family::Ecdsa(curve) => EcdsaKeyPair::from_pkcs8(curve, der, &SystemRandom::new())
                 .ok()
-                .or_else(|| sec1_key(curve, der))
+                .or_else(|| parse_sec1_key(curve, der))
                 .map(PrivateKey::Ecdsa),
             Family::Ed25519 => {
                 Ed25519KeyPair::from_pkcs8_maybe_unchecked(der).ok().map(PrivateKey::Ed25519)
             }
         };
-        key.ok_or_else(|| self.invalid("private"))
+        key.ok_or_else(|| self.invalid_key_error("private"))
     }
 
     /// Reads a SubjectPublicKeyInfo, a certificate or PKCS #1, and returns the key as ring takes it.
-    fn public_key(self, der: &[u8]) -> Result<Vec<u8>, String> {
+    fn parse_public_key(self, der: &[u8]) -> Result<Vec<u8>, String> {
         use pki::PublicKey::{Other, P256, Rsa};
         const INTEGER: u8 = 0x02;
         // etcd's JWT library takes no certificate for EdDSA.
@@ -163,41 +165,44 @@ impl Family {
         let bits = match (self, key) {
             (Family::Rsa(_), Some(key @ Rsa(_)))
             | (Family::Ecdsa(_), Some(key @ (P256(_) | Other { is_ec: true, .. })))
-            | (Family::Ed25519, Some(key @ Other { is_ec: false, .. })) => last_bits(&key.to_der()),
+            | (Family::Ed25519, Some(key @ Other { is_ec: false, .. })) => {
+                last_bit_string(&key.to_der())
+            }
             (Family::Rsa(_), None) => {
-                matches!(fields(der)[..], [(INTEGER, _), (INTEGER, _)]).then(|| der.to_vec())
+                matches!(parse_der_sequence(der)[..], [(INTEGER, _), (INTEGER, _)])
+                    .then(|| der.to_vec())
             }
             _ => None,
         };
-        bits.ok_or_else(|| self.invalid("public"))
+        bits.ok_or_else(|| self.invalid_key_error("public"))
     }
 }
 
 /// The contents of a file's first PEM block; `None` for an empty file.
-fn first_block(file: &[u8]) -> Result<Option<Vec<u8>>, &'static str> {
-    match pki::pem::blocks(file).into_iter().next() {
+fn first_pem_block(file: &[u8]) -> Result<Option<Vec<u8>>, &'static str> {
+    match pki::pem::parse_blocks(file).into_iter().next() {
         None if !file.is_empty() => Err(NOT_PEM),
         block => Ok(block.map(|block| block.bytes)),
     }
 }
 
 /// `ECPrivateKey` of RFC 5915: a version, the scalar, the curve and the point.
-fn sec1_key(curve: &'static EcdsaSigningAlgorithm, der: &[u8]) -> Option<EcdsaKeyPair> {
-    let [_, (_, scalar), .., (_, point)] = fields(der)[..] else { return None };
-    let (_, point, _) = element(point)?;
+fn parse_sec1_key(curve: &'static EcdsaSigningAlgorithm, der: &[u8]) -> Option<EcdsaKeyPair> {
+    let [_, (_, scalar), .., (_, point)] = parse_der_sequence(der)[..] else { return None };
+    let (_, point, _) = parse_der_element(point)?;
     let (point, random) = (point.get(1..)?, SystemRandom::new());
     EcdsaKeyPair::from_private_key_and_public_key(curve, scalar, point, &random).ok()
 }
 
 /// The BIT STRING at the end of a SEQUENCE, without its count of unused bits.
-fn last_bits(der: &[u8]) -> Option<Vec<u8>> {
-    Some(fields(der).last()?.1.get(1..)?.into())
+fn last_bit_string(der: &[u8]) -> Option<Vec<u8>> {
+    Some(parse_der_sequence(der).last()?.1.get(1..)?.into())
 }
 
 /// The tags and contents of the elements in a DER SEQUENCE.
-fn fields(der: &[u8]) -> Vec<(u8, &[u8])> {
-    let (mut rest, mut fields) = (element(der).unwrap_or_default().1, Vec::new());
-    while let Some((tag, contents, after)) = element(rest) {
+fn parse_der_sequence(der: &[u8]) -> Vec<(u8, &[u8])> {
+    let (mut rest, mut fields) = (parse_der_element(der).unwrap_or_default().1, Vec::new());
+    while let Some((tag, contents, after)) = parse_der_element(rest) {
         fields.push((tag, contents));
         rest = after;
     }
@@ -205,7 +210,7 @@ fn fields(der: &[u8]) -> Vec<(u8, &[u8])> {
 }
 
 /// The tag and contents of the first DER element, and the bytes after it.
-fn element(der: &[u8]) -> Option<(u8, &[u8], &[u8])> {
+fn parse_der_element(der: &[u8]) -> Option<(u8, &[u8], &[u8])> {
     let (tag, length, rest) = match der {
         [tag, length @ 0..=0x7f, rest @ ..] | [tag, 0x81, length, rest @ ..] => {
             (tag, usize::from(*length), rest)
@@ -222,7 +227,7 @@ mod tests {
     use super::*;
 
     fn key(method: &str, private: &str, public: &str) -> Result<Key, String> {
-        Key::new(Method::named(method).expect("known"), private.as_bytes(), public.as_bytes())
+        Key::new(Method::from_name(method).expect("known"), private.as_bytes(), public.as_bytes())
     }
 
     fn public_pem(key: &pki::PrivateKey) -> String {

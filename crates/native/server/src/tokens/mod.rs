@@ -20,7 +20,7 @@ const BASE64_URL: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuv
 
 /// The provider that the flag's value describes; `None` for simple tokens, which the member has
 /// built in.
-pub(crate) fn provider(flag: &str) -> Result<Option<Arc<dyn TokenProvider>>, String> {
+pub(crate) fn new_provider(flag: &str) -> Result<Option<Arc<dyn TokenProvider>>, String> {
     let mut words = flag.split(',');
     let kind = words.next().unwrap_or_default();
     let mut options = BTreeMap::new();
@@ -72,7 +72,7 @@ impl Jwt {
         let method = match algorithm {
             "ES512" => return Err("not in this lab: sign-method=ES512".into()),
             "none" => return Err("unsupported signing method: *jwt.signingMethodNone".into()),
-            name => Method::named(name).ok_or(INVALID_OPTIONS)?,
+            name => Method::from_name(name).ok_or(INVALID_OPTIONS)?,
         };
         Ok(Jwt { algorithm: algorithm.into(), key: Key::new(method, &private, &public)?, ttl_ns })
     }
@@ -122,7 +122,7 @@ mod tests {
     use super::*;
 
     fn hmac(algorithm: &str, secret: &[u8]) -> Jwt {
-        let key = Key::new(Method::named("HS256").expect("known"), secret, b"").expect("a key");
+        let key = Key::new(Method::from_name("HS256").expect("known"), secret, b"").expect("a key");
         Jwt { algorithm: algorithm.into(), key, ttl_ns: 10 * SECOND_NS }
     }
 
@@ -155,7 +155,7 @@ mod tests {
 
     #[test]
     fn invalid_options_get_etcds_errors() {
-        assert!(matches!(provider("simple,unknown=1"), Ok(None)));
+        assert!(matches!(new_provider("simple,unknown=1"), Ok(None)));
         for (flag, expected) in [
             ("other", INVALID_OPTIONS),
             ("simple,ttl", INVALID_OPTIONS),
@@ -167,7 +167,7 @@ mod tests {
             ("jwt,sign-method=HS256,pub-key=Cargo.toml", "auth: missing key data"),
             ("jwt,sign-method=ES512", "not in this lab: sign-method=ES512"),
         ] {
-            assert_eq!(provider(flag).err().as_deref(), Some(expected), "{flag}");
+            assert_eq!(new_provider(flag).err().as_deref(), Some(expected), "{flag}");
         }
     }
 }

@@ -13,19 +13,19 @@ use tokio::task::AbortHandle;
 
 use super::CancelOnDrop;
 use super::calls::Event;
-use super::outgoing::{Outgoing, Taken};
-use crate::grpc::{self, Frames};
+use super::outgoing::{BufferItem, SendBuffer};
+use crate::grpc::{self, FrameDecoder};
 
 /// The body of any response of the front end. The default is empty.
 #[derive(Default)]
 pub struct Body {
     /// Sent first.
     data: Option<Bytes>,
-    rest: Rest,
+    rest: BodyTail,
 }
 
 #[derive(Default)]
-enum Rest {
+enum BodyTail {
     #[default]
     Nothing,
     /// The trailers of a successful unary call.
@@ -38,7 +38,7 @@ enum Rest {
 /// An open stream of the member. Dropping it cancels the call.
 pub(super) struct Stream {
     pub(super) call: CancelOnDrop,
-    pub(super) outgoing: Arc<Outgoing>,
+    pub(super) outgoing: Arc<SendBuffer>,
     /// The task that reads the client's messages.
     pub(super) reader: Option<AbortHandle>,
 }
@@ -50,13 +50,13 @@ impl Stream {
         cx: &Context<'_>,
     ) -> Poll<Result<Bytes, Result<(), Status>>> {
         Poll::Ready(match ready!(self.outgoing.poll_take(cx)) {
-            Taken::Messages { frames, was_blocked } => {
+            BufferItem::Messages { frames, was_blocked } => {
                 if was_blocked {
                     self.call.send(Event::Drained);
                 }
                 Ok(frames)
             }
-            Taken::End(result) => Err(result),
+            BufferItem::End(result) => Err(result),
         })
     }
 }
@@ -70,20 +70,20 @@ impl Drop for Stream {
 }
 
 /// Splits what [`Stream::poll_next`] returned into its messages.
-pub(super) fn messages(frames: &[u8]) -> impl Iterator<Item = Bytes> + use<> {
-    let mut all = Frames::new(usize::MAX);
+pub(super) fn split_messages(frames: &[u8]) -> impl Iterator<Item = Bytes> + use<> {
+    let mut all = FrameDecoder::new(usize::MAX);
     all.add(frames);
-    std::iter::from_fn(move || all.take().ok().flatten())
+    std::iter::from_fn(move || all.take_message().ok().flatten())
 }
 
 impl Body {
-    pub fn whole(data: Bytes) -> Body {
-        Body { data: Some(data).filter(|data| !data.is_empty()), rest: Rest::Nothing }
+    pub fn from_bytes(data: Bytes) -> Body {
+        Body { data: Some(data).filter(|data| !data.is_empty()), rest: BodyTail::Nothing }
     }
 
     /// A plain-text response, like Go's `http.Error`.
-    pub fn text(status: StatusCode, text: &str) -> Response<Body> {
-        let mut response = Response::new(Body::whole(format!("{text}\n").into()));
+    pub fn text_response(status: StatusCode, text: &str) -> Response<Body> {
+        let mut response = Response::new(Body::from_bytes(format!("{text}\n").into()));
         *response.status_mut() = status;
         let content_type = HeaderValue::from_static("text/plain; charset=utf-8");
         response.headers_mut().insert(header::CONTENT_TYPE, content_type);
@@ -91,15 +91,15 @@ impl Body {
     }
 
     pub(super) fn unary(frame: Bytes) -> Body {
-        Body { data: Some(frame), rest: Rest::Ok }
+        Body { data: Some(frame), rest: BodyTail::Ok }
     }
 
     pub(super) fn grpc(stream: Stream) -> Body {
-        Body { data: None, rest: Rest::Grpc(stream) }
+        Body { data: None, rest: BodyTail::Grpc(stream) }
     }
 
     pub(super) fn chunks(first: Bytes, stream: Stream) -> Body {
-        Body { data: Some(first).filter(|data| !data.is_empty()), rest: Rest::Chunks(stream) }
+        Body { data: Some(first).filter(|data| !data.is_empty()), rest: BodyTail::Chunks(stream) }
     }
 }
 
@@ -122,30 +122,32 @@ impl hyper::body::Body for Body {
             return data(bytes);
         }
         let last = match &mut self.rest {
-            Rest::Nothing => None,
-            Rest::Ok => Some(trailers(Ok(()))),
-            Rest::Grpc(stream) => match ready!(stream.poll_next(cx)) {
+            BodyTail::Nothing => None,
+            BodyTail::Ok => Some(trailers(Ok(()))),
+            BodyTail::Grpc(stream) => match ready!(stream.poll_next(cx)) {
                 Ok(frames) => return data(frames),
                 Err(result) => Some(trailers(result.as_ref().copied())),
             },
-            Rest::Chunks(stream) => match ready!(stream.poll_next(cx)) {
+            BodyTail::Chunks(stream) => match ready!(stream.poll_next(cx)) {
                 Ok(frames) => {
-                    return data(messages(&frames).flatten().collect::<BytesMut>().into());
+                    return data(split_messages(&frames).flatten().collect::<BytesMut>().into());
                 }
                 Err(_) => None,
             },
         };
-        self.rest = Rest::Nothing;
+        self.rest = BodyTail::Nothing;
         Poll::Ready(last.map(Ok))
     }
 
     fn is_end_stream(&self) -> bool {
-        self.data.is_none() && matches!(self.rest, Rest::Nothing)
+        self.data.is_none() && matches!(self.rest, BodyTail::Nothing)
     }
 
     fn size_hint(&self) -> SizeHint {
         match self.rest {
-            Rest::Nothing => SizeHint::with_exact(self.data.as_ref().map_or(0, Bytes::len) as u64),
+            BodyTail::Nothing => {
+                SizeHint::with_exact(self.data.as_ref().map_or(0, Bytes::len) as u64)
+            }
             _ => SizeHint::default(),
         }
     }

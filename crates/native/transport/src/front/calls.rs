@@ -9,7 +9,7 @@ use member::{CallId, Input};
 use proto::{Metadata, Status};
 use tokio::sync::oneshot;
 
-use super::outgoing::Outgoing;
+use super::outgoing::SendBuffer;
 
 /// The other end of a connection.
 #[derive(Clone, Debug, Default)]
@@ -27,8 +27,8 @@ pub struct Request {
 }
 
 pub(super) enum Event {
-    Call(Box<Head>, Bytes, oneshot::Sender<Result<Bytes, Status>>),
-    Open(Box<Head>, Arc<Outgoing>),
+    Call(Box<CallHead>, Bytes, oneshot::Sender<Result<Bytes, Status>>),
+    Open(Box<CallHead>, Arc<SendBuffer>),
     Message(Bytes),
     CloseSend,
     /// The client has read what a blocked stream had buffered.
@@ -37,7 +37,7 @@ pub(super) enum Event {
 }
 
 /// The beginning of a call.
-pub(super) struct Head {
+pub(super) struct CallHead {
     pub(super) method: String,
     pub(super) metadata: Metadata,
     pub(super) client: Arc<Client>,
@@ -55,7 +55,7 @@ impl Request {
 
 enum Responder {
     Unary(oneshot::Sender<Result<Bytes, Status>>),
-    Stream(Arc<Outgoing>),
+    Stream(Arc<SendBuffer>),
 }
 
 /// The calls that have not ended. Dropping this fails them as a stopped server does.
@@ -90,7 +90,7 @@ impl Calls {
     /// Sends a message on a stream. If that fills its buffer, returns the input for the member, which
     /// must get it before any later request.
     #[must_use]
-    pub fn message(&mut self, call: CallId, message: &[u8]) -> Option<Input> {
+    pub fn send_message(&mut self, call: CallId, message: &[u8]) -> Option<Input> {
         let Some(Responder::Stream(outgoing)) = self.open.get(&call) else { return None };
         outgoing.push(message).then_some(Input::Backpressure { call, is_blocked: true })
     }
@@ -114,13 +114,13 @@ impl Drop for Calls {
     fn drop(&mut self) {
         for responder in self.open.values() {
             if let Responder::Stream(outgoing) = responder {
-                outgoing.end(Err(stopped()));
+                outgoing.end(Err(stopped_error()));
             }
         }
     }
 }
 
 /// The status of a call whose member has gone.
-pub(super) fn stopped() -> Status {
+pub(super) fn stopped_error() -> Status {
     Status::new(proto::Code::Unavailable, "etcdserver: server stopped")
 }

@@ -11,13 +11,13 @@ use proto::{Code, Metadata, Status, method};
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
 use super::body::{Body, Stream};
-use super::calls::{Event, Head, stopped};
-use super::outgoing::Outgoing;
-use super::{CancelOnDrop, Connection, Front};
-use crate::grpc::{self, Frames};
+use super::calls::{CallHead, Event, stopped_error};
+use super::outgoing::SendBuffer;
+use super::{CancelOnDrop, Connection, FrontEnd};
+use crate::grpc::{self, FrameDecoder};
 
 /// The methods with more than one request or response.
-const STREAMS: [&str; 6] = [
+const STREAMING_METHODS: [&str; 6] = [
     method::watch::WATCH,
     method::lease::LEASE_KEEP_ALIVE,
     method::maintenance::SNAPSHOT,
@@ -29,37 +29,43 @@ const STREAMS: [&str; 6] = [
 pub(super) async fn handle(connection: &Connection, request: Request<Incoming>) -> Response<Body> {
     let mut response = Response::new(Body::default());
     response.headers_mut().insert(header::CONTENT_TYPE, grpc::CONTENT_TYPE);
-    match call(connection, request).await {
+    match dispatch_call(connection, request).await {
         Ok(body) => *response.body_mut() = body,
         Err(status) => grpc::put_status(response.headers_mut(), Err(&status)),
     }
     response
 }
 
-async fn call(connection: &Connection, request: Request<Incoming>) -> Result<Body, Status> {
+async fn dispatch_call(
+    connection: &Connection,
+    request: Request<Incoming>,
+) -> Result<Body, Status> {
     let (mut parts, body) = request.into_parts();
     if let Some(encoding) = parts.headers.get("grpc-encoding").filter(|it| *it != "identity") {
         let text = format!("grpc: Decompressor is not installed for grpc-encoding {encoding:?}");
         return Err(Status::new(Code::Unimplemented, text));
     }
-    let head = Box::new(Head {
+    let head = Box::new(CallHead {
         method: parts.uri.path().into(),
-        metadata: metadata(&connection.client.metadata, &parts.headers),
+        metadata: parse_metadata(&connection.client.metadata, &parts.headers),
         client: connection.client.clone(),
         user_agent: parts.headers.remove(header::USER_AGENT),
     });
-    let messages = Messages { body, frames: Frames::new(connection.front.message_bytes_max()) };
+    let messages =
+        MessageReader { body, frames: FrameDecoder::new(connection.front.message_bytes_max()) };
     match head.method.as_str() {
-        name if STREAMS.contains(&name) => Ok(open(&connection.front, head, messages)),
+        name if STREAMING_METHODS.contains(&name) => {
+            Ok(open_stream(&connection.front, head, messages))
+        }
         // The member has pseudo methods, such as its HTTP entry point, that are not gRPC services.
         name if !name.contains('.') => {
             Err(Status::new(Code::Unimplemented, format!("malformed method name: {name:?}")))
         }
-        _ => unary(connection, head, messages).await,
+        _ => handle_unary(connection, head, messages).await,
     }
 }
 
-fn metadata(connection: &Metadata, headers: &HeaderMap) -> Metadata {
+fn parse_metadata(connection: &Metadata, headers: &HeaderMap) -> Metadata {
     let token = headers.get("token").or_else(|| headers.get(header::AUTHORIZATION));
     Metadata {
         token: token.map(|token| String::from_utf8_lossy(token.as_bytes()).into_owned()),
@@ -69,22 +75,22 @@ fn metadata(connection: &Metadata, headers: &HeaderMap) -> Metadata {
 }
 
 /// The messages of a request body.
-struct Messages {
+struct MessageReader {
     body: Incoming,
-    frames: Frames,
+    frames: FrameDecoder,
 }
 
-impl Messages {
+impl MessageReader {
     /// `None` once the client has closed its side.
     async fn next(&mut self) -> Result<Option<Bytes>, Status> {
         loop {
-            if let Some(message) = self.frames.take()? {
+            if let Some(message) = self.frames.take_message()? {
                 return Ok(Some(message));
             }
             match self.body.frame().await {
                 Some(Ok(frame)) => self.frames.add(frame.data_ref().map_or(&[], |data| data)),
                 Some(Err(_)) => return Err(Status::new(Code::Canceled, "context canceled")),
-                None if self.frames.is_torn() => {
+                None if self.frames.has_partial_message() => {
                     return Err(Status::new(Code::Internal, "unexpected EOF"));
                 }
                 None => return Ok(None),
@@ -94,24 +100,24 @@ impl Messages {
 }
 
 /// A response that counts against its connection's limit until it has been written.
-struct Unread {
+struct UnreadResponse {
     frame: Bytes,
     _permit: OwnedSemaphorePermit,
 }
 
-impl AsRef<[u8]> for Unread {
+impl AsRef<[u8]> for UnreadResponse {
     fn as_ref(&self) -> &[u8] {
         &self.frame
     }
 }
 
-async fn unary(
+async fn handle_unary(
     connection: &Connection,
-    head: Box<Head>,
-    mut messages: Messages,
+    head: Box<CallHead>,
+    mut messages: MessageReader,
 ) -> Result<Body, Status> {
-    let violation = |what: &str| {
-        let text = format!("cardinality violation: received {what} for non-client-streaming RPC");
+    let violation = |detail: &str| {
+        let text = format!("cardinality violation: received {detail} for non-client-streaming RPC");
         Status::new(Code::Internal, text)
     };
     let request = messages.next().await?.ok_or_else(|| violation("no request message"))?;
@@ -130,31 +136,32 @@ async fn unary(
     };
     let (mut call, (reply, answer)) = (CancelOnDrop::new(&connection.front), oneshot::channel());
     call.send(Event::Call(head, request, reply));
-    let result = answer.await.unwrap_or_else(|_| Err(stopped()));
+    let result = answer.await.unwrap_or_else(|_| Err(stopped_error()));
     call.has_ended = true;
-    let frame = grpc::frame(&result?);
+    let frame = grpc::encode_frame(&result?);
     Ok(Body::unary(match permit {
-        Some(_permit) => Bytes::from_owner(Unread { frame, _permit }),
+        Some(_permit) => Bytes::from_owner(UnreadResponse { frame, _permit }),
         None => frame,
     }))
 }
 
-fn open(front: &Front, head: Box<Head>, messages: Messages) -> Body {
-    let (call, outgoing) = (CancelOnDrop::new(front), Arc::new(Outgoing::default()));
+fn open_stream(front: &FrontEnd, head: Box<CallHead>, messages: MessageReader) -> Body {
+    let (call, outgoing) = (CancelOnDrop::new(front), Arc::new(SendBuffer::default()));
     // A client may close its side of a watch and keep reading, as grpcurl does.
     let reports_close = head.method != method::watch::WATCH;
     call.send(Event::Open(head, outgoing.clone()));
-    let reader = read(front.clone(), call.call, reports_close, messages, outgoing.clone());
+    let reader =
+        forward_messages(front.clone(), call.call, reports_close, messages, outgoing.clone());
     Body::grpc(Stream { call, outgoing, reader: Some(tokio::spawn(reader).abort_handle()) })
 }
 
 /// Passes the client's messages on, but only while the client reads the responses.
-async fn read(
-    front: Front,
+async fn forward_messages(
+    front: FrontEnd,
     call: CallId,
     reports_close: bool,
-    mut messages: Messages,
-    outgoing: Arc<Outgoing>,
+    mut messages: MessageReader,
+    outgoing: Arc<SendBuffer>,
 ) {
     loop {
         outgoing.writable().await;

@@ -11,9 +11,9 @@ use hyper::body::Incoming;
 use prost::Message as _;
 use proto::http::{self as model, Header};
 
-use super::body::{Body, Stream, messages};
-use super::calls::{Event, Head};
-use super::outgoing::Outgoing;
+use super::body::{Body, Stream, split_messages};
+use super::calls::{CallHead, Event};
+use super::outgoing::SendBuffer;
 use super::{CancelOnDrop, Connection};
 
 pub(super) async fn handle(connection: &Connection, request: Request<Incoming>) -> Response<Body> {
@@ -23,9 +23,12 @@ pub(super) async fn handle(connection: &Connection, request: Request<Incoming>) 
     let body = match Limited::new(body, body_bytes_max).collect().await {
         Ok(body) => body.to_bytes(),
         Err(error) if error.is::<LengthLimitError>() => {
-            return Body::text(StatusCode::PAYLOAD_TOO_LARGE, "http: request body too large");
+            return Body::text_response(
+                StatusCode::PAYLOAD_TOO_LARGE,
+                "http: request body too large",
+            );
         }
-        Err(_) => return Body::text(StatusCode::BAD_REQUEST, "unexpected EOF"),
+        Err(_) => return Body::text_response(StatusCode::BAD_REQUEST, "unexpected EOF"),
     };
     let text = |value: &HeaderValue| String::from_utf8_lossy(value.as_bytes()).into_owned();
     let mut headers: Vec<Header> =
@@ -34,8 +37,8 @@ pub(super) async fn handle(connection: &Connection, request: Request<Incoming>) 
     let target = parts.uri.path_and_query().map_or("/", |target| target.as_str()).into();
     let request = model::Request { method: parts.method.to_string(), target, headers, body };
 
-    let (call, outgoing) = (CancelOnDrop::new(&connection.front), Arc::new(Outgoing::default()));
-    let head = Head {
+    let (call, outgoing) = (CancelOnDrop::new(&connection.front), Arc::new(SendBuffer::default()));
+    let head = CallHead {
         method: model::METHOD.into(),
         metadata: connection.client.metadata.clone(),
         client: connection.client.clone(),
@@ -45,25 +48,25 @@ pub(super) async fn handle(connection: &Connection, request: Request<Incoming>) 
     call.send(Event::Message(request.encode_to_vec().into()));
     let mut stream = Stream { call, outgoing, reader: None };
     match poll_fn(|cx| stream.poll_next(cx)).await {
-        Ok(frames) => response(&frames, stream),
+        Ok(frames) => build_response(&frames, stream),
         Err(result) => {
             let text = result.err().map(|status| status.message).unwrap_or_default();
-            Body::text(StatusCode::SERVICE_UNAVAILABLE, &text)
+            Body::text_response(StatusCode::SERVICE_UNAVAILABLE, &text)
         }
     }
 }
 
 /// Builds the response from its head and any chunks that came with it.
-fn response(frames: &Bytes, mut stream: Stream) -> Response<Body> {
-    let mut all = messages(frames);
+fn build_response(frames: &Bytes, mut stream: Stream) -> Response<Body> {
+    let mut all = split_messages(frames);
     let head = all.next().and_then(|head| model::Response::decode(head).ok()).unwrap_or_default();
     let mut first = BytesMut::from(head.body);
     all.for_each(|chunk| first.extend_from_slice(&chunk));
     // A response that has already ended is sent with its length instead of in chunks.
     let body = match stream.poll_next(&Context::from_waker(Waker::noop())) {
-        Poll::Ready(Err(_)) => Body::whole(first.into()),
+        Poll::Ready(Err(_)) => Body::from_bytes(first.into()),
         Poll::Ready(Ok(more)) => {
-            messages(&more).for_each(|chunk| first.extend_from_slice(&chunk));
+            split_messages(&more).for_each(|chunk| first.extend_from_slice(&chunk));
             Body::chunks(first.into(), stream)
         }
         Poll::Pending => Body::chunks(first.into(), stream),

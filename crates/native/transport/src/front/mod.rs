@@ -62,7 +62,7 @@ impl Default for Limits {
 
 /// Serves connections. Clones share one channel of requests.
 #[derive(Clone)]
-pub struct Front(Arc<Shared>);
+pub struct FrontEnd(Arc<Shared>);
 
 struct Shared {
     requests: mpsc::UnboundedSender<Request>,
@@ -74,17 +74,17 @@ struct Shared {
 
 /// One connection.
 pub struct Connection {
-    front: Front,
+    front: FrontEnd,
     client: Arc<Client>,
     reads: Arc<Semaphore>,
     writes: Arc<Semaphore>,
 }
 
-impl Front {
-    pub fn new(limits: Limits) -> (Front, mpsc::UnboundedReceiver<Request>) {
+impl FrontEnd {
+    pub fn new(limits: Limits) -> (FrontEnd, mpsc::UnboundedReceiver<Request>) {
         let (requests, receiver) = mpsc::unbounded_channel();
         let (last_call, is_closing) = (AtomicU64::new(0), watch::Sender::new(false));
-        (Front(Arc::new(Shared { requests, last_call, limits, is_closing })), receiver)
+        (FrontEnd(Arc::new(Shared { requests, last_call, limits, is_closing })), receiver)
     }
 
     /// Serves a client until it disconnects. Dropping the future closes the connection and cancels
@@ -151,7 +151,7 @@ impl Front {
         self.0.is_closing.closed().await;
     }
 
-    fn next_call(&self) -> CallId {
+    fn next_call_id(&self) -> CallId {
         self.0.last_call.fetch_add(1, Ordering::Relaxed) + 1
     }
 
@@ -178,7 +178,9 @@ impl Connection {
             && content_type.is_some_and(|it| it.as_bytes().starts_with(b"application/grpc"));
         match self.client.metadata.connection.listener {
             Listener::Clients | Listener::Grpc if is_grpc => grpc::handle(&self, request).await,
-            Listener::Grpc => Body::text(::http::StatusCode::UNSUPPORTED_MEDIA_TYPE, "gRPC only"),
+            Listener::Grpc => {
+                Body::text_response(::http::StatusCode::UNSUPPORTED_MEDIA_TYPE, "gRPC only")
+            }
             _ => http::handle(&self, request).await,
         }
     }
@@ -186,14 +188,14 @@ impl Connection {
 
 /// Cancels a call when it is dropped, unless the call has ended.
 struct CancelOnDrop {
-    front: Front,
+    front: FrontEnd,
     call: CallId,
     has_ended: bool,
 }
 
 impl CancelOnDrop {
-    fn new(front: &Front) -> CancelOnDrop {
-        CancelOnDrop { call: front.next_call(), front: front.clone(), has_ended: false }
+    fn new(front: &FrontEnd) -> CancelOnDrop {
+        CancelOnDrop { call: front.next_call_id(), front: front.clone(), has_ended: false }
     }
 
     fn send(&self, event: calls::Event) {

@@ -16,7 +16,7 @@ use crate::grpc;
 const BUFFER_BYTES_MAX: usize = 512 * 1024;
 
 #[derive(Default)]
-pub(super) struct Outgoing {
+pub(super) struct SendBuffer {
     state: Mutex<State>,
     unblocked: Notify,
 }
@@ -30,12 +30,12 @@ struct State {
     reader: Option<Waker>,
 }
 
-pub(super) enum Taken {
+pub(super) enum BufferItem {
     Messages { frames: Bytes, was_blocked: bool },
     End(Result<(), Status>),
 }
 
-impl Outgoing {
+impl SendBuffer {
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -61,7 +61,7 @@ impl Outgoing {
         }
     }
 
-    pub(super) fn poll_take(&self, cx: &Context<'_>) -> Poll<Taken> {
+    pub(super) fn poll_take(&self, cx: &Context<'_>) -> Poll<BufferItem> {
         let mut state = self.state();
         if !state.buffer.is_empty() {
             let was_blocked = std::mem::take(&mut state.is_blocked);
@@ -69,10 +69,10 @@ impl Outgoing {
                 self.unblocked.notify_one();
             }
             let frames = std::mem::take(&mut state.buffer).freeze();
-            return Poll::Ready(Taken::Messages { frames, was_blocked });
+            return Poll::Ready(BufferItem::Messages { frames, was_blocked });
         }
         if let Some(result) = state.end.clone() {
-            return Poll::Ready(Taken::End(result));
+            return Poll::Ready(BufferItem::End(result));
         }
         state.reader = Some(cx.waker().clone());
         Poll::Pending

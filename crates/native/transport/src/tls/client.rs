@@ -10,7 +10,7 @@ use rustls::{ClientConfig, SignatureScheme};
 use tokio_rustls::TlsConnector;
 
 use super::verify::Verifier;
-use super::{Identity, go_error, provider};
+use super::{Identity, crypto_provider, go_error};
 use crate::socket::Socket;
 
 /// Which servers a client accepts.
@@ -38,7 +38,7 @@ impl ClientTls {
             Trust::Any => Verifier::new(&[], true, &TlsInfo::default()),
             Trust::Allowed(ca_file, names) => Verifier::new(ca_file, false, names),
         };
-        let builder = ClientConfig::builder_with_provider(Arc::new(provider()))
+        let builder = ClientConfig::builder_with_provider(Arc::new(crypto_provider()))
             .with_safe_default_protocol_versions()
             .map_err(|error| error.to_string())?
             .dangerous()
@@ -66,7 +66,7 @@ impl ClientTls {
 
 impl ResolvesClientCert for Identity {
     fn resolve(&self, _: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
-        self.current().ok()
+        self.current_key().ok()
     }
 
     fn has_certs(&self) -> bool {

@@ -15,7 +15,7 @@ pub fn go_error(error: &io::Error) -> String {
     };
     match error {
         Error::AlertReceived(alert) => format!("remote error: tls: {}", alert_text(*alert)),
-        Error::InvalidCertificate(error) => certificate_text(error),
+        Error::InvalidCertificate(error) => describe_certificate_error(error),
         Error::InvalidMessage(_) => "tls: first record does not look like a TLS handshake".into(),
         Error::NoCertificatesPresented => "tls: client didn't provide a certificate".into(),
         Error::PeerIncompatible(PeerIncompatible::NoCipherSuitesInCommon) => {
@@ -31,9 +31,9 @@ pub fn go_error(error: &io::Error) -> String {
     }
 }
 
-fn certificate_text(error: &CertificateError) -> String {
+fn describe_certificate_error(error: &CertificateError) -> String {
     let time = |time: &rustls::pki_types::UnixTime| {
-        let text = golang::time::iso8601_ms(time.as_secs().saturating_mul(1_000_000));
+        let text = golang::time::format_iso8601_ms(time.as_secs().saturating_mul(1_000_000));
         text.replace(".000Z", "Z")
     };
     let expired = |now, relation: &str, limit| {

@@ -10,7 +10,7 @@ mod verify;
 
 pub use client::{ClientTls, Trust};
 pub use errors::go_error;
-pub use server::{Accepted, Rejection, ServerSettings, ServerTls};
+pub use server::{AcceptedConnection, Rejection, ServerSettings, ServerTls};
 
 use std::sync::{Arc, Mutex};
 
@@ -24,7 +24,7 @@ pub const H2: &[u8] = b"h2";
 pub const HTTP_1: &[u8] = b"http/1.1";
 
 #[allow(deprecated, reason = "ring has no post-quantum key exchange, which a lab does not need")]
-fn provider() -> CryptoProvider {
+fn crypto_provider() -> CryptoProvider {
     ring::default_provider()
 }
 
@@ -33,18 +33,18 @@ fn provider() -> CryptoProvider {
 #[derive(Debug)]
 pub struct Identity {
     paths: Option<(String, String)>,
-    loaded: Mutex<Loaded>,
+    loaded: Mutex<LoadedKeyPair>,
 }
 
 #[derive(Debug)]
-struct Loaded {
+struct LoadedKeyPair {
     /// The certificates and the key as PEM.
     files: (Vec<u8>, Vec<u8>),
     key: Arc<CertifiedKey>,
 }
 
-impl Loaded {
-    fn parse(files: (Vec<u8>, Vec<u8>)) -> Result<Loaded, String> {
+impl LoadedKeyPair {
+    fn parse(files: (Vec<u8>, Vec<u8>)) -> Result<LoadedKeyPair, String> {
         // `pki` knows Go's message for each defect, but not every kind of key.
         let failed = || match pki::KeyPair::parse(&files.0, &files.1) {
             Err(error) => error.to_string(),
@@ -52,8 +52,8 @@ impl Loaded {
         };
         let chain: Vec<_> = CertificateDer::pem_slice_iter(&files.0).flatten().collect();
         let key = PrivateKeyDer::from_pem_slice(&files.1).map_err(|_| failed())?;
-        let key = CertifiedKey::from_der(chain, key, &provider()).map_err(|_| failed())?;
-        Ok(Loaded { key: Arc::new(key), files })
+        let key = CertifiedKey::from_der(chain, key, &crypto_provider()).map_err(|_| failed())?;
+        Ok(LoadedKeyPair { key: Arc::new(key), files })
     }
 }
 
@@ -67,16 +67,16 @@ impl Identity {
         key: &[u8],
         paths: Option<(String, String)>,
     ) -> Result<Identity, String> {
-        Ok(Identity { paths, loaded: Mutex::new(Loaded::parse((cert.into(), key.into()))?) })
+        Ok(Identity { paths, loaded: Mutex::new(LoadedKeyPair::parse((cert.into(), key.into()))?) })
     }
 
-    fn current(&self) -> Result<Arc<CertifiedKey>, String> {
+    fn current_key(&self) -> Result<Arc<CertifiedKey>, String> {
         use etcdctl::Files as _;
         let mut loaded = self.loaded.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
         if let Some((cert, key)) = &self.paths {
             let files = (crate::os::OsFiles.read_file(cert)?, crate::os::OsFiles.read_file(key)?);
             if files != loaded.files {
-                *loaded = Loaded::parse(files)?;
+                *loaded = LoadedKeyPair::parse(files)?;
             }
         }
         Ok(loaded.key.clone())

@@ -14,7 +14,7 @@ use rustls::{ServerConfig, SupportedCipherSuite, version};
 use tokio_rustls::TlsAcceptor;
 
 use super::verify::Verifier;
-use super::{H2, HTTP_1, Identity, go_error, provider};
+use super::{H2, HTTP_1, Identity, crypto_provider, go_error};
 use crate::os::OsFiles;
 use crate::socket::{Address, Socket};
 
@@ -42,7 +42,7 @@ pub struct ServerTls {
 }
 
 /// A connection after its handshake.
-pub struct Accepted {
+pub struct AcceptedConnection {
     pub socket: Socket,
     /// The common name in the client's certificate; empty without one.
     pub common_name: String,
@@ -63,8 +63,8 @@ impl ServerTls {
     pub fn new(settings: ServerSettings) -> Result<ServerTls, String> {
         let info = &settings.info;
         let identity = Arc::new(Identity::new(&info.cert, &info.key, settings.paths.clone())?);
-        let mut provider = provider();
-        provider.cipher_suites.retain(|suite| is_enabled(suite, &info.cipher_suites));
+        let mut provider = crypto_provider();
+        provider.cipher_suites.retain(|suite| is_suite_enabled(suite, &info.cipher_suites));
         let max = if info.max_version == 0 { TLS_1_3 } else { info.max_version };
         let versions: Vec<_> = [(TLS_1_2, &version::TLS12), (TLS_1_3, &version::TLS13)]
             .into_iter()
@@ -98,26 +98,29 @@ impl ServerTls {
         &self,
         socket: Socket,
         remote: Option<SocketAddr>,
-    ) -> Result<Accepted, Rejection> {
+    ) -> Result<AcceptedConnection, Rejection> {
         let rejected = |error: String| Rejection { error, ..Rejection::default() };
-        let stream =
-            match tokio::time::timeout(HANDSHAKE_TIMEOUT, self.acceptor.accept(socket)).await {
-                Ok(Ok(stream)) => stream,
-                Ok(Err(error)) => {
-                    let text = self.identity.current().err().unwrap_or_else(|| go_error(&error));
-                    return Err(rejected(match text.starts_with("x509:") {
-                        true => format!("tls: failed to verify certificate: {text}"),
-                        false => text,
-                    }));
-                }
-                Err(_) => return Err(rejected("i/o timeout".into())),
-            };
+        let stream = match tokio::time::timeout(HANDSHAKE_TIMEOUT, self.acceptor.accept(socket))
+            .await
+        {
+            Ok(Ok(stream)) => stream,
+            Ok(Err(error)) => {
+                let text = self.identity.current_key().err().unwrap_or_else(|| go_error(&error));
+                return Err(rejected(match text.starts_with("x509:") {
+                    true => format!("tls: failed to verify certificate: {text}"),
+                    false => text,
+                }));
+            }
+            Err(_) => return Err(rejected("i/o timeout".into())),
+        };
         let Some(leaf) = stream.get_ref().1.peer_certificates().and_then(<[_]>::first) else {
-            return Ok(Accepted { socket: Box::new(stream), common_name: String::new() });
+            return Ok(AcceptedConnection { socket: Box::new(stream), common_name: String::new() });
         };
         let leaf = Certificate::parse(leaf).map_err(|error| rejected(error.to_string()))?;
-        match self.check(&leaf, remote).await {
-            Ok(()) => Ok(Accepted { socket: Box::new(stream), common_name: leaf.common_name }),
+        match self.check_client_certificate(&leaf, remote).await {
+            Ok(()) => {
+                Ok(AcceptedConnection { socket: Box::new(stream), common_name: leaf.common_name })
+            }
             Err(error) => Err(Rejection {
                 error,
                 ips: leaf.ip_addresses.iter().map(ToString::to_string).collect(),
@@ -126,7 +129,11 @@ impl ServerTls {
         }
     }
 
-    async fn check(&self, leaf: &Certificate, remote: Option<SocketAddr>) -> Result<(), String> {
+    async fn check_client_certificate(
+        &self,
+        leaf: &Certificate,
+        remote: Option<SocketAddr>,
+    ) -> Result<(), String> {
         if !self.settings.crl_file.is_empty() {
             check_revocation(&OsFiles.read_file(&self.settings.crl_file)?, leaf)?;
         }
@@ -138,7 +145,7 @@ impl ServerTls {
 }
 
 /// `--cipher-suites` does not apply to TLS 1.3. Go also accepts ChaCha20 without its hash.
-fn is_enabled(suite: &SupportedCipherSuite, names: &[String]) -> bool {
+fn is_suite_enabled(suite: &SupportedCipherSuite, names: &[String]) -> bool {
     let own = suite.suite().as_str().unwrap_or_default();
     let matches = |name: &String| own == name || own.strip_suffix("_SHA256") == Some(name);
     names.is_empty() || suite.tls13().is_some() || names.iter().any(matches)
@@ -177,6 +184,6 @@ async fn check_address(leaf: &Certificate, ip: IpAddr) -> Result<(), String> {
 
 impl ResolvesServerCert for Identity {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
-        self.current().ok()
+        self.current_key().ok()
     }
 }

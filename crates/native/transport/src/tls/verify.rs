@@ -18,7 +18,7 @@ use rustls::{
     SignatureScheme,
 };
 
-use super::provider;
+use super::crypto_provider;
 
 /// Verifies servers and clients against one file of CAs.
 #[derive(Debug)]
@@ -38,7 +38,7 @@ impl Verifier {
         let roots: Vec<_> = CertificateDer::pem_slice_iter(ca_file).flatten().collect();
         let mut store = RootCertStore::empty();
         store.add_parsable_certificates(roots.iter().cloned());
-        let (store, provider) = (Arc::new(store), Arc::new(provider()));
+        let (store, provider) = (Arc::new(store), Arc::new(crypto_provider()));
         let algorithms = provider.signature_verification_algorithms;
         let servers = WebPkiServerVerifier::builder_with_provider(store.clone(), provider.clone());
         let clients = WebPkiClientVerifier::builder_with_provider(store, provider);
@@ -71,7 +71,7 @@ impl Verifier {
 }
 
 /// A self-signed CA that is not in the pool has an unknown issuer, whatever else is wrong with it.
-fn issuer_first(leaf: &CertificateDer<'_>, error: Error) -> Error {
+fn prefer_unknown_issuer(leaf: &CertificateDer<'_>, error: Error) -> Error {
     let is_self_signed = pki::Certificate::parse(leaf).is_ok_and(|it| it.issuer == it.subject);
     match error {
         Error::InvalidCertificate(CertificateError::Other(_)) if is_self_signed => {
@@ -102,7 +102,7 @@ impl ServerCertVerifier for Verifier {
         if !self.is_valid_root(leaf, now) {
             let servers = self.servers.as_ref().ok_or(CertificateError::UnknownIssuer)?;
             let verified = servers.verify_server_cert(leaf, intermediates, name, ocsp, now);
-            verified.map_err(|error| issuer_first(leaf, error))?;
+            verified.map_err(|error| prefer_unknown_issuer(leaf, error))?;
         }
         self.check_names(leaf).map(|()| ServerCertVerified::assertion())
     }
@@ -153,7 +153,7 @@ impl ClientCertVerifier for Verifier {
         if !self.is_valid_root(leaf, now) {
             let clients = self.clients.as_ref().ok_or(CertificateError::UnknownIssuer)?;
             let verified = clients.verify_client_cert(leaf, intermediates, now);
-            verified.map_err(|error| issuer_first(leaf, error))?;
+            verified.map_err(|error| prefer_unknown_issuer(leaf, error))?;
         }
         self.check_names(leaf).map(|()| ClientCertVerified::assertion())
     }
@@ -194,11 +194,12 @@ mod tests {
             common_name: "one",
             organization: "",
             hosts: &["localhost"],
-            usage: Usage::Both,
+            usage: Usage::ServerAndClient,
             not_before_s: 0,
             not_after_s: 100,
         };
-        let leaf = CertificateDer::from(pki::issue(&subject, &key.public_key(), Issuer::Own(&key)));
+        let leaf =
+            CertificateDer::from(pki::issue(&subject, &key.public_key(), Issuer::SelfSigned(&key)));
         let roots = pki::pem::encode("CERTIFICATE", &leaf);
         let host = ServerName::try_from("localhost").unwrap();
         let now = UnixTime::since_unix_epoch(std::time::Duration::from_secs(50));

@@ -7,19 +7,19 @@ use std::process::{Command, Stdio};
 
 use anyhow::Result;
 
-use super::{Row, rows_of};
-use crate::process::{cargo, output};
+use super::{Row, parse_rows};
+use crate::process::{capture_stdout, cargo};
 use crate::upstream::programs::{lab_program, real_etcd};
 use crate::workspace::Workspace;
 
 pub(super) fn measure(workspace: &Workspace) -> Result<Vec<Row>> {
-    let (real, dir) = (real_etcd(workspace)?, workspace.scratch("bench-processes"));
+    let (real, dir) = (real_etcd(workspace)?, workspace.scratch_path("bench-processes"));
     let _ = fs::remove_dir_all(&dir);
     fs::create_dir_all(&dir)?;
     let ours = dir.join("etcd");
-    output(Command::new("ln").arg("-s").arg(lab_program(workspace)?).arg(&ours))?;
+    capture_stdout(Command::new("ln").arg("-s").arg(lab_program(workspace)?).arg(&ours))?;
     let mut command = cargo(&workspace.root);
     command.args(["run", "--quiet", "--release", "--package", "real-etcd"]);
     command.args(["--bin", "processes-bench", "--"]).args([ours, real, dir]);
-    Ok(rows_of(&output(command.stderr(Stdio::inherit()))?, ""))
+    Ok(parse_rows(&capture_stdout(command.stderr(Stdio::inherit()))?, ""))
 }

@@ -5,50 +5,57 @@ use std::process::Command;
 
 use anyhow::Result;
 
-use super::{Setup, copy_texts};
+use super::{Setup, copy_text_files};
 use crate::process::run;
 
 /// Copies an example, so that building it leaves no lock file in the checkout.
 fn copy(setup: &Setup<'_>, name: &str) -> Result<PathBuf> {
     let dir = setup.dir.join("examples").join(name);
-    copy_texts(&setup.workspace.root.join("docs/examples").join(name), &dir)?;
+    copy_text_files(&setup.workspace.root.join("docs/examples").join(name), &dir)?;
     Ok(dir)
 }
 
 /// Compiles the tests of a Go example. Modules cannot be fetched in the scripts' network namespace.
 fn compile_go_tests(setup: &Setup<'_>, dir: &Path, name: &str) -> Result<PathBuf> {
-    let tests = setup.bin(name);
+    let tests = setup.bin_path(name);
     run(Command::new("go").args(["mod", "tidy"]).current_dir(dir))?;
     run(Command::new("go").args(["test", "-c", "-o"]).arg(&tests).current_dir(dir))?;
     Ok(tests)
 }
 
-pub(super) fn go(setup: &Setup<'_>) -> Result<()> {
-    let (dir, program) = (copy(setup, "go")?, setup.bin("example-go"));
+pub(super) fn run_go(setup: &Setup<'_>) -> Result<()> {
+    let (dir, program) = (copy(setup, "go")?, setup.bin_path("example-go"));
     let fault_tests = compile_go_tests(setup, &dir, "faults.test")?;
     run(Command::new("go")
         .args(["build", "-buildvcs=false", "-o"])
         .arg(&program)
         .current_dir(&dir))?;
-    run(setup.script("examples.sh", &[])?.arg("Go").arg(program))?;
-    run(setup.script("isolated.sh", &[])?.arg(fault_tests).arg("-test.v"))
+    run(setup.script_command("examples.sh", &[])?.arg("Go").arg(program))?;
+    run(setup.script_command("isolated.sh", &[])?.arg(fault_tests).arg("-test.v"))
 }
 
-/// Needs the packages that [`super::libraries::python`] installs.
-pub(super) fn python(setup: &Setup<'_>) -> Result<()> {
+/// Needs the packages that [`super::libraries::test_python`] installs.
+pub(super) fn run_python(setup: &Setup<'_>) -> Result<()> {
     let program = setup.workspace.root.join("docs/examples/python/example.py");
-    run(setup.script("examples.sh", &[])?.arg("Python").arg(setup.python()).arg(program))
+    run(setup
+        .script_command("examples.sh", &[])?
+        .arg("Python")
+        .arg(setup.python_path())
+        .arg(program))
 }
 
-pub(super) fn rust(setup: &Setup<'_>) -> Result<()> {
+pub(super) fn run_rust(setup: &Setup<'_>) -> Result<()> {
     run(setup.cargo(&copy(setup, "rust")?).args(["build", "--quiet"]))?;
-    run(setup.script("examples.sh", &[])?.arg("Rust").arg(setup.dir.join("cargo/debug/example")))
+    run(setup
+        .script_command("examples.sh", &[])?
+        .arg("Rust")
+        .arg(setup.dir.join("cargo/debug/example")))
 }
 
-pub(super) fn envtest(setup: &Setup<'_>, kubernetes: &Path) -> Result<()> {
+pub(super) fn run_envtest(setup: &Setup<'_>, kubernetes: &Path) -> Result<()> {
     let tests = compile_go_tests(setup, &copy(setup, "envtest")?, "envtest.test")?;
-    let mut command = setup.script("isolated.sh", &[])?;
-    command.env("KUBEBUILDER_ASSETS", kubernetes).env("TEST_ASSET_ETCD", setup.bin("etcd"));
+    let mut command = setup.script_command("isolated.sh", &[])?;
+    command.env("KUBEBUILDER_ASSETS", kubernetes).env("TEST_ASSET_ETCD", setup.bin_path("etcd"));
     // The defaults of 20 seconds are too short for an API server on a busy machine.
     command.env("KUBEBUILDER_CONTROLPLANE_START_TIMEOUT", "5m");
     command.env("KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT", "5m");

@@ -13,9 +13,9 @@ use std::process::Command;
 
 use anyhow::{Context, Result};
 
-use crate::process::{apt_install, cargo, exists, may_apt, output, run, step};
-use crate::upstream::programs::{given_or, lab_program};
-use crate::workspace::{Workspace, texts_below};
+use crate::process::{apt_install, can_use_apt, capture_stdout, cargo, is_on_path, run, run_step};
+use crate::upstream::programs::{env_path_or_else, lab_program};
+use crate::workspace::{Workspace, read_files_below};
 
 /// A directory with kube-apiserver, kube-controller-manager, kube-scheduler and kubectl.
 const KUBERNETES_VARIABLE: &str = "ETCD_LAB_KUBERNETES";
@@ -25,28 +25,28 @@ const KUBERNETES_PACKAGES: [&str; 2] = ["kubernetes-server=1.34.3", "kubernetes-
 ///
 /// # Errors
 /// If an example fails, or a test passes with real etcd but not with the lab.
-pub fn clients(workspace: &Workspace) -> Result<()> {
+pub fn test_clients(workspace: &Workspace) -> Result<()> {
     if !has_programs(&["bash", "curl", "go"]) {
         return Ok(());
     }
     let setup = Setup::new(workspace)?;
-    step("Go", || examples::go(&setup))?;
-    step("Python", || {
+    run_step("Go", || examples::run_go(&setup))?;
+    run_step("Python", || {
         if !has_programs(&["python3"]) {
             return Ok(());
         }
-        libraries::python(&setup)?;
-        examples::python(&setup)
+        libraries::test_python(&setup)?;
+        examples::run_python(&setup)
     })?;
-    step("Rust", || {
-        if !exists("protoc") && may_apt() {
+    run_step("Rust", || {
+        if !is_on_path("protoc") && can_use_apt() {
             apt_install(&["protobuf-compiler", "libprotobuf-dev"])?;
         }
         if !has_programs(&["protoc"]) {
             return Ok(());
         }
-        libraries::rust(&setup)?;
-        examples::rust(&setup)
+        libraries::test_rust(&setup)?;
+        examples::run_rust(&setup)
     })
 }
 
@@ -55,16 +55,16 @@ pub fn clients(workspace: &Workspace) -> Result<()> {
 /// # Errors
 /// If the Deployment does not converge, the API server logs an unexplained storage error, or
 /// envtest fails.
-pub fn kubernetes(workspace: &Workspace) -> Result<()> {
+pub fn test_kubernetes(workspace: &Workspace) -> Result<()> {
     if !has_programs(&["bash", "curl", "openssl"]) {
         return Ok(());
     }
-    if std::env::var_os(KUBERNETES_VARIABLE).is_none() && !exists("micromamba") {
+    if std::env::var_os(KUBERNETES_VARIABLE).is_none() && !is_on_path("micromamba") {
         println!("   skipped: micromamba is not installed, and {KUBERNETES_VARIABLE} is not set");
         return Ok(());
     }
-    let programs = given_or(KUBERNETES_VARIABLE, || {
-        let prefix = workspace.scratch("kubernetes");
+    let programs = env_path_or_else(KUBERNETES_VARIABLE, || {
+        let prefix = workspace.scratch_path("kubernetes");
         if !prefix.join("bin/kubectl").is_file() {
             let mut create = Command::new("micromamba");
             create.args(["create", "--yes", "--quiet", "--channel", "conda-forge", "--prefix"]);
@@ -73,18 +73,18 @@ pub fn kubernetes(workspace: &Workspace) -> Result<()> {
         Ok(prefix.join("bin"))
     })?;
     let setup = Setup::new(workspace)?;
-    step("a Deployment and two lost leaders", || {
-        run(setup.script("kubernetes.sh", &[&programs])?.arg(setup.bin("etcd")))
+    run_step("a Deployment and two lost leaders", || {
+        run(setup.script_command("kubernetes.sh", &[&programs])?.arg(setup.bin_path("etcd")))
     })?;
-    step("envtest", || match has_programs(&["go"]) {
-        true => examples::envtest(&setup, &programs),
+    run_step("envtest", || match has_programs(&["go"]) {
+        true => examples::run_envtest(&setup, &programs),
         false => Ok(()),
     })
 }
 
 /// Whether all programs are installed. If not, reports the step as skipped.
 fn has_programs(names: &[&str]) -> bool {
-    let missing = names.iter().find(|name| !exists(name));
+    let missing = names.iter().find(|name| !is_on_path(name));
     missing.inspect(|name| println!("   skipped: {name} is not installed")).is_none()
 }
 
@@ -97,20 +97,20 @@ struct Setup<'a> {
 impl<'a> Setup<'a> {
     /// Creates the directory, with links named `etcd-lab` and `etcd` to the lab's program.
     fn new(workspace: &'a Workspace) -> Result<Setup<'a>> {
-        let setup = Setup { workspace, dir: workspace.scratch("real-clients") };
+        let setup = Setup { workspace, dir: workspace.scratch_path("real-clients") };
         fs::create_dir_all(setup.dir.join("bin"))?;
         let program = lab_program(workspace)?;
         for name in ["etcd-lab", "etcd"] {
-            output(Command::new("ln").arg("-sf").arg(&program).arg(setup.bin(name)))?;
+            capture_stdout(Command::new("ln").arg("-sf").arg(&program).arg(setup.bin_path(name)))?;
         }
         Ok(setup)
     }
 
-    fn bin(&self, name: &str) -> PathBuf {
+    fn bin_path(&self, name: &str) -> PathBuf {
         self.dir.join("bin").join(name)
     }
 
-    fn python(&self) -> PathBuf {
+    fn python_path(&self) -> PathBuf {
         self.dir.join("venv/bin/python")
     }
 
@@ -123,7 +123,7 @@ impl<'a> Setup<'a> {
     }
 
     /// A script of `tests/real-clients`, with `etcd-lab` and the directories `more` on its `PATH`.
-    fn script(&self, name: &str, more: &[&Path]) -> Result<Command> {
+    fn script_command(&self, name: &str, more: &[&Path]) -> Result<Command> {
         let inherited = std::env::var_os("PATH").unwrap_or_default();
         let first = std::iter::once(self.dir.join("bin")).chain(more.iter().map(PathBuf::from));
         let path = std::env::join_paths(first.chain(std::env::split_paths(&inherited)))?;
@@ -134,8 +134,8 @@ impl<'a> Setup<'a> {
 }
 
 /// Copies the text files under a directory.
-fn copy_texts(from: &Path, to: &Path) -> Result<()> {
-    for (name, text) in texts_below(from)? {
+fn copy_text_files(from: &Path, to: &Path) -> Result<()> {
+    for (name, text) in read_files_below(from)? {
         let path = to.join(name);
         fs::create_dir_all(path.with_file_name(""))?;
         fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))?;

@@ -22,17 +22,18 @@ impl Outcomes {
         Outcomes(report.lines().filter_map(parse_line).collect())
     }
 
-    fn names(&self, wanted: Outcome) -> impl Iterator<Item = &str> {
+    fn names_with_outcome(&self, wanted: Outcome) -> impl Iterator<Item = &str> {
         self.0.iter().filter(move |(_, outcome)| **outcome == wanted).map(|(name, _)| name.as_str())
     }
 
     /// Fails unless every test that passed in `baseline` has passed here.
     pub(super) fn check_against(&self, baseline: &Outcomes) -> Result<()> {
         // The libraries skip or fail their tests if they find no server, which would prove nothing.
-        let passed = baseline.names(Outcome::Passed).count();
+        let passed = baseline.names_with_outcome(Outcome::Passed).count();
         ensure!(passed * 2 > baseline.0.len(), "too few tests pass with real etcd: {baseline}");
         let fails_here = |name: &&str| self.0.get(*name) != Some(&Outcome::Passed);
-        let ours: Vec<&str> = baseline.names(Outcome::Passed).filter(fails_here).collect();
+        let ours: Vec<&str> =
+            baseline.names_with_outcome(Outcome::Passed).filter(fails_here).collect();
         ensure!(ours.is_empty(), "these tests pass only with real etcd: {}", ours.join(", "));
         Ok(())
     }
@@ -56,7 +57,7 @@ fn parse_line(line: &str) -> Option<(String, Outcome)> {
 impl fmt::Display for Outcomes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [passed, failed, skipped] = [Outcome::Passed, Outcome::Failed, Outcome::Skipped]
-            .map(|outcome| self.names(outcome).count());
+            .map(|outcome| self.names_with_outcome(outcome).count());
         write!(f, "{passed} passed, {failed} failed, {skipped} skipped")
     }
 }

@@ -11,46 +11,47 @@ use sha2::{Digest, Sha256};
 use super::Source;
 
 /// The checksum file, in `sha256sum` format: a checksum, two spaces, and a path from the root.
-pub const SUMS: &str = "crates/etcd/proto/src/gen/SHA256SUMS";
+pub const CHECKSUM_FILE: &str = "crates/etcd/proto/src/gen/SHA256SUMS";
 /// Every file in these directories has a checksum.
-const SUMMED: [&str; 3] =
+const CHECKSUMMED_DIRS: [&str; 3] =
     ["crates/native/codegen/src/", "crates/etcd/proto/proto/", "crates/etcd/proto/src/gen/"];
 
 /// The expected contents of the checksum file for the workspace at `root`.
 ///
 /// # Errors
 /// When a file cannot be read.
-pub fn sums(root: &Path) -> Result<String> {
-    Ok(lines(&super::read(root)?.0).join("\n") + "\n")
+pub fn compute_checksums(root: &Path) -> Result<String> {
+    Ok(checksum_lines(&super::read_sources(root)?.0).join("\n") + "\n")
 }
 
 /// One line per checksummed file, ordered by path.
-fn lines(sources: &[Source]) -> Vec<String> {
+fn checksum_lines(sources: &[Source]) -> Vec<String> {
     let summed = |source: &&Source| {
-        source.path != SUMS && SUMMED.iter().any(|folder| source.path.starts_with(folder))
+        source.path != CHECKSUM_FILE
+            && CHECKSUMMED_DIRS.iter().any(|folder| source.path.starts_with(folder))
     };
-    let mut lines: Vec<String> = sources.iter().filter(summed).map(line).collect();
+    let mut lines: Vec<String> = sources.iter().filter(summed).map(checksum_line).collect();
     lines.sort_by(|a, b| a[64..].cmp(&b[64..]));
     lines
 }
 
 /// Reports files that were changed, added or removed since the checksums were written.
 pub fn findings(sources: &[Source]) -> Vec<String> {
-    let lines = lines(sources);
-    let listed = sources.iter().find(|source| source.path == SUMS);
+    let lines = checksum_lines(sources);
+    let listed = sources.iter().find(|source| source.path == CHECKSUM_FILE);
     let listed: Vec<&str> = listed.map_or("", |source| &source.text).lines().collect();
     let stale = lines.iter().filter(|line| !listed.contains(&line.as_str()));
     let gone = listed.iter().filter(|listed| !lines.iter().any(|line| line == *listed));
     let paths = stale.map(String::as_str).chain(gone.copied()).filter_map(|line| line.get(66..));
     let mut found: Vec<String> = paths
-        .map(|path| format!("{path}:1: does not match {SUMS}: run `cargo run -p codegen`"))
+        .map(|path| format!("{path}:1: does not match {CHECKSUM_FILE}: run `cargo run -p codegen`"))
         .collect();
     found.sort();
     found.dedup();
     found
 }
 
-fn line(source: &Source) -> String {
+fn checksum_line(source: &Source) -> String {
     let mut line = String::new();
     for byte in Sha256::digest(&source.text) {
         let _ = write!(line, "{byte:02x}");
@@ -70,8 +71,8 @@ mod tests {
             source("crates/etcd/proto/src/gen/mvccpb.rs", "pub struct KeyValue {}"),
             source("crates/etcd/proto/src/lib.rs", "//! Not made by anyone."),
         ];
-        let sums: Vec<String> = sources[..2].iter().map(line).collect();
-        sources.push(source(SUMS, &(sums.join("\n") + "\n")));
+        let sums: Vec<String> = sources[..2].iter().map(checksum_line).collect();
+        sources.push(source(CHECKSUM_FILE, &(sums.join("\n") + "\n")));
         assert_eq!(findings(&sources), Vec::<String>::new());
         for (at, path) in
             [(0, "crates/etcd/proto/proto/kv.proto"), (1, "crates/etcd/proto/src/gen/mvccpb.rs")]

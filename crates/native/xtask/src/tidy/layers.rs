@@ -89,7 +89,7 @@ impl Package<'_> {
 
 /// Findings over all manifests of the workspace.
 pub fn findings(sources: &[Source]) -> Vec<String> {
-    let packages: Vec<Package<'_>> = sources.iter().filter_map(package).collect();
+    let packages: Vec<Package<'_>> = sources.iter().filter_map(parse_package).collect();
     let mut found = Vec::new();
     for user in &packages {
         let (path, name) = (&user.source.path, user.name);
@@ -97,7 +97,7 @@ pub fn findings(sources: &[Source]) -> Vec<String> {
             found.push(format!("{path}:1: move {name} into one of the groups under crates/"));
             continue;
         }
-        for (line, dependency, for_tests) in dependencies(&user.source.text) {
+        for (line, dependency, for_tests) in parse_dependencies(&user.source.text) {
             let problem = match packages.iter().find(|package| package.name == dependency) {
                 Some(used) => layering_problem(&packages, user, used, for_tests),
                 None => (is_pure(path) && !for_tests && IMPURE.contains(&&*dependency))
@@ -111,7 +111,7 @@ pub fn findings(sources: &[Source]) -> Vec<String> {
     found
 }
 
-fn package(source: &Source) -> Option<Package<'_>> {
+fn parse_package(source: &Source) -> Option<Package<'_>> {
     let dir = source.path.strip_suffix("/Cargo.toml")?;
     let dir = match dir {
         "web" => "web/",
@@ -144,7 +144,7 @@ fn linked_packages(packages: &[Package<'_>], name: &str) -> BTreeSet<String> {
         if let Some(package) = packages.iter().find(|package| package.name == name)
             && linked.insert(name)
         {
-            let direct = dependencies(&package.source.text).into_iter();
+            let direct = parse_dependencies(&package.source.text).into_iter();
             pending.extend(direct.filter_map(|(_, name, for_tests)| (!for_tests).then_some(name)));
         }
     }
@@ -152,7 +152,7 @@ fn linked_packages(packages: &[Package<'_>], name: &str) -> BTreeSet<String> {
 }
 
 /// Each dependency of a manifest: its line, its name, and whether it is a dev-dependency.
-fn dependencies(text: &str) -> Vec<(usize, String, bool)> {
+fn parse_dependencies(text: &str) -> Vec<(usize, String, bool)> {
     let mut found = Vec::new();
     let mut section = String::new();
     for (number, line) in text.lines().enumerate() {

@@ -7,7 +7,7 @@ pub fn mask(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut at = 0;
     while at < chars.len() {
-        let end = skip(&chars, at);
+        let end = skip_comment_or_literal(&chars, at);
         if end == at {
             out.push(chars[at]);
             at += 1;
@@ -29,30 +29,30 @@ pub fn mask_without_tests(text: &str) -> String {
 }
 
 /// The end of the comment or literal that starts at `at`, or `at` if none starts there.
-pub(crate) fn skip(chars: &[char], at: usize) -> usize {
+pub(crate) fn skip_comment_or_literal(chars: &[char], at: usize) -> usize {
     let two = (chars[at], chars.get(at + 1).copied().unwrap_or(' '));
     match two {
-        ('/', '/') => find(chars, at, |rest| rest[0] == '\n'),
-        ('/', '*') => skip_block(chars, at),
+        ('/', '/') => find_position(chars, at, |rest| rest[0] == '\n'),
+        ('/', '*') => skip_block_comment(chars, at),
         ('"', _) => skip_quoted(chars, at, '"'),
-        ('r', '"' | '#') if !is_word(chars, at) => skip_raw(chars, at),
+        ('r', '"' | '#') if !is_inside_word(chars, at) => skip_raw_string(chars, at),
         ('\'', _) => skip_char(chars, at),
         _ => at,
     }
 }
 
-fn is_word(chars: &[char], at: usize) -> bool {
+fn is_inside_word(chars: &[char], at: usize) -> bool {
     // `br"..."` is a raw literal too, so a lone `b` before it does not make a word.
     let before = |back: usize| at.checked_sub(back).map_or(' ', |index| chars[index]);
     let part = |c: char| c.is_alphanumeric() || c == '_';
     if before(1) == 'b' { part(before(2)) } else { part(before(1)) }
 }
 
-fn find(chars: &[char], from: usize, done: impl Fn(&[char]) -> bool) -> usize {
+fn find_position(chars: &[char], from: usize, done: impl Fn(&[char]) -> bool) -> usize {
     (from..chars.len()).find(|at| done(&chars[*at..])).unwrap_or(chars.len())
 }
 
-fn skip_block(chars: &[char], at: usize) -> usize {
+fn skip_block_comment(chars: &[char], at: usize) -> usize {
     let (mut depth, mut here) = (0_usize, at);
     while here < chars.len() {
         if chars[here..].starts_with(&['/', '*']) {
@@ -79,7 +79,7 @@ fn skip_quoted(chars: &[char], at: usize, quote: char) -> usize {
     (here + 1).min(chars.len())
 }
 
-fn skip_raw(chars: &[char], at: usize) -> usize {
+fn skip_raw_string(chars: &[char], at: usize) -> usize {
     let hashes = chars[at + 1..].iter().take_while(|c| **c == '#').count();
     if chars.get(at + 1 + hashes) != Some(&'"') {
         return at;
@@ -87,7 +87,7 @@ fn skip_raw(chars: &[char], at: usize) -> usize {
     let mut close = vec!['"'];
     close.extend(std::iter::repeat_n('#', hashes));
     let inner = at + 2 + hashes;
-    (find(chars, inner, |rest| rest.starts_with(&close)) + close.len()).min(chars.len())
+    (find_position(chars, inner, |rest| rest.starts_with(&close)) + close.len()).min(chars.len())
 }
 
 /// Skips a character literal. A lifetime differs in having no closing quote two characters later.

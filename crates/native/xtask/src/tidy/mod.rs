@@ -4,8 +4,8 @@
 //! - [`pure`]: rules for the crates that must be deterministic.
 //! - [`layers`]: dependencies between crates.
 //! - [`modules`]: dependencies between the modules of a crate.
-//! - [`words`]: the page's translations.
-//! - [`listed`]: every test file is compiled.
+//! - [`translations`]: the page's translations.
+//! - [`test_files`]: every test file is compiled.
 //! - [`generated`]: generated code is up to date.
 //! - [`provenance`]: test scripts name the source of their expected output.
 //!
@@ -13,13 +13,13 @@
 
 pub mod generated;
 pub mod layers;
-pub mod listed;
 pub mod mask;
 pub mod modules;
 pub mod provenance;
 pub mod pure;
+pub mod test_files;
 pub mod text;
-pub mod words;
+pub mod translations;
 
 use std::fs;
 use std::path::Path;
@@ -44,7 +44,7 @@ impl Source {
     /// When it cannot be read or is not UTF-8.
     pub fn read(root: &Path, path: &Path) -> Result<Source> {
         let text = fs::read_to_string(path)?;
-        Ok(Source { path: relative(root, path)?, text })
+        Ok(Source { path: relative_path(root, path)?, text })
     }
 
     /// Whether the file is generated, and so exempt from style rules.
@@ -63,17 +63,17 @@ impl Source {
 /// # Errors
 /// Lists every finding.
 pub fn check(root: &Path) -> Result<()> {
-    let (sources, mut findings) = read(root)?;
+    let (sources, mut findings) = read_sources(root)?;
     for source in &sources {
         findings.extend(text::findings(source));
         findings.extend(pure::findings(source));
         findings.extend(modules::findings(source));
     }
     findings.extend(layers::findings(&sources));
-    findings.extend(listed::findings(&sources));
+    findings.extend(test_files::findings(&sources));
     findings.extend(generated::findings(&sources));
     findings.extend(provenance::findings(&sources));
-    findings.extend(words::findings(&sources));
+    findings.extend(translations::findings(&sources));
     findings.sort();
     if !findings.is_empty() {
         bail!("{} findings:\n  {}", findings.len(), findings.join("\n  "));
@@ -83,7 +83,7 @@ pub fn check(root: &Path) -> Result<()> {
 }
 
 /// All text files of the project, and the findings about files that are too large.
-fn read(root: &Path) -> Result<(Vec<Source>, Vec<String>)> {
+fn read_sources(root: &Path) -> Result<(Vec<Source>, Vec<String>)> {
     let mut paths = Vec::new();
     for name in ROOTS.iter().map(|name| root.join(name)).filter(|dir| dir.is_dir()) {
         paths.extend(files_below(&name)?);
@@ -96,7 +96,7 @@ fn read(root: &Path) -> Result<(Vec<Source>, Vec<String>)> {
     }
     let (mut sources, mut findings) = (Vec::new(), Vec::new());
     for path in paths {
-        let relative = relative(root, &path)?;
+        let relative = relative_path(root, &path)?;
         let bytes = fs::read(&path)?;
         findings.extend(text::size_finding(&relative, bytes.len()));
         if let Ok(text) = String::from_utf8(bytes) {
@@ -106,7 +106,7 @@ fn read(root: &Path) -> Result<(Vec<Source>, Vec<String>)> {
     Ok((sources, findings))
 }
 
-fn relative(root: &Path, path: &Path) -> Result<String> {
+fn relative_path(root: &Path, path: &Path) -> Result<String> {
     let relative = path.strip_prefix(root).context("below the root")?;
     Ok(relative.to_string_lossy().replace('\\', "/"))
 }

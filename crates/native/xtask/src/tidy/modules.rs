@@ -40,7 +40,7 @@ const RULES: &[Rule] = &[
             "crate::Effect",
             "crate::Input",
             "crate::Output",
-            "crate::chance",
+            "crate::rng",
             "crate::consensus",
             "crate::io::Input",
             "crate::io::Output",
@@ -64,7 +64,7 @@ const RULES: &[Rule] = &[
             "raft",
             "wal",
         ],
-        exceptions: &["crate::consensus::Standing", "crate::outbox::Answers"],
+        exceptions: &["crate::consensus::RaftView", "crate::outbox::ServiceOutbox"],
     },
 ];
 
@@ -82,7 +82,7 @@ fn rule_findings(rule: &Rule, path: &str, text: &str) -> Vec<String> {
         name.strip_prefix(**place).is_some_and(|rest| rest.is_empty() || rest.starts_with("::"))
     };
     let mut found = Vec::new();
-    for (line, name) in names(&module(path), &mask_without_tests(text)) {
+    for (line, name) in referenced_paths(&module_path(path), &mask_without_tests(text)) {
         let is_exception = rule.exceptions.iter().any(|exception| is_below(&name, &exception));
         if !is_exception && rule.forbidden.iter().any(|place| is_below(&name, &place)) {
             found.push(format!("{path}:{line}: {} may not name {name}", rule.path));
@@ -92,14 +92,14 @@ fn rule_findings(rule: &Rule, path: &str, text: &str) -> Vec<String> {
 }
 
 /// The module path of a file, starting with `crate`.
-fn module(path: &str) -> Vec<String> {
+fn module_path(path: &str) -> Vec<String> {
     let inside = path.split_once("/src/").map_or(path, |(_, inside)| inside);
     let inside = inside.trim_end_matches(".rs").trim_end_matches("/mod");
     std::iter::once("crate").chain(inside.split('/')).map(str::to_owned).collect()
 }
 
 /// Every multi-segment path and every import in the code, with its line.
-fn names(module: &[String], code: &str) -> Vec<(usize, String)> {
+fn referenced_paths(module: &[String], code: &str) -> Vec<(usize, String)> {
     let mut found = Vec::new();
     let (mut line, mut at) = (1, 0);
     // The path prefix of each open brace in a `use`.
@@ -131,7 +131,7 @@ fn names(module: &[String], code: &str) -> Vec<(usize, String)> {
             let full: Vec<String> =
                 groups.last().into_iter().flatten().cloned().chain(path.drain(..)).collect();
             if in_use || full.len() > 1 {
-                found.push((line, resolved(module, full)));
+                found.push((line, resolve_super(module, full)));
             }
         }
         match next {
@@ -145,7 +145,7 @@ fn names(module: &[String], code: &str) -> Vec<(usize, String)> {
 }
 
 /// Resolves leading `super` segments to a path from `crate`.
-fn resolved(module: &[String], path: Vec<String>) -> String {
+fn resolve_super(module: &[String], path: Vec<String>) -> String {
     let ups = path.iter().take_while(|part| *part == "super").count();
     if ups == 0 {
         return path.join("::");

@@ -78,12 +78,13 @@ pub fn findings(source: &Source) -> Vec<String> {
     }
     let floats = FLOATS.iter().any(|(prefix, _)| source.path.starts_with(prefix));
     let code = mask_without_tests(&source.text);
-    let mut found = grouped_imports(&source.path, &code);
+    let mut found = grouped_import_findings(&source.path, &code);
     for (number, line) in code.lines().enumerate() {
-        let mut add = |what: &str| found.push(format!("{}:{}: {what}", source.path, number + 1));
-        for (word, what) in BANNED {
+        let mut add =
+            |message: &str| found.push(format!("{}:{}: {message}", source.path, number + 1));
+        for (word, message) in BANNED {
             if has_word(line, word) {
-                add(&format!("{word} in a pure crate lets in {what}"));
+                add(&format!("{word} in a pure crate lets in {message}"));
             }
         }
         if !floats && has_float(line) {
@@ -95,7 +96,7 @@ pub fn findings(source: &Source) -> Vec<String> {
 
 /// Finds banned modules in imports such as `use std::{collections::BTreeMap, fs}`, which may span
 /// lines.
-fn grouped_imports(path: &str, code: &str) -> Vec<String> {
+fn grouped_import_findings(path: &str, code: &str) -> Vec<String> {
     let mut found = Vec::new();
     for (at, _) in code.match_indices("std::{") {
         let rest = &code[at + 6..];
@@ -134,7 +135,7 @@ fn has_float(line: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn count(path: &str, text: &str) -> usize {
+    fn count_findings(path: &str, text: &str) -> usize {
         findings(&Source { path: path.into(), text: text.into() }).len()
     }
 
@@ -155,10 +156,10 @@ mod tests {
             "let x: f64 = y;",
             "let x = 0.5;",
         ] {
-            assert_eq!(count("crates/etcd/member/src/a.rs", text), 1, "{text}");
-            assert_eq!(count("crates/native/cli/src/a.rs", text), 0, "{text}");
+            assert_eq!(count_findings("crates/etcd/member/src/a.rs", text), 1, "{text}");
+            assert_eq!(count_findings("crates/native/cli/src/a.rs", text), 0, "{text}");
             let in_tests = format!("fn f() {{}}\n\n#[cfg(test)]\nmod tests {{\n{text}\n}}\n");
-            assert_eq!(count("crates/etcd/member/src/a.rs", &in_tests), 0, "{text}");
+            assert_eq!(count_findings("crates/etcd/member/src/a.rs", &in_tests), 0, "{text}");
         }
     }
 
@@ -173,8 +174,8 @@ mod tests {
             "use std::{collections::BTreeMap, fmt};",
             "let f64_bytes = 1;",
         ] {
-            assert_eq!(count("crates/etcd/member/src/a.rs", text), 0, "{text}");
+            assert_eq!(count_findings("crates/etcd/member/src/a.rs", text), 0, "{text}");
         }
-        assert_eq!(count("crates/page/draw/src/a.rs", "let x: f64 = 0.5;"), 0);
+        assert_eq!(count_findings("crates/page/draw/src/a.rs", "let x: f64 = 0.5;"), 0);
     }
 }

@@ -12,7 +12,8 @@ const LARGE: &[(&str, &str)] =
     &[("tests/data/registry-dump.jsonl", "all values of a real cluster")];
 
 /// File extensions for which trailing whitespace is never intended.
-const CLEAN_KINDS: [&str; 8] = [".rs", ".toml", ".md", ".js", ".css", ".html", ".proto", ".svg"];
+const TRIMMED_EXTENSIONS: [&str; 8] =
+    [".rs", ".toml", ".md", ".js", ".css", ".html", ".proto", ".svg"];
 
 /// Banned constructs, such as ignored tests and unfinished functions, each with its message.
 const BANNED_CONSTRUCTS: [(&str, &str); 4] = [
@@ -26,7 +27,7 @@ const BANNED_CONSTRUCTS: [(&str, &str); 4] = [
 pub fn findings(source: &Source) -> Vec<String> {
     let mut found = Vec::new();
     let path = &source.path;
-    if CLEAN_KINDS.iter().any(|kind| path.ends_with(kind)) {
+    if TRIMMED_EXTENSIONS.iter().any(|kind| path.ends_with(kind)) {
         for (number, line) in source.text.lines().enumerate() {
             if line.ends_with([' ', '\t']) && !source.is_generated() {
                 found.push(format!("{path}:{}: space at the end of the line", number + 1));
@@ -44,7 +45,7 @@ pub fn findings(source: &Source) -> Vec<String> {
         if !source.text.starts_with("//!") {
             found.push(format!("{path}:1: start the file with a `//!` comment"));
         }
-        found.extend(doc_tests(&source.text).map(|line| {
+        found.extend(doctest_lines(&source.text).map(|line| {
             format!("{path}:{line}: doctests are not run: use ```text, or write a test")
         }));
         for (number, line) in mask(&source.text).lines().enumerate() {
@@ -59,7 +60,7 @@ pub fn findings(source: &Source) -> Vec<String> {
 }
 
 /// The lines at which a doctest starts.
-fn doc_tests(text: &str) -> impl Iterator<Item = usize> {
+fn doctest_lines(text: &str) -> impl Iterator<Item = usize> {
     let mut is_open = false;
     text.lines().enumerate().filter_map(move |(number, line)| {
         let line = line.trim_start();

@@ -15,23 +15,29 @@ pub(super) struct Exclusion<'a> {
 
 pub(super) fn parse(list: &str) -> Result<Vec<Exclusion<'_>>> {
     let lines = list.lines().filter(|line| !line.trim().is_empty() && !line.starts_with('#'));
-    lines.map(|line| entry(line).with_context(|| format!("in exclusions.txt: {line}"))).collect()
+    lines
+        .map(|line| parse_entry(line).with_context(|| format!("in exclusions.txt: {line}")))
+        .collect()
 }
 
-fn entry(line: &str) -> Result<Exclusion<'_>> {
+fn parse_entry(line: &str) -> Result<Exclusion<'_>> {
     let words: Vec<&str> = line.split_whitespace().collect();
     let [suite, pairing, test, _reason, ..] = words[..] else {
         bail!("an entry needs a suite, a pairing, a test and a reason");
     };
-    let pairing = Pairing::named(pairing)?;
-    if !Suite::named(suite)?.pairings.contains(&pairing) {
+    let pairing = Pairing::from_name(pairing)?;
+    if !Suite::from_name(suite)?.pairings.contains(&pairing) {
         bail!("that suite does not run in that pairing");
     }
     Ok(Exclusion { suite, pairing, test })
 }
 
 /// The excluded tests of one suite and pairing.
-pub(super) fn of<'a>(all: &[Exclusion<'a>], suite: &str, pairing: Pairing) -> Vec<&'a str> {
+pub(super) fn excluded_tests<'a>(
+    all: &[Exclusion<'a>],
+    suite: &str,
+    pairing: Pairing,
+) -> Vec<&'a str> {
     let own = all.iter().filter(|it| (it.suite, it.pairing) == (suite, pairing));
     own.map(|exclusion| exclusion.test).collect()
 }
@@ -44,8 +50,8 @@ mod tests {
     fn an_exclusion_has_a_reason_and_applies_to_one_pairing() {
         parse(LIST).unwrap();
         let all = parse("# A comment.\n\ne2e tools TestA/b It needs the proxy.\n").unwrap();
-        assert_eq!(of(&all, "e2e", Pairing::Tools), ["TestA/b"]);
-        assert!(of(&all, "e2e", Pairing::Server).is_empty());
+        assert_eq!(excluded_tests(&all, "e2e", Pairing::Tools), ["TestA/b"]);
+        assert!(excluded_tests(&all, "e2e", Pairing::Server).is_empty());
         for line in ["e2e tools TestA", "unit tools TestA why", "robustness tools TestA why"] {
             assert!(parse(line).is_err(), "{line}");
         }

@@ -19,22 +19,25 @@ pub(super) struct TestResult {
 impl TestResult {
     /// The result of a process that ran only the test `name`. The test failed if the process did,
     /// or if it printed no result, as after a panic or a timeout.
-    pub(super) fn read(name: &str, output: &str, has_succeeded: bool) -> TestResult {
-        let mut lines = output.lines().filter_map(result_line);
+    pub(super) fn from_output(name: &str, output: &str, has_succeeded: bool) -> TestResult {
+        let mut lines = output.lines().filter_map(parse_result_line);
         let top = lines.find(|(depth, _, found)| (*depth, *found) == (0, name));
         let outcome = top.filter(|_| has_succeeded).map_or(Outcome::Failed, |(_, it, _)| it);
         let mut test = TestResult { name: name.into(), outcome, subtests: Vec::new() };
         for (depth, outcome, name) in lines {
-            test.add(depth, TestResult { name: name.into(), outcome, subtests: Vec::new() });
+            test.add_subtest(
+                depth,
+                TestResult { name: name.into(), outcome, subtests: Vec::new() },
+            );
         }
         test.mark_skipped();
         test
     }
 
-    fn add(&mut self, depth: usize, subtest: TestResult) {
+    fn add_subtest(&mut self, depth: usize, subtest: TestResult) {
         match (depth, self.subtests.last_mut()) {
             (1, _) if is_within(&subtest.name, &self.name) => self.subtests.push(subtest),
-            (2.., Some(parent)) => parent.add(depth - 1, subtest),
+            (2.., Some(parent)) => parent.add_subtest(depth - 1, subtest),
             _ => {}
         }
     }
@@ -65,7 +68,7 @@ pub(super) fn is_within(name: &str, parent: &str) -> bool {
 }
 
 /// The depth, outcome and name in a line such as `    --- PASS: TestA/b (0.01s)`.
-fn result_line(line: &str) -> Option<(usize, Outcome, &str)> {
+fn parse_result_line(line: &str) -> Option<(usize, Outcome, &str)> {
     let text = line.trim_start_matches(' ');
     let (word, rest) = text.strip_prefix("--- ")?.split_once(": ")?;
     let outcome = match word {
@@ -94,7 +97,7 @@ mod tests {
         --- SKIP: TestA/size/3/Pause (0.00s)
 FAIL
 ";
-        let test = TestResult::read("TestA", output, false);
+        let test = TestResult::from_output("TestA", output, false);
         let names: Vec<&str> = test.subtests.iter().map(|it| it.name.as_str()).collect();
         assert_eq!(names, ["TestA/unix://a_(b)", "TestA/size/3"]);
         assert_eq!(test.failures(), ["TestA/size/3/Kill"]);
@@ -114,7 +117,7 @@ FAIL
             ("testing: warning: no tests to run\nPASS\n", true, Outcome::Failed),
             ("--- PASS: TestAB (0.10s)\nPASS\n", true, Outcome::Failed),
         ] {
-            let outcome = TestResult::read("TestA", output, has_succeeded).outcome;
+            let outcome = TestResult::from_output("TestA", output, has_succeeded).outcome;
             assert_eq!(outcome, expected, "{output}");
         }
     }

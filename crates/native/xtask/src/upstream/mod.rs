@@ -15,7 +15,7 @@ use std::num::NonZeroUsize;
 
 use anyhow::{Context, Result, bail};
 
-use crate::process::step;
+use crate::process::run_step;
 use crate::workspace::Workspace;
 use programs::Programs;
 use runner::Runner;
@@ -60,14 +60,14 @@ impl Pairing {
         }
     }
 
-    fn named(name: &str) -> Result<Pairing> {
+    fn from_name(name: &str) -> Result<Pairing> {
         let found = BOTH.iter().copied().find(|pairing| pairing.name() == name);
         found.with_context(|| format!("unknown pairing `{name}`; there are server and tools"))
     }
 }
 
 impl Suite {
-    fn named(name: &str) -> Result<&'static Suite> {
+    fn from_name(name: &str) -> Result<&'static Suite> {
         let found = SUITES.iter().find(|suite| suite.name == name);
         found.with_context(|| format!("unknown suite `{name}`; there are common, e2e, robustness"))
     }
@@ -93,8 +93,8 @@ impl Options {
             };
             let value = value.with_context(|| format!("{name} needs a value"));
             match name {
-                "--suite" => options.suite = Some(Suite::named(value?)?.name),
-                "--pairing" => options.pairing = Some(Pairing::named(value?)?),
+                "--suite" => options.suite = Some(Suite::from_name(value?)?.name),
+                "--pairing" => options.pairing = Some(Pairing::from_name(value?)?),
                 "--test" => options.test = Some(value?.into()),
                 "--jobs" => {
                     let jobs = value?.parse().ok();
@@ -106,7 +106,7 @@ impl Options {
         Ok(options)
     }
 
-    fn runs(&self) -> Vec<(&'static Suite, Pairing)> {
+    fn selected_runs(&self) -> Vec<(&'static Suite, Pairing)> {
         let all = SUITES.iter().flat_map(|suite| suite.pairings.iter().map(move |it| (suite, *it)));
         all.filter(|(suite, _)| self.suite.is_none_or(|name| name == suite.name))
             .filter(|(_, pairing)| self.pairing.is_none_or(|chosen| chosen == *pairing))
@@ -118,14 +118,14 @@ impl Options {
 ///
 /// # Errors
 /// A test fails without an exclusion, an exclusion names no test, or a suite passes no test at all.
-pub fn upstream(workspace: &Workspace, words: &[&str]) -> Result<()> {
+pub fn run_suites(workspace: &Workspace, words: &[&str]) -> Result<()> {
     let options = Options::parse(words)?;
-    let runs = options.runs();
+    let runs = options.selected_runs();
     if runs.is_empty() {
         bail!("that suite does not run in that pairing");
     }
     let exclusions = exclusions::parse(exclusions::LIST)?;
-    let programs = step("programs and suites", || Programs::prepare(workspace))?;
+    let programs = run_step("programs and suites", || Programs::prepare(workspace))?;
     let runner = Runner::new(options.jobs);
     // As in `go test -run`, slashes separate the patterns of a test and of its subtests.
     let (chosen, subtests) = match options.test.as_deref() {
@@ -135,26 +135,27 @@ pub fn upstream(workspace: &Workspace, words: &[&str]) -> Result<()> {
     let mut tallies = Vec::new();
     for (suite, pairing) in runs {
         let package = programs.package(suite.name);
-        let tests = package.list(chosen.unwrap_or(suite.pattern))?;
+        let tests = package.list_tests(chosen.unwrap_or(suite.pattern))?;
         if tests.is_empty() && chosen.is_some() {
             continue;
         }
-        let dir = workspace.scratch("upstream").join(format!("{}-{}", suite.name, pairing.name()));
+        let dir =
+            workspace.scratch_path("upstream").join(format!("{}-{}", suite.name, pairing.name()));
         let _ = fs::remove_dir_all(&dir);
-        programs.link(pairing, &dir.join("bin"))?;
+        programs.create_links(pairing, &dir.join("bin"))?;
         let title = format!("{} with our {}", suite.name, pairing.name());
-        let results = step(&title, || runner.run(&package, &tests, subtests, &dir))?;
+        let results = run_step(&title, || runner.run(&package, &tests, subtests, &dir))?;
         println!("   The logs are in {}", dir.display());
-        let excluded = exclusions::of(&exclusions, suite.name, pairing);
+        let excluded = exclusions::excluded_tests(&exclusions, suite.name, pairing);
         let mut tally = Tally::new(title, &results, suite.counts_subtests, &excluded);
         let complete = if subtests.is_empty() { &results[..] } else { &[] };
-        tally.check_exclusions(&excluded, &package.list("^Test")?, complete);
+        tally.check_exclusions(&excluded, &package.list_tests("^Test")?, complete);
         tallies.push(tally);
     }
     if tallies.is_empty() {
         bail!("no test matches {}", options.test.unwrap_or_default());
     }
-    println!("\n{}", tally::table(&tallies));
+    println!("\n{}", tally::format_table(&tallies));
     let problems: Vec<String> = tallies.iter().flat_map(Tally::problems).collect();
     if !problems.is_empty() {
         bail!("\n  {}", problems.join("\n  "));
@@ -169,7 +170,7 @@ mod tests {
     #[test]
     fn options_select_suites_and_pairings() {
         let runs = |words: &[&str]| -> Vec<_> {
-            let runs = Options::parse(words).unwrap().runs();
+            let runs = Options::parse(words).unwrap().selected_runs();
             runs.into_iter().map(|(suite, pairing)| (suite.name, pairing.name())).collect()
         };
         assert_eq!(runs(&[]).len(), 5);

@@ -7,7 +7,7 @@ use std::process::Command;
 use anyhow::{Context, Result, bail};
 
 use super::{Pairing, SUITES};
-use crate::process::{cargo, exists, output, run};
+use crate::process::{capture_stdout, cargo, is_on_path, run};
 use crate::workspace::Workspace;
 
 /// The release of the suites and of the real programs.
@@ -42,22 +42,25 @@ pub(super) struct Package {
 impl Programs {
     /// Builds whatever the environment does not name.
     pub(super) fn prepare(workspace: &Workspace) -> Result<Programs> {
-        if !exists("go") {
+        if !is_on_path("go") {
             bail!("go is not installed, and etcd's suites are Go modules: please install Go");
         }
         let real_etcd = real_etcd(workspace)?;
-        let suites = given_or(SUITES_VARIABLE, || build_suites(workspace))?;
-        let source = output(&mut go(&suites, &["list", "-m", "-f", "{{.Dir}}", TESTS_MODULE]))?;
+        let suites = env_path_or_else(SUITES_VARIABLE, || build_suites(workspace))?;
+        let source = capture_stdout(&mut go_command(
+            &suites,
+            &["list", "-m", "-f", "{{.Dir}}", TESTS_MODULE],
+        ))?;
         let ours = lab_program(workspace)?;
         Ok(Programs { ours, real_etcd, suites, source: source.trim().into() })
     }
 
     pub(super) fn package(&self, suite: &str) -> Package {
-        Package { program: compiled(&self.suites, suite), source: self.source.join(suite) }
+        Package { program: suite_binary_path(&self.suites, suite), source: self.source.join(suite) }
     }
 
     /// Creates a directory with links to the three programs of a pairing.
-    pub(super) fn link(&self, pairing: Pairing, dir: &Path) -> Result<()> {
+    pub(super) fn create_links(&self, pairing: Pairing, dir: &Path) -> Result<()> {
         fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
         for (name, _) in PROGRAMS {
             let target = match (pairing, name) {
@@ -68,7 +71,7 @@ impl Programs {
             if !target.is_file() {
                 bail!("{} does not exist", target.display());
             }
-            output(Command::new("ln").arg("-s").arg(target).arg(dir.join(name)))?;
+            capture_stdout(Command::new("ln").arg("-s").arg(target).arg(dir.join(name)))?;
         }
         Ok(())
     }
@@ -76,17 +79,18 @@ impl Programs {
 
 impl Package {
     /// The names of the tests that match a pattern.
-    pub(super) fn list(&self, pattern: &str) -> Result<Vec<String>> {
+    pub(super) fn list_tests(&self, pattern: &str) -> Result<Vec<String>> {
         let mut command = Command::new(&self.program);
-        let names = output(command.args(["-test.list", pattern]).current_dir(&self.source))?;
+        let names =
+            capture_stdout(command.args(["-test.list", pattern]).current_dir(&self.source))?;
         Ok(names.lines().filter(|name| name.starts_with("Test")).map(String::from).collect())
     }
 }
 
 /// The path of the real `etcd`, with `etcdctl` and `etcdutl` beside it.
 pub(crate) fn real_etcd(workspace: &Workspace) -> Result<PathBuf> {
-    let real_etcd = given_or(REAL_ETCD_VARIABLE, || build_etcd(workspace, RELEASE))?;
-    let version = output(Command::new(&real_etcd).arg("--version"))?;
+    let real_etcd = env_path_or_else(REAL_ETCD_VARIABLE, || build_etcd(workspace, RELEASE))?;
+    let version = capture_stdout(Command::new(&real_etcd).arg("--version"))?;
     if version.lines().next() != Some(&format!("etcd Version: {}", &RELEASE[1..])) {
         bail!("{} is not etcd {RELEASE}: unset {REAL_ETCD_VARIABLE}", real_etcd.display());
     }
@@ -95,7 +99,7 @@ pub(crate) fn real_etcd(workspace: &Workspace) -> Result<PathBuf> {
 
 /// The path of `etcd-lab`.
 pub(crate) fn lab_program(workspace: &Workspace) -> Result<PathBuf> {
-    given_or(PROGRAM_VARIABLE, || {
+    env_path_or_else(PROGRAM_VARIABLE, || {
         let build = ["build", "--release", "--locked", "--package", "etcd-lab"];
         run(cargo(&workspace.root).args(build))?;
         Ok(workspace.target.join("release/etcd-lab"))
@@ -103,54 +107,58 @@ pub(crate) fn lab_program(workspace: &Workspace) -> Result<PathBuf> {
 }
 
 /// The path that an environment variable names, or else the result of `build`.
-pub(crate) fn given_or(variable: &str, build: impl FnOnce() -> Result<PathBuf>) -> Result<PathBuf> {
+pub(crate) fn env_path_or_else(
+    variable: &str,
+    build: impl FnOnce() -> Result<PathBuf>,
+) -> Result<PathBuf> {
     let Some(path) = std::env::var_os(variable) else { return build() };
     fs::canonicalize(&path).with_context(|| format!("{variable}={}", path.to_string_lossy()))
 }
 
-fn go(dir: &Path, args: &[&str]) -> Command {
+fn go_command(dir: &Path, args: &[&str]) -> Command {
     let mut command = Command::new("go");
     command.args(args).current_dir(dir);
     command
 }
 
 /// A Go module of our own, which exists only to require etcd's.
-fn go_module(workspace: &Workspace, name: &str) -> Result<PathBuf> {
-    let dir = workspace.scratch(name);
+fn create_go_module(workspace: &Workspace, name: &str) -> Result<PathBuf> {
+    let dir = workspace.scratch_path(name);
     if !dir.join("go.mod").is_file() {
         fs::create_dir_all(&dir)?;
-        run(&mut go(&dir, &["mod", "init", "programs"]))?;
+        run(&mut go_command(&dir, &["mod", "init", "programs"]))?;
     }
     Ok(dir)
 }
 
 /// Builds the three programs of a release unless they exist, and returns the path of `etcd`.
 pub(crate) fn build_etcd(workspace: &Workspace, release: &str) -> Result<PathBuf> {
-    let dir = go_module(workspace, &format!("etcd-{release}"))?;
+    let dir = create_go_module(workspace, &format!("etcd-{release}"))?;
     for (program, module) in PROGRAMS {
         let (path, module) = (format!("bin/{program}"), format!("go.etcd.io/etcd/{module}/v3"));
         if !dir.join(&path).is_file() {
-            run(&mut go(&dir, &["get", "-tool", &format!("{module}@{release}")]))?;
-            run(&mut go(&dir, &["build", "-o", &path, &module]))?;
+            run(&mut go_command(&dir, &["get", "-tool", &format!("{module}@{release}")]))?;
+            run(&mut go_command(&dir, &["build", "-o", &path, &module]))?;
         }
     }
     Ok(dir.join("bin/etcd"))
 }
 
-fn compiled(dir: &Path, suite: &str) -> PathBuf {
+fn suite_binary_path(dir: &Path, suite: &str) -> PathBuf {
     dir.join(format!("{suite}.test"))
 }
 
 fn build_suites(workspace: &Workspace) -> Result<PathBuf> {
-    let dir = go_module(workspace, &format!("etcd-tests-{RELEASE}"))?;
-    let missing = SUITES.iter().map(|it| it.name).filter(|name| !compiled(&dir, name).is_file());
+    let dir = create_go_module(workspace, &format!("etcd-tests-{RELEASE}"))?;
+    let missing =
+        SUITES.iter().map(|it| it.name).filter(|name| !suite_binary_path(&dir, name).is_file());
     for name in missing {
         let package = format!("{TESTS_MODULE}/{name}");
-        run(&mut go(&dir, &["get", "-t", &format!("{package}@{RELEASE}")]))?;
+        run(&mut go_command(&dir, &["get", "-t", &format!("{package}@{RELEASE}")]))?;
         // The tag makes `common` start processes instead of embedding etcd.
         let tags = if name == "common" { "-tags=e2e" } else { "-tags=" };
-        let mut build = go(&dir, &["test", "-mod=mod", "-c", tags, "-o"]);
-        run(build.arg(compiled(&dir, name)).arg(package))?;
+        let mut build = go_command(&dir, &["test", "-mod=mod", "-c", tags, "-o"]);
+        run(build.arg(suite_binary_path(&dir, name)).arg(package))?;
     }
     Ok(dir)
 }

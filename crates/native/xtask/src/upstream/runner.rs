@@ -30,13 +30,13 @@ pub(super) struct Runner {
 
 impl Runner {
     pub(super) fn new(jobs: Option<NonZeroUsize>) -> Runner {
-        let works = |args: &Vec<&str>| {
+        let succeeds = |args: &Vec<&str>| {
             let status =
                 Command::new("unshare").args(args).arg("true").stderr(Stdio::null()).status();
             status.is_ok_and(|status| status.success())
         };
         let candidates = PRIVILEGES.map(|first| [first, &NAMESPACES, &WITH_LOOPBACK].concat());
-        let unshare = candidates.into_iter().find(works);
+        let unshare = candidates.into_iter().find(succeeds);
         if unshare.is_none() {
             println!("   `unshare` or `ip` does not work here, so the tests run one at a time");
         }
@@ -102,7 +102,8 @@ impl Runner {
         let start = Instant::now();
         let status = command.status().with_context(|| format!("cannot start {test}"))?;
         let output = fs::read(&path)?;
-        let result = TestResult::read(test, &String::from_utf8_lossy(&output), status.success());
+        let result =
+            TestResult::from_output(test, &String::from_utf8_lossy(&output), status.success());
         let outcome = format!("{:?}", result.outcome).to_lowercase();
         println!("   {outcome:<8}{:>6.1} s  {test}", start.elapsed().as_secs_f64());
         Ok(result)

@@ -72,7 +72,7 @@ impl Tally {
     }
 }
 
-pub(super) fn table(tallies: &[Tally]) -> String {
+pub(super) fn format_table(tallies: &[Tally]) -> String {
     let row = |Tally { title, passed, failed, skipped, excluded, .. }: &Tally| {
         format!("{title:<28}{passed:>8}{failed:>8}{skipped:>9}{excluded:>10}\n")
     };
@@ -88,9 +88,9 @@ mod tests {
         let mixed = "--- FAIL: TestC (0s)\n    --- PASS: TestC/a (0s)\n    \
                      --- FAIL: TestC/b (0s)\n    --- FAIL: TestC/bc (0s)\n";
         vec![
-            TestResult::read("TestA", "--- PASS: TestA (0s)\n", true),
-            TestResult::read("TestB", "--- SKIP: TestB (0s)\n", true),
-            TestResult::read("TestC", mixed, false),
+            TestResult::from_output("TestA", "--- PASS: TestA (0s)\n", true),
+            TestResult::from_output("TestB", "--- SKIP: TestB (0s)\n", true),
+            TestResult::from_output("TestC", mixed, false),
         ]
     }
 
@@ -120,7 +120,7 @@ mod tests {
         let (_, errors) = tally(&results()[1..2], true, &[]);
         assert!(errors.starts_with("every test was skipped"), "{errors}");
         let output = "--- PASS: TestA (0s)\n    --- PASS: TestA/a (0s)\n";
-        let crashed = [TestResult::read("TestA", output, false)];
+        let crashed = [TestResult::from_output("TestA", output, false)];
         assert_eq!(tally(&crashed, true, &[]), ([1, 1, 0, 0], "TestA failed".into()));
     }
 }

@@ -1,14 +1,14 @@
 //! `echo` and `printf`.
 
 use posix::escape::{Style, unescape};
-use posix::{Io, Spec, carry, format_date, uncarry};
+use posix::{Io, Spec, decode_lossless, encode_lossless, format_date};
 
-use super::{Call, misused, out};
-use crate::lang::is_name;
+use super::{Invocation, print_usage_by_name, write_stdout};
+use crate::lang::is_variable_name;
 use crate::quote;
-use crate::shell::{Run, Shell};
+use crate::shell::{RunResult, Shell};
 
-pub(super) async fn echo(_shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn echo(_shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let (mut newline, mut escapes) = (true, false);
     let mut words = call.words.as_slice();
     while let Some((word, rest)) = words.split_first() {
@@ -24,7 +24,7 @@ pub(super) async fn echo(_shell: &mut Shell, call: Call, io: &Io) -> Run {
         }
         words = rest;
     }
-    let mut bytes = uncarry(&words.join(" "));
+    let mut bytes = decode_lossless(&words.join(" "));
     if escapes {
         let unescaped = unescape(&words.join(" "), Style::Echo);
         bytes = unescaped.bytes;
@@ -33,11 +33,11 @@ pub(super) async fn echo(_shell: &mut Shell, call: Call, io: &Io) -> Run {
     if newline {
         bytes.push(b'\n');
     }
-    out(io, &bytes).await?;
+    write_stdout(io, &bytes).await?;
     Ok(0)
 }
 
-pub(super) async fn printf(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn printf(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let mut args = call.words.as_slice();
     let mut variable = None;
     if let [flag, name, rest @ ..] = args
@@ -50,7 +50,7 @@ pub(super) async fn printf(shell: &mut Shell, call: Call, io: &Io) -> Run {
         args = &args[1..];
     }
     let Some((format, mut rest)) = args.split_first() else {
-        return misused("printf", io).await;
+        return print_usage_by_name("printf", io).await;
     };
     let (mut bytes, mut status) = (Vec::new(), 0);
     loop {
@@ -58,7 +58,7 @@ pub(super) async fn printf(shell: &mut Shell, call: Call, io: &Io) -> Run {
         let now_us = shell.kernel.wall_us();
         let done = format_once(format, &mut rest, &mut bytes, now_us);
         for error in &done.errors {
-            shell.complain(io, format!("printf: {error}")).await;
+            shell.print_error(io, format!("printf: {error}")).await;
             status = 1;
         }
         if done.stop || rest.is_empty() || rest.len() == before {
@@ -66,33 +66,38 @@ pub(super) async fn printf(shell: &mut Shell, call: Call, io: &Io) -> Run {
         }
     }
     let Some(variable) = variable else {
-        out(io, &bytes).await?;
+        write_stdout(io, &bytes).await?;
         return Ok(status);
     };
     let (name, index) = match variable.strip_suffix(']').and_then(|name| name.split_once('[')) {
         Some((name, index)) => (name, Some(index)),
         None => (variable.as_str(), None),
     };
-    if !is_name(name) {
-        shell.complain(io, format!("printf: `{variable}': not a valid identifier")).await;
+    if !is_variable_name(name) {
+        shell.print_error(io, format!("printf: `{variable}': not a valid identifier")).await;
         return Ok(2);
     }
-    if let Err(error) = shell.assign(name, index, carry(&bytes), false) {
-        shell.complain(io, error).await;
+    if let Err(error) = shell.assign(name, index, encode_lossless(&bytes), false) {
+        shell.print_error(io, error).await;
         return Ok(1);
     }
     Ok(status)
 }
 
 #[derive(Default)]
-struct Formatted {
+struct FormatOutcome {
     errors: Vec<String>,
     stop: bool,
 }
 
 /// Applies the format once, taking arguments as it needs them.
-fn format_once(format: &str, args: &mut &[String], bytes: &mut Vec<u8>, now_us: u64) -> Formatted {
-    let mut done = Formatted::default();
+fn format_once(
+    format: &str,
+    args: &mut &[String],
+    bytes: &mut Vec<u8>,
+    now_us: u64,
+) -> FormatOutcome {
+    let mut done = FormatOutcome::default();
     let mut rest = format;
     while let Some(at) = rest.find('%') {
         bytes.extend(unescape(&rest[..at], Style::Format).bytes);
@@ -115,7 +120,7 @@ fn format_once(format: &str, args: &mut &[String], bytes: &mut Vec<u8>, now_us: 
             };
             let wall_us = u64::try_from(seconds).map_or(now_us, |seconds| seconds * 1_000_000);
             let format = if format.is_empty() { "%T" } else { format };
-            spec.pad(format_date(wall_us, format).as_bytes(), bytes);
+            spec.write_text(format_date(wall_us, format).as_bytes(), bytes);
             rest = after;
             continue;
         }
@@ -129,10 +134,10 @@ fn format_once(format: &str, args: &mut &[String], bytes: &mut Vec<u8>, now_us: 
             first.as_str()
         });
         match conversion {
-            's' => spec.pad(&uncarry(arg.unwrap_or_default()), bytes),
+            's' => spec.write_text(&decode_lossless(arg.unwrap_or_default()), bytes),
             'b' => {
                 let unescaped = unescape(arg.unwrap_or_default(), Style::Echo);
-                spec.pad(&unescaped.bytes, bytes);
+                spec.write_text(&unescaped.bytes, bytes);
                 if unescaped.stop {
                     done.stop = true;
                     return done;
@@ -140,16 +145,19 @@ fn format_once(format: &str, args: &mut &[String], bytes: &mut Vec<u8>, now_us: 
             }
             'c' => {
                 let text: String = arg.unwrap_or_default().chars().take(1).collect();
-                spec.pad(text.as_bytes(), bytes);
+                spec.write_text(text.as_bytes(), bytes);
             }
-            'q' => spec.pad(&uncarry(&quote::backslashes(arg.unwrap_or_default())), bytes),
+            'q' => spec.write_text(
+                &decode_lossless(&quote::backslash_quote(arg.unwrap_or_default())),
+                bytes,
+            ),
             'd' | 'i' | 'u' | 'x' | 'X' | 'o' => {
                 let text = arg.unwrap_or("0");
-                let value = integer(text).unwrap_or_else(|value| {
+                let value = parse_integer(text).unwrap_or_else(|value| {
                     done.errors.push(format!("{text}: invalid number"));
                     value
                 });
-                spec.integer(conversion, value, bytes);
+                spec.write_integer(conversion, value, bytes);
             }
             'f' | 'F' | 'e' | 'E' | 'g' | 'G' => {
                 let text = arg.unwrap_or("0").trim();
@@ -157,7 +165,7 @@ fn format_once(format: &str, args: &mut &[String], bytes: &mut Vec<u8>, now_us: 
                     done.errors.push(format!("{text}: invalid number"));
                     0.0
                 });
-                spec.float(conversion, value, bytes);
+                spec.write_float(conversion, value, bytes);
             }
             other => {
                 done.errors.push(format!("`{other}': invalid format character"));
@@ -171,7 +179,7 @@ fn format_once(format: &str, args: &mut &[String], bytes: &mut Vec<u8>, now_us: 
 }
 
 /// Parses a number as printf does. The error holds the value of the valid prefix.
-fn integer(text: &str) -> Result<i64, i64> {
+fn parse_integer(text: &str) -> Result<i64, i64> {
     let text = text.trim_start();
     if let Some(c) = text.strip_prefix(['\'', '"']) {
         return Ok(c.chars().next().map_or(0, |c| i64::from(u32::from(c))));

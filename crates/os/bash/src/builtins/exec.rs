@@ -4,24 +4,24 @@
 //! keyboard, whereas bash would run the file and exit. After `exec PROGRAM` the prompt returns, as
 //! it does after `exit`.
 
-use posix::{DENIED, Group, IS_DIRECTORY, Io, NotStarted, path};
+use posix::{DENIED, IS_DIRECTORY, Io, ProcessGroup, SpawnError, path};
 
-use super::Call;
-use crate::shell::{Flow, Run, Shell};
+use super::Invocation;
+use crate::shell::{Flow, RunResult, Shell};
 
-pub(super) async fn exec(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn exec(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let words = call.words;
     if words.is_empty() {
-        io.keep();
+        io.persist_redirections();
         return Ok(0);
     }
     // The console's own shell must live on.
-    let prompt = shell.proc.group == Group::Console;
+    let prompt = shell.proc.group == ProcessGroup::Console;
     shell.exec = true;
-    let startable = shell.kernel.programs().startable(&shell.process(words.clone(), io));
+    let startable = shell.kernel.programs().check_startable(&shell.new_process(words.clone(), io));
     shell.exec = !prompt;
     if let Err(why) = startable {
-        let status = complain(shell, &words[0], why, io).await;
+        let status = report_start_error(shell, &words[0], why, io).await;
         return if prompt { Ok(status) } else { Err(Flow::Exit(status)) };
     }
     // A program has no traps.
@@ -29,26 +29,26 @@ pub(super) async fn exec(shell: &mut Shell, call: Call, io: &Io) -> Run {
     if !prompt {
         traps.into_iter().for_each(|number| shell.set_trap(number, None));
     }
-    let run = shell.external(words, io).await;
+    let run = shell.run_external(words, io).await;
     Err(run.map_or_else(|flow| flow, Flow::Exit))
 }
 
 /// Reports why a program cannot start and returns the exit status.
-async fn complain(shell: &Shell, name: &str, why: NotStarted, io: &Io) -> i32 {
+async fn report_start_error(shell: &Shell, name: &str, why: SpawnError, io: &Io) -> i32 {
     match why {
-        NotStarted::NotInPath => {
-            shell.complain(io, format!("exec: {name}: not found")).await;
+        SpawnError::NotInPath => {
+            shell.print_error(io, format!("exec: {name}: not found")).await;
             127
         }
-        NotStarted::Path(DENIED) => {
-            shell.complain(io, format!("{name}: {}", IS_DIRECTORY)).await;
+        SpawnError::Path(DENIED) => {
+            shell.print_error(io, format!("{name}: {}", IS_DIRECTORY)).await;
             let text = format!("exec: {name}: cannot execute: {}", IS_DIRECTORY);
-            shell.complain(io, text).await;
+            shell.print_error(io, text).await;
             126
         }
-        NotStarted::Path(error) => {
-            let path = path::normal(&shell.cwd, name);
-            shell.complain(io, format!("{path}: {error}")).await;
+        SpawnError::Path(error) => {
+            let path = path::normalise(&shell.cwd, name);
+            shell.print_error(io, format!("{path}: {error}")).await;
             127
         }
     }

@@ -2,16 +2,16 @@
 
 use posix::Io;
 
-use super::{Call, misused};
-use crate::lang::is_name;
-use crate::shell::{Run, Shell};
+use super::{Invocation, print_usage_by_name};
+use crate::lang::is_variable_name;
+use crate::shell::{RunResult, Shell};
 
-pub(super) async fn getopts(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn getopts(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let [known, name, given @ ..] = call.words.as_slice() else {
-        return misused("getopts", io).await;
+        return print_usage_by_name("getopts", io).await;
     };
-    if !is_name(name) {
-        shell.complain(io, format!("getopts: `{name}': not a valid identifier")).await;
+    if !is_variable_name(name) {
+        shell.print_error(io, format!("getopts: `{name}': not a valid identifier")).await;
         return Ok(1);
     }
     let words = if given.is_empty() { shell.positional.clone() } else { given.to_vec() };
@@ -36,17 +36,17 @@ pub(super) async fn getopts(shell: &mut Shell, call: Call, io: &Io) -> Run {
     let letter = letters.get(at).copied().unwrap_or('?');
     let rest: String = letters.get(at + 1..).unwrap_or_default().iter().collect();
     let place = known.find(letter).filter(|_| letter != ':');
-    let takes = place.is_some_and(|at| known[at + letter.len_utf8()..].starts_with(':'));
+    let takes_value = place.is_some_and(|at| known[at + letter.len_utf8()..].starts_with(':'));
     let (mut next, mut value) = (number + 1, None);
-    let mut lacks = false;
-    if takes {
+    let mut is_value_missing = false;
+    if takes_value {
         if !rest.is_empty() {
             value = Some(rest);
         } else if let Some(word) = words.get(number) {
             value = Some(word.clone());
             next += 1;
         } else {
-            lacks = true;
+            is_value_missing = true;
         }
     } else if !rest.is_empty() {
         next = number;
@@ -54,7 +54,7 @@ pub(super) async fn getopts(shell: &mut Shell, call: Call, io: &Io) -> Run {
     shell.getopts = (next, if next == number { at + 1 } else { 0 });
     shell.set_var("OPTIND", next.to_string());
     let speaks = !is_silent && shell.var("OPTERR").is_none_or(|text| text != "0");
-    let fault = match (place, lacks) {
+    let fault = match (place, is_value_missing) {
         (None, _) => Some(("illegal option", '?')),
         (_, true) => Some(("option requires an argument", if is_silent { ':' } else { '?' })),
         _ => None,

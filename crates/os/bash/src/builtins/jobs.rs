@@ -4,13 +4,15 @@ use std::pin::pin;
 use std::rc::Rc;
 use std::task::Poll;
 
-use posix::{End, Group, Io, SIGCONT, SIGINT, SIGKILL, SIGNALS, SIGTERM, signal_number};
+use posix::{
+    Io, ProcessEnd, ProcessGroup, SIGCONT, SIGINT, SIGKILL, SIGNALS, SIGTERM, signal_number,
+};
 
-use super::{Call, misused, out, say};
-use crate::shell::{Job, Run, Shell};
+use super::{Invocation, print_text, print_usage_by_name, write_stdout};
+use crate::shell::{Job, RunResult, Shell};
 
 /// The job of a pid or of `%1`, `%+`, `%-` or `%text`.
-fn find(shell: &Shell, word: &str) -> Option<Rc<Job>> {
+fn find_job(shell: &Shell, word: &str) -> Option<Rc<Job>> {
     let job = match word.strip_prefix('%') {
         Some("" | "%" | "+") => shell.jobs.last(),
         Some("-") => shell.jobs.iter().rev().nth(1).or(shell.jobs.last()),
@@ -27,52 +29,55 @@ fn find(shell: &Shell, word: &str) -> Option<Rc<Job>> {
 }
 
 /// Takes a job off the list but remembers how it ended: `wait PID` may ask again.
-fn forget(shell: &mut Shell, job: &Job, end: End) {
+fn reap_job(shell: &mut Shell, job: &Job, end: ProcessEnd) {
     shell.jobs.retain(|other| other.pid != job.pid);
-    shell.ended.insert(job.pid, end);
+    shell.finished_jobs.insert(job.pid, end);
 }
 
 /// Waits for a job. If a trapped signal arrives first, returns its number as the error.
-async fn job_or_trap(shell: &Shell, job: impl Future<Output = End>) -> Result<End, i32> {
+async fn wait_job_or_trap(
+    shell: &Shell,
+    job: impl Future<Output = ProcessEnd>,
+) -> Result<ProcessEnd, i32> {
     let (mut job, mut signal) = (pin!(job), pin!(shell.proc.until_trapped()));
     std::future::poll_fn(|cx| {
         if let Poll::Ready(end) = job.as_mut().poll(cx) {
             return Poll::Ready(Ok(end));
         }
-        signal.as_mut().poll(cx).map(|()| Err(shell.proc.next_trapped().unwrap_or(SIGTERM)))
+        signal.as_mut().poll(cx).map(|()| Err(shell.proc.peek_trapped().unwrap_or(SIGTERM)))
     })
     .await
 }
 
-pub(super) async fn wait(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn wait(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let mut status = 0;
-    if call.has('n') {
+    if call.has_flag('n') {
         let (pid, status) = wait_next(shell).await;
-        if let (Some(name), Some(pid)) = (call.value('p'), pid) {
+        if let (Some(name), Some(pid)) = (call.option_value('p'), pid) {
             shell.set_var(&name, pid.to_string());
         }
         return Ok(status);
     }
     if call.words.is_empty() {
         for job in shell.jobs.clone() {
-            if let Err(number) = job_or_trap(shell, job.wait()).await {
+            if let Err(number) = wait_job_or_trap(shell, job.wait()).await {
                 return Ok(128 + number);
             }
         }
         shell.jobs.clear();
-        shell.ended.clear();
+        shell.finished_jobs.clear();
         return Ok(0);
     }
     for word in &call.words {
         let pid = word.parse::<u32>();
-        if let Some(job) = find(shell, word) {
-            let end = match job_or_trap(shell, job.wait()).await {
+        if let Some(job) = find_job(shell, word) {
+            let end = match wait_job_or_trap(shell, job.wait()).await {
                 Ok(end) => end,
                 Err(number) => return Ok(128 + number),
             };
-            forget(shell, &job, end);
+            reap_job(shell, &job, end);
             status = end.status();
-        } else if let Some(end) = pid.as_ref().ok().and_then(|pid| shell.ended.get(pid)) {
+        } else if let Some(end) = pid.as_ref().ok().and_then(|pid| shell.finished_jobs.get(pid)) {
             status = end.status();
         } else {
             let (text, code) = match pid {
@@ -80,7 +85,7 @@ pub(super) async fn wait(shell: &mut Shell, call: Call, io: &Io) -> Run {
                 Err(_) if word.starts_with('%') => (format!("wait: {word}: no such job"), 127),
                 Err(_) => (format!("wait: `{word}': not a pid or valid job spec"), 1),
             };
-            shell.complain(io, text).await;
+            shell.print_error(io, text).await;
             status = code;
         }
     }
@@ -103,62 +108,62 @@ async fn wait_next(shell: &mut Shell) -> (Option<u32>, i32) {
         Poll::Pending
     })
     .await;
-    forget(shell, &jobs[at], end);
+    reap_job(shell, &jobs[at], end);
     (Some(jobs[at].pid), end.status())
 }
 
 /// The job that `fg`, `bg` or `disown` refers to. On failure, reports the error and returns the
 /// status.
-async fn meant(shell: &Shell, call: &Call, io: &Io) -> Result<Rc<Job>, i32> {
-    let is_prompt = shell.proc.group == Group::Console && shell.kernel.is_terminal();
+async fn resolve_job_spec(shell: &Shell, call: &Invocation, io: &Io) -> Result<Rc<Job>, i32> {
+    let is_prompt = shell.proc.group == ProcessGroup::Console && shell.kernel.is_terminal();
     if call.name != "disown" && !is_prompt {
-        shell.complain(io, format!("{}: no job control", call.name)).await;
+        shell.print_error(io, format!("{}: no job control", call.name)).await;
         return Err(1);
     }
     let word = call.words.first().map_or("%+", String::as_str);
-    match find(shell, word) {
+    match find_job(shell, word) {
         Some(job) => Ok(job),
         None => {
             let word = if call.words.is_empty() { "current" } else { word };
-            shell.complain(io, format!("{}: {word}: no such job", call.name)).await;
+            shell.print_error(io, format!("{}: {word}: no such job", call.name)).await;
             Err(1)
         }
     }
 }
 
 /// Waits for a job as for a program in the foreground. Ctrl-C ends the wait, and the job lives on.
-pub(super) async fn fg(shell: &mut Shell, call: Call, io: &Io) -> Run {
-    let job = match meant(shell, &call, io).await {
+pub(super) async fn fg(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
+    let job = match resolve_job_spec(shell, &call, io).await {
         Ok(job) => job,
         Err(status) => return Ok(status),
     };
-    say(io, &format!("{}\n", job.text)).await?;
-    shell.kernel.processes().signal_group(Group::Job(job.pid), SIGCONT);
+    print_text(io, &format!("{}\n", job.text)).await?;
+    shell.kernel.processes().signal_group(ProcessGroup::Job(job.pid), SIGCONT);
     let end = job.wait().await;
-    forget(shell, &job, end);
+    reap_job(shell, &job, end);
     Ok(end.status())
 }
 
-pub(super) async fn bg(shell: &mut Shell, call: Call, io: &Io) -> Run {
-    let job = match meant(shell, &call, io).await {
+pub(super) async fn bg(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
+    let job = match resolve_job_spec(shell, &call, io).await {
         Ok(job) => job,
         Err(status) => return Ok(status),
     };
-    shell.kernel.processes().signal_group(Group::Job(job.pid), SIGCONT);
-    say(io, &format!("[{}]+ {} &\n", job.number, job.text)).await?;
+    shell.kernel.processes().signal_group(ProcessGroup::Job(job.pid), SIGCONT);
+    print_text(io, &format!("[{}]+ {} &\n", job.number, job.text)).await?;
     Ok(0)
 }
 
 /// Removes jobs from the list. `-h` does nothing, because the shell sends no SIGHUP when it exits.
-pub(super) async fn disown(shell: &mut Shell, call: Call, io: &Io) -> Run {
-    if call.has('h') {
+pub(super) async fn disown(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
+    if call.has_flag('h') {
         return Ok(0);
     }
-    if call.words.is_empty() && (call.has('a') || call.has('r')) {
+    if call.words.is_empty() && (call.has_flag('a') || call.has_flag('r')) {
         shell.jobs.clear();
         return Ok(0);
     }
-    match meant(shell, &call, io).await {
+    match resolve_job_spec(shell, &call, io).await {
         Ok(job) => {
             shell.jobs.retain(|other| other.pid != job.pid);
             Ok(0)
@@ -167,40 +172,41 @@ pub(super) async fn disown(shell: &mut Shell, call: Call, io: &Io) -> Run {
     }
 }
 
-pub(super) async fn jobs(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn jobs(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let mut text = String::new();
     let listed = if shell.jobs.is_empty() { &shell.outer_jobs } else { &shell.jobs };
     let count = listed.len();
-    let mut meant = Vec::new();
+    let mut selected = Vec::new();
     for word in &call.words {
-        match find(shell, word) {
-            Some(job) => meant.push(job.pid),
+        match find_job(shell, word) {
+            Some(job) => selected.push(job.pid),
             None => {
-                shell.complain(io, format!("jobs: {word}: no such job")).await;
+                shell.print_error(io, format!("jobs: {word}: no such job")).await;
                 return Ok(1);
             }
         }
     }
     for (at, job) in listed.iter().enumerate() {
         let is_stopped = || {
-            let alive = shell.kernel.processes().alive();
+            let alive = shell.kernel.processes().live_processes();
             alive.iter().any(|proc| proc.pid == job.pid && proc.is_stopped())
         };
         let (state, tail) = match job.end.get() {
             None if is_stopped() => ("Stopped".to_string(), ""),
             None => ("Running".to_string(), " &"),
-            Some(End::Status(0)) => ("Done".to_string(), ""),
-            Some(End::Status(status)) => (format!("Exit {status}"), ""),
-            Some(End::Signal(SIGINT)) => ("Interrupt".to_string(), ""),
-            Some(End::Signal(SIGTERM)) => ("Terminated".to_string(), ""),
-            Some(End::Signal(SIGKILL)) => ("Killed".to_string(), ""),
-            Some(End::Signal(number)) => (format!("Signal {number}"), ""),
+            Some(ProcessEnd::Status(0)) => ("Done".to_string(), ""),
+            Some(ProcessEnd::Status(status)) => (format!("Exit {status}"), ""),
+            Some(ProcessEnd::Signal(SIGINT)) => ("Interrupt".to_string(), ""),
+            Some(ProcessEnd::Signal(SIGTERM)) => ("Terminated".to_string(), ""),
+            Some(ProcessEnd::Signal(SIGKILL)) => ("Killed".to_string(), ""),
+            Some(ProcessEnd::Signal(number)) => (format!("Signal {number}"), ""),
         };
-        let hidden = (call.has('r') && state != "Running") || (call.has('s') && state != "Stopped");
-        if hidden || !meant.is_empty() && !meant.contains(&job.pid) {
+        let hidden = (call.has_flag('r') && state != "Running")
+            || (call.has_flag('s') && state != "Stopped");
+        if hidden || !selected.is_empty() && !selected.contains(&job.pid) {
             continue;
         }
-        if call.has('p') {
+        if call.has_flag('p') {
             text.push_str(&format!("{}\n", job.pid));
             continue;
         }
@@ -209,22 +215,22 @@ pub(super) async fn jobs(shell: &mut Shell, call: Call, io: &Io) -> Run {
             2 => '-',
             _ => ' ',
         };
-        let pid = if call.has('l') { format!("{} ", job.pid) } else { " ".into() };
+        let pid = if call.has_flag('l') { format!("{} ", job.pid) } else { " ".into() };
         text.push_str(&format!("[{}]{mark} {pid}{state:<24}{}{tail}\n", job.number, job.text));
     }
-    if !call.has('p') {
+    if !call.has_flag('p') {
         for job in shell.jobs.clone() {
             if let Some(end) = job.end.get() {
-                forget(shell, &job, end);
+                reap_job(shell, &job, end);
             }
         }
     }
-    say(io, &text).await?;
+    print_text(io, &text).await?;
     Ok(0)
 }
 
 /// The signal that the options of `kill` name, and how many words they are. None: `kill -l`.
-fn kill_options(words: &[String]) -> Result<Option<(i32, usize)>, String> {
+fn parse_kill_options(words: &[String]) -> Result<Option<(i32, usize)>, String> {
     let Some(flag) = words.first().and_then(|word| word.strip_prefix('-')) else {
         return Ok(Some((SIGTERM, 0)));
     };
@@ -240,33 +246,33 @@ fn kill_options(words: &[String]) -> Result<Option<(i32, usize)>, String> {
 }
 
 /// Sends a signal to processes, to jobs (`%1`) or to whole groups (`-PID`).
-pub(super) async fn kill(shell: &mut Shell, call: Call, io: &Io) -> Run {
-    let (number, used) = match kill_options(&call.words) {
+pub(super) async fn kill(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
+    let (number, used) = match parse_kill_options(&call.words) {
         Ok(Some(options)) => options,
         Ok(None) => return list_signals(shell, &call.words[1..], io).await,
         Err(name) => {
-            shell.complain(io, format!("kill: {name}: invalid signal specification")).await;
+            shell.print_error(io, format!("kill: {name}: invalid signal specification")).await;
             return Ok(1);
         }
     };
     let words = &call.words[used..];
     if words.is_empty() {
-        return misused("kill", io).await;
+        return print_usage_by_name("kill", io).await;
     }
     let mut status = 0;
     for word in words {
-        if let Some(text) = send(shell, word, number) {
-            shell.complain(io, format!("kill: {text}")).await;
+        if let Some(text) = send_signal(shell, word, number) {
+            shell.print_error(io, format!("kill: {text}")).await;
             status = 1;
         }
     }
-    shell.proc.survive().await;
+    shell.proc.until_runnable().await;
     Ok(status)
 }
 
 /// All signals, as `kill -l` and `trap -l` show them.
-pub(super) fn signal_table() -> String {
-    let usual = SIGNALS.iter().map(|(name, number)| (*number, (*name).to_string()));
+pub(super) fn format_signal_table() -> String {
+    let standard = SIGNALS.iter().map(|(name, number)| (*number, (*name).to_string()));
     let of_real_time = (34..=64).map(|number| {
         let name = match number {
             34 => "RTMIN".into(),
@@ -277,7 +283,7 @@ pub(super) fn signal_table() -> String {
         (number, name)
     });
     let mut text = String::new();
-    for (at, (number, name)) in usual.chain(of_real_time).enumerate() {
+    for (at, (number, name)) in standard.chain(of_real_time).enumerate() {
         let end = if at % 5 == 4 { '\n' } else { '\t' };
         text.push_str(&format!("{number:>2}) SIG{name}{end}"));
     }
@@ -285,10 +291,10 @@ pub(super) fn signal_table() -> String {
 }
 
 /// `kill -l [SIGNAL|STATUS]...`.
-async fn list_signals(shell: &Shell, words: &[String], io: &Io) -> Run {
+async fn list_signals(shell: &Shell, words: &[String], io: &Io) -> RunResult {
     let (mut text, mut status) = (String::new(), 0);
     if words.is_empty() {
-        text = signal_table();
+        text = format_signal_table();
     }
     for word in words {
         let number = signal_number(word).or(word.parse().ok());
@@ -300,23 +306,23 @@ async fn list_signals(shell: &Shell, words: &[String], io: &Io) -> Run {
             Some((name, _)) if word.parse::<i32>().is_ok() => text.push_str(&format!("{name}\n")),
             Some((_, number)) => text.push_str(&format!("{number}\n")),
             None => {
-                shell.complain(io, format!("kill: {word}: invalid signal specification")).await;
+                shell.print_error(io, format!("kill: {word}: invalid signal specification")).await;
                 status = 1;
             }
         }
     }
-    out(io, text.as_bytes()).await?;
+    write_stdout(io, text.as_bytes()).await?;
     Ok(status)
 }
 
 /// Signals a job, group or process. Returns an error message if it does not exist.
-fn send(shell: &Shell, word: &str, number: i32) -> Option<String> {
+fn send_signal(shell: &Shell, word: &str, number: i32) -> Option<String> {
     let table = shell.kernel.processes();
     let (sent, pid) = if word.starts_with('%') {
-        let Some(job) = find(shell, word) else { return Some(format!("{word}: no such job")) };
-        (table.signal_group(Group::Job(job.pid), number), job.pid)
+        let Some(job) = find_job(shell, word) else { return Some(format!("{word}: no such job")) };
+        (table.signal_group(ProcessGroup::Job(job.pid), number), job.pid)
     } else if let Some(pid) = word.strip_prefix('-').and_then(|pid| pid.parse().ok()) {
-        (table.signal_group(Group::Job(pid), number), pid)
+        (table.signal_group(ProcessGroup::Job(pid), number), pid)
     } else if let Ok(pid) = word.parse() {
         (table.signal(pid, number), pid)
     } else {

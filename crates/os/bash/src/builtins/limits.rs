@@ -2,10 +2,10 @@
 
 use posix::{Attributes, Io};
 
-use super::{Call, out};
-use crate::shell::{Run, Shell};
+use super::{Invocation, write_stdout};
+use crate::shell::{RunResult, Shell};
 
-pub(super) async fn umask(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn umask(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     if let Some(mode) = call.words.first() {
         let attributes = shell.kernel.attributes().clone();
         match parse_umask(mode, attributes.umask) {
@@ -13,11 +13,11 @@ pub(super) async fn umask(shell: &mut Shell, call: Call, io: &Io) -> Run {
                 shell.kernel = shell.kernel.with_attributes(Attributes { umask, ..attributes });
             }
             Err(error) => {
-                shell.complain(io, format!("umask: {error}")).await;
+                shell.print_error(io, format!("umask: {error}")).await;
                 return Ok(1);
             }
         }
-        if !call.has('S') {
+        if !call.has_flag('S') {
             return Ok(0);
         }
     }
@@ -26,12 +26,12 @@ pub(super) async fn umask(shell: &mut Shell, call: Call, io: &Io) -> Run {
         let letters = [('r', 4), ('w', 2), ('x', 1)].into_iter();
         letters.filter(|(_, bit)| umask >> shift & bit == 0).map(|(letter, _)| letter).collect()
     };
-    let (command, mode) = match call.has('S') {
+    let (command, mode) = match call.has_flag('S') {
         true => ("umask -S ", format!("u={},g={},o={}", allowed(6), allowed(3), allowed(0))),
         false => ("umask ", format!("{umask:04o}")),
     };
-    let command = if call.has('p') && call.words.is_empty() { command } else { "" };
-    out(io, format!("{command}{mode}\n").as_bytes()).await?;
+    let command = if call.has_flag('p') && call.words.is_empty() { command } else { "" };
+    write_stdout(io, format!("{command}{mode}\n").as_bytes()).await?;
     Ok(0)
 }
 
@@ -52,18 +52,18 @@ fn parse_umask(mode: &str, old: u32) -> Result<u32, String> {
     let mut allowed = !old;
     for clause in mode.split(',') {
         let rest = clause.trim_start_matches(['u', 'g', 'o', 'a']);
-        let who = match &clause[..clause.len() - rest.len()] {
+        let class_mask = match &clause[..clause.len() - rest.len()] {
             "" => 0o777,
-            who => bits(who, "ugoa", &[0o700, 0o070, 0o007, 0o777])?,
+            class_mask => bits(class_mask, "ugoa", &[0o700, 0o070, 0o007, 0o777])?,
         };
         let Some(letters) = rest.strip_prefix(['+', '-', '=']) else {
             return Err(format!("`{rest:.1}': invalid symbolic mode operator"));
         };
-        let named = who & bits(letters, "rwx", &[0o444, 0o222, 0o111])?;
+        let named = class_mask & bits(letters, "rwx", &[0o444, 0o222, 0o111])?;
         allowed = match &rest[..1] {
             "+" => allowed | named,
             "-" => allowed & !named,
-            _ => allowed & !who | named,
+            _ => allowed & !class_mask | named,
         };
     }
     Ok(!allowed & 0o777)
@@ -80,37 +80,37 @@ const LIMITS: [(char, &str); 7] = [
     ('s', "8192"),
 ];
 
-pub(super) async fn ulimit(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn ulimit(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let mut letters = String::new();
     for word in &call.words {
         match word.strip_prefix('-').filter(|rest| !rest.is_empty()) {
             Some(rest) => letters.push_str(rest),
             None => {
                 shell
-                    .complain(io, format!("ulimit: {word}: limits cannot be set in this lab"))
+                    .print_error(io, format!("ulimit: {word}: limits cannot be set in this lab"))
                     .await;
                 return Ok(1);
             }
         }
     }
     if let Some(bad) = letters.chars().find(|c| !"SHabcdefiklmnpqrstuvxPRT".contains(*c)) {
-        shell.complain(io, format!("ulimit: -{bad}: invalid option")).await;
-        return super::misused("ulimit", io).await;
+        shell.print_error(io, format!("ulimit: -{bad}: invalid option")).await;
+        return super::print_usage_by_name("ulimit", io).await;
     }
-    let meant: Vec<char> = letters.chars().filter(|c| !"SH".contains(*c)).collect();
-    if meant.contains(&'a') || meant.len() > 1 {
-        shell.complain(io, "ulimit: several limits at once: not in this lab").await;
+    let resources: Vec<char> = letters.chars().filter(|c| !"SH".contains(*c)).collect();
+    if resources.contains(&'a') || resources.len() > 1 {
+        shell.print_error(io, "ulimit: several limits at once: not in this lab").await;
         return Ok(1);
     }
-    let letter = meant.first().copied().unwrap_or('f');
+    let letter = resources.first().copied().unwrap_or('f');
     let limit =
         LIMITS.iter().find(|(known, _)| *known == letter).map_or("unlimited", |(_, text)| text);
-    out(io, format!("{limit}\n").as_bytes()).await?;
+    write_stdout(io, format!("{limit}\n").as_bytes()).await?;
     Ok(0)
 }
 
 /// Programs use no CPU time.
-pub(super) async fn times(_shell: &mut Shell, _call: Call, io: &Io) -> Run {
-    out(io, b"0m0.000s 0m0.000s\n0m0.000s 0m0.000s\n").await?;
+pub(super) async fn times(_shell: &mut Shell, _call: Invocation, io: &Io) -> RunResult {
+    write_stdout(io, b"0m0.000s 0m0.000s\n0m0.000s 0m0.000s\n").await?;
     Ok(0)
 }

@@ -10,12 +10,12 @@ mod dirs;
 mod echo;
 mod exec;
 mod getopts;
+mod history_alias;
 mod jobs;
 mod limits;
 mod mapfile;
 mod options;
 mod read;
-mod recall;
 mod test;
 mod traps;
 mod vars;
@@ -23,28 +23,31 @@ mod vars;
 use std::future::Future;
 use std::pin::Pin;
 
-use posix::{ByteString, Given, Io, Options, Refused, WriteError, carry, flag, uncarry, value};
+use posix::{
+    ByteString, Io, OptionError, Options, ParsedArgs, WriteError, decode_lossless, encode_lossless,
+    flag, value,
+};
 
-use crate::shell::{Flow, Run, Shell};
+use crate::shell::{Flow, RunResult, Shell};
 
-pub(crate) type Running<'a> = Pin<Box<dyn Future<Output = Run> + 'a>>;
+pub(crate) type BuiltinFuture<'a> = Pin<Box<dyn Future<Output = RunResult> + 'a>>;
 
 /// The arguments of a builtin.
-pub(crate) struct Call {
+pub(crate) struct Invocation {
     /// The name that it was invoked with.
     pub(crate) name: String,
-    pub(crate) given: Given,
+    pub(crate) options: ParsedArgs,
     /// The operands, or all arguments if the builtin has no option table.
     pub(crate) words: Vec<String>,
 }
 
-impl Call {
-    fn has(&self, letter: char) -> bool {
-        self.given.has(letter)
+impl Invocation {
+    fn has_flag(&self, letter: char) -> bool {
+        self.options.has(letter)
     }
 
-    fn value(&self, letter: char) -> Option<String> {
-        self.given.bytes(letter).map(|value| carry(value))
+    fn option_value(&self, letter: char) -> Option<String> {
+        self.options.value_bytes(letter).map(|value| encode_lossless(value))
     }
 }
 
@@ -55,7 +58,7 @@ pub(crate) struct Builtin {
     /// `None` if the builtin parses its own arguments.
     pub(crate) options: Option<Options>,
     /// `None` if the builtin is not supported.
-    run: Option<for<'a> fn(&'a mut Shell, Call, &'a Io) -> Running<'a>>,
+    run: Option<for<'a> fn(&'a mut Shell, Invocation, &'a Io) -> BuiltinFuture<'a>>,
 }
 
 /// Whether the shell runs a command of that name itself.
@@ -65,10 +68,10 @@ pub fn is_builtin(name: &str) -> bool {
 
 /// How a builtin handles an option such as `-x`. `Some(None)` means that it has no such option;
 /// `None` that it has no option table.
-pub fn option_of_builtin(name: &str, option: &str) -> Option<Option<posix::Effect>> {
+pub fn builtin_option_support(name: &str, option: &str) -> Option<Option<posix::OptionSupport>> {
     match find(name)? {
-        Builtin { run: None, .. } => Some(Some(posix::Effect::Absent)),
-        Builtin { options, .. } => options.as_ref().map(|options| options.effect(option)),
+        Builtin { run: None, .. } => Some(Some(posix::OptionSupport::Unsupported)),
+        Builtin { options, .. } => options.as_ref().map(|options| options.support_for(option)),
     }
 }
 
@@ -88,16 +91,16 @@ macro_rules! builtin {
     };
 }
 
-const fn absent(name: &'static str) -> Builtin {
+const fn unsupported(name: &'static str) -> Builtin {
     Builtin { name, usage: "", options: None, run: None }
 }
 
 /// Options that end at the first operand, as those of all builtins do.
-const fn some(all: &'static [posix::Opt]) -> Option<Options> {
-    Some(Options::new(all).in_front())
+const fn option_table(all: &'static [posix::Opt]) -> Option<Options> {
+    Some(Options::new(all).stop_at_operand())
 }
 
-const NONE: Option<Options> = some(&[]);
+const NO_OPTIONS: Option<Options> = option_table(&[]);
 
 const DECLARE: Options = Options::new(&[
     flag('a', ""),
@@ -109,13 +112,13 @@ const DECLARE: Options = Options::new(&[
     flag('l', ""),
     flag('p', ""),
     flag('r', ""),
-    flag('t', "").idle(),
+    flag('t', "").ignored(),
     flag('u', ""),
     flag('x', ""),
 ])
-.without("n I")
-.in_front()
-.plus();
+.with_unsupported("n I")
+.stop_at_operand()
+.allow_plus_flags();
 
 const MAPFILE: Options = Options::new(&[
     value('d', ""),
@@ -125,47 +128,61 @@ const MAPFILE: Options = Options::new(&[
     flag('t', ""),
     value('u', ""),
 ])
-.without("C c")
-.in_front();
+.with_unsupported("C c")
+.stop_at_operand();
 
 /// All of bash 5.2.
 pub(crate) static BUILTINS: &[Builtin] = &[
-    builtin!(".", "filename [arguments]", NONE, calls::source),
-    builtin!(":", "", None, basic::nothing),
+    builtin!(".", "filename [arguments]", NO_OPTIONS, calls::source),
+    builtin!(":", "", None, basic::true_or_false),
     builtin!("[", "[ arg... ]", None, test::test),
-    builtin!("alias", "[-p] [name[=value] ... ]", some(&[flag('p', "")]), recall::alias),
-    builtin!("bg", "[job_spec ...]", NONE, jobs::bg),
-    absent("bind"),
+    builtin!(
+        "alias",
+        "[-p] [name[=value] ... ]",
+        option_table(&[flag('p', "")]),
+        history_alias::alias
+    ),
+    builtin!("bg", "[job_spec ...]", NO_OPTIONS, jobs::bg),
+    unsupported("bind"),
     // The only operand is a number, which may have a sign.
-    builtin!("break", "[n]", None, basic::leave_loop),
-    builtin!("builtin", "[shell-builtin [arg ...]]", NONE, calls::builtin),
-    absent("caller"),
+    builtin!("break", "[n]", None, basic::break_or_continue),
+    builtin!("builtin", "[shell-builtin [arg ...]]", NO_OPTIONS, calls::builtin),
+    unsupported("caller"),
     builtin!(
         "cd",
         "[-L|[-P [-e]] [-@]] [dir]",
-        some(&[flag('L', ""), flag('P', ""), flag('e', "").idle(), flag('@', "").idle(),]),
+        option_table(&[
+            flag('L', ""),
+            flag('P', ""),
+            flag('e', "").ignored(),
+            flag('@', "").ignored(),
+        ]),
         basic::cd
     ),
     builtin!(
         "command",
         "[-pVv] command [arg ...]",
-        some(&[flag('p', "").idle(), flag('V', ""), flag('v', "")]),
+        option_table(&[flag('p', "").ignored(), flag('V', ""), flag('v', "")]),
         calls::command
     ),
-    absent("compgen"),
+    unsupported("compgen"),
     // The console has its own completion and never calls a completion function.
     builtin!(
         "complete",
         "[-abcdefgjksuv] [-pr] [-DEI] [-o option] [-A action] [-G globpat] [-W wordlist] [-F function] [-C command] [-X filterpat] [-P prefix] [-S suffix] [name ...]",
         Some(
-            Options::new(&[value('F', "").idle(), value('o', "").idle(), flag('r', "").idle()])
-                .in_front()
-                .without("a b c d e f g j k s u v p D E I A G W C X P S")
+            Options::new(&[
+                value('F', "").ignored(),
+                value('o', "").ignored(),
+                flag('r', "").ignored()
+            ])
+            .stop_at_operand()
+            .with_unsupported("a b c d e f g j k s u v p D E I A G W C X P S")
         ),
-        basic::nothing
+        basic::true_or_false
     ),
-    absent("compopt"),
-    builtin!("continue", "[n]", None, basic::leave_loop),
+    unsupported("compopt"),
+    builtin!("continue", "[n]", None, basic::break_or_continue),
     builtin!(
         "declare",
         "[-aAfFgiIlnrtux] [name[=value] ...] or declare -p [-aAfFilnrtux] [name ...]",
@@ -177,50 +194,54 @@ pub(crate) static BUILTINS: &[Builtin] = &[
     builtin!(
         "disown",
         "[-h] [-ar] [jobspec ... | pid ...]",
-        some(&[flag('a', ""), flag('h', ""), flag('r', "")]),
+        option_table(&[flag('a', ""), flag('h', ""), flag('r', "")]),
         jobs::disown
     ),
     // Unknown options are printed as text.
     builtin!("echo", "[-neE] [arg ...]", None, echo::echo),
-    absent("enable"),
-    builtin!("eval", "[arg ...]", NONE, calls::eval),
+    unsupported("enable"),
+    builtin!("eval", "[arg ...]", NO_OPTIONS, calls::eval),
     builtin!(
         "exec",
         "[-cl] [-a name] [command [argument ...]] [redirection ...]",
-        Some(Options::new(&[]).in_front().without("a c l")),
+        Some(Options::new(&[]).stop_at_operand().with_unsupported("a c l")),
         exec::exec
     ),
     builtin!("exit", "[n]", None, basic::exit),
     builtin!(
         "export",
         "[-fn] [name[=value] ...] or export -p",
-        Some(Options::new(&[flag('n', ""), flag('p', "")]).in_front().without("f")),
+        Some(Options::new(&[flag('n', ""), flag('p', "")]).stop_at_operand().with_unsupported("f")),
         vars::export
     ),
-    builtin!("false", "", None, basic::nothing),
-    absent("fc"),
-    builtin!("fg", "[job_spec]", NONE, jobs::fg),
-    builtin!("getopts", "optstring name [arg ...]", NONE, getopts::getopts),
+    builtin!("false", "", None, basic::true_or_false),
+    unsupported("fc"),
+    builtin!("fg", "[job_spec]", NO_OPTIONS, jobs::fg),
+    builtin!("getopts", "optstring name [arg ...]", NO_OPTIONS, getopts::getopts),
     builtin!(
         "hash",
         "[-lr] [-p pathname] [-dt] [name ...]",
-        Some(Options::new(&[flag('r', "").idle(), flag('t', "")]).in_front().without("d l p")),
+        Some(
+            Options::new(&[flag('r', "").ignored(), flag('t', "")])
+                .stop_at_operand()
+                .with_unsupported("d l p")
+        ),
         calls::hash
     ),
-    absent("help"),
+    unsupported("help"),
     builtin!(
         "history",
         "[-c] [-d offset] [n] or history -anrw [filename] or history -ps arg [arg...]",
-        Some(Options::new(&[flag('c', "")]).in_front().without("a d n p r s w")),
-        recall::history
+        Some(Options::new(&[flag('c', "")]).stop_at_operand().with_unsupported("a d n p r s w")),
+        history_alias::history
     ),
     builtin!(
         "jobs",
         "[-lnprs] [jobspec ...] or jobs -x command [args]",
         Some(
             Options::new(&[flag('l', ""), flag('p', ""), flag('r', ""), flag('s', "")])
-                .in_front()
-                .without("n x")
+                .stop_at_operand()
+                .with_unsupported("n x")
         ),
         jobs::jobs
     ),
@@ -231,7 +252,7 @@ pub(crate) static BUILTINS: &[Builtin] = &[
         None,
         jobs::kill
     ),
-    builtin!("let", "arg [arg ...]", None, basic::calculate),
+    builtin!("let", "arg [arg ...]", None, basic::let_builtin),
     builtin!("local", "[option] name[=value] ...", Some(DECLARE), vars::declare),
     builtin!("logout", "[n]", None, basic::exit),
     builtin!(
@@ -244,7 +265,7 @@ pub(crate) static BUILTINS: &[Builtin] = &[
     // Its one option comes first, and a format may begin with a dash.
     builtin!("printf", "[-v var] format [arguments]", None, echo::printf),
     builtin!("pushd", "[-n] [+N | -N | dir]", None, dirs::pushd),
-    builtin!("pwd", "[-LP]", some(&[flag('L', ""), flag('P', "")]), basic::pwd),
+    builtin!("pwd", "[-LP]", option_table(&[flag('L', ""), flag('P', "")]), basic::pwd),
     builtin!(
         "read",
         "[-ers] [-a array] [-d delim] [-i text] [-n nchars] [-N nchars] [-p prompt] [-t timeout] [-u fd] [name ...]",
@@ -253,18 +274,18 @@ pub(crate) static BUILTINS: &[Builtin] = &[
                 value('a', ""),
                 value('d', ""),
                 // Terminal input always has line editing.
-                flag('e', "").idle(),
+                flag('e', "").ignored(),
                 value('n', ""),
                 value('N', ""),
                 value('p', ""),
                 flag('r', ""),
                 // The shell does not echo input.
-                flag('s', "").idle(),
+                flag('s', "").ignored(),
                 value('t', ""),
                 value('u', ""),
             ])
-            .in_front()
-            .without("i")
+            .stop_at_operand()
+            .with_unsupported("i")
         ),
         read::read
     ),
@@ -277,10 +298,14 @@ pub(crate) static BUILTINS: &[Builtin] = &[
     builtin!(
         "readonly",
         "[-aAf] [name[=value] ...] or readonly -p",
-        Some(Options::new(&[flag('a', ""), flag('A', ""), flag('p', "")]).in_front().without("f")),
+        Some(
+            Options::new(&[flag('a', ""), flag('A', ""), flag('p', "")])
+                .stop_at_operand()
+                .with_unsupported("f")
+        ),
         vars::readonly
     ),
-    builtin!("return", "[n]", None, basic::leave),
+    builtin!("return", "[n]", None, basic::return_builtin),
     // Options may start with `+`, and the argument of `-o` is optional.
     builtin!(
         "set",
@@ -292,25 +317,25 @@ pub(crate) static BUILTINS: &[Builtin] = &[
     builtin!(
         "shopt",
         "[-pqsu] [-o] [optname ...]",
-        some(&[flag('o', ""), flag('p', ""), flag('q', ""), flag('s', ""), flag('u', "")]),
+        option_table(&[flag('o', ""), flag('p', ""), flag('q', ""), flag('s', ""), flag('u', "")]),
         options::shopt
     ),
-    builtin!("source", "filename [arguments]", NONE, calls::source),
-    absent("suspend"),
+    builtin!("source", "filename [arguments]", NO_OPTIONS, calls::source),
+    unsupported("suspend"),
     builtin!("test", "[expr]", None, test::test),
-    builtin!("times", "", NONE, limits::times),
+    builtin!("times", "", NO_OPTIONS, limits::times),
     builtin!(
         "trap",
         "[-lp] [[arg] signal_spec ...]",
-        some(&[flag('l', ""), flag('p', "")]),
+        option_table(&[flag('l', ""), flag('p', "")]),
         traps::trap
     ),
-    builtin!("true", "", None, basic::nothing),
+    builtin!("true", "", None, basic::true_or_false),
     builtin!(
         "type",
         "[-afptP] name [name ...]",
-        some(&[flag('a', ""), flag('f', ""), flag('p', ""), flag('P', ""), flag('t', "")]),
-        calls::kind
+        option_table(&[flag('a', ""), flag('f', ""), flag('p', ""), flag('P', ""), flag('t', "")]),
+        calls::type_builtin
     ),
     builtin!(
         "typeset",
@@ -320,18 +345,28 @@ pub(crate) static BUILTINS: &[Builtin] = &[
     ),
     // Each letter selects a limit and may be followed by a number.
     builtin!("ulimit", "[-SHabcdefiklmnpqrstuvxPRT] [limit]", None, limits::ulimit),
-    builtin!("umask", "[-p] [-S] [mode]", some(&[flag('p', ""), flag('S', "")]), limits::umask),
-    builtin!("unalias", "[-a] name [name ...]", some(&[flag('a', "")]), recall::unalias),
+    builtin!(
+        "umask",
+        "[-p] [-S] [mode]",
+        option_table(&[flag('p', ""), flag('S', "")]),
+        limits::umask
+    ),
+    builtin!(
+        "unalias",
+        "[-a] name [name ...]",
+        option_table(&[flag('a', "")]),
+        history_alias::unalias
+    ),
     builtin!(
         "unset",
         "[-f] [-v] [-n] [name ...]",
-        Some(Options::new(&[flag('f', ""), flag('v', "")]).in_front().without("n")),
+        Some(Options::new(&[flag('f', ""), flag('v', "")]).stop_at_operand().with_unsupported("n")),
         vars::unset
     ),
     builtin!(
         "wait",
         "[-fn] [-p var] [id ...]",
-        some(&[flag('f', "").idle(), flag('n', ""), value('p', "")]),
+        option_table(&[flag('f', "").ignored(), flag('n', ""), value('p', "")]),
         jobs::wait
     ),
 ];
@@ -342,65 +377,74 @@ pub(crate) async fn run(
     shell: &mut Shell,
     args: Vec<String>,
     io: &Io,
-) -> Run {
+) -> RunResult {
     let mut words = args.into_iter();
     let name = words.next().unwrap_or_default();
     let Some(run) = builtin.run else {
-        shell.complain(io, format!("{name}: not in this lab")).await;
+        shell.print_error(io, format!("{name}: not in this lab")).await;
         return Ok(127);
     };
-    let mut call = Call { name, given: Given::default(), words: words.collect() };
+    let mut call = Invocation { name, options: ParsedArgs::default(), words: words.collect() };
     if let Some(options) = &builtin.options {
-        let words: Vec<ByteString> = call.words.iter().map(|word| uncarry(word).into()).collect();
-        match options.read(&words) {
-            Ok(given) => call.given = given,
-            Err(refused) => return refuse(shell, &call.name, builtin, &refused, io).await,
+        let words: Vec<ByteString> =
+            call.words.iter().map(|word| decode_lossless(word).into()).collect();
+        match options.parse(&words) {
+            Ok(given) => call.options = given,
+            Err(refused) => {
+                return report_option_error(shell, &call.name, builtin, &refused, io).await;
+            }
         }
-        let operands = call.given.operands.len();
+        let operands = call.options.operands.len();
         call.words.drain(..call.words.len() - operands);
     }
     run(shell, call, io).await
 }
 
-async fn refuse(shell: &Shell, name: &str, builtin: &Builtin, refused: &Refused, io: &Io) -> Run {
+async fn report_option_error(
+    shell: &Shell,
+    name: &str,
+    builtin: &Builtin,
+    refused: &OptionError,
+    io: &Io,
+) -> RunResult {
     let text = match refused {
-        Refused::Absent(option) => {
-            shell.complain(io, format!("{name}: {option}: not in this lab")).await;
+        OptionError::Unsupported(option) => {
+            shell.print_error(io, format!("{name}: {option}: not in this lab")).await;
             return Ok(2);
         }
-        Refused::Lacking(letter) => format!("-{letter}: option requires an argument"),
+        OptionError::MissingValue(letter) => format!("-{letter}: option requires an argument"),
         // Builtins have no long names.
-        refused if refused.word().starts_with("--") => "--: invalid option".into(),
-        refused => format!("{}: invalid option", refused.word()),
+        refused if refused.option_text().starts_with("--") => "--: invalid option".into(),
+        refused => format!("{}: invalid option", refused.option_text()),
     };
-    shell.complain(io, format!("{name}: {text}")).await;
-    usage(builtin, io).await
+    shell.print_error(io, format!("{name}: {text}")).await;
+    print_usage(builtin, io).await
 }
 
 /// The usage line has no shell name before it.
-async fn usage(builtin: &Builtin, io: &Io) -> Run {
+async fn print_usage(builtin: &Builtin, io: &Io) -> RunResult {
     let _ =
         io.write(2, format!("{0}: usage: {0} {1}\n", builtin.name, builtin.usage).as_bytes()).await;
     Ok(2)
 }
 
 /// Prints the usage of a builtin that detected the misuse itself.
-pub(crate) async fn misused(name: &str, io: &Io) -> Run {
+pub(crate) async fn print_usage_by_name(name: &str, io: &Io) -> RunResult {
     match find(name) {
-        Some(builtin) => usage(builtin, io).await,
+        Some(builtin) => print_usage(builtin, io).await,
         None => Ok(2),
     }
 }
 
 /// Writes to standard output; a broken pipe ends the subshell as SIGPIPE would.
-pub(crate) async fn out(io: &Io, bytes: &[u8]) -> Result<(), Flow> {
+pub(crate) async fn write_stdout(io: &Io, bytes: &[u8]) -> Result<(), Flow> {
     match io.write(1, bytes).await {
         Err(WriteError::BrokenPipe) => Err(Flow::Exit(141)),
         _ => Ok(()),
     }
 }
 
-/// Like [`out`], for a shell string.
-pub(crate) async fn say(io: &Io, text: &str) -> Result<(), Flow> {
-    out(io, &uncarry(text)).await
+/// Like [`write_stdout`], for a shell string.
+pub(crate) async fn print_text(io: &Io, text: &str) -> Result<(), Flow> {
+    write_stdout(io, &decode_lossless(text)).await
 }

@@ -4,21 +4,21 @@ use std::cmp::Ordering;
 use std::future::Future;
 use std::pin::Pin;
 
-use posix::regex::groups;
-use posix::{Io, Kind, path, uncarry};
+use posix::regex::match_groups;
+use posix::{Io, Kind, decode_lossless, path};
 
-use super::Call;
+use super::Invocation;
 use crate::flags::{self, NOCASEMATCH, XTRACE};
 use crate::lang::ast::Test;
-use crate::shell::{Flow, Run, Shell};
+use crate::shell::{Flow, RunResult, Shell};
 use crate::variables::Value;
 
-type Holds<'a> = Pin<Box<dyn Future<Output = Result<Result<bool, String>, Flow>> + 'a>>;
+type TestFuture<'a> = Pin<Box<dyn Future<Output = Result<Result<bool, String>, Flow>> + 'a>>;
 
-pub(super) async fn test(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn test(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let (name, mut args) = (call.name, call.words);
     if name == "[" && args.pop().as_deref() != Some("]") {
-        shell.complain(io, "[: missing `]'").await;
+        shell.print_error(io, "[: missing `]'").await;
         return Ok(2);
     }
     if let [op, fd] = args.as_slice()
@@ -26,21 +26,24 @@ pub(super) async fn test(shell: &mut Shell, call: Call, io: &Io) -> Run {
     {
         return Ok(i32::from(!is_terminal(io, fd)));
     }
-    match or(shell, &args) {
-        Ok(truth) => Ok(i32::from(!truth)),
+    match eval_expression(shell, &args) {
+        Ok(is_true) => Ok(i32::from(!is_true)),
         Err(error) => {
-            shell.complain(io, format!("{name}: {error}")).await;
+            shell.print_error(io, format!("{name}: {error}")).await;
             Ok(2)
         }
     }
 }
 
 /// `-o`, then `-a`, then `!`, then one comparison.
-fn or(shell: &Shell, args: &[String]) -> Result<bool, String> {
+fn eval_expression(shell: &Shell, args: &[String]) -> Result<bool, String> {
     if args.len() > 3 {
         for (word, any) in [("-o", true), ("-a", false)] {
             if let Some(at) = args.iter().rposition(|arg| arg == word) {
-                let (left, right) = (or(shell, &args[..at])?, or(shell, &args[at + 1..])?);
+                let (left, right) = (
+                    eval_expression(shell, &args[..at])?,
+                    eval_expression(shell, &args[at + 1..])?,
+                );
                 return Ok(if any { left || right } else { left && right });
             }
         }
@@ -49,12 +52,12 @@ fn or(shell: &Shell, args: &[String]) -> Result<bool, String> {
     match words.as_slice() {
         [] => Ok(false),
         [word] => Ok(!word.is_empty()),
-        [left, op, right] if binary(shell, left, op, right)?.is_some() => {
-            Ok(binary(shell, left, op, right)?.unwrap_or(false))
+        [left, op, right] if eval_binary(shell, left, op, right)?.is_some() => {
+            Ok(eval_binary(shell, left, op, right)?.unwrap_or(false))
         }
-        ["!", ..] => Ok(!or(shell, &args[1..])?),
-        ["(", .., ")"] => or(shell, &args[1..args.len() - 1]),
-        [op, word] => unary(shell, op, word),
+        ["!", ..] => Ok(!eval_expression(shell, &args[1..])?),
+        ["(", .., ")"] => eval_expression(shell, &args[1..args.len() - 1]),
+        [op, word] => eval_unary(shell, op, word),
         [_, op, _] => Err(format!("{op}: binary operator expected")),
         _ => Err("too many arguments".into()),
     }
@@ -62,20 +65,20 @@ fn or(shell: &Shell, args: &[String]) -> Result<bool, String> {
 
 impl Shell {
     /// `[[ ... ]]`.
-    pub(crate) async fn conditional(&mut self, test: &Test, io: &Io) -> Run {
-        match self.holds(test, io).await? {
-            Ok(truth) => Ok(i32::from(!truth)),
+    pub(crate) async fn run_conditional(&mut self, test: &Test, io: &Io) -> RunResult {
+        match self.eval_test(test, io).await? {
+            Ok(is_true) => Ok(i32::from(!is_true)),
             // An invalid regular expression fails without a message.
             Err(error) if error.is_empty() => Ok(2),
             Err(error) => {
-                self.complain(io, format!("[[: {error}")).await;
+                self.print_error(io, format!("[[: {error}")).await;
                 Ok(2)
             }
         }
     }
 
     /// Stores a match and its groups in `BASH_REMATCH`. Returns whether there was a match.
-    fn matched(&mut self, found: Vec<String>) -> bool {
+    fn set_rematch(&mut self, found: Vec<String>) -> bool {
         let is_found = !found.is_empty();
         let list = found.into_iter().enumerate().map(|(at, text)| (at as i64, text));
         self.vars.entry("BASH_REMATCH".into()).or_default().value = Value::List(list.collect());
@@ -84,29 +87,29 @@ impl Shell {
 
     /// Evaluates an operand of `[[ a -eq b ]]`. An invalid one is reported and yields `None`, which
     /// makes the test false.
-    async fn operand(&mut self, text: &str, io: &Io) -> Result<Option<i64>, Flow> {
-        match self.evaluate_for(Some("[["), text, io).await {
+    async fn eval_arith_operand(&mut self, text: &str, io: &Io) -> Result<Option<i64>, Flow> {
+        match self.eval_arith_in_command(Some("[["), text, io).await {
             Err(Flow::Abort(_)) => Ok(None),
             value => value.map(Some),
         }
     }
 
-    fn holds<'a>(&'a mut self, test: &'a Test, io: &'a Io) -> Holds<'a> {
+    fn eval_test<'a>(&'a mut self, test: &'a Test, io: &'a Io) -> TestFuture<'a> {
         Box::pin(async move {
             Ok(match test {
-                Test::Not(inner) => self.holds(inner, io).await?.map(|truth| !truth),
-                Test::And(left, right) => match self.holds(left, io).await? {
-                    Ok(true) => self.holds(right, io).await?,
+                Test::Not(inner) => self.eval_test(inner, io).await?.map(|is_true| !is_true),
+                Test::And(left, right) => match self.eval_test(left, io).await? {
+                    Ok(true) => self.eval_test(right, io).await?,
                     other => other,
                 },
-                Test::Or(left, right) => match self.holds(left, io).await? {
-                    Ok(false) => self.holds(right, io).await?,
+                Test::Or(left, right) => match self.eval_test(left, io).await? {
+                    Ok(false) => self.eval_test(right, io).await?,
                     other => other,
                 },
                 Test::Text(word) => {
-                    let text = self.text(word, io).await?;
-                    if self.switches.has(XTRACE) {
-                        self.trace(
+                    let text = self.expand_to_string(word, io).await?;
+                    if self.options.has(XTRACE) {
+                        self.print_xtrace(
                             &format!("[[ -n {} ]]", if text.is_empty() { "''" } else { &*text }),
                             io,
                         )
@@ -115,55 +118,61 @@ impl Shell {
                     Ok(!text.is_empty())
                 }
                 Test::Unary(op, word) => {
-                    let word = self.text(word, io).await?;
-                    if self.switches.has(XTRACE) {
-                        self.trace(
+                    let word = self.expand_to_string(word, io).await?;
+                    if self.options.has(XTRACE) {
+                        self.print_xtrace(
                             &format!("[[ {op} {} ]]", if word.is_empty() { "''" } else { &*word }),
                             io,
                         )
                         .await;
                     }
-                    if op == "-t" { Ok(is_terminal(io, &word)) } else { unary(self, op, &word) }
+                    if op == "-t" {
+                        Ok(is_terminal(io, &word))
+                    } else {
+                        eval_unary(self, op, &word)
+                    }
                 }
                 Test::Binary(left, op, right) => {
-                    let left = self.text(left, io).await?;
+                    let left = self.expand_to_string(left, io).await?;
                     let shown = if left.is_empty() { "''" } else { &*left };
                     match op.as_str() {
                         "=" | "==" | "!=" => {
-                            let pattern = self.pattern(right, io).await?;
-                            if self.switches.has(XTRACE) {
-                                self.trace(&format!("[[ {shown} {op} {pattern} ]]"), io).await;
+                            let pattern = self.expand_to_pattern(right, io).await?;
+                            if self.options.has(XTRACE) {
+                                self.print_xtrace(&format!("[[ {shown} {op} {pattern} ]]"), io)
+                                    .await;
                             }
-                            Ok(self.fits(&pattern, &left) == (op != "!="))
+                            Ok(self.matches_pattern(&pattern, &left) == (op != "!="))
                         }
                         "=~" => {
-                            let text = self.expression(right, io).await?;
-                            if self.switches.has(XTRACE) {
-                                self.trace(&format!("[[ {shown} =~ {text} ]]"), io).await;
+                            let text = self.expand_to_regex(right, io).await?;
+                            if self.options.has(XTRACE) {
+                                self.print_xtrace(&format!("[[ {shown} =~ {text} ]]"), io).await;
                             }
-                            let fold = self.switches.has(NOCASEMATCH);
-                            let found = groups(&text, &left, fold);
-                            found.map(|found| self.matched(found)).map_err(|_| String::new())
+                            let fold = self.options.has(NOCASEMATCH);
+                            let found = match_groups(&text, &left, fold);
+                            found.map(|found| self.set_rematch(found)).map_err(|_| String::new())
                         }
                         "-nt" | "-ot" | "<" | ">" => {
-                            let right = self.text(right, io).await?;
-                            if self.switches.has(XTRACE) {
+                            let right = self.expand_to_string(right, io).await?;
+                            if self.options.has(XTRACE) {
                                 let right = if right.is_empty() { "''" } else { &*right };
-                                self.trace(&format!("[[ {shown} {op} {right} ]]"), io).await;
+                                self.print_xtrace(&format!("[[ {shown} {op} {right} ]]"), io).await;
                             }
-                            binary(self, &left, op, &right).map(|truth| truth.unwrap_or(false))
+                            eval_binary(self, &left, op, &right)
+                                .map(|is_true| is_true.unwrap_or(false))
                         }
                         _ => {
                             // Both are expressions, unlike those of `[`.
-                            let right = self.text(right, io).await?;
-                            if self.switches.has(XTRACE) {
+                            let right = self.expand_to_string(right, io).await?;
+                            if self.options.has(XTRACE) {
                                 let right = if right.is_empty() { "''" } else { &*right };
-                                self.trace(&format!("[[ {shown} {op} {right} ]]"), io).await;
+                                self.print_xtrace(&format!("[[ {shown} {op} {right} ]]"), io).await;
                             }
-                            let Some(left) = self.operand(&left, io).await? else {
+                            let Some(left) = self.eval_arith_operand(&left, io).await? else {
                                 return Ok(Ok(false));
                             };
-                            let right = self.operand(&right, io).await?;
+                            let right = self.eval_arith_operand(&right, io).await?;
                             Ok(right.is_some_and(|right| compare(op, left.cmp(&right))))
                         }
                     }
@@ -173,8 +182,8 @@ impl Shell {
     }
 }
 
-fn unary(shell: &Shell, op: &str, word: &str) -> Result<bool, String> {
-    let path = path::normal(&shell.cwd, uncarry(word));
+fn eval_unary(shell: &Shell, op: &str, word: &str) -> Result<bool, String> {
+    let path = path::normalise(&shell.cwd, decode_lossless(word));
     let node = shell.kernel.files().node(&path).ok().filter(|_| !word.is_empty());
     let kind = node.as_ref().map(|node| &node.kind);
     let has_mode = |bits: u32| node.as_ref().is_some_and(|node| node.mode & bits != 0);
@@ -186,10 +195,10 @@ fn unary(shell: &Shell, op: &str, word: &str) -> Result<bool, String> {
         "-e" | "-a" => node.is_some(),
         "-r" => lets(posix::READ),
         "-w" => lets(posix::WRITE),
-        "-x" => lets(posix::RUN),
+        "-x" => lets(posix::EXECUTE),
         "-O" => node.as_ref().is_some_and(|node| node.owner.id == user.id),
         "-G" => node.as_ref().is_some_and(|node| node.owner.group == user.group),
-        "-L" | "-h" => shell.kernel.files().link(&path).is_some(),
+        "-L" | "-h" => shell.kernel.files().symlink_node(&path).is_some(),
         "-f" => matches!(kind, Some(Kind::File(_))),
         "-d" => matches!(kind, Some(Kind::Directory)),
         "-c" => matches!(kind, Some(Kind::Device(_))),
@@ -201,17 +210,19 @@ fn unary(shell: &Shell, op: &str, word: &str) -> Result<bool, String> {
         "-g" => has_mode(0o2000),
         "-k" => has_mode(0o1000),
         "-t" | "-p" | "-S" | "-b" | "-N" | "-R" => false,
-        "-o" => flags::by_name(word, true).is_some_and(|(switch, _)| shell.switches.has(switch)),
+        "-o" => {
+            flags::find_by_name(word, true).is_some_and(|(switch, _)| shell.options.has(switch))
+        }
         "-v" => match word.strip_suffix(']').and_then(|word| word.split_once('[')) {
-            Some((name, "@" | "*")) => !shell.items(name).is_empty(),
-            Some((name, key)) => shell.items(name).iter().any(|(known, _)| known == key),
+            Some((name, "@" | "*")) => !shell.array_entries(name).is_empty(),
+            Some((name, key)) => shell.array_entries(name).iter().any(|(known, _)| known == key),
             None => shell.var(word).is_some(),
         },
         _ => return Err(format!("{op}: unary operator expected")),
     })
 }
 
-fn binary(shell: &Shell, left: &str, op: &str, right: &str) -> Result<Option<bool>, String> {
+fn eval_binary(shell: &Shell, left: &str, op: &str, right: &str) -> Result<Option<bool>, String> {
     let order = match op {
         "=" | "==" => return Ok(Some(left == right)),
         "!=" => return Ok(Some(left != right)),
@@ -223,7 +234,7 @@ fn binary(shell: &Shell, left: &str, op: &str, right: &str) -> Result<Option<boo
             let modified = |name: &str| match shell
                 .kernel
                 .files()
-                .kind(&path::normal(&shell.cwd, uncarry(name)))
+                .kind(&path::normalise(&shell.cwd, decode_lossless(name)))
             {
                 Ok(Kind::File(file)) => Some(file.borrow().modified_us),
                 _ => None,
@@ -231,7 +242,9 @@ fn binary(shell: &Shell, left: &str, op: &str, right: &str) -> Result<Option<boo
             let (left, right) = (modified(left), modified(right));
             return Ok(Some(if op == "-nt" { left > right } else { left < right }));
         }
-        "-eq" | "-ne" | "-lt" | "-le" | "-gt" | "-ge" => number(left)?.cmp(&number(right)?),
+        "-eq" | "-ne" | "-lt" | "-le" | "-gt" | "-ge" => {
+            parse_integer(left)?.cmp(&parse_integer(right)?)
+        }
         _ => return Ok(None),
     };
     Ok(Some(compare(op, order)))
@@ -254,6 +267,6 @@ fn is_terminal(io: &Io, fd: &str) -> bool {
     fd.is_some_and(|fd| fd.is_terminal())
 }
 
-fn number(text: &str) -> Result<i64, String> {
+fn parse_integer(text: &str) -> Result<i64, String> {
     text.trim().parse().map_err(|_| format!("{text}: integer expression expected"))
 }

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use posix::Io;
 
-use super::{Call, say};
-use crate::lang::is_name;
-use crate::shell::{Run, Shell};
-use crate::variables::{Item, Letters, Map, Value, Variable};
+use super::{Invocation, print_text};
+use crate::lang::is_variable_name;
+use crate::shell::{RunResult, Shell};
+use crate::variables::{ArrayItem, AssocArray, CaseConversion, Value, Variable};
 
 /// An operand such as `name`, `name=value`, `name+=value` or `name[index]=value`.
 struct Operand<'a> {
@@ -17,7 +17,7 @@ struct Operand<'a> {
     value: Option<&'a str>,
 }
 
-fn operand(word: &str) -> Operand<'_> {
+fn parse_operand(word: &str) -> Operand<'_> {
     let (left, value) = match word.split_once('=') {
         Some((left, value)) => (left, Some(value)),
         None => (word, None),
@@ -34,10 +34,10 @@ fn operand(word: &str) -> Operand<'_> {
 }
 
 /// The array that an operand was given. Operands are the last of the words.
-fn list_of(shell: &mut Shell, call: &Call, at: usize) -> Option<Vec<Item>> {
-    let place = shell.words_given.checked_sub(call.words.len())? + at;
-    let found = shell.lists.iter().position(|(of, _)| *of == place)?;
-    Some(shell.lists.remove(found).1)
+fn array_operand(shell: &mut Shell, call: &Invocation, at: usize) -> Option<Vec<ArrayItem>> {
+    let place = shell.arg_count.checked_sub(call.words.len())? + at;
+    let found = shell.array_operands.iter().position(|(of, _)| *of == place)?;
+    Some(shell.array_operands.remove(found).1)
 }
 
 impl Shell {
@@ -45,7 +45,7 @@ impl Shell {
     fn assign_operand(
         &mut self,
         operand: &Operand<'_>,
-        list: Option<Vec<Item>>,
+        list: Option<Vec<ArrayItem>>,
     ) -> Result<(), String> {
         match (list, operand.value) {
             (Some(items), _) => self.assign_list(operand.name, items, operand.append),
@@ -57,47 +57,51 @@ impl Shell {
     }
 
     /// Prints the variables that match a predicate, in the format of `declare -p`.
-    async fn show_all(&self, io: &Io, holds: impl Fn(&Variable) -> bool) -> Run {
+    async fn print_declarations(&self, io: &Io, holds: impl Fn(&Variable) -> bool) -> RunResult {
         let shown = self.vars.iter().filter(|(_, variable)| holds(variable));
-        let text: String =
-            shown.map(|(name, variable)| format!("declare {}\n", variable.shown(name))).collect();
-        say(io, &text).await?;
+        let text: String = shown
+            .map(|(name, variable)| format!("declare {}\n", variable.format_declaration(name)))
+            .collect();
+        print_text(io, &text).await?;
         Ok(0)
     }
 }
 
-pub(super) async fn export(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn export(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     if call.words.is_empty() {
-        return shell.show_all(io, |variable| variable.exported).await;
+        return shell.print_declarations(io, |variable| variable.exported).await;
     }
-    marked(shell, &call, io, |variable, call| variable.exported = !call.has('n')).await
+    assign_with_attribute(shell, &call, io, |variable, call| {
+        variable.exported = !call.has_flag('n')
+    })
+    .await
 }
 
-pub(super) async fn readonly(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn readonly(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     if call.words.is_empty() {
-        return shell.show_all(io, |variable| variable.readonly).await;
+        return shell.print_declarations(io, |variable| variable.readonly).await;
     }
-    marked(shell, &call, io, |variable, _| variable.readonly = true).await
+    assign_with_attribute(shell, &call, io, |variable, _| variable.readonly = true).await
 }
 
 /// `export` and `readonly`: assigns, then sets an attribute.
-async fn marked(
+async fn assign_with_attribute(
     shell: &mut Shell,
-    call: &Call,
+    call: &Invocation,
     io: &Io,
-    mark: impl Fn(&mut Variable, &Call),
-) -> Run {
+    mark: impl Fn(&mut Variable, &Invocation),
+) -> RunResult {
     let mut status = 0;
     for (at, word) in call.words.iter().enumerate() {
-        let operand = operand(word);
-        if !is_name(operand.name) {
-            shell.complain(io, format!("{}: `{word}': not a valid identifier", call.name)).await;
+        let operand = parse_operand(word);
+        if !is_variable_name(operand.name) {
+            shell.print_error(io, format!("{}: `{word}': not a valid identifier", call.name)).await;
             status = 1;
             continue;
         }
-        let list = list_of(shell, call, at);
+        let list = array_operand(shell, call, at);
         if let Err(error) = shell.assign_operand(&operand, list) {
-            shell.complain(io, error).await;
+            shell.print_error(io, error).await;
             status = 1;
             continue;
         }
@@ -106,78 +110,80 @@ async fn marked(
     Ok(status)
 }
 
-pub(super) async fn declare(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn declare(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let is_local = call.name == "local";
-    if is_local && shell.calls.is_empty() {
-        shell.complain(io, "local: can only be used in a function").await;
+    if is_local && shell.call_stack.is_empty() {
+        shell.print_error(io, "local: can only be used in a function").await;
         return Ok(1);
     }
-    if call.has('f') || call.has('F') {
-        return functions(shell, &call, io).await;
+    if call.has_flag('f') || call.has_flag('F') {
+        return list_functions(shell, &call, io).await;
     }
-    let marks = "aAilrux".chars().any(|letter| call.has(letter) || call.given.unset(letter));
+    let marks =
+        "aAilrux".chars().any(|letter| call.has_flag(letter) || call.options.has_plus_flag(letter));
     if call.words.is_empty() {
-        let meant = |variable: &Variable| {
-            (!call.has('x') || variable.exported)
-                && (!call.has('r') || variable.readonly)
-                && (!call.has('i') || variable.integer)
-                && (!call.has('a') || matches!(variable.value, Value::List(_)))
-                && (!call.has('A') || matches!(variable.value, Value::Map(_)))
+        let is_selected = |variable: &Variable| {
+            (!call.has_flag('x') || variable.exported)
+                && (!call.has_flag('r') || variable.readonly)
+                && (!call.has_flag('i') || variable.integer)
+                && (!call.has_flag('a') || matches!(variable.value, Value::List(_)))
+                && (!call.has_flag('A') || matches!(variable.value, Value::Map(_)))
         };
-        return match marks || call.has('p') {
-            true => shell.show_all(io, meant).await,
+        return match marks || call.has_flag('p') {
+            true => shell.print_declarations(io, is_selected).await,
             false => super::options::show_variables(shell, io).await,
         };
     }
     let mut status = 0;
     for (at, word) in call.words.iter().enumerate() {
-        let operand = operand(word);
-        if call.has('p') {
+        let operand = parse_operand(word);
+        if call.has_flag('p') {
             match shell.vars.get(word) {
                 Some(variable) => {
-                    say(io, &format!("declare {}\n", variable.shown(word))).await?;
+                    print_text(io, &format!("declare {}\n", variable.format_declaration(word)))
+                        .await?;
                 }
                 None => {
-                    shell.complain(io, format!("{}: {word}: not found", call.name)).await;
+                    shell.print_error(io, format!("{}: {word}: not found", call.name)).await;
                     status = 1;
                 }
             }
             continue;
         }
-        if !is_name(operand.name) {
-            shell.complain(io, format!("{}: `{word}': not a valid identifier", call.name)).await;
+        if !is_variable_name(operand.name) {
+            shell.print_error(io, format!("{}: `{word}': not a valid identifier", call.name)).await;
             status = 1;
             continue;
         }
-        let list = list_of(shell, &call, at);
-        if let Err(error) = declared(shell, &call, &operand, list) {
-            shell.complain(io, format!("{}: {error}", call.name)).await;
+        let list = array_operand(shell, &call, at);
+        if let Err(error) = declare_variable(shell, &call, &operand, list) {
+            shell.print_error(io, format!("{}: {error}", call.name)).await;
             status = 1;
         }
     }
     Ok(status)
 }
 
-fn declared(
+fn declare_variable(
     shell: &mut Shell,
-    call: &Call,
+    call: &Invocation,
     operand: &Operand<'_>,
-    list: Option<Vec<Item>>,
+    list: Option<Vec<ArrayItem>>,
 ) -> Result<(), String> {
     let name = operand.name;
     if shell.vars.get(name).is_some_and(|variable| variable.readonly) {
         return Err(format!("{name}: readonly variable"));
     }
-    if !call.has('g') {
+    if !call.has_flag('g') {
         shell.make_local(name);
     }
     let variable = shell.vars.entry(name.into()).or_default();
-    match (&variable.value, call.has('A'), call.has('a')) {
+    match (&variable.value, call.has_flag('A'), call.has_flag('a')) {
         (Value::Unset, true, _) => {
-            (variable.value, variable.is_bare) = (Value::Map(Map::default()), true);
+            (variable.value, variable.is_unassigned) = (Value::Map(AssocArray::default()), true);
         }
         (Value::Unset, _, true) => {
-            (variable.value, variable.is_bare) = (Value::List(BTreeMap::new()), true);
+            (variable.value, variable.is_unassigned) = (Value::List(BTreeMap::new()), true);
         }
         (Value::Text(text), _, true) => {
             variable.value = Value::List(BTreeMap::from([(0, text.clone())]));
@@ -190,17 +196,18 @@ fn declared(
         }
         _ => {}
     }
-    let on = |letter, now: bool| (now || call.has(letter)) && !call.given.unset(letter);
+    let on =
+        |letter, now: bool| (now || call.has_flag(letter)) && !call.options.has_plus_flag(letter);
     variable.integer = on('i', variable.integer);
     variable.exported = on('x', variable.exported);
-    variable.letters = match call.given.last_of("lu") {
-        Some('l') => Some(Letters::Lower),
-        Some(_) => Some(Letters::Upper),
-        None if call.given.unset('l') || call.given.unset('u') => None,
-        None => variable.letters,
+    variable.case_conversion = match call.options.last_of("lu") {
+        Some('l') => Some(CaseConversion::Lower),
+        Some(_) => Some(CaseConversion::Upper),
+        None if call.options.has_plus_flag('l') || call.options.has_plus_flag('u') => None,
+        None => variable.case_conversion,
     };
     shell.assign_operand(operand, list)?;
-    if call.has('r')
+    if call.has_flag('r')
         && let Some(variable) = shell.vars.get_mut(name)
     {
         variable.readonly = true;
@@ -210,45 +217,47 @@ fn declared(
 
 /// `declare -F` and `-f`. Function bodies cannot be printed, since they are not kept in bash's
 /// format.
-async fn functions(shell: &mut Shell, call: &Call, io: &Io) -> Run {
-    if call.words.is_empty() && call.has('F') {
+async fn list_functions(shell: &mut Shell, call: &Invocation, io: &Io) -> RunResult {
+    if call.words.is_empty() && call.has_flag('F') {
         let text: String =
             shell.functions.keys().map(|name| format!("declare -f {name}\n")).collect();
-        say(io, &text).await?;
+        print_text(io, &text).await?;
         return Ok(0);
     }
     let missing = call.words.iter().any(|name| !shell.functions.contains_key(name));
-    if call.has('F') {
+    if call.has_flag('F') {
         for name in call.words.iter().filter(|name| shell.functions.contains_key(*name)) {
-            say(io, &format!("{name}\n")).await?;
+            print_text(io, &format!("{name}\n")).await?;
         }
     } else if !missing {
-        shell.complain(io, format!("{}: the text of a function: not in this lab", call.name)).await;
+        shell
+            .print_error(io, format!("{}: the text of a function: not in this lab", call.name))
+            .await;
     }
     Ok(i32::from(missing))
 }
 
-pub(super) async fn unset(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn unset(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let mut status = 0;
     for word in &call.words {
-        if call.has('f') {
+        if call.has_flag('f') {
             shell.functions.remove(word);
             continue;
         }
-        let operand = operand(word);
-        if !is_name(operand.name) {
-            if !call.has('v') && shell.functions.remove(word).is_some() {
+        let operand = parse_operand(word);
+        if !is_variable_name(operand.name) {
+            if !call.has_flag('v') && shell.functions.remove(word).is_some() {
                 continue;
             }
-            shell.complain(io, format!("unset: `{word}': not a valid identifier")).await;
+            shell.print_error(io, format!("unset: `{word}': not a valid identifier")).await;
             status = 1;
             continue;
         }
         match shell.unset(operand.name, operand.index) {
-            Ok(false) if !call.has('v') => drop(shell.functions.remove(word)),
+            Ok(false) if !call.has_flag('v') => drop(shell.functions.remove(word)),
             Ok(_) => {}
             Err(error) => {
-                shell.complain(io, format!("unset: {error}")).await;
+                shell.print_error(io, format!("unset: {error}")).await;
                 status = 1;
             }
         }
@@ -256,19 +265,19 @@ pub(super) async fn unset(shell: &mut Shell, call: Call, io: &Io) -> Run {
     Ok(status)
 }
 
-pub(super) async fn shift(shell: &mut Shell, call: Call, io: &Io) -> Run {
+pub(super) async fn shift(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
     let count = match call.words.first() {
         None => 1,
         Some(word) => match word.parse::<i64>() {
             Ok(count) => count,
             Err(_) => {
-                shell.complain(io, format!("shift: {word}: numeric argument required")).await;
+                shell.print_error(io, format!("shift: {word}: numeric argument required")).await;
                 return Ok(1);
             }
         },
     };
     let Ok(count) = usize::try_from(count) else {
-        shell.complain(io, format!("shift: {count}: shift count out of range")).await;
+        shell.print_error(io, format!("shift: {count}: shift count out of range")).await;
         return Ok(1);
     };
     if count > shell.positional.len() {

@@ -3,81 +3,83 @@
 use super::*;
 
 impl Shell {
-    pub(super) async fn compound(&mut self, kind: &Kind, io: &Io) -> Run {
+    pub(super) async fn run_compound(&mut self, kind: &CommandKind, io: &Io) -> RunResult {
         match kind {
-            Kind::Subshell(list) => {
+            CommandKind::Subshell(list) => {
                 Box::pin(self.check_fork(1, false, io)).await?;
                 let child = spawn_list(self.subshell(), list.clone(), io.clone());
-                self.wait_for(child).await
+                self.wait_for_subshell(child).await
             }
-            Kind::Group(list) => self.list(list, io).await,
-            Kind::If { branches, otherwise } => {
+            CommandKind::Group(list) => self.execute_list(list, io).await,
+            CommandKind::If { branches, otherwise } => {
                 for (condition, body) in branches {
-                    if self.condition(condition, io).await? == 0 {
-                        return self.list(body, io).await;
+                    if self.run_condition(condition, io).await? == 0 {
+                        return self.execute_list(body, io).await;
                     }
                 }
                 match otherwise {
-                    Some(body) => self.list(body, io).await,
+                    Some(body) => self.execute_list(body, io).await,
                     None => Ok(0),
                 }
             }
-            Kind::For { name, words, text, body } => {
-                Box::pin(self.for_each(name, words.as_deref(), text, body, io)).await
+            CommandKind::For { name, words, text, body } => {
+                Box::pin(self.run_for(name, words.as_deref(), text, body, io)).await
             }
-            Kind::ForArith { head, body } => Box::pin(self.for_numbers(head, body, io)).await,
-            Kind::Arith(word) => {
-                self.debug(io).await?;
-                match self.arithmetic(word, io).await {
+            CommandKind::ForArith { head, body } => {
+                Box::pin(self.run_arith_for(head, body, io)).await
+            }
+            CommandKind::Arith(word) => {
+                self.run_debug_trap(io).await?;
+                match self.eval_optional_arith(word, io).await {
                     Err(Flow::Abort(status)) => Ok(status),
                     value => Ok(i32::from(value? == 0)),
                 }
             }
-            Kind::Test(test) => {
-                self.debug(io).await?;
-                Box::pin(self.conditional(test, io)).await
+            CommandKind::Test(test) => {
+                self.run_debug_trap(io).await?;
+                Box::pin(self.run_conditional(test, io)).await
             }
-            Kind::While { until, condition, body } => {
-                Box::pin(self.repeat(*until, condition, body, io)).await
+            CommandKind::While { until, condition, body } => {
+                Box::pin(self.run_while(*until, condition, body, io)).await
             }
-            Kind::Case { word, arms, text } => {
-                if self.switches.has(XTRACE) {
-                    self.trace(text, io).await;
+            CommandKind::Case { word, arms, text } => {
+                if self.options.has(XTRACE) {
+                    self.print_xtrace(text, io).await;
                 }
-                Box::pin(self.case(word, arms, io)).await
+                Box::pin(self.run_case(word, arms, io)).await
             }
-            Kind::Simple { .. } | Kind::Function { .. } => Ok(0),
+            CommandKind::Simple { .. } | CommandKind::Function { .. } => Ok(0),
         }
     }
 
-    async fn for_each(
+    async fn run_for(
         &mut self,
         name: &str,
         words: Option<&[Word]>,
         text: &str,
         body: &List,
         io: &Io,
-    ) -> Run {
-        if !is_name(name) {
-            self.complain(io, format!("`{name}': not a valid identifier")).await;
+    ) -> RunResult {
+        if !is_variable_name(name) {
+            self.print_error(io, format!("`{name}': not a valid identifier")).await;
             return Ok(1);
         }
         let values = match words {
-            Some(words) => self.fields(words, io).await?,
+            Some(words) => self.expand_words(words, io).await?,
             None => self.positional.clone(),
         };
         let mut status = 0;
         for value in values {
-            self.kernel.step().await;
-            if self.switches.has(XTRACE) {
-                self.trace(text, io).await;
+            self.kernel.charge_step().await;
+            if self.options.has(XTRACE) {
+                self.print_xtrace(text, io).await;
             }
-            self.debug(io).await?;
+            self.run_debug_trap(io).await?;
             if let Err(error) = self.assign(name, None, value, false) {
-                self.complain(io, error).await;
-                return if self.switches.has(ERREXIT) { Err(self.abandon()) } else { Ok(1) };
+                self.print_error(io, error).await;
+                return if self.options.has(ERREXIT) { Err(self.abort_flow()) } else { Ok(1) };
             }
-            match self.round(body, io).await? {
+            match self.run_iteration(body, io).await? {
                 Some(done) => status = done,
                 None => return Ok(0),
             }
@@ -85,107 +87,113 @@ impl Shell {
         Ok(status)
     }
 
-    async fn for_numbers(
+    async fn run_arith_for(
         &mut self,
         [init, condition, step]: &[Word; 3],
         body: &List,
         io: &Io,
-    ) -> Run {
-        self.arithmetic(init, io).await?;
+    ) -> RunResult {
+        self.eval_optional_arith(init, io).await?;
         let mut status = 0;
         loop {
-            self.kernel.step().await;
-            let is_blank = condition.iter().all(Part::is_blank);
-            if !is_blank && self.arithmetic(condition, io).await? == 0 {
+            self.kernel.charge_step().await;
+            let is_blank = condition.iter().all(WordPart::is_blank);
+            if !is_blank && self.eval_optional_arith(condition, io).await? == 0 {
                 return Ok(status);
             }
-            match self.round(body, io).await? {
+            match self.run_iteration(body, io).await? {
                 Some(done) => status = done,
                 None => return Ok(0),
             }
-            self.arithmetic(step, io).await?;
+            self.eval_optional_arith(step, io).await?;
         }
     }
 
     /// `while` and `until`.
-    async fn repeat(&mut self, until: bool, condition: &List, body: &List, io: &Io) -> Run {
+    async fn run_while(
+        &mut self,
+        until: bool,
+        condition: &List,
+        body: &List,
+        io: &Io,
+    ) -> RunResult {
         let mut status = 0;
         loop {
-            self.kernel.step().await;
-            if (self.condition(condition, io).await? == 0) == until {
+            self.kernel.charge_step().await;
+            if (self.run_condition(condition, io).await? == 0) == until {
                 return Ok(status);
             }
-            match self.round(body, io).await? {
+            match self.run_iteration(body, io).await? {
                 Some(done) => status = done,
                 None => return Ok(0),
             }
         }
     }
 
-    async fn case(&mut self, word: &Word, arms: &[Arm], io: &Io) -> Run {
-        let text = self.text(word, io).await?;
+    async fn run_case(&mut self, word: &Word, arms: &[CaseArm], io: &Io) -> RunResult {
+        let text = self.expand_to_string(word, io).await?;
         let (mut status, mut runs_next) = (0, false);
         for arm in arms {
             if !std::mem::take(&mut runs_next) {
                 let mut found = false;
                 for pattern in &arm.patterns {
-                    let pattern = self.pattern(pattern, io).await?;
-                    found |= !found && self.fits(&pattern, &text);
+                    let pattern = self.expand_to_pattern(pattern, io).await?;
+                    found |= !found && self.matches_pattern(&pattern, &text);
                 }
                 if !found {
                     continue;
                 }
             }
-            status = self.list(&arm.body, io).await?;
-            match arm.then {
-                Then::End => return Ok(status),
-                Then::Next => runs_next = true,
-                Then::Test => {}
+            status = self.execute_list(&arm.body, io).await?;
+            match arm.terminator {
+                ArmTerminator::Break => return Ok(status),
+                ArmTerminator::FallThrough => runs_next = true,
+                ArmTerminator::TestNext => {}
             }
         }
         Ok(status)
     }
 
     /// Whether a text matches a pattern, by `shopt nocasematch`.
-    pub(crate) fn fits(&self, pattern: &str, text: &str) -> bool {
-        match self.switches.has(NOCASEMATCH) {
+    pub(crate) fn matches_pattern(&self, pattern: &str, text: &str) -> bool {
+        match self.options.has(NOCASEMATCH) {
             true => pattern::matches(&pattern.to_lowercase(), &text.to_lowercase()),
             false => pattern::matches(pattern, text),
         }
     }
 
     /// Runs one iteration. Returns its status, or `None` on `break`.
-    async fn round(&mut self, body: &List, io: &Io) -> Result<Option<i32>, Flow> {
-        self.loops += 1;
-        let run = self.list(body, io).await;
-        self.loops -= 1;
-        loop_flow(run)
+    async fn run_iteration(&mut self, body: &List, io: &Io) -> Result<Option<i32>, Flow> {
+        self.loop_depth += 1;
+        let run = self.execute_list(body, io).await;
+        self.loop_depth -= 1;
+        handle_loop_flow(run)
     }
 
     /// An expression that may be blank.
-    async fn arithmetic(&mut self, word: &Word, io: &Io) -> Result<i64, Flow> {
-        if word.iter().all(Part::is_blank) {
+    async fn eval_optional_arith(&mut self, word: &Word, io: &Io) -> Result<i64, Flow> {
+        if word.iter().all(WordPart::is_blank) {
             return Ok(0);
         }
-        let text = self.text(word, io).await?;
-        if self.switches.has(XTRACE) {
-            self.trace(&format!("(( {} ))", text.trim()), io).await;
+        let text = self.expand_to_string(word, io).await?;
+        if self.options.has(XTRACE) {
+            self.print_xtrace(&format!("(( {} ))", text.trim()), io).await;
         }
-        self.evaluate_for(Some("(("), &text, io).await
+        self.eval_arith_in_command(Some("(("), &text, io).await
     }
 
     /// A condition's failure never ends a `set -e` shell.
-    async fn condition(&mut self, list: &List, io: &Io) -> Run {
-        let before = std::mem::replace(&mut self.asked, true);
-        let run = self.list(list, io).await;
-        self.asked = before;
+    async fn run_condition(&mut self, list: &List, io: &Io) -> RunResult {
+        let before = std::mem::replace(&mut self.is_status_tested, true);
+        let run = self.execute_list(list, io).await;
+        self.is_status_tested = before;
         run
     }
 }
 
 /// Handles `break` and `continue`: `None` leaves this loop, and higher counts propagate with one
 /// level less.
-fn loop_flow(run: Run) -> Result<Option<i32>, Flow> {
+fn handle_loop_flow(run: RunResult) -> Result<Option<i32>, Flow> {
     match run {
         Ok(status) => Ok(Some(status)),
         Err(Flow::Break(1)) => Ok(None),

@@ -41,15 +41,15 @@ pub struct Pipeline {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Command {
-    pub kind: Kind,
+    pub kind: CommandKind,
     pub redirects: Vec<Redirect>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub enum Kind {
+pub enum CommandKind {
     Simple {
         assigns: Vec<Assign>,
-        /// The operands of `declare` and its variants may be a [`Part::Assign`].
+        /// The operands of `declare` and its variants may be a [`WordPart::Assign`].
         words: Vec<Word>,
     },
     Subshell(Rc<List>),
@@ -81,7 +81,7 @@ pub enum Kind {
     Test(Test),
     Case {
         word: Word,
-        arms: Vec<Arm>,
+        arms: Vec<CaseArm>,
         /// As typed up to `in`, for `set -x`.
         text: String,
     },
@@ -93,21 +93,21 @@ pub enum Kind {
 
 /// An arm of `case`.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Arm {
+pub struct CaseArm {
     pub patterns: Vec<Word>,
     pub body: List,
-    pub then: Then,
+    pub terminator: ArmTerminator,
 }
 
 /// The terminator of a `case` arm, which decides where execution continues.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Then {
+pub enum ArmTerminator {
     /// `;;`
-    End,
+    Break,
     /// `;&`: the next arm, whatever its patterns.
-    Next,
+    FallThrough,
     /// `;;&`: the next arm that matches.
-    Test,
+    TestNext,
 }
 
 /// `name=value`, `name+=value`, `name[index]=value` or `name=(values)`.
@@ -116,20 +116,20 @@ pub struct Assign {
     pub name: String,
     pub index: Option<Word>,
     pub append: bool,
-    pub value: Assigned,
+    pub value: AssignValue,
     /// As typed, for `set -x`.
     pub text: String,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub enum Assigned {
+pub enum AssignValue {
     Text(Word),
-    List(Vec<Element>),
+    List(Vec<ArrayElement>),
 }
 
 /// One of the values of an array: `[index]=value`, or a word that may become several.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Element {
+pub struct ArrayElement {
     pub index: Option<Word>,
     pub append: bool,
     pub value: Word,
@@ -176,16 +176,16 @@ pub enum RedirectKind {
 }
 
 /// A word before expansion.
-pub type Word = Vec<Part>;
+pub type Word = Vec<WordPart>;
 
 #[derive(Clone, Debug, PartialEq)]
-pub enum Part {
+pub enum WordPart {
     /// Plain text: subject to globbing.
     Literal(String),
     /// Text that quotes or a backslash protect.
     Quoted(String),
     /// `"..."`.
-    Double(Vec<Part>),
+    DoubleQuoted(Vec<WordPart>),
     /// An unquoted `~` or `~/` at the start of a word.
     Tilde,
     Param(Box<Param>),
@@ -197,15 +197,15 @@ pub enum Part {
         writes: bool,
     },
     /// A `${...}` that cannot be read.
-    Bad(String),
+    BadSubstitution(String),
     /// An operand of `declare` or a variant. It is the only part of its word.
     Assign(Box<Assign>),
 }
 
-impl Part {
+impl WordPart {
     /// Nothing but blanks, as they were typed.
     pub(crate) fn is_blank(&self) -> bool {
-        matches!(self, Part::Literal(text) if text.trim().is_empty())
+        matches!(self, WordPart::Literal(text) if text.trim().is_empty())
     }
 }
 
@@ -245,7 +245,7 @@ pub enum ParamOp {
         pattern: Word,
     },
     Replace {
-        place: Place,
+        mode: ReplaceMode,
         pattern: Word,
         with: Word,
     },
@@ -269,7 +269,7 @@ pub enum ParamOp {
 
 /// Which matches are replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum ReplaceMode {
     First,
     All,
     Start,

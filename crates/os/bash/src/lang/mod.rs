@@ -8,5 +8,5 @@ mod parser;
 mod redirect;
 mod word;
 
-pub(crate) use parser::{Aliases, Parser, is_name, parse_with, read};
-pub use parser::{Reading, SyntaxError, Wanted, parse};
+pub(crate) use parser::{Aliases, Parser, is_variable_name, parse_interactive, parse_with_aliases};
+pub use parser::{Continuation, ParsedInput, SyntaxError, parse};

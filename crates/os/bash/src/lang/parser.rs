@@ -18,42 +18,42 @@ pub struct SyntaxError {
     /// bash's message without the `bash: ` prefix.
     pub text: String,
     /// Set if more input could complete the text.
-    pub(super) wanted: Option<Wanted>,
+    pub(super) continuation: Option<Continuation>,
 }
 
 impl SyntaxError {
     pub(super) fn new(text: impl Into<String>) -> SyntaxError {
-        SyntaxError { text: text.into(), wanted: None }
+        SyntaxError { text: text.into(), continuation: None }
     }
 
     /// Marks an error as coming from nested text, which further lines cannot complete.
-    pub(super) fn inner(self) -> SyntaxError {
-        SyntaxError { wanted: None, ..self }
+    pub(super) fn into_nested(self) -> SyntaxError {
+        SyntaxError { continuation: None, ..self }
     }
 }
 
 /// The input needed to complete an unfinished text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Wanted {
+pub enum Continuation {
     /// Any line may do.
-    More,
+    AnyLine,
     /// A line with this character.
     Char(char),
     /// The end of a here-document that began on line `from`, counted from 1.
-    Line { text: String, strip_tabs: bool, from: u32 },
+    HeredocEnd { text: String, strip_tabs: bool, from: u32 },
 }
 
 /// The result of parsing interactive input.
-pub enum Reading {
+pub enum ParsedInput {
     Commands(List),
-    Unfinished(Wanted),
-    Wrong(SyntaxError),
+    Unfinished(Continuation),
+    Invalid(SyntaxError),
 }
 
 /// Aliases by name.
 pub(crate) type Aliases = BTreeMap<String, String>;
 
-pub(super) type Parse<T> = Result<T, SyntaxError>;
+pub(super) type ParseResult<T> = Result<T, SyntaxError>;
 
 /// Deepest nesting of compound commands, substitutions and quotes.
 const DEPTH_MAX: usize = posix::limits::SYNTAX_NESTING.max;
@@ -68,24 +68,24 @@ const ALIASES_MAX: u32 = posix::limits::ALIASES.max as u32;
 
 /// Parses a whole console line or block.
 pub fn parse(text: &str) -> Result<List, SyntaxError> {
-    Parser::new(text, 0).whole()
+    Parser::new(text, 0).parse_all()
 }
 
 /// Like [`parse`], with alias expansion.
-pub(crate) fn parse_with(text: &str, aliases: &Rc<Aliases>) -> Result<List, SyntaxError> {
-    Parser { aliases: Some(aliases.clone()), ..Parser::new(text, 0) }.whole()
+pub(crate) fn parse_with_aliases(text: &str, aliases: &Rc<Aliases>) -> Result<List, SyntaxError> {
+    Parser { aliases: Some(aliases.clone()), ..Parser::new(text, 0) }.parse_all()
 }
 
 /// Parses the input typed so far. Its last line ends with a newline.
-pub(crate) fn read(text: &str, aliases: &Rc<Aliases>) -> Reading {
+pub(crate) fn parse_interactive(text: &str, aliases: &Rc<Aliases>) -> ParsedInput {
     let mut parser = Parser { aliases: Some(aliases.clone()), ..Parser::new(text, 0) };
-    let parsed = parser.whole();
-    match (parser.open, parsed) {
-        (Some(wanted), _) | (None, Err(SyntaxError { wanted: Some(wanted), .. })) => {
-            Reading::Unfinished(wanted)
+    let parsed = parser.parse_all();
+    match (parser.continuation, parsed) {
+        (Some(wanted), _) | (None, Err(SyntaxError { continuation: Some(wanted), .. })) => {
+            ParsedInput::Unfinished(wanted)
         }
-        (None, Ok(list)) => Reading::Commands(list),
-        (None, Err(error)) => Reading::Wrong(error),
+        (None, Ok(list)) => ParsedInput::Commands(list),
+        (None, Err(error)) => ParsedInput::Invalid(error),
     }
 }
 
@@ -95,25 +95,25 @@ pub(crate) struct Parser {
     pub(super) at: usize,
     pub(super) depth: usize,
     /// Set if the text parses but expects another line.
-    pub(super) open: Option<Wanted>,
+    pub(super) continuation: Option<Continuation>,
     /// Position and line count of each here-document body removed from the text.
-    pub(super) cuts: Vec<(usize, u32)>,
+    pub(super) removed_heredocs: Vec<(usize, u32)>,
     /// A position and the line count up to it.
-    counted: (usize, u32),
+    line_cache: (usize, u32),
     aliases: Option<Rc<Aliases>>,
     /// Aliases being expanded, each with the end of its text. They are not expanded recursively.
-    inside: Vec<(String, usize)>,
-    expanded: u32,
+    active_aliases: Vec<(String, usize)>,
+    alias_expansions: u32,
 }
 
-pub(super) fn unexpected(token: &str) -> SyntaxError {
+pub(super) fn unexpected_token_error(token: &str) -> SyntaxError {
     let token = if token == "\n" { "newline" } else { token };
     SyntaxError::new(format!("syntax error near unexpected token `{token}'"))
 }
 
-pub(super) fn end_of_file() -> SyntaxError {
-    let wanted = Some(Wanted::More);
-    SyntaxError { wanted, ..SyntaxError::new("syntax error: unexpected end of file") }
+pub(super) fn unexpected_eof_error() -> SyntaxError {
+    let continuation = Some(Continuation::AnyLine);
+    SyntaxError { continuation, ..SyntaxError::new("syntax error: unexpected end of file") }
 }
 
 impl Parser {
@@ -123,22 +123,22 @@ impl Parser {
             text,
             at: 0,
             depth,
-            open: None,
-            cuts: Vec::new(),
-            counted: (0, 1),
+            continuation: None,
+            removed_heredocs: Vec::new(),
+            line_cache: (0, 1),
             aliases: None,
-            inside: Vec::new(),
-            expanded: 0,
+            active_aliases: Vec::new(),
+            alias_expansions: 0,
         }
     }
 
     /// A text to be read line by line with [`Parser::next_line`].
-    pub(crate) fn script(text: &str) -> Self {
+    pub(crate) fn for_script(text: &str) -> Self {
         Parser::new(text, 0)
     }
 
     /// Parses the next line, expanding aliases in place. Returns `None` at the end.
-    pub(crate) fn next_line(&mut self, aliases: Option<&Rc<Aliases>>) -> Parse<Option<List>> {
+    pub(crate) fn next_line(&mut self, aliases: Option<&Rc<Aliases>>) -> ParseResult<Option<List>> {
         self.aliases = aliases.cloned();
         self.skip_newlines();
         if self.peek().is_none() {
@@ -146,7 +146,7 @@ impl Parser {
         }
         let mut list = Vec::new();
         loop {
-            let ended = self.item(&mut list)?;
+            let ended = self.parse_list_item(&mut list)?;
             self.skip_blanks();
             match self.peek() {
                 None => return Ok(Some(list)),
@@ -156,7 +156,9 @@ impl Parser {
                 }
                 Some(_) if ended => {}
                 Some(_) => {
-                    return Err(self.token().map_or_else(end_of_file, |token| unexpected(&token)));
+                    return Err(self.peek_token().map_or_else(unexpected_eof_error, |token| {
+                        unexpected_token_error(&token)
+                    }));
                 }
             }
         }
@@ -173,32 +175,32 @@ impl Parser {
         self.text[start.min(self.at)..self.at].iter().collect()
     }
 
-    pub(crate) fn place(&self) -> usize {
+    pub(crate) fn position(&self) -> usize {
         self.at
     }
 
     /// Number of the line here, from 1.
-    fn line(&mut self) -> u32 {
-        let (from, mut line) = self.counted;
+    fn line_number(&mut self) -> u32 {
+        let (from, mut line) = self.line_cache;
         if from > self.at {
             return line;
         }
         line += self.text[from..self.at].iter().filter(|c| **c == '\n').count() as u32;
         let at = self.at;
-        self.cuts.retain(|(cut, lines)| {
+        self.removed_heredocs.retain(|(cut, lines)| {
             let is_before = *cut <= at;
             line += if is_before { *lines } else { 0 };
             !is_before
         });
-        self.counted = (at, line);
+        self.line_cache = (at, line);
         line
     }
 
-    fn whole(&mut self) -> Parse<List> {
-        let list = self.list()?;
-        match self.token() {
+    fn parse_all(&mut self) -> ParseResult<List> {
+        let list = self.parse_list()?;
+        match self.peek_token() {
             None => Ok(list),
-            Some(token) => Err(unexpected(&token)),
+            Some(token) => Err(unexpected_token_error(&token)),
         }
     }
 
@@ -214,7 +216,10 @@ impl Parser {
         text.chars().enumerate().all(|(i, c)| self.peek_at(i) == Some(c))
     }
 
-    pub(super) fn deeper<T>(&mut self, parse: impl FnOnce(&mut Self) -> Parse<T>) -> Parse<T> {
+    pub(super) fn parse_nested<T>(
+        &mut self,
+        parse: impl FnOnce(&mut Self) -> ParseResult<T>,
+    ) -> ParseResult<T> {
         if self.depth >= DEPTH_MAX {
             return Err(SyntaxError::new(format!("maximum nesting depth exceeded ({DEPTH_MAX})")));
         }
@@ -229,7 +234,7 @@ impl Parser {
         loop {
             match self.peek() {
                 Some(' ' | '\t') => self.at += 1,
-                Some('\\') if self.peek_at(1) == Some('\n') => self.continuation(),
+                Some('\\') if self.peek_at(1) == Some('\n') => self.skip_continuation(),
                 Some('#') => {
                     while self.peek().is_some_and(|c| c != '\n') {
                         self.at += 1;
@@ -241,10 +246,10 @@ impl Parser {
     }
 
     /// Skips a backslash and the newline after it.
-    pub(super) fn continuation(&mut self) {
+    pub(super) fn skip_continuation(&mut self) {
         self.at += 2;
         if self.at == self.text.len() {
-            self.open = Some(Wanted::More);
+            self.continuation = Some(Continuation::AnyLine);
         }
     }
 
@@ -258,13 +263,13 @@ impl Parser {
         }
     }
 
-    pub(super) fn operator(&self) -> Option<&'static str> {
+    pub(super) fn peek_operator(&self) -> Option<&'static str> {
         OPERATORS.into_iter().find(|op| self.starts_with(op))
     }
 
     pub(super) fn eat(&mut self, operator: &str) -> bool {
         self.skip_blanks();
-        let found = self.operator() == Some(operator);
+        let found = self.peek_operator() == Some(operator);
         if found {
             self.at += operator.len();
         }
@@ -272,25 +277,25 @@ impl Parser {
     }
 
     /// The next token as error messages name it.
-    pub(super) fn token(&mut self) -> Option<String> {
+    pub(super) fn peek_token(&mut self) -> Option<String> {
         self.skip_blanks();
-        if let Some(op) = self.operator() {
+        if let Some(op) = self.peek_operator() {
             return Some(op.into());
         }
         match self.peek()? {
             '\n' => Some("\n".into()),
-            _ => Some(self.raw_word()),
+            _ => Some(self.peek_raw_word()),
         }
     }
 
     /// The characters up to the next blank or operator, for keywords and messages.
-    pub(super) fn raw_word(&self) -> String {
+    pub(super) fn peek_raw_word(&self) -> String {
         self.text[self.at..].iter().take_while(|c| !" \t\n;&|()<>".contains(**c)).collect()
     }
 
-    fn keyword(&mut self) -> Option<String> {
+    fn peek_keyword(&mut self) -> Option<String> {
         self.skip_blanks();
-        let word = self.raw_word();
+        let word = self.peek_raw_word();
         let known = [
             "if", "then", "elif", "else", "fi", "for", "while", "until", "do", "done", "case",
             "esac", "{", "}", "!", "in", "function", "[[", "time", "select", "coproc",
@@ -298,17 +303,19 @@ impl Parser {
         known.contains(&word.as_str()).then_some(word)
     }
 
-    fn expect_keyword(&mut self, keyword: &str) -> Parse<()> {
+    fn expect_keyword(&mut self, keyword: &str) -> ParseResult<()> {
         self.skip_newlines();
-        if self.keyword().as_deref() == Some(keyword) {
+        if self.peek_keyword().as_deref() == Some(keyword) {
             self.at += keyword.len();
             return Ok(());
         }
-        Err(self.token().map_or_else(end_of_file, |token| unexpected(&token)))
+        Err(self
+            .peek_token()
+            .map_or_else(unexpected_eof_error, |token| unexpected_token_error(&token)))
     }
 
     /// Parses commands up to a token that cannot start one. The caller checks that token.
-    pub(super) fn list(&mut self) -> Parse<List> {
+    pub(super) fn parse_list(&mut self) -> ParseResult<List> {
         let mut list = Vec::new();
         loop {
             self.skip_newlines();
@@ -316,42 +323,44 @@ impl Parser {
                 None => true,
                 Some(_) if [";;", ";&", ")"].iter().any(|end| self.starts_with(end)) => true,
                 Some(_) => matches!(
-                    self.keyword().as_deref(),
+                    self.peek_keyword().as_deref(),
                     Some("then" | "elif" | "else" | "fi" | "do" | "done" | "esac" | "}")
                 ),
             };
             if stop {
                 return Ok(list);
             }
-            if !self.item(&mut list)? && self.peek() != Some('\n') {
+            if !self.parse_list_item(&mut list)? && self.peek() != Some('\n') {
                 return Ok(list);
             }
         }
     }
 
     /// An and-or list, and whether a `;` or `&` ended it.
-    fn item(&mut self, list: &mut List) -> Parse<bool> {
-        let and_or = Rc::new(self.and_or()?);
+    fn parse_list_item(&mut self, list: &mut List) -> ParseResult<bool> {
+        let and_or = Rc::new(self.parse_and_or()?);
         self.skip_blanks();
-        let end = self.operator().filter(|operator| ["&", ";"].contains(operator));
+        let end = self.peek_operator().filter(|operator| ["&", ";"].contains(operator));
         self.at += usize::from(end.is_some());
         list.push(Item { and_or, background: end == Some("&") });
         Ok(end.is_some())
     }
 
     /// A list that must not be empty.
-    fn body(&mut self) -> Parse<List> {
-        let list = self.deeper(Self::list)?;
+    fn parse_body(&mut self) -> ParseResult<List> {
+        let list = self.parse_nested(Self::parse_list)?;
         if list.is_empty() {
-            return Err(self.token().map_or_else(end_of_file, |token| unexpected(&token)));
+            return Err(self
+                .peek_token()
+                .map_or_else(unexpected_eof_error, |token| unexpected_token_error(&token)));
         }
         Ok(list)
     }
 
-    fn and_or(&mut self) -> Parse<AndOr> {
+    fn parse_and_or(&mut self) -> ParseResult<AndOr> {
         self.skip_blanks();
-        let (start, line) = (self.at, self.line());
-        let first = self.pipeline()?;
+        let (start, line) = (self.at, self.line_number());
+        let first = self.parse_pipeline()?;
         let mut rest = Vec::new();
         loop {
             let connector = if self.eat("&&") {
@@ -363,15 +372,15 @@ impl Parser {
                 return Ok(AndOr { first, rest, text: text.trim().to_string(), line });
             };
             self.skip_newlines();
-            rest.push((connector, self.pipeline()?));
+            rest.push((connector, self.parse_pipeline()?));
         }
     }
 
-    fn pipeline(&mut self) -> Parse<Pipeline> {
+    fn parse_pipeline(&mut self) -> ParseResult<Pipeline> {
         let (mut negated, mut timed) = (false, None);
-        self.alias();
+        self.expand_aliases();
         loop {
-            match self.keyword().as_deref() {
+            match self.peek_keyword().as_deref() {
                 Some("!") => {
                     self.at += 1;
                     negated = !negated;
@@ -379,72 +388,72 @@ impl Parser {
                 Some("time") => {
                     self.at += 4;
                     self.skip_blanks();
-                    let posix = self.raw_word() == "-p";
+                    let posix = self.peek_raw_word() == "-p";
                     self.at += if posix { 2 } else { 0 };
                     timed = Some(posix);
                 }
                 _ => break,
             }
-            self.alias();
+            self.expand_aliases();
         }
         self.skip_blanks();
         if timed.is_some() && self.peek().is_none_or(|c| "\n;".contains(c)) {
             return Ok(Pipeline { negated, timed, commands: Vec::new() });
         }
-        let mut commands = vec![Rc::new(self.command()?)];
+        let mut commands = vec![Rc::new(self.parse_command()?)];
         loop {
             let both = self.eat("|&");
             if !both && !self.eat("|") {
                 return Ok(Pipeline { negated, timed, commands });
             }
             if both && let Some(last) = commands.last_mut().and_then(Rc::get_mut) {
-                let one = vec![Part::Literal("1".into())];
+                let one = vec![WordPart::Literal("1".into())];
                 last.redirects.push(Redirect { fd: 2, kind: RedirectKind::Duplicate(one) });
             }
             self.skip_newlines();
-            self.alias();
-            commands.push(Rc::new(self.command()?));
+            self.expand_aliases();
+            commands.push(Rc::new(self.parse_command()?));
         }
     }
 
-    fn command(&mut self) -> Parse<Command> {
-        let kind = self.deeper(Self::compound)?;
-        let Some(kind) = kind else { return self.simple() };
+    fn parse_command(&mut self) -> ParseResult<Command> {
+        let kind = self.parse_nested(Self::parse_compound)?;
+        let Some(kind) = kind else { return self.parse_simple_command() };
         let mut redirects = Vec::new();
-        while let Some(redirect) = self.redirect()? {
+        while let Some(redirect) = self.parse_redirect()? {
             redirects.push(redirect);
         }
-        if redirects.is_empty() || !matches!(kind, Kind::Function { .. }) {
+        if redirects.is_empty() || !matches!(kind, CommandKind::Function { .. }) {
             return Ok(Command { kind, redirects });
         }
-        Err(unexpected(">"))
+        Err(unexpected_token_error(">"))
     }
 
     /// Expands aliases at the start of a command.
-    fn alias(&mut self) {
+    fn expand_aliases(&mut self) {
         let Some(aliases) = self.aliases.clone() else { return };
         loop {
             self.skip_blanks();
-            let (name, at) = (self.raw_word(), self.at);
+            let (name, at) = (self.peek_raw_word(), self.at);
             let Some(text) = aliases.get(&name) else { return };
-            self.inside.retain(|(_, end)| *end > at);
-            let own = self.inside.iter().any(|(inside, _)| *inside == name);
-            if own || self.expanded >= ALIASES_MAX {
+            self.active_aliases.retain(|(_, end)| *end > at);
+            let own = self.active_aliases.iter().any(|(inside, _)| *inside == name);
+            if own || self.alias_expansions >= ALIASES_MAX {
                 return;
             }
-            self.expanded += 1;
+            self.alias_expansions += 1;
             let (old, new) = (name.chars().count(), text.chars().count());
             self.text.splice(at..at + old, text.chars());
-            for (_, end) in &mut self.inside {
+            for (_, end) in &mut self.active_aliases {
                 *end = (*end + new).saturating_sub(old);
             }
-            self.inside.push((name, at + new));
+            self.active_aliases.push((name, at + new));
         }
     }
 }
 
 /// True for a word that can name a variable.
-pub(crate) fn is_name(text: &str) -> bool {
+pub(crate) fn is_variable_name(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')
         && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_')
 }

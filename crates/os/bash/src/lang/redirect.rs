@@ -1,10 +1,10 @@
 //! Redirections and here-documents.
 
 use super::ast::*;
-use super::parser::{Parse, Parser, SyntaxError, Wanted, unexpected};
+use super::parser::{Continuation, ParseResult, Parser, SyntaxError, unexpected_token_error};
 
 impl Parser {
-    pub(super) fn redirect(&mut self) -> Parse<Option<Redirect>> {
+    pub(super) fn parse_redirect(&mut self) -> ParseResult<Option<Redirect>> {
         self.skip_blanks();
         if self.starts_with("<(") || self.starts_with(">(") {
             return Ok(None);
@@ -13,7 +13,7 @@ impl Parser {
         let number: String = self.text[self.at..self.at + digits].iter().collect();
         let start = self.at;
         self.at += digits;
-        let operator = match self.operator() {
+        let operator = match self.peek_operator() {
             Some(op @ ("<" | ">" | ">>" | ">|" | "<<" | "<<-" | "<<<" | ">&" | "<&" | "<>")) => op,
             Some(op @ ("&>" | "&>>")) if digits == 0 => op,
             _ => {
@@ -25,11 +25,11 @@ impl Parser {
         let default = if operator.starts_with('<') { 0 } else { 1 };
         let fd = number.parse().unwrap_or(default);
         if operator.starts_with("<<") && operator != "<<<" {
-            return self.heredoc(fd, operator == "<<-").map(Some);
+            return self.parse_heredoc(fd, operator == "<<-").map(Some);
         }
         self.skip_blanks();
-        let Some(target) = self.word()? else {
-            return Err(unexpected(&self.token().unwrap_or("newline".into())));
+        let Some(target) = self.parse_word()? else {
+            return Err(unexpected_token_error(&self.peek_token().unwrap_or("newline".into())));
         };
         let kind = match operator {
             "<" => RedirectKind::Read(target),
@@ -37,8 +37,8 @@ impl Parser {
             ">" | ">|" => RedirectKind::Write { target, forced: operator == ">|" },
             ">>" => RedirectKind::Append(target),
             "<<<" => {
-                let mut text = vec![Part::Double(target)];
-                text.push(Part::Quoted("\n".into()));
+                let mut text = vec![WordPart::DoubleQuoted(target)];
+                text.push(WordPart::Quoted("\n".into()));
                 RedirectKind::Text(text)
             }
             "&>" | "&>>" => RedirectKind::Both { target, append: operator == "&>>" },
@@ -52,24 +52,24 @@ impl Parser {
 
     /// The body starts on the next line. It is read ahead and cut out of the text, so that the tree
     /// needs no holes to be filled in later.
-    fn heredoc(&mut self, fd: u32, strip_tabs: bool) -> Parse<Redirect> {
+    fn parse_heredoc(&mut self, fd: u32, strip_tabs: bool) -> ParseResult<Redirect> {
         self.skip_blanks();
-        let Some(word) = self.word()? else {
-            return Err(unexpected(&self.token().unwrap_or("newline".into())));
+        let Some(word) = self.parse_word()? else {
+            return Err(unexpected_token_error(&self.peek_token().unwrap_or("newline".into())));
         };
         let mut end = String::new();
         let mut quoted = false;
         for part in &word {
             match part {
-                Part::Literal(text) => end.push_str(text),
-                Part::Quoted(text) => {
+                WordPart::Literal(text) => end.push_str(text),
+                WordPart::Quoted(text) => {
                     end.push_str(text);
                     quoted = true;
                 }
-                Part::Double(parts) => {
+                WordPart::DoubleQuoted(parts) => {
                     quoted = true;
                     for part in parts {
-                        if let Part::Literal(text) | Part::Quoted(text) = part {
+                        if let WordPart::Literal(text) | WordPart::Quoted(text) = part {
                             end.push_str(text);
                         }
                     }
@@ -78,20 +78,26 @@ impl Parser {
             }
         }
         let from = self.text[..self.at].iter().filter(|c| **c == '\n').count() + 1;
-        let text = match self.cut_heredoc(&end, strip_tabs) {
+        let text = match self.take_heredoc_body(&end, strip_tabs) {
             (text, true) => text,
             (text, false) => {
                 let from = from as u32;
                 // With several here-documents, the next lines belong to the first.
-                self.open.get_or_insert(Wanted::Line { text: end, strip_tabs, from });
+                self.continuation.get_or_insert(Continuation::HeredocEnd {
+                    text: end,
+                    strip_tabs,
+                    from,
+                });
                 text
             }
         };
         let body = if quoted {
-            vec![Part::Quoted(text)]
+            vec![WordPart::Quoted(text)]
         } else {
-            vec![Part::Double(
-                Parser::new(&text, self.depth).heredoc_parts().map_err(SyntaxError::inner)?,
+            vec![WordPart::DoubleQuoted(
+                Parser::new(&text, self.depth)
+                    .parse_heredoc_body()
+                    .map_err(SyntaxError::into_nested)?,
             )]
         };
         Ok(Redirect { fd, kind: RedirectKind::Text(body) })
@@ -99,7 +105,7 @@ impl Parser {
 
     /// Removes and returns the lines after this one up to the delimiter `end`, and whether it was
     /// found. If not, takes all remaining lines.
-    fn cut_heredoc(&mut self, end: &str, strip_tabs: bool) -> (String, bool) {
+    fn take_heredoc_body(&mut self, end: &str, strip_tabs: bool) -> (String, bool) {
         let rest = &self.text[self.at..];
         let Some(newline) = rest.iter().position(|c| *c == '\n') else {
             return (String::new(), false);
@@ -118,14 +124,14 @@ impl Parser {
             body.push('\n');
         }
         let lines = self.text[start..at].iter().filter(|c| **c == '\n').count();
-        self.cuts.push((start, lines as u32));
+        self.removed_heredocs.push((start, lines as u32));
         self.text.drain(start..at);
         (body, ended)
     }
 }
 
 fn is_descriptor(word: &Word) -> bool {
-    matches!(word.as_slice(), [Part::Literal(text)]
+    matches!(word.as_slice(), [WordPart::Literal(text)]
         if text == "-" || text.trim_end_matches('-').bytes().all(|b| b.is_ascii_digit()))
-        || !matches!(word.as_slice(), [Part::Literal(_)])
+        || !matches!(word.as_slice(), [WordPart::Literal(_)])
 }

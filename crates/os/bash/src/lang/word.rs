@@ -2,50 +2,52 @@
 
 use std::rc::Rc;
 
-use posix::carry;
+use posix::encode_lossless;
 use posix::escape::{Style, unescape};
 
 use super::ast::*;
-use super::parser::{Parse, Parser, SyntaxError, Wanted, is_name};
+use super::parser::{Continuation, ParseResult, Parser, SyntaxError, is_variable_name};
 
-fn missing(quote: char) -> SyntaxError {
+fn unclosed_quote_error(quote: char) -> SyntaxError {
     let text = format!("unexpected EOF while looking for matching `{quote}'");
-    SyntaxError { text, wanted: Some(Wanted::Char(quote)) }
+    SyntaxError { text, continuation: Some(Continuation::Char(quote)) }
 }
 
 /// Whether a character can start a parameter name.
-fn is_first(c: char) -> bool {
+fn is_param_start(c: char) -> bool {
     c.is_ascii_alphanumeric() || "_@*#".contains(c)
 }
 
 /// Adds text to the last part if it is of the same kind.
 fn push_literal(parts: &mut Word, c: char) {
-    if let Some(Part::Literal(text)) = parts.last_mut() {
+    if let Some(WordPart::Literal(text)) = parts.last_mut() {
         text.push(c);
     } else {
-        parts.push(Part::Literal(c.into()));
+        parts.push(WordPart::Literal(c.into()));
     }
 }
 
 impl Parser {
     /// The word that starts here, or None before a blank, an operator or the end.
-    pub(super) fn word(&mut self) -> Parse<Option<Word>> {
+    pub(super) fn parse_word(&mut self) -> ParseResult<Option<Word>> {
         let start = self.at;
         let mut parts = Word::new();
         if self.peek() == Some('~') && self.peek_at(1).is_none_or(|c| "/: \t\n;&|)".contains(c)) {
             self.at += 1;
-            parts.push(Part::Tilde);
+            parts.push(WordPart::Tilde);
         }
-        self.deeper(|parser| parser.word_parts(&mut parts, &mut |c| " \t\n;&|()<>".contains(c)))?;
+        self.parse_nested(|parser| {
+            parser.parse_word_parts(&mut parts, &mut |c| " \t\n;&|()<>".contains(c))
+        })?;
         Ok((self.at > start).then_some(parts))
     }
 
     /// Parts of a word up to an unquoted character of `stop`.
-    pub(super) fn word_parts(
+    pub(super) fn parse_word_parts(
         &mut self,
         parts: &mut Word,
         stop: &mut dyn FnMut(char) -> bool,
-    ) -> Parse<()> {
+    ) -> ParseResult<()> {
         while let Some(c) = self.peek() {
             match c {
                 '\\' => {
@@ -53,29 +55,30 @@ impl Parser {
                     match self.peek() {
                         Some('\n') => {
                             self.at -= 1;
-                            self.continuation();
+                            self.skip_continuation();
                         }
                         Some(c) => {
                             self.at += 1;
-                            parts.push(Part::Quoted(c.into()));
+                            parts.push(WordPart::Quoted(c.into()));
                         }
                         None => push_literal(parts, '\\'),
                     }
                 }
                 '\'' => {
                     self.at += 1;
-                    parts.push(Part::Quoted(self.until_quote()?));
+                    parts.push(WordPart::Quoted(self.parse_single_quoted()?));
                 }
                 '"' => {
                     self.at += 1;
-                    let inner = self.deeper(|parser| parser.double_parts(Some('"')))?;
-                    parts.push(Part::Double(inner));
+                    let inner =
+                        self.parse_nested(|parser| parser.parse_double_quoted(Some('"')))?;
+                    parts.push(WordPart::DoubleQuoted(inner));
                 }
-                '$' | '`' => self.dollar(parts, false)?,
+                '$' | '`' => self.parse_dollar(parts, false)?,
                 '<' | '>' if self.peek_at(1) == Some('(') && stop(c) => {
                     self.at += 1;
-                    let list = self.deeper(Self::substitution)?;
-                    parts.push(Part::Process { list, writes: c == '>' });
+                    let list = self.parse_nested(Self::parse_substitution)?;
+                    parts.push(WordPart::Process { list, writes: c == '>' });
                 }
                 c if stop(c) => return Ok(()),
                 c => {
@@ -87,27 +90,27 @@ impl Parser {
         Ok(())
     }
 
-    fn until_quote(&mut self) -> Parse<String> {
+    fn parse_single_quoted(&mut self) -> ParseResult<String> {
         let rest = &self.text[self.at..];
-        let end = rest.iter().position(|c| *c == '\'').ok_or_else(|| missing('\''))?;
+        let end = rest.iter().position(|c| *c == '\'').ok_or_else(|| unclosed_quote_error('\''))?;
         let text = rest[..end].iter().collect();
         self.at += end + 1;
         Ok(text)
     }
 
     /// The inside of double quotes up to `end`, or of a here-document up to the end of the text.
-    fn double_parts(&mut self, end: Option<char>) -> Parse<Word> {
+    fn parse_double_quoted(&mut self, end: Option<char>) -> ParseResult<Word> {
         let mut parts = Word::new();
         loop {
             match self.peek() {
                 None if end.is_none() => return Ok(parts),
-                None => return Err(missing('"')),
+                None => return Err(unclosed_quote_error('"')),
                 Some(c) if Some(c) == end => {
                     self.at += 1;
                     return Ok(parts);
                 }
-                Some('\\') => self.double_escape(&mut parts, end.is_some()),
-                Some('$' | '`') => self.dollar(&mut parts, true)?,
+                Some('\\') => self.parse_quoted_escape(&mut parts, end.is_some()),
+                Some('$' | '`') => self.parse_dollar(&mut parts, true)?,
                 Some(c) => {
                     self.at += 1;
                     push_literal(&mut parts, c);
@@ -116,7 +119,7 @@ impl Parser {
         }
     }
 
-    fn double_escape(&mut self, parts: &mut Word, in_quotes: bool) {
+    fn parse_quoted_escape(&mut self, parts: &mut Word, in_quotes: bool) {
         match self.peek_at(1) {
             Some('\n') => self.at += 2,
             Some(c) if "$`\\".contains(c) || (c == '"' && in_quotes) => {
@@ -131,38 +134,38 @@ impl Parser {
     }
 
     /// The body of an unquoted here-document.
-    pub(super) fn heredoc_parts(&mut self) -> Parse<Word> {
-        self.deeper(|parser| parser.double_parts(None))
+    pub(super) fn parse_heredoc_body(&mut self) -> ParseResult<Word> {
+        self.parse_nested(|parser| parser.parse_double_quoted(None))
     }
 
     /// A `$` or backquote.
-    fn dollar(&mut self, parts: &mut Word, quoted: bool) -> Parse<()> {
+    fn parse_dollar(&mut self, parts: &mut Word, quoted: bool) -> ParseResult<()> {
         if self.peek() == Some('`') {
-            parts.push(self.backquote()?);
+            parts.push(self.parse_backquote()?);
             return Ok(());
         }
         self.at += 1;
         let plain = |name: String| {
             let op = ParamOp::Plain;
-            Part::Param(Box::new(Param { name, index: None, indirect: false, op }))
+            WordPart::Param(Box::new(Param { name, index: None, indirect: false, op }))
         };
         match self.peek() {
             Some('\'') if !quoted => {
                 self.at += 1;
-                parts.push(Part::Quoted(self.ansi_quote()?));
+                parts.push(WordPart::Quoted(self.parse_ansi_quoted()?));
             }
             Some('"') if !quoted => {}
             Some('{') => {
                 self.at += 1;
-                let part = self.deeper(|parser| parser.braces(quoted))?;
+                let part = self.parse_nested(|parser| parser.parse_braced_param(quoted))?;
                 parts.push(part);
             }
             Some('(') => {
-                let part = self.deeper(Self::parenthesis)?;
+                let part = self.parse_nested(Self::parse_dollar_paren)?;
                 parts.push(part);
             }
             Some(c) if c.is_ascii_alphabetic() || c == '_' => {
-                let name = self.name();
+                let name = self.parse_name();
                 parts.push(plain(name));
             }
             Some(c) if c.is_ascii_digit() || "?$!#@*-".contains(c) => {
@@ -174,7 +177,7 @@ impl Parser {
         Ok(())
     }
 
-    fn name(&mut self) -> String {
+    fn parse_name(&mut self) -> String {
         let rest = &self.text[self.at..];
         let name: String =
             rest.iter().take_while(|c| c.is_ascii_alphanumeric() || **c == '_').collect();
@@ -182,12 +185,12 @@ impl Parser {
         name
     }
 
-    fn backquote(&mut self) -> Parse<Part> {
+    fn parse_backquote(&mut self) -> ParseResult<WordPart> {
         self.at += 1;
         let mut inner = String::new();
         loop {
             match self.peek() {
-                None => return Err(missing('`')),
+                None => return Err(unclosed_quote_error('`')),
                 Some('`') => break,
                 Some('\\') if self.peek_at(1).is_some_and(|c| "$`\\".contains(c)) => {
                     inner.extend(self.peek_at(1));
@@ -200,41 +203,41 @@ impl Parser {
             }
         }
         self.at += 1;
-        self.deeper(|parser| {
+        self.parse_nested(|parser| {
             let mut parser = Parser::new(&inner, parser.depth);
-            let list = parser.list().map_err(SyntaxError::inner)?;
+            let list = parser.parse_list().map_err(SyntaxError::into_nested)?;
             if parser.peek().is_some() {
                 return Err(SyntaxError::new(format!(
                     "syntax error near unexpected token `{}'",
                     parser.text[parser.at..].iter().collect::<String>()
                 )));
             }
-            Ok(Part::Command(Rc::new(list)))
+            Ok(WordPart::Command(Rc::new(list)))
         })
     }
 
     /// `$((...))` or `$(...)`.
-    fn parenthesis(&mut self) -> Parse<Part> {
+    fn parse_dollar_paren(&mut self) -> ParseResult<WordPart> {
         if self.peek_at(1) == Some('(')
-            && let Some(parts) = self.double_parens()?
+            && let Some(parts) = self.parse_double_parens()?
         {
-            return Ok(Part::Arith(parts));
+            return Ok(WordPart::Arith(parts));
         }
-        self.substitution().map(Part::Command)
+        self.parse_substitution().map(WordPart::Command)
     }
 
     /// `(...)` of a substitution.
-    fn substitution(&mut self) -> Parse<Rc<List>> {
+    fn parse_substitution(&mut self) -> ParseResult<Rc<List>> {
         self.at += 1;
-        let list = self.list()?;
+        let list = self.parse_list()?;
         match self.peek() {
             Some(')') => {
                 self.at += 1;
                 Ok(Rc::new(list))
             }
-            None => Err(missing(')')),
+            None => Err(unclosed_quote_error(')')),
             Some(_) => {
-                let token = self.operator().map_or_else(
+                let token = self.peek_operator().map_or_else(
                     || self.text[self.at..].iter().take_while(|c| !c.is_whitespace()).collect(),
                     str::to_string,
                 );
@@ -244,17 +247,17 @@ impl Parser {
     }
 
     /// The expression in `((...))` here; None if this is a subshell in another.
-    pub(super) fn double_parens(&mut self) -> Parse<Option<Word>> {
-        let Some(end) = self.arithmetic_end() else { return Ok(None) };
+    pub(super) fn parse_double_parens(&mut self) -> ParseResult<Option<Word>> {
+        let Some(end) = self.find_arithmetic_end() else { return Ok(None) };
         let inner: String = self.text[self.at + 2..end].iter().collect();
         self.at = end + 2;
-        let parts = Parser::new(&inner, self.depth).heredoc_parts();
-        parts.map(Some).map_err(SyntaxError::inner)
+        let parts = Parser::new(&inner, self.depth).parse_heredoc_body();
+        parts.map(Some).map_err(SyntaxError::into_nested)
     }
 
     /// The position of the `))` that closes the `((` here; `None` if this is a subshell in a
     /// substitution.
-    fn arithmetic_end(&self) -> Option<usize> {
+    fn find_arithmetic_end(&self) -> Option<usize> {
         let mut depth = 0;
         for at in self.at..self.text.len() {
             match self.text[at] {
@@ -272,14 +275,15 @@ impl Parser {
     }
 
     /// `${...}` after the brace.
-    fn braces(&mut self, quoted: bool) -> Parse<Part> {
+    fn parse_braced_param(&mut self, quoted: bool) -> ParseResult<WordPart> {
         let start = self.at;
         let length = self.peek() == Some('#') && self.peek_at(1).is_some_and(|c| c != '}');
         self.at += usize::from(length);
-        let indirect = !length && self.peek() == Some('!') && self.peek_at(1).is_some_and(is_first);
+        let indirect =
+            !length && self.peek() == Some('!') && self.peek_at(1).is_some_and(is_param_start);
         self.at += usize::from(indirect);
         let name = match self.peek() {
-            Some(c) if c.is_ascii_alphabetic() || c == '_' => self.name(),
+            Some(c) if c.is_ascii_alphabetic() || c == '_' => self.parse_name(),
             Some(c) if c.is_ascii_digit() => {
                 let rest = &self.text[self.at..];
                 let digits: String = rest.iter().take_while(|c| c.is_ascii_digit()).collect();
@@ -290,11 +294,11 @@ impl Parser {
                 self.at += 1;
                 c.into()
             }
-            None => return Err(missing('}')),
-            _ => return self.bad_substitution(start),
+            None => return Err(unclosed_quote_error('}')),
+            _ => return self.skip_bad_substitution(start),
         };
         let index = match self.peek() {
-            Some('[') if is_name(&name) => Some(self.index()?),
+            Some('[') if is_variable_name(&name) => Some(self.parse_subscript()?),
             _ => None,
         };
         let mut param = Param { name, index, indirect, op: ParamOp::Plain };
@@ -310,39 +314,41 @@ impl Parser {
         {
             param.op = ParamOp::Keys;
         } else {
-            param.op = self.param_op(quoted)?;
+            param.op = self.parse_param_op(quoted)?;
         }
         match self.peek() {
             Some('}') => {
                 self.at += 1;
-                Ok(Part::Param(Box::new(param)))
+                Ok(WordPart::Param(Box::new(param)))
             }
-            None => Err(missing('}')),
-            _ => self.bad_substitution(start),
+            None => Err(unclosed_quote_error('}')),
+            _ => self.skip_bad_substitution(start),
         }
     }
 
     /// Skips an invalid `${...}` up to its closing brace. The error is reported at run time.
-    fn bad_substitution(&mut self, start: usize) -> Parse<Part> {
-        let end =
-            self.text[self.at..].iter().position(|c| *c == '}').ok_or_else(|| missing('}'))?;
+    fn skip_bad_substitution(&mut self, start: usize) -> ParseResult<WordPart> {
+        let end = self.text[self.at..]
+            .iter()
+            .position(|c| *c == '}')
+            .ok_or_else(|| unclosed_quote_error('}'))?;
         self.at += end + 1;
         let text: String = self.text[start..self.at].iter().collect();
-        Ok(Part::Bad(format!("${{{text}")))
+        Ok(WordPart::BadSubstitution(format!("${{{text}")))
     }
 
     /// The `[...]` subscript after a name.
-    fn index(&mut self) -> Parse<Index> {
-        let Some(text) = self.brackets() else { return Err(missing(']')) };
+    fn parse_subscript(&mut self) -> ParseResult<Index> {
+        let Some(text) = self.take_bracketed() else { return Err(unclosed_quote_error(']')) };
         Ok(match text.as_str() {
             "@" => Index::Each,
             "*" => Index::Joined,
-            _ => Index::At(self.inside(&text)?),
+            _ => Index::At(self.parse_nested_word(&text)?),
         })
     }
 
     /// The text in the brackets that open here, which are skipped; None if they do not close.
-    pub(super) fn brackets(&mut self) -> Option<String> {
+    pub(super) fn take_bracketed(&mut self) -> Option<String> {
         let (mut depth, mut quote) = (0, None);
         for at in self.at..self.text.len() {
             let c = self.text[at];
@@ -367,28 +373,28 @@ impl Parser {
     }
 
     /// Parses nested text as one word, including its blanks.
-    pub(super) fn inside(&self, text: &str) -> Parse<Word> {
+    pub(super) fn parse_nested_word(&self, text: &str) -> ParseResult<Word> {
         let mut parts = Word::new();
         let mut parser = Parser::new(text, self.depth);
-        parser.deeper(|parser| parser.word_parts(&mut parts, &mut |_| false))?;
+        parser.parse_nested(|parser| parser.parse_word_parts(&mut parts, &mut |_| false))?;
         Ok(parts)
     }
 
-    fn param_op(&mut self, quoted: bool) -> Parse<ParamOp> {
+    fn parse_param_op(&mut self, quoted: bool) -> ParseResult<ParamOp> {
         let colon = self.peek() == Some(':');
         let sign = if colon { self.peek_at(1) } else { self.peek() };
         if let Some(sign @ ('-' | '=' | '+' | '?')) = sign {
             self.at += 1 + usize::from(colon);
-            let word = self.operand("}", quoted)?;
+            let word = self.parse_param_operand("}", quoted)?;
             return Ok(ParamOp::Default { sign, colon, word });
         }
         if colon {
             self.at += 1;
-            let offset = self.operand(":}", quoted)?;
+            let offset = self.parse_param_operand(":}", quoted)?;
             let mut length = None;
             if self.peek() == Some(':') {
                 self.at += 1;
-                length = Some(self.operand("}", quoted)?);
+                length = Some(self.parse_param_operand("}", quoted)?);
             }
             return Ok(ParamOp::Slice { offset, length });
         }
@@ -400,56 +406,57 @@ impl Parser {
         match sign {
             '%' | '#' => {
                 self.at += usize::from(twice);
-                let pattern = self.operand("}", false)?;
+                let pattern = self.parse_param_operand("}", false)?;
                 Ok(ParamOp::Trim { suffix: sign == '%', longest: twice, pattern })
             }
             '^' | ',' => {
                 self.at += usize::from(twice);
-                let pattern = self.operand("}", false)?;
+                let pattern = self.parse_param_operand("}", false)?;
                 Ok(ParamOp::Case { upper: sign == '^', all: twice, pattern })
             }
             '@' => {
-                let how = self.peek().filter(|c| "QEPAaUuLKk".contains(*c));
-                self.at += usize::from(how.is_some());
-                Ok(how.map_or(ParamOp::Plain, ParamOp::Transform))
+                let transform = self.peek().filter(|c| "QEPAaUuLKk".contains(*c));
+                self.at += usize::from(transform.is_some());
+                Ok(transform.map_or(ParamOp::Plain, ParamOp::Transform))
             }
             _ => {
-                let place = match self.peek() {
-                    Some('/') => Place::All,
-                    Some('#') => Place::Start,
-                    Some('%') => Place::End,
-                    _ => Place::First,
+                let mode = match self.peek() {
+                    Some('/') => ReplaceMode::All,
+                    Some('#') => ReplaceMode::Start,
+                    Some('%') => ReplaceMode::End,
+                    _ => ReplaceMode::First,
                 };
-                self.at += usize::from(place != Place::First);
-                let pattern = self.operand("/}", false)?;
+                self.at += usize::from(mode != ReplaceMode::First);
+                let pattern = self.parse_param_operand("/}", false)?;
                 let mut with = Word::new();
                 if self.peek() == Some('/') {
                     self.at += 1;
-                    with = self.operand("}", quoted)?;
+                    with = self.parse_param_operand("}", quoted)?;
                 }
-                Ok(ParamOp::Replace { place, pattern, with })
+                Ok(ParamOp::Replace { mode, pattern, with })
             }
         }
     }
 
     /// A word inside `${}` up to one of the characters of `stop`. Inside double quotes single
     /// quotes stand for themselves.
-    fn operand(&mut self, stop: &str, quoted: bool) -> Parse<Word> {
+    fn parse_param_operand(&mut self, stop: &str, quoted: bool) -> ParseResult<Word> {
         let mut parts = Word::new();
         if !quoted {
-            self.word_parts(&mut parts, &mut |c| stop.contains(c))?;
+            self.parse_word_parts(&mut parts, &mut |c| stop.contains(c))?;
             return Ok(parts);
         }
         while let Some(c) = self.peek() {
             match c {
                 c if stop.contains(c) => break,
-                '\\' => self.double_escape(&mut parts, true),
+                '\\' => self.parse_quoted_escape(&mut parts, true),
                 '"' => {
                     self.at += 1;
-                    let inner = self.deeper(|parser| parser.double_parts(Some('"')))?;
-                    parts.push(Part::Double(inner));
+                    let inner =
+                        self.parse_nested(|parser| parser.parse_double_quoted(Some('"')))?;
+                    parts.push(WordPart::DoubleQuoted(inner));
                 }
-                '$' | '`' => self.dollar(&mut parts, true)?,
+                '$' | '`' => self.parse_dollar(&mut parts, true)?,
                 c => {
                     self.at += 1;
                     push_literal(&mut parts, c);
@@ -460,11 +467,11 @@ impl Parser {
     }
 
     /// `$'...'` after the quote.
-    fn ansi_quote(&mut self) -> Parse<String> {
+    fn parse_ansi_quoted(&mut self) -> ParseResult<String> {
         let start = self.at;
         loop {
             match self.peek() {
-                None => return Err(missing('\'')),
+                None => return Err(unclosed_quote_error('\'')),
                 Some('\\') => self.at = (self.at + 2).min(self.text.len()),
                 Some('\'') => break,
                 Some(_) => self.at += 1,
@@ -475,6 +482,6 @@ impl Parser {
         let bytes = unescape(&raw, Style::Ansi).bytes;
         // The shell's texts end at a NUL.
         let end = bytes.iter().position(|byte| *byte == 0).unwrap_or(bytes.len());
-        Ok(carry(&bytes[..end]))
+        Ok(encode_lossless(&bytes[..end]))
     }
 }

@@ -2,11 +2,11 @@
 
 use std::fmt;
 
-use golang::quote::log_string as json_string;
+use golang::quote::quote_for_log as json_string;
 
-use posix::Effect;
+use posix::OptionSupport;
 
-use crate::Stop;
+use crate::EarlyExit;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Error {
@@ -34,28 +34,28 @@ impl fmt::Display for Error {
         match self {
             Error::Plain(error) => f.write_str(error),
             Error::Coded(code, error) => {
-                write!(f, "{{\"code\":{code},\"message\":{}}}", text(error))
+                write!(f, "{{\"code\":{code},\"message\":{}}}", quote_string(error))
             }
         }
     }
 }
 
-impl From<Error> for Stop {
-    fn from(error: Error) -> Stop {
-        Stop::Said(format!("{error}\n"))
+impl From<Error> for EarlyExit {
+    fn from(error: Error) -> EarlyExit {
+        EarlyExit::Message(format!("{error}\n"))
     }
 }
 
 /// A text in quotes.
-pub(super) fn text(text: &str) -> String {
+pub(super) fn quote_string(text: &str) -> String {
     json_string(text)
 }
 
-const VALUES: [&str; 13] = [
+const VALUE_FLAGS: [&str; 13] = [
     "ca", "ca-key", "config", "hostname", "profile", "label", "loglevel", "cert", "csr", "initca",
     "f", "renewca", "cn",
 ];
-const ABSENT: [&str; 11] = [
+const UNSUPPORTED_FLAGS: [&str; 11] = [
     "remote",
     "domain",
     "serial",
@@ -76,21 +76,22 @@ pub(super) struct Flags {
     pub(super) operands: Vec<String>,
 }
 
-pub(super) enum BadFlag {
+pub(super) enum FlagError {
     /// Exists in the real cfssl but is not supported here.
-    Absent(String),
+    Unsupported(String),
     /// Any other error, with its message.
     Other(String),
 }
 
 impl Flags {
-    pub(super) fn effect(name: &str) -> Option<Effect> {
-        let is_obeyed = VALUES.contains(&name);
-        let effect = if is_obeyed { Effect::Obeyed } else { Effect::Absent };
-        (is_obeyed || ABSENT.contains(&name)).then_some(effect)
+    pub(super) fn effect(name: &str) -> Option<OptionSupport> {
+        let is_obeyed = VALUE_FLAGS.contains(&name);
+        let effect =
+            if is_obeyed { OptionSupport::Implemented } else { OptionSupport::Unsupported };
+        (is_obeyed || UNSUPPORTED_FLAGS.contains(&name)).then_some(effect)
     }
 
-    pub(super) fn read(words: &[String]) -> Result<Flags, BadFlag> {
+    pub(super) fn parse(words: &[String]) -> Result<Flags, FlagError> {
         let mut flags = Flags::default();
         let mut words = words.iter();
         while let Some(word) = words.next() {
@@ -104,22 +105,23 @@ impl Flags {
                 Some((name, value)) => (name, Some(value.to_string())),
                 None => (name, None),
             };
-            if ABSENT.contains(&name) {
-                return Err(BadFlag::Absent(name.into()));
+            if UNSUPPORTED_FLAGS.contains(&name) {
+                return Err(FlagError::Unsupported(name.into()));
             }
-            if !VALUES.contains(&name) {
+            if !VALUE_FLAGS.contains(&name) {
                 let text = match name {
                     "h" | "help" => String::new(),
                     _ => format!("flag provided but not defined: -{name}\n"),
                 };
-                return Err(BadFlag::Other(text));
+                return Err(FlagError::Other(text));
             }
             let value = match (attached, name) {
                 (Some(value), _) => value,
                 (None, "initca" | "renewca") => "true".into(),
                 (None, _) => {
-                    let lacking = || BadFlag::Other(format!("flag needs an argument: -{name}\n"));
-                    words.next().cloned().ok_or_else(lacking)?
+                    let missing_value_error =
+                        || FlagError::Other(format!("flag needs an argument: -{name}\n"));
+                    words.next().cloned().ok_or_else(missing_value_error)?
                 }
             };
             flags.values.push((name.into(), value));

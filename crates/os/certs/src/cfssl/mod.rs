@@ -3,27 +3,29 @@
 //!
 //! Left out: remote CAs, bundles, revocation, scans and the server.
 
+mod csr_spec;
 mod json;
 mod output;
 mod policy;
-mod wanted;
 
 use pki::extension::{Content, Extension};
-use pki::name::Strings;
-use pki::{Certificate, Digest, PrivateKey, PublicKey, Request, Template, decimal, pem, request};
-use posix::{Effect, Process, ToolResult, format_time};
+use pki::name::StringStyle;
+use pki::{
+    Certificate, Digest, PrivateKey, PublicKey, Request, Template, format_decimal, pem, request,
+};
+use posix::{OptionSupport, Process, ToolResult, format_time};
 
-use crate::{Outcome, Stop, key_id, now_s, random, random_serial};
-use json::{Error, text};
-use policy::{Authority, Policy, Profile};
-use wanted::Wanted;
+use crate::{EarlyExit, Outcome, key_id, now_s, random_bytes, random_serial};
+use csr_spec::CsrSpec;
+use json::{Error, quote_string};
+use policy::{CaConfig, Policy, Profile};
 
 pub(crate) use output::cfssljson;
 
 const VERSION: &str = "Version: 1.2.0\nRevision: dev\nRuntime: go1.19.8\n";
-const TOO_FEW: &str = "not enough arguments are supplied --- please refer to the usage\n";
+const TOO_FEW_ARGUMENTS: &str = "not enough arguments are supplied --- please refer to the usage\n";
 /// Commands of the real cfssl that are not supported.
-const ABSENT: [&str; 12] = [
+const UNSUPPORTED_COMMANDS: [&str; 12] = [
     "bundle",
     "gencrl",
     "info",
@@ -79,90 +81,90 @@ const WARNING: i64 = 2;
 const ERROR: i64 = 3;
 
 /// How a flag is handled.
-pub(crate) fn effect(flag: &str) -> Option<Effect> {
+pub(crate) fn flag_effect(flag: &str) -> Option<OptionSupport> {
     json::Flags::effect(flag)
 }
 
 /// One invocation of a command.
-struct Run<'a> {
+struct Invocation<'a> {
     process: &'a Process,
-    given: json::Flags,
+    flags: json::Flags,
 }
 
 pub(crate) async fn cfssl(process: Process) -> ToolResult {
     match run(&process).await {
         Ok(status) => Ok(status),
-        Err(Stop::Exit(exit)) => Err(exit),
-        Err(Stop::Said(text)) => {
-            process.err(text).await?;
+        Err(EarlyExit::Exit(exit)) => Err(exit),
+        Err(EarlyExit::Message(text)) => {
+            process.eprint(text).await?;
             Ok(1)
         }
     }
 }
 
 async fn run(process: &Process) -> Outcome {
-    let words = process.texts();
+    let words = process.text_arguments();
     let Some((command, words)) = words.split_first() else {
         let text = format!("No command is given.\nUsage:\nAvailable commands:\n{COMMANDS}");
-        return Err(Stop::Said(text));
+        return Err(EarlyExit::Message(text));
     };
-    if ABSENT.contains(&command.as_str()) {
-        return Err(Stop::Said(format!("cfssl {command}: not in this lab\n")));
+    if UNSUPPORTED_COMMANDS.contains(&command.as_str()) {
+        return Err(EarlyExit::Message(format!("cfssl {command}: not in this lab\n")));
     }
-    let given = match json::Flags::read(words) {
-        Ok(given) => given,
-        Err(json::BadFlag::Absent(name)) => {
-            return Err(Stop::Said(format!("cfssl {command}: -{name}: not in this lab\n")));
+    let flags = match json::Flags::parse(words) {
+        Ok(flags) => flags,
+        Err(json::FlagError::Unsupported(name)) => {
+            return Err(EarlyExit::Message(format!("cfssl {command}: -{name}: not in this lab\n")));
         }
-        Err(json::BadFlag::Other(text)) => {
-            process.err(text + if command == "gencert" { USAGE } else { "" }).await?;
+        Err(json::FlagError::Other(text)) => {
+            process.eprint(text + if command == "gencert" { USAGE } else { "" }).await?;
             return Ok(2);
         }
     };
-    let run = Run { process, given };
+    let run = Invocation { process, flags };
     match command.as_str() {
         "version" => {
-            process.out(VERSION).await?;
+            process.print(VERSION).await?;
             Ok(0)
         }
         "print-defaults" => run.print_defaults().await,
         "certinfo" => run.certinfo().await,
-        "gencert" if run.given.is_on("renewca") => run.renew_authority().await,
-        "sign" if !run.given.value("csr").is_empty() => run.sign().await,
-        "gencert" | "genkey" | "sign" if run.given.operands.is_empty() => {
-            Err(Stop::Said(TOO_FEW.into()))
+        "gencert" if run.flags.is_on("renewca") => run.renew_ca().await,
+        "sign" if !run.flags.value("csr").is_empty() => run.sign().await,
+        "gencert" | "genkey" | "sign" if run.flags.operands.is_empty() => {
+            Err(EarlyExit::Message(TOO_FEW_ARGUMENTS.into()))
         }
         "gencert" => run.gencert().await,
         "genkey" => run.genkey().await,
         "sign" => run.sign().await,
         _ => {
             let text = format!("Command {command} is not defined.\nUsage:\nAvailable commands:\n");
-            Err(Stop::Said(text + COMMANDS))
+            Err(EarlyExit::Message(text + COMMANDS))
         }
     }
 }
 
 /// A private key and a CSR signed with it.
-struct Made {
+struct KeyAndCsr {
     key: PrivateKey,
     request: Vec<u8>,
 }
 
-impl Run<'_> {
+impl Invocation<'_> {
     async fn log(&self, level: i64, text: &str) -> Outcome<()> {
-        if level < self.given.value("loglevel").parse().unwrap_or(INFO) {
+        if level < self.flags.value("loglevel").parse().unwrap_or(INFO) {
             return Ok(());
         }
         let name = ["DEBUG", "INFO", "WARNING", "ERROR"][level.clamp(0, 3) as usize];
         let now_us = i64::try_from(self.process.kernel.wall_us()).unwrap_or(i64::MAX);
         let time = format_time(now_us, "%Y/%m/%d %H:%M:%S");
-        Ok(self.process.err(format!("{time} [{name}] {text}\n")).await?)
+        Ok(self.process.eprint(format!("{time} [{name}] {text}\n")).await?)
     }
 
     /// A file's bytes, with Go's error.
-    async fn read(&self, name: &str) -> Result<Vec<u8>, Error> {
+    async fn read_file(&self, name: &str) -> Result<Vec<u8>, Error> {
         match self.process.open(name) {
-            Ok(mut reader) => Ok(reader.all().await),
+            Ok(mut reader) => Ok(reader.read_to_end().await),
             Err(error) => {
                 let (first, rest) = error.split_at(1.min(error.len()));
                 Err(Error::Plain(format!("open {name}: {}{rest}", first.to_lowercase())))
@@ -171,69 +173,75 @@ impl Run<'_> {
     }
 
     /// The description in the command's first operand.
-    async fn wanted(&self) -> Outcome<Wanted> {
-        let bytes = self.read(&self.given.operands[0]).await?;
-        Ok(Wanted::read(&bytes)?)
+    async fn load_csr_spec(&self) -> Outcome<CsrSpec> {
+        let bytes = self.read_file(&self.flags.operands[0]).await?;
+        Ok(CsrSpec::parse(&bytes)?)
     }
 
-    async fn policy(&self) -> Outcome<Option<Policy>> {
-        let name = self.given.value("config");
+    async fn load_policy(&self) -> Outcome<Option<Policy>> {
+        let name = self.flags.value("config");
         if name.is_empty() {
             return Ok(None);
         }
-        let bytes =
-            self.read(name).await.map_err(|_| Error::config("could not read configuration file"));
-        let policy = bytes.and_then(|bytes| Policy::read(&bytes));
+        let bytes = self
+            .read_file(name)
+            .await
+            .map_err(|_| Error::config("could not read configuration file"));
+        let policy = bytes.and_then(|bytes| Policy::parse(&bytes));
         // The real cfssl also omits the trailing newline.
-        policy.map(Some).map_err(|error| Stop::Said(format!("Failed to load config file: {error}")))
+        policy
+            .map(Some)
+            .map_err(|error| EarlyExit::Message(format!("Failed to load config file: {error}")))
     }
 
     async fn gencert(&self) -> Outcome {
-        let policy = self.policy().await?;
-        let mut wanted = self.wanted().await?;
-        wanted.take_common_name(self.given.value("cn"));
-        if self.given.is_on("initca") {
-            return self.new_authority(&wanted).await;
+        let policy = self.load_policy().await?;
+        let mut wanted = self.load_csr_spec().await?;
+        wanted.override_common_name(self.flags.value("cn"));
+        if self.flags.is_on("initca") {
+            return self.init_ca(&wanted).await;
         }
         if wanted.authority.is_some() {
             return Err(Error::plain("ca section only permitted in initca").into());
         }
-        wanted.take_hosts(self.given.value("hostname"));
+        wanted.override_hosts(self.flags.value("hostname"));
         if policy.is_none() {
-            for (flag, what) in [("ca", "certificate"), ("ca-key", "key")] {
-                if self.given.value(flag).is_empty() {
-                    let text = format!("need a CA {what} (provide one with -{flag})");
+            for (flag, description) in [("ca", "certificate"), ("ca-key", "key")] {
+                if self.flags.value(flag).is_empty() {
+                    let text = format!("need a CA {description} (provide one with -{flag})");
                     self.log(ERROR, &text).await?;
                     return Ok(0);
                 }
             }
         }
-        let made = self.make(&wanted, None).await?;
+        let generated = self.generate_csr(&wanted, None).await?;
         let policy = policy.unwrap_or_default();
-        let certificate = self.certify(&made.request, &policy).await?;
+        let certificate = self.sign_csr(&generated.request, &policy).await?;
         if wanted.hosts.is_empty() {
             self.log(WARNING, NO_HOSTS).await?;
         }
-        self.print(Some(&certificate), Some(&made.request), Some(&made.key)).await
+        self.print_results(Some(&certificate), Some(&generated.request), Some(&generated.key)).await
     }
 
     async fn genkey(&self) -> Outcome {
-        let wanted = self.wanted().await?;
-        if self.given.is_on("initca") {
-            let made = self.make(&wanted, None).await?;
-            let certificate = self.self_sign(&wanted, &made).await?;
-            return self.print(Some(&certificate), Some(&made.request), Some(&made.key)).await;
+        let wanted = self.load_csr_spec().await?;
+        if self.flags.is_on("initca") {
+            let generated = self.generate_csr(&wanted, None).await?;
+            let certificate = self.self_sign(&wanted, &generated).await?;
+            return self
+                .print_results(Some(&certificate), Some(&generated.request), Some(&generated.key))
+                .await;
         }
         if wanted.authority.is_some() {
             return Err(Error::plain("ca section only permitted in initca").into());
         }
-        let made = self.make(&wanted, None).await?;
-        self.print(None, Some(&made.request), Some(&made.key)).await
+        let generated = self.generate_csr(&wanted, None).await?;
+        self.print_results(None, Some(&generated.request), Some(&generated.key)).await
     }
 
     /// Creates a self-signed CA with a new key, or with the one in `-ca-key`.
-    async fn new_authority(&self, wanted: &Wanted) -> Outcome {
-        let key = match self.given.value("ca-key") {
+    async fn init_ca(&self, wanted: &CsrSpec) -> Outcome {
+        let key = match self.flags.value("ca-key") {
             "" => {
                 let text = "generating a new CA key and certificate from CSR";
                 self.log(INFO, text).await?;
@@ -241,7 +249,7 @@ impl Run<'_> {
             }
             name => {
                 self.log(INFO, "re-generate a CA certificate from CSR and CA key").await?;
-                match self.private_key(name).await {
+                match self.load_private_key(name).await {
                     Ok(key) => Some(key),
                     Err(error) => {
                         self.log(ERROR, &error.to_string()).await?;
@@ -250,16 +258,16 @@ impl Run<'_> {
                 }
             }
         };
-        let made = self.make(wanted, key).await?;
-        let certificate = self.self_sign(wanted, &made).await?;
-        self.print(Some(&certificate), Some(&made.request), Some(&made.key)).await
+        let generated = self.generate_csr(wanted, key).await?;
+        let certificate = self.self_sign(wanted, &generated).await?;
+        self.print_results(Some(&certificate), Some(&generated.request), Some(&generated.key)).await
     }
 
     /// Signs the certificate of `-ca` again, with the same key, subject and length of validity.
-    async fn renew_authority(&self) -> Outcome {
+    async fn renew_ca(&self) -> Outcome {
         self.log(INFO, "re-generate a CA certificate from CA cert and key").await?;
-        let old = self.certificate(self.given.value("ca")).await?;
-        let key = self.private_key(self.given.value("ca-key")).await?;
+        let old = self.load_certificate(self.flags.value("ca")).await?;
+        let key = self.load_private_key(self.flags.value("ca-key")).await?;
         if key.public_key() != old.public_key {
             return Err(Error::coded(2_300, "Private key does not match public key").into());
         }
@@ -268,27 +276,27 @@ impl Run<'_> {
             _ => None,
         });
         let expiry_s = Some(old.not_after_s - old.not_before_s);
-        let authority = Some(Authority { expiry_s, path_len_max });
-        let wanted = Wanted { subject: old.subject_name(), authority, ..Wanted::default() };
-        let made = self.make(&wanted, Some(key)).await?;
-        let certificate = self.self_sign(&wanted, &made).await?;
-        self.print(Some(&certificate), None, None).await
+        let authority = Some(CaConfig { expiry_s, path_len_max });
+        let wanted = CsrSpec { subject: old.subject_name(), authority, ..CsrSpec::default() };
+        let generated = self.generate_csr(&wanted, Some(key)).await?;
+        let certificate = self.self_sign(&wanted, &generated).await?;
+        self.print_results(Some(&certificate), None, None).await
     }
 
-    async fn certificate(&self, name: &str) -> Result<Certificate, Error> {
-        let blocks = pem::blocks(&self.read(name).await?);
+    async fn load_certificate(&self, name: &str) -> Result<Certificate, Error> {
+        let blocks = pem::parse_blocks(&self.read_file(name).await?);
         let found = blocks.first().and_then(|block| Certificate::parse(&block.bytes).ok());
         found.ok_or(Error::coded(1_002, "Failed to decode certificate"))
     }
 
-    async fn private_key(&self, name: &str) -> Result<PrivateKey, Error> {
-        let bytes = self.read(name).await?;
+    async fn load_private_key(&self, name: &str) -> Result<PrivateKey, Error> {
+        let bytes = self.read_file(name).await?;
         PrivateKey::parse_pem(&bytes)
             .map_err(|_| Error::coded(2_002, "Failed to decode private key"))
     }
 
     /// Builds a CSR from the description, generating a key if none is given.
-    async fn make(&self, wanted: &Wanted, key: Option<PrivateKey>) -> Outcome<Made> {
+    async fn generate_csr(&self, wanted: &CsrSpec, key: Option<PrivateKey>) -> Outcome<KeyAndCsr> {
         let key = match key {
             Some(key) => key,
             None => {
@@ -302,7 +310,7 @@ impl Run<'_> {
                 self.log(INFO, "received CSR").await?;
                 let (algorithm, size) = (&wanted.algorithm, wanted.size);
                 self.log(INFO, &format!("generating key: {algorithm}-{size}")).await?;
-                match new_key(self.process, algorithm, size) {
+                match generate_key(self.process, algorithm, size) {
                     Ok(key) => key,
                     Err(error) => {
                         self.log(ERROR, &format!("failed to process request: {error}")).await?;
@@ -311,50 +319,57 @@ impl Run<'_> {
                 }
             }
         };
-        let subject = wanted.subject.to_der(Strings::Go);
+        let subject = wanted.subject.to_der(StringStyle::Go);
         let extensions = wanted.extensions();
-        let request = request(&subject, &key, &extensions, digest(&key.public_key()));
+        let request =
+            create_request(&subject, &key, &extensions, digest_for_key(&key.public_key()));
         self.log(INFO, "encoded CSR").await?;
-        Ok(Made { key, request })
+        Ok(KeyAndCsr { key, request })
     }
 
     /// Creates the CA's self-signed certificate.
-    async fn self_sign(&self, wanted: &Wanted, made: &Made) -> Outcome<Vec<u8>> {
-        let subject = wanted.subject.to_der(Strings::Go);
-        let profile = Profile::of_authority(wanted.authority.as_ref());
-        let public = made.key.public_key();
+    async fn self_sign(&self, wanted: &CsrSpec, generated: &KeyAndCsr) -> Outcome<Vec<u8>> {
+        let subject = wanted.subject.to_der(StringStyle::Go);
+        let profile = Profile::for_ca(wanted.authority.as_ref());
+        let public = generated.key.public_key();
         let extensions = profile.extensions(&key_id(&public), None, &[]);
-        self.write(&profile, &subject, &subject, &public, &extensions, &made.key).await
+        self.issue_certificate(&profile, &subject, &subject, &public, &extensions, &generated.key)
+            .await
     }
 
     /// Signs a CSR with the CA in `-ca`.
-    async fn certify(&self, request: &[u8], policy: &Policy) -> Outcome<Vec<u8>> {
-        let (name, key) = (self.given.value("ca"), self.given.value("ca-key"));
+    async fn sign_csr(&self, request: &[u8], policy: &Policy) -> Outcome<Vec<u8>> {
+        let (name, key) = (self.flags.value("ca"), self.flags.value("ca-key"));
         if name.is_empty() || key.is_empty() {
             return Err(Error::coded(2_000, "Unknown private key error").into());
         }
-        let authority = self.certificate(name).await?;
-        let key = self.private_key(key).await.map_err(|error| match error {
+        let authority = self.load_certificate(name).await?;
+        let key = self.load_private_key(key).await.map_err(|error| match error {
             Error::Plain(text) => Error::coded(1_001, &text),
             error => error,
         })?;
-        let profile = policy.profile(self.given.value("profile"))?;
+        let profile = policy.profile(self.flags.value("profile"))?;
         if key.public_key() != authority.public_key {
             let text = "x509: provided PrivateKey doesn't match parent's PublicKey";
             return Err(Error::coded(1_000, text).into());
         }
         let request = Request::parse(request)
             .map_err(|_| Error::coded(9_002, "certificate request is malformed"))?;
-        let mut hosts = Wanted::default();
-        hosts.take_hosts(self.given.value("hostname"));
-        let names = if hosts.hosts.is_empty() { wanted::names_of(&request) } else { hosts.names() };
+        let mut hosts = CsrSpec::default();
+        hosts.override_hosts(self.flags.value("hostname"));
+        let names = if hosts.hosts.is_empty() {
+            csr_spec::requested_sans(&request)
+        } else {
+            hosts.alternative_names()
+        };
         let id = key_id(&request.public_key);
         let extensions = profile.extensions(&id, Some(&authority.subject_key_id), &names);
         let (issuer, subject) = (&authority.subject, &request.subject);
-        self.write(&profile, issuer, subject, &request.public_key, &extensions, &key).await
+        self.issue_certificate(&profile, issuer, subject, &request.public_key, &extensions, &key)
+            .await
     }
 
-    async fn write(
+    async fn issue_certificate(
         &self,
         profile: &Profile,
         issuer: &[u8],
@@ -369,29 +384,29 @@ impl Run<'_> {
         let template =
             Template { issuer, subject, not_before_s, not_after_s, public_key, extensions };
         let serial = random_serial(self.process);
-        let certificate = template.sign(&serial, key, digest(&key.public_key()));
-        let text = format!("signed certificate with serial number {}", decimal(&serial));
+        let certificate = template.sign(&serial, key, digest_for_key(&key.public_key()));
+        let text = format!("signed certificate with serial number {}", format_decimal(&serial));
         self.log(INFO, &text).await?;
         Ok(certificate)
     }
 
     async fn sign(&self) -> Outcome {
-        let policy = self.policy().await?.unwrap_or_default();
-        let flag = Some(self.given.value("csr")).filter(|name| !name.is_empty());
-        let mut names = flag.into_iter().chain(self.given.operands.iter().map(String::as_str));
-        let file = self.read(names.next().unwrap_or_default()).await?;
+        let policy = self.load_policy().await?.unwrap_or_default();
+        let flag = Some(self.flags.value("csr")).filter(|name| !name.is_empty());
+        let mut names = flag.into_iter().chain(self.flags.operands.iter().map(String::as_str));
+        let file = self.read_file(names.next().unwrap_or_default()).await?;
         if names.next().is_some() {
             return Err(Error::plain("cfssl sign: a subject file: not in this lab").into());
         }
-        let blocks = pem::blocks(&file);
+        let blocks = pem::parse_blocks(&file);
         let block = blocks.iter().find(|block| block.label.ends_with("CERTIFICATE REQUEST"));
         let block = block.ok_or(Error::coded(9_002, "certificate request is malformed"))?;
-        let certificate = self.certify(&block.bytes, &policy).await?;
-        self.print(Some(&certificate), Some(&block.bytes), None).await
+        let certificate = self.sign_csr(&block.bytes, &policy).await?;
+        self.print_results(Some(&certificate), Some(&block.bytes), None).await
     }
 
     /// Prints the results as one line of JSON.
-    async fn print(
+    async fn print_results(
         &self,
         certificate: Option<&[u8]>,
         request: Option<&[u8]>,
@@ -402,20 +417,20 @@ impl Run<'_> {
         let key = key.map(|key| ("key", key.to_pem()));
         let parts = [certificate, request, key].into_iter().flatten();
         let parts: Vec<String> =
-            parts.map(|(name, value)| format!("\"{name}\":{}", text(&value))).collect();
-        self.process.out(format!("{{{}}}\n", parts.join(","))).await?;
+            parts.map(|(name, value)| format!("\"{name}\":{}", quote_string(&value))).collect();
+        self.process.print(format!("{{{}}}\n", parts.join(","))).await?;
         Ok(0)
     }
 }
 
-fn new_key(process: &Process, algorithm: &str, size: u64) -> Result<PrivateKey, Error> {
+fn generate_key(process: &Process, algorithm: &str, size: u64) -> Result<PrivateKey, Error> {
     let wrong = |text: &str| Err(Error::coded(2_400, text));
     match (algorithm, size) {
         ("rsa", ..2_048) => wrong("RSA key is too weak"),
         ("rsa", 8_193..) => wrong("RSA key size too large"),
         ("rsa", 4_097..) => Err(Error::plain("not in this lab: RSA keys of more than 4096 bits")),
-        ("rsa", size) => Ok(PrivateKey::rsa_from_seed(size as usize, &random(process, 32)).0),
-        ("ecdsa", 256) => Ok(PrivateKey::from_seed(&random(process, 32))),
+        ("rsa", size) => Ok(PrivateKey::rsa_from_seed(size as usize, &random_bytes(process, 32)).0),
+        ("ecdsa", 256) => Ok(PrivateKey::from_seed(&random_bytes(process, 32))),
         ("ecdsa", 384 | 521) => Err(Error::plain("not in this lab: curves beside P-256")),
         ("ecdsa", _) => wrong("invalid curve"),
         _ => wrong("invalid algorithm"),
@@ -423,7 +438,7 @@ fn new_key(process: &Process, algorithm: &str, size: u64) -> Result<PrivateKey, 
 }
 
 /// The signature digest for a key of this size.
-fn digest(key: &PublicKey) -> Digest {
+fn digest_for_key(key: &PublicKey) -> Digest {
     match key {
         PublicKey::Rsa(key) if key.modulus.len() >= 512 => Digest::Sha512,
         PublicKey::Rsa(key) if key.modulus.len() >= 384 => Digest::Sha384,

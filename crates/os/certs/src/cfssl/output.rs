@@ -2,12 +2,12 @@
 
 use golang::unmarshal::{Value, unmarshal};
 use pki::name::Name;
-use pki::{Certificate, decimal, pem};
+use pki::{Certificate, format_decimal, pem};
 use posix::{Process, ToolResult, format_time};
 
-use super::json::{Error, text};
-use super::{Run, TOO_FEW};
-use crate::{Outcome, Stop};
+use super::json::{Error, quote_string};
+use super::{Invocation, TOO_FEW_ARGUMENTS};
+use crate::{EarlyExit, Outcome};
 
 const CONFIG: &str = r#"{
     "signing": {
@@ -58,20 +58,20 @@ const CSR: &str = r#"{
 
 "#;
 
-impl Run<'_> {
+impl Invocation<'_> {
     pub(super) async fn print_defaults(&self) -> Outcome {
-        let known = match self.given.operands.first().map(String::as_str) {
+        let known = match self.flags.operands.first().map(String::as_str) {
             Some("config") => CONFIG,
             Some("csr") => CSR,
             Some(_) => "Default configurations are available for:\n\tconfig\n\tcsr\n",
-            None => return Err(Stop::Said(TOO_FEW.into())),
+            None => return Err(EarlyExit::Message(TOO_FEW_ARGUMENTS.into())),
         };
-        self.process.out(known).await?;
+        self.process.print(known).await?;
         Ok(0)
     }
 
     pub(super) async fn certinfo(&self) -> Outcome {
-        let name = match (self.given.value("cert"), self.given.value("csr")) {
+        let name = match (self.flags.value("cert"), self.flags.value("csr")) {
             ("", "") => {
                 let text = "Must specify certinfo target through -cert, -csr, or -domain";
                 return Err(Error::plain(text).into());
@@ -79,29 +79,30 @@ impl Run<'_> {
             ("", _) => return Err(Error::plain("cfssl certinfo: -csr: not in this lab").into()),
             (name, _) => name,
         };
-        let certificate = self.certificate(name).await?;
-        self.process.out(info(&certificate)).await?;
+        let certificate = self.load_certificate(name).await?;
+        self.process.print(format_certinfo(&certificate)).await?;
         Ok(0)
     }
 }
 
-fn info(certificate: &Certificate) -> String {
-    let date =
-        |unix_s: i64| text(&format_time(unix_s.saturating_mul(1_000_000), "%Y-%m-%dT%H:%M:%SZ"));
+fn format_certinfo(certificate: &Certificate) -> String {
+    let date = |unix_s: i64| {
+        quote_string(&format_time(unix_s.saturating_mul(1_000_000), "%Y-%m-%dT%H:%M:%SZ"))
+    };
     // Without zeros in front, as Go prints a byte.
     let id = |id: &[u8]| {
         let bytes: Vec<String> = id.iter().map(|byte| format!("{byte:X}")).collect();
-        text(&bytes.join(":"))
+        quote_string(&bytes.join(":"))
     };
     let mut fields = vec![
-        format!("\"subject\": {}", name(&certificate.subject_name())),
-        format!("\"issuer\": {}", name(&certificate.issuer_name())),
-        format!("\"serial_number\": {}", text(&decimal(&certificate.serial))),
+        format!("\"subject\": {}", format_name(&certificate.subject_name())),
+        format!("\"issuer\": {}", format_name(&certificate.issuer_name())),
+        format!("\"serial_number\": {}", quote_string(&format_decimal(&certificate.serial))),
     ];
     let addresses = certificate.ip_addresses.iter().map(ToString::to_string);
     let hosts: Vec<String> = certificate.dns_names.iter().cloned().chain(addresses).collect();
     if !hosts.is_empty() {
-        fields.push(format!("\"sans\": {}", list(&hosts, 4)));
+        fields.push(format!("\"sans\": {}", format_list(&hosts, 4)));
     }
     fields.push(format!("\"not_before\": {}", date(certificate.not_before_s)));
     fields.push(format!("\"not_after\": {}", date(certificate.not_after_s)));
@@ -109,14 +110,15 @@ fn info(certificate: &Certificate) -> String {
         let digest = algorithm.digest.name();
         if algorithm.is_rsa { format!("{digest}WithRSA") } else { format!("ECDSAWith{digest}") }
     });
-    fields.push(format!("\"sigalg\": {}", text(&algorithm)));
+    fields.push(format!("\"sigalg\": {}", quote_string(&algorithm)));
     fields.push(format!("\"authority_key_id\": {}", id(&certificate.authority_key_id())));
     fields.push(format!("\"subject_key_id\": {}", id(&certificate.subject_key_id)));
-    fields.push(format!("\"pem\": {}", text(&pem::encode("CERTIFICATE", &certificate.der))));
+    fields
+        .push(format!("\"pem\": {}", quote_string(&pem::encode("CERTIFICATE", &certificate.der))));
     format!("{{\n  {}\n}}\n", fields.join(",\n  "))
 }
 
-fn name(name: &Name) -> String {
+fn format_name(name: &Name) -> String {
     let kinds = [
         ("common_name", "CN"),
         ("country", "C"),
@@ -125,17 +127,18 @@ fn name(name: &Name) -> String {
         ("locality", "L"),
         ("province", "ST"),
     ];
-    let given = kinds.into_iter().filter(|(_, short)| !name.last(short).is_empty());
-    let mut fields: Vec<String> =
-        given.map(|(field, short)| format!("\"{field}\": {}", text(name.last(short)))).collect();
+    let given = kinds.into_iter().filter(|(_, short)| !name.last_value(short).is_empty());
+    let mut fields: Vec<String> = given
+        .map(|(field, short)| format!("\"{field}\": {}", quote_string(name.last_value(short))))
+        .collect();
     let all: Vec<String> = name.0.iter().map(|part| part.text.clone()).collect();
-    fields.push(format!("\"names\": {}", list(&all, 6)));
+    fields.push(format!("\"names\": {}", format_list(&all, 6)));
     format!("{{\n    {}\n  }}", fields.join(",\n    "))
 }
 
-fn list(items: &[String], indent: usize) -> String {
+fn format_list(items: &[String], indent: usize) -> String {
     let lines: Vec<String> =
-        items.iter().map(|item| format!("{:indent$}{}", "", text(item))).collect();
+        items.iter().map(|item| format!("{:indent$}{}", "", quote_string(item))).collect();
     format!("[\n{}\n{:width$}]", lines.join(",\n"), "", width = indent - 2)
 }
 
@@ -153,8 +156,8 @@ const FILES: [(&str, &str, u32); 3] =
     [(".pem", "cert", 0o644), ("-key.pem", "key", 0o600), (".csr", "csr", 0o644)];
 
 pub(crate) async fn cfssljson(process: Process) -> ToolResult {
-    let (mut is_bare, mut shows, mut input, mut base) = (false, false, "-".to_string(), None);
-    let mut words = process.texts().into_iter();
+    let (mut is_bare, mut to_stdout, mut input, mut base) = (false, false, "-".to_string(), None);
+    let mut words = process.text_arguments().into_iter();
     while let Some(word) = words.next() {
         // Go's flags end at the first operand, and cfssljson ignores all words after that.
         if !word.starts_with('-') || word == "-" || word == "--" {
@@ -165,37 +168,37 @@ pub(crate) async fn cfssljson(process: Process) -> ToolResult {
         let is_on = |value| !matches!(value, "0" | "f" | "F" | "false" | "FALSE" | "False");
         match name.split_once('=').unwrap_or((name, "")) {
             ("bare", value) => is_bare = is_on(value),
-            ("stdout", value) => shows = is_on(value),
+            ("stdout", value) => to_stdout = is_on(value),
             ("f", "") => input = words.next().unwrap_or_default(),
             ("f", name) => input = name.into(),
             (name, _) => {
                 let text = format!("flag provided but not defined: -{name}\n{CFSSLJSON_USAGE}");
-                process.err(text).await?;
+                process.eprint(text).await?;
                 return Ok(2);
             }
         }
     }
     let base = base.unwrap_or("cert".into());
     let bytes = match process.open(&input) {
-        Ok(mut reader) => reader.all().await,
+        Ok(mut reader) => reader.read_to_end().await,
         Err(error) => {
             let error = error.to_lowercase();
-            process.err(format!("Failed to read input: open {input}: {error}\n")).await?;
+            process.eprint(format!("Failed to read input: open {input}: {error}\n")).await?;
             return Ok(1);
         }
     };
     let answer = match unmarshal(&bytes) {
         Ok(answer) => answer,
         Err(error) => {
-            process.err(format!("Failed to parse input: {error}\n")).await?;
+            process.eprint(format!("Failed to parse input: {error}\n")).await?;
             return Ok(1);
         }
     };
     let result = if is_bare { &answer } else { answer.field("result") };
     if !is_bare && *answer.field("success") != Value::Bool(true) {
-        process.err("Request failed:\n").await?;
+        process.eprint("Request failed:\n").await?;
         for error in answer.field("errors").items() {
-            process.err(format!("\t{}\n", error.field("message").text())).await?;
+            process.eprint(format!("\t{}\n", error.field("message").text())).await?;
         }
         return Ok(1);
     }
@@ -207,11 +210,11 @@ pub(crate) async fn cfssljson(process: Process) -> ToolResult {
         };
         let contents = [field, long].map(|name| result.field(name).text());
         let Some(contents) = contents.into_iter().find(|text| !text.is_empty()) else { continue };
-        if shows {
-            process.out(format!("{contents}\n")).await?;
+        if to_stdout {
+            process.print(format!("{contents}\n")).await?;
             continue;
         }
-        let path = process.path(format!("{base}{ending}"));
+        let path = process.absolute_path(format!("{base}{ending}"));
         let files = process.files();
         let is_new = !files.exists(&path);
         let written = files.write(&path, contents.as_bytes(), process.user);
@@ -220,7 +223,7 @@ pub(crate) async fn cfssljson(process: Process) -> ToolResult {
         });
         if let Err(error) = written {
             let error = error.to_lowercase();
-            process.err(format!("open {base}{ending}: {error}\n")).await?;
+            process.eprint(format!("open {base}{ending}: {error}\n")).await?;
             return Ok(1);
         }
     }

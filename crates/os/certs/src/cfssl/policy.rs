@@ -13,7 +13,7 @@ const YEAR_S: i64 = 8_760 * 3_600;
 const BACKDATE_S: i64 = 300;
 
 /// Settings of a profile that are not supported.
-const ABSENT: &str = "not_before not_after name_whitelist issuer_urls ocsp_url crl_url policies remote \
+const UNSUPPORTED_SETTINGS: &str = "not_before not_after name_whitelist issuer_urls ocsp_url crl_url policies remote \
     auth_remote ocsp_no_check ct_log_servers";
 
 /// Names of usages, and their bits.
@@ -53,7 +53,7 @@ pub(super) struct Profile {
 
 /// The `ca` section of a CA's description.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Authority {
+pub(super) struct CaConfig {
     pub(super) expiry_s: Option<i64>,
     pub(super) path_len_max: Option<u32>,
 }
@@ -66,12 +66,12 @@ pub(super) struct Policy {
 
 impl Default for Policy {
     fn default() -> Policy {
-        Policy { default: Profile::usual(), profiles: Vec::new() }
+        Policy { default: Profile::builtin_default(), profiles: Vec::new() }
     }
 }
 
 /// `8760h` in seconds.
-pub(super) fn expiry(value: &Value) -> Result<i64, Error> {
+pub(super) fn parse_expiry(value: &Value) -> Result<i64, Error> {
     let text = value.text();
     if text.is_empty() {
         return Err(Error::config("empty expiry string"));
@@ -80,7 +80,7 @@ pub(super) fn expiry(value: &Value) -> Result<i64, Error> {
 }
 
 impl Policy {
-    pub(super) fn read(bytes: &[u8]) -> Result<Policy, Error> {
+    pub(super) fn parse(bytes: &[u8]) -> Result<Policy, Error> {
         let json =
             unmarshal(bytes).map_err(|_| Error::config("failed to unmarshal configuration"))?;
         let signing = match json.field("signing") {
@@ -89,12 +89,12 @@ impl Policy {
         };
         let mut policy = Policy::default();
         if let default @ Value::Object(_) = signing.field("default") {
-            policy.default = Profile::read(default)?;
+            policy.default = Profile::from_json(default)?;
         }
         if let Value::Object(profiles) = signing.field("profiles") {
             for (name, profile) in profiles {
-                let profile = Profile::read(profile)?;
-                if profile.is_useless() {
+                let profile = Profile::from_json(profile)?;
+                if profile.has_no_usages() {
                     return Err(Error::config("invalid configuration"));
                 }
                 policy.profiles.push((name.clone(), profile));
@@ -107,7 +107,7 @@ impl Policy {
     pub(super) fn profile(&self, name: &str) -> Result<Profile, Error> {
         let found = self.profiles.iter().find(|(known, _)| known == name);
         let profile = found.map_or(&self.default, |(_, profile)| profile);
-        match profile.is_useless() {
+        match profile.has_no_usages() {
             true => Err(Error::coded(5_100, "Invalid policy: no key usage available")),
             false => Ok(profile.clone()),
         }
@@ -115,7 +115,7 @@ impl Policy {
 }
 
 impl Profile {
-    fn usual() -> Profile {
+    fn builtin_default() -> Profile {
         Profile {
             expiry_s: YEAR_S,
             backdate_s: BACKDATE_S,
@@ -127,7 +127,7 @@ impl Profile {
     }
 
     /// The profile for a CA's own certificate. The default expiry is five years.
-    pub(super) fn of_authority(wanted: Option<&Authority>) -> Profile {
+    pub(super) fn for_ca(wanted: Option<&CaConfig>) -> Profile {
         Profile {
             expiry_s: wanted.and_then(|wanted| wanted.expiry_s).unwrap_or(5 * YEAR_S),
             backdate_s: BACKDATE_S,
@@ -138,14 +138,16 @@ impl Profile {
         }
     }
 
-    fn read(json: &Value) -> Result<Profile, Error> {
-        if let Some(name) = ABSENT.split(' ').find(|name| *json.field(name) != Value::Null) {
+    fn from_json(json: &Value) -> Result<Profile, Error> {
+        if let Some(name) =
+            UNSUPPORTED_SETTINGS.split(' ').find(|name| *json.field(name) != Value::Null)
+        {
             return Err(Error::Plain(format!("{name}: not in this lab")));
         }
-        let expiry_s = expiry(json.field("expiry"))?;
+        let expiry_s = parse_expiry(json.field("expiry"))?;
         let backdate_s = match json.field("backdate") {
             Value::Null => BACKDATE_S,
-            duration => expiry(duration)?,
+            duration => parse_expiry(duration)?,
         };
         let usages = json.field("usages").texts();
         let mut key_usage = 0;
@@ -159,13 +161,13 @@ impl Profile {
         }
         let constraint = json.field("ca_constraint");
         let is_ca = *constraint.field("is_ca") == Value::Bool(true);
-        let most = constraint.field("max_path_len").uint() as u32;
+        let path_len = constraint.field("max_path_len").uint() as u32;
         let may_be_zero = *constraint.field("max_path_len_zero") == Value::Bool(true);
-        let path_len_max = (is_ca && (most > 0 || may_be_zero)).then_some(most);
+        let path_len_max = (is_ca && (path_len > 0 || may_be_zero)).then_some(path_len);
         Ok(Profile { expiry_s, backdate_s, key_usage, ext_key_usage, is_ca, path_len_max })
     }
 
-    fn is_useless(&self) -> bool {
+    fn has_no_usages(&self) -> bool {
         self.key_usage == 0 && self.ext_key_usage.is_empty()
     }
 
@@ -215,12 +217,12 @@ mod tests {
     }
   }
 }"#;
-        assert!(Policy::read(valid.as_bytes()).is_ok());
+        assert!(Policy::parse(valid.as_bytes()).is_ok());
         for damaged in test_support::mutations(valid.as_bytes(), 2_000) {
-            let wanted = super::super::Wanted::read(&damaged).unwrap_or_default();
+            let wanted = super::super::CsrSpec::parse(&damaged).unwrap_or_default();
             wanted.extensions();
-            if let Ok(profile) = Policy::read(&damaged).and_then(|policy| policy.profile("k")) {
-                profile.extensions(&[1], None, &wanted.names());
+            if let Ok(profile) = Policy::parse(&damaged).and_then(|policy| policy.profile("k")) {
+                profile.extensions(&[1], None, &wanted.alternative_names());
             }
         }
     }
@@ -229,7 +231,7 @@ mod tests {
     fn invalid_configurations_are_reported() {
         let of = |profile: &str| {
             let text = format!("{{\"signing\":{{\"profiles\":{{\"k\":{profile}}}}}}}");
-            Policy::read(text.as_bytes()).map_err(|error| error.to_string())
+            Policy::parse(text.as_bytes()).map_err(|error| error.to_string())
         };
         for (profile, message) in [
             (r#"{"usages":["server auth"]}"#, "empty expiry string"),
@@ -241,9 +243,9 @@ mod tests {
         }
         let policy = of(r#"{"expiry":"1h","usages":["any","foo"]}"#).expect("one is known");
         assert_eq!(policy.profile("k").map(|profile| profile.expiry_s), Ok(3_600));
-        assert_eq!(policy.profile("other"), Ok(Profile::usual()));
+        assert_eq!(policy.profile("other"), Ok(Profile::builtin_default()));
         let bare =
-            Policy::read(br#"{"signing":{"default":{"expiry":"1h"}}}"#).expect("it is valid");
+            Policy::parse(br#"{"signing":{"default":{"expiry":"1h"}}}"#).expect("it is valid");
         assert!(bare.profile("k").is_err(), "and useless");
     }
 }

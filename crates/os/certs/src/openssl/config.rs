@@ -62,10 +62,10 @@ impl Config {
         let mut config = Config { sections: vec![("default".into(), Vec::new())] };
         let mut lines = text.trim_start_matches('\u{feff}').lines().enumerate();
         while let Some((number, line)) = lines.next() {
-            let mut line = uncommented(line).to_string();
+            let mut line = strip_comment(line).to_string();
             while line.ends_with('\\') {
                 line.pop();
-                line += lines.next().map_or("", |(_, more)| uncommented(more));
+                line += lines.next().map_or("", |(_, more)| strip_comment(more));
             }
             let line = line.trim();
             if line.is_empty() {
@@ -84,9 +84,11 @@ impl Config {
             let Some((name, value)) = line.split_once('=') else {
                 return Err((number + 1, "missing equal sign"));
             };
-            let value = match unquoted(value.trim()) {
+            let value = match unquote(value.trim()) {
                 Some(quoted) => quoted.to_string(),
-                None => config.expanded(value.trim(), env).map_err(|why| (number + 1, why))?,
+                None => {
+                    config.expand_variables(value.trim(), env).map_err(|why| (number + 1, why))?
+                }
             };
             if let Some((_, settings)) = config.sections.last_mut() {
                 settings.push((name.trim().to_string(), value));
@@ -96,7 +98,7 @@ impl Config {
     }
 
     /// A value with `$name`, `${name}` and `$section::name` in it.
-    fn expanded(
+    fn expand_variables(
         &self,
         value: &str,
         env: &BTreeMap<String, String>,
@@ -155,20 +157,20 @@ impl Config {
     }
 }
 
-fn uncommented(line: &str) -> &str {
+fn strip_comment(line: &str) -> &str {
     let mut quote = None;
-    for (at, letter) in line.char_indices() {
-        match (letter, quote) {
+    for (at, character) in line.char_indices() {
+        match (character, quote) {
             ('#', None) => return &line[..at],
-            ('"' | '\'', None) => quote = Some(letter),
-            (letter, Some(open)) if letter == open => quote = None,
+            ('"' | '\'', None) => quote = Some(character),
+            (character, Some(open)) if character == open => quote = None,
             _ => {}
         }
     }
     line.trim_end()
 }
 
-fn unquoted(value: &str) -> Option<&str> {
+fn unquote(value: &str) -> Option<&str> {
     let inside = |quote: char| value.strip_prefix(quote)?.strip_suffix(quote);
     inside('"').or_else(|| inside('\''))
 }
@@ -188,7 +190,7 @@ pub(super) struct Authority<'a> {
 }
 
 /// Builds the extensions of a section. The error is openssl's, or names an unsupported feature.
-pub(super) fn extensions(
+pub(super) fn build_extensions(
     config: &Config,
     settings: &[(&str, &str)],
     ids: &KeyIds<'_>,
@@ -199,7 +201,7 @@ pub(super) fn extensions(
             Some((first, rest)) if first.trim() == "critical" => (true, rest.trim()),
             _ => (false, *value),
         };
-        let Some(content) = content(config, name, value, ids)? else { continue };
+        let Some(content) = parse_extension_content(config, name, value, ids)? else { continue };
         list.push(match (&content, &ids.authority) {
             (Content::AuthorityKeyId(id), Some(ca)) if value.contains("issuer:always") => {
                 Extension::with_authority_certificate(id, ca.issuer, ca.serial)
@@ -210,7 +212,7 @@ pub(super) fn extensions(
     Ok(list)
 }
 
-fn content(
+fn parse_extension_content(
     config: &Config,
     name: &str,
     value: &str,
@@ -225,8 +227,8 @@ fn content(
                 match word.split_once(':').map(|(name, value)| (name.trim(), value.trim())) {
                     Some(("CA", "TRUE" | "true" | "Y" | "y" | "YES" | "yes")) => is_ca = true,
                     Some(("CA", "FALSE" | "false" | "N" | "n" | "NO" | "no")) => is_ca = false,
-                    Some(("pathlen", most)) if most.parse::<u32>().is_ok() => {
-                        path_len_max = most.parse().ok();
+                    Some(("pathlen", path_len)) if path_len.parse::<u32>().is_ok() => {
+                        path_len_max = path_len.parse().ok();
                     }
                     _ => return wrong(),
                 }
@@ -252,7 +254,7 @@ fn content(
             }
             Content::ExtKeyUsage(usages)
         }
-        "subjectAltName" => Content::AlternativeNames(alternative_names(config, value)?),
+        "subjectAltName" => Content::AlternativeNames(parse_alternative_names(config, value)?),
         "subjectKeyIdentifier" => match value {
             "hash" => Content::SubjectKeyId(ids.subject.clone()),
             "none" => return Ok(None),
@@ -281,7 +283,7 @@ fn content(
 }
 
 /// `DNS:a,IP:10.0.0.1`, or `@section` with a name in each line.
-fn alternative_names(config: &Config, value: &str) -> Result<Vec<AlternativeName>, String> {
+fn parse_alternative_names(config: &Config, value: &str) -> Result<Vec<AlternativeName>, String> {
     let mut names = Vec::new();
     let words: Vec<(String, String)> = match value.strip_prefix('@') {
         Some(section) => {
@@ -355,7 +357,7 @@ mod tests {
             };
             for settings in ["v3_ca", "v3_req", "x"].iter().filter_map(|name| config.section(name))
             {
-                let _ = extensions(&config, &settings, &ids);
+                let _ = build_extensions(&config, &settings, &ids);
             }
         }
     }
@@ -364,7 +366,7 @@ mod tests {
     fn invalid_extensions_are_reported() {
         let config = Config::parse("[n]\nDNS.1=a\nIP.1=::1\n", &BTreeMap::new()).expect("a file");
         let ids = KeyIds { subject: Vec::new(), authority: None };
-        let of = |name, value| extensions(&config, &[(name, value)], &ids);
+        let of = |name, value| build_extensions(&config, &[(name, value)], &ids);
         for (name, value, wrong) in [
             (
                 "keyUsage",
@@ -377,7 +379,7 @@ mod tests {
         ] {
             assert_eq!(of(name, value), Err(wrong.to_string()));
         }
-        let names = vec![AlternativeName::of_host("a"), AlternativeName::of_host("::1")];
+        let names = vec![AlternativeName::from_host("a"), AlternativeName::from_host("::1")];
         let expected = Extension::new(true, &Content::AlternativeNames(names));
         assert_eq!(of("subjectAltName", "critical,@n"), Ok(vec![expected]));
     }

@@ -1,45 +1,51 @@
 //! openssl's options: whole words after one dash, with values in the next argument. Parsing stops
 //! at the first operand.
 
-use posix::{ByteString, Effect, texts};
+use posix::{ByteString, OptionSupport, to_strings};
 
 use super::sums::Hash;
 
 /// A command's options, as space-separated names.
-pub(super) struct Table {
+pub(super) struct OptionTable {
     flags: &'static str,
     values: &'static str,
     /// Options of the real command that are not supported.
-    absent: &'static str,
+    unsupported: &'static str,
     /// Any other word may be the name of a digest, or of a cipher.
     digests: bool,
     ciphers: bool,
     /// The real command also has the chain verification options ([`VERIFY_OPTIONS`]).
-    judges: bool,
+    has_verify_options: bool,
 }
 
-impl Table {
-    fn is_obeyed(&self, name: &str) -> bool {
-        has(self.flags, name) || has(self.values, name)
+impl OptionTable {
+    fn is_implemented(&self, name: &str) -> bool {
+        list_contains(self.flags, name) || list_contains(self.values, name)
     }
 
     /// Whether the option exists in the real command but is not supported.
-    fn is_absent(&self, name: &str) -> bool {
-        has(self.absent, name) || has(ABSENT, name) || self.judges && has(VERIFY_OPTIONS, name)
+    fn is_unsupported(&self, name: &str) -> bool {
+        list_contains(self.unsupported, name)
+            || list_contains(COMMON_UNSUPPORTED, name)
+            || self.has_verify_options && list_contains(VERIFY_OPTIONS, name)
     }
 
-    pub(super) fn effect(&self, name: &str) -> Option<Effect> {
-        let effect = if self.is_obeyed(name) { Effect::Obeyed } else { Effect::Absent };
-        (self.is_obeyed(name) || self.is_absent(name)).then_some(effect)
+    pub(super) fn effect(&self, name: &str) -> Option<OptionSupport> {
+        let effect = if self.is_implemented(name) {
+            OptionSupport::Implemented
+        } else {
+            OptionSupport::Unsupported
+        };
+        (self.is_implemented(name) || self.is_unsupported(name)).then_some(effect)
     }
 }
 
-fn has(list: &str, name: &str) -> bool {
+fn list_contains(list: &str, name: &str) -> bool {
     list.split_whitespace().any(|known| known == name)
 }
 
 /// Unsupported options common to all commands.
-const ABSENT: &str = "help engine provider provider-path propquery rand writerand";
+const COMMON_UNSUPPORTED: &str = "help engine provider provider-path propquery rand writerand";
 /// The chain verification options.
 const VERIFY_OPTIONS: &str = "policy purpose verify_name verify_depth auth_level attime verify_hostname verify_email \
     verify_ip ignore_critical issuer_checks crl_check crl_check_all policy_check explicit_policy inhibit_any \
@@ -47,60 +53,71 @@ const VERIFY_OPTIONS: &str = "policy purpose verify_name verify_depth auth_level
     suiteB_128 suiteB_192 partial_chain no_alt_chains no_check_time allow_proxy_certs crl_download CApath CAstore \
     no-CAfile no-CApath no-CAstore";
 
-const fn table_of(flags: &'static str, values: &'static str, absent: &'static str) -> Table {
-    Table { flags, values, absent, digests: false, ciphers: false, judges: false }
+const fn new_table(
+    flags: &'static str,
+    values: &'static str,
+    unsupported: &'static str,
+) -> OptionTable {
+    OptionTable {
+        flags,
+        values,
+        unsupported,
+        digests: false,
+        ciphers: false,
+        has_verify_options: false,
+    }
 }
 
-const fn with_digests(table: Table) -> Table {
-    Table { digests: true, ..table }
+const fn with_digests(table: OptionTable) -> OptionTable {
+    OptionTable { digests: true, ..table }
 }
 
-const fn with_ciphers(table: Table) -> Table {
-    Table { ciphers: true, ..table }
+const fn with_ciphers(table: OptionTable) -> OptionTable {
+    OptionTable { ciphers: true, ..table }
 }
 
-const fn with_verify_options(table: Table) -> Table {
-    Table { judges: true, ..table }
+const fn with_verify_options(table: OptionTable) -> OptionTable {
+    OptionTable { has_verify_options: true, ..table }
 }
 
-pub(super) fn table(command: &str) -> Option<Table> {
+pub(super) fn table_for_command(command: &str) -> Option<OptionTable> {
     Some(match command {
-        "version" => table_of("v", "", "a b d e f m o p r c"),
-        "genrsa" => with_ciphers(table_of(
+        "version" => new_table("v", "", "a b d e f m o p r c"),
+        "genrsa" => with_ciphers(new_table(
             "traditional verbose F4 f4",
             "out",
             "3 primes passout aes128 aes192 aes256 des3",
         )),
-        "ecparam" => table_of(
+        "ecparam" => new_table(
             "genkey noout",
             "name out param_enc",
             "in list_curves inform outform text check check_named conv_form no_seed",
         ),
-        "genpkey" => with_ciphers(table_of(
+        "genpkey" => with_ciphers(new_table(
             "",
             "algorithm pkeyopt out",
             "outform pass genparam text paramfile config quiet aes256 aes-256-cbc des3",
         )),
-        "rsa" | "ec" | "pkey" => with_ciphers(table_of(
+        "rsa" | "ec" | "pkey" => with_ciphers(new_table(
             "pubout noout text check modulus traditional pubin",
             "in out inform outform",
             "passin passout conv_form param_enc aes256 des3 RSAPublicKey_in \
              RSAPublicKey_out text_pub pubcheck pvk-strong pvk-weak pvk-none param_out no_public \
              ec_conv_form ec_param_enc",
         )),
-        "pkcs8" => table_of(
+        "pkcs8" => new_table(
             "topk8 nocrypt traditional",
             "in out inform outform",
             "passin passout v1 v2 v2prf iter noiter scrypt \
              scrypt_N scrypt_r scrypt_p",
         ),
-        "req" => with_digests(table_of(
+        "req" => with_digests(new_table(
             "new x509 nodes noenc text noout verify subject pubkey batch utf8 newhdr modulus multivalue-rdn",
             "in out key keyout newkey pkeyopt subj days config extensions reqexts addext set_serial reqopt \
              nameopt section inform outform CA CAkey copy_extensions",
             "verbose keyform passin passout keygen_engine precert sigopt vfyopt not_before not_after",
         )),
-        "x509" => with_digests(table_of(
+        "x509" => with_digests(new_table(
             "text noout subject issuer startdate enddate dates serial modulus pubkey fingerprint nocert req \
              CAcreateserial clrext x509toreq",
             "in out inform outform ext certopt nameopt checkend checkhost checkip CA CAkey CAserial signkey \
@@ -110,12 +127,12 @@ pub(super) fn table(command: &str) -> Option<Table> {
              clrtrust clrreject checkemail passin keyform CAform CAkeyform sigopt vfyopt badsig rand \
              writerand engine provider issuer_hash",
         )),
-        "verify" => with_verify_options(table_of(
+        "verify" => with_verify_options(new_table(
             "show_chain verbose",
             "CAfile untrusted trusted purpose verify_hostname verify_ip attime",
             "nameopt CRLfile vfyopt",
         )),
-        "s_client" => with_verify_options(table_of(
+        "s_client" => with_verify_options(new_table(
             "showcerts quiet ign_eof verify_return_error tls1 tls1_1 tls1_2 tls1_3",
             "connect CAfile cert key servername verify_hostname cipher",
             "host port alpn starttls brief debug msg prexit reconnect \
@@ -135,15 +152,15 @@ pub(super) fn table(command: &str) -> Option<Table> {
              chainCAstore verifyCAfile verifyCApath verifyCAstore xkey xcert xchain xchain_build xcertform \
              xkeyform",
         )),
-        "rand" => table_of("hex base64", "out", ""),
-        "base64" | "enc" => table_of(
+        "rand" => new_table("hex base64", "out", ""),
+        "base64" | "enc" => new_table(
             "a base64 A d e",
             "in out",
             "list ciphers p P v k kfile K S iv md iter pbkdf2 pass salt nosalt nopad debug bufsize none \
              aes-128-cbc aes-256-cbc aes128 aes256 des3",
         ),
         "dgst" | "md5" | "sha1" | "sha224" | "sha256" | "sha384" | "sha512" => {
-            with_digests(table_of(
+            with_digests(new_table(
                 "hex r c binary",
                 "out",
                 "d list engine_impl passin xoflen debug sigopt sign verify prverify signature keyform hmac mac macopt fips-fingerprint",
@@ -154,7 +171,7 @@ pub(super) fn table(command: &str) -> Option<Table> {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Given {
+pub(super) struct ParsedArgs {
     /// In the order in which they were given.
     options: Vec<(String, String)>,
     pub(super) digest: Option<Hash>,
@@ -163,15 +180,15 @@ pub(super) struct Given {
     pub(super) operands: Vec<String>,
 }
 
-impl Given {
+impl ParsedArgs {
     /// The error is a text for standard error.
-    pub(super) fn read(
+    pub(super) fn parse(
         command: &str,
         words: &[ByteString],
-        table: &Table,
-    ) -> Result<Given, String> {
-        let mut given = Given::default();
-        let mut words = texts(words).into_iter();
+        table: &OptionTable,
+    ) -> Result<ParsedArgs, String> {
+        let mut given = ParsedArgs::default();
+        let mut words = to_strings(words).into_iter();
         let help = format!("{command}: Use -help for summary.\n");
         while let Some(word) = words.next() {
             let Some(name) = word.strip_prefix('-').filter(|name| !name.is_empty()) else {
@@ -184,34 +201,37 @@ impl Given {
                 Some((name, value)) => (name, Some(value.to_string())),
                 None => (name, None),
             };
-            if has(table.values, name) {
-                let lacking = || format!("{command}: Option -{name} needs a value\n{help}");
-                let value = attached.or_else(|| words.next()).ok_or_else(lacking)?;
+            if list_contains(table.values, name) {
+                let missing_value_error =
+                    || format!("{command}: Option -{name} needs a value\n{help}");
+                let value = attached.or_else(|| words.next()).ok_or_else(missing_value_error)?;
                 given.options.push((name.into(), value));
-            } else if has(table.flags, name) {
+            } else if list_contains(table.flags, name) {
                 given.options.push((name.into(), String::new()));
-            } else if table.is_absent(name) {
+            } else if table.is_unsupported(name) {
                 return Err(format!("openssl {command}: not in this lab: -{name}\n"));
-            } else if let Some(digest) = Hash::named(name).filter(|_| table.digests) {
+            } else if let Some(digest) = Hash::from_name(name).filter(|_| table.digests) {
                 given.digest = Some(digest);
             } else if table.digests && OTHER_DIGESTS.contains(&name) {
                 return Err(format!("openssl {command}: not in this lab: -{name}\n"));
             } else {
-                let what = match table {
+                let message = match table {
                     // `x509` looks up the digest only when it signs.
-                    Table { digests: true, .. } if command == "x509" => {
+                    OptionTable { digests: true, .. } if command == "x509" => {
                         given.unknown_digest = Some(name.into());
                         continue;
                     }
-                    Table { digests: true, .. } => format!("option or message digest: {name}"),
+                    OptionTable { digests: true, .. } => {
+                        format!("option or message digest: {name}")
+                    }
                     // Only `genrsa` omits the help hint.
-                    Table { ciphers: true, .. } if command == "genrsa" => {
+                    OptionTable { ciphers: true, .. } if command == "genrsa" => {
                         return Err(format!("{command}: Unknown cipher: {name}\n"));
                     }
-                    Table { ciphers: true, .. } => format!("cipher: {name}"),
+                    OptionTable { ciphers: true, .. } => format!("cipher: {name}"),
                     _ => format!("option: -{name}"),
                 };
-                return Err(format!("{command}: Unknown {what}\n{help}"));
+                return Err(format!("{command}: Unknown {message}\n{help}"));
             }
         }
         Ok(given)
@@ -223,10 +243,10 @@ impl Given {
 
     /// The last one counts.
     pub(super) fn value(&self, name: &str) -> Option<&str> {
-        self.all(name).last()
+        self.values(name).last()
     }
 
-    pub(super) fn all<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a str> + use<'a> {
+    pub(super) fn values<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a str> + use<'a> {
         let of_name: Vec<_> = self.options.iter().filter(|(known, _)| known == name).collect();
         let of_name = of_name.into_iter();
         of_name.map(|(_, value)| value.as_str())

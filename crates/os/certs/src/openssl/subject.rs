@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use pki::name::{Attribute, KINDS, Name};
 
-use super::Run;
+use super::Invocation;
 use super::config::Config;
-use crate::{Outcome, Stop};
+use crate::{EarlyExit, Outcome};
 
-const ASKED: &str = "\
+const PROMPT_INTRO: &str = "\
 You are about to be asked to enter information that will be incorporated
 into your certificate request.
 What you are about to enter is what is called a Distinguished Name or a DN.
@@ -18,13 +18,13 @@ If you enter '.', the field will be left blank.
 -----
 ";
 
-impl Run<'_> {
+impl Invocation<'_> {
     pub(super) async fn request_subject(&self, config: &Config) -> Outcome<Name> {
-        let mut name = match self.given.value("subj") {
-            Some(text) => self.subject(text).await?,
-            None => self.ask_subject(config).await?,
+        let mut name = match self.args.value("subj") {
+            Some(text) => self.parse_subject(text).await?,
+            None => self.prompt_for_subject(config).await?,
         };
-        let is_utf8 = self.given.has("utf8") || self.setting(config, "utf8") == Some("yes");
+        let is_utf8 = self.args.has("utf8") || self.setting(config, "utf8") == Some("yes");
         for Attribute { kind, text, .. } in &mut name.0 {
             if !is_utf8 {
                 // openssl takes each byte for a Latin-1 character.
@@ -38,31 +38,31 @@ impl Run<'_> {
             if !allowed.contains(&text.chars().count()) {
                 let text =
                     format!("Error adding subject name attribute \"/{}={text}\"", kind.short);
-                return Err(self.refusal(&text));
+                return Err(self.command_error(&text));
             }
         }
         Ok(name)
     }
 
     /// A subject such as `/O=Kubernetes/CN=etcd`.
-    async fn subject(&self, text: &str) -> Outcome<Name> {
+    async fn parse_subject(&self, text: &str) -> Outcome<Name> {
         let Some(rest) = text.strip_prefix('/') else {
-            return Err(self.refusal(&format!(
+            return Err(self.command_error(&format!(
                 "subject name is expected to be in the format /type0=value0/type1=value1/type2=... where \
                  characters may be escaped by \\. This name is not in that format: '{text}'"
             )));
         };
         let mut name = Name::default();
-        for part in split(rest, '/').iter().filter(|part| !part.is_empty()) {
-            for (at, part) in split(part, '+').iter().enumerate() {
+        for part in split_unescaped(rest, '/').iter().filter(|part| !part.is_empty()) {
+            for (at, part) in split_unescaped(part, '+').iter().enumerate() {
                 let Some((kind, value)) = part.split_once('=') else {
-                    return Err(self.refusal(&format!(
+                    return Err(self.command_error(&format!(
                         "Missing '=' after RDN type string '{part}' in subject name string"
                     )));
                 };
-                let Some(kind) = find_kind(kind.trim()) else {
+                let Some(kind) = find_attribute_kind(kind.trim()) else {
                     let text = format!("Skipping unknown subject name attribute \"{kind}\"");
-                    self.process.err(format!("req warning: {text}\n")).await?;
+                    self.process.eprint(format!("req warning: {text}\n")).await?;
                     continue;
                 };
                 if value.is_empty() {
@@ -70,10 +70,10 @@ impl Run<'_> {
                         "No value provided for subject name attribute \"{}\", skipped",
                         kind.short
                     );
-                    self.process.err(format!("req warning: {text}\n")).await?;
+                    self.process.eprint(format!("req warning: {text}\n")).await?;
                     continue;
                 }
-                let text = split(value, '\0').concat();
+                let text = split_unescaped(value, '\0').concat();
                 name.0.push(Attribute { kind, text, is_joined: at > 0 });
             }
         }
@@ -81,13 +81,13 @@ impl Run<'_> {
     }
 
     /// Asks for the parts of a subject, one after another; a configuration may give them all.
-    async fn ask_subject(&self, config: &Config) -> Outcome<Name> {
+    async fn prompt_for_subject(&self, config: &Config) -> Outcome<Name> {
         let section = self.setting(config, "distinguished_name");
         let fields = section.and_then(|section| config.section(section)).unwrap_or_default();
         // Repeated attributes have a numeric prefix, as in `0.organizationName`.
         let kind = |name: &str| {
             let plain = name.split_once('.').map_or(name, |(_, name)| name);
-            find_kind(plain).or(find_kind(name))
+            find_attribute_kind(plain).or(find_attribute_kind(name))
         };
         let mut name = Name::default();
         if self.setting(config, "prompt") == Some("no") {
@@ -100,14 +100,14 @@ impl Run<'_> {
             return Ok(name);
         }
         let mut stdin = self.process.stdin();
-        let is_quiet = self.given.has("batch");
+        let is_quiet = self.args.has("batch");
         if !is_quiet {
-            self.process.err(ASKED).await?;
+            self.process.eprint(PROMPT_INTRO).await?;
         }
         if !fields.iter().any(|(field, _)| kind(field).is_some()) {
             let text =
                 "Error: No objects specified in config file\nError making certificate request\n";
-            return Err(Stop::Said(text.into()));
+            return Err(EarlyExit::Message(text.into()));
         }
         let defaults: BTreeMap<&str, &str> = fields.iter().copied().collect();
         for (field, question) in &fields {
@@ -117,12 +117,12 @@ impl Run<'_> {
             let line = match is_quiet {
                 true => Some((Vec::new(), true)),
                 false => {
-                    self.process.err(format!("{question} [{default}]:")).await?;
-                    stdin.line().await
+                    self.process.eprint(format!("{question} [{default}]:")).await?;
+                    stdin.read_line().await
                 }
             };
             let Some((line, _)) = line else {
-                return Err(Stop::Said("Error making certificate request\n".into()));
+                return Err(EarlyExit::Message("Error making certificate request\n".into()));
             };
             let typed = String::from_utf8_lossy(&line).trim().to_string();
             let text = match typed.as_str() {
@@ -137,24 +137,24 @@ impl Run<'_> {
                     "long, it needs to be no more than"
                 };
                 let text = format!("String too {which}  2 bytes long\n");
-                return Err(Stop::Said(text + "Error making certificate request\n"));
+                return Err(EarlyExit::Message(text + "Error making certificate request\n"));
             }
             if !text.is_empty() {
                 name.0.push(Attribute { kind, text, is_joined: false });
             }
         }
-        if !self.makes_certificate() && !is_quiet {
+        if !self.should_make_certificate() && !is_quiet {
             let section = self.setting(config, "attributes").and_then(|name| config.section(name));
             let questions = section.unwrap_or_default();
             if !questions.is_empty() {
                 let text = "\nPlease enter the following 'extra' attributes\nto be sent with your \
                             certificate request\n";
-                self.process.err(text).await?;
+                self.process.eprint(text).await?;
             }
             for (_, question) in questions {
-                self.process.err(format!("{question} []:")).await?;
-                if stdin.line().await.is_some_and(|(line, _)| !line.trim_ascii().is_empty()) {
-                    return Err(self.absent("attributes of requests"));
+                self.process.eprint(format!("{question} []:")).await?;
+                if stdin.read_line().await.is_some_and(|(line, _)| !line.trim_ascii().is_empty()) {
+                    return Err(self.unsupported_error("attributes of requests"));
                 }
             }
         }
@@ -162,19 +162,19 @@ impl Run<'_> {
     }
 }
 
-fn find_kind(name: &str) -> Option<pki::name::Kind> {
+fn find_attribute_kind(name: &str) -> Option<pki::name::AttributeKind> {
     KINDS
         .into_iter()
         .find(|kind| name.eq_ignore_ascii_case(kind.short) || name.eq_ignore_ascii_case(kind.long))
 }
 
 /// Splits at each unescaped `at`. With `\0`, only removes the backslashes.
-fn split(text: &str, at: char) -> Vec<String> {
+fn split_unescaped(text: &str, at: char) -> Vec<String> {
     let mut parts = vec![String::new()];
     let mut letters = text.chars();
-    while let Some(letter) = letters.next() {
+    while let Some(character) = letters.next() {
         let last = parts.last_mut();
-        match (letter, last) {
+        match (character, last) {
             ('\\', Some(last)) => {
                 // Keep the backslash for the next split.
                 if at != '\0' {
@@ -182,8 +182,8 @@ fn split(text: &str, at: char) -> Vec<String> {
                 }
                 last.extend(letters.next());
             }
-            (letter, _) if letter == at => parts.push(String::new()),
-            (letter, Some(last)) => last.push(letter),
+            (character, _) if character == at => parts.push(String::new()),
+            (character, Some(last)) => last.push(character),
             _ => {}
         }
     }

@@ -6,8 +6,8 @@ use pki::Digest;
 use sha1::Sha1;
 use sha2::{Digest as _, Sha224};
 
-use super::Run;
-use crate::{Outcome, random};
+use super::Invocation;
+use crate::{Outcome, random_bytes};
 
 /// A hash function. The older ones give checksums and fingerprints, but no signatures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,9 +20,9 @@ pub(super) enum Hash {
 
 impl Hash {
     /// Accepts any case, and spellings such as `sha-1` and `sha2-256`.
-    pub(super) fn named(name: &str) -> Option<Hash> {
+    pub(super) fn from_name(name: &str) -> Option<Hash> {
         let name = name.to_ascii_uppercase().replace("SHA2-", "SHA").replace("SHA-", "SHA");
-        let mut all = Digest::ALL.map(Hash::Signing).into_iter().chain(OLDER);
+        let mut all = Digest::ALL.map(Hash::Signing).into_iter().chain(LEGACY_HASHES);
         all.find(|hash| hash.name() == name)
     }
 
@@ -35,40 +35,40 @@ impl Hash {
         }
     }
 
-    pub(super) fn of(self, message: &[u8]) -> Vec<u8> {
+    pub(super) fn digest(self, message: &[u8]) -> Vec<u8> {
         match self {
             Hash::Md5 => Md5::digest(message).to_vec(),
             Hash::Sha1 => Sha1::digest(message).to_vec(),
             Hash::Sha224 => Sha224::digest(message).to_vec(),
-            Hash::Signing(digest) => digest.of(message),
+            Hash::Signing(digest) => digest.compute(message),
         }
     }
 }
 
-const OLDER: [Hash; 3] = [Hash::Md5, Hash::Sha1, Hash::Sha224];
+const LEGACY_HASHES: [Hash; 3] = [Hash::Md5, Hash::Sha1, Hash::Sha224];
 
-impl Run<'_> {
+impl Invocation<'_> {
     pub(super) async fn rand(&self) -> Outcome {
-        let Some(text) = self.given.operands.first() else { return Ok(0) };
+        let Some(text) = self.args.operands.first() else { return Ok(0) };
         let help = "rand: Use -help for summary.";
-        let wrong = || self.refusal(&format!("Can't parse \"{text}\" as a number\n{help}"));
+        let wrong = || self.command_error(&format!("Can't parse \"{text}\" as a number\n{help}"));
         let length: usize = text.parse().map_err(|_| wrong())?;
-        let bytes = random(self.process, length.min(1 << 20));
-        let text = if self.given.has("hex") {
+        let bytes = random_bytes(self.process, length.min(1 << 20));
+        let text = if self.args.has("hex") {
             bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>() + "\n"
-        } else if self.given.has("base64") {
+        } else if self.args.has("base64") {
             base64_lines(&bytes)
         } else {
-            self.write(&bytes).await?;
+            self.write_output(&bytes).await?;
             return Ok(0);
         };
-        self.write(text.as_bytes()).await?;
+        self.write_output(text.as_bytes()).await?;
         Ok(0)
     }
 
     pub(super) async fn dgst(&self) -> Outcome {
-        let given = &self.given;
-        let hash = given.digest.or(Hash::named(self.command));
+        let given = &self.args;
+        let hash = given.digest.or(Hash::from_name(self.command));
         let hash = hash.unwrap_or(Hash::Signing(Digest::Sha256));
         let name = match hash {
             Hash::Sha1 => hash.name().into(),
@@ -77,10 +77,10 @@ impl Run<'_> {
         let stdin = [String::new()];
         let (mut output, mut status) = (Vec::new(), 0);
         for file in if given.operands.is_empty() { &stdin[..] } else { &given.operands } {
-            let sum = match self.bytes(file).await {
-                Ok(bytes) => hash.of(&bytes),
+            let sum = match self.read_file_or_stdin(file).await {
+                Ok(bytes) => hash.digest(&bytes),
                 Err(error) => {
-                    self.process.err(format!("{file}: {error}\n")).await?;
+                    self.process.eprint(format!("{file}: {error}\n")).await?;
                     status = 1;
                     continue;
                 }
@@ -94,14 +94,14 @@ impl Run<'_> {
                 _ => format!("{name}({shown})= {}\n", digits.join(separator)).into(),
             });
         }
-        self.write(&output).await?;
+        self.write_output(&output).await?;
         Ok(status)
     }
 
     /// `base64`, and `enc -base64` without a cipher.
     pub(super) async fn base64(&self) -> Outcome {
-        let given = &self.given;
-        let input = self.read(given.value("in").unwrap_or_default()).await?;
+        let given = &self.args;
+        let input = self.read_file(given.value("in").unwrap_or_default()).await?;
         let output = if self.command == "enc" && !given.has("a") && !given.has("base64") {
             input
         } else if given.has("d") {
@@ -113,7 +113,7 @@ impl Run<'_> {
         } else {
             base64_lines(&input).into()
         };
-        self.write(&output).await?;
+        self.write_output(&output).await?;
         Ok(0)
     }
 }

@@ -3,14 +3,14 @@
 use pki::extension::{Content, Extension};
 use pki::{Certificate, ExtKeyUsage};
 
-use super::Run;
-use super::text::usual_name;
-use super::x509::has_name;
+use super::Invocation;
+use super::text::format_name_default;
+use super::x509::matches_host;
 use crate::{Outcome, now_s};
 
 /// A verification error and its depth in the chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Fault {
+pub(super) struct VerifyError {
     pub(super) number: u32,
     pub(super) text: &'static str,
     pub(super) depth: usize,
@@ -18,21 +18,21 @@ pub(super) struct Fault {
 
 const NO_ISSUER: (u32, &str) = (20, "unable to get local issuer certificate");
 const BAD_SIGNATURE: (u32, &str) = (7, "certificate signature failure");
-const NOT_YET: (u32, &str) = (9, "certificate is not yet valid");
+const NOT_YET_VALID: (u32, &str) = (9, "certificate is not yet valid");
 const EXPIRED: (u32, &str) = (10, "certificate has expired");
 const SELF_SIGNED: (u32, &str) = (18, "self-signed certificate");
 const SELF_SIGNED_ROOT: (u32, &str) = (19, "self-signed certificate in certificate chain");
 const NO_CA: (u32, &str) = (79, "invalid CA certificate");
 const BAD_PURPOSE: (u32, &str) = (26, "unsuitable certificate purpose");
-const OTHER_HOST: (u32, &str) = (62, "hostname mismatch");
-const OTHER_ADDRESS: (u32, &str) = (64, "IP address mismatch");
+const HOSTNAME_MISMATCH: (u32, &str) = (62, "hostname mismatch");
+const IP_MISMATCH: (u32, &str) = (64, "IP address mismatch");
 
 /// Certificates in a chain at most.
 const CHAIN_MAX: usize = 32;
 
 /// The verification parameters.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Wanted<'a> {
+pub(super) struct VerifyParams<'a> {
     pub(super) trusted: &'a [Certificate],
     pub(super) untrusted: &'a [Certificate],
     pub(super) now_s: i64,
@@ -43,12 +43,12 @@ pub(super) struct Wanted<'a> {
 
 /// Builds the chain as far as possible and returns it with its errors. Most errors stop
 /// verification, but all validity period errors are reported.
-pub(super) fn judge<'a>(
+pub(super) fn verify_chain<'a>(
     leaf: &'a Certificate,
-    wanted: &Wanted<'a>,
-) -> (Vec<&'a Certificate>, Vec<Fault>) {
+    wanted: &VerifyParams<'a>,
+) -> (Vec<&'a Certificate>, Vec<VerifyError>) {
     let mut chain = vec![leaf];
-    let fault = |(number, text): (u32, &'static str), depth| Fault { number, text, depth };
+    let fault = |(number, text): (u32, &'static str), depth| VerifyError { number, text, depth };
     let mut faults = Vec::new();
     loop {
         let last = chain[chain.len() - 1];
@@ -56,7 +56,9 @@ pub(super) fn judge<'a>(
             break;
         }
         let is_issuer = |candidate: &&&Certificate| {
-            candidate.subject == last.issuer && is_named(last, candidate) && *candidate != &last
+            candidate.subject == last.issuer
+                && matches_authority_key_id(last, candidate)
+                && *candidate != &last
         };
         let trusted = wanted.trusted.iter().collect::<Vec<_>>();
         let others = wanted.untrusted.iter().collect::<Vec<_>>();
@@ -78,31 +80,31 @@ pub(super) fn judge<'a>(
             }
         }
     }
-    if let Some(depth) = (1..chain.len()).find(|depth| !chain[*depth].may_sign()) {
+    if let Some(depth) = (1..chain.len()).find(|depth| !chain[*depth].can_sign()) {
         faults.push(fault(NO_CA, depth));
         return (chain, faults);
     }
     if let Some(purpose) = wanted.purpose
-        && !(leaf.is_for(purpose) && has_cert_type(leaf, purpose))
+        && !(leaf.allows_usage(purpose) && has_cert_type(leaf, purpose))
     {
         faults.push(fault(BAD_PURPOSE, 0));
         return (chain, faults);
     }
-    let mismatch = [(wanted.host, OTHER_HOST), (wanted.address, OTHER_ADDRESS)]
+    let mismatch = [(wanted.host, HOSTNAME_MISMATCH), (wanted.address, IP_MISMATCH)]
         .into_iter()
-        .find(|(name, _)| name.is_some_and(|name| !has_name(leaf, name)));
+        .find(|(name, _)| name.is_some_and(|name| !matches_host(leaf, name)));
     if let Some((_, why)) = mismatch {
         faults.push(fault(why, 0));
         return (chain, faults);
     }
     for depth in (0..chain.len()).rev() {
         let (certificate, issuer) = (chain[depth], chain.get(depth + 1).unwrap_or(&chain[depth]));
-        if certificate.check_signature_of(issuer).is_err() {
+        if certificate.check_signed_by(issuer).is_err() {
             faults.push(fault(BAD_SIGNATURE, depth));
             return (chain, faults);
         }
         if wanted.now_s < certificate.not_before_s {
-            faults.push(fault(NOT_YET, depth));
+            faults.push(fault(NOT_YET_VALID, depth));
             return (chain, faults);
         }
         if wanted.now_s > certificate.not_after_s {
@@ -120,41 +122,41 @@ fn has_cert_type(certificate: &Certificate, purpose: ExtKeyUsage) -> bool {
 }
 
 /// Whether the issuer's key ID matches the certificate's authority key ID, if both are present.
-fn is_named(certificate: &Certificate, issuer: &Certificate) -> bool {
+fn matches_authority_key_id(certificate: &Certificate, issuer: &Certificate) -> bool {
     let id = certificate.authority_key_id();
     id.is_empty() || issuer.subject_key_id.is_empty() || id == issuer.subject_key_id
 }
 
-impl Run<'_> {
+impl Invocation<'_> {
     pub(super) async fn verify(&self) -> Outcome {
-        let given = &self.given;
+        let given = &self.args;
         let load = async |name: &str| -> Outcome<Vec<Certificate>> {
-            let bytes = self.read(name).await.map_err(|stop| match stop {
-                crate::Stop::Said(text) => {
+            let bytes = self.read_file(name).await.map_err(|stop| match stop {
+                crate::EarlyExit::Message(text) => {
                     let rest = text.split_once('\n').map_or("", |(_, rest)| rest);
-                    crate::Stop::Said(format!("Error loading file {name}\n{rest}"))
+                    crate::EarlyExit::Message(format!("Error loading file {name}\n{rest}"))
                 }
                 exit => exit,
             })?;
-            Ok(pki::pool(&bytes).unwrap_or_default())
+            Ok(pki::parse_cert_pool(&bytes).unwrap_or_default())
         };
         let (mut trusted, mut untrusted) = (Vec::new(), Vec::new());
-        for name in given.all("CAfile").chain(given.all("trusted")) {
+        for name in given.values("CAfile").chain(given.values("trusted")) {
             trusted.extend(load(name).await?);
         }
-        for name in given.all("untrusted") {
+        for name in given.values("untrusted") {
             untrusted.extend(load(name).await?);
         }
         let purpose = match given.value("purpose") {
             None | Some("any") => None,
             Some("sslserver") => Some(ExtKeyUsage::ServerAuth),
             Some("sslclient") => Some(ExtKeyUsage::ClientAuth),
-            Some(other) => return Err(self.absent(&format!("-purpose {other}"))),
+            Some(other) => return Err(self.unsupported_error(&format!("-purpose {other}"))),
         };
-        let wanted = Wanted {
+        let wanted = VerifyParams {
             trusted: &trusted,
             untrusted: &untrusted,
-            now_s: self.number("attime")?.unwrap_or(now_s(self.process)),
+            now_s: self.number_option("attime")?.unwrap_or(now_s(self.process)),
             purpose,
             host: given.value("verify_hostname"),
             address: given.value("verify_ip"),
@@ -167,34 +169,34 @@ impl Run<'_> {
         for name in files {
             let loaded = match self.load_certificates(&name, "certificate file").await {
                 Ok(loaded) => loaded,
-                Err(crate::Stop::Said(text)) => {
-                    self.process.err(text).await?;
+                Err(crate::EarlyExit::Message(text)) => {
+                    self.process.eprint(text).await?;
                     status = 2;
                     continue;
                 }
                 Err(exit) => return Err(exit),
             };
             let shown = if name.is_empty() { "stdin" } else { &name };
-            let (chain, faults) = judge(&loaded[0], &wanted);
-            for Fault { number, text, depth } in &faults {
-                let subject = usual_name(&chain[*depth].subject_name());
+            let (chain, faults) = verify_chain(&loaded[0], &wanted);
+            for VerifyError { number, text, depth } in &faults {
+                let subject = format_name_default(&chain[*depth].subject_name());
                 let text = format!("{subject}\nerror {number} at {depth} depth lookup: {text}\n");
-                self.process.err(text).await?;
+                self.process.eprint(text).await?;
             }
             if faults.is_empty() {
-                self.process.out(format!("{shown}: OK\n")).await?;
+                self.process.print(format!("{shown}: OK\n")).await?;
             } else {
-                self.process.err(format!("error {shown}: verification failed\n")).await?;
+                self.process.eprint(format!("error {shown}: verification failed\n")).await?;
                 status = 2;
             }
             if given.has("show_chain") && faults.is_empty() {
                 let mut text = "Chain:\n".to_string();
                 for (depth, certificate) in chain.iter().enumerate() {
-                    let name = usual_name(&certificate.subject_name());
+                    let name = format_name_default(&certificate.subject_name());
                     let note = if depth == 0 { " (untrusted)" } else { "" };
                     text += &format!("depth={depth}: {name}{note}\n");
                 }
-                self.process.out(text).await?;
+                self.process.print(text).await?;
             }
         }
         Ok(status)

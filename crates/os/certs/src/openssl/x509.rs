@@ -5,42 +5,46 @@ use pki::name::Name;
 use pki::{Certificate, PublicKey, Request, pem, request};
 use posix::format_time;
 
-use super::Run;
+use super::Invocation;
 use super::config::Config;
-use super::sign::Unsigned;
+use super::sign::UnsignedCertificate;
 use super::sums::Hash;
 use super::text::{
-    certificate_text, colons, date, extension_name, extension_text, name_text, numbers,
+    extension_name, format_certificate, format_colon_hex, format_date, format_extension,
+    format_hex, format_name,
 };
 use crate::{Outcome, now_s};
 
-impl Run<'_> {
+impl Invocation<'_> {
     pub(super) async fn x509(&self) -> Outcome {
-        let given = &self.given;
+        let given = &self.args;
         if !given.operands.is_empty() {
-            return Err(self.refusal("Use -help for summary."));
+            return Err(self.command_error("Use -help for summary."));
         }
         self.is_der("inform")?;
         let own_key = match given.value("signkey").or(given.value("key")) {
             Some(name) => Some(self.load_key(name, "private key").await?),
             None => None,
         };
-        let (config, section) = self.extension_file().await?;
+        let (config, section) = self.load_extension_file().await?;
         let unsigned = if given.has("req") {
             let request = self.load_request().await?;
             self.verify_request(&request).await?;
-            Unsigned::of_request(&request, self.copies_extensions()? && !given.has("clrext"))
+            UnsignedCertificate::from_request(
+                &request,
+                self.should_copy_extensions()? && !given.has("clrext"),
+            )
         } else {
             let name = given.value("in").unwrap_or_default();
             let certificate = self.load_certificates(name, "certificate").await?.remove(0);
             if own_key.is_none() && !given.has("CA") && !given.has("x509toreq") {
-                return self.show_certificate(&certificate).await;
+                return self.print_certificate(&certificate).await;
             }
             let Certificate { subject, public_key, mut extensions, serial, .. } = certificate;
-            if given.has("clrext") || given.has("x509toreq") && !self.copies_extensions()? {
+            if given.has("clrext") || given.has("x509toreq") && !self.should_copy_extensions()? {
                 extensions.clear();
             }
-            Unsigned { subject, public_key, extensions, serial: Some(serial) }
+            UnsignedCertificate { subject, public_key, extensions, serial: Some(serial) }
         };
         // With `-fingerprint`, an older digest applies to the fingerprint only.
         let hash = given
@@ -50,26 +54,32 @@ impl Run<'_> {
         if given.has("x509toreq") {
             let text = "Must specify request signing key using -key\n";
             let key = own_key.ok_or_else(|| text.to_string())?;
-            let made =
-                Request::parse(&request(&unsigned.subject, &key, &unsigned.extensions, digest));
+            let parsed = Request::parse(&create_request(
+                &unsigned.subject,
+                &key,
+                &unsigned.extensions,
+                digest,
+            ));
             return self
-                .show_request(&made.map_err(|error| self.refusal(&error.to_string()))?)
+                .print_request(&parsed.map_err(|error| self.command_error(&error.to_string()))?)
                 .await;
         }
         let certificate = self.sign(unsigned, own_key, &config, section.as_deref(), digest).await?;
-        self.show_certificate(&certificate).await
+        self.print_certificate(&certificate).await
     }
 
     /// The file of `-extfile`, and its section with the extensions.
-    async fn extension_file(&self) -> Outcome<(Config, Option<String>)> {
-        let named = self.given.value("extensions");
-        let Some(name) = self.given.value("extfile") else {
+    async fn load_extension_file(&self) -> Outcome<(Config, Option<String>)> {
+        let named = self.args.value("extensions");
+        let Some(name) = self.args.value("extfile") else {
             if named.is_some() {
-                self.process.err("Warning: ignoring -extensions option without -extfile\n").await?;
+                self.process
+                    .eprint("Warning: ignoring -extensions option without -extfile\n")
+                    .await?;
             }
             return Ok((Config::default(), None));
         };
-        let config = self.config(name).await?;
+        let config = self.load_config(name).await?;
         let section =
             named.or(config.value("default", "extensions")).unwrap_or("default").to_string();
         if config.section(&section).is_none() {
@@ -78,14 +88,14 @@ impl Run<'_> {
         Ok((config, Some(section)))
     }
 
-    pub(super) async fn show_certificate(&self, certificate: &Certificate) -> Outcome {
-        let given = &self.given;
+    pub(super) async fn print_certificate(&self, certificate: &Certificate) -> Outcome {
+        let given = &self.args;
         let mut text = String::new();
         for name in given.names() {
-            text += &self.shown(name, certificate)?;
+            text += &self.format_display_option(name, certificate)?;
         }
         let mut status = 0;
-        if let Some(left_s) = self.number("checkend")? {
+        if let Some(left_s) = self.number_option("checkend")? {
             let ends = certificate.not_after_s < now_s(self.process).saturating_add(left_s);
             text +=
                 if ends { "Certificate will expire\n" } else { "Certificate will not expire\n" };
@@ -93,50 +103,52 @@ impl Run<'_> {
         }
         let mut output = text.into_bytes();
         if !given.has("noout") && !given.has("nocert") && !given.has("checkend") {
-            output.extend(self.encoded("CERTIFICATE", &certificate.der)?);
+            output.extend(self.encode_output("CERTIFICATE", &certificate.der)?);
         }
-        self.write(&output).await?;
+        self.write_output(&output).await?;
         Ok(status)
     }
 
     /// A line such as `subject=CN = a`, in the style of `-nameopt`.
-    pub(super) fn name_line(&self, label: &str, name: &Name) -> Outcome<String> {
-        let style = self.given.value("nameopt").unwrap_or_default();
-        let text =
-            name_text(name, style).ok_or_else(|| self.absent(&format!("-nameopt {style}")))?;
+    pub(super) fn format_name_line(&self, label: &str, name: &Name) -> Outcome<String> {
+        let style = self.args.value("nameopt").unwrap_or_default();
+        let text = format_name(name, style)
+            .ok_or_else(|| self.unsupported_error(&format!("-nameopt {style}")))?;
         Ok(format!("{label}={text}\n"))
     }
 
     /// The output of one display option for a certificate.
-    fn shown(&self, option: &str, certificate: &Certificate) -> Outcome<String> {
+    fn format_display_option(&self, option: &str, certificate: &Certificate) -> Outcome<String> {
         let times = [certificate.not_before_s, certificate.not_after_s];
-        let [from, to] = match self.given.value("dateopt") {
-            None | Some("rfc_822") => times.map(date),
+        let [from, to] = match self.args.value("dateopt") {
+            None | Some("rfc_822") => times.map(format_date),
             Some("iso_8601") => times.map(|s| format_time(s.saturating_mul(1_000_000), "%F %TZ")),
             Some(other) => return Err(format!("Invalid date format: {other}\n").into()),
         };
         Ok(match option {
-            "text" => certificate_text(certificate, self.parts("certopt")?),
-            "subject" => self.name_line(option, &certificate.subject_name())?,
-            "issuer" => self.name_line(option, &certificate.issuer_name())?,
+            "text" => format_certificate(certificate, self.omitted_parts("certopt")?),
+            "subject" => self.format_name_line(option, &certificate.subject_name())?,
+            "issuer" => self.format_name_line(option, &certificate.issuer_name())?,
             "startdate" => format!("notBefore={from}\n"),
             "enddate" => format!("notAfter={to}\n"),
             "dates" => format!("notBefore={from}\nnotAfter={to}\n"),
-            "serial" => format!("serial={}\n", numbers(&certificate.serial)),
-            "modulus" | "pubkey" => key_line(option, &certificate.public_key),
+            "serial" => format!("serial={}\n", format_hex(&certificate.serial)),
+            "modulus" | "pubkey" => format_key_option(option, &certificate.public_key),
             "fingerprint" => {
-                let sum = colons(&self.given.digest.unwrap_or(Hash::Sha1).of(&certificate.der));
+                let sum = format_colon_hex(
+                    &self.args.digest.unwrap_or(Hash::Sha1).digest(&certificate.der),
+                );
                 let name =
-                    self.given.digest.map_or("SHA1".into(), |hash| hash.name().to_lowercase());
+                    self.args.digest.map_or("SHA1".into(), |hash| hash.name().to_lowercase());
                 format!("{name} Fingerprint={sum}\n")
             }
-            "ext" => extensions_text(certificate, self.given.value("ext").unwrap_or_default()),
+            "ext" => format_extensions(certificate, self.args.value("ext").unwrap_or_default()),
             "checkhost" | "checkip" => {
-                let wanted = self.given.value(option).unwrap_or_default();
-                let fits = has_name(certificate, wanted);
-                let what = if option == "checkip" { "IP" } else { "Hostname" };
+                let wanted = self.args.value(option).unwrap_or_default();
+                let fits = matches_host(certificate, wanted);
+                let label = if option == "checkip" { "IP" } else { "Hostname" };
                 let verb = if fits { "does" } else { "does NOT" };
-                format!("{what} {wanted} {verb} match certificate\n")
+                format!("{label} {wanted} {verb} match certificate\n")
             }
             _ => String::new(),
         })
@@ -144,23 +156,23 @@ impl Run<'_> {
 }
 
 /// The output of `-modulus` or `-pubkey`.
-pub(super) fn key_line(option: &str, key: &PublicKey) -> String {
+pub(super) fn format_key_option(option: &str, key: &PublicKey) -> String {
     match (option, key) {
         ("pubkey", _) => pem::encode("PUBLIC KEY", &key.to_der()),
-        (_, PublicKey::Rsa(key)) => format!("Modulus={}\n", numbers(&key.modulus)),
+        (_, PublicKey::Rsa(key)) => format!("Modulus={}\n", format_hex(&key.modulus)),
         _ => "Modulus=No modulus for this public key type\n".into(),
     }
 }
 
 /// Matches a host as openssl does, using the common name only if there are no DNS names.
-pub(super) fn has_name(certificate: &Certificate, wanted: &str) -> bool {
+pub(super) fn matches_host(certificate: &Certificate, wanted: &str) -> bool {
     let is_common = certificate.dns_names.is_empty()
         && wanted.parse::<core::net::IpAddr>().is_err()
         && certificate.common_name.eq_ignore_ascii_case(wanted);
     is_common || certificate.verify_host(wanted).is_ok()
 }
 
-fn extensions_text(certificate: &Certificate, wanted: &str) -> String {
+fn format_extensions(certificate: &Certificate, wanted: &str) -> String {
     if certificate.extensions.is_empty() {
         return "No extensions in certificate\n".into();
     }
@@ -169,6 +181,6 @@ fn extensions_text(certificate: &Certificate, wanted: &str) -> String {
         !name.is_empty() && wanted.split(',').any(|word| word.trim() == name)
     };
     let list = certificate.extensions.iter().filter(is_wanted);
-    let text: String = list.map(|extension| extension_text(extension, 0)).collect();
+    let text: String = list.map(|extension| format_extension(extension, 0)).collect();
     if text.is_empty() { "No extensions in certificate\n".into() } else { text }
 }

@@ -1,106 +1,123 @@
 //! The log lines about the data directory.
 
-use golang::quote::log_string as json_string;
+use golang::quote::quote_for_log as json_string;
 use posix::Exit;
 
-use super::{Log, Place, TRACE};
+use super::{FatalSource, Log, STACK_TRACE};
 
 impl Log<'_> {
     /// Logs why the data directory cannot be listed.
-    pub async fn unlisted(&self, dir: &str, error: &str) -> Result<(), Exit> {
-        if self.is_old() {
-            return self.old('C', "etcdmain", &format!("error listing data dir: {dir}")).await;
+    pub async fn list_dir_failed(&self, dir: &str, error: &str) -> Result<(), Exit> {
+        if self.is_capnslog() {
+            return self
+                .write_capnslog('C', "etcdmain", &format!("error listing data dir: {dir}"))
+                .await;
         }
-        let place = format!("etcdmain/etcd.go:{}", self.line([434, 227, 201]));
+        let place = format!("etcdmain/etcd.go:{}", self.source_line([434, 227, 201]));
         let fields = [
             ("dir", json_string(dir)),
             ("error", json_string(error)),
-            ("stacktrace", json_string(TRACE)),
+            ("stacktrace", json_string(STACK_TRACE)),
         ];
-        self.zap("fatal", false, &place, "failed to list data directory", &fields).await
+        self.write_zap("fatal", false, &place, "failed to list data directory", &fields).await
     }
 
     /// Warns about an entry of the data directory, unless etcd expects it there.
-    pub async fn stray(&self, dir: &str, name: &str) -> Result<(), Exit> {
+    pub async fn warn_unexpected_file(&self, dir: &str, name: &str) -> Result<(), Exit> {
         if ["member", "proxy"].contains(&name) {
             return Ok(());
         }
-        if self.is_old() {
+        if self.is_capnslog() {
             let text = format!(
                 "found invalid file/dir {name} under data dir {dir} (Ignore this if you are upgrading etcd)"
             );
-            return self.old('W', "etcdmain", &text).await;
+            return self.write_capnslog('W', "etcdmain", &text).await;
         }
-        let place = format!("etcdmain/etcd.go:{}", self.line([445, 238, 212]));
+        let place = format!("etcdmain/etcd.go:{}", self.source_line([445, 238, 212]));
         let fields = [("filename", json_string(name)), ("data-dir", json_string(dir))];
-        self.zap("warn", false, &place, "found invalid file under data directory", &fields).await
+        self.write_zap("warn", false, &place, "found invalid file under data directory", &fields)
+            .await
     }
 
     /// Logs that the data directory belongs to both a member and a v2 proxy.
-    pub async fn member_and_proxy(&self) -> Result<(), Exit> {
-        if self.is_old() {
+    pub async fn member_proxy_conflict(&self) -> Result<(), Exit> {
+        if self.is_capnslog() {
             let text = "invalid datadir. Both member and proxy directories exist.";
-            return self.old('C', "etcdmain", text).await;
+            return self.write_capnslog('C', "etcdmain", text).await;
         }
-        let place = format!("etcdmain/etcd.go:{}", self.line([454, 247, 221]));
+        let place = format!("etcdmain/etcd.go:{}", self.source_line([454, 247, 221]));
         let text = "invalid datadir; both member and proxy directories exist";
-        self.zap("fatal", false, &place, text, &[("stacktrace", json_string(TRACE))]).await
+        self.write_zap("fatal", false, &place, text, &[("stacktrace", json_string(STACK_TRACE))])
+            .await
     }
 
     pub async fn purge_failed(&self, failure: &PurgeFailure) -> Result<(), Exit> {
         let text = format!("failed to purge {} file", failure.kind);
-        if self.is_old() {
-            return self.old('C', "etcdserver", &format!("{text} {}", failure.error)).await;
+        if self.is_capnslog() {
+            return self
+                .write_capnslog('C', "etcdserver", &format!("{text} {}", failure.error))
+                .await;
         }
-        let place = format!("etcdserver/server.go:{}", self.line([879, 613, 613]));
-        let fields = [("error", json_string(&failure.error)), ("stacktrace", json_string(TRACE))];
-        self.zap("fatal", false, &place, &text, &fields).await
+        let place = format!("etcdserver/server.go:{}", self.source_line([879, 613, 613]));
+        let fields =
+            [("error", json_string(&failure.error)), ("stacktrace", json_string(STACK_TRACE))];
+        self.write_zap("fatal", false, &place, &text, &fields).await
     }
 
     /// Logs the panic of `backend.New`, and exits with Go's status for a panic.
     async fn database_denied(&self, path: &str) -> Result<(), Exit> {
         let error = format!("open {path}: permission denied");
-        if self.is_old() {
-            self.old('C', "mvcc/backend", &format!("cannot open database at {path} ({error})"))
-                .await?;
+        if self.is_capnslog() {
+            self.write_capnslog(
+                'C',
+                "mvcc/backend",
+                &format!("cannot open database at {path} ({error})"),
+            )
+            .await?;
             return Err(Exit(2));
         }
         let fields = [
             ("path", json_string(path)),
             ("error", json_string(&error)),
-            ("stacktrace", json_string(TRACE)),
+            ("stacktrace", json_string(STACK_TRACE)),
         ];
-        self.zap("panic", false, "backend/backend.go:189", "failed to open database", &fields)
-            .await?;
+        self.write_zap(
+            "panic",
+            false,
+            "backend/backend.go:189",
+            "failed to open database",
+            &fields,
+        )
+        .await?;
         Err(Exit(2))
     }
 
     /// Logs why a directory is not writable.
-    pub async fn unusable(&self, error: &Unusable) -> Result<(), Exit> {
-        if let Unusable::Database(path) = error {
+    pub async fn dir_not_writable(&self, error: &DataDirError) -> Result<(), Exit> {
+        if let DataDirError::Database(path) = error {
             return self.database_denied(path).await;
         }
-        let Unusable::Snapshots(path) = error else {
-            let Unusable::Directory(text) = error else { return Ok(()) };
-            return self.fatal(Place::Start, text).await;
+        let DataDirError::Snapshots(path) = error else {
+            let DataDirError::Directory(text) = error else { return Ok(()) };
+            return self.fatal(FatalSource::Start, text).await;
         };
         let error = format!("mkdir {path}: permission denied");
-        if self.is_old() {
+        if self.is_capnslog() {
             let text = format!("create snapshot directory error: {error}");
-            return self.old('C', "etcdserver", &text).await;
+            return self.write_capnslog('C', "etcdserver", &text).await;
         }
         let fields = [
             ("path", json_string(path)),
             ("error", json_string(&error)),
-            ("stacktrace", json_string(TRACE)),
+            ("stacktrace", json_string(STACK_TRACE)),
         ];
         let text = "failed to create snapshot directory";
-        self.zap("fatal", false, "etcdserver/server.go:358", text, &fields).await
+        self.write_zap("fatal", false, "etcdserver/server.go:358", text, &fields).await
     }
 }
 
 /// Why etcd cannot write to its data directory.
-pub enum Unusable {
+pub enum DataDirError {
     Directory(String),
     /// Up to 3.5, the snapshot directory is checked last.
     Snapshots(String),

@@ -2,7 +2,7 @@
 
 use golang::duration::format_ns;
 use golang::humanize;
-use golang::quote::{log_string as json_string, quote};
+use golang::quote::{quote, quote_for_log as json_string};
 use member::{LogEvent, LogMessage};
 use posix::{Exit, format_date};
 use proto::Profile;
@@ -12,7 +12,7 @@ use super::{Log, json_list};
 const MESSAGES: &str = include_str!("messages.txt");
 
 /// The names of a message's values, and the templates of its lines.
-fn block(message: LogMessage) -> Option<(Vec<&'static str>, Vec<&'static str>)> {
+fn find_templates(message: LogMessage) -> Option<(Vec<&'static str>, Vec<&'static str>)> {
     let name = format!("{message:?}");
     let mut lines = MESSAGES.lines().skip_while(|line| line.split(' ').next() != Some(&name));
     let names = lines.next()?.split(' ').skip(1).collect();
@@ -20,14 +20,14 @@ fn block(message: LogMessage) -> Option<(Vec<&'static str>, Vec<&'static str>)> 
 }
 
 /// Replaces each `{NAME}` and `{NAME:FORMAT}` in a template.
-fn fill(template: &str, values: &[(&str, &str)]) -> String {
+fn fill_template(template: &str, values: &[(&str, &str)]) -> String {
     let mut parts = template.split('{');
     let mut text = parts.next().unwrap_or_default().to_string();
     for (hole, rest) in parts.filter_map(|part| part.split_once('}')) {
         let (name, format) = hole.split_once(':').unwrap_or((hole, ""));
         let value = values.iter().find(|(known, _)| *known == name).map_or("", |(_, value)| value);
         text += &match format {
-            "size" => humanize::bytes(value.parse().unwrap_or(0)),
+            "size" => humanize::format_bytes(value.parse().unwrap_or(0)),
             "us" => format_ns(value.parse::<i64>().unwrap_or(0).saturating_mul(1_000)),
             "quoted" => quote(value.as_bytes()),
             "labelled" if !value.is_empty() => format!("{name}:{value}"),
@@ -40,15 +40,15 @@ fn fill(template: &str, values: &[(&str, &str)]) -> String {
 
 impl Log<'_> {
     /// Logs an event of a running member.
-    pub async fn event(&self, event: &LogEvent) -> Result<(), Exit> {
+    pub async fn write_event(&self, event: &LogEvent) -> Result<(), Exit> {
         match (event.message, &event.values[..]) {
-            (LogMessage::Raft, [text]) => return self.raft("info", text).await,
-            (LogMessage::RaftWarning, [text]) => return self.raft("warn", text).await,
+            (LogMessage::Raft, [text]) => return self.write_raft("info", text).await,
+            (LogMessage::RaftWarning, [text]) => return self.write_raft("warn", text).await,
             (LogMessage::ClientRejected, [address, error]) => {
-                return self.rejected("client", address, &[], &[], error).await;
+                return self.connection_rejected("client", address, &[], &[], error).await;
             }
             (LogMessage::PeerRejected, [address, error]) => {
-                return self.rejected("peer", address, &[], &[], error).await;
+                return self.connection_rejected("peer", address, &[], &[], error).await;
             }
             (
                 LogMessage::Starting | LogMessage::Restarting | LogMessage::ForcedRestart,
@@ -58,7 +58,7 @@ impl Log<'_> {
             }
             _ => {}
         }
-        let Some((names, templates)) = block(event.message) else { return Ok(()) };
+        let Some((names, templates)) = find_templates(event.message) else { return Ok(()) };
         let ([local, cluster], version) =
             (self.ids.borrow().clone(), self.system.release().to_string());
         let mut values: Vec<(&str, &str)> =
@@ -72,17 +72,19 @@ impl Log<'_> {
         for template in templates {
             let Some((level, rest)) = template.split_once(' ') else { continue };
             match (level.parse::<char>(), rest.split_once(": ")) {
-                (Ok(letter), Some((package, text))) if self.is_old() => {
-                    self.old(letter, package, &fill(text, &values)).await?;
+                (Ok(letter), Some((package, text))) if self.is_capnslog() => {
+                    self.write_capnslog(letter, package, &fill_template(text, &values)).await?;
                 }
-                (Err(_), _) if !self.is_old() => self.zap_template(level, rest, &values).await?,
+                (Err(_), _) if !self.is_capnslog() => {
+                    self.write_zap_template(level, rest, &values).await?
+                }
                 _ => {}
             }
         }
         Ok(())
     }
 
-    async fn zap_template(
+    async fn write_zap_template(
         &self,
         level: &str,
         template: &str,
@@ -90,7 +92,7 @@ impl Log<'_> {
     ) -> Result<(), Exit> {
         let (caller, rest) = template.split_once(' ').unwrap_or_default();
         let (file, lines) = caller.split_once(':').unwrap_or_default();
-        let line = lines.split(',').nth(self.line([0, 1, 2]) as usize);
+        let line = lines.split(',').nth(self.source_line([0, 1, 2]) as usize);
         let Some(line) = line.filter(|line| *line != "0") else { return Ok(()) };
         let (message, fields) = rest.split_once(" | ").unwrap_or((rest, ""));
         let fields = fields.split("; ").filter_map(|field| {
@@ -99,7 +101,7 @@ impl Log<'_> {
                 None => field,
             };
             let (key, rest) = field.split_at(field.find(['=', '#', '*'])?);
-            let value = fill(&rest[1..], values);
+            let value = fill_template(&rest[1..], values);
             let json = match &rest[..1] {
                 "#" => value,
                 "*" => json_list(&value.split_whitespace().collect::<Vec<_>>()),
@@ -109,21 +111,21 @@ impl Log<'_> {
             Some((key, json))
         });
         let fields: Vec<_> = fields.collect();
-        self.zap(level, false, &format!("{file}:{line}"), message, &fields).await
+        self.write_zap(level, false, &format!("{file}:{line}"), message, &fields).await
     }
 
     /// Logs a line of the raft library. With capnslog, 3.4 lets it write to standard error itself.
-    async fn raft(&self, level: &str, text: &str) -> Result<(), Exit> {
+    async fn write_raft(&self, level: &str, text: &str) -> Result<(), Exit> {
         let (letter, word) = if level == "warn" { ('W', "WARN") } else { ('I', "INFO") };
         if self.profile() == Profile::V3_3 {
-            return self.old(letter, "raft", text).await;
+            return self.write_capnslog(letter, "raft", text).await;
         }
-        if self.is_old() {
+        if self.is_capnslog() {
             let time = format_date(self.system.wall_us(), "%Y/%m/%d %T");
             return self.system.print(true, format!("raft{time} {word}: {text}\n")).await;
         }
-        let place = format!("etcdserver/zap_raft.go:{}", self.line([77, 78, 78]));
-        self.zap_named(level, "raft", &place, text, &[]).await
+        let place = format!("etcdserver/zap_raft.go:{}", self.source_line([77, 78, 78]));
+        self.write_zap_named(level, "raft", &place, text, &[]).await
     }
 }
 
@@ -134,7 +136,8 @@ mod tests {
     #[test]
     fn every_message_has_templates_that_use_only_its_values() {
         for message in LogMessage::ALL {
-            let (names, templates) = block(*message).unwrap_or_else(|| panic!("{message:?}"));
+            let (names, templates) =
+                find_templates(*message).unwrap_or_else(|| panic!("{message:?}"));
             for hole in templates.iter().flat_map(|template| template.split('{').skip(1)) {
                 let name = hole.split([':', '}']).next().unwrap();
                 let is_known =

@@ -2,12 +2,12 @@
 
 use proto::Profile;
 
-use crate::given::{FlagError, Given};
+use crate::raw_flags::{FlagError, RawFlags};
 
 /// zap's levels, from the lowest.
 const ZAP_LEVELS: [&str; 7] = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
 /// capnslog's levels by their first letter, from the lowest.
-const OLD_LEVELS: &str = "TDINWEC";
+const CAPNSLOG_LEVELS: &str = "TDINWEC";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct LogFlags {
@@ -27,8 +27,8 @@ impl LogFlags {
         LogFlags { is_zap, is_console: false, outputs, level: 1, packages: Vec::new() }
     }
 
-    pub(crate) fn read(profile: Profile, given: &Given) -> Result<LogFlags, FlagError> {
-        let error = |text: String| Err(FlagError::Early(text));
+    pub(crate) fn from_raw(profile: Profile, given: &RawFlags) -> Result<LogFlags, FlagError> {
+        let error = |text: String| Err(FlagError::EarlyConfig(text));
         let mut flags = LogFlags::new(profile);
         match given.text("logger") {
             None => {}
@@ -48,9 +48,9 @@ impl LogFlags {
         let level = if given.is_on("debug") { "debug" } else { level };
         let known = ZAP_LEVELS.iter().position(|known| known.eq_ignore_ascii_case(level));
         flags.level = known.ok_or_else(|| {
-            let what =
+            let message =
                 if profile >= Profile::V3_5 { "unrecognized level:" } else { "unknown level" };
-            FlagError::Plain(format!("panic: {what} {level:?}\n\ngoroutine 1 [running]:\n"))
+            FlagError::Plain(format!("panic: {message} {level:?}\n\ngoroutine 1 [running]:\n"))
         })?;
         flags.is_console = match given.text("log-format").unwrap_or_default() {
             "" | "json" => false,
@@ -63,7 +63,7 @@ impl LogFlags {
         };
         for pair in given.list("log-package-levels") {
             let Some((package, level)) = pair.split_once('=') else { continue };
-            let letter = level.chars().next().filter(|letter| OLD_LEVELS.contains(*letter));
+            let letter = level.chars().next().filter(|letter| CAPNSLOG_LEVELS.contains(*letter));
             flags.packages.extend(letter.map(|letter| (package.to_string(), letter)));
         }
         Ok(flags)
@@ -90,13 +90,14 @@ impl LogFlags {
         }
     }
 
-    pub(super) fn shows(&self, level: &str) -> bool {
+    pub(super) fn is_level_enabled(&self, level: &str) -> bool {
         ZAP_LEVELS[self.level..].contains(&level)
     }
 
-    pub(super) fn shows_old(&self, level: char, package: &str) -> bool {
+    pub(super) fn is_capnslog_level_enabled(&self, level: char, package: &str) -> bool {
         let of = |name: &str| self.packages.iter().rfind(|(own, _)| own == name).map(|it| it.1);
         let global = ['D', 'I', 'W', 'E', 'C', 'C', 'C'][self.level];
-        OLD_LEVELS.find(level) >= OLD_LEVELS.find(of(package).or(of("*")).unwrap_or(global))
+        CAPNSLOG_LEVELS.find(level)
+            >= CAPNSLOG_LEVELS.find(of(package).or(of("*")).unwrap_or(global))
     }
 }

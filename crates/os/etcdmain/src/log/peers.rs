@@ -1,7 +1,7 @@
 //! The log lines about connections: unreachable or incompatible peers, and rejected clients.
 
-use actor::{MemberNews, Question, Stranger, UnfitVersion};
-use golang::quote::log_string as json_string;
+use actor::{BootstrapQuery, ForeignMember, IncompatibleVersion, MemberEvent};
+use golang::quote::quote_for_log as json_string;
 use posix::Exit;
 use proto::Profile;
 
@@ -9,45 +9,45 @@ use super::Log;
 
 impl Log<'_> {
     /// Logs an event of a running or joining member.
-    pub async fn news(&self, news: &MemberNews) -> Result<(), Exit> {
-        match news {
-            MemberNews::Unreachable { peer, error } => self.unreachable(*peer, error).await,
-            MemberNews::Rejected { address, ips, names, error } => {
-                self.rejected("peer", address, ips, names, error).await
+    pub async fn write_member_event(&self, member_event: &MemberEvent) -> Result<(), Exit> {
+        match member_event {
+            MemberEvent::Unreachable { peer, error } => self.peer_unreachable(*peer, error).await,
+            MemberEvent::Rejected { address, ips, names, error } => {
+                self.connection_rejected("peer", address, ips, names, error).await
             }
-            MemberNews::OtherCluster { id, cluster_id, peer, is_refused } => {
-                self.other_cluster(*id, *cluster_id, peer, *is_refused).await
+            MemberEvent::OtherCluster { id, cluster_id, peer, is_refused } => {
+                self.cluster_id_mismatch(*id, *cluster_id, peer, *is_refused).await
             }
-            MemberNews::Unanswered { question, peer, url, error } => {
-                self.unanswered(*question, *peer, url, error).await
+            MemberEvent::Unanswered { question, peer, url, error } => {
+                self.peer_request_failed(*question, *peer, url, error).await
             }
-            MemberNews::Unfit { peer, version } => self.unfit_version(*peer, version).await,
-            MemberNews::Log(event) => self.event(event).await,
-            MemberNews::Ready { .. } => Ok(()),
+            MemberEvent::Unfit { peer, version } => self.incompatible_version(*peer, version).await,
+            MemberEvent::Log(event) => self.write_event(event).await,
+            MemberEvent::Ready { .. } => Ok(()),
         }
     }
 
     /// Logs a failed request to a peer for the member list, version or downgrade status.
-    async fn unanswered(
+    async fn peer_request_failed(
         &self,
-        question: Question,
+        question: BootstrapQuery,
         peer: u64,
         url: &str,
         error: &str,
     ) -> Result<(), Exit> {
         let path = match question {
-            Question::Members => "members",
-            Question::Version => "version",
-            Question::Downgrade => "downgrade/enabled",
+            BootstrapQuery::Members => "members",
+            BootstrapQuery::Version => "version",
+            BootstrapQuery::Downgrade => "downgrade/enabled",
         };
-        let (address, error) = (format!("{url}/{path}"), self.go_error(error));
+        let (address, error) = (format!("{url}/{path}"), self.format_handshake_error(error));
         let error = match self.profile() {
             Profile::V3_3 => format!("Get {address}: {error}"),
             _ => format!("Get {address:?}: {error}"),
         };
-        if self.is_old() {
+        if self.is_capnslog() {
             let texts = match question {
-                Question::Members => {
+                BootstrapQuery::Members => {
                     vec![format!("could not get cluster response from {url}: {error}")]
                 }
                 _ => vec![
@@ -56,32 +56,39 @@ impl Log<'_> {
                 ],
             };
             for text in texts {
-                self.old('W', "etcdserver", &text).await?;
+                self.write_capnslog('W', "etcdserver", &text).await?;
             }
             return Ok(());
         }
-        let place = |lines| format!("etcdserver/cluster_util.go:{}", self.line(lines));
+        let place = |lines| format!("etcdserver/cluster_util.go:{}", self.source_line(lines));
         let (address, error) = (("address", json_string(&address)), ("error", json_string(&error)));
-        if question == Question::Members {
+        if question == BootstrapQuery::Members {
             let text = "failed to get cluster response";
-            return self.zap("warn", false, &place([79, 86, 86]), text, &[address, error]).await;
+            return self
+                .write_zap("warn", false, &place([79, 86, 86]), text, &[address, error])
+                .await;
         }
         let (each, all, text) = match question {
-            Question::Downgrade => {
+            BootstrapQuery::Downgrade => {
                 ([406, 401, 401], [381, 377, 377], "failed to get downgrade enabled status")
             }
             _ => ([288, 261, 261], [155, 162, 162], "failed to get version"),
         };
         let peer = ("remote-member-id", json_string(&format!("{peer:x}")));
         let fields = [address, peer.clone(), error.clone()];
-        self.zap("warn", false, &place(each), "failed to reach the peer URL", &fields).await?;
-        self.zap("warn", false, &place(all), text, &[peer, error]).await
+        self.write_zap("warn", false, &place(each), "failed to reach the peer URL", &fields)
+            .await?;
+        self.write_zap("warn", false, &place(all), text, &[peer, error]).await
     }
 
     /// Logs that the version of the cluster to join is incompatible.
-    async fn unfit_version(&self, peer: u64, version: &UnfitVersion) -> Result<(), Exit> {
-        let UnfitVersion { cluster, from, to, is_too_high } = version;
-        if self.is_old() {
+    async fn incompatible_version(
+        &self,
+        peer: u64,
+        version: &IncompatibleVersion,
+    ) -> Result<(), Exit> {
+        let IncompatibleVersion { cluster, from, to, is_too_high } = version;
+        if self.is_capnslog() {
             let (limit, than, which) = match is_too_high {
                 true => (to, "higher", "maximum"),
                 false => (from, "lower", "minimal"),
@@ -90,9 +97,9 @@ impl Log<'_> {
                 "the running cluster version({cluster}) is {than} than the {which} cluster \
                  version({limit}) supported"
             );
-            return self.old('W', "etcdserver", &text).await;
+            return self.write_capnslog('W', "etcdserver", &text).await;
         }
-        let (lines, what) = match is_too_high {
+        let (lines, mismatch) = match is_too_high {
             true => ([260, 229, 229], "too high"),
             false => ([251, 220, 220], "too low"),
         };
@@ -106,25 +113,25 @@ impl Log<'_> {
             ("remote-member-cluster-version", json_string(cluster)),
             limit,
         ];
-        let place = format!("etcdserver/cluster_util.go:{}", self.line(lines));
-        let text = format!("cluster version of remote member is not compatible; {what}");
-        self.zap("warn", false, &place, &text, &fields).await
+        let place = format!("etcdserver/cluster_util.go:{}", self.source_line(lines));
+        let text = format!("cluster version of remote member is not compatible; {mismatch}");
+        self.write_zap("warn", false, &place, &text, &fields).await
     }
 
     /// A handshake error, with the prefix that newer Go versions add.
-    fn go_error(&self, error: &str) -> String {
+    fn format_handshake_error(&self, error: &str) -> String {
         match self.profile() >= Profile::V3_6 && error.starts_with("x509:") {
             true => format!("tls: failed to verify certificate: {error}"),
             false => error.to_string(),
         }
     }
 
-    async fn unreachable(&self, peer: u64, error: &str) -> Result<(), Exit> {
-        if self.is_old() {
+    async fn peer_unreachable(&self, peer: u64, error: &str) -> Result<(), Exit> {
+        if self.is_capnslog() {
             let text = format!("health check for peer {peer:x} could not connect: {error}");
-            return self.old('W', "rafthttp", &text).await;
+            return self.write_capnslog('W', "rafthttp", &text).await;
         }
-        let error = self.go_error(error);
+        let error = self.format_handshake_error(error);
         let fields = [
             ("round-tripper-name", json_string("ROUND_TRIPPER_RAFT_MESSAGE")),
             ("remote-peer-id", json_string(&format!("{peer:x}"))),
@@ -132,10 +139,10 @@ impl Log<'_> {
             ("error", json_string(&error)),
         ];
         let text = "prober detected unhealthy status";
-        self.zap("warn", false, "rafthttp/probing_status.go:68", text, &fields).await
+        self.write_zap("warn", false, "rafthttp/probing_status.go:68", text, &fields).await
     }
 
-    pub(super) async fn rejected(
+    pub(super) async fn connection_rejected(
         &self,
         endpoint: &str,
         address: &str,
@@ -144,12 +151,12 @@ impl Log<'_> {
         error: &str,
     ) -> Result<(), Exit> {
         let is_known = !ips.is_empty() || !names.is_empty();
-        let between = if self.is_old() { " " } else { "," };
+        let between = if self.is_capnslog() { " " } else { "," };
         let list = |texts: &[String]| {
             let texts: Vec<String> = texts.iter().map(|text| json_string(text)).collect();
             format!("[{}]", texts.join(between))
         };
-        if self.is_old() {
+        if self.is_capnslog() {
             let known = match is_known {
                 true => format!(", IPAddresses {}, DNSNames {}", list(ips), list(names)),
                 false => String::new(),
@@ -158,7 +165,7 @@ impl Log<'_> {
                 "rejected connection from {address:?} (error {}, ServerName \"\"{known})",
                 json_string(error)
             );
-            return self.old('I', "embed", &text).await;
+            return self.write_capnslog('I', "embed", &text).await;
         }
         let mut fields = vec![
             ("remote-addr", json_string(address)),
@@ -170,24 +177,24 @@ impl Log<'_> {
         if !is_known {
             fields.drain(2..4);
         }
-        let line = self.line(if is_known { [160, 185, 185] } else { [169, 194, 194] });
+        let line = self.source_line(if is_known { [160, 185, 185] } else { [169, 194, 194] });
         let place = format!("embed/config_logging.go:{line}");
         let text = match self.profile() >= Profile::V3_6 {
             true => format!("rejected connection on {endpoint} endpoint"),
             false => "rejected connection".into(),
         };
-        self.zap("warn", false, &place, &text, &fields).await
+        self.write_zap("warn", false, &place, &text, &fields).await
     }
 
-    async fn other_cluster(
+    async fn cluster_id_mismatch(
         &self,
         id: u64,
         cluster_id: u64,
-        peer: &Stranger,
+        peer: &ForeignMember,
         is_refused: bool,
     ) -> Result<(), Exit> {
         let hex = |id: u64| json_string(&format!("{id:x}"));
-        if self.is_old() {
+        if self.is_capnslog() {
             let (theirs, ours) = (peer.cluster_id, cluster_id);
             let text = match is_refused {
                 true => format!(
@@ -196,7 +203,7 @@ impl Log<'_> {
                 ),
                 false => format!("request cluster ID mismatch (got {theirs:x} want {ours:x})"),
             };
-            return self.old('E', "rafthttp", &text).await;
+            return self.write_capnslog('E', "rafthttp", &text).await;
         }
         if is_refused {
             let fields = [
@@ -206,9 +213,9 @@ impl Log<'_> {
                 ("local-member-cluster-id", hex(cluster_id)),
                 ("error", json_string("cluster ID mismatch")),
             ];
-            let place = format!("rafthttp/stream.go:{}", self.line([653, 652, 658]));
+            let place = format!("rafthttp/stream.go:{}", self.source_line([653, 652, 658]));
             let text = "request sent was ignored by remote peer due to cluster ID mismatch";
-            return self.zap("warn", false, &place, text, &fields).await;
+            return self.write_zap("warn", false, &place, text, &fields).await;
         }
         let version = json_string(&self.system.release().to_string());
         let fields = [
@@ -221,7 +228,7 @@ impl Log<'_> {
             ("remote-peer-server-minimum-cluster-version", json_string("3.0.0")),
             ("remote-peer-cluster-id", hex(peer.cluster_id)),
         ];
-        let place = format!("rafthttp/http.go:{}", self.line([500, 511, 512]));
-        self.zap("warn", false, &place, "request cluster ID mismatch", &fields).await
+        let place = format!("rafthttp/http.go:{}", self.source_line([500, 511, 512]));
+        self.write_zap("warn", false, &place, "request cluster ID mismatch", &fields).await
     }
 }

@@ -11,12 +11,12 @@ use crate::journal::{ERR, WARNING};
 use crate::names::{self, Specifiers};
 use crate::time::parse_span;
 use crate::unit_file::{self, Line};
-use search::Source;
+use search::SourceFile;
 use values::Parser;
 
 /// systemd's load state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Load {
+pub(crate) enum LoadState {
     Loaded,
     #[default]
     NotFound,
@@ -26,24 +26,24 @@ pub(crate) enum Load {
     Error(&'static str),
 }
 
-impl Load {
+impl LoadState {
     pub(crate) fn name(self) -> &'static str {
         match self {
-            Load::Loaded => "loaded",
-            Load::NotFound => "not-found",
-            Load::Masked => "masked",
-            Load::BadSetting => "bad-setting",
-            Load::Error(_) => "error",
+            LoadState::Loaded => "loaded",
+            LoadState::NotFound => "not-found",
+            LoadState::Masked => "masked",
+            LoadState::BadSetting => "bad-setting",
+            LoadState::Error(_) => "error",
         }
     }
 
     /// The reason why a unit in this state cannot be started.
-    pub(crate) fn reason(self, unit: &str) -> String {
+    pub(crate) fn start_error(self, unit: &str) -> String {
         match self {
-            Load::Loaded | Load::NotFound => format!("Unit {unit} not found."),
-            Load::Masked => format!("Unit {unit} is masked."),
-            Load::BadSetting => format!("Unit {unit} has a bad unit file setting."),
-            Load::Error(why) => format!(
+            LoadState::Loaded | LoadState::NotFound => format!("Unit {unit} not found."),
+            LoadState::Masked => format!("Unit {unit} is masked."),
+            LoadState::BadSetting => format!("Unit {unit} has a bad unit file setting."),
+            LoadState::Error(why) => format!(
                 "Unit {unit} failed to load properly, please adjust/correct and reload service \
                  manager: {why}"
             ),
@@ -53,7 +53,7 @@ impl Load {
 
 /// A command line of `ExecStart=` or a similar setting.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Command {
+pub(crate) struct ExecCommand {
     /// The setting that it belongs to.
     pub(crate) key: String,
     /// The special characters before the program: `-`, `+`, `!`, `:` and `@`.
@@ -62,7 +62,7 @@ pub(crate) struct Command {
     pub(crate) args: Vec<String>,
 }
 
-impl Command {
+impl ExecCommand {
     pub(crate) fn line(&self) -> String {
         self.args.iter().fold(self.program.clone(), |line, word| line + " " + word)
     }
@@ -70,12 +70,12 @@ impl Command {
 
 #[derive(Debug, Default)]
 pub(crate) struct Config {
-    pub(crate) load: Load,
+    pub(crate) load: LoadState,
     /// The unit file, followed by its drop-ins.
-    pub(crate) sources: Vec<Source>,
+    pub(crate) sources: Vec<SourceFile>,
     /// Valid values by setting, with specifiers expanded.
     values: BTreeMap<String, Vec<String>>,
-    commands: Vec<Command>,
+    commands: Vec<ExecCommand>,
     /// Conditions and assertions in order, as key and value.
     pub(crate) conditions: Vec<(String, String)>,
     /// Values by setting that the lab does not obey.
@@ -87,56 +87,58 @@ pub(crate) struct Config {
 impl Config {
     /// The configuration of a unit that has no file.
     pub(crate) fn built_in() -> Config {
-        Config { load: Load::Loaded, ..Config::default() }
+        Config { load: LoadState::Loaded, ..Config::default() }
     }
 
-    pub(crate) fn parse(sources: Vec<Source>, specifiers: &Specifiers) -> Config {
+    pub(crate) fn parse(sources: Vec<SourceFile>, specifiers: &Specifiers) -> Config {
         let unit = &specifiers.unit;
         let load = match sources.first() {
             None => return Config::default(),
-            Some(fragment) if fragment.bytes.is_empty() => Load::Masked,
-            Some(_) => Load::Loaded,
+            Some(fragment) if fragment.bytes.is_empty() => LoadState::Masked,
+            Some(_) => LoadState::Loaded,
         };
         let mut config = Config { load, ..Config::default() };
         for (at, source) in sources.iter().enumerate() {
-            if config.load == Load::Loaded {
-                let load = config.read(source, specifiers);
+            if config.load == LoadState::Loaded {
+                let load = config.load_source(source, specifiers);
                 // An error in a drop-in only skips the rest of that file.
-                config.load = if at == 0 { load } else { Load::Loaded };
+                config.load = if at == 0 { load } else { LoadState::Loaded };
             }
         }
         config.add_defaults(unit);
         let refusal = match config.load {
-            Load::BadSetting => {
+            LoadState::BadSetting => {
                 Some("Unit configuration has fatal error, unit will not be started.".into())
             }
-            Load::Loaded => config.refusal(unit).map(|why| format!("{why} Refusing.")),
+            LoadState::Loaded => {
+                config.validation_error(unit).map(|why| format!("{why} Refusing."))
+            }
             _ => None,
         };
         if let Some(why) = refusal {
             config.problems.push((ERR, format!("{unit}: {why}")));
-            config.load = Load::BadSetting;
+            config.load = LoadState::BadSetting;
         }
         Config { sources, ..config }
     }
 
-    fn read(&mut self, source: &Source, specifiers: &Specifiers) -> Load {
-        let sections: &[&str] = match names::kind(&specifiers.unit) {
+    fn load_source(&mut self, source: &SourceFile, specifiers: &Specifiers) -> LoadState {
+        let sections: &[&str] = match names::unit_type(&specifiers.unit) {
             "service" => &["Unit", "Install", "Service"],
             "timer" => &["Unit", "Install", "Timer"],
             _ => &["Unit", "Install"],
         };
-        for (number, line) in unit_file::read(&source.bytes, sections) {
+        for (number, line) in unit_file::parse(&source.bytes, sections) {
             let mut parser = Parser { config: self, specifiers, warnings: Vec::new() };
             let result = match line {
-                Line::Setting { section, key, value } => {
-                    parser.apply(section, &key, &value).map_err(|why| (why, Load::BadSetting))
-                }
+                Line::Setting { section, key, value } => parser
+                    .apply_setting(section, &key, &value)
+                    .map_err(|why| (why, LoadState::BadSetting)),
                 Line::Ignored(why) => {
                     parser.warnings.push(why);
                     Ok(())
                 }
-                Line::Fatal(why, error) => Err((why, Load::Error(error))),
+                Line::Fatal(why, error) => Err((why, LoadState::Error(error))),
             };
             let (warnings, place) = (parser.warnings, format!("{}:{number}", source.path));
             self.problems.extend(warnings.iter().map(|why| (WARNING, format!("{place}: {why}"))));
@@ -145,7 +147,7 @@ impl Config {
                 return load;
             }
         }
-        Load::Loaded
+        LoadState::Loaded
     }
 
     /// Sets the defaults that depend on other settings.
@@ -153,9 +155,11 @@ impl Config {
         if self.commands("ExecStart").next().is_none() {
             self.set_default("Type", "oneshot");
         }
-        match self.text("Type") {
+        match self.text_value("Type") {
             "oneshot" => self.set_default("TimeoutStartSec", "infinity"),
-            "notify" if self.text("NotifyAccess") != "all" => self.set("NotifyAccess", "main"),
+            "notify" if self.text_value("NotifyAccess") != "all" => {
+                self.set("NotifyAccess", "main")
+            }
             kind @ ("forking" | "dbus") => {
                 self.unsupported.insert("Type".into(), kind.into());
             }
@@ -166,10 +170,10 @@ impl Config {
         }
     }
 
-    fn refusal(&self, unit: &str) -> Option<&'static str> {
+    fn validation_error(&self, unit: &str) -> Option<&'static str> {
         let [starts, stops] = ["ExecStart", "ExecStop"].map(|key| self.commands(key).count());
-        let is_oneshot = self.text("Type") == "oneshot";
-        Some(match names::kind(unit) {
+        let is_oneshot = self.text_value("Type") == "oneshot";
+        Some(match names::unit_type(unit) {
             "timer" if !self.values.keys().any(|key| self.is_timer_value(key)) => {
                 "Timer unit lacks value setting."
             }
@@ -178,7 +182,7 @@ impl Config {
             _ if starts == 0 && !is_oneshot => {
                 "Service has no ExecStart= setting, which is only allowed for Type=oneshot services."
             }
-            _ if starts == 0 && !self.flag("RemainAfterExit") => {
+            _ if starts == 0 && !self.bool_value("RemainAfterExit") => {
                 "Service has no ExecStart= and no SuccessAction= settings and does not have \
                  RemainAfterExit=yes set."
             }
@@ -186,15 +190,15 @@ impl Config {
                 "Service has more than one ExecStart= setting, which is only allowed for \
                  Type=oneshot services."
             }
-            _ if is_oneshot && matches!(self.text("Restart"), "always" | "on-success") => {
+            _ if is_oneshot && matches!(self.text_value("Restart"), "always" | "on-success") => {
                 "Service has Restart= set to either always or on-success, which isn't allowed for \
                  Type=oneshot services."
             }
-            _ if is_oneshot && !self.list("RestartForceExitStatus").is_empty() => {
+            _ if is_oneshot && !self.list_value("RestartForceExitStatus").is_empty() => {
                 "Service has RestartForceExitStatus= set, which isn't allowed for Type=oneshot \
                  services."
             }
-            _ if self.text("Type") == "dbus" && !self.unsupported.contains_key("BusName") => {
+            _ if self.text_value("Type") == "dbus" && !self.unsupported.contains_key("BusName") => {
                 "Service is of type D-Bus but no D-Bus service name has been specified."
             }
             _ => return None,
@@ -216,46 +220,46 @@ impl Config {
     }
 
     /// Appends to a list.
-    pub(crate) fn add(&mut self, key: &str, value: String) {
+    pub(crate) fn append_value(&mut self, key: &str, value: String) {
         self.values.entry(key.into()).or_default().push(value);
     }
 
     /// The path of the unit file.
-    pub(crate) fn fragment(&self) -> &str {
+    pub(crate) fn fragment_path(&self) -> &str {
         self.sources.first().map_or("", |source| &source.path)
     }
 
-    pub(crate) fn list(&self, key: &str) -> &[String] {
+    pub(crate) fn list_value(&self, key: &str) -> &[String] {
         self.values.get(key).map_or(&[], Vec::as_slice)
     }
 
     /// The items of several lists, whose keys are separated by spaces.
-    pub(crate) fn lists<'a>(&'a self, keys: &'a str) -> impl Iterator<Item = &'a String> {
-        keys.split(' ').flat_map(|key| self.list(key))
+    pub(crate) fn list_values<'a>(&'a self, keys: &'a str) -> impl Iterator<Item = &'a String> {
+        keys.split(' ').flat_map(|key| self.list_value(key))
     }
 
     /// A single value, or its default.
-    pub(crate) fn text(&self, key: &str) -> &str {
-        self.list(key).last().map_or(settings::default(key), String::as_str)
+    pub(crate) fn text_value(&self, key: &str) -> &str {
+        self.list_value(key).last().map_or(settings::default_value(key), String::as_str)
     }
 
-    pub(crate) fn flag(&self, key: &str) -> bool {
-        self.text(key) == "yes"
+    pub(crate) fn bool_value(&self, key: &str) -> bool {
+        self.text_value(key) == "yes"
     }
 
     pub(crate) fn span_us(&self, key: &str) -> u64 {
-        parse_span(self.text(key)).unwrap_or(0)
+        parse_span(self.text_value(key)).unwrap_or(0)
     }
 
-    pub(crate) fn mode(&self, key: &str) -> u32 {
-        u32::from_str_radix(self.text(key), 8).unwrap_or(0)
+    pub(crate) fn mode_value(&self, key: &str) -> u32 {
+        u32::from_str_radix(self.text_value(key), 8).unwrap_or(0)
     }
 
-    pub(crate) fn commands<'a>(&'a self, key: &'a str) -> impl Iterator<Item = &'a Command> {
+    pub(crate) fn commands<'a>(&'a self, key: &'a str) -> impl Iterator<Item = &'a ExecCommand> {
         self.commands.iter().filter(move |command| command.key == key)
     }
 
-    pub(crate) fn all_commands(&self) -> &[Command] {
+    pub(crate) fn all_commands(&self) -> &[ExecCommand] {
         &self.commands
     }
 }
@@ -265,7 +269,7 @@ mod tests {
     use super::*;
 
     fn parse(unit: &str, bytes: &[u8]) -> Config {
-        let source = Source { path: format!("/{unit}"), bytes: bytes.into() };
+        let source = SourceFile { path: format!("/{unit}"), bytes: bytes.into() };
         Config::parse(vec![source], &Specifiers { unit: unit.into(), ..Specifiers::default() })
     }
 
@@ -309,7 +313,7 @@ WantedBy=multi-user.target
             assert_eq!(parse(unit, valid.as_bytes()).problems, []);
             for bytes in test_support::mutations(valid.as_bytes(), 500) {
                 let config = parse(unit, &bytes);
-                let is_usable = matches!(config.load, Load::Loaded | Load::Masked);
+                let is_usable = matches!(config.load, LoadState::Loaded | LoadState::Masked);
                 assert!(is_usable || !config.problems.is_empty());
             }
         }

@@ -48,7 +48,7 @@ pub(crate) enum Syntax {
     Timer,
 }
 
-pub(crate) struct Row {
+pub(crate) struct SettingDef {
     section: &'static str,
     keys: &'static str,
     pub(crate) syntax: Syntax,
@@ -56,17 +56,17 @@ pub(crate) struct Row {
     pub(crate) is_supported: bool,
 }
 
-const fn obeyed(section: &'static str, syntax: Syntax, keys: &'static str) -> Row {
-    Row { section, keys, syntax, is_supported: true }
+const fn supported(section: &'static str, syntax: Syntax, keys: &'static str) -> SettingDef {
+    SettingDef { section, keys, syntax, is_supported: true }
 }
 
 /// Settings that are checked and shown, but change nothing that can be observed here.
-const fn no_effect(section: &'static str, syntax: Syntax, keys: &'static str) -> Row {
-    obeyed(section, syntax, keys)
+const fn no_effect(section: &'static str, syntax: Syntax, keys: &'static str) -> SettingDef {
+    supported(section, syntax, keys)
 }
 
-const fn unsupported(section: &'static str, syntax: Syntax, keys: &'static str) -> Row {
-    Row { section, keys, syntax, is_supported: false }
+const fn unsupported(section: &'static str, syntax: Syntax, keys: &'static str) -> SettingDef {
+    SettingDef { section, keys, syntax, is_supported: false }
 }
 
 pub(crate) const LOG_LEVELS: &str = "emerg alert crit err warning notice info debug";
@@ -80,14 +80,14 @@ const UNSUPPORTED_CHECKS: &str = "PathIsMountPoint PathIsReadWrite PathIsEncrypt
     ControlGroupController OSRelease MemoryPressure CPUPressure IOPressure";
 
 #[rustfmt::skip]
-const TABLE: &[Row] = &[
-    obeyed("Unit", Text, "Description"),
-    obeyed("Unit", Urls, "Documentation"),
-    obeyed("Unit", Units, "Requires Requisite Wants BindsTo PartOf Conflicts Before After \
+const TABLE: &[SettingDef] = &[
+    supported("Unit", Text, "Description"),
+    supported("Unit", Urls, "Documentation"),
+    supported("Unit", Units, "Requires Requisite Wants BindsTo PartOf Conflicts Before After \
         OnFailure OnSuccess PropagatesStopTo StopPropagatedFrom BindTo"),
-    obeyed("Unit", Boolean, "RefuseManualStart RefuseManualStop"),
-    obeyed("Unit", Span, "StartLimitIntervalSec StartLimitInterval"),
-    obeyed("Unit", Unsigned, "StartLimitBurst"),
+    supported("Unit", Boolean, "RefuseManualStart RefuseManualStop"),
+    supported("Unit", Span, "StartLimitIntervalSec StartLimitInterval"),
+    supported("Unit", Unsigned, "StartLimitBurst"),
     no_effect("Unit", Boolean, "DefaultDependencies AllowIsolate IgnoreOnIsolate"),
     no_effect("Unit", Paths, "RequiresMountsFor"),
     no_effect("Unit", Any, "SourcePath RebootArgument JobTimeoutRebootArgument"),
@@ -97,36 +97,36 @@ const TABLE: &[Row] = &[
         JobRunningTimeoutSec JobTimeoutAction StartLimitAction FailureAction SuccessAction \
         FailureActionExitStatus SuccessActionExitStatus CollectMode"),
 
-    obeyed("Service", Choice("simple exec notify oneshot idle forking dbus", "service type"), "Type"),
-    obeyed("Service", Commands, "ExecCondition ExecStartPre ExecStart ExecStartPost ExecReload \
+    supported("Service", Choice("simple exec notify oneshot idle forking dbus", "service type"), "Type"),
+    supported("Service", Commands, "ExecCondition ExecStartPre ExecStart ExecStartPost ExecReload \
         ExecStop ExecStopPost"),
-    obeyed("Service", Choice("no always on-success on-failure on-abnormal on-abort on-watchdog",
+    supported("Service", Choice("no always on-success on-failure on-abnormal on-abort on-watchdog",
         "service restart specifier"), "Restart"),
-    obeyed("Service", Span, "RestartSec RuntimeMaxSec StartLimitInterval"),
-    obeyed("Service", Timeout, "TimeoutSec TimeoutStartSec TimeoutStopSec"),
-    obeyed("Service", Unsigned, "StartLimitBurst"),
-    obeyed("Service", Statuses, "SuccessExitStatus RestartPreventExitStatus RestartForceExitStatus"),
-    obeyed("Service", Boolean, "RemainAfterExit PermissionsStartOnly SendSIGKILL PrivateNetwork \
+    supported("Service", Span, "RestartSec RuntimeMaxSec StartLimitInterval"),
+    supported("Service", Timeout, "TimeoutSec TimeoutStartSec TimeoutStopSec"),
+    supported("Service", Unsigned, "StartLimitBurst"),
+    supported("Service", Statuses, "SuccessExitStatus RestartPreventExitStatus RestartForceExitStatus"),
+    supported("Service", Boolean, "RemainAfterExit PermissionsStartOnly SendSIGKILL PrivateNetwork \
         SyslogLevelPrefix"),
-    obeyed("Service", Choice("none main exec all", "notify access specifier"), "NotifyAccess"),
-    obeyed("Service", Choice("control-group mixed process none", "kill mode specification"), "KillMode"),
-    obeyed("Service", Signal, "KillSignal"),
-    obeyed("Service", Account, "User Group"),
-    obeyed("Service", Words, "SupplementaryGroups UnsetEnvironment"),
-    obeyed("Service", WorkingDirectory, "WorkingDirectory"),
-    obeyed("Service", Environment, "Environment"),
-    obeyed("Service", EnvironmentFile, "EnvironmentFile"),
-    obeyed("Service", Output, "StandardOutput StandardError"),
-    obeyed("Service", Text, "SyslogIdentifier"),
-    obeyed("Service", Choice(LOG_LEVELS, "log level"), "SyslogLevel"),
-    obeyed("Service", Mode, "UMask RuntimeDirectoryMode StateDirectoryMode CacheDirectoryMode \
+    supported("Service", Choice("none main exec all", "notify access specifier"), "NotifyAccess"),
+    supported("Service", Choice("control-group mixed process none", "kill mode specification"), "KillMode"),
+    supported("Service", Signal, "KillSignal"),
+    supported("Service", Account, "User Group"),
+    supported("Service", Words, "SupplementaryGroups UnsetEnvironment"),
+    supported("Service", WorkingDirectory, "WorkingDirectory"),
+    supported("Service", Environment, "Environment"),
+    supported("Service", EnvironmentFile, "EnvironmentFile"),
+    supported("Service", Output, "StandardOutput StandardError"),
+    supported("Service", Text, "SyslogIdentifier"),
+    supported("Service", Choice(LOG_LEVELS, "log level"), "SyslogLevel"),
+    supported("Service", Mode, "UMask RuntimeDirectoryMode StateDirectoryMode CacheDirectoryMode \
         LogsDirectoryMode ConfigurationDirectoryMode"),
-    obeyed("Service", Directories, "RuntimeDirectory StateDirectory CacheDirectory LogsDirectory \
+    supported("Service", Directories, "RuntimeDirectory StateDirectory CacheDirectory LogsDirectory \
         ConfigurationDirectory"),
-    obeyed("Service", Choice("yes no restart", "runtime directory preserve mode"), "RuntimeDirectoryPreserve"),
-    obeyed("Service", Choice("yes no full strict", "protect system value"), "ProtectSystem"),
-    obeyed("Service", Choice("yes no read-only tmpfs", "protect home value"), "ProtectHome"),
-    obeyed("Service", Paths, "ReadWritePaths ReadOnlyPaths InaccessiblePaths ReadWriteDirectories \
+    supported("Service", Choice("yes no restart", "runtime directory preserve mode"), "RuntimeDirectoryPreserve"),
+    supported("Service", Choice("yes no full strict", "protect system value"), "ProtectSystem"),
+    supported("Service", Choice("yes no read-only tmpfs", "protect home value"), "ProtectHome"),
+    supported("Service", Paths, "ReadWritePaths ReadOnlyPaths InaccessiblePaths ReadWriteDirectories \
         ReadOnlyDirectories InaccessibleDirectories"),
     no_effect("Service", Limit, "LimitCPU LimitDATA LimitSTACK LimitCORE LimitRSS LimitNOFILE \
         LimitAS LimitNPROC LimitMEMLOCK LimitLOCKS LimitSIGPENDING LimitMSGQUEUE LimitNICE \
@@ -167,25 +167,25 @@ const TABLE: &[Row] = &[
         IPIngressFilterPath IPEgressFilterPath BPFProgram SocketBindAllow SocketBindDeny \
         RestrictNetworkInterfaces RestartKillSignal FinalKillSignal"),
 
-    obeyed("Timer", Timer, "OnCalendar OnActiveSec OnBootSec OnStartupSec OnUnitActiveSec \
+    supported("Timer", Timer, "OnCalendar OnActiveSec OnBootSec OnStartupSec OnUnitActiveSec \
         OnUnitInactiveSec"),
-    obeyed("Timer", Boolean, "Persistent RemainAfterElapse FixedRandomDelay"),
-    obeyed("Timer", Span, "RandomizedDelaySec"),
-    obeyed("Timer", Trigger, "Unit"),
+    supported("Timer", Boolean, "Persistent RemainAfterElapse FixedRandomDelay"),
+    supported("Timer", Span, "RandomizedDelaySec"),
+    supported("Timer", Trigger, "Unit"),
     no_effect("Timer", Span, "AccuracySec"),
     no_effect("Timer", Boolean, "WakeSystem OnTimezoneChange"),
     unsupported("Timer", Boolean, "OnClockChange"),
 
-    obeyed("Install", Words, "WantedBy RequiredBy Alias Also"),
-    obeyed("Install", Text, "DefaultInstance"),
+    supported("Install", Words, "WantedBy RequiredBy Alias Also"),
+    supported("Install", Text, "DefaultInstance"),
 ];
 
 /// Looks up a setting. With no section, finds it in any.
-pub(crate) fn find(section: Option<&str>, key: &str) -> Option<&'static Row> {
-    const CHECK: Row = obeyed("Unit", Condition, "");
-    const UNSUPPORTED_CHECK: Row = unsupported("Unit", Condition, "");
-    let is_in_section = |row: &&Row| section.is_none_or(|section| row.section == section);
-    match check_name(key) {
+pub(crate) fn find(section: Option<&str>, key: &str) -> Option<&'static SettingDef> {
+    const CHECK: SettingDef = supported("Unit", Condition, "");
+    const UNSUPPORTED_CHECK: SettingDef = unsupported("Unit", Condition, "");
+    let is_in_section = |row: &&SettingDef| section.is_none_or(|section| row.section == section);
+    match condition_name(key) {
         Some(check) if is_listed(CHECKS, check) => Some(&CHECK),
         Some(check) if is_listed(UNSUPPORTED_CHECKS, check) => Some(&UNSUPPORTED_CHECK),
         _ => TABLE.iter().filter(is_in_section).find(|row| is_listed(row.keys, key)),
@@ -194,12 +194,12 @@ pub(crate) fn find(section: Option<&str>, key: &str) -> Option<&'static Row> {
 }
 
 /// `PathExists` for `ConditionPathExists` and `AssertPathExists`.
-pub(crate) fn check_name(key: &str) -> Option<&str> {
+pub(crate) fn condition_name(key: &str) -> Option<&str> {
     key.strip_prefix("Condition").or(key.strip_prefix("Assert"))
 }
 
 /// The present name of a setting that was renamed.
-pub(crate) fn renamed(key: &str) -> &str {
+pub(crate) fn canonical_name(key: &str) -> &str {
     match key {
         "BindTo" => "BindsTo",
         "StartLimitInterval" => "StartLimitIntervalSec",
@@ -211,7 +211,7 @@ pub(crate) fn renamed(key: &str) -> &str {
 }
 
 /// A setting's default, in the form in which parsed values are stored.
-pub(crate) fn default(key: &str) -> &'static str {
+pub(crate) fn default_value(key: &str) -> &'static str {
     match key {
         "Type" => "simple",
         "Restart" | "RemainAfterExit" | "ProtectSystem" | "ProtectHome" | "Persistent" => "no",
@@ -241,7 +241,8 @@ mod tests {
     fn a_setting_is_known_once_and_in_its_own_section() {
         for row in TABLE {
             for key in row.keys.split(' ') {
-                let has_it = |it: &&Row| it.section == row.section && is_listed(it.keys, key);
+                let has_it =
+                    |it: &&SettingDef| it.section == row.section && is_listed(it.keys, key);
                 assert_eq!(TABLE.iter().filter(has_it).count(), 1, "{key}");
             }
         }

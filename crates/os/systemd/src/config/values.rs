@@ -1,32 +1,32 @@
 //! Parses the value of a setting, with the warnings and errors of systemd's `load-fragment.c`.
 
 use super::settings::{self, Syntax};
-use super::{Command, Config};
+use super::{Config, ExecCommand};
 use crate::calendar::Calendar;
 use crate::is_listed;
 use crate::names::{self, Specifiers};
 use crate::time::parse_span;
-use crate::words::{self, first_word, is_variable};
+use crate::words::{self, extract_first_word, is_variable_name};
 
 /// Why a value is rejected.
-enum Invalid {
+enum ValueError {
     /// The setting is skipped.
     Ignored(String),
     /// The unit cannot be used.
     Fatal(String),
 }
 
-use Invalid::{Fatal, Ignored};
+use ValueError::{Fatal, Ignored};
 
-fn unparsable(what: &str, value: &str) -> Invalid {
-    Ignored(format!("Failed to parse {what}, ignoring: {value}"))
+fn parse_error(description: &str, value: &str) -> ValueError {
+    Ignored(format!("Failed to parse {description}, ignoring: {value}"))
 }
 
 /// A rejection that is fatal unless the value has the prefix `-`.
-fn rejected(may_fail: bool, what: &str, detail: &str) -> Invalid {
+fn rejection_error(may_fail: bool, message: &str, detail: &str) -> ValueError {
     match may_fail {
-        true => Ignored(format!("{what}, ignoring: {detail}")),
-        false => Fatal(format!("{what}: {detail}")),
+        true => Ignored(format!("{message}, ignoring: {detail}")),
+        false => Fatal(format!("{message}: {detail}")),
     }
 }
 
@@ -39,17 +39,22 @@ pub(super) struct Parser<'a> {
 
 impl Parser<'_> {
     /// The error makes the unit unusable.
-    pub(super) fn apply(&mut self, section: &str, key: &str, value: &str) -> Result<(), String> {
+    pub(super) fn apply_setting(
+        &mut self,
+        section: &str,
+        key: &str,
+        value: &str,
+    ) -> Result<(), String> {
         let Some(row) = settings::find(Some(section), key) else {
             self.warnings.push(format!("Unknown key '{key}' in section [{section}], ignoring."));
             return Ok(());
         };
-        let result = self.parse(settings::renamed(key), row.syntax, value);
+        let result = self.parse(settings::canonical_name(key), row.syntax, value);
         if result.is_ok() && !row.is_supported {
             // These values match the lab's own behaviour.
             let is_off = value.is_empty()
                 || is_listed("none null infinity", value)
-                || boolean(value) == Some("no");
+                || normalise_boolean(value) == Some("no");
             self.config.unsupported.remove(key);
             if row.syntax == Syntax::Condition {
                 self.config.conditions.retain(|(known, _)| known != key);
@@ -58,11 +63,11 @@ impl Parser<'_> {
                 self.config.unsupported.insert(key.into(), value.into());
             }
         }
-        self.warn(result)
+        self.warn_or_fail(result)
     }
 
     /// Records a warning, or returns a fatal error.
-    fn warn(&mut self, result: Result<(), Invalid>) -> Result<(), String> {
+    fn warn_or_fail(&mut self, result: Result<(), ValueError>) -> Result<(), String> {
         match result {
             Ok(()) => {}
             Err(Ignored(why)) => self.warnings.push(why),
@@ -71,59 +76,61 @@ impl Parser<'_> {
         Ok(())
     }
 
-    fn expand(&self, text: &str) -> Result<String, Invalid> {
+    fn expand_specifiers(&self, text: &str) -> Result<String, ValueError> {
         let why =
             || format!("Failed to resolve unit specifiers in '{text}', ignoring: Invalid slot");
         self.specifiers.expand(text).ok_or_else(|| Ignored(why()))
     }
 
-    fn parse(&mut self, key: &str, syntax: Syntax, value: &str) -> Result<(), Invalid> {
-        let checked = |is_valid: bool, what: &str| match is_valid {
+    fn parse(&mut self, key: &str, syntax: Syntax, value: &str) -> Result<(), ValueError> {
+        let checked = |is_valid: bool, description: &str| match is_valid {
             true => Ok(value.to_string()),
-            false => Err(unparsable(what, value)),
+            false => Err(parse_error(description, value)),
         };
         let parsed = match syntax {
             Syntax::Any => value.into(),
-            Syntax::Text => self.expand(value)?,
-            Syntax::Boolean => boolean(value).ok_or(unparsable("boolean value", value))?.into(),
+            Syntax::Text => self.expand_specifiers(value)?,
+            Syntax::Boolean => {
+                normalise_boolean(value).ok_or(parse_error("boolean value", value))?.into()
+            }
             Syntax::Unsigned => checked(value.parse::<u32>().is_ok(), "unsigned value")?,
-            Syntax::Limit => checked(is_limit(value), "resource value")?,
+            Syntax::Limit => checked(is_resource_limit(value), "resource value")?,
             Syntax::Span => checked(parse_span(value).is_some(), "sec value")?,
             Syntax::Mode => match u32::from_str_radix(value, 8) {
                 Ok(mode @ ..=0o7777) => format!("{mode:04o}"),
-                _ => return Err(unparsable("mode value", value)),
+                _ => return Err(parse_error("mode value", value)),
             },
             Syntax::Signal => {
-                posix::signal_number(value).ok_or(unparsable("signal name", value))?.to_string()
+                posix::signal_number(value).ok_or(parse_error("signal name", value))?.to_string()
             }
             Syntax::Timeout => match parse_span(value) {
-                None if key == "TimeoutStopSec" => return Err(unparsable("time value", value)),
-                None => return Err(unparsable(&format!("{key}= parameter"), value)),
+                None if key == "TimeoutStopSec" => return Err(parse_error("time value", value)),
+                None => return Err(parse_error(&format!("{key}= parameter"), value)),
                 Some(0) => "infinity".into(),
                 Some(_) => value.into(),
             },
-            Syntax::Choice(choices, what) => match boolean(value) {
+            Syntax::Choice(choices, description) => match normalise_boolean(value) {
                 Some(value) if is_listed(choices, "yes") => value.into(),
-                _ => checked(is_listed(choices, value), what)?,
+                _ => checked(is_listed(choices, value), description)?,
             },
             Syntax::Account => {
-                let name = self.expand(value)?;
+                let name = self.expand_specifiers(value)?;
                 if name.contains([':', '/']) {
                     return Err(Fatal(format!("Invalid user/group name or numeric ID: {name}")));
                 }
                 name
             }
             Syntax::WorkingDirectory => {
-                let expanded = self.expand(value)?;
+                let expanded = self.expand_specifiers(value)?;
                 let path = expanded.strip_prefix('-').unwrap_or(&expanded);
                 if !path.starts_with('/') && path != "~" && !value.is_empty() {
-                    let what = "WorkingDirectory= path is not absolute";
-                    return Err(rejected(value.starts_with('-'), what, path));
+                    let description = "WorkingDirectory= path is not absolute";
+                    return Err(rejection_error(value.starts_with('-'), description, path));
                 }
                 expanded
             }
-            Syntax::Output => self.output(key, value)?,
-            Syntax::Trigger => match self.expand(value)? {
+            Syntax::Output => self.parse_output(key, value)?,
+            Syntax::Trigger => match self.expand_specifiers(value)? {
                 unit if !names::is_valid(&unit) => {
                     return Err(Ignored(format!("Unit type not valid, ignoring: {value}")));
                 }
@@ -134,7 +141,7 @@ impl Parser<'_> {
                 }
                 unit => unit,
             },
-            _ => return self.accumulate(key, syntax, value),
+            _ => return self.parse_repeatable(key, syntax, value),
         };
         if key == "TimeoutSec" {
             self.config.set("TimeoutStartSec", &parsed);
@@ -144,12 +151,14 @@ impl Parser<'_> {
         Ok(())
     }
 
-    fn output(&mut self, key: &str, value: &str) -> Result<String, Invalid> {
+    fn parse_output(&mut self, key: &str, value: &str) -> Result<String, ValueError> {
         match value.split_once(':').unwrap_or((value, "")) {
-            (mode @ ("file" | "append" | "truncate"), path) => match self.expand(path)? {
-                path if path.starts_with('/') => return Ok(format!("{mode}:{path}")),
-                path => return Err(Ignored(format!("{key}= path is not absolute: {path}"))),
-            },
+            (mode @ ("file" | "append" | "truncate"), path) => {
+                match self.expand_specifiers(path)? {
+                    path if path.starts_with('/') => return Ok(format!("{mode}:{path}")),
+                    path => return Err(Ignored(format!("{key}= path is not absolute: {path}"))),
+                }
+            }
             ("inherit" | "null", "") => return Ok(value.into()),
             ("journal" | "journal+console" | "kmsg" | "kmsg+console", "") => {}
             ("syslog" | "syslog+console", "") => self.warnings.push(format!(
@@ -160,13 +169,18 @@ impl Parser<'_> {
             ("tty" | "socket" | "fd", _) => {
                 self.config.unsupported.insert(key.into(), value.into());
             }
-            _ => return Err(unparsable("output specifier", value)),
+            _ => return Err(parse_error("output specifier", value)),
         }
         Ok("journal".into())
     }
 
     /// Handles the settings that may be given several times.
-    fn accumulate(&mut self, key: &str, syntax: Syntax, value: &str) -> Result<(), Invalid> {
+    fn parse_repeatable(
+        &mut self,
+        key: &str,
+        syntax: Syntax,
+        value: &str,
+    ) -> Result<(), ValueError> {
         let config = &mut *self.config;
         match syntax {
             // Dependencies cannot be removed.
@@ -179,36 +193,36 @@ impl Parser<'_> {
                 settings::find(None, known).is_none_or(|row| row.syntax != Syntax::Timer)
             }),
             _ if value.is_empty() => drop(config.values.remove(key)),
-            Syntax::Commands => return self.commands(key, value),
-            Syntax::Environment => return self.environment(value),
+            Syntax::Commands => return self.parse_commands(key, value),
+            Syntax::Environment => return self.parse_environment(value),
             Syntax::Condition => {
-                let value = self.expand(value)?;
+                let value = self.expand_specifiers(value)?;
                 if key.contains("Path") || key.contains("File") || key.contains("Directory") {
-                    absolute(key, value.trim_start_matches(['|', '!', ' ']))?;
+                    check_absolute(key, value.trim_start_matches(['|', '!', ' ']))?;
                 }
                 self.config.conditions.push((key.into(), value));
             }
             Syntax::EnvironmentFile => {
-                let value = self.expand(value)?;
-                absolute(key, value.strip_prefix('-').unwrap_or(&value))?;
-                self.config.add(key, value);
+                let value = self.expand_specifiers(value)?;
+                check_absolute(key, value.strip_prefix('-').unwrap_or(&value))?;
+                self.config.append_value(key, value);
             }
             Syntax::Timer => {
-                let value = self.expand(value)?;
+                let value = self.expand_specifiers(value)?;
                 if key != "OnCalendar" {
-                    parse_span(&value).ok_or(unparsable("timer value", &value))?;
+                    parse_span(&value).ok_or(parse_error("timer value", &value))?;
                 } else if !Calendar::parse(&value)
-                    .ok_or(unparsable("calendar specification", &value))?
+                    .ok_or(parse_error("calendar specification", &value))?
                     .is_utc()
                 {
                     self.config.unsupported.insert(key.into(), value.clone());
                 }
-                self.config.add(key, value);
+                self.config.append_value(key, value);
             }
             _ => {
                 for word in words::split(value) {
-                    let result = self.item(key, syntax, &word);
-                    self.warn(result).map_err(Fatal)?;
+                    let result = self.add_list_item(key, syntax, &word);
+                    self.warn_or_fail(result).map_err(Fatal)?;
                 }
             }
         }
@@ -216,8 +230,8 @@ impl Parser<'_> {
     }
 
     /// Adds one word of a list.
-    fn item(&mut self, key: &str, syntax: Syntax, word: &str) -> Result<(), Invalid> {
-        let mut word = self.expand(word)?;
+    fn add_list_item(&mut self, key: &str, syntax: Syntax, word: &str) -> Result<(), ValueError> {
+        let mut word = self.expand_specifiers(word)?;
         let is_url =
             || "http:// https:// file:/ info: man:".split(' ').any(|it| word.starts_with(it));
         match syntax {
@@ -230,10 +244,10 @@ impl Parser<'_> {
             }
             Syntax::Units if word == self.specifiers.unit => return Ok(()),
             Syntax::Units if names::is_template(&word) => {
-                let (prefix, instance, _) = names::parts(&self.specifiers.unit);
+                let (prefix, instance, _) = names::split_name(&self.specifiers.unit);
                 word = names::with_instance(&word, instance.unwrap_or(prefix));
             }
-            Syntax::Paths => absolute(key, word.trim_start_matches(['-', '+']))?,
+            Syntax::Paths => check_absolute(key, word.trim_start_matches(['-', '+']))?,
             Syntax::Directories if word.starts_with('/') => {
                 return Err(Ignored(format!("{key}= path is absolute, ignoring: {word}")));
             }
@@ -244,17 +258,17 @@ impl Parser<'_> {
             Syntax::Statuses => {
                 let status = word.parse::<u8>().ok().map(i32::from).or(crate::status_number(&word));
                 let number = status.or(posix::signal_number(&word).map(|signal| -signal));
-                word = number.ok_or(unparsable("value", &word))?.to_string();
+                word = number.ok_or(parse_error("value", &word))?.to_string();
             }
             _ => {}
         }
-        self.config.add(key, word);
+        self.config.append_value(key, word);
         Ok(())
     }
 
-    fn environment(&mut self, value: &str) -> Result<(), Invalid> {
+    fn parse_environment(&mut self, value: &str) -> Result<(), ValueError> {
         let mut rest = value;
-        while let Some(word) = first_word(&mut rest, true) {
+        while let Some(word) = extract_first_word(&mut rest, true) {
             if word.is_unbalanced || word.has_unknown_escape {
                 return Err(Ignored(format!("Invalid syntax, ignoring: {value}")));
             }
@@ -263,8 +277,10 @@ impl Parser<'_> {
                     "Failed to resolve specifiers in {}, ignoring: Invalid slot",
                     word.text
                 )),
-                Some(text) if text.split_once('=').is_some_and(|(name, _)| is_variable(name)) => {
-                    self.config.add("Environment", text);
+                Some(text)
+                    if text.split_once('=').is_some_and(|(name, _)| is_variable_name(name)) =>
+                {
+                    self.config.append_value("Environment", text);
                 }
                 Some(text) => {
                     self.warnings.push(format!("Invalid environment assignment, ignoring: {text}"));
@@ -275,13 +291,13 @@ impl Parser<'_> {
     }
 
     /// Takes the next word of a command line. An open quote in the first word is never fatal.
-    fn command_word(
+    fn next_command_word(
         &mut self,
         rest: &mut &str,
         line: &str,
         may_fail: bool,
-    ) -> Result<Option<String>, Invalid> {
-        let Some(word) = first_word(rest, true) else { return Ok(None) };
+    ) -> Result<Option<String>, ValueError> {
+        let Some(word) = extract_first_word(rest, true) else { return Ok(None) };
         if word.is_unbalanced {
             let why = format!("Unbalanced quoting, ignoring: \"{line}\"");
             return Err(if may_fail { Ignored(why) } else { Fatal(why) });
@@ -293,15 +309,15 @@ impl Parser<'_> {
     }
 
     /// Parses command lines, which a lone `;` separates.
-    fn commands(&mut self, key: &str, line: &str) -> Result<(), Invalid> {
+    fn parse_commands(&mut self, key: &str, line: &str) -> Result<(), ValueError> {
         let mut rest = line;
-        while let Some(first) = self.command_word(&mut rest, line, true)? {
+        while let Some(first) = self.next_command_word(&mut rest, line, true)? {
             let program = first.trim_start_matches(['-', '@', ':', '+', '!']);
             let prefixes = first[..first.len() - program.len()].to_string();
             let may_fail = prefixes.contains('-');
             let unresolved = |word: &str| {
-                let what = format!("Failed to resolve unit specifiers in {word}");
-                rejected(may_fail, &what, "Invalid slot")
+                let message = format!("Failed to resolve unit specifiers in {word}");
+                rejection_error(may_fail, &message, "Invalid slot")
             };
             let expanded = self.specifiers.expand(program);
             let program = expanded.ok_or_else(|| unresolved(&format!("'{program}'")))?;
@@ -318,8 +334,8 @@ impl Parser<'_> {
                 }
                 _ => None,
             };
-            if let Some((what, detail)) = problem {
-                return Err(rejected(may_fail, what, &detail));
+            if let Some((message, detail)) = problem {
+                return Err(rejection_error(may_fail, message, &detail));
             }
             let mut args = Vec::new();
             loop {
@@ -330,7 +346,7 @@ impl Parser<'_> {
                         break;
                     }
                     args.push(";".into());
-                } else if let Some(word) = self.command_word(&mut rest, line, may_fail)? {
+                } else if let Some(word) = self.next_command_word(&mut rest, line, may_fail)? {
                     args.push(self.specifiers.expand(&word).ok_or_else(|| unresolved(&word))?);
                 } else {
                     break;
@@ -338,7 +354,7 @@ impl Parser<'_> {
             }
             if prefixes.contains('@') {
                 if args.is_empty() {
-                    return Err(rejected(
+                    return Err(rejection_error(
                         may_fail,
                         "Empty executable name or zeroeth argument",
                         line,
@@ -347,13 +363,13 @@ impl Parser<'_> {
                 // The lab's programs are identified by their first word, so it cannot be replaced.
                 args.remove(0);
             }
-            self.config.commands.push(Command { key: key.into(), prefixes, program, args });
+            self.config.commands.push(ExecCommand { key: key.into(), prefixes, program, args });
         }
         Ok(())
     }
 }
 
-fn absolute(key: &str, path: &str) -> Result<(), Invalid> {
+fn check_absolute(key: &str, path: &str) -> Result<(), ValueError> {
     match path.starts_with('/') {
         true => Ok(()),
         false => Err(Ignored(format!("{key}= path is not absolute, ignoring: {path}"))),
@@ -361,7 +377,7 @@ fn absolute(key: &str, path: &str) -> Result<(), Invalid> {
 }
 
 /// `65536`, `1G`, `1024:infinity`.
-fn is_limit(text: &str) -> bool {
+fn is_resource_limit(text: &str) -> bool {
     text.split(':').all(|part| {
         let number = part.trim_start_matches(['+', '-']).trim_end_matches(char::is_alphabetic);
         part == "infinity" || !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit())
@@ -369,7 +385,7 @@ fn is_limit(text: &str) -> bool {
 }
 
 /// Normalises a boolean to `yes` or `no`.
-fn boolean(text: &str) -> Option<&'static str> {
+fn normalise_boolean(text: &str) -> Option<&'static str> {
     match text.to_ascii_lowercase().as_str() {
         "1" | "yes" | "y" | "true" | "t" | "on" => Some("yes"),
         "0" | "no" | "n" | "false" | "f" | "off" => Some("no"),

@@ -10,12 +10,12 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 
 use executor::pipe;
-use posix::{Env, Fd, Files, Io, Process, Reader, User, account};
+use posix::{Env, Fd, Files, Io, Process, Reader, User, find_account};
 
 pub(crate) use self::programs::{crontab, run_parts};
 use self::table::Job;
 use crate::PIPE_BYTES;
-use crate::config::search::list;
+use crate::config::search::list_dir;
 use crate::journal::INFO;
 use crate::manager::{Manager, OWN_PID};
 
@@ -60,7 +60,7 @@ const DAEMON_PID: u32 = 99;
 
 /// cron's state between two minutes.
 #[derive(Default)]
-pub(crate) struct Seen {
+pub(crate) struct CronState {
     /// Whether `cron.service` is installed. Until then cron counts as running.
     pub(crate) has_unit: Cell<bool>,
     /// The contents and mode of each table, so that a change is logged once.
@@ -78,7 +78,7 @@ pub(crate) fn install(files: &dyn Files) {
 pub(crate) fn has_work(manager: &Manager) -> bool {
     let files = manager.files();
     let is_running = !manager.cron.has_unit.get()
-        || manager.known(UNIT).is_some_and(|unit| unit.active().is_up());
+        || manager.cached_unit(UNIT).is_some_and(|unit| unit.active_state().is_up());
     let is_edited =
         || files.read(SYSTEM_TABLE.as_bytes()).is_ok_and(|it| it != STOCK_TABLE.as_bytes());
     let has_files = || DIRECTORIES.iter().any(|it| !files.list(it.as_bytes()).is_empty());
@@ -86,27 +86,29 @@ pub(crate) fn has_work(manager: &Manager) -> bool {
 }
 
 /// Whether cron and `run-parts` use a file of this name. `backup.sh` is not such a name.
-fn is_plain_name(name: &str) -> bool {
+fn is_run_parts_name(name: &str) -> bool {
     name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_' || c == '-')
 }
 
 /// Starts the jobs of a minute since 1970, or the `@reboot` jobs.
 pub(crate) fn run_jobs(manager: &Manager, minute: Option<u64>) {
-    let mut jobs = load(manager, SYSTEM_TABLE, "*system*", None);
-    for name in list(manager.files(), SYSTEM_TABLES).iter().filter(|name| is_plain_name(name)) {
+    let mut jobs = load_crontab(manager, SYSTEM_TABLE, "*system*", None);
+    for name in
+        list_dir(manager.files(), SYSTEM_TABLES).iter().filter(|name| is_run_parts_name(name))
+    {
         let path = format!("{SYSTEM_TABLES}/{name}");
-        jobs.extend(load(manager, &path, &format!("*system*{name}"), None));
+        jobs.extend(load_crontab(manager, &path, &format!("*system*{name}"), None));
     }
-    for name in list(manager.files(), USER_TABLES) {
-        jobs.extend(load(manager, &format!("{USER_TABLES}/{name}"), &name, Some(&name)));
+    for name in list_dir(manager.files(), USER_TABLES) {
+        jobs.extend(load_crontab(manager, &format!("{USER_TABLES}/{name}"), &name, Some(&name)));
     }
     for job in jobs.into_iter().filter(|job| job.is_due(minute)) {
-        manager.kernel.executor().spawn(run(manager.clone(), job));
+        manager.kernel.executor().spawn(run_job(manager.clone(), job));
     }
 }
 
 /// Reads a table. One mistake disables the whole file.
-fn load(manager: &Manager, path: &str, label: &str, user: Option<&str>) -> Vec<Job> {
+fn load_crontab(manager: &Manager, path: &str, label: &str, user: Option<&str>) -> Vec<Job> {
     let files = manager.files();
     let (Ok(node), Ok(bytes)) = (files.node(path.as_bytes()), files.read(path.as_bytes())) else {
         return Vec::new();
@@ -116,11 +118,11 @@ fn load(manager: &Manager, path: &str, label: &str, user: Option<&str>) -> Vec<J
     let before = manager.cron.tables.borrow_mut().insert(path.into(), now.clone());
     let log = |text: String| {
         if before.as_ref() != Some(&now) {
-            manager.record(UNIT, ("cron", DAEMON_PID), INFO, &text);
+            manager.write_journal(UNIT, ("cron", DAEMON_PID), INFO, &text);
         }
     };
     let shown = path.strip_prefix("/var/spool/cron/").unwrap_or(path);
-    let owner = account(files, user.unwrap_or("root")).map(|account| account.user.id);
+    let owner = find_account(files, user.unwrap_or("root")).map(|account| account.user.id);
     let problem = if owner.is_none() {
         "ORPHAN (no passwd entry)".into()
     } else if user.is_some() && node.mode & 0o7777 != 0o600 {
@@ -137,7 +139,7 @@ fn load(manager: &Manager, path: &str, label: &str, user: Option<&str>) -> Vec<J
             table::parse(&text, user.is_none()).map_err(|(_, why)| why).and_then(|mut jobs| {
                 for job in &mut jobs {
                     job.user += user.unwrap_or_default();
-                    account(files, &job.user).ok_or("bad username")?;
+                    find_account(files, &job.user).ok_or("bad username")?;
                 }
                 Ok(jobs)
             });
@@ -156,30 +158,32 @@ fn load(manager: &Manager, path: &str, label: &str, user: Option<&str>) -> Vec<J
     Vec::new()
 }
 
-async fn run(manager: Manager, job: Job) {
-    let Some(owner) = account(manager.files(), &job.user) else { return };
-    let usual = [("SHELL", "/bin/sh"), ("PATH", "/usr/bin:/bin"), ("HOME", &owner.home)];
+async fn run_job(manager: Manager, job: Job) {
+    let Some(owner) = find_account(manager.files(), &job.user) else { return };
+    let default_env = [("SHELL", "/bin/sh"), ("PATH", "/usr/bin:/bin"), ("HOME", &owner.home)];
     let own = job.env.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-    let all = usual.into_iter().chain(own).chain([("LOGNAME", owner.name.as_str())]);
+    let all = default_env.into_iter().chain(own).chain([("LOGNAME", owner.name.as_str())]);
     let env: Env = all.map(|(name, value)| (name.into(), value.into())).collect();
     let kernel = manager.kernel.as_user(owner.user);
     let proc = kernel.add_process(OWN_PID, None);
     let pid = proc.pid;
-    let log = move |manager: &Manager, text: &str| manager.record(UNIT, ("CRON", pid), INFO, text);
+    let log =
+        move |manager: &Manager, text: &str| manager.write_journal(UNIT, ("CRON", pid), INFO, text);
     log(&manager, &format!("({}) CMD ({})", owner.name, job.command));
     let (input, stdin) = pipe(PIPE_BYTES.max(job.input.len()));
     let _ = input.write(job.input.as_bytes()).await;
     drop(input);
     let (stdout, output) = pipe(PIPE_BYTES);
-    let io = Io::console(&kernel).with(0, Fd::Reader(stdin)).with(1, Fd::Writer(stdout.clone()));
+    let io =
+        Io::console(&kernel).with_fd(0, Fd::Reader(stdin)).with_fd(1, Fd::Writer(stdout.clone()));
     let wants_mail = env.get("MAILTO").is_none_or(|address| !address.is_empty());
-    let home = posix::path::normal(b"/", &env["HOME"]);
+    let home = posix::path::normalise(b"/", &env["HOME"]);
     let process = Process {
         args: vec![env["SHELL"].clone(), "-c".into(), job.command.into()],
         cwd: if kernel.files().is_dir(&home) { home } else { "/".into() },
         env,
         user: owner.user,
-        io: io.with(2, Fd::Writer(stdout)),
+        io: io.with_fd(2, Fd::Writer(stdout)),
         kernel,
         proc,
         depth: 0,
@@ -189,7 +193,7 @@ async fn run(manager: Manager, job: Job) {
         process.run().await;
     });
     let (mut reader, mut has_output) = (Reader::new(Fd::Reader(output)), false);
-    while let Some((line, _)) = reader.line().await {
+    while let Some((line, _)) = reader.read_line().await {
         has_output = true;
         // Without this line, the job's failure would look like a mistake of the user.
         if line.ends_with(b"not in this lab") {

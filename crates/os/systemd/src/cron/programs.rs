@@ -1,32 +1,35 @@
 //! `crontab`, which installs a user's table, and `run-parts`, which runs a directory's scripts.
 
-use posix::{Options, Process, ToolResult, account, flag, name_of, path, value};
+use posix::{Options, Process, ToolResult, find_account, flag, path, user_name, value};
 
-use super::{USER_TABLES, is_plain_name, table};
+use super::{USER_TABLES, is_run_parts_name, table};
 use crate::fail;
 use crate::journal::INFO;
 use crate::manager::Manager;
 
 const CRONTAB: Options =
     Options::new(&[value('u', ""), flag('l', ""), flag('r', ""), flag('e', ""), flag('n', "")])
-        .without("i h");
+        .with_unsupported("i h");
 
-const RUN_PARTS: Options =
-    Options::new(&[flag('r', "report").long_only().idle(), flag('t', "test").long_only()]).without(
-        "v --verbose --list --reverse --exit-on-error --stdin --lsbsysinit --new-session --regex \
+const RUN_PARTS: Options = Options::new(&[
+    flag('r', "report").long_only().ignored(),
+    flag('t', "test").long_only(),
+])
+.with_unsupported(
+    "v --verbose --list --reverse --exit-on-error --stdin --lsbsysinit --new-session --regex \
          u --umask a --arg d --debug",
-    );
+);
 
 const EMPTY_TABLE: &str = "# minute hour day-of-month month day-of-week command\n";
 
 pub(crate) async fn crontab(process: Process) -> ToolResult {
-    let options = process.options(&CRONTAB).await?;
+    let options = process.parse_options(&CRONTAB).await?;
     // The real program is setgid, so that it can reach the spool directory.
-    let manager = Manager::of(&*process.kernel);
+    let manager = Manager::for_machine(&*process.kernel);
     let files = manager.files();
-    let caller = name_of(files, process.user);
+    let caller = user_name(files, process.user);
     let name = options.value('u').unwrap_or(caller.clone());
-    let Some(owner) = account(files, &name) else {
+    let Some(owner) = find_account(files, &name) else {
         return fail(&process, 1, &format!("crontab:  user `{name}' unknown")).await;
     };
     if name != caller && !process.user.is_root() {
@@ -35,7 +38,7 @@ pub(crate) async fn crontab(process: Process) -> ToolResult {
     let path = path::join(USER_TABLES, &owner.name);
     let log = |action: &str| {
         let text = format!("({caller}) {action} ({name})");
-        manager.record("", ("crontab", process.proc.pid), INFO, &text);
+        manager.write_journal("", ("crontab", process.proc.pid), INFO, &text);
     };
     let (source, bytes) = match (options.last_of("lre"), files.read(&path), &options.operands[..]) {
         (Some(_), _, [_, ..]) => {
@@ -46,7 +49,7 @@ pub(crate) async fn crontab(process: Process) -> ToolResult {
         }
         (Some('l'), Ok(bytes), _) => {
             log("LIST");
-            return process.out(bytes).await.map(|()| 0);
+            return process.print(bytes).await.map(|()| 0);
         }
         (Some('r'), ..) => {
             log("DELETE");
@@ -57,25 +60,26 @@ pub(crate) async fn crontab(process: Process) -> ToolResult {
         }
         (Some(_), before, _) => {
             if before.is_err() {
-                process.err(format!("no crontab for {name} - using an empty one\n")).await?;
+                process.eprint(format!("no crontab for {name} - using an empty one\n")).await?;
             }
             let before = before.unwrap_or(EMPTY_TABLE.into());
-            let after = match process.edit_copy(&["VISUAL", "EDITOR"], "crontab", &before).await {
-                Ok(after) => after,
-                Err(why) => return process.fail(1, why).await,
-            };
+            let after =
+                match process.edit_temp_file(&["VISUAL", "EDITOR"], "crontab", &before).await {
+                    Ok(after) => after,
+                    Err(why) => return process.fail(1, why).await,
+                };
             let Some(after) = after.filter(|after| *after != before) else {
                 return fail(&process, 0, "No modification made").await;
             };
-            process.err("crontab: installing new crontab\n").await?;
+            process.eprint("crontab: installing new crontab\n").await?;
             // Terminal editors end the last line; the page's plain editor does not.
             let end: &[u8] = if after.ends_with(b"\n") { b"" } else { b"\n" };
             ("crontab".into(), [&after[..], end].concat())
         }
         (None, ..) => {
-            let source = options.files().remove(0);
+            let source = options.input_files().remove(0);
             match process.open(&source) {
-                Ok(mut reader) => (source, reader.all().await),
+                Ok(mut reader) => (source, reader.read_to_end().await),
                 Err(why) => return fail(&process, 1, &format!("{source}: {why}")).await,
             }
         }
@@ -101,23 +105,23 @@ pub(crate) async fn crontab(process: Process) -> ToolResult {
 }
 
 pub(crate) async fn run_parts(process: Process) -> ToolResult {
-    let options = process.options(&RUN_PARTS).await?;
+    let options = process.parse_options(&RUN_PARTS).await?;
     let [directory] = &options.operands[..] else {
         return process.fail(1, "missing operand").await;
     };
-    let (files, top) = (process.files(), process.path(directory));
+    let (files, top) = (process.files(), process.absolute_path(directory));
     if let Err(why) = files.node(&top) {
         return process.fail(1, format!("failed to open directory {directory}: {why}")).await;
     }
     let mut status = 0;
-    for name in files.list(&top).iter().filter(|name| is_plain_name(&name.text())) {
+    for name in files.list(&top).iter().filter(|name| is_run_parts_name(&name.text())) {
         let script = path::join(directory, name);
-        let path = process.path(&script);
-        if files.is_dir(&path) || files.access(&path, posix::RUN).is_err() {
+        let path = process.absolute_path(&script);
+        if files.is_dir(&path) || files.access(&path, posix::EXECUTE).is_err() {
             continue;
         }
         if options.has('t') {
-            process.out(format!("{script}\n")).await?;
+            process.print(format!("{script}\n")).await?;
         } else if let code @ 1.. = process.child([path]).run().await.status() {
             status = process.fail(1, format!("{script} exited with return code {code}")).await?;
         }

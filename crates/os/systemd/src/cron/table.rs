@@ -1,6 +1,6 @@
 //! The syntax of `crontab(5)`, as Debian's cron reads it.
 
-use golang::date::civil;
+use golang::date::civil_from_days;
 
 const MONTHS: &str = "jan feb mar apr may jun jul aug sep oct nov dec";
 const WEEKDAYS: &str = "sun mon tue wed thu fri sat";
@@ -38,7 +38,7 @@ impl Job {
             return self.times.is_none() && minute.is_none();
         };
         let day = minute / 1440;
-        let (_, month, month_day) = civil(day as i64);
+        let (_, month, month_day) = civil_from_days(day as i64);
         // 1 January 1970 was a Thursday.
         let now = [minute % 60, minute / 60 % 24, month_day as u64, month as u64, (day + 4) % 7];
         let has = |field: usize| (times[field] >> now[field]) & 1 == 1;
@@ -56,9 +56,9 @@ pub(super) fn parse(text: &str, has_users: bool) -> Result<Vec<Job>, (usize, &'s
         if line.is_empty() || line.starts_with('#') {
             continue;
         }
-        match variable(line) {
+        match parse_variable(line) {
             Some(variable) => env.push(variable),
-            None => jobs.push(job(line, has_users, &env).map_err(|why| (number, why))?),
+            None => jobs.push(parse_job(line, has_users, &env).map_err(|why| (number, why))?),
         }
     }
     Ok(jobs)
@@ -70,7 +70,7 @@ pub(super) fn lacks_newline(text: &str) -> bool {
     !last.is_empty() && !last.starts_with('#')
 }
 
-fn variable(line: &str) -> Option<(String, String)> {
+fn parse_variable(line: &str) -> Option<(String, String)> {
     let (name, value) = line.split_once('=')?;
     let (name, value) = (name.trim_end_matches(BLANKS), value.trim_ascii());
     let unquoted = ['"', '\''].iter().find_map(|it| value.strip_prefix(*it)?.strip_suffix(*it));
@@ -84,7 +84,11 @@ fn next_word<'a>(rest: &mut &'a str) -> &'a str {
     word
 }
 
-fn job(mut rest: &str, has_user: bool, env: &[(String, String)]) -> Result<Job, &'static str> {
+fn parse_job(
+    mut rest: &str,
+    has_user: bool,
+    env: &[(String, String)],
+) -> Result<Job, &'static str> {
     let mut fields = match rest.starts_with('@').then(|| next_word(&mut rest)) {
         None => None,
         Some("@reboot") => Some(""),
@@ -100,7 +104,7 @@ fn job(mut rest: &str, has_user: bool, env: &[(String, String)]) -> Result<Job, 
         let times = times.insert([0; 5]);
         for (at, (min, max, names, error)) in FIELDS.into_iter().enumerate() {
             let word = next_word(fields.as_mut().unwrap_or(&mut rest));
-            times[at] = field(word, min, max, names).ok_or(error)?;
+            times[at] = parse_field(word, min, max, names).ok_or(error)?;
             is_either_day &= !(matches!(at, 2 | 4) && word.starts_with('*'));
         }
         // Sunday is both 0 and 7.
@@ -121,7 +125,7 @@ fn job(mut rest: &str, has_user: bool, env: &[(String, String)]) -> Result<Job, 
     Ok(Job { times, is_either_day, user, command: command.into(), input, env: env.into() })
 }
 
-fn field(text: &str, min: u32, max: u32, names: &str) -> Option<u64> {
+fn parse_field(text: &str, min: u32, max: u32, names: &str) -> Option<u64> {
     let value = |text: &str| {
         let named = names.split_whitespace().position(|name| name.eq_ignore_ascii_case(text));
         let value = named.map(|at| at as u32 + min).or(text.parse().ok());

@@ -1,9 +1,9 @@
 //! Rebooting: units stop, all other processes end, volatile directories are emptied, and enabled
 //! units start again. Consoles stay connected.
 
-use posix::{Fd, Group, Io, Process, SIGKILL, SIGTERM, USUAL_PATH, User, path};
+use posix::{DEFAULT_PATH, Fd, Io, Process, ProcessGroup, SIGKILL, SIGTERM, User, path};
 
-use super::{Active, BUILT_IN_TARGETS, Manager, OWN_PID, Outcome};
+use super::{ActiveState, BUILT_IN_TARGETS, Manager, OWN_PID, UnitResult};
 use crate::config::search::{self, ETC, LIB};
 use crate::cron;
 use crate::journal::INFO;
@@ -17,23 +17,23 @@ const GRACE_US: u64 = SECOND_US;
 const DOWN_US: u64 = 5 * SECOND_US;
 
 impl Manager {
-    /// Begins a reboot. The processes of `spared` survive it.
-    pub(crate) fn reboot(&self, spared: Option<Group>) {
+    /// Begins a reboot. The processes of `exempt_group` survive it.
+    pub(crate) fn reboot(&self, exempt_group: Option<ProcessGroup>) {
         if !self.is_rebooting.replace(true) {
             let manager = self.clone();
             self.kernel.executor().spawn(async move {
-                manager.shut_down(spared).await;
+                manager.shut_down(exempt_group).await;
                 manager.start_enabled_units();
             });
         }
     }
 
-    async fn shut_down(&self, spared: Option<Group>) {
+    async fn shut_down(&self, exempt_group: Option<ProcessGroup>) {
         self.kernel.sleep_us(NOTICE_US).await;
-        self.record("", ("systemd-logind", OWN_PID), INFO, "System is rebooting.");
+        self.write_journal("", ("systemd-logind", OWN_PID), INFO, "System is rebooting.");
         self.until_stopped(&self.stop(self.units())).await;
         for (signal, wait_us) in [(SIGTERM, GRACE_US), (SIGKILL, DOWN_US)] {
-            self.kernel.signal_those(&|proc| Some(proc.group) != spared, signal);
+            self.kernel.signal_matching(&|proc| Some(proc.group) != exempt_group, signal);
             self.kernel.sleep_us(wait_us).await;
         }
         for directory in ["/run", "/tmp"] {
@@ -52,10 +52,10 @@ impl Manager {
         let script = "printf '*filter\\nCOMMIT\\n' | iptables-restore";
         let process = Process {
             args: ["/bin/sh", "-c", script].map(Into::into).into(),
-            env: [("PATH".into(), USUAL_PATH.into())].into(),
+            env: [("PATH".into(), DEFAULT_PATH.into())].into(),
             cwd: "/".into(),
             user: User::ROOT,
-            io: Io::console(&self.kernel).with(1, Fd::Null).with(2, Fd::Null),
+            io: Io::console(&self.kernel).with_fd(1, Fd::Null).with_fd(2, Fd::Null),
             kernel: self.kernel.clone(),
             proc: self.kernel.add_process(OWN_PID, None),
             depth: 0,
@@ -66,12 +66,13 @@ impl Manager {
     fn start_enabled_units(&self) {
         self.boot.set(self.boot.get() + 1);
         self.booted_us.set(self.kernel.now_us());
-        self.record("", ("systemd", OWN_PID), INFO, "systemd 252 running in system mode");
+        self.write_journal("", ("systemd", OWN_PID), INFO, "systemd 252 running in system mode");
         let mut units = Vec::new();
         for target in BUILT_IN_TARGETS.split(' ') {
             for suffix in ["wants", "requires"] {
-                for name in search::linked(self.files(), &format!("{target}.target"), suffix) {
-                    let _ = self.collect(&name, &mut units);
+                for name in search::linked_units(self.files(), &format!("{target}.target"), suffix)
+                {
+                    let _ = self.collect_dependencies(&name, &mut units);
                 }
             }
         }
@@ -80,25 +81,26 @@ impl Manager {
             cron::run_jobs(self, None);
         }
         self.is_rebooting.set(false);
-        self.notify();
+        self.wake_waiters();
     }
 
     /// Installs cron's unit as enabled and running since boot. This waits until the unit is first
     /// looked up, because a link slows down every path lookup on the machine.
-    pub(super) fn adopt_cron(&self) {
+    pub(super) fn install_cron_unit(&self) {
         let (files, name) = (self.files(), cron::UNIT);
         let (path, wants) = (format!("{LIB}/{name}"), format!("{ETC}/multi-user.target.wants"));
         let _ = files.make_dirs(wants.as_bytes(), User::ROOT);
         let _ = files.write(path.as_bytes(), cron::UNIT_FILE.as_bytes(), User::ROOT);
-        let _ = files.make_link(format!("{wants}/{name}").as_bytes(), path.as_bytes(), User::ROOT);
+        let _ =
+            files.make_symlink(format!("{wants}/{name}").as_bytes(), path.as_bytes(), User::ROOT);
         let Some(unit) = self.unit(name) else { return };
-        self.set(&unit, Active::Running);
+        self.set_active_state(&unit, ActiveState::Running);
         unit.state.borrow_mut().since_us = self.kernel.epoch_us() + self.booted_us.get();
         let manager = self.clone();
         self.kernel.executor().spawn(async move {
-            manager.until(NEVER, &|| unit.stops()).await;
-            manager.conclude(&unit, Outcome::Success);
-            manager.set(&unit, Active::Inactive);
+            manager.wait_until(NEVER, &|| unit.should_stop()).await;
+            manager.record_result(&unit, UnitResult::Success);
+            manager.set_active_state(&unit, ActiveState::Inactive);
         });
     }
 }

@@ -2,120 +2,139 @@
 
 use std::rc::Rc;
 
-use super::{Active, JobResult, Manager, Outcome, Unit};
+use super::{ActiveState, JobResult, Manager, Unit, UnitResult};
 use crate::journal::{ERR, INFO, WARNING};
 use crate::time::NEVER;
 use crate::{cron, names};
 
 impl Manager {
     /// Runs a unit from its start until it is inactive or has failed.
-    pub(super) async fn run(&self, unit: &Rc<Unit>) {
+    pub(super) async fn run_unit(&self, unit: &Rc<Unit>) {
         unit.state.borrow_mut().restarts = 0;
         let outcome = loop {
             if let Some(result) = self.check_conditions(unit) {
-                if !unit.active().is_down() {
-                    self.set(unit, Active::Inactive);
+                if !unit.active_state().is_down() {
+                    self.set_active_state(unit, ActiveState::Inactive);
                 }
                 return self.finish_start(unit, result);
             }
             if self.hits_start_limit(unit) {
-                self.report(unit, WARNING, "Start request repeated too quickly.");
-                let outcome = unit.state.borrow().outcome.or(Outcome::StartLimit);
+                self.log_with_unit_name(unit, WARNING, "Start request repeated too quickly.");
+                let outcome = unit.state.borrow().outcome.first_failure(UnitResult::StartLimit);
                 unit.state.borrow_mut().was_up = false;
-                self.conclude(unit, outcome);
+                self.record_result(unit, outcome);
                 break outcome;
             }
             {
                 let mut state = unit.state.borrow_mut();
-                (state.journal_from, state.outcome) = (self.journal.last(), Outcome::Success);
+                (state.journal_from, state.outcome) =
+                    (self.journal.last_number(), UnitResult::Success);
                 state.was_up = false;
                 state.children.clear();
             }
-            self.set(unit, Active::Activating);
-            let outcome = match names::kind(&unit.name) {
+            self.set_active_state(unit, ActiveState::Activating);
+            let outcome = match names::unit_type(&unit.name) {
                 "timer" => self.run_timer(unit).await,
-                "target" => self.hold(unit, Active::Reached, "Reached target").await,
-                _ if unit.name == cron::UNIT => self.hold(unit, Active::Running, "Started").await,
+                "target" => {
+                    self.run_without_processes(unit, ActiveState::Reached, "Reached target").await
+                }
+                _ if unit.name == cron::UNIT => {
+                    self.run_without_processes(unit, ActiveState::Running, "Started").await
+                }
                 _ => self.run_service(unit).await,
             };
-            self.conclude(unit, outcome);
-            let restarts = !unit.stops() && restarts_after(unit, outcome);
+            self.record_result(unit, outcome);
+            let restarts = !unit.should_stop() && should_restart(unit, outcome);
             self.remove_runtime_directories(unit, restarts);
             if !restarts {
                 break outcome;
             }
             if !self.delay_restart(unit, outcome).await {
-                break Outcome::Success;
+                break UnitResult::Success;
             }
         };
         let has_failed = job_result(outcome) != JobResult::Done;
-        self.set(unit, if has_failed { Active::Failed } else { Active::Inactive });
+        self.set_active_state(
+            unit,
+            if has_failed { ActiveState::Failed } else { ActiveState::Inactive },
+        );
         self.finish_start(unit, job_result(outcome));
         self.stop(self.dependents(unit, "BindsTo"));
-        self.trigger(unit, if has_failed { "OnFailure" } else { "OnSuccess" });
+        self.start_triggered_units(unit, if has_failed { "OnFailure" } else { "OnSuccess" });
     }
 
     /// Makes the unit active and completes its start job.
-    pub(super) fn come_up(&self, unit: &Unit, active: Active, verb: &str) {
+    pub(super) fn mark_active(&self, unit: &Unit, active: ActiveState, verb: &str) {
         unit.state.borrow_mut().was_up = true;
-        self.set(unit, active);
-        self.announce(unit, INFO, verb);
+        self.set_active_state(unit, active);
+        self.log_job_status(unit, INFO, verb);
         self.finish_start(unit, JobResult::Done);
     }
 
     /// Runs a unit that has no processes.
-    async fn hold(&self, unit: &Unit, active: Active, verb: &str) -> Outcome {
-        self.come_up(unit, active, verb);
-        self.until(NEVER, &|| unit.stops()).await;
-        Outcome::Success
+    async fn run_without_processes(
+        &self,
+        unit: &Unit,
+        active: ActiveState,
+        verb: &str,
+    ) -> UnitResult {
+        self.mark_active(unit, active, verb);
+        self.wait_until(NEVER, &|| unit.should_stop()).await;
+        UnitResult::Success
     }
 
     /// Records and logs the outcome of a run.
-    pub(super) fn conclude(&self, unit: &Unit, outcome: Outcome) {
+    pub(super) fn record_result(&self, unit: &Unit, outcome: UnitResult) {
         unit.state.borrow_mut().outcome = outcome;
         match outcome {
-            Outcome::Success => self.report(unit, INFO, "Deactivated successfully."),
-            Outcome::Skipped => self.report(unit, INFO, "Skipped due to 'exec-condition'."),
-            _ => self.report(unit, WARNING, &format!("Failed with result '{}'.", outcome.name())),
+            UnitResult::Success => self.log_with_unit_name(unit, INFO, "Deactivated successfully."),
+            UnitResult::Skipped => {
+                self.log_with_unit_name(unit, INFO, "Skipped due to 'exec-condition'.")
+            }
+            _ => self.log_with_unit_name(
+                unit,
+                WARNING,
+                &format!("Failed with result '{}'.", outcome.name()),
+            ),
         }
         match outcome {
-            _ if unit.stops() => self.announce(unit, INFO, "Stopped"),
+            _ if unit.should_stop() => self.log_job_status(unit, INFO, "Stopped"),
             _ if unit.state.borrow().was_up => {}
-            Outcome::Success => self.announce(unit, INFO, "Finished"),
-            Outcome::Skipped => {
+            UnitResult::Success => self.log_job_status(unit, INFO, "Finished"),
+            UnitResult::Skipped => {
                 let text = format!("Condition check resulted in {} being skipped.", unit.title());
                 self.log(unit, INFO, &text);
             }
-            _ => self.announce(unit, ERR, "Failed to start"),
+            _ => self.log_job_status(unit, ERR, "Failed to start"),
         }
     }
 
     /// Waits for `RestartSec=`. Returns false if the unit is stopped in that time.
-    async fn delay_restart(&self, unit: &Unit, outcome: Outcome) -> bool {
-        self.set(unit, Active::AutoRestart);
-        unit.state.borrow_mut().journal_from = self.journal.last();
+    async fn delay_restart(&self, unit: &Unit, outcome: UnitResult) -> bool {
+        self.set_active_state(unit, ActiveState::AutoRestart);
+        unit.state.borrow_mut().journal_from = self.journal.last_number();
         // The start job reports the result of the first attempt.
         self.finish_start(unit, job_result(outcome));
         self.stop(self.dependents(unit, "BindsTo"));
-        let deadline_us = self.after(unit.config().span_us("RestartSec"));
-        self.until(deadline_us, &|| unit.stops() || self.has_running_job(unit)).await;
-        if !unit.stops() {
+        let deadline_us = self.deadline_after(unit.config().span_us("RestartSec"));
+        self.wait_until(deadline_us, &|| unit.should_stop() || self.has_running_job(unit)).await;
+        if !unit.should_stop() {
             unit.state.borrow_mut().restarts += 1;
             let count = unit.state.borrow().restarts;
             let text = format!("Scheduled restart job, restart counter is at {count}.");
-            self.report(unit, INFO, &text);
+            self.log_with_unit_name(unit, INFO, &text);
             for dependent in self.dependents(unit, "Requires PartOf") {
                 let _ = self.start(&dependent.name, true);
             }
         }
-        self.announce(unit, INFO, "Stopped");
-        !unit.stops()
+        self.log_job_status(unit, INFO, "Stopped");
+        !unit.should_stop()
     }
 
     fn hits_start_limit(&self, unit: &Unit) -> bool {
         let (now_us, config) = (self.kernel.now_us(), unit.config());
         let interval_us = config.span_us("StartLimitIntervalSec");
-        let burst: usize = config.text("StartLimitBurst").parse().unwrap_or(0);
+        let burst: usize = config.text_value("StartLimitBurst").parse().unwrap_or(0);
         let starts = &mut unit.state.borrow_mut().starts;
         starts.retain(|start_us| now_us - start_us < interval_us);
         let is_hit = burst > 0 && starts.len() >= burst;
@@ -124,24 +143,25 @@ impl Manager {
     }
 }
 
-fn job_result(outcome: Outcome) -> JobResult {
+fn job_result(outcome: UnitResult) -> JobResult {
     match outcome {
-        Outcome::Success | Outcome::Skipped => JobResult::Done,
+        UnitResult::Success | UnitResult::Skipped => JobResult::Done,
         outcome => JobResult::Failed(outcome),
     }
 }
 
-fn restarts_after(unit: &Unit, outcome: Outcome) -> bool {
+fn should_restart(unit: &Unit, outcome: UnitResult) -> bool {
     let (config, main) = (unit.config(), unit.state.borrow().main());
-    let ended_as = |key| main.as_ref().is_some_and(|main| main.ended_as(config.list(key)));
-    match config.text("Restart") {
-        _ if outcome == Outcome::Skipped || ended_as("RestartPreventExitStatus") => false,
+    let ended_as =
+        |key| main.as_ref().is_some_and(|main| main.has_exit_status_in(config.list_value(key)));
+    match config.text_value("Restart") {
+        _ if outcome == UnitResult::Skipped || ended_as("RestartPreventExitStatus") => false,
         _ if ended_as("RestartForceExitStatus") => true,
         "always" => true,
-        "on-success" => outcome == Outcome::Success,
-        "on-failure" => outcome != Outcome::Success,
-        "on-abnormal" => !matches!(outcome, Outcome::Success | Outcome::ExitCode),
-        "on-abort" => outcome == Outcome::Signal,
+        "on-success" => outcome == UnitResult::Success,
+        "on-failure" => outcome != UnitResult::Success,
+        "on-abnormal" => !matches!(outcome, UnitResult::Success | UnitResult::ExitCode),
+        "on-abort" => outcome == UnitResult::Signal,
         _ => false,
     }
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use posix::User;
 
-use super::{Active, Manager, Outcome, Unit};
+use super::{ActiveState, Manager, Unit, UnitResult};
 use crate::calendar::Calendar;
 use crate::journal::ERR;
 use crate::names;
@@ -18,7 +18,7 @@ const STAMPS: &str = "/var/lib/systemd/timers";
 const INTERVAL_MIN_US: u64 = 100_000;
 
 /// The times that a timer's settings are relative to.
-struct Bases {
+struct BaseTimes {
     /// The virtual times at which the timer started and last elapsed.
     started_us: u64,
     elapsed_us: Option<u64>,
@@ -27,15 +27,15 @@ struct Bases {
 }
 
 impl Manager {
-    pub(super) async fn run_timer(&self, unit: &Rc<Unit>) -> Outcome {
-        let name = unit.config().text("Unit").to_string();
-        let Ok(target) = self.usable(&name) else {
+    pub(super) async fn run_timer(&self, unit: &Rc<Unit>) -> UnitResult {
+        let name = unit.config().text_value("Unit").to_string();
+        let Ok(target) = self.startable_unit(&name) else {
             let text = format!("Refusing to start, unit {name} to trigger not loaded.");
-            self.report(unit, ERR, &text);
-            return Outcome::Resources;
+            self.log_with_unit_name(unit, ERR, &text);
+            return UnitResult::Resources;
         };
         let stamp = format!("{STAMPS}/stamp-{}", unit.name);
-        let is_persistent = unit.config().flag("Persistent");
+        let is_persistent = unit.config().bool_value("Persistent");
         let stamped = self.files().node(stamp.as_bytes()).ok().filter(|_| is_persistent);
         let stamped_us = stamped.map(|node| node.modified_us());
         let write_stamp = || {
@@ -48,12 +48,13 @@ impl Manager {
             None => write_stamp(),
         }
         let calendar_us = stamped_us.unwrap_or(self.kernel.wall_us());
-        let mut bases = Bases { started_us: self.kernel.now_us(), elapsed_us: None, calendar_us };
-        self.come_up(unit, Active::Waiting, "Started");
+        let mut bases =
+            BaseTimes { started_us: self.kernel.now_us(), elapsed_us: None, calendar_us };
+        self.mark_active(unit, ActiveState::Waiting, "Started");
         let mut is_running = false;
-        while !unit.stops() {
+        while !unit.should_stop() {
             let (config, epoch_us) = (unit.config(), self.kernel.epoch_us());
-            let target = self.known(&target.name).unwrap_or(target.clone());
+            let target = self.cached_unit(&target.name).unwrap_or(target.clone());
             let progress = || (target.is_idle(), target.state.borrow().started_us);
             let before = progress();
             // A timer does not elapse again while the unit that it started is active.
@@ -62,38 +63,40 @@ impl Manager {
             let due_us = self.next_elapse(unit, &target, &bases).filter(|_| !is_running);
             unit.state.borrow_mut().next_elapse_us = due_us.map(|us| us.saturating_add(epoch_us));
             match due_us {
-                Some(_) => self.set(unit, Active::Waiting),
-                None if is_running => self.set(unit, Active::Running),
-                None if config.flag("RemainAfterElapse") => self.set(unit, Active::Elapsed),
+                Some(_) => self.set_active_state(unit, ActiveState::Waiting),
+                None if is_running => self.set_active_state(unit, ActiveState::Running),
+                None if config.bool_value("RemainAfterElapse") => {
+                    self.set_active_state(unit, ActiveState::Elapsed)
+                }
                 None => break,
             }
             let has_changed = || {
-                unit.stops()
+                unit.should_stop()
                     || progress() != before
                     || self.kernel.epoch_us() != epoch_us
                     || !Rc::ptr_eq(&config, &unit.config())
             };
-            if !self.until(due_us.unwrap_or(NEVER), &has_changed).await {
+            if !self.wait_until(due_us.unwrap_or(NEVER), &has_changed).await {
                 bases.elapsed_us = Some(self.kernel.now_us());
                 bases.calendar_us = self.kernel.wall_us();
                 unit.state.borrow_mut().last_elapse_us = Some(bases.calendar_us);
                 write_stamp();
                 if self.start(&name, false).is_err() {
-                    self.report(unit, ERR, "Failed to queue unit startup job.");
-                    return Outcome::Resources;
+                    self.log_with_unit_name(unit, ERR, "Failed to queue unit startup job.");
+                    return UnitResult::Resources;
                 }
                 is_running = true;
             }
         }
         unit.state.borrow_mut().next_elapse_us = None;
-        Outcome::Success
+        UnitResult::Success
     }
 
     /// The virtual time of the next elapse, which may be in the past.
-    fn next_elapse(&self, unit: &Unit, target: &Unit, bases: &Bases) -> Option<u64> {
+    fn next_elapse(&self, unit: &Unit, target: &Unit, bases: &BaseTimes) -> Option<u64> {
         let (config, state) = (unit.config(), target.state.borrow());
-        let calendars = config.list("OnCalendar").iter().filter_map(|it| Calendar::parse(it));
-        let walls = calendars.filter_map(|calendar| calendar.next(bases.calendar_us));
+        let calendars = config.list_value("OnCalendar").iter().filter_map(|it| Calendar::parse(it));
+        let walls = calendars.filter_map(|calendar| calendar.next_elapse(bases.calendar_us));
         let mut all: Vec<u64> = walls.map(|us| us.saturating_sub(self.kernel.epoch_us())).collect();
         for (keys, base_us, repeats) in [
             ("OnActiveSec", Some(bases.started_us), false),
@@ -101,12 +104,13 @@ impl Manager {
             ("OnUnitActiveSec", state.started_us.max(bases.elapsed_us), true),
             ("OnUnitInactiveSec", state.stopped_us.max(bases.elapsed_us), true),
         ] {
-            let times = config.lists(keys).filter_map(|it| base_us?.checked_add(parse_span(it)?));
+            let times =
+                config.list_values(keys).filter_map(|it| base_us?.checked_add(parse_span(it)?));
             all.extend(times.filter(|us| repeats || Some(*us) > bases.elapsed_us));
         }
         let due_us = all.into_iter().min()?;
-        let occasion = if config.flag("FixedRandomDelay") { 0 } else { due_us };
-        let random = names::hash(&*self.kernel, &format!("{} {occasion}", unit.name));
+        let occasion = if config.bool_value("FixedRandomDelay") { 0 } else { due_us };
+        let random = names::machine_hash(&*self.kernel, &format!("{} {occasion}", unit.name));
         let delay_us = random.checked_rem(config.span_us("RandomizedDelaySec")).unwrap_or(0);
         let earliest_us = bases.elapsed_us.map_or(bases.started_us, |us| us + INTERVAL_MIN_US);
         Some(due_us.max(earliest_us).saturating_add(delay_us))

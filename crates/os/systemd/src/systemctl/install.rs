@@ -2,9 +2,9 @@
 
 use posix::{Exit, Kind, ToolResult, User, path};
 
-use super::{Call, NO_RELOAD, NOW};
+use super::{Invocation, NO_RELOAD, NOW};
 use crate::config::search::{self, ETC};
-use crate::config::{Config, Load};
+use crate::config::{Config, LoadState};
 use crate::manager::{Manager, is_built_in};
 use crate::{cron, names};
 
@@ -25,33 +25,36 @@ Possible reasons for having this kind of units are:
 ";
 
 /// A unit's configuration on disk, whatever the manager has loaded.
-fn read(manager: &Manager, name: &str) -> Config {
+fn read_config(manager: &Manager, name: &str) -> Config {
     if name == cron::UNIT {
         // The lookup installs its file.
         manager.unit(name);
     }
-    manager.read(name)
+    manager.read_config(name)
 }
 
 /// `enabled`, `static` and so on; `None` if there is no such file.
 pub(super) fn file_state(manager: &Manager, name: &str) -> Option<&'static str> {
-    let (config, files) = (read(manager, name), manager.files());
-    let is_linked = |alias: &String| files.link(format!("{ETC}/{alias}").as_bytes()).is_some();
+    let (config, files) = (read_config(manager, name), manager.files());
+    let is_linked =
+        |alias: &String| files.symlink_node(format!("{ETC}/{alias}").as_bytes()).is_some();
     Some(match config.load {
         _ if is_built_in(name) => "static",
-        Load::NotFound => return None,
-        Load::Masked => "masked",
-        _ if search::real_name(files, name) != name => "alias",
-        _ if search::is_enabled(files, name) || config.list("Alias").iter().any(is_linked) => {
+        LoadState::NotFound => return None,
+        LoadState::Masked => "masked",
+        _ if search::resolve_alias(files, name) != name => "alias",
+        _ if search::is_enabled(files, name)
+            || config.list_value("Alias").iter().any(is_linked) =>
+        {
             "enabled"
         }
-        _ if config.lists("WantedBy RequiredBy Alias").next().is_some() => "disabled",
-        _ if config.list("Also").is_empty() => "static",
+        _ if config.list_values("WantedBy RequiredBy Alias").next().is_some() => "disabled",
+        _ if config.list_value("Also").is_empty() => "static",
         _ => "indirect",
     })
 }
 
-impl Call {
+impl Invocation {
     pub(super) async fn is_enabled(&self, names: &[String]) -> ToolResult {
         let mut status = 1;
         for name in names {
@@ -61,44 +64,44 @@ impl Call {
                 return self.fail(1, &text).await;
             };
             status = if matches!(state, "disabled" | "masked") { status } else { 0 };
-            self.answer(state).await?;
+            self.print_unless_quiet(state).await?;
         }
         Ok(status)
     }
 
     /// `enable`, `disable`, `reenable`, `mask` and `unmask`.
-    pub(super) async fn install(&self, verb: &str, operands: &[String]) -> ToolResult {
+    pub(super) async fn change_unit_files(&self, verb: &str, operands: &[String]) -> ToolResult {
         let files = self.manager.files();
         let mut all = Vec::new();
         for operand in operands {
-            let name = names::complete(operand);
+            let name = names::with_default_suffix(operand);
             let own = format!("{ETC}/{name}");
             // A unit file outside the search path is linked into it.
             if verb == "enable"
                 && operand.starts_with('/')
                 && files.exists(operand.as_bytes())
                 && !files.exists(own.as_bytes())
-                && search::sources(files, &name).is_empty()
+                && search::read_sources(files, &name).is_empty()
             {
-                self.link(verb, &own, operand).await?;
+                self.create_symlink(verb, &own, operand).await?;
             }
-            let load = read(&self.manager, &name).load;
+            let load = read_config(&self.manager, &name).load;
             match verb {
-                "mask" => self.link(verb, &own, "/dev/null").await?,
-                "unmask" if load == Load::Masked => self.unlink(&own).await?,
+                "mask" => self.create_symlink(verb, &own, "/dev/null").await?,
+                "unmask" if load == LoadState::Masked => self.remove_symlink(&own).await?,
                 "unmask" => {}
-                _ => all.push(search::real_name(files, &name)),
+                _ => all.push(search::resolve_alias(files, &name)),
             }
         }
         let mut at = 0;
         while let Some(name) = all.get(at).cloned() {
-            let config = self.manager.read(&name);
+            let config = self.manager.read_config(&name);
             let problem = match config.load {
-                Load::NotFound => format!("Unit file {name} does not exist."),
-                Load::Masked if verb != "disable" => {
-                    format!("Unit file {} is masked.", config.fragment())
+                LoadState::NotFound => format!("Unit file {name} does not exist."),
+                LoadState::Masked if verb != "disable" => {
+                    format!("Unit file {} is masked.", config.fragment_path())
                 }
-                Load::Error(why) => why.into(),
+                LoadState::Error(why) => why.into(),
                 _ => String::new(),
             };
             if !problem.is_empty() {
@@ -110,9 +113,9 @@ impl Call {
             if verb != "disable" {
                 self.enable(&name, &config).await?;
             }
-            for other in config.list("Also") {
+            for other in config.list_value("Also") {
                 if !all.contains(other)
-                    && read(&self.manager, other).load == Load::Loaded
+                    && read_config(&self.manager, other).load == LoadState::Loaded
                     && !other.contains('@')
                 {
                     all.push(other.clone());
@@ -130,26 +133,30 @@ impl Call {
         if !self.options.has(NOW) || verb == "unmask" {
             return Ok(0);
         }
-        let names: Vec<String> = operands.iter().map(|name| names::complete(name)).collect();
-        self.change(if verb.ends_with("enable") { "start" } else { "stop" }, &names).await
+        let names: Vec<String> =
+            operands.iter().map(|name| names::with_default_suffix(name)).collect();
+        self.run_jobs(if verb.ends_with("enable") { "start" } else { "stop" }, &names).await
     }
 
     async fn enable(&self, name: &str, config: &Config) -> Result<(), Exit> {
         let name = &match names::is_template(name) {
-            true => names::with_instance(name, config.text("DefaultInstance")),
+            true => names::with_instance(name, config.text_value("DefaultInstance")),
             false => name.into(),
         };
-        let aliases = config.list("Alias").iter().filter(|it| names::kind(it) == names::kind(name));
+        let aliases = config
+            .list_value("Alias")
+            .iter()
+            .filter(|it| names::unit_type(it) == names::unit_type(name));
         let mut links: Vec<String> = aliases.map(|alias| format!("{ETC}/{alias}")).collect();
         for (key, suffix) in [("WantedBy", "wants"), ("RequiredBy", "requires")] {
-            let owners = config.list(key).iter().filter(|_| !names::is_template(name));
+            let owners = config.list_value(key).iter().filter(|_| !names::is_template(name));
             links.extend(owners.map(|owner| format!("{ETC}/{owner}.{suffix}/{name}")));
         }
-        if links.is_empty() && config.list("Also").is_empty() {
-            self.process.err(NO_INSTALL).await?;
+        if links.is_empty() && config.list_value("Also").is_empty() {
+            self.process.eprint(NO_INSTALL).await?;
         }
         for link in links {
-            self.link("enable", &link, config.fragment()).await?;
+            self.create_symlink("enable", &link, config.fragment_path()).await?;
         }
         Ok(())
     }
@@ -159,59 +166,64 @@ impl Call {
         let files = self.manager.files();
         let is_instance = |it: &str| it.contains('@') && names::with_instance(it, "") == name;
         for directory in search::link_directories(files).chain([ETC.into()]) {
-            for entry in search::list(files, &directory) {
+            for entry in search::list_dir(files, &directory) {
                 let is_own = match directory == ETC {
-                    true => entry != name && search::real_name(files, &entry) == name,
+                    true => entry != name && search::resolve_alias(files, &entry) == name,
                     false => entry == name || is_instance(&entry),
                 };
                 if is_own {
-                    self.unlink(&format!("{directory}/{entry}")).await?;
+                    self.remove_symlink(&format!("{directory}/{entry}")).await?;
                 }
             }
         }
         Ok(())
     }
 
-    async fn link(&self, verb: &str, link: &str, target: &str) -> Result<(), Exit> {
-        let (files, path) = (self.manager.files(), path::normal(b"/", link));
-        match files.link(&path).map(|node| node.kind) {
+    async fn create_symlink(&self, verb: &str, link: &str, target: &str) -> Result<(), Exit> {
+        let (files, path) = (self.manager.files(), path::normalise(b"/", link));
+        match files.symlink_node(&path).map(|node| node.kind) {
             Some(Kind::Link(known)) if known == *target => return Ok(()),
             // The unit file has moved since it was enabled.
-            Some(_) => self.unlink(link).await?,
+            Some(_) => self.remove_symlink(link).await?,
             None => {}
         }
-        let made = files.make_dirs(path::parent(&path), User::ROOT);
-        let why = match made.and_then(|()| files.make_link(&path, target.as_bytes(), User::ROOT)) {
-            Ok(()) => return self.note(format!("Created symlink {link} → {target}.\n")).await,
+        let created = files.make_dirs(path::parent(&path), User::ROOT);
+        let why = match created
+            .and_then(|()| files.make_symlink(&path, target.as_bytes(), User::ROOT))
+        {
+            Ok(()) => {
+                return self.print_notice(format!("Created symlink {link} → {target}.\n")).await;
+            }
             Err(posix::EXISTS) => format!("File {link} already exists."),
             Err(why) => why.into(),
         };
         Err(Exit(self.fail(1, &format!("Failed to {verb} unit: {why}")).await?))
     }
 
-    async fn unlink(&self, link: &str) -> Result<(), Exit> {
+    async fn remove_symlink(&self, link: &str) -> Result<(), Exit> {
         match self.manager.files().remove_file(link.as_bytes()) {
-            Ok(()) => self.note(format!("Removed \"{link}\".\n")).await,
+            Ok(()) => self.print_notice(format!("Removed \"{link}\".\n")).await,
             Err(_) => Ok(()),
         }
     }
 
-    async fn note(&self, text: String) -> Result<(), Exit> {
-        if self.options.has('q') { Ok(()) } else { self.process.err(text).await }
+    async fn print_notice(&self, text: String) -> Result<(), Exit> {
+        if self.options.has('q') { Ok(()) } else { self.process.eprint(text).await }
     }
 
     pub(super) async fn cat(&self, names: &[String]) -> ToolResult {
         let mut gap = "";
         for name in names {
             let unit = self.manager.unit(name);
-            let sources = self.manager.read(unit.as_ref().map_or(name, |unit| &unit.name)).sources;
+            let sources =
+                self.manager.read_config(unit.as_ref().map_or(name, |unit| &unit.name)).sources;
             let Some(unit) = unit.filter(|_| !sources.is_empty()) else {
                 return self.fail(1, &format!("No files found for {name}.")).await;
             };
             self.warn_if_stale(&unit).await?;
             for source in sources {
                 let head = format!("{gap}# {}\n", source.path);
-                self.process.out([head.as_bytes(), &source.bytes].concat()).await?;
+                self.process.print([head.as_bytes(), &source.bytes].concat()).await?;
                 gap = "\n";
             }
         }
@@ -225,7 +237,7 @@ impl Call {
         }
         let files = self.manager.files();
         for name in names {
-            let fragment = read(&self.manager, name).sources.into_iter().next();
+            let fragment = read_config(&self.manager, name).sources.into_iter().next();
             if fragment.is_none() && !self.options.has('f') {
                 let text = format!(
                     "No files found for {name}.\nRun 'systemctl edit --force --full {name}' to create a new unit."
@@ -242,13 +254,15 @@ impl Call {
             let variables = ["SYSTEMD_EDITOR", "EDITOR", "VISUAL"];
             let file_name = path.rsplit('/').next().unwrap_or_default();
             let before = before.unwrap_or_default();
-            let after = match self.process.edit_copy(&variables, file_name, &before).await {
+            let after = match self.process.edit_temp_file(&variables, file_name, &before).await {
                 Ok(Some(after)) => after,
                 Ok(None) => continue,
                 Err(why) => return self.fail(1, &why).await,
             };
-            let made = files.make_dirs(path::parent(path.as_bytes()), User::ROOT);
-            if let Err(why) = made.and_then(|()| files.write(path.as_bytes(), &after, User::ROOT)) {
+            let created = files.make_dirs(path::parent(path.as_bytes()), User::ROOT);
+            if let Err(why) =
+                created.and_then(|()| files.write(path.as_bytes(), &after, User::ROOT))
+            {
                 return self.fail(1, &format!("Failed to write {path}: {why}")).await;
             }
         }

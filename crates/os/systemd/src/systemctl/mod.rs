@@ -7,11 +7,11 @@ mod status;
 
 use std::rc::Rc;
 
-use posix::{Exit, Given, Options, Process, ToolResult, flag, value};
+use posix::{Exit, Options, ParsedArgs, Process, ToolResult, flag, value};
 
-use crate::config::Load;
+use crate::config::LoadState;
 use crate::journal::INFO;
-use crate::manager::{Active, JobResult, Manager, Outcome, Refusal, Unit, is_built_in};
+use crate::manager::{ActiveState, JobError, JobResult, Manager, Unit, UnitResult, is_built_in};
 use crate::{fail, is_listed, names};
 
 const NOW: char = '\u{1}';
@@ -44,17 +44,17 @@ pub(crate) static SYSTEMCTL: Options = Options::new(&[
     value('s', "signal"),
     value('n', "lines"),
     // There is no pager, and there is only one manager.
-    flag('\u{7}', "no-pager").long_only().idle(),
-    flag('\u{8}', "system").long_only().idle(),
-    flag('\u{b}', "no-ask-password").long_only().idle(),
+    flag('\u{7}', "no-pager").long_only().ignored(),
+    flag('\u{8}', "system").long_only().ignored(),
+    flag('\u{b}', "no-ask-password").long_only().ignored(),
 ])
-.without(
+.with_unsupported(
     "--user H --host M --machine r --recursive --reverse --with-dependencies --job-mode T --show-transaction \
      --show-types --check-inhibitors i --kill-whom --what --dry-run --wait --no-wall --legend --message \
      --runtime --preset-mode --root --image --firmware-setup --boot-loader-menu --boot-loader-entry \
      --timestamp --read-only --mkdir --marked --global o --output",
 )
-.refusing(crate::refusal);
+.with_error_format(crate::option_error);
 
 /// Verbs that create a job or reload a unit.
 const JOB_VERBS: &str = "start stop restart try-restart condrestart reload reload-or-restart \
@@ -62,7 +62,7 @@ const JOB_VERBS: &str = "start stop restart try-restart condrestart reload reloa
 /// Other verbs that need root and at least one unit.
 const CHANGING_VERBS: &str = "enable disable reenable mask unmask edit kill";
 /// Verbs of the real `systemctl` that are not supported.
-const ABSENT: &str = "list-automounts list-sockets help list-dependencies isolate clean freeze thaw \
+const UNSUPPORTED_VERBS: &str = "list-automounts list-sockets help list-dependencies isolate clean freeze thaw \
      set-property bind mount-image service-log-level service-log-target preset preset-all link revert \
      add-wants add-requires get-default set-default list-machines list-jobs cancel show-environment \
      set-environment unset-environment import-environment log-level log-target service-watchdogs \
@@ -73,21 +73,21 @@ const ABSENT: &str = "list-automounts list-sockets help list-dependencies isolat
 const FIRST_OUTPUT_US: u64 = 2000;
 
 /// One invocation of `systemctl`.
-struct Call {
+struct Invocation {
     process: Process,
-    options: Given,
+    options: ParsedArgs,
     manager: Manager,
 }
 
 pub(crate) async fn systemctl(process: Process) -> ToolResult {
-    let options = process.options(&SYSTEMCTL).await?;
+    let options = process.parse_options(&SYSTEMCTL).await?;
     if options.has(VERSION) {
-        return process.out("systemd 252 (252)\n").await.map(|()| 0);
+        return process.print("systemd 252 (252)\n").await.map(|()| 0);
     }
-    let words = posix::texts(&options.operands);
-    let call = Call { manager: Manager::of(&*process.kernel), process, options };
+    let words = posix::to_strings(&options.operands);
+    let call = Invocation { manager: Manager::for_machine(&*process.kernel), process, options };
     let (verb, operands) = words.split_first().map_or(("list-units", &[][..]), |(a, b)| (a, b));
-    let names: Vec<String> = operands.iter().map(|name| names::complete(name)).collect();
+    let names: Vec<String> = operands.iter().map(|name| names::with_default_suffix(name)).collect();
     let changes = is_listed(JOB_VERBS, verb) || is_listed(CHANGING_VERBS, verb);
     if names.is_empty() && (changes || is_listed("is-enabled cat is-active is-failed", verb)) {
         return call.fail(1, "Too few arguments.").await;
@@ -95,21 +95,23 @@ pub(crate) async fn systemctl(process: Process) -> ToolResult {
     if !call.process.user.is_root()
         && (changes || is_listed("daemon-reload daemon-reexec reset-failed", verb))
     {
-        let what = names.first().map_or(String::new(), |unit| format!(" {unit}"));
-        let text = format!("Failed to {verb}{what}: Interactive authentication required.");
+        let unit_suffix = names.first().map_or(String::new(), |unit| format!(" {unit}"));
+        let text = format!("Failed to {verb}{unit_suffix}: Interactive authentication required.");
         return call.fail(1, &text).await;
     }
-    let (manager, units) = (&call.manager, call.matching(&names));
+    let (manager, units) = (&call.manager, call.expand_patterns(&names));
     match verb {
-        _ if is_listed(JOB_VERBS, verb) => call.change(verb, &units).await,
+        _ if is_listed(JOB_VERBS, verb) => call.run_jobs(verb, &units).await,
         "status" | "show" if names.is_empty() => {
             call.process.fail(1, format!("{verb} of the whole machine: not in this lab")).await
         }
         "status" => call.status(&units).await,
         "show" => call.show(&units).await,
-        "is-active" | "is-failed" => call.is(verb, &units).await,
+        "is-active" | "is-failed" => call.check_active_state(verb, &units).await,
         "is-enabled" => call.is_enabled(&units).await,
-        "enable" | "disable" | "reenable" | "mask" | "unmask" => call.install(verb, operands).await,
+        "enable" | "disable" | "reenable" | "mask" | "unmask" => {
+            call.change_unit_files(verb, operands).await
+        }
         "cat" => call.cat(&units).await,
         "edit" => call.edit(&units).await,
         "kill" => call.kill(&units).await,
@@ -128,11 +130,12 @@ pub(crate) async fn systemctl(process: Process) -> ToolResult {
             Ok(0)
         }
         "is-system-running" => {
-            let has_failed = manager.units().iter().any(|unit| unit.active() == Active::Failed);
-            call.answer(if has_failed { "degraded" } else { "running" }).await?;
+            let has_failed =
+                manager.units().iter().any(|unit| unit.active_state() == ActiveState::Failed);
+            call.print_unless_quiet(if has_failed { "degraded" } else { "running" }).await?;
             Ok(i32::from(has_failed))
         }
-        _ if is_listed(ABSENT, verb) => {
+        _ if is_listed(UNSUPPORTED_VERBS, verb) => {
             call.process.fail(1, format!("{verb}: not in this lab")).await
         }
         _ => call.fail(1, &format!("Unknown command verb {verb}.")).await,
@@ -144,23 +147,24 @@ fn is_selected(patterns: &[String], name: &str) -> bool {
     patterns.is_empty() || patterns.iter().any(|it| it == name || posix::pattern::matches(it, name))
 }
 
-impl Call {
+impl Invocation {
     async fn fail(&self, status: i32, text: &str) -> ToolResult {
         fail(&self.process, status, text).await
     }
 
     /// Prints a one-word answer, unless `--quiet` is given.
-    async fn answer(&self, word: &str) -> Result<(), Exit> {
-        if self.options.has('q') { Ok(()) } else { self.process.out(format!("{word}\n")).await }
+    async fn print_unless_quiet(&self, word: &str) -> Result<(), Exit> {
+        if self.options.has('q') { Ok(()) } else { self.process.print(format!("{word}\n")).await }
     }
 
     /// Replaces each pattern with the units in memory that match it.
-    fn matching(&self, names: &[String]) -> Vec<String> {
+    fn expand_patterns(&self, names: &[String]) -> Vec<String> {
         let expand = |name: &String| {
             if !names::is_pattern(name) {
                 return vec![name.clone()];
             }
-            let units = self.manager.units().into_iter().filter(|it| self.manager.is_kept(it));
+            let units =
+                self.manager.units().into_iter().filter(|it| self.manager.should_stay_loaded(it));
             units.map(|it| it.name.clone()).filter(|it| posix::pattern::matches(name, it)).collect()
         };
         names.iter().flat_map(expand).collect()
@@ -168,7 +172,7 @@ impl Call {
 
     /// Warns if the unit's files have changed since it was loaded.
     async fn warn_if_stale(&self, unit: &Unit) -> Result<(), Exit> {
-        if !self.manager.is_stale(unit) {
+        if !self.manager.needs_daemon_reload(unit) {
             return Ok(());
         }
         let text = format!(
@@ -176,12 +180,12 @@ impl Call {
              Run 'systemctl daemon-reload' to reload units.\n",
             unit.name
         );
-        self.process.err(text).await
+        self.process.eprint(text).await
     }
 
     /// Creates the jobs for all units, then waits for them.
-    async fn change(&self, verb: &str, names: &[String]) -> ToolResult {
-        let (manager, journal_from) = (&self.manager, self.manager.journal.last());
+    async fn run_jobs(&self, verb: &str, names: &[String]) -> ToolResult {
+        let (manager, journal_from) = (&self.manager, self.manager.journal.last_number());
         let (mut status, mut jobs, mut started, mut stopped) =
             (0, Vec::new(), Vec::new(), Vec::new());
         for name in names {
@@ -189,7 +193,7 @@ impl Call {
             if let Some(unit) = &unit {
                 self.warn_if_stale(unit).await?;
             }
-            let active = unit.as_ref().map_or(Active::Inactive, |unit| unit.active());
+            let active = unit.as_ref().map_or(ActiveState::Inactive, |unit| unit.active_state());
             let config = unit.as_ref().map(|unit| unit.config()).unwrap_or_default();
             let can_reload = config.commands("ExecReload").next().is_some();
             let is_tentative =
@@ -200,15 +204,15 @@ impl Call {
                 _ if verb.contains("reload") && can_reload && active.is_up() => "reload",
                 _ => "restart",
             };
-            let is_refused = (verb.ends_with("start") && config.flag("RefuseManualStart"))
-                || (is_listed("stop restart", verb) && config.flag("RefuseManualStop"));
+            let is_refused = (verb.ends_with("start") && config.bool_value("RefuseManualStart"))
+                || (is_listed("stop restart", verb) && config.bool_value("RefuseManualStop"));
             let refusal = match (verb, unit) {
                 _ if is_refused => (
                     4,
                     format!(
                         "Operation refused, unit {name} may be requested by dependency only (it is \
                      configured to refuse manual start/stop).\n{}",
-                        see_status(name)
+                        status_hint(name)
                     ),
                 ),
                 ("stop" | "restart", _) if is_built_in(name) => (1, "not in this lab".into()),
@@ -230,11 +234,12 @@ impl Call {
                         started.extend(units);
                         continue;
                     }
-                    Err(Refusal::Other(why)) => (1, why),
-                    Err(Refusal::Unusable(other, load)) => match (load, load.reason(&other)) {
-                        (Load::NotFound, why) => (5, why),
-                        (Load::Masked, why) => (1, why),
-                        (_, why) => (1, format!("{why}\n{}", see_status(name))),
+                    Err(JobError::Other(why)) => (1, why),
+                    Err(JobError::NotLoaded(other, load)) => match (load, load.start_error(&other))
+                    {
+                        (LoadState::NotFound, why) => (5, why),
+                        (LoadState::Masked, why) => (1, why),
+                        (_, why) => (1, format!("{why}\n{}", status_hint(name))),
                     },
                 },
             };
@@ -248,21 +253,21 @@ impl Call {
         manager.until_stopped(&stopped).await;
         let mut failures = Vec::new();
         for (name, job) in jobs {
-            failures.extend(job_failure(&name, manager.wait_for(&job).await));
+            failures.extend(job_error(&name, manager.wait_for_job(&job).await));
         }
         self.report_unsupported_output(&started, journal_from).await?;
         if failures.is_empty() { Ok(status) } else { self.fail(1, &failures.join("\n")).await }
     }
 
     async fn reload(&self, unit: &Rc<Unit>) -> ToolResult {
-        if !unit.active().is_up() {
+        if !unit.active_state().is_up() {
             return self.fail(1, &format!("{} is not active, cannot reload.", unit.name)).await;
         }
         let result = match self.manager.reload(unit).await {
             true => JobResult::Done,
-            false => JobResult::Failed(Outcome::Success),
+            false => JobResult::Failed(UnitResult::Success),
         };
-        match job_failure(&unit.name, result) {
+        match job_error(&unit.name, result) {
             Some(text) => self.fail(1, &text).await,
             None => Ok(0),
         }
@@ -272,7 +277,7 @@ impl Call {
     async fn report_unsupported(&self, units: &[Rc<Unit>]) -> Result<(), Exit> {
         let mut all = units.to_vec();
         for config in units.iter().map(|unit| unit.config()) {
-            let triggered = config.lists("Unit OnFailure OnSuccess");
+            let triggered = config.list_values("Unit OnFailure OnSuccess");
             all.extend(triggered.filter_map(|name| self.manager.unit(name)));
         }
         for unit in all {
@@ -288,12 +293,13 @@ impl Call {
     async fn report_unsupported_output(&self, units: &[Rc<Unit>], from: u64) -> Result<(), Exit> {
         let may_follow = |unit: &Rc<Unit>| {
             let config = unit.config();
-            is_listed("simple exec", config.text("Type")) && config.fragment().starts_with("/etc/")
+            is_listed("simple exec", config.text_value("Type"))
+                && config.fragment_path().starts_with("/etc/")
         };
         if units.iter().any(may_follow) {
             self.process.kernel.sleep_us(FIRST_OUTPUT_US).await;
         }
-        let mut entries = self.manager.journal.after(from, |entry| {
+        let mut entries = self.manager.journal.entries_after(from, |entry| {
             entry.text.contains("not in this lab") && units.iter().any(|it| it.name == entry.unit)
         });
         entries.dedup_by(|a, b| a.text == b.text);
@@ -303,15 +309,16 @@ impl Call {
         Ok(())
     }
 
-    async fn is(&self, verb: &str, names: &[String]) -> ToolResult {
+    async fn check_active_state(&self, verb: &str, names: &[String]) -> ToolResult {
         let mut status = if verb == "is-active" { 3 } else { 1 };
         for name in names {
-            let active = self.manager.unit(name).map_or(Active::Inactive, |unit| unit.active());
+            let active =
+                self.manager.unit(name).map_or(ActiveState::Inactive, |unit| unit.active_state());
             let (state, _) = active.names();
             if verb.strip_prefix("is-") == Some(state) {
                 status = 0;
             }
-            self.answer(state).await?;
+            self.print_unless_quiet(state).await?;
         }
         Ok(status)
     }
@@ -321,19 +328,19 @@ impl Call {
         let Some(signal) = posix::signal_number(&text) else {
             return self.fail(1, &format!("Failed to parse signal string {text}.")).await;
         };
-        let (_, _, signal_name) = crate::describe_end(posix::End::Signal(signal));
+        let (_, _, signal_name) = crate::describe_exit(posix::ProcessEnd::Signal(signal));
         for name in names {
             let Some(unit) = self.manager.unit(name) else {
                 let text = format!("Failed to kill unit {name}: Unit {name} not loaded.");
                 return self.fail(1, &text).await;
             };
             let main = unit.state.borrow().main();
-            for proc in self.manager.processes(&unit) {
+            for proc in self.manager.unit_processes(&unit) {
                 if main.as_ref().is_some_and(|main| main.pid == proc.pid) {
-                    let process = format!("main process {} ({})", proc.pid, proc.program());
+                    let process = format!("main process {} ({})", proc.pid, proc.program_name());
                     let text =
                         format!("Sent signal SIG{signal_name} to {process} on client request.");
-                    self.manager.report(&unit, INFO, &text);
+                    self.manager.log_with_unit_name(&unit, INFO, &text);
                 }
                 proc.signal(signal);
             }
@@ -342,12 +349,12 @@ impl Call {
     }
 }
 
-fn see_status(unit: &str) -> String {
+fn status_hint(unit: &str) -> String {
     format!("See system logs and 'systemctl status {unit}' for details.")
 }
 
 /// The message for a job that did not succeed.
-fn job_failure(unit: &str, result: JobResult) -> Option<String> {
+fn job_error(unit: &str, result: JobResult) -> Option<String> {
     let why = match result {
         JobResult::Done => return None,
         JobResult::Canceled => return Some(format!("Job for {unit} canceled.")),
@@ -357,20 +364,20 @@ fn job_failure(unit: &str, result: JobResult) -> Option<String> {
                 "A dependency job for {unit} failed. See 'journalctl -xe' for details."
             ));
         }
-        JobResult::Failed(_) if names::kind(unit) != "service" => {
+        JobResult::Failed(_) if names::unit_type(unit) != "service" => {
             return Some("Job failed. See \"journalctl -xe\" for details.".into());
         }
-        JobResult::Failed(Outcome::Timeout) => " because a timeout was exceeded",
-        JobResult::Failed(Outcome::Signal) => {
+        JobResult::Failed(UnitResult::Timeout) => " because a timeout was exceeded",
+        JobResult::Failed(UnitResult::Signal) => {
             " because a fatal signal was delivered to the control process"
         }
-        JobResult::Failed(Outcome::Resources) => {
+        JobResult::Failed(UnitResult::Resources) => {
             " because of unavailable resources or another system error"
         }
-        JobResult::Failed(Outcome::ExitCode) => {
+        JobResult::Failed(UnitResult::ExitCode) => {
             " because the control process exited with error code"
         }
-        JobResult::Failed(Outcome::Protocol) => {
+        JobResult::Failed(UnitResult::Protocol) => {
             " because the service did not take the steps required by its unit configuration"
         }
         JobResult::Failed(_) => "",

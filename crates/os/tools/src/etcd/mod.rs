@@ -11,12 +11,12 @@ pub use etcdmain::{AutoCompaction, EtcdFlags, FlagError, flag_names};
 use std::pin::Pin;
 use std::task::Poll;
 
-use actor::{MemberEnd, MemberNews, MemberStart};
-use etcdmain::{Log, Place};
+use actor::{MemberEnd, MemberEvent, MemberStart};
+use etcdmain::{FatalSource, Log};
 use member::{LogEvent, LogMessage};
 use posix::{ByteString, Exit, Process, SIGINT, SIGKILL, ToolResult, path};
 
-use system::Machine;
+use system::ProcessSystem;
 
 /// How long etcd waits for the database lock before logging that it is waiting.
 const LOCK_WARNING_US: u64 = 10_000_000;
@@ -24,58 +24,59 @@ const LOCK_WARNING_US: u64 = 10_000_000;
 /// Runs the member until it exits. SIGTERM and Ctrl-C shut it down gracefully, and the process then
 /// dies of that signal.
 pub(super) async fn etcd(process: Process) -> ToolResult {
-    let (process, system) = (&process, Machine::of(&process));
-    let (flags, log) = etcdmain::configure(&system, &process.texts(), &process.env_texts()).await?;
+    let (process, system) = (&process, ProcessSystem::new(&process));
+    let (flags, log) =
+        etcdmain::configure(&system, &process.text_arguments(), &process.env_texts()).await?;
     let dirs: Vec<ByteString> =
-        [&flags.data_dir, &flags.wal_dir].map(|dir| process.path(dir)).into();
+        [&flags.data_dir, &flags.wal_dir].map(|dir| process.absolute_path(dir)).into();
     process.kernel.fetch_data_dirs(&dirs).await;
-    if !directory::look(process, &log, &flags.data_dir).await? {
+    if !directory::check_contents(process, &log, &flags.data_dir).await? {
         return Ok(1);
     }
     etcdmain::log_start(&log, &flags).await?;
-    let purged = directory::Purged::new(&flags.data_dir, &flags.wal_dir);
-    let mut start = etcdmain::member_start(&system, flags.clone());
+    let purged = directory::PurgeDirs::new(&flags.data_dir, &flags.wal_dir);
+    let mut start = etcdmain::build_member_start(&system, flags.clone());
     let serving = start.flaws.serving.clone();
-    let made = match directory::make(process, &dirs[0]) {
-        Ok(made) => made,
-        Err(error) => return log.unusable(&error).await.map(|()| 1),
+    let created = match directory::create(process, &dirs[0]) {
+        Ok(created) => created,
+        Err(error) => return log.dir_not_writable(&error).await.map(|()| 1),
     };
-    let is_new = made.is_some();
+    let is_new = created.is_some();
     start.files = process.kernel.add_data_dir(&dirs[0]);
     if let Some(wal_dir) = &start.wal_dir {
-        let _ = directory::make(process, wal_dir.as_bytes());
+        let _ = directory::create(process, wal_dir.as_bytes());
         start.wal_files = process.kernel.add_data_dir(wal_dir.as_bytes());
     }
     loop {
-        let (end, caught) = run(process, start.clone(), &log, &flags, &purged).await?;
+        let (end, caught) = run_member(process, start.clone(), &log, &flags, &purged).await?;
         return match (end, caught) {
-            (MemberEnd::Killed, _) => process.proc.die(SIGKILL).await,
+            (MemberEnd::Killed, _) => process.proc.die_by_signal(SIGKILL).await,
             (_, Some(signal)) => {
-                log.closing(&flags, true).await?;
-                process.proc.die(signal).await
+                log.server_shutdown(&flags, true).await?;
+                process.proc.die_by_signal(signal).await
             }
             (MemberEnd::Locked, None) => {
                 let db = path::join(&dirs[0], "member/snap/db");
                 process.kernel.sleep_us(LOCK_WARNING_US).await;
-                log.locked(&db.text()).await?;
-                process.kernel.data_dir_is_free(&db).await;
+                log.database_locked(&db.text()).await?;
+                process.kernel.until_data_dir_unlocked(&db).await;
                 continue;
             }
             // It stopped without a signal, so it was removed from the cluster.
-            (MemberEnd::Stopped { .. }, None) => log.removed().await.map(|()| 0),
+            (MemberEnd::Stopped { .. }, None) => log.member_removed().await.map(|()| 0),
             (MemberEnd::Unbound { reason }, None) => {
                 // etcd fails before it creates the data directory, so undo that.
-                if let Some(made) = made {
-                    let _ = process.files().remove_all(&made);
+                if let Some(created) = created {
+                    let _ = process.files().remove_all(&created);
                 }
-                log.fatal(Place::Start, &reason).await.map(|()| 1)
+                log.fatal(FatalSource::Start, &reason).await.map(|()| 1)
             }
             (MemberEnd::Unfounded { reason }, None) => {
                 log.bootstrap_failed(&reason, is_new).await.map(|()| 1)
             }
             (MemberEnd::Failed { reason }, None) => {
                 let is_serving = serving.as_ref() == Some(&reason);
-                let place = if is_serving { Place::Listener } else { Place::Start };
+                let place = if is_serving { FatalSource::Listener } else { FatalSource::Start };
                 log.fatal(place, &reason).await.map(|()| 1)
             }
         };
@@ -83,17 +84,17 @@ pub(super) async fn etcd(process: Process) -> ToolResult {
 }
 
 /// Runs the member and logs its events. Returns how it ended and the signal caught, if any.
-async fn run(
+async fn run_member(
     process: &Process,
     start: MemberStart,
     log: &Log<'_>,
     flags: &EtcdFlags,
-    purged: &directory::Purged,
+    purged: &directory::PurgeDirs,
 ) -> Result<(MemberEnd, Option<i32>), Exit> {
-    let signals = process.proc.catch();
+    let signals = process.proc.catch_signals();
     let mut member = process.kernel.start_member(start);
     let (mut caught, mut purge_failure) = (None, None);
-    let mut purges = std::pin::pin!(purged.failure(process));
+    let mut purges = std::pin::pin!(purged.wait_for_failure(process));
     loop {
         let next = std::future::poll_fn(|cx| {
             while let Poll::Ready(signal) = signals.poll_next(cx) {
@@ -101,11 +102,11 @@ async fn run(
                     member.stop();
                     let name = if signal == SIGINT { "interrupt" } else { "terminated" };
                     let event = LogEvent { message: LogMessage::Signal, values: vec![name.into()] };
-                    return Poll::Ready(Err(MemberNews::Log(event)));
+                    return Poll::Ready(Err(MemberEvent::Log(event)));
                 }
             }
-            if let Poll::Ready(news) = member.poll_news(cx) {
-                return Poll::Ready(Err(news));
+            if let Poll::Ready(member_event) = member.poll_event(cx) {
+                return Poll::Ready(Err(member_event));
             }
             if let Poll::Ready(failure) = purges.as_mut().poll(cx) {
                 purge_failure = Some(failure);
@@ -120,15 +121,15 @@ async fn run(
         }
         match next {
             Ok(end) => return Ok((end, caught)),
-            Err(MemberNews::Log(event)) if event.message == LogMessage::Signal => {
-                log.event(&event).await?;
-                log.closing(flags, false).await?;
+            Err(MemberEvent::Log(event)) if event.message == LogMessage::Signal => {
+                log.write_event(&event).await?;
+                log.server_shutdown(flags, false).await?;
             }
-            Err(MemberNews::Ready { id, cluster_id }) => {
-                log.ready(flags, id, cluster_id).await?;
-                process.proc.tell_ready();
+            Err(MemberEvent::Ready { id, cluster_id }) => {
+                log.ready_to_serve(flags, id, cluster_id).await?;
+                process.proc.notify_ready();
             }
-            Err(news) => log.news(&news).await?,
+            Err(member_event) => log.write_member_event(&member_event).await?,
         }
     }
 }

@@ -7,18 +7,18 @@ use proto::Release;
 
 use crate::go_files::{GoFiles, go_error};
 
-pub(super) struct Machine<'p> {
+pub(super) struct ProcessSystem<'p> {
     process: &'p Process,
     files: GoFiles,
 }
 
-impl Machine<'_> {
-    pub(super) fn of(process: &Process) -> Machine<'_> {
-        Machine { process, files: GoFiles::of(process) }
+impl ProcessSystem<'_> {
+    pub(super) fn new(process: &Process) -> ProcessSystem<'_> {
+        ProcessSystem { process, files: GoFiles::for_process(process) }
     }
 }
 
-impl System for Machine<'_> {
+impl System for ProcessSystem<'_> {
     fn host(&self) -> Host {
         Host::Simulated
     }
@@ -43,33 +43,39 @@ impl System for Machine<'_> {
         &self.files
     }
 
-    fn absolute(&self, path: &str) -> String {
-        self.process.path(path).into_text()
+    fn absolute_path(&self, path: &str) -> String {
+        self.process.absolute_path(path).into_text()
     }
 
     fn print(&self, stderr: bool, text: String) -> LocalFuture<'_, Result<(), Exit>> {
         match stderr {
-            true => Box::pin(self.process.err(text)),
-            false => Box::pin(self.process.out(text)),
+            true => Box::pin(self.process.eprint(text)),
+            false => Box::pin(self.process.print(text)),
         }
     }
 
     fn open_log(&self, path: &str) -> Result<Option<Box<dyn LogOutput>>, String> {
         let process = self.process;
-        match process.files().create(&process.path(path), process.user).map_err(go_error)? {
-            Kind::File(file) => Ok(Some(Box::new(Output(Fd::file(&process.kernel, file, true))))),
+        match process
+            .files()
+            .create(&process.absolute_path(path), process.user)
+            .map_err(go_error)?
+        {
+            Kind::File(file) => {
+                Ok(Some(Box::new(FdLogOutput(Fd::file(&process.kernel, file, true)))))
+            }
             _ => Ok(None),
         }
     }
 
     fn standard_log(&self, stderr: bool) -> Option<Box<dyn LogOutput>> {
-        Some(Box::new(Output(self.process.io.get(if stderr { 2 } else { 1 })?)))
+        Some(Box::new(FdLogOutput(self.process.io.get(if stderr { 2 } else { 1 })?)))
     }
 }
 
-struct Output(Fd);
+struct FdLogOutput(Fd);
 
-impl LogOutput for Output {
+impl LogOutput for FdLogOutput {
     fn write<'a>(&'a self, line: &'a str) -> LocalFuture<'a, Result<(), Exit>> {
         Box::pin(async {
             match self.0.write(line.as_bytes()).await {

@@ -2,19 +2,20 @@
 
 use posix::{Options, Process, ToolResult, flag, value};
 
-use crate::operands::missing_operand;
+use crate::operands::report_missing_operand;
 
 pub(super) const BASENAME: Options =
-    Options::new(&[flag('a', "multiple"), value('s', "suffix"), flag('z', "zero")]).in_front();
+    Options::new(&[flag('a', "multiple"), value('s', "suffix"), flag('z', "zero")])
+        .stop_at_operand();
 
-pub(super) const DIRNAME: Options = Options::new(&[flag('z', "zero")]).in_front();
+pub(super) const DIRNAME: Options = Options::new(&[flag('z', "zero")]).stop_at_operand();
 
 pub(super) async fn basename(process: Process) -> ToolResult {
     let is_dirname = process.name().ends_with("dirname");
-    let options = process.options(if is_dirname { &DIRNAME } else { &BASENAME }).await?;
-    let mut names = posix::texts(&options.operands);
+    let options = process.parse_options(if is_dirname { &DIRNAME } else { &BASENAME }).await?;
+    let mut names = posix::to_strings(&options.operands);
     if names.is_empty() {
-        return missing_operand(&process, "operand").await;
+        return report_missing_operand(&process, "operand").await;
     }
     let mut suffix = options.value('s').unwrap_or_default();
     let is_one = !is_dirname && !options.has('a') && !options.has('s');
@@ -22,7 +23,7 @@ pub(super) async fn basename(process: Process) -> ToolResult {
         suffix = names.remove(1);
         if let Some(extra) = names.get(1) {
             let hint = "Try 'basename --help' for more information.";
-            process.err(format!("basename: extra operand '{extra}'\n{hint}\n")).await?;
+            process.eprint(format!("basename: extra operand '{extra}'\n{hint}\n")).await?;
             return Ok(1);
         }
     }
@@ -40,7 +41,7 @@ pub(super) async fn basename(process: Process) -> ToolResult {
             true => dir,
             false => base.strip_suffix(&*suffix).filter(|text| !text.is_empty()).unwrap_or(base),
         };
-        process.out(format!("{text}{end}")).await?;
+        process.print(format!("{text}{end}")).await?;
     }
     Ok(0)
 }

@@ -2,7 +2,7 @@
 
 use posix::{ByteString, Kind, Node, Options, Process, ToolResult, flag, value};
 
-use crate::files::stat::mode_text;
+use crate::files::stat::format_mode;
 
 const REFERENCE: char = '\u{1}';
 
@@ -14,7 +14,7 @@ pub(super) const CHMOD: Options = Options::new(&[
     flag('R', "recursive"),
     value(REFERENCE, "reference").long_only(),
 ])
-.without("--no-preserve-root --preserve-root");
+.with_unsupported("--no-preserve-root --preserve-root");
 
 pub(super) async fn chmod(process: Process) -> ToolResult {
     // `-w` and `-x` are modes.
@@ -23,15 +23,15 @@ pub(super) async fn chmod(process: Process) -> ToolResult {
             && word.starts_with(b"-")
             && word[1..].iter().all(|byte| b"rwxXst".contains(byte))
     };
-    let mut words = process.words().to_vec();
+    let mut words = process.arguments().to_vec();
     if let Some(at) = words.iter().position(is_mode) {
         let mode = words.remove(at);
         words.splice(0..0, ["--".into(), mode]);
     }
-    let options = process.options_of(&words, &CHMOD).await?;
+    let options = process.parse_options_from(&words, &CHMOD).await?;
     let mut operands = options.operands.clone();
-    let mode = match options.bytes(REFERENCE) {
-        Some(name) => match process.files().node(&process.path(name)) {
+    let mode = match options.value_bytes(REFERENCE) {
+        Some(name) => match process.files().node(&process.absolute_path(name)) {
             Ok(node) => format!("{:o}", node.mode),
             Err(error) => {
                 let text = format!("failed to get attributes of '{name}': {error}");
@@ -42,17 +42,19 @@ pub(super) async fn chmod(process: Process) -> ToolResult {
         None => operands.remove(0).into_text(),
     };
     if operands.is_empty() {
-        let what = if mode.is_empty() {
+        let message = if mode.is_empty() {
             "missing operand".into()
         } else {
             format!("missing operand after ‘{mode}’")
         };
-        process.err(format!("chmod: {what}\nTry 'chmod --help' for more information.\n")).await?;
+        process
+            .eprint(format!("chmod: {message}\nTry 'chmod --help' for more information.\n"))
+            .await?;
         return Ok(1);
     }
-    if changed(&mode, 0, false).is_none() {
+    if apply_mode(&mode, 0, false).is_none() {
         process
-            .err(format!(
+            .eprint(format!(
                 "chmod: invalid mode: ‘{mode}’\nTry 'chmod --help' for more information.\n"
             ))
             .await?;
@@ -60,7 +62,7 @@ pub(super) async fn chmod(process: Process) -> ToolResult {
     }
     let mut status = 0;
     for name in &operands {
-        let path = process.path(name);
+        let path = process.absolute_path(name);
         let node = match process.files().node(&path) {
             Ok(node) => node,
             Err(error) => {
@@ -73,7 +75,7 @@ pub(super) async fn chmod(process: Process) -> ToolResult {
         };
         let mut all = vec![(path.clone(), name.clone(), node)];
         if options.has('R') {
-            let below = process.files().below(&path).into_iter();
+            let below = process.files().descendants(&path).into_iter();
             let below = below.filter(|(_, node)| !matches!(node.kind, Kind::Link(_)));
             all.extend(below.map(|(below, node)| {
                 let shown = [name.as_ref(), &below[path.len()..]].concat();
@@ -82,7 +84,7 @@ pub(super) async fn chmod(process: Process) -> ToolResult {
         }
         for (path, name, node) in all {
             let is_folder = matches!(node.kind, Kind::Directory);
-            let Some(mode) = changed(&mode, node.mode, is_folder) else { continue };
+            let Some(mode) = apply_mode(&mode, node.mode, is_folder) else { continue };
             if let Err(error) = process.files().set_mode(&path, mode) {
                 if !options.has('f') {
                     process.fail(1, format!("changing permissions of '{name}': {error}")).await?;
@@ -91,13 +93,13 @@ pub(super) async fn chmod(process: Process) -> ToolResult {
                 continue;
             }
             let new = Node { mode, ..node.clone() };
-            let shown = |node: &Node| format!("{:04o} ({})", node.mode, &mode_text(node)[1..]);
+            let shown = |node: &Node| format!("{:04o} ({})", node.mode, &format_mode(node)[1..]);
             if mode != node.mode && (options.has('v') || options.has('c')) {
                 let text =
                     format!("mode of '{name}' changed from {} to {}\n", shown(&node), shown(&new));
-                process.out(text).await?;
+                process.print(text).await?;
             } else if options.has('v') {
-                process.out(format!("mode of '{name}' retained as {}\n", shown(&node))).await?;
+                process.print(format!("mode of '{name}' retained as {}\n", shown(&node))).await?;
             }
         }
     }
@@ -105,7 +107,7 @@ pub(super) async fn chmod(process: Process) -> ToolResult {
 }
 
 /// Applies a mode such as `755` or `u+x,go-w` to an old one; `None` if it is invalid.
-pub(crate) fn changed(text: &str, old: u32, is_folder: bool) -> Option<u32> {
+pub(crate) fn apply_mode(text: &str, old: u32, is_folder: bool) -> Option<u32> {
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         return u32::from_str_radix(text, 8).ok().filter(|mode| *mode <= 0o7777);
     }

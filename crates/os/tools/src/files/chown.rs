@@ -1,8 +1,11 @@
 //! `chown` and `chgrp`.
 
-use posix::{Files, Options, Process, ToolResult, User, account, flag, group, group_name, name_of};
+use posix::{
+    Files, Options, Process, ToolResult, User, find_account, find_group, flag, group_name,
+    user_name,
+};
 
-use crate::operands::missing_operand;
+use crate::operands::report_missing_operand;
 
 pub(super) const CHOWN: Options = Options::new(&[
     flag('R', "recursive"),
@@ -12,28 +15,28 @@ pub(super) const CHOWN: Options = Options::new(&[
     flag('f', "quiet"),
     flag('h', "no-dereference"),
     // These are the defaults.
-    flag('d', "dereference").long_only().idle(),
-    flag('P', "").idle(),
+    flag('d', "dereference").long_only().ignored(),
+    flag('P', "").ignored(),
 ])
-.without("--from --preserve-root --no-preserve-root --reference H L");
+.with_unsupported("--from --preserve-root --no-preserve-root --reference H L");
 
 /// A name from the machine's accounts, or any number.
 pub(super) fn user_id(files: &dyn Files, name: &str) -> Option<u32> {
-    account(files, name).map(|account| account.user.id).or_else(|| name.parse().ok())
+    find_account(files, name).map(|account| account.user.id).or_else(|| name.parse().ok())
 }
 
 pub(super) fn group_id(files: &dyn Files, name: &str) -> Option<u32> {
-    group(files, name).map(|group| group.id).or_else(|| name.parse().ok())
+    find_group(files, name).map(|group| group.id).or_else(|| name.parse().ok())
 }
 
 /// Parses `USER`, `USER:GROUP`, `USER:` (the user's primary group) or `:GROUP`.
-fn ids(files: &dyn Files, text: &str) -> Result<(Option<u32>, Option<u32>), &'static str> {
-    let old_style = || text.split_once('.').filter(|_| account(files, text).is_none());
+fn parse_owner(files: &dyn Files, text: &str) -> Result<(Option<u32>, Option<u32>), &'static str> {
+    let old_style = || text.split_once('.').filter(|_| find_account(files, text).is_none());
     let parts = text.split_once(':').or_else(old_style);
     let (user, group) = parts.map_or((text, None), |(user, group)| (user, Some(group)));
     let id = (!user.is_empty()).then(|| user_id(files, user).ok_or("user")).transpose()?;
     let group = match group {
-        Some("") if id.is_some() => Some(account(files, user).ok_or("spec")?.user.group),
+        Some("") if id.is_some() => Some(find_account(files, user).ok_or("spec")?.user.group),
         None | Some("") => None,
         Some(name) => Some(group_id(files, name).ok_or("group")?),
     };
@@ -41,31 +44,35 @@ fn ids(files: &dyn Files, text: &str) -> Result<(Option<u32>, Option<u32>), &'st
 }
 
 pub(super) async fn chown(process: Process) -> ToolResult {
-    let (options, files) = (process.options(&CHOWN).await?, process.files());
+    let (options, files) = (process.parse_options(&CHOWN).await?, process.files());
     let (owner, names) = match &options.operands[..] {
-        [] => return missing_operand(&process, "operand").await,
-        [owner] => return missing_operand(&process, &format!("operand after ‘{owner}’")).await,
+        [] => return report_missing_operand(&process, "operand").await,
+        [owner] => {
+            return report_missing_operand(&process, &format!("operand after ‘{owner}’")).await;
+        }
         [owner, names @ ..] => (owner, names),
     };
-    let is_chgrp = process.program() == "chgrp";
-    let (id, group) = match ids(files, &format!("{}{owner}", if is_chgrp { ":" } else { "" })) {
-        Ok(ids) => ids,
-        Err(part) => return process.fail(1, format!("invalid {part}: ‘{owner}’")).await,
-    };
+    let is_chgrp = process.program_name() == "chgrp";
+    let (id, group) =
+        match parse_owner(files, &format!("{}{owner}", if is_chgrp { ":" } else { "" })) {
+            Ok(ids) => ids,
+            Err(part) => return process.fail(1, format!("invalid {part}: ‘{owner}’")).await,
+        };
     let subject = if id.is_some() { "ownership" } else { "group" };
     let describe = |owner: User| {
         let parts =
-            [id.map(|_| name_of(files, owner)), group.map(|_| group_name(files, owner.group))];
+            [id.map(|_| user_name(files, owner)), group.map(|_| group_name(files, owner.group))];
         parts.into_iter().flatten().collect::<Vec<_>>().join(":")
     };
     let mut status = 0;
     for name in names {
         // With `-R`, links are changed themselves, even the operand. A trailing slash follows it.
         let follows = !options.has('h') && !options.has('R') || name.ends_with(b"/");
-        let top = process.path(name);
-        let top = if follows { files.real(&top).unwrap_or(top) } else { top };
-        let link = files.link(&top);
-        let below = if options.has('R') && link.is_none() { files.below(&top) } else { Vec::new() };
+        let top = process.absolute_path(name);
+        let top = if follows { files.real_path(&top).unwrap_or(top) } else { top };
+        let link = files.symlink_node(&top);
+        let below =
+            if options.has('R') && link.is_none() { files.descendants(&top) } else { Vec::new() };
         let mut all: Vec<_> =
             below.into_iter().rev().map(|(path, node)| (path, Ok(node))).collect();
         all.push((top.clone(), link.map_or_else(|| files.node(&top), Ok)));
@@ -90,12 +97,12 @@ pub(super) async fn chown(process: Process) -> ToolResult {
                 Ok((old, new)) if old != new && (options.has('v') || options.has('c')) => {
                     let (old, new) = (describe(old), describe(new));
                     process
-                        .out(format!("changed {subject} of '{shown}' from {old} to {new}\n"))
+                        .print(format!("changed {subject} of '{shown}' from {old} to {new}\n"))
                         .await?;
                 }
                 Ok((old, _)) if options.has('v') => {
                     process
-                        .out(format!("{subject} of '{shown}' retained as {}\n", describe(old)))
+                        .print(format!("{subject} of '{shown}' retained as {}\n", describe(old)))
                         .await?;
                 }
                 Ok(_) => {}

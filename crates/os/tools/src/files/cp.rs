@@ -1,11 +1,11 @@
 //! `cp`. Left out: hard links, interactive prompts and backups.
 
 use posix::{
-    ByteString, Exit, FsError, Given, Kind, Node, Options, Process, ToolResult, flag, maybe, path,
-    value,
+    ByteString, Exit, FsError, Kind, Node, Options, ParsedArgs, Process, ToolResult, flag,
+    optional_value, path, value,
 };
 
-use crate::operands::{keeps, targets};
+use crate::operands::{resolve_targets, should_keep_destination};
 
 const PRESERVE: char = '\u{1}';
 
@@ -14,7 +14,7 @@ pub(super) const CP: Options = Options::new(&[
     flag('f', "force"),
     flag('n', "no-clobber"),
     flag('p', ""),
-    maybe(PRESERVE, "preserve").long_only(),
+    optional_value(PRESERVE, "preserve").long_only(),
     flag('r', "recursive"),
     flag('R', ""),
     value('t', "target-directory"),
@@ -26,9 +26,9 @@ pub(super) const CP: Options = Options::new(&[
     flag('L', "dereference"),
     flag('P', "no-dereference"),
     // There is one file system.
-    flag('x', "one-file-system").idle(),
+    flag('x', "one-file-system").ignored(),
 ])
-.without(
+.with_unsupported(
     "--attributes-only --backup b --copy-contents i --interactive l --link --no-preserve --parents \
      --reflink --remove-destination --sparse --strip-trailing-slashes s --symbolic-link S --suffix Z \
      --context",
@@ -46,22 +46,22 @@ struct Entry {
 
 struct Copier<'a> {
     process: &'a Process,
-    options: &'a Given,
+    options: &'a ParsedArgs,
 }
 
 pub(super) async fn cp(process: Process) -> ToolResult {
-    let options = process.options(&CP).await?;
+    let options = process.parse_options(&CP).await?;
     let copier = Copier { process: &process, options: &options };
     let mut status = 0;
-    for target in targets(&process, &options).await? {
-        let mut left = vec![Entry { source: target.source, target: target.shown, depth: 0 }];
+    for target in resolve_targets(&process, &options).await? {
+        let mut left = vec![Entry { source: target.source, target: target.display_name, depth: 0 }];
         // A directory gets its metadata last, because filling it changes its time.
         let mut directories = Vec::new();
         while let Some(entry) = left.pop() {
-            process.kernel.step().await;
+            process.kernel.charge_step().await;
             match copier.copy(&entry, &mut left, &mut directories).await? {
                 Ok(true) if options.has('v') => {
-                    process.out(format!("'{}' -> '{}'\n", entry.source, entry.target)).await?;
+                    process.print(format!("'{}' -> '{}'\n", entry.source, entry.target)).await?;
                 }
                 Ok(_) => {}
                 Err(error) => status = process.fail(1, error).await?,
@@ -110,7 +110,7 @@ impl Copier<'_> {
     ) -> Result<Result<bool, String>, Exit> {
         let (process, files, Entry { source, target, depth }) =
             (self.process, self.process.files(), entry);
-        let (from, to) = (process.path(source), process.path(target));
+        let (from, to) = (process.absolute_path(source), process.absolute_path(target));
         let cannot_create =
             |kind: &str, error: FsError| format!("cannot create {kind} '{target}': {error}");
         if process.open_fd(source).is_some() {
@@ -122,7 +122,7 @@ impl Copier<'_> {
                 .map(|()| true)
                 .map_err(|error| cannot_create("regular file", error)));
         }
-        let link = files.link(&from).filter(|_| !self.follows_link(entry));
+        let link = files.symlink_node(&from).filter(|_| !self.follows_link(entry));
         let node = match link.map_or_else(|| files.node(&from), Ok) {
             Ok(_) if *depth > DEPTH_MAX => {
                 return Ok(Err(format!("cannot copy cyclic symbolic link '{source}'")));
@@ -131,7 +131,7 @@ impl Copier<'_> {
             Err(error) => return Ok(Err(format!("cannot stat '{source}': {error}"))),
         };
         let (is_new, is_directory) = (!files.exists(&to), matches!(node.kind, Kind::Directory));
-        let real = |path: &ByteString| files.real(path).unwrap_or_else(|_| path.clone());
+        let real = |path: &ByteString| files.real_path(path).unwrap_or_else(|_| path.clone());
         Ok(match &node.kind {
             Kind::Directory if !self.is_recursive() => {
                 Err(format!("-r not specified; omitting directory '{source}'"))
@@ -149,14 +149,14 @@ impl Copier<'_> {
                 false => format!("cannot overwrite directory '{target}' with non-directory"),
             }),
             Kind::Directory => {
-                let made = if is_new { files.make_dir(&to, process.user) } else { Ok(()) };
-                let made = made.map_err(|error| cannot_create("directory", error));
+                let created = if is_new { files.make_dir(&to, process.user) } else { Ok(()) };
+                let created = created.map_err(|error| cannot_create("directory", error));
                 let read = || {
                     files
-                        .readable(&from)
+                        .open_for_read(&from)
                         .map_err(|error| format!("cannot access '{source}': {error}"))
                 };
-                made.and_then(|()| read()).map(|_| {
+                created.and_then(|()| read()).map(|_| {
                     let inside = |name: &ByteString, own: &ByteString| {
                         path::join(name.strip_suffix(b"/").unwrap_or(name), own)
                     };
@@ -170,7 +170,7 @@ impl Copier<'_> {
                     is_new
                 })
             }
-            _ if keeps(process, self.options, &from, &to) => Ok(false),
+            _ if should_keep_destination(process, self.options, &from, &to) => Ok(false),
             Kind::Link(points_to) => {
                 let _ = files.remove_file(&to);
                 let owner = if self.preserves("ownership") && process.user.is_root() {
@@ -179,7 +179,7 @@ impl Copier<'_> {
                     process.user
                 };
                 files
-                    .make_link(&to, points_to, owner)
+                    .make_symlink(&to, points_to, owner)
                     .map(|()| true)
                     .map_err(|error| cannot_create("symbolic link", error))
             }
@@ -206,7 +206,7 @@ impl Copier<'_> {
     fn copy_metadata(&self, to: &[u8], node: &Node, is_new: bool) {
         let files = self.process.files();
         if self.preserves("timestamps") {
-            let _ = files.set_time(to, node.modified_us());
+            let _ = files.set_mtime(to, node.modified_us());
         }
         if self.preserves("mode") {
             let _ = files.set_mode(to, node.mode);

@@ -6,7 +6,7 @@
 use actor::Volume;
 use posix::{Options, Process, ToolResult, flag, path};
 
-use crate::human::human;
+use crate::human::format_size;
 
 pub(super) const DF: Options = Options::new(&[
     flag('h', "human-readable"),
@@ -14,38 +14,38 @@ pub(super) const DF: Options = Options::new(&[
     flag('P', "portability"),
     flag('T', "print-type"),
     // KiB is the default unit, and all file systems are local.
-    flag('k', "").idle(),
-    flag('l', "local").idle(),
+    flag('k', "").ignored(),
+    flag('l', "local").ignored(),
 ])
-.without("a --all B --block-size H --si i --inodes --no-sync --output --sync --total t --type x --exclude-type v");
+.with_unsupported("a --all B --block-size H --si i --inodes --no-sync --output --sync --total t --type x --exclude-type v");
 
 /// Programs' files are always durable, and members sync their own.
 pub(super) const SYNC: Options =
-    Options::new(&[flag('d', "data").idle(), flag('f', "file-system").idle()]);
+    Options::new(&[flag('d', "data").ignored(), flag('f', "file-system").ignored()]);
 
 pub(super) async fn sync(process: Process) -> ToolResult {
-    process.options(&SYNC).await.map(|_| 0)
+    process.parse_options(&SYNC).await.map(|_| 0)
 }
 
 pub(super) async fn df(process: Process) -> ToolResult {
-    let options = process.options(&DF).await?;
+    let options = process.parse_options(&DF).await?;
     let volumes = process.kernel.volumes().await;
     let (mut shown, mut status): (Vec<usize>, _) = (Vec::new(), 0);
     if options.operands.is_empty() {
         shown.extend(0..volumes.len());
     }
     for name in &options.operands {
-        let (files, full) = (process.files(), process.path(name));
-        match files.node(&full).and_then(|_| files.real(&full)) {
+        let (files, full) = (process.files(), process.absolute_path(name));
+        match files.node(&full).and_then(|_| files.real_path(&full)) {
             Ok(real) => shown
                 .extend(volumes.iter().rposition(|it| path::is_within(&real, it.path.as_bytes()))),
             Err(error) => status = process.fail(1, format!("{name}: {error}")).await?,
         }
     }
     let (headers, size): (_, fn(u64) -> String) = match (options.last_of("hm"), options.has('P')) {
-        (Some('h'), _) => {
-            (["Size", "Avail", "Use%"], |bytes| human(usize::try_from(bytes).unwrap_or(usize::MAX)))
-        }
+        (Some('h'), _) => (["Size", "Avail", "Use%"], |bytes| {
+            format_size(usize::try_from(bytes).unwrap_or(usize::MAX))
+        }),
         (Some(_), _) => {
             (["1M-blocks", "Available", "Use%"], |bytes| bytes.div_ceil(1 << 20).to_string())
         }
@@ -64,7 +64,7 @@ pub(super) async fn df(process: Process) -> ToolResult {
     };
     if !shown.is_empty() {
         process
-            .out(row(
+            .print(row(
                 "Filesystem",
                 "Type",
                 [headers[0], "Used", headers[1], headers[2]],
@@ -78,7 +78,7 @@ pub(super) async fn df(process: Process) -> ToolResult {
         let share = format!("{}%", (used_bytes * 100).div_ceil(total.max(1)));
         let device = format!("/dev/vd{}1", char::from(b'a' + at.min(25) as u8));
         process
-            .out(row(
+            .print(row(
                 &device,
                 "ext4",
                 [&size(total), &size(*used_bytes), &size(*free_bytes), &share],

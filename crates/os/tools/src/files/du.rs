@@ -2,7 +2,7 @@
 
 use posix::{Kind, Node, Options, Process, ToolResult, flag, path, value};
 
-use crate::human::human;
+use crate::human::format_size;
 
 /// Options without a letter.
 const APPARENT: char = '\u{1}';
@@ -21,24 +21,24 @@ pub(super) const DU: Options = Options::new(&[
     flag('H', ""),
     flag('P', "no-dereference"),
     // KiB is the default unit, there are no hard links, and there is one file system.
-    flag('k', "").idle(),
-    flag('l', "count-links").idle(),
-    flag('x', "one-file-system").idle(),
+    flag('k', "").ignored(),
+    flag('l', "count-links").ignored(),
+    flag('x', "one-file-system").ignored(),
 ])
-.without(
+.with_unsupported(
     "B --block-size --files0-from --inodes S --separate-dirs --si t --threshold --time --time-style X \
      --exclude-from --exclude L --dereference",
 );
 
 /// Whole blocks of 4 KiB, or bytes with `-b`.
 pub(super) async fn du(process: Process) -> ToolResult {
-    let options = process.options(&DU).await?;
+    let options = process.parse_options(&DU).await?;
     let names =
         if options.operands.is_empty() { vec![".".into()] } else { options.operands.clone() };
-    let most = match options.value('d').map(|text| (text.parse::<usize>(), text)) {
+    let depth_max = match options.value('d').map(|text| (text.parse::<usize>(), text)) {
         None if options.has('s') => 0,
         None => usize::MAX,
-        Some((Ok(most), _)) => most,
+        Some((Ok(depth_max), _)) => depth_max,
         Some((Err(_), text)) => {
             return process.fail(1, format!("invalid maximum depth ‘{text}’")).await;
         }
@@ -52,15 +52,15 @@ pub(super) async fn du(process: Process) -> ToolResult {
     };
     let shown = |bytes: usize| match (options.has('b'), options.has('h')) {
         (true, false) => bytes.to_string(),
-        (_, true) => human(bytes),
+        (_, true) => format_size(bytes),
         _ if options.has('m') => bytes.div_ceil(1 << 20).to_string(),
         _ => bytes.div_ceil(1024).to_string(),
     };
     let (mut status, mut sum) = (0, 0);
     for name in names {
-        let path = process.path(&name);
+        let path = process.absolute_path(&name);
         let follows = name.ends_with(b"/") || matches!(options.last_of("DHP"), Some('D' | 'H'));
-        let link = process.files().link(&path).filter(|_| !follows);
+        let link = process.files().symlink_node(&path).filter(|_| !follows);
         let node = match link.map_or_else(|| process.files().node(&path), Ok) {
             Ok(node) => node,
             Err(error) => {
@@ -71,17 +71,17 @@ pub(super) async fn du(process: Process) -> ToolResult {
         };
         let total = |path: &[u8], node: &Node| {
             let is_directory = matches!(node.kind, Kind::Directory);
-            let below = if is_directory { process.files().below(path) } else { Vec::new() };
+            let below = if is_directory { process.files().descendants(path) } else { Vec::new() };
             cost(node) + below.iter().map(|(_, node)| cost(node)).sum::<usize>()
         };
         let mut rows = Vec::new();
-        if most > 0 && matches!(node.kind, Kind::Directory) {
+        if depth_max > 0 && matches!(node.kind, Kind::Directory) {
             let stem = name.text().trim_end_matches('/').to_string();
-            for (below, node) in process.files().below(&path) {
+            for (below, node) in process.files().descendants(&path) {
                 let rest = below[path.len()..].strip_prefix(b"/").unwrap_or(&below[path.len()..]);
                 let depth = rest.iter().filter(|byte| **byte == b'/').count() + 1;
                 let is_shown = options.has('a') || matches!(node.kind, Kind::Directory);
-                if is_shown && depth <= most {
+                if is_shown && depth <= depth_max {
                     rows.push((total(&below, &node), path::join(&stem, rest)));
                 }
             }
@@ -91,11 +91,11 @@ pub(super) async fn du(process: Process) -> ToolResult {
         sum += whole;
         rows.push((whole, name));
         for (bytes, name) in rows {
-            process.out(format!("{}\t{name}{end}", shown(bytes))).await?;
+            process.print(format!("{}\t{name}{end}", shown(bytes))).await?;
         }
     }
     if options.has('c') {
-        process.out(format!("{}\ttotal{end}", shown(sum))).await?;
+        process.print(format!("{}\ttotal{end}", shown(sum))).await?;
     }
     Ok(status)
 }

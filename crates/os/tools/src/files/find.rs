@@ -1,14 +1,14 @@
 //! `find`: a language of tests and actions, joined by `!`, `-a`, `-o`, `,` and parentheses.
 
 use posix::regex::{Dialect, compile};
-use posix::{End, Exit, Files, Kind, Node, Process, ToolResult, format_date, pattern};
+use posix::{Exit, Files, Kind, Node, Process, ProcessEnd, ToolResult, format_date, pattern};
 
+use crate::date_parser;
 use crate::files::chown::{group_id, user_id};
-use crate::start::checked;
-use crate::when;
+use crate::start::check_executable;
 
 /// Options and tests of GNU find that are not supported.
-pub(super) const ABSENT: &[&str] = &[
+pub(super) const UNSUPPORTED: &[&str] = &[
     "-amin",
     "-anewer",
     "-atime",
@@ -71,7 +71,7 @@ enum Test {
     Group(u32),
     /// `-readable`, `-writable` or `-executable`.
     Access(u32),
-    Truth(bool),
+    Constant(bool),
     Print(char),
     Printf(String),
     Delete,
@@ -97,7 +97,7 @@ impl Bound {
         Some(Bound { sign, number })
     }
 
-    fn holds(&self, value: u64) -> bool {
+    fn matches(&self, value: u64) -> bool {
         match self.sign {
             Some('+') => value > self.number,
             Some(_) => value < self.number,
@@ -120,21 +120,21 @@ struct Settings {
     depth_min: usize,
     depth_max: Option<usize>,
     /// Visit a directory's contents before the directory itself.
-    inside_first: bool,
-    acts: bool,
+    contents_first: bool,
+    has_action: bool,
     /// `-H`.
     follows_operands: bool,
 }
 
 /// The expression parser's state.
-struct Reader<'a> {
+struct Parser<'a> {
     words: &'a [String],
     at: usize,
     settings: Settings,
     process: &'a Process,
 }
 
-impl Reader<'_> {
+impl Parser<'_> {
     fn peek(&self) -> Option<&str> {
         self.words.get(self.at).map(String::as_str)
     }
@@ -145,41 +145,41 @@ impl Reader<'_> {
         word
     }
 
-    fn comma(&mut self) -> Result<Expr, String> {
-        let mut all = vec![self.or()?];
+    fn parse_comma(&mut self) -> Result<Expr, String> {
+        let mut all = vec![self.parse_or()?];
         while self.peek() == Some(",") {
             self.at += 1;
-            all.push(self.or()?);
+            all.push(self.parse_or()?);
         }
         Ok(Expr::Comma(all))
     }
 
-    fn or(&mut self) -> Result<Expr, String> {
-        let mut any = vec![self.and()?];
+    fn parse_or(&mut self) -> Result<Expr, String> {
+        let mut any = vec![self.parse_and()?];
         while matches!(self.peek(), Some("-o" | "-or")) {
             self.at += 1;
-            any.push(self.and()?);
+            any.push(self.parse_and()?);
         }
         Ok(Expr::Or(any))
     }
 
-    fn and(&mut self) -> Result<Expr, String> {
+    fn parse_and(&mut self) -> Result<Expr, String> {
         let mut all = Vec::new();
         loop {
             match self.peek() {
                 None | Some("-o" | "-or" | "," | ")") => return Ok(Expr::And(all)),
                 Some("-a" | "-and") => self.at += 1,
-                Some(_) => all.push(self.one()?),
+                Some(_) => all.push(self.parse_primary()?),
             }
         }
     }
 
-    fn one(&mut self) -> Result<Expr, String> {
+    fn parse_primary(&mut self) -> Result<Expr, String> {
         let Some(word) = self.next() else { return Err("expected an expression".into()) };
         match word.as_str() {
-            "!" | "-not" => Ok(Expr::Not(Box::new(self.one()?))),
+            "!" | "-not" => Ok(Expr::Not(Box::new(self.parse_primary()?))),
             "(" => {
-                let inner = self.comma()?;
+                let inner = self.parse_comma()?;
                 match self.next().as_deref() {
                     Some(")") => Ok(inner),
                     _ => Err(
@@ -189,11 +189,11 @@ impl Reader<'_> {
                     ),
                 }
             }
-            _ => Ok(Expr::Test(self.test(&word)?)),
+            _ => Ok(Expr::Test(self.parse_test(&word)?)),
         }
     }
 
-    fn test(&mut self, word: &str) -> Result<Test, String> {
+    fn parse_test(&mut self, word: &str) -> Result<Test, String> {
         let now_us = self.process.kernel.wall_us();
         let value = |reader: &mut Self| {
             reader.next().ok_or_else(|| format!("missing argument to `{word}'"))
@@ -202,7 +202,7 @@ impl Reader<'_> {
             Bound::parse(text).ok_or_else(|| format!("invalid argument `{text}' to `{word}'"))
         };
         let name_time = |reader: &Self, name: &str| {
-            let node = reader.process.files().node(&reader.process.path(name));
+            let node = reader.process.files().node(&reader.process.absolute_path(name));
             node.map(|node| Test::Newer(node.modified_us()))
                 .map_err(|error| format!("‘{name}’: {error}"))
         };
@@ -218,11 +218,11 @@ impl Reader<'_> {
                     "-maxdepth" => self.settings.depth_max = Some(depth),
                     _ => self.settings.depth_min = depth,
                 }
-                Test::Truth(true)
+                Test::Constant(true)
             }
             "-depth" | "-d" => {
-                self.settings.inside_first = true;
-                Test::Truth(true)
+                self.settings.contents_first = true;
+                Test::Constant(true)
             }
             // There is only one file system, and no warnings or races to suppress.
             "-mount"
@@ -230,9 +230,9 @@ impl Reader<'_> {
             | "-warn"
             | "-nowarn"
             | "-ignore_readdir_race"
-            | "-noignore_readdir_race" => Test::Truth(true),
-            "-true" => Test::Truth(true),
-            "-false" => Test::Truth(false),
+            | "-noignore_readdir_race" => Test::Constant(true),
+            "-true" => Test::Constant(true),
+            "-false" => Test::Constant(false),
             "-name" | "-iname" => Test::Name { pattern: value(self)?, fold: word == "-iname" },
             "-path" | "-wholename" | "-ipath" | "-iwholename" => {
                 Test::Path { pattern: value(self)?, fold: word.starts_with("-i") }
@@ -279,7 +279,7 @@ impl Reader<'_> {
             }
             "-newermt" => {
                 let text = value(self)?;
-                let time = when::parse(&text, now_us).and_then(|us| u64::try_from(us).ok());
+                let time = date_parser::parse(&text, now_us).and_then(|us| u64::try_from(us).ok());
                 let wrong =
                     || format!("I cannot figure out how to interpret ‘{text}’ as a date or time");
                 Test::Newer(time.ok_or_else(wrong)?)
@@ -305,29 +305,29 @@ impl Reader<'_> {
             }
             "-readable" => Test::Access(posix::READ),
             "-writable" => Test::Access(posix::WRITE),
-            "-executable" => Test::Access(posix::RUN),
+            "-executable" => Test::Access(posix::EXECUTE),
             "-print" | "-print0" | "-printf" | "-delete" | "-exec" | "-quit" => {
-                self.settings.acts = true;
+                self.settings.has_action = true;
                 match word {
                     "-print" => Test::Print('\n'),
                     "-print0" => Test::Print('\0'),
                     "-printf" => Test::Printf(value(self)?),
                     "-quit" => Test::Quit,
                     "-delete" => {
-                        self.settings.inside_first = true;
+                        self.settings.contents_first = true;
                         Test::Delete
                     }
-                    _ => self.exec()?,
+                    _ => self.parse_exec()?,
                 }
             }
             "-prune" => Test::Prune,
-            _ if ABSENT.contains(&word) => return Err(format!("{word}: not in this lab")),
+            _ if UNSUPPORTED.contains(&word) => return Err(format!("{word}: not in this lab")),
             _ if word.starts_with('-') => return Err(format!("unknown predicate `{word}'")),
             _ => return Err(format!("paths must precede expression: `{word}'")),
         })
     }
 
-    fn exec(&mut self) -> Result<Test, String> {
+    fn parse_exec(&mut self) -> Result<Test, String> {
         let mut command = Vec::new();
         let all = loop {
             match self.next() {
@@ -353,27 +353,27 @@ struct Search<'a> {
     now_us: u64,
     status: i32,
     /// The paths collected for each `-exec ... +` command.
-    all: Vec<(Vec<String>, Vec<String>)>,
+    exec_batches: Vec<(Vec<String>, Vec<String>)>,
     quits: bool,
     /// Do not descend into the current path.
     prunes: bool,
 }
 
 pub(super) async fn find(process: Process) -> ToolResult {
-    let words = process.texts();
+    let words = process.text_arguments();
     let follows_operands = words.first().is_some_and(|word| word == "-H");
     let words = words.iter().skip_while(|word| ["-H", "-P"].contains(&word.as_str()));
     let words: Vec<String> = words.cloned().collect();
     let is_path =
         |word: &&String| !word.starts_with('-') && !["!", "(", ")", ","].contains(&word.as_str());
     let mut paths: Vec<String> = words.iter().take_while(is_path).cloned().collect();
-    let mut reader = Reader {
+    let mut reader = Parser {
         words: &words[paths.len()..],
         at: 0,
         settings: Settings { follows_operands, ..Settings::default() },
         process: &process,
     };
-    let read = reader.comma().and_then(|expr| match reader.peek() {
+    let read = reader.parse_comma().and_then(|expr| match reader.peek() {
         None => Ok(expr),
         Some(_) => Err("you have too many ')'".into()),
     });
@@ -382,7 +382,7 @@ pub(super) async fn find(process: Process) -> ToolResult {
         Err(error) => return process.fail(1, error).await,
     };
     let settings = reader.settings;
-    let expr = match settings.acts {
+    let expr = match settings.has_action {
         true => expr,
         false => Expr::And(vec![expr, Expr::Test(Test::Print('\n'))]),
     };
@@ -394,15 +394,15 @@ pub(super) async fn find(process: Process) -> ToolResult {
         process: &process,
         now_us,
         status: 0,
-        all: Vec::new(),
+        exec_batches: Vec::new(),
         quits: false,
         prunes: false,
     };
     for start in &paths {
-        search.below(start, &settings, &expr).await?;
+        search.walk(start, &settings, &expr).await?;
     }
-    for (command, paths) in std::mem::take(&mut search.all) {
-        if !run(&process, [command, paths].concat()).await? {
+    for (command, paths) in std::mem::take(&mut search.exec_batches) {
+        if !run_command(&process, [command, paths].concat()).await? {
             search.status = 1;
         }
     }
@@ -410,11 +410,12 @@ pub(super) async fn find(process: Process) -> ToolResult {
 }
 
 impl Search<'_> {
-    async fn below(&mut self, start: &str, settings: &Settings, expr: &Expr) -> Result<(), Exit> {
-        let path = self.process.path(start);
+    async fn walk(&mut self, start: &str, settings: &Settings, expr: &Expr) -> Result<(), Exit> {
+        let path = self.process.absolute_path(start);
         let follows = settings.follows_operands || start.ends_with(['/', '.']);
-        let link = self.process.files().link(&path).filter(|_| !follows);
-        let below = if link.is_none() { self.process.files().below(&path) } else { Vec::new() };
+        let link = self.process.files().symlink_node(&path).filter(|_| !follows);
+        let below =
+            if link.is_none() { self.process.files().descendants(&path) } else { Vec::new() };
         let node = match link.map_or_else(|| self.process.files().node(&path), Ok) {
             Ok(node) => node,
             Err(error) => {
@@ -430,27 +431,27 @@ impl Search<'_> {
             let rest = String::from_utf8_lossy(&below[cut..]);
             (rest.matches('/').count() + 1, format!("{stem}/{rest}"), node)
         }));
-        if settings.inside_first {
+        if settings.contents_first {
             found.reverse();
         }
         let mut pruned: Option<String> = None;
         for (depth, shown, node) in found {
-            self.process.kernel.step().await;
-            let deep = settings.depth_max.is_some_and(|most| depth > most);
+            self.process.kernel.charge_step().await;
+            let deep = settings.depth_max.is_some_and(|depth_max| depth > depth_max);
             let hidden = pruned.as_ref().is_some_and(|above| shown.starts_with(above));
             if self.quits || deep || hidden || depth < settings.depth_min {
                 continue;
             }
             self.prunes = false;
-            self.holds(expr, &shown, &node).await?;
-            if self.prunes && !settings.inside_first {
+            self.evaluate(expr, &shown, &node).await?;
+            if self.prunes && !settings.contents_first {
                 pruned = Some(format!("{shown}/"));
             }
         }
         Ok(())
     }
 
-    fn holds<'a>(
+    fn evaluate<'a>(
         &'a mut self,
         expr: &'a Expr,
         shown: &'a str,
@@ -458,11 +459,11 @@ impl Search<'_> {
     ) -> std::pin::Pin<Box<dyn Future<Output = Result<bool, Exit>> + 'a>> {
         Box::pin(async move {
             match expr {
-                Expr::Test(test) => self.test(test, shown, node).await,
-                Expr::Not(inner) => Ok(!self.holds(inner, shown, node).await?),
+                Expr::Test(test) => self.evaluate_test(test, shown, node).await,
+                Expr::Not(inner) => Ok(!self.evaluate(inner, shown, node).await?),
                 Expr::And(all) => {
                     for inner in all {
-                        if !self.holds(inner, shown, node).await? {
+                        if !self.evaluate(inner, shown, node).await? {
                             return Ok(false);
                         }
                     }
@@ -470,7 +471,7 @@ impl Search<'_> {
                 }
                 Expr::Or(any) => {
                     for inner in any {
-                        if self.holds(inner, shown, node).await? {
+                        if self.evaluate(inner, shown, node).await? {
                             return Ok(true);
                         }
                     }
@@ -479,7 +480,7 @@ impl Search<'_> {
                 Expr::Comma(all) => {
                     let mut last = true;
                     for inner in all {
-                        last = self.holds(inner, shown, node).await?;
+                        last = self.evaluate(inner, shown, node).await?;
                     }
                     Ok(last)
                 }
@@ -487,7 +488,7 @@ impl Search<'_> {
         })
     }
 
-    async fn test(&mut self, test: &Test, shown: &str, node: &Node) -> Result<bool, Exit> {
+    async fn evaluate_test(&mut self, test: &Test, shown: &str, node: &Node) -> Result<bool, Exit> {
         let process = self.process;
         let matches = |pattern: &str, text: &str, fold: bool| match fold {
             true => pattern::matches(&pattern.to_lowercase(), &text.to_lowercase()),
@@ -498,16 +499,16 @@ impl Search<'_> {
             Test::Name { pattern, fold } => matches(pattern, name, *fold),
             Test::Path { pattern, fold } => matches(pattern, shown, *fold),
             Test::Regex(regex) => regex.is_match(shown),
-            Test::Kinds(kinds) => kinds.contains(letter(node)),
+            Test::Kinds(kinds) => kinds.contains(type_letter(node)),
             Test::Empty => match &node.kind {
                 Kind::File(file) => file.borrow().bytes.is_empty(),
-                Kind::Directory => process.files().list(&process.path(shown)).is_empty(),
+                Kind::Directory => process.files().list(&process.absolute_path(shown)).is_empty(),
                 Kind::Device(_) | Kind::Link(_) => false,
             },
-            Test::Size(bound, unit) => bound.holds((node.size() as u64).div_ceil(*unit)),
+            Test::Size(bound, unit) => bound.matches((node.size() as u64).div_ceil(*unit)),
             Test::Age(bound, unit_s) => {
                 let age_us = self.now_us.saturating_sub(node.modified_us());
-                bound.holds(age_us / (unit_s * 1_000_000))
+                bound.matches(age_us / (unit_s * 1_000_000))
             }
             Test::Newer(than_us) => node.modified_us() > *than_us,
             Test::Mode(mode, '-') => node.mode & mode == *mode,
@@ -515,14 +516,16 @@ impl Search<'_> {
             Test::Mode(mode, _) => node.mode == *mode,
             Test::Owner(id) => node.owner.id == *id,
             Test::Group(id) => node.owner.group == *id,
-            Test::Access(access) => process.files().access(&process.path(shown), *access).is_ok(),
-            Test::Truth(truth) => *truth,
+            Test::Access(access) => {
+                process.files().access(&process.absolute_path(shown), *access).is_ok()
+            }
+            Test::Constant(value) => *value,
             Test::Print(end) => {
-                process.out(format!("{shown}{end}")).await?;
+                process.print(format!("{shown}{end}")).await?;
                 true
             }
             Test::Printf(format) => {
-                process.out(printed(process.files(), format, shown, name, node)).await?;
+                process.print(expand_printf(process.files(), format, shown, name, node)).await?;
                 true
             }
             Test::Prune => {
@@ -534,7 +537,7 @@ impl Search<'_> {
                 true
             }
             Test::Delete => {
-                let path = process.path(shown);
+                let path = process.absolute_path(shown);
                 let removed = match node.kind {
                     Kind::Directory => process.files().remove_dir(&path),
                     _ => process.files().remove_file(&path),
@@ -546,21 +549,21 @@ impl Search<'_> {
                 removed.is_ok()
             }
             Test::Exec { command, all: true } => {
-                match self.all.iter_mut().find(|(known, _)| known == command) {
+                match self.exec_batches.iter_mut().find(|(known, _)| known == command) {
                     Some((_, paths)) => paths.push(shown.into()),
-                    None => self.all.push((command.clone(), vec![shown.into()])),
+                    None => self.exec_batches.push((command.clone(), vec![shown.into()])),
                 }
                 true
             }
             Test::Exec { command, all: false } => {
                 let words = command.iter().map(|word| word.replace("{}", shown)).collect();
-                run(process, words).await?
+                run_command(process, words).await?
             }
         })
     }
 }
 
-fn letter(node: &Node) -> char {
+fn type_letter(node: &Node) -> char {
     match node.kind {
         Kind::File(_) => 'f',
         Kind::Directory => 'd',
@@ -570,7 +573,7 @@ fn letter(node: &Node) -> char {
 }
 
 /// `-printf`. Unknown directives are printed unchanged.
-fn printed(files: &dyn Files, format: &str, shown: &str, name: &str, node: &Node) -> Vec<u8> {
+fn expand_printf(files: &dyn Files, format: &str, shown: &str, name: &str, node: &Node) -> Vec<u8> {
     let (mut out, mut chars) = (String::new(), format.chars());
     while let Some(c) = chars.next() {
         if c == '\\' {
@@ -588,10 +591,10 @@ fn printed(files: &dyn Files, format: &str, shown: &str, name: &str, node: &Node
             Some('h') => shown.rsplit_once('/').map_or(".", |(above, _)| above).to_string(),
             Some('s') => node.size().to_string(),
             Some('m') => format!("{:o}", node.mode),
-            Some('M') => crate::files::stat::mode_text(node),
-            Some('u') => posix::name_of(files, node.owner),
+            Some('M') => crate::files::stat::format_mode(node),
+            Some('u') => posix::user_name(files, node.owner),
             Some('g') => posix::group_name(files, node.owner.group),
-            Some('y') => letter(node).to_string(),
+            Some('y') => type_letter(node).to_string(),
             Some('t') => format_date(node.modified_us(), "%a %b %e %T.%N0 %Y"),
             Some('T') => match chars.next() {
                 Some('@') => format_date(node.modified_us(), "%s.%N0"),
@@ -608,10 +611,10 @@ fn printed(files: &dyn Files, format: &str, shown: &str, name: &str, node: &Node
 }
 
 /// Runs a command and returns whether it succeeded.
-async fn run(process: &Process, command: Vec<String>) -> Result<bool, Exit> {
+async fn run_command(process: &Process, command: Vec<String>) -> Result<bool, Exit> {
     let child = process.child(command);
-    if checked(process, &child).await.is_err() {
+    if check_executable(process, &child).await.is_err() {
         return Ok(false);
     }
-    Ok(child.run().await == End::Status(0))
+    Ok(child.run().await == ProcessEnd::Status(0))
 }

@@ -2,9 +2,9 @@
 
 use posix::{Files, Options, Process, ToolResult, flag, path, value};
 
-use crate::files::chmod::changed;
+use crate::files::chmod::apply_mode;
 use crate::files::chown::{group_id, user_id};
-use crate::operands::targets;
+use crate::operands::resolve_targets;
 
 pub(super) const INSTALL: Options = Options::new(&[
     flag('d', "directory"),
@@ -15,14 +15,14 @@ pub(super) const INSTALL: Options = Options::new(&[
     value('t', "target-directory"),
     flag('T', "no-target-directory"),
     flag('v', "verbose"),
-    flag('c', "").idle(),
+    flag('c', "").ignored(),
 ])
-.without("b --backup C --compare p --preserve-timestamps s --strip --strip-program S --suffix Z --context --preserve-context");
+.with_unsupported("b --backup C --compare p --preserve-timestamps s --strip --strip-program S --suffix Z --context --preserve-context");
 
 pub(super) async fn install(process: Process) -> ToolResult {
-    let options = process.options(&INSTALL).await?;
+    let options = process.parse_options(&INSTALL).await?;
     let text = options.value('m').unwrap_or_else(|| "755".into());
-    let Some(mode) = changed(&text, 0, false) else {
+    let Some(mode) = apply_mode(&text, 0, false) else {
         return process.fail(1, format!("invalid mode '{text}'")).await;
     };
     let mut owner = process.user;
@@ -38,25 +38,25 @@ pub(super) async fn install(process: Process) -> ToolResult {
     let mut status = 0;
     if options.has('d') {
         for name in &options.operands {
-            let folder = process.path(name);
-            let folder = files.real(&folder).unwrap_or(folder);
-            let made = files.make_dirs(&folder, process.user);
-            let made = made.and_then(|()| files.set_mode(&folder, mode));
-            if let Err(error) = made.and_then(|()| files.set_owner(&folder, owner)) {
+            let folder = process.absolute_path(name);
+            let folder = files.real_path(&folder).unwrap_or(folder);
+            let created = files.make_dirs(&folder, process.user);
+            let created = created.and_then(|()| files.set_mode(&folder, mode));
+            if let Err(error) = created.and_then(|()| files.set_owner(&folder, owner)) {
                 status =
                     process.fail(1, format!("cannot create directory '{name}': {error}")).await?;
             } else if options.has('v') {
-                process.out(format!("install: creating directory '{name}'\n")).await?;
+                process.print(format!("install: creating directory '{name}'\n")).await?;
             }
         }
         return Ok(status);
     }
-    if let Some(directory) = options.bytes('t').filter(|_| options.has('D')) {
-        let _ = files.make_dirs(&process.path(directory), process.user);
+    if let Some(directory) = options.value_bytes('t').filter(|_| options.has('D')) {
+        let _ = files.make_dirs(&process.absolute_path(directory), process.user);
     }
-    for target in targets(&process, &options).await? {
-        let (source, shown) = (&target.source, &target.shown);
-        let from = process.path(source);
+    for target in resolve_targets(&process, &options).await? {
+        let (source, shown) = (&target.source, &target.display_name);
+        let from = process.absolute_path(source);
         if files.is_dir(&from) {
             status = process.fail(1, format!("omitting directory '{source}'")).await?;
             continue;
@@ -68,16 +68,18 @@ pub(super) async fn install(process: Process) -> ToolResult {
                 continue;
             }
         };
-        let made = match options.has('D') {
+        let created = match options.has('D') {
             true => files.make_dirs(path::parent(&target.path), process.user),
             false => Ok(()),
         };
         // The old file is replaced, not overwritten.
         let _ = files.remove_file(&target.path);
-        let written = made.and_then(|()| files.write(&target.path, &bytes, process.user));
+        let written = created.and_then(|()| files.write(&target.path, &bytes, process.user));
         let written = written.and_then(|()| files.set_mode(&target.path, mode));
         match written.and_then(|()| files.set_owner(&target.path, owner)) {
-            Ok(()) if options.has('v') => process.out(format!("'{source}' -> '{shown}'\n")).await?,
+            Ok(()) if options.has('v') => {
+                process.print(format!("'{source}' -> '{shown}'\n")).await?
+            }
             Ok(()) => {}
             Err(error) => {
                 status = process

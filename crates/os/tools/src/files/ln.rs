@@ -9,25 +9,25 @@ pub(super) const LN: Options = Options::new(&[
     flag('T', "no-target-directory"),
     flag('v', "verbose"),
 ])
-.without(
+.with_unsupported(
     "--backup b d --directory F i --interactive L --logical P --physical r --relative S --suffix t \
      --target-directory",
 );
 
 pub(super) async fn ln(process: Process) -> ToolResult {
-    let options = process.options(&LN).await?;
+    let options = process.parse_options(&LN).await?;
     if !options.has('s') {
         return process.fail(1, "links that are not symbolic: not in this lab").await;
     }
     let [targets @ .., last] = &options.operands[..] else {
-        return crate::operands::missing_operand(&process, "file operand").await;
+        return crate::operands::report_missing_operand(&process, "file operand").await;
     };
     let files = process.files();
     let here = [".".into()];
     let (targets, last) =
         if targets.is_empty() { (&options.operands[..1], &here[0]) } else { (targets, last) };
-    let place = process.path(last);
-    let is_itself = options.has('T') || options.has('n') && files.link(&place).is_some();
+    let place = process.absolute_path(last);
+    let is_itself = options.has('T') || options.has('n') && files.symlink_node(&place).is_some();
     let into = files.is_dir(&place) && !is_itself;
     if targets.len() > 1 && !into {
         return process.fail(1, format!("target '{last}': Not a directory")).await;
@@ -42,8 +42,10 @@ pub(super) async fn ln(process: Process) -> ToolResult {
         if options.has('f') {
             let _ = files.remove_file(&path);
         }
-        match files.make_link(&path, target, process.user) {
-            Ok(()) if options.has('v') => process.out(format!("'{shown}' -> '{target}'\n")).await?,
+        match files.make_symlink(&path, target, process.user) {
+            Ok(()) if options.has('v') => {
+                process.print(format!("'{shown}' -> '{target}'\n")).await?
+            }
             Ok(()) => {}
             Err(error) => {
                 let text = format!("failed to create symbolic link '{shown}': {error}");

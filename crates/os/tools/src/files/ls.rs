@@ -1,12 +1,12 @@
 //! `ls`, with one name per line as when writing to a pipe. Left out: columns and colours.
 
 use posix::{
-    ByteString, Exit, Files, Given, Kind, Node, Options, Process, ToolResult, flag, format_date,
-    maybe, path, value,
+    ByteString, Exit, Files, Kind, Node, Options, ParsedArgs, Process, ToolResult, flag,
+    format_date, optional_value, path, value,
 };
 
-use crate::files::stat::mode_text;
-use crate::human::human;
+use crate::files::stat::format_mode;
+use crate::human::format_size;
 
 /// Options without a letter.
 const FULL_TIME: char = '\u{1}';
@@ -44,14 +44,14 @@ pub(super) const LS: Options = Options::new(&[
     flag('X', ""),
     // There are no columns or colours, operands that are links are followed, and names are not
     // quoted.
-    flag('1', "").idle(),
-    maybe('c', "color").long_only().idle(),
-    flag('k', "kibibytes").idle(),
-    flag('L', "dereference").idle(),
-    flag('H', "dereference-command-line").idle(),
-    flag('N', "literal").idle(),
+    flag('1', "").ignored(),
+    optional_value('c', "color").long_only().ignored(),
+    flag('k', "kibibytes").ignored(),
+    flag('L', "dereference").ignored(),
+    flag('H', "dereference-command-line").ignored(),
+    flag('N', "literal").ignored(),
 ])
-.without(
+.with_unsupported(
     "--author b --escape --block-size c C D --dired f --format --si \
      --dereference-command-line-symlink-to-dir --hide --hyperlink --indicator-style i --inode I \
      --ignore m q --hide-control-chars --show-control-chars --quoting-style --time T --tabsize u w \
@@ -69,7 +69,7 @@ struct Entry {
 }
 
 pub(super) async fn ls(process: Process) -> ToolResult {
-    let options = process.options(&LS).await?;
+    let options = process.parse_options(&LS).await?;
     if let Some(word) = options.value(SORT)
         && !["none", "size", "time", "version", "extension", "name"].contains(&&*word)
     {
@@ -79,7 +79,7 @@ pub(super) async fn ls(process: Process) -> ToolResult {
         if options.operands.is_empty() { vec![".".into()] } else { options.operands.clone() };
     let (mut status, mut plain, mut directories) = (0, Vec::new(), Vec::new());
     for name in names {
-        let node = process.files().node(&process.path(&name));
+        let node = process.files().node(&process.absolute_path(&name));
         match node {
             Ok(node) if matches!(node.kind, Kind::Directory) && !options.has('d') => {
                 directories.push(Entry { name, node });
@@ -93,7 +93,7 @@ pub(super) async fn ls(process: Process) -> ToolResult {
     }
     let many = options.operands.len() > 1 || options.has('R');
     sort(&options, &mut plain);
-    rows(&process, &options, &plain).await?;
+    print_entries(&process, &options, &plain).await?;
     sort(&options, &mut directories);
     let mut is_first = plain.is_empty();
     // A stack, so the directories are in reverse order.
@@ -101,17 +101,18 @@ pub(super) async fn ls(process: Process) -> ToolResult {
     while let Some(name) = left.pop() {
         if many {
             let gap = if is_first { "" } else { "\n" };
-            process.out([gap.as_bytes(), &name, b":\n"].concat()).await?;
+            process.print([gap.as_bytes(), &name, b":\n"].concat()).await?;
         }
         is_first = false;
-        let mut entries = entries(&process, &options, &name);
+        let mut entries = read_entries(&process, &options, &name);
         sort(&options, &mut entries);
         if is_long(&options) || options.has('s') {
-            let blocks: usize = entries.iter().map(|entry| blocks(&entry.node)).sum();
-            let total = if options.has('h') { human(blocks * 1024) } else { blocks.to_string() };
-            process.out(format!("total {total}\n")).await?;
+            let blocks: usize = entries.iter().map(|entry| block_count(&entry.node)).sum();
+            let total =
+                if options.has('h') { format_size(blocks * 1024) } else { blocks.to_string() };
+            process.print(format!("total {total}\n")).await?;
         }
-        rows(&process, &options, &entries).await?;
+        print_entries(&process, &options, &entries).await?;
         if options.has('R') {
             let inner = entries.iter().rev().filter(|entry| {
                 matches!(entry.node.kind, Kind::Directory)
@@ -125,17 +126,17 @@ pub(super) async fn ls(process: Process) -> ToolResult {
     Ok(status)
 }
 
-fn is_long(options: &Given) -> bool {
+fn is_long(options: &ParsedArgs) -> bool {
     ['l', 'g', 'o', 'n', FULL_TIME].into_iter().any(|letter| options.has(letter))
 }
 
 /// Blocks of 1024 bytes that a file takes.
-fn blocks(node: &Node) -> usize {
+fn block_count(node: &Node) -> usize {
     node.size().div_ceil(4096) * 4
 }
 
-fn entries(process: &Process, options: &Given, name: &ByteString) -> Vec<Entry> {
-    let directory = process.path(name);
+fn read_entries(process: &Process, options: &ParsedArgs, name: &ByteString) -> Vec<Entry> {
+    let directory = process.absolute_path(name);
     let mut names = process.files().list(&directory);
     if !options.has('a') && !options.has('A') {
         names.retain(|name| !name.starts_with(b"."));
@@ -147,13 +148,13 @@ fn entries(process: &Process, options: &Given, name: &ByteString) -> Vec<Entry> 
     }
     let files = process.files();
     let node = |name: &ByteString| {
-        let path = path::normal(&directory, name);
-        files.link(&path).filter(|_| !options.has('L')).or_else(|| files.node(&path).ok())
+        let path = path::normalise(&directory, name);
+        files.symlink_node(&path).filter(|_| !options.has('L')).or_else(|| files.node(&path).ok())
     };
     names.into_iter().filter_map(|name| Some(Entry { node: node(&name)?, name })).collect()
 }
 
-fn sort(options: &Given, entries: &mut [Entry]) {
+fn sort(options: &ParsedArgs, entries: &mut [Entry]) {
     let order = match options.value(SORT).as_deref() {
         Some("size") => Some('S'),
         Some("time") => Some('t'),
@@ -173,7 +174,7 @@ fn sort(options: &Given, entries: &mut [Entry]) {
     match order {
         Some('S') => entries.sort_by_key(|entry| std::cmp::Reverse(entry.node.size())),
         Some('t') => entries.sort_by_key(|entry| std::cmp::Reverse(entry.node.modified_us())),
-        Some('v') => entries.sort_by(|a, b| crate::human::version_order(&a.name, &b.name)),
+        Some('v') => entries.sort_by(|a, b| crate::human::compare_versions(&a.name, &b.name)),
         Some('X') => entries.sort_by_key(extension),
         _ => {}
     }
@@ -185,18 +186,23 @@ fn sort(options: &Given, entries: &mut [Entry]) {
     }
 }
 
-async fn rows(process: &Process, options: &Given, entries: &[Entry]) -> Result<(), Exit> {
+async fn print_entries(
+    process: &Process,
+    options: &ParsedArgs,
+    entries: &[Entry],
+) -> Result<(), Exit> {
     let now_us = process.kernel.wall_us();
     let mut table = Vec::new();
     for entry in entries {
         let mut cells = Vec::new();
         if options.has('s') {
-            let blocks = blocks(&entry.node);
-            let shown = if options.has('h') { human(blocks * 1024) } else { blocks.to_string() };
+            let blocks = block_count(&entry.node);
+            let shown =
+                if options.has('h') { format_size(blocks * 1024) } else { blocks.to_string() };
             cells.push((shown, true));
         }
         if is_long(options) {
-            long(options, process.files(), &entry.node, now_us, &mut cells);
+            push_long_cells(options, process.files(), &entry.node, now_us, &mut cells);
         }
         table.push(cells);
     }
@@ -227,14 +233,14 @@ async fn rows(process: &Process, options: &Given, entries: &[Entry]) -> Result<(
             _ => {}
         }
         row.push(b'\n');
-        process.out(row).await?;
+        process.print(row).await?;
     }
     Ok(())
 }
 
 /// The cells of `-l`, each with whether it is a number.
-fn long(
-    options: &Given,
+fn push_long_cells(
+    options: &ParsedArgs,
     files: &dyn Files,
     node: &Node,
     now_us: u64,
@@ -242,10 +248,10 @@ fn long(
 ) {
     let (owner, group) = match options.has('n') {
         true => (node.owner.id.to_string(), node.owner.group.to_string()),
-        false => (posix::name_of(files, node.owner), posix::group_name(files, node.owner.group)),
+        false => (posix::user_name(files, node.owner), posix::group_name(files, node.owner.group)),
     };
     let links = if matches!(node.kind, Kind::Directory) { 2 } else { 1 };
-    cells.push((mode_text(node), false));
+    cells.push((format_mode(node), false));
     cells.push((links.to_string(), true));
     if !options.has('g') {
         cells.push((owner, false));
@@ -254,7 +260,7 @@ fn long(
         cells.push((group, false));
     }
     let size = node.size();
-    cells.push((if options.has('h') { human(size) } else { size.to_string() }, true));
+    cells.push((if options.has('h') { format_size(size) } else { size.to_string() }, true));
     let time_us = node.modified_us();
     let style = options.value(TIME_STYLE);
     let is_recent = time_us <= now_us && now_us - time_us < RECENT_US;

@@ -3,14 +3,14 @@
 use posix::path::ancestors;
 use posix::{ByteString, Options, Process, ToolResult, flag, value};
 
-use crate::files::chmod::changed;
-use crate::operands::missing_operand;
+use crate::files::chmod::apply_mode;
+use crate::operands::report_missing_operand;
 
 const IGNORE: char = '\u{1}';
 
 pub(super) const MKDIR: Options =
     Options::new(&[flag('p', "parents"), flag('v', "verbose"), value('m', "mode")])
-        .without("Z --context");
+        .with_unsupported("Z --context");
 
 pub(super) const RMDIR: Options = Options::new(&[
     flag('p', "parents"),
@@ -19,20 +19,20 @@ pub(super) const RMDIR: Options = Options::new(&[
 ]);
 
 pub(super) async fn mkdir(process: Process) -> ToolResult {
-    let options = process.options(&MKDIR).await?;
+    let options = process.parse_options(&MKDIR).await?;
     if options.operands.is_empty() {
-        return missing_operand(&process, "operand").await;
+        return report_missing_operand(&process, "operand").await;
     }
     let mode = match options.value('m') {
         None => None,
-        Some(text) => match changed(&text, 0o777, true) {
+        Some(text) => match apply_mode(&text, 0o777, true) {
             Some(mode) => Some(mode),
             None => return process.fail(1, format!("invalid mode '{text}'")).await,
         },
     };
     let mut status = 0;
     for name in &options.operands {
-        let path = process.path(name);
+        let path = process.absolute_path(name);
         let files = process.files();
         let mut new: Vec<ByteString> =
             ancestors(&path).filter(|path| !files.exists(path)).map(ByteString::from).collect();
@@ -40,11 +40,11 @@ pub(super) async fn mkdir(process: Process) -> ToolResult {
         if !files.exists(&path) {
             new.push(path.clone());
         }
-        let made = match options.has('p') {
+        let created = match options.has('p') {
             true => files.make_dirs(&path, process.user),
             false => files.make_dir(&path, process.user),
         };
-        if let Err(error) = made {
+        if let Err(error) = created {
             process.fail(1, format!("cannot create directory ‘{name}’: {error}")).await?;
             status = 1;
             continue;
@@ -53,11 +53,11 @@ pub(super) async fn mkdir(process: Process) -> ToolResult {
             let _ = process.files().set_mode(&path, mode);
         }
         if options.has('v') {
-            for made in new {
+            for created in new {
                 // As typed, up to the part that was made.
-                let cut = path.len() - made.len();
+                let cut = path.len() - created.len();
                 let shown = &name.text()[..name.len().saturating_sub(cut)];
-                process.out(format!("mkdir: created directory '{shown}'\n")).await?;
+                process.print(format!("mkdir: created directory '{shown}'\n")).await?;
             }
         }
     }
@@ -65,9 +65,9 @@ pub(super) async fn mkdir(process: Process) -> ToolResult {
 }
 
 pub(super) async fn rmdir(process: Process) -> ToolResult {
-    let options = process.options(&RMDIR).await?;
+    let options = process.parse_options(&RMDIR).await?;
     if options.operands.is_empty() {
-        return missing_operand(&process, "operand").await;
+        return report_missing_operand(&process, "operand").await;
     }
     let mut status = 0;
     for name in &options.operands {
@@ -83,9 +83,9 @@ pub(super) async fn rmdir(process: Process) -> ToolResult {
         }
         for name in names {
             if options.has('v') {
-                process.out(format!("rmdir: removing directory, '{name}'\n")).await?;
+                process.print(format!("rmdir: removing directory, '{name}'\n")).await?;
             }
-            let removed = process.files().remove_dir(&process.path(&name));
+            let removed = process.files().remove_dir(&process.absolute_path(&name));
             if let Err(error) = removed {
                 if !(options.has(IGNORE) && error == posix::NOT_EMPTY) {
                     process.fail(1, format!("failed to remove '{name}': {error}")).await?;

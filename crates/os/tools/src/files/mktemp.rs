@@ -1,6 +1,6 @@
 //! `mktemp`. Names come from the session's seeded random number generator.
 
-use posix::{Options, Process, ToolResult, flag, maybe, path, value};
+use posix::{Options, Process, ToolResult, flag, optional_value, path, value};
 
 const SUFFIX: char = '\u{1}';
 
@@ -10,17 +10,17 @@ pub(super) const MKTEMP: Options = Options::new(&[
     flag('q', "quiet"),
     flag('t', ""),
     value('p', ""),
-    maybe('P', "tmpdir").long_only(),
+    optional_value('P', "tmpdir").long_only(),
     value(SUFFIX, "suffix").long_only(),
 ]);
 
 const LETTERS: &[u8] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
 pub(super) async fn mktemp(process: Process) -> ToolResult {
-    let options = process.options(&MKTEMP).await?;
+    let options = process.parse_options(&MKTEMP).await?;
     if options.operands.len() > 1 {
         process
-            .err("mktemp: too many templates\nTry 'mktemp --help' for more information.\n")
+            .eprint("mktemp: too many templates\nTry 'mktemp --help' for more information.\n")
             .await?;
         return Ok(1);
     }
@@ -49,24 +49,24 @@ pub(super) async fn mktemp(process: Process) -> ToolResult {
             .collect();
         let name = format!("{}{letters}{}{suffix}", &name[..end - count], &name[end..]);
         let shown = folder.as_ref().map_or(name.clone().into(), |folder| path::join(folder, &name));
-        let full = process.path(&shown);
+        let full = process.absolute_path(&shown);
         if process.files().exists(&full) {
             continue;
         }
-        let made = match (options.has('u'), options.has('d')) {
+        let created = match (options.has('u'), options.has('d')) {
             (true, _) => Ok(()),
             (_, true) => process.files().make_dir(&full, process.user),
             _ => process.files().create(&full, process.user).map(drop),
         };
-        if let Err(error) = made {
-            let what = if options.has('d') { "directory" } else { "file" };
-            let text = format!("failed to create {what} via template ‘{shown}’: {error}");
+        if let Err(error) = created {
+            let kind = if options.has('d') { "directory" } else { "file" };
+            let text = format!("failed to create {kind} via template ‘{shown}’: {error}");
             return if options.has('q') { Ok(1) } else { process.fail(1, text).await };
         }
         if !options.has('u') {
             let _ = process.files().set_mode(&full, if options.has('d') { 0o700 } else { 0o600 });
         }
-        process.out(format!("{shown}\n")).await?;
+        process.print(format!("{shown}\n")).await?;
         return Ok(0);
     }
 }

@@ -31,7 +31,7 @@ pub(crate) static TOOLS: &[Tool] = &[
     tool!(["dirname"], basename::basename, basename::DIRNAME),
     tool!(["du"], du::du, du::DU),
     // Its arguments are an expression.
-    tool!(["find"], find::find, own find::ABSENT),
+    tool!(["find"], find::find, own find::UNSUPPORTED),
     tool!(["install"], install::install, install::INSTALL),
     tool!(["ln"], ln::ln, ln::LN),
     tool!(["ls"], ls::ls, ls::LS),

@@ -2,34 +2,34 @@
 
 use posix::{Options, Process, ToolResult, flag, path, value};
 
-use crate::operands::{keeps, targets};
+use crate::operands::{resolve_targets, should_keep_destination};
 
 pub(super) const MV: Options = Options::new(&[
     // There are no prompts to suppress.
-    flag('f', "force").idle(),
+    flag('f', "force").ignored(),
     flag('n', "no-clobber"),
     value('t', "target-directory"),
     flag('T', "no-target-directory"),
     flag('u', "update"),
     flag('v', "verbose"),
 ])
-.without("--backup b i --interactive --strip-trailing-slashes S --suffix Z --context");
+.with_unsupported("--backup b i --interactive --strip-trailing-slashes S --suffix Z --context");
 
 pub(super) async fn mv(process: Process) -> ToolResult {
-    let options = process.options(&MV).await?;
+    let options = process.parse_options(&MV).await?;
     let mut status = 0;
-    for target in targets(&process, &options).await? {
-        let (source, shown) = (&target.source, &target.shown);
-        let from = process.path(source);
+    for target in resolve_targets(&process, &options).await? {
+        let (source, shown) = (&target.source, &target.display_name);
+        let from = process.absolute_path(source);
         let files = process.files();
-        let is_folder = |path: &[u8]| files.link(path).is_none() && files.is_dir(path);
+        let is_folder = |path: &[u8]| files.symlink_node(path).is_none() && files.is_dir(path);
         let error = if target.path.starts_with(&path::join(&from, "")) {
             Some(format!("cannot move '{source}' to a subdirectory of itself, '{shown}'"))
-        } else if let (Err(error), None) = (files.node(&from), files.link(&from)) {
+        } else if let (Err(error), None) = (files.node(&from), files.symlink_node(&from)) {
             Some(format!("cannot stat '{source}': {error}"))
         } else if from == target.path {
             Some(format!("'{source}' and '{shown}' are the same file"))
-        } else if keeps(&process, &options, &from, &target.path) {
+        } else if should_keep_destination(&process, &options, &from, &target.path) {
             continue;
         } else if is_folder(&target.path) && !is_folder(&from) {
             Some(format!("cannot overwrite directory '{shown}' with non-directory"))
@@ -45,7 +45,7 @@ pub(super) async fn mv(process: Process) -> ToolResult {
             process.fail(1, error).await?;
             status = 1;
         } else if options.has('v') {
-            process.out(format!("renamed '{source}' -> '{shown}'\n")).await?;
+            process.print(format!("renamed '{source}' -> '{shown}'\n")).await?;
         }
     }
     Ok(status)

@@ -11,12 +11,12 @@ pub(super) const REALPATH: Options = Options::new(&[
     flag('q', "quiet"),
     flag('z', "zero"),
     value(RELATIVE_TO, "relative-to").long_only(),
-    flag('L', "logical").idle(),
-    flag('P', "physical").idle(),
+    flag('L', "logical").ignored(),
+    flag('P', "physical").ignored(),
     flag('s', "strip"),
     flag('s', "no-symlinks"),
 ])
-.without("--relative-base");
+.with_unsupported("--relative-base");
 
 pub(super) const READLINK: Options = Options::new(&[
     flag('f', "canonicalize"),
@@ -24,16 +24,16 @@ pub(super) const READLINK: Options = Options::new(&[
     flag('m', "canonicalize-missing"),
     flag('n', "no-newline"),
     flag('q', "quiet"),
-    flag('s', "silent").idle(),
+    flag('s', "silent").ignored(),
     flag('v', "verbose"),
     flag('z', "zero"),
 ]);
 
 pub(super) async fn realpath(process: Process) -> ToolResult {
     let is_readlink = process.name().ends_with("readlink");
-    let options = process.options(if is_readlink { &READLINK } else { &REALPATH }).await?;
+    let options = process.parse_options(if is_readlink { &READLINK } else { &REALPATH }).await?;
     if options.operands.is_empty() {
-        return crate::operands::missing_operand(&process, "operand").await;
+        return crate::operands::report_missing_operand(&process, "operand").await;
     }
     let canonical =
         !is_readlink || ["f", "e", "m"].iter().any(|letter| options.last_of(letter).is_some());
@@ -44,15 +44,15 @@ pub(super) async fn realpath(process: Process) -> ToolResult {
     };
     let mut status = 0;
     for name in &options.operands {
-        let full = process.path(name);
+        let full = process.absolute_path(name);
         if !canonical
-            && let Some(Kind::Link(target)) = process.files().link(&full).map(|it| it.kind)
+            && let Some(Kind::Link(target)) = process.files().symlink_node(&full).map(|it| it.kind)
         {
-            process.out([&target[..], end.as_bytes()].concat()).await?;
+            process.print([&target[..], end.as_bytes()].concat()).await?;
             continue;
         }
         let keeps_links = !is_readlink && options.has('s');
-        let full = process.files().real(&full).ok().filter(|_| !keeps_links).unwrap_or(full);
+        let full = process.files().real_path(&full).ok().filter(|_| !keeps_links).unwrap_or(full);
         let has_parent = process.files().is_dir(path::parent(&full));
         let is_there = process.files().exists(&full);
         let fine = canonical && (options.has('m') || is_there || !options.has('e') && has_parent);
@@ -64,17 +64,17 @@ pub(super) async fn realpath(process: Process) -> ToolResult {
             }
             continue;
         }
-        let shown = match options.bytes(RELATIVE_TO) {
-            Some(from) => relative(&process.path(from), &full),
+        let shown = match options.value_bytes(RELATIVE_TO) {
+            Some(from) => relative_path(&process.absolute_path(from), &full),
             None => full,
         };
-        process.out([&shown[..], end.as_bytes()].concat()).await?;
+        process.print([&shown[..], end.as_bytes()].concat()).await?;
     }
     Ok(status)
 }
 
 /// The relative path from directory `from` to `to`.
-fn relative(from: &[u8], to: &[u8]) -> ByteString {
+fn relative_path(from: &[u8], to: &[u8]) -> ByteString {
     let parts = |path: &[u8]| -> Vec<Vec<u8>> {
         path.split(|byte| *byte == b'/')
             .filter(|part| !part.is_empty())

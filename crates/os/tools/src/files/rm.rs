@@ -2,7 +2,7 @@
 
 use posix::{Kind, NOT_FOUND, Options, Process, ToolResult, flag};
 
-use crate::operands::missing_operand;
+use crate::operands::report_missing_operand;
 
 pub(super) const RM: Options = Options::new(&[
     flag('r', "recursive"),
@@ -11,20 +11,20 @@ pub(super) const RM: Options = Options::new(&[
     flag('d', "dir"),
     flag('v', "verbose"),
     // There is one file system, and its root cannot be removed.
-    flag('o', "one-file-system").long_only().idle(),
-    flag('p', "preserve-root").long_only().idle(),
+    flag('o', "one-file-system").long_only().ignored(),
+    flag('p', "preserve-root").long_only().ignored(),
 ])
-.without("i I --interactive --no-preserve-root");
+.with_unsupported("i I --interactive --no-preserve-root");
 
 pub(super) async fn rm(process: Process) -> ToolResult {
-    let options = process.options(&RM).await?;
+    let options = process.parse_options(&RM).await?;
     if options.operands.is_empty() && !options.has('f') {
-        return missing_operand(&process, "operand").await;
+        return report_missing_operand(&process, "operand").await;
     }
     let (all, force) = (options.has('r') || options.has('R'), options.has('f'));
     let mut status = 0;
     for name in &options.operands {
-        let path = process.path(name);
+        let path = process.absolute_path(name);
         let last =
             name.text().trim_end_matches('/').rsplit('/').next().unwrap_or_default().to_string();
         if [".", ".."].contains(&&*last) {
@@ -35,14 +35,14 @@ pub(super) async fn rm(process: Process) -> ToolResult {
             continue;
         }
         // Remove a link itself, not its target.
-        let kind = match process.files().link(&path) {
+        let kind = match process.files().symlink_node(&path) {
             Some(link) => Ok(link.kind),
             None => process.files().kind(&path),
         };
         let is_folder = matches!(kind, Ok(Kind::Directory));
         let mut gone = Vec::new();
         if options.has('v') && all && is_folder {
-            let below = process.files().below(&path).into_iter().rev();
+            let below = process.files().descendants(&path).into_iter().rev();
             gone.extend(below.map(|(below, node)| {
                 let folder = if matches!(node.kind, Kind::Directory) { "directory " } else { "" };
                 format!(
@@ -67,7 +67,7 @@ pub(super) async fn rm(process: Process) -> ToolResult {
                     "removed {}'{name}'\n",
                     if is_folder { "directory " } else { "" }
                 ));
-                process.out(gone.concat()).await?;
+                process.print(gone.concat()).await?;
             }
             Ok(()) => {}
             Err(NOT_FOUND) if force => {}

@@ -5,7 +5,7 @@ use posix::escape::{Style, unescape};
 use posix::{FsError, Kind, Node, Options, Process, ToolResult, flag, format_date, value};
 
 /// The metadata that `stat` prints.
-struct Facts {
+struct FileInfo {
     node: Node,
     owner: String,
     group: String,
@@ -14,9 +14,9 @@ struct Facts {
     modified_us: u64,
 }
 
-fn facts(process: &Process, name: &[u8], follows: bool) -> Result<Facts, FsError> {
-    let path = process.path(name);
-    let link = process.files().link(&path).filter(|_| !follows);
+fn read_file_info(process: &Process, name: &[u8], follows: bool) -> Result<FileInfo, FsError> {
+    let path = process.absolute_path(name);
+    let link = process.files().symlink_node(&path).filter(|_| !follows);
     let node = link.map_or_else(|| process.files().node(&path), Ok)?;
     let kind = match &node.kind {
         Kind::Directory => "directory",
@@ -25,13 +25,13 @@ fn facts(process: &Process, name: &[u8], follows: bool) -> Result<Facts, FsError
         Kind::File(file) if file.borrow().bytes.is_empty() => "regular empty file",
         Kind::File(_) => "regular file",
     };
-    let owner = posix::name_of(process.files(), node.owner);
+    let owner = posix::user_name(process.files(), node.owner);
     let group = posix::group_name(process.files(), node.owner.group);
-    Ok(Facts { kind, owner, group, size: node.size(), modified_us: node.modified_us(), node })
+    Ok(FileInfo { kind, owner, group, size: node.size(), modified_us: node.modified_us(), node })
 }
 
 /// `drwxr-xr-x`.
-pub(crate) fn mode_text(node: &Node) -> String {
+pub(crate) fn format_mode(node: &Node) -> String {
     let first = match node.kind {
         Kind::Directory => 'd',
         Kind::Device(_) => 'c',
@@ -62,18 +62,18 @@ pub(super) const STAT: Options = Options::new(&[
     value(PRINTF, "printf").long_only(),
     flag('L', "dereference"),
 ])
-.without("f --file-system --cached t --terse");
+.with_unsupported("f --file-system --cached t --terse");
 
 /// `stat [-c FORMAT] FILE...`.
 pub(super) async fn stat(process: Process) -> ToolResult {
-    let options = process.options(&STAT).await?;
+    let options = process.parse_options(&STAT).await?;
     if options.operands.is_empty() {
-        process.err("stat: missing operand\nTry 'stat --help' for more information.\n").await?;
+        process.eprint("stat: missing operand\nTry 'stat --help' for more information.\n").await?;
         return Ok(1);
     }
     let mut status = 0;
     for name in &options.operands {
-        let facts = match facts(&process, name, options.has('L')) {
+        let facts = match read_file_info(&process, name, options.has('L')) {
             Ok(facts) => facts,
             Err(error) => {
                 process.fail(1, format!("cannot statx '{name}': {error}")).await?;
@@ -81,44 +81,44 @@ pub(super) async fn stat(process: Process) -> ToolResult {
                 continue;
             }
         };
-        let told = match (options.value('c'), options.value(PRINTF)) {
+        let output = match (options.value('c'), options.value(PRINTF)) {
             (_, Some(format)) => {
-                let told = formatted(&format, &name.text(), &facts);
-                told.map(|text| unescape(&text, Style::Format).bytes)
+                let output = expand_format(&format, &name.text(), &facts);
+                output.map(|text| unescape(&text, Style::Format).bytes)
             }
             (Some(format), _) => {
-                formatted(&format, &name.text(), &facts).map(|text| (text + "\n").into_bytes())
+                expand_format(&format, &name.text(), &facts).map(|text| (text + "\n").into_bytes())
             }
-            _ => Ok((described(&name.text(), &facts) + "\n").into_bytes()),
+            _ => Ok((format_default(&name.text(), &facts) + "\n").into_bytes()),
         };
-        match told {
-            Ok(text) => process.out(text).await?,
+        match output {
+            Ok(text) => process.print(text).await?,
             Err(sign) => return process.fail(1, format!("%{sign}: not in this lab")).await,
         }
     }
     Ok(status)
 }
 
-fn described(name: &str, facts: &Facts) -> String {
-    let Facts { node, owner, group, kind, size, modified_us } = facts;
+fn format_default(name: &str, facts: &FileInfo) -> String {
+    let FileInfo { node, owner, group, kind, size, modified_us } = facts;
     format!(
         "  File: {name}\n  Size: {size:<15} {kind}\nAccess: ({:04o}/{})  Uid: ({:5}/{owner:>8})   Gid: ({:5}/{group:>8})\n\
          Modify: {}",
         node.mode,
-        mode_text(node),
+        format_mode(node),
         node.owner.id,
         node.owner.group,
-        date(*modified_us),
+        format_timestamp(*modified_us),
     )
 }
 
-fn date(us: u64) -> String {
+fn format_timestamp(us: u64) -> String {
     format_date(us, "%F %T.%N +0000")
 }
 
 /// Expands a format. The error is an unsupported conversion character.
-fn formatted(format: &str, name: &str, facts: &Facts) -> Result<String, char> {
-    let Facts { node, owner, group, kind, size, modified_us } = facts;
+fn expand_format(format: &str, name: &str, facts: &FileInfo) -> Result<String, char> {
+    let FileInfo { node, owner, group, kind, size, modified_us } = facts;
     let (mut text, mut chars) = (String::new(), format.chars());
     while let Some(c) = chars.next() {
         let Some(sign) = (if c == '%' { chars.next() } else { None }) else {
@@ -130,13 +130,13 @@ fn formatted(format: &str, name: &str, facts: &Facts) -> Result<String, char> {
             's' => size.to_string(),
             'F' => kind.to_string(),
             'a' => format!("{:o}", node.mode),
-            'A' => mode_text(node),
+            'A' => format_mode(node),
             'u' => node.owner.id.to_string(),
             'g' => node.owner.group.to_string(),
             'U' => owner.clone(),
             'G' => group.clone(),
             // Only the modification time is tracked.
-            'x' | 'y' | 'z' => date(*modified_us),
+            'x' | 'y' | 'z' => format_timestamp(*modified_us),
             'X' | 'Y' | 'Z' => (modified_us / 1_000_000).to_string(),
             '%' => "%".into(),
             other => return Err(other),

@@ -2,8 +2,8 @@
 
 use posix::{Options, Process, ToolResult, flag, value};
 
-use crate::operands::missing_operand;
-use crate::when;
+use crate::date_parser;
+use crate::operands::report_missing_operand;
 
 pub(super) const TOUCH: Options = Options::new(&[
     flag('a', ""),
@@ -13,12 +13,12 @@ pub(super) const TOUCH: Options = Options::new(&[
     value('r', "reference"),
     value('t', ""),
     // GNU touch also ignores `-f`.
-    flag('f', "").idle(),
+    flag('f', "").ignored(),
 ])
-.without("--time h --no-dereference");
+.with_unsupported("--time h --no-dereference");
 
 /// `[[CC]YY]MMDDhhmm[.ss]` of `-t`.
-fn stamp(text: &str, now_us: u64) -> Option<i64> {
+fn parse_timestamp(text: &str, now_us: u64) -> Option<i64> {
     let (digits, seconds) = text.split_once('.').unwrap_or((text, "00"));
     let year = posix::format_date(now_us, "%Y");
     let digits = match digits.len() {
@@ -33,21 +33,23 @@ fn stamp(text: &str, now_us: u64) -> Option<i64> {
     }
     let part = |from, to| &digits[from..to];
     let date = format!("{}-{}-{}", part(0, 4), part(4, 6), part(6, 8));
-    when::parse(&format!("{date} {}:{}:{seconds}", part(8, 10), part(10, 12)), now_us)
+    date_parser::parse(&format!("{date} {}:{}:{seconds}", part(8, 10), part(10, 12)), now_us)
 }
 
 pub(super) async fn touch(process: Process) -> ToolResult {
-    let options = process.options(&TOUCH).await?;
+    let options = process.parse_options(&TOUCH).await?;
     if options.operands.is_empty() {
-        return missing_operand(&process, "file operand").await;
+        return report_missing_operand(&process, "file operand").await;
     }
     let now_us = process.kernel.wall_us();
-    let given = match (options.value('d'), options.value('t'), options.bytes('r')) {
+    let given = match (options.value('d'), options.value('t'), options.value_bytes('r')) {
         (Some(text), ..) => {
-            when::parse(&text, now_us).ok_or(format!("invalid date format ‘{text}’"))
+            date_parser::parse(&text, now_us).ok_or(format!("invalid date format ‘{text}’"))
         }
-        (_, Some(text), _) => stamp(&text, now_us).ok_or(format!("invalid date format ‘{text}’")),
-        (.., Some(name)) => match process.files().node(&process.path(name)) {
+        (_, Some(text), _) => {
+            parse_timestamp(&text, now_us).ok_or(format!("invalid date format ‘{text}’"))
+        }
+        (.., Some(name)) => match process.files().node(&process.absolute_path(name)) {
             Ok(node) => Ok(i64::try_from(node.modified_us()).unwrap_or(i64::MAX)),
             Err(error) => Err(format!("failed to get attributes of '{name}': {error}")),
         },
@@ -60,7 +62,7 @@ pub(super) async fn touch(process: Process) -> ToolResult {
     };
     let mut status = 0;
     for name in &options.operands {
-        let path = process.path(name);
+        let path = process.absolute_path(name);
         let files = process.files();
         let opened = match files.node(&path) {
             Ok(node) if node.owner.id == process.user.id && !process.user.is_root() => Ok(()),
@@ -74,7 +76,7 @@ pub(super) async fn touch(process: Process) -> ToolResult {
         }
         // With `-a` alone only the time of the last access would change, which is not kept.
         if !options.has('a') || options.has('m') {
-            let _ = process.files().set_time(&path, time_us);
+            let _ = process.files().set_mtime(&path, time_us);
         }
     }
     Ok(status)

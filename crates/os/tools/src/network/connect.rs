@@ -8,10 +8,10 @@ use posix::{CallResult, Process};
 use proto::Metadata;
 
 /// The time after which Linux gives up on a connection whose packets are dropped.
-pub(super) const CONNECT_US: u64 = 130_000_000;
+pub(super) const CONNECT_TIMEOUT_US: u64 = 130_000_000;
 
 /// Awaits a future. Returns `None` after `us`, if that is given.
-pub(super) async fn limited<T>(
+pub(super) async fn with_timeout<T>(
     process: &Process,
     us: Option<u64>,
     future: impl Future<Output = T>,
@@ -26,8 +26,8 @@ pub(super) async fn limited<T>(
 }
 
 /// Whether something listens at `address`. Returns `None` if there is no answer within `us`.
-pub(super) async fn is_open(process: &Process, address: &str, us: u64) -> Option<bool> {
+pub(super) async fn is_port_open(process: &Process, address: &str, us: u64) -> Option<bool> {
     let call =
         process.kernel.call(address, proto::http::CONNECT, Metadata::default(), Bytes::new());
-    Some(limited(process, Some(us), call).await? != CallResult::Refused)
+    Some(with_timeout(process, Some(us), call).await? != CallResult::Refused)
 }

@@ -2,25 +2,26 @@
 
 use posix::{Options, Process, ToolResult};
 
-pub(super) const GETENT: Options =
-    Options::new(&[]).without("A --no-addrconfig i --no-idn s --service --usage V").with_status(64);
+pub(super) const GETENT: Options = Options::new(&[])
+    .with_unsupported("A --no-addrconfig i --no-idn s --service --usage V")
+    .with_status(64);
 
 const HINT: &str = "Try `getent --help' or `getent --usage' for more information.\n";
-const ABSENT: &str = "ahostsv6 aliases ethers gshadow initgroups netgroup networks protocols rpc \
+const UNSUPPORTED_DATABASES: &str = "ahostsv6 aliases ethers gshadow initgroups netgroup networks protocols rpc \
     services shadow";
 
-fn read(process: &Process, path: &str) -> String {
+fn read_file(process: &Process, path: &str) -> String {
     let bytes = process.files().read(path.as_bytes()).unwrap_or_default();
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
 /// The lines of `/etc/hosts`: an address and at least one name.
-pub(super) fn hosts(process: &Process) -> Vec<(String, Vec<String>)> {
+pub(super) fn read_hosts(process: &Process) -> Vec<(String, Vec<String>)> {
     let entry = |line: &str| {
         let mut words = line.split('#').next()?.split_whitespace().map(String::from);
         Some((words.next()?, words.collect::<Vec<_>>())).filter(|(_, names)| !names.is_empty())
     };
-    let mut all: Vec<_> = read(process, "/etc/hosts").lines().filter_map(entry).collect();
+    let mut all: Vec<_> = read_file(process, "/etc/hosts").lines().filter_map(entry).collect();
     if !all.iter().any(|(_, names)| names.iter().any(|name| name == "localhost")) {
         all.push(("127.0.0.1".into(), vec!["localhost".into()]));
     }
@@ -28,7 +29,7 @@ pub(super) fn hosts(process: &Process) -> Vec<(String, Vec<String>)> {
 }
 
 pub(super) async fn getent(process: Process) -> ToolResult {
-    let words = posix::texts(&process.options(&GETENT).await?.operands);
+    let words = posix::to_strings(&process.parse_options(&GETENT).await?.operands);
     let Some((database, keys)) = words.split_first() else {
         return process.fail(1, format!("wrong number of arguments\n{}", HINT.trim_end())).await;
     };
@@ -46,25 +47,25 @@ pub(super) async fn getent(process: Process) -> ToolResult {
                 names.push(address);
                 (names, text)
             };
-            hosts(&process).into_iter().map(entry).collect()
+            read_hosts(&process).into_iter().map(entry).collect()
         }
         "passwd" | "group" => {
             let entry = |line: &str| {
                 let name_and_id = line.split(':').step_by(2).take(2).map(String::from);
                 (name_and_id.collect(), format!("{line}\n"))
             };
-            read(&process, &format!("/etc/{database}")).lines().map(entry).collect()
+            read_file(&process, &format!("/etc/{database}")).lines().map(entry).collect()
         }
-        _ if ABSENT.split(' ').any(|absent| absent == database) => {
+        _ if UNSUPPORTED_DATABASES.split(' ').any(|absent| absent == database) => {
             return process.fail(1, format!("{database}: not in this lab")).await;
         }
         _ => {
-            process.err(format!("Unknown database: {database}\n{HINT}")).await?;
+            process.eprint(format!("Unknown database: {database}\n{HINT}")).await?;
             return Ok(1);
         }
     };
     if keys.is_empty() {
-        process.out(entries.into_iter().map(|(_, text)| text).collect::<String>()).await?;
+        process.print(entries.into_iter().map(|(_, text)| text).collect::<String>()).await?;
         return Ok(0);
     }
     let mut status = 0;
@@ -73,7 +74,7 @@ pub(super) async fn getent(process: Process) -> ToolResult {
             own == key || database.contains("hosts") && own.eq_ignore_ascii_case(key)
         };
         match entries.iter().find(|(own, _)| own.iter().any(is_key)) {
-            Some((_, text)) => process.out(text).await?,
+            Some((_, text)) => process.print(text).await?,
             None => status = 2,
         }
     }

@@ -21,25 +21,25 @@ struct Style {
 }
 
 pub(super) async fn ip(process: Process) -> ToolResult {
-    let words = process.texts();
+    let words = process.text_arguments();
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     let addresses = process.kernel.addresses(process.kernel.name());
     let mut addresses = addresses.iter().filter_map(|address| address.parse::<Ipv4Addr>().ok());
     match run(&words, addresses.find(|address| !address.is_loopback()), process.user.id) {
-        Ok(text) => process.out(text).await.map(|()| 0),
-        Err((status, text)) => process.err(text + "\n").await.map(|()| status),
+        Ok(text) => process.print(text).await.map(|()| 0),
+        Err((status, text)) => process.eprint(text + "\n").await.map(|()| status),
     }
 }
 
 /// The exit status and the message.
 type Failure = (i32, String);
 
-fn absent(what: &str) -> Failure {
-    (1, format!("ip: {what}: not in this lab"))
+fn unsupported_error(feature: &str) -> Failure {
+    (1, format!("ip: {feature}: not in this lab"))
 }
 
 /// Whether `word` abbreviates `name`.
-fn is(word: &str, name: &str) -> bool {
+fn is_abbreviation(word: &str, name: &str) -> bool {
     !word.is_empty() && name.starts_with(word)
 }
 
@@ -51,15 +51,18 @@ fn run(mut words: &[&str], own: Option<Ipv4Addr>, user: u32) -> Result<String, F
         words = rest;
         match (option.trim_start_matches('-'), rest) {
             ("4", _) => style.inet_only = true,
-            (name, ["inet", rest @ ..]) if is(name, "family") => {
+            (name, ["inet", rest @ ..]) if is_abbreviation(name, "family") => {
                 (style.inet_only, words) = (true, rest)
             }
-            (name, _) if is(name, "oneline") => style.one_line = true,
-            (name, _) if name.len() > 1 && is(name, "brief") => style.brief = true,
+            (name, _) if is_abbreviation(name, "oneline") => style.one_line = true,
+            (name, _) if name.len() > 1 && is_abbreviation(name, "brief") => style.brief = true,
             (name, _)
-                if ["color", "family"].iter().chain(&OTHER_OPTIONS).any(|it| is(name, it)) =>
+                if ["color", "family"]
+                    .iter()
+                    .chain(&OTHER_OPTIONS)
+                    .any(|it| is_abbreviation(name, it)) =>
             {
-                return Err(absent(option));
+                return Err(unsupported_error(option));
             }
             _ => return Err((255, format!("Option \"{option}\" is unknown, try \"ip -help\"."))),
         }
@@ -67,44 +70,56 @@ fn run(mut words: &[&str], own: Option<Ipv4Addr>, user: u32) -> Result<String, F
     let [object, words @ ..] = words else {
         return Err((255, "Usage: ip [ OPTIONS ] OBJECT { COMMAND | help }".into()));
     };
-    if !["address", "route", "link"].iter().any(|name| is(object, name)) {
-        return Err(match OTHER_OBJECTS.iter().any(|name| is(object, name)) {
-            true => absent(object),
+    if !["address", "route", "link"].iter().any(|name| is_abbreviation(object, name)) {
+        return Err(match OTHER_OBJECTS.iter().any(|name| is_abbreviation(object, name)) {
+            true => unsupported_error(object),
             false => (1, format!("Object \"{object}\" is unknown, try \"ip help\".")),
         });
     }
     let records = match words {
-        [get, "to", target] | [get, target] if is(object, "route") && is(get, "get") => {
-            vec![route_to(target, own, user)?]
+        [get, "to", target] | [get, target]
+            if is_abbreviation(object, "route") && is_abbreviation(get, "get") =>
+        {
+            vec![format_route_to(target, own, user)?]
         }
-        [command, ..] if !["show", "list", "lst", "ls"].iter().any(|name| is(command, name)) => {
-            return Err(absent(&format!("{object} {command}")));
+        [command, ..]
+            if !["show", "list", "lst", "ls"].iter().any(|name| is_abbreviation(command, name)) =>
+        {
+            return Err(unsupported_error(&format!("{object} {command}")));
         }
-        _ if is(object, "route") => routes(words.get(1..).unwrap_or_default(), own)?,
-        _ => devices(words.get(1..).unwrap_or_default(), own, is(object, "link"), &style)?,
+        _ if is_abbreviation(object, "route") => {
+            list_routes(words.get(1..).unwrap_or_default(), own)?
+        }
+        _ => list_devices(
+            words.get(1..).unwrap_or_default(),
+            own,
+            is_abbreviation(object, "link"),
+            &style,
+        )?,
     };
     let separator = if style.one_line { "\\" } else { "\n" };
     Ok(records.iter().map(|record| record.replace('\n', separator) + "\n").collect())
 }
 
 /// The address with this last byte in the network of `own`.
-fn in_network(own: Ipv4Addr, last: u8) -> Ipv4Addr {
+fn subnet_address(own: Ipv4Addr, last: u8) -> Ipv4Addr {
     let [a, b, c, _] = own.octets();
     Ipv4Addr::new(a, b, c, last)
 }
 
-fn routes(filter: &[&str], own: Option<Ipv4Addr>) -> Result<Vec<String>, Failure> {
+fn list_routes(filter: &[&str], own: Option<Ipv4Addr>) -> Result<Vec<String>, Failure> {
     let Some(own) = own else { return Ok(Vec::new()) };
-    let default = format!("default via {} dev eth0 ", in_network(own, 1));
-    let local = format!("{}/24 dev eth0 proto kernel scope link src {own} ", in_network(own, 0));
+    let default = format!("default via {} dev eth0 ", subnet_address(own, 1));
+    let local =
+        format!("{}/24 dev eth0 proto kernel scope link src {own} ", subnet_address(own, 0));
     match filter {
         [] => Ok(vec![default, local]),
         ["default" | "0/0" | "0.0.0.0/0"] | ["to", "default"] => Ok(vec![default]),
-        _ => Err(absent(&filter.join(" "))),
+        _ => Err(unsupported_error(&filter.join(" "))),
     }
 }
 
-fn route_to(text: &str, own: Option<Ipv4Addr>, user: u32) -> Result<String, Failure> {
+fn format_route_to(text: &str, own: Option<Ipv4Addr>, user: u32) -> Result<String, Failure> {
     // Missing bytes are zero, as in `ip route get 1`.
     let padded = text.to_string() + &".0".repeat(3usize.saturating_sub(text.matches('.').count()));
     let wrong = |_| (1, format!("Error: any valid prefix is expected rather than \"{text}\"."));
@@ -114,13 +129,16 @@ fn route_to(text: &str, own: Option<Ipv4Addr>, user: u32) -> Result<String, Fail
         return Ok(format!("local {target} dev lo src {source} uid {user} \n    cache <local> "));
     }
     let own = own.ok_or((2, "RTNETLINK answers: Network is unreachable".to_string()))?;
-    let gateway = in_network(own, 1);
-    let via =
-        if in_network(target, 1) == gateway { String::new() } else { format!(" via {gateway}") };
+    let gateway = subnet_address(own, 1);
+    let via = if subnet_address(target, 1) == gateway {
+        String::new()
+    } else {
+        format!(" via {gateway}")
+    };
     Ok(format!("{target}{via} dev eth0 src {own} uid {user} \n    cache "))
 }
 
-fn devices(
+fn list_devices(
     mut filter: &[&str],
     own: Option<Ipv4Addr>,
     links_only: bool,
@@ -162,7 +180,7 @@ fn devices(
                     mac,
                     "ff",
                     format!("{address}/24"),
-                    format!(" brd {}", in_network(address, 255)),
+                    format!(" brd {}", subnet_address(address, 255)),
                 )
             }
         };

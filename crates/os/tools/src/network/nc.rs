@@ -4,7 +4,7 @@
 
 use posix::{Options, Process, ToolResult, flag, value};
 
-use super::connect::{CONNECT_US, is_open};
+use super::connect::{CONNECT_TIMEOUT_US, is_port_open};
 use super::{internet, ss};
 
 pub(super) const NC: Options = Options::new(&[
@@ -13,33 +13,33 @@ pub(super) const NC: Options = Options::new(&[
     flag('n', ""),
     value('w', ""),
     // All addresses are IPv4, and `-z` reads no input.
-    flag('4', "").idle(),
-    flag('d', "").idle(),
+    flag('4', "").ignored(),
+    flag('d', "").ignored(),
 ])
-.without("6 b C D F h I i k l M m N O P p q r S s T t U u V W X x Z");
+.with_unsupported("6 b C D F h I i k l M m N O P p q r S s T t U u V W X x Z");
 
 pub(super) async fn nc(process: Process) -> ToolResult {
-    let options = process.options(&NC).await?;
-    let words = posix::texts(&options.operands);
+    let options = process.parse_options(&NC).await?;
+    let words = posix::to_strings(&options.operands);
     let Some((host, ranges)) = words.split_first().filter(|(_, ranges)| !ranges.is_empty()) else {
-        process.err("usage: nc [-nvz] [-w timeout] [destination] [port]\n").await?;
+        process.eprint("usage: nc [-nvz] [-w timeout] [destination] [port]\n").await?;
         return Ok(1);
     };
     if !options.has('z') {
         return process.fail(1, "sending data: not in this lab; -z checks a port").await;
     }
     let timeout_us = match options.value('w').map(|text| (text.parse::<u32>(), text)) {
-        None | Some((Ok(0), _)) => CONNECT_US,
+        None | Some((Ok(0), _)) => CONNECT_TIMEOUT_US,
         Some((Ok(seconds), _)) => u64::from(seconds) * 1_000_000,
         Some((Err(_), text)) => return process.fail(1, format!("timeout invalid: {text}")).await,
     };
-    if internet::is_outside(&process, host) {
-        return process.fail(1, internet::absent(host)).await;
+    if internet::is_public_host(&process, host) {
+        return process.fail(1, internet::not_served_error(host)).await;
     }
     let mut status = 1;
     for range in ranges {
         let (first, last) = range.split_once('-').unwrap_or((range, range));
-        let (first, last) = match (port(first), port(last)) {
+        let (first, last) = match (parse_port(first), parse_port(last)) {
             (Ok(first), Ok(last)) => (first, last),
             (Err(why), _) | (_, Err(why)) => return process.fail(1, why).await,
         };
@@ -53,28 +53,29 @@ pub(super) async fn nc(process: Process) -> ToolResult {
         let shown = if address == *host { address.clone() } else { format!("{host} ({address})") };
         for port in first.min(last)..=first.max(last) {
             let failed = format!("nc: connect to {shown} port {port} (tcp)");
-            let text = match is_open(&process, &format!("{address}:{port}"), timeout_us).await {
+            let text = match is_port_open(&process, &format!("{address}:{port}"), timeout_us).await
+            {
                 Some(true) => {
                     status = 0;
-                    let service = ss::service(&port.to_string()).filter(|_| !options.has('n'));
+                    let service = ss::service_name(&port.to_string()).filter(|_| !options.has('n'));
                     let service = service.unwrap_or("*");
                     format!("Connection to {shown} {port} port [tcp/{service}] succeeded!\n")
                 }
                 Some(false) => format!("{failed} failed: Connection refused\n"),
-                None if timeout_us == CONNECT_US => {
+                None if timeout_us == CONNECT_TIMEOUT_US => {
                     format!("{failed} failed: Connection timed out\n")
                 }
                 None => format!("{failed} timed out: Operation now in progress\n"),
             };
             if options.has('v') {
-                process.err(text).await?;
+                process.eprint(text).await?;
             }
         }
     }
     Ok(status)
 }
 
-fn port(text: &str) -> Result<u16, String> {
+fn parse_port(text: &str) -> Result<u16, String> {
     match text.parse::<u64>() {
         Ok(0) => Err(format!("port number too small: {text}")),
         Ok(number) => u16::try_from(number).map_err(|_| format!("port number too large: {text}")),

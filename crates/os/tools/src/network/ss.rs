@@ -22,9 +22,9 @@ pub(super) const SS: Options = Options::new(&[
     flag('u', "udp"),
     flag('x', "unix"),
     flag('w', "raw"),
-    flag('O', "oneline").idle(),
+    flag('O', "oneline").ignored(),
 ])
-.without(
+.with_unsupported(
     "V --version r --resolve B --bound-inactive o --options e --extended m --memory T --threads i --info --tipcinfo \
      --cgroup --tos b --bpf E --events Z --context z --contexts N --net 0 --packet d --dccp S --sctp --tipc --vsock \
      --xdp M --mptcp K --kill f --family A --query --socket D --diag F --filter --inet-sockopt h",
@@ -53,25 +53,29 @@ const COLUMNS: [(&str, bool, &str); 9] = [
 type Row = [String; COLUMNS.len()];
 
 pub(super) async fn ss(process: Process) -> ToolResult {
-    let options = process.options(&SS).await?;
+    let options = process.parse_options(&SS).await?;
     if let Some(word) = options.operands.first() {
         return process.fail(1, format!("a filter ({word}): not in this lab")).await;
     }
     let has = |letter| options.has(letter);
     let mut sockets = process.kernel.sockets().await;
     if has('s') {
-        process.out(summary(&sockets)).await?;
+        process.print(format_summary(&sockets)).await?;
         if !"tlaux".chars().any(has) {
             return Ok(0);
         }
     }
-    let of_both: BTreeSet<u16> =
-        sockets.iter().filter(|it| it.local.starts_with('*')).map(|it| port(&it.local)).collect();
+    let of_both: BTreeSet<u16> = sockets
+        .iter()
+        .filter(|it| it.local.starts_with('*'))
+        .map(|it| parse_port(&it.local))
+        .collect();
     for socket in &mut sockets {
         // On a dual-stack listener, IPv4 connections appear with IPv4-mapped IPv6 addresses.
-        if let Some(peer) = socket.peer.as_mut().filter(|_| of_both.contains(&port(&socket.local)))
+        if let Some(peer) =
+            socket.peer.as_mut().filter(|_| of_both.contains(&parse_port(&socket.local)))
         {
-            (socket.local, *peer) = (mapped(&socket.local), mapped(peer));
+            (socket.local, *peer) = (to_ipv4_mapped(&socket.local), to_ipv4_mapped(peer));
         }
     }
     let others = ['u', 'x', 'w'].into_iter().any(has);
@@ -81,21 +85,23 @@ pub(super) async fn ss(process: Process) -> ToolResult {
         let is_family = has('4') == has('6') || has('6') == is_new;
         is_wanted && is_family && (has('t') || !others)
     });
-    sockets.sort_by_key(|socket| (socket.peer.is_some(), port(&socket.local), socket.peer.clone()));
+    sockets.sort_by_key(|socket| {
+        (socket.peer.is_some(), parse_port(&socket.local), socket.peer.clone())
+    });
     let mut opened: BTreeMap<u32, u32> = BTreeMap::new();
     let rows: Vec<Row> = sockets
         .iter()
         .map(|socket| {
             let users = match socket.pid.filter(|_| has('p')) {
-                Some(pid) => users(&process, pid, &mut opened),
+                Some(pid) => format_users(&process, pid, &mut opened),
                 None => String::new(),
             };
-            row(socket, users, has('n'))
+            socket_row(socket, users, has('n'))
         })
         .collect();
     // The Netid column is omitted if only one socket type is selected.
     let first = usize::from(has('t') && !others);
-    process.out(table(&rows, first, !has('H'))).await?;
+    process.print(format_table(&rows, first, !has('H'))).await?;
     Ok(0)
 }
 
@@ -105,34 +111,34 @@ pub(super) fn is_ipv6(address: &str) -> bool {
 }
 
 /// The name of a well-known port.
-pub(super) fn service(port: &str) -> Option<&'static str> {
+pub(super) fn service_name(port: &str) -> Option<&'static str> {
     SERVICES.iter().find(|(own, _)| *own == port).map(|(_, name)| *name)
 }
 
-fn mapped(address: &str) -> String {
+fn to_ipv4_mapped(address: &str) -> String {
     let (ip, port) = address.rsplit_once(':').unwrap_or((address, ""));
     format!("[::ffff:{ip}]:{port}")
 }
 
-pub(super) fn port(address: &str) -> u16 {
+pub(super) fn parse_port(address: &str) -> u16 {
     address.rsplit_once(':').and_then(|(_, port)| port.parse().ok()).unwrap_or(0)
 }
 
-fn users(process: &Process, pid: u32, opened: &mut BTreeMap<u32, u32>) -> String {
-    let all = process.kernel.alive();
+fn format_users(process: &Process, pid: u32, opened: &mut BTreeMap<u32, u32>) -> String {
+    let all = process.kernel.live_processes();
     let Some(proc) = all.iter().find(|proc| proc.pid == pid) else { return String::new() };
     // Number from 3, after the standard descriptors.
     let descriptor = opened.entry(pid).or_insert(2);
     *descriptor += 1;
     // Linux truncates command names to this length.
-    let name: String = proc.program().chars().take(COMMAND_CHARS).collect();
+    let name: String = proc.program_name().chars().take(COMMAND_CHARS).collect();
     format!(" users:((\"{name}\",pid={pid},fd={descriptor}))")
 }
 
-fn row(socket: &Socket, users: String, in_numbers: bool) -> Row {
+fn socket_row(socket: &Socket, users: String, in_numbers: bool) -> Row {
     let parts = |address: &str| {
         let (host, port) = address.rsplit_once(':').unwrap_or((address, ""));
-        (format!("{host}:"), service(port).filter(|_| !in_numbers).unwrap_or(port).to_string())
+        (format!("{host}:"), service_name(port).filter(|_| !in_numbers).unwrap_or(port).to_string())
     };
     let everybody = if is_ipv6(&socket.local) { "*:*" } else { "0.0.0.0:*" };
     let (local, local_port) = parts(&socket.local);
@@ -146,7 +152,7 @@ fn row(socket: &Socket, users: String, in_numbers: bool) -> Row {
     ["tcp".into(), state.into(), waiting, backlog, local, local_port, peer, peer_port, users]
 }
 
-fn table(rows: &[Row], first: usize, with_heading: bool) -> String {
+fn format_table(rows: &[Row], first: usize, with_heading: bool) -> String {
     let heading: Row = COLUMNS.map(|(name, _, _)| name.into());
     let lines: Vec<&Row> = with_heading.then_some(&heading).into_iter().chain(rows).collect();
     let mut text = String::new();
@@ -166,7 +172,7 @@ fn table(rows: &[Row], first: usize, with_heading: bool) -> String {
     text
 }
 
-fn summary(sockets: &[Socket]) -> String {
+fn format_summary(sockets: &[Socket]) -> String {
     let estab = sockets.iter().filter(|socket| socket.peer.is_some()).count();
     let all = sockets.len();
     let new = sockets.iter().filter(|socket| is_ipv6(&socket.local)).count();
@@ -190,8 +196,8 @@ mod tests {
         let listens = |local: &str| Socket { local: local.into(), peer: None, pid: None };
         let users = " users:((\"etcd\",pid=25531,fd=5))";
         let rows = [
-            row(&listens("127.0.0.1:23800"), users.into(), true),
-            row(&listens("*:42380"), String::new(), true),
+            socket_row(&listens("127.0.0.1:23800"), users.into(), true),
+            socket_row(&listens("*:42380"), String::new(), true),
         ];
         // A bar ends a line whose last characters are spaces.
         let expected = "\
@@ -199,10 +205,10 @@ State  Recv-Q Send-Q Local Address:Port  Peer Address:PortProcess               
 LISTEN 0      4096       127.0.0.1:23800      0.0.0.0:*    users:((\"etcd\",pid=25531,fd=5))
 LISTEN 0      4096               *:42380            *:*                                   |
 ";
-        assert_eq!(table(&rows, 1, true), expected.replace('|', ""));
+        assert_eq!(format_table(&rows, 1, true), expected.replace('|', ""));
         let expected =
             "LISTEN 0      4096   127.0.0.1:23800 0.0.0.0:* users:((\"etcd\",pid=25531,fd=5))\n";
-        assert_eq!(table(&rows[..1], 1, false), expected);
+        assert_eq!(format_table(&rows[..1], 1, false), expected);
         let expected = "\
 Total: 1
 TCP:   1 (estab 0, closed 0, orphaned 0, timewait 0)
@@ -215,6 +221,6 @@ INET\t  1         1         0        |
 FRAG\t  0         0         0        |
 
 ";
-        assert_eq!(summary(&[listens("127.0.0.1:1")]), expected.replace('|', ""));
+        assert_eq!(format_summary(&[listens("127.0.0.1:1")]), expected.replace('|', ""));
     }
 }

@@ -4,7 +4,7 @@
 //! dialogue with which `adduser` creates a regular user.
 
 use posix::{
-    Account, Files, GROUP, Given, GroupAccount, Options, PASSWD, Process, ToolResult, User,
+    Account, Files, GROUP, GroupAccount, Options, PASSWD, ParsedArgs, Process, ToolResult, User,
     accounts, flag, groups, value,
 };
 
@@ -21,9 +21,9 @@ pub(super) const USERADD: Options = Options::new(&[
     flag('U', "user-group"),
     flag('N', "no-user-group"),
     // There is no lastlog.
-    flag('l', "no-log-init").idle(),
+    flag('l', "no-log-init").ignored(),
 ])
-.without("b --base-dir --badname --btrfs-subvolume-home D --defaults e --expiredate f --inactive F --add-subids-for-system h k --skel K --key o --non-unique p --password R --root P --prefix Z --selinux-user")
+.with_unsupported("b --base-dir --badname --btrfs-subvolume-home D --defaults e --expiredate f --inactive F --add-subids-for-system h k --skel K --key o --non-unique p --password R --root P --prefix Z --selinux-user")
 .with_status(2);
 
 pub(super) const USERMOD: Options = Options::new(&[
@@ -34,20 +34,20 @@ pub(super) const USERMOD: Options = Options::new(&[
     value('G', "groups"),
     value('s', "shell"),
 ])
-.without("b --badname e --expiredate f --inactive h l --login L --lock m --move-home o --non-unique p --password P --prefix r --remove R --root u --uid U --unlock v --add-subuids V --del-subuids w --add-subgids W --del-subgids Z --selinux-user")
+.with_unsupported("b --badname e --expiredate f --inactive h l --login L --lock m --move-home o --non-unique p --password P --prefix r --remove R --root u --uid U --unlock v --add-subuids V --del-subuids w --add-subgids W --del-subgids Z --selinux-user")
 .with_status(2);
 
 pub(super) const USERDEL: Options = Options::new(&[flag('f', "force"), flag('r', "remove")])
-    .without("h R --root P --prefix Z --selinux-user")
+    .with_unsupported("h R --root P --prefix Z --selinux-user")
     .with_status(2);
 
 pub(super) const GROUPADD: Options =
     Options::new(&[flag('f', "force"), value('g', "gid"), flag('r', "system")])
-        .without("h K --key o --non-unique p --password R --root P --prefix U --users")
+        .with_unsupported("h K --key o --non-unique p --password R --root P --prefix U --users")
         .with_status(2);
 
 pub(super) const GROUPDEL: Options =
-    Options::new(&[]).without("h R --root P --prefix f --force").with_status(2);
+    Options::new(&[]).with_unsupported("h R --root P --prefix f --force").with_status(2);
 
 /// The letters are those of the same options of `useradd`.
 pub(super) const ADDUSER: Options = Options::new(&[
@@ -62,11 +62,11 @@ pub(super) const ADDUSER: Options = Options::new(&[
     value('c', "comment").long_only(),
     flag('M', "no-create-home").long_only(),
     // There are no passwords, and nothing is printed anyway.
-    flag('p', "disabled-password").long_only().idle(),
-    flag('p', "disabled-login").long_only().idle(),
-    flag('q', "quiet").idle(),
+    flag('p', "disabled-password").long_only().ignored(),
+    flag('p', "disabled-login").long_only().ignored(),
+    flag('q', "quiet").ignored(),
 ])
-.without("--add-extra-groups --allow-all-names --allow-bad-names --conf --debug --firstgid --firstuid --lastgid --lastuid --verbose");
+.with_unsupported("--add-extra-groups --allow-all-names --allow-bad-names --conf --debug --firstgid --firstuid --lastgid --lastuid --verbose");
 
 /// System IDs count down from the first value, and regular ones up from the second.
 const SYSTEM_ID_MAX: u32 = 999;
@@ -78,7 +78,7 @@ const NOGROUP: u32 = 65534;
 type Failure = (i32, String);
 
 pub(super) async fn edit_accounts(process: Process) -> ToolResult {
-    let program = process.program().into_owned();
+    let program = process.program_name().into_owned();
     let (table, operand) = match &*program {
         "useradd" => (&USERADD, "LOGIN"),
         "usermod" => (&USERMOD, "LOGIN"),
@@ -87,9 +87,9 @@ pub(super) async fn edit_accounts(process: Process) -> ToolResult {
         "groupdel" => (&GROUPDEL, "GROUP"),
         _ => (&ADDUSER, "NAME"),
     };
-    let options = process.options(table).await?;
+    let options = process.parse_options(table).await?;
     let database = Database { files: process.files(), options: &options };
-    let names = posix::texts(&options.operands);
+    let names = posix::to_strings(&options.operands);
     let done = match (&*program, &names[..]) {
         _ if !process.user.is_root() => {
             let (status, file) = if operand == "GROUP" { (10, GROUP) } else { (1, PASSWD) };
@@ -105,11 +105,11 @@ pub(super) async fn edit_accounts(process: Process) -> ToolResult {
         ("groupdel", [name]) => database.delete_group(name),
         ("adduser", [name]) => database.add_system_user(name),
         ("adduser", [name, group]) => {
-            database.user(name).and_then(|_| database.join(name, group, true))
+            database.user(name).and_then(|_| database.join_groups(name, group, true))
         }
         _ => {
             return process
-                .err(format!("Usage: {program} [options] {operand}\n"))
+                .eprint(format!("Usage: {program} [options] {operand}\n"))
                 .await
                 .map(|()| 2);
         }
@@ -123,7 +123,7 @@ pub(super) async fn edit_accounts(process: Process) -> ToolResult {
 /// The two files, and the options of the command that edits them.
 struct Database<'a> {
     files: &'a dyn Files,
-    options: &'a Given,
+    options: &'a ParsedArgs,
 }
 
 impl Database<'_> {
@@ -133,11 +133,12 @@ impl Database<'_> {
     }
 
     fn group(&self, name: &str) -> Result<GroupAccount, Failure> {
-        posix::group(self.files, name).ok_or_else(|| (6, format!("group '{name}' does not exist")))
+        posix::find_group(self.files, name)
+            .ok_or_else(|| (6, format!("group '{name}' does not exist")))
     }
 
     /// Rewrites a file. `change` gets the fields of all lines.
-    fn edit(&self, path: &str, change: &dyn Fn(&mut Vec<Vec<String>>)) -> Result<(), Failure> {
+    fn edit_file(&self, path: &str, change: &dyn Fn(&mut Vec<Vec<String>>)) -> Result<(), Failure> {
         let text = self.files.read(path.as_bytes()).unwrap_or_default();
         let fields = |line: &str| line.split(':').map(String::from).collect();
         let mut lines: Vec<Vec<String>> =
@@ -148,8 +149,8 @@ impl Database<'_> {
         written.map_err(|error| (1, format!("cannot open {path}: {error}")))
     }
 
-    fn append(&self, path: &str, line: String) -> Result<(), Failure> {
-        self.edit(path, &|lines| lines.push(vec![line.clone()]))
+    fn append_line(&self, path: &str, line: String) -> Result<(), Failure> {
+        self.edit_file(path, &|lines| lines.push(vec![line.clone()]))
     }
 
     /// The ID given with an option, or else the next free one. `kind` is `user` or `group`.
@@ -174,7 +175,7 @@ impl Database<'_> {
     }
 
     /// The value of an option that goes into a field of `/etc/passwd`.
-    fn field(&self, letter: char, name: &str) -> Result<Option<String>, Failure> {
+    fn passwd_field_option(&self, letter: char, name: &str) -> Result<Option<String>, Failure> {
         match self.options.value(letter) {
             Some(text) if text.contains([':', '\n']) => {
                 Err((3, format!("invalid {name} '{text}'")))
@@ -227,27 +228,27 @@ impl Database<'_> {
         }
         let taken: Vec<u32> = accounts(self.files).iter().map(|account| account.user.id).collect();
         let id = self.new_id('u', "user", &taken)?;
-        let comment = self.field('c', "comment")?.unwrap_or_default();
-        let home = self.field('d', "home directory")?.unwrap_or(home);
-        let shell = self.field('s', "shell")?.unwrap_or_else(|| shell.into());
+        let comment = self.passwd_field_option('c', "comment")?.unwrap_or_default();
+        let home = self.passwd_field_option('d', "home directory")?.unwrap_or(home);
+        let shell = self.passwd_field_option('s', "shell")?.unwrap_or_else(|| shell.into());
         let group = match given_group.map(|group| group.id).or(group) {
             Some(group) => group,
             None => {
                 let taken = self.group_ids();
                 let group =
                     if taken.contains(&id) { self.new_id('g', "group", &taken)? } else { id };
-                self.append(GROUP, format!("{name}:x:{group}:"))?;
+                self.append_line(GROUP, format!("{name}:x:{group}:"))?;
                 group
             }
         };
-        self.append(PASSWD, format!("{name}:x:{id}:{group}:{comment}:{home}:{shell}"))?;
-        let home = posix::path::normal(b"/", home);
+        self.append_line(PASSWD, format!("{name}:x:{id}:{group}:{comment}:{home}:{shell}"))?;
+        let home = posix::path::normalise(b"/", home);
         if creates_home && !self.files.exists(&home) {
-            let made = self.files.make_dirs(&home, User::ROOT);
-            let owned = made.and_then(|()| self.files.set_owner(&home, User { id, group }));
+            let created = self.files.make_dirs(&home, User::ROOT);
+            let owned = created.and_then(|()| self.files.set_owner(&home, User { id, group }));
             owned.map_err(|_| (12, format!("cannot create directory {home}")))?;
         }
-        self.options.value('G').map_or(Ok(()), |list| self.join(name, &list, true))
+        self.options.value('G').map_or(Ok(()), |list| self.join_groups(name, &list, true))
     }
 
     fn check_groups(&self) -> Result<(), Failure> {
@@ -259,11 +260,11 @@ impl Database<'_> {
 
     /// Adds a user to a comma-separated list of groups. Unless it `appends`, the user leaves all
     /// others.
-    fn join(&self, name: &str, list: &str, appends: bool) -> Result<(), Failure> {
+    fn join_groups(&self, name: &str, list: &str, appends: bool) -> Result<(), Failure> {
         let wanted =
             list.split(',').filter(|group| !group.is_empty()).map(|group| self.group(group));
         let wanted = wanted.collect::<Result<Vec<_>, _>>()?;
-        self.edit(GROUP, &|lines| {
+        self.edit_file(GROUP, &|lines| {
             for fields in lines {
                 let [group, _, _, members] = &mut fields[..] else { continue };
                 let mut names: Vec<&str> = members.split(',').filter(|it| !it.is_empty()).collect();
@@ -289,29 +290,34 @@ impl Database<'_> {
         let group = self.options.value('g').map(|group| self.group(&group)).transpose()?;
         let changes = [
             group.map(|group| group.id.to_string()),
-            self.field('c', "field")?,
-            self.field('d', "field")?,
-            self.field('s', "shell")?,
+            self.passwd_field_option('c', "field")?,
+            self.passwd_field_option('d', "field")?,
+            self.passwd_field_option('s', "shell")?,
         ];
-        self.edit(PASSWD, &|lines| {
+        self.edit_file(PASSWD, &|lines| {
             for fields in lines.iter_mut().filter(|fields| fields[0] == name) {
                 for (field, change) in fields.iter_mut().skip(3).zip(&changes) {
                     field.clone_from(change.as_ref().unwrap_or(&field.clone()));
                 }
             }
         })?;
-        self.options.value('G').map_or(Ok(()), |list| self.join(name, &list, self.options.has('a')))
+        self.options
+            .value('G')
+            .map_or(Ok(()), |list| self.join_groups(name, &list, self.options.has('a')))
     }
 
     fn delete_user(&self, process: &Process, name: &str) -> Result<(), Failure> {
         let account = self.user(name)?;
-        let running =
-            process.kernel.alive().into_iter().find(|proc| proc.user().id == account.user.id);
+        let running = process
+            .kernel
+            .live_processes()
+            .into_iter()
+            .find(|proc| proc.user().id == account.user.id);
         if let Some(proc) = running.filter(|_| !self.options.has('f')) {
             return Err((8, format!("user {name} is currently used by process {}", proc.pid)));
         }
-        self.edit(PASSWD, &|lines| lines.retain(|fields| fields[0] != name))?;
-        self.join(name, "", false)?;
+        self.edit_file(PASSWD, &|lines| lines.retain(|fields| fields[0] != name))?;
+        self.join_groups(name, "", false)?;
         if self
             .group(name)
             .is_ok_and(|group| group.id == account.user.group && group.members.is_empty())
@@ -319,7 +325,7 @@ impl Database<'_> {
             // The group stays if it is another user's primary group.
             let _ = self.delete_group(name);
         }
-        let home = posix::path::normal(b"/", &account.home);
+        let home = posix::path::normalise(b"/", &account.home);
         let is_own = self.files.node(&home).is_ok_and(|node| node.owner.id == account.user.id);
         if self.options.has('r') && is_own {
             self.files
@@ -343,7 +349,7 @@ impl Database<'_> {
                     Err((4, _)) if self.options.has('f') => self.new_id('\0', "group", &taken)?,
                     id => id?,
                 };
-                self.append(GROUP, format!("{name}:x:{id}:"))
+                self.append_line(GROUP, format!("{name}:x:{id}:"))
             }
         }
     }
@@ -354,7 +360,7 @@ impl Database<'_> {
             Some(user) => {
                 Err((8, format!("cannot remove the primary group of user '{}'", user.name)))
             }
-            None => self.edit(GROUP, &|lines| lines.retain(|fields| fields[0] != group.name)),
+            None => self.edit_file(GROUP, &|lines| lines.retain(|fields| fields[0] != group.name)),
         }
     }
 }

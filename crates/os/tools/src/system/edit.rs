@@ -22,19 +22,19 @@ pub(super) async fn edit(process: Process) -> ToolResult {
         [] => return process.fail(1, "a file name is required in this lab").await,
         _ => return process.fail(1, "one file at a time in this lab").await,
     };
-    let path = process.path(&name);
+    let path = process.absolute_path(&name);
     let files = process.files();
-    let text = match read(&process, &path) {
+    let text = match read_file(&process, &path) {
         Ok(text) => Some(text),
         Err(NOT_FOUND) if files.is_dir(path::parent(&path)) => None,
         Err(error) => return process.fail(1, format!("{name}: {error}")).await,
     };
-    let home = process.env.get("HOME").map(|home| process.path(format!("{home}/.vimrc")));
+    let home = process.env.get("HOME").map(|home| process.absolute_path(format!("{home}/.vimrc")));
     let launch = Launch {
-        program: process.program().into_owned(),
+        program: process.program_name().into_owned(),
         name: name.text().into_owned(),
         options,
-        vimrc: home.and_then(|vimrc| read(&process, &vimrc).ok()).unwrap_or_default(),
+        vimrc: home.and_then(|vimrc| read_file(&process, &vimrc).ok()).unwrap_or_default(),
         is_new: text.is_none(),
         is_writable: match text {
             Some(_) => files.access(&path, WRITE).is_ok(),
@@ -46,12 +46,14 @@ pub(super) async fn edit(process: Process) -> ToolResult {
         let (process, path, status) = (process.clone(), path.clone(), status.clone());
         move |request| {
             let reply = match request {
-                Request::Read { name } => read(&process, &process.path(name)).map(Reply::Text),
+                Request::Read { name } => {
+                    read_file(&process, &process.absolute_path(name)).map(Reply::Text)
+                }
                 Request::Write { name, text, mode } => {
-                    let target = process.path(name);
+                    let target = process.absolute_path(name);
                     let is_own_file = mode == WriteMode::Create && target == path;
                     let mode = if is_own_file { WriteMode::Overwrite } else { mode };
-                    write(&process, &target, text.as_bytes(), mode)
+                    write_file(&process, &target, text.as_bytes(), mode)
                 }
                 Request::Fail => {
                     status.set(1);
@@ -72,12 +74,12 @@ pub(super) async fn edit(process: Process) -> ToolResult {
 
 /// Separates options, including their values, from file names.
 fn split_arguments(process: &Process) -> (Vec<String>, Vec<ByteString>) {
-    let with_value: &[&str] = match &*process.program() {
+    let with_value: &[&str] = match &*process.program_name() {
         "nano" => &["-T"],
         _ => &["-c", "-u", "--cmd"],
     };
     let (mut options, mut names) = (Vec::new(), Vec::new());
-    let mut words = process.words().iter();
+    let mut words = process.arguments().iter();
     while let Some(word) = words.next() {
         let text = word.text();
         if text == "--" {
@@ -93,7 +95,7 @@ fn split_arguments(process: &Process) -> (Vec<String>, Vec<ByteString>) {
     (options, names)
 }
 
-fn read(process: &Process, path: &[u8]) -> Result<String, FsError> {
+fn read_file(process: &Process, path: &[u8]) -> Result<String, FsError> {
     match process.files().kind(path)? {
         Kind::File(_) => {
             let text = String::from_utf8(process.files().read(path)?).ok();
@@ -104,7 +106,12 @@ fn read(process: &Process, path: &[u8]) -> Result<String, FsError> {
     }
 }
 
-fn write(process: &Process, path: &[u8], text: &[u8], mode: WriteMode) -> Result<Reply, FsError> {
+fn write_file(
+    process: &Process,
+    path: &[u8],
+    text: &[u8],
+    mode: WriteMode,
+) -> Result<Reply, FsError> {
     let files = process.files();
     let Ok(node) = files.node(path) else {
         return files.write(path, text, process.user).map(|()| Reply::Created);

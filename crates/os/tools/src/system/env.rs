@@ -2,7 +2,7 @@
 
 use posix::{DEPTH_MAX, Options, Process, ToolResult, flag, value};
 
-use crate::start::checked;
+use crate::start::check_executable;
 
 pub(super) const ENV: Options = Options::new(&[
     flag('i', "ignore-environment"),
@@ -10,15 +10,15 @@ pub(super) const ENV: Options = Options::new(&[
     value('u', "unset"),
     value('C', "chdir"),
 ])
-.without("S --split-string --block-signal --default-signal --ignore-signal --list-signal-handling v --debug")
-.in_front()
+.with_unsupported("S --split-string --block-signal --default-signal --ignore-signal --list-signal-handling v --debug")
+.stop_at_operand()
 .with_status(125);
 
 /// Runs a program inside this one.
-async fn nested(mut process: Process) -> i32 {
+async fn run_nested(mut process: Process) -> i32 {
     process.depth += 1;
     if process.depth >= DEPTH_MAX {
-        let _ = process.fail(254, posix::limits::NESTING.exceeded()).await;
+        let _ = process.fail(254, posix::limits::NESTING.exceeded_error()).await;
         return 254;
     }
     let kernel = process.kernel.clone();
@@ -26,7 +26,7 @@ async fn nested(mut process: Process) -> i32 {
 }
 
 pub(super) async fn env(mut process: Process) -> ToolResult {
-    let options = process.options(&ENV).await?;
+    let options = process.parse_options(&ENV).await?;
     let mut words = options.operands.clone();
     if options.has('i') || words.first().is_some_and(|word| *word == "-") {
         process.env.clear();
@@ -34,7 +34,7 @@ pub(super) async fn env(mut process: Process) -> ToolResult {
             words.remove(0);
         }
     }
-    for name in options.all('u') {
+    for name in options.all_values('u') {
         process.env.remove(&name);
     }
     while let Some(at) = words.first().and_then(|word| word.iter().position(|byte| *byte == b'=')) {
@@ -44,12 +44,12 @@ pub(super) async fn env(mut process: Process) -> ToolResult {
     if words.is_empty() {
         let end: &[u8] = if options.has('0') { b"\0" } else { b"\n" };
         for (name, value) in &process.env {
-            process.out([name.as_bytes(), b"=", value, end].concat()).await?;
+            process.print([name.as_bytes(), b"=", value, end].concat()).await?;
         }
         return Ok(0);
     }
-    if let Some(folder) = options.bytes('C') {
-        let path = process.path(folder);
+    if let Some(folder) = options.value_bytes('C') {
+        let path = process.absolute_path(folder);
         if !process.files().is_dir(&path) {
             let text = format!("cannot change directory to '{folder}': No such file or directory");
             return process.fail(125, text).await;
@@ -57,8 +57,8 @@ pub(super) async fn env(mut process: Process) -> ToolResult {
         process.cwd = path;
     }
     let command = Process { args: words, ..process.clone() };
-    if let Err(status) = checked(&process, &command).await {
+    if let Err(status) = check_executable(&process, &command).await {
         return Ok(status);
     }
-    Ok(nested(command).await)
+    Ok(run_nested(command).await)
 }

@@ -9,21 +9,21 @@ pub(super) const HOSTNAME: Options = Options::new(&[
     flag('i', "ip-address"),
     flag('I', "all-ip-addresses"),
 ])
-.without("a --alias A --all-fqdns b --boot d --domain F --file y --yp --nis");
+.with_unsupported("a --alias A --all-fqdns b --boot d --domain F --file y --yp --nis");
 
 /// `-x` keeps the scrollback, which the console's blocks do not have.
-pub(super) const CLEAR: Options = Options::new(&[flag('x', "").idle()]).without("T V");
+pub(super) const CLEAR: Options = Options::new(&[flag('x', "").ignored()]).with_unsupported("T V");
 
 pub(super) const WHOAMI: Options = Options::new(&[]);
 
 pub(super) async fn hostname(process: Process) -> ToolResult {
-    let name = process.program().into_owned();
+    let name = process.program_name().into_owned();
     let table = match &*name {
         "hostname" => &HOSTNAME,
         "whoami" => &WHOAMI,
         _ => &CLEAR,
     };
-    let options = process.options(table).await?;
+    let options = process.parse_options(table).await?;
     if let Some(word) = options.operands.first() {
         let text = match &*name {
             "hostname" => "the name cannot be set in this lab".into(),
@@ -38,9 +38,9 @@ pub(super) async fn hostname(process: Process) -> ToolResult {
             format!("{address}{}\n", if options.has('I') { " " } else { "" })
         }
         "hostname" => format!("{}\n", process.kernel.name()),
-        "whoami" => format!("{}\n", posix::name_of(process.files(), process.user)),
+        "whoami" => format!("{}\n", posix::user_name(process.files(), process.user)),
         _ => "\x1b[H\x1b[2J".into(),
     };
-    process.out(text).await?;
+    process.print(text).await?;
     Ok(0)
 }

@@ -1,7 +1,8 @@
 //! `id` and `groups`.
 
 use posix::{
-    Options, Process, ToolResult, User, account, flag, group_name, name_of, supplementary_groups,
+    Options, Process, ToolResult, User, find_account, flag, group_name, supplementary_groups,
+    user_name,
 };
 
 pub(super) const ID: Options = Options::new(&[
@@ -10,15 +11,15 @@ pub(super) const ID: Options = Options::new(&[
     flag('n', "name"),
     flag('u', "user"),
     // The real and effective IDs are always equal.
-    flag('r', "real").idle(),
+    flag('r', "real").ignored(),
 ])
-.without("a Z --context z --zero");
+.with_unsupported("a Z --context z --zero");
 
 pub(super) const GROUPS: Options = Options::new(&[]);
 
 pub(super) async fn id(process: Process) -> ToolResult {
-    let is_id = process.program() == "id";
-    let options = process.options(if is_id { &ID } else { &GROUPS }).await?;
+    let is_id = process.program_name() == "id";
+    let options = process.parse_options(if is_id { &ID } else { &GROUPS }).await?;
     let (choice, has_names) =
         if is_id { (options.last_of("ugG"), options.has('n')) } else { (Some('G'), true) };
     if choice.is_none() && has_names {
@@ -31,7 +32,7 @@ pub(super) async fn id(process: Process) -> ToolResult {
         let group = |id: u32| if has_names { group_name(files, id) } else { id.to_string() };
         let both = |id: u32| format!("{id}({})", group_name(files, id));
         match choice {
-            Some('u') if has_names => name_of(files, user),
+            Some('u') if has_names => user_name(files, user),
             Some('u') => user.id.to_string(),
             Some('g') => group(user.group),
             Some(_) => groups.map(group).collect::<Vec<_>>().join(" "),
@@ -40,23 +41,25 @@ pub(super) async fn id(process: Process) -> ToolResult {
                 format!(
                     "uid={}({}) gid={} groups={groups}",
                     user.id,
-                    name_of(files, user),
+                    user_name(files, user),
                     both(user.group)
                 )
             }
         }
     };
     if options.operands.is_empty() {
-        process.out(describe(process.user, &process.kernel.attributes().groups) + "\n").await?;
+        process.print(describe(process.user, &process.kernel.attributes().groups) + "\n").await?;
     }
     let mut status = 0;
-    for name in posix::texts(&options.operands) {
-        let Some(account) = account(files, &name) else {
+    for name in posix::to_strings(&options.operands) {
+        let Some(account) = find_account(files, &name) else {
             status = process.fail(1, format!("‘{name}’: no such user")).await?;
             continue;
         };
         let text = describe(account.user, &supplementary_groups(files, account.user));
-        process.out(if is_id { format!("{text}\n") } else { format!("{name} : {text}\n") }).await?;
+        process
+            .print(if is_id { format!("{text}\n") } else { format!("{name} : {text}\n") })
+            .await?;
     }
     Ok(status)
 }

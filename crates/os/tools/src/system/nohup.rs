@@ -1,21 +1,23 @@
 //! `nohup`: runs a command with SIGHUP ignored. Output is not redirected, since the terminal never
 //! hangs up.
 
-use posix::{Options, Process, ToolResult, Trap};
+use posix::{Disposition, Options, Process, ToolResult};
 
-use crate::start::checked;
+use crate::start::check_executable;
 
-pub(super) const NOHUP: Options = Options::new(&[]).in_front().with_status(125);
+pub(super) const NOHUP: Options = Options::new(&[]).stop_at_operand().with_status(125);
 
 pub(super) async fn nohup(process: Process) -> ToolResult {
-    let options = process.options(&NOHUP).await?;
+    let options = process.parse_options(&NOHUP).await?;
     if options.operands.is_empty() {
-        process.err("nohup: missing operand\nTry 'nohup --help' for more information.\n").await?;
+        process
+            .eprint("nohup: missing operand\nTry 'nohup --help' for more information.\n")
+            .await?;
         return Ok(125);
     }
     let command = process.child(options.operands);
-    command.proc.trap(1, Some(Trap::Ignored));
-    if let Err(status) = checked(&process, &command).await {
+    command.proc.set_disposition(1, Some(Disposition::Ignored));
+    if let Err(status) = check_executable(&process, &command).await {
         return Ok(status);
     }
     Ok(command.run().await.status())

@@ -1,6 +1,6 @@
 //! `pgrep` and `pkill`. A signal of `pkill` looks like options, so it is taken out before they are read.
 
-use posix::regex::finds;
+use posix::regex::is_match;
 use posix::{ByteString, Options, Process, SIGTERM, ToolResult, flag, signal_number, value};
 
 /// A placeholder letter for an option without a short form.
@@ -21,7 +21,7 @@ pub(super) const PGREP: Options = Options::new(&[
     value('u', "euid"),
     value('u', "uid").long_only(),
 ])
-.without(
+.with_unsupported(
     "w --lightweight g --pgroup G --group O --older s --session t --terminal U F --pidfile L \
      --logpidfile r --runstates A --ignore-ancestors --cgroup --ns --nslist h V",
 )
@@ -40,7 +40,7 @@ pub(super) const PKILL: Options = Options::new(&[
     value('u', "euid"),
     value('u', "uid").long_only(),
 ])
-.without(
+.with_unsupported(
     "q --queue g --pgroup G --group O --older s --session t --terminal U F --pidfile L --logpidfile r \
      --runstates A --ignore-ancestors --cgroup --ns --nslist h V",
 )
@@ -48,13 +48,13 @@ pub(super) const PKILL: Options = Options::new(&[
 
 pub(super) async fn pgrep(process: Process) -> ToolResult {
     let kills = process.name().ends_with("pkill");
-    let mut words = process.words().to_vec();
+    let mut words = process.arguments().to_vec();
     let mut signal = SIGTERM;
     let named = |word: &ByteString| signal_number(word.text().strip_prefix('-')?);
     if let Some(at) = words.iter().position(|word| kills && named(word).is_some()) {
         signal = named(&words.remove(at)).unwrap_or(SIGTERM);
     }
-    let options = process.options_of(&words, if kills { &PKILL } else { &PGREP }).await?;
+    let options = process.parse_options_from(&words, if kills { &PKILL } else { &PGREP }).await?;
     if let Some(name) = options.value(SIGNAL) {
         match signal_number(&name) {
             Some(number) => signal = number,
@@ -62,7 +62,7 @@ pub(super) async fn pgrep(process: Process) -> ToolResult {
         }
     }
     let has = |letter| options.has(letter);
-    let mut patterns = posix::texts(&options.operands);
+    let mut patterns = posix::to_strings(&options.operands);
     if patterns.is_empty() && (has('P') || has('u')) {
         patterns.push(String::new());
     }
@@ -72,7 +72,7 @@ pub(super) async fn pgrep(process: Process) -> ToolResult {
                             information.\n",
             process.name()
         );
-        process.err(text).await?;
+        process.eprint(text).await?;
         return Ok(2);
     };
     let pattern = if has('x') { format!("^({pattern})$") } else { pattern.to_string() };
@@ -80,23 +80,23 @@ pub(super) async fn pgrep(process: Process) -> ToolResult {
     let pattern = fold(&pattern);
     let mut users = Vec::new();
     for name in options.value('u').iter().flat_map(|list| list.split(',')) {
-        match posix::account(process.files(), name) {
+        match posix::find_account(process.files(), name) {
             Some(account) => users.push(account.user.id),
             None => return process.fail(2, format!("invalid user name: {name}")).await,
         }
     }
     let mut found = Vec::new();
-    for proc in process.kernel.alive() {
+    for proc in process.kernel.live_processes() {
         if has('u') && !users.contains(&proc.user().id) {
             continue;
         }
-        let (command, program) = (proc.command(), proc.program());
+        let (command, program) = (proc.command_line(), proc.program_name());
         let subject = fold(if has('f') { &command } else { &program });
         let is_child = match options.value('P') {
             None => true,
             Some(parents) => parents.split(',').any(|parent| parent == proc.parent.to_string()),
         };
-        match finds(&pattern, &subject) {
+        match is_match(&pattern, &subject) {
             Ok(matches) if matches != has('v') && is_child && proc.pid != process.proc.pid => {
                 found.push(proc)
             }
@@ -111,12 +111,12 @@ pub(super) async fn pgrep(process: Process) -> ToolResult {
     }
     let mut rows = Vec::new();
     for proc in &found {
-        let (pid, program) = (proc.pid, proc.program());
+        let (pid, program) = (proc.pid, proc.program_name());
         if kills {
             process.kernel.signal(pid, signal);
             rows.extend(has('e').then(|| format!("{program} killed (pid {pid})")));
         } else if has('a') {
-            rows.push(format!("{pid} {}", proc.command()));
+            rows.push(format!("{pid} {}", proc.command_line()));
         } else if has('l') {
             rows.push(format!("{pid} {program}"));
         } else {
@@ -128,7 +128,7 @@ pub(super) async fn pgrep(process: Process) -> ToolResult {
     }
     if !rows.is_empty() {
         let gap = options.value('d').unwrap_or("\n".into());
-        process.out(rows.join(&gap) + "\n").await?;
+        process.print(rows.join(&gap) + "\n").await?;
     }
     Ok(i32::from(found.is_empty()))
 }

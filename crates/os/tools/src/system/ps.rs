@@ -4,7 +4,7 @@
 //! (`lab status` shows them). Its options need no dash, so there is no option table. CPU time and
 //! memory are not simulated, and their columns are zero.
 
-use posix::{Proc, Process, ToolResult, account, format_date, group_name, name_of};
+use posix::{Proc, Process, ToolResult, find_account, format_date, group_name, user_name};
 
 /// The parent of services and containers, which have no terminal.
 const INIT_PID: u32 = 1;
@@ -44,7 +44,7 @@ const BSD_USER: &str = "user pid %cpu %mem vsz rss tty=TTY stat stime=START bsdt
 
 /// The parsed arguments.
 #[derive(Default)]
-struct Request {
+struct PsOptions {
     /// The columns given with `-o`, each optionally with `=HEADER`.
     columns: Vec<String>,
     /// The columns if there is no `-o`.
@@ -55,9 +55,9 @@ struct Request {
     selectors: Vec<(char, String)>,
 }
 
-impl Request {
-    fn parse(words: &[String]) -> Result<Request, String> {
-        let (mut request, mut words) = (Request::default(), words.iter());
+impl PsOptions {
+    fn parse(words: &[String]) -> Result<PsOptions, String> {
+        let (mut request, mut words) = (PsOptions::default(), words.iter());
         while let Some(word) = words.next() {
             if let Some(long) = word.strip_prefix("--") {
                 let (name, value) = long.split_once('=').unwrap_or((long, ""));
@@ -72,18 +72,18 @@ impl Request {
                     "format" => 'o',
                     _ => return Err(format!("--{name}: not in this lab")),
                 };
-                request.add_list(letter, value, &mut words)?;
+                request.parse_list_option(letter, value, &mut words)?;
             } else if word.starts_with(|c: char| c.is_ascii_digit()) {
                 request.format.get_or_insert(BSD);
-                request.add_list('p', word, &mut words)?;
+                request.parse_list_option('p', word, &mut words)?;
             } else {
-                request.add_letters(word, &mut words)?;
+                request.parse_short_options(word, &mut words)?;
             }
         }
         Ok(request)
     }
 
-    fn add_letters(
+    fn parse_short_options(
         &mut self,
         word: &str,
         rest: &mut std::slice::Iter<'_, String>,
@@ -103,9 +103,9 @@ impl Request {
                 // All terminals are shown, lines are never cut, and no tree is drawn.
                 ('a' | 'w', _) | ('f', true) => {}
                 ('o' | 'p' | 'u' | 'C', _) => {
-                    return self.add_list(letter, &letters[at + 1..], rest);
+                    return self.parse_list_option(letter, &letters[at + 1..], rest);
                 }
-                ('U', _) => return self.add_list('u', &letters[at + 1..], rest),
+                ('U', _) => return self.parse_list_option('u', &letters[at + 1..], rest),
                 _ => return Err(format!("'{letter}' is not in this lab")),
             }
         }
@@ -113,7 +113,7 @@ impl Request {
     }
 
     /// Takes an option's list, which is `attached` or else the next word.
-    fn add_list(
+    fn parse_list_option(
         &mut self,
         letter: char,
         attached: &str,
@@ -141,15 +141,15 @@ impl Request {
 }
 
 pub(super) async fn ps(process: Process) -> ToolResult {
-    match table(&process) {
-        Ok((text, is_empty)) => process.out(text).await.map(|()| i32::from(is_empty)),
-        Err(error) => process.err(format!("error: {error}\n")).await.map(|()| 1),
+    match format_table(&process) {
+        Ok((text, is_empty)) => process.print(text).await.map(|()| i32::from(is_empty)),
+        Err(error) => process.eprint(format!("error: {error}\n")).await.map(|()| 1),
     }
 }
 
 /// The output, and whether no process was selected.
-fn table(process: &Process) -> Result<(String, bool), String> {
-    let (request, files) = (Request::parse(&process.texts())?, process.files());
+fn format_table(process: &Process) -> Result<(String, bool), String> {
+    let (request, files) = (PsOptions::parse(&process.text_arguments())?, process.files());
     let mut specs: Vec<&str> = request.columns.iter().map(String::as_str).collect();
     if specs.is_empty() {
         specs.extend(request.format.unwrap_or(PLAIN).split(' '));
@@ -159,18 +159,22 @@ fn table(process: &Process) -> Result<(String, bool), String> {
         let (name, header) =
             spec.split_once('=').map_or((spec, None), |(name, header)| (name, Some(header)));
         let column = COLUMNS.iter().find(|(names, ..)| names.split(' ').any(|it| it == name));
-        let (names, usual, width) =
+        let (names, default_header, width) =
             column.ok_or_else(|| format!("column \"{name}\": not in this lab"))?;
-        columns.push((names.split(' ').next().unwrap_or(name), header.unwrap_or(usual), *width));
+        columns.push((
+            names.split(' ').next().unwrap_or(name),
+            header.unwrap_or(default_header),
+            *width,
+        ));
     }
     if request
         .selectors
         .iter()
-        .any(|(letter, name)| *letter == 'u' && account(files, name).is_none())
+        .any(|(letter, name)| *letter == 'u' && find_account(files, name).is_none())
     {
         return Err("user name does not exist".into());
     }
-    let (alive, mut detached) = (process.kernel.alive(), vec![INIT_PID]);
+    let (alive, mut detached) = (process.kernel.live_processes(), vec![INIT_PID]);
     // Parents come before their children.
     for proc in &alive {
         if detached.contains(&proc.parent) {
@@ -183,15 +187,20 @@ fn table(process: &Process) -> Result<(String, bool), String> {
         selectors => selectors.iter().any(|(letter, value)| match letter {
             'p' => value.parse() == Ok(proc.pid),
             'P' => value.parse() == Ok(proc.parent),
-            'u' => account(files, value).is_some_and(|account| account.user.id == proc.user().id),
-            _ => *value == proc.program() || *value == short_name(proc),
+            'u' => {
+                find_account(files, value).is_some_and(|account| account.user.id == proc.user().id)
+            }
+            _ => *value == proc.program_name() || *value == short_name(proc),
         }),
     };
     let mut rows: Vec<Vec<String>> = Vec::new();
     for proc in alive.iter().filter(|proc| is_selected(proc)) {
         let has_terminal = !detached.contains(&proc.pid);
         rows.push(
-            columns.iter().map(|(name, ..)| cell(process, proc, name, has_terminal)).collect(),
+            columns
+                .iter()
+                .map(|(name, ..)| format_cell(process, proc, name, has_terminal))
+                .collect(),
         );
     }
     let is_empty = rows.is_empty();
@@ -213,20 +222,20 @@ fn table(process: &Process) -> Result<(String, bool), String> {
 
 /// The program's name as the kernel stores it.
 fn short_name(proc: &Proc) -> String {
-    proc.program().chars().take(15).collect()
+    proc.program_name().chars().take(15).collect()
 }
 
-fn cell(process: &Process, proc: &Proc, column: &str, has_terminal: bool) -> String {
+fn format_cell(process: &Process, proc: &Proc, column: &str, has_terminal: bool) -> String {
     let age_s = process.kernel.wall_us().saturating_sub(proc.started_us) / 1_000_000;
     match column {
         "pid" => proc.pid.to_string(),
         "ppid" => proc.parent.to_string(),
-        "user" => name_of(process.files(), proc.user()),
+        "user" => user_name(process.files(), proc.user()),
         "uid" => proc.user().id.to_string(),
         "group" => group_name(process.files(), proc.user().group),
         "gid" => proc.user().group.to_string(),
         "comm" => short_name(proc),
-        "args" | "cmd" => proc.command(),
+        "args" | "cmd" => proc.command_line(),
         "stat" | "s" if proc.is_stopped() => "T".into(),
         "stat" | "s" => if proc.pid == process.proc.pid { "R" } else { "S" }.into(),
         "tty" => if has_terminal { "pts/0" } else { "?" }.into(),

@@ -1,21 +1,24 @@
 //! `sleep`.
 
-use posix::{Options, Process, ToolResult, duration_us};
+use posix::{Options, Process, ToolResult, parse_duration_us};
 
 pub(super) const SLEEP: Options = Options::new(&[]);
 
 pub(super) async fn sleep(process: Process) -> ToolResult {
-    let options = process.options(&SLEEP).await?;
+    let options = process.parse_options(&SLEEP).await?;
     if options.operands.is_empty() {
-        return crate::operands::missing_operand(&process, "operand").await;
+        return crate::operands::report_missing_operand(&process, "operand").await;
     }
     let mut total_us = 0u64;
-    for word in posix::texts(&options.operands) {
-        let duration_us =
-            if ["infinity", "inf"].contains(&&*word) { Some(u64::MAX) } else { duration_us(&word) };
+    for word in posix::to_strings(&options.operands) {
+        let duration_us = if ["infinity", "inf"].contains(&&*word) {
+            Some(u64::MAX)
+        } else {
+            parse_duration_us(&word)
+        };
         let Some(us) = duration_us else {
             let hint = "Try 'sleep --help' for more information.";
-            process.err(format!("sleep: invalid time interval ‘{word}’\n{hint}\n")).await?;
+            process.eprint(format!("sleep: invalid time interval ‘{word}’\n{hint}\n")).await?;
             return Ok(1);
         };
         total_us = total_us.saturating_add(us);

@@ -4,12 +4,12 @@
 //! A shell for another user is implemented as a login on this machine.
 
 use posix::{
-    Account, ByteString, DEPTH_MAX, Options, Process, Refused, ToolResult, USUAL_PATH, account,
-    flag, value,
+    Account, ByteString, DEFAULT_PATH, DEPTH_MAX, OptionError, Options, Process, ToolResult,
+    find_account, flag, value,
 };
 
 use crate::network::ssh;
-use crate::start::checked;
+use crate::start::check_executable;
 
 pub(super) const SUDO: Options = Options::new(&[
     value('u', "user"),
@@ -17,17 +17,17 @@ pub(super) const SUDO: Options = Options::new(&[
     flag('s', "shell"),
     flag('E', "preserve-env"),
     // There are no password prompts, and `HOME` is always set to the target user's.
-    flag('n', "non-interactive").idle(),
-    flag('H', "set-home").idle(),
-    flag('S', "stdin").idle(),
-    flag('k', "reset-timestamp").idle(),
+    flag('n', "non-interactive").ignored(),
+    flag('H', "set-home").ignored(),
+    flag('S', "stdin").ignored(),
+    flag('k', "reset-timestamp").ignored(),
 ])
-.without("A --askpass b --background C --close-from e --edit g --group h --host K --remove-timestamp l --list P --preserve-groups p --prompt U --other-user v --validate D --chdir T --command-timeout B --bell R --chroot r --role t --type V")
-.in_front()
-.refusing(|name, refused| {
-    let text = posix::usual_refusal(name, refused);
+.with_unsupported("A --askpass b --background C --close-from e --edit g --group h --host K --remove-timestamp l --list P --preserve-groups p --prompt U --other-user v --validate D --chdir T --command-timeout B --bell R --chroot r --role t --type V")
+.stop_at_operand()
+.with_error_format(|name, refused| {
+    let text = posix::coreutils_option_error(name, refused);
     let first = text.split_inclusive('\n').next().unwrap_or_default();
-    if matches!(refused, Refused::Absent(_)) { text } else { format!("{first}{USAGE}") }
+    if matches!(refused, OptionError::Unsupported(_)) { text } else { format!("{first}{USAGE}") }
 });
 
 const USAGE: &str = "\
@@ -53,7 +53,7 @@ pub(super) const SU: Options = Options::new(&[
     flag('p', ""),
     value('s', "shell"),
 ])
-.without(SU_UNSUPPORTED);
+.with_unsupported(SU_UNSUPPORTED);
 
 pub(super) const RUNUSER: Options = Options::new(&[
     value('u', "user"),
@@ -63,20 +63,20 @@ pub(super) const RUNUSER: Options = Options::new(&[
     flag('p', ""),
     value('s', "shell"),
 ])
-.without(SU_UNSUPPORTED);
+.with_unsupported(SU_UNSUPPORTED);
 
 /// Lower user IDs belong to system accounts.
 const UID_MIN: u32 = 1000;
-const KEPT: [&str; 3] = ["TERM", "LANG", "HOSTNAME"];
+const PRESERVED_VARIABLES: [&str; 3] = ["TERM", "LANG", "HOSTNAME"];
 
-/// The process as another user, with a reset environment unless `keeps` is set.
-fn become_account(process: &Process, to: &Account, keeps: bool) -> Process {
+/// The process as another user, with a reset environment unless `preserves_env` is set.
+fn become_account(process: &Process, to: &Account, preserves_env: bool) -> Process {
     let mut next = process.clone().as_user(to.user);
-    if !keeps {
-        next.env.retain(|name, _| KEPT.contains(&name.as_str()));
-        next.env.insert("PATH".into(), USUAL_PATH.into());
+    if !preserves_env {
+        next.env.retain(|name, _| PRESERVED_VARIABLES.contains(&name.as_str()));
+        next.env.insert("PATH".into(), DEFAULT_PATH.into());
     }
-    let by = posix::name_of(process.files(), process.user);
+    let by = posix::user_name(process.files(), process.user);
     for (name, value) in [
         ("HOME", to.home.as_str()),
         ("USER", &to.name),
@@ -89,17 +89,17 @@ fn become_account(process: &Process, to: &Account, keeps: bool) -> Process {
     next
 }
 
-async fn run(process: &Process, mut next: Process, words: Vec<ByteString>) -> ToolResult {
+async fn run_command(process: &Process, mut next: Process, words: Vec<ByteString>) -> ToolResult {
     next.args = words;
     next.depth += 1;
     if next.depth >= DEPTH_MAX {
-        return process.fail(254, posix::limits::NESTING.exceeded()).await;
+        return process.fail(254, posix::limits::NESTING.exceeded_error()).await;
     }
     let name = next.name().into_owned();
-    if next.kernel.programs().startable(&next) == Err(posix::NotStarted::NotInPath) {
+    if next.kernel.programs().check_startable(&next) == Err(posix::SpawnError::NotInPath) {
         return process.fail(1, format!("{name}: command not found")).await;
     }
-    if let Err(status) = checked(process, &next).await {
+    if let Err(status) = check_executable(process, &next).await {
         return Ok(status);
     }
     let kernel = next.kernel.clone();
@@ -107,20 +107,20 @@ async fn run(process: &Process, mut next: Process, words: Vec<ByteString>) -> To
 }
 
 pub(super) async fn sudo(process: Process) -> ToolResult {
-    let options = process.options(&SUDO).await?;
+    let options = process.parse_options(&SUDO).await?;
     let name = options.value('u').unwrap_or_else(|| "root".into());
     let name = name.strip_prefix('#').unwrap_or(&name);
-    let Some(to) = account(process.files(), name) else {
+    let Some(to) = find_account(process.files(), name) else {
         process
-            .err(format!(
+            .eprint(format!(
                 "sudo: unknown user {name}\nsudo: error initializing audit plugin sudoers_audit\n"
             ))
             .await?;
         return Ok(1);
     };
     if !process.user.is_root() && process.user.id < UID_MIN {
-        let who = posix::name_of(process.files(), process.user);
-        process.err(format!("{who} is not in the sudoers file.\n")).await?;
+        let user_name = posix::user_name(process.files(), process.user);
+        process.eprint(format!("{user_name} is not in the sudoers file.\n")).await?;
         return Ok(1);
     }
     let mut next = become_account(&process, &to, options.has('E'));
@@ -134,51 +134,59 @@ pub(super) async fn sudo(process: Process) -> ToolResult {
         next.cwd = to.home.as_str().into();
     }
     match words.is_empty() {
-        true if wants_shell => ssh::login_here(&process, &to.name).await,
+        true if wants_shell => ssh::login_locally(&process, &to.name).await,
         true => {
-            process.err(USAGE).await?;
+            process.eprint(USAGE).await?;
             Ok(1)
         }
         false if wants_shell => {
-            let text = posix::joined(&words);
-            run(&process, next, vec!["bash".into(), "-c".into(), text.as_str().into()]).await
+            let text = posix::join_words(&words);
+            run_command(&process, next, vec!["bash".into(), "-c".into(), text.as_str().into()])
+                .await
         }
         // `sudo bash`, `sudo sh` and `sudo su` all start a login shell.
         false if words.len() == 1 && ["bash", "sh", "su"].contains(&&*words[0].text()) => {
-            ssh::login_here(&process, &to.name).await
+            ssh::login_locally(&process, &to.name).await
         }
-        false => run(&process, next, words).await,
+        false => run_command(&process, next, words).await,
     }
 }
 
 pub(super) async fn su(process: Process) -> ToolResult {
-    let options = process.options(if process.program() == "su" { &SU } else { &RUNUSER }).await?;
+    let options =
+        process.parse_options(if process.program_name() == "su" { &SU } else { &RUNUSER }).await?;
     let mut words: Vec<String> = options.operands.iter().map(|word| word.text().into()).collect();
     words.retain(|word| word != "-");
     let name = options.value('u').or(words.first().cloned()).unwrap_or_else(|| "root".into());
-    let Some(to) = account(process.files(), &name) else {
+    let Some(to) = find_account(process.files(), &name) else {
         return process.fail(1, format!("user {name} does not exist or the user entry does not contain all the required fields")).await;
     };
     if !process.user.is_root() {
         return process.fail(1, "Authentication failure").await;
     }
     if options.has('u') && !options.operands.is_empty() {
-        return run(&process, become_account(&process, &to, true), options.operands.clone()).await;
+        return run_command(
+            &process,
+            become_account(&process, &to, true),
+            options.operands.clone(),
+        )
+        .await;
     }
     let shell = options.value('s').unwrap_or_else(|| to.shell.clone());
     if shell.ends_with("/false") {
         return Ok(1);
     }
     if shell.ends_with("nologin") {
-        process.out("This account is currently not available.\n").await?;
+        process.print("This account is currently not available.\n").await?;
         return Ok(1);
     }
     match options.value('c') {
-        None => ssh::login_here(&process, &to.name).await,
+        None => ssh::login_locally(&process, &to.name).await,
         Some(text) => {
-            let keeps = options.has('m') || options.has('p');
-            let next = become_account(&process, &to, keeps);
-            run(&process, next, vec!["bash".into(), "-c".into(), text.as_str().into()]).await
+            let preserves_env = options.has('m') || options.has('p');
+            let next = become_account(&process, &to, preserves_env);
+            run_command(&process, next, vec!["bash".into(), "-c".into(), text.as_str().into()])
+                .await
         }
     }
 }

@@ -4,11 +4,11 @@ use std::pin::Pin;
 use std::task::Poll;
 
 use posix::{
-    End, Options, Process, SIGCONT, SIGKILL, SIGTERM, ToolResult, duration_us, flag, signal_number,
-    value,
+    Options, Process, ProcessEnd, SIGCONT, SIGKILL, SIGTERM, ToolResult, flag, parse_duration_us,
+    signal_number, value,
 };
 
-use crate::start::checked;
+use crate::start::check_executable;
 
 const PRESERVE: char = '\u{1}';
 const FOREGROUND: char = '\u{2}';
@@ -19,9 +19,9 @@ pub(super) const TIMEOUT: Options = Options::new(&[
     flag('v', "verbose"),
     flag(PRESERVE, "preserve-status").long_only(),
     // The command can always read the terminal.
-    flag(FOREGROUND, "foreground").long_only().idle(),
+    flag(FOREGROUND, "foreground").long_only().ignored(),
 ])
-.in_front()
+.stop_at_operand()
 .with_status(125);
 
 const TIMEOUT_HINT: &str = "Try 'timeout --help' for more information.\n";
@@ -29,9 +29,9 @@ const TIMEOUT_HINT: &str = "Try 'timeout --help' for more information.\n";
 /// Signals the command when the time is up and exits with 124. Signals sent to `timeout` are
 /// forwarded to the command.
 pub(super) async fn timeout(process: Process) -> ToolResult {
-    let options = process.options(&TIMEOUT).await?;
+    let options = process.parse_options(&TIMEOUT).await?;
     let wrong = async |text: String| {
-        process.err(format!("{text}{TIMEOUT_HINT}")).await?;
+        process.eprint(format!("{text}{TIMEOUT_HINT}")).await?;
         Ok(125)
     };
     let [limit, words @ ..] = options.operands.as_slice() else {
@@ -51,19 +51,19 @@ pub(super) async fn timeout(process: Process) -> ToolResult {
     let mut times = [None, None];
     for (time, text) in times.iter_mut().zip([Some(limit.text().into_owned()), kill_after]) {
         let Some(text) = text else { continue };
-        match duration_us(&text) {
+        match parse_duration_us(&text) {
             Some(us) => *time = Some(us),
             None => return wrong(format!("timeout: invalid time interval ‘{text}’\n")).await,
         }
     }
     let [limit_us, kill_after_us] = [times[0].unwrap_or(0), times[1].unwrap_or(0)];
     let command = process.child(words.to_vec());
-    if let Err(status) = checked(&process, &command).await {
+    if let Err(status) = check_executable(&process, &command).await {
         return Ok(status);
     }
     let pid = command.proc.pid;
     let mut running = command.run();
-    let catch = process.proc.catch();
+    let catch = process.proc.catch_signals();
     let kernel = &process.kernel;
     let timer = |us| Box::pin(kernel.sleep_us(us));
     let mut next = (limit_us > 0).then(|| (timer(limit_us), signal));
@@ -99,9 +99,9 @@ pub(super) async fn timeout(process: Process) -> ToolResult {
         process.fail(0, format!("sending signal {name} to command ‘{}’", words[0])).await?;
     }
     match end {
-        End::Signal(number) if !timed_out => process.proc.die(number).await,
+        ProcessEnd::Signal(number) if !timed_out => process.proc.die_by_signal(number).await,
         end if !timed_out || options.has(PRESERVE) => Ok(end.status()),
-        End::Signal(SIGKILL) => Ok(128 + SIGKILL),
+        ProcessEnd::Signal(SIGKILL) => Ok(128 + SIGKILL),
         _ => Ok(124),
     }
 }

@@ -16,20 +16,22 @@ pub(super) const UNAME: Options = Options::new(&[
 
 pub(super) const ARCH: Options = Options::new(&[]);
 
-pub(super) const NPROC: Options =
-    Options::new(&[flag('a', "all").long_only().idle(), value('i', "ignore").long_only().idle()]);
+pub(super) const NPROC: Options = Options::new(&[
+    flag('a', "all").long_only().ignored(),
+    value('i', "ignore").long_only().ignored(),
+]);
 
 const MACHINE: &str = "x86_64";
 /// `-a` leaves out the fields with this value.
 const UNKNOWN: &str = "unknown";
 
 pub(super) async fn uname(process: Process) -> ToolResult {
-    let (table, answer) = match &*process.program() {
+    let (table, answer) = match &*process.program_name() {
         "uname" => (&UNAME, None),
         "arch" => (&ARCH, Some(MACHINE)),
         _ => (&NPROC, Some("1")),
     };
-    let options = process.options(table).await?;
+    let options = process.parse_options(table).await?;
     if let Some(word) = options.operands.first() {
         return process.fail(1, format!("extra operand '{word}'")).await;
     }
@@ -49,6 +51,6 @@ pub(super) async fn uname(process: Process) -> ToolResult {
         false => options.has(*letter) || options.flags().is_empty() && *letter == 's',
     };
     let wanted: Vec<&str> = fields.into_iter().filter(is_wanted).map(|(_, text)| text).collect();
-    process.out(answer.map_or_else(|| wanted.join(" "), String::from) + "\n").await?;
+    process.print(answer.map_or_else(|| wanted.join(" "), String::from) + "\n").await?;
     Ok(0)
 }

@@ -8,7 +8,8 @@ use std::task::Poll;
 
 use executor::pipe;
 use posix::{
-    Fd, Given, Options, Process, Reader, ToolResult, duration_us, flag, format_date, value,
+    Fd, Options, ParsedArgs, Process, Reader, ToolResult, flag, format_date, parse_duration_us,
+    value,
 };
 
 const INTERVAL_US_MIN: u64 = 100_000;
@@ -22,13 +23,13 @@ pub(super) const WATCH: Options = Options::new(&[
     flag('e', "errexit"),
     flag('x', "exec"),
     // There is no bell, and the command's colours are passed through.
-    flag('b', "beep").idle(),
-    flag('c', "color").idle(),
-    flag('p', "precise").idle(),
-    flag('w', "no-wrap").idle(),
+    flag('b', "beep").ignored(),
+    flag('c', "color").ignored(),
+    flag('p', "precise").ignored(),
+    flag('w', "no-wrap").ignored(),
 ])
-.without("d --differences q --equexit h v")
-.in_front();
+.with_unsupported("d --differences q --equexit h v")
+.stop_at_operand();
 
 /// The parsed command line.
 struct Settings {
@@ -45,30 +46,30 @@ struct Settings {
 
 const USAGE: &str = "Usage:\n watch [-n SECONDS] [-t] [-g] [-e] COMMAND\n";
 
-fn parse_settings(options: &Given) -> Option<Settings> {
+fn parse_settings(options: &ParsedArgs) -> Option<Settings> {
     let interval_us = match options.value('n') {
-        Some(text) => duration_us(&text)?.max(INTERVAL_US_MIN),
+        Some(text) => parse_duration_us(&text)?.max(INTERVAL_US_MIN),
         None => 2_000_000,
     };
-    let parse_settings = Settings {
+    let settings = Settings {
         interval_us,
         title: !options.has('t'),
         until_change: options.has('g'),
         until_failure: options.has('e'),
         is_direct: options.has('x'),
-        command: posix::texts(&options.operands),
+        command: posix::to_strings(&options.operands),
     };
-    (!parse_settings.command.is_empty()).then_some(parse_settings)
+    (!settings.command.is_empty()).then_some(settings)
 }
 
 pub(super) async fn watch(process: Process) -> ToolResult {
-    let options = process.options(&WATCH).await?;
-    let Some(parse_settings) = parse_settings(&options) else {
-        process.err(USAGE).await?;
+    let options = process.parse_options(&WATCH).await?;
+    let Some(settings) = parse_settings(&options) else {
+        process.eprint(USAGE).await?;
         return Ok(1);
     };
-    let catch = process.proc.catch();
-    let mut running = pin!(repeat(&process, &parse_settings));
+    let catch = process.proc.catch_signals();
+    let mut running = pin!(run_repeatedly(&process, &settings));
     std::future::poll_fn(|cx| {
         // Ctrl-C is the normal way to exit, so it is not a failure.
         if catch.poll_next(cx).is_ready() {
@@ -79,29 +80,29 @@ pub(super) async fn watch(process: Process) -> ToolResult {
     .await
 }
 
-async fn repeat(process: &Process, parse_settings: &Settings) -> ToolResult {
-    let text = parse_settings.command.join(" ");
+async fn run_repeatedly(process: &Process, settings: &Settings) -> ToolResult {
+    let text = settings.command.join(" ");
     let mut shown: Option<Vec<u8>> = None;
     loop {
-        let (status, output) = capture(process, parse_settings, &text).await;
+        let (status, output) = capture_output(process, settings, &text).await;
         if shown.as_ref() != Some(&output) {
-            if parse_settings.title {
-                process.out(heading(process, parse_settings.interval_us, &text)).await?;
+            if settings.title {
+                process.print(format_heading(process, settings.interval_us, &text)).await?;
             }
-            process.out(&output).await?;
-            if parse_settings.until_change && shown.is_some() {
+            process.print(&output).await?;
+            if settings.until_change && shown.is_some() {
                 return Ok(0);
             }
             shown = Some(output);
         }
-        if parse_settings.until_failure && status != 0 {
+        if settings.until_failure && status != 0 {
             return process.fail(status, "command exit with a non-zero status").await;
         }
-        process.kernel.sleep_us(parse_settings.interval_us).await;
+        process.kernel.sleep_us(settings.interval_us).await;
     }
 }
 
-fn heading(process: &Process, interval_us: u64, text: &str) -> String {
+fn format_heading(process: &Process, interval_us: u64, text: &str) -> String {
     let tenths = interval_us / 100_000;
     let left = format!("Every {}.{}s: {text}", tenths / 10, tenths % 10);
     let date = format_date(process.kernel.wall_us(), "%a %b %e %H:%M:%S %Y");
@@ -111,17 +112,17 @@ fn heading(process: &Process, interval_us: u64, text: &str) -> String {
 }
 
 /// Runs the command and returns its status and combined output.
-async fn capture(process: &Process, parse_settings: &Settings, text: &str) -> (i32, Vec<u8>) {
+async fn capture_output(process: &Process, settings: &Settings, text: &str) -> (i32, Vec<u8>) {
     let (writer, reader) = pipe(1 << 16);
-    let mut child = match parse_settings.is_direct {
-        true => process.child(parse_settings.command.clone()),
+    let mut child = match settings.is_direct {
+        true => process.child(settings.command.clone()),
         false => process.child(["sh", "-c", text]),
     };
     child.io.set(1, Fd::Writer(writer.clone()));
     child.io.set(2, Fd::Writer(writer));
     let mut running = child.run();
-    let mut reader = Reader::of(process, Fd::Reader(reader));
-    let mut reading = pin!(reader.all());
+    let mut reader = Reader::for_process(process, Fd::Reader(reader));
+    let mut reading = pin!(reader.read_to_end());
     let mut status = None;
     std::future::poll_fn(|cx| {
         if status.is_none()

@@ -5,14 +5,14 @@ use posix::{Options, Process, ToolResult, flag};
 pub(super) const WHICH: Options = Options::new(&[flag('a', ""), flag('s', "")]);
 
 pub(super) async fn which(process: Process) -> ToolResult {
-    let options = process.options(&WHICH).await?;
+    let options = process.parse_options(&WHICH).await?;
     let mut status = i32::from(options.operands.is_empty());
     for name in &options.operands {
         let (programs, path) = (process.kernel.programs(), process.search_path());
         let found = programs.locate(&*process.kernel, &path, &name.text());
         match found {
             Some(_) if options.has('s') => {}
-            Some(path) => process.out(path + "\n").await?,
+            Some(path) => process.print(path + "\n").await?,
             None => status = 1,
         }
     }

@@ -9,7 +9,7 @@ pub(super) const BASE64: Options =
     Options::new(&[flag('d', "decode"), flag('i', "ignore-garbage"), value('w', "wrap")]);
 
 pub(super) async fn base64(process: Process) -> ToolResult {
-    let options = process.options(&BASE64).await?;
+    let options = process.parse_options(&BASE64).await?;
     let wrap: usize = match options.value('w') {
         None => 76,
         Some(text) => match text.parse() {
@@ -17,11 +17,11 @@ pub(super) async fn base64(process: Process) -> ToolResult {
             Err(_) => return process.fail(1, format!("invalid wrap size: ‘{text}’")).await,
         },
     };
-    let mut input = Input::new(&process, options.files());
+    let mut input = Input::new(&process, options.input_files());
     let (decodes, ignores) = (options.has('d'), options.has('i'));
     let (mut held, mut column) = (Vec::new(), 0);
     loop {
-        let bytes = input.some().await?;
+        let bytes = input.read_chunk().await?;
         let is_end = bytes.is_none();
         let mut bytes = bytes.unwrap_or_default();
         if decodes {
@@ -35,14 +35,14 @@ pub(super) async fn base64(process: Process) -> ToolResult {
         let whole = std::mem::replace(&mut held, rest);
         if decodes {
             let (decoded, is_valid) = decode(&whole, ignores);
-            process.out(decoded).await?;
+            process.print(decoded).await?;
             if !is_valid {
                 return process.fail(1, "invalid input").await;
             }
         } else {
-            let mut out = wrapped(encode_padded(&whole).as_bytes(), wrap, &mut column);
+            let mut out = wrap_lines(encode_padded(&whole).as_bytes(), wrap, &mut column);
             out.extend((is_end && column > 0).then_some(b'\n'));
-            process.out(out).await?;
+            process.print(out).await?;
         }
         if is_end {
             return Ok(input.status);
@@ -51,7 +51,7 @@ pub(super) async fn base64(process: Process) -> ToolResult {
 }
 
 /// Breaks text into lines of `width`, continuing at `column`. A width of 0 leaves it as it is.
-fn wrapped(mut text: &[u8], width: usize, column: &mut usize) -> Vec<u8> {
+fn wrap_lines(mut text: &[u8], width: usize, column: &mut usize) -> Vec<u8> {
     let mut out = Vec::new();
     while width > 0 && text.len() >= width - *column {
         let (line, rest) = text.split_at(width - *column);
@@ -73,31 +73,31 @@ fn decode(text: &[u8], ignore: bool) -> (Vec<u8>, bool) {
             None if *byte == b'=' && count >= 2 && count + padding < 4 => {
                 padding += 1;
                 if count + padding == 4 {
-                    flush(&mut out, group << (6 * padding), count);
+                    flush_group(&mut out, group << (6 * padding), count);
                     (group, count, padding) = (0, 0, 0);
                 }
                 continue;
             }
             None if *byte == b'\n' || ignore => continue,
             _ => {
-                flush(&mut out, group << (6 * (4 - count)), count);
+                flush_group(&mut out, group << (6 * (4 - count)), count);
                 return (out, false);
             }
         };
         group = group << 6 | digit as u32;
         count += 1;
         if count == 4 {
-            flush(&mut out, group, 4);
+            flush_group(&mut out, group, 4);
             (group, count) = (0, 0);
         }
     }
     if count > 0 {
-        flush(&mut out, group << (6 * (4 - count)), count);
+        flush_group(&mut out, group << (6 * (4 - count)), count);
     }
     (out, count == 0)
 }
 
-fn flush(out: &mut Vec<u8>, group: u32, count: usize) {
+fn flush_group(out: &mut Vec<u8>, group: u32, count: usize) {
     let bytes = [(group >> 16) as u8, (group >> 8) as u8, group as u8];
     out.extend(&bytes[..count.saturating_sub(1)]);
 }

@@ -13,22 +13,22 @@ pub(super) const CAT: Options = Options::new(&[
     flag('T', "show-tabs"),
     flag('v', "show-nonprinting"),
     // GNU cat also accepts and ignores it.
-    flag('u', "").idle(),
+    flag('u', "").ignored(),
 ]);
 
 /// Most options of `less` and `more` affect only paging and are ignored.
 pub(super) const LESS: Options = Options::new(&[
     flag('N', "LINE-NUMBERS"),
-    flag('F', "quit-if-one-screen").idle(),
-    flag('i', "ignore-case").idle(),
-    flag('R', "RAW-CONTROL-CHARS").idle(),
-    flag('S', "chop-long-lines").idle(),
-    flag('X', "no-init").idle(),
+    flag('F', "quit-if-one-screen").ignored(),
+    flag('i', "ignore-case").ignored(),
+    flag('R', "RAW-CONTROL-CHARS").ignored(),
+    flag('S', "chop-long-lines").ignored(),
+    flag('X', "no-init").ignored(),
 ]);
 
 pub(super) async fn cat(process: Process) -> ToolResult {
     let is_cat = process.name().ends_with("cat");
-    let options = process.options(if is_cat { &CAT } else { &LESS }).await?;
+    let options = process.parse_options(if is_cat { &CAT } else { &LESS }).await?;
     let has = |letters: &str| letters.chars().any(|letter| options.has(letter));
     let (ends, tabs, visible) = (has("AeE"), has("AtT"), has("Aetv"));
     let numbers = has("n") && !has("b") || has("N");
@@ -36,7 +36,7 @@ pub(super) async fn cat(process: Process) -> ToolResult {
     let (mut status, mut number) = (0, 0u64);
     // How many line ends came in a row.
     let mut newlines = 1;
-    for name in options.files() {
+    for name in options.input_files() {
         let mut reader = match process.open(&name) {
             Ok(reader) => reader,
             Err(error) => {
@@ -46,12 +46,12 @@ pub(super) async fn cat(process: Process) -> ToolResult {
             }
         };
         loop {
-            let bytes = reader.some().await;
+            let bytes = reader.read_some().await;
             if bytes.is_empty() {
                 break;
             }
             if is_plain {
-                process.out(bytes).await?;
+                process.print(bytes).await?;
                 continue;
             }
             let mut out = Vec::new();
@@ -67,18 +67,18 @@ pub(super) async fn cat(process: Process) -> ToolResult {
                 match byte {
                     b'\n' if ends => out.extend(b"$\n"),
                     b'\t' if tabs => out.extend(b"^I"),
-                    byte if visible => show_byte(byte, &mut out),
+                    byte if visible => escape_nonprinting(byte, &mut out),
                     byte => out.push(byte),
                 }
             }
-            process.out(out).await?;
+            process.print(out).await?;
         }
     }
     Ok(status)
 }
 
 /// Shows non-printing bytes as `^X` and `M-x`.
-fn show_byte(byte: u8, out: &mut Vec<u8>) {
+fn escape_nonprinting(byte: u8, out: &mut Vec<u8>) {
     let low = if byte >= 128 {
         out.extend(b"M-");
         byte - 128

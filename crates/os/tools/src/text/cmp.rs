@@ -9,14 +9,14 @@ pub(super) const CMP: Options = Options::new(&[
     flag('b', "print-bytes"),
     value('n', "bytes"),
 ])
-.without("i --ignore-initial v")
+.with_unsupported("i --ignore-initial v")
 .with_status(2);
 
 pub(super) async fn cmp(process: Process) -> ToolResult {
-    let options = process.options(&CMP).await?;
+    let options = process.parse_options(&CMP).await?;
     let names = match options.operands.as_slice() {
         [] => {
-            process.err("cmp: missing operand after 'cmp'\ncmp: Try 'cmp --help' for more information.\n").await?;
+            process.eprint("cmp: missing operand after 'cmp'\ncmp: Try 'cmp --help' for more information.\n").await?;
             return Ok(2);
         }
         [first] => [first.clone(), "-".into()],
@@ -26,7 +26,7 @@ pub(super) async fn cmp(process: Process) -> ToolResult {
     let mut files = Vec::new();
     for name in &names {
         match process.open(name) {
-            Ok(mut reader) => files.push(reader.all().await),
+            Ok(mut reader) => files.push(reader.read_to_end().await),
             Err(error) if options.has('s') => {
                 let _ = error;
                 return Ok(2);
@@ -34,8 +34,8 @@ pub(super) async fn cmp(process: Process) -> ToolResult {
             Err(error) => return process.fail(2, format!("{name}: {error}")).await,
         }
     }
-    let most = options.value('n').and_then(|text| text.parse().ok()).unwrap_or(usize::MAX);
-    let [a, b] = [0, 1].map(|at| &files[at][..files[at].len().min(most)]);
+    let bytes_max = options.value('n').and_then(|text| text.parse().ok()).unwrap_or(usize::MAX);
+    let [a, b] = [0, 1].map(|at| &files[at][..files[at].len().min(bytes_max)]);
     let mut status = 0;
     let shown = |byte: u8| match byte {
         32..=126 => char::from(byte).to_string(),
@@ -50,7 +50,7 @@ pub(super) async fn cmp(process: Process) -> ToolResult {
         }
         if options.has('l') {
             let width = a.len().max(b.len()).to_string().len();
-            process.out(format!("{:>width$} {x:>3o} {y:>3o}\n", at + 1)).await?;
+            process.print(format!("{:>width$} {x:>3o} {y:>3o}\n", at + 1)).await?;
             continue;
         }
         let line = a[..at].iter().filter(|byte| **byte == b'\n').count() + 1;
@@ -60,7 +60,7 @@ pub(super) async fn cmp(process: Process) -> ToolResult {
         };
         let text =
             format!("{} {} differ: byte {}, line {line}{bytes}\n", names[0], names[1], at + 1);
-        process.out(text).await?;
+        process.print(text).await?;
         return Ok(1);
     }
     if a.len() != b.len() {

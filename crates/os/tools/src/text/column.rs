@@ -9,19 +9,19 @@ pub(super) const COLUMN: Options = Options::new(&[
     value('N', "table-columns"),
     value('R', "table-right"),
 ])
-.without(
+.with_unsupported(
     "n --table-name O --table-order l --table-columns-limit E --table-noextreme d --table-noheadings e \
      --table-header-repeat H --table-hide T --table-truncate W --table-wrap L --keep-empty-lines J \
      --json r --tree i --tree-id p --tree-parent c --output-width x --fillrows h V",
 );
 
 pub(super) async fn column(process: Process) -> ToolResult {
-    let options = process.options(&COLUMN).await?;
+    let options = process.parse_options(&COLUMN).await?;
     if !options.has('t') {
         return process.fail(1, "without -t: not in this lab").await;
     }
     let (all, fine) = process.read_files(&options.operands).await?;
-    super::input::hold_lines(&process, &all, b'\n').await?;
+    super::input::enforce_line_limit(&process, &all, b'\n').await?;
     let text = String::from_utf8_lossy(&all).into_owned();
     let mut rows: Vec<Vec<&str>> = Vec::new();
     let names = options.value('N').unwrap_or_default();
@@ -70,6 +70,6 @@ pub(super) async fn column(process: Process) -> ToolResult {
         }
         out.push('\n');
     }
-    process.out(out).await?;
+    process.print(out).await?;
     Ok(i32::from(!fine))
 }

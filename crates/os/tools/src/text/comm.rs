@@ -9,10 +9,10 @@ pub(super) const COMM: Options = Options::new(&[
     flag('1', ""),
     flag('2', ""),
     flag('3', ""),
-    flag('n', "nocheck-order").long_only().idle(),
+    flag('n', "nocheck-order").long_only().ignored(),
     value('d', "output-delimiter").long_only(),
 ])
-.without("--check-order --total z --zero-terminated");
+.with_unsupported("--check-order --total z --zero-terminated");
 
 pub(super) const JOIN: Options = Options::new(&[
     value('1', ""),
@@ -20,12 +20,15 @@ pub(super) const JOIN: Options = Options::new(&[
     value('j', ""),
     value('t', ""),
     flag('i', "ignore-case"),
-    flag('n', "nocheck-order").long_only().idle(),
+    flag('n', "nocheck-order").long_only().ignored(),
 ])
-.without("a e o v --check-order --header z --zero-terminated");
+.with_unsupported("a e o v --check-order --header z --zero-terminated");
 
 /// The lines of the two files.
-async fn two(process: &Process, names: &[ByteString]) -> Result<[Vec<String>; 2], Exit> {
+async fn read_both_files(
+    process: &Process,
+    names: &[ByteString],
+) -> Result<[Vec<String>; 2], Exit> {
     let [first, second] = names else {
         let name = process.name();
         let text = match names.last() {
@@ -33,16 +36,18 @@ async fn two(process: &Process, names: &[ByteString]) -> Result<[Vec<String>; 2]
             Some(last) if names.len() == 1 => format!("missing operand after '{last}'"),
             Some(_) => format!("extra operand '{}'", names[2]),
         };
-        process.err(format!("{name}: {text}\nTry '{name} --help' for more information.\n")).await?;
+        process
+            .eprint(format!("{name}: {text}\nTry '{name} --help' for more information.\n"))
+            .await?;
         return Err(Exit(1));
     };
     let mut files = [Vec::new(), Vec::new()];
     for (lines, name) in files.iter_mut().zip([first, second]) {
         match process.open(name) {
             Ok(mut reader) => {
-                let bytes = reader.all().await;
-                super::input::hold_lines(process, &bytes, b'\n').await?;
-                let text = posix::carry(&bytes);
+                let bytes = reader.read_to_end().await;
+                super::input::enforce_line_limit(process, &bytes, b'\n').await?;
+                let text = posix::encode_lossless(&bytes);
                 *lines = text.lines().map(String::from).collect();
             }
             Err(error) => {
@@ -55,8 +60,8 @@ async fn two(process: &Process, names: &[ByteString]) -> Result<[Vec<String>; 2]
 }
 
 pub(super) async fn comm(process: Process) -> ToolResult {
-    let options = process.options(&COMM).await?;
-    let [a, b] = two(&process, &options.operands).await?;
+    let options = process.parse_options(&COMM).await?;
+    let [a, b] = read_both_files(&process, &options.operands).await?;
     let gap = options.value('d').unwrap_or("\t".into());
     let (mut i, mut j, mut out) = (0, 0, String::new());
     while i < a.len() || j < b.len() {
@@ -80,13 +85,13 @@ pub(super) async fn comm(process: Process) -> ToolResult {
         out.push_str(line);
         out.push('\n');
     }
-    process.out(posix::uncarry(&out)).await?;
+    process.print(posix::decode_lossless(&out)).await?;
     Ok(0)
 }
 
 pub(super) async fn join(process: Process) -> ToolResult {
-    let options = process.options(&JOIN).await?;
-    let [a, b] = two(&process, &options.operands).await?;
+    let options = process.parse_options(&JOIN).await?;
+    let [a, b] = read_both_files(&process, &options.operands).await?;
     let separator = options.value('t');
     let place = |letter| {
         let text = options.value(letter).or(options.value('j')).unwrap_or("1".into());
@@ -112,7 +117,7 @@ pub(super) async fn join(process: Process) -> ToolResult {
     };
     let mut out = String::new();
     for row in &a {
-        process.kernel.step().await;
+        process.kernel.charge_step().await;
         for other in b.iter().filter(|other| key(other, places[1]) == key(row, places[0])) {
             let mut cells = vec![row.get(places[0]).cloned().unwrap_or_default()];
             let rest = |row: &Vec<String>, place: usize| -> Vec<String> {
@@ -127,6 +132,6 @@ pub(super) async fn join(process: Process) -> ToolResult {
             out.push_str(&(cells.join(&gap) + "\n"));
         }
     }
-    process.out(posix::uncarry(&out)).await?;
+    process.print(posix::decode_lossless(&out)).await?;
     Ok(0)
 }

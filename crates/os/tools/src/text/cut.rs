@@ -5,7 +5,7 @@ use posix::{Options, Process, ToolResult, flag, value};
 /// Inclusive ranges, from 1.
 type Ranges = Vec<(usize, usize)>;
 
-fn ranges(text: &str) -> Option<Ranges> {
+fn parse_ranges(text: &str) -> Option<Ranges> {
     text.split(',')
         .map(|part| {
             let (from, to) = part.split_once('-').unwrap_or((part, part));
@@ -16,7 +16,7 @@ fn ranges(text: &str) -> Option<Ranges> {
         .collect()
 }
 
-fn selected(ranges: &Ranges, number: usize) -> bool {
+fn is_selected(ranges: &Ranges, number: usize) -> bool {
     ranges.iter().any(|(from, to)| (*from..=*to).contains(&number))
 }
 
@@ -33,36 +33,36 @@ pub(super) const CUT: Options = Options::new(&[
     value('c', "characters"),
     value('b', "bytes"),
     // GNU cut also accepts and ignores it.
-    flag('n', "").idle(),
+    flag('n', "").ignored(),
 ])
-.without("z --zero-terminated");
+.with_unsupported("z --zero-terminated");
 
 pub(super) async fn cut(process: Process) -> ToolResult {
-    let options = process.options(&CUT).await?;
+    let options = process.parse_options(&CUT).await?;
     let fields = options.value('f');
     let Some(list) = fields.clone().or(options.value('c')).or(options.value('b')) else {
         let text = "cut: you must specify a list of bytes, characters, or fields\n\
                     Try 'cut --help' for more information.\n";
-        process.err(text).await?;
+        process.eprint(text).await?;
         return Ok(1);
     };
-    let Some(ranges) = ranges(&list) else {
-        let what = if fields.is_some() { "field" } else { "byte/character" };
+    let Some(ranges) = parse_ranges(&list) else {
+        let unit = if fields.is_some() { "field" } else { "byte/character" };
         let text =
-            format!("cut: invalid {what} value ‘{list}’\nTry 'cut --help' for more information.\n");
-        process.err(text).await?;
+            format!("cut: invalid {unit} value ‘{list}’\nTry 'cut --help' for more information.\n");
+        process.eprint(text).await?;
         return Ok(1);
     };
     // An empty delimiter means NUL.
     let delimiter = options.value('d').map(|text| if text.is_empty() { "\0".into() } else { text });
     let delimiter = delimiter.unwrap_or("\t".into());
-    if posix::uncarry(&delimiter).len() > 1 {
+    if posix::decode_lossless(&delimiter).len() > 1 {
         let text = "cut: the delimiter must be a single character\n\
                     Try 'cut --help' for more information.\n";
-        process.err(text).await?;
+        process.eprint(text).await?;
         return Ok(1);
     }
-    let chosen = |number: usize| selected(&ranges, number) != options.has(COMPLEMENT);
+    let chosen = |number: usize| is_selected(&ranges, number) != options.has(COMPLEMENT);
     // Whether an output part starts at this position. Adjacent ranges are separate parts.
     let begins = |number: usize| {
         let goes_on = |(from, to): &(usize, usize)| *from < number && number <= *to;
@@ -72,9 +72,9 @@ pub(super) async fn cut(process: Process) -> ToolResult {
     };
     let output = options.value(OUTPUT);
     let gap = output.clone().unwrap_or(delimiter.clone());
-    let between = posix::uncarry(&output.unwrap_or_default());
+    let between = posix::decode_lossless(&output.unwrap_or_default());
     let mut status = 0;
-    for name in options.files() {
+    for name in options.input_files() {
         let mut reader = match process.open(&name) {
             Ok(reader) => reader,
             Err(error) => {
@@ -83,7 +83,7 @@ pub(super) async fn cut(process: Process) -> ToolResult {
                 continue;
             }
         };
-        while let Some((line, _)) = reader.line().await {
+        while let Some((line, _)) = reader.read_line().await {
             if fields.is_none() {
                 let mut bytes = Vec::new();
                 for (at, byte) in line.iter().enumerate().filter(|(at, _)| chosen(at + 1)) {
@@ -93,10 +93,10 @@ pub(super) async fn cut(process: Process) -> ToolResult {
                     bytes.push(*byte);
                 }
                 bytes.push(b'\n');
-                process.out(bytes).await?;
+                process.print(bytes).await?;
                 continue;
             }
-            let line = posix::carry(&line);
+            let line = posix::encode_lossless(&line);
             let text = if line.contains(&delimiter) {
                 let parts = line.split(&delimiter).enumerate();
                 let parts: Vec<&str> =
@@ -107,7 +107,7 @@ pub(super) async fn cut(process: Process) -> ToolResult {
             } else {
                 line
             };
-            process.out(posix::uncarry(&(text + "\n"))).await?;
+            process.print(posix::decode_lossless(&(text + "\n"))).await?;
         }
     }
     Ok(status)

@@ -1,6 +1,6 @@
 //! `dd`: blocks from one file to another. Its operands are `name=value`, so it has no options.
 
-use posix::{Fd, Kind, Options, Process, ToolResult, byte_count, limits};
+use posix::{Fd, Kind, Options, Process, ToolResult, limits, parse_byte_count};
 
 pub(super) const DD: Options = Options::new(&[]);
 
@@ -18,7 +18,7 @@ struct Settings {
 }
 
 fn parse_settings(words: &[String]) -> Result<Settings, String> {
-    let mut parse_settings = Settings {
+    let mut settings = Settings {
         input: None,
         output: None,
         in_bytes: 512,
@@ -33,18 +33,18 @@ fn parse_settings(words: &[String]) -> Result<Settings, String> {
         let Some((name, value)) = word.split_once('=') else {
             return Err(format!("unrecognized operand ‘{word}’"));
         };
-        let number = || byte_count(value).ok_or(format!("invalid number: ‘{value}’"));
+        let number = || parse_byte_count(value).ok_or(format!("invalid number: ‘{value}’"));
         match name {
-            "if" => parse_settings.input = Some(value.into()),
-            "of" => parse_settings.output = Some(value.into()),
-            "bs" => (parse_settings.in_bytes, parse_settings.out_bytes) = (number()?, number()?),
-            "ibs" => parse_settings.in_bytes = number()?,
-            "obs" => parse_settings.out_bytes = number()?,
-            "count" => parse_settings.count = Some(number()?),
-            "skip" | "iseek" => parse_settings.skip = number()?,
-            "seek" | "oseek" => parse_settings.seek = number()?,
+            "if" => settings.input = Some(value.into()),
+            "of" => settings.output = Some(value.into()),
+            "bs" => (settings.in_bytes, settings.out_bytes) = (number()?, number()?),
+            "ibs" => settings.in_bytes = number()?,
+            "obs" => settings.out_bytes = number()?,
+            "count" => settings.count = Some(number()?),
+            "skip" | "iseek" => settings.skip = number()?,
+            "seek" | "oseek" => settings.seek = number()?,
             "status" if ["none", "noxfer", "progress"].contains(&value) => {
-                parse_settings.status = value.into()
+                settings.status = value.into()
             }
             "status" => return Err(format!("invalid status level: ‘{value}’")),
             "conv" => {
@@ -54,7 +54,7 @@ fn parse_settings(words: &[String]) -> Result<Settings, String> {
                     if !known.contains(&part) {
                         return Err(format!("conv={part}: not in this lab"));
                     }
-                    parse_settings.conversions.push(part.into());
+                    settings.conversions.push(part.into());
                 }
             }
             "iflag" | "oflag"
@@ -68,25 +68,25 @@ fn parse_settings(words: &[String]) -> Result<Settings, String> {
             _ => return Err(format!("unrecognized operand ‘{word}’")),
         }
     }
-    if parse_settings.in_bytes == 0 || parse_settings.out_bytes == 0 {
+    if settings.in_bytes == 0 || settings.out_bytes == 0 {
         return Err("invalid number: ‘0’".into());
     }
-    limits::INPUT.check(parse_settings.in_bytes)?;
-    Ok(parse_settings)
+    limits::INPUT.check(settings.in_bytes)?;
+    Ok(settings)
 }
 
 pub(super) async fn dd(process: Process) -> ToolResult {
-    let options = process.options(&DD).await?;
-    let parse_settings = match parse_settings(&posix::texts(&options.operands)) {
-        Ok(parse_settings) => parse_settings,
+    let options = process.parse_options(&DD).await?;
+    let settings = match parse_settings(&posix::to_strings(&options.operands)) {
+        Ok(settings) => settings,
         Err(error) => {
             process.fail(1, error).await?;
-            process.err("Try 'dd --help' for more information.\n").await?;
+            process.eprint("Try 'dd --help' for more information.\n").await?;
             return Ok(1);
         }
     };
     let began_us = process.kernel.now_us();
-    let mut input = match &parse_settings.input {
+    let mut input = match &settings.input {
         None => process.stdin(),
         Some(name) => match process.open(name) {
             Ok(reader) => reader,
@@ -95,22 +95,25 @@ pub(super) async fn dd(process: Process) -> ToolResult {
             }
         },
     };
-    let output = match &parse_settings.output {
+    let output = match &settings.output {
         None => None,
-        Some(name) => match process.files().create(&process.path(name), process.user) {
+        Some(name) => match process.files().create(&process.absolute_path(name), process.user) {
             Ok(Kind::File(file)) => {
-                let keeps = parse_settings.conversions.iter().any(|part| part == "notrunc");
-                let length = parse_settings.seek.saturating_mul(parse_settings.out_bytes);
+                let no_truncate = settings.conversions.iter().any(|part| part == "notrunc");
+                let length = settings.seek.saturating_mul(settings.out_bytes);
                 let growth = length.saturating_sub(file.borrow().bytes.len());
-                if let Err(error) = process.files().room_for(growth) {
+                if let Err(error) = process.files().check_space(growth) {
                     return process.fail(1, format!("error writing '{name}': {error}")).await;
                 }
                 let mut data = file.borrow_mut();
-                if !keeps || data.bytes.len() < length {
+                if !no_truncate || data.bytes.len() < length {
                     data.bytes.resize(length, 0);
                 }
                 drop(data);
-                Some((Fd::file(&process.kernel, file.clone(), !keeps), keeps.then_some(file)))
+                Some((
+                    Fd::file(&process.kernel, file.clone(), !no_truncate),
+                    no_truncate.then_some(file),
+                ))
             }
             Ok(Kind::Device(device)) => Some((Fd::device(&process.kernel, device), None)),
             Ok(Kind::Link(_)) => None,
@@ -123,12 +126,12 @@ pub(super) async fn dd(process: Process) -> ToolResult {
         },
     };
     let (mut whole, mut part, mut written, mut buffer) = (0usize, 0usize, Vec::new(), Vec::new());
-    let (mut left, mut copied) = (parse_settings.count.unwrap_or(usize::MAX), 0usize);
-    let mut skip = parse_settings.skip.saturating_mul(parse_settings.in_bytes);
+    let (mut left, mut copied) = (settings.count.unwrap_or(usize::MAX), 0usize);
+    let mut skip = settings.skip.saturating_mul(settings.in_bytes);
     let mut status = 0;
     'blocks: while left > 0 {
-        while buffer.len() < parse_settings.in_bytes.saturating_add(skip) {
-            let bytes = input.some().await;
+        while buffer.len() < settings.in_bytes.saturating_add(skip) {
+            let bytes = input.read_some().await;
             if bytes.is_empty() {
                 break;
             }
@@ -139,36 +142,36 @@ pub(super) async fn dd(process: Process) -> ToolResult {
                 skip -= cut;
             }
         }
-        let size = buffer.len().min(parse_settings.in_bytes);
+        let size = buffer.len().min(settings.in_bytes);
         if size == 0 {
             break;
         }
         let mut block: Vec<u8> = buffer.drain(..size).collect();
-        if size == parse_settings.in_bytes {
+        if size == settings.in_bytes {
             whole += 1
         } else {
             part += 1
         }
-        for conversion in &parse_settings.conversions {
+        for conversion in &settings.conversions {
             match conversion.as_str() {
                 "ucase" => block.make_ascii_uppercase(),
                 "lcase" => block.make_ascii_lowercase(),
-                "sync" => block.resize(parse_settings.in_bytes, 0),
+                "sync" => block.resize(settings.in_bytes, 0),
                 _ => {}
             }
         }
         copied = copied.saturating_add(block.len());
         left -= 1;
-        process.kernel.step().await;
+        process.kernel.charge_step().await;
         match &output {
-            None => process.out(&block).await?,
+            None => process.print(&block).await?,
             Some((_, Some(_))) => {
                 written.extend(block);
-                super::input::within(&process, limits::INPUT, written.len()).await?;
+                super::input::enforce_limit(&process, limits::INPUT, written.len()).await?;
             }
             Some((fd, None)) => {
                 if fd.write(&block).await.is_err() {
-                    let name = parse_settings.output.as_deref().unwrap_or("standard output");
+                    let name = settings.output.as_deref().unwrap_or("standard output");
                     status = process
                         .fail(1, format!("error writing '{name}': No space left on device"))
                         .await?;
@@ -178,7 +181,7 @@ pub(super) async fn dd(process: Process) -> ToolResult {
         }
     }
     if let Some((_, Some(file))) = &output {
-        let (start, mut data) = (parse_settings.seek * parse_settings.out_bytes, file.borrow_mut());
+        let (start, mut data) = (settings.seek * settings.out_bytes, file.borrow_mut());
         let end = start + written.len();
         if data.bytes.len() < end {
             data.bytes.resize(end, 0);
@@ -186,15 +189,14 @@ pub(super) async fn dd(process: Process) -> ToolResult {
         data.bytes[start..end].copy_from_slice(&written);
         data.modified_us = process.kernel.wall_us();
     }
-    if parse_settings.status != "none" {
-        let out =
-            (copied / parse_settings.out_bytes, usize::from(copied % parse_settings.out_bytes > 0));
+    if settings.status != "none" {
+        let out = (copied / settings.out_bytes, usize::from(copied % settings.out_bytes > 0));
         let mut text = format!("{whole}+{part} records in\n{}+{} records out\n", out.0, out.1);
-        if parse_settings.status != "noxfer" {
+        if settings.status != "noxfer" {
             let took_us = (process.kernel.now_us() - began_us).max(1);
             text += &transfer_summary(copied, took_us);
         }
-        process.err(text).await?;
+        process.eprint(text).await?;
     }
     Ok(status)
 }

@@ -4,8 +4,8 @@
 //! as one change.
 
 use posix::{
-    ByteString, Given, NOT_FOUND, Options, Process, Refused, ToolResult, flag, format_date, maybe,
-    path, usual_refusal, value,
+    ByteString, NOT_FOUND, OptionError, Options, ParsedArgs, Process, ToolResult,
+    coreutils_option_error, flag, format_date, optional_value, path, value,
 };
 
 /// Maximum number of cells in the comparison table.
@@ -22,7 +22,7 @@ struct Change {
 
 pub(super) const DIFF: Options = Options::new(&[
     flag('u', ""),
-    maybe('U', "unified"),
+    optional_value('U', "unified"),
     flag('q', "brief"),
     flag('s', "report-identical-files"),
     flag('b', "ignore-space-change"),
@@ -33,11 +33,11 @@ pub(super) const DIFF: Options = Options::new(&[
     flag('a', "text"),
     value('L', "label"),
     // The diff is always minimal, and there are no colours.
-    flag('d', "minimal").idle(),
-    flag('n', "normal").long_only().idle(),
-    maybe('c', "color").long_only().idle(),
+    flag('d', "minimal").ignored(),
+    flag('n', "normal").long_only().ignored(),
+    optional_value('c', "color").long_only().ignored(),
 ])
-.without(
+.with_unsupported(
     "C --context e --ed n --rcs y --side-by-side W --width --left-column --suppress-common-lines p \
      --show-c-function F --show-function-line t --expand-tabs T --initial-tab --tabsize \
      --suppress-blank-empty l --paginate --no-dereference --unidirectional-new-file \
@@ -47,11 +47,11 @@ pub(super) const DIFF: Options = Options::new(&[
      v --GTYPE-group-format --line-format --LTYPE-line-format c",
 )
 .with_status(2)
-.refusing(|tool, refused| match refused {
-    Refused::Absent(_) => usual_refusal(tool, refused),
+.with_error_format(|tool, refused| match refused {
+    OptionError::Unsupported(_) => coreutils_option_error(tool, refused),
     refused => format!(
         "{tool}: {}\n{tool}: Try '{tool} --help' for more information.\n",
-        match refused.word() {
+        match refused.option_text() {
             word if word.starts_with("--") => format!("unrecognized option '{word}'"),
             word => format!("invalid option -- '{}'", word.trim_start_matches(['-', '='])),
         }
@@ -59,30 +59,30 @@ pub(super) const DIFF: Options = Options::new(&[
 });
 
 pub(super) async fn diff(process: Process) -> ToolResult {
-    let options = process.options(&DIFF).await?;
+    let options = process.parse_options(&DIFF).await?;
     let [first, second] = options.operands.as_slice() else {
         let text = match options.operands.get(2) {
             Some(extra) => format!("extra operand '{extra}'"),
             None => {
-                let lacking = options.operands.last().map_or("diff".into(), ByteString::text);
-                format!("missing operand after '{lacking}'")
+                let last_operand = options.operands.last().map_or("diff".into(), ByteString::text);
+                format!("missing operand after '{last_operand}'")
             }
         };
         process.fail(2, text).await?;
         return process.fail(2, "Try 'diff --help' for more information.").await;
     };
-    let is_folder = |name: &ByteString| process.files().is_dir(&process.path(name));
+    let is_folder = |name: &ByteString| process.files().is_dir(&process.absolute_path(name));
     match (is_folder(first), is_folder(second)) {
-        (false, false) => files(&process, &options, first, second, "").await,
+        (false, false) => diff_files(&process, &options, first, second, "").await,
         (true, true) => diff_directories(&process, &options, first, second).await,
         // Compare the file with the one of the same name in the directory.
         (true, false) => {
             let first = path::join(first, path::file_name(second));
-            files(&process, &options, &first, second, "").await
+            diff_files(&process, &options, &first, second, "").await
         }
         (false, true) => {
             let second = path::join(second, path::file_name(first));
-            files(&process, &options, first, &second, "").await
+            diff_files(&process, &options, first, &second, "").await
         }
     }
 }
@@ -90,14 +90,14 @@ pub(super) async fn diff(process: Process) -> ToolResult {
 /// Compares two directories by file name. `-r` descends into subdirectories.
 async fn diff_directories(
     process: &Process,
-    options: &Given,
+    options: &ParsedArgs,
     first: &ByteString,
     second: &ByteString,
 ) -> ToolResult {
     let mut status = 0;
     let mut left = vec![(first.clone(), second.clone())];
     while let Some((first, second)) = left.pop() {
-        let names = |folder: &ByteString| process.files().list(&process.path(folder));
+        let names = |folder: &ByteString| process.files().list(&process.absolute_path(folder));
         let (a, b) = (names(&first), names(&second));
         let mut all: Vec<&ByteString> = a.iter().chain(&b).collect();
         all.sort();
@@ -105,37 +105,39 @@ async fn diff_directories(
         let mut inner = Vec::new();
         for name in all {
             let pair = (path::join(&first, name), path::join(&second, name));
-            let lone = match (a.contains(name), b.contains(name)) {
+            let only_in = match (a.contains(name), b.contains(name)) {
                 (true, false) => Some(&first),
                 (false, true) => Some(&second),
                 _ => None,
             };
-            let is_folder = |name: &ByteString| process.files().is_dir(&process.path(name));
+            let is_folder =
+                |name: &ByteString| process.files().is_dir(&process.absolute_path(name));
             let (first_is, second_is) = (is_folder(&pair.0), is_folder(&pair.1));
-            if let Some(folder) = lone.filter(|_| !options.has('N')) {
-                process.out(format!("Only in {folder}: {name}\n")).await?;
+            if let Some(folder) = only_in.filter(|_| !options.has('N')) {
+                process.print(format!("Only in {folder}: {name}\n")).await?;
                 status = 1;
             } else if first_is && second_is {
                 match options.has('r') {
                     true => inner.push(pair),
                     false => {
                         process
-                            .out(format!("Common subdirectories: {} and {}\n", pair.0, pair.1))
+                            .print(format!("Common subdirectories: {} and {}\n", pair.0, pair.1))
                             .await?;
                     }
                 }
-            } else if first_is != second_is && lone.is_none() {
+            } else if first_is != second_is && only_in.is_none() {
                 let kind = |is_folder| if is_folder { "directory" } else { "regular file" };
                 let (one, other) = (kind(first_is), kind(second_is));
                 let text =
                     format!("File {} is a {one} while file {} is a {other}\n", pair.0, pair.1);
-                process.out(text).await?;
+                process.print(text).await?;
                 status = 1;
             } else {
                 let flags: String =
                     options.flags().iter().filter(|flag| flag.is_alphabetic()).collect();
                 let heading = format!("diff -{flags} {} {}\n", pair.0, pair.1);
-                status = status.max(files(process, options, &pair.0, &pair.1, &heading).await?);
+                status =
+                    status.max(diff_files(process, options, &pair.0, &pair.1, &heading).await?);
             }
         }
         left.extend(inner.into_iter().rev());
@@ -144,9 +146,9 @@ async fn diff_directories(
 }
 
 /// Compares two files. Prints `heading` before any differences.
-async fn files(
+async fn diff_files(
     process: &Process,
-    options: &Given,
+    options: &ParsedArgs,
     first: &ByteString,
     second: &ByteString,
     heading: &str,
@@ -154,26 +156,26 @@ async fn files(
     let mut texts = Vec::new();
     for name in [first, second] {
         match process.open(name) {
-            Ok(mut reader) => texts.push(reader.all().await),
+            Ok(mut reader) => texts.push(reader.read_to_end().await),
             Err(NOT_FOUND) if options.has('N') => texts.push(Vec::new()),
             Err(error) => return process.fail(2, format!("{name}: {error}")).await,
         }
     }
     if texts[0] == texts[1] {
         if options.has('s') {
-            process.out(format!("Files {first} and {second} are identical\n")).await?;
+            process.print(format!("Files {first} and {second} are identical\n")).await?;
         }
         return Ok(0);
     }
     if !options.has('a') && texts.iter().any(|text| text.contains(&0)) {
-        process.out(format!("Binary files {first} and {second} differ\n")).await?;
+        process.print(format!("Binary files {first} and {second} differ\n")).await?;
         return Ok(2);
     }
     for text in &texts {
-        super::input::hold_lines(process, text, b'\n').await?;
+        super::input::enforce_line_limit(process, text, b'\n').await?;
     }
-    let texts: Vec<_> = texts.iter().map(|text| posix::carry(text)).collect();
-    let (a, b) = (lines(&texts[0]), lines(&texts[1]));
+    let texts: Vec<_> = texts.iter().map(|text| posix::encode_lossless(text)).collect();
+    let (a, b) = (split_lines(&texts[0]), split_lines(&texts[1]));
     let key = |line: &str| {
         let text = match (options.has('w'), options.has('b')) {
             (true, _) => line.split_whitespace().collect::<String>(),
@@ -186,12 +188,12 @@ async fn files(
         if options.has('i') { text.to_lowercase() } else { text }
     };
     let keys = |lines: &[&str]| lines.iter().map(|line| key(line)).collect::<Vec<_>>();
-    let changes = changes(&keys(&a), &keys(&b));
+    let changes = compute_changes(&keys(&a), &keys(&b));
     if changes.is_empty() {
         return Ok(0);
     }
     if options.has('q') {
-        process.out(format!("Files {first} and {second} differ\n")).await?;
+        process.print(format!("Files {first} and {second} differ\n")).await?;
         return Ok(1);
     }
     let context = options.value('U').and_then(|text| text.parse().ok());
@@ -199,29 +201,29 @@ async fn files(
     let text = match unified {
         true => {
             let date = |name: &ByteString| {
-                let node = process.files().node(&process.path(name));
+                let node = process.files().node(&process.absolute_path(name));
                 let wall_us = node.map_or(process.kernel.wall_us(), |node| node.modified_us());
                 format_date(wall_us, "%Y-%m-%d %H:%M:%S.%N +0000")
             };
-            let mut labels = options.all('L');
+            let mut labels = options.all_values('L');
             let mut label =
                 |name| labels.next().unwrap_or_else(|| format!("{name}\t{}", date(name)));
             let head = format!("--- {}\n+++ {}\n", label(first), label(second));
-            head + &unified_text(&a, &b, &changes, context.unwrap_or(CONTEXT))
+            head + &format_unified(&a, &b, &changes, context.unwrap_or(CONTEXT))
         }
-        false => plain_text(&a, &b, &changes),
+        false => format_normal(&a, &b, &changes),
     };
-    process.out(posix::uncarry(&(heading.to_string() + &text))).await?;
+    process.print(posix::decode_lossless(&(heading.to_string() + &text))).await?;
     Ok(1)
 }
 
 /// Lines with their newlines.
-fn lines(text: &str) -> Vec<&str> {
+fn split_lines(text: &str) -> Vec<&str> {
     text.split_inclusive('\n').collect()
 }
 
 /// The changes from `a` to `b`, in order.
-fn changes<T: PartialEq>(a: &[T], b: &[T]) -> Vec<Change> {
+fn compute_changes<T: PartialEq>(a: &[T], b: &[T]) -> Vec<Change> {
     let head = a.iter().zip(b).take_while(|(a, b)| a == b).count();
     let tail =
         a[head..].iter().rev().zip(b[head..].iter().rev()).take_while(|(a, b)| a == b).count();
@@ -264,7 +266,7 @@ fn changes<T: PartialEq>(a: &[T], b: &[T]) -> Vec<Change> {
     found
 }
 
-fn push(out: &mut String, mark: &str, line: &str) {
+fn push_line(out: &mut String, mark: &str, line: &str) {
     out.push_str(mark);
     out.push_str(line);
     if !line.ends_with('\n') {
@@ -272,7 +274,7 @@ fn push(out: &mut String, mark: &str, line: &str) {
     }
 }
 
-fn plain_text(a: &[&str], b: &[&str], changes: &[Change]) -> String {
+fn format_normal(a: &[&str], b: &[&str], changes: &[Change]) -> String {
     let range = |range: &std::ops::Range<usize>| match range.len() {
         0 => range.start.to_string(),
         1 => (range.start + 1).to_string(),
@@ -286,16 +288,16 @@ fn plain_text(a: &[&str], b: &[&str], changes: &[Change]) -> String {
             _ => 'c',
         };
         out.push_str(&format!("{}{letter}{}\n", range(&change.a), range(&change.b)));
-        a[change.a.clone()].iter().for_each(|line| push(&mut out, "< ", line));
+        a[change.a.clone()].iter().for_each(|line| push_line(&mut out, "< ", line));
         if letter == 'c' {
             out.push_str("---\n");
         }
-        b[change.b.clone()].iter().for_each(|line| push(&mut out, "> ", line));
+        b[change.b.clone()].iter().for_each(|line| push_line(&mut out, "> ", line));
     }
     out
 }
 
-fn unified_text(a: &[&str], b: &[&str], changes: &[Change], context: usize) -> String {
+fn format_unified(a: &[&str], b: &[&str], changes: &[Change], context: usize) -> String {
     let mut out = String::new();
     let mut rest = changes;
     while let Some(first) = rest.first() {
@@ -316,12 +318,12 @@ fn unified_text(a: &[&str], b: &[&str], changes: &[Change], context: usize) -> S
         out.push_str(&format!("@@ -{} +{} @@\n", range(start, end), range(b_start, b_end)));
         let mut at = start;
         for change in hunk {
-            a[at..change.a.start].iter().for_each(|line| push(&mut out, " ", line));
-            a[change.a.clone()].iter().for_each(|line| push(&mut out, "-", line));
-            b[change.b.clone()].iter().for_each(|line| push(&mut out, "+", line));
+            a[at..change.a.start].iter().for_each(|line| push_line(&mut out, " ", line));
+            a[change.a.clone()].iter().for_each(|line| push_line(&mut out, "-", line));
+            b[change.b.clone()].iter().for_each(|line| push_line(&mut out, "+", line));
             at = change.a.end;
         }
-        a[at..end].iter().for_each(|line| push(&mut out, " ", line));
+        a[at..end].iter().for_each(|line| push_line(&mut out, " ", line));
         rest = others;
     }
     out

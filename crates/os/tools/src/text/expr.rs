@@ -6,10 +6,10 @@ use posix::{Options, Process, ToolResult};
 pub(super) const EXPR: Options = Options::new(&[]).with_status(2);
 
 /// Operators by how tightly they bind.
-const LEVELS: [&[&str]; 5] =
+const PRECEDENCE_LEVELS: [&[&str]; 5] =
     [&["|"], &["&"], &["<", "<=", "=", "==", "!=", ">=", ">"], &["+", "-"], &["*", "/", "%"]];
 
-struct Reader {
+struct Evaluator {
     words: Vec<String>,
     at: usize,
     depth: u32,
@@ -18,7 +18,7 @@ struct Reader {
 type Value = Result<String, String>;
 
 pub(super) async fn expr(process: Process) -> ToolResult {
-    let mut words = process.texts();
+    let mut words = process.text_arguments();
     if words.first().is_some_and(|word| word == "--") {
         words.remove(0);
     }
@@ -26,17 +26,17 @@ pub(super) async fn expr(process: Process) -> ToolResult {
         return process.fail(2, format!("{}: not in this lab", words[0])).await;
     }
     if words.is_empty() {
-        process.err("expr: missing operand\nTry 'expr --help' for more information.\n").await?;
+        process.eprint("expr: missing operand\nTry 'expr --help' for more information.\n").await?;
         return Ok(2);
     }
-    let mut reader = Reader { words, at: 0, depth: 0 };
-    let value = reader.level(0).and_then(|value| match reader.words.get(reader.at) {
+    let mut reader = Evaluator { words, at: 0, depth: 0 };
+    let value = reader.eval_binary(0).and_then(|value| match reader.words.get(reader.at) {
         None => Ok(value),
         Some(word) => Err(format!("syntax error: unexpected argument ‘{word}’")),
     });
     match value {
         Ok(value) => {
-            process.out(format!("{value}\n")).await?;
+            process.print(format!("{value}\n")).await?;
             Ok(i32::from(is_null(&value)))
         }
         Err(error) => process.fail(2, error).await,
@@ -48,38 +48,38 @@ fn is_null(value: &str) -> bool {
         || value.trim_start_matches('-').bytes().all(|byte| byte == b'0') && value != "-"
 }
 
-fn truth(holds: bool) -> Value {
+fn bool_value(holds: bool) -> Value {
     Ok(u8::from(holds).to_string())
 }
 
-impl Reader {
-    fn take(&mut self, words: &[&str]) -> Option<String> {
+impl Evaluator {
+    fn eat_any(&mut self, words: &[&str]) -> Option<String> {
         let word = self.words.get(self.at).filter(|word| words.contains(&word.as_str())).cloned();
         self.at += usize::from(word.is_some());
         word
     }
 
-    fn level(&mut self, level: usize) -> Value {
-        let Some(operators) = LEVELS.get(level) else { return self.matched() };
-        let mut left = self.level(level + 1)?;
-        while let Some(operator) = self.take(operators) {
-            let right = self.level(level + 1)?;
-            left = apply(&left, &operator, &right)?;
+    fn eval_binary(&mut self, level: usize) -> Value {
+        let Some(operators) = PRECEDENCE_LEVELS.get(level) else { return self.eval_match() };
+        let mut left = self.eval_binary(level + 1)?;
+        while let Some(operator) = self.eat_any(operators) {
+            let right = self.eval_binary(level + 1)?;
+            left = apply_operator(&left, &operator, &right)?;
         }
         Ok(left)
     }
 
     /// `TEXT : REGEX`.
-    fn matched(&mut self) -> Value {
-        let mut left = self.one()?;
-        while self.take(&[":"]).is_some() {
-            let right = self.one()?;
-            left = matching(&left, &right)?;
+    fn eval_match(&mut self) -> Value {
+        let mut left = self.eval_primary()?;
+        while self.eat_any(&[":"]).is_some() {
+            let right = self.eval_primary()?;
+            left = match_regex(&left, &right)?;
         }
         Ok(left)
     }
 
-    fn one(&mut self) -> Value {
+    fn eval_primary(&mut self) -> Value {
         self.depth += 1;
         if self.depth > 100 {
             return Err("syntax error".into());
@@ -91,8 +91,8 @@ impl Reader {
         self.at += 1;
         let value = match word.as_str() {
             "(" => {
-                let value = self.level(0)?;
-                match self.take(&[")"]) {
+                let value = self.eval_binary(0)?;
+                match self.eat_any(&[")"]) {
                     Some(_) => Ok(value),
                     None => Err("syntax error: expecting ')'".into()),
                 }
@@ -103,18 +103,19 @@ impl Reader {
                 .cloned()
                 .ok_or("syntax error".into())
                 .inspect(|_| self.at += 1),
-            "length" => Ok(self.one()?.chars().count().to_string()),
+            "length" => Ok(self.eval_primary()?.chars().count().to_string()),
             "match" => {
-                let text = self.one()?;
-                matching(&text, &self.one()?)
+                let text = self.eval_primary()?;
+                match_regex(&text, &self.eval_primary()?)
             }
             "index" => {
-                let (text, set) = (self.one()?, self.one()?);
+                let (text, set) = (self.eval_primary()?, self.eval_primary()?);
                 let at = text.chars().position(|c| set.contains(c));
                 Ok(at.map_or(0, |at| at + 1).to_string())
             }
             "substr" => {
-                let (text, from, length) = (self.one()?, self.one()?, self.one()?);
+                let (text, from, length) =
+                    (self.eval_primary()?, self.eval_primary()?, self.eval_primary()?);
                 let number = |text: &str| text.parse::<usize>().unwrap_or(0);
                 let (from, length) = (number(&from), number(&length));
                 let rest = text.chars().skip(from.saturating_sub(1));
@@ -129,7 +130,7 @@ impl Reader {
 }
 
 /// The first capture group, or the length of the match if the pattern has no group.
-fn matching(text: &str, expression: &str) -> Value {
+fn match_regex(text: &str, expression: &str) -> Value {
     let regex =
         compile(&format!("^{}", expression.trim_start_matches('^')), Dialect::Basic, false)?;
     let found = regex.captures(text);
@@ -141,7 +142,7 @@ fn matching(text: &str, expression: &str) -> Value {
     Ok(found.map_or(0, |found| found.as_str().chars().count()).to_string())
 }
 
-fn apply(left: &str, operator: &str, right: &str) -> Value {
+fn apply_operator(left: &str, operator: &str, right: &str) -> Value {
     let numbers = (left.parse::<i64>(), right.parse::<i64>());
     let order = match &numbers {
         (Ok(left), Ok(right)) => left.cmp(right),
@@ -154,12 +155,12 @@ fn apply(left: &str, operator: &str, right: &str) -> Value {
             );
         }
         "&" => return Ok(if is_null(left) || is_null(right) { "0" } else { left }.into()),
-        "<" => return truth(order.is_lt()),
-        "<=" => return truth(order.is_le()),
-        "=" | "==" => return truth(order.is_eq()),
-        "!=" => return truth(order.is_ne()),
-        ">=" => return truth(order.is_ge()),
-        ">" => return truth(order.is_gt()),
+        "<" => return bool_value(order.is_lt()),
+        "<=" => return bool_value(order.is_le()),
+        "=" | "==" => return bool_value(order.is_eq()),
+        "!=" => return bool_value(order.is_ne()),
+        ">=" => return bool_value(order.is_ge()),
+        ">" => return bool_value(order.is_gt()),
         _ => {}
     }
     let (Ok(left), Ok(right)) = numbers else { return Err("non-integer argument".into()) };

@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 
 use posix::regex::{Dialect, compile};
 use posix::{
-    ByteString, Exit, Given, Kind, Options, Process, Reader, Refused, ToolResult, flag, maybe,
-    path, pattern, usual_refusal, value,
+    ByteString, Exit, Kind, OptionError, Options, ParsedArgs, Process, Reader, ToolResult,
+    coreutils_option_error, flag, optional_value, path, pattern, value,
 };
 
 use super::perl_regex::PerlRegex;
@@ -17,7 +17,7 @@ const EXCLUDE: char = '\u{2}';
 const EXCLUDE_DIR: char = '\u{3}';
 const LABEL: char = '\u{4}';
 const COLOR: char = '\u{5}';
-const AT_ONCE: char = '\u{6}';
+const LINE_BUFFERED: char = '\u{6}';
 
 pub(super) const GREP: Options = Options::new(&[
     flag('v', "invert-match"),
@@ -66,26 +66,26 @@ pub(super) const GREP: Options = Options::new(&[
     value(EXCLUDE_DIR, "exclude-dir").long_only(),
     value(LABEL, "label").long_only(),
     // There are no colours, and output is never buffered.
-    maybe(COLOR, "color").long_only().idle(),
-    maybe(COLOR, "colour").long_only().idle(),
-    flag(AT_ONCE, "line-buffered").long_only().idle(),
-    flag('U', "binary").idle(),
+    optional_value(COLOR, "color").long_only().ignored(),
+    optional_value(COLOR, "colour").long_only().ignored(),
+    flag(LINE_BUFFERED, "line-buffered").long_only().ignored(),
+    flag('U', "binary").ignored(),
 ])
-.without(
+.with_unsupported(
     "b --byte-offset --no-ignore-case V --binary-files I d --directories D --devices --exclude-from T \
      --initial-tab --group-separator --no-group-separator",
 )
 .with_status(2)
-.refusing(refusal);
+.with_error_format(option_error);
 
 const USAGE: &str =
     "Usage: grep [OPTION]... PATTERNS [FILE]...\nTry 'grep --help' for more information.\n";
 
-fn refusal(tool: &str, refused: &Refused) -> String {
-    if let Refused::Absent(_) = refused {
-        return usual_refusal(tool, refused);
+fn option_error(tool: &str, refused: &OptionError) -> String {
+    if let OptionError::Unsupported(_) = refused {
+        return coreutils_option_error(tool, refused);
     }
-    let word = refused.word();
+    let word = refused.option_text();
     match word.starts_with("--") {
         true => format!("grep: unrecognized option '{word}'\n{USAGE}"),
         false => format!("grep: invalid option -- '{}'\n{USAGE}", word.trim_start_matches('-')),
@@ -93,12 +93,12 @@ fn refusal(tool: &str, refused: &Refused) -> String {
 }
 
 pub(super) async fn grep(process: Process) -> ToolResult {
-    let mut options = process.options(&GREP).await?;
+    let mut options = process.parse_options(&GREP).await?;
     let mut from_files = Vec::new();
-    for name in options.all('f') {
+    for name in options.all_values('f') {
         match process.open(&name) {
             Ok(mut reader) => {
-                let text = String::from_utf8_lossy(&reader.all().await).into_owned();
+                let text = String::from_utf8_lossy(&reader.read_to_end().await).into_owned();
                 from_files.extend(text.lines().map(String::from));
             }
             Err(error) => return process.fail(2, format!("{name}: {error}")).await,
@@ -106,13 +106,13 @@ pub(super) async fn grep(process: Process) -> ToolResult {
     }
     let given = match (options.has('f'), options.has('e')) {
         (true, false) => Some(String::new()),
-        _ => options.expression(),
+        _ => options.take_expression(),
     };
     let Some(pattern) = given else {
-        process.err(USAGE).await?;
+        process.eprint(USAGE).await?;
         return Ok(2);
     };
-    let name = process.program();
+    let name = process.program_name();
     let dialect = match options.last_of("EFGP") {
         Some('F') => Dialect::Fixed,
         Some('E') => Dialect::Extended,
@@ -153,16 +153,16 @@ pub(super) async fn grep(process: Process) -> ToolResult {
     };
     let digits: String = options.flags().iter().filter(|flag| flag.is_ascii_digit()).collect();
     let both = both.or(digits.parse().ok());
-    let is_apart = after.or(before).or(both).is_some();
+    let separates_groups = after.or(before).or(both).is_some();
     let silent = "ocqlL".chars().any(|letter| options.has(letter));
     let around = |lines: Option<usize>| if silent { 0 } else { lines.or(both).unwrap_or(0) };
     let search = Search {
         process: &process,
         regexes,
-        most: options.value('m').and_then(|text| text.parse().ok()).unwrap_or(u64::MAX),
+        max_count: options.value('m').and_then(|text| text.parse().ok()).unwrap_or(u64::MAX),
         before: around(before),
         after: around(after),
-        is_apart,
+        separates_groups,
         options,
     };
     search.run().await
@@ -175,28 +175,28 @@ enum Regex {
 
 struct Search<'a> {
     process: &'a Process,
-    options: Given,
+    options: ParsedArgs,
     regexes: Vec<Regex>,
     /// `-m`: stop reading a file after this many matching lines.
-    most: u64,
+    max_count: u64,
     /// Lines shown around a match.
     before: usize,
     after: usize,
     /// Groups of lines have `--` between them.
-    is_apart: bool,
+    separates_groups: bool,
 }
 
 impl Search<'_> {
     async fn run(&self) -> ToolResult {
         let (process, options) = (self.process, &self.options);
         let recursive = options.has('r') || options.has('R');
-        let (mut any, mut trouble, mut shown_any) = (false, false, false);
+        let (mut any, mut had_error, mut shown_any) = (false, false, false);
         let mut files = Vec::new();
-        for name in options.files() {
+        for name in options.input_files() {
             if recursive && options.operands.is_empty() {
-                files.extend(self.below(None));
-            } else if recursive && process.files().is_dir(&process.path(&name)) {
-                files.extend(self.below(Some(&name)));
+                files.extend(self.files_under(None));
+            } else if recursive && process.files().is_dir(&process.absolute_path(&name)) {
+                files.extend(self.files_under(Some(&name)));
             } else {
                 files.push(name);
             }
@@ -208,9 +208,9 @@ impl Search<'_> {
                 Ok(reader) => reader,
                 Err(error) => {
                     if !options.has('s') {
-                        process.err(format!("{}: {name}: {error}\n", process.name())).await?;
+                        process.eprint(format!("{}: {name}: {error}\n", process.name())).await?;
                     }
-                    trouble = true;
+                    had_error = true;
                     continue;
                 }
             };
@@ -218,7 +218,7 @@ impl Search<'_> {
             let label = options.value(LABEL).unwrap_or("(standard input)".into());
             let shown = if *name == "-" { &*label } else { &*shown };
             let prefix = if named { shown } else { "" };
-            let count = self.file(shown, prefix, &mut reader, &mut shown_any).await?;
+            let count = self.search_file(shown, prefix, &mut reader, &mut shown_any).await?;
             any |= count > 0;
             if any && options.has('q') {
                 return Ok(0);
@@ -231,24 +231,24 @@ impl Search<'_> {
                 } else {
                     ":"
                 };
-                process.out(format!("{prefix}{colon}{count}\n")).await?;
+                process.print(format!("{prefix}{colon}{count}\n")).await?;
             }
             if options.has(if count > 0 { 'l' } else { 'L' }) {
                 let end = if options.has('Z') { '\0' } else { '\n' };
-                process.out(format!("{shown}{end}")).await?;
+                process.print(format!("{shown}{end}")).await?;
             }
         }
-        Ok(if trouble { 2 } else { i32::from(!any) })
+        Ok(if had_error { 2 } else { i32::from(!any) })
     }
 
     /// The files below a directory, prefixed with the operand. The default is the working
     /// directory.
-    fn below(&self, name: Option<&ByteString>) -> Vec<ByteString> {
-        let directory = self.process.path(name.map_or(b".".as_slice(), |name| name));
+    fn files_under(&self, name: Option<&ByteString>) -> Vec<ByteString> {
+        let directory = self.process.absolute_path(name.map_or(b".".as_slice(), |name| name));
         let included = |path: &[u8]| {
             let name = String::from_utf8_lossy(path::file_name(path)).into_owned();
             let any = |letter, name: &str| {
-                self.options.all(letter).any(|pattern| pattern::matches(&pattern, name))
+                self.options.all_values(letter).any(|pattern| pattern::matches(&pattern, name))
             };
             let inner = &path[directory.len().min(path.len())..path.len() - name.len()];
             let in_excluded =
@@ -256,7 +256,7 @@ impl Search<'_> {
             let is_wanted = !self.options.has(INCLUDE) || any(INCLUDE, &name);
             is_wanted && !any(EXCLUDE, &name) && !in_excluded
         };
-        let below = self.process.files().below(&directory);
+        let below = self.process.files().descendants(&directory);
         let files = below.iter().filter(|(_, node)| !matches!(node.kind, Kind::Directory));
         let start = if *directory == *b"/" { 1 } else { directory.len() + 1 };
         let shown = |path: &[u8]| match name {
@@ -267,7 +267,7 @@ impl Search<'_> {
     }
 
     /// Searches one file, prints the requested output, and returns the number of matching lines.
-    async fn file(
+    async fn search_file(
         &self,
         name: &str,
         prefix: &str,
@@ -280,26 +280,27 @@ impl Search<'_> {
         let mut before: VecDeque<(u64, Vec<u8>)> = VecDeque::new();
         let (mut has_zero, mut is_binary) = (false, false);
         let is_text = options.has('a') || options.has('z');
-        while count < self.most || owed > 0 {
-            let Some((line, _)) = reader.record(self.terminator()).await else { break };
+        while count < self.max_count || owed > 0 {
+            let Some((line, _)) = reader.read_until(self.terminator()).await else { break };
             number += 1;
             has_zero |= line.contains(&0);
-            let text = posix::carry(&line);
-            let found = match matches(options, &self.regexes, &text) {
+            let text = posix::encode_lossless(&line);
+            let found = match find_matches(options, &self.regexes, &text) {
                 Ok(found) => found,
                 Err(error) => return Err(Exit(self.process.fail(2, error).await?)),
             };
-            if count == self.most || found.is_empty() != options.has('v') {
+            if count == self.max_count || found.is_empty() != options.has('v') {
                 if owed > 0 {
                     owed -= 1;
                     shown = number;
-                    self.show(prefix, '-', number, &line).await?;
+                    self.print_line(prefix, '-', number, &line).await?;
                 } else if self.before > 0 {
                     while before.len() >= self.before {
                         before.pop_front();
                     }
                     before.push_back((number, line));
-                    super::input::within(self.process, posix::limits::LINES, before.len()).await?;
+                    super::input::enforce_limit(self.process, posix::limits::LINES, before.len())
+                        .await?;
                 }
                 continue;
             }
@@ -312,7 +313,7 @@ impl Search<'_> {
             }
             if !is_text {
                 let is_text = std::str::from_utf8(&line).is_ok();
-                has_zero |= reader.ahead().contains(&0);
+                has_zero |= reader.buffered().contains(&0);
                 is_binary |= has_zero || !is_text;
                 if has_zero {
                     break;
@@ -322,24 +323,30 @@ impl Search<'_> {
                 }
             }
             let first = before.front().map_or(number, |(first, _)| *first);
-            if self.is_apart && *shown_any && (shown == 0 || first > shown + 1) {
-                self.process.out("--\n").await?;
+            if self.separates_groups && *shown_any && (shown == 0 || first > shown + 1) {
+                self.process.print("--\n").await?;
             }
             for (number, line) in before.drain(..) {
-                self.show(prefix, '-', number, &line).await?;
+                self.print_line(prefix, '-', number, &line).await?;
             }
             (shown, owed, *shown_any) = (number, self.after, true);
             if !options.has('o') {
-                self.show(prefix, ':', number, &line).await?;
+                self.print_line(prefix, ':', number, &line).await?;
             } else if !options.has('v') {
                 for (start, end) in found.into_iter().filter(|(start, end)| start < end) {
-                    self.show(prefix, ':', number, &posix::uncarry(&text[start..end])).await?;
+                    self.print_line(
+                        prefix,
+                        ':',
+                        number,
+                        &posix::decode_lossless(&text[start..end]),
+                    )
+                    .await?;
                 }
             }
         }
         if is_binary {
             let text = format!("{}: {name}: binary file matches\n", self.process.name());
-            self.process.err(text).await?;
+            self.process.eprint(text).await?;
         }
         Ok(count)
     }
@@ -348,7 +355,13 @@ impl Search<'_> {
         if self.options.has('z') { 0 } else { b'\n' }
     }
 
-    async fn show(&self, file: &str, sign: char, number: u64, line: &[u8]) -> Result<(), Exit> {
+    async fn print_line(
+        &self,
+        file: &str,
+        sign: char,
+        number: u64,
+        line: &[u8],
+    ) -> Result<(), Exit> {
         let mut out = Vec::new();
         if !file.is_empty() {
             out.extend(format!("{file}{sign}").into_bytes());
@@ -358,24 +371,28 @@ impl Search<'_> {
         }
         out.extend(line);
         out.push(self.terminator());
-        self.process.out(out).await
+        self.process.print(out).await
     }
 }
 
 /// Where the line matches; `-w` and `-x` narrow it.
-fn matches(options: &Given, regexes: &[Regex], text: &str) -> Result<Vec<(usize, usize)>, String> {
-    let most = if options.has('o') { posix::limits::LINES.max + 1 } else { 1 };
+fn find_matches(
+    options: &ParsedArgs,
+    regexes: &[Regex],
+    text: &str,
+) -> Result<Vec<(usize, usize)>, String> {
+    let matches_max = if options.has('o') { posix::limits::LINES.max + 1 } else { 1 };
     let mut found = Vec::new();
     for regex in regexes {
         match regex {
-            Regex::Perl(regex) => found.extend(regex.find(text, most)?),
+            Regex::Perl(regex) => found.extend(regex.find(text, matches_max)?),
             Regex::Posix(regex) => found.extend(
                 regex
                     .find_iter(text)
                     .map(|m| (m.start(), m.end()))
                     .filter(|(start, end)| !options.has('x') || (*start == 0 && *end == text.len()))
-                    .filter(|(start, end)| !options.has('w') || is_word(text, *start, *end))
-                    .take(most),
+                    .filter(|(start, end)| !options.has('w') || is_whole_word(text, *start, *end))
+                    .take(matches_max),
             ),
         }
     }
@@ -391,7 +408,7 @@ fn matches(options: &Given, regexes: &[Regex], text: &str) -> Result<Vec<(usize,
     Ok(found)
 }
 
-fn is_word(text: &str, start: usize, end: usize) -> bool {
+fn is_whole_word(text: &str, start: usize, end: usize) -> bool {
     let word = |c: char| c.is_alphanumeric() || c == '_';
     !text[..start].ends_with(word) && !text[end..].starts_with(word)
 }

@@ -15,7 +15,7 @@ impl<'a> Input<'a> {
         Input { process, names: names.into_iter(), reader: None, status: 0 }
     }
 
-    async fn reader(&mut self) -> Result<Option<&mut Reader>, Exit> {
+    async fn current_reader(&mut self) -> Result<Option<&mut Reader>, Exit> {
         while self.reader.is_none()
             && let Some(name) = self.names.next()
         {
@@ -30,9 +30,9 @@ impl<'a> Input<'a> {
     }
 
     /// The next bytes; `None` after the last file.
-    pub(super) async fn some(&mut self) -> Result<Option<Vec<u8>>, Exit> {
-        while let Some(reader) = self.reader().await? {
-            let bytes = reader.some().await;
+    pub(super) async fn read_chunk(&mut self) -> Result<Option<Vec<u8>>, Exit> {
+        while let Some(reader) = self.current_reader().await? {
+            let bytes = reader.read_some().await;
             if !bytes.is_empty() {
                 return Ok(Some(bytes));
             }
@@ -42,9 +42,12 @@ impl<'a> Input<'a> {
     }
 
     /// The bytes up to the next `terminator`, and whether there was one.
-    pub(super) async fn record(&mut self, terminator: u8) -> Result<Option<(Vec<u8>, bool)>, Exit> {
-        while let Some(reader) = self.reader().await? {
-            if let Some(record) = reader.record(terminator).await {
+    pub(super) async fn read_record(
+        &mut self,
+        terminator: u8,
+    ) -> Result<Option<(Vec<u8>, bool)>, Exit> {
+        while let Some(reader) = self.current_reader().await? {
+            if let Some(record) = reader.read_until(terminator).await {
                 return Ok(Some(record));
             }
             self.reader = None;
@@ -53,21 +56,21 @@ impl<'a> Input<'a> {
     }
 
     /// The first `count` bytes, or all if there are fewer.
-    pub(super) async fn first(&mut self, count: usize) -> Result<Vec<u8>, Exit> {
+    pub(super) async fn read_up_to(&mut self, count: usize) -> Result<Vec<u8>, Exit> {
         let mut all = Vec::new();
         while all.len() < count
-            && let Some(bytes) = self.some().await?
+            && let Some(bytes) = self.read_chunk().await?
         {
             all.extend(bytes);
             all.truncate(count);
-            within(self.process, limits::INPUT, all.len()).await?;
+            enforce_limit(self.process, limits::INPUT, all.len()).await?;
         }
         Ok(all)
     }
 }
 
 /// Ends the program with an error if `amount` exceeds the limit.
-pub(super) async fn within(
+pub(super) async fn enforce_limit(
     process: &Process,
     limit: limits::Limit,
     amount: usize,
@@ -79,7 +82,7 @@ pub(super) async fn within(
 }
 
 /// Ends the program with an error if `bytes` has too many lines to hold each one separately.
-pub(super) async fn hold_lines(
+pub(super) async fn enforce_line_limit(
     process: &Process,
     bytes: &[u8],
     terminator: u8,
@@ -88,5 +91,5 @@ pub(super) async fn hold_lines(
         return Ok(());
     }
     let lines = bytes.iter().filter(|byte| **byte == terminator).take(limits::LINES.max + 1);
-    within(process, limits::LINES, lines.count()).await
+    enforce_limit(process, limits::LINES, lines.count()).await
 }

@@ -10,11 +10,11 @@ use std::pin::pin;
 use std::task::Poll;
 
 use posix::{
-    ByteString, Given, Kernel, Options, Process, Refused, ToolResult, flag, limits, usual_refusal,
-    value,
+    ByteString, Kernel, OptionError, Options, ParsedArgs, Process, ToolResult,
+    coreutils_option_error, flag, limits, value,
 };
 
-use super::input::{Input, hold_lines, within};
+use super::input::{Input, enforce_limit, enforce_line_limit};
 
 /// How long the input must pause before the values read so far are processed.
 const PAUSE_US: u64 = 100_000;
@@ -47,16 +47,16 @@ pub(super) const JQ: Options = Options::new(&[
     flag(ARGUMENTS, "args").long_only(),
     flag(ARGUMENTS, "jsonargs").long_only(),
     // There are no colours, and the output is printed all at once.
-    flag('M', "monochrome-output").idle(),
-    flag('u', "unbuffered").long_only().idle(),
+    flag('M', "monochrome-output").ignored(),
+    flag('u', "unbuffered").long_only().ignored(),
 ])
-.without("C --color-output L --seq --stream h --stream-errors")
+.with_unsupported("C --color-output L --seq --stream h --stream-errors")
 .with_status(2)
-.refusing(|tool, refused| {
-    if let Refused::Absent(_) = refused {
-        return usual_refusal(tool, refused);
+.with_error_format(|tool, refused| {
+    if let OptionError::Unsupported(_) = refused {
+        return coreutils_option_error(tool, refused);
     }
-    let word = refused.word();
+    let word = refused.option_text();
     format!("jq: Unknown arguments: {word}\nUse jq --help for help with command-line options\n")
 });
 
@@ -70,9 +70,9 @@ struct Arguments {
 
 /// Extracts `--arg` and the related options and returns the remaining arguments. The error is a
 /// message.
-async fn arguments(process: &Process) -> Result<(Vec<ByteString>, Arguments), String> {
+async fn extract_arguments(process: &Process) -> Result<(Vec<ByteString>, Arguments), String> {
     let (mut rest, mut found) = (Vec::new(), Arguments::default());
-    let mut words = process.words().iter();
+    let mut words = process.arguments().iter();
     while let Some(word) = words.next() {
         let text = word.text();
         let option = text.strip_prefix("--").unwrap_or_default();
@@ -80,22 +80,23 @@ async fn arguments(process: &Process) -> Result<(Vec<ByteString>, Arguments), St
             "args" | "jsonargs" => found.positional = Some(option == "jsonargs"),
             "arg" | "argjson" | "slurpfile" | "rawfile" => {
                 let (Some(name), Some(value)) = (words.next(), words.next()) else {
-                    let what = if option.ends_with("file") { "a filename" } else { "a value" };
+                    let expected = if option.ends_with("file") { "a filename" } else { "a value" };
                     return Err(format!(
-                        "jq: --{option} takes two parameters (e.g. --{option} varname {what})"
+                        "jq: --{option} takes two parameters (e.g. --{option} varname {expected})"
                     ));
                 };
                 let json = match option {
-                    "arg" => json_text(&value.text()),
+                    "arg" => quote_json(&value.text()),
                     "argjson" => value.text().into_owned(),
                     _ => {
                         let mut reader = process
                             .open(value)
                             .map_err(|error| format!("jq: Bad JSON in --{option} {name} {value}: Could not open {value}: {error}"))?;
-                        let file = String::from_utf8_lossy(&reader.all().await).into_owned();
+                        let file =
+                            String::from_utf8_lossy(&reader.read_to_end().await).into_owned();
                         match option {
-                            "rawfile" => json_text(&file),
-                            _ => format!("[{}]", between_values(&file)),
+                            "rawfile" => quote_json(&file),
+                            _ => format!("[{}]", insert_commas(&file)),
                         }
                     }
                 };
@@ -108,7 +109,7 @@ async fn arguments(process: &Process) -> Result<(Vec<ByteString>, Arguments), St
 }
 
 /// A text as JSON.
-pub(super) fn json_text(text: &str) -> String {
+pub(super) fn quote_json(text: &str) -> String {
     let mut out = String::from("\"");
     for c in text.chars() {
         match c {
@@ -123,7 +124,7 @@ pub(super) fn json_text(text: &str) -> String {
 }
 
 /// Inserts commas between consecutive JSON values.
-fn between_values(text: &str) -> String {
+fn insert_commas(text: &str) -> String {
     let (mut out, mut depth, mut quoted, mut escaped, mut is_open) =
         (String::new(), 0i32, false, false, false);
     for c in text.chars() {
@@ -150,25 +151,25 @@ fn between_values(text: &str) -> String {
 }
 
 pub(super) async fn jq(process: Process) -> ToolResult {
-    let (words, arguments) = match arguments(&process).await {
+    let (words, arguments) = match extract_arguments(&process).await {
         Ok(arguments) => arguments,
         Err(error) => {
             process
-                .err(format!("{error}\nUse jq --help for help with command-line options\n"))
+                .eprint(format!("{error}\nUse jq --help for help with command-line options\n"))
                 .await?;
             return Ok(2);
         }
     };
-    let mut options = process.options_of(&words, &JQ).await?;
+    let mut options = process.parse_options_from(&words, &JQ).await?;
     let program = match options.value('f') {
         Some(name) => match process.open(&name) {
-            Ok(mut reader) => String::from_utf8_lossy(&reader.all().await).into_owned(),
+            Ok(mut reader) => String::from_utf8_lossy(&reader.read_to_end().await).into_owned(),
             Err(error) => {
                 return process.fail(2, format!("error: Could not open {name}: {error}")).await;
             }
         },
         None if options.operands.is_empty() => {
-            process.err("Usage:\tjq [OPTIONS] FILTER [FILES...]\n").await?;
+            process.eprint("Usage:\tjq [OPTIONS] FILTER [FILES...]\n").await?;
             return Ok(2);
         }
         None => options.operands.remove(0).into_text(),
@@ -177,7 +178,7 @@ pub(super) async fn jq(process: Process) -> ToolResult {
         None => None,
         Some(Ok(width)) if width <= 7 => Some(width),
         Some(_) => {
-            process.err("jq: Cannot indent more than 7 characters\nUse jq --help for help with command-line options\n").await?;
+            process.eprint("jq: Cannot indent more than 7 characters\nUse jq --help for help with command-line options\n").await?;
             return Ok(2);
         }
     };
@@ -186,26 +187,26 @@ pub(super) async fn jq(process: Process) -> ToolResult {
         let words = std::mem::take(&mut options.operands);
         positional.extend(words.iter().map(|word| match is_json {
             true => word.text().into_owned(),
-            false => json_text(&word.text()),
+            false => quote_json(&word.text()),
         }));
     }
     let reads_inputs = program.contains("input");
     let mut request = jq::Request {
         program,
         input: Vec::new(),
-        options: jq::Options { indent, ..wanted(&options) },
+        options: jq::Options { indent, ..interpreter_options(&options) },
         named: arguments.named,
         positional,
         env: process.env_texts().into_iter().collect(),
         now_us: 0,
     };
     // Do not wait for input that the program will not read.
-    let files = if options.has('n') && !reads_inputs { Vec::new() } else { options.files() };
+    let files = if options.has('n') && !reads_inputs { Vec::new() } else { options.input_files() };
     let streams = !reads_inputs && !options.has('s');
     let (mut input, mut status) = (Input::new(&process, files), None);
     loop {
         let bytes = {
-            let mut next = pin!(input.some());
+            let mut next = pin!(input.read_chunk());
             let mut pause = pin!(process.kernel.sleep_us(PAUSE_US));
             let paused = std::future::poll_fn(|cx| match next.as_mut().poll(cx) {
                 Poll::Ready(bytes) => Poll::Ready(Some(bytes)),
@@ -227,7 +228,7 @@ pub(super) async fn jq(process: Process) -> ToolResult {
         };
         let Some(bytes) = bytes else { break };
         request.input.extend(bytes);
-        within(&process, limits::INPUT, request.input.len()).await?;
+        enforce_limit(&process, limits::INPUT, request.input.len()).await?;
     }
     let status = match status {
         Some(status) if request.input.is_empty() => status,
@@ -255,22 +256,22 @@ fn is_complete(input: &[u8], is_raw: bool) -> bool {
 /// Runs the program on the request's input, which it consumes, and prints the results.
 async fn run(process: &Process, request: &mut jq::Request) -> ToolResult {
     if request.options.raw_input && !request.options.slurp {
-        hold_lines(process, &request.input, b'\n').await?;
+        enforce_line_limit(process, &request.input, b'\n').await?;
     }
     request.now_us = process.kernel.wall_us();
-    let answer = answer(&*process.kernel, request);
+    let answer = call_interpreter(&*process.kernel, request);
     request.input.clear();
     match answer {
         Ok(answer) => {
-            process.out(answer.out).await?;
-            process.err(answer.err).await?;
+            process.print(answer.out).await?;
+            process.eprint(answer.err).await?;
             Ok(answer.status)
         }
         Err(why) => process.fail(1, why).await,
     }
 }
 
-fn wanted(options: &Given) -> jq::Options {
+fn interpreter_options(options: &ParsedArgs) -> jq::Options {
     jq::Options {
         raw: options.has('r'),
         join: options.has('j'),
@@ -286,7 +287,10 @@ fn wanted(options: &Given) -> jq::Options {
     }
 }
 
-pub(super) fn answer(kernel: &dyn Kernel, request: &jq::Request) -> Result<jq::Answer, String> {
+pub(super) fn call_interpreter(
+    kernel: &dyn Kernel,
+    request: &jq::Request,
+) -> Result<jq::Response, String> {
     match kernel.jq() {
         Some(module) => module(request),
         #[cfg(feature = "jq")]

@@ -12,12 +12,12 @@ pub(super) const NL: Options = Options::new(&[
     value('v', "starting-line-number"),
     value('w', "number-width"),
 ])
-.without(
+.with_unsupported(
     "d --section-delimiter f --footer-numbering h --header-numbering l --join-blank-lines p --no-renumber",
 );
 
 pub(super) async fn nl(process: Process) -> ToolResult {
-    let options = process.options(&NL).await?;
+    let options = process.parse_options(&NL).await?;
     let mut numbers = [1i64, 1, 6];
     for (number, letter) in numbers.iter_mut().zip("viw".chars()) {
         if let Some(text) = options.value(letter) {
@@ -35,8 +35,8 @@ pub(super) async fn nl(process: Process) -> ToolResult {
     }
     let format = options.value('n').unwrap_or("rn".into());
     let gap = options.value('s').unwrap_or("\t".into());
-    let mut input = Input::new(&process, options.files());
-    while let Some((line, _)) = input.record(b'\n').await? {
+    let mut input = Input::new(&process, options.input_files());
+    while let Some((line, _)) = input.read_record(b'\n').await? {
         let prefix = if which == "a" || which == "t" && !line.is_empty() {
             let shown = match &*format {
                 "ln" => format!("{number:<width$}"),
@@ -53,7 +53,7 @@ pub(super) async fn nl(process: Process) -> ToolResult {
         } else {
             " ".repeat(width + gap.len())
         };
-        process.out([prefix.as_bytes(), &line, b"\n"].concat()).await?;
+        process.print([prefix.as_bytes(), &line, b"\n"].concat()).await?;
     }
     Ok(input.status)
 }

@@ -1,7 +1,7 @@
 //! `od`: dumps bytes as numbers and characters. Left out: floating point (`-t f`), `-S` and offset
 //! operands.
 
-use posix::{ByteString, Given, Options, Process, ToolResult, byte_count, flag, value};
+use posix::{ByteString, Options, ParsedArgs, Process, ToolResult, flag, parse_byte_count, value};
 
 pub(super) const OD: Options = Options::new(&[
     flag('a', ""),
@@ -20,12 +20,12 @@ pub(super) const OD: Options = Options::new(&[
     value('t', "format"),
     value('w', "width"),
     // Floating point.
-    flag('f', "").absent(),
+    flag('f', "").unsupported(),
 ])
-.without("--endian S --strings --traditional");
+.with_unsupported("--endian S --strings --traditional");
 
 /// Options that are shorthands for a `-t` format.
-const SHORT: &[(char, &str)] = &[
+const FORMAT_SHORTHANDS: &[(char, &str)] = &[
     ('a', "a"),
     ('b', "o1"),
     ('c', "c"),
@@ -49,11 +49,11 @@ struct Format {
 
 pub(super) async fn od(process: Process) -> ToolResult {
     // The width must be attached; `-w` alone means 32.
-    let alone = |word: &ByteString| *word == "-w" || *word == "--width";
-    let word = |word: &ByteString| if alone(word) { "-w32".into() } else { word.clone() };
-    let words: Vec<ByteString> = process.words().iter().map(word).collect();
-    let options = process.options_of(&words, &OD).await?;
-    let (mut dump, skip, most) = match settings(&options) {
+    let is_bare_width = |word: &ByteString| *word == "-w" || *word == "--width";
+    let word = |word: &ByteString| if is_bare_width(word) { "-w32".into() } else { word.clone() };
+    let words: Vec<ByteString> = process.arguments().iter().map(word).collect();
+    let options = process.parse_options_from(&words, &OD).await?;
+    let (mut dump, skip, bytes_max) = match parse_settings(&options) {
         Ok(settings) => settings,
         Err(text) => return process.fail(1, text).await,
     };
@@ -64,48 +64,55 @@ pub(super) async fn od(process: Process) -> ToolResult {
         process.fail(0, text).await?;
         dump.width = unit;
     }
-    let mut input = super::input::Input::new(&process, options.files());
-    let bytes = input.first(skip.saturating_add(most)).await?;
+    let mut input = super::input::Input::new(&process, options.input_files());
+    let bytes = input.read_up_to(skip.saturating_add(bytes_max)).await?;
     if input.status != 0 && bytes.is_empty() {
         return Ok(1);
     }
     let Some(bytes) = bytes.get(skip..) else {
         return process.fail(1, "cannot skip past end of combined input").await;
     };
-    process.out(dump.lines(&bytes[..bytes.len().min(most)], skip)).await?;
+    process.print(dump.format_lines(&bytes[..bytes.len().min(bytes_max)], skip)).await?;
     Ok(input.status)
 }
 
 /// How to show bytes, how many to skip, and how many to read at most.
-fn settings(options: &Given) -> Result<(Dump, usize, usize), String> {
-    let address = options.value('A').unwrap_or("o".into()).chars().next().unwrap_or(' ');
-    if !"doxn".contains(address) {
+fn parse_settings(options: &ParsedArgs) -> Result<(Dump, usize, usize), String> {
+    let address_radix = options.value('A').unwrap_or("o".into()).chars().next().unwrap_or(' ');
+    if !"doxn".contains(address_radix) {
         return Err(format!(
-            "invalid output address radix '{address}'; it must be one character from [doxn]"
+            "invalid output address radix '{address_radix}'; it must be one character from [doxn]"
         ));
     }
     let mut formats = Vec::new();
     for letter in options.flags() {
-        if let Some((_, word)) = SHORT.iter().find(|(short, _)| short == letter) {
-            read_formats(word, &mut formats)?;
+        if let Some((_, word)) = FORMAT_SHORTHANDS.iter().find(|(short, _)| short == letter) {
+            parse_formats(word, &mut formats)?;
         }
     }
-    for word in options.all('t') {
-        read_formats(&word, &mut formats)?;
+    for word in options.all_values('t') {
+        parse_formats(&word, &mut formats)?;
     }
     if formats.is_empty() {
-        read_formats("o2", &mut formats)?;
+        parse_formats("o2", &mut formats)?;
     }
     let number = |letter, default| match options.value(letter) {
-        Some(text) => count(&text).ok_or_else(|| format!("invalid -{letter} argument '{text}'")),
+        Some(text) => {
+            parse_byte_count(&text).ok_or_else(|| format!("invalid -{letter} argument '{text}'"))
+        }
         None => Ok(default),
     };
-    let dump = Dump { address, formats, width: number('w', 16)?, all: options.has('v') };
+    let dump = Dump {
+        address_radix,
+        formats,
+        width: number('w', 16)?,
+        shows_duplicates: options.has('v'),
+    };
     Ok((dump, number('j', 0)?, number('N', usize::MAX)?))
 }
 
 /// Parses the value of `-t`, such as `x1zc`.
-fn read_formats(word: &str, formats: &mut Vec<Format>) -> Result<(), String> {
+fn parse_formats(word: &str, formats: &mut Vec<Format>) -> Result<(), String> {
     let mut rest = word;
     while let Some(letter) = rest.chars().next() {
         if !"acdoux".contains(letter) {
@@ -137,53 +144,53 @@ fn read_formats(word: &str, formats: &mut Vec<Format>) -> Result<(), String> {
 }
 
 /// A count of bytes: octal after a 0, hexadecimal after 0x, else with a unit.
-fn count(text: &str) -> Option<usize> {
+fn parse_byte_count(text: &str) -> Option<usize> {
     match (text.strip_prefix("0x"), text.strip_prefix('0')) {
         (Some(digits), _) => usize::from_str_radix(digits, 16).ok(),
         (None, Some(digits)) if !digits.is_empty() => usize::from_str_radix(digits, 8).ok(),
-        _ => byte_count(text),
+        _ => parse_byte_count(text),
     }
 }
 
 struct Dump {
     /// The base of addresses: `d`, `o`, `x`, or `n` for none.
-    address: char,
+    address_radix: char,
     formats: Vec<Format>,
     /// Bytes in a line.
     width: usize,
     /// Lines that repeat the one before are shown too.
-    all: bool,
+    shows_duplicates: bool,
 }
 
 impl Dump {
-    fn lines(&self, bytes: &[u8], skipped: usize) -> String {
+    fn format_lines(&self, bytes: &[u8], skipped: usize) -> String {
         let (mut out, mut before, mut starred) = (String::new(), None, false);
         for (at, block) in bytes.chunks(self.width).enumerate() {
-            if before == Some(block) && !self.all {
+            if before == Some(block) && !self.shows_duplicates {
                 if !std::mem::replace(&mut starred, true) {
                     out.push_str("*\n");
                 }
                 continue;
             }
             (before, starred) = (Some(block), false);
-            let address = self.at(skipped + at * self.width);
+            let address = self.format_address(skipped + at * self.width);
             for (row, format) in self.formats.iter().enumerate() {
                 match row {
                     0 => out.push_str(&address),
                     _ => out.push_str(&" ".repeat(address.len())),
                 }
-                self.block(*format, block, &mut out);
+                self.format_block(*format, block, &mut out);
                 out.push('\n');
             }
         }
-        if self.address != 'n' {
-            out.push_str(&format!("{}\n", self.at(skipped + bytes.len())));
+        if self.address_radix != 'n' {
+            out.push_str(&format!("{}\n", self.format_address(skipped + bytes.len())));
         }
         out
     }
 
-    fn at(&self, address: usize) -> String {
-        match self.address {
+    fn format_address(&self, address: usize) -> String {
+        match self.address_radix {
             'd' => format!("{address:07}"),
             'x' => format!("{address:06x}"),
             'n' => String::new(),
@@ -192,15 +199,15 @@ impl Dump {
     }
 
     /// Formats one block. Narrower formats are padded so that the columns of all formats line up.
-    fn block(&self, format: Format, block: &[u8], out: &mut String) {
+    fn format_block(&self, format: Format, block: &[u8], out: &mut String) {
         let fields = self.width / format.size;
-        let widest = |other: &Format| (other.digits() + 1) * (self.width / other.size);
+        let widest = |other: &Format| (other.field_width() + 1) * (self.width / other.size);
         let widest = self.formats.iter().map(widest).max().unwrap_or(0);
-        let spare = widest - fields * format.digits();
+        let spare = widest - fields * format.field_width();
         let before = |field: usize| spare * (fields - field) / fields;
-        let column = |field| before(field) - before(field + 1) + format.digits();
+        let column = |field| before(field) - before(field + 1) + format.field_width();
         for (field, bytes) in block.chunks(format.size).enumerate() {
-            out.push_str(&format!("{:>1$}", format.show(bytes), column(field)));
+            out.push_str(&format!("{:>1$}", format.format_field(bytes), column(field)));
         }
         if format.has_text {
             let missing = block.len().div_ceil(format.size)..fields;
@@ -219,7 +226,7 @@ const ASCII_NAMES: [&str; 33] = [
 
 impl Format {
     /// The width of the longest value.
-    fn digits(self) -> usize {
+    fn field_width(self) -> usize {
         let of = |widths: [usize; 4]| widths[self.size.ilog2() as usize];
         match self.letter {
             'o' => of([3, 6, 11, 22]),
@@ -231,10 +238,10 @@ impl Format {
     }
 
     /// Formats one field, padded with zeros at the end of the input.
-    fn show(self, bytes: &[u8]) -> String {
+    fn format_field(self, bytes: &[u8]) -> String {
         let mut all = [0; 8];
         all[..bytes.len()].copy_from_slice(bytes);
-        let (number, digits) = (u64::from_le_bytes(all), self.digits());
+        let (number, digits) = (u64::from_le_bytes(all), self.field_width());
         match self.letter {
             'o' => format!("{number:0digits$o}"),
             'x' => format!("{number:0digits$x}"),

@@ -2,11 +2,11 @@
 
 use posix::{Options, Process, ToolResult, flag, value};
 
-pub(super) const PASTE: Options =
-    Options::new(&[flag('s', "serial"), value('d', "delimiters")]).without("z --zero-terminated");
+pub(super) const PASTE: Options = Options::new(&[flag('s', "serial"), value('d', "delimiters")])
+    .with_unsupported("z --zero-terminated");
 
 pub(super) async fn paste(process: Process) -> ToolResult {
-    let options = process.options(&PASTE).await?;
+    let options = process.parse_options(&PASTE).await?;
     let delimiters: Vec<char> = options
         .value('d')
         .unwrap_or("\t".into())
@@ -20,7 +20,7 @@ pub(super) async fn paste(process: Process) -> ToolResult {
     };
     let mut stdin = process.stdin();
     let mut readers = Vec::new();
-    for name in options.files() {
+    for name in options.input_files() {
         if name == "-" {
             readers.push(None);
             continue;
@@ -34,16 +34,16 @@ pub(super) async fn paste(process: Process) -> ToolResult {
         for reader in &mut readers {
             let reader = reader.as_mut().unwrap_or(&mut stdin);
             let (mut row, mut count) = (Vec::new(), 0);
-            while let Some((line, _)) = reader.line().await {
+            while let Some((line, _)) = reader.read_line().await {
                 if count > 0 {
                     row.extend(separator(count - 1).into_bytes());
                 }
                 row.extend(line);
                 count += 1;
-                process.out(std::mem::take(&mut row)).await?;
+                process.print(std::mem::take(&mut row)).await?;
             }
             row.push(b'\n');
-            process.out(row).await?;
+            process.print(row).await?;
         }
         return Ok(0);
     }
@@ -53,7 +53,7 @@ pub(super) async fn paste(process: Process) -> ToolResult {
             if at > 0 {
                 row.extend(separator(at - 1).into_bytes());
             }
-            if let Some((line, _)) = reader.as_mut().unwrap_or(&mut stdin).line().await {
+            if let Some((line, _)) = reader.as_mut().unwrap_or(&mut stdin).read_line().await {
                 row.extend(line);
                 any = true;
             }
@@ -62,6 +62,6 @@ pub(super) async fn paste(process: Process) -> ToolResult {
             return Ok(0);
         }
         row.push(b'\n');
-        process.out(row).await?;
+        process.print(row).await?;
     }
 }

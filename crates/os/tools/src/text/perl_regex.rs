@@ -14,7 +14,7 @@ pub(super) struct PerlRegex {
 }
 
 /// Instructions, with the number of characters that they match if that is fixed.
-type Code = (Vec<Op>, Option<usize>);
+type Fragment = (Vec<Op>, Option<usize>);
 
 const OPS_MAX: usize = 20_000;
 const TOO_LARGE: &str = "regular expression is too large";
@@ -34,21 +34,25 @@ impl PerlRegex {
     pub(super) fn new(pattern: &str, ignore_case: bool) -> Result<PerlRegex, String> {
         let options = if ignore_case { "i" } else { "" }.into();
         let mut parser = Parser { rest: pattern, options, slots: 1, groups: Vec::new(), depth: 0 };
-        let (program, _) = parser.alternatives(false)?;
+        let (program, _) = parser.parse_alternatives(false)?;
         match parser.rest {
             "" => Ok(PerlRegex { program, slots: parser.slots }),
             _ => Err("unmatched closing parenthesis".into()),
         }
     }
 
-    /// The byte ranges of the first `most` matches.
-    pub(super) fn find(&self, text: &str, most: usize) -> Result<Vec<(usize, usize)>, String> {
+    /// The byte ranges of the first `matches_max` matches.
+    pub(super) fn find(
+        &self,
+        text: &str,
+        matches_max: usize,
+    ) -> Result<Vec<(usize, usize)>, String> {
         let chars: Vec<char> = text.chars().collect();
         let mut matcher = Matcher::new(&chars, self.slots, REGEX_STEPS.max);
         let (mut found, mut start) = (Vec::new(), 0);
         let offsets = LazyCell::new(|| Vec::from_iter(text.char_indices().map(|(at, _)| at)));
         let offset = |at: usize| offsets.get(at).copied().unwrap_or(text.len());
-        while start <= chars.len() && found.len() < most {
+        while start <= chars.len() && found.len() < matches_max {
             matcher.slots.fill(None);
             matcher.steps = 0;
             let end = matcher.run(&self.program, start);
@@ -63,17 +67,18 @@ impl PerlRegex {
 }
 
 fn is_word_boundary(before: &[char], after: &[char]) -> bool {
-    before.last().copied().is_some_and(is_word) != after.first().copied().is_some_and(is_word)
+    before.last().copied().is_some_and(is_word_char)
+        != after.first().copied().is_some_and(is_word_char)
 }
 
 /// The ranges of a POSIX class, or of all other characters.
-fn class(name: &str, negated: bool) -> Vec<(char, char)> {
-    let has = |c: char| if name == "word" { is_word(c) } else { class_contains(name, c) };
+fn posix_class_ranges(name: &str, negated: bool) -> Vec<(char, char)> {
+    let has = |c: char| if name == "word" { is_word_char(c) } else { class_contains(name, c) };
     let ascii = ('\0'..='\x7f').filter(|c| has(*c) != negated).map(|c| (c, c));
     ascii.chain(negated.then_some(('\u{80}', char::MAX))).collect()
 }
 
-fn is_word(c: char) -> bool {
+fn is_word_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '_'
 }
 
@@ -88,13 +93,13 @@ impl Parser<'_> {
         Some(c)
     }
 
-    fn alternatives(&mut self, looks_behind: bool) -> Result<Code, String> {
-        let mut all: Option<Code> = None;
+    fn parse_alternatives(&mut self, looks_behind: bool) -> Result<Fragment, String> {
+        let mut all: Option<Fragment> = None;
         loop {
             let (mut ops, mut width) = (Vec::new(), Some(0usize));
             while !self.rest.is_empty() && !self.rest.starts_with(['|', ')']) {
-                let (atom, atom_width) = self.atom()?;
-                let (more, more_width) = self.repeated(atom, atom_width)?;
+                let (atom, atom_width) = self.parse_atom()?;
+                let (more, more_width) = self.parse_repetition(atom, atom_width)?;
                 ops.extend(more);
                 width = width.zip(more_width).map(|(a, b)| a + b);
                 if ops.len() > OPS_MAX {
@@ -118,44 +123,48 @@ impl Parser<'_> {
     }
 
     /// The bounds of `*`, `+`, `?` or `{n,m}`, if one is next.
-    fn quantifier(&mut self) -> Option<(usize, Option<usize>)> {
+    fn parse_quantifier(&mut self) -> Option<(usize, Option<usize>)> {
         for (sign, bounds) in [("*", (0, None)), ("+", (1, None)), ("?", (0, Some(1)))] {
             if self.eat(sign) {
                 return Some(bounds);
             }
         }
         let (inner, rest) = self.rest.strip_prefix('{')?.split_once('}')?;
-        let (least, most) = inner.split_once(',').unwrap_or((inner, inner));
-        let most = if most.is_empty() { None } else { Some(most.parse().ok()?) };
-        let least = least.parse().ok()?;
+        let (min, max) = inner.split_once(',').unwrap_or((inner, inner));
+        let max = if max.is_empty() { None } else { Some(max.parse().ok()?) };
+        let min = min.parse().ok()?;
         self.rest = rest;
-        Some((least, most))
+        Some((min, max))
     }
 
-    fn repeated(&mut self, body: Vec<Op>, width: Option<usize>) -> Result<Code, String> {
-        let Some((least, most)) = self.quantifier() else { return Ok((body, width)) };
-        if most.is_some_and(|most| most < least) {
+    fn parse_repetition(
+        &mut self,
+        body: Vec<Op>,
+        width: Option<usize>,
+    ) -> Result<Fragment, String> {
+        let Some((min, max)) = self.parse_quantifier() else { return Ok((body, width)) };
+        if max.is_some_and(|max| max < min) {
             return Err("numbers out of order in {} quantifier".into());
         }
-        if most.unwrap_or(least).saturating_mul(size(&body) + 1) > OPS_MAX {
+        if max.unwrap_or(min).saturating_mul(count_ops(&body) + 1) > OPS_MAX {
             return Err(TOO_LARGE.into());
         }
         let is_lazy = self.eat("?");
-        let needs_guard = most.is_none() && width.is_none_or(|width| width == 0);
+        let needs_guard = max.is_none() && width.is_none_or(|width| width == 0);
         let guard = needs_guard.then_some([Op::Save(self.slots), Op::SkipIfAt(self.slots)]);
         self.slots += usize::from(needs_guard);
-        let mut ops = repeat(&body, least, most, is_lazy, guard);
+        let mut ops = repeat(&body, min, max, is_lazy, guard);
         if !is_lazy && self.eat("+") {
             ops = vec![Op::Atomic(ops)];
         }
-        Ok((ops, width.filter(|_| most == Some(least)).map(|width| width * least)))
+        Ok((ops, width.filter(|_| max == Some(min)).map(|width| width * min)))
     }
 
-    fn atom(&mut self) -> Result<Code, String> {
+    fn parse_atom(&mut self) -> Result<Fragment, String> {
         let assertion = |test: Assertion| Ok((vec![Op::Assert(test)], Some(0)));
         let is_multiline = self.options.contains('m');
         let (mut ranges, is_negated) = match self.next().unwrap_or_default() {
-            '(' => return self.group(),
+            '(' => return self.parse_group(),
             '*' | '+' | '?' => return Err("quantifier does not follow a repeatable item".into()),
             '^' if is_multiline => return assertion(|before, _| matches!(before, [] | [.., '\n'])),
             '$' if is_multiline => return assertion(|_, after| matches!(after, [] | ['\n', ..])),
@@ -163,7 +172,7 @@ impl Parser<'_> {
             '$' => return assertion(|_, after| after.is_empty()),
             '.' if self.options.contains('s') => (Vec::new(), true),
             '.' => (vec![('\n', '\n')], true),
-            '[' => self.bracket()?,
+            '[' => self.parse_bracket()?,
             '\\' => match self.next().ok_or("\\ at end of pattern")? {
                 'K' => return Ok((vec![Op::Save(0)], Some(0))),
                 'A' => return Ok((vec![Op::Start], Some(0))),
@@ -182,7 +191,7 @@ impl Parser<'_> {
                     let slot = *slot.ok_or("reference to non-existent subpattern")?;
                     return Ok((vec![Op::Backreference { slot, matches_unset: false }], None));
                 }
-                letter => (self.escape(letter)?, false),
+                letter => (self.parse_escape(letter)?, false),
             },
             c => (vec![(c, c)], false),
         };
@@ -198,12 +207,12 @@ impl Parser<'_> {
     }
 
     /// The characters that a backslash and `letter` stand for.
-    fn escape(&mut self, letter: char) -> Result<Vec<(char, char)>, String> {
+    fn parse_escape(&mut self, letter: char) -> Result<Vec<(char, char)>, String> {
         let c = match letter {
-            'd' | 'D' => return Ok(class("digit", letter == 'D')),
-            's' | 'S' => return Ok(class("space", letter == 'S')),
-            'w' | 'W' => return Ok(class("word", letter == 'W')),
-            'h' | 'H' => return Ok(class("blank", letter == 'H')),
+            'd' | 'D' => return Ok(posix_class_ranges("digit", letter == 'D')),
+            's' | 'S' => return Ok(posix_class_ranges("space", letter == 'S')),
+            'w' | 'W' => return Ok(posix_class_ranges("word", letter == 'W')),
+            'h' | 'H' => return Ok(posix_class_ranges("blank", letter == 'H')),
             'e' => '\x1b',
             'f' => '\x0c',
             'n' => '\n',
@@ -223,15 +232,15 @@ impl Parser<'_> {
         Ok(vec![(c, c)])
     }
 
-    fn bracket(&mut self) -> Result<(Vec<(char, char)>, bool), String> {
+    fn parse_bracket(&mut self) -> Result<(Vec<(char, char)>, bool), String> {
         let (negated, mut ranges) = (self.eat("^"), Vec::new());
         while ranges.is_empty() || !self.eat("]") {
-            let mut item = self.bracket_item()?;
+            let mut item = self.parse_bracket_item()?;
             if let [(first, last)] = &mut item[..]
                 && !self.rest.starts_with("-]")
                 && self.eat("-")
             {
-                match self.bracket_item()?[..] {
+                match self.parse_bracket_item()?[..] {
                     [(end, _)] if end >= *first => *last = end,
                     _ => return Err("range out of order in character class".into()),
                 }
@@ -241,12 +250,16 @@ impl Parser<'_> {
         Ok((ranges, negated))
     }
 
-    fn bracket_item(&mut self) -> Result<Vec<(char, char)>, String> {
+    fn parse_bracket_item(&mut self) -> Result<Vec<(char, char)>, String> {
         let unterminated = "missing terminating ] for character class";
         if let Some((name, rest)) = self.rest.strip_prefix("[:").and_then(|it| it.split_once(":]"))
         {
             self.rest = rest;
-            let ranges = if name == "ascii" { vec![('\0', '\x7f')] } else { class(name, false) };
+            let ranges = if name == "ascii" {
+                vec![('\0', '\x7f')]
+            } else {
+                posix_class_ranges(name, false)
+            };
             return if ranges.is_empty() {
                 Err("unknown POSIX class name".into())
             } else {
@@ -256,14 +269,14 @@ impl Parser<'_> {
         match self.next().ok_or(unterminated)? {
             '\\' => {
                 let letter = self.next().ok_or(unterminated)?;
-                self.escape(letter)
+                self.parse_escape(letter)
             }
             c => Ok(vec![(c, c)]),
         }
     }
 
     /// Everything that starts with `(`.
-    fn group(&mut self) -> Result<Code, String> {
+    fn parse_group(&mut self) -> Result<Fragment, String> {
         let outer_options = self.options.clone();
         let look = ["?=", "?!", "?<=", "?<!", "?>"].into_iter().find(|kind| self.eat(kind));
         let mut captures = look.is_none();
@@ -294,7 +307,8 @@ impl Parser<'_> {
         }
         self.depth += 1;
         SYNTAX_NESTING.check(self.depth)?;
-        let (mut body, width) = self.alternatives(look.is_some_and(|kind| kind.contains('<')))?;
+        let (mut body, width) =
+            self.parse_alternatives(look.is_some_and(|kind| kind.contains('<')))?;
         (self.depth, self.options) = (self.depth - 1, outer_options);
         if !self.eat(")") {
             return Err("missing closing parenthesis".into());
@@ -312,9 +326,9 @@ impl Parser<'_> {
 }
 
 /// The number of instructions, including nested ones.
-fn size(ops: &[Op]) -> usize {
+fn count_ops(ops: &[Op]) -> usize {
     let nested = |op: &Op| match op {
-        Op::Look { body, .. } | Op::Atomic(body) => size(body),
+        Op::Look { body, .. } | Op::Atomic(body) => count_ops(body),
         _ => 0,
     };
     ops.len() + ops.iter().map(nested).sum::<usize>()

@@ -3,12 +3,12 @@
 use posix::{Options, Process, ToolResult, flag, value};
 
 pub(super) const SEQ: Options = Options::new(&[value('s', "separator"), flag('w', "equal-width")])
-    .without("f --format")
-    .numbers()
-    .in_front();
+    .with_unsupported("f --format")
+    .allow_negative_numbers()
+    .stop_at_operand();
 
 /// Parses a decimal into its digits as an integer and its number of decimal places.
-fn parse(text: &str) -> Option<(i128, usize)> {
+fn parse_decimal(text: &str) -> Option<(i128, usize)> {
     let (whole, part) = text.split_once('.').unwrap_or((text, ""));
     let digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
     let (sign, whole) = whole.strip_prefix('-').map_or((1, whole), |rest| (-1, rest));
@@ -21,16 +21,16 @@ fn parse(text: &str) -> Option<(i128, usize)> {
 }
 
 pub(super) async fn seq(process: Process) -> ToolResult {
-    let options = process.options(&SEQ).await?;
-    let words = posix::texts(&options.operands);
+    let options = process.parse_options(&SEQ).await?;
+    let words = posix::to_strings(&options.operands);
     let help = "Try 'seq --help' for more information.\n";
     let mut numbers = Vec::new();
     for word in &words {
-        match parse(word) {
+        match parse_decimal(word) {
             Some(number) => numbers.push(number),
             None => {
                 let text = format!("seq: invalid floating point argument: ‘{word}’\n{help}");
-                process.err(text).await?;
+                process.eprint(text).await?;
                 return Ok(1);
             }
         }
@@ -41,17 +41,17 @@ pub(super) async fn seq(process: Process) -> ToolResult {
         [first, last] => (*first, one, *last),
         [first, step, last] => (*first, *step, *last),
         [] => {
-            process.err(format!("seq: missing operand\n{help}")).await?;
+            process.eprint(format!("seq: missing operand\n{help}")).await?;
             return Ok(1);
         }
         _ => {
-            process.err(format!("seq: extra operand ‘{}’\n{help}", words[3])).await?;
+            process.eprint(format!("seq: extra operand ‘{}’\n{help}", words[3])).await?;
             return Ok(1);
         }
     };
     if step.0 == 0 {
         let text = format!("seq: invalid Zero increment value: ‘{}’\n{help}", words[1]);
-        process.err(text).await?;
+        process.eprint(text).await?;
         return Ok(1);
     }
     // Scale all three to the finest precision. The first value and the step set the precision
@@ -86,14 +86,14 @@ pub(super) async fn seq(process: Process) -> ToolResult {
         let (sign, body) = text.strip_prefix('-').map_or(("", &*text), |body| ("-", body));
         chunk.push_str(&format!("{sign}{body:0>fill$}", fill = width.saturating_sub(sign.len())));
         if chunk.len() > 4_096 {
-            process.out(std::mem::take(&mut chunk)).await?;
-            process.kernel.step().await;
+            process.print(std::mem::take(&mut chunk)).await?;
+            process.kernel.charge_step().await;
         }
         number += step;
     }
     if any {
         chunk.push('\n');
     }
-    process.out(chunk).await?;
+    process.print(chunk).await?;
     Ok(0)
 }

@@ -18,15 +18,15 @@ pub(super) const SHA256SUM: Options = Options::new(&[
     flag(IGNORE_MISSING, "ignore-missing").long_only(),
     // Both read the same bytes on Linux.
     flag('b', "binary"),
-    flag('t', "text").idle(),
+    flag('t', "text").ignored(),
 ])
-.without("--tag --strict w --warn");
+.with_unsupported("--tag --strict w --warn");
 
 pub(super) async fn sha256sum(process: Process) -> ToolResult {
-    let options = process.options(&SHA256SUM).await?;
-    let program = process.program();
+    let options = process.parse_options(&SHA256SUM).await?;
+    let program = process.program_name();
     let (mut status, mut bad, mut lost) = (0, 0, 0);
-    for name in options.files() {
+    for name in options.input_files() {
         let mut reader = match process.open(&name) {
             Ok(reader) => reader,
             Err(error) => {
@@ -38,12 +38,14 @@ pub(super) async fn sha256sum(process: Process) -> ToolResult {
         if !options.has('c') {
             let end = if options.has('z') { '\0' } else { '\n' };
             let mark = if options.has('b') { '*' } else { ' ' };
-            process.out(format!("{} {mark}{name}{end}", sum(&program, reader).await)).await?;
+            process
+                .print(format!("{} {mark}{name}{end}", compute_checksum(&program, reader).await))
+                .await?;
             continue;
         }
         let (digits, mut has_lines) =
-            (sum(&program, Reader::new(posix::Fd::Null)).await.len(), false);
-        for line in String::from_utf8_lossy(&reader.all().await).lines() {
+            (compute_checksum(&program, Reader::new(posix::Fd::Null)).await.len(), false);
+        for line in String::from_utf8_lossy(&reader.read_to_end().await).lines() {
             let is_sum =
                 |text: &str| text.len() == digits && text.bytes().all(|it| it.is_ascii_hexdigit());
             let Some((wanted, file)) = line.split_once(' ').filter(|(sum, _)| is_sum(sum)) else {
@@ -52,13 +54,13 @@ pub(super) async fn sha256sum(process: Process) -> ToolResult {
             let file = file.strip_prefix([' ', '*']).unwrap_or(file);
             has_lines = true;
             let found = match process.open(file) {
-                Ok(reader) => sum(&program, reader).await,
+                Ok(reader) => compute_checksum(&program, reader).await,
                 Err(_) if options.has(IGNORE_MISSING) => continue,
                 Err(error) => {
                     process.fail(1, format!("{file}: {error}")).await?;
                     lost += 1;
                     if !options.has(STATUS) {
-                        process.out(format!("{file}: FAILED open or read\n")).await?;
+                        process.print(format!("{file}: FAILED open or read\n")).await?;
                     }
                     continue;
                 }
@@ -67,7 +69,7 @@ pub(super) async fn sha256sum(process: Process) -> ToolResult {
             bad += i32::from(!fine);
             if !options.has(STATUS) && (!fine || !options.has(QUIET)) {
                 let outcome = if fine { "OK" } else { "FAILED" };
-                process.out(format!("{file}: {outcome}\n")).await?;
+                process.print(format!("{file}: {outcome}\n")).await?;
             }
         }
         if !has_lines {
@@ -82,14 +84,14 @@ pub(super) async fn sha256sum(process: Process) -> ToolResult {
         (bad, "computed checksum did NOT match", "computed checksums did NOT match"),
     ] {
         if count > 0 && !options.has(STATUS) {
-            let what = if count == 1 { one } else { many };
-            process.fail(1, format!("WARNING: {count} {what}")).await?;
+            let phrase = if count == 1 { one } else { many };
+            process.fail(1, format!("WARNING: {count} {phrase}")).await?;
         }
     }
     Ok(if bad + lost > 0 { 1 } else { status })
 }
 
-async fn sum(program: &str, reader: Reader) -> String {
+async fn compute_checksum(program: &str, reader: Reader) -> String {
     let digest = match program {
         "md5sum" => digest::<Md5>(reader).await,
         "sha1sum" => digest::<Sha1>(reader).await,
@@ -102,7 +104,7 @@ async fn sum(program: &str, reader: Reader) -> String {
 async fn digest<D: Digest>(mut reader: Reader) -> Vec<u8> {
     let mut digest = D::new();
     loop {
-        match reader.some().await.as_slice() {
+        match reader.read_some().await.as_slice() {
             [] => return digest.finalize().to_vec(),
             bytes => digest.update(bytes),
         }

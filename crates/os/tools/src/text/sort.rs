@@ -2,9 +2,9 @@
 
 use std::cmp::Ordering;
 
-use posix::{ByteString, Options, Process, ToolResult, flag, maybe, value};
+use posix::{ByteString, Options, Process, ToolResult, flag, optional_value, value};
 
-use crate::human::version_order;
+use crate::human::compare_versions;
 
 /// How two texts are compared.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -59,16 +59,16 @@ pub(super) const SORT: Options = Options::new(&[
     value('o', "output"),
     value('t', "field-separator"),
     // Everything is in memory, and sorted again.
-    flag('m', "merge").idle(),
-    value('S', "buffer-size").idle(),
-    value('T', "temporary-directory").idle(),
-    maybe(PARALLEL, "parallel").long_only().idle(),
+    flag('m', "merge").ignored(),
+    value('S', "buffer-size").ignored(),
+    value('T', "temporary-directory").ignored(),
+    optional_value(PARALLEL, "parallel").long_only().ignored(),
 ])
-.without("--random-source --sort --batch-size --compress-program --debug --files0-from")
+.with_unsupported("--random-source --sort --batch-size --compress-program --debug --files0-from")
 .with_status(2);
 
 impl Order {
-    fn set(&mut self, letter: char) -> bool {
+    fn set_option(&mut self, letter: char) -> bool {
         match letter {
             'n' => self.numeric = true,
             'g' => self.general = true,
@@ -93,19 +93,19 @@ impl Order {
             false => (a, b),
         };
         let order = if self.numeric {
-            number(a).cmp(&number(b))
+            numeric_key(a).cmp(&numeric_key(b))
         } else if self.general {
-            general(a).total_cmp(&general(b))
+            general_numeric_key(a).total_cmp(&general_numeric_key(b))
         } else if self.human {
-            sized(a).cmp(&sized(b))
+            human_size_key(a).cmp(&human_size_key(b))
         } else if self.month {
-            month(a).cmp(&month(b))
+            month_key(a).cmp(&month_key(b))
         } else if self.version {
-            version_order(a, b)
+            compare_versions(a, b)
         } else if self.random {
-            scrambled(a).cmp(&scrambled(b))
+            random_key(a).cmp(&random_key(b))
         } else if self.fold || self.dictionary || self.printable {
-            self.counted(a).cmp(&self.counted(b))
+            self.significant_bytes(a).cmp(&self.significant_bytes(b))
         } else {
             a.cmp(b)
         };
@@ -113,7 +113,7 @@ impl Order {
     }
 
     /// The bytes that are compared.
-    fn counted(&self, text: &[u8]) -> Vec<u8> {
+    fn significant_bytes(&self, text: &[u8]) -> Vec<u8> {
         let counts = |byte: &u8| {
             (!self.dictionary || byte.is_ascii_alphanumeric() || b" \t".contains(byte))
                 && (!self.printable || (32..127).contains(byte))
@@ -124,14 +124,14 @@ impl Order {
 }
 
 pub(super) async fn sort(process: Process) -> ToolResult {
-    let options = process.options(&SORT).await?;
+    let options = process.parse_options(&SORT).await?;
     let mut order = Order::default();
     for letter in options.flags() {
-        order.set(*letter);
+        order.set_option(*letter);
     }
     let mut keys = Vec::new();
-    for text in options.all('k') {
-        match key(&text) {
+    for text in options.all_values('k') {
+        match parse_key(&text) {
             Some(key) => keys.push(key),
             None => {
                 let text =
@@ -154,7 +154,7 @@ pub(super) async fn sort(process: Process) -> ToolResult {
     }
     let (all, fine) = process.read_files(&options.operands).await?;
     let end = if options.has('z') { 0 } else { b'\n' };
-    super::input::hold_lines(&process, &all, end).await?;
+    super::input::enforce_line_limit(&process, &all, end).await?;
     let mut lines: Vec<&[u8]> = all.split(|byte| *byte == end).collect();
     if lines.last().is_some_and(|line| line.is_empty()) {
         lines.pop();
@@ -165,7 +165,7 @@ pub(super) async fn sort(process: Process) -> ToolResult {
         }
         keys.iter().fold(Ordering::Equal, |before, key| {
             before.then_with(|| {
-                let (a, b) = (field(a, key, separator), field(b, key, separator));
+                let (a, b) = (extract_key(a, key, separator), extract_key(b, key, separator));
                 key.order.unwrap_or(order).compare(a, b)
             })
         })
@@ -188,7 +188,7 @@ pub(super) async fn sort(process: Process) -> ToolResult {
         if options.has('c') {
             let name = options.operands.first().map_or("-".into(), ByteString::text);
             let line = String::from_utf8_lossy(lines[at + 1]);
-            process.err(format!("sort: {name}:{}: disorder: {line}\n", at + 2)).await?;
+            process.eprint(format!("sort: {name}:{}: disorder: {line}\n", at + 2)).await?;
         }
         return Ok(1);
     }
@@ -200,20 +200,20 @@ pub(super) async fn sort(process: Process) -> ToolResult {
     if !lines.is_empty() {
         out.push(end);
     }
-    match options.bytes('o') {
+    match options.value_bytes('o') {
         Some(name) => {
-            let written = process.files().write(&process.path(name), &out, process.user);
+            let written = process.files().write(&process.absolute_path(name), &out, process.user);
             if let Err(error) = written {
                 return process.fail(2, format!("open failed: {name}: {error}")).await;
             }
         }
-        None => process.out(out).await?,
+        None => process.print(out).await?,
     }
     Ok(if fine { 0 } else { 2 })
 }
 
 /// `2`, `2,3`, `2n`, `2.3,2.5b`.
-fn key(text: &str) -> Option<Key> {
+fn parse_key(text: &str) -> Option<Key> {
     let (from, to) = text.split_once(',').unwrap_or((text, ""));
     let (mut order, mut has_order) = (Order::default(), false);
     let mut place = |text: &str, order: &mut Order| {
@@ -222,7 +222,7 @@ fn key(text: &str) -> Option<Key> {
         let skips_blanks = letters.contains('b');
         for letter in letters.chars().filter(|letter| *letter != 'b') {
             has_order = true;
-            if !order.set(letter) {
+            if !order.set_option(letter) {
                 return None;
             }
         }
@@ -244,7 +244,7 @@ fn key(text: &str) -> Option<Key> {
 }
 
 /// The start and end of each field. Without a separator, a field includes its leading blanks.
-fn fields(line: &[u8], separator: Option<u8>) -> Vec<(usize, usize)> {
+fn field_ranges(line: &[u8], separator: Option<u8>) -> Vec<(usize, usize)> {
     let (mut fields, mut at) = (Vec::new(), 0);
     if let Some(separator) = separator {
         for part in line.split(|byte| *byte == separator) {
@@ -267,8 +267,8 @@ fn fields(line: &[u8], separator: Option<u8>) -> Vec<(usize, usize)> {
 }
 
 /// The part of a line that a key selects.
-fn field<'a>(line: &'a [u8], key: &Key, separator: Option<u8>) -> &'a [u8] {
-    let fields = fields(line, separator);
+fn extract_key<'a>(line: &'a [u8], key: &Key, separator: Option<u8>) -> &'a [u8] {
+    let fields = field_ranges(line, separator);
     let skip = |from: usize, skips: bool| match skips {
         true => from + line[from..].iter().take_while(|byte| b" \t".contains(byte)).count(),
         false => from,
@@ -291,7 +291,7 @@ fn field<'a>(line: &'a [u8], key: &Key, separator: Option<u8>) -> &'a [u8] {
 }
 
 /// A leading decimal number as (whole, millionths), both signed.
-fn number(text: &[u8]) -> (i128, i128) {
+fn numeric_key(text: &[u8]) -> (i128, i128) {
     let text = String::from_utf8_lossy(text);
     let text = text.trim_start();
     let (sign, text) = match text.strip_prefix('-') {
@@ -309,7 +309,7 @@ fn number(text: &[u8]) -> (i128, i128) {
 }
 
 /// `-g`: non-numbers sort first.
-fn general(text: &[u8]) -> f64 {
+fn general_numeric_key(text: &[u8]) -> f64 {
     let text = String::from_utf8_lossy(text);
     let text = text.trim_start();
     let end =
@@ -319,8 +319,8 @@ fn general(text: &[u8]) -> f64 {
 }
 
 /// `-h`: by the letter of the unit, then by the number.
-fn sized(text: &[u8]) -> (i32, i128, i128) {
-    let (whole, part) = number(text);
+fn human_size_key(text: &[u8]) -> (i32, i128, i128) {
+    let (whole, part) = numeric_key(text);
     let rest = text.trim_ascii_start();
     let letter = rest.iter().find(|byte| !(byte.is_ascii_digit() || b".-".contains(byte)));
     let unit = letter.and_then(|letter| {
@@ -332,7 +332,7 @@ fn sized(text: &[u8]) -> (i32, i128, i128) {
 }
 
 /// `-M`: unknown names sort first.
-fn month(text: &[u8]) -> usize {
+fn month_key(text: &[u8]) -> usize {
     let name: Vec<u8> =
         text.trim_ascii_start().iter().take(3).map(u8::to_ascii_uppercase).collect();
     let months =
@@ -341,7 +341,7 @@ fn month(text: &[u8]) -> usize {
 }
 
 /// `-R`: sorts by a fixed hash, so equal lines stay together and the order is deterministic.
-fn scrambled(text: &[u8]) -> u64 {
+fn random_key(text: &[u8]) -> u64 {
     let step = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x100_0000_01b3);
     let hash = text.iter().fold(0xcbf2_9ce4_8422_2325, step);
     (hash ^ hash >> 32).wrapping_mul(0x9e37_79b9_7f4a_7c15)

@@ -7,16 +7,18 @@ pub(super) const STRINGS: Options = Options::new(&[
     value('t', "radix"),
     flag('f', "print-file-name"),
     // The whole file is scanned by default.
-    flag('a', "all").idle(),
+    flag('a', "all").ignored(),
 ])
-.without(
+.with_unsupported(
     "d --data w --include-all-whitespace o T --target e --encoding U --unicode s --output-separator h v V",
 );
 
 pub(super) async fn strings(process: Process) -> ToolResult {
-    let options = process.options_of(&super::ends::old_style(process.words()), &STRINGS).await?;
+    let options = process
+        .parse_options_from(&super::head_tail::expand_old_options(process.arguments()), &STRINGS)
+        .await?;
     let text = options.value('n').unwrap_or("4".into());
-    let Some(least) = text.parse::<usize>().ok().filter(|least| *least > 0) else {
+    let Some(length_min) = text.parse::<usize>().ok().filter(|length_min| *length_min > 0) else {
         return process.fail(1, format!("invalid minimum string length {text}")).await;
     };
     let radix = options.value('t');
@@ -24,7 +26,7 @@ pub(super) async fn strings(process: Process) -> ToolResult {
         return process.fail(1, format!("invalid radix: {radix}")).await;
     }
     let mut status = 0;
-    for name in options.files() {
+    for name in options.input_files() {
         let mut reader = match process.open(&name) {
             Ok(reader) => reader,
             Err(error) => {
@@ -35,7 +37,7 @@ pub(super) async fn strings(process: Process) -> ToolResult {
         };
         let (mut run, mut offset) = (Vec::new(), 0u64);
         loop {
-            let (bytes, mut out) = (reader.some().await, Vec::new());
+            let (bytes, mut out) = (reader.read_some().await, Vec::new());
             // The end of the file ends a run, as a NUL does.
             for &byte in if bytes.is_empty() { &[0][..] } else { &bytes } {
                 offset += 1;
@@ -43,7 +45,7 @@ pub(super) async fn strings(process: Process) -> ToolResult {
                     run.push(byte);
                     continue;
                 }
-                if run.len() >= least {
+                if run.len() >= length_min {
                     let start = offset - 1 - run.len() as u64;
                     let file = if options.has('f') { format!("{name}: ") } else { String::new() };
                     let prefix = match radix.as_deref() {
@@ -56,8 +58,8 @@ pub(super) async fn strings(process: Process) -> ToolResult {
                 }
                 run.clear();
             }
-            reader.hold(run.len()).await;
-            process.out(out).await?;
+            reader.enforce_input_limit(run.len()).await;
+            process.print(out).await?;
             if bytes.is_empty() {
                 break;
             }

@@ -1,23 +1,25 @@
 //! `tee`.
 
-use posix::{Fd, Kind, NO_SPACE, Options, Process, SIGINT, ToolResult, Trap, WriteError, flag};
+use posix::{
+    Disposition, Fd, Kind, NO_SPACE, Options, Process, SIGINT, ToolResult, WriteError, flag,
+};
 
 pub(super) const TEE: Options =
     Options::new(&[flag('a', "append"), flag('i', "ignore-interrupts")])
-        .without("p --output-error");
+        .with_unsupported("p --output-error");
 
 pub(super) async fn tee(process: Process) -> ToolResult {
-    let options = process.options(&TEE).await?;
+    let options = process.parse_options(&TEE).await?;
     let (mut files, mut status) = (Vec::new(), 0);
     if options.has('i') {
-        process.proc.trap(SIGINT, Some(Trap::Ignored));
+        process.proc.set_disposition(SIGINT, Some(Disposition::Ignored));
     }
     for name in &options.operands {
         if let Some(fd) = process.open_fd(name) {
             files.extend(fd.map(|fd| (name, fd)));
             continue;
         }
-        let made = process.files().create(&process.path(name), process.user);
+        let made = process.files().create(&process.absolute_path(name), process.user);
         match made {
             Ok(Kind::File(file)) => {
                 if !options.has('a') {
@@ -36,11 +38,11 @@ pub(super) async fn tee(process: Process) -> ToolResult {
     }
     let mut stdin = process.stdin();
     loop {
-        let bytes = stdin.some().await;
+        let bytes = stdin.read_some().await;
         if bytes.is_empty() {
             return Ok(status);
         }
-        process.out(&bytes).await?;
+        process.print(&bytes).await?;
         for (name, file) in &files {
             match file.write(&bytes).await {
                 Err(WriteError::NoSpace) => {

@@ -11,15 +11,15 @@ pub(super) const TR: Options = Options::new(&[
     flag('C', ""),
     flag('t', "truncate-set1"),
 ])
-.in_front();
+.stop_at_operand();
 
 /// `tr [-d] [-s] [-c] SET1 [SET2]`, over bytes.
 pub(super) async fn tr(process: Process) -> ToolResult {
-    let options = process.options(&TR).await?;
+    let options = process.parse_options(&TR).await?;
     let (delete, squeeze) = (options.has('d'), options.has('s'));
     let (first, second) = match options.operands.as_slice() {
-        [first, second] => (set(&first.text()), Some(set(&second.text()))),
-        [first] if delete || squeeze => (set(&first.text()), None),
+        [first, second] => (expand_set(&first.text()), Some(expand_set(&second.text()))),
+        [first] if delete || squeeze => (expand_set(&first.text()), None),
         operands => {
             let text = match operands.last() {
                 None => "tr: missing operand\n".to_string(),
@@ -29,7 +29,7 @@ pub(super) async fn tr(process: Process) -> ToolResult {
                 ),
                 Some(last) => format!("tr: extra operand '{last}'\n"),
             };
-            process.err(format!("{text}Try 'tr --help' for more information.\n")).await?;
+            process.eprint(format!("{text}Try 'tr --help' for more information.\n")).await?;
             return Ok(1);
         }
     };
@@ -48,8 +48,8 @@ pub(super) async fn tr(process: Process) -> ToolResult {
         } else {
             first.clone()
         };
-        let most = if options.has('t') { second.len() } else { usize::MAX };
-        for (at, byte) in from.iter().enumerate().take(most) {
+        let length_max = if options.has('t') { second.len() } else { usize::MAX };
+        for (at, byte) in from.iter().enumerate().take(length_max) {
             map[usize::from(*byte)] = *second.get(at).unwrap_or(last);
         }
     }
@@ -63,7 +63,7 @@ pub(super) async fn tr(process: Process) -> ToolResult {
     let mut stdin = process.stdin();
     let mut before = None;
     loop {
-        let bytes = stdin.some().await;
+        let bytes = stdin.read_some().await;
         if bytes.is_empty() {
             return Ok(0);
         }
@@ -79,26 +79,26 @@ pub(super) async fn tr(process: Process) -> ToolResult {
             before = Some(byte);
             out.push(byte);
         }
-        process.out(out).await?;
+        process.print(out).await?;
     }
 }
 
 /// The bytes of a set such as `a-z`, `[:upper:]` or `\n`.
-fn set(text: &str) -> Vec<u8> {
+fn expand_set(text: &str) -> Vec<u8> {
     let mut bytes = Vec::new();
     let mut rest = text;
     while let Some(class) = rest.find("[:") {
         let Some(end) = rest[class..].find(":]") else { break };
-        bytes.extend(ranges_of(&rest[..class]));
+        bytes.extend(expand_ranges(&rest[..class]));
         let name = &rest[class + 2..class + end];
         bytes.extend((0..128u8).filter(|byte| class_contains(name, char::from(*byte))));
         rest = &rest[class + end + 2..];
     }
-    bytes.extend(ranges_of(rest));
+    bytes.extend(expand_ranges(rest));
     bytes
 }
 
-fn ranges_of(text: &str) -> Vec<u8> {
+fn expand_ranges(text: &str) -> Vec<u8> {
     let text = unescape(text, Style::Format).bytes;
     let (mut out, mut at) = (Vec::new(), 0);
     while at < text.len() {

@@ -15,24 +15,26 @@ pub(super) const UNIQ: Options = Options::new(&[
     value('s', "skip-chars"),
     value('w', "check-chars"),
 ])
-.without("--all-repeated --group");
+.with_unsupported("--all-repeated --group");
 
 pub(super) async fn uniq(process: Process) -> ToolResult {
-    let options = process.options(&UNIQ).await?;
+    let options = process.parse_options(&UNIQ).await?;
     let mut numbers = [0, 0, usize::MAX];
     for (number, letter) in numbers.iter_mut().zip("fsw".chars()) {
         if let Some(text) = options.value(letter) {
             match text.parse() {
                 Ok(value) => *number = value,
                 Err(_) => {
-                    let what = ["fields to skip", "bytes to skip", "bytes to compare"]
+                    let description = ["fields to skip", "bytes to skip", "bytes to compare"]
                         ["fsw".find(letter).unwrap_or(0)];
-                    return process.fail(1, format!("{text}: invalid number of {what}")).await;
+                    return process
+                        .fail(1, format!("{text}: invalid number of {description}"))
+                        .await;
                 }
             }
         }
     }
-    let [fields, chars, most] = numbers;
+    let [fields, chars, check_chars] = numbers;
     let key = |line: &[u8]| -> Vec<u8> {
         let mut at = 0;
         for _ in 0..fields.min(line.len()) {
@@ -40,7 +42,7 @@ pub(super) async fn uniq(process: Process) -> ToolResult {
             at += line[at..].iter().take_while(|byte| !byte.is_ascii_whitespace()).count();
         }
         let rest = &line[at.saturating_add(chars).min(line.len())..];
-        let rest = &rest[..rest.len().min(most)];
+        let rest = &rest[..rest.len().min(check_chars)];
         if options.has('i') { rest.to_ascii_lowercase() } else { rest.to_vec() }
     };
     let end = if options.has('z') { 0 } else { b'\n' };
@@ -49,29 +51,29 @@ pub(super) async fn uniq(process: Process) -> ToolResult {
         [_, _] => return process.fail(1, "a file for the output: not in this lab").await,
         [_, _, extra, ..] => return process.fail(1, format!("extra operand '{extra}'")).await,
     }
-    let mut input = Input::new(&process, options.files());
+    let mut input = Input::new(&process, options.input_files());
     // Plain `uniq` prints a line at once; the options need to see the whole group first.
     let is_plain = !"cdDu".chars().any(|letter| options.has(letter));
     let (mut first, mut first_key, mut count) = (Vec::new(), None, 0u64);
     loop {
-        let line = input.record(end).await?.map(|(line, _)| line);
+        let line = input.read_record(end).await?.map(|(line, _)| line);
         let line_key = line.as_deref().map(key);
         if let Some(line) = line.as_ref().filter(|_| line_key == first_key) {
             count += 1;
             if options.has('D') {
                 let before = if count == 2 { [&first[..], &[end]].concat() } else { Vec::new() };
-                process.out([&before[..], line, &[end]].concat()).await?;
+                process.print([&before[..], line, &[end]].concat()).await?;
             }
             continue;
         }
         let is_hidden = options.has(if count > 1 { 'u' } else { 'd' }) || options.has('D');
         if count > 0 && !is_plain && !is_hidden {
             let number = if options.has('c') { format!("{count:>7} ") } else { String::new() };
-            process.out([number.as_bytes(), &first, &[end]].concat()).await?;
+            process.print([number.as_bytes(), &first, &[end]].concat()).await?;
         }
         let Some(line) = line else { return Ok(input.status) };
         if is_plain {
-            process.out([&line[..], &[end]].concat()).await?;
+            process.print([&line[..], &[end]].concat()).await?;
         }
         (first, first_key, count) = (line, line_key, 1);
     }

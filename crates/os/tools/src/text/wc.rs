@@ -9,14 +9,14 @@ pub(super) const WC: Options = Options::new(&[
     flag('m', "chars"),
     flag('L', "max-line-length"),
 ])
-.without("--files0-from");
+.with_unsupported("--files0-from");
 
 pub(super) async fn wc(process: Process) -> ToolResult {
-    let options = process.options(&WC).await?;
+    let options = process.parse_options(&WC).await?;
     let every = !"lwcmL".chars().any(|flag| options.has(flag));
     let (mut rows, mut status) = (Vec::new(), 0);
     let mut total = [0u64; 5];
-    for name in options.files() {
+    for name in options.input_files() {
         let counts = match process.open(&name) {
             Ok(reader) => {
                 count(reader, every || "lwmL".chars().any(|flag| options.has(flag))).await
@@ -54,7 +54,7 @@ pub(super) async fn wc(process: Process) -> ToolResult {
         let cells: Vec<String> =
             columns.iter().map(|column| format!("{:>width$}", counts[*column])).collect();
         let gap = if name.is_empty() { "" } else { " " };
-        process.out(format!("{}{gap}{name}\n", cells.join(" "))).await?;
+        process.print(format!("{}{gap}{name}\n", cells.join(" "))).await?;
     }
     Ok(status)
 }
@@ -65,7 +65,7 @@ async fn count(mut reader: Reader, needs_text: bool) -> [u64; 5] {
     let [mut lines, mut words, mut chars, mut length, mut widest, mut column] = [0u64; 6];
     let mut is_in_word = false;
     loop {
-        let bytes = reader.some().await;
+        let bytes = reader.read_some().await;
         if bytes.is_empty() {
             return [lines, words, chars, length, widest.max(column)];
         }

@@ -3,10 +3,13 @@
 //! `-P` is accepted, but commands run sequentially. There is no limit on a command's length.
 
 use posix::escape::{Style, unescape};
-use posix::{ByteString, End, Exit, Fd, Options, Process, ToolResult, flag, limits, maybe, value};
+use posix::{
+    ByteString, Exit, Fd, Options, Process, ProcessEnd, ToolResult, flag, limits, optional_value,
+    value,
+};
 
-use super::input::within;
-use crate::start::checked;
+use super::input::enforce_limit;
+use crate::start::check_executable;
 
 /// Maximum number of input words per command.
 const WORDS_MAX: usize = 5_000;
@@ -19,36 +22,36 @@ pub(super) const XARGS: Options = Options::new(&[
     value('d', "delimiter"),
     value('E', ""),
     value('I', ""),
-    maybe('i', "replace"),
+    optional_value('i', "replace"),
     value('L', "max-lines"),
     value('n', "max-args"),
     flag('r', "no-run-if-empty"),
     flag('t', "verbose"),
     // Commands run sequentially, which is one valid order of a parallel run.
-    value('P', "max-procs").idle(),
+    value('P', "max-procs").ignored(),
     // There is no limit on a command's length.
-    value('s', "max-chars").idle(),
-    flag('x', "exit").idle(),
-    flag(INTERACTIVE, "interactive").absent(),
+    value('s', "max-chars").ignored(),
+    flag('x', "exit").ignored(),
+    flag(INTERACTIVE, "interactive").unsupported(),
 ])
-.without("e --eof l o --open-tty --process-slot-var --show-limits")
-.in_front();
+.with_unsupported("e --eof l o --open-tty --process-slot-var --show-limits")
+.stop_at_operand();
 
 /// The parsed options.
 struct Settings {
-    most: usize,
-    lines: Option<usize>,
+    max_args: usize,
+    max_lines: Option<usize>,
     /// `-I`: a line at a time, in place of this text.
     replace: Option<String>,
     delimiter: Option<u8>,
-    end: Option<String>,
+    eof_marker: Option<String>,
     skip_empty: bool,
     trace: bool,
     command: Vec<String>,
 }
 
 async fn parse_settings(process: &Process) -> Result<(Settings, Option<ByteString>), Exit> {
-    let options = process.options(&XARGS).await?;
+    let options = process.parse_options(&XARGS).await?;
     let mut numbers = [None, None];
     for (number, letter) in numbers.iter_mut().zip("nL".chars()) {
         let Some(text) = options.value(letter) else { continue };
@@ -58,39 +61,43 @@ async fn parse_settings(process: &Process) -> Result<(Settings, Option<ByteStrin
             return Err(Exit(1));
         }
     }
-    let [most, lines] = numbers;
+    let [max_args, max_lines] = numbers;
     let delimiter = options.value('d').map(|text| unescape(&text, Style::Echo).bytes);
     let replace = options.value('I').or(options.value('i'));
     let parse_settings = Settings {
-        most: if options.has('I') || options.has('i') { 1 } else { most.unwrap_or(WORDS_MAX) },
-        lines,
+        max_args: if options.has('I') || options.has('i') {
+            1
+        } else {
+            max_args.unwrap_or(WORDS_MAX)
+        },
+        max_lines,
         replace: replace.or(options.has('i').then(|| "{}".into())),
         delimiter: match options.has('0') {
             true => Some(0),
             false => delimiter.and_then(|bytes| bytes.first().copied()),
         },
-        end: options.value('E'),
+        eof_marker: options.value('E'),
         skip_empty: options.has('r'),
         trace: options.has('t'),
-        command: options.operands.iter().map(|word| posix::carry(word)).collect(),
+        command: options.operands.iter().map(|word| posix::encode_lossless(word)).collect(),
     };
-    Ok((parse_settings, options.bytes('a').cloned()))
+    Ok((parse_settings, options.value_bytes('a').cloned()))
 }
 
 impl Settings {
     /// The words of one input line, or of one delimited item.
-    fn words(&self, record: &[u8]) -> Result<Vec<String>, &'static str> {
-        let text = posix::carry(record);
+    fn split_words(&self, record: &[u8]) -> Result<Vec<String>, &'static str> {
+        let text = posix::encode_lossless(record);
         match (self.delimiter, &self.replace) {
             (Some(_), _) => Ok(vec![text]),
             (None, Some(_)) if text.trim().is_empty() => Ok(Vec::new()),
             (None, Some(_)) => Ok(vec![text.trim_start().into()]),
-            (None, None) => quoted_words(&text),
+            (None, None) => split_quoted_words(&text),
         }
     }
 
     /// The command for these input words.
-    fn command(&self, words: Vec<String>) -> Vec<String> {
+    fn build_command(&self, words: Vec<String>) -> Vec<String> {
         let command =
             if self.command.is_empty() { &["echo".to_string()][..] } else { &self.command };
         match (self.replace.as_ref().filter(|mark| !mark.is_empty()), words.first()) {
@@ -103,7 +110,7 @@ impl Settings {
 }
 
 /// Splits at blanks, honouring quotes and backslashes.
-fn quoted_words(text: &str) -> Result<Vec<String>, &'static str> {
+fn split_quoted_words(text: &str) -> Result<Vec<String>, &'static str> {
     let (mut words, mut word, mut chars) = (Vec::new(), None::<String>, text.chars());
     while let Some(c) = chars.next() {
         match c {
@@ -148,52 +155,57 @@ pub(super) async fn xargs(process: Process) -> ToolResult {
     };
     let (mut words, mut lines, mut bytes, mut status) = (Vec::new(), 0, 0, 0);
     let mut needs_run = !settings.skip_empty && settings.replace.is_none();
-    'input: while let Some((record, _)) = reader.record(settings.delimiter.unwrap_or(b'\n')).await {
-        let found = match settings.words(&record) {
+    'input: while let Some((record, _)) =
+        reader.read_until(settings.delimiter.unwrap_or(b'\n')).await
+    {
+        let found = match settings.split_words(&record) {
             Ok(found) => found,
             Err(error) => return process.fail(1, error).await,
         };
         lines += usize::from(!found.is_empty());
         let count = found.len();
         for (at, word) in found.into_iter().enumerate() {
-            if settings.end.as_ref() == Some(&word) {
+            if settings.eof_marker.as_ref() == Some(&word) {
                 break 'input;
             }
             bytes += word.len() + limits::VALUE_OVERHEAD_BYTES;
-            within(&process, limits::INPUT, bytes).await?;
+            enforce_limit(&process, limits::INPUT, bytes).await?;
             words.push(word);
-            if words.len() == settings.most || at + 1 == count && settings.lines == Some(lines) {
-                status = status.max(run(&process, &settings, std::mem::take(&mut words)).await?);
+            if words.len() == settings.max_args
+                || at + 1 == count && settings.max_lines == Some(lines)
+            {
+                status =
+                    status.max(run_command(&process, &settings, std::mem::take(&mut words)).await?);
                 (lines, bytes, needs_run) = (0, 0, false);
             }
         }
     }
     if needs_run || !words.is_empty() {
-        status = status.max(run(&process, &settings, words).await?);
+        status = status.max(run_command(&process, &settings, words).await?);
     }
     Ok(status)
 }
 
 /// Runs one command. Returns the status that xargs ends with later, or ends it at once.
-async fn run(process: &Process, settings: &Settings, words: Vec<String>) -> ToolResult {
-    let command = settings.command(words);
+async fn run_command(process: &Process, settings: &Settings, words: Vec<String>) -> ToolResult {
+    let command = settings.build_command(words);
     if settings.trace {
-        process.err(format!("{}\n", command.join(" "))).await?;
+        process.eprint(format!("{}\n", command.join(" "))).await?;
     }
-    let mut child = process.child(command.iter().map(|word| posix::uncarry(word)));
+    let mut child = process.child(command.iter().map(|word| posix::decode_lossless(word)));
     child.io.set(0, Fd::Null);
-    within(process, limits::NESTING, child.depth as usize).await?;
-    checked(process, &child).await.map_err(Exit)?;
+    enforce_limit(process, limits::NESTING, child.depth as usize).await?;
+    check_executable(process, &child).await.map_err(Exit)?;
     // A builtin takes no time, and endless input must not block the machine.
-    process.kernel.step().await;
+    process.kernel.charge_step().await;
     let (status, why) = match child.run().await {
-        End::Status(0) => return Ok(0),
-        End::Status(255) => (124, "exited with status 255; aborting".into()),
+        ProcessEnd::Status(0) => return Ok(0),
+        ProcessEnd::Status(255) => (124, "exited with status 255; aborting".into()),
         // A program reports a broken pipe with this status instead of dying of the signal.
-        End::Status(141) => (125, "terminated by signal 13".into()),
-        End::Status(126 | 127) => return Ok(127),
-        End::Status(_) => return Ok(123),
-        End::Signal(number) => (125, format!("terminated by signal {number}")),
+        ProcessEnd::Status(141) => (125, "terminated by signal 13".into()),
+        ProcessEnd::Status(126 | 127) => return Ok(127),
+        ProcessEnd::Status(_) => return Ok(123),
+        ProcessEnd::Signal(number) => (125, format!("terminated by signal {number}")),
     };
     Err(Exit(process.fail(status, format!("{}: {why}", command[0])).await?))
 }

@@ -10,23 +10,23 @@ pub(super) const XXD: Options = Options::new(&[
     value('c', ""),
     value('s', ""),
 ])
-.without("a b C E e g h i n o d v");
+.with_unsupported("a b C E e g h i n o d v");
 
 pub(super) const HEXDUMP: Options =
     Options::new(&[flag('C', "canonical"), value('n', "length"), value('s', "skip"), flag('v', "no-squeezing")])
-        .without("b --one-byte-octal c --one-byte-char d --two-bytes-decimal o --two-bytes-octal x --two-bytes-hex L --color e --format f --format-file h V X --one-byte-hex");
+        .with_unsupported("b --one-byte-octal c --one-byte-char d --two-bytes-decimal o --two-bytes-octal x --two-bytes-hex L --color e --format f --format-file h V X --one-byte-hex");
 
 pub(super) async fn xxd(process: Process) -> ToolResult {
     let canonical = process.name().ends_with("hexdump");
-    let options = process.options(if canonical { &HEXDUMP } else { &XXD }).await?;
-    let number = |letter| options.value(letter).and_then(|text| posix::byte_count(&text));
-    let (skip, most) = (number('s').unwrap_or(0), number('l').or(number('n')));
-    let mut input = super::input::Input::new(&process, options.files());
-    let mut bytes = input.first(skip.saturating_add(most.unwrap_or(usize::MAX))).await?;
+    let options = process.parse_options(if canonical { &HEXDUMP } else { &XXD }).await?;
+    let number = |letter| options.value(letter).and_then(|text| posix::parse_byte_count(&text));
+    let (skip, bytes_max) = (number('s').unwrap_or(0), number('l').or(number('n')));
+    let mut input = super::input::Input::new(&process, options.input_files());
+    let mut bytes = input.read_up_to(skip.saturating_add(bytes_max.unwrap_or(usize::MAX))).await?;
     let skipped = skip.min(bytes.len());
     bytes.drain(..skipped);
     if options.has('r') {
-        process.out(parse_dump(&String::from_utf8_lossy(&bytes), options.has('p'))).await?;
+        process.print(parse_dump(&String::from_utf8_lossy(&bytes), options.has('p'))).await?;
         return Ok(input.status);
     }
     let mut out = String::new();
@@ -36,11 +36,11 @@ pub(super) async fn xxd(process: Process) -> ToolResult {
             line.iter().for_each(|byte| out.push_str(&case(format!("{byte:02x}"))));
             out.push('\n');
         }
-        process.out(out).await?;
+        process.print(out).await?;
         return Ok(input.status);
     }
     if canonical && !options.has('C') {
-        process.out(words(&bytes, skipped, options.has('v'))).await?;
+        process.print(dump_words(&bytes, skipped, options.has('v'))).await?;
         return Ok(input.status);
     }
     let columns = number('c').filter(|_| !canonical).unwrap_or(16).clamp(1, 256);
@@ -75,12 +75,12 @@ pub(super) async fn xxd(process: Process) -> ToolResult {
     if canonical && !bytes.is_empty() {
         out.push_str(&format!("{:08x}\n", skipped + bytes.len()));
     }
-    process.out(out).await?;
+    process.print(out).await?;
     Ok(input.status)
 }
 
 /// hexdump's default format: two-byte little-endian words, with `*` for repeated lines.
-fn words(bytes: &[u8], skipped: usize, shows_all: bool) -> String {
+fn dump_words(bytes: &[u8], skipped: usize, shows_all: bool) -> String {
     let (mut out, mut before, mut starred) = (String::new(), None, false);
     for (at, line) in bytes.chunks(16).enumerate() {
         if before == Some(line) && !shows_all {

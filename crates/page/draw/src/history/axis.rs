@@ -2,9 +2,9 @@
 
 use mvcc_report::Report;
 
-use super::{HEADER_HEIGHT, MARGIN, View, rectangle};
+use super::{HEADER_HEIGHT, MARGIN, View, rectangle_path};
 use crate::measure::Style;
-use crate::{Item, Language, num, outline, text, texts};
+use crate::{Item, Language, format_coordinate, path_item, text_item, texts};
 
 const COLUMN_WIDTH_MAX: f64 = 150.0;
 
@@ -42,75 +42,94 @@ impl<'a> Axis<'a> {
     }
 
     /// The left edge of the first column at or after a revision.
-    pub(super) fn start_of(&self, revision: i64) -> f64 {
+    pub(super) fn revision_left(&self, revision: i64) -> f64 {
         match self.report.revisions.partition_point(|column| column.number < revision) {
-            0 if self.is_before(revision) && self.is_hiding(revision) => self.left,
+            0 if self.is_before_window(revision) && self.is_hidden(revision) => self.left,
             column => self.x(column),
         }
     }
 
     /// Whether a revision is before the first column.
-    pub(super) fn is_before(&self, revision: i64) -> bool {
+    pub(super) fn is_before_window(&self, revision: i64) -> bool {
         self.report.revisions.first().is_some_and(|first| revision < first.number)
     }
 
     /// Whether a revision is in an earlier window or has been compacted.
-    fn is_hiding(&self, revision: i64) -> bool {
+    fn is_hidden(&self, revision: i64) -> bool {
         self.report.earlier.is_some() || self.report.compacted.is_some_and(|rev| revision < rev)
     }
 
     /// The right end of the revisions that can no longer be read, if any are in view.
     fn compacted_until(&self) -> Option<f64> {
-        self.report.compacted.filter(|rev| !self.is_before(*rev)).map(|rev| self.start_of(rev))
+        self.report
+            .compacted
+            .filter(|rev| !self.is_before_window(*rev))
+            .map(|rev| self.revision_left(rev))
     }
 
     pub(super) fn compaction_line(&self, top: f64, bottom: f64) -> Option<Item> {
         let last = self.report.revisions.last()?.number;
         let x = self.compacted_until().filter(|_| self.report.compacted <= Some(last))?;
-        Some(outline("compaction", format!("M{} {}V{}", num(x), num(top), num(bottom))))
+        Some(path_item(
+            "compaction",
+            format!(
+                "M{} {}V{}",
+                format_coordinate(x),
+                format_coordinate(top),
+                format_coordinate(bottom)
+            ),
+        ))
     }
 
     fn compacted_area(&self, bottom: f64) -> Option<Item> {
         let right = self.compacted_until()?;
-        Some(outline("compacted", rectangle(self.left, 0.0, right, bottom)))
+        Some(path_item("compacted", rectangle_path(self.left, 0.0, right, bottom)))
     }
 
     /// A band for each revision that changed several keys.
-    fn transactions(&self, bottom: f64) -> impl Iterator<Item = Item> {
+    fn draw_transactions(&self, bottom: f64) -> impl Iterator<Item = Item> {
         let columns = self.report.revisions.iter().enumerate();
         columns.filter(|(_, column)| column.changes > 1).map(move |(index, _)| {
-            outline("transaction", rectangle(self.x(index), 0.0, self.x(index + 1), bottom))
+            path_item("transaction", rectangle_path(self.x(index), 0.0, self.x(index + 1), bottom))
         })
     }
 
-    pub(super) fn background(&self, keys_bottom: f64, bottom: f64) -> Vec<Item> {
-        let line = |column| format!("M{} 0V{}", num(self.x(column)), num(bottom));
-        let grid = outline("grid", (0..=self.report.revisions.len()).map(line).collect());
+    pub(super) fn draw_background(&self, keys_bottom: f64, bottom: f64) -> Vec<Item> {
+        let line = |column| {
+            format!("M{} 0V{}", format_coordinate(self.x(column)), format_coordinate(bottom))
+        };
+        let grid = path_item("grid", (0..=self.report.revisions.len()).map(line).collect());
         let area = self.compacted_area(bottom).into_iter();
-        area.chain(self.transactions(keys_bottom)).chain([grid]).collect()
+        area.chain(self.draw_transactions(keys_bottom)).chain([grid]).collect()
     }
 
-    pub(super) fn header(&self, language: &Language) -> Vec<Item> {
+    pub(super) fn draw_header(&self, language: &Language) -> Vec<Item> {
         let mut items: Vec<Item> = self.compacted_area(HEADER_HEIGHT).into_iter().collect();
-        items.extend(self.transactions(HEADER_HEIGHT));
+        items.extend(self.draw_transactions(HEADER_HEIGHT));
         items.extend(self.compaction_line(0.0, HEADER_HEIGHT));
         let title = [language.fill("Revision", &[])];
-        items.extend(crate::fitted("note faint east", MARGIN, 31.0, self.left - MARGIN, &title));
+        items.extend(crate::fitted_text(
+            "note faint east",
+            MARGIN,
+            31.0,
+            self.left - MARGIN,
+            &title,
+        ));
 
         let columns = &self.report.revisions;
         let widest = columns.last().map_or(0.0, |last| {
-            Style::of("client-name").width(&last.number.to_string().replace(|_| true, "0"))
+            Style::for_class("client-name").width(&last.number.to_string().replace(|_| true, "0"))
         });
         // Long numbers are written only on every second or third column, counted from the last.
         let step = ((widest + 4.0) / self.column_width).ceil().max(1.0) as usize;
-        let note = Style::of("note");
+        let note = Style::for_class("note");
         let mut free_until = self.compacted_until().unwrap_or(self.left);
         for (index, column) in columns.iter().enumerate().rev() {
             let centre = self.x(index) + self.column_width / 2.0;
             if (columns.len() - 1 - index).is_multiple_of(step) {
                 let is_gone = self.report.compacted.is_some_and(|rev| column.number < rev);
                 let class = if is_gone { "client-name faint" } else { "client-name" };
-                items.push(text(class, centre, 31.0, column.number.to_string()));
+                items.push(text_item(class, centre, 31.0, column.number.to_string()));
             }
             let (class, labels) = match column.changes {
                 2.. => {
@@ -124,15 +143,16 @@ impl<'a> Axis<'a> {
                 }
                 _ => continue,
             };
-            if let Some(label) = note.choose(self.column_width - 2.0, &labels) {
-                items.push(text(class, centre, 14.0, label));
+            if let Some(label) = note.first_fitting(self.column_width - 2.0, &labels) {
+                items.push(text_item(class, centre, 14.0, label));
                 free_until = free_until.min(self.x(index));
             }
         }
         if self.compacted_until().is_some() {
             // The label may reach into the names' column, whose first header line is empty.
-            let label = note.choose(free_until - 6.0, &[language.fill("compacted", &[])]);
-            items.extend(label.map(|it| text("note caution west", free_until - 6.0, 14.0, it)));
+            let label = note.first_fitting(free_until - 6.0, &[language.fill("compacted", &[])]);
+            items
+                .extend(label.map(|it| text_item("note caution west", free_until - 6.0, 14.0, it)));
         }
         items
     }

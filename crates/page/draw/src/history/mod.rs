@@ -10,20 +10,21 @@ mod text;
 mod watchers;
 
 pub use text::{
-    Details, LeaseText, details, get_command, lease_text, notes, parse_prefix, range_text, summary,
+    LeaseText, VersionDetails, describe_version, footnotes, get_command, lease_text, parse_prefix,
+    range_text, store_summary,
 };
 
 use mvcc_report::{REVISIONS_MAX, Report};
 
 use crate::measure::Style;
-use crate::{Item, Language, num};
+use crate::{Item, Language, format_coordinate};
 use axis::Axis;
 
 /// The height of the row of revision numbers.
 pub const HEADER_HEIGHT: f64 = 36.0;
 const MARGIN: f64 = 12.0;
 /// The class of key names and watched ranges.
-const NAME: &str = "payload key east";
+const NAME_CLASS: &str = "payload key east";
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct View {
@@ -52,12 +53,12 @@ pub struct KeyRow {
     pub height: f64,
     /// The key's name, its removed versions and its lease.
     pub items: Vec<Item>,
-    pub bars: Vec<Bar>,
+    pub bars: Vec<VersionBar>,
 }
 
 /// A version or a tombstone, which the user can select.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Bar {
+pub struct VersionBar {
     pub mod_revision: i64,
     /// 0 for a tombstone.
     pub version: i64,
@@ -77,7 +78,7 @@ pub enum Direction {
 
 impl Diagram {
     /// The row and the bar of a version.
-    pub fn find(&self, key: &[u8], mod_revision: i64) -> Option<(usize, usize)> {
+    pub fn find_version(&self, key: &[u8], mod_revision: i64) -> Option<(usize, usize)> {
         let row = self.keys.iter().position(|row| row.key == key)?;
         Some((row, self.keys[row].bars.iter().position(|bar| bar.mod_revision == mod_revision)?))
     }
@@ -111,13 +112,13 @@ fn names_width_max(width: f64) -> f64 {
 
 /// The number of revisions to query for a diagram of this width. The width of the names is not
 /// known yet, so it assumes typical ones.
-pub fn revisions_for(width: f64) -> u32 {
+pub fn revisions_for_width(width: f64) -> u32 {
     let columns = (width * 0.72 - 2.0 * MARGIN) / if width < 480.0 { 46.0 } else { 54.0 };
     (columns as u32).clamp(3, REVISIONS_MAX as u32)
 }
 
 pub fn layout(report: &Report, view: &View) -> Diagram {
-    let (style, language) = (Style::of(NAME), &view.language);
+    let (style, language) = (Style::for_class(NAME_CLASS), &view.language);
     let names = text::key_names(report, names_width_max(view.width));
     let ranges: Vec<String> =
         report.watchers.iter().map(|watcher| range_text(watcher, language)).collect();
@@ -131,28 +132,42 @@ pub fn layout(report: &Report, view: &View) -> Diagram {
     let height = count * row_height + heading + 4.0;
     let top = |index: usize| 2.0 + index as f64 * row_height;
     let keys: Vec<KeyRow> = (report.keys.iter().zip(names).enumerate())
-        .map(|(index, (key, name))| keys::row(key, &name, top(index), row_height, &axis, language))
+        .map(|(index, (key, name))| {
+            keys::draw_row(key, &name, top(index), row_height, &axis, language)
+        })
         .collect();
     let watchers = (report.watchers.iter().zip(ranges).enumerate())
         .map(|(index, (watcher, range))| {
             let middle = keys_height + heading + top(index) + row_height / 2.0;
-            watchers::row(watcher, &range, middle, &axis, language)
+            watchers::draw_row(watcher, &range, middle, &axis, language)
         })
         .collect();
-    let mut background = axis.background(keys_height + 4.0, height);
+    let mut background = axis.draw_background(keys_height + 4.0, height);
     background.extend(axis.compaction_line(0.0, height));
     if heading > 0.0 {
         let title = language.say(crate::texts("Watchers"));
-        background.push(crate::text("note faint east", MARGIN, keys_height + 22.0, title));
+        background.push(crate::text_item("note faint east", MARGIN, keys_height + 22.0, title));
     }
-    Diagram { height, header: axis.header(language), background, keys, watchers }
+    Diagram { height, header: axis.draw_header(language), background, keys, watchers }
 }
 
 /// A name in the left column, shortened in the middle if necessary.
-fn name(name: &str, middle: f64, axis: &Axis<'_>) -> Item {
-    crate::text(NAME, MARGIN, middle + 4.0, text::shorten(name, axis.left - MARGIN - 8.0))
+fn draw_name(name: &str, middle: f64, axis: &Axis<'_>) -> Item {
+    crate::text_item(
+        NAME_CLASS,
+        MARGIN,
+        middle + 4.0,
+        text::elide_middle(name, axis.left - MARGIN - 8.0),
+    )
 }
 
-fn rectangle(left: f64, top: f64, right: f64, bottom: f64) -> String {
-    format!("M{} {}H{}V{}H{}Z", num(left), num(top), num(right), num(bottom), num(left))
+fn rectangle_path(left: f64, top: f64, right: f64, bottom: f64) -> String {
+    format!(
+        "M{} {}H{}V{}H{}Z",
+        format_coordinate(left),
+        format_coordinate(top),
+        format_coordinate(right),
+        format_coordinate(bottom),
+        format_coordinate(left)
+    )
 }

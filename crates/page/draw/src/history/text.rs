@@ -2,10 +2,10 @@
 
 use mvcc_report::{KEYS_MAX, Lease, Report, Version, Watcher};
 
-use super::NAME;
-use crate::byte_text::{line, shown, shown_key};
+use super::NAME_CLASS;
+use crate::byte_text::{display_bytes, display_key, truncate_line};
 use crate::measure::Style;
-use crate::{Language, plural, texts, words};
+use crate::{Language, plural, texts, wording};
 
 /// The bytes of a typed prefix. `\xff` stands for one byte, as in the names of binary keys.
 pub fn parse_prefix(typed: &str) -> Vec<u8> {
@@ -27,9 +27,9 @@ pub fn parse_prefix(typed: &str) -> Vec<u8> {
 
 /// The keys' names. If one is wider than `width`, all lose the directories that they share.
 pub(super) fn key_names(report: &Report, width: f64) -> Vec<String> {
-    let names: Vec<String> = report.keys.iter().map(|key| shown_key(&key.key)).collect();
+    let names: Vec<String> = report.keys.iter().map(|key| display_key(&key.key)).collect();
     let (Some(first), true) =
-        (names.first(), names.iter().any(|name| Style::of(NAME).width(name) > width))
+        (names.first(), names.iter().any(|name| Style::for_class(NAME_CLASS).width(name) > width))
     else {
         return names;
     };
@@ -41,8 +41,8 @@ pub(super) fn key_names(report: &Report, width: f64) -> Vec<String> {
 }
 
 /// Removes the middle of a name that is too wide. Keys mostly differ at their ends.
-pub(super) fn shorten(name: &str, width: f64) -> String {
-    let style = Style::of(NAME);
+pub(super) fn elide_middle(name: &str, width: f64) -> String {
+    let style = Style::for_class(NAME_CLASS);
     if style.width(name) <= width + 0.01 {
         return name.into();
     }
@@ -51,24 +51,24 @@ pub(super) fn shorten(name: &str, width: f64) -> String {
         let (start, end) = (&chars[..kept / 3], &chars[chars.len() - (kept - kept / 3)..]);
         start.iter().chain(&['\u{2026}']).chain(end).collect()
     };
-    let most = chars.len().min((width / style.width("0")) as usize);
-    (0..most).rev().map(keeping).find(|text| style.width(text) <= width).unwrap_or_default()
+    let chars_max = chars.len().min((width / style.width("0")) as usize);
+    (0..chars_max).rev().map(keeping).find(|text| style.width(text) <= width).unwrap_or_default()
 }
 
 /// A watched range: `key`, `prefix*` or `[from, to)`.
 pub fn range_text(watcher: &Watcher, language: &Language) -> String {
-    let key = shown_key(&watcher.key);
+    let key = display_key(&watcher.key);
     match (&watcher.key[..], &watcher.range_end[..]) {
         (_, []) => key,
         ([0], [0]) => language.fill("all keys", &[]),
         _ if watcher.is_prefix => format!("{key}*"),
         (_, [0]) => format!("[{key}, \u{2026})"),
-        (_, end) => format!("[{key}, {})", shown_key(end)),
+        (_, end) => format!("[{key}, {})", display_key(end)),
     }
 }
 
 /// One line about the store.
-pub fn summary(report: &Report, language: &Language) -> String {
+pub fn store_summary(report: &Report, language: &Language) -> String {
     let count = |n: u64, one, other| language.fill(plural(n, one, other), &[&n]);
     let keys =
         language.fill(plural(report.live_count, "{0} key", "{0} keys"), &[&report.live_count]);
@@ -86,7 +86,7 @@ pub fn summary(report: &Report, language: &Language) -> String {
 }
 
 /// Sentences below the diagram, about what it leaves out and what compaction did.
-pub fn notes(report: &Report, language: &Language) -> Vec<String> {
+pub fn footnotes(report: &Report, language: &Language) -> Vec<String> {
     let mut notes = Vec::new();
     let rows = report.keys.len() as u64;
     if report.key_count == 0 {
@@ -95,7 +95,7 @@ pub fn notes(report: &Report, language: &Language) -> Vec<String> {
                 language.fill("No key has been written yet. Try: etcdctl put name Alice", &[])
             }
             ([], Some(_)) => language.fill("The store holds no keys.", &[]),
-            (prefix, _) => language.fill("No stored key starts with {0}", &[&shown_key(prefix)]),
+            (prefix, _) => language.fill("No stored key starts with {0}", &[&display_key(prefix)]),
         });
     } else if report.changed_count > rows {
         notes.push(language.fill(
@@ -141,7 +141,7 @@ pub fn lease_text(lease: &Lease, language: &Language) -> LeaseText {
         None => language.fill("TTL {0} s; no leader is counting", &[&lease.ttl_s]),
     };
     let names: Vec<String> =
-        lease.keys.iter().map(|key| line(&shown_key(key), 60, false)).collect();
+        lease.keys.iter().map(|key| truncate_line(&display_key(key), 60, false)).collect();
     let keys = match lease.key_count - names.len() as u64 {
         0 => names.join(", "),
         more => format!("{}, +{more}", names.join(", ")),
@@ -151,7 +151,7 @@ pub fn lease_text(lease: &Lease, language: &Language) -> LeaseText {
 
 /// The text about a selected version.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Details {
+pub struct VersionDetails {
     pub key: String,
     /// Names and values.
     pub facts: Vec<(String, String)>,
@@ -160,10 +160,15 @@ pub struct Details {
     pub notes: Vec<String>,
 }
 
-pub fn details(key: &[u8], version: &Version, report: &Report, language: &Language) -> Details {
+pub fn describe_version(
+    key: &[u8],
+    version: &Version,
+    report: &Report,
+    language: &Language,
+) -> VersionDetails {
     let rev = version.mod_revision;
     let mut details =
-        Details { key: shown_key(key), facts: Vec::new(), value: None, notes: Vec::new() };
+        VersionDetails { key: display_key(key), facts: Vec::new(), value: None, notes: Vec::new() };
     if key.contains(&0) {
         details.notes.push(language.fill(
             "A command line cannot hold the key's zero byte, so the command reads by prefix.",
@@ -186,9 +191,9 @@ pub fn details(key: &[u8], version: &Version, report: &Report, language: &Langua
     if version.lease != 0 {
         facts.push((texts("lease"), format!("{:016x}", version.lease)));
     }
-    facts.push((texts("size"), words::bytes(version.value_bytes)));
+    facts.push((texts("size"), wording::format_bytes(version.value_bytes)));
     details.facts = facts.into_iter().map(|(name, it)| (language.say(name).into(), it)).collect();
-    let (value, _) = shown(&version.value, version.is_truncated());
+    let (value, _) = display_bytes(&version.value, version.is_truncated());
     details.value = Some(if version.is_truncated() { value + "\u{2026}" } else { value });
     if let Some(compacted) = report.compacted.filter(|compacted| rev < *compacted) {
         details.notes.push(language.fill(
@@ -207,13 +212,13 @@ pub fn get_command(key: &[u8], version: &Version, report: &Report, flags: &str) 
         None => (key, ""),
     };
     let separator = if key.starts_with(b"-") { " --" } else { "" };
-    format!("etcdctl{flags} get --rev={rev}{prefix}{separator} {}", quote(key))
+    format!("etcdctl{flags} get --rev={rev}{prefix}{separator} {}", shell_quote(key))
 }
 
 /// A key as one word for bash.
-fn quote(key: &[u8]) -> String {
+fn shell_quote(key: &[u8]) -> String {
     let is_plain = |byte: &u8| byte.is_ascii_alphanumeric() || b"/-_.:@+,=".contains(byte);
-    let text = shown_key(key);
+    let text = display_key(key);
     if text.as_bytes() != key {
         format!("$'{}'", text.replace('\'', r"\'"))
     } else if !key.is_empty() && key.iter().all(is_plain) {

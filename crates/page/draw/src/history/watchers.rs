@@ -3,11 +3,11 @@
 use mvcc_report::Watcher;
 
 use super::axis::Axis;
+use crate::geometry::{Point, cross_path};
 use crate::measure::Style;
-use crate::place::{Point, cross};
-use crate::{Item, Language, num, outline, text, texts};
+use crate::{Item, Language, format_coordinate, path_item, text_item, texts};
 
-pub(super) fn row(
+pub(super) fn draw_row(
     watcher: &Watcher,
     range: &str,
     middle: f64,
@@ -35,12 +35,12 @@ pub(super) fn row(
     let labels = forms.map(|form| {
         language.fill(form, &[&watcher.member, &watcher.reached, &next, &watcher.start])
     });
-    let tip = axis.start_of(next).max(axis.left + 10.0);
-    let tail = axis.start_of(watcher.start).min(tip - 10.0);
-    let mut items = vec![super::name(range, middle, axis)];
+    let tip = axis.revision_left(next).max(axis.left + 10.0);
+    let tail = axis.revision_left(watcher.start).min(tip - 10.0);
+    let mut items = vec![super::draw_name(range, middle, axis)];
 
     // The label is beside the arrow if its long form fits there, and otherwise in the widest place.
-    let style = Style::of("note");
+    let style = Style::for_class("note");
     let places = [(tip + 6.0, axis.edge), (axis.left, tail - 6.0), (tail + 10.0, tip - 16.0)];
     let placed = labels.iter().find_map(|label| {
         let width = style.width(label);
@@ -48,21 +48,31 @@ pub(super) fn row(
         let left = if place == 0 { places[0].0 } else { places[place].1 - width };
         Some((label, left, width, place == 2))
     });
-    let y = num(middle);
+    let y = format_coordinate(middle);
     let shaft = match placed {
         Some((_, left, width, true)) => {
-            let (gap, after) = (num(left - 4.0), num(left + width + 3.0));
-            format!("M{} {y}H{gap}M{after} {y}H{}", num(tail), num(tip - 6.0))
+            let (gap, after) =
+                (format_coordinate(left - 4.0), format_coordinate(left + width + 3.0));
+            format!(
+                "M{} {y}H{gap}M{after} {y}H{}",
+                format_coordinate(tail),
+                format_coordinate(tip - 6.0)
+            )
         }
-        _ => format!("M{} {y}H{}", num(tail), num(tip - 6.0)),
+        _ => format!("M{} {y}H{}", format_coordinate(tail), format_coordinate(tip - 6.0)),
     };
     if watcher.is_cancelled {
-        items.push(outline("cross", cross(Point { x: tip - 5.0, y: middle }, 4.0)));
+        items.push(path_item("cross", cross_path(Point { x: tip - 5.0, y: middle }, 4.0)));
     } else {
-        items.push(outline(format!("shaft {tone}"), shaft));
-        items.push(outline(format!("head {tone}"), format!("M{} {y}l-8 -5v10Z", num(tip))));
+        items.push(path_item(format!("shaft {tone}"), shaft));
+        items.push(path_item(
+            format!("head {tone}"),
+            format!("M{} {y}l-8 -5v10Z", format_coordinate(tip)),
+        ));
     }
     let class = format!("note {tone} east");
-    items.extend(placed.map(|(label, left, ..)| text(&class, left, middle + 4.0, label.clone())));
+    items.extend(
+        placed.map(|(label, left, ..)| text_item(&class, left, middle + 4.0, label.clone())),
+    );
     items
 }

@@ -82,7 +82,7 @@ impl Rect {
     }
 
     /// Cell `index` of a grid that is filled row by row.
-    pub(super) fn cell(&self, index: usize, columns: usize, rows: usize, gap: f64) -> Rect {
+    pub(super) fn grid_cell(&self, index: usize, columns: usize, rows: usize, gap: f64) -> Rect {
         let width = (self.width + gap) / columns as f64;
         let height = (self.height + gap) / rows as f64;
         let (column, row) = ((index % columns) as f64, (index / columns) as f64);
@@ -90,7 +90,7 @@ impl Rect {
     }
 
     /// The same centre, with a size that is at most the given one.
-    pub(super) fn at_most(&self, width: f64, height: f64) -> Rect {
+    pub(super) fn clamp_size(&self, width: f64, height: f64) -> Rect {
         let (width, height) = (self.width.min(width), self.height.min(height));
         let (x, y) = (self.x + (self.width - width) / 2.0, self.y + (self.height - height) / 2.0);
         Rect::new(x, y, width, height)
@@ -98,38 +98,36 @@ impl Rect {
 }
 
 impl Diagram {
-    pub(super) fn tile(&mut self, rect: Rect, tile: &Tile, machine: &str) {
+    pub(super) fn draw_tile(&mut self, rect: Rect, tile: &Tile, machine: &str) {
         let padding = if rect.width >= 136.0 { 14.0 } else { 8.0 };
         let (x, y, width) = (rect.centre_x(), rect.centre_y(), rect.width - padding);
-        let name = Text::name(x, y - 3.0, Anchor::Middle).fit(width, &tile.names);
-        let state = Text::note(x, y + 12.0, Anchor::Middle).fit(width, &tile.states);
+        let name = Text::name_style(x, y - 3.0, Anchor::Middle).fit_or_truncate(width, &tile.names);
+        let state =
+            Text::note_style(x, y + 12.0, Anchor::Middle).fit_or_truncate(width, &tile.states);
         let mut shapes = vec![Shape::Outline(rect)];
         shapes.extend(name.map(|text| Shape::Text(text, false)));
         shapes.extend(state.map(|text| Shape::Text(text, true)));
         let (kind, machine) = (GroupKind::Tile(tile.id), machine.into());
-        self.groups.push(Group {
-            kind,
-            machine,
-            tone: tile.tone,
-            tooltip: tile.description(),
-            shapes,
-        });
+        self.groups.push(Group { kind, machine, tone: tile.tone, tooltip: tile.tooltip(), shapes });
     }
 
     /// A worker's box. A low one has no line for the kubelet, whose state then replaces the pod
     /// count if it is faulty.
-    pub(super) fn node(&mut self, rect: Rect, node: &Node) {
+    pub(super) fn draw_node(&mut self, rect: Rect, node: &Node) {
         let (left, right, width) = (rect.x + 10.0, rect.right() - 10.0, rect.width - 20.0);
         let (is_tall, kubelet) = (rect.height >= 64.0, &node.kubelet);
         let top = rect.y + if rect.height >= 48.0 { 19.0 } else { 16.0 };
-        let name = Text::name(left, top, Anchor::Start).fit(width, &[&node.name]);
-        let beside = width - name.as_ref().map_or(0.0, Text::width) - 6.0;
+        let name = Text::name_style(left, top, Anchor::Start).fit_or_truncate(width, &[&node.name]);
+        let remaining_width = width - name.as_ref().map_or(0.0, Text::width) - 6.0;
         let mut shapes = vec![Shape::Outline(rect)];
         shapes.extend(name.map(|text| Shape::Text(text, false)));
-        let count = Text::note(right, top, Anchor::End);
-        let count = count.choose(beside, &[&node.pods_text, &node.pod_count.to_string()]);
-        let state = Text::note(left, top + 16.0, Anchor::Start).fit(width, &kubelet.states);
-        let state_beside = Text::note(right, top, Anchor::End).choose(beside, &kubelet.states);
+        let count = Text::note_style(right, top, Anchor::End);
+        let count =
+            count.first_fitting(remaining_width, &[&node.pods_text, &node.pod_count.to_string()]);
+        let state = Text::note_style(left, top + 16.0, Anchor::Start)
+            .fit_or_truncate(width, &kubelet.states);
+        let state_beside = Text::note_style(right, top, Anchor::End)
+            .first_fitting(remaining_width, &kubelet.states);
         let (count, state, pods_top) = match kubelet.tone {
             _ if is_tall => (count, state, top + 23.0),
             Tone::Good => (count, None, top + 5.0),
@@ -139,17 +137,17 @@ impl Diagram {
         shapes.extend(count.filter(|it| !it.text.is_empty()).map(|text| Shape::Text(text, false)));
         shapes.extend(state.map(|text| Shape::Text(text, true)));
         let area = Rect::new(left, pods_top, width, rect.bottom() - 5.0 - pods_top);
-        shapes.extend(pods(area, node));
+        shapes.extend(draw_pods(area, node));
         self.groups.push(Group {
             kind: GroupKind::Node,
             machine: node.machine.clone(),
             tone: kubelet.tone,
-            tooltip: format!("{}\n{}", node.name, node.kubelet_tile().description()),
+            tooltip: format!("{}\n{}", node.name, node.kubelet_tile().tooltip()),
             shapes,
         });
     }
 
-    pub(super) fn line(&mut self, points: &[Point], is_broken: bool) -> &mut Group {
+    pub(super) fn draw_line(&mut self, points: &[Point], is_broken: bool) -> &mut Group {
         let index = self.groups.len();
         self.groups.push(Group {
             kind: GroupKind::Connection,
@@ -162,8 +160,8 @@ impl Diagram {
     }
 
     /// A line from a client to its server. Its last segment must be horizontal or vertical.
-    pub(super) fn arrow(&mut self, points: &[Point], is_broken: bool) -> &mut Group {
-        let group = self.line(points, is_broken);
+    pub(super) fn draw_arrow(&mut self, points: &[Point], is_broken: bool) -> &mut Group {
+        let group = self.draw_line(points, is_broken);
         if let [.., (from_x, from_y), (x, y)] = *points {
             let (dx, dy) = ((x - from_x).clamp(-1.0, 1.0), (y - from_y).clamp(-1.0, 1.0));
             let (base_x, base_y) = (x - 6.0 * dx, y - 6.0 * dy);
@@ -176,7 +174,7 @@ impl Diagram {
 
 /// A node's pods, as the largest squares that fit. If even the smallest do not, the last pods are
 /// left out; those that need attention are first.
-pub(super) fn pods(area: Rect, node: &Node) -> Vec<Shape> {
+pub(super) fn draw_pods(area: Rect, node: &Node) -> Vec<Shape> {
     let grid = |size: f64| {
         let step = size + (size / 4.0).round().max(2.0);
         let count = |length: f64| ((length + step - size) / step).max(0.0) as usize;

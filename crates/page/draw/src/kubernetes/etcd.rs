@@ -10,16 +10,16 @@ pub(super) fn is_running(member: &MemberView) -> bool {
 }
 
 /// The number of voters in a member's configuration.
-pub(super) fn voters(member: &MemberView) -> usize {
+pub(super) fn voter_count(member: &MemberView) -> usize {
     member.peers.iter().filter(|peer| !peer.learner).count().max(1)
 }
 
 pub(super) fn quorum(member: &MemberView) -> usize {
-    voters(member) / 2 + 1
+    voter_count(member) / 2 + 1
 }
 
 /// The number of running voters that a member can exchange messages with, including itself.
-pub(super) fn reachable(frame: &Frame, member: &MemberView) -> usize {
+pub(super) fn reachable_voters(frame: &Frame, member: &MemberView) -> usize {
     let is_cut = |from: &str, to: &str| {
         frame.links.iter().any(|link| link.cut && link.from == from && link.to == to)
     };
@@ -33,7 +33,7 @@ pub(super) fn reachable(frame: &Frame, member: &MemberView) -> usize {
 }
 
 pub(super) fn has_quorum(frame: &Frame, member: &MemberView) -> bool {
-    is_running(member) && reachable(frame, member) >= quorum(member)
+    is_running(member) && reachable_voters(frame, member) >= quorum(member)
 }
 
 /// The leader that can commit. Of several clusters, it is that of the one with the most keys.
@@ -44,7 +44,7 @@ pub(super) fn leader(frame: &Frame) -> Option<&MemberView> {
 
 /// A running member's restart without its data, unless Kubernetes has recovered since: the keys are
 /// back, or nodes have registered with a new cluster.
-pub(super) fn data_loss(reports: &Reports, member: &MemberView) -> Option<EmptyStart> {
+pub(super) fn detect_data_loss(reports: &Reports, member: &MemberView) -> Option<EmptyStart> {
     let dir = reports.data_dirs.iter().find(|dir| dir.member == member.name)?;
     let start = dir.empty_start.filter(|_| is_running(member))?;
     let has_keys_back = start.keys_before.is_some_and(|before| member.keys * 10 >= before * 9);

@@ -7,7 +7,7 @@ use frame::control_plane::{Component, ComponentReport, RunState};
 
 use super::etcd;
 use super::model::{Model, Tone};
-use super::tiles::{Context, is_broken};
+use super::tiles::{Context, has_broken_connection};
 use crate::{plural, texts};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -18,8 +18,16 @@ pub struct Headline {
 }
 
 pub(super) fn headline(context: &Context, model: &Model) -> Headline {
-    let checks: [fn(&Context, &Model) -> Option<Headline>; 8] =
-        [no_control_plane, etcd_down, data_lost, api_server, controllers, redundancy, nodes, pods];
+    let checks: [fn(&Context, &Model) -> Option<Headline>; 8] = [
+        check_control_plane,
+        check_etcd,
+        check_data_loss,
+        check_api_server,
+        check_controllers,
+        check_redundancy,
+        check_nodes,
+        check_pods,
+    ];
     checks.iter().find_map(|check| check(context, model)).unwrap_or_else(|| Headline {
         text: context.language.say("The control plane is healthy").into(),
         detail: summary(context, model),
@@ -27,63 +35,71 @@ pub(super) fn headline(context: &Context, model: &Model) -> Headline {
     })
 }
 
-fn fixed(context: &Context, tone: Tone, [text, detail]: [&str; 2]) -> Option<Headline> {
+fn static_headline(context: &Context, tone: Tone, [text, detail]: [&str; 2]) -> Option<Headline> {
     let say = |english| context.language.say(english).into();
     Some(Headline { text: say(text), detail: say(detail), tone })
 }
 
 /// A component's instances on all machines.
-fn instances<'a>(context: &Context<'a>, component: Component) -> Vec<&'a ComponentReport> {
+fn component_instances<'a>(
+    context: &Context<'a>,
+    component: Component,
+) -> Vec<&'a ComponentReport> {
     let all = context.reports.machines.iter().flat_map(|machine| &machine.components);
     all.filter(|report| report.component == component).collect()
 }
 
-fn any_is(instances: &[&ComponentReport], state: &RunState) -> bool {
+fn any_in_state(instances: &[&ComponentReport], state: &RunState) -> bool {
     instances.iter().any(|report| report.state == *state)
 }
 
-fn no_control_plane(context: &Context, model: &Model) -> Option<Headline> {
+fn check_control_plane(context: &Context, model: &Model) -> Option<Headline> {
     let mut control_planes = model.machines.iter().filter(|it| it.kubernetes.is_some()).peekable();
     if control_planes.peek().is_none() {
         let words = texts(["There is no control plane", "Run kubeadm init to create one"]);
-        return fixed(context, Tone::Plain, words);
+        return static_headline(context, Tone::Plain, words);
     }
     let words =
         texts(["The control plane is lost", "kubectl will fail; running pods keep running"]);
-    fixed(context, Tone::Bad, words).filter(|_| control_planes.all(|machine| machine.is_lost))
+    static_headline(context, Tone::Bad, words)
+        .filter(|_| control_planes.all(|machine| machine.is_lost))
 }
 
-fn etcd_down(context: &Context, _: &Model) -> Option<Headline> {
+fn check_etcd(context: &Context, _: &Model) -> Option<Headline> {
     let (frame, language) = (context.frame, context.language);
     if etcd::leader(frame).is_some() {
         return None;
     }
     let running = frame.members.iter().filter(|member| etcd::is_running(member));
     let effect = texts("The API server cannot read or write; running pods keep running");
-    let Some(member) = running.max_by_key(|member| etcd::reachable(frame, member)) else {
-        let instances = instances(context, Component::Etcd);
-        return match any_is(&instances, &RunState::Starting)
-            || any_is(&instances, &RunState::Running)
+    let Some(member) = running.max_by_key(|member| etcd::reachable_voters(frame, member)) else {
+        let instances = component_instances(context, Component::Etcd);
+        return match any_in_state(&instances, &RunState::Starting)
+            || any_in_state(&instances, &RunState::Running)
         {
-            true => fixed(context, Tone::Warn, [texts("etcd is starting"), effect]),
-            false => fixed(context, Tone::Bad, [texts("etcd is down"), effect]),
+            true => static_headline(context, Tone::Warn, [texts("etcd is starting"), effect]),
+            false => static_headline(context, Tone::Bad, [texts("etcd is down"), effect]),
         };
     };
     if etcd::has_quorum(frame, member) {
         let words = texts(["etcd is electing a leader", "Requests wait until it has one"]);
-        return fixed(context, Tone::Warn, words);
+        return static_headline(context, Tone::Warn, words);
     }
     let detail = language.fill(
         "{0} of {1} members reachable, {2} needed; kubectl will fail",
-        &[&etcd::reachable(frame, member), &etcd::voters(member), &etcd::quorum(member)],
+        &[
+            &etcd::reachable_voters(frame, member),
+            &etcd::voter_count(member),
+            &etcd::quorum(member),
+        ],
     );
     Some(Headline { text: language.say("etcd has lost quorum").into(), detail, tone: Tone::Bad })
 }
 
-fn data_lost(context: &Context, _: &Model) -> Option<Headline> {
+fn check_data_loss(context: &Context, _: &Model) -> Option<Headline> {
     let (language, leader) = (context.language, etcd::leader(context.frame)?);
-    let keys = context.keys(leader.keys);
-    let text = match etcd::data_loss(context.reports, leader)?.keys_before {
+    let keys = context.format_key_count(leader.keys);
+    let text = match etcd::detect_data_loss(context.reports, leader)?.keys_before {
         Some(before) => language.fill("etcd restarted empty: {0} \u{2192} {1}", &[&before, &keys]),
         None => language.fill("etcd restarted empty: {0}", &[&keys]),
     };
@@ -97,18 +113,23 @@ fn data_lost(context: &Context, _: &Model) -> Option<Headline> {
     Some(Headline { text, detail, tone: Tone::Bad })
 }
 
-fn api_server(context: &Context, _: &Model) -> Option<Headline> {
-    let (language, servers) = (context.language, instances(context, Component::ApiServer));
-    if servers.iter().any(|server| server.state == RunState::Running && !is_broken(server)) {
+fn check_api_server(context: &Context, _: &Model) -> Option<Headline> {
+    let (language, servers) =
+        (context.language, component_instances(context, Component::ApiServer));
+    if servers
+        .iter()
+        .any(|server| server.state == RunState::Running && !has_broken_connection(server))
+    {
         let words = texts([
             "The API server's cache is stale",
             "etcd's revision went backwards; restart the API server",
         ]);
-        return fixed(context, Tone::Warn, words)
+        return static_headline(context, Tone::Warn, words)
             .filter(|_| context.reports.api_server().is_some_and(|server| server.is_cache_stale));
     }
-    let is_trying =
-        |server: &&&ComponentReport| is_broken(server) && server.state != RunState::Paused;
+    let is_trying = |server: &&&ComponentReport| {
+        has_broken_connection(server) && server.state != RunState::Paused
+    };
     if let Some(connection) = servers.iter().find(is_trying).and_then(|it| it.connection.as_ref()) {
         let endpoints = connection.endpoints.join(", ");
         return Some(Headline {
@@ -118,14 +139,14 @@ fn api_server(context: &Context, _: &Model) -> Option<Headline> {
         });
     }
     let effect = texts("kubectl will fail; running pods keep running");
-    match any_is(&servers, &RunState::Starting) {
-        true => fixed(context, Tone::Warn, [texts("The API server is starting"), effect]),
-        false => fixed(context, Tone::Bad, [texts("The API server is down"), effect]),
+    match any_in_state(&servers, &RunState::Starting) {
+        true => static_headline(context, Tone::Warn, [texts("The API server is starting"), effect]),
+        false => static_headline(context, Tone::Bad, [texts("The API server is down"), effect]),
     }
 }
 
 /// The scheduler and the controller manager, each of which needs one active instance.
-fn controllers(context: &Context, _: &Model) -> Option<Headline> {
+fn check_controllers(context: &Context, _: &Model) -> Option<Headline> {
     let scheduler = texts([
         "The scheduler is down",
         "The scheduler cannot reach the API server",
@@ -139,13 +160,16 @@ fn controllers(context: &Context, _: &Model) -> Option<Headline> {
         "Deployments create no pods, and failed nodes go unnoticed",
     ]);
     let check = |component, [down, cut_off, waiting, effect]: [&str; 4]| {
-        let instances = instances(context, component);
-        let works = |state| instances.iter().any(|it| it.state == state && !is_broken(it));
-        match instances.iter().any(|it| is_broken(it) && it.state != RunState::Paused) {
-            _ if works(RunState::Running) => None,
-            _ if works(RunState::Standby) => fixed(context, Tone::Warn, [waiting, effect]),
-            true => fixed(context, Tone::Bad, [cut_off, effect]),
-            false => fixed(context, Tone::Bad, [down, effect]),
+        let instances = component_instances(context, component);
+        let has_working =
+            |state| instances.iter().any(|it| it.state == state && !has_broken_connection(it));
+        match instances.iter().any(|it| has_broken_connection(it) && it.state != RunState::Paused) {
+            _ if has_working(RunState::Running) => None,
+            _ if has_working(RunState::Standby) => {
+                static_headline(context, Tone::Warn, [waiting, effect])
+            }
+            true => static_headline(context, Tone::Bad, [cut_off, effect]),
+            false => static_headline(context, Tone::Bad, [down, effect]),
         }
     };
     let problems = [
@@ -156,9 +180,9 @@ fn controllers(context: &Context, _: &Model) -> Option<Headline> {
 }
 
 /// Failures that the control plane survives.
-fn redundancy(context: &Context, model: &Model) -> Option<Headline> {
+fn check_redundancy(context: &Context, model: &Model) -> Option<Headline> {
     let (language, leader) = (context.language, etcd::leader(context.frame)?);
-    let (up, voters) = (etcd::reachable(context.frame, leader), etcd::voters(leader));
+    let (up, voters) = (etcd::reachable_voters(context.frame, leader), etcd::voter_count(leader));
     if up < voters {
         let spare = up - etcd::quorum(leader);
         let detail = match spare {
@@ -181,12 +205,12 @@ fn redundancy(context: &Context, model: &Model) -> Option<Headline> {
     Some(Headline { text, detail, tone: Tone::Warn })
 }
 
-fn nodes(context: &Context, model: &Model) -> Option<Headline> {
+fn check_nodes(context: &Context, model: &Model) -> Option<Headline> {
     let language = context.language;
     let faulty = || model.nodes().filter(|node| node.kubelet.tone < Tone::Good);
     let node = faulty()
-        .min_by_key(|node| (context.is_ready(&node.name) != Some(false), node.kubelet.tone))?;
-    let [text, detail] = match (context.is_ready(&node.name), &node.kubelet) {
+        .min_by_key(|node| (context.is_node_ready(&node.name) != Some(false), node.kubelet.tone))?;
+    let [text, detail] = match (context.is_node_ready(&node.name), &node.kubelet) {
         (Some(false), kubelet) if !kubelet.is_up => {
             texts(["{0} is not ready", "Its kubelet is not running"])
         }
@@ -212,7 +236,7 @@ fn nodes(context: &Context, model: &Model) -> Option<Headline> {
     Some(Headline { text: language.fill(text, &[&node.name]), detail, tone: node.kubelet.tone })
 }
 
-fn pods(context: &Context, model: &Model) -> Option<Headline> {
+fn check_pods(context: &Context, model: &Model) -> Option<Headline> {
     let kubelets = context.reports.machines.iter().flat_map(|machine| &machine.kubelets);
     let count: u32 = kubelets.map(|kubelet| kubelet.failing_pods).sum();
     let (_, first) = model.nodes().flat_map(|node| &node.pods).find(|pod| pod.0 == Tone::Bad)?;
@@ -226,10 +250,12 @@ fn summary(context: &Context, model: &Model) -> String {
     let nodes = model.nodes().filter(|node| node.kubelet.is_up).count() as u64;
     let nodes = language.fill(plural(nodes, "{0} node", "{0} nodes"), &[&nodes]);
     let pending = context.reports.api_server().map_or(0, |server| server.unscheduled_pods);
-    let mut pods = context.pods(model.nodes().map(|node| node.pod_count).sum::<u32>() + pending);
+    let mut pods =
+        context.format_pod_count(model.nodes().map(|node| node.pod_count).sum::<u32>() + pending);
     if pending > 0 {
         pods = language.fill("{0} ({1} Pending)", &[&pods, &pending]);
     }
-    let keys = context.keys(etcd::leader(context.frame).map_or(0, |leader| leader.keys));
+    let keys =
+        context.format_key_count(etcd::leader(context.frame).map_or(0, |leader| leader.keys));
     language.fill("{0}, {1}, {2} in etcd", &[&nodes, &pods, &keys])
 }

@@ -7,7 +7,7 @@
 //! | Too narrow for the machines | One row of tiles per machine, without connections |
 //! | Too low for that | One tile per component, summed over all machines |
 
-use super::boxes::{BUS, HEADER, terminal};
+use super::boxes::{BUS_OFFSET, HEADER_HEIGHT, terminal_name};
 use super::canvas::{Diagram, Group, GroupKind, Point, Rect, Shape};
 use super::model::{Machine, Model, Node, Tile, Tone};
 use super::text::{Anchor, Text};
@@ -23,7 +23,7 @@ const SCALE_MAX: f64 = 1.8;
 /// Lays out a model in a pane of this size in pixels.
 pub fn layout(model: &Model, width: f64, height: f64) -> Diagram {
     // A large pane shows the same diagram, magnified, as far as the tiles keep their full names.
-    let roomy = machine_widths(model).map(|(_, most)| most).sum::<f64>().min(860.0);
+    let roomy = machine_widths(model).map(|(_, width_max)| width_max).sum::<f64>().min(860.0);
     // One control plane also fits a narrow pane, in two columns.
     let tall_width = if model.machines.len() == 1 && width < 680.0 { 400.0 } else { roomy + 60.0 };
     let tall = (width / tall_width).min(height / 320.0);
@@ -37,17 +37,17 @@ pub fn layout(model: &Model, width: f64, height: f64) -> Diagram {
         let columns = ((area.width / 150.0) as usize).clamp(1, model.workers.len().max(1));
         let rows =
             model.workers.len().div_ceil(columns).clamp(1, (area.height / 44.0).max(1.0) as usize);
-        let area = area.at_most(200.0 * columns as f64, 76.0 * rows as f64);
-        diagram.workers(model, area, columns, rows);
+        let area = area.clamp_size(200.0 * columns as f64, 76.0 * rows as f64);
+        diagram.draw_workers(model, area, columns, rows);
         return diagram;
     }
-    let mut arrangements = [Diagram::stacked, Diagram::side_by_side, Diagram::table];
+    let mut arrangements = [Diagram::try_stacked, Diagram::try_side_by_side, Diagram::try_table];
     if low > tall.max(1.0) {
         arrangements.swap(0, 1);
     }
     // An arrangement that does not fit draws nothing and returns false.
     if !arrangements.iter().any(|arrange| arrange(&mut diagram, model, area)) {
-        diagram.summary(model, area);
+        diagram.draw_summary(model, area);
     }
     diagram
 }
@@ -89,29 +89,29 @@ fn total_width(model: &Model) -> (f64, f64) {
 impl Diagram {
     /// Draws the machines in a row and returns the API servers' places. `etcd_top` lowers the
     /// machines that only run etcd, so that the clients' line passes above them.
-    fn machines<'m>(
+    fn draw_machines<'m>(
         &mut self,
         model: &'m Model,
         area: Rect,
         etcd_top: f64,
     ) -> Vec<(Rect, &'m Tile)> {
-        let (least, most) = total_width(model);
-        let share = (area.width - least) / (most - least);
+        let (width_min, width_max) = total_width(model);
+        let share = (area.width - width_min) / (width_max - width_min);
         let (mut x, mut servers) = (area.x, Vec::new());
-        for (index, (machine, (least, most))) in
+        for (index, (machine, (width_min, width_max))) in
             model.machines.iter().zip(machine_widths(model)).enumerate()
         {
             x += gap_before(model, index);
-            let width = least + (most - least) * share;
+            let width = width_min + (width_max - width_min) * share;
             if let Some(tiles) = &machine.kubernetes {
                 let rect = Rect::new(x, area.y, width, area.height);
-                servers.push((self.control_plane(rect, machine, tiles), &tiles[0]));
+                servers.push((self.draw_control_plane(rect, machine, tiles), &tiles[0]));
             } else {
                 let rect = Rect::new(x, area.y + etcd_top, width, area.height - etcd_top);
-                let (end_x, end_y) = self.etcd_machine(rect, machine);
+                let (end_x, end_y) = self.draw_etcd_machine(rect, machine);
                 if let Some((server, tile)) = servers.last().filter(|_| index == servers.len()) {
                     let (y, turn) = (server.centre_y(), rect.x - 14.0);
-                    self.etcd_connection(
+                    self.draw_etcd_connection(
                         &[(server.right(), y), (turn, y), (turn, end_y), (end_x, end_y)],
                         tile,
                     );
@@ -123,16 +123,16 @@ impl Diagram {
     }
 
     /// Connects the clients' shared line, which is at height `y`, to each API server.
-    fn drops(&mut self, servers: &[(Rect, &Tile)], y: f64) {
+    fn connect_api_servers(&mut self, servers: &[(Rect, &Tile)], y: f64) {
         for (rect, tile) in servers {
-            self.arrow(&[(rect.centre_x(), y), (rect.centre_x(), rect.y)], !tile.is_up);
+            self.draw_arrow(&[(rect.centre_x(), y), (rect.centre_x(), rect.y)], !tile.is_up);
         }
     }
 
     /// Draws the workers in a grid and returns the places of those that connect to an API server,
     /// each with whether its connection is broken. If there are too many, faulty ones come first
     /// and the last cell counts the rest.
-    fn workers(
+    fn draw_workers(
         &mut self,
         model: &Model,
         area: Rect,
@@ -141,16 +141,16 @@ impl Diagram {
     ) -> Vec<(Rect, bool)> {
         let mut workers: Vec<&Node> = model.workers.iter().collect();
         let (cells, mut places) = (columns * rows, Vec::new());
-        let cell = |index| area.cell(index, columns, rows, 8.0);
+        let cell = |index| area.grid_cell(index, columns, rows, 8.0);
         if workers.len() > cells {
             workers.sort_by_key(|node| node.kubelet.tone);
             let rest = workers.split_off(cells - 1);
             let tile = node_summary(model, &rest, texts("+{0} nodes"));
-            self.tile(cell(cells - 1), &tile, "");
+            self.draw_tile(cell(cells - 1), &tile, "");
             places.push((cell(cells - 1), tile.is_broken));
         }
         for (index, node) in workers.into_iter().enumerate() {
-            self.node(cell(index), node);
+            self.draw_node(cell(index), node);
             if node.kubelet.tone != Tone::Plain {
                 places.push((cell(index), node.kubelet.is_broken));
             }
@@ -158,25 +158,26 @@ impl Diagram {
         places
     }
 
-    fn side_by_side(&mut self, model: &Model, area: Rect) -> bool {
-        let (least, most) = total_width(model);
+    fn try_side_by_side(&mut self, model: &Model, area: Rect) -> bool {
+        let (width_min, width_max) = total_width(model);
         let is_narrow = area.width < 700.0;
         let (gap, kubectl_width) = match (&model.endpoint, is_narrow) {
             (Some(_), _) => (14.0, 104.0),
             (None, true) => (16.0, 60.0),
             (None, false) => (24.0, 80.0),
         };
-        let spare = area.width - kubectl_width - 2.0 * gap - 6.0 - most;
+        let spare = area.width - kubectl_width - 2.0 * gap - 6.0 - width_max;
         let workers_width =
             spare.clamp(if is_narrow { 112.0 } else { 132.0 }, worker_size(model).0);
-        let beside = if model.workers.is_empty() { 0.0 } else { workers_width + gap + 6.0 };
-        let width = (area.width - kubectl_width - gap - beside).min(most);
-        if width < least || area.height < BOX_HEIGHT.0 {
+        let side_width = if model.workers.is_empty() { 0.0 } else { workers_width + gap + 6.0 };
+        let width = (area.width - kubectl_width - gap - side_width).min(width_max);
+        if width < width_min || area.height < BOX_HEIGHT.0 {
             return false;
         }
-        let area = area.at_most(kubectl_width + gap + width + beside, BOX_HEIGHT.1);
+        let area = area.clamp_size(kubectl_width + gap + width + side_width, BOX_HEIGHT.1);
         let boxes = Rect::new(area.x + kubectl_width + gap, area.y, width, area.height);
-        let (servers, bus) = (self.machines(model, boxes, BUS + 8.0), area.y + BUS);
+        let (servers, bus) =
+            (self.draw_machines(model, boxes, BUS_OFFSET + 8.0), area.y + BUS_OFFSET);
         let (Some((first, _)), Some((last, _))) = (servers.first(), servers.last()) else {
             return true;
         };
@@ -186,8 +187,8 @@ impl Diagram {
             _ if is_single => tile(first.centre_y()),
             Some(endpoint) => {
                 let (shared, kubectl) = (tile(bus), tile(bus + 76.0));
-                self.tile(shared, endpoint, "");
-                self.arrow(
+                self.draw_tile(shared, endpoint, "");
+                self.draw_arrow(
                     &[(shared.centre_x(), kubectl.y), (shared.centre_x(), shared.bottom())],
                     is_broken,
                 );
@@ -195,48 +196,48 @@ impl Diagram {
             }
             None => tile(bus),
         };
-        self.tile(kubectl, &model.kubectl, "");
+        self.draw_tile(kubectl, &model.kubectl, "");
         match is_single {
-            true => self.arrow(
+            true => self.draw_arrow(
                 &[(kubectl.right(), first.centre_y()), (first.x, first.centre_y())],
                 is_broken,
             ),
-            false => self.line(&[(kubectl.right(), bus), (last.centre_x(), bus)], is_broken),
+            false => self.draw_line(&[(kubectl.right(), bus), (last.centre_x(), bus)], is_broken),
         };
         let rows = model.workers.len().clamp(1, ((area.height + 8.0) / 48.0) as usize);
         let column = Rect::new(area.right() - workers_width, area.y, workers_width, area.height);
-        let places = self.workers(
+        let places = self.draw_workers(
             model,
-            column.at_most(workers_width, (worker_size(model).1 + 8.0) * rows as f64 - 8.0),
+            column.clamp_size(workers_width, (worker_size(model).1 + 8.0) * rows as f64 - 8.0),
             1,
             rows,
         );
         if !is_single || !places.is_empty() {
-            self.drops(&servers, bus);
+            self.connect_api_servers(&servers, bus);
         }
         let spine = column.x - (gap / 2.0 + 3.0).round();
         let ends: Vec<(Point, bool)> = places
             .iter()
             .map(|(rect, is_broken)| ((rect.x, rect.centre_y()), *is_broken))
             .collect();
-        self.branches(&[(last.centre_x(), bus), (spine, bus)], &ends, |(_, y)| (spine, y));
+        self.draw_branches(&[(last.centre_x(), bus), (spine, bus)], &ends, |(_, y)| (spine, y));
         true
     }
 
-    fn stacked(&mut self, model: &Model, area: Rect) -> bool {
+    fn try_stacked(&mut self, model: &Model, area: Rect) -> bool {
         const SPINE: f64 = 12.0;
-        let (least, most) = total_width(model);
-        let width = (area.width - SPINE).min(most.max(520.0));
+        let (width_min, width_max) = total_width(model);
+        let width = (area.width - SPINE).min(width_max.max(520.0));
         let gap = ((area.height - 240.0) / 3.0).clamp(18.0, 44.0);
-        if width < least || area.height < BOX_HEIGHT.0 + gap + 48.0 {
+        if width < width_min || area.height < BOX_HEIGHT.0 + gap + 48.0 {
             return false;
         }
         let clients_height = (area.height - gap - 176.0)
             .clamp(48.0, worker_size(model).1)
             .min(area.height - gap - BOX_HEIGHT.0);
-        let area = area.at_most(width + SPINE, BOX_HEIGHT.1 + gap + clients_height);
+        let area = area.clamp_size(width + SPINE, BOX_HEIGHT.1 + gap + clients_height);
         let boxes = Rect::new(area.x + SPINE, area.y, width, area.height - gap - clients_height);
-        let servers = self.machines(model, boxes, 0.0);
+        let servers = self.draw_machines(model, boxes, 0.0);
         let (top, bus) = (boxes.bottom() + gap, (boxes.bottom() + gap * 0.55).round());
         let kubectl_width = (width * 0.16).clamp(62.0, 96.0);
         let rest = width - kubectl_width - 8.0;
@@ -244,32 +245,34 @@ impl Diagram {
         let used = rest.min(worker_size(model).0 * model.workers.len() as f64);
         let kubectl =
             Rect::new(boxes.x + (rest - used) / 2.0, top, kubectl_width, clients_height.min(48.0));
-        self.tile(kubectl, &model.kubectl, "");
+        self.draw_tile(kubectl, &model.kubectl, "");
         let row = Rect::new(kubectl.right() + 8.0, top, used, clients_height);
-        let mut places = self.workers(model, row, columns, 1);
+        let mut places = self.draw_workers(model, row, columns, 1);
         places.push((kubectl, model.kubectl.is_broken));
         let ends: Vec<(Point, bool)> = places
             .iter()
             .map(|(rect, is_broken)| ((rect.centre_x(), rect.y), *is_broken))
             .collect();
-        self.branches(&[(area.x, bus)], &ends, |(x, _)| (x, bus));
+        self.draw_branches(&[(area.x, bus)], &ends, |(x, _)| (x, bus));
         let (start, is_broken) = ((area.x, bus), model.kubectl.is_broken);
         match servers[..] {
             [] => {}
             [(rect, _)] => {
-                self.arrow(
+                self.draw_arrow(
                     &[start, (area.x, rect.centre_y()), (rect.x, rect.centre_y())],
                     is_broken,
                 );
             }
             [.., (last, _)] => {
-                let y = area.y + BUS;
-                let group = self.line(&[start, (area.x, y), (last.centre_x(), y)], is_broken);
-                let label = Text { is_data: true, ..Text::note(boxes.x, bus - 5.0, Anchor::Start) };
+                let y = area.y + BUS_OFFSET;
+                let group = self.draw_line(&[start, (area.x, y), (last.centre_x(), y)], is_broken);
+                let label =
+                    Text { is_data: true, ..Text::note_style(boxes.x, bus - 5.0, Anchor::Start) };
                 let endpoint = model.endpoint.as_ref().filter(|_| gap >= 32.0);
-                let label = endpoint.and_then(|endpoint| label.choose(width, &endpoint.names));
+                let label =
+                    endpoint.and_then(|endpoint| label.first_fitting(width, &endpoint.names));
                 group.shapes.extend(label.map(|text| Shape::Text(text, true)));
-                self.drops(&servers, y);
+                self.connect_api_servers(&servers, y);
             }
         }
         true
@@ -277,7 +280,7 @@ impl Diagram {
 
     /// Connects clients to the end of a shared `trunk`, each through its `junction`. Working
     /// connections are drawn last, so that a shared stretch is only red if all of them are broken.
-    fn branches(
+    fn draw_branches(
         &mut self,
         trunk: &[Point],
         ends: &[(Point, bool)],
@@ -285,15 +288,15 @@ impl Diagram {
     ) {
         for draws_broken in [true, false] {
             for (end, _) in ends.iter().filter(|(_, is_broken)| *is_broken == draws_broken) {
-                self.line(&[trunk, &[junction(*end), *end]].concat(), draws_broken);
+                self.draw_line(&[trunk, &[junction(*end), *end]].concat(), draws_broken);
             }
         }
     }
 
     /// One row of tiles per machine, above a row of workers.
-    fn table(&mut self, model: &Model, area: Rect) -> bool {
+    fn try_table(&mut self, model: &Model, area: Rect) -> bool {
         let is_inline = area.width >= 520.0;
-        let padding = if is_inline { 6.0 } else { HEADER + 5.0 };
+        let padding = if is_inline { 6.0 } else { HEADER_HEIGHT + 5.0 };
         let machines = model.machines.len();
         // A single control plane also shows its directories if there is room for a second row.
         let has_dirs = machines == 1 && !is_inline && area.height >= 160.0;
@@ -311,12 +314,12 @@ impl Diagram {
             let rect = Rect::new(area.x, y, area.width, tiles_height + padding);
             let tiles = match is_inline {
                 true => {
-                    self.row_label(rect, machine);
+                    self.draw_row_label(rect, machine);
                     Rect::new(rect.x + 118.0, y + 3.0, rect.width - 122.0, height)
                 }
                 false => {
-                    self.machine_frame(rect, machine, true);
-                    Rect::new(rect.x + 5.0, y + HEADER, rect.width - 10.0, tiles_height)
+                    self.draw_machine_frame(rect, machine, true);
+                    Rect::new(rect.x + 5.0, y + HEADER_HEIGHT, rect.width - 10.0, tiles_height)
                 }
             };
             let dir = machine.data_dir.iter().filter(|_| machine.kubernetes.is_none());
@@ -327,24 +330,29 @@ impl Diagram {
             }
             let columns = own.len().div_ceil(tile_rows);
             for (index, tile) in own.iter().enumerate() {
-                self.tile(tiles.cell(index, columns, tile_rows, 4.0), tile, terminal(machine));
+                self.draw_tile(
+                    tiles.grid_cell(index, columns, tile_rows, 4.0),
+                    tile,
+                    terminal_name(machine),
+                );
             }
             y += tiles_height + padding + 4.0;
         }
         let columns = model.workers.len().clamp(1, (area.width / 116.0).max(1.0) as usize);
-        self.workers(model, Rect::new(area.x, y, area.width, height), columns, 1);
+        self.draw_workers(model, Rect::new(area.x, y, area.width, height), columns, 1);
         true
     }
 
     /// A machine's box with its name at the left, beside the tiles.
-    fn row_label(&mut self, rect: Rect, machine: &Machine) {
+    fn draw_row_label(&mut self, rect: Rect, machine: &Machine) {
         let (x, y) = (rect.x + 10.0, rect.centre_y());
-        let name = Text::name(x, y - 3.0, Anchor::Start).fit(104.0, &[&machine.name]);
-        let address = Text { is_data: true, ..Text::note(x, y + 12.0, Anchor::Start) };
-        let texts = name.into_iter().chain(address.choose(104.0, &[&machine.address]));
+        let name =
+            Text::name_style(x, y - 3.0, Anchor::Start).fit_or_truncate(104.0, &[&machine.name]);
+        let address = Text { is_data: true, ..Text::note_style(x, y + 12.0, Anchor::Start) };
+        let texts = name.into_iter().chain(address.first_fitting(104.0, &[&machine.address]));
         self.groups.push(Group {
             kind: GroupKind::Machine,
-            machine: terminal(machine).into(),
+            machine: terminal_name(machine).into(),
             tone: Tone::Plain,
             tooltip: machine.name.clone(),
             shapes: [Shape::Outline(rect)]
@@ -355,7 +363,7 @@ impl Diagram {
     }
 
     /// One tile per component, for the data directory and for the nodes.
-    fn summary(&mut self, model: &Model, area: Rect) {
+    fn draw_summary(&mut self, model: &Model, area: Rect) {
         let all = || model.machines.iter().flat_map(|it| it.components().chain(&it.data_dir));
         let ids =
             ["kube-apiserver", "etcd", "data-dir", "kube-scheduler", "kube-controller-manager"];
@@ -389,9 +397,9 @@ impl Diagram {
             tiles.retain(|tile| !["data-dir", "nodes"].contains(&tile.id));
         }
         let (columns, area) =
-            (tiles.len().div_ceil(rows), area.at_most(1100.0, 56.0 * rows as f64));
+            (tiles.len().div_ceil(rows), area.clamp_size(1100.0, 56.0 * rows as f64));
         for (index, tile) in tiles.iter().enumerate() {
-            self.tile(area.cell(index, columns, rows, 5.0), tile, "");
+            self.draw_tile(area.grid_cell(index, columns, rows, 5.0), tile, "");
         }
     }
 }

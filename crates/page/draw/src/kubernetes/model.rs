@@ -59,7 +59,7 @@ impl Tile {
     }
 
     /// The tooltip: its name and state, then one note per line.
-    pub(super) fn description(&self) -> String {
+    pub(super) fn tooltip(&self) -> String {
         let notes: String = self.notes.iter().flat_map(|note| ["\n", note]).collect();
         format!("{}: {}{notes}", self.name(), self.state())
     }
@@ -135,24 +135,30 @@ impl Model {
         // A machine's further terminals are named `machine:1` and so on.
         let hosts = frame.hosts.iter().filter(|host| !host.name.contains(':'));
         for (index, (host, report)) in (0..).zip(hosts.zip(&reports.machines)) {
-            model.add(&context, index, host, report);
+            model.add_machine(&context, index, host, report);
         }
         model.machines.sort_by_key(|machine| machine.kubernetes.is_none());
         for (name, _) in reports.nodes().unwrap_or_default() {
             if model.nodes().all(|node| node.name != *name) {
                 let report = KubeletReport { node: name.clone(), ..KubeletReport::default() };
-                model.workers.push(context.node("", &report));
+                model.workers.push(context.build_node("", &report));
             }
         }
         let up = model.api_servers().filter(|tile| tile.is_up).count();
         let total = model.api_servers().count();
-        model.kubectl = context.kubectl(up > 0);
-        model.endpoint = context.endpoint(up, total);
+        model.kubectl = context.kubectl_tile(up > 0);
+        model.endpoint = context.endpoint_tile(up, total);
         model.headline = headline(&context, &model);
         model
     }
 
-    fn add(&mut self, context: &Context, index: u16, host: &HostView, report: &MachineReport) {
+    fn add_machine(
+        &mut self,
+        context: &Context,
+        index: u16,
+        host: &HostView,
+        report: &MachineReport,
+    ) {
         let find = |component| report.components.iter().find(|it| it.component == component);
         let mut members: Vec<&MemberView> = context.frame.members.iter().collect();
         members.retain(|member| member.machine == host.name);
@@ -160,28 +166,28 @@ impl Model {
         let is_only_host = host.address.is_empty();
         let is_lost = report.components.is_empty()
             && report.kubelets.is_empty()
-            && member.is_some_and(|member| member.reason == frame::LOST);
-        let is_node = context.is_ready(&host.name).is_some();
+            && member.is_some_and(|member| member.reason == frame::MACHINE_LOST_REASON);
+        let is_node = context.is_node_ready(&host.name).is_some();
         let kubernetes = [Component::ApiServer, Component::Scheduler, Component::ControllerManager];
         let is_control_plane = kubernetes.iter().any(|it| find(*it).is_some())
             || is_only_host
             || is_lost && (is_node || index == 0);
         let mut nodes: Vec<Node> =
-            report.kubelets.iter().map(|kubelet| context.node(&host.name, kubelet)).collect();
+            report.kubelets.iter().map(|kubelet| context.build_node(&host.name, kubelet)).collect();
         if nodes.is_empty() && is_node {
             let report = KubeletReport { node: host.name.clone(), ..KubeletReport::default() };
-            nodes.push(context.node(&host.name, &report));
+            nodes.push(context.build_node(&host.name, &report));
         }
         let has_etcd = !is_only_host && (find(Component::Etcd).is_some() || is_lost);
         if !is_control_plane && !has_etcd {
             if nodes.is_empty() {
-                nodes.push(context.unjoined(host));
+                nodes.push(context.unjoined_node(host));
             }
             return self.workers.append(&mut nodes);
         }
         let tile = |component| match is_lost {
-            true => context.lost(component),
-            false => context.component(component, find(component), report.api_server.as_ref()),
+            true => context.lost_tile(component),
+            false => context.component_tile(component, find(component), report.api_server.as_ref()),
         };
         let mut machine = Machine {
             name: host.name.clone(),
@@ -193,9 +199,10 @@ impl Model {
         };
         if has_etcd {
             let etcd = find(Component::Etcd);
-            machine.etcd.push(context.etcd(tile(Component::Etcd), member));
+            machine.etcd.push(context.etcd_tile(tile(Component::Etcd), member));
             if !is_lost {
-                (machine.data_dir, machine.unused_dirs) = context.dirs(index, report, etcd, member);
+                (machine.data_dir, machine.unused_dirs) =
+                    context.dir_tiles(index, report, etcd, member);
             }
         }
         if let (Some([api_server, ..]), Some(member)) = (&mut machine.kubernetes, member) {
@@ -204,7 +211,7 @@ impl Model {
         self.machines.push(machine);
         self.workers.append(&mut nodes);
         if is_only_host {
-            let etcd = context.frame.members.iter().map(|member| context.lab_member(member));
+            let etcd = context.frame.members.iter().map(|member| context.lab_member_tile(member));
             let (name, etcd) = (tiles::ETCD.into(), etcd.collect());
             self.machines.push(Machine { name, etcd, ..Machine::default() });
         }

@@ -1,7 +1,7 @@
 //! Decodes the replies to the page's query about the control plane.
 
 use frame::control_plane::{ApiServerReport, DataDirReport, MachineReport};
-use frame::kubernetes::KubeTold;
+use frame::kubernetes::KubeReply;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Reports {
@@ -15,7 +15,7 @@ impl Reports {
     pub fn decode(replies: &[Vec<u8>]) -> Option<Reports> {
         let (data_dirs, machines) = replies.split_last()?;
         let machine = |reply: &Vec<u8>| match frame::decode(reply) {
-            Ok(KubeTold::ControlPlane(report)) => Some(report),
+            Ok(KubeReply::ControlPlane(report)) => Some(report),
             _ => None,
         };
         let machines = machines.iter().map(machine).collect::<Option<_>>()?;
@@ -25,7 +25,7 @@ impl Reports {
     /// The API server whose cache is the most likely to be current.
     pub(super) fn api_server(&self) -> Option<&ApiServerReport> {
         let servers = self.machines.iter().filter_map(|machine| {
-            let is_cut_off = machine.components.iter().any(super::tiles::is_broken);
+            let is_cut_off = machine.components.iter().any(super::tiles::has_broken_connection);
             let server = machine.api_server.as_ref()?;
             Some((server, (server.nodes.is_none(), is_cut_off, server.is_cache_stale)))
         });

@@ -41,12 +41,12 @@ pub struct Text {
 
 impl Text {
     /// A bold, untranslated name.
-    pub(super) fn name(x: f64, y: f64, anchor: Anchor) -> Text {
+    pub(super) fn name_style(x: f64, y: f64, anchor: Anchor) -> Text {
         Text { x, y, size: 13.0, is_bold: true, anchor, is_data: true, text: String::new() }
     }
 
     /// A line of smaller text.
-    pub(super) fn note(x: f64, y: f64, anchor: Anchor) -> Text {
+    pub(super) fn note_style(x: f64, y: f64, anchor: Anchor) -> Text {
         Text { x, y, size: 12.0, anchor, ..Text::default() }
     }
 
@@ -72,7 +72,7 @@ impl Text {
     }
 
     /// The first wording that fits, in a smaller font if necessary.
-    pub(super) fn choose(&self, width: f64, wordings: &[impl AsRef<str>]) -> Option<Text> {
+    pub(super) fn first_fitting(&self, width: f64, wordings: &[impl AsRef<str>]) -> Option<Text> {
         wordings.iter().find_map(|wording| {
             let mut text = Text { text: wording.as_ref().into(), ..self.clone() };
             while text.width() > width && text.size > SIZE_MIN {
@@ -82,13 +82,14 @@ impl Text {
         })
     }
 
-    /// Like [`Text::choose`], but truncates the last wording if none fits.
-    pub(super) fn fit(&self, width: f64, wordings: &[impl AsRef<str>]) -> Option<Text> {
-        self.choose(width, wordings).or_else(|| {
+    /// Like [`Text::first_fitting`], but truncates the last wording if none fits.
+    pub(super) fn fit_or_truncate(&self, width: f64, wordings: &[impl AsRef<str>]) -> Option<Text> {
+        self.first_fitting(width, wordings).or_else(|| {
             let last = wordings.last()?.as_ref();
             let mut ends = last.char_indices().map(|(end, _)| end).skip(2).collect::<Vec<_>>();
             ends.reverse();
-            ends.iter().find_map(|end| self.choose(width, &[format!("{}\u{2026}", &last[..*end])]))
+            ends.iter()
+                .find_map(|end| self.first_fitting(width, &[format!("{}\u{2026}", &last[..*end])]))
         })
     }
 }

@@ -19,16 +19,16 @@ pub(super) struct Context<'a> {
     pub(super) language: Language,
 }
 
-pub(super) fn is_broken(report: &ComponentReport) -> bool {
+pub(super) fn has_broken_connection(report: &ComponentReport) -> bool {
     report.connection.as_ref().is_some_and(|connection| connection.is_broken)
 }
 
-fn strings(texts: &[&str]) -> Vec<String> {
+fn to_strings(texts: &[&str]) -> Vec<String> {
     texts.iter().map(|text| String::from(*text)).collect()
 }
 
-fn unstarted(component: Component) -> Tile {
-    let names = strings(match component {
+fn unstarted_tile(component: Component) -> Tile {
+    let names = to_strings(match component {
         Component::ApiServer => &["kube-apiserver", "apiserver"],
         Component::Etcd => &[ETCD],
         Component::Scheduler => &["kube-scheduler", "scheduler"],
@@ -38,20 +38,20 @@ fn unstarted(component: Component) -> Tile {
 }
 
 impl Context<'_> {
-    fn words(&self, english: &[&str]) -> Vec<String> {
+    fn translate_all(&self, english: &[&str]) -> Vec<String> {
         english.iter().map(|text| self.language.say(text).into()).collect()
     }
 
-    pub(super) fn keys(&self, count: u64) -> String {
+    pub(super) fn format_key_count(&self, count: u64) -> String {
         self.language.fill(plural(count, "{0} key", "{0} keys"), &[&count])
     }
 
-    pub(super) fn pods(&self, count: u32) -> String {
+    pub(super) fn format_pod_count(&self, count: u32) -> String {
         self.language.fill(plural(count.into(), "{0} pod", "{0} pods"), &[&count])
     }
 
     /// `None` if no API server knows the node.
-    pub(super) fn is_ready(&self, node: &str) -> Option<bool> {
+    pub(super) fn is_node_ready(&self, node: &str) -> Option<bool> {
         self.reports.nodes()?.iter().find(|(name, _)| name == node).map(|(_, is_ready)| *is_ready)
     }
 
@@ -59,40 +59,41 @@ impl Context<'_> {
         self.reports.api_server().is_some()
     }
 
-    pub(super) fn kubectl(&self, has_server: bool) -> Tile {
+    pub(super) fn kubectl_tile(&self, has_server: bool) -> Tile {
         Tile {
             id: "kubectl",
-            names: strings(&["kubectl"]),
-            states: self.words(texts(&["you"])),
-            notes: self.words(texts(&["kubectl connects to the API server, never to etcd."])),
+            names: to_strings(&["kubectl"]),
+            states: self.translate_all(texts(&["you"])),
+            notes: self
+                .translate_all(texts(&["kubectl connects to the API server, never to etcd."])),
             is_broken: !has_server,
             ..Tile::default()
         }
     }
 
     /// The kubelets' endpoint, if it is a name for several API servers.
-    pub(super) fn endpoint(&self, up: usize, total: usize) -> Option<Tile> {
+    pub(super) fn endpoint_tile(&self, up: usize, total: usize) -> Option<Tile> {
         let kubelets = self.reports.machines.iter().flat_map(|machine| &machine.kubelets);
         let mut endpoints = kubelets.flat_map(|it| &it.connection).flat_map(|it| &it.endpoints);
         let endpoint = endpoints.find(|it| it.starts_with(char::is_alphabetic) && total > 1)?;
         let note = texts("The control planes share this name. Clients try each of its addresses.");
         Some(Tile {
             id: "endpoint",
-            names: strings(&[endpoint, endpoint.split(':').next().unwrap_or_default()]),
+            names: to_strings(&[endpoint, endpoint.split(':').next().unwrap_or_default()]),
             states: vec![self.language.fill("{0} of {1} up", &[&up, &total])],
-            notes: self.words(&[note]),
+            notes: self.translate_all(&[note]),
             tone: if up == 0 { Tone::Bad } else { Tone::Plain },
             ..Tile::default()
         })
     }
 
-    pub(super) fn lost(&self, component: Component) -> Tile {
-        let states = self.words(texts(&["lost with its machine", "lost"]));
-        Tile { states, tone: Tone::Bad, is_broken: true, ..unstarted(component) }
+    pub(super) fn lost_tile(&self, component: Component) -> Tile {
+        let states = self.translate_all(texts(&["lost with its machine", "lost"]));
+        Tile { states, tone: Tone::Bad, is_broken: true, ..unstarted_tile(component) }
     }
 
     /// The words for a state that needs no further context.
-    fn run_state(&self, state: &RunState, restarts: u32) -> (Tone, Vec<String>) {
+    fn describe_run_state(&self, state: &RunState, restarts: u32) -> (Tone, Vec<String>) {
         let (tone, english): (Tone, &[&str]) = match state {
             RunState::Running => (Tone::Good, texts(&["running"])),
             RunState::Standby => (Tone::Plain, texts(&["standby"])),
@@ -102,7 +103,7 @@ impl Context<'_> {
             RunState::Waiting(_) => (Tone::Bad, texts(&["failing"])),
             RunState::Down => (Tone::Bad, texts(&["down"])),
         };
-        let mut states = self.words(english);
+        let mut states = self.translate_all(english);
         if let RunState::Waiting(reason) = state {
             states.insert(0, reason.clone());
         }
@@ -123,7 +124,7 @@ impl Context<'_> {
         self.language.fill(text, &[&connection.endpoints.join(", ")])
     }
 
-    fn notes(&self, report: &ComponentReport) -> Vec<String> {
+    fn component_notes(&self, report: &ComponentReport) -> Vec<String> {
         let language = self.language;
         let mut notes = vec![match &report.source {
             Source::Manifest(path) => language.fill("Static pod manifest: {0}", &[path]),
@@ -144,22 +145,22 @@ impl Context<'_> {
         notes
     }
 
-    pub(super) fn component(
+    pub(super) fn component_tile(
         &self,
         component: Component,
         report: Option<&ComponentReport>,
         server: Option<&ApiServerReport>,
     ) -> Tile {
         let Some(report) = report else {
-            let (tone, states) = self.run_state(&RunState::Down, 0);
-            return Tile { tone, states, is_broken: true, ..unstarted(component) };
+            let (tone, states) = self.describe_run_state(&RunState::Down, 0);
+            return Tile { tone, states, is_broken: true, ..unstarted_tile(component) };
         };
         let is_server = component == Component::ApiServer;
         let is_up = matches!(report.state, RunState::Running | RunState::Standby);
         let is_stale = is_server && server.is_some_and(|server| server.is_cache_stale);
-        let is_cut_off =
-            is_broken(report) || is_up && !self.has_api_server() && component != Component::Etcd;
-        let words = |tone, english: &[&str]| (tone, self.words(english));
+        let is_cut_off = has_broken_connection(report)
+            || is_up && !self.has_api_server() && component != Component::Etcd;
+        let words = |tone, english: &[&str]| (tone, self.translate_all(english));
         let (tone, states) = match &report.source {
             Source::InvalidManifest(..) if is_up => words(
                 Tone::Warn,
@@ -171,7 +172,7 @@ impl Context<'_> {
             Source::MissingManifest(_) => {
                 words(Tone::Bad, texts(&["manifest missing", "no manifest", "missing"]))
             }
-            _ if report.state == RunState::Paused => self.run_state(&report.state, 0),
+            _ if report.state == RunState::Paused => self.describe_run_state(&report.state, 0),
             _ if is_cut_off && is_server => {
                 words(Tone::Bad, texts(&["cannot reach etcd", "no etcd"]))
             }
@@ -182,18 +183,18 @@ impl Context<'_> {
             _ if is_stale => {
                 words(Tone::Warn, texts(&["running, cache is stale", "cache is stale", "stale"]))
             }
-            _ => self.run_state(&report.state, report.restarts),
+            _ => self.describe_run_state(&report.state, report.restarts),
         };
-        let mut notes = self.notes(report);
+        let mut notes = self.component_notes(report);
         if is_stale {
-            notes.extend(self.words(texts(&[
+            notes.extend(self.translate_all(texts(&[
                 "etcd's revision went backwards, so the watch cache misses changes.",
             ])));
         }
         let endpoint = report.connection.as_ref().and_then(|it| it.endpoints.first());
         let port = endpoint.and_then(|it| it.get(it.rfind(':')?..)).unwrap_or_default().into();
         let is_broken = is_cut_off || !is_up;
-        Tile { states, tone, notes, is_up, is_broken, port, ..unstarted(component) }
+        Tile { states, tone, notes, is_up, is_broken, port, ..unstarted_tile(component) }
     }
 
     /// Marks an API server whose only etcd is a member on its own machine that has no quorum. Its
@@ -212,18 +213,18 @@ impl Context<'_> {
             && etcd::is_running(member)
             && !etcd::has_quorum(self.frame, member)
         {
-            tile.states = self.words(texts(&["its etcd has no quorum", "no quorum"]));
+            tile.states = self.translate_all(texts(&["its etcd has no quorum", "no quorum"]));
             tile.tone = Tone::Warn;
         }
     }
 
     /// Adds the member's role and key count to the tile of a running etcd process.
-    pub(super) fn etcd(&self, process: Tile, member: Option<&MemberView>) -> Tile {
+    pub(super) fn etcd_tile(&self, process: Tile, member: Option<&MemberView>) -> Tile {
         if process.tone != Tone::Good {
             return process;
         }
         let Some(member) = member.filter(|member| etcd::is_running(member)) else {
-            let (tone, states) = self.run_state(&RunState::Starting, 0);
+            let (tone, states) = self.describe_run_state(&RunState::Starting, 0);
             return Tile { tone, states, is_up: false, ..process };
         };
         let (tone, role) = match member.role {
@@ -233,28 +234,28 @@ impl Context<'_> {
             Role::Learner => (Tone::Good, texts("learner")),
             _ => (Tone::Good, texts("follower")),
         };
-        let (role, keys) = (self.language.say(role), self.keys(member.keys));
+        let (role, keys) = (self.language.say(role), self.format_key_count(member.keys));
         let states = vec![format!("{role} \u{b7} {keys}"), role.into()];
-        let has_lost_data = etcd::data_loss(self.reports, member).is_some();
+        let has_lost_data = etcd::detect_data_loss(self.reports, member).is_some();
         Tile { states, tone: if has_lost_data { Tone::Bad } else { tone }, ..process }
     }
 
     /// A member that the lab itself runs, in a session without machines.
-    pub(super) fn lab_member(&self, member: &MemberView) -> Tile {
+    pub(super) fn lab_member_tile(&self, member: &MemberView) -> Tile {
         let state = match member.status {
             Status::Running => RunState::Running,
             Status::Paused => RunState::Paused,
             Status::Stopped | Status::Crashed => RunState::Down,
         };
-        let (tone, states) = self.run_state(&state, 0);
+        let (tone, states) = self.describe_run_state(&state, 0);
         let (names, notes) = (vec![member.name.clone()], member.client_urls.clone());
         let is_up = etcd::is_running(member);
-        let tile = Tile { names, states, tone, notes, is_up, ..unstarted(Component::Etcd) };
-        self.etcd(tile, Some(member))
+        let tile = Tile { names, states, tone, notes, is_up, ..unstarted_tile(Component::Etcd) };
+        self.etcd_tile(tile, Some(member))
     }
 
     /// The directory that a machine's member uses, and the other ones that hold a database.
-    pub(super) fn dirs(
+    pub(super) fn dir_tiles(
         &self,
         index: u16,
         machine: &MachineReport,
@@ -270,32 +271,32 @@ impl Context<'_> {
         let unused = written.map(|(path, keys)| (path, *keys)).chain(left);
         let unused = unused.filter(|(path, _)| !path.starts_with(CONTAINER_ROOTS));
         let mounts = etcd.map_or(&[][..], |etcd| &etcd.mounts);
-        let unused = unused.map(|(path, keys)| self.unused_dir(path, keys, mounts)).collect();
-        (used.zip(member).map(|(dir, member)| self.used_dir(dir, member, mounts)), unused)
+        let unused = unused.map(|(path, keys)| self.unused_dir_tile(path, keys, mounts)).collect();
+        (used.zip(member).map(|(dir, member)| self.used_dir_tile(dir, member, mounts)), unused)
     }
 
-    fn used_dir(&self, dir: &DataDirReport, member: &MemberView, mounts: &[String]) -> Tile {
-        let has_lost_data = etcd::data_loss(self.reports, member).is_some();
+    fn used_dir_tile(&self, dir: &DataDirReport, member: &MemberView, mounts: &[String]) -> Tile {
+        let has_lost_data = etcd::detect_data_loss(self.reports, member).is_some();
         let is_running = member.status == Status::Running || member.status == Status::Paused;
         let tile = |tone, names, states: &[&str], note: &str| Tile {
             id: "data-dir",
             names,
-            states: self.words(states),
+            states: self.translate_all(states),
             tone,
-            notes: self.words(&[note]),
+            notes: self.translate_all(&[note]),
             ..Tile::default()
         };
         let note = texts("The directory on this machine that holds etcd's data.");
         match &dir.path {
             None => tile(
                 Tone::Bad,
-                self.words(texts(&["deleted directory", "deleted"])),
+                self.translate_all(texts(&["deleted directory", "deleted"])),
                 texts(&["files are still open", "still open"]),
                 texts("etcd loses its data when it exits."),
             ),
             Some(path) if path.starts_with(CONTAINER_ROOTS) => tile(
                 Tone::Bad,
-                self.words(match has_lost_data {
+                self.translate_all(match has_lost_data {
                     true => texts(&["empty directory", "empty"]),
                     false => texts(&["temporary directory", "temporary"]),
                 }),
@@ -317,7 +318,7 @@ impl Context<'_> {
         }
     }
 
-    fn unused_dir(&self, path: &str, keys: Option<u64>, mounts: &[String]) -> Tile {
+    fn unused_dir_tile(&self, path: &str, keys: Option<u64>, mounts: &[String]) -> Tile {
         let is_below = |mount: &String| {
             let rest = path.strip_prefix(mount.as_str());
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
@@ -326,41 +327,45 @@ impl Context<'_> {
             true => self.language.say("not in use"),
             false => self.language.say("not mounted"),
         };
-        let with_keys = keys.map(|keys| format!("{} \u{b7} {state}", self.keys(keys)));
+        let with_keys = keys.map(|keys| format!("{} \u{b7} {state}", self.format_key_count(keys)));
         Tile {
             id: "unused-dir",
             names: path_names(path),
             states: with_keys.into_iter().chain([state.into()]).collect(),
-            notes: self
-                .words(texts(&["This directory holds an etcd database that etcd does not use."])),
+            notes: self.translate_all(texts(&[
+                "This directory holds an etcd database that etcd does not use.",
+            ])),
             ..Tile::default()
         }
     }
 
-    pub(super) fn node(&self, machine: &str, report: &KubeletReport) -> Node {
+    pub(super) fn build_node(&self, machine: &str, report: &KubeletReport) -> Node {
         let is_up = report.state == RunState::Running;
         let connection = report.connection.as_ref();
         let is_cut_off = connection.is_none_or(|it| it.is_broken) || !self.has_api_server();
-        let (tone, states): (Tone, &[&str]) = match (&report.state, self.is_ready(&report.node)) {
-            (RunState::Paused, _) => (Tone::Bad, texts(&["kubelet paused", "paused"])),
-            (RunState::Restarting, _) => (Tone::Bad, texts(&["kubelet restarting", "restarting"])),
-            _ if !is_up => (Tone::Bad, texts(&["kubelet down", "down"])),
-            _ if is_cut_off => {
-                (Tone::Warn, texts(&["cannot reach the API server", "no API server", "no API"]))
-            }
-            (_, Some(false)) => (Tone::Bad, texts(&["node not ready", "not ready"])),
-            (_, None) if self.reports.nodes().is_some() => {
-                (Tone::Warn, texts(&["node not registered", "unregistered"]))
-            }
-            _ => (Tone::Good, texts(&["kubelet running", "running"])),
-        };
+        let (tone, states): (Tone, &[&str]) =
+            match (&report.state, self.is_node_ready(&report.node)) {
+                (RunState::Paused, _) => (Tone::Bad, texts(&["kubelet paused", "paused"])),
+                (RunState::Restarting, _) => {
+                    (Tone::Bad, texts(&["kubelet restarting", "restarting"]))
+                }
+                _ if !is_up => (Tone::Bad, texts(&["kubelet down", "down"])),
+                _ if is_cut_off => {
+                    (Tone::Warn, texts(&["cannot reach the API server", "no API server", "no API"]))
+                }
+                (_, Some(false)) => (Tone::Bad, texts(&["node not ready", "not ready"])),
+                (_, None) if self.reports.nodes().is_some() => {
+                    (Tone::Warn, texts(&["node not registered", "unregistered"]))
+                }
+                _ => (Tone::Good, texts(&["kubelet running", "running"])),
+            };
         let has_unit = |host: &HostView| host.services.iter().any(|it| it.0 == "kubelet.service");
         let unit = self.frame.hosts.iter().find(|host| host.name == machine && has_unit(host));
         let unit = unit.map(|_| self.language.fill("systemd unit: {0}", &[&"kubelet.service"]));
         let kubelet = Tile {
             id: "kubelet",
-            names: strings(&["kubelet"]),
-            states: self.words(states),
+            names: to_strings(&["kubelet"]),
+            states: self.translate_all(states),
             tone,
             notes: unit.into_iter().chain(connection.map(|it| self.connection_note(it))).collect(),
             is_up,
@@ -371,28 +376,28 @@ impl Context<'_> {
             name: report.node.clone(),
             machine: machine.into(),
             kubelet,
-            pods: report.pods.iter().map(pod).collect(),
+            pods: report.pods.iter().map(describe_pod).collect(),
             pod_count: report.pod_count,
-            pods_text: self.pods(report.pod_count),
+            pods_text: self.format_pod_count(report.pod_count),
         }
     }
 
     /// A machine on which neither `kubeadm init` nor `kubeadm join` has run.
-    pub(super) fn unjoined(&self, host: &HostView) -> Node {
-        let states = self.words(texts(&["not in a cluster", "not joined"]));
+    pub(super) fn unjoined_node(&self, host: &HostView) -> Node {
+        let states = self.translate_all(texts(&["not in a cluster", "not joined"]));
         let kubelet =
-            Tile { id: "kubelet", names: strings(&["kubelet"]), states, ..Tile::default() };
+            Tile { id: "kubelet", names: to_strings(&["kubelet"]), states, ..Tile::default() };
         Node { name: host.name.clone(), machine: host.name.clone(), kubelet, ..Node::default() }
     }
 }
 
 /// A path, then its last component alone.
 fn path_names(path: &str) -> Vec<String> {
-    strings(&[path, path.rsplit('/').next().unwrap_or_default()])
+    to_strings(&[path, path.rsplit('/').next().unwrap_or_default()])
 }
 
 /// The states are Kubernetes' own words, which are not translated.
-fn pod(pod: &PodReport) -> (Tone, String) {
+fn describe_pod(pod: &PodReport) -> (Tone, String) {
     let (tone, state) = match &pod.state {
         PodState::Failing(reason) => (Tone::Bad, reason.as_str()),
         PodState::Starting => (Tone::Warn, "NotReady"),

@@ -1,8 +1,8 @@
 //! The list of alerts: a row for each rule, with its state and what it means.
 
-use timeline::metrics::{Alert, Metrics, Rule};
+use timeline::metrics::{Alert, AlertRule, Metrics};
 
-use crate::{Language, texts, words};
+use crate::{Language, texts, wording};
 
 /// In descending order of urgency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,7 +23,7 @@ impl State {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    pub rule: Rule,
+    pub rule: AlertRule,
     pub state: State,
     /// The state in words. A pending alert also has its progress.
     pub status: String,
@@ -41,7 +41,7 @@ pub struct Row {
 /// A row for each rule, the most urgent first.
 pub fn rows(metrics: &Metrics, language: &Language) -> Vec<Row> {
     let mut all: Vec<Row> =
-        Rule::ALL.into_iter().map(|rule| row(rule, metrics, language)).collect();
+        AlertRule::ALL.into_iter().map(|rule| row(rule, metrics, language)).collect();
     // A critical rule follows the warning of the same name.
     for at in 1..all.len() {
         let [warning, critical] = [&all[at - 1], &all[at]];
@@ -69,7 +69,7 @@ pub fn summary(rows: &[Row], language: &Language) -> (State, String) {
     }
 }
 
-fn row(rule: Rule, metrics: &Metrics, language: &Language) -> Row {
+fn row(rule: AlertRule, metrics: &Metrics, language: &Language) -> Row {
     let definition = rule.definition();
     let alerts: Vec<&Alert> = metrics.alerts.iter().filter(|alert| alert.rule == rule).collect();
     let (state, status) = match alerts.iter().min_by_key(|alert| alert.since_s) {
@@ -78,10 +78,10 @@ fn row(rule: Rule, metrics: &Metrics, language: &Language) -> Row {
         }
         Some(oldest) => {
             let [held, needed] =
-                [metrics.end_s - oldest.since_s, definition.for_s].map(words::minutes);
+                [metrics.end_s - oldest.since_s, definition.for_s].map(wording::format_minutes);
             (State::Pending, language.fill("pending {0}/{1}", &[&held, &needed]))
         }
-        None if rule == Rule::SlowRequests && !metrics.has_handling_times => {
+        None if rule == AlertRule::SlowRequests && !metrics.has_handling_times => {
             (State::NotEvaluated, language.say("not evaluated").into())
         }
         None => (State::Inactive, language.say("inactive").into()),
@@ -90,17 +90,18 @@ fn row(rule: Rule, metrics: &Metrics, language: &Language) -> Row {
     let shown = alerts.iter().filter(|it| it.is_firing(metrics.end_s) == (state == State::Firing));
     let mut members: Vec<String> = shown.clone().flat_map(|it| it.members.clone()).collect();
     members.dedup();
-    let values = shown.max_by_key(|it| it.value).map(|it| value(it, language)).unwrap_or_default();
+    let values =
+        shown.max_by_key(|it| it.value).map(|it| format_value(it, language)).unwrap_or_default();
     let is_up = |name: &String| {
         metrics.members.iter().any(|it| it.name == *name && it.latest.point().is_some())
     };
     let values = match rule {
-        Rule::MembersDown if members.iter().any(is_up) => language.say("failed sends").into(),
+        AlertRule::MembersDown if members.iter().any(is_up) => language.say("failed sends").into(),
         _ => values,
     };
     let meaning = match state {
         State::NotEvaluated => language.say("Its metric, grpc_server_handling_seconds, exists only on members started with --metrics=extensive."),
-        _ => language.say(meaning(rule)),
+        _ => language.say(rule_explanation(rule)),
     };
     let minutes = definition.for_s / 60;
     let terms = match definition.is_critical {
@@ -119,69 +120,77 @@ fn row(rule: Rule, metrics: &Metrics, language: &Language) -> Row {
     }
 }
 
-fn value(alert: &Alert, language: &Language) -> String {
+fn format_value(alert: &Alert, language: &Language) -> String {
     let Alert { value, label, .. } = alert;
     match alert.rule {
-        Rule::MembersDown | Rule::NoLeader => String::new(),
-        Rule::InsufficientMembers => language.fill("{0} up", &[value]),
-        Rule::LeaderChanges => language.fill("{0} changes", &[value]),
-        Rule::FailedRequests | Rule::FailedRequestsCritical => {
+        AlertRule::MembersDown | AlertRule::NoLeader => String::new(),
+        AlertRule::InsufficientMembers => language.fill("{0} up", &[value]),
+        AlertRule::LeaderChanges => language.fill("{0} changes", &[value]),
+        AlertRule::FailedRequests | AlertRule::FailedRequestsCritical => {
             language.fill("{0}% of {1} calls", &[value, label])
         }
-        Rule::SlowRequests => language.fill("{0} for {1}", &[&words::span(*value), label]),
-        Rule::SlowPeers => language.fill("{0} to {1}", &[&words::span(*value), label]),
-        Rule::FailedProposals => format!("{value}/s"),
-        Rule::SlowFsync | Rule::SlowFsyncCritical | Rule::SlowCommits => words::span(*value),
-        Rule::QuotaLowSpace | Rule::Fragmentation => format!("{value}%"),
-        Rule::DatabaseGrowth => language.fill("{0} predicted", &[&words::bytes(*value)]),
+        AlertRule::SlowRequests => {
+            language.fill("{0} for {1}", &[&wording::format_duration(*value), label])
+        }
+        AlertRule::SlowPeers => {
+            language.fill("{0} to {1}", &[&wording::format_duration(*value), label])
+        }
+        AlertRule::FailedProposals => format!("{value}/s"),
+        AlertRule::SlowFsync | AlertRule::SlowFsyncCritical | AlertRule::SlowCommits => {
+            wording::format_duration(*value)
+        }
+        AlertRule::QuotaLowSpace | AlertRule::Fragmentation => format!("{value}%"),
+        AlertRule::DatabaseGrowth => {
+            language.fill("{0} predicted", &[&wording::format_bytes(*value)])
+        }
     }
 }
 
-fn meaning(rule: Rule) -> &'static str {
+fn rule_explanation(rule: AlertRule) -> &'static str {
     texts(match rule {
-        Rule::MembersDown => {
+        AlertRule::MembersDown => {
             "A member does not answer scrapes, or its peers failed to send to it in the last 2 minutes."
         }
-        Rule::InsufficientMembers => {
+        AlertRule::InsufficientMembers => {
             "Too few members are up to form a quorum, so no write can commit."
         }
-        Rule::NoLeader => {
+        AlertRule::NoLeader => {
             "The member knows no leader, so it cannot serve writes or linearizable reads."
         }
-        Rule::LeaderChanges => {
+        AlertRule::LeaderChanges => {
             "The leader changed at least 4 times in 15 minutes, and each election interrupts writes."
         }
-        Rule::FailedRequests => {
+        AlertRule::FailedRequests => {
             "More than 1% of one gRPC method's calls ended in a server error in the last 5 minutes."
         }
-        Rule::FailedRequestsCritical => {
+        AlertRule::FailedRequestsCritical => {
             "More than 5% of one gRPC method's calls ended in a server error in the last 5 minutes."
         }
-        Rule::SlowRequests => {
+        AlertRule::SlowRequests => {
             "The p99 latency of a unary gRPC method over 5 minutes is above 150 ms."
         }
-        Rule::SlowPeers => {
+        AlertRule::SlowPeers => {
             "The p99 round trip to a peer over 5 minutes is above 150 ms, which delays commits."
         }
-        Rule::FailedProposals => {
+        AlertRule::FailedProposals => {
             "More than 5 proposals per second failed over 15 minutes, usually for lack of a quorum."
         }
-        Rule::SlowFsync => {
+        AlertRule::SlowFsync => {
             "The p99 WAL fsync over 5 minutes is above 500 ms: the disk delays the member's writes."
         }
-        Rule::SlowFsyncCritical => {
+        AlertRule::SlowFsyncCritical => {
             "The p99 WAL fsync over 5 minutes is above 1 s, as long as the default election timeout."
         }
-        Rule::SlowCommits => {
+        AlertRule::SlowCommits => {
             "The p99 commit to the database file over 5 minutes is above 250 ms: the disk is slow."
         }
-        Rule::QuotaLowSpace => {
+        AlertRule::QuotaLowSpace => {
             "The database file is above 95% of its quota, at which etcd rejects writes."
         }
-        Rule::DatabaseGrowth => {
+        AlertRule::DatabaseGrowth => {
             "At its trend over the last 4 hours, the database exceeds its quota within 4 hours."
         }
-        Rule::Fragmentation => {
+        AlertRule::Fragmentation => {
             "Over 100 MiB is in use, but less than half of the file: defragment to free the rest."
         }
     })

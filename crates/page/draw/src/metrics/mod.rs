@@ -7,7 +7,7 @@ pub use plot::{Plot, TimeAxis, plot};
 
 use timeline::metrics::{CHART_WINDOW_S, Metrics, Point, Sample, Series};
 
-use crate::{Language, texts, words};
+use crate::{Language, texts, wording};
 
 /// The number of line colours in `web/styles/later/metrics.css`.
 const COLOURS: usize = 7;
@@ -89,14 +89,14 @@ impl Chart {
         language: &Language,
     ) -> Vec<Reading> {
         let reading = |(index, series): (usize, &Series)| {
-            let (sample, values) = self.at(metrics, series, second)?;
+            let (sample, values) = self.sample_at(metrics, series, second)?;
             let text = match sample {
                 Sample::Absent => return None,
                 Sample::Down => language.say("down").into(),
                 Sample::Up(point) => self.describe(&point, values, language),
             };
             let member = series.name.clone();
-            Some(Reading { member, colour: colour(index), text, value: values[0] })
+            Some(Reading { member, colour: colour_class(index), text, value: values[0] })
         };
         metrics.members.iter().enumerate().filter_map(reading).collect()
     }
@@ -104,23 +104,22 @@ impl Chart {
     /// The newest values of all members in a few words: the highest, where they differ.
     pub fn summary(self, metrics: &Metrics, language: &Language) -> String {
         let newest = metrics.members.iter().filter_map(|series| {
-            let (sample, values) = self.at(metrics, series, None)?;
+            let (sample, values) = self.sample_at(metrics, series, None)?;
             Some((&series.name, *sample.point()?, values))
         });
         let up: Vec<_> = newest.collect();
         let Some((name, point, values)) = up.iter().max_by_key(|it| it.2[0]) else {
             return String::new();
         };
-        let highest = self.format(values[0]);
+        let highest = self.format_value(values[0]);
         match self {
             Chart::Leader => {
                 let all = metrics.members.iter().filter(|it| it.latest != Sample::Absent).count();
                 let with_leader = up.iter().filter(|it| it.1.has_leader).count();
                 language.fill("{0} of {1}", &[&with_leader, &all])
             }
-            Chart::Database if point.quota_bytes > 0 => {
-                language.fill("{0}, quota {1}", &[&highest, &words::bytes(point.quota_bytes)])
-            }
+            Chart::Database if point.quota_bytes > 0 => language
+                .fill("{0}, quota {1}", &[&highest, &wording::format_bytes(point.quota_bytes)]),
             Chart::Proposals => {
                 let total = |line: usize| Some(up.iter().filter_map(|it| it.2[line]).sum());
                 self.describe(point, [total(0), total(1)], language)
@@ -130,14 +129,14 @@ impl Chart {
                 if up.iter().filter(|it| it.2[0] > values[0].map(|us| us / 2)).count() == 1
                     && up.len() > 1 =>
             {
-                language.fill("{0} on {1}", &[&highest, &words::clip(name, 14)])
+                language.fill("{0} on {1}", &[&highest, &wording::ellipsise(name, 14)])
             }
             _ => highest,
         }
     }
 
     /// A member's sample and values at a second, or in the newest scrape.
-    fn at(
+    fn sample_at(
         self,
         metrics: &Metrics,
         series: &Series,
@@ -164,9 +163,9 @@ impl Chart {
     }
 
     fn describe(self, point: &Point, values: Values, language: &Language) -> String {
-        let [solid, dashed] = values.map(|value| self.format(value));
+        let [solid, dashed] = values.map(|value| self.format_value(value));
         match self {
-            Chart::Leader => language.say(leadership(point).1).into(),
+            Chart::Leader => language.say(leadership_label(point).1).into(),
             Chart::Database => language.fill("{0}, {1} in use", &[&solid, &dashed]),
             Chart::Committed => {
                 language.fill("{0}, {1} in total", &[&solid, &point.proposals_committed])
@@ -176,11 +175,11 @@ impl Chart {
         }
     }
 
-    fn format(self, value: Option<u64>) -> String {
+    fn format_value(self, value: Option<u64>) -> String {
         let Some(value) = value else { return NO_VALUE.into() };
         match self {
-            Chart::Fsync => words::span(value),
-            Chart::Database => words::bytes(value),
+            Chart::Fsync => wording::format_duration(value),
+            Chart::Database => wording::format_bytes(value),
             Chart::Committed if value < 10_000 && value % 1000 >= 100 => {
                 format!("{}.{}/s", value / 1000, value / 100 % 10)
             }
@@ -191,12 +190,12 @@ impl Chart {
 }
 
 /// The CSS class that gives the member at this index its colour.
-pub fn colour(index: usize) -> String {
+pub fn colour_class(index: usize) -> String {
     format!("series-{}", index % COLOURS)
 }
 
 /// The CSS class and the English word for a member's relation to the leader.
-fn leadership(point: &Point) -> (&'static str, &'static str) {
+fn leadership_label(point: &Point) -> (&'static str, &'static str) {
     match point {
         Point { has_leader: false, .. } => ("leaderless", texts("no leader")),
         Point { is_leader: true, .. } => ("leading", texts("leader")),
@@ -210,7 +209,7 @@ fn commit_rate(metrics: &Metrics, series: &Series, index: usize, point: &Point) 
     let earlier = series.samples[..index].iter().rev().take(steps).map_while(Sample::point);
     let (back, first) = (1..).zip(earlier).last()?;
     let newer = series.samples.len() - 1 - index;
-    let seconds = metrics.second_of(newer) - metrics.second_of(newer + back);
+    let seconds = metrics.sample_end_s(newer) - metrics.sample_end_s(newer + back);
     let committed = point.proposals_committed.saturating_sub(first.proposals_committed);
     // As in Prometheus, a series younger than the window is still divided by all of it.
     let is_young = back < steps;

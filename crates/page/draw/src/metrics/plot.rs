@@ -1,14 +1,14 @@
 //! Lays out one chart: its axes, a line or a band for each member, and its limit.
 
-use timeline::metrics::{Metrics, Rule, Sample, Series};
+use timeline::metrics::{AlertRule, Metrics, Sample, Series};
 
-use super::{Chart, Values, colour, leadership};
+use super::{Chart, Values, colour_class, leadership_label};
+use crate::geometry::{Rect, rounded_rect_path};
 use crate::measure::Style;
-use crate::place::{Cell, rounded};
-use crate::{Item, Language, fitted, num, outline, text, texts, words};
+use crate::{Item, Language, fitted_text, format_coordinate, path_item, text_item, texts, wording};
 
 /// The class of all text, which selects its size.
-const TEXT: &str = "band-text";
+const TEXT_CLASS: &str = "band-text";
 const TOP: f64 = 7.0;
 const RIGHT: f64 = 3.0;
 /// The height of the time labels.
@@ -43,7 +43,7 @@ impl TimeAxis {
     fn new(metrics: &Metrics, left: f64, width: f64, height: f64) -> TimeAxis {
         // A scene's first member may start long after its session.
         let longest = metrics.members.iter().map(|series| series.samples.len()).max();
-        let first_s = metrics.second_of(longest.unwrap_or(1).saturating_sub(1));
+        let first_s = metrics.sample_end_s(longest.unwrap_or(1).saturating_sub(1));
         let start_s = first_s.max(metrics.end_s.saturating_sub(metrics.range.seconds()));
         let end_s = metrics.end_s.max(start_s + SPAN_S_MIN);
         TimeAxis { left, right: width - RIGHT, bottom: height - BOTTOM, start_s, end_s }
@@ -61,29 +61,33 @@ impl TimeAxis {
     }
 
     /// The path of a vertical line at a second.
-    pub fn cursor(&self, second: u64) -> String {
-        format!("M{} 0V{}", num(self.x(second)), num(self.bottom))
+    pub fn cursor_path(&self, second: u64) -> String {
+        format!("M{} 0V{}", format_coordinate(self.x(second)), format_coordinate(self.bottom))
     }
 
     /// Whether a second is in the left half.
-    pub fn is_early(&self, second: u64) -> bool {
+    pub fn is_in_left_half(&self, second: u64) -> bool {
         2 * second < self.start_s + self.end_s
     }
 
-    fn labels(&self, items: &mut Vec<Item>) {
+    fn draw_labels(&self, items: &mut Vec<Item>) {
         // The outer labels move inwards by up to half their width.
-        let spacing = 1.5 * Style::of(TEXT).width(&words::minutes(self.end_s)) + 4.0;
+        let spacing =
+            1.5 * Style::for_class(TEXT_CLASS).width(&wording::format_minutes(self.end_s)) + 4.0;
         // Every axis has at least this width, so charts of one size get the same labels.
         let per_second = 0.62 * self.right / (self.end_s - self.start_s) as f64;
         let is_wide = |step: &u64| *step as f64 * per_second >= spacing;
         let steps = [5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600];
         let step = steps.into_iter().find(is_wide).unwrap_or(7_200);
         for second in (self.start_s.next_multiple_of(step)..=self.end_s).step_by(step as usize) {
-            let (x, label) = (self.x(second), words::minutes(second));
-            let half = Style::of(TEXT).width(&label) / 2.0;
-            items.push(outline("grid", format!("M{} {}v4", num(x), num(self.bottom))));
+            let (x, label) = (self.x(second), wording::format_minutes(second));
+            let half = Style::for_class(TEXT_CLASS).width(&label) / 2.0;
+            items.push(path_item(
+                "grid",
+                format!("M{} {}v4", format_coordinate(x), format_coordinate(self.bottom)),
+            ));
             let x = x.min(self.right + RIGHT - half).max(self.left - 4.0 + half);
-            items.push(text(&format!("{TEXT} axis"), x, self.bottom + 14.0, label));
+            items.push(text_item(&format!("{TEXT_CLASS} axis"), x, self.bottom + 14.0, label));
         }
     }
 }
@@ -94,59 +98,80 @@ pub fn plot(metrics: &Metrics, chart: Chart, width: f64, height: f64, language: 
         return Plot::default();
     }
     let mut plot = match chart {
-        Chart::Leader => bands(metrics, width, height, language),
-        _ => lines(metrics, chart, width, height, language),
+        Chart::Leader => plot_leadership(metrics, width, height, language),
+        _ => plot_lines(metrics, chart, width, height, language),
     };
-    plot.axis.labels(&mut plot.items);
+    plot.axis.draw_labels(&mut plot.items);
     plot
 }
 
-fn lines(metrics: &Metrics, chart: Chart, width: f64, height: f64, language: &Language) -> Plot {
+fn plot_lines(
+    metrics: &Metrics,
+    chart: Chart,
+    width: f64,
+    height: f64,
+    language: &Language,
+) -> Plot {
     let values_of = |series: &Series| {
         let samples = series.samples.iter().enumerate();
         samples.map(|(index, sample)| chart.values(metrics, series, index, sample)).collect()
     };
     let members: Vec<Vec<Values>> = metrics.members.iter().map(values_of).collect();
     let highest = members.iter().flatten().flatten().flatten().copied().max();
-    let limit = limit(metrics, chart, highest.unwrap_or(0));
+    let limit = threshold(metrics, chart, highest.unwrap_or(0));
     let top = match (chart, limit) {
         (Chart::Database, Some((quota, _))) if highest <= Some(quota) => quota,
         _ => round_up(chart, highest.unwrap_or(0)),
     };
     let has_middle = height >= 110.0 && top.is_multiple_of(2);
     let ticks = [Some(0), has_middle.then_some(top / 2), Some(top)].into_iter().flatten();
-    let label = |tick| if tick == 0 { "0".into() } else { chart.format(Some(tick)) };
-    let left = ticks.clone().map(|tick| Style::of(TEXT).width(&label(tick))).fold(14.0, f64::max);
+    let label = |tick| if tick == 0 { "0".into() } else { chart.format_value(Some(tick)) };
+    let left = ticks
+        .clone()
+        .map(|tick| Style::for_class(TEXT_CLASS).width(&label(tick)))
+        .fold(14.0, f64::max);
     let axis = TimeAxis::new(metrics, left + 6.0, width, height);
     let count = members.len() as f64;
     let offset = LINE_OFFSET.min(SPREAD_MAX / count);
     let zero = axis.bottom - offset * count / 2.0;
     let y = |value: u64| zero - (zero - TOP) * value as f64 / top as f64;
-    let across = |value| format!("M{} {}H{}", num(axis.left), num(y(value)), num(axis.right));
+    let across = |value| {
+        format!(
+            "M{} {}H{}",
+            format_coordinate(axis.left),
+            format_coordinate(y(value)),
+            format_coordinate(axis.right)
+        )
+    };
 
     let mut items = Vec::new();
     for tick in ticks {
-        items.push(outline("grid", across(tick)));
-        items.push(text(&format!("{TEXT} axis west"), left + 1.0, y(tick) + 3.5, label(tick)));
+        items.push(path_item("grid", across(tick)));
+        items.push(text_item(
+            &format!("{TEXT_CLASS} axis west"),
+            left + 1.0,
+            y(tick) + 3.5,
+            label(tick),
+        ));
     }
     for (index, values) in members.iter().enumerate() {
         let shift = (index as f64 - (count - 1.0) / 2.0) * offset;
         for (line, class) in ["line", "line dashed"].into_iter().enumerate() {
             let point = |(at, values): (usize, &Values)| {
-                let second = metrics.second_of(members[index].len() - 1 - at);
+                let second = metrics.sample_end_s(members[index].len() - 1 - at);
                 Some((axis.x(second), y(values[line]?) + shift))
             };
             let path = polyline(values.iter().enumerate().map(point));
             if !path.is_empty() {
-                items.push(outline(format!("{class} {}", colour(index)), path));
+                items.push(path_item(format!("{class} {}", colour_class(index)), path));
             }
         }
     }
     if let Some((value, name)) = limit.filter(|(value, _)| *value <= top) {
-        items.push(outline("limit", across(value)));
+        items.push(path_item("limit", across(value)));
         let y = if y(value) < 16.0 { y(value) + 12.0 } else { y(value) - 4.0 };
-        items.push(text(
-            &format!("{TEXT} limit-name east"),
+        items.push(text_item(
+            &format!("{TEXT_CLASS} limit-name east"),
             axis.left + 3.0,
             y,
             language.say(name),
@@ -154,8 +179,8 @@ fn lines(metrics: &Metrics, chart: Chart, width: f64, height: f64, language: &La
     }
     if highest.is_none() && chart == Chart::Fsync {
         let (x, note) = ((axis.left + axis.right) / 2.0, language.say("No writes in this period"));
-        let class = format!("{TEXT} axis");
-        items.extend(fitted(
+        let class = format!("{TEXT_CLASS} axis");
+        items.extend(fitted_text(
             &class,
             x,
             y(top / 4 * 3) + 8.0,
@@ -167,9 +192,9 @@ fn lines(metrics: &Metrics, chart: Chart, width: f64, height: f64, language: &La
 }
 
 /// The value that a chart's lines should stay below, and its English name.
-fn limit(metrics: &Metrics, chart: Chart, highest: u64) -> Option<(u64, &'static str)> {
+fn threshold(metrics: &Metrics, chart: Chart, highest: u64) -> Option<(u64, &'static str)> {
     match chart {
-        Chart::Fsync => Some((Rule::SlowFsync.definition().threshold, texts("alert"))),
+        Chart::Fsync => Some((AlertRule::SlowFsync.definition().threshold, texts("alert"))),
         Chart::Database => {
             let scraped = metrics.members.iter().filter(|it| it.latest != Sample::Absent);
             let last = scraped.filter_map(|it| {
@@ -202,8 +227,12 @@ fn polyline(points: impl Iterator<Item = Option<(f64, f64)>>) -> String {
     let (mut path, mut is_drawing) = (String::new(), false);
     for point in points {
         match (point, is_drawing) {
-            (Some((x, y)), true) => path += &format!("L{} {}", num(x), num(y)),
-            (Some((x, y)), false) => path += &format!("M{} {}h0", num(x), num(y)),
+            (Some((x, y)), true) => {
+                path += &format!("L{} {}", format_coordinate(x), format_coordinate(y))
+            }
+            (Some((x, y)), false) => {
+                path += &format!("M{} {}h0", format_coordinate(x), format_coordinate(y))
+            }
             (None, _) => {}
         }
         is_drawing = point.is_some();
@@ -212,8 +241,8 @@ fn polyline(points: impl Iterator<Item = Option<(f64, f64)>>) -> String {
 }
 
 /// A row for each member, with a band for each period in which it led, followed or had no leader.
-fn bands(metrics: &Metrics, width: f64, height: f64, language: &Language) -> Plot {
-    let style = Style::of(TEXT);
+fn plot_leadership(metrics: &Metrics, width: f64, height: f64, language: &Language) -> Plot {
+    let style = Style::for_class(TEXT_CLASS);
     let names = metrics.members.iter().map(|series| style.width(&series.name));
     let left = names.fold(14.0, f64::max).min(width / 3.0);
     let axis = TimeAxis::new(metrics, left + 6.0, width, height);
@@ -222,28 +251,28 @@ fn bands(metrics: &Metrics, width: f64, height: f64, language: &Language) -> Plo
     let state = |sample: &Sample| match sample {
         Sample::Absent => None,
         Sample::Down => Some(("down", texts("down"))),
-        Sample::Up(point) => Some(leadership(point)),
+        Sample::Up(point) => Some(leadership_label(point)),
     };
     let mut items = Vec::new();
     for (index, series) in metrics.members.iter().enumerate() {
         let middle = 2.0 + row * (index as f64 + 0.5);
         if has_text {
-            let class = format!("{TEXT} member-name {} west", colour(index));
+            let class = format!("{TEXT_CLASS} member-name {} west", colour_class(index));
             let name = std::slice::from_ref(&series.name);
-            items.extend(fitted(&class, left + 1.0, middle + 3.8, left, name));
+            items.extend(fitted_text(&class, left + 1.0, middle + 3.8, left, name));
         }
         let mut newer = series.samples.len();
         for run in series.samples.chunk_by(|one, other| state(one) == state(other)) {
-            let x = axis.x(metrics.second_of(newer));
+            let x = axis.x(metrics.sample_end_s(newer));
             newer -= run.len();
             let Some((class, word)) = state(&run[0]) else { continue };
-            let width = (axis.x(metrics.second_of(newer)) - x).max(1.0);
-            let cell = Cell { x, y: middle - band / 2.0, width, height: band };
-            items.push(outline(format!("band {class}"), rounded(cell, 2.0)));
+            let width = (axis.x(metrics.sample_end_s(newer)) - x).max(1.0);
+            let cell = Rect { x, y: middle - band / 2.0, width, height: band };
+            items.push(path_item(format!("band {class}"), rounded_rect_path(cell, 2.0)));
             let word = language.say(word);
             if has_text && style.width(word) + 4.0 <= width {
-                items.push(text(
-                    &format!("{TEXT} on-{class}"),
+                items.push(text_item(
+                    &format!("{TEXT_CLASS} on-{class}"),
                     x + width / 2.0,
                     middle + 3.8,
                     word,

@@ -4,7 +4,7 @@
 //!
 //! - A write by a client such as kubectl or etcdctl belongs to the command that was running.
 //! - A write by a component belongs to the same group as the latest write to a related object in
-//!   the last [`REACTION_US`]. See [`reacts_to`] for what is related.
+//!   the last [`REACTION_US`]. See [`is_reaction_to`] for what is related.
 //! - All other writes are background activity, and so are heartbeats.
 //!
 //! The log has keys but no objects, so ownership is recognised by the names that controllers
@@ -13,7 +13,7 @@
 use frame::Micros;
 use frame::kubernetes::{WRITES_MAX, WriteKind, WriteView};
 
-use super::resources::Object;
+use super::resources::ObjectKey;
 use super::writes::{Writer, is_lease};
 
 /// The longest delay between a write and a reaction. It covers a pod's default grace period.
@@ -49,7 +49,7 @@ pub struct Command {
 
 /// The writes of one command, or the background writes between two commands.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Group {
+pub struct WriteGroup {
     /// The id of its command, or of the command that it follows.
     pub id: u64,
     /// `None` for background writes.
@@ -60,25 +60,29 @@ pub struct Group {
 }
 
 /// Groups writes, which must be in order of time. Lease renewals are left out unless `has_leases`.
-pub fn groups(writes: &[WriteView], commands: &[Command], has_leases: bool) -> Vec<Group> {
-    let mut groups: Vec<Group> = Vec::new();
+pub fn group_writes(
+    writes: &[WriteView],
+    commands: &[Command],
+    has_leases: bool,
+) -> Vec<WriteGroup> {
+    let mut groups: Vec<WriteGroup> = Vec::new();
     // The earlier writes, with their command.
-    let mut earlier: Vec<(&WriteView, Object, Option<&Command>)> = Vec::new();
+    let mut earlier: Vec<(&WriteView, ObjectKey, Option<&Command>)> = Vec::new();
     let (mut newest_id, mut last_caused_us) = (0, None);
     for write in writes {
-        let (writer, is_lease) = (Writer::of(&write.program), is_lease(&write.key));
+        let (writer, is_lease) = (Writer::from_program(&write.program), is_lease(&write.key));
         if is_lease && !has_leases {
             continue;
         }
-        let object = Object::of(&write.key);
+        let object = ObjectKey::parse(&write.key);
         let is_recent = |us: Micros| us + REACTION_US >= write.written_us;
         let is_heartbeat = is_lease || writer == Writer::Kubelet && object.resource == "minions";
         let command = match writer {
-            Writer::Client | Writer::Direct => running(write, commands),
+            Writer::Client | Writer::Direct => running_command(write, commands),
             _ if is_heartbeat || !last_caused_us.is_some_and(is_recent) => None,
             _ => {
                 let mut recent = earlier.iter().rev().take_while(|it| is_recent(it.0.written_us));
-                let cause = recent.find(|it| reacts_to(write, writer, &object, it.0, &it.1));
+                let cause = recent.find(|it| is_reaction_to(write, writer, &object, it.0, &it.1));
                 cause.and_then(|it| it.2)
             }
         };
@@ -91,7 +95,11 @@ pub fn groups(writes: &[WriteView], commands: &[Command], has_leases: bool) -> V
             groups.iter().rposition(|it| it.id == id && it.line.is_some() == command.is_some());
         let at = at.unwrap_or_else(|| {
             newest_id = id;
-            groups.push(Group { id, line: command.map(|it| it.line.clone()), ..Group::default() });
+            groups.push(WriteGroup {
+                id,
+                line: command.map(|it| it.line.clone()),
+                ..WriteGroup::default()
+            });
             groups.len() - 1
         });
         groups[at].writes.push(write.clone());
@@ -99,7 +107,7 @@ pub fn groups(writes: &[WriteView], commands: &[Command], has_leases: bool) -> V
     if let Some((oldest, ..)) = earlier.first().filter(|_| earlier.len() >= WRITES_MAX) {
         for group in &mut groups {
             let command = commands.iter().find(|it| it.id == group.id);
-            group.is_truncated = command.is_none_or(|it| it.start_us < oldest.asked_us);
+            group.is_truncated = command.is_none_or(|it| it.start_us < oldest.received_us);
         }
     }
     groups
@@ -107,12 +115,13 @@ pub fn groups(writes: &[WriteView], commands: &[Command], has_leases: bool) -> V
 
 /// The command that ran when a client wrote. Among several, it prefers one that names the program,
 /// then the one that started last.
-fn running<'c>(write: &WriteView, commands: &'c [Command]) -> Option<&'c Command> {
+fn running_command<'c>(write: &WriteView, commands: &'c [Command]) -> Option<&'c Command> {
     let is_direct = write.program.is_empty();
     let (program, delay_us) =
         if is_direct { ("etcdctl", WATCH_DELAY_US) } else { (write.program.as_str(), 0) };
     let ran = |it: &&Command| {
-        it.start_us < write.asked_us && it.end_us.is_none_or(|us| write.asked_us <= us + delay_us)
+        it.start_us < write.received_us
+            && it.end_us.is_none_or(|us| write.received_us <= us + delay_us)
     };
     commands.iter().filter(ran).max_by_key(|it| (it.line.contains(program), it.start_us))
 }
@@ -120,14 +129,14 @@ fn running<'c>(write: &WriteView, commands: &'c [Command]) -> Option<&'c Command
 /// Whether a component's write can be a reaction to an earlier write. That is so for a write to:
 /// the same object; its owner or dependent; a pod that it replaces; the subject of an Event; the
 /// Service or pods behind endpoints; and the namespace that is being filled or emptied.
-fn reacts_to(
+fn is_reaction_to(
     write: &WriteView,
     writer: Writer,
-    own: &Object,
+    own: &ObjectKey,
     earlier: &WriteView,
-    other: &Object,
+    other: &ObjectKey,
 ) -> bool {
-    if own.resource == "events" && write.deed != WriteKind::Delete {
+    if own.resource == "events" && write.kind != WriteKind::Delete {
         // Events about cluster-scoped objects are in the namespace `default`.
         let is_near = other.namespace == own.namespace || other.namespace.is_empty();
         return is_near && own.name.rsplit_once('.').is_some_and(|it| it.0 == other.name);
@@ -148,10 +157,12 @@ fn reacts_to(
     match (own.resource, other.resource) {
         ("services/endpoints", "services/specs") => own.name == other.name,
         ("services/endpoints" | "endpointslices", "pods") => {
-            earlier.written_us + ENDPOINTS_US >= write.asked_us
+            earlier.written_us + ENDPOINTS_US >= write.received_us
         }
         ("pods", "pods") => {
-            write.deed == WriteKind::Create && stem(own).is_some() && stem(own) == stem(other)
+            write.kind == WriteKind::Create
+                && base_name(own).is_some()
+                && base_name(own) == base_name(other)
         }
         // The garbage collector reacts only to owners.
         _ => owns(other, own) || owns(own, other) && write.part != "generic-garbage-collector",
@@ -159,13 +170,13 @@ fn reacts_to(
 }
 
 /// The name without its generated suffix.
-fn stem<'k>(object: &Object<'k>) -> Option<&'k str> {
+fn base_name<'k>(object: &ObjectKey<'k>) -> Option<&'k str> {
     object.name.rsplit_once('-').map(|it| it.0)
 }
 
-fn owns(owner: &Object, dependent: &Object) -> bool {
+fn owns(owner: &ObjectKey, dependent: &ObjectKey) -> bool {
     dependent.name.starts_with(owner.name)
-        && stem(dependent) == Some(owner.name)
+        && base_name(dependent) == Some(owner.name)
         && OWNERS.contains(&(dependent.resource, owner.resource))
 }
 
@@ -186,10 +197,10 @@ mod tests {
             };
             WriteView {
                 key: format!("/registry/{}", words[2].trim_start_matches('+')),
-                deed: if words[2].starts_with('+') { WriteKind::Create } else { WriteKind::Update },
+                kind: if words[2].starts_with('+') { WriteKind::Create } else { WriteKind::Update },
                 program: program.into(),
                 part: part.into(),
-                asked_us: us,
+                received_us: us,
                 written_us: us,
                 ..WriteView::default()
             }
@@ -201,9 +212,9 @@ mod tests {
             end_us: Some(end * SECOND),
         };
         let writes: Vec<WriteView> = log.lines().map(write).collect();
-        let groups = groups(&writes, &commands.iter().map(command).collect::<Vec<_>>(), true);
+        let groups = group_writes(&writes, &commands.iter().map(command).collect::<Vec<_>>(), true);
         let seconds =
-            |group: &Group| group.writes.iter().map(|it| it.written_us / SECOND).collect();
+            |group: &WriteGroup| group.writes.iter().map(|it| it.written_us / SECOND).collect();
         groups.iter().map(|it| (it.line.clone().unwrap_or_default(), seconds(it))).collect()
     }
 

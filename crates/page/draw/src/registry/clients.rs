@@ -4,7 +4,7 @@
 use frame::kubernetes::{CallerView, ServerView};
 
 use super::ROOT;
-use super::resources::alias;
+use super::resources::kubectl_name;
 use super::writes::Writer;
 use crate::{Language, texts};
 
@@ -13,14 +13,14 @@ pub const SERVER: &str = "kube-apiserver";
 pub const ETCD: &str = "etcd";
 
 /// A caller's name in the page API. A kubelet's includes its node, because there is one per node.
-pub fn name(caller: &CallerView) -> String {
+pub fn caller_id(caller: &CallerView) -> String {
     match caller.program.as_str() {
         "kubelet" => format!("kubelet {}", caller.machine),
         program => program.into(),
     }
 }
 
-pub fn label(caller: &CallerView, language: &Language) -> String {
+pub fn caller_label(caller: &CallerView, language: &Language) -> String {
     match caller.program.as_str() {
         "kubelet" => language.fill("kubelet on {0}", &[&caller.machine]),
         program => program.into(),
@@ -31,7 +31,7 @@ pub fn label(caller: &CallerView, language: &Language) -> String {
 pub fn callers(view: &ServerView) -> Vec<CallerView> {
     let mut all: Vec<CallerView> = Vec::new();
     for caller in view.callers.iter().filter(|caller| !caller.program.is_empty()) {
-        match all.iter_mut().find(|known| name(known) == name(caller)) {
+        match all.iter_mut().find(|known| caller_id(known) == caller_id(caller)) {
             Some(known) => {
                 known.requests += caller.requests;
                 known.last_us = known.last_us.max(caller.last_us);
@@ -40,16 +40,20 @@ pub fn callers(view: &ServerView) -> Vec<CallerView> {
             None => all.push(caller.clone()),
         }
     }
-    all.sort_by_cached_key(|it| (Writer::of(&it.program), it.program == "kube-probe", name(it)));
+    all.sort_by_cached_key(|it| {
+        (Writer::from_program(&it.program), it.program == "kube-probe", caller_id(it))
+    });
     all
 }
 
 /// The resources that a caller watches, as kubectl names them.
-pub fn watched(caller: &CallerView) -> Vec<String> {
+pub fn watched_resources(caller: &CallerView) -> Vec<String> {
     let resource = |prefix: &String| {
         let directory = prefix.strip_prefix(ROOT).unwrap_or(prefix);
         let last = directory.rsplit('/').next().unwrap_or_default();
-        alias(directory).unwrap_or(if last == "specs" { "services" } else { last }).to_string()
+        kubectl_name(directory)
+            .unwrap_or(if last == "specs" { "services" } else { last })
+            .to_string()
     };
     let mut resources: Vec<String> = caller.watches.iter().map(resource).collect();
     resources.sort();
@@ -58,7 +62,7 @@ pub fn watched(caller: &CallerView) -> Vec<String> {
 }
 
 /// The explanation of why a program does or does not connect to etcd. `{0}` is its name.
-pub fn why(name: &str) -> &'static str {
+pub fn explain_etcd_access(name: &str) -> &'static str {
     texts(match name {
         SERVER => {
             "The API server is the only Kubernetes component that connects to etcd. It authenticates, authorizes and \
@@ -81,8 +85,8 @@ pub fn why(name: &str) -> &'static str {
 }
 
 /// The SVG path from client `at` of `count` to the API server, in a box of 100 by 100.
-pub fn link(at: usize, count: usize) -> String {
-    let y = crate::num((at as f64 + 0.5) * 100.0 / count as f64);
+pub fn link_path(at: usize, count: usize) -> String {
+    let y = crate::format_coordinate((at as f64 + 0.5) * 100.0 / count as f64);
     format!("M0 {y}C55 {y} 45 50 100 50")
 }
 
@@ -108,7 +112,7 @@ mod tests {
             caller("kubectl", "node01"),
         ];
         let callers = callers(&ServerView { callers: all, ..ServerView::default() });
-        let names: Vec<String> = callers.iter().map(name).collect();
+        let names: Vec<String> = callers.iter().map(caller_id).collect();
         assert_eq!(names, ["kubectl", "kubelet controlplane", "kubelet node01"]);
         assert_eq!(callers[0].requests, 6);
     }
@@ -117,6 +121,6 @@ mod tests {
     fn watched_resources_have_the_names_that_kubectl_uses() {
         let watches = ["minions", "services/specs", "pods", "pods"].map(|it| format!("{ROOT}{it}"));
         let caller = CallerView { watches: watches.into(), ..CallerView::default() };
-        assert_eq!(watched(&caller), ["nodes", "pods", "services"]);
+        assert_eq!(watched_resources(&caller), ["nodes", "pods", "services"]);
     }
 }

@@ -1,7 +1,7 @@
 //! The state that links the key tree, the treemap and the value inspector: the keys, the filter,
 //! the open directories, the zoom and the selection.
 //!
-//! It does not know where the keys come from. A source feeds it with [`Explorer::replace`], or
+//! It does not know where the keys come from. A source feeds it with [`Explorer::replace_range`], or
 //! with [`Explorer::load_all`] if it is not limited to `/registry`.
 
 use super::ROOT;
@@ -68,7 +68,7 @@ pub enum Metric {
 }
 
 impl Metric {
-    pub fn of(self, totals: Totals) -> u64 {
+    pub fn value_in(self, totals: Totals) -> u64 {
         match self {
             Metric::Keys => totals.keys,
             Metric::Bytes => totals.bytes,
@@ -146,23 +146,23 @@ pub struct Explorer {
 
 impl Explorer {
     /// All keys, regardless of the filter.
-    pub fn all(&self) -> &KeyIndex {
+    pub fn all_keys(&self) -> &KeyIndex {
         &self.all
     }
 
     /// The keys that match the filter.
-    pub fn keys(&self) -> &KeyIndex {
+    pub fn matching_keys(&self) -> &KeyIndex {
         self.matches.as_ref().unwrap_or(&self.all)
     }
 
-    /// Replaces a range of keys, as [`KeyIndex::replace`] does. Call [`Explorer::refresh`] after
+    /// Replaces a range of keys, as [`KeyIndex::replace_range`] does. Call [`Explorer::refresh`] after
     /// the last range of an update.
-    pub fn replace(&mut self, from: &[u8], to: &[u8], entries: Vec<Entry>) {
+    pub fn replace_range(&mut self, from: &[u8], to: &[u8], entries: Vec<Entry>) {
         if let Some(matches) = &mut self.matches {
             let own = entries.iter().filter(|entry| is_match(entry, &self.filter));
-            matches.replace(from, to, own.cloned().collect());
+            matches.replace_range(from, to, own.cloned().collect());
         }
-        self.all.replace(from, to, entries);
+        self.all.replace_range(from, to, entries);
         self.rows.clear();
         self.map_version += 1;
     }
@@ -190,8 +190,8 @@ impl Explorer {
 
     /// Rebuilds the tree's rows, and leaves a directory that no longer has keys.
     pub fn refresh(&mut self) {
-        let root = self.keys().directory(self.root());
-        if self.keys().under(self.zoom()).is_empty() {
+        let root = self.matching_keys().directory(self.root());
+        if self.matching_keys().entries_with_prefix(self.zoomed_dir()).is_empty() {
             self.zoom_to(self.root());
         }
         let mut rows = Vec::new();
@@ -203,8 +203,10 @@ impl Explorer {
                 continue;
             };
             rows.push((child, stack.len()));
-            if child.is_directory && self.is_open(self.keys().path(child)) {
-                stack.push(self.keys().children(self.keys().path(child)).into_iter());
+            if child.is_directory && self.is_open(self.matching_keys().path(child)) {
+                stack.push(
+                    self.matching_keys().children(self.matching_keys().path(child)).into_iter(),
+                );
             }
         }
         self.rows = rows;
@@ -235,7 +237,7 @@ impl Explorer {
             Action::Toggle(node) => self.set_open(&node.path, !self.is_open(&node.path)),
             Action::Select(node) => {
                 let is_skipped = self.skipped.iter().any(|it| it.contains(&node));
-                if is_skipped || !node.path.starts_with(self.zoom()) {
+                if is_skipped || !node.path.starts_with(self.zoomed_dir()) {
                     self.zoom_to(self.root());
                 }
                 self.select(node);
@@ -267,7 +269,7 @@ impl Explorer {
 
     fn is_open(&self, path: &[u8]) -> bool {
         let toggled = self.toggled.iter().find(|(own, _)| own == path);
-        let are_few = |matches: &KeyIndex| matches.under(&[]).len() <= MATCHES_OPENED;
+        let are_few = |matches: &KeyIndex| matches.entries_with_prefix(&[]).len() <= MATCHES_OPENED;
         let by_default = || {
             path == self.root()
                 || path == ROOT.as_bytes()
@@ -287,7 +289,10 @@ impl Explorer {
 
     pub fn row(&self, at: usize) -> Option<Row> {
         let (child, level) = *self.rows.get(at)?;
-        let node = Node { path: self.keys().path(child).into(), is_directory: child.is_directory };
+        let node = Node {
+            path: self.matching_keys().path(child).into(),
+            is_directory: child.is_directory,
+        };
         let is_open = child.is_directory && self.is_open(&node.path);
         Some(Row { node, level, keys: child.keys, is_open })
     }
@@ -295,34 +300,36 @@ impl Explorer {
     /// The row of a node, or else the row that follows its place.
     pub fn row_of(&self, node: &Node) -> usize {
         let wanted = (node.path.as_slice(), !node.is_directory);
-        let at =
-            self.rows.partition_point(|(it, _)| (self.keys().path(*it), !it.is_directory) < wanted);
+        let at = self
+            .rows
+            .partition_point(|(it, _)| (self.matching_keys().path(*it), !it.is_directory) < wanted);
         at.min(self.rows.len().saturating_sub(1))
     }
 
     /// The directory that the treemap shows.
-    pub fn zoom(&self) -> &[u8] {
+    pub fn zoomed_dir(&self) -> &[u8] {
         self.zoom.as_ref().map_or(self.root(), |node| &node.path)
     }
 
     /// Whether the treemap shows only the contents of a merged tile.
-    pub fn is_partial(&self) -> bool {
+    pub fn is_in_merged_tile(&self) -> bool {
         !self.skipped.is_empty()
     }
 
     /// The directories from the root to the zoomed one.
     pub fn breadcrumb(&self) -> Vec<Node> {
-        let zoom = self.zoom();
+        let zoom = self.zoomed_dir();
         let ends = (self.root().len().max(1)..zoom.len()).filter(|at| zoom[*at] == b'/');
         let paths = std::iter::once(self.root()).chain(ends.map(|end| &zoom[..=end]));
         paths.map(Node::directory).collect()
     }
 
     /// The placeholders for the rest of the keys in a directory, such as `namespace` and `name`.
-    pub fn pattern(&self, directory: &[u8]) -> &'static [&'static str] {
+    pub fn key_placeholders(&self, directory: &[u8]) -> &'static [&'static str] {
         const PARTS: [&str; 3] = texts(["resource", "namespace", "name"]);
         const CLUSTER_SCOPED: [&str; 2] = texts(["resource", "name"]);
-        let first = self.all.under(directory).first().map(|it| &it.key[directory.len()..]);
+        let first =
+            self.all.entries_with_prefix(directory).first().map(|it| &it.key[directory.len()..]);
         let depth = first.map_or(0, |rest| rest.iter().filter(|byte| **byte == b'/').count());
         let below = String::from_utf8_lossy(directory.get(ROOT.len()..).unwrap_or_default());
         let is_group =
@@ -359,7 +366,7 @@ pub(super) mod tests {
         let mut entries: Vec<Entry> = paths.into_iter().map(entry).collect();
         entries.sort_by_key(|entry| entry.key.clone());
         let mut explorer = Explorer::default();
-        explorer.replace(ROOT.as_bytes(), b"/registry0", entries);
+        explorer.replace_range(ROOT.as_bytes(), b"/registry0", entries);
         explorer.refresh();
         explorer
     }
@@ -383,7 +390,7 @@ pub(super) mod tests {
         let names: Vec<String> = explorer.breadcrumb().iter().map(Node::name).collect();
         assert_eq!(names, ["registry", "pods", "a"]);
         explorer.reduce(Action::Select(Node::key(b"/registry/secrets/a/db")));
-        assert_eq!(explorer.zoom(), ROOT.as_bytes());
+        assert_eq!(explorer.zoomed_dir(), ROOT.as_bytes());
         assert!(rows(&explorer).ends_with("secrets:1 a:1 db:1 "));
     }
 
@@ -402,7 +409,7 @@ pub(super) mod tests {
             ["All keys", "/\"\"", "/app", "a", "/registry", "pods", "/top", "dir", "plain"]
         );
         assert_eq!(labels(explorer.breadcrumb()), ["All keys", "/app"]);
-        assert!(explorer.pattern(b"/app/").is_empty());
+        assert!(explorer.key_placeholders(b"/app/").is_empty());
     }
 
     #[test]
@@ -412,7 +419,7 @@ pub(super) mod tests {
         assert_eq!(rows(&explorer), "registry:1 secrets:1 a:1 db:1 ");
         let entries = ["/registry/pods/b/db", "/registry/pods/b/web"];
         let entries = entries.map(|key| Entry::new(key.as_bytes(), 1, 1, 2));
-        explorer.replace(b"/registry/pods/", b"/registry/pods0", entries.into());
+        explorer.replace_range(b"/registry/pods/", b"/registry/pods0", entries.into());
         explorer.refresh();
         assert_eq!(rows(&explorer), "registry:2 pods:1 b:1 db:1 secrets:1 a:1 db:1 ");
         explorer.reduce(Action::Filter("nodes".into()));
@@ -424,9 +431,9 @@ pub(super) mod tests {
     #[test]
     fn the_pattern_shows_whether_a_resource_has_namespaces() {
         let explorer = explorer(["minions/n1", "pods/a/x", "x.io/ovens/o"]);
-        assert_eq!(explorer.pattern(b"/registry/minions/"), ["name"]);
-        assert_eq!(explorer.pattern(b"/registry/pods/"), ["namespace", "name"]);
-        assert_eq!(explorer.pattern(b"/registry/x.io/"), ["resource", "name"]);
+        assert_eq!(explorer.key_placeholders(b"/registry/minions/"), ["name"]);
+        assert_eq!(explorer.key_placeholders(b"/registry/pods/"), ["namespace", "name"]);
+        assert_eq!(explorer.key_placeholders(b"/registry/x.io/"), ["resource", "name"]);
     }
 
     #[test]

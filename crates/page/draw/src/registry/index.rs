@@ -64,7 +64,7 @@ pub struct KeyIndex {
 impl KeyIndex {
     /// Replaces the keys from `from` up to, but not including, `to`. `entries` must be sorted and
     /// within that range.
-    pub fn replace(&mut self, from: &[u8], to: &[u8], entries: Vec<Entry>) {
+    pub fn replace_range(&mut self, from: &[u8], to: &[u8], entries: Vec<Entry>) {
         let start = self.position(from);
         let end = self.position(to).max(start);
         self.entries.splice(start..end, entries);
@@ -93,25 +93,25 @@ impl KeyIndex {
         self.entries.partition_point(|entry| *entry.key < *key)
     }
 
-    fn range(&self, prefix: &[u8]) -> Range<usize> {
+    fn prefix_range(&self, prefix: &[u8]) -> Range<usize> {
         let start = self.position(prefix);
         start..start + self.entries[start..].partition_point(|it| it.key.starts_with(prefix))
     }
 
     /// The keys with this prefix.
-    pub fn under(&self, prefix: &[u8]) -> &[Entry] {
-        &self.entries[self.range(prefix)]
+    pub fn entries_with_prefix(&self, prefix: &[u8]) -> &[Entry] {
+        &self.entries[self.prefix_range(prefix)]
     }
 
     /// The directory with this path, which may be empty.
     pub fn directory(&self, path: &[u8]) -> Child {
-        let range = self.range(path);
+        let range = self.prefix_range(path);
         Child { start: range.start, keys: range.len(), path_length: path.len(), is_directory: true }
     }
 
     /// The keys and directories directly in a directory, in key order.
     pub fn children(&self, directory: &[u8]) -> Vec<Child> {
-        let Range { mut start, end } = self.range(directory);
+        let Range { mut start, end } = self.prefix_range(directory);
         let (mut children, entries, from) = (Vec::new(), &self.entries[..end], directory.len());
         while start < end {
             let Entry { key, name_start, .. } = &entries[start];

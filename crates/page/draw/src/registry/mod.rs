@@ -17,7 +17,7 @@ pub mod writes;
 pub const ROOT: &str = "/registry/";
 
 /// Formats a count with a narrow no-break space between groups of digits, from 10 000 on.
-pub fn count(number: u64) -> String {
+pub fn format_count(number: u64) -> String {
     match number {
         0..10_000 => number.to_string(),
         10_000..1_000_000 => format!("{}\u{202f}{:03}", number / 1000, number % 1000),

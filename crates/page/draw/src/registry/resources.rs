@@ -6,7 +6,7 @@ use crate::texts;
 
 /// The parts of an object's key.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Object<'k> {
+pub struct ObjectKey<'k> {
     /// The resource's directory, such as `pods` or `services/specs`.
     pub resource: &'k str,
     /// Empty for a cluster-scoped object.
@@ -14,8 +14,8 @@ pub struct Object<'k> {
     pub name: &'k str,
 }
 
-impl Object<'_> {
-    pub fn of(key: &str) -> Object<'_> {
+impl ObjectKey<'_> {
+    pub fn parse(key: &str) -> ObjectKey<'_> {
         let path = key.strip_prefix(ROOT).unwrap_or(key);
         let (first, rest) = path.split_once('/').unwrap_or((path, ""));
         let (resource, rest) = match rest.split_once('/') {
@@ -25,7 +25,7 @@ impl Object<'_> {
             _ => (first, rest),
         };
         let (namespace, name) = rest.split_once('/').unwrap_or(("", rest));
-        Object { resource, namespace, name }
+        ObjectKey { resource, namespace, name }
     }
 }
 
@@ -36,7 +36,7 @@ pub fn has_subdirectories(directory: &str) -> bool {
 }
 
 /// The resource's name in kubectl, where the directory has another.
-pub fn alias(directory: &str) -> Option<&'static str> {
+pub fn kubectl_name(directory: &str) -> Option<&'static str> {
     match directory {
         "minions" => Some("nodes"),
         "controllers" => Some("replicationcontrollers"),
@@ -92,7 +92,7 @@ const CATEGORIES: [(Category, &str); 7] = [
 
 impl Category {
     /// The category of a key or directory.
-    pub fn of(path: &str) -> Category {
+    pub fn for_path(path: &str) -> Category {
         let first = path.strip_prefix(ROOT).and_then(|path| path.split('/').next());
         let first = first.unwrap_or_default();
         let known = CATEGORIES.iter().find(|(_, names)| names.split(' ').any(|it| it == first));
@@ -159,7 +159,7 @@ const NOTES: [(&str, &str); 19] = [
 ];
 
 /// The note for a directory or key, if it has one.
-pub fn note(key: &[u8]) -> Option<&'static str> {
+pub fn note_for_key(key: &[u8]) -> Option<&'static str> {
     let key = std::str::from_utf8(key).ok()?;
     if key == "compact_rev_key" {
         return Some(texts("The revision that the API server last compacted"));
@@ -184,7 +184,7 @@ mod tests {
             ("/registry/x.io/ovens/c", "x.io/ovens", "", "c"),
             ("compact_rev_key", "compact_rev_key", "", ""),
         ] {
-            assert_eq!(Object::of(key), Object { resource, namespace, name });
+            assert_eq!(ObjectKey::parse(key), ObjectKey { resource, namespace, name });
         }
     }
 
@@ -193,9 +193,9 @@ mod tests {
         for key in
             ["/registry/minions/", "/registry/services/specs/", "/registry/", "compact_rev_key"]
         {
-            assert!(note(key.as_bytes()).is_some(), "{key}");
+            assert!(note_for_key(key.as_bytes()).is_some(), "{key}");
         }
-        assert_eq!(note(b"/registry/stable.example.com/"), Some(CUSTOM));
+        assert_eq!(note_for_key(b"/registry/stable.example.com/"), Some(CUSTOM));
         for key in [
             "/registry/pods/",
             "/registry/minions/node01",
@@ -204,8 +204,8 @@ mod tests {
             "/minions/",
             "",
         ] {
-            assert_eq!(note(key.as_bytes()), None, "{key}");
+            assert_eq!(note_for_key(key.as_bytes()), None, "{key}");
         }
-        assert_eq!(note(b"/registry/\xff/"), None);
+        assert_eq!(note_for_key(b"/registry/\xff/"), None);
     }
 }

@@ -6,10 +6,10 @@
 
 use super::explorer::{Explorer, Metric, Node};
 use super::index::{Child, Totals};
-use super::resources::{Category, alias, has_subdirectories};
+use super::resources::{Category, has_subdirectories, kubectl_name};
 use super::squarify::{Area, layout};
-use super::{ROOT, count};
-use crate::{Language, plural, words};
+use super::{ROOT, format_count};
+use crate::{Language, plural, wording};
 
 /// The maximum number of tiles, and the pane area in square pixels that each one needs.
 const TILES_MAX: usize = 36;
@@ -28,11 +28,11 @@ const WORD_CHARS_MAX: usize = 34;
 /// Distances in pixels. They match the font sizes in `web/styles/later/registry.css`.
 const GAP: f64 = 3.0;
 pub const PADDING: f64 = 7.0;
-pub const LINE: f64 = 16.0;
+pub const LINE_HEIGHT: f64 = 16.0;
 
 /// The content of a tile.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Share {
+pub struct TileContent {
     /// `None` for the merged tile.
     pub node: Option<Node>,
     pub label: String,
@@ -44,19 +44,19 @@ pub struct Share {
 
 /// The children of the zoomed directory, before the layout.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Shares {
+pub struct TileCandidates {
     /// The candidates for a tile of their own, most important first.
-    first: Vec<Share>,
+    first: Vec<TileContent>,
     /// The number and weight of all children, and the largest weight among the other ones.
     children: usize,
     weight: u64,
     largest_other: u64,
     metric: Metric,
-    contents: Contents,
+    child_kind: ChildKind,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Contents {
+enum ChildKind {
     #[default]
     Resources,
     Namespaces,
@@ -67,7 +67,7 @@ enum Contents {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tile {
-    pub share: Share,
+    pub content: TileContent,
     pub x: f64,
     pub y: f64,
     pub width: f64,
@@ -79,8 +79,8 @@ pub struct Tile {
 }
 
 /// Aggregates the zoomed directory in one pass over its keys. Also returns its totals.
-pub fn shares(explorer: &Explorer) -> (Shares, Totals) {
-    let (keys, zoom, metric) = (explorer.keys(), explorer.zoom(), explorer.metric);
+pub fn aggregate_children(explorer: &Explorer) -> (TileCandidates, Totals) {
+    let (keys, zoom, metric) = (explorer.matching_keys(), explorer.zoomed_dir(), explorer.metric);
     let is_root = zoom == ROOT.as_bytes();
     let text = |child: Child| String::from_utf8_lossy(&keys.path(child)[zoom.len()..]);
     let mut children = keys.children(zoom);
@@ -110,7 +110,7 @@ pub fn shares(explorer: &Explorer) -> (Shares, Totals) {
     for child in &children {
         let weight = match metric {
             Metric::Keys => child.keys as u64,
-            _ => metric.of(keys.totals(*child)).max(1),
+            _ => metric.value_in(keys.totals(*child)).max(1),
         };
         let is_prominent = is_root && PROMINENT.contains(&text(*child).trim_end_matches('/'));
         let mut priority = if is_prominent { weight * PROMINENCE } else { weight };
@@ -131,7 +131,7 @@ pub fn shares(explorer: &Explorer) -> (Shares, Totals) {
     let share = |(_, weight, child): (u64, u64, Child)| {
         let (node, path) = (node(child), text(child));
         let name = node.name();
-        let label = match alias(&name).filter(|_| is_root) {
+        let label = match kubectl_name(&name).filter(|_| is_root) {
             Some(alias) => format!("{name} ({alias})"),
             None if is_root && path.starts_with("services/") => format!("services/{name}"),
             None if node.parent() == b"/" => format!("/{name}"),
@@ -139,100 +139,115 @@ pub fn shares(explorer: &Explorer) -> (Shares, Totals) {
         };
         let amount = match metric {
             // Every key would have the amount 1.
-            Metric::Keys if !child.is_directory => words::bytes(keys.totals(child).bytes),
-            _ => amount(metric, weight),
+            Metric::Keys if !child.is_directory => wording::format_bytes(keys.totals(child).bytes),
+            _ => format_amount(metric, weight),
         };
-        let category = Category::of(&String::from_utf8_lossy(&node.path));
-        Share { node: Some(node), label, category, amount, weight }
+        let category = Category::for_path(&String::from_utf8_lossy(&node.path));
+        TileContent { node: Some(node), label, category, amount, weight }
     };
-    let contents = match explorer.pattern(zoom).first().copied() {
-        Some("resource") => Contents::Resources,
-        Some("namespace") => Contents::Namespaces,
-        None if children.iter().any(|child| child.is_directory) => Contents::Prefixes,
-        _ => Contents::Keys,
+    let child_kind = match explorer.key_placeholders(zoom).first().copied() {
+        Some("resource") => ChildKind::Resources,
+        Some("namespace") => ChildKind::Namespaces,
+        None if children.iter().any(|child| child.is_directory) => ChildKind::Prefixes,
+        _ => ChildKind::Keys,
     };
     let first = first.into_iter().map(share).collect();
-    let (children, weight) = (children.len(), metric.of(totals));
-    (Shares { first, children, weight, largest_other, metric, contents }, totals)
+    let (children, weight) = (children.len(), metric.value_in(totals));
+    (TileCandidates { first, children, weight, largest_other, metric, child_kind }, totals)
 }
 
-fn amount(metric: Metric, weight: u64) -> String {
-    if metric == Metric::Bytes { words::bytes(weight) } else { count(weight) }
+fn format_amount(metric: Metric, weight: u64) -> String {
+    if metric == Metric::Bytes { wording::format_bytes(weight) } else { format_count(weight) }
 }
 
-impl Shares {
+impl TileCandidates {
     /// The first `own` children, and one share for all others.
-    fn merged(&self, own: usize, language: &Language) -> Vec<Share> {
+    fn merge_rest(&self, own: usize, language: &Language) -> Vec<TileContent> {
         let (shown, rest) = self.first.split_at(own);
         let mut shares = shown.to_vec();
         let others = (self.children - own) as u64;
         if others > 0 {
             let largest = rest.iter().map(|it| it.weight).fold(self.largest_other, u64::max);
             let are_smaller = shown.iter().all(|it| it.weight >= largest);
-            let text = match self.contents {
-                Contents::Resources if are_smaller => {
+            let text = match self.child_kind {
+                ChildKind::Resources if are_smaller => {
                     plural(others, "{0} smaller resource", "{0} smaller resources")
                 }
-                Contents::Resources => plural(others, "{0} other resource", "{0} other resources"),
-                Contents::Namespaces => plural(others, "{0} more namespace", "{0} more namespaces"),
-                Contents::Prefixes => plural(others, "{0} more prefix", "{0} more prefixes"),
-                Contents::Keys => plural(others, "{0} more key", "{0} more keys"),
+                ChildKind::Resources => plural(others, "{0} other resource", "{0} other resources"),
+                ChildKind::Namespaces => {
+                    plural(others, "{0} more namespace", "{0} more namespaces")
+                }
+                ChildKind::Prefixes => plural(others, "{0} more prefix", "{0} more prefixes"),
+                ChildKind::Keys => plural(others, "{0} more key", "{0} more keys"),
             };
             let weight = self.weight.saturating_sub(shown.iter().map(|it| it.weight).sum()).max(1);
-            let label = language.fill(text, &[&count(others)]);
-            let amount = match (self.metric, self.contents) {
-                (Metric::Keys, Contents::Keys) => String::new(),
+            let label = language.fill(text, &[&format_count(others)]);
+            let amount = match (self.metric, self.child_kind) {
+                (Metric::Keys, ChildKind::Keys) => String::new(),
                 (Metric::Keys, _) => {
-                    language.fill(plural(weight, "{0} key", "{0} keys"), &[&count(weight)])
+                    language.fill(plural(weight, "{0} key", "{0} keys"), &[&format_count(weight)])
                 }
-                (metric, _) => amount(metric, weight),
+                (metric, _) => format_amount(metric, weight),
             };
-            shares.push(Share { node: None, label, category: Category::Other, amount, weight });
+            shares.push(TileContent {
+                node: None,
+                label,
+                category: Category::Other,
+                amount,
+                weight,
+            });
         }
         shares
     }
 
     /// Lays the tiles out in a pane of that size.
-    pub fn tiles(&self, width: f64, height: f64, language: &Language) -> Vec<Tile> {
+    pub fn layout_tiles(&self, width: f64, height: f64, language: &Language) -> Vec<Tile> {
         if self.first.is_empty() || width < 1.0 || height < 1.0 {
             return Vec::new();
         }
         let size = (width + GAP, height + GAP);
-        let most = ((width * height / AREA_PER_TILE) as usize).clamp(1, self.first.len());
+        let tiles_max = ((width * height / AREA_PER_TILE) as usize).clamp(1, self.first.len());
         // Merging a single child would only hide its name.
-        let counts = (1..=most).rev().filter(|own| own + 1 != self.children);
+        let counts = (1..=tiles_max).rev().filter(|own| own + 1 != self.children);
         for own in counts {
-            if let Some(tiles) = fit(&self.merged(own, language), size, ENLARGEMENT_MAX) {
+            if let Some(tiles) = fit_labels(&self.merge_rest(own, language), size, ENLARGEMENT_MAX)
+            {
                 return tiles;
             }
         }
-        let shares = self.merged(if self.children == 2 { 2 } else { 1 }, language);
-        fit(&shares, size, 4.0).unwrap_or_else(|| {
+        let shares = self.merge_rest(if self.children == 2 { 2 } else { 1 }, language);
+        fit_labels(&shares, size, 4.0).unwrap_or_else(|| {
             let areas = layout(&vec![1.0; shares.len()], (0.0, 0.0, size.0, size.1));
-            shares.iter().zip(areas).map(|(share, area)| Label::of(share).tile(area)).collect()
+            shares
+                .iter()
+                .zip(areas)
+                .map(|(share, area)| Label::measure(share).to_tile(area))
+                .collect()
         })
     }
 }
 
 /// Enlarges tiles until every label fits. `None` if that needs more than `enlargement_max`.
-fn fit(shares: &[Share], size: (f64, f64), enlargement_max: f64) -> Option<Vec<Tile>> {
-    let labels: Vec<Label> = shares.iter().map(Label::of).collect();
+fn fit_labels(shares: &[TileContent], size: (f64, f64), enlargement_max: f64) -> Option<Vec<Tile>> {
+    let labels: Vec<Label> = shares.iter().map(Label::measure).collect();
     let whole = size.0 * size.1;
     let scale = whole / shares.iter().map(|it| it.weight as f64).sum::<f64>();
-    let mut ascending: Vec<(usize, &Share)> = shares.iter().enumerate().collect();
+    let mut ascending: Vec<(usize, &TileContent)> = shares.iter().enumerate().collect();
     ascending.sort_by_key(|(_, share)| share.weight);
     for aspect in ASPECTS {
-        let start = |label: &Label| (label.share.weight as f64 * scale).max(label.area());
+        let start = |label: &Label| (label.content.weight as f64 * scale).max(label.area_min());
         let mut weights: Vec<f64> = labels.iter().map(start).collect();
-        while keep_order(&mut weights, &ascending) <= whole * (1.0 + enlargement_max) {
-            let areas = by_category(shares, &weights, size, aspect);
+        while preserve_area_order(&mut weights, &ascending) <= whole * (1.0 + enlargement_max) {
+            let areas = layout_by_category(shares, &weights, size, aspect);
             let mut all_fit = true;
             for at in (0..labels.len()).filter(|at| !labels[*at].fits(areas[*at])) {
                 weights[at] *= 1.2;
                 all_fit = false;
             }
             if all_fit {
-                return Some(labels.iter().zip(areas).map(|(label, it)| label.tile(it)).collect());
+                return Some(
+                    labels.iter().zip(areas).map(|(label, it)| label.to_tile(it)).collect(),
+                );
             }
         }
     }
@@ -240,7 +255,7 @@ fn fit(shares: &[Share], size: (f64, f64), enlargement_max: f64) -> Option<Vec<T
 }
 
 /// Raises each area to that of the largest tile with a lower weight, and returns their sum.
-fn keep_order(areas: &mut [f64], ascending: &[(usize, &Share)]) -> f64 {
+fn preserve_area_order(areas: &mut [f64], ascending: &[(usize, &TileContent)]) -> f64 {
     let mut largest: f64 = 0.0;
     for equals in ascending.chunk_by(|a, b| a.1.weight == b.1.weight) {
         let floor = largest;
@@ -253,7 +268,12 @@ fn keep_order(areas: &mut [f64], ascending: &[(usize, &Share)]) -> f64 {
 }
 
 /// Lays out the categories, then the tiles in each.
-fn by_category(shares: &[Share], weights: &[f64], size: (f64, f64), aspect: f64) -> Vec<Area> {
+fn layout_by_category(
+    shares: &[TileContent],
+    weights: &[f64],
+    size: (f64, f64),
+    aspect: f64,
+) -> Vec<Area> {
     let mut order: Vec<usize> = (0..shares.len()).collect();
     order.sort_by(|a, b| {
         shares[*a].category.cmp(&shares[*b].category).then(weights[*b].total_cmp(&weights[*a]))
@@ -276,7 +296,7 @@ fn by_category(shares: &[Share], weights: &[f64], size: (f64, f64), aspect: f64)
 
 /// A tile's text, measured.
 struct Label<'s> {
-    share: &'s Share,
+    content: &'s TileContent,
     /// The parts between possible line breaks, with their widths.
     words: Vec<(&'s str, f64)>,
     width: f64,
@@ -284,9 +304,9 @@ struct Label<'s> {
 }
 
 impl<'s> Label<'s> {
-    fn of(share: &'s Share) -> Label<'s> {
+    fn measure(content: &'s TileContent) -> Label<'s> {
         let mut words = Vec::new();
-        for mut word in share.label.split_inclusive(['-', '/', '.', ' ', ':']) {
+        for mut word in content.label.split_inclusive(['-', '/', '.', ' ', ':']) {
             while !word.is_empty() {
                 let end = word.char_indices().nth(WORD_CHARS_MAX).map_or(word.len(), |it| it.0);
                 words.push((&word[..end], text_width(&word[..end])));
@@ -294,12 +314,12 @@ impl<'s> Label<'s> {
             }
         }
         let width = words.iter().map(|word| word.1).sum();
-        Label { share, words, width, amount_width: text_width(&share.amount) }
+        Label { content, words, width, amount_width: text_width(&content.amount) }
     }
 
     /// The least area that the text can fit in.
-    fn area(&self) -> f64 {
-        (self.width + self.amount_width + 3.0 * PADDING + GAP) * (LINE + 2.0 * PADDING + GAP)
+    fn area_min(&self) -> f64 {
+        (self.width + self.amount_width + 3.0 * PADDING + GAP) * (LINE_HEIGHT + 2.0 * PADDING + GAP)
     }
 
     /// The number of words on each line.
@@ -320,31 +340,31 @@ impl<'s> Label<'s> {
     fn fits_stacked(&self, (width, height): (f64, f64)) -> bool {
         self.amount_width <= width
             && self.words.iter().all(|word| word.1 <= width)
-            && (self.wrap(width).len() + 1) as f64 * LINE <= height
+            && (self.wrap(width).len() + 1) as f64 * LINE_HEIGHT <= height
     }
 
     fn fits(&self, area: Area) -> bool {
-        let (width, height) = inner(area);
-        LINE <= height && self.width + PADDING + self.amount_width <= width
+        let (width, height) = inner_size(area);
+        LINE_HEIGHT <= height && self.width + PADDING + self.amount_width <= width
             || self.fits_stacked((width, height))
     }
 
-    fn tile(&self, area: Area) -> Tile {
+    fn to_tile(&self, area: Area) -> Tile {
         let mut words = self.words.iter().map(|word| word.0);
         let lines: Vec<String> = self
-            .wrap(inner(area).0)
+            .wrap(inner_size(area).0)
             .into_iter()
             .map(|count| words.by_ref().take(count).collect())
             .collect();
-        let is_inline = lines.len() == 1 && !self.fits_stacked(inner(area));
+        let is_inline = lines.len() == 1 && !self.fits_stacked(inner_size(area));
         let (x, y, width, height) = area;
         let (width, height) = ((width - GAP).max(0.0), (height - GAP).max(0.0));
-        Tile { share: self.share.clone(), x, y, width, height, lines, is_inline }
+        Tile { content: self.content.clone(), x, y, width, height, lines, is_inline }
     }
 }
 
 /// The space for text in a tile. A line's own leading is part of the vertical padding.
-fn inner((_, _, width, height): Area) -> (f64, f64) {
+fn inner_size((_, _, width, height): Area) -> (f64, f64) {
     (width - GAP - 2.0 * PADDING, height - GAP - 1.5 * PADDING)
 }
 
@@ -396,7 +416,7 @@ mod tests {
     }
 
     fn tiles(explorer: &Explorer, size: (f64, f64)) -> Vec<Tile> {
-        shares(explorer).0.tiles(size.0, size.1, &Language::ENGLISH)
+        aggregate_children(explorer).0.layout_tiles(size.0, size.1, &Language::ENGLISH)
     }
 
     #[test]
@@ -414,14 +434,14 @@ mod tests {
                 ] {
                     let tiles = tiles(&explorer, size);
                     for tile in &tiles {
-                        let what = format!("{tile:?} in {size:?}");
-                        assert_eq!(tile.lines.concat(), tile.share.label);
+                        let case = format!("{tile:?} in {size:?}");
+                        assert_eq!(tile.lines.concat(), tile.content.label);
                         assert!(
                             tile.lines.iter().all(|it| text_width(it) + PADDING < tile.width),
-                            "{what}"
+                            "{case}"
                         );
                         let lines = tile.lines.len() + usize::from(!tile.is_inline);
-                        assert!(lines as f64 * LINE + PADDING <= tile.height, "{what}");
+                        assert!(lines as f64 * LINE_HEIGHT + PADDING <= tile.height, "{case}");
                         assert!(
                             tile.x + tile.width < size.0 + 0.01
                                 && tile.y + tile.height < size.1 + 0.01
@@ -429,10 +449,13 @@ mod tests {
                     }
                     let area = |tile: &Tile| (tile.width + GAP) * (tile.height + GAP);
                     for (a, b) in tiles.iter().flat_map(|a| tiles.iter().map(move |b| (a, b))) {
-                        assert!(a.share.weight <= b.share.weight || area(a) + 0.01 > area(b));
+                        assert!(a.content.weight <= b.content.weight || area(a) + 0.01 > area(b));
                     }
-                    let keys: u64 = tiles.iter().map(|tile| tile.share.weight).sum();
-                    assert_eq!(keys, explorer.keys().under(zoom.as_bytes()).len() as u64);
+                    let keys: u64 = tiles.iter().map(|tile| tile.content.weight).sum();
+                    assert_eq!(
+                        keys,
+                        explorer.matching_keys().entries_with_prefix(zoom.as_bytes()).len() as u64
+                    );
                 }
             }
         }
@@ -444,14 +467,14 @@ mod tests {
         let mut labels = Vec::new();
         loop {
             let tiles = tiles(&explorer, (380.0, 200.0));
-            let own: Vec<Node> = tiles.iter().filter_map(|it| it.share.node.clone()).collect();
-            labels.extend(tiles[..own.len()].iter().map(|tile| tile.share.label.clone()));
+            let own: Vec<Node> = tiles.iter().filter_map(|it| it.content.node.clone()).collect();
+            labels.extend(tiles[..own.len()].iter().map(|tile| tile.content.label.clone()));
             if own.len() == tiles.len() {
                 break;
             }
             explorer.reduce(Action::ZoomPast(own));
         }
-        assert!(explorer.is_partial());
+        assert!(explorer.is_in_merged_tile());
         assert_eq!(labels.len(), 15, "{labels:?}");
         for label in ["minions (nodes)", "services/specs", "apiservices"] {
             assert!(labels.contains(&label.to_string()), "{labels:?}");

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use frame::kubernetes::{DecodedValue, Piece};
+use frame::kubernetes::{DecodedValue, ValueSegment};
 
 /// The bytes in one row of the dump. `web/styles/later/registry.css` wraps at the same number.
 pub const ROW_BYTES: usize = 8;
@@ -25,11 +25,11 @@ pub enum Encoding {
     Unknown,
 }
 
-pub fn encoding(value: &[u8], decoded: &DecodedValue) -> Encoding {
-    match decoded.pieces.first() {
-        Some((Piece::Magic, _)) => Encoding::Protobuf,
-        Some((Piece::Object, _)) => Encoding::Json,
-        Some((Piece::Cipher, length)) => {
+pub fn detect_encoding(value: &[u8], decoded: &DecodedValue) -> Encoding {
+    match decoded.segments.first() {
+        Some((ValueSegment::Magic, _)) => Encoding::Protobuf,
+        Some((ValueSegment::Object, _)) => Encoding::Json,
+        Some((ValueSegment::Cipher, length)) => {
             let prefix = String::from_utf8_lossy(value.get(..*length as usize).unwrap_or_default());
             let part = |at| prefix.split(':').nth(at).unwrap_or_default().to_string();
             Encoding::Encrypted { provider: part(2), key: part(4) }
@@ -43,23 +43,26 @@ pub fn is_secret(decoded: &DecodedValue) -> bool {
 }
 
 /// The positions of the values in the `data` of a Secret that is stored as protobuf.
-pub fn secret_values(value: &[u8], decoded: &DecodedValue) -> Vec<Range<usize>> {
+pub fn secret_value_ranges(value: &[u8], decoded: &DecodedValue) -> Vec<Range<usize>> {
     // `Secret.data` is field 2. Each of its map entries has the value in field 2.
     const DATA: usize = 2;
     const VALUE: usize = 2;
-    if !is_secret(decoded) || encoding(value, decoded) != Encoding::Protobuf {
+    if !is_secret(decoded) || detect_encoding(value, decoded) != Encoding::Protobuf {
         return Vec::new();
     }
-    let before = decoded.pieces.iter().take_while(|(piece, _)| *piece != Piece::Object);
+    let before = decoded.segments.iter().take_while(|(piece, _)| *piece != ValueSegment::Object);
     let start: usize = before.map(|(_, length)| *length as usize).sum();
-    let object = decoded.pieces.iter().find(|(piece, _)| *piece == Piece::Object);
+    let object = decoded.segments.iter().find(|(piece, _)| *piece == ValueSegment::Object);
     let object = start..start + object.map_or(0, |(_, length)| *length as usize);
-    let entries = fields(value, object, DATA).into_iter();
-    entries.flat_map(|entry| fields(value, entry, VALUE)).filter(|it| !it.is_empty()).collect()
+    let entries = protobuf_field_ranges(value, object, DATA).into_iter();
+    entries
+        .flat_map(|entry| protobuf_field_ranges(value, entry, VALUE))
+        .filter(|it| !it.is_empty())
+        .collect()
 }
 
 /// The contents of the length-delimited fields with this number in a protobuf message.
-fn fields(bytes: &[u8], message: Range<usize>, number: usize) -> Vec<Range<usize>> {
+fn protobuf_field_ranges(bytes: &[u8], message: Range<usize>, number: usize) -> Vec<Range<usize>> {
     let bytes = bytes.get(..message.end).unwrap_or_default();
     let varint = |at: &mut usize| {
         let length = bytes.get(*at..)?.iter().take(4).position(|byte| *byte < 0x80)? + 1;
@@ -81,7 +84,7 @@ fn fields(bytes: &[u8], message: Range<usize>, number: usize) -> Vec<Range<usize
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mark {
+pub enum ByteHighlight {
     None,
     /// `k8s\0`, or the prefix of an encrypted value.
     Magic,
@@ -91,31 +94,31 @@ pub enum Mark {
 
 /// Consecutive rows of a dump. Each column is one text that the page wraps.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Section {
+pub struct DumpSection {
     pub is_folded: bool,
     /// Four characters for each row.
     pub offsets: String,
     /// Runs of bytes: their mark, three characters for each in hex, and one for each as text.
-    pub runs: Vec<(Mark, String, String)>,
+    pub runs: Vec<(ByteHighlight, String, String)>,
 }
 
 /// The hex dump. With `folds`, the metadata between the first rows and a Secret's first value is a
 /// folded section.
-pub fn dump(value: &[u8], decoded: &DecodedValue, folds: bool) -> Vec<Section> {
-    let secrets = secret_values(value, decoded);
-    let (magic, rest) = match decoded.pieces.first() {
-        Some((Piece::Magic, length)) => (*length as usize, Mark::None),
-        Some((Piece::Cipher, length)) => (*length as usize, Mark::Ciphertext),
-        _ => (0, Mark::None),
+pub fn hex_dump(value: &[u8], decoded: &DecodedValue, folds: bool) -> Vec<DumpSection> {
+    let secrets = secret_value_ranges(value, decoded);
+    let (magic, rest) = match decoded.segments.first() {
+        Some((ValueSegment::Magic, length)) => (*length as usize, ByteHighlight::None),
+        Some((ValueSegment::Cipher, length)) => (*length as usize, ByteHighlight::Ciphertext),
+        _ => (0, ByteHighlight::None),
     };
     let mark = |at: usize| match at {
-        _ if at < magic => Mark::Magic,
-        _ if secrets.iter().any(|secret| secret.contains(&at)) => Mark::Secret,
+        _ if at < magic => ByteHighlight::Magic,
+        _ if secrets.iter().any(|secret| secret.contains(&at)) => ByteHighlight::Secret,
         _ => rest,
     };
     let section = |range: Range<usize>, is_folded| {
         let offsets = range.clone().step_by(ROW_BYTES).map(|at| format!("{at:04x}")).collect();
-        let mut runs: Vec<(Mark, String, String)> = Vec::new();
+        let mut runs: Vec<(ByteHighlight, String, String)> = Vec::new();
         for at in range {
             if runs.last().is_none_or(|run| run.0 != mark(at)) {
                 runs.push((mark(at), String::new(), String::new()));
@@ -127,7 +130,7 @@ pub fn dump(value: &[u8], decoded: &DecodedValue, folds: bool) -> Vec<Section> {
                 text.push(if matches!(byte, b' '..=b'~') { byte.into() } else { '\u{b7}' });
             }
         }
-        Section { is_folded, offsets, runs }
+        DumpSection { is_folded, offsets, runs }
     };
     let (head, end) = (HEAD_ROWS * ROW_BYTES, value.len().min(DUMP_MAX));
     // Resume one row above the value, which ends its own row if it fits in one.
@@ -151,18 +154,23 @@ mod tests {
         // The metadata also contains the password, which is not a value of `data`.
         value.extend(b"s3cr3t".iter().chain(&[0; 134]));
         value.extend(b"\x12\x12\x0a\x08password\x12\x06s3cr3t\x1a\x06Opaque\x28\x01");
-        let pieces = vec![(Piece::Magic, 4), (Piece::Object, value.len() as u32 - 4)];
-        (value, DecodedValue { pieces, yaml: "kind: Secret\n".into(), why: String::new() })
+        let segments =
+            vec![(ValueSegment::Magic, 4), (ValueSegment::Object, value.len() as u32 - 4)];
+        (value, DecodedValue { segments, yaml: "kind: Secret\n".into(), error: String::new() })
     }
 
     #[test]
     fn the_dump_marks_the_magic_number_and_the_values_of_a_secret() {
         let (value, decoded) = secret();
-        let sections = dump(&value, &decoded, true);
+        let sections = hex_dump(&value, &decoded, true);
         let runs = || sections.iter().flat_map(|section| &section.runs);
-        let marked = runs().filter(|run| run.0 != Mark::None).map(|run| (run.0, run.1.as_str()));
+        let marked =
+            runs().filter(|run| run.0 != ByteHighlight::None).map(|run| (run.0, run.1.as_str()));
         let marked: Vec<_> = marked.collect();
-        assert_eq!(marked, [(Mark::Magic, "6b 38 73 00 "), (Mark::Secret, "73 33 63 72 33 74 ")]);
+        assert_eq!(
+            marked,
+            [(ByteHighlight::Magic, "6b 38 73 00 "), (ByteHighlight::Secret, "73 33 63 72 33 74 ")]
+        );
         assert_eq!(runs().map(|run| run.2.chars().count()).sum::<usize>(), value.len());
         assert!(sections[1].is_folded);
         assert_eq!(sections[2].runs[0].2, "password\u{b7}\u{b7}");
@@ -172,19 +180,21 @@ mod tests {
     fn a_truncated_secret_marks_nothing_beyond_its_end() {
         let (value, mut decoded) = secret();
         for length in 4..value.len() {
-            decoded.pieces[1].1 = length as u32 - 4;
-            assert!(secret_values(&value[..length], &decoded).iter().all(|it| it.end <= length));
-            dump(&value[..length], &decoded, true);
+            decoded.segments[1].1 = length as u32 - 4;
+            assert!(
+                secret_value_ranges(&value[..length], &decoded).iter().all(|it| it.end <= length)
+            );
+            hex_dump(&value[..length], &decoded, true);
         }
     }
 
     #[test]
     fn an_encrypted_value_names_its_provider_and_key() {
         let decoded = DecodedValue {
-            pieces: vec![(Piece::Cipher, 23), (Piece::Sealed, 1)],
+            segments: vec![(ValueSegment::Cipher, 23), (ValueSegment::Ciphertext, 1)],
             ..DecodedValue::default()
         };
-        let found = encoding(b"k8s:enc:aescbc:v1:key1:\x01", &decoded);
+        let found = detect_encoding(b"k8s:enc:aescbc:v1:key1:\x01", &decoded);
         assert_eq!(found, Encoding::Encrypted { provider: "aescbc".into(), key: "key1".into() });
     }
 }

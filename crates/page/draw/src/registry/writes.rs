@@ -19,7 +19,7 @@ pub enum Writer {
 }
 
 impl Writer {
-    pub fn of(program: &str) -> Writer {
+    pub fn from_program(program: &str) -> Writer {
         match program {
             "kube-controller-manager" => Writer::Controller,
             "kube-scheduler" => Writer::Scheduler,
@@ -94,7 +94,7 @@ pub fn is_lease(key: &str) -> bool {
 }
 
 /// Merges the views of several API servers. Each sees the others' writes but not who made them.
-pub fn joined(all: Vec<ServerView>) -> ServerView {
+pub fn merge_views(all: Vec<ServerView>) -> ServerView {
     let mut joined = ServerView::default();
     for view in all {
         joined.callers.extend(view.callers);
@@ -110,10 +110,11 @@ pub fn joined(all: Vec<ServerView>) -> ServerView {
 
 /// The programs whose watches cover the key.
 pub fn watchers(view: &ServerView, key: &str, language: &Language) -> Vec<String> {
-    let hears =
+    let watches_key =
         |prefix: &String| key.strip_prefix(prefix.as_str()).is_some_and(|it| it.starts_with('/'));
-    let callers = view.callers.iter().filter(|caller| caller.watches.iter().any(hears));
-    let mut labels: Vec<String> = callers.map(|it| super::clients::label(it, language)).collect();
+    let callers = view.callers.iter().filter(|caller| caller.watches.iter().any(watches_key));
+    let mut labels: Vec<String> =
+        callers.map(|it| super::clients::caller_label(it, language)).collect();
     labels.sort();
     labels.dedup();
     labels
@@ -160,9 +161,9 @@ mod tests {
             ..ServerView::default()
         };
         for views in [vec![one.clone(), other.clone()], vec![other, one]] {
-            let joined = joined(views);
-            let told = joined.writes.iter().map(|it| (it.revision, it.program.as_str()));
-            assert_eq!(told.collect::<Vec<_>>(), [(5, "kubectl"), (6, "kubelet"), (7, "")]);
+            let joined = merge_views(views);
+            let writers = joined.writes.iter().map(|it| (it.revision, it.program.as_str()));
+            assert_eq!(writers.collect::<Vec<_>>(), [(5, "kubectl"), (6, "kubelet"), (7, "")]);
         }
     }
 

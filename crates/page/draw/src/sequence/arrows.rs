@@ -3,13 +3,13 @@
 use super::labels::Labels;
 use super::lanes::{BAND_HEIGHT, has_band, partition_ys};
 use super::{Arrow, Grid};
-use crate::place::{Cell, Point, cross, path};
-use crate::{Language, outline, plural, words};
+use crate::geometry::{Point, Rect, cross_path, polyline_path};
+use crate::{Language, path_item, plural, wording};
 use frame::{MessageKind as K, Micros};
 use timeline::sequence::{Message, Sequence};
 
 /// The sequence's messages, each with the number of equal ones that were sent at the same instant.
-pub(super) fn distinct(sequence: &Sequence) -> Vec<(&Message, u32)> {
+pub(super) fn distinct_messages(sequence: &Sequence) -> Vec<(&Message, u32)> {
     let mut distinct: Vec<(&Message, u32)> = Vec::new();
     for message in &sequence.messages {
         let key = |it: &Message| (it.from, it.to, it.kind, it.is_rejected, it.is_streamed);
@@ -29,28 +29,34 @@ pub(super) fn draw(grid: &Grid, messages: &[(&Message, u32)], labels: &mut Label
     let mut drawn: Vec<(&Message, Point, Point)> = Vec::new();
     let mut arrows = Vec::new();
     for &(message, count) in visible {
-        let Some((left, right)) = span(grid, message, messages) else { continue };
-        let (from, to) = ends(grid, message, left, right);
+        let Some((left, right)) = x_range(grid, message, messages) else { continue };
+        let (from, to) = endpoints(grid, message, left, right);
         let Style { tone, .. } = style(message);
         let has_arrived = message.arrives_us <= grid.sequence.end_us;
-        let line = path(&[from, to], false);
+        let line = polyline_path(&[from, to], false);
         let mut items =
-            vec![outline("target", line.clone()), outline(format!("shaft {tone}"), line)];
+            vec![path_item("target", line.clone()), path_item(format!("shaft {tone}"), line)];
         items.push(match message.is_lost && has_arrived {
-            true => outline("lost", cross(to, if message.kind.is_heartbeat() { 2.5 } else { 3.5 })),
-            false => outline(format!("head {tone}"), head(from, to, message.kind.is_heartbeat())),
+            true => path_item(
+                "lost",
+                cross_path(to, if message.kind.is_heartbeat() { 2.5 } else { 3.5 }),
+            ),
+            false => path_item(
+                format!("head {tone}"),
+                arrowhead_path(from, to, message.kind.is_heartbeat()),
+            ),
         });
-        labels.avoid(from, to, if message.kind.is_heartbeat() { 1 } else { 3 });
+        labels.avoid_line(from, to, if message.kind.is_heartbeat() { 1 } else { 3 });
         if message.is_lost {
-            labels.avoid_area(Cell { x: to.x - 3.0, y: to.y - 3.0, width: 6.0, height: 6.0 });
+            labels.avoid_area(Rect { x: to.x - 3.0, y: to.y - 3.0, width: 6.0, height: 6.0 });
         }
         drawn.push((message, from, to));
         let sent_us = &message.sent_us;
         let number = drawn.iter().rev().take_while(|it| it.0.sent_us == *sent_us).count();
         arrows.push(Arrow {
             id: format!("{sent_us}-{number}"),
-            name: name(message, grid.language),
-            details: details(grid, message, count),
+            name: message_name(message, grid.language),
+            details: describe_message(grid, message, count),
             time_us: if has_arrived { message.arrives_us } else { *sent_us },
             is_lost: message.is_lost,
             items,
@@ -62,8 +68,8 @@ pub(super) fn draw(grid: &Grid, messages: &[(&Message, u32)], labels: &mut Label
 
 /// The positions of a message's sending and arrival. An idle stretch has room for two rounds of
 /// heartbeats without their responses, and spreads them out evenly.
-fn span(grid: &Grid, message: &Message, all: &[(&Message, u32)]) -> Option<(f64, f64)> {
-    let stretch = grid.axis.stretch_at(message.sent_us);
+fn x_range(grid: &Grid, message: &Message, all: &[(&Message, u32)]) -> Option<(f64, f64)> {
+    let stretch = grid.axis.interval_at(message.sent_us);
     if !stretch.is_idle {
         let (left, right) = (grid.axis.x(message.sent_us), grid.axis.x(message.arrives_us));
         // A heartbeat that only coincides with other events has no stretch of its own.
@@ -81,7 +87,7 @@ fn span(grid: &Grid, message: &Message, all: &[(&Message, u32)]) -> Option<(f64,
 }
 
 /// The ends of an arrow. It stops at a lane's band, at a partition, or where it is at the present.
-fn ends(grid: &Grid, message: &Message, left: f64, right: f64) -> (Point, Point) {
+fn endpoints(grid: &Grid, message: &Message, left: f64, right: f64) -> (Point, Point) {
     let Message { from, to, sent_us, arrives_us, .. } = *message;
     let sign = (grid.y(to) - grid.y(from)).signum();
     let clearance = |lane, time_us: Micros| {
@@ -93,14 +99,14 @@ fn ends(grid: &Grid, message: &Message, left: f64, right: f64) -> (Point, Point)
     let end_y = grid.y(to) - sign * clearance(to, arrives_us);
     let at = |y: f64| Point { x: left + (right - left) * (y - start.y) / (end_y - start.y), y };
     if arrives_us > grid.sequence.end_us {
-        let flown = (grid.sequence.end_us - sent_us) as f64 / (arrives_us - sent_us) as f64;
-        let y = start.y + (end_y - start.y) * flown.max(0.3);
+        let progress = (grid.sequence.end_us - sent_us) as f64 / (arrives_us - sent_us) as f64;
+        let y = start.y + (end_y - start.y) * progress.max(0.3);
         return (start, Point { x: right.max(left + 6.0), y });
     }
     if !message.is_lost {
         return (start, at(end_y));
     }
-    let blocked = grid.sequence.blocked_at(arrives_us.saturating_sub(1));
+    let blocked = grid.sequence.blocked_links_at(arrives_us.saturating_sub(1));
     let bands = if blocked.contains(&(from, to)) { partition_ys(grid, blocked) } else { vec![] };
     let on_the_way = bands.into_iter().filter(|y| (y - start.y) * (y - end_y) < 0.0);
     let first = on_the_way.min_by(|one, other| (one * sign).total_cmp(&(other * sign)));
@@ -109,16 +115,16 @@ fn ends(grid: &Grid, message: &Message, left: f64, right: f64) -> (Point, Point)
     (start, on_partition.unwrap_or_else(|| at(end_y - sign * (grid.pitch * 0.2).min(9.0))))
 }
 
-fn head(from: Point, to: Point, is_small: bool) -> String {
+fn arrowhead_path(from: Point, to: Point, is_small: bool) -> String {
     let size = if is_small { 4.5 } else { 7.0 } / from.distance(to).max(1.0);
     let (x, y) = ((to.x - from.x) * size, (to.y - from.y) * size);
     let corner = |side: f64| Point { x: to.x - x + side * y, y: to.y - y - side * x };
-    path(&[to, corner(0.42), corner(-0.42)], true)
+    polyline_path(&[to, corner(0.42), corner(-0.42)], true)
 }
 
 /// Gives one label to the messages of the same name that were sent at the same instant.
 fn add_labels(grid: &Grid, drawn: &[(&Message, Point, Point)], labels: &mut Labels) {
-    let key = |it: &Message| (it.sent_us, name(it, grid.language));
+    let key = |it: &Message| (it.sent_us, message_name(it, grid.language));
     let mut has_heartbeat = false;
     for (at, (message, ..)) in drawn.iter().enumerate() {
         let (own, Style { tone, rank }) = (key(message), style(message));
@@ -182,7 +188,7 @@ fn style(message: &Message) -> Style {
     Style { tone, rank }
 }
 
-fn name(message: &Message, language: &Language) -> String {
+fn message_name(message: &Message, language: &Language) -> String {
     let name = match message.kind {
         K::PreVoteReply | K::VoteReply if message.is_rejected => language.say("refused"),
         K::PreVoteReply | K::VoteReply => language.say("granted"),
@@ -219,22 +225,22 @@ fn full_name(message: &Message, language: &Language) -> String {
     if is_response { language.fill("{0} response", &[&request]) } else { request.into() }
 }
 
-fn details(grid: &Grid, message: &Message, count: u32) -> String {
+fn describe_message(grid: &Grid, message: &Message, count: u32) -> String {
     let Message { term, index, entries, .. } = message;
     let language = grid.language;
-    let (from, to) = (grid.name(message.from), grid.name(message.to));
+    let (from, to) = (grid.lane_name(message.from), grid.lane_name(message.to));
     let mut facts = vec![format!("{from} \u{2192} {to}: {}", full_name(message, language))];
     match message.kind {
         K::Call if !message.key.is_empty() => facts.push(language.fill("key {0}", &[&message.key])),
         K::Reply if message.is_streamed => {}
-        K::PreVoteReply | K::VoteReply | K::Reply => facts.push(name(message, language)),
+        K::PreVoteReply | K::VoteReply | K::Reply => facts.push(message_name(message, language)),
         K::PreVote | K::Vote => facts.push(language.fill("last index {0}", &[index])),
         K::Append if *entries == 0 => facts.push(language.say("only the commit index").into()),
         K::Append => facts.push(language.fill(
             plural((*entries).into(), "{0} entry after index {1}", "{0} entries after index {1}"),
             &[entries, index],
         )),
-        K::AppendReply if message.is_rejected => facts.push(name(message, language)),
+        K::AppendReply if message.is_rejected => facts.push(message_name(message, language)),
         K::AppendReply => facts.push(language.fill("has index {0}", &[index])),
         _ => {}
     }
@@ -244,7 +250,7 @@ fn details(grid: &Grid, message: &Message, count: u32) -> String {
     if count > 1 {
         facts.push(language.fill("{0} such messages", &[&count]));
     }
-    facts.push(language.fill("sent at {0}", &[&words::time(message.sent_us)]));
+    facts.push(language.fill("sent at {0}", &[&wording::format_time(message.sent_us)]));
     if message.is_lost {
         facts.push(language.say("not delivered").into());
     }

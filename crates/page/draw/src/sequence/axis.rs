@@ -2,7 +2,7 @@
 //! election timeout more than a second, so idle stretches are compressed to a fixed width.
 
 use frame::{MessageKind, Micros, Role};
-use timeline::sequence::{Message, Process, Sequence};
+use timeline::sequence::{Message, ProcessState, Sequence};
 
 /// A longer time without any event is an idle stretch.
 const IDLE_US_MIN: Micros = 30_000;
@@ -16,7 +16,7 @@ const STRETCH_MAX: f64 = 2.5;
 
 /// The time between two consecutive events.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Stretch {
+pub(super) struct Interval {
     pub(super) start_us: Micros,
     pub(super) end_us: Micros,
     pub(super) is_idle: bool,
@@ -26,7 +26,7 @@ pub(super) struct Stretch {
     pub(super) right: f64,
 }
 
-impl Stretch {
+impl Interval {
     fn width(&self, step: f64) -> f64 {
         if self.is_idle { (self.steps * step).clamp(44.0, 120.0) } else { self.steps * step }
     }
@@ -36,7 +36,7 @@ impl Stretch {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Axis {
     /// Never empty.
-    stretches: Vec<Stretch>,
+    intervals: Vec<Interval>,
     /// The sender and time of each heartbeat that counts as an event.
     heartbeats: Vec<(u16, Micros)>,
 }
@@ -49,12 +49,12 @@ impl Axis {
         right: f64,
         zoom: i8,
     ) -> Axis {
-        let events = events(messages);
+        let events = event_messages(messages);
         let heartbeats = events.iter().filter(|it| it.kind.is_heartbeat());
         let heartbeats = heartbeats.map(|it| (it.from, it.sent_us)).collect();
-        let mut stretches = stretches(sequence, &events);
-        let room = right - left;
-        let total = |part: &[Stretch], step| part.iter().map(|it| it.width(step)).sum::<f64>();
+        let mut intervals = build_intervals(sequence, &events);
+        let available_width = right - left;
+        let total = |part: &[Interval], step| part.iter().map(|it| it.width(step)).sum::<f64>();
         // Requests have long labels, so they are not squeezed for the sake of an earlier fault.
         let last_change_us = sequence.changes.last().map_or(0, |change| change.time_us);
         let is_request =
@@ -62,8 +62,11 @@ impl Axis {
         let narrowest =
             if events.iter().any(is_request) { STEP_WITH_REQUESTS_MIN } else { STEP_MIN };
         let fitting_step = |since_us: Micros| {
-            let since = &stretches[stretches.partition_point(|it| it.end_us < since_us)..];
-            (narrowest..=STEP_MAX).rev().map(f64::from).find(|step| total(since, *step) <= room)
+            let since = &intervals[intervals.partition_point(|it| it.end_us < since_us)..];
+            (narrowest..=STEP_MAX)
+                .rev()
+                .map(f64::from)
+                .find(|step| total(since, *step) <= available_width)
         };
         let mut starts =
             [last_fault_us(sequence), last_campaign_us(sequence)].into_iter().flatten();
@@ -72,27 +75,27 @@ impl Axis {
         let step = (0..zoom.abs()).fold(step, |step, _| step * factor);
 
         let mut used = 0.0;
-        let fits = |stretch: &&Stretch| {
+        let fits = |stretch: &&Interval| {
             used += stretch.width(step);
-            used <= room
+            used <= available_width
         };
-        let mut first = stretches.len() - stretches.iter().rev().take_while(fits).count().max(1);
+        let mut first = intervals.len() - intervals.iter().rev().take_while(fits).count().max(1);
         // The last few messages of an exchange make no sense without its beginning.
-        let next_idle = stretches[first..].iter().position(|it| it.is_idle).unwrap_or(0);
-        if first > 0 && total(&stretches[first..first + next_idle], step) < room * 0.3 {
+        let next_idle = intervals[first..].iter().position(|it| it.is_idle).unwrap_or(0);
+        if first > 0 && total(&intervals[first..first + next_idle], step) < available_width * 0.3 {
             first += next_idle;
         }
-        stretches.drain(..first);
-        let widen = (room / total(&stretches, step)).min(STRETCH_MAX);
+        intervals.drain(..first);
+        let widen = (available_width / total(&intervals, step)).min(STRETCH_MAX);
         let mut x = left;
-        for stretch in &mut stretches {
+        for stretch in &mut intervals {
             (stretch.left, stretch.right) = (x, x + stretch.width(step) * widen);
             x = stretch.right;
         }
-        if let Some(last) = stretches.last_mut().filter(|last| last.is_idle) {
+        if let Some(last) = intervals.last_mut().filter(|last| last.is_idle) {
             last.right = right;
         }
-        Axis { stretches, heartbeats }
+        Axis { intervals, heartbeats }
     }
 
     /// Whether the axis has made room for this message.
@@ -100,38 +103,38 @@ impl Axis {
         !message.kind.is_heartbeat() || self.heartbeats.contains(&(message.from, message.sent_us))
     }
 
-    pub(super) fn stretches(&self) -> &[Stretch] {
-        &self.stretches
+    pub(super) fn intervals(&self) -> &[Interval] {
+        &self.intervals
     }
 
     pub fn start_us(&self) -> Micros {
-        self.stretches[0].start_us
+        self.intervals[0].start_us
     }
 
     pub fn end_us(&self) -> Micros {
-        self.stretches[self.stretches.len() - 1].end_us
+        self.intervals[self.intervals.len() - 1].end_us
     }
 
     pub(super) fn right(&self) -> f64 {
-        self.stretches[self.stretches.len() - 1].right
+        self.intervals[self.intervals.len() - 1].right
     }
 
     /// The stretch that begins at or contains a time.
-    pub(super) fn stretch_at(&self, time_us: Micros) -> &Stretch {
-        let at = self.stretches.partition_point(|stretch| stretch.end_us <= time_us);
-        &self.stretches[at.min(self.stretches.len() - 1)]
+    pub(super) fn interval_at(&self, time_us: Micros) -> &Interval {
+        let at = self.intervals.partition_point(|stretch| stretch.end_us <= time_us);
+        &self.intervals[at.min(self.intervals.len() - 1)]
     }
 
     /// The position of a time. One outside the axis gets the nearer end.
     pub fn x(&self, time_us: Micros) -> f64 {
-        let Stretch { start_us, end_us, left, right, .. } = *self.stretch_at(time_us);
+        let Interval { start_us, end_us, left, right, .. } = *self.interval_at(time_us);
         let part = time_us.saturating_sub(start_us) as f64 / (end_us - start_us).max(1) as f64;
         left + (right - left) * part.min(1.0)
     }
 
     /// The time at a position.
     pub fn time_at(&self, x: f64) -> Micros {
-        let Some(stretch) = self.stretches.iter().find(|stretch| x < stretch.right) else {
+        let Some(stretch) = self.intervals.iter().find(|stretch| x < stretch.right) else {
             return self.end_us();
         };
         let part = ((x - stretch.left) / (stretch.right - stretch.left)).max(0.0);
@@ -141,7 +144,7 @@ impl Axis {
 
 /// The time at which a member last stopped running or a partition last began.
 fn last_fault_us(sequence: &Sequence) -> Option<Micros> {
-    let ends = sequence.changes.iter().filter(|change| change.process != Process::Running);
+    let ends = sequence.changes.iter().filter(|change| change.process != ProcessState::Running);
     let partitions = sequence.partitions.iter().filter(|partition| !partition.blocked.is_empty());
     ends.map(|it| it.time_us).chain(partitions.map(|it| it.time_us)).max()
 }
@@ -153,7 +156,7 @@ fn last_campaign_us(sequence: &Sequence) -> Option<Micros> {
 
 /// The messages that are events. A heartbeat is one only if another message caused it, as a
 /// linearizable read does.
-fn events<'a>(messages: &[(&'a Message, u32)]) -> Vec<&'a Message> {
+fn event_messages<'a>(messages: &[(&'a Message, u32)]) -> Vec<&'a Message> {
     let mut events: Vec<&Message> = Vec::new();
     for (message, _) in messages {
         let is_cause =
@@ -166,7 +169,7 @@ fn events<'a>(messages: &[(&'a Message, u32)]) -> Vec<&'a Message> {
 }
 
 /// All stretches of a sequence, without their positions.
-fn stretches(sequence: &Sequence, events: &[&Message]) -> Vec<Stretch> {
+fn build_intervals(sequence: &Sequence, events: &[&Message]) -> Vec<Interval> {
     let (start_us, end_us) = (sequence.start_us, sequence.end_us);
     let mut times: Vec<Micros> = (events.iter().flat_map(|it| [it.sent_us, it.arrives_us]))
         .chain(sequence.changes.iter().map(|change| change.time_us))
@@ -193,7 +196,7 @@ fn stretches(sequence: &Sequence, events: &[&Message]) -> Vec<Stretch> {
             Some(weight) => weight * ((end_us - start_us) as f64 / FLIGHT_US).clamp(0.15, 1.0),
             None => 0.3,
         };
-        Stretch { start_us, end_us, is_idle, steps, left: 0.0, right: 0.0 }
+        Interval { start_us, end_us, is_idle, steps, left: 0.0, right: 0.0 }
     };
     times.windows(2).map(stretch).collect()
 }

@@ -1,8 +1,8 @@
 //! The election experiment: the outcome of a run, and the dot histogram of many runs.
 
-use super::line;
+use super::line_path;
 use crate::measure::Style;
-use crate::{Item, Language, outline, text, words};
+use crate::{Item, Language, path_item, text_item, wording};
 use frame::{Micros, Role};
 use timeline::sequence::Sequence;
 
@@ -17,7 +17,7 @@ const MARGIN: f64 = 18.0;
 /// The end of a time without a leader.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Election {
-    pub took_us: Micros,
+    pub duration_us: Micros,
     pub leader: String,
     pub term: u64,
     /// Several members were candidates in an earlier term, and none of them won it.
@@ -34,7 +34,7 @@ pub fn election_after(sequence: &Sequence, start_us: Micros) -> Option<Election>
     })?;
     let failed = || changes().filter(|it| it.role == Role::Candidate && it.term < won.term);
     Some(Election {
-        took_us: won.time_us - start_us,
+        duration_us: won.time_us - start_us,
         leader: sequence.lanes[usize::from(won.lane)].name.clone(),
         term: won.term,
         has_split_vote: failed()
@@ -45,13 +45,13 @@ pub fn election_after(sequence: &Sequence, start_us: Micros) -> Option<Election>
 /// The time within which this percentage of the runs elected a leader, by nearest rank. `None` if
 /// fewer did.
 pub fn percentile(runs: &[Option<Election>], percent: usize) -> Option<Micros> {
-    let mut times: Vec<Micros> = runs.iter().flatten().map(|run| run.took_us).collect();
+    let mut times: Vec<Micros> = runs.iter().flatten().map(|run| run.duration_us).collect();
     times.sort_unstable();
     times.get((runs.len() * percent).div_ceil(100).checked_sub(1)?).copied()
 }
 
 /// `1.32 s`.
-pub fn seconds(micros: Micros) -> String {
+pub fn format_seconds(micros: Micros) -> String {
     let hundredths = (micros + 5_000) / 10_000;
     format!("{}.{:02} s", hundredths / 100, hundredths % 100)
 }
@@ -83,7 +83,7 @@ pub fn histogram(
     height: f64,
     language: &Language,
 ) -> Histogram {
-    let times = || runs.iter().flatten().map(|run| run.took_us);
+    let times = || runs.iter().flatten().map(|run| run.duration_us);
     let (shortest_us, longest_us) = (times().min().unwrap_or(0), times().max().unwrap_or(0));
     let start_us = shortest_us.min(1_000_000) / 500_000 * 500_000;
     let span_us = longest_us.max(2_400_000) - start_us;
@@ -93,21 +93,21 @@ pub fn histogram(
     let start_us = start_us / bin_us * bin_us;
     let count = ((longest_us.max(2_400_000) - start_us) / bin_us + 1) as usize;
     let failures = runs.iter().filter(|run| run.is_none()).count();
-    let room = width - 2.0 * MARGIN;
+    let available_width = width - 2.0 * MARGIN;
     let (timed_width, failed_width) = match failures {
-        0 => (room, 0.0),
-        _ if failures == runs.len() => (0.0, room),
-        _ => (room * 0.72, room * 0.24),
+        0 => (available_width, 0.0),
+        _ if failures == runs.len() => (0.0, available_width),
+        _ => (available_width * 0.72, available_width * 0.24),
     };
     let bin_width = timed_width / count as f64;
     let x = |time_us: Micros| MARGIN + (time_us - start_us) as f64 / bin_us as f64 * bin_width;
     let base = height - BOTTOM;
 
     let mut order: Vec<usize> = (0..runs.len()).collect();
-    order.sort_by_key(|run| runs[*run].as_ref().map_or(Micros::MAX, |it| it.took_us));
+    order.sort_by_key(|run| runs[*run].as_ref().map_or(Micros::MAX, |it| it.duration_us));
     let mut bins = vec![Vec::new(); count + 1];
     for run in order {
-        let bin = runs[run].as_ref().map(|it| ((it.took_us - start_us) / bin_us) as usize);
+        let bin = runs[run].as_ref().map(|it| ((it.duration_us - start_us) / bin_us) as usize);
         bins[bin.unwrap_or(count)].push(run);
     }
     let extent = |bin: usize| match bin == count {
@@ -135,8 +135,8 @@ pub fn histogram(
     let mut items = Vec::new();
     if failures > 0 {
         let (left, width) = extent(count);
-        items.push(outline("lane", line((left, base), (left + width, base))));
-        items.push(text(
+        items.push(path_item("lane", line_path((left, base), (left + width, base))));
+        items.push(text_item(
             "note refused",
             left + width / 2.0,
             base + 17.0,
@@ -144,17 +144,17 @@ pub fn histogram(
         ));
     }
     if timed_width > 0.0 {
-        let mut axis = line((MARGIN, base), (MARGIN + timed_width, base));
+        let mut axis = line_path((MARGIN, base), (MARGIN + timed_width, base));
         let every =
             [1, 2, 5, 10].into_iter().find(|it| *it as f64 * bin_width >= 52.0).unwrap_or(20);
         for time_us in (0..=count as u64).step_by(every).map(|bin| start_us + bin * bin_us) {
-            axis += &line((x(time_us), base), (x(time_us), base + 4.0));
-            let label = if time_us == 0 { "0".into() } else { words::span(time_us) };
-            items.push(text("note time", x(time_us).max(22.0), base + 17.0, label));
+            axis += &line_path((x(time_us), base), (x(time_us), base + 4.0));
+            let label = if time_us == 0 { "0".into() } else { wording::format_duration(time_us) };
+            items.push(text_item("note time", x(time_us).max(22.0), base + 17.0, label));
         }
-        items.push(outline("lane", axis));
+        items.push(path_item("lane", axis));
         let title = language.say("Time without a leader");
-        items.push(text("note time", MARGIN + timed_width / 2.0, base + 34.0, title));
+        items.push(text_item("note time", MARGIN + timed_width / 2.0, base + 34.0, title));
     }
     // A label that extends towards the other percentile passes above that one's line.
     let is_late = percentile(runs, 95).is_some_and(|time_us| x(time_us) > width * 0.5);
@@ -162,14 +162,14 @@ pub fn histogram(
     for (percent, y) in rows {
         let Some(time_us) = percentile(runs, percent) else { continue };
         let label = match percent {
-            50 => language.fill("median {0}", &[&seconds(time_us)]),
-            _ => language.fill("95th percentile {0}", &[&seconds(time_us)]),
+            50 => language.fill("median {0}", &[&format_seconds(time_us)]),
+            _ => language.fill("95th percentile {0}", &[&format_seconds(time_us)]),
         };
-        let (x, label_width) = (x(time_us), Style::of("note").width(&label));
-        items.push(outline("percentile", line((x, y - 10.0), (x, base))));
+        let (x, label_width) = (x(time_us), Style::for_class("note").width(&label));
+        items.push(path_item("percentile", line_path((x, y - 10.0), (x, base))));
         items.push(match x + 5.0 + label_width <= width {
-            true => text("note east", x + 5.0, y, label),
-            false => text("note west", x - 5.0, y, label),
+            true => text_item("note east", x + 5.0, y, label),
+            false => text_item("note west", x - 5.0, y, label),
         });
     }
     Histogram { items, dots, radius: size * 0.44 }

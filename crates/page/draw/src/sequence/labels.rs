@@ -1,8 +1,8 @@
 //! Places labels so that none overlaps another. A label without a free place is left out.
 
+use crate::geometry::{Point, Rect, rounded_rect_path};
 use crate::measure::{Style, TextBox};
-use crate::place::{Cell, Point, rounded};
-use crate::{Item, outline, text};
+use crate::{Item, path_item, text_item};
 
 const HEIGHT: f64 = 13.0;
 /// The free space on either side of a label.
@@ -19,11 +19,11 @@ struct Label {
     class: String,
     /// Alternative wordings, best first.
     texts: Vec<String>,
-    places: Places,
+    placement: Placement,
 }
 
 /// The possible centres of a label, best first.
-enum Places {
+enum Placement {
     Centred(Vec<Point>),
     /// To the left or right of these points or, failing that, on them.
     Beside(Vec<Point>),
@@ -34,9 +34,9 @@ enum Places {
 }
 
 pub(super) struct Labels {
-    bounds: Cell,
-    wanted: Vec<Label>,
-    taken: Vec<TextBox>,
+    bounds: Rect,
+    pending: Vec<Label>,
+    occupied: Vec<TextBox>,
     /// Lines and areas that a label covers only if it has no better place. A line has its cost.
     lines: Vec<(Point, Point, usize)>,
     areas: Vec<TextBox>,
@@ -45,11 +45,11 @@ pub(super) struct Labels {
 }
 
 impl Labels {
-    pub(super) fn new(bounds: Cell) -> Labels {
+    pub(super) fn new(bounds: Rect) -> Labels {
         Labels {
             bounds,
-            wanted: vec![],
-            taken: vec![],
+            pending: vec![],
+            occupied: vec![],
             lines: vec![],
             areas: vec![],
             fixed: vec![],
@@ -57,63 +57,92 @@ impl Labels {
     }
 
     pub(super) fn add(&mut self, rank: u8, class: &str, texts: Vec<String>, at: Vec<Point>) {
-        self.wanted.push(Label { rank, class: class.into(), texts, places: Places::Centred(at) });
+        self.pending.push(Label {
+            rank,
+            class: class.into(),
+            texts,
+            placement: Placement::Centred(at),
+        });
     }
 
     pub(super) fn add_beside(&mut self, rank: u8, class: &str, texts: Vec<String>, at: Vec<Point>) {
-        self.wanted.push(Label { rank, class: class.into(), texts, places: Places::Beside(at) });
+        self.pending.push(Label {
+            rank,
+            class: class.into(),
+            texts,
+            placement: Placement::Beside(at),
+        });
     }
 
     pub(super) fn add_after(&mut self, rank: u8, class: &str, texts: Vec<String>, at: Vec<Point>) {
-        self.wanted.push(Label { rank, class: class.into(), texts, places: Places::After(at) });
+        self.pending.push(Label {
+            rank,
+            class: class.into(),
+            texts,
+            placement: Placement::After(at),
+        });
     }
 
-    pub(super) fn add_from(&mut self, rank: u8, class: &str, texts: Vec<String>, at: Vec<Point>) {
-        self.wanted.push(Label { rank, class: class.into(), texts, places: Places::From(at) });
+    pub(super) fn add_starting_at(
+        &mut self,
+        rank: u8,
+        class: &str,
+        texts: Vec<String>,
+        at: Vec<Point>,
+    ) {
+        self.pending.push(Label {
+            rank,
+            class: class.into(),
+            texts,
+            placement: Placement::From(at),
+        });
     }
 
     /// Adds an item that is drawn in front of the arrows, and keeps labels out of its area.
-    pub(super) fn add_fixed(&mut self, item: Item, area: Option<Cell>) {
-        self.taken.extend(area.map(text_box));
+    pub(super) fn add_fixed(&mut self, item: Item, area: Option<Rect>) {
+        self.occupied.extend(area.map(text_box));
         self.fixed.push(item);
     }
 
-    pub(super) fn avoid_area(&mut self, area: Cell) {
+    pub(super) fn avoid_area(&mut self, area: Rect) {
         self.areas.push(text_box(area));
     }
 
-    pub(super) fn avoid(&mut self, from: Point, to: Point, cost: usize) {
+    pub(super) fn avoid_line(&mut self, from: Point, to: Point, cost: usize) {
         self.lines.push((from, to, cost));
     }
 
     pub(super) fn place(mut self) -> Vec<Item> {
-        let (mut wanted, mut items) = (std::mem::take(&mut self.wanted), Vec::new());
+        let (mut wanted, mut items) = (std::mem::take(&mut self.pending), Vec::new());
         wanted.sort_by_key(|label| label.rank);
         for label in wanted {
-            let best = label.texts.iter().find_map(|text| Some((text, self.find(&label, text)?)));
+            let best = label
+                .texts
+                .iter()
+                .find_map(|text| Some((text, self.find_best_position(&label, text)?)));
             let Some((words, at)) = best else { continue };
-            self.taken.push(at);
+            self.occupied.push(at);
             if !label.class.contains("time") {
                 let (width, height) = (at.right - at.left, at.bottom - at.top);
-                let cell = Cell { x: at.left, y: at.top, width, height };
-                items.push(outline("backing", rounded(cell, 3.0)));
+                let cell = Rect { x: at.left, y: at.top, width, height };
+                items.push(path_item("backing", rounded_rect_path(cell, 3.0)));
             }
-            items.push(text(&label.class, (at.left + at.right) / 2.0, at.top + 10.0, words));
+            items.push(text_item(&label.class, (at.left + at.right) / 2.0, at.top + 10.0, words));
         }
         items.extend(self.fixed);
         items
     }
 
     /// The free place that covers the fewest lines and areas.
-    fn find(&self, label: &Label, text: &str) -> Option<TextBox> {
-        let half = Style::of(&label.class).width(text) / 2.0 + PADDING;
-        let (points, shifts) = match &label.places {
-            Places::Centred(points) => (points, vec![0.0]),
-            Places::Beside(points) => {
+    fn find_best_position(&self, label: &Label, text: &str) -> Option<TextBox> {
+        let half = Style::for_class(&label.class).width(text) / 2.0 + PADDING;
+        let (points, shifts) = match &label.placement {
+            Placement::Centred(points) => (points, vec![0.0]),
+            Placement::Beside(points) => {
                 (points, vec![-half - 5.0, half + 5.0, 0.0, -half / 2.0, half / 2.0])
             }
-            Places::From(points) => (points, vec![half]),
-            Places::After(points) => (points, vec![half + 8.0, -half - 8.0]),
+            Placement::From(points) => (points, vec![half]),
+            Placement::After(points) => (points, vec![half + 8.0, -half - 8.0]),
         };
         let around = |point: &Point, shift: f64| TextBox {
             left: point.x + shift - half,
@@ -121,15 +150,15 @@ impl Labels {
             top: point.y - HEIGHT / 2.0,
             bottom: point.y + HEIGHT / 2.0,
         };
-        let Cell { x, y, width, height } = self.bounds;
+        let Rect { x, y, width, height } = self.bounds;
         let is_free = |at: &TextBox| {
             let is_inside =
                 x <= at.left && at.right <= x + width && y <= at.top && at.bottom <= y + height;
-            is_inside && !self.taken.iter().any(|taken| taken.overlaps(at))
+            is_inside && !self.occupied.iter().any(|taken| taken.overlaps(at))
         };
         let boxes = points.iter().flat_map(|it| shifts.iter().map(move |shift| around(it, *shift)));
         let cost = |at: &TextBox| {
-            let lines = self.lines.iter().filter(|(from, to, _)| crosses(*from, *to, at));
+            let lines = self.lines.iter().filter(|(from, to, _)| line_crosses_box(*from, *to, at));
             let areas = self.areas.iter().filter(|area| area.overlaps(at));
             lines.map(|(.., cost)| cost).sum::<usize>() + areas.count() * AREA_COST
         };
@@ -138,11 +167,11 @@ impl Labels {
     }
 }
 
-fn text_box(Cell { x, y, width, height }: Cell) -> TextBox {
+fn text_box(Rect { x, y, width, height }: Rect) -> TextBox {
     TextBox { left: x, top: y, right: x + width, bottom: y + height }
 }
 
-fn crosses(from: Point, to: Point, at: &TextBox) -> bool {
+fn line_crosses_box(from: Point, to: Point, at: &TextBox) -> bool {
     let (top, bottom) = (at.top.max(from.y.min(to.y)), at.bottom.min(from.y.max(to.y)));
     let x = |y: f64| from.x + (to.x - from.x) * (y - from.y) / (to.y - from.y);
     top < bottom && x(top).min(x(bottom)) < at.right && x(top).max(x(bottom)) > at.left

@@ -1,12 +1,12 @@
 //! The bands and notes of the sequence diagram: terms, roles, process states and partitions.
 
 use super::labels::Labels;
-use super::{Grid, TERMS_HEIGHT, line};
+use super::{Grid, TERMS_HEIGHT, line_path};
+use crate::geometry::{Point, Rect, cross_path, rounded_rect_path};
 use crate::measure::Style;
-use crate::place::{Cell, Point, cross, rounded};
-use crate::{Item, outline, text, texts};
+use crate::{Item, path_item, text_item, texts};
 use frame::{Micros, Role};
-use timeline::sequence::{Change, Process};
+use timeline::sequence::{ProcessState, StateChange};
 
 pub(super) const BAND_HEIGHT: f64 = 14.0;
 const PARTITION_HEIGHT: f64 = 7.0;
@@ -24,22 +24,25 @@ enum Band {
     StaleLeader,
 }
 
-pub(super) fn has_band(state: &Change) -> bool {
-    state.process == Process::Paused
+pub(super) fn has_band(state: &StateChange) -> bool {
+    state.process == ProcessState::Paused
         || state.process.is_alive() && !matches!(state.role, Role::Follower | Role::Learner)
 }
 
 pub(super) fn draw(grid: &Grid, background: &mut Vec<Item>, labels: &mut Labels) {
-    terms(grid, labels);
-    partitions(grid, background, labels);
-    for lane in grid.members() {
-        bands(grid, lane, background, labels);
-        notes(grid, lane, labels);
+    draw_terms(grid, labels);
+    draw_partitions(grid, background, labels);
+    for lane in grid.member_lanes() {
+        draw_bands(grid, lane, background, labels);
+        draw_notes(grid, lane, labels);
     }
 }
 
 /// Divides the visible time into periods with equal values. Each has its left and right position.
-fn periods<T: PartialEq>(grid: &Grid, value_at: impl Fn(Micros) -> T) -> Vec<(T, f64, f64)> {
+fn split_into_periods<T: PartialEq>(
+    grid: &Grid,
+    value_at: impl Fn(Micros) -> T,
+) -> Vec<(T, f64, f64)> {
     let (sequence, axis) = (grid.sequence, &grid.axis);
     let changes = sequence.changes.iter().map(|change| change.time_us);
     let mut times: Vec<Micros> = (changes.chain(sequence.partitions.iter().map(|it| it.time_us)))
@@ -63,69 +66,75 @@ fn periods<T: PartialEq>(grid: &Grid, value_at: impl Fn(Micros) -> T) -> Vec<(T,
 }
 
 /// Draws a band with the first of the texts that fits. Returns whether one did.
-fn band(class: &str, cell: Cell, texts: &[String], labels: &mut Labels) -> bool {
-    labels.add_fixed(outline(format!("band {class}"), rounded(cell, 4.0)), Some(cell));
-    let Some(fitting) = Style::of("band-text").choose(cell.width - 8.0, texts) else {
+fn draw_band(class: &str, cell: Rect, texts: &[String], labels: &mut Labels) -> bool {
+    labels.add_fixed(path_item(format!("band {class}"), rounded_rect_path(cell, 4.0)), Some(cell));
+    let Some(fitting) = Style::for_class("band-text").first_fitting(cell.width - 8.0, texts) else {
         return false;
     };
     let y = cell.y + cell.height / 2.0 + 4.0;
-    labels.add_fixed(text(&format!("band-text on-{class} east"), cell.x + 5.0, y, fitting), None);
+    labels.add_fixed(
+        text_item(&format!("band-text on-{class} east"), cell.x + 5.0, y, fitting),
+        None,
+    );
     true
 }
 
 /// The row of the highest term that any member has reached.
-fn terms(grid: &Grid, labels: &mut Labels) {
-    let members = grid.members();
+fn draw_terms(grid: &Grid, labels: &mut Labels) {
+    let members = grid.member_lanes();
     let highest = |time_us| {
         let states = members.iter().filter_map(|lane| grid.sequence.state_at(*lane, time_us));
         states.map(|state| state.term).max().unwrap_or(0)
     };
-    for (term, left, right) in periods(grid, highest).into_iter().filter(|it| it.0 > 0) {
-        let cell = Cell {
+    for (term, left, right) in split_into_periods(grid, highest).into_iter().filter(|it| it.0 > 0) {
+        let cell = Rect {
             x: left,
             y: grid.top,
             width: (right - left - 2.0).max(1.0),
             height: TERMS_HEIGHT - 4.0,
         };
         let texts = [grid.language.fill("term {0}", &[&term]), term.to_string()];
-        band("term", cell, &texts, labels);
+        draw_band("term", cell, &texts, labels);
     }
 }
 
 fn band_at(grid: &Grid, lane: u16, time_us: Micros) -> Band {
     let Some(state) = grid.sequence.state_at(lane, time_us) else { return Band::Down };
     match (state.process, state.role) {
-        (Process::Paused, _) => Band::Paused,
-        (Process::Running, Role::Leader) if is_stale(grid, state, time_us) => Band::StaleLeader,
-        (Process::Running, Role::Leader) => Band::Leader(state.term),
-        (Process::Running, Role::Candidate) => Band::Candidate(state.term),
-        (Process::Running, Role::PreCandidate) => Band::PreCandidate,
-        (Process::Running, _) => Band::None,
+        (ProcessState::Paused, _) => Band::Paused,
+        (ProcessState::Running, Role::Leader) if is_stale_leader(grid, state, time_us) => {
+            Band::StaleLeader
+        }
+        (ProcessState::Running, Role::Leader) => Band::Leader(state.term),
+        (ProcessState::Running, Role::Candidate) => Band::Candidate(state.term),
+        (ProcessState::Running, Role::PreCandidate) => Band::PreCandidate,
+        (ProcessState::Running, _) => Band::None,
         _ => Band::Down,
     }
 }
 
-fn is_stale(grid: &Grid, leader: &Change, time_us: Micros) -> bool {
+fn is_stale_leader(grid: &Grid, leader: &StateChange, time_us: Micros) -> bool {
     let sequence = grid.sequence;
-    let blocked = sequence.blocked_at(time_us);
+    let blocked = sequence.blocked_links_at(time_us);
     let states = (0..sequence.lanes.len() as u16).filter_map(|it| sequence.state_at(it, time_us));
-    let voters = states.filter(|it| it.role != Role::Learner && it.process != Process::Removed);
-    let is_cut_off = |voter: &&Change| {
+    let voters =
+        states.filter(|it| it.role != Role::Learner && it.process != ProcessState::Removed);
+    let is_cut_off = |voter: &&StateChange| {
         blocked.contains(&(leader.lane, voter.lane)) || blocked.contains(&(voter.lane, leader.lane))
     };
-    let (cut_off, reachable): (Vec<&Change>, Vec<&Change>) = voters.partition(is_cut_off);
+    let (cut_off, reachable): (Vec<&StateChange>, Vec<&StateChange>) = voters.partition(is_cut_off);
     let is_replaced = sequence.leader_at(time_us).is_some_and(|it| it.term > leader.term);
     is_replaced || reachable.len() <= cut_off.len()
 }
 
-fn bands(grid: &Grid, lane: u16, background: &mut Vec<Item>, labels: &mut Labels) {
+fn draw_bands(grid: &Grid, lane: u16, background: &mut Vec<Item>, labels: &mut Labels) {
     let (y, language) = (grid.y(lane), grid.language);
     let say = |english| language.say(english).to_string();
-    for (kind, left, right) in periods(grid, |time_us| band_at(grid, lane, time_us)) {
+    for (kind, left, right) in split_into_periods(grid, |time_us| band_at(grid, lane, time_us)) {
         let (class, texts) = match kind {
             Band::None => continue,
             Band::Down => {
-                background.push(outline("down", line((left, y), (right, y))));
+                background.push(path_item("down", line_path((left, y), (right, y))));
                 continue;
             }
             Band::Paused => ("paused", vec![say(texts("paused"))]),
@@ -143,8 +152,8 @@ fn bands(grid: &Grid, lane: u16, background: &mut Vec<Item>, labels: &mut Labels
             ),
         };
         let cell =
-            Cell { x: left, y: y - BAND_HEIGHT / 2.0, width: right - left, height: BAND_HEIGHT };
-        if !band(class, cell, &texts, labels) && class != "campaign" {
+            Rect { x: left, y: y - BAND_HEIGHT / 2.0, width: right - left, height: BAND_HEIGHT };
+        if !draw_band(class, cell, &texts, labels) && class != "campaign" {
             let x = ((left + right) / 2.0).min(grid.axis.right() - 12.0);
             let places = [-14.5, 14.5].map(|shift| Point { x, y: y + shift });
             labels.add_beside(3, "note caution", texts, places.to_vec());
@@ -153,8 +162,8 @@ fn bands(grid: &Grid, lane: u16, background: &mut Vec<Item>, labels: &mut Labels
 }
 
 /// Marks the end and the start of a process, and a leader that steps down.
-fn notes(grid: &Grid, lane: u16, labels: &mut Labels) {
-    let mut before: Option<&Change> = None;
+fn draw_notes(grid: &Grid, lane: u16, labels: &mut Labels) {
+    let mut before: Option<&StateChange> = None;
     for change in grid.sequence.changes.iter().filter(|change| change.lane == lane) {
         let was = before.replace(change);
         let is_old = change.time_us < grid.axis.start_us();
@@ -163,11 +172,11 @@ fn notes(grid: &Grid, lane: u16, labels: &mut Labels) {
             continue;
         }
         let (tone, note) = match (change.process, was) {
-            (Process::Killed, _) => ("refused", texts("killed")),
-            (Process::Crashed, _) => ("refused", texts("crashed")),
-            (Process::Stopped, _) => ("refused", texts("stopped")),
-            (Process::Removed, _) => ("refused", texts("removed")),
-            (Process::Running, Some(was)) if !was.process.is_alive() => {
+            (ProcessState::Killed, _) => ("refused", texts("killed")),
+            (ProcessState::Crashed, _) => ("refused", texts("crashed")),
+            (ProcessState::Stopped, _) => ("refused", texts("stopped")),
+            (ProcessState::Removed, _) => ("refused", texts("removed")),
+            (ProcessState::Running, Some(was)) if !was.process.is_alive() => {
                 ("reply", texts("restarted"))
             }
             (_, Some(was)) if was.is_leader() && !change.is_leader() => {
@@ -177,8 +186,8 @@ fn notes(grid: &Grid, lane: u16, labels: &mut Labels) {
         };
         let at = Point { x: grid.axis.x(change.time_us), y: grid.y(lane) };
         if !change.process.is_alive() && !is_old {
-            let covers = Cell { x: at.x - 6.0, y: at.y - 6.0, width: 12.0, height: 12.0 };
-            labels.add_fixed(outline("ended", cross(at, 5.0)), Some(covers));
+            let covers = Rect { x: at.x - 6.0, y: at.y - 6.0, width: 12.0, height: 12.0 };
+            labels.add_fixed(path_item("ended", cross_path(at, 5.0)), Some(covers));
         }
         let places = [0.0, -14.5, 14.5].map(|shift| Point { y: at.y + shift, ..at });
         let texts = vec![grid.language.say(note).to_string()];
@@ -187,7 +196,7 @@ fn notes(grid: &Grid, lane: u16, labels: &mut Labels) {
 }
 
 /// Clients share their machines' partitions, so their links are shown only if no others are blocked.
-fn shown_links(grid: &Grid, blocked: &[(u16, u16)]) -> Vec<(u16, u16)> {
+fn visible_links(grid: &Grid, blocked: &[(u16, u16)]) -> Vec<(u16, u16)> {
     let is_member = |lane: u16| grid.sequence.lanes[usize::from(lane)].is_member;
     let between_members = |(from, to): &(u16, u16)| is_member(*from) && is_member(*to);
     let shows_clients = grid.has_clients && !blocked.iter().any(between_members);
@@ -197,7 +206,7 @@ fn shown_links(grid: &Grid, blocked: &[(u16, u16)]) -> Vec<(u16, u16)> {
 /// The heights of a partition's bands: between neighbouring lanes that it separates or, for a link
 /// between other lanes, below the upper one.
 pub(super) fn partition_ys(grid: &Grid, blocked: &[(u16, u16)]) -> Vec<f64> {
-    let links = shown_links(grid, blocked);
+    let links = visible_links(grid, blocked);
     let links = links.iter().map(|(from, to)| (grid.y(*from), grid.y(*to)));
     let mut links: Vec<(f64, f64)> =
         links.map(|(one, other)| (one.min(other), one.max(other))).collect();
@@ -211,18 +220,20 @@ pub(super) fn partition_ys(grid: &Grid, blocked: &[(u16, u16)]) -> Vec<f64> {
     ys
 }
 
-fn partitions(grid: &Grid, background: &mut Vec<Item>, labels: &mut Labels) {
-    for (blocked, left, right) in periods(grid, |time_us| grid.sequence.blocked_at(time_us)) {
-        let links = shown_links(grid, blocked);
+fn draw_partitions(grid: &Grid, background: &mut Vec<Item>, labels: &mut Labels) {
+    for (blocked, left, right) in
+        split_into_periods(grid, |time_us| grid.sequence.blocked_links_at(time_us))
+    {
+        let links = visible_links(grid, blocked);
         let mut places = Vec::new();
         for y in partition_ys(grid, blocked) {
-            let cell = Cell {
+            let cell = Rect {
                 x: left,
                 y: y - PARTITION_HEIGHT / 2.0,
                 width: right - left,
                 height: PARTITION_HEIGHT,
             };
-            background.push(outline("band blocked", rounded(cell, 2.0)));
+            background.push(path_item("band blocked", rounded_rect_path(cell, 2.0)));
             labels.avoid_area(cell);
             let xs = (0..).map(|step| left + f64::from(step) * 16.0).take_while(|x| *x < right);
             let shifts = if grid.pitch >= 44.0 { [-11.0, 11.0, 0.0] } else { [0.0; 3] };
@@ -230,21 +241,22 @@ fn partitions(grid: &Grid, background: &mut Vec<Item>, labels: &mut Labels) {
         }
         if !links.is_empty() {
             let texts = vec![partition_text(grid, &links), grid.language.say("partition").into()];
-            labels.add_from(5, "note refused", texts, places);
+            labels.add_starting_at(5, "note refused", texts, places);
         }
     }
 }
 
 /// Names the sides as `lab cut` does, if there are two.
 fn partition_text(grid: &Grid, links: &[(u16, u16)]) -> String {
-    let members = grid.members();
+    let members = grid.member_lanes();
     let targets = |from: u16| -> Vec<u16> {
         members.iter().copied().filter(|to| links.contains(&(from, *to))).collect()
     };
     let others =
         members.iter().map(|from| targets(*from)).find(|it| !it.is_empty()).unwrap_or_default();
     let side: Vec<u16> = members.iter().copied().filter(|it| targets(*it) == others).collect();
-    let names = |lanes: &[u16]| lanes.iter().map(|it| grid.name(*it)).collect::<Vec<_>>().join(",");
+    let names =
+        |lanes: &[u16]| lanes.iter().map(|it| grid.lane_name(*it)).collect::<Vec<_>>().join(",");
     let (one_way, sides) = (side.len() * others.len(), (names(&side), names(&others)));
     let is_mutual = links.iter().all(|(from, to)| links.contains(&(*to, *from)));
     match links.len() {

@@ -11,9 +11,9 @@ mod lanes;
 
 pub use axis::Axis;
 
+use crate::geometry::{Point, Rect, polyline_path, rounded_rect_path};
 use crate::measure::Style;
-use crate::place::{Cell, Point, path, rounded};
-use crate::{Item, Language, outline, words};
+use crate::{Item, Language, path_item, wording};
 use frame::{MessageKind as K, Micros};
 use labels::Labels;
 use timeline::sequence::Sequence;
@@ -92,12 +92,12 @@ impl Grid<'_> {
         self.ys[usize::from(lane)]
     }
 
-    fn name(&self, lane: u16) -> &str {
+    fn lane_name(&self, lane: u16) -> &str {
         &self.sequence.lanes[usize::from(lane)].name
     }
 
     /// The members' lanes, from top to bottom.
-    fn members(&self) -> Vec<u16> {
+    fn member_lanes(&self) -> Vec<u16> {
         let lanes = (0..).zip(&self.sequence.lanes).filter(|(_, lane)| lane.is_member);
         let mut members: Vec<u16> = lanes.map(|(at, _)| at).collect();
         members.sort_by(|one, other| self.y(*one).total_cmp(&self.y(*other)));
@@ -110,20 +110,20 @@ pub fn layout(sequence: &Sequence, view: &View) -> Diagram {
     let last_call = sequence.messages.iter().rfind(|it| matches!(it.kind, K::Call | K::Reply));
     let last_call_us = last_call.map(|call| call.sent_us);
     // Clients get no lanes if none of their messages would be visible.
-    let diagram = arrange(sequence, view, false);
+    let diagram = build_diagram(sequence, view, false);
     match last_call_us >= Some(diagram.axis.start_us()) {
-        true => arrange(sequence, view, true),
+        true => build_diagram(sequence, view, true),
         false => diagram,
     }
 }
 
-fn arrange(sequence: &Sequence, view: &View, has_clients: bool) -> Diagram {
+fn build_diagram(sequence: &Sequence, view: &View, has_clients: bool) -> Diagram {
     let language = &view.language;
     let tall_enough = view.height / (sequence.lanes.len() as f64 * 60.0 + 60.0);
     let scale = (view.width / 800.0).min(tall_enough).clamp(1.0, 1.5);
     let (width, height) = ((view.width / scale).max(240.0), view.height / scale);
     let free = height - TERMS_HEIGHT - TIMES_HEIGHT - 6.0;
-    let mut rows = rows(sequence, free, language);
+    let mut rows = lane_rows(sequence, free, language);
     rows.retain(|(_, lanes)| has_clients || sequence.lanes[lanes[0]].is_member);
     let count = rows.len().max(1) as f64;
     // The outer lanes need less room on their outer sides than between them.
@@ -133,7 +133,7 @@ fn arrange(sequence: &Sequence, view: &View, has_clients: bool) -> Diagram {
     let bottom = top + TERMS_HEIGHT + lanes_height;
     let first_y = top + TERMS_HEIGHT + (lanes_height - pitch * (count - 1.0)) / 2.0;
 
-    let style = Style::of("client-name");
+    let style = Style::for_class("client-name");
     let name_width = rows.iter().map(|(name, _)| style.width(name)).fold(0.0, f64::max);
     let name_width = name_width.min(width * 0.27);
     let (left, right) = (MARGIN + name_width + 8.0, width - MARGIN);
@@ -142,21 +142,21 @@ fn arrange(sequence: &Sequence, view: &View, has_clients: bool) -> Diagram {
     for (row, (name, lanes)) in rows.iter().enumerate() {
         let y = first_y + row as f64 * pitch;
         lanes.iter().for_each(|lane| ys[*lane] = y);
-        let name = shorten(name, name_width);
-        background.push(crate::text("client-name east", MARGIN, y + 4.5, name));
-        lines += &line((left, y), (right, y));
+        let name = elide_middle(name, name_width);
+        background.push(crate::text_item("client-name east", MARGIN, y + 4.5, name));
+        lines += &line_path((left, y), (right, y));
     }
-    let messages = arrows::distinct(sequence);
+    let messages = arrows::distinct_messages(sequence);
     let axis = Axis::new(sequence, &messages, left, right, view.zoom);
     let grid = Grid { sequence, language, axis, ys, has_clients, pitch, top, bottom };
-    let mut labels = Labels::new(Cell {
+    let mut labels = Labels::new(Rect {
         x: left - 4.0,
         y: top,
         width: width - left,
         height: bottom - top + TIMES_HEIGHT,
     });
-    time_axis(&grid, &mut background, &mut labels);
-    background.push(outline("lane", lines));
+    draw_time_axis(&grid, &mut background, &mut labels);
+    background.push(path_item("lane", lines));
     let arrows = arrows::draw(&grid, &messages, &mut labels);
     lanes::draw(&grid, &mut background, &mut labels);
     let height = height.max(bottom + TIMES_HEIGHT + 2.0);
@@ -172,7 +172,7 @@ fn arrange(sequence: &Sequence, view: &View, has_clients: bool) -> Diagram {
 }
 
 /// The rows from top to bottom, each with its name and lanes: clients, then members by name.
-fn rows(sequence: &Sequence, height: f64, language: &Language) -> Vec<(String, Vec<usize>)> {
+fn lane_rows(sequence: &Sequence, height: f64, language: &Language) -> Vec<(String, Vec<usize>)> {
     let lanes = &sequence.lanes;
     let mut order: Vec<usize> = (0..lanes.len()).collect();
     order.sort_by_key(|at| (lanes[*at].is_member, lanes[*at].name.len(), &lanes[*at].name));
@@ -193,47 +193,47 @@ fn rows(sequence: &Sequence, height: f64, language: &Language) -> Vec<(String, V
 }
 
 /// Leaves out the middle of a long name, because names such as `controller-1` differ at their end.
-fn shorten(name: &str, width: f64) -> String {
+fn elide_middle(name: &str, width: f64) -> String {
     let chars: Vec<char> = name.chars().collect();
     let end: String = chars[chars.len().saturating_sub(2)..].iter().collect();
     let start = |kept: usize| chars[..kept].iter().collect::<String>();
     let shorter = (1..chars.len().saturating_sub(3)).rev();
     let mut texts = std::iter::once(name.to_string())
         .chain(shorter.map(|it| format!("{}\u{2026}{end}", start(it))));
-    texts.find(|text| Style::of("client-name").width(text) <= width).unwrap_or(end.clone())
+    texts.find(|text| Style::for_class("client-name").width(text) <= width).unwrap_or(end.clone())
 }
 
 /// Shades the compressed stretches, and writes their durations and the times between them.
-fn time_axis(grid: &Grid, background: &mut Vec<Item>, labels: &mut Labels) {
+fn draw_time_axis(grid: &Grid, background: &mut Vec<Item>, labels: &mut Labels) {
     let (y, top) = (grid.bottom + TIMES_HEIGHT / 2.0, grid.top + TERMS_HEIGHT);
     let axis = &grid.axis;
-    let now = words::time(axis.end_us());
-    let x = axis.right() - Style::of("note").width(&now) / 2.0;
+    let now = wording::format_time(axis.end_us());
+    let x = axis.right() - Style::for_class("note").width(&now) / 2.0;
     labels.add(0, "note time", vec![now], vec![Point { x, y }]);
     let mut was_idle = true;
-    for stretch in axis.stretches() {
+    for stretch in axis.intervals() {
         let (left, right) = (stretch.left, stretch.right);
         if stretch.is_idle {
-            let cell = Cell {
+            let cell = Rect {
                 x: left + 3.0,
                 y: top,
                 width: right - left - 6.0,
                 height: grid.bottom - top,
             };
-            background.push(outline("idle", rounded(cell, 4.0)));
-            let text = format!("+{}", words::span(stretch.end_us - stretch.start_us));
+            background.push(path_item("idle", rounded_rect_path(cell, 4.0)));
+            let text = format!("+{}", wording::format_duration(stretch.end_us - stretch.start_us));
             labels.add(1, "note time", vec![text], vec![Point { x: (left + right) / 2.0, y }]);
         } else if was_idle {
-            let text = words::time(stretch.start_us);
-            let x = left + Style::of("note").width(&text) / 2.0 + 4.0;
+            let text = wording::format_time(stretch.start_us);
+            let x = left + Style::for_class("note").width(&text) / 2.0 + 4.0;
             labels.add(2, "note time", vec![text], vec![Point { x, y }]);
         }
         was_idle = stretch.is_idle;
     }
 }
 
-fn line(from: (f64, f64), to: (f64, f64)) -> String {
-    path(&[from, to].map(|(x, y)| Point { x, y }), false)
+fn line_path(from: (f64, f64), to: (f64, f64)) -> String {
+    polyline_path(&[from, to].map(|(x, y)| Point { x, y }), false)
 }
 
 /// Escapes text for XML content and attributes. Characters that XML forbids are replaced.

@@ -2,20 +2,20 @@
 
 mod problems;
 
-pub use problems::{failure, problem};
+pub use problems::{describe_failure, describe_problem};
 
 use inspect_report::{Checksum, KeyUsage, Summary};
 
-use crate::registry::count;
-use crate::words::bytes;
+use crate::registry::format_count;
+use crate::wording::format_bytes;
 use crate::{Language, plural, texts};
 
-/// The number of parts that are always shown. They come first in [`parts`].
+/// The number of parts that are always shown. They come first in [`file_parts`].
 pub const MAIN_PARTS: usize = 4;
 
 /// One part of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Part {
+pub struct FilePart {
     /// The name in CSS classes and test ids.
     pub id: &'static str,
     pub title: &'static str,
@@ -24,7 +24,7 @@ pub struct Part {
 }
 
 /// The main parts, followed by those of the others that are not empty.
-pub fn parts(summary: &Summary) -> Vec<Part> {
+pub fn file_parts(summary: &Summary) -> Vec<FilePart> {
     let space = &summary.space;
     let all = [
         ("live", texts(["Live data", "The current value of every key"]), space.live_bytes),
@@ -60,13 +60,14 @@ pub fn parts(summary: &Summary) -> Vec<Part> {
             space.unreadable_bytes,
         ),
     ];
-    let parts = all.map(|(id, [title, explanation], bytes)| Part { id, title, explanation, bytes });
+    let parts =
+        all.map(|(id, [title, explanation], bytes)| FilePart { id, title, explanation, bytes });
     let shown = parts.into_iter().enumerate().filter(|(at, it)| *at < MAIN_PARTS || it.bytes > 0);
     shown.map(|(_, part)| part).collect()
 }
 
 /// `42%`. A part that is neither nothing nor everything is never rounded to 0% or 100%.
-pub fn percent(part: u64, whole: u64) -> String {
+pub fn format_percent(part: u64, whole: u64) -> String {
     let whole = u128::from(whole.max(1));
     match (u128::from(part) * 100 + whole / 2) / whole {
         0 if part > 0 => "<1%".into(),
@@ -77,7 +78,7 @@ pub fn percent(part: u64, whole: u64) -> String {
 
 /// A maintenance procedure and its estimated result.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Saving {
+pub struct SpaceSaving {
     pub id: &'static str,
     pub title: &'static str,
     /// What the procedure costs.
@@ -87,21 +88,21 @@ pub struct Saving {
     pub commands: Vec<String>,
 }
 
-impl Saving {
-    pub fn sentence(&self, language: &Language) -> String {
-        let share = percent(self.saved_bytes, self.saved_bytes + self.remaining_bytes);
+impl SpaceSaving {
+    pub fn describe(&self, language: &Language) -> String {
+        let share = format_percent(self.saved_bytes, self.saved_bytes + self.remaining_bytes);
         match self.saved_bytes {
             0 => language.fill("Would save nothing.", &[]),
             _ => language.fill(
                 "Would save about {0} ({1}) and leave {2}.",
-                &[&bytes(self.saved_bytes), &share, &bytes(self.remaining_bytes)],
+                &[&format_bytes(self.saved_bytes), &share, &format_bytes(self.remaining_bytes)],
             ),
         }
     }
 }
 
 /// Empty if parts of the file are unreadable, since they would count as savings.
-pub fn savings(summary: &Summary) -> Vec<Saving> {
+pub fn estimate_savings(summary: &Summary) -> Vec<SpaceSaving> {
     if summary.status.is_none() {
         return Vec::new();
     }
@@ -119,7 +120,7 @@ pub fn savings(summary: &Summary) -> Vec<Saving> {
         ];
         let saved_bytes = summary.database_bytes.saturating_sub(remaining_bytes);
         let commands = commands.into_iter().flatten().collect();
-        Saving { id, title, caution, saved_bytes, remaining_bytes, commands }
+        SpaceSaving { id, title, caution, saved_bytes, remaining_bytes, commands }
     };
     vec![
         saving(
@@ -139,9 +140,10 @@ pub fn savings(summary: &Summary) -> Vec<Saving> {
 
 /// The most useful true sentence about the size of the file.
 pub fn headline(summary: &Summary, language: &Language) -> String {
-    let (space, size) = (&summary.space, bytes(summary.file_bytes));
-    let live = bytes(space.live_bytes);
-    let keys = language.fill(plural(summary.keys, "{0} key", "{0} keys"), &[&count(summary.keys)]);
+    let (space, size) = (&summary.space, format_bytes(summary.file_bytes));
+    let live = format_bytes(space.live_bytes);
+    let keys =
+        language.fill(plural(summary.keys, "{0} key", "{0} keys"), &[&format_count(summary.keys)]);
     let is_most = |part: u64| part > summary.file_bytes / 2;
     let text = texts(match () {
         () if summary.status.is_none() => {
@@ -159,7 +161,7 @@ pub fn headline(summary: &Summary, language: &Language) -> String {
 }
 
 /// The labels and values of the facts about the file and its cluster.
-pub fn facts(summary: &Summary, language: &Language) -> Vec<(&'static str, String)> {
+pub fn file_facts(summary: &Summary, language: &Language) -> Vec<(&'static str, String)> {
     let say = |text| language.fill(text, &[]);
     let list = |items: Vec<String>| match items.is_empty() {
         true => say(texts("none")),
@@ -184,7 +186,7 @@ pub fn facts(summary: &Summary, language: &Language) -> Vec<(&'static str, Strin
         0 => say(texts("never")),
         revision => revision.to_string(),
     };
-    let version = release(summary).map_or_else(|| say(texts("not recorded")), str::to_string);
+    let version = etcd_release(summary).map_or_else(|| say(texts("not recorded")), str::to_string);
     let facts = texts([
         ("etcd version", version),
         ("Checksum", say(checksum)),
@@ -194,11 +196,11 @@ pub fn facts(summary: &Summary, language: &Language) -> Vec<(&'static str, Strin
             "Keys",
             language.fill(
                 "{0} live, {1} deleted",
-                &[&count(summary.keys), &count(summary.deleted_keys)],
+                &[&format_count(summary.keys), &format_count(summary.deleted_keys)],
             ),
         ),
-        ("Stored revisions", count(summary.revisions)),
-        ("Leases", count(summary.leases)),
+        ("Stored revisions", format_count(summary.revisions)),
+        ("Leases", format_count(summary.leases)),
         ("Members", list(members.collect())),
         ("Alarms", list(alarms.collect())),
         ("Authentication", language.fill(auth, &[&summary.auth.users, &summary.auth.roles])),
@@ -206,7 +208,7 @@ pub fn facts(summary: &Summary, language: &Language) -> Vec<(&'static str, Strin
     // In a damaged file, a default may only mean that its bucket is lost.
     let is_known = |label: &str| match label {
         _ if summary.status.is_some() => true,
-        "etcd version" => release(summary).is_some(),
+        "etcd version" => etcd_release(summary).is_some(),
         "Checksum" => summary.checksum != Checksum::Absent,
         "Compacted revision" => summary.compacted_revision > 0,
         "Leases" => summary.leases > 0,
@@ -219,14 +221,14 @@ pub fn facts(summary: &Summary, language: &Language) -> Vec<(&'static str, Strin
 }
 
 /// The minor release of the cluster that wrote the file, such as `3.5`.
-pub fn release(summary: &Summary) -> Option<&str> {
+pub fn etcd_release(summary: &Summary) -> Option<&str> {
     let versions = [&summary.cluster_version, &summary.storage_version];
     let version = versions.into_iter().find(|version| !version.is_empty())?;
     Some(version.strip_suffix(".0").unwrap_or(version))
 }
 
 /// The figures of `etcdutl snapshot status`; none for a file that it rejects.
-pub fn status(summary: &Summary, language: &Language) -> Vec<(&'static str, String)> {
+pub fn status_fields(summary: &Summary, language: &Language) -> Vec<(&'static str, String)> {
     let Some(status) = summary.status else { return Vec::new() };
     let total_keys = match status.total_key == summary.entries {
         true => language.fill("{0} (since 3.6: {1})", &[&status.total_key, &summary.keys]),
@@ -242,34 +244,34 @@ pub fn status(summary: &Summary, language: &Language) -> Vec<(&'static str, Stri
 }
 
 /// A list of keys, ranked by one figure.
-pub struct Ranking<'s> {
+pub struct KeyRanking<'s> {
     pub id: &'static str,
     pub title: &'static str,
     /// Each key with its figure as a number and as text.
     pub rows: Vec<(&'s KeyUsage, u64, String)>,
 }
 
-pub fn rankings<'s>(summary: &'s Summary, language: &Language) -> [Ranking<'s>; 3] {
+pub fn rank_keys<'s>(summary: &'s Summary, language: &Language) -> [KeyRanking<'s>; 3] {
     let ranking = |id,
                    title,
                    keys: &'s [KeyUsage],
                    figure: fn(&KeyUsage) -> u64,
                    text: &dyn Fn(u64) -> String| {
-        Ranking {
+        KeyRanking {
             id,
             title,
             rows: keys.iter().map(|it| (it, figure(it), text(figure(it)))).collect(),
         }
     };
     let writes =
-        |writes| language.fill(plural(writes, "{0} write", "{0} writes"), &[&count(writes)]);
+        |writes| language.fill(plural(writes, "{0} write", "{0} writes"), &[&format_count(writes)]);
     [
         ranking(
             "largest",
             texts("Largest keys"),
             &summary.largest_keys,
             |it| it.live_bytes,
-            &bytes,
+            &format_bytes,
         ),
         ranking(
             "rewritten",
@@ -283,7 +285,7 @@ pub fn rankings<'s>(summary: &'s Summary, language: &Language) -> [Ranking<'s>; 
             texts("Keys with the most history"),
             &summary.most_history_keys,
             |it| it.history_bytes,
-            &bytes,
+            &format_bytes,
         ),
     ]
 }
@@ -295,23 +297,23 @@ mod tests {
 
     #[test]
     fn a_percentage_never_rounds_to_nothing_or_everything() {
-        let shown = [0, 1, 425, 999, 1000].map(|part| percent(part, 1000));
+        let shown = [0, 1, 425, 999, 1000].map(|part| format_percent(part, 1000));
         assert_eq!(shown, ["0%", "<1%", "43%", ">99%", "100%"]);
     }
 
     #[test]
     fn a_damaged_file_states_no_fact_from_a_bucket_that_may_be_lost() {
         let summary = Summary { leases: 2, ..Summary::default() };
-        let labels = facts(&summary, &Language::ENGLISH).into_iter().map(|(label, _)| label);
+        let labels = file_facts(&summary, &Language::ENGLISH).into_iter().map(|(label, _)| label);
         assert!(labels.eq(["Revision", "Keys", "Stored revisions", "Leases"]));
     }
 
     #[test]
     fn the_commands_fit_the_compacted_revision_and_the_alarms() {
         let mut summary = Summary { revision: 9, ..Summary::default() };
-        assert_eq!(savings(&summary), []);
+        assert_eq!(estimate_savings(&summary), []);
         summary.status = Some(Status::default());
-        let commands = |summary: &Summary| savings(summary)[1].commands.join("; ");
+        let commands = |summary: &Summary| estimate_savings(summary)[1].commands.join("; ");
         assert_eq!(commands(&summary), "etcdctl compact 9 --physical; etcdctl defrag --cluster");
         summary.compacted_revision = 9;
         summary.alarms.push(Alarm { member: "1".into(), alarm: "NOSPACE".into() });

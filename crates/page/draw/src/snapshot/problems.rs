@@ -1,51 +1,51 @@
 //! The sentences that explain why a file cannot be opened, or how it is damaged.
 
-use inspect_report::{Failure, PageFault, Problem};
+use inspect_report::{OpenError, PageFault, Problem};
 
-use crate::registry::count;
-use crate::words::bytes;
+use crate::registry::format_count;
+use crate::wording::format_bytes;
 use crate::{Language, plural, texts};
 
-pub fn failure(failure: &Failure, language: &Language) -> String {
+pub fn describe_failure(failure: &OpenError, language: &Language) -> String {
     let text = texts(match failure {
-        Failure::Empty => "The file is empty. The backup or the copy probably failed.",
-        Failure::Archive(_) => {
+        OpenError::Empty => "The file is empty. The backup or the copy probably failed.",
+        OpenError::Archive(_) => {
             "This is a {0} archive, not a database. Unpack it and open the file inside."
         }
-        Failure::Text => {
+        OpenError::Text => {
             "This is a text file, not an etcd database. Open a snapshot or a member's member/snap/db."
         }
-        Failure::Wal => {
+        OpenError::Wal => {
             "This is a write-ahead log (WAL), not a database. Open member/snap/db from the same data directory."
         }
-        Failure::RaftSnapshot => {
+        OpenError::RaftSnapshot => {
             "This is a Raft snapshot of the v2 store, not a database. Open the file db in the same directory."
         }
-        Failure::Zeros => {
+        OpenError::Zeros => {
             "The file starts with zeros and has no database pages. It was probably allocated but never written."
         }
-        Failure::TooShort => {
+        OpenError::TooShort => {
             "The file is truncated: it starts like a database but ends before its first data page."
         }
-        Failure::OtherProgram => {
+        OpenError::OtherProgram => {
             "This is a bbolt database, but not etcd's: it has no bucket named key."
         }
-        Failure::Unknown => {
+        OpenError::Unknown => {
             "This is not an etcd database: it has no bbolt pages. If it is encrypted, decrypt it first."
         }
-        Failure::Read(_) => "The file could not be read: {0}.",
+        OpenError::Read(_) => "The file could not be read: {0}.",
     });
     match failure {
-        Failure::Archive(detail) | Failure::Read(detail) => language.fill(text, &[detail]),
+        OpenError::Archive(detail) | OpenError::Read(detail) => language.fill(text, &[detail]),
         _ => language.fill(text, &[]),
     }
 }
 
-pub fn problem(problem: Problem, language: &Language) -> String {
+pub fn describe_problem(problem: Problem, language: &Language) -> String {
     match problem {
         Problem::Truncated { expected_bytes, file_bytes } => language.fill(
             "The file is truncated: {0} of the database's {1} are missing.",
-            &[&bytes(expected_bytes - file_bytes), &bytes(expected_bytes)],
+            &[&format_bytes(expected_bytes - file_bytes), &format_bytes(expected_bytes)],
         ),
         Problem::ChecksumMismatch => language.fill(
             "The SHA-256 checksum does not match: the snapshot has changed since it was saved.",
@@ -53,7 +53,7 @@ pub fn problem(problem: Problem, language: &Language) -> String {
         ),
         Problem::TrailingBytes { bytes: length } => language.fill(
             "The {0} after the last page are not a complete checksum: the file was truncated or appended to.",
-            &[&bytes(length)],
+            &[&format_bytes(length)],
         ),
         Problem::MetaPage { page } => language.fill(
             "Meta page {0} is damaged. The other meta page was used, which may lack the last transaction.",
@@ -74,11 +74,11 @@ pub fn problem(problem: Problem, language: &Language) -> String {
         }
         Problem::MorePages { pages } => language.fill(
             plural(pages, "{0} more page is damaged.", "{0} more pages are damaged."),
-            &[&count(pages)],
+            &[&format_count(pages)],
         ),
         Problem::InvalidEntries { entries } => language.fill(
             plural(entries, "{0} revision is damaged and was skipped.", "{0} revisions are damaged and were skipped."),
-            &[&count(entries)],
+            &[&format_count(entries)],
         ),
         Problem::Recovered { revisions } => language.fill(
             plural(
@@ -86,7 +86,7 @@ pub fn problem(problem: Problem, language: &Language) -> String {
                 "{0} revision was recovered from an unreachable page. It may be outdated or deleted.",
                 "{0} revisions were recovered from unreachable pages. They may include outdated values and deleted keys.",
             ),
-            &[&count(revisions)],
+            &[&format_count(revisions)],
         ),
     }
 }

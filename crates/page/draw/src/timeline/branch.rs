@@ -1,25 +1,25 @@
 //! How branches are related, and their titles.
 
 use frame::Micros;
-use frame::session::{Log, Moment, What};
+use frame::session::{Moment, SessionInput, SessionLog};
 use timeline::overview::Overview;
 
-use crate::words::clip;
+use crate::wording::ellipsise;
 
 /// The most characters of a command in a label.
 const LABEL_CHARS_MAX: usize = 22;
 const NEVER: Moment = Moment { time_us: Micros::MAX, inputs: u32::MAX };
 
 /// The branch that another one left, and where. A parent always precedes its children.
-pub type Origin = Option<(usize, Moment)>;
+pub type ForkPoint = Option<(usize, Moment)>;
 
 /// A branch and its history, as far as that is known.
 #[derive(Clone, Debug)]
 pub struct Branch<'a> {
     /// Such as `B`.
     pub name: String,
-    pub log: &'a Log,
-    pub origin: Origin,
+    pub log: &'a SessionLog,
+    pub origin: ForkPoint,
     pub end_us: Micros,
     pub overview: &'a Overview,
     /// The overview is complete up to this time. The rest has not been replayed yet.
@@ -27,7 +27,7 @@ pub struct Branch<'a> {
 }
 
 /// The last moment that two branches have in common.
-pub fn divergence(origins: &[Origin], mut one: usize, mut other: usize) -> Moment {
+pub fn last_common_moment(origins: &[ForkPoint], mut one: usize, mut other: usize) -> Moment {
     let mut shared = NEVER;
     while one != other {
         let newer = if one > other { &mut one } else { &mut other };
@@ -38,24 +38,26 @@ pub fn divergence(origins: &[Origin], mut one: usize, mut other: usize) -> Momen
 }
 
 /// A branch's name and its first command from input `first` onwards: `B: partition m1`.
-pub fn title(name: &str, log: &Log, first: u32) -> String {
+pub fn title(name: &str, log: &SessionLog, first: u32) -> String {
     let mut own = log.inputs.iter().skip(first as usize);
     match own.find_map(|input| visible_command(&input.what)) {
-        Some(command) => format!("{name}: {}", summary(&command)),
+        Some(command) => format!("{name}: {}", summarise_command(&command)),
         None => name.into(),
     }
 }
 
 /// The command line of an input that the user entered.
-pub fn visible_command(what: &What) -> Option<String> {
-    match what {
-        What::Act(_) | What::Exec { .. } => what.command().filter(|line| !line.trim().is_empty()),
+pub fn visible_command(input: &SessionInput) -> Option<String> {
+    match input {
+        SessionInput::Act(_) | SessionInput::Exec { .. } => {
+            input.command().filter(|line| !line.trim().is_empty())
+        }
         _ => None,
     }
 }
 
 /// The words that tell a command from others: `put name Alice`, `partition m1`.
-pub(super) fn summary(command: &str) -> String {
+pub(super) fn summarise_command(command: &str) -> String {
     let words: Vec<&str> = command.split_whitespace().take(12).collect();
     let text = match words.as_slice() {
         ["lab", "cut" | "partition", sides, ..] => {
@@ -70,5 +72,5 @@ pub(super) fn summary(command: &str) -> String {
         all => all.join(" "),
     };
     let first_command = text.split([';', '|']).next().filter(|first| !first.is_empty());
-    clip(first_command.unwrap_or(&text).trim_end(), LABEL_CHARS_MAX)
+    ellipsise(first_command.unwrap_or(&text).trim_end(), LABEL_CHARS_MAX)
 }

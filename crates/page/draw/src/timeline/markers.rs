@@ -3,11 +3,11 @@
 use frame::session::Moment;
 use timeline::overview::MarkKind;
 
-use super::branch::{Branch, summary, visible_command};
-use super::{Axis, Bar, Part};
+use super::branch::{Branch, summarise_command, visible_command};
+use super::{Axis, Bar, TooltipGroup};
 use crate::measure::Style;
-use crate::words::{clip, time};
-use crate::{Item, Language, num, outline, text};
+use crate::wording::{ellipsise, format_time};
+use crate::{Item, Language, format_coordinate, path_item, text_item};
 
 /// The least distance between two markers.
 const SPACING: f64 = 13.0;
@@ -35,14 +35,14 @@ pub struct Marker {
     pub y: f64,
     /// Never empty.
     pub events: Vec<Event>,
-    pub part: Part,
+    pub part: TooltipGroup,
     /// The command, if it has just one and there is room.
     pub label: Option<Item>,
 }
 
 impl Marker {
     /// The moment that a click goes to. Repeated clicks visit the marker's events in turn.
-    pub fn target(&self, shown: Moment) -> Moment {
+    pub fn seek_target(&self, shown: Moment) -> Moment {
         let moments = || self.events.iter().map(|event| event.moment);
         moments().find(|moment| *moment > shown).or(moments().next()).unwrap_or(shown)
     }
@@ -54,14 +54,14 @@ impl Marker {
 }
 
 /// A branch's events from `from` until before `until`, oldest first.
-pub fn events(branch: &Branch, from: Moment, until: Option<Moment>) -> Vec<Event> {
+pub fn branch_events(branch: &Branch, from: Moment, until: Option<Moment>) -> Vec<Event> {
     let inputs = (0..until.map_or(u32::MAX, |until| until.inputs)).zip(&branch.log.inputs);
     let commands = inputs.skip(from.inputs as usize).filter_map(|(inputs, input)| {
         let moment = Moment { time_us: input.time_us, inputs };
         Some(Event {
             moment,
             kind: None,
-            text: clip(&visible_command(&input.what)?, TEXT_CHARS_MAX),
+            text: ellipsise(&visible_command(&input.what)?, TEXT_CHARS_MAX),
         })
     });
     let mut events: Vec<Event> = commands.collect();
@@ -75,15 +75,15 @@ pub fn events(branch: &Branch, from: Moment, until: Option<Moment>) -> Vec<Event
         let at = events.partition_point(|event| event.moment < moment);
         events.insert(
             at,
-            Event { moment, kind: Some(mark.kind), text: clip(&mark.text, TEXT_CHARS_MAX) },
+            Event { moment, kind: Some(mark.kind), text: ellipsise(&mark.text, TEXT_CHARS_MAX) },
         );
     }
     events
 }
 
-pub(super) fn markers(bar: &Bar, axis: &Axis, language: &Language) -> Vec<Marker> {
+pub(super) fn layout_markers(bar: &Bar, axis: &Axis, language: &Language) -> Vec<Marker> {
     let mut groups: Vec<(f64, Vec<Event>)> = Vec::new();
-    for event in events(bar.data, bar.from, bar.until) {
+    for event in branch_events(bar.data, bar.from, bar.until) {
         let x = axis.x(event.moment.time_us).min(bar.right);
         match groups.last_mut() {
             Some((first_x, group)) if x - *first_x < SPACING => group.push(event),
@@ -95,22 +95,23 @@ pub(super) fn markers(bar: &Bar, axis: &Axis, language: &Language) -> Vec<Marker
     let y = bar.top - 7.0;
     let marker = |((x, events), end): ((f64, Vec<Event>), f64)| {
         let (class, path) = symbol(&events);
-        let at = |x: f64| format!("M{} {}{path}", num(x), num(y));
+        let at = |x: f64| format!("M{} {}{path}", format_coordinate(x), format_coordinate(y));
         let mut items = Vec::new();
         let commands: Vec<&Event> = events.iter().filter(|event| event.kind.is_none()).collect();
         if commands.len() > 1 || events.len() - commands.len() > 1 {
-            items.push(outline(format!("symbol-behind {class}"), at(x + 3.0)));
+            items.push(path_item(format!("symbol-behind {class}"), at(x + 3.0)));
         }
-        items.push(outline(format!("symbol-front {class}"), at(x)));
+        items.push(path_item(format!("symbol-front {class}"), at(x)));
         let mut label = None;
         // The title of a branch already names its first command.
         if let [command] = commands[..]
-            && !bar.title.ends_with(&summary(&command.text))
-            && let Some(words) = Style::of("note").choose(end - x - 18.0, &[summary(&command.text)])
+            && !bar.title.ends_with(&summarise_command(&command.text))
+            && let Some(words) = Style::for_class("note")
+                .first_fitting(end - x - 18.0, &[summarise_command(&command.text)])
         {
-            label = Some(text("note marker-label east", x + 10.0, y + 4.0, words));
+            label = Some(text_item("note marker-label east", x + 10.0, y + 4.0, words));
         }
-        let part = Part { tooltip: tooltip(&events, language), items };
+        let part = TooltipGroup { tooltip: tooltip(&events, language), items };
         Marker { branch: bar.branch, x, y, events, part, label }
     };
     groups.into_iter().zip(ends).map(marker).collect()
@@ -130,7 +131,7 @@ fn symbol(events: &[Event]) -> (&'static str, &'static str) {
 }
 
 fn tooltip(events: &[Event], language: &Language) -> String {
-    let line = |event: &Event| format!("{}  {}", time(event.moment.time_us), event.text);
+    let line = |event: &Event| format!("{}  {}", format_time(event.moment.time_us), event.text);
     let mut lines: Vec<String> = events.iter().take(TOOLTIP_LINES_MAX).map(line).collect();
     if events.len() > lines.len() {
         lines.push(language.fill("and {0} more", &[&(events.len() - lines.len())]));

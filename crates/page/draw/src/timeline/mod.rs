@@ -8,16 +8,16 @@ mod branch;
 mod markers;
 
 pub use axis::Axis;
-pub use branch::{Branch, Origin, divergence, title, visible_command};
-pub use markers::{Event, Marker, events};
+pub use branch::{Branch, ForkPoint, last_common_moment, title, visible_command};
+pub use markers::{Event, Marker, branch_events};
 
 use frame::Micros;
 use frame::session::Moment;
-use timeline::overview::Span;
+use timeline::overview::LeaderSpan;
 
 use crate::measure::Style;
-use crate::words::time;
-use crate::{Item, Language, num, outline, text};
+use crate::wording::format_time;
+use crate::{Item, Language, format_coordinate, path_item, text_item};
 
 pub const LANES_MAX: usize = 3;
 /// The height of a lane: its markers and its bar.
@@ -28,7 +28,7 @@ const END_US_MIN: Micros = 1_000_000;
 
 /// Shapes with a tooltip.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Part {
+pub struct TooltipGroup {
     pub tooltip: String,
     pub items: Vec<Item>,
 }
@@ -49,7 +49,7 @@ pub struct Lane {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Layout {
     pub axis: Axis,
-    pub spans: Vec<Part>,
+    pub spans: Vec<TooltipGroup>,
     pub lanes: Vec<Lane>,
     pub markers: Vec<Marker>,
 }
@@ -76,11 +76,12 @@ impl Layout {
         width: f64,
         language: &Language,
     ) -> Layout {
-        let shown = shown_branches(branches, current, compared);
-        let origins: Vec<Origin> = branches.iter().map(|branch| branch.origin).collect();
+        let shown = visible_branches(branches, current, compared);
+        let origins: Vec<ForkPoint> = branches.iter().map(|branch| branch.origin).collect();
         // Each lane but the first leaves the lane above it with which it shares the most.
         let fork = |row: usize| {
-            let shared = |above: usize| (divergence(&origins, shown[above], shown[row]), above);
+            let shared =
+                |above: usize| (last_common_moment(&origins, shown[above], shown[row]), above);
             (0..row).rev().map(shared).max_by_key(|(moment, _)| *moment)
         };
         let forks = || (1..shown.len()).filter_map(fork).map(|(moment, _)| moment);
@@ -95,7 +96,7 @@ impl Layout {
             let known = shown.iter().map(|at| &branches[*at]).max_by_key(|it| it.known_us);
             let (data, from) = (known.unwrap_or(&branches[current]), Moment::default());
             let (until, top, right) = (first_fork, trunk_top, axis.trunk_right);
-            layout.add(
+            layout.add_bar(
                 &Bar { branch: None, data, title: "", from, until, top, right },
                 0.0,
                 language,
@@ -115,9 +116,13 @@ impl Layout {
                 let start = parent.map_or((axis.trunk_right, trunk_top + BAR_HEIGHT / 2.0), |it| {
                     (left - 16.0, bar_top(it.1 as f64) + BAR_HEIGHT)
                 });
-                lane.items.push(curve(start, (left, top + BAR_HEIGHT / 2.0), parent.is_some()));
+                lane.items.push(draw_fork_curve(
+                    start,
+                    (left, top + BAR_HEIGHT / 2.0),
+                    parent.is_some(),
+                ));
                 if branch == current {
-                    lane.items.push(outline("current-branch", rectangle(left, right, top)));
+                    lane.items.push(path_item("current-branch", bar_path(left, right, top)));
                 }
                 let first_own = data.origin.map_or(from, |(_, moment)| moment).inputs;
                 lane.title = title(&data.name, data.log, first_own);
@@ -125,7 +130,7 @@ impl Layout {
             }
             let title = &lane.title;
             let bar = Bar { branch: Some(branch), data, title, from, until: None, top, right };
-            layout.add(&bar, text_left, language);
+            layout.add_bar(&bar, text_left, language);
             layout.lanes.push(lane);
         }
         layout
@@ -144,20 +149,20 @@ impl Layout {
     }
 
     /// Adds a bar's spans and markers. Labels start at `text_left` or later.
-    fn add(&mut self, bar: &Bar, text_left: f64, language: &Language) {
+    fn add_bar(&mut self, bar: &Bar, text_left: f64, language: &Language) {
         let x = |time_us: Micros| self.axis.x(time_us.max(bar.from.time_us)).min(bar.right);
         let end_us = bar.until.map_or(bar.data.end_us, |until| until.time_us);
         let known_us = bar.data.known_us.min(end_us);
         let known_right = if known_us == end_us { bar.right } else { x(known_us) };
         // Machines have no spans until their first member starts.
-        let no_members = [Span::default()];
+        let no_members = [LeaderSpan::default()];
         let spans = &bar.data.overview.spans[..];
         let spans = if spans.is_empty() && known_us > 0 { &no_members } else { spans };
-        let start_us = |first: &Span| if first.leader.is_empty() { 0 } else { first.from_us };
+        let start_us = |first: &LeaderSpan| if first.leader.is_empty() { 0 } else { first.from_us };
         let mut drawn_right = x(spans.first().map_or(0, start_us));
-        let unknown = |left: f64, right: f64| Part {
+        let unknown = |left: f64, right: f64| TooltipGroup {
             tooltip: language.fill("Go to this time to see its leaders and faults", &[]),
-            items: vec![outline("period unknown", rectangle(left, right, bar.top))],
+            items: vec![path_item("period unknown", bar_path(left, right, bar.top))],
         };
         let mut parts = Vec::new();
         if drawn_right > x(0) + 1.0 {
@@ -169,11 +174,11 @@ impl Layout {
                 continue;
             }
             // An outage stays visible however short it is.
-            let least = if span.has_quorum { 0.0 } else { x(span.from_us) + 3.0 };
-            let right = x(next_us).max(least).min(known_right);
+            let right_min = if span.has_quorum { 0.0 } else { x(span.from_us) + 3.0 };
+            let right = x(next_us).max(right_min).min(known_right);
             if right - drawn_right >= 1.0 {
                 let area = SpanArea { left: drawn_right, right, top: bar.top };
-                parts.push(span_part(span, at == 0, area, text_left, language));
+                parts.push(draw_span(span, at == 0, area, text_left, language));
                 drawn_right = right;
             }
         }
@@ -181,7 +186,7 @@ impl Layout {
             parts.push(unknown(drawn_right, bar.right));
         }
         self.spans.extend(parts);
-        self.markers.extend(markers::markers(bar, &self.axis, language));
+        self.markers.extend(markers::layout_markers(bar, &self.axis, language));
     }
 }
 
@@ -189,30 +194,31 @@ impl Lane {
     /// Writes the title on the bar or, if the bar is too short, beside it. Returns the
     /// position from which the bar is free for other labels.
     fn place_title(&mut self, right: f64, top: f64, width: f64) -> f64 {
-        let (style, y) = (Style::of("role"), top + 12.5);
+        let (style, y) = (Style::for_class("role"), top + 12.5);
         let needed = style.width(&self.title) + 8.0;
         if right - self.left < needed && width - right >= needed {
-            self.items.push(text("role branch-title east", right + 8.0, y, &self.title));
+            self.items.push(text_item("role branch-title east", right + 8.0, y, &self.title));
             return right;
         }
         let (after, before) = (width - self.left - 6.0, self.left - 22.0);
         let is_before = style.width(&self.title) > after && before > after;
-        let room = if is_before { before } else { after };
-        let Some(title) = style.fit(room, std::slice::from_ref(&self.title)) else {
+        let available_width = if is_before { before } else { after };
+        let Some(title) = style.fit_or_truncate(available_width, std::slice::from_ref(&self.title))
+        else {
             return self.left;
         };
         let (left, title_width) = (self.left, style.width(&title));
         if is_before {
-            self.items.push(text("role branch-title west", left - 20.0, y, title));
+            self.items.push(text_item("role branch-title west", left - 20.0, y, title));
             self.left -= 20.0 + title_width;
             return left;
         }
-        self.items.push(text("role branch-title east", left + 6.0, y, title));
+        self.items.push(text_item("role branch-title east", left + 6.0, y, title));
         left + title_width + 4.0
     }
 }
 
-fn shown_branches(branches: &[Branch], current: usize, compared: Option<usize>) -> Vec<usize> {
+fn visible_branches(branches: &[Branch], current: usize, compared: Option<usize>) -> Vec<usize> {
     if let Some(other) = compared {
         return vec![current.min(other), current.max(other)];
     }
@@ -235,13 +241,13 @@ struct SpanArea {
     top: f64,
 }
 
-fn span_part(
-    span: &Span,
+fn draw_span(
+    span: &LeaderSpan,
     is_first: bool,
     area: SpanArea,
     text_left: f64,
     language: &Language,
-) -> Part {
+) -> TooltipGroup {
     let SpanArea { left, right, top } = area;
     let leader = &span.leader;
     let (class, labels) = match (leader.is_empty(), span.has_quorum) {
@@ -258,33 +264,37 @@ fn span_part(
             ("period led", vec![long, language.fill("leader {0}", &[leader])])
         }
     };
-    let since = time(span.from_us);
+    let since = format_time(span.from_us);
     let tooltip = match span.term {
         0 => language.fill("{0}, from {1}", &[&labels[0], &since]),
         term => language.fill("{0}, term {1}, from {2}", &[&labels[0], &term, &since]),
     };
-    let mut items = vec![outline(class, rectangle(left, right, top))];
+    let mut items = vec![path_item(class, bar_path(left, right, top))];
     let x = left.max(text_left) + 6.0;
-    let label = Style::of("note").choose(right - x - 3.0, &labels);
-    items.extend(label.map(|label| text("note east", x, top + 12.5, label)));
-    Part { tooltip, items }
+    let label = Style::for_class("note").first_fitting(right - x - 3.0, &labels);
+    items.extend(label.map(|label| text_item("note east", x, top + 12.5, label)));
+    TooltipGroup { tooltip, items }
 }
 
 /// A piece of a bar, with rounded corners.
-fn rectangle(left: f64, right: f64, top: f64) -> String {
+fn bar_path(left: f64, right: f64, top: f64) -> String {
     let radius = ((right - left) / 2.0).min(3.0);
-    let (r, w, h) = (num(radius), num(right - left - 2.0 * radius), num(BAR_HEIGHT - 2.0 * radius));
-    let (x, y) = (num(left + radius), num(top));
+    let (r, w, h) = (
+        format_coordinate(radius),
+        format_coordinate(right - left - 2.0 * radius),
+        format_coordinate(BAR_HEIGHT - 2.0 * radius),
+    );
+    let (x, y) = (format_coordinate(left + radius), format_coordinate(top));
     format!("M{x} {y}h{w}q{r} 0 {r} {r}v{h}q0 {r}-{r} {r}h-{w}q-{r} 0-{r}-{r}v-{h}q0-{r} {r}-{r}z")
 }
 
 /// The line to the start of a lane, from the end of the trunk or from the underside of a lane.
-fn curve((x0, y0): (f64, f64), (x1, y1): (f64, f64), leaves_downwards: bool) -> Item {
-    let (middle, bend) = (num((x0 + x1) / 2.0), num(y1 - 10.0));
-    let [x0, y0, x1, y1] = [x0, y0, x1, y1].map(num);
+fn draw_fork_curve((x0, y0): (f64, f64), (x1, y1): (f64, f64), leaves_downwards: bool) -> Item {
+    let (middle, bend) = (format_coordinate((x0 + x1) / 2.0), format_coordinate(y1 - 10.0));
+    let [x0, y0, x1, y1] = [x0, y0, x1, y1].map(format_coordinate);
     let path = match leaves_downwards {
         true => format!("M{x0} {y0}V{bend}Q{x0} {y1} {x1} {y1}"),
         false => format!("M{x0} {y0}C{middle} {y0} {middle} {y1} {x1} {y1}"),
     };
-    outline("fork", path)
+    path_item("fork", path)
 }

@@ -58,10 +58,10 @@ impl Nano {
             _ => 0..0,
         };
         let shows_cursor = self.question.is_none();
-        let mut rows = vec![self.title()];
+        let mut rows = vec![self.title_bar()];
         rows.extend(match self.question {
-            Some(Question::Help) => HELP.map(|line| Row::of(line, Style::Plain)).into(),
-            _ => window.rows(&Overlay {
+            Some(Question::Help) => HELP.map(|line| Row::from_text(line, Style::Plain)).into(),
+            _ => window.draw_rows(&Overlay {
                 shows_cursor,
                 matches: None,
                 selection: &columns,
@@ -88,23 +88,25 @@ impl Nano {
             let shown = shortcuts.iter().skip(first).step_by(2).take(width / SHORTCUT_WIDTH);
             for (column, (key, label)) in shown.enumerate() {
                 row.pad(column * SHORTCUT_WIDTH, Style::Plain);
-                row.add(key, Style::Inverse);
-                row.add(&format!(" {label}"), Style::Plain);
+                row.push_str(key, Style::Inverse);
+                row.push_str(&format!(" {label}"), Style::Plain);
             }
             rows.push(row);
         }
         Screen { rows, status }
     }
 
-    fn title(&self) -> Row {
+    fn title_bar(&self) -> Row {
         let width = self.window.width;
         let name =
             format!("{}{}", self.name, if self.window.buffer.is_modified() { " *" } else { "" });
         let length = name.chars().count();
-        let mut row =
-            Row::of(if length + 16 <= width { "  GNU nano 7.2  " } else { "" }, Style::Inverse);
+        let mut row = Row::from_text(
+            if length + 16 <= width { "  GNU nano 7.2  " } else { "" },
+            Style::Inverse,
+        );
         row.pad(width.saturating_sub(length) / 2, Style::Inverse);
-        row.add(
+        row.push_str(
             &name.chars().skip(length.saturating_sub(width)).collect::<String>(),
             Style::Inverse,
         );
@@ -122,7 +124,7 @@ impl Nano {
                 let (text, style) = self.message.clone().unwrap_or_default();
                 let mut row = Row::default();
                 row.pad(width.saturating_sub(text.chars().count()) / 2, Style::Plain);
-                row.add(&text, style);
+                row.push_str(&text, style);
                 let rows =
                     if row.width() > width { wrap(&text, style, None, width) } else { vec![row] };
                 return (text, rows);

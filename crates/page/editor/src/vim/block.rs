@@ -1,7 +1,7 @@
 //! Changes to a Visual block: deleting it, and repeating an insertion on each of its lines.
 
 use super::operator::Region;
-use super::{Outcome, Shape, Vim};
+use super::{Outcome, RegionShape, Vim};
 use crate::buffer::{Line, Pos};
 
 /// The other lines that receive the text typed on a block's first line.
@@ -16,7 +16,7 @@ pub(super) struct BlockInsert {
 impl Vim {
     /// Makes a character start at that screen column, by padding the line or splitting a tab.
     pub(super) fn split_at_column(&mut self, line: usize, column: usize) -> Pos {
-        let pos = self.window.at_column(line, column);
+        let pos = self.window.pos_at_column(line, column);
         let start = self.window.column_of(pos);
         let (end, spaces) = match self.window.buffer.char_at(pos) {
             _ if start == column || column == usize::MAX => return pos,
@@ -25,30 +25,30 @@ impl Vim {
             Some(_) => return pos,
         };
         self.window.buffer.replace(pos, end, vec![vec![' '; spaces]]);
-        self.window.at_column(line, column)
+        self.window.pos_at_column(line, column)
     }
 
     /// Returns the block's top left corner.
     pub(super) fn delete_block(&mut self, region: &Region) -> Pos {
         for line in region.lines() {
-            if self.span_in(region, line).is_empty() {
+            if self.region_span_in_line(region, line).is_empty() {
                 continue;
             }
             let width = self.window.text_width(self.window.buffer.line(line));
             self.split_at_column(line, region.columns.start);
             self.split_at_column(line, region.columns.end.min(width));
-            let span = self.span_in(region, line);
+            let span = self.region_span_in_line(region, line);
             self.window.buffer.replace(
                 Pos::new(line, span.start),
                 Pos::new(line, span.end),
                 vec![],
             );
         }
-        self.window.at_column(region.start.line, region.columns.start)
+        self.window.pos_at_column(region.start.line, region.columns.start)
     }
 
     /// Lines that end before the block are skipped, unless the text is appended.
-    pub(super) fn block_insert(
+    pub(super) fn prepare_block_insert(
         &self,
         region: &Region,
         column: usize,
@@ -58,7 +58,7 @@ impl Vim {
             appends || self.window.text_width(self.window.buffer.line(*line)) >= column
         };
         let lines = region.lines().skip(1).filter(reaches);
-        (region.shape == Shape::Block).then(|| BlockInsert {
+        (region.shape == RegionShape::Block).then(|| BlockInsert {
             lines: lines.collect(),
             column,
             corner: None,
@@ -73,7 +73,7 @@ impl Vim {
         let anchor = Pos::new(anchor.line, 0);
         let region = self.take_selection()?;
         let column = if appends { region.columns.end } else { region.columns.start };
-        let mut block = self.block_insert(&region, column, appends);
+        let mut block = self.prepare_block_insert(&region, column, appends);
         let start = match &mut block {
             Some(block) => {
                 block.corner = Some(region.start);
@@ -89,15 +89,15 @@ impl Vim {
         Ok(())
     }
 
-    pub(super) fn finish_block(&mut self, block: BlockInsert, text: Line) -> Outcome {
+    pub(super) fn finish_block_insert(&mut self, block: BlockInsert, text: Line) -> Outcome {
         let width = text.len() + if block.column == usize::MAX { 0 } else { block.column };
-        self.check_room(width.saturating_mul(block.lines.len()))?;
+        self.check_capacity(width.saturating_mul(block.lines.len()))?;
         for line in block.lines {
             let pos = self.split_at_column(line, block.column);
             self.window.buffer.replace(pos, pos, vec![text.clone()]);
         }
         if let Some(corner) = block.corner {
-            self.go(corner);
+            self.set_cursor(corner);
         }
         Ok(())
     }

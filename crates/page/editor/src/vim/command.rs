@@ -16,7 +16,7 @@ pub(super) enum Action {
     Move(Motion),
     Operate(Operator, Target),
     /// A text object in Visual mode.
-    Select(Object),
+    Select(TextObject),
     /// Any other command of one key.
     Key(Key),
     /// `g`, `z`, `Z`, `m`, `q`, `r` or `@`, and the character after it.
@@ -39,7 +39,7 @@ pub(super) enum Target {
     /// The operator was doubled, as in `dd`.
     Lines,
     Motion(Motion),
-    Object(Object),
+    Object(TextObject),
     Selection,
     /// The whole lines of the selection, as for `X`, or the rest of a block's lines, as for `D`.
     SelectedLines {
@@ -48,7 +48,7 @@ pub(super) enum Target {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Object {
+pub(super) struct TextObject {
     /// `a` and not `i`.
     pub(super) is_around: bool,
     pub(super) kind: char,
@@ -65,39 +65,39 @@ pub(super) enum Motion {
 }
 
 /// Why keys are not a command.
-pub(super) enum Parsed {
+pub(super) enum ParseError {
     Incomplete,
     Cancelled,
     Unknown(String),
 }
 
-struct Keys<'a> {
+struct KeyParser<'a> {
     all: &'a [Key],
     at: usize,
     count: Option<usize>,
 }
 
-impl Keys<'_> {
-    fn next(&mut self) -> Result<Key, Parsed> {
-        let key = *self.all.get(self.at).ok_or(Parsed::Incomplete)?;
+impl KeyParser<'_> {
+    fn next(&mut self) -> Result<Key, ParseError> {
+        let key = *self.all.get(self.at).ok_or(ParseError::Incomplete)?;
         self.at += 1;
         match key {
-            Key::Esc | Key::Ctrl('c') if self.at > 1 => Err(Parsed::Cancelled),
+            Key::Esc | Key::Ctrl('c') if self.at > 1 => Err(ParseError::Cancelled),
             _ => Ok(key),
         }
     }
 
-    fn char(&mut self) -> Result<char, Parsed> {
+    fn next_char(&mut self) -> Result<char, ParseError> {
         match self.next()? {
             Key::Char(c) => Ok(c),
             Key::Tab => Ok('\t'),
             Key::Enter => Ok('\n'),
-            _ => Err(Parsed::Cancelled),
+            _ => Err(ParseError::Cancelled),
         }
     }
 
     /// The key after a count. Several counts multiply.
-    fn after_count(&mut self) -> Result<Key, Parsed> {
+    fn next_after_count(&mut self) -> Result<Key, ParseError> {
         let mut count = 0;
         loop {
             match self.next()? {
@@ -113,17 +113,19 @@ impl Keys<'_> {
         }
     }
 
-    fn unknown(&self) -> Parsed {
-        Parsed::Unknown(self.all.iter().map(Key::to_string).collect())
+    fn unknown_error(&self) -> ParseError {
+        ParseError::Unknown(self.all.iter().map(Key::to_string).collect())
     }
 
     /// The motion that starts with `key`. Consumes nothing if there is none.
-    fn motion(&mut self, key: Key) -> Result<Option<Motion>, Parsed> {
+    fn parse_motion(&mut self, key: Key) -> Result<Option<Motion>, ParseError> {
         Ok(Some(Motion::Key(match key {
             Key::Char(c) if "hjklwWbBeE0^$G;,%{}HML+-_| nN*#".contains(c) => c,
-            Key::Char(c) if "fFtT'`".contains(c) => return Ok(Some(Motion::Pair(c, self.char()?))),
+            Key::Char(c) if "fFtT'`".contains(c) => {
+                return Ok(Some(Motion::Pair(c, self.next_char()?)));
+            }
             Key::Char(c @ ('/' | '?')) => return Ok(Some(Motion::Search(c, None))),
-            Key::Char('g') => match self.char()? {
+            Key::Char('g') => match self.next_char()? {
                 c if "geE_jk".contains(c) => return Ok(Some(Motion::Pair('g', c))),
                 _ => {
                     self.at -= 1;
@@ -145,41 +147,46 @@ impl Keys<'_> {
     }
 
     /// The text that follows an operator whose last key is `doubled`.
-    fn target(&mut self, doubled: char) -> Result<Target, Parsed> {
-        match self.after_count()? {
+    fn parse_target(&mut self, doubled: char) -> Result<Target, ParseError> {
+        match self.next_after_count()? {
             Key::Char(c) if c == doubled => Ok(Target::Lines),
-            Key::Char(c @ ('i' | 'a')) => self.object(c).map(Target::Object),
-            key => match self.motion(key)? {
+            Key::Char(c @ ('i' | 'a')) => self.parse_object(c).map(Target::Object),
+            key => match self.parse_motion(key)? {
                 Some(motion) => Ok(Target::Motion(motion)),
-                None if key == Key::Char('g') && self.char()? == doubled => Ok(Target::Lines),
-                None => Err(self.unknown()),
+                None if key == Key::Char('g') && self.next_char()? == doubled => Ok(Target::Lines),
+                None => Err(self.unknown_error()),
             },
         }
     }
 
-    fn object(&mut self, first: char) -> Result<Object, Parsed> {
-        match self.char()? {
+    fn parse_object(&mut self, first: char) -> Result<TextObject, ParseError> {
+        match self.next_char()? {
             kind if "wWp\"'`()b{}B[]<>".contains(kind) => {
-                Ok(Object { is_around: first == 'a', kind })
+                Ok(TextObject { is_around: first == 'a', kind })
             }
-            _ => Err(self.unknown()),
+            _ => Err(self.unknown_error()),
         }
     }
 
-    fn action(&mut self, key: Key, is_visual: bool, is_recording: bool) -> Result<Action, Parsed> {
+    fn parse_action(
+        &mut self,
+        key: Key,
+        is_visual: bool,
+        is_recording: bool,
+    ) -> Result<Action, ParseError> {
         use Operator::{Case, Change, Delete, Indent, Unindent, Yank};
-        if let Some(motion) = self.motion(key)? {
+        if let Some(motion) = self.parse_motion(key)? {
             return Ok(Action::Move(motion));
         }
         let c = match key {
             Key::Char(c) => c,
             Key::Delete => 'x',
             // Window commands have a second key, which must not run as a command.
-            Key::Ctrl('w') => return self.next().and(Err(self.unknown())),
+            Key::Ctrl('w') => return self.next().and(Err(self.unknown_error())),
             _ => return Ok(Action::Key(key)),
         };
         let has_second = "gzZmr@[]".contains(c) || c == 'q' && !is_recording;
-        let second = if has_second { Some(self.char()?) } else { None };
+        let second = if has_second { Some(self.next_char()?) } else { None };
         let to = |motion| Target::Motion(Motion::Key(motion));
         let lines = |keeps_block| Target::SelectedLines { keeps_block };
         let (operator, target) = match (c, second, is_visual) {
@@ -202,12 +209,12 @@ impl Keys<'_> {
             ('C', ..) => (Change, Some(lines(true))),
             ('S' | 'R', _, true) => (Change, Some(lines(false))),
             ('Y', ..) => (Yank, Some(lines(false))),
-            ('i' | 'a', _, true) => return self.object(c).map(Action::Select),
+            ('i' | 'a', _, true) => return self.parse_object(c).map(Action::Select),
             // These operators are missing, but their motion must not run as a command.
             ('=' | '!', _, false)
             | ('g', Some('q' | 'w' | '?'), false)
             | ('z', Some('f'), false) => {
-                return self.target(second.unwrap_or(c)).and(Err(self.unknown()));
+                return self.parse_target(second.unwrap_or(c)).and(Err(self.unknown_error()));
             }
             (_, Some(second), _) => return Ok(Action::Pair(c, second)),
             _ => return Ok(Action::Key(key)),
@@ -215,22 +222,26 @@ impl Keys<'_> {
         let target = match target {
             Some(target) => target,
             None if is_visual => Target::Selection,
-            None => self.target(second.unwrap_or(c))?,
+            None => self.parse_target(second.unwrap_or(c))?,
         };
         Ok(Action::Operate(operator, target))
     }
 }
 
-pub(super) fn parse(all: &[Key], is_visual: bool, is_recording: bool) -> Result<Command, Parsed> {
-    let mut keys = Keys { all, at: 0, count: None };
-    let (mut key, mut register) = (keys.after_count()?, None);
+pub(super) fn parse(
+    all: &[Key],
+    is_visual: bool,
+    is_recording: bool,
+) -> Result<Command, ParseError> {
+    let mut keys = KeyParser { all, at: 0, count: None };
+    let (mut key, mut register) = (keys.next_after_count()?, None);
     while key == Key::Char('"') {
-        register = Some(keys.char()?);
-        key = keys.after_count()?;
+        register = Some(keys.next_char()?);
+        key = keys.next_after_count()?;
     }
-    let action = keys.action(key, is_visual, is_recording)?;
+    let action = keys.parse_action(key, is_visual, is_recording)?;
     if register.is_some_and(|name| !name.is_ascii_alphanumeric() && !"\"-_".contains(name)) {
-        return Err(keys.unknown());
+        return Err(keys.unknown_error());
     }
     Ok(Command { register, count: keys.count, action })
 }

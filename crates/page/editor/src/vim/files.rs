@@ -1,9 +1,9 @@
 //! Starting, reading, writing and quitting.
 
-use super::ex::{Ex, trailing};
-use super::{Outcome, Vim, unsupported};
+use super::ex::{ExCommand, trailing_characters_error};
+use super::{Outcome, Vim, unsupported_error};
 use crate::buffer::{file_lines, join_lines};
-use crate::{Effect, plural};
+use crate::{Effect, format_count};
 use session_input::editor::{Launch, Reply, Request, WriteMode};
 
 const NOT_SAVED: &str = "E37: No write since last change (add ! to override)";
@@ -13,11 +13,11 @@ pub(super) struct File {
     pub(super) is_read_only: bool,
     /// The commands after a `|`, which run once the pending request has succeeded.
     pub(super) remaining_commands: String,
-    pending: Option<Pending>,
+    pending: Option<PendingRequest>,
 }
 
 /// The request that awaits its reply.
-enum Pending {
+enum PendingRequest {
     /// `saves` is the state of the buffer, if all of it goes to its own file.
     Write {
         name: String,
@@ -45,7 +45,7 @@ impl File {
     }
 }
 
-fn size(text: &str) -> String {
+fn format_size(text: &str) -> String {
     format!("{}L, {}B", text.lines().count(), text.len())
 }
 
@@ -65,7 +65,7 @@ impl Vim {
                 "--clean" => vimrc = "",
                 "-u" if options.next() == Some("NONE") => vimrc = "",
                 _ if option.starts_with('+') => commands.push(&option[1..]),
-                _ => problem = Err(unsupported(option)),
+                _ => problem = Err(unsupported_error(option)),
             }
         }
         for (index, line) in vimrc.lines().enumerate() {
@@ -75,9 +75,9 @@ impl Vim {
                     Some(items) => {
                         let items =
                             items.split_whitespace().take_while(|item| !item.starts_with('"'));
-                        items.map(|item| self.set(item)).collect()
+                        items.map(|item| self.set_option(item)).collect()
                     }
-                    None => vec![self.ex(line)],
+                    None => vec![self.run_ex_line(line)],
                 };
             if let Some(message) = outcomes.into_iter().find_map(|outcome| outcome.err()?.0) {
                 problem = Err(format!("~/.vimrc line {}: {message}", index + 1).into());
@@ -85,40 +85,45 @@ impl Vim {
         }
         self.go_to_line(0);
         self.report_opened(text, launch.is_new);
-        self.report(problem);
+        self.report_outcome(problem);
         for command in commands {
             if command.starts_with('/') {
                 // Searching from the end finds a match in the first line too.
                 self.go_to_line(usize::MAX);
             }
-            self.run(|vim| vim.ex(command).inspect_err(|_| vim.go_to_line(0)));
+            self.run_input(|vim| vim.run_ex_line(command).inspect_err(|_| vim.go_to_line(0)));
         }
     }
 
     fn report_opened(&mut self, text: &str, is_new: bool) {
         let read_only = if self.file.is_read_only { "[readonly]" } else { "" };
         let no_eol = if text.is_empty() || text.ends_with('\n') { "" } else { "[noeol]" };
-        let details =
-            if is_new { "[New]".into() } else { format!("{read_only}{no_eol} {}", size(text)) };
-        self.say(format!("\"{}\" {}", self.file.name, details.trim_start()));
+        let details = if is_new {
+            "[New]".into()
+        } else {
+            format!("{read_only}{no_eol} {}", format_size(text))
+        };
+        self.show_message(format!("\"{}\" {}", self.file.name, details.trim_start()));
     }
 
     /// Ctrl-G.
     pub(super) fn report_file(&mut self) {
         let (buffer, line) = (&self.window.buffer, self.window.cursor.line);
         let modified = if buffer.is_modified() { "[Modified] " } else { "" };
-        let (lines, percent) =
-            (plural(buffer.last() + 1, "line"), 100 * (line + 1) / (buffer.last() + 1));
-        self.say(format!("\"{}\" {modified}{lines} --{percent}%--", self.file.name));
+        let (lines, percent) = (
+            format_count(buffer.last_line_index() + 1, "line"),
+            100 * (line + 1) / (buffer.last_line_index() + 1),
+        );
+        self.show_message(format!("\"{}\" {modified}{lines} --{percent}%--", self.file.name));
     }
 
-    fn request(&mut self, request: Request, pending: Pending) {
+    fn send_request(&mut self, request: Request, pending: PendingRequest) {
         (self.effect, self.file.pending) = (Some(Effect::Request(request)), Some(pending));
     }
 
-    pub(super) fn file_command(&mut self, ex: &Ex) -> Outcome {
+    pub(super) fn run_file_command(&mut self, ex: &ExCommand) -> Outcome {
         if ex.argument.starts_with(['!', '>', '+', '~', '$']) || ex.name == "read" && ex.is_forced {
-            return Err(unsupported(format!(":{} {}", ex.name, ex.argument)));
+            return Err(unsupported_error(format!(":{} {}", ex.name, ex.argument)));
         }
         let name = match ex.argument.as_str() {
             "" => self.file.name.clone(),
@@ -127,19 +132,22 @@ impl Vim {
         let is_modified = self.window.buffer.is_modified();
         match ex.name.as_str() {
             "quit" | "qall" | "quitall" | "cquit" if !ex.argument.is_empty() => {
-                return Err(trailing(&ex.argument));
+                return Err(trailing_characters_error(&ex.argument));
             }
             "quit" | "qall" | "quitall" => self.quit(ex.is_forced)?,
-            "cquit" => self.request(Request::Fail, Pending::Fail),
+            "cquit" => self.send_request(Request::Fail, PendingRequest::Fail),
             "file" | "edit" if name != self.file.name => {
-                return Err(unsupported("Editing a second file"));
+                return Err(unsupported_error("Editing a second file"));
             }
             "file" => self.report_file(),
             "edit" if is_modified && !ex.is_forced => return Err(NOT_SAVED.into()),
-            "edit" => self.request(Request::Read { name }, Pending::Reload),
+            "edit" => self.send_request(Request::Read { name }, PendingRequest::Reload),
             "read" => {
                 let at = ex.range.map_or(self.window.cursor.line + 1, |(_, last)| last);
-                self.request(Request::Read { name: name.clone() }, Pending::Read { name, at });
+                self.send_request(
+                    Request::Read { name: name.clone() },
+                    PendingRequest::Read { name, at },
+                );
             }
             "xit" | "exit" | "xall" | "wqall" if !is_modified => self.quit(true)?,
             "update" | "wall" if !is_modified => {}
@@ -157,10 +165,10 @@ impl Vim {
         Ok(())
     }
 
-    fn write(&mut self, ex: &Ex, name: String, quits: bool) -> Outcome {
-        let ((first, last), is_own) = (self.lines_of(ex, true), name == self.file.name);
+    fn write(&mut self, ex: &ExCommand, name: String, quits: bool) -> Outcome {
+        let ((first, last), is_own) = (self.line_range(ex, true), name == self.file.name);
         let buffer = &mut self.window.buffer;
-        let is_whole = (first, last) == (0, buffer.last());
+        let is_whole = (first, last) == (0, buffer.last_line_index());
         let mode = match is_own {
             _ if ex.is_forced => WriteMode::Force,
             true if self.file.is_read_only => {
@@ -170,20 +178,21 @@ impl Vim {
             true => WriteMode::Overwrite,
             false => WriteMode::Create,
         };
-        buffer.commit();
+        buffer.end_undo_step();
         let text =
             if is_whole { buffer.text() } else { join_lines(&buffer.lines(first, last)) + "\n" };
         let (saves, quits) =
-            ((is_own && is_whole).then(|| buffer.number()), quits.then_some(ex.is_forced));
-        let pending = Pending::Write { name: name.clone(), size: size(&text), saves, quits };
-        self.request(Request::Write { name, text, mode }, pending);
+            ((is_own && is_whole).then(|| buffer.change_number()), quits.then_some(ex.is_forced));
+        let pending =
+            PendingRequest::Write { name: name.clone(), size: format_size(&text), saves, quits };
+        self.send_request(Request::Write { name, text, mode }, pending);
         Ok(())
     }
 
-    pub(super) fn receive(&mut self, reply: Reply) -> Outcome {
+    pub(super) fn finish_request(&mut self, reply: Reply) -> Outcome {
         let remaining = std::mem::take(&mut self.file.remaining_commands);
         match (self.file.pending.take(), reply) {
-            (Some(Pending::Write { name, .. }), Reply::Error(why)) => {
+            (Some(PendingRequest::Write { name, .. }), Reply::Error(why)) => {
                 return Err(match why.as_str() {
                     "File exists" => "E13: File exists (add ! to override)".into(),
                     "Is a directory" => format!("E502: \"{name}\" is a directory").into(),
@@ -193,9 +202,9 @@ impl Vim {
                     _ => format!("\"{name}\" E212: Can't open file for writing").into(),
                 });
             }
-            (Some(Pending::Write { name, size, saves, quits }), reply) => {
+            (Some(PendingRequest::Write { name, size, saves, quits }), reply) => {
                 let new = if reply == Reply::Created { "[New] " } else { "" };
-                self.say(format!("\"{name}\" {new}{size} written"));
+                self.show_message(format!("\"{name}\" {new}{size} written"));
                 if let Some(number) = saves {
                     self.window.buffer.set_saved(number);
                     self.file.is_read_only = false;
@@ -204,7 +213,7 @@ impl Vim {
                     return self.quit(is_forced);
                 }
             }
-            (Some(Pending::Reload), reply) => {
+            (Some(PendingRequest::Reload), reply) => {
                 let (text, is_new) = match reply {
                     Reply::Text(text) => (text, false),
                     Reply::Error(why) if why == "No such file or directory" => {
@@ -214,24 +223,24 @@ impl Vim {
                 };
                 let buffer = &mut self.window.buffer;
                 buffer.set_text(&text);
-                buffer.commit();
-                buffer.set_saved(buffer.number());
+                buffer.end_undo_step();
+                buffer.set_saved(buffer.change_number());
                 self.go_to_line(self.window.cursor.line);
                 self.report_opened(&text, is_new);
             }
-            (Some(Pending::Read { name, at }), Reply::Text(text)) => {
+            (Some(PendingRequest::Read { name, at }), Reply::Text(text)) => {
                 if !text.is_empty() {
                     self.insert_lines(at, file_lines(&text))?;
                     self.go_to_line(at);
                 }
-                self.say(format!("\"{name}\" {}", size(&text)));
+                self.show_message(format!("\"{name}\" {}", format_size(&text)));
             }
-            (Some(Pending::Read { name, .. }), _) => {
+            (Some(PendingRequest::Read { name, .. }), _) => {
                 return Err(format!("E484: Can't open file {name}").into());
             }
-            (Some(Pending::Fail), _) => return self.quit(true),
+            (Some(PendingRequest::Fail), _) => return self.quit(true),
             (None, _) => {}
         }
-        self.ex(&remaining)
+        self.run_ex_line(&remaining)
     }
 }

@@ -2,13 +2,13 @@
 
 use super::block::BlockInsert;
 use super::command::{Action, Command};
-use super::words::Class;
-use super::{BEEP, Outcome, Repeat, Shape, Vim, unsupported};
+use super::words::CharClass;
+use super::{BEEP, LastChange, Outcome, RegionShape, Vim, unsupported_error};
 use crate::Key;
 use crate::buffer::{Line, Pos, indent_len, is_blank, join_lines, split_lines};
 
 #[derive(Default)]
-pub(super) struct Insert {
+pub(super) struct InsertState {
     start: Pos,
     count: usize,
     /// The keys so far, for the count and for `.`.
@@ -27,26 +27,26 @@ pub(super) struct Insert {
 }
 
 impl Vim {
-    pub(super) fn start_insert(&mut self, pos: Pos, count: usize) -> &mut Insert {
+    pub(super) fn start_insert(&mut self, pos: Pos, count: usize) -> &mut InsertState {
         let start = self.window.buffer.clamp(pos);
         self.message = None;
-        self.insert = Some(Insert::default());
-        self.go(start);
-        self.insert.insert(Insert { start, count, ..Insert::default() })
+        self.insert = Some(InsertState::default());
+        self.set_cursor(start);
+        self.insert.insert(InsertState { start, count, ..InsertState::default() })
     }
 
     /// The indent for a new line next to this one.
     pub(super) fn auto_indent(&self, line: usize) -> Line {
         let text = self.window.buffer.line(line);
-        let width = self.true_width(&text[..indent_len(text)]);
-        self.blanks(0..if self.auto_indents() { width } else { 0 })
+        let width = self.expanded_width(&text[..indent_len(text)]);
+        self.blanks_for_columns(0..if self.should_auto_indent() { width } else { 0 })
     }
 
     pub(super) fn open_line(&mut self, is_below: bool, count: usize) {
         let indent = self.auto_indent(self.window.cursor.line);
         let line = self.window.cursor.line + usize::from(is_below);
         self.window.buffer.splice(line, 0, vec![indent]);
-        let insert = self.start_insert(self.window.buffer.end_of(line), count);
+        let insert = self.start_insert(self.window.buffer.line_end(line), count);
         (insert.opens_lines, insert.has_bare_indent) = (true, true);
     }
 
@@ -59,17 +59,17 @@ impl Vim {
             insert.typed.extend(text.chars().map(Key::Literal));
             insert.has_bare_indent = false;
         }
-        self.go(end);
+        self.set_cursor(end);
     }
 
-    pub(super) fn insert_key(&mut self, key: Key) -> Outcome {
+    pub(super) fn handle_insert_key(&mut self, key: Key) -> Outcome {
         let (insert, cursor) = (self.insert.as_mut().ok_or(BEEP)?, self.window.cursor);
         if std::mem::take(&mut insert.wants_register) {
             let Key::Char(name) = key else { return Err(BEEP) };
             let register = self.register(Some(name))?;
-            let end = if register.shape == Shape::Lines { "\n" } else { "" };
+            let end = if register.shape == RegionShape::Lines { "\n" } else { "" };
             let text = join_lines(&register.lines) + end;
-            self.check_room(text.len())?;
+            self.check_capacity(text.len())?;
             self.insert_text(&text);
             return Ok(());
         }
@@ -82,7 +82,7 @@ impl Vim {
             Key::Ctrl('o') => {
                 (insert.count, insert.block) = (1, None);
                 self.finish_insert()?;
-                self.go(cursor);
+                self.set_cursor(cursor);
                 self.resume_insert = Some(cursor);
             }
             Key::Ctrl('r') => insert.wants_register = true,
@@ -93,7 +93,7 @@ impl Vim {
             Key::WordLeft | Key::WordRight | Key::PageUp | Key::PageDown => {
                 self.move_in_insert(key)
             }
-            _ => self.retype(&[key])?,
+            _ => self.apply_edit_keys(&[key])?,
         }
         Ok(())
     }
@@ -104,29 +104,29 @@ impl Vim {
         if self.insert.is_none() {
             let mut pos = self.window.cursor;
             let was_at_end = left_at.line == pos.line && left_at.col > pos.col;
-            if pos.col + 1 == self.window.line().len()
-                && (was_at_end || self.window.goal == usize::MAX)
+            if pos.col + 1 == self.window.cursor_line().len()
+                && (was_at_end || self.window.goal_column == usize::MAX)
             {
                 pos.col += 1;
             }
-            self.window.buffer.commit();
+            self.window.buffer.end_undo_step();
             self.start_insert(pos, 1).was_interrupted = true;
         }
     }
 
     fn move_in_insert(&mut self, key: Key) {
-        let goal = self.window.goal;
+        let goal = self.window.goal_column;
         let cursor = self.window.cursor;
-        let mut walker = self.walker(cursor, false);
+        let mut walker = self.word_walker(cursor, false);
         let to = match key {
             Key::Left => Pos::new(cursor.line, cursor.col.saturating_sub(1)),
             Key::Right => Pos::new(cursor.line, cursor.col + 1),
-            Key::Up if cursor.line > 0 => self.window.at_column(cursor.line - 1, goal),
-            Key::Down if cursor.line < self.window.buffer.last() => {
-                self.window.at_column(cursor.line + 1, goal)
+            Key::Up if cursor.line > 0 => self.window.pos_at_column(cursor.line - 1, goal),
+            Key::Down if cursor.line < self.window.buffer.last_line_index() => {
+                self.window.pos_at_column(cursor.line + 1, goal)
             }
             Key::Home => Pos::new(cursor.line, 0),
-            Key::End => self.window.buffer.end_of(cursor.line),
+            Key::End => self.window.buffer.line_end(cursor.line),
             Key::WordLeft => walker.previous_word().map_or(cursor, |()| walker.pos),
             Key::WordRight => walker.next_word(false).map_or(walker.pos, |()| walker.pos),
             _ => cursor,
@@ -135,11 +135,11 @@ impl Vim {
             self.drop_bare_indent();
         }
         self.interrupt_insert();
-        self.go(to);
+        self.set_cursor(to);
         let page = self.window.height.saturating_sub(2).max(1) as isize;
         match key {
-            Key::Up | Key::Down => self.window.goal = goal,
-            Key::End => self.window.goal = usize::MAX,
+            Key::Up | Key::Down => self.window.goal_column = goal,
+            Key::End => self.window.goal_column = usize::MAX,
             Key::PageUp => self.scroll_pages(-page),
             Key::PageDown => self.scroll_pages(page),
             _ => {}
@@ -151,25 +151,26 @@ impl Vim {
         let Some(insert) = self.insert.take() else { return };
         let replaced = insert.replaced.as_ref().map(|_| Vec::new());
         self.remember_typed(&insert);
-        self.window.buffer.commit();
-        self.insert = Some(Insert { replaced, was_interrupted: true, ..Insert::default() });
+        self.window.buffer.end_undo_step();
+        self.insert =
+            Some(InsertState { replaced, was_interrupted: true, ..InsertState::default() });
     }
 
-    fn remember_typed(&mut self, insert: &Insert) {
+    fn remember_typed(&mut self, insert: &InsertState) {
         let typed = insert.typed.clone();
         if insert.was_interrupted && !typed.is_empty() {
             let command =
                 Command { register: None, count: None, action: Action::Key(Key::Char('i')) };
-            self.repeat = Some(Repeat { command, extent: None, typed });
-        } else if let Some(repeat) = self.repeat.as_mut().filter(|_| !insert.was_interrupted) {
+            self.last_change = Some(LastChange { command, extent: None, typed });
+        } else if let Some(repeat) = self.last_change.as_mut().filter(|_| !insert.was_interrupted) {
             repeat.typed = typed;
         }
     }
 
     fn drop_bare_indent(&mut self) {
-        let (line, length) = (self.window.cursor.line, self.window.line().len());
+        let (line, length) = (self.window.cursor.line, self.window.cursor_line().len());
         let is_bare = self.insert.as_ref().is_some_and(|insert| insert.has_bare_indent);
-        if is_bare && length > 0 && indent_len(self.window.line()) == length {
+        if is_bare && length > 0 && indent_len(self.window.cursor_line()) == length {
             self.window.buffer.set_line(line, Line::new());
             self.window.cursor.col = 0;
         }
@@ -179,31 +180,31 @@ impl Vim {
         let Some(insert) = &self.insert else { return Ok(()) };
         let (typed, count) = (insert.typed.clone(), insert.count);
         let again = [&[Key::Enter][..usize::from(insert.opens_lines)], &typed].concat();
-        let outcome = (1..count).try_for_each(|_| self.retype(&again));
+        let outcome = (1..count).try_for_each(|_| self.apply_edit_keys(&again));
         self.drop_bare_indent();
         let (mut insert, end) = (self.insert.take().ok_or(BEEP)?, self.window.cursor);
         insert.typed = typed;
         self.remember_typed(&insert);
         self.window.buffer.set_mark('^', end);
-        self.go(Pos::new(end.line, end.col.saturating_sub(1)));
+        self.set_cursor(Pos::new(end.line, end.col.saturating_sub(1)));
         if let Some(block) =
             insert.block.filter(|_| end.line == insert.start.line && end > insert.start)
         {
-            self.finish_block(block, self.window.buffer.slice(insert.start, end).remove(0))?;
+            self.finish_block_insert(block, self.window.buffer.slice(insert.start, end).remove(0))?;
         }
         outcome
     }
 
     /// Applies keys that change the text.
-    pub(super) fn retype(&mut self, keys: &[Key]) -> Outcome {
+    pub(super) fn apply_edit_keys(&mut self, keys: &[Key]) -> Outcome {
         for key in keys {
-            self.spend()?;
+            self.count_replayed_key()?;
             let (insert, cursor) = (self.insert.as_mut().ok_or(BEEP)?, self.window.cursor);
             if insert.typed.is_empty() && insert.was_interrupted {
                 insert.start = cursor;
             }
-            let end = self.edit(*key)?;
-            self.go(end);
+            let end = self.apply_edit_key(*key)?;
+            self.set_cursor(end);
             let insert = self.insert.as_mut().ok_or(BEEP)?;
             insert.typed.push(*key);
             match key {
@@ -217,14 +218,14 @@ impl Vim {
     }
 
     /// Returns the new cursor.
-    fn edit(&mut self, key: Key) -> Outcome<Pos> {
+    fn apply_edit_key(&mut self, key: Key) -> Outcome<Pos> {
         let cursor = self.window.cursor;
-        let mut walker = self.walker(cursor, false);
+        let mut walker = self.word_walker(cursor, false);
         Ok(match key {
             Key::Literal('\n') => self.window.buffer.replace(cursor, cursor, vec![Line::new(); 2]),
             Key::Char(c) | Key::Literal(c) => self.type_char(c),
             Key::Enter | Key::Ctrl('j' | 'm') => self.break_line(),
-            Key::Tab | Key::Ctrl('i') => self.tab(),
+            Key::Tab | Key::Ctrl('i') => self.insert_tab(),
             Key::Backspace | Key::Ctrl('h' | 'w' | 'u') => self.delete_back(key),
             Key::Delete if walker.forward().is_none() => cursor,
             Key::Delete => {
@@ -232,14 +233,14 @@ impl Vim {
                 self.window.buffer.replace(cursor, end, Vec::new())
             }
             Key::Ctrl(c @ ('t' | 'd')) => {
-                let (step, before) = (self.shiftwidth(), indent_len(self.window.line()));
+                let (step, before) = (self.shiftwidth(), indent_len(self.window.cursor_line()));
                 let end = self.resize_blanks(Pos::new(cursor.line, 0), |width| match c {
                     't' => (width / step + 1) * step,
                     _ => width.saturating_sub(1) / step * step,
                 });
                 Pos::new(cursor.line, (cursor.col + end.col).saturating_sub(before))
             }
-            _ => return Err(unsupported(key)),
+            _ => return Err(unsupported_error(key)),
         })
     }
 
@@ -254,10 +255,12 @@ impl Vim {
 
     fn break_line(&mut self) -> Pos {
         let (mut start, mut end, text) =
-            (self.window.cursor, self.window.cursor, self.window.line());
+            (self.window.cursor, self.window.cursor, self.window.cursor_line());
         let mut indent = Line::new();
-        if self.auto_indents() {
-            indent = self.blanks(0..self.true_width(&text[..indent_len(text).min(start.col)]));
+        if self.should_auto_indent() {
+            indent = self.blanks_for_columns(
+                0..self.expanded_width(&text[..indent_len(text).min(start.col)]),
+            );
             end.col += indent_len(&text[end.col..]);
         }
         if self.insert.as_ref().is_some_and(|insert| insert.has_bare_indent)
@@ -273,25 +276,31 @@ impl Vim {
         let Pos { line, col } = self.window.cursor;
         Pos::new(
             line,
-            col - self.window.line()[..col].iter().rev().take_while(|c| is_blank(**c)).count(),
+            col - self.window.cursor_line()[..col]
+                .iter()
+                .rev()
+                .take_while(|c| is_blank(**c))
+                .count(),
         )
     }
 
     /// Replaces the blanks before the cursor by blanks up to a screen column.
-    fn fill_to(&mut self, column: usize) -> Pos {
+    fn pad_to_column(&mut self, column: usize) -> Pos {
         let start = self.blanks_start();
-        let blanks = self.blanks(self.true_width(&self.window.line()[..start.col])..column);
+        let blanks = self.blanks_for_columns(
+            self.expanded_width(&self.window.cursor_line()[..start.col])..column,
+        );
         self.window.buffer.replace(start, self.window.cursor, vec![blanks])
     }
 
-    fn tab(&mut self) -> Pos {
+    fn insert_tab(&mut self) -> Pos {
         let cursor = self.window.cursor;
-        let column = self.true_width(&self.window.line()[..cursor.col]);
+        let column = self.expanded_width(&self.window.cursor_line()[..cursor.col]);
         let step = self.softtabstop().unwrap_or(self.window.tabstop);
         let width = step - column % step;
-        match (self.expands_tabs(), self.softtabstop()) {
+        match (self.should_expand_tabs(), self.softtabstop()) {
             (true, _) => self.window.buffer.replace(cursor, cursor, vec![vec![' '; width]]),
-            (false, Some(_)) => self.fill_to(column + width),
+            (false, Some(_)) => self.pad_to_column(column + width),
             (false, None) => self.type_char('\t'),
         }
     }
@@ -299,14 +308,15 @@ impl Vim {
     /// Backspace, Ctrl-W and Ctrl-U.
     fn delete_back(&mut self, key: Key) -> Pos {
         let cursor = self.window.cursor;
-        let mut walker = self.walker(cursor, false);
+        let mut walker = self.word_walker(cursor, false);
         if walker.back().is_none() {
             return cursor;
         }
         let (mut start, is_after_blank) = (walker.pos, walker.char().is_some_and(is_blank));
         if cursor.col > 0 && matches!(key, Key::Ctrl('w' | 'u')) {
-            let indent = if self.auto_indents() { indent_len(self.window.line()) } else { 0 };
-            while walker.class() == Class::Blank && walker.pos.col > 0 {
+            let indent =
+                if self.should_auto_indent() { indent_len(self.window.cursor_line()) } else { 0 };
+            while walker.class() == CharClass::Blank && walker.pos.col > 0 {
                 walker.back();
             }
             walker.word_start();
@@ -326,8 +336,8 @@ impl Vim {
             }
             return start;
         } else if let Some(step) = self.softtabstop().filter(|_| is_after_blank) {
-            let column = self.true_width(&self.window.line()[..cursor.col]);
-            return self.fill_to((column - 1) / step * step);
+            let column = self.expanded_width(&self.window.cursor_line()[..cursor.col]);
+            return self.pad_to_column((column - 1) / step * step);
         }
         self.window.buffer.replace(start, cursor, Vec::new())
     }

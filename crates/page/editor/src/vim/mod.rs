@@ -23,7 +23,7 @@ use crate::buffer::{Line, Pos, indent_len, join_lines};
 use crate::screen::{Screen, Style};
 use crate::window::Window;
 use crate::{Effect, Key, Mode, Program};
-use command::{Command, Parsed};
+use command::{Command, ParseError};
 use session_input::editor::{Launch, Reply};
 
 /// The keys that one key press may replay through counts, macros and `:normal`.
@@ -44,12 +44,12 @@ impl<T: Into<String>> From<T> for Failure {
     }
 }
 
-fn unsupported(name: impl std::fmt::Display) -> Failure {
+fn unsupported_error(name: impl std::fmt::Display) -> Failure {
     format!("{name}: not in this lab").into()
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Shape {
+enum RegionShape {
     #[default]
     Chars,
     Lines,
@@ -60,21 +60,21 @@ enum Shape {
 #[derive(Clone, Copy, Debug)]
 struct Selection {
     anchor: Pos,
-    shape: Shape,
+    shape: RegionShape,
 }
 
 #[derive(Clone, Debug, Default)]
 struct Register {
     lines: Vec<Line>,
-    shape: Shape,
+    shape: RegionShape,
 }
 
 /// The last change, for `.`.
 #[derive(Clone)]
-struct Repeat {
+struct LastChange {
     command: Command,
     /// The selection's shape, further lines, and width or end column.
-    extent: Option<(Shape, usize, usize)>,
+    extent: Option<(RegionShape, usize, usize)>,
     typed: Vec<Key>,
 }
 
@@ -86,7 +86,7 @@ pub(crate) struct Vim {
     pending: Vec<Key>,
     selection: Option<Selection>,
     last_selection: Option<(Selection, Pos)>,
-    insert: Option<insert::Insert>,
+    insert: Option<insert::InsertState>,
     /// Insert mode resumes after one command (`Ctrl-O`). It was left at this position.
     resume_insert: Option<Pos>,
     prompt: Option<prompt::Prompt>,
@@ -95,9 +95,9 @@ pub(crate) struct Vim {
     search: prompt::Search,
     last_find: Option<(char, char)>,
     last_replacement: Option<(String, String)>,
-    confirming: Option<substitute::Confirming>,
+    pending_substitution: Option<substitute::PendingSubstitution>,
     registers: Vec<(char, Register)>,
-    repeat: Option<Repeat>,
+    last_change: Option<LastChange>,
     recording: Option<(char, Vec<Key>)>,
     macros: Vec<(char, Vec<Key>)>,
     last_macro: Option<char>,
@@ -125,9 +125,9 @@ impl Vim {
             search: prompt::Search::default(),
             last_find: None,
             last_replacement: None,
-            confirming: None,
+            pending_substitution: None,
             registers: Vec::new(),
-            repeat: None,
+            last_change: None,
             recording: None,
             macros: Vec::new(),
             last_macro: None,
@@ -141,28 +141,28 @@ impl Vim {
         vim
     }
 
-    fn say(&mut self, message: String) {
+    fn show_message(&mut self, message: String) {
         self.message = Some((message, Style::Plain));
     }
 
-    fn report(&mut self, outcome: Outcome) {
+    fn report_outcome(&mut self, outcome: Outcome) {
         if let Err(Failure(Some(message))) = outcome {
             self.message = Some((message, Style::Error));
         }
     }
 
     /// Reports a change in the number of lines, if it is more than two.
-    fn report_lines(&mut self, last_before: usize) {
-        let last = self.window.buffer.last();
+    fn report_line_change(&mut self, last_before: usize) {
+        let last = self.window.buffer.last_line_index();
         if self.window.buffer.is_empty() {
-            self.say("--No lines in buffer--".into());
+            self.show_message("--No lines in buffer--".into());
         } else if last.abs_diff(last_before) > 2 {
             let direction = if last > last_before { "more" } else { "fewer" };
-            self.say(format!("{} {direction} lines", last.abs_diff(last_before)));
+            self.show_message(format!("{} {direction} lines", last.abs_diff(last_before)));
         }
     }
 
-    fn check_room(&self, chars: usize) -> Outcome {
+    fn check_capacity(&self, chars: usize) -> Outcome {
         match self.window.buffer.has_room_for(chars) {
             true => Ok(()),
             false => Err("E1240: Resulting text too long".into()),
@@ -170,26 +170,26 @@ impl Vim {
     }
 
     fn first_non_blank(&self, line: usize) -> Pos {
-        let line = line.min(self.window.buffer.last());
+        let line = line.min(self.window.buffer.last_line_index());
         let text = self.window.buffer.line(line);
         Pos::new(line, indent_len(text).min(text.len().saturating_sub(1)))
     }
 
     /// Moves the cursor, and makes its column the goal of vertical moves.
-    fn go(&mut self, pos: Pos) {
+    fn set_cursor(&mut self, pos: Pos) {
         self.window.cursor = pos;
         self.clamp_cursor();
         let cursor = self.window.cursor;
         // In Normal mode, vim's cursor is at the end of a tab.
         let is_at_tab = self.insert.is_none() && self.window.buffer.char_at(cursor) == Some('\t');
-        self.window.goal = match is_at_tab {
+        self.window.goal_column = match is_at_tab {
             true => self.window.column_of(Pos::new(cursor.line, cursor.col + 1)) - 1,
             false => self.window.column_of(cursor),
         };
     }
 
     fn go_to_line(&mut self, line: usize) {
-        self.go(self.first_non_blank(line));
+        self.set_cursor(self.first_non_blank(line));
     }
 
     /// Only Insert and Visual mode allow the cursor after the last character.
@@ -207,18 +207,18 @@ impl Vim {
     }
 
     /// Handles a typed or replayed key.
-    fn feed(&mut self, key: Key) -> Outcome {
+    fn feed_key(&mut self, key: Key) -> Outcome {
         let key = if key == Key::Ctrl('[') { Key::Esc } else { key };
         self.window.buffer.undo_cursor = self.window.cursor;
         let resume = self.resume_insert;
-        let outcome = if self.confirming.is_some() {
-            self.confirm(key)
+        let outcome = if self.pending_substitution.is_some() {
+            self.handle_confirm_key(key)
         } else if self.prompt.is_some() {
-            self.prompt_key(key)
+            self.handle_prompt_key(key)
         } else if self.insert.is_some() {
-            self.insert_key(key)
+            self.handle_insert_key(key)
         } else {
-            self.command_key(key)
+            self.handle_command_key(key)
         };
         self.clamp_cursor();
         if let Some(pos) = resume.filter(|_| self.is_idle() || self.insert.is_some()) {
@@ -227,66 +227,66 @@ impl Vim {
         outcome
     }
 
-    fn command_key(&mut self, key: Key) -> Outcome {
+    fn handle_command_key(&mut self, key: Key) -> Outcome {
         self.pending.push(key);
         let parsed =
             command::parse(&self.pending, self.selection.is_some(), self.recording.is_some());
-        if !matches!(parsed, Err(Parsed::Incomplete)) {
+        if !matches!(parsed, Err(ParseError::Incomplete)) {
             self.pending.clear();
         }
         match parsed {
             Ok(command) => self.execute(command),
-            Err(Parsed::Incomplete) => Ok(()),
-            Err(Parsed::Cancelled) => Err(BEEP),
-            Err(Parsed::Unknown(keys)) => Err(unsupported(keys)),
+            Err(ParseError::Incomplete) => Ok(()),
+            Err(ParseError::Cancelled) => Err(BEEP),
+            Err(ParseError::Unknown(keys)) => Err(unsupported_error(keys)),
         }
     }
 
     /// Feeds keys until one fails.
-    fn replay(&mut self, keys: &[Key]) -> Outcome {
+    fn replay_keys(&mut self, keys: &[Key]) -> Outcome {
         if self.replay_depth >= REPLAY_DEPTH_MAX {
             return Err("E169: Command too recursive".into());
         }
         self.replay_depth += 1;
         let outcome = keys.iter().try_for_each(|key| {
-            self.spend()?;
-            if self.effect.is_some() { Err(BEEP) } else { self.feed(*key) }
+            self.count_replayed_key()?;
+            if self.effect.is_some() { Err(BEEP) } else { self.feed_key(*key) }
         });
         self.replay_depth -= 1;
         outcome
     }
 
     /// Counts one replayed key. The page cannot interrupt a command, so there is a limit.
-    fn spend(&mut self) -> Outcome {
-        self.replayed_keys += 1 + self.window.line().len() / 200;
+    fn count_replayed_key(&mut self) -> Outcome {
+        self.replayed_keys += 1 + self.window.cursor_line().len() / 200;
         if self.replayed_keys > REPLAYED_KEYS_MAX {
             return Err("Interrupted: too many repetitions for this lab".into());
         }
-        self.check_room(0)
+        self.check_capacity(0)
     }
 
     /// Runs one input from the user, which ends an undo step unless it is being typed.
-    fn run(&mut self, input: impl FnOnce(&mut Vim) -> Outcome) {
+    fn run_input(&mut self, input: impl FnOnce(&mut Vim) -> Outcome) {
         self.replayed_keys = 0;
         let was_modified = self.window.buffer.is_modified();
         let outcome = input(self);
         if self.file.is_read_only && !was_modified && self.window.buffer.is_modified() {
-            self.report(Err("W10: Warning: Changing a readonly file".into()));
+            self.report_outcome(Err("W10: Warning: Changing a readonly file".into()));
         }
-        self.report(outcome);
+        self.report_outcome(outcome);
         self.clamp_cursor();
-        if self.insert.is_none() && self.confirming.is_none() {
-            self.window.buffer.commit();
+        if self.insert.is_none() && self.pending_substitution.is_none() {
+            self.window.buffer.end_undo_step();
         }
     }
 
     /// Returns to Normal mode.
     fn escape(&mut self) {
-        (self.confirming, self.resume_insert) = (None, None);
+        (self.pending_substitution, self.resume_insert) = (None, None);
         self.close_prompt();
         self.pending.clear();
         let outcome = self.finish_insert();
-        self.report(outcome);
+        self.report_outcome(outcome);
         self.end_selection();
     }
 }
@@ -302,7 +302,7 @@ impl Program for Vim {
 
     fn mode(&self) -> Mode {
         match self {
-            Vim { prompt: Some(_), .. } | Vim { confirming: Some(_), .. } => Mode::Prompt,
+            Vim { prompt: Some(_), .. } | Vim { pending_substitution: Some(_), .. } => Mode::Prompt,
             Vim { insert: Some(_), .. } => Mode::Insert,
             Vim { selection: Some(_), .. } => Mode::Visual,
             _ => Mode::Normal,
@@ -319,19 +319,19 @@ impl Program for Vim {
         }
         // Browsers close the tab on Ctrl-W.
         let key = if key == Key::Alt('w') { Key::Ctrl('w') } else { key };
-        self.run(|vim| vim.feed(key));
+        self.run_input(|vim| vim.feed_key(key));
     }
 
     fn paste(&mut self, text: &str) {
-        self.run(|vim| {
-            vim.check_room(text.len())?;
+        self.run_input(|vim| {
+            vim.check_capacity(text.len())?;
             match &mut vim.prompt {
                 Some(prompt) => text.chars().for_each(|c| prompt.field.press(Key::Literal(c))),
                 None if vim.insert.is_some() => vim.insert_text(text),
                 None => {
                     let key = if vim.selection.is_some() { 'c' } else { 'i' };
-                    (vim.pending, vim.confirming) = (Vec::new(), None);
-                    vim.feed(Key::Char(key))?;
+                    (vim.pending, vim.pending_substitution) = (Vec::new(), None);
+                    vim.feed_key(Key::Char(key))?;
                     vim.insert_text(text);
                     vim.finish_insert()?;
                 }
@@ -340,8 +340,8 @@ impl Program for Vim {
         });
     }
 
-    fn reply(&mut self, reply: Reply) {
-        self.run(|vim| vim.receive(reply));
+    fn handle_reply(&mut self, reply: Reply) {
+        self.run_input(|vim| vim.finish_request(reply));
     }
 
     fn take_effect(&mut self) -> Option<Effect> {
@@ -349,7 +349,7 @@ impl Program for Vim {
     }
 
     fn cancel(&mut self) {
-        self.run(|vim| {
+        self.run_input(|vim| {
             vim.escape();
             Ok(())
         });
@@ -357,7 +357,7 @@ impl Program for Vim {
 
     fn save_and_close(&mut self) {
         self.cancel();
-        self.run(|vim| vim.ex("wq"));
+        self.run_input(|vim| vim.run_ex_line("wq"));
     }
 
     fn move_to(&mut self, pos: Pos, select: bool) {
@@ -366,16 +366,16 @@ impl Program for Vim {
             self.interrupt_insert();
         } else if select {
             let anchor = self.window.cursor;
-            self.selection.get_or_insert(Selection { anchor, shape: Shape::Chars });
+            self.selection.get_or_insert(Selection { anchor, shape: RegionShape::Chars });
         } else {
             self.end_selection();
         }
-        self.go(pos);
+        self.set_cursor(pos);
     }
 
     fn selected_text(&self) -> Option<String> {
-        let Register { lines, shape } = self.contents(&self.selected_region()?);
-        Some(join_lines(&lines) + if shape == Shape::Lines { "\n" } else { "" })
+        let Register { lines, shape } = self.region_contents(&self.selected_region()?);
+        Some(join_lines(&lines) + if shape == RegionShape::Lines { "\n" } else { "" })
     }
 
     fn margins(&self) -> (usize, usize) {

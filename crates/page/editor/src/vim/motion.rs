@@ -1,35 +1,35 @@
 //! Motions: where each one leads, and how much of the way an operator takes.
 
 use super::command::{Motion, Operator};
-use super::words::{Class, Walker};
+use super::words::{CharClass, Walker};
 use super::{BEEP, Outcome, Vim};
 use crate::buffer::{Pos, is_blank};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Reach {
+pub(super) enum MotionKind {
     Exclusive,
     Inclusive,
     Linewise,
 }
 
-use Reach::{Exclusive, Inclusive, Linewise};
+use MotionKind::{Exclusive, Inclusive, Linewise};
 
 const BRACKETS: [(char, char); 3] = [('(', ')'), ('[', ']'), ('{', '}')];
 
 impl Vim {
-    pub(super) fn walker(&self, pos: Pos, is_big: bool) -> Walker<'_> {
+    pub(super) fn word_walker(&self, pos: Pos, is_big: bool) -> Walker<'_> {
         Walker { buffer: &self.window.buffer, pos, is_big }
     }
 
     /// Runs a motion without an operator.
     pub(super) fn move_by(&mut self, motion: &Motion, count: Option<usize>) -> Outcome {
-        let (from, goal) = (self.window.cursor, self.window.goal);
-        let (pos, _) = self.destination(motion, count, None)?;
-        self.go(pos);
+        let (from, goal) = (self.window.cursor, self.window.goal_column);
+        let (pos, _) = self.resolve_motion(motion, count, None)?;
+        self.set_cursor(pos);
         match motion {
-            Motion::Key('j' | 'k') => self.window.goal = goal,
-            Motion::Key('$') => self.window.goal = usize::MAX,
-            Motion::Key('|') => self.window.goal = count.unwrap_or(1) - 1,
+            Motion::Key('j' | 'k') => self.window.goal_column = goal,
+            Motion::Key('$') => self.window.goal_column = usize::MAX,
+            Motion::Key('|') => self.window.goal_column = count.unwrap_or(1) - 1,
             Motion::Key('G' | '%' | '{' | '}' | 'H' | 'M' | 'L' | 'n' | 'N' | '*' | '#')
             | Motion::Pair('\'' | '`', _)
             | Motion::Pair('g', 'g')
@@ -41,7 +41,7 @@ impl Vim {
 
     /// The line that is `count` lines below the cursor, or the last. Fails on the last line.
     pub(super) fn line_below(&self, count: usize) -> Outcome<usize> {
-        let (line, last) = (self.window.cursor.line, self.window.buffer.last());
+        let (line, last) = (self.window.cursor.line, self.window.buffer.last_line_index());
         if count > 0 && line == last { Err(BEEP) } else { Ok((line + count).min(last)) }
     }
 
@@ -50,18 +50,18 @@ impl Vim {
         if line == 0 { Err(BEEP) } else { Ok(line.saturating_sub(count)) }
     }
 
-    pub(super) fn destination(
+    pub(super) fn resolve_motion(
         &mut self,
         motion: &Motion,
         given: Option<usize>,
         operator: Option<Operator>,
-    ) -> Outcome<(Pos, Reach)> {
+    ) -> Outcome<(Pos, MotionKind)> {
         let (cursor, count, last) =
-            (self.window.cursor, given.unwrap_or(1), self.window.buffer.last());
+            (self.window.cursor, given.unwrap_or(1), self.window.buffer.last_line_index());
         let column = |col| Pos::new(cursor.line, col);
         let whole_line = |vim: &Vim, line| (vim.first_non_blank(line), Linewise);
-        let at_goal = |vim: &Vim, line| vim.window.at_column(line, vim.window.goal);
-        let length = self.window.line().len();
+        let at_goal = |vim: &Vim, line| vim.window.pos_at_column(line, vim.window.goal_column);
+        let length = self.window.cursor_line().len();
         let may_pass_end = operator.is_some() || self.selection.is_some();
         Ok(match *motion {
             Motion::Key('h') if cursor.col == 0 && operator.is_none() => return Err(BEEP),
@@ -69,7 +69,7 @@ impl Vim {
             Motion::Key('l') if cursor.col + 1 >= length && !may_pass_end => return Err(BEEP),
             Motion::Key('l') => (column((cursor.col + count).min(length)), Exclusive),
             Motion::Key(c @ (' ' | '\x08')) => {
-                let mut walker = self.walker(cursor, false);
+                let mut walker = self.word_walker(cursor, false);
                 (0..count).try_for_each(|_| match c {
                     ' ' => walker.next_char(),
                     _ if operator.is_some() => walker.back(),
@@ -79,15 +79,17 @@ impl Vim {
             }
             Motion::Key('j') => (at_goal(self, self.line_below(count)?), Linewise),
             Motion::Key('k') => (at_goal(self, self.line_above(count)?), Linewise),
-            Motion::Pair('g', 'j') => (self.screen_row(count as isize), Exclusive),
-            Motion::Pair('g', 'k') => (self.screen_row(-(count as isize)), Exclusive),
+            Motion::Pair('g', 'j') => (self.pos_rows_below(count as isize), Exclusive),
+            Motion::Pair('g', 'k') => (self.pos_rows_below(-(count as isize)), Exclusive),
             Motion::Key('+') => whole_line(self, self.line_below(count)?),
             Motion::Key('-') => whole_line(self, self.line_above(count)?),
             Motion::Key('_') => whole_line(self, self.line_below(count - 1)?),
             Motion::Key('0') => (column(0), Exclusive),
             Motion::Key('^') => (self.first_non_blank(cursor.line), Exclusive),
-            Motion::Key('|') => (self.window.at_column(cursor.line, count - 1), Exclusive),
-            Motion::Key('$') => (self.window.buffer.end_of(self.line_below(count - 1)?), Inclusive),
+            Motion::Key('|') => (self.window.pos_at_column(cursor.line, count - 1), Exclusive),
+            Motion::Key('$') => {
+                (self.window.buffer.line_end(self.line_below(count - 1)?), Inclusive)
+            }
             Motion::Pair('g', '_') => {
                 let line = self.line_below(count - 1)?;
                 let col = self.window.buffer.line(line).iter().rposition(|c| !is_blank(*c));
@@ -96,7 +98,7 @@ impl Vim {
             Motion::Key('G') => whole_line(self, given.map_or(last, |line| line - 1)),
             Motion::Pair('g', 'g') => whole_line(self, count - 1),
             Motion::Key(c @ ('H' | 'M' | 'L')) => {
-                let (top, bottom) = (self.window.top, self.window.bottom());
+                let (top, bottom) = (self.window.top, self.window.bottom_line());
                 let (first, end) = match operator {
                     Some(_) => (top, bottom),
                     None => self.window.cursor_range(),
@@ -110,7 +112,7 @@ impl Vim {
             }
             Motion::Key(c @ ('w' | 'W' | 'e' | 'E')) => self.word_forward(c, count, operator)?,
             Motion::Key(c @ ('b' | 'B')) | Motion::Pair('g', c) => {
-                let mut walker = self.walker(cursor, c.is_uppercase());
+                let mut walker = self.word_walker(cursor, c.is_uppercase());
                 let to_end = c == 'e' || c == 'E';
                 let step = if to_end { Walker::previous_word_end } else { Walker::previous_word };
                 let has_failed = (0..count).try_for_each(|_| step(&mut walker)).is_none();
@@ -119,7 +121,7 @@ impl Vim {
                 }
                 (walker.pos, if to_end { Inclusive } else { Exclusive })
             }
-            Motion::Key(c @ ('{' | '}')) => self.paragraph(c == '}', count)?,
+            Motion::Key(c @ ('{' | '}')) => self.paragraph_motion(c == '}', count)?,
             Motion::Key('%') if count > 100 => return Err(BEEP),
             Motion::Key('%') if given.is_some() => {
                 whole_line(self, (count * (last + 1)).div_ceil(100) - 1)
@@ -131,7 +133,7 @@ impl Vim {
                 self.find_char(kind, wanted, count, true)?
             }
             Motion::Pair(kind @ ('\'' | '`'), name) => {
-                let pos = self.mark(name)?;
+                let pos = self.mark_pos(name)?;
                 if kind == '`' { (pos, Exclusive) } else { whole_line(self, pos.line) }
             }
             Motion::Pair(kind, wanted) => {
@@ -146,14 +148,14 @@ impl Vim {
         })
     }
 
-    pub(super) fn mark(&self, name: char) -> Outcome<Pos> {
+    pub(super) fn mark_pos(&self, name: char) -> Outcome<Pos> {
         let name = if name == '`' { '\'' } else { name };
         let start = (name == '\'').then(Pos::default);
         self.window.buffer.mark(name).or(start).ok_or("E20: Mark not set".into())
     }
 
     /// The position that many screen rows below the cursor.
-    fn screen_row(&self, rows: isize) -> Pos {
+    fn pos_rows_below(&self, rows: isize) -> Pos {
         let (window, width) = (&self.window, self.window.text_columns());
         let last_row = |line| window.text_width(window.buffer.line(line)).saturating_sub(1) / width;
         let column = window.column_of(window.cursor);
@@ -161,13 +163,13 @@ impl Vim {
         for _ in 0..rows.unsigned_abs() {
             (line, row) = match rows > 0 {
                 true if row < last_row(line) => (line, row + 1),
-                true if line < window.buffer.last() => (line + 1, 0),
+                true if line < window.buffer.last_line_index() => (line + 1, 0),
                 false if row > 0 => (line, row - 1),
                 false if line > 0 => (line - 1, last_row(line - 1)),
                 _ => break,
             };
         }
-        window.at_column(line, row * width + column % width)
+        window.pos_at_column(line, row * width + column % width)
     }
 
     fn word_forward(
@@ -175,12 +177,13 @@ impl Vim {
         key: char,
         count: usize,
         operator: Option<Operator>,
-    ) -> Outcome<(Pos, Reach)> {
+    ) -> Outcome<(Pos, MotionKind)> {
         let cursor = self.window.cursor;
-        let mut walker = self.walker(cursor, key.is_uppercase());
+        let mut walker = self.word_walker(cursor, key.is_uppercase());
         let is_e = key.eq_ignore_ascii_case(&'e');
         // `cw` leaves the blanks after the word.
-        let is_cw = !is_e && operator == Some(Operator::Change) && walker.class() != Class::Blank;
+        let is_cw =
+            !is_e && operator == Some(Operator::Change) && walker.class() != CharClass::Blank;
         let moved = (0..count).try_for_each(|index| match is_e || is_cw {
             true => walker.word_end(is_cw && index == 0, false),
             false => walker.next_word(operator.is_some() && index + 1 == count),
@@ -196,10 +199,10 @@ impl Vim {
         }
     }
 
-    fn paragraph(&self, is_forward: bool, count: usize) -> Outcome<(Pos, Reach)> {
+    fn paragraph_motion(&self, is_forward: bool, count: usize) -> Outcome<(Pos, MotionKind)> {
         let buffer = &self.window.buffer;
         let (mut line, edge) =
-            (self.window.cursor.line, if is_forward { buffer.last() } else { 0 });
+            (self.window.cursor.line, if is_forward { buffer.last_line_index() } else { 0 });
         for remaining in (0..count).rev() {
             let mut has_text = false;
             while !(has_text && buffer.line(line).is_empty()) {
@@ -224,8 +227,8 @@ impl Vim {
         wanted: char,
         count: usize,
         is_repeat: bool,
-    ) -> Outcome<(Pos, Reach)> {
-        let (Pos { line, col }, text) = (self.window.cursor, self.window.line());
+    ) -> Outcome<(Pos, MotionKind)> {
+        let (Pos { line, col }, text) = (self.window.cursor, self.window.cursor_line());
         let before = usize::from(kind.eq_ignore_ascii_case(&'t'));
         // A repeated `t` would otherwise never get past the match next to the cursor.
         let skipped = if is_repeat && count == 1 { before } else { 0 };
@@ -241,22 +244,22 @@ impl Vim {
 
     fn matching_bracket(&self) -> Option<Pos> {
         let Pos { line, col } = self.window.cursor;
-        self.window.line().iter().enumerate().skip(col).find_map(|(col, c)| {
+        self.window.cursor_line().iter().enumerate().skip(col).find_map(|(col, c)| {
             let pair = BRACKETS.iter().find(|(open, close)| c == open || c == close)?;
-            Some(self.unmatched(Pos::new(line, col), *pair, *c == pair.0))
+            Some(self.find_unmatched_bracket(Pos::new(line, col), *pair, *c == pair.0))
         })?
     }
 
     /// The next closing bracket, or the previous opening one, that has no partner on the way.
     /// Like vim, it skips brackets in a string that `from` is not in.
-    pub(super) fn unmatched(
+    pub(super) fn find_unmatched_bracket(
         &self,
         from: Pos,
         (open, close): (char, char),
         is_forward: bool,
     ) -> Option<Pos> {
         let (nested, wanted) = if is_forward { (open, close) } else { (close, open) };
-        let (mut walker, mut depth, mut is_quoted) = (self.walker(from, false), 0, false);
+        let (mut walker, mut depth, mut is_quoted) = (self.word_walker(from, false), 0, false);
         let is_quote =
             |text: &[char], col: usize| text[col] == '"' && (col == 0 || text[col - 1] != '\\');
         let is_balanced =

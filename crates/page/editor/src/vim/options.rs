@@ -1,10 +1,10 @@
 //! `:set`.
 
-use super::{Outcome, Vim, unsupported};
+use super::{Outcome, Vim, unsupported_error};
 use crate::syntax::Syntax;
 
 /// Options that vim has and the lab does not.
-const MISSING: &str = "background bg backspace bs backup bk binary bin clipboard cb colorcolumn cc \
+const UNSUPPORTED: &str = "background bg backspace bs backup bk binary bin clipboard cb colorcolumn cc \
     compatible cp cursorcolumn cuc cursorline cul encoding enc fileformat ff filetype ft foldmethod \
     fdm history hi laststatus ls linebreak lbr listchars lcs mouse ruler ru shiftround sr showcmd sc \
     showmatch sm showmode smd smartindent si smarttab sta spell swapfile swf syntax syn textwidth tw \
@@ -50,11 +50,11 @@ enum Value<'a> {
 }
 
 impl Vim {
-    pub(super) fn auto_indents(&self) -> bool {
+    pub(super) fn should_auto_indent(&self) -> bool {
         self.options.autoindent && !self.options.paste
     }
 
-    pub(super) fn expands_tabs(&self) -> bool {
+    pub(super) fn should_expand_tabs(&self) -> bool {
         self.options.expandtab && !self.options.paste
     }
 
@@ -69,7 +69,7 @@ impl Vim {
     /// The defaults of `defaults.vim` and, for YAML, of its file type plugin.
     pub(super) fn set_defaults(&mut self) {
         self.window.scrolloff = 5;
-        if Syntax::of(&self.file.name, "") == Syntax::Yaml {
+        if Syntax::detect(&self.file.name, "") == Syntax::Yaml {
             let options = &mut self.options;
             (options.autoindent, options.expandtab) = (true, true);
             (options.shiftwidth, options.softtabstop) = (2, 2);
@@ -77,7 +77,7 @@ impl Vim {
     }
 
     /// An option's full name and its value.
-    fn option(&mut self, name: &str) -> Option<(&'static str, Value<'_>)> {
+    fn find_option(&mut self, name: &str) -> Option<(&'static str, Value<'_>)> {
         use Value::{Flag, Number};
         let (options, window) = (&mut self.options, &mut self.window);
         let all = [
@@ -102,7 +102,7 @@ impl Vim {
     }
 
     /// Applies one argument of `:set`, such as `nonu`, `ts=2` or `et?`.
-    pub(super) fn set(&mut self, item: &str) -> Outcome {
+    pub(super) fn set_option(&mut self, item: &str) -> Outcome {
         if FIXED.split_whitespace().any(|fixed| fixed == item) {
             return Ok(());
         }
@@ -110,9 +110,9 @@ impl Vim {
         let prefix =
             ["no", "inv"].into_iter().find(|prefix| word.starts_with(prefix)).unwrap_or("");
         let name = &word[prefix.len()..];
-        let Some((long, value)) = self.option(name) else {
-            return Err(match MISSING.split_whitespace().any(|missing| missing == name) {
-                true => unsupported(format!(":set {item}")),
+        let Some((long, value)) = self.find_option(name) else {
+            return Err(match UNSUPPORTED.split_whitespace().any(|missing| missing == name) {
+                true => unsupported_error(format!(":set {item}")),
                 false => format!("E518: Unknown option: {item}").into(),
             });
         };
@@ -138,7 +138,7 @@ impl Vim {
         }
         self.search.is_highlighted |= long == "hlsearch";
         if let Some(shown) = shown {
-            self.say(shown);
+            self.show_message(shown);
         }
         Ok(())
     }

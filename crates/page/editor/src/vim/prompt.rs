@@ -1,17 +1,17 @@
 //! The command line at `:`, `/` and `?`, with its history, and searching.
 
 use super::command::{Action, Command, Motion, Target};
-use super::ex::delimited_pattern;
-use super::words::Class;
-use super::{BEEP, Outcome, Vim, unsupported};
+use super::ex::split_pattern;
+use super::words::CharClass;
+use super::{BEEP, Outcome, Vim, unsupported_error};
 use crate::Key;
-use crate::buffer::{Pos, is_word};
+use crate::buffer::{Pos, is_word_char};
 use crate::regex::Regex;
-use crate::screen::{Field, Style};
+use crate::screen::{PromptField, Style};
 
 pub(super) struct Prompt {
     pub(super) kind: char,
-    pub(super) field: Field,
+    pub(super) field: PromptField,
     /// The command that waits for the pattern.
     command: Option<Command>,
     /// While the history is browsed: the entry shown, and the text that entries must start with.
@@ -33,7 +33,7 @@ impl Vim {
         let origin = (self.window.cursor, self.window.top);
         self.message = None;
         self.prompt =
-            Some(Prompt { kind, field: Field::new(text), command, recalled: None, origin });
+            Some(Prompt { kind, field: PromptField::new(text), command, recalled: None, origin });
     }
 
     pub(super) fn close_prompt(&mut self) -> Option<Prompt> {
@@ -42,19 +42,19 @@ impl Vim {
         Some(prompt)
     }
 
-    pub(super) fn prompt_key(&mut self, key: Key) -> Outcome {
+    pub(super) fn handle_prompt_key(&mut self, key: Key) -> Outcome {
         let mut prompt = self.close_prompt().ok_or(BEEP)?;
         let recalled = prompt.recalled.take();
         let field = &mut prompt.field;
         match key {
             Key::Esc | Key::Ctrl('c') => return Ok(()),
             Key::Backspace if field.chars.is_empty() => return Ok(()),
-            Key::Enter | Key::Ctrl('j' | 'm') => return self.submit(prompt),
+            Key::Enter | Key::Ctrl('j' | 'm') => return self.submit_prompt(prompt),
             Key::Ctrl('u') => field.delete_back_to(0),
             Key::Ctrl('w') => {
                 let before = &field.chars[..field.cursor];
                 let end = before.iter().rposition(|c| *c != ' ').unwrap_or(0);
-                let differs = |c: &char| *c == ' ' || is_word(*c) != is_word(before[end]);
+                let differs = |c: &char| *c == ' ' || is_word_char(*c) != is_word_char(before[end]);
                 field
                     .delete_back_to(before[..end].iter().rposition(differs).map_or(0, |at| at + 1));
             }
@@ -70,13 +70,13 @@ impl Vim {
                     Key::Up => (0..at).rev().find(fits).unwrap_or(at),
                     _ => (at + 1..self.history.len()).find(fits).unwrap_or(self.history.len()),
                 };
-                *field = Field::new(self.history.get(at).map_or(&prefix, |line| &line[1..]));
+                *field = PromptField::new(self.history.get(at).map_or(&prefix, |line| &line[1..]));
                 prompt.recalled = Some((at, prefix));
             }
             _ => field.press(key),
         }
-        if let Some(regex) = self.typed_pattern(&prompt)
-            && let Some((pos, _)) = self.find(&regex, self.window.cursor, prompt.kind == '?')
+        if let Some(regex) = self.incsearch_pattern(&prompt)
+            && let Some((pos, _)) = self.find_match(&regex, self.window.cursor, prompt.kind == '?')
         {
             self.window.cursor = pos;
         }
@@ -85,22 +85,22 @@ impl Vim {
     }
 
     /// The pattern that `incsearch` shows.
-    pub(super) fn typed_pattern(&self, prompt: &Prompt) -> Option<Regex> {
-        let (pattern, _) = delimited_pattern(&prompt.field.text(), prompt.kind);
+    pub(super) fn incsearch_pattern(&self, prompt: &Prompt) -> Option<Regex> {
+        let (pattern, _) = split_pattern(&prompt.field.text(), prompt.kind);
         let is_shown = prompt.kind != ':' && self.options.incsearch && !pattern.is_empty();
-        is_shown.then(|| self.compile(&pattern).ok())?
+        is_shown.then(|| self.compile_pattern(&pattern).ok())?
     }
 
-    fn submit(&mut self, prompt: Prompt) -> Outcome {
+    fn submit_prompt(&mut self, prompt: Prompt) -> Outcome {
         let text = prompt.field.text();
         let line = format!("{}{text}", prompt.kind);
         if !text.is_empty() {
             self.history.retain(|old| *old != line);
             self.history.push(line.clone());
         }
-        self.say(line);
+        self.show_message(line);
         self.window.buffer.undo_cursor = self.window.cursor;
-        let Some(mut command) = prompt.command else { return self.ex(&text) };
+        let Some(mut command) = prompt.command else { return self.run_ex_line(&text) };
         if let Action::Move(motion) | Action::Operate(_, Target::Motion(motion)) =
             &mut command.action
         {
@@ -109,7 +109,7 @@ impl Vim {
         self.execute(command)
     }
 
-    pub(super) fn compile(&self, pattern: &str) -> Outcome<Regex> {
+    pub(super) fn compile_pattern(&self, pattern: &str) -> Outcome<Regex> {
         let chars: Vec<char> = pattern.chars().collect();
         let is_upper = |at: usize| chars[at].is_uppercase() && (at == 0 || chars[at - 1] != '\\');
         let is_exact = self.options.smartcase && (0..chars.len()).any(is_upper);
@@ -117,7 +117,7 @@ impl Vim {
     }
 
     /// Makes `pattern` the last search pattern, unless it is empty, and compiles the result.
-    pub(super) fn use_pattern(&mut self, pattern: &str) -> Outcome<Regex> {
+    pub(super) fn set_search_pattern(&mut self, pattern: &str) -> Outcome<Regex> {
         if !pattern.is_empty() {
             self.search.pattern = pattern.into();
         }
@@ -125,17 +125,22 @@ impl Vim {
             return Err("E35: No previous regular expression".into());
         }
         self.search.is_highlighted = true;
-        self.compile(&self.search.pattern)
+        self.compile_pattern(&self.search.pattern)
     }
 
-    pub(super) fn not_found(&self, regex: &Regex) -> super::Failure {
+    pub(super) fn not_found_error(&self, regex: &Regex) -> super::Failure {
         let missing = format!("E486: Pattern not found: {}", self.search.pattern);
-        regex.check_limit().err().unwrap_or(missing).into()
+        regex.check_step_limit().err().unwrap_or(missing).into()
     }
 
     /// The nearest match after or before `from`, and whether the search wrapped around.
-    pub(super) fn find(&self, regex: &Regex, from: Pos, is_backward: bool) -> Option<(Pos, bool)> {
-        let (buffer, total) = (&self.window.buffer, self.window.buffer.last() + 1);
+    pub(super) fn find_match(
+        &self,
+        regex: &Regex,
+        from: Pos,
+        is_backward: bool,
+    ) -> Option<(Pos, bool)> {
+        let (buffer, total) = (&self.window.buffer, self.window.buffer.last_line_index() + 1);
         (0..=total).find_map(|distance| {
             let line = (from.line + if is_backward { total - distance } else { distance }) % total;
             let text = buffer.line(line);
@@ -153,13 +158,13 @@ impl Vim {
     }
 
     pub(super) fn search_for(&mut self, kind: char, typed: &str, count: usize) -> Outcome<Pos> {
-        let (pattern, offset) = delimited_pattern(typed, kind);
+        let (pattern, offset) = split_pattern(typed, kind);
         if offset.is_some_and(|offset| !offset.is_empty()) {
-            return Err(unsupported(format!(
+            return Err(unsupported_error(format!(
                 "Search offsets (write \\{kind} to search for {kind})"
             )));
         }
-        self.use_pattern(&pattern)?;
+        self.set_search_pattern(&pattern)?;
         self.search.is_backward = kind == '?';
         self.search_next(self.window.cursor, false, count)
     }
@@ -170,11 +175,17 @@ impl Vim {
         reverses: bool,
         count: usize,
     ) -> Outcome<Pos> {
-        let (regex, is_backward) = (self.use_pattern("")?, self.search.is_backward != reverses);
-        self.say(format!("{}{}", if is_backward { '?' } else { '/' }, self.search.pattern));
+        let (regex, is_backward) =
+            (self.set_search_pattern("")?, self.search.is_backward != reverses);
+        self.show_message(format!(
+            "{}{}",
+            if is_backward { '?' } else { '/' },
+            self.search.pattern
+        ));
         for _ in 0..count {
-            let (pos, has_wrapped) =
-                self.find(&regex, from, is_backward).ok_or_else(|| self.not_found(&regex))?;
+            let (pos, has_wrapped) = self
+                .find_match(&regex, from, is_backward)
+                .ok_or_else(|| self.not_found_error(&regex))?;
             if has_wrapped {
                 let (hit, other) = if is_backward { ("TOP", "BOTTOM") } else { ("BOTTOM", "TOP") };
                 self.message =
@@ -187,20 +198,20 @@ impl Vim {
 
     /// `*` and `#`.
     pub(super) fn search_word(&mut self, is_backward: bool, count: usize) -> Outcome<Pos> {
-        let (Pos { line, col }, text) = (self.window.cursor, self.window.line());
-        let class = |col| self.walker(Pos::new(line, col), false).class();
+        let (Pos { line, col }, text) = (self.window.cursor, self.window.cursor_line());
+        let class = |col| self.word_walker(Pos::new(line, col), false).class();
         let first = |wanted| (col..text.len()).find(|col| class(*col) == wanted);
-        let at = first(Class::Word)
-            .or(first(Class::Punctuation))
+        let at = first(CharClass::Word)
+            .or(first(CharClass::Punctuation))
             .ok_or("E348: No string under cursor")?;
-        let mut walker = self.walker(Pos::new(line, at), false);
+        let mut walker = self.word_walker(Pos::new(line, at), false);
         walker.word_start();
         let start = walker.pos;
         let word =
             (start.col..text.len()).take_while(|col| class(*col) == class(at)).map(|col| text[col]);
         let escaped = |c: char| if "\\/.*$^~[".contains(c) { format!("\\{c}") } else { c.into() };
         let word: String = word.map(escaped).collect();
-        let pattern = if class(at) == Class::Word { format!("\\<{word}\\>") } else { word };
+        let pattern = if class(at) == CharClass::Word { format!("\\<{word}\\>") } else { word };
         self.search = Search { pattern, is_backward, is_highlighted: true };
         self.search_next(start, false, count)
     }

@@ -1,7 +1,7 @@
 //! Registers, and putting their text back.
 
-use super::{Outcome, Register, Shape, Vim};
-use crate::buffer::{Line, Pos, join_lines, size_of, split_lines};
+use super::{Outcome, RegionShape, Register, Vim};
+use crate::buffer::{Line, Pos, char_count, join_lines, split_lines};
 
 impl Vim {
     pub(super) fn register(&self, name: Option<char>) -> Outcome<Register> {
@@ -16,7 +16,12 @@ impl Vim {
     }
 
     /// Stores text in the unnamed register, and in `name` or else `default`.
-    pub(super) fn store(&mut self, name: Option<char>, default: char, mut text: Register) {
+    pub(super) fn store_in_registers(
+        &mut self,
+        name: Option<char>,
+        default: char,
+        mut text: Register,
+    ) {
         let name = name.filter(|name| *name != '"').unwrap_or(default);
         if name == '_' {
             return;
@@ -32,11 +37,11 @@ impl Vim {
         if name.is_ascii_uppercase()
             && let Ok(old) = self.register(Some(name))
         {
-            let joins = old.shape == Shape::Chars && text.shape == Shape::Chars;
+            let joins = old.shape == RegionShape::Chars && text.shape == RegionShape::Chars;
             let separator = if joins { "" } else { "\n" };
             text.lines =
                 split_lines(&(join_lines(&old.lines) + separator + &join_lines(&text.lines)));
-            if text.shape != Shape::Lines {
+            if text.shape != RegionShape::Lines {
                 text.shape = old.shape;
             }
         }
@@ -47,31 +52,31 @@ impl Vim {
     /// `p` and `P`, in Normal or Visual mode.
     pub(super) fn put(&mut self, name: Option<char>, is_after: bool, count: usize) -> Outcome {
         let mut text = self.register(name)?;
-        self.check_room(size_of(&text.lines).saturating_mul(count))?;
-        let (last, mut at) = (self.window.buffer.last(), self.window.cursor);
+        self.check_capacity(char_count(&text.lines).saturating_mul(count))?;
+        let (last, mut at) = (self.window.buffer.last_line_index(), self.window.cursor);
         if self.selection.is_none() {
             match text.shape {
-                Shape::Lines => at.line += usize::from(is_after),
-                _ => at.col = (at.col + usize::from(is_after)).min(self.window.line().len()),
+                RegionShape::Lines => at.line += usize::from(is_after),
+                _ => at.col = (at.col + usize::from(is_after)).min(self.window.cursor_line().len()),
             }
             self.put_at(at, text, count)?;
-            self.report_lines(last);
+            self.report_line_change(last);
             return Ok(());
         }
         let region = self.take_selection()?;
-        let takes_all = region.shape == Shape::Lines && region.line_count() > last;
+        let takes_all = region.shape == RegionShape::Lines && region.line_count() > last;
         self.delete(&region, (!is_after).then_some('_'));
         at = region.start;
         match (region.shape, text.shape) {
-            (Shape::Lines, _) => text.shape = Shape::Lines,
-            (Shape::Chars, Shape::Lines) => {
+            (RegionShape::Lines, _) => text.shape = RegionShape::Lines,
+            (RegionShape::Chars, RegionShape::Lines) => {
                 at = self.window.buffer.replace(at, at, vec![Line::new(); 2])
             }
-            (Shape::Block, Shape::Lines) if is_after => at.line = region.end.line + 1,
-            (Shape::Block, Shape::Chars) if text.lines.len() == 1 => {
+            (RegionShape::Block, RegionShape::Lines) if is_after => at.line = region.end.line + 1,
+            (RegionShape::Block, RegionShape::Chars) if text.lines.len() == 1 => {
                 text = Register {
                     lines: vec![text.lines.remove(0); region.line_count()],
-                    shape: Shape::Block,
+                    shape: RegionShape::Block,
                 };
             }
             _ => {}
@@ -79,7 +84,7 @@ impl Vim {
         self.put_at(at, text, count)?;
         if takes_all {
             // The empty line that stood in for the deleted text.
-            self.window.buffer.splice(self.window.buffer.last(), 1, Vec::new());
+            self.window.buffer.splice(self.window.buffer.last_line_index(), 1, Vec::new());
         }
         Ok(())
     }
@@ -91,7 +96,7 @@ impl Vim {
         count: usize,
     ) -> Outcome {
         match shape {
-            Shape::Lines => {
+            RegionShape::Lines => {
                 self.window.buffer.splice(
                     at.line,
                     0,
@@ -99,27 +104,27 @@ impl Vim {
                 );
                 self.go_to_line(at.line);
             }
-            Shape::Chars => {
+            RegionShape::Chars => {
                 let end = self.window.buffer.replace(
                     at,
                     at,
                     split_lines(&join_lines(&lines).repeat(count)),
                 );
-                self.go(if lines.len() > 1 {
+                self.set_cursor(if lines.len() > 1 {
                     at
                 } else {
                     Pos::new(end.line, end.col.saturating_sub(1))
                 });
             }
-            Shape::Block => {
+            RegionShape::Block => {
                 let column = self.window.column_of(at);
                 let width =
                     lines.iter().map(|line| self.window.text_width(line)).max().unwrap_or(0);
-                self.check_room(
+                self.check_capacity(
                     width.saturating_mul(count).saturating_add(column).saturating_mul(lines.len()),
                 )?;
                 for (line, part) in (at.line..).zip(lines) {
-                    if line > self.window.buffer.last() {
+                    if line > self.window.buffer.last_line_index() {
                         self.window.buffer.splice(line, 0, vec![Line::new()]);
                     }
                     let pos = self.split_at_column(line, column);
@@ -130,7 +135,7 @@ impl Vim {
                     }
                     self.window.buffer.replace(pos, pos, vec![text]);
                 }
-                self.go(at);
+                self.set_cursor(at);
             }
         }
         Ok(())

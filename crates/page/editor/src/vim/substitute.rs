@@ -1,11 +1,11 @@
 //! `:substitute`, with its flags and the special characters of its replacement.
 
-use super::ex::{Ex, delimited, delimited_pattern, trailing};
+use super::ex::{ExCommand, split_at_delimiter, split_pattern, trailing_characters_error};
 use super::operator::change_case;
-use super::{BEEP, Outcome, Vim, unsupported};
+use super::{BEEP, Outcome, Vim, unsupported_error};
 use crate::buffer::{Line, Pos};
 use crate::regex::Match;
-use crate::{Key, plural};
+use crate::{Key, format_count};
 
 /// One match and its replacement, in the coordinates of the original text.
 struct Edit {
@@ -15,7 +15,7 @@ struct Edit {
 }
 
 /// A substitution with the `c` flag that waits for an answer.
-pub(super) struct Confirming {
+pub(super) struct PendingSubstitution {
     pub(super) replacement: String,
     /// The remaining edits, last first.
     edits: Vec<Edit>,
@@ -25,9 +25,9 @@ pub(super) struct Confirming {
     lines: Vec<usize>,
 }
 
-impl Confirming {
+impl PendingSubstitution {
     /// The current place of the next match.
-    pub(super) fn next(&self) -> Option<(Pos, Pos)> {
+    pub(super) fn next_match(&self) -> Option<(Pos, Pos)> {
         let (Edit { start, end, .. }, (old, new)) = (self.edits.last()?, self.moved);
         let line = start.line - old.line + new.line;
         let col = |col| if start.line == old.line { col - old.col + new.col } else { col };
@@ -36,7 +36,7 @@ impl Confirming {
 }
 
 /// Expands `&`, `\1`, `\r`, `\u` and the like. A line break is `\n` in the result.
-fn expand(replacement: &str, found: &Match, line: &[char]) -> Line {
+fn expand_replacement(replacement: &str, found: &Match, line: &[char]) -> Line {
     let (mut text, mut chars) = (Line::new(), replacement.chars());
     let (mut next_case, mut case) = (None, None);
     while let Some(c) = chars.next() {
@@ -64,39 +64,41 @@ fn expand(replacement: &str, found: &Match, line: &[char]) -> Line {
 }
 
 /// Replaces each unescaped `~` by the previous replacement, and rejects missing features.
-fn resolve(typed: &str, previous: &str) -> Outcome<String> {
+fn expand_tilde(typed: &str, previous: &str) -> Outcome<String> {
     let (mut text, mut chars) = (String::new(), typed.chars());
     while let Some(c) = chars.next() {
         match (c, if c == '\\' { chars.next() } else { None }) {
             ('~', _) => text += previous,
             (_, Some('n')) => {
-                return Err(unsupported("\\n in a replacement (\\r breaks the line)"));
+                return Err(unsupported_error("\\n in a replacement (\\r breaks the line)"));
             }
-            (_, Some('=')) if text.is_empty() => return Err(unsupported("\\= in a replacement")),
+            (_, Some('=')) if text.is_empty() => {
+                return Err(unsupported_error("\\= in a replacement"));
+            }
             (c, escaped) => text.extend([c].into_iter().chain(escaped)),
         }
     }
     Ok(text)
 }
 
-fn lines(text: &[char]) -> Vec<Line> {
+fn split_at_newlines(text: &[char]) -> Vec<Line> {
     text.split(|c| *c == '\n').map(<[char]>::to_vec).collect()
 }
 
 impl Vim {
     /// Returns the commands after a `|`.
-    pub(super) fn substitute(&mut self, ex: &Ex) -> Outcome<String> {
+    pub(super) fn substitute(&mut self, ex: &ExCommand) -> Outcome<String> {
         let mut chars = ex.argument.chars();
         let is_delimiter =
             |c: &char| ex.name != "&" && !c.is_alphanumeric() && !"\\\"|&".contains(*c);
         let previous = self.last_replacement.clone();
         let (pattern, replacement, flags) = match chars.next().filter(is_delimiter) {
             Some(delimiter) => {
-                let (pattern, rest) = delimited_pattern(chars.as_str(), delimiter);
-                let (typed, flags) = delimited(&rest.unwrap_or_default(), delimiter);
+                let (pattern, rest) = split_pattern(chars.as_str(), delimiter);
+                let (typed, flags) = split_at_delimiter(&rest.unwrap_or_default(), delimiter);
                 (
                     pattern,
-                    resolve(&typed, &previous.unwrap_or_default().1)?,
+                    expand_tilde(&typed, &previous.unwrap_or_default().1)?,
                     flags.unwrap_or_default(),
                 )
             }
@@ -111,43 +113,43 @@ impl Vim {
             let is_known =
                 flags[at..].starts_with(|c: char| c.is_ascii_digit() || "&lpr#".contains(c));
             return Err(if is_known {
-                unsupported(format!("Flag {}", &flags[at..]))
+                unsupported_error(format!("Flag {}", &flags[at..]))
             } else {
-                trailing(&flags[at..])
+                trailing_characters_error(&flags[at..])
             });
         }
-        let mut regex = self.use_pattern(&pattern)?;
+        let mut regex = self.set_search_pattern(&pattern)?;
         if let Some(flag) = flags.chars().rfind(|c| "iI".contains(*c)) {
             regex = crate::regex::Regex::new(&self.search.pattern, flag == 'i')?;
         }
         self.last_replacement = Some((self.search.pattern.clone(), replacement.clone()));
-        let ((first, last), mut edits, mut growth) = (self.lines_of(ex, false), Vec::new(), 0);
+        let ((first, last), mut edits, mut growth) = (self.line_range(ex, false), Vec::new(), 0);
         let per_line = if flags.matches('g').count() % 2 == 1 { usize::MAX } else { 1 };
         for line in first..=last {
             let text = self.window.buffer.line(line);
             for found in regex.find_all(text).iter().take(per_line) {
-                let text = expand(&replacement, found, text);
+                let text = expand_replacement(&replacement, found, text);
                 growth += text.len();
-                self.check_room(growth)?;
+                self.check_capacity(growth)?;
                 edits.push(Edit { start: Pos::new(line, found.start), end: found.end, text });
             }
         }
-        regex.check_limit()?;
+        regex.check_step_limit()?;
         if edits.is_empty() {
             if !flags.contains('e') && self.global.is_none() {
-                return Err(self.not_found(&regex));
+                return Err(self.not_found_error(&regex));
             }
         } else if flags.contains('n') {
             let lines = edits.chunk_by(|a, b| a.start.line == b.start.line).count();
             let noun = if edits.len() == 1 { "match" } else { "matches" };
-            self.say(format!("{} {noun} on {}", edits.len(), plural(lines, "line")));
+            self.show_message(format!("{} {noun} on {}", edits.len(), format_count(lines, "line")));
         } else if flags.contains('c') {
             if self.global.is_some() || !rest.is_empty() {
-                return Err(unsupported("The c flag together with other commands"));
+                return Err(unsupported_error("The c flag together with other commands"));
             }
-            self.go(edits[0].start);
+            self.set_cursor(edits[0].start);
             edits.reverse();
-            self.confirming = Some(Confirming {
+            self.pending_substitution = Some(PendingSubstitution {
                 replacement,
                 edits,
                 moved: Default::default(),
@@ -169,7 +171,7 @@ impl Vim {
                 col = edit.end;
             }
             new.extend(&old[col..]);
-            let new = lines(&new);
+            let new = split_at_newlines(&new);
             (added, changed, last) = (added + new.len() - 1, changed + 1, line + new.len() - 1);
             self.window.buffer.undo_cursor = Pos::new(line, 0);
             self.window.buffer.splice(line, 1, new);
@@ -183,23 +185,23 @@ impl Vim {
 
     pub(super) fn report_substitutions(&mut self, count: usize, lines: usize) {
         if count > 2 {
-            self.say(format!("{count} substitutions on {}", plural(lines, "line")));
+            self.show_message(format!("{count} substitutions on {}", format_count(lines, "line")));
         }
     }
 
-    pub(super) fn confirm(&mut self, key: Key) -> Outcome {
+    pub(super) fn handle_confirm_key(&mut self, key: Key) -> Outcome {
         let answer = match key {
             Key::Char(c @ ('y' | 'n' | 'a' | 'q' | 'l')) => c,
             Key::Esc | Key::Ctrl('c') => 'q',
             _ => return Ok(()),
         };
-        let mut state = self.confirming.take().ok_or(BEEP)?;
-        while let Some(((start, end), edit)) = state.next().zip(state.edits.pop()) {
+        let mut state = self.pending_substitution.take().ok_or(BEEP)?;
+        while let Some(((start, end), edit)) = state.next_match().zip(state.edits.pop()) {
             if "yal".contains(answer) {
-                let after = self.window.buffer.replace(start, end, lines(&edit.text));
+                let after = self.window.buffer.replace(start, end, split_at_newlines(&edit.text));
                 state.moved = (Pos::new(edit.start.line, edit.end), after);
                 state.lines.push(edit.start.line);
-                self.go(if answer == 'a' {
+                self.set_cursor(if answer == 'a' {
                     self.first_non_blank(after.line)
                 } else {
                     Pos::new(after.line, 0)
@@ -209,10 +211,10 @@ impl Vim {
                 break;
             }
         }
-        match state.next().filter(|_| "yn".contains(answer)) {
+        match state.next_match().filter(|_| "yn".contains(answer)) {
             Some((start, _)) => {
-                self.go(start);
-                self.confirming = Some(state);
+                self.set_cursor(start);
+                self.pending_substitution = Some(state);
             }
             None => self.report_substitutions(
                 state.lines.len(),

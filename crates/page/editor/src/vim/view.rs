@@ -1,7 +1,7 @@
 //! vim's screen: the text, and a last row with the mode, message or prompt and the ruler.
 
 use super::operator::Region;
-use super::{Shape, Vim};
+use super::{RegionShape, Vim};
 use crate::Key;
 use crate::screen::{Screen, Style, wrap};
 use crate::window::Overlay;
@@ -12,28 +12,30 @@ const SHOWCMD_WIDTH: usize = 11;
 impl Vim {
     pub(super) fn draw(&self) -> Screen {
         let window = &self.window;
-        let typed = self.prompt.as_ref().and_then(|prompt| self.typed_pattern(prompt));
+        let typed = self.prompt.as_ref().and_then(|prompt| self.incsearch_pattern(prompt));
         let highlights =
             self.options.hlsearch && self.search.is_highlighted && !self.search.pattern.is_empty();
-        let matches =
-            typed.or_else(|| highlights.then(|| self.compile(&self.search.pattern).ok())?);
-        let asked = self.confirming.as_ref().and_then(|confirming| confirming.next());
-        let asked = asked.map(|(start, end)| Region::new(start, end, Shape::Chars));
-        let region = asked.or(self.selected_region());
+        let matches = typed
+            .or_else(|| highlights.then(|| self.compile_pattern(&self.search.pattern).ok())?);
+        let pending_match =
+            self.pending_substitution.as_ref().and_then(|confirming| confirming.next_match());
+        let pending_match =
+            pending_match.map(|(start, end)| Region::new(start, end, RegionShape::Chars));
+        let region = pending_match.or(self.selected_region());
         let selection = |line: usize| match &region {
             Some(region) if region.lines().contains(&line) => {
-                let span = self.span_in(region, line);
-                let has_newline = region.shape == Shape::Lines
-                    || region.shape == Shape::Chars && line < region.end.line;
+                let span = self.region_span_in_line(region, line);
+                let has_newline = region.shape == RegionShape::Lines
+                    || region.shape == RegionShape::Chars && line < region.end.line;
                 span.start..span.end + usize::from(has_newline)
             }
             _ => 0..0,
         };
-        let shows_cursor = self.prompt.is_none() && self.confirming.is_none();
+        let shows_cursor = self.prompt.is_none() && self.pending_substitution.is_none();
         let overlay =
             Overlay { shows_cursor, matches: matches.as_ref(), selection: &selection, filler: "~" };
-        let mut rows = window.rows(&overlay);
-        let (status, style, cursor) = self.status();
+        let mut rows = window.draw_rows(&overlay);
+        let (status, style, cursor) = self.status_line();
         let mut last_rows = wrap(&status, style, cursor, window.width);
         if let ([row], None) = (&mut last_rows[..], cursor) {
             let keys: Vec<char> =
@@ -45,7 +47,7 @@ impl Vim {
                 let length = text.chars().count();
                 if row.width() + length < window.width {
                     row.pad(window.width - length, Style::Plain);
-                    row.add(&text, Style::Plain);
+                    row.push_str(&text, Style::Plain);
                 }
             }
         }
@@ -57,12 +59,12 @@ impl Vim {
     }
 
     /// The text of the last row, its style, and the cursor if it is there.
-    fn status(&self) -> (String, Style, Option<usize>) {
+    fn status_line(&self) -> (String, Style, Option<usize>) {
         if let Some(prompt) = &self.prompt {
             let text = format!("{}{}", prompt.kind, prompt.field.text());
             return (text, Style::Plain, Some(prompt.field.cursor + 1));
         }
-        if let Some(confirming) = &self.confirming {
+        if let Some(confirming) = &self.pending_substitution {
             let text = format!("replace with {} (y/n/a/q/l)?", confirming.replacement);
             let end = text.chars().count();
             return (text, Style::Mode, Some(end));
@@ -71,9 +73,9 @@ impl Vim {
             (Some(insert), _) if insert.replaced.is_some() => "-- REPLACE --",
             (Some(_), _) if self.options.paste => "-- INSERT (paste) --",
             (Some(_), _) => "-- INSERT --",
-            (_, Some(Shape::Chars)) => "-- VISUAL --",
-            (_, Some(Shape::Lines)) => "-- VISUAL LINE --",
-            (_, Some(Shape::Block)) => "-- VISUAL BLOCK --",
+            (_, Some(RegionShape::Chars)) => "-- VISUAL --",
+            (_, Some(RegionShape::Lines)) => "-- VISUAL LINE --",
+            (_, Some(RegionShape::Block)) => "-- VISUAL BLOCK --",
             _ if self.resume_insert.is_some() => "-- (insert) --",
             _ => "",
         };
@@ -91,10 +93,13 @@ impl Vim {
     fn ruler(&self) -> String {
         let (window, cursor) = (&self.window, self.window.cursor);
         let column = window.column_of(cursor) + 1;
-        let col =
-            if window.line().is_empty() && self.insert.is_none() { 0 } else { cursor.col + 1 };
+        let col = if window.cursor_line().is_empty() && self.insert.is_none() {
+            0
+        } else {
+            cursor.col + 1
+        };
         let columns = if col == column { col.to_string() } else { format!("{col}-{column}") };
-        let part = match (window.top, window.buffer.last() - window.bottom()) {
+        let part = match (window.top, window.buffer.last_line_index() - window.bottom_line()) {
             (0, 0) => "All".into(),
             (0, _) => "Top".into(),
             (_, 0) => "Bot".into(),

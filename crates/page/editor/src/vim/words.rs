@@ -2,10 +2,10 @@
 //!
 //! A [`Walker`] also visits the position after each line's last character, which counts as blank.
 
-use crate::buffer::{Buffer, Pos, is_blank, is_word};
+use crate::buffer::{Buffer, Pos, is_blank, is_word_char};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Class {
+pub(super) enum CharClass {
     Blank,
     Punctuation,
     Word,
@@ -23,11 +23,11 @@ impl Walker<'_> {
         self.buffer.char_at(self.pos)
     }
 
-    pub(super) fn class(&self) -> Class {
+    pub(super) fn class(&self) -> CharClass {
         match self.char() {
-            Some(c) if is_word(c) || self.is_big && !is_blank(c) => Class::Word,
-            Some(c) if !is_blank(c) => Class::Punctuation,
-            _ => Class::Blank,
+            Some(c) if is_word_char(c) || self.is_big && !is_blank(c) => CharClass::Word,
+            Some(c) if !is_blank(c) => CharClass::Punctuation,
+            _ => CharClass::Blank,
         }
     }
 
@@ -41,13 +41,14 @@ impl Walker<'_> {
             self.pos.col += 1;
             return Some(self.char().is_none());
         }
-        self.pos = (self.pos.line < self.buffer.last()).then(|| Pos::new(self.pos.line + 1, 0))?;
+        self.pos = (self.pos.line < self.buffer.last_line_index())
+            .then(|| Pos::new(self.pos.line + 1, 0))?;
         Some(true)
     }
 
     pub(super) fn back(&mut self) -> Option<()> {
         self.pos = match self.pos.col {
-            0 => self.buffer.end_of(self.pos.line.checked_sub(1)?),
+            0 => self.buffer.line_end(self.pos.line.checked_sub(1)?),
             col => Pos::new(self.pos.line, col - 1),
         };
         Some(())
@@ -71,12 +72,12 @@ impl Walker<'_> {
 
     /// `w`. An operator `stops_at_line_end` on its last word.
     pub(super) fn next_word(&mut self, stops_at_line_end: bool) -> Option<()> {
-        let (class, is_last_line) = (self.class(), self.pos.line == self.buffer.last());
+        let (class, is_last_line) = (self.class(), self.pos.line == self.buffer.last_line_index());
         let mut has_left = self.forward().filter(|has_left| !(*has_left && is_last_line))?;
-        let mut is_in_word = class != Class::Blank;
+        let mut is_in_word = class != CharClass::Blank;
         while !(has_left && stops_at_line_end) {
             is_in_word &= self.class() == class;
-            if !is_in_word && (self.class() != Class::Blank || self.is_on_empty_line()) {
+            if !is_in_word && (self.class() != CharClass::Blank || self.is_on_empty_line()) {
                 break;
             }
             let Some(left) = self.forward() else { break };
@@ -85,12 +86,12 @@ impl Walker<'_> {
         Some(())
     }
 
-    /// `e`. With `stays`, the end of a word is already the goal, as for `cw`.
-    pub(super) fn word_end(&mut self, stays: bool, stops_at_empty_line: bool) -> Option<()> {
+    /// `e`. With `can_stay`, the end of a word is already the goal, as for `cw`.
+    pub(super) fn word_end(&mut self, can_stay: bool, stops_at_empty_line: bool) -> Option<()> {
         let mut class = self.class();
         self.forward()?;
-        if class == Class::Blank || self.class() != class && !stays {
-            while self.class() == Class::Blank {
+        if class == CharClass::Blank || self.class() != class && !can_stay {
+            while self.class() == CharClass::Blank {
                 if stops_at_empty_line && self.is_on_empty_line() {
                     return Some(());
                 }
@@ -107,7 +108,7 @@ impl Walker<'_> {
     /// `b`.
     pub(super) fn previous_word(&mut self) -> Option<()> {
         self.back()?;
-        while self.class() == Class::Blank {
+        while self.class() == CharClass::Blank {
             if self.is_on_empty_line() || self.back().is_none() {
                 return Some(());
             }
@@ -118,7 +119,7 @@ impl Walker<'_> {
 
     /// `ge`.
     pub(super) fn previous_word_end(&mut self) -> Option<()> {
-        if self.class() != Class::Blank {
+        if self.class() != CharClass::Blank {
             let start = self.pos;
             self.word_start();
             if self.pos == Pos::default() && start != self.pos {
@@ -126,7 +127,9 @@ impl Walker<'_> {
             }
         }
         self.back()?;
-        while self.class() == Class::Blank && !self.is_on_empty_line() && self.back().is_some() {}
+        while self.class() == CharClass::Blank && !self.is_on_empty_line() && self.back().is_some()
+        {
+        }
         Some(())
     }
 

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use member::{LogDigest, Trace};
 use primitives::Role;
 
-use super::{Checker, Shadow, Step, What};
+use super::{Checker, ShadowMember, Step, StepEvent};
 
 #[derive(Default)]
 pub(crate) struct AcknowledgedWrites {
@@ -27,16 +27,16 @@ impl Checker for AcknowledgedWrites {
         super::keep_last(&mut self.acknowledged, kept);
     }
 
-    fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
-        if let What::Trace(Trace::Role { term, .. }) = step.what {
+    fn check_step(&mut self, step: &Step<'_>) -> Result<(), String> {
+        if let StepEvent::Trace(Trace::Role { term, .. }) = step.event {
             self.highest_term = self.highest_term.max(*term);
         }
         let Some(shadow) = step.members.get(usize::from(step.member)) else { return Ok(()) };
-        match step.what {
+        match step.event {
             // The reply to a lock or election call may depend on an entry that is already in a
             // snapshot.
-            What::Acknowledged { index } if index <= shadow.offset => Ok(()),
-            What::Acknowledged { index } => {
+            StepEvent::Acknowledged { index } if index <= shadow.offset => Ok(()),
+            StepEvent::Acknowledged { index } => {
                 let entry = shadow
                     .entry(index)
                     .filter(|_| index <= shadow.applied)
@@ -48,10 +48,12 @@ impl Checker for AcknowledgedWrites {
                 }
                 Ok(())
             }
-            What::Trace(Trace::Role { role: Role::Leader, term, .. }) => {
-                self.all_there(shadow, u64::MAX, *term, "leads without")
+            StepEvent::Trace(Trace::Role { role: Role::Leader, term, .. }) => {
+                self.check_all_present(shadow, u64::MAX, *term, "leads without")
             }
-            What::Finish => self.all_there(shadow, shadow.applied, u64::MAX, "ends without"),
+            StepEvent::Finish => {
+                self.check_all_present(shadow, shadow.applied, u64::MAX, "ends without")
+            }
             _ => Ok(()),
         }
     }
@@ -60,12 +62,12 @@ impl Checker for AcknowledgedWrites {
 impl AcknowledgedWrites {
     /// Checks that the log has every entry up to `up_to` that was acknowledged before
     /// `before_term`.
-    fn all_there(
+    fn check_all_present(
         &self,
-        shadow: &Shadow,
+        shadow: &ShadowMember,
         up_to: u64,
         before_term: u64,
-        how: &str,
+        context: &str,
     ) -> Result<(), String> {
         if up_to <= shadow.offset {
             return Ok(());
@@ -73,7 +75,7 @@ impl AcknowledgedWrites {
         for (index, (entry, term)) in self.acknowledged.range(shadow.offset + 1..=up_to) {
             if *term < before_term && shadow.entry(*index) != Some(*entry) {
                 return Err(format!(
-                    "{} {how} the write that was acknowledged at index {index}",
+                    "{} {context} the write that was acknowledged at index {index}",
                     shadow.name
                 ));
             }

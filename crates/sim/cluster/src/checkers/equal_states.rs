@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use member::Trace;
 
-use super::{Checker, Step, What};
+use super::{Checker, Step, StepEvent};
 
 #[derive(Default)]
 pub(crate) struct EqualStates {
@@ -22,8 +22,8 @@ impl Checker for EqualStates {
         super::keep_last(&mut self.digests, kept);
     }
 
-    fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
-        let What::Trace(Trace::State { index, digest }) = step.what else { return Ok(()) };
+    fn check_step(&mut self, step: &Step<'_>) -> Result<(), String> {
+        let StepEvent::Trace(Trace::State { index, digest }) = step.event else { return Ok(()) };
         let (first, teller) = *self.digests.entry(*index).or_insert((*digest, step.member));
         if first == *digest {
             return Ok(());

@@ -4,7 +4,7 @@
 use member::{LogDigest, Trace};
 use primitives::Role;
 
-use super::{Checker, Step, What};
+use super::{Checker, Step, StepEvent};
 
 #[derive(Default)]
 pub(crate) struct LeaderCompleteness {
@@ -28,10 +28,10 @@ impl Checker for LeaderCompleteness {
         self.offset += excess as u64;
     }
 
-    fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
+    fn check_step(&mut self, step: &Step<'_>) -> Result<(), String> {
         let Some(shadow) = step.members.get(usize::from(step.member)) else { return Ok(()) };
-        match step.what {
-            What::Trace(Trace::Committed { index }) => {
+        match step.event {
+            StepEvent::Trace(Trace::Committed { index }) => {
                 if self.committed.is_empty() {
                     self.offset = shadow.offset;
                 }
@@ -42,7 +42,7 @@ impl Checker for LeaderCompleteness {
                 }
                 Ok(())
             }
-            What::Trace(Trace::Role { role: Role::Leader, term, .. }) => {
+            StepEvent::Trace(Trace::Role { role: Role::Leader, term, .. }) => {
                 for (index, (entry, committed_in)) in
                     (self.offset + 1..).zip(self.committed.iter().zip(&self.terms))
                 {

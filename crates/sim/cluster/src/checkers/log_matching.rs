@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use member::{LogDigest, Trace};
 
-use super::{Checker, Step, What};
+use super::{Checker, Step, StepEvent};
 
 #[derive(Default)]
 pub(crate) struct LogMatching {
@@ -27,18 +27,19 @@ impl Checker for LogMatching {
         super::keep_last(&mut self.entries, kept);
     }
 
-    fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
-        let (first_index, log): (u64, &[LogDigest]) = match step.what {
-            What::Trace(Trace::Started { first_index, log, .. }) => {
+    fn check_step(&mut self, step: &Step<'_>) -> Result<(), String> {
+        let (first_index, log): (u64, &[LogDigest]) = match step.event {
+            StepEvent::Trace(Trace::Started { first_index, log, .. }) => {
                 let end = first_index + log.len() as u64;
                 // The last bit may represent several members, so their entries are kept.
-                let alone = if step.member < 63 { bit(step.member) } else { 0 };
-                let after =
-                    self.entries.extract_if((end, 0).., |_, (_, reporters)| *reporters == alone);
+                let exclusive_bit = if step.member < 63 { member_bit(step.member) } else { 0 };
+                let after = self
+                    .entries
+                    .extract_if((end, 0).., |_, (_, reporters)| *reporters == exclusive_bit);
                 after.for_each(drop);
                 (*first_index, log)
             }
-            What::Trace(Trace::Appended { first_index, log }) => (*first_index, log),
+            StepEvent::Trace(Trace::Appended { first_index, log }) => (*first_index, log),
             _ => return Ok(()),
         };
         let shadow = &step.members[usize::from(step.member)];
@@ -51,7 +52,7 @@ impl Checker for LogMatching {
             }
             let fact = (entry.digest, before);
             let (known, reporters) = self.entries.entry((index, entry.term)).or_insert((fact, 0));
-            *reporters |= bit(step.member);
+            *reporters |= member_bit(step.member);
             if *known != fact {
                 return Err(format!(
                     "{} has an entry at index {index} of term {} that differs from an earlier member's",
@@ -65,6 +66,6 @@ impl Checker for LogMatching {
 }
 
 /// The member's bit in a 64-bit set. Members from 63 on share the last bit.
-fn bit(member: u16) -> u64 {
+fn member_bit(member: u16) -> u64 {
     1 << member.min(63)
 }

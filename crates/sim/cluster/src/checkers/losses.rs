@@ -17,7 +17,7 @@ use proto::etcdserverpb::request_op::Request;
 use proto::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest, TxnResponse};
 use proto::method;
 
-use super::Shadow;
+use super::ShadowMember;
 
 /// How many of the most recent writes are recorded.
 const ACKNOWLEDGED_WRITES_MAX: usize = 1_000;
@@ -33,48 +33,59 @@ struct AcknowledgedWrite {
 }
 
 #[derive(Default)]
-pub(super) struct Losses {
+pub(super) struct LossDetector {
     /// Hosts that users work on.
-    people: Vec<u16>,
+    user_hosts: Vec<u16>,
     /// Open write calls: method, request and target member.
-    asked: BTreeMap<(u16, u64), (String, Bytes, u16)>,
-    promises: VecDeque<AcknowledgedWrite>,
+    open_writes: BTreeMap<(u16, u64), (String, Bytes, u16)>,
+    acknowledged: VecDeque<AcknowledgedWrite>,
     /// New leaders, with their last log index at election.
     elected: BTreeMap<u16, u64>,
 }
 
-impl Losses {
-    pub(super) fn add_people(&mut self, host: u16) {
-        self.people.push(host);
+impl LossDetector {
+    pub(super) fn add_user_host(&mut self, host: u16) {
+        self.user_hosts.push(host);
     }
 
-    pub(super) fn asked(&mut self, call: (u16, u64), member: u16, method: &str, request: &Bytes) {
+    pub(super) fn record_request(
+        &mut self,
+        call: (u16, u64),
+        member: u16,
+        method: &str,
+        request: &Bytes,
+    ) {
         let writes = [method::kv::PUT, method::kv::DELETE_RANGE, method::kv::TXN].contains(&method);
-        if writes && self.people.contains(&call.0) {
-            self.asked.insert(call, (method.to_string(), request.clone(), member));
+        if writes && self.user_hosts.contains(&call.0) {
+            self.open_writes.insert(call, (method.to_string(), request.clone(), member));
         }
     }
 
     /// Records the end of a call. Without a reply, the write was not acknowledged.
-    pub(super) fn ended(&mut self, call: (u16, u64), reply: Option<&Bytes>, members: &[Shadow]) {
-        let Some((method, request, member)) = self.asked.remove(&call) else { return };
+    pub(super) fn record_call_end(
+        &mut self,
+        call: (u16, u64),
+        reply: Option<&Bytes>,
+        members: &[ShadowMember],
+    ) {
+        let Some((method, request, member)) = self.open_writes.remove(&call) else { return };
         let Some(reply) = reply else { return };
-        let (keys, revision) = (written(&method, request, reply), proto::revision_of(reply));
+        let (keys, revision) = (changed_keys(&method, request, reply), proto::revision_of(reply));
         let Some(revision) = revision.filter(|_| !keys.is_empty()) else { return };
-        if self.promises.len() == ACKNOWLEDGED_WRITES_MAX {
-            self.promises.pop_front();
+        if self.acknowledged.len() == ACKNOWLEDGED_WRITES_MAX {
+            self.acknowledged.pop_front();
         }
         let cluster_id = members[usize::from(member)].cluster_id;
-        self.promises.push_back(AcknowledgedWrite { revision, keys, member, cluster_id });
+        self.acknowledged.push_back(AcknowledgedWrite { revision, keys, member, cluster_id });
     }
 
     /// Processes a trace. If the member is a new leader that lacks writes, returns its name and the
     /// lost writes.
-    pub(super) fn trace(
+    pub(super) fn check_trace(
         &mut self,
         member: u16,
         trace: &Trace,
-        members: &[Shadow],
+        members: &[ShadowMember],
     ) -> Option<(String, Vec<String>)> {
         match trace {
             Trace::Role { role: Role::Leader, .. } => {
@@ -85,7 +96,7 @@ impl Losses {
             // The leader has applied its whole log, so any committed write that it lacks is lost.
             Trace::Applied { index, revision } if self.elected.get(&member)? <= index => {
                 self.elected.remove(&member);
-                return self.missing(member, *revision, members);
+                return self.take_lost_writes(member, *revision, members);
             }
             _ => {}
         }
@@ -93,16 +104,17 @@ impl Losses {
     }
 
     /// Removes and returns the acknowledged writes above the leader's revision.
-    fn missing(
+    fn take_lost_writes(
         &mut self,
         leader: u16,
         revision: i64,
-        members: &[Shadow],
+        members: &[ShadowMember],
     ) -> Option<(String, Vec<String>)> {
         let cluster_id = members[usize::from(leader)].cluster_id;
         let mut lost = Vec::new();
-        self.promises.retain_mut(|promise| {
-            let runs = |other: &Shadow| other.runs && other.cluster_id == promise.cluster_id;
+        self.acknowledged.retain_mut(|promise| {
+            let runs =
+                |other: &ShadowMember| other.is_running && other.cluster_id == promise.cluster_id;
             // The cluster has replaced the earlier one, as after a restore.
             let is_heir = members[usize::from(promise.member)].cluster_id == cluster_id
                 && !members.iter().any(runs);
@@ -122,7 +134,7 @@ impl Losses {
 }
 
 /// The keys that a request has changed.
-fn written(method: &str, request: Bytes, reply: &Bytes) -> Vec<String> {
+fn changed_keys(method: &str, request: Bytes, reply: &Bytes) -> Vec<String> {
     let key = |key: &[u8]| String::from_utf8_lossy(key).into_owned();
     let deletion = |range: &DeleteRangeRequest| match range.range_end.is_empty() {
         true => format!("the deletion of {}", key(&range.key)),

@@ -4,10 +4,10 @@
 //! tests, in `etcd-lab sim` and in the page, which shows their count as "0 violations in N events".
 //! Each cluster is checked separately, and a member restored from a snapshot starts a new cluster.
 //! The checkers in [`clients`] replay the whole applied log, which costs about as much as a member,
-//! so they run only on request ([`Checkers::judge_clients`]).
+//! so they run only on request ([`Checkers::enable_client_checks`]).
 //!
 //! No execution window depends on the results, so observations are queued and checked later, in
-//! order ([`Checkers::catch_up`]).
+//! order ([`Checkers::process_backlog`]).
 
 mod acknowledged_writes;
 mod backlog;
@@ -31,18 +31,18 @@ use world_view::Loss;
 
 use crate::{HostInput, Micros};
 pub(crate) use backlog::Observation;
-pub use clients::Judged;
-use clients::{Judge, Seen};
+pub use clients::CheckedCounts;
+use clients::{BoundaryEvent, ClientChecker};
 
 /// The checkers' shared view of one member.
 #[derive(Default)]
-pub(crate) struct Shadow {
+pub(crate) struct ShadowMember {
     pub(crate) name: String,
     /// Its cluster id at its last start, or 0 before the first.
     cluster_id: u64,
-    runs: bool,
+    is_running: bool,
     /// Its files were changed externally since it last ran.
-    by_hand: bool,
+    externally_modified: bool,
     /// Its log: entry `i` has index `offset + i + 1`.
     pub(crate) log: Vec<LogDigest>,
     /// Entries up to this index are in a snapshot.
@@ -55,11 +55,11 @@ pub(crate) struct Shadow {
 pub(crate) struct Step<'a> {
     /// The member that acted or was called. [`NO_MEMBER`] for the end of a call.
     pub(crate) member: u16,
-    pub(crate) members: &'a [Shadow],
-    pub(crate) what: What<'a>,
+    pub(crate) members: &'a [ShadowMember],
+    pub(crate) event: StepEvent<'a>,
 }
 
-pub(crate) enum What<'a> {
+pub(crate) enum StepEvent<'a> {
     Trace(&'a Trace),
     /// A write was acknowledged to its client.
     Acknowledged {
@@ -71,7 +71,7 @@ pub(crate) enum What<'a> {
         to: u64,
     },
     /// A client made a unary call.
-    Asked {
+    Called {
         host: u16,
         call: u64,
         method: &'a str,
@@ -93,7 +93,7 @@ pub(crate) enum What<'a> {
 
 /// Counts of events in a run, to show that it exercised the cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Tally {
+pub struct EventCounts {
     /// Elections won.
     pub elections: u64,
     /// Snapshots that followers installed from a leader.
@@ -101,13 +101,13 @@ pub struct Tally {
     /// Digests of whole states that were compared.
     pub states_compared: u64,
     /// Counts from the client checkers.
-    pub judged: Judged,
+    pub judged: CheckedCounts,
 }
 
 /// One property. A violation is one sentence.
 pub(crate) trait Checker {
     fn name(&self) -> &'static str;
-    fn step(&mut self, step: &Step<'_>) -> Result<(), String>;
+    fn check_step(&mut self, step: &Step<'_>) -> Result<(), String>;
     /// Forgets all but the newest `kept` log entries.
     fn trim(&mut self, _kept: usize) {}
 }
@@ -120,13 +120,13 @@ fn keep_last<K: Ord, V>(map: &mut BTreeMap<K, V>, kept: usize) {
 }
 
 pub(crate) struct Checkers {
-    members: Vec<Shadow>,
+    members: Vec<ShadowMember>,
     /// The checkers of each cluster, by cluster id.
     clusters: BTreeMap<u64, Properties>,
     /// The client checkers, if enabled.
-    judge: Option<Box<dyn Judge>>,
-    tally: Tally,
-    losses: losses::Losses,
+    client_checker: Option<Box<dyn ClientChecker>>,
+    tally: EventCounts,
+    losses: losses::LossDetector,
     lost: Vec<Loss>,
     violations: Vec<String>,
     /// Times of the most recent violations, which have not been reported yet.
@@ -138,7 +138,7 @@ pub(crate) struct Checkers {
 
 type Properties = Vec<Box<dyn Checker>>;
 
-fn properties() -> Properties {
+fn safety_properties() -> Properties {
     vec![
         Box::<one_leader_per_term::OneLeaderPerTerm>::default(),
         Box::<log_matching::LogMatching>::default(),
@@ -157,13 +157,13 @@ const NO_MEMBER: u16 = u16::MAX;
 const VIOLATIONS_MAX: usize = 50;
 
 impl Checkers {
-    pub(crate) fn all() -> Self {
+    pub(crate) fn with_all_properties() -> Self {
         Checkers {
             members: Vec::new(),
             clusters: BTreeMap::new(),
-            judge: None,
-            tally: Tally::default(),
-            losses: losses::Losses::default(),
+            client_checker: None,
+            tally: EventCounts::default(),
+            losses: losses::LossDetector::default(),
             lost: Vec::new(),
             violations: Vec::new(),
             unreported: Vec::new(),
@@ -172,22 +172,27 @@ impl Checkers {
         }
     }
 
-    pub(crate) fn names(&self) -> Vec<String> {
-        let clients = self.judge.iter().flat_map(|judge| judge.names());
-        properties().iter().map(|checker| checker.name()).chain(clients).map(String::from).collect()
+    pub(crate) fn property_names(&self) -> Vec<String> {
+        let clients = self.client_checker.iter().flat_map(|judge| judge.property_names());
+        safety_properties()
+            .iter()
+            .map(|checker| checker.name())
+            .chain(clients)
+            .map(String::from)
+            .collect()
     }
 
     /// Enables checking of client responses against the applied log. Members must trace that log
     /// from its first entry.
-    pub(crate) fn judge_clients(&mut self) {
-        self.catch_up();
-        self.judge = Some(Box::new(clients::Clients::new()));
+    pub(crate) fn enable_client_checks(&mut self) {
+        self.process_backlog();
+        self.client_checker = Some(Box::new(clients::ClientProperties::new()));
     }
 
-    pub(crate) fn tally(&self) -> Tally {
+    pub(crate) fn tally(&self) -> EventCounts {
         debug_assert!(self.backlog.is_empty(), "something is not judged yet");
-        let judged = self.judge.as_ref().map(|judge| judge.judged()).unwrap_or_default();
-        Tally { judged, ..self.tally }
+        let counts = self.client_checker.as_ref().map(|judge| judge.counts()).unwrap_or_default();
+        EventCounts { judged: counts, ..self.tally }
     }
 
     /// See [`crate::World::trim_checkers`]. A member's unapplied entries are always kept.
@@ -202,39 +207,39 @@ impl Checkers {
     }
 
     pub(crate) fn add_member(&mut self, name: &str) {
-        self.members.push(Shadow { name: name.to_string(), ..Shadow::default() });
+        self.members.push(ShadowMember { name: name.to_string(), ..ShadowMember::default() });
     }
 
     /// Marks a host as used by users, so that its writes are recorded.
-    pub(crate) fn add_people(&mut self, host: u16) {
-        self.losses.add_people(host);
+    pub(crate) fn add_user_host(&mut self, host: u16) {
+        self.losses.add_user_host(host);
     }
 
     /// Acknowledged writes that were lost.
-    pub(crate) fn lost(&self) -> &[Loss] {
+    pub(crate) fn lost_writes(&self) -> &[Loss] {
         &self.lost
     }
 
     /// A member's process ended. Its next start reports the state that it recovered.
-    pub(crate) fn ended(&mut self, time: Micros, member: u16) {
-        self.catch_up();
+    pub(crate) fn record_exit(&mut self, time: Micros, member: u16) {
+        self.process_backlog();
         self.now = time;
         let shadow = &mut self.members[usize::from(member)];
         shadow.applied = 0;
-        shadow.runs = false;
-        self.see(&Seen::Ended { member });
+        shadow.is_running = false;
+        self.notify_client_checker(&BoundaryEvent::Ended { member });
     }
 
     /// Records that the member's files were changed externally before its next start.
-    pub(crate) fn changed_by_hand(&mut self, member: u16) {
-        self.catch_up();
-        self.members[usize::from(member)].by_hand = true;
+    pub(crate) fn record_external_change(&mut self, member: u16) {
+        self.process_backlog();
+        self.members[usize::from(member)].externally_modified = true;
     }
 
     /// Stops comparing the states of this member's cluster, because the user has corrupted one on
     /// purpose. Raft's properties still hold and are still checked.
-    pub(crate) fn corrupted(&mut self, member: u16) {
-        self.catch_up();
+    pub(crate) fn record_corruption(&mut self, member: u16) {
+        self.process_backlog();
         let of_states = [
             equal_states::EqualStates::default().name(),
             revision_order::RevisionOrder::default().name(),
@@ -248,16 +253,16 @@ impl Checkers {
     /// Deleting or restoring the files of a whole cluster starts a new history, even though the
     /// cluster id, derived from the members' addresses, may stay the same. While any member still
     /// runs, the old history continues and any conflict with it is a violation.
-    fn started(&mut self, member: u16, cluster_id: u64) {
+    fn record_start(&mut self, member: u16, cluster_id: u64) {
         let shadow = &mut self.members[usize::from(member)];
-        (shadow.cluster_id, shadow.runs) = (cluster_id, true);
-        let by_hand = std::mem::take(&mut shadow.by_hand);
+        (shadow.cluster_id, shadow.is_running) = (cluster_id, true);
+        let by_hand = std::mem::take(&mut shadow.externally_modified);
         let goes_on = (0..)
             .zip(&self.members)
-            .any(|(at, other)| at != member && other.runs && other.cluster_id == cluster_id);
+            .any(|(at, other)| at != member && other.is_running && other.cluster_id == cluster_id);
         // Simulated operators never restore a cluster. There, a founder's late first start over
         // its new data directory must not erase the history of members that are merely down.
-        let is_simulation = self.judge.is_some();
+        let is_simulation = self.client_checker.is_some();
         if by_hand && !goes_on && !is_simulation {
             self.clusters.remove(&cluster_id);
         }
@@ -265,18 +270,18 @@ impl Checkers {
 
     /// A member crashed on its own. This is a violation only in a simulated run, since users may
     /// cause it on purpose.
-    pub(crate) fn crashed(&mut self, time: Micros, member: u16, reason: &str) {
-        self.catch_up();
+    pub(crate) fn record_crash(&mut self, time: Micros, member: u16, reason: &str) {
+        self.process_backlog();
         self.now = time;
-        if self.judge.is_some() {
+        if self.client_checker.is_some() {
             let text = format!("{}: {reason}", self.members[usize::from(member)].name);
-            self.violation("nobody crashes", &text);
+            self.report_violation("nobody crashes", &text);
         }
     }
 
-    fn trace(&mut self, member: u16, trace: &Trace) {
+    fn check_trace(&mut self, member: u16, trace: &Trace) {
         if let Trace::Started { cluster_id, .. } = trace {
-            self.started(member, *cluster_id);
+            self.record_start(member, *cluster_id);
         }
         let shadow = &mut self.members[usize::from(member)];
         match trace {
@@ -302,7 +307,7 @@ impl Checkers {
             Trace::Applied { index, .. } => {
                 let from = shadow.applied + 1;
                 shadow.applied = *index;
-                self.dispatch(member, What::Applied { from, to: *index });
+                self.dispatch(member, StepEvent::Applied { from, to: *index });
             }
             Trace::Role { role, .. } => {
                 self.tally.elections += u64::from(*role == primitives::Role::Leader);
@@ -310,30 +315,36 @@ impl Checkers {
             Trace::State { .. } => self.tally.states_compared += 1,
             Trace::Voted { .. } | Trace::Entries { .. } | Trace::Membership { .. } => {}
         }
-        if let Some((leader, writes)) = self.losses.trace(member, trace, &self.members) {
+        if let Some((leader, writes)) = self.losses.check_trace(member, trace, &self.members) {
             self.lost.push(Loss { time_us: self.now, leader, writes });
         }
-        self.dispatch(member, What::Trace(trace));
-        self.see(&Seen::Traced { member, trace });
+        self.dispatch(member, StepEvent::Trace(trace));
+        self.notify_client_checker(&BoundaryEvent::Traced { member, trace });
     }
 
     /// Passes a host's input (a reply, a stream message or a failure) to the checkers.
-    fn host_heard(&mut self, host: u16, input: &HostInput) {
+    fn check_host_input(&mut self, host: u16, input: &HostInput) {
         match input {
             HostInput::Reply { call, result } => {
-                self.losses.ended((host, *call), result.as_ref().ok(), &self.members);
-                self.dispatch(NO_MEMBER, What::Answered { host, call: *call, result });
-                self.see(&Seen::Answered { call: (host, *call), result });
+                self.losses.record_call_end((host, *call), result.as_ref().ok(), &self.members);
+                self.dispatch(NO_MEMBER, StepEvent::Answered { host, call: *call, result });
+                self.notify_client_checker(&BoundaryEvent::Answered {
+                    call: (host, *call),
+                    result,
+                });
             }
             HostInput::Message { call, message } => {
-                self.see(&Seen::Received { call: (host, *call), message });
+                self.notify_client_checker(&BoundaryEvent::Received {
+                    call: (host, *call),
+                    message,
+                });
             }
             HostInput::Refused { call } => {
-                self.losses.ended((host, *call), None, &self.members);
-                self.dispatch(NO_MEMBER, What::Unanswered { host, call: *call });
-                self.see(&Seen::Refused { call: (host, *call) });
+                self.losses.record_call_end((host, *call), None, &self.members);
+                self.dispatch(NO_MEMBER, StepEvent::Unanswered { host, call: *call });
+                self.notify_client_checker(&BoundaryEvent::Refused { call: (host, *call) });
             }
-            HostInput::ConnectionLost { call } => self.gave_up((host, *call)),
+            HostInput::ConnectionLost { call } => self.record_cancellation((host, *call)),
             HostInput::Exec { .. }
             | HostInput::Interrupt
             | HostInput::MemberEnded { .. }
@@ -357,29 +368,29 @@ impl Checkers {
     }
 
     /// The client no longer waits for this call.
-    fn gave_up(&mut self, call: (u16, u64)) {
-        self.losses.ended(call, None, &self.members);
-        self.dispatch(NO_MEMBER, What::Unanswered { host: call.0, call: call.1 });
-        self.see(&Seen::Lost { call });
+    fn record_cancellation(&mut self, call: (u16, u64)) {
+        self.losses.record_call_end(call, None, &self.members);
+        self.dispatch(NO_MEMBER, StepEvent::Unanswered { host: call.0, call: call.1 });
+        self.notify_client_checker(&BoundaryEvent::Lost { call });
     }
 
     pub(crate) fn finish(&mut self, time: Micros) {
-        self.catch_up();
+        self.process_backlog();
         self.now = time;
         for member in 0..self.members.len() {
-            self.dispatch(member as u16, What::Finish);
+            self.dispatch(member as u16, StepEvent::Finish);
         }
-        self.see(&Seen::Finish);
+        self.notify_client_checker(&BoundaryEvent::Finish);
     }
 
-    fn see(&mut self, seen: &Seen<'_>) {
-        let Some(judge) = &mut self.judge else { return };
-        for (name, text) in judge.see(self.now, seen) {
-            self.violation(name, &text);
+    fn notify_client_checker(&mut self, seen: &BoundaryEvent<'_>) {
+        let Some(judge) = &mut self.client_checker else { return };
+        for (name, text) in judge.observe(self.now, seen) {
+            self.report_violation(name, &text);
         }
     }
 
-    fn violation(&mut self, name: &str, text: &str) {
+    fn report_violation(&mut self, name: &str, text: &str) {
         if self.violations.len() < VIOLATIONS_MAX {
             let (ms, us) = (self.now / 1000, self.now % 1000);
             self.violations.push(format!("{name} at {ms}.{us:03} ms: {text}"));
@@ -388,24 +399,24 @@ impl Checkers {
     }
 
     /// Passes a member's step to its cluster's checkers, and any other step to all checkers.
-    fn dispatch(&mut self, member: u16, what: What<'_>) {
-        let step = Step { member, members: &self.members, what };
+    fn dispatch(&mut self, member: u16, event: StepEvent<'_>) {
+        let step = Step { member, members: &self.members, event };
         let mut found = Vec::new();
         let mut check = |checkers: &mut Properties| {
             for checker in checkers {
-                if let Err(text) = checker.step(&step) {
+                if let Err(text) = checker.check_step(&step) {
                     found.push((checker.name(), text));
                 }
             }
         };
         match self.members.get(usize::from(member)) {
             Some(shadow) => {
-                check(self.clusters.entry(shadow.cluster_id).or_insert_with(properties));
+                check(self.clusters.entry(shadow.cluster_id).or_insert_with(safety_properties));
             }
             None => self.clusters.values_mut().for_each(check),
         }
         for (name, text) in found {
-            self.violation(name, &text);
+            self.report_violation(name, &text);
         }
     }
 
@@ -415,14 +426,14 @@ impl Checkers {
     }
 
     /// Takes the unreported violations, each with its time.
-    pub(crate) fn take_new(&mut self) -> Vec<(Micros, String)> {
+    pub(crate) fn take_new_violations(&mut self) -> Vec<(Micros, String)> {
         let times = std::mem::take(&mut self.unreported);
-        let told = self.violations.len() - times.len();
-        times.into_iter().zip(self.violations[told..].iter().cloned()).collect()
+        let reported = self.violations.len() - times.len();
+        times.into_iter().zip(self.violations[reported..].iter().cloned()).collect()
     }
 }
 
-impl Shadow {
+impl ShadowMember {
     /// The entry at an index of its log.
     pub(crate) fn entry(&self, index: u64) -> Option<LogDigest> {
         self.log.get(index.checked_sub(self.offset + 1)? as usize).copied()

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use member::Trace;
 use primitives::Role;
 
-use super::{Checker, Step, What};
+use super::{Checker, Step, StepEvent};
 
 #[derive(Default)]
 pub(crate) struct OneLeaderPerTerm {
@@ -17,8 +17,8 @@ impl Checker for OneLeaderPerTerm {
         "one leader per term"
     }
 
-    fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
-        let What::Trace(Trace::Role { role: Role::Leader, term, .. }) = step.what else {
+    fn check_step(&mut self, step: &Step<'_>) -> Result<(), String> {
+        let StepEvent::Trace(Trace::Role { role: Role::Leader, term, .. }) = step.event else {
             return Ok(());
         };
         let first = *self.leaders.entry(*term).or_insert(step.member);

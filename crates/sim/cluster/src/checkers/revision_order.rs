@@ -10,11 +10,11 @@ use prost::Message;
 use proto::etcdserverpb::RangeRequest;
 use proto::method;
 
-use super::{Checker, Step, What};
+use super::{Checker, Step, StepEvent};
 
 /// The required relation between a response's revision and the highest earlier one.
 #[derive(Clone, Copy)]
-enum Kind {
+enum Requirement {
     Newer,
     NotOlder,
 }
@@ -22,7 +22,7 @@ enum Kind {
 #[derive(Default)]
 pub(crate) struct RevisionOrder {
     /// Open calls by (host, call): the required relation and the highest revision at request time.
-    open: BTreeMap<(u16, u64), (Kind, i64)>,
+    open: BTreeMap<(u16, u64), (Requirement, i64)>,
     newest: i64,
 }
 
@@ -31,14 +31,14 @@ impl Checker for RevisionOrder {
         "revision order"
     }
 
-    fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
-        match step.what {
-            What::Asked { host, call, method, request } => {
+    fn check_step(&mut self, step: &Step<'_>) -> Result<(), String> {
+        match step.event {
+            StepEvent::Called { host, call, method, request } => {
                 let kind = match method {
-                    method::kv::PUT => Kind::Newer,
-                    method::kv::DELETE_RANGE => Kind::NotOlder,
+                    method::kv::PUT => Requirement::Newer,
+                    method::kv::DELETE_RANGE => Requirement::NotOlder,
                     method::kv::RANGE => match RangeRequest::decode(request.clone()) {
-                        Ok(range) if !range.serializable => Kind::NotOlder,
+                        Ok(range) if !range.serializable => Requirement::NotOlder,
                         _ => return Ok(()),
                     },
                     _ => return Ok(()),
@@ -46,7 +46,7 @@ impl Checker for RevisionOrder {
                 self.open.insert((host, call), (kind, self.newest));
                 Ok(())
             }
-            What::Answered { host, call, result } => {
+            StepEvent::Answered { host, call, result } => {
                 let Some((kind, before)) = self.open.remove(&(host, call)) else { return Ok(()) };
                 let Some(revision) =
                     result.as_ref().ok().and_then(|reply| proto::revision_of(reply))
@@ -55,8 +55,8 @@ impl Checker for RevisionOrder {
                 };
                 self.newest = self.newest.max(revision);
                 let right = match kind {
-                    Kind::Newer => revision > before,
-                    Kind::NotOlder => revision >= before,
+                    Requirement::Newer => revision > before,
+                    Requirement::NotOlder => revision >= before,
                 };
                 if right {
                     return Ok(());
@@ -66,7 +66,7 @@ impl Checker for RevisionOrder {
                      before it began"
                 ))
             }
-            What::Unanswered { host, call } => {
+            StepEvent::Unanswered { host, call } => {
                 self.open.remove(&(host, call));
                 Ok(())
             }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use member::LogDigest;
 
-use super::{Checker, Step, What};
+use super::{Checker, Step, StepEvent};
 
 #[derive(Default)]
 pub(crate) struct StateMachineSafety {
@@ -23,8 +23,8 @@ impl Checker for StateMachineSafety {
         super::keep_last(&mut self.applied, kept);
     }
 
-    fn step(&mut self, step: &Step<'_>) -> Result<(), String> {
-        let What::Applied { from, to } = step.what else { return Ok(()) };
+    fn check_step(&mut self, step: &Step<'_>) -> Result<(), String> {
+        let StepEvent::Applied { from, to } = step.event else { return Ok(()) };
         let shadow = &step.members[usize::from(step.member)];
         for index in from..=to {
             let Some(entry) = shadow.entry(index) else {

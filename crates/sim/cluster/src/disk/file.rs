@@ -7,7 +7,7 @@ use std::ops::Range;
 use bytes::Bytes;
 use member::{DiskOp, SHARED_BYTES_MIN};
 
-use super::{SECTOR_BYTES, Tear};
+use super::{SECTOR_BYTES, TornWrite};
 
 /// The maximum size of a block that a file owns.
 pub(super) const BLOCK_BYTES: usize = 64 * 1024;
@@ -22,7 +22,7 @@ pub(crate) struct SharedAppends(VecDeque<Bytes>);
 
 impl SharedAppends {
     /// Replaces the bytes of each large append by an equal earlier one, if there is any.
-    pub(crate) fn share(&mut self, ops: &mut [DiskOp]) {
+    pub(crate) fn deduplicate(&mut self, ops: &mut [DiskOp]) {
         for op in ops {
             let DiskOp::Append { bytes, .. } = op else { continue };
             if bytes.len() < SHARED_BYTES_MIN {
@@ -63,7 +63,7 @@ impl Block {
         }
     }
 
-    fn change(&mut self, change: impl FnOnce(&mut Vec<u8>)) {
+    fn modify(&mut self, change: impl FnOnce(&mut Vec<u8>)) {
         let mut bytes = match std::mem::replace(self, Block::Owned(Vec::new())) {
             Block::Owned(bytes) => bytes,
             Block::Shared(bytes) => bytes.to_vec(),
@@ -81,7 +81,7 @@ pub(super) struct File {
     len: usize,
     pub(super) durable_bytes: usize,
     /// Positions of corrupted bits.
-    pub(super) rotten: Vec<u64>,
+    pub(super) corrupt_bits: Vec<u64>,
 }
 
 impl File {
@@ -116,19 +116,19 @@ impl File {
     }
 
     /// Passes each byte within the range to `change`, with its position.
-    fn change(&mut self, range: Range<usize>, mut change: impl FnMut(usize, &mut u8)) {
+    fn modify_range(&mut self, range: Range<usize>, mut change: impl FnMut(usize, &mut u8)) {
         let mut start = 0;
         for block in &mut self.blocks {
             let end = start + block.bytes().len();
             let within = range.start.max(start)..range.end.min(end);
             if !within.is_empty() {
-                block.change(|bytes| within.for_each(|at| change(at, &mut bytes[at - start])));
+                block.modify(|bytes| within.for_each(|at| change(at, &mut bytes[at - start])));
             }
             start = end;
         }
     }
 
-    pub(super) fn durable(bytes: &[u8]) -> Self {
+    pub(super) fn new_durable(bytes: &[u8]) -> Self {
         let mut file = File { durable_bytes: bytes.len(), ..File::default() };
         file.append(bytes);
         file
@@ -138,17 +138,17 @@ impl File {
     pub(super) fn replace_around(&mut self, kept: &Range<u64>, bytes: &[u8]) {
         let (head, tail) = bytes.split_at(kept.start as usize);
         self.truncate(kept.end as usize);
-        self.change(0..head.len(), |at, byte| *byte = head[at]);
-        self.rotten.retain(|bit| kept.contains(&(bit / 8)));
+        self.modify_range(0..head.len(), |at, byte| *byte = head[at]);
+        self.corrupt_bits.retain(|bit| kept.contains(&(bit / 8)));
         self.append(tail);
         self.durable_bytes = self.len();
     }
 
-    pub(super) fn tear(&mut self, tear: &Tear) {
+    pub(super) fn apply_torn_write(&mut self, tear: &TornWrite) {
         let kept = match tear {
-            Tear::AllLost => self.durable_bytes,
-            Tear::Prefix(bytes) => self.durable_bytes.saturating_add(*bytes),
-            Tear::Sectors(written) => {
+            TornWrite::AllLost => self.durable_bytes,
+            TornWrite::Prefix(bytes) => self.durable_bytes.saturating_add(*bytes),
+            TornWrite::Sectors(written) => {
                 self.zero_sectors(*written);
                 usize::MAX
             }
@@ -162,10 +162,10 @@ impl File {
         let durable_bytes = self.durable_bytes;
         let is_lost =
             |at: usize| at >= durable_bytes && written >> (at / SECTOR_BYTES % 64) & 1 == 0;
-        self.change(durable_bytes..self.len, |at, byte| {
+        self.modify_range(durable_bytes..self.len, |at, byte| {
             *byte = if is_lost(at) { 0 } else { *byte }
         });
-        self.rotten.retain(|bit| !is_lost((bit / 8) as usize));
+        self.corrupt_bits.retain(|bit| !is_lost((bit / 8) as usize));
     }
 
     pub(super) fn truncate(&mut self, len: usize) {
@@ -175,25 +175,25 @@ impl File {
         while let Some(mut last) = self.blocks.pop() {
             self.len -= last.bytes().len();
             if self.len < len {
-                last.change(|bytes| bytes.truncate(len - self.len));
+                last.modify(|bytes| bytes.truncate(len - self.len));
                 self.blocks.push(last);
                 self.len = len;
                 break;
             }
         }
-        self.rotten.retain(|bit| bit / 8 < len as u64);
+        self.corrupt_bits.retain(|bit| bit / 8 < len as u64);
     }
 
-    pub(super) fn flip(&mut self, bit: u64) {
+    pub(super) fn flip_bit(&mut self, bit: u64) {
         let at = (bit / 8) as usize;
-        self.change(at..at + 1, |_, byte| *byte ^= 1 << (bit % 8));
+        self.modify_range(at..at + 1, |_, byte| *byte ^= 1 << (bit % 8));
     }
 
-    pub(super) fn rot(&mut self, bit: u64) {
-        self.flip(bit);
-        match self.rotten.iter().position(|known| *known == bit) {
-            Some(at) => drop(self.rotten.swap_remove(at)),
-            None => self.rotten.push(bit),
+    pub(super) fn corrupt_bit(&mut self, bit: u64) {
+        self.flip_bit(bit);
+        match self.corrupt_bits.iter().position(|known| *known == bit) {
+            Some(at) => drop(self.corrupt_bits.swap_remove(at)),
+            None => self.corrupt_bits.push(bit),
         }
     }
 }
@@ -206,9 +206,9 @@ mod tests {
     fn corruption_in_an_unsynced_sector_stays_known_if_the_sector_survives_a_crash() {
         let mut file = File::default();
         file.append(&[1; 2 * SECTOR_BYTES]);
-        file.rot(0);
-        file.rot(8 * SECTOR_BYTES as u64);
-        file.tear(&Tear::Sectors(0b01));
-        assert_eq!(file.rotten, [0]);
+        file.corrupt_bit(0);
+        file.corrupt_bit(8 * SECTOR_BYTES as u64);
+        file.apply_torn_write(&TornWrite::Sectors(0b01));
+        assert_eq!(file.corrupt_bits, [0]);
     }
 }

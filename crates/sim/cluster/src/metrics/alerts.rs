@@ -4,7 +4,7 @@
 //! window.
 
 use member::CounterId;
-use timeline::metrics::{Alert, Rule};
+use timeline::metrics::{Alert, AlertRule};
 
 use super::target::{Increase, Target};
 
@@ -15,30 +15,37 @@ const FRAGMENTATION_BYTES_MIN: u64 = 100 << 20;
 pub(super) fn evaluate(targets: &[Target], leader_changes: u64, now_s: u64) -> Vec<Alert> {
     let scraped = || targets.iter().filter(|target| target.is_scraped());
     let mut alerts = Vec::new();
-    for rule in Rule::ALL {
+    for rule in AlertRule::ALL {
         let mut raise = |members: Vec<String>, label: String, value: u64| {
             alerts.push(Alert { rule, members, label, value, since_s: now_s });
         };
         match rule {
-            Rule::MembersDown => {
+            AlertRule::MembersDown => {
                 let down = scraped().filter(|it| !it.is_up() || is_unreachable(it, targets, now_s));
-                let down = names(down);
+                let down = target_names(down);
                 let count = down.len() as u64;
                 if count > 0 {
                     raise(down, String::new(), count);
                 }
             }
-            Rule::InsufficientMembers => {
+            AlertRule::InsufficientMembers => {
                 let (up, all) = (scraped().filter(|it| it.is_up()).count(), scraped().count());
                 if all > 0 && 2 * up <= all {
-                    raise(names(scraped().filter(|it| !it.is_up())), String::new(), up as u64);
+                    raise(
+                        target_names(scraped().filter(|it| !it.is_up())),
+                        String::new(),
+                        up as u64,
+                    );
                 }
             }
-            Rule::LeaderChanges if leader_changes >= rule.definition().threshold => {
+            AlertRule::LeaderChanges if leader_changes >= rule.definition().threshold => {
                 raise(Vec::new(), String::new(), leader_changes);
             }
-            Rule::LeaderChanges => {}
-            Rule::NoLeader | Rule::QuotaLowSpace | Rule::DatabaseGrowth | Rule::Fragmentation => {
+            AlertRule::LeaderChanges => {}
+            AlertRule::NoLeader
+            | AlertRule::QuotaLowSpace
+            | AlertRule::DatabaseGrowth
+            | AlertRule::Fragmentation => {
                 for target in scraped() {
                     if let Some(value) = check_gauges(rule, target, now_s) {
                         raise(vec![target.name.clone()], String::new(), value);
@@ -49,7 +56,11 @@ pub(super) fn evaluate(targets: &[Target], leader_changes: u64, now_s: u64) -> V
                 for target in scraped() {
                     for increase in target.increases(now_s, rule.definition().window_s) {
                         if let Some(value) = check_counter(rule, &increase) {
-                            raise(vec![target.name.clone()], label(increase.id, targets), value);
+                            raise(
+                                vec![target.name.clone()],
+                                counter_label(increase.id, targets),
+                                value,
+                            );
                         }
                     }
                 }
@@ -60,23 +71,23 @@ pub(super) fn evaluate(targets: &[Target], leader_changes: u64, now_s: u64) -> V
 }
 
 /// Gives each alert that was already active its earlier start.
-pub(super) fn keep_starts(alerts: &mut [Alert], previous: &[Alert]) {
+pub(super) fn preserve_start_times(alerts: &mut [Alert], previous: &[Alert]) {
     for alert in alerts {
         let is_same = |other: &&Alert| {
-            let is_same_member = alert.rule.is_about_cluster() || other.members == alert.members;
+            let is_same_member = alert.rule.is_cluster_wide() || other.members == alert.members;
             other.rule == alert.rule && is_same_member && other.label == alert.label
         };
         alert.since_s = previous.iter().find(is_same).map_or(alert.since_s, |it| it.since_s);
     }
 }
 
-fn names<'t>(targets: impl Iterator<Item = &'t Target>) -> Vec<String> {
+fn target_names<'t>(targets: impl Iterator<Item = &'t Target>) -> Vec<String> {
     targets.map(|target| target.name.clone()).collect()
 }
 
 /// Whether the peers' sends to this member fail more than 0.01 times a second.
 fn is_unreachable(member: &Target, targets: &[Target], now_s: u64) -> bool {
-    let window_s = Rule::MembersDown.definition().window_s;
+    let window_s = AlertRule::MembersDown.definition().window_s;
     let id = CounterId::SendFailures { to: member.member_id() };
     let senders = targets.iter().filter(|target| target.is_scraped());
     let increases = senders.flat_map(|target| target.increases(now_s, window_s));
@@ -85,20 +96,20 @@ fn is_unreachable(member: &Target, targets: &[Target], now_s: u64) -> bool {
 }
 
 /// The alert's value, if the member's gauges meet the rule's condition.
-fn check_gauges(rule: Rule, target: &Target, now_s: u64) -> Option<u64> {
-    let (definition, sample) = (rule.definition(), target.last());
+fn check_gauges(rule: AlertRule, target: &Target, now_s: u64) -> Option<u64> {
+    let (definition, sample) = (rule.definition(), target.last_sample());
     let (size, in_use, quota) = (sample.db_bytes, sample.db_in_use_bytes, sample.quota_bytes);
     match rule {
         // `last_over_time` keeps this alert active while the member restarts.
-        Rule::QuotaLowSpace if quota > 0 && target.age_s(now_s) < definition.window_s => {
+        AlertRule::QuotaLowSpace if quota > 0 && target.age_s(now_s) < definition.window_s => {
             (size * 100 > quota.saturating_mul(definition.threshold)).then(|| size * 100 / quota)
         }
         _ if !target.is_up() => None,
-        Rule::NoLeader => (!sample.has_leader).then_some(0),
-        Rule::DatabaseGrowth if quota > 0 => {
+        AlertRule::NoLeader => (!sample.has_leader).then_some(0),
+        AlertRule::DatabaseGrowth if quota > 0 => {
             target.predicted_db_bytes(now_s, definition.window_s).filter(|bytes| *bytes > quota)
         }
-        Rule::Fragmentation if in_use > FRAGMENTATION_BYTES_MIN => {
+        AlertRule::Fragmentation if in_use > FRAGMENTATION_BYTES_MIN => {
             (in_use * 100 < size * definition.threshold).then(|| in_use * 100 / size)
         }
         _ => None,
@@ -106,22 +117,25 @@ fn check_gauges(rule: Rule, target: &Target, now_s: u64) -> Option<u64> {
 }
 
 /// The alert's value, if the rule reads this counter and its increase meets the condition.
-fn check_counter(rule: Rule, increase: &Increase<'_>) -> Option<u64> {
+fn check_counter(rule: AlertRule, increase: &Increase<'_>) -> Option<u64> {
     let definition = rule.definition();
     match (rule, increase.id) {
-        (Rule::FailedRequests | Rule::FailedRequestsCritical, CounterId::Handled { .. }) => {
+        (
+            AlertRule::FailedRequests | AlertRule::FailedRequestsCritical,
+            CounterId::Handled { .. },
+        ) => {
             let (all, failed) = (increase.value(0), increase.value(1));
             (failed * 100 > all * definition.threshold).then(|| failed * 100 / all)
         }
-        (Rule::FailedProposals, CounterId::ProposalsFailed) => {
+        (AlertRule::FailedProposals, CounterId::ProposalsFailed) => {
             let (failed, window_s) = (increase.value(0), definition.window_s);
             (failed > definition.threshold * window_s).then(|| failed / window_s)
         }
-        (Rule::SlowRequests, CounterId::Handling { method }) if method == "Defragment" => None,
-        (Rule::SlowRequests, CounterId::Handling { .. })
-        | (Rule::SlowPeers, CounterId::RoundTrips { .. })
-        | (Rule::SlowFsync | Rule::SlowFsyncCritical, CounterId::WalFsync)
-        | (Rule::SlowCommits, CounterId::BackendCommit) => {
+        (AlertRule::SlowRequests, CounterId::Handling { method }) if method == "Defragment" => None,
+        (AlertRule::SlowRequests, CounterId::Handling { .. })
+        | (AlertRule::SlowPeers, CounterId::RoundTrips { .. })
+        | (AlertRule::SlowFsync | AlertRule::SlowFsyncCritical, CounterId::WalFsync)
+        | (AlertRule::SlowCommits, CounterId::BackendCommit) => {
             increase.p99_us().filter(|p99_us| *p99_us > definition.threshold)
         }
         _ => None,
@@ -129,7 +143,7 @@ fn check_counter(rule: Rule, increase: &Increase<'_>) -> Option<u64> {
 }
 
 /// A counter's method or peer.
-fn label(id: &CounterId, targets: &[Target]) -> String {
+fn counter_label(id: &CounterId, targets: &[Target]) -> String {
     match id {
         CounterId::Handled { method } | CounterId::Handling { method } => method.clone(),
         CounterId::RoundTrips { to } | CounterId::SendFailures { to } => {

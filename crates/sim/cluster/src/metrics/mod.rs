@@ -12,7 +12,7 @@ mod tests;
 use std::collections::VecDeque;
 
 use member::{Effect, Input, Member, MetricsSample, Output, TICK_US};
-use timeline::metrics::{Alert, Metrics, Range, Rule};
+use timeline::metrics::{Alert, AlertRule, Metrics, TimeRange};
 
 use crate::{Micros, World};
 use target::Target;
@@ -22,12 +22,12 @@ const SECOND_US: Micros = 1_000_000;
 const TARGETS_MAX: usize = 16;
 
 /// Whether a turn contains the member's first tick of a second.
-pub(crate) fn is_due(time: Micros, inputs: &[Input]) -> bool {
+pub(crate) fn is_scrape_due(time: Micros, inputs: &[Input]) -> bool {
     time % SECOND_US < TICK_US && inputs.iter().any(|input| matches!(input, Input::Tick))
 }
 
 /// The member's sample as an output.
-pub(crate) fn sample(member: &Member) -> Option<Output> {
+pub(crate) fn sample_output(member: &Member) -> Option<Output> {
     Some(Effect::Metrics(Box::new(member.metrics()?)).into())
 }
 
@@ -54,9 +54,9 @@ pub(crate) struct Recorder {
 
 impl Recorder {
     /// Takes a scrape of the second that is not recorded yet.
-    fn receive(&mut self, name: &str, scrape: Scrape) {
+    fn record_scrape(&mut self, name: &str, scrape: Scrape) {
         if let Some(target) = self.targets.iter_mut().find(|target| target.name == name) {
-            return target.receive(scrape);
+            return target.record_scrape(scrape);
         }
         if self.targets.len() >= TARGETS_MAX
             && let Some(at) = self.targets.iter().position(|target| !target.is_scraped())
@@ -77,26 +77,26 @@ impl Recorder {
         }
         let leader_changes = self.count_leader_changes(now_s);
         let mut alerts = alerts::evaluate(&self.targets, leader_changes, now_s);
-        alerts::keep_starts(&mut alerts, &self.alerts);
+        alerts::preserve_start_times(&mut alerts, &self.alerts);
         self.alerts = alerts;
     }
 
     /// The increase of the members' highest count, over its alert's window.
     fn count_leader_changes(&mut self, now_s: u64) -> u64 {
         let scraped = self.targets.iter().filter(|target| target.is_scraped());
-        let highest = scraped.map(|target| target.last().leader_changes).max().unwrap_or(0);
+        let highest = scraped.map(|target| target.last_sample().leader_changes).max().unwrap_or(0);
         let before = std::mem::replace(&mut self.leader_changes, highest);
         if highest > before {
             self.rises.push_back((now_s, highest - before));
         }
-        let window_s = Rule::LeaderChanges.definition().window_s;
+        let window_s = AlertRule::LeaderChanges.definition().window_s;
         while self.rises.front().is_some_and(|(second, _)| second + window_s <= now_s) {
             self.rises.pop_front();
         }
         self.rises.iter().map(|(_, rise)| rise).sum()
     }
 
-    pub(crate) fn answer(&self, range: Range) -> Metrics {
+    pub(crate) fn query_range(&self, range: TimeRange) -> Metrics {
         Metrics {
             end_s: self.next_s.saturating_sub(1),
             range,
@@ -111,7 +111,7 @@ impl World {
     pub(crate) fn receive_sample(&mut self, actor: u16, sample: MetricsSample) {
         let slot = &self.members[usize::from(actor)];
         let scrape = Scrape { member_id: slot.id, process: (actor, slot.incarnation), sample };
-        self.metrics.receive(&slot.name, scrape);
+        self.metrics.record_scrape(&slot.name, scrape);
     }
 
     /// Records the seconds whose scrapes all precede `time`. Call it before anything happens at

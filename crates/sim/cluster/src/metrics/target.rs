@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use std::ops;
 
 use member::{CounterId, MetricsSample};
-use timeline::metrics::{CHART_WINDOW_S, Point, Range, Sample, Series};
+use timeline::metrics::{CHART_WINDOW_S, Point, Sample, Series, TimeRange};
 
 use super::Scrape;
 
@@ -25,7 +25,7 @@ pub(super) struct Target {
     /// By [`Range`].
     samples: [VecDeque<Sample>; 3],
     /// Each counter's place in `totals`. New ones are appended, so older copies stay valid.
-    places: Vec<(CounterId, ops::Range<usize>)>,
+    counter_offsets: Vec<(CounterId, ops::Range<usize>)>,
     /// The counters summed over all of the member's processes, as `rate` handles resets.
     totals: Vec<u64>,
     /// Copies of `totals` with their second: of each recent second, and of every tenth.
@@ -41,25 +41,25 @@ impl Target {
             scraped_s: None,
             latest: Sample::Down,
             samples: Default::default(),
-            places: Vec::new(),
+            counter_offsets: Vec::new(),
             totals: Vec::new(),
             recent: VecDeque::new(),
             older: VecDeque::new(),
         };
-        target.receive(scrape);
+        target.record_scrape(scrape);
         target
     }
 
-    pub(super) fn receive(&mut self, scrape: Scrape) {
+    pub(super) fn record_scrape(&mut self, scrape: Scrape) {
         let is_same_process = scrape.process == self.scrape.process;
         let previous = if is_same_process { &self.scrape.sample.counters[..] } else { &[] };
         for (id, values) in &scrape.sample.counters {
             let before = previous.iter().find(|(other, _)| other == id).map(|(_, values)| values);
-            let place = self.places.iter().find(|(other, _)| other == id);
+            let place = self.counter_offsets.iter().find(|(other, _)| other == id);
             let start = place.map_or(self.totals.len(), |(_, place)| place.start);
             if place.is_none() {
                 self.totals.resize(start + values.len(), 0);
-                self.places.push((id.clone(), start..self.totals.len()));
+                self.counter_offsets.push((id.clone(), start..self.totals.len()));
             }
             // Sends fail until a peer has started, which is no fault.
             if before.is_none() && matches!(id, CounterId::SendFailures { .. }) {
@@ -79,26 +79,26 @@ impl Target {
 
     pub(super) fn finish_second(&mut self, now_s: u64, is_expected: bool) {
         self.latest = match self.scraped_s {
-            None => Sample::Up(self.point(now_s)),
+            None => Sample::Up(self.chart_point(now_s)),
             Some(_) if is_expected => Sample::Down,
             Some(_) => Sample::Absent,
         };
         self.scraped_s.get_or_insert(now_s);
-        for (range, samples) in Range::ALL.into_iter().zip(&mut self.samples) {
+        for (range, samples) in TimeRange::ALL.into_iter().zip(&mut self.samples) {
             match samples.back_mut().filter(|_| !now_s.is_multiple_of(range.step_s())) {
-                Some(last) => *last = merged(*last, self.latest),
-                None => push(samples, self.latest, range.seconds() / range.step_s() + 1),
+                Some(last) => *last = merge_samples(*last, self.latest),
+                None => push_bounded(samples, self.latest, range.seconds() / range.step_s() + 1),
             }
         }
-        push(&mut self.recent, (now_s, self.totals.clone()), CHART_WINDOW_S + 1);
+        push_bounded(&mut self.recent, (now_s, self.totals.clone()), CHART_WINDOW_S + 1);
         if now_s.is_multiple_of(COPY_INTERVAL_S) {
             let copies = WINDOW_S_MAX / COPY_INTERVAL_S + 2;
-            push(&mut self.older, (now_s, self.totals.clone()), copies);
+            push_bounded(&mut self.older, (now_s, self.totals.clone()), copies);
         }
     }
 
-    fn point(&self, now_s: u64) -> Point {
-        let sample = self.last();
+    fn chart_point(&self, now_s: u64) -> Point {
+        let sample = self.last_sample();
         let mut increases = self.increases(now_s, CHART_WINDOW_S);
         let fsyncs = increases.find(|increase| *increase.id == CounterId::WalFsync);
         Point {
@@ -120,11 +120,11 @@ impl Target {
     }
 
     /// The newest successful scrape, however old.
-    pub(super) fn last(&self) -> &MetricsSample {
+    pub(super) fn last_sample(&self) -> &MetricsSample {
         &self.scrape.sample
     }
 
-    /// The age of [`Target::last`].
+    /// The age of [`Target::last_sample`].
     pub(super) fn age_s(&self, now_s: u64) -> u64 {
         self.scraped_s.map_or(0, |second| now_s - second)
     }
@@ -138,7 +138,8 @@ impl Target {
     }
 
     pub(super) fn has_handling_times(&self) -> bool {
-        self.is_scraped() && self.places.iter().any(|it| matches!(it.0, CounterId::Handling { .. }))
+        self.is_scraped()
+            && self.counter_offsets.iter().any(|it| matches!(it.0, CounterId::Handling { .. }))
     }
 
     /// The increase of each counter since the oldest copy in the window, or since the first process
@@ -152,7 +153,7 @@ impl Target {
         let first = copies.partition_point(|(second, _)| second + window_s < now_s);
         let is_young = copies.front().is_none_or(|(second, _)| second + window_s > now_s);
         let copy = copies.get(first).filter(|_| !is_young).map_or(&[][..], |(_, copy)| copy);
-        self.places.iter().map(move |(id, place)| Increase {
+        self.counter_offsets.iter().map(move |(id, place)| Increase {
             id,
             now: &self.totals[place.clone()],
             before: copy.get(place.clone()).unwrap_or_default(),
@@ -162,17 +163,17 @@ impl Target {
     /// The database size `ahead_s` from now, by linear regression over the last four hours, as
     /// PromQL's `predict_linear` computes it.
     pub(super) fn predicted_db_bytes(&self, now_s: u64, ahead_s: u64) -> Option<u64> {
-        let is_whole = |range: &Range| {
+        let is_whole = |range: &TimeRange| {
             self.samples[*range as usize].len() as u64 <= range.seconds() / range.step_s()
         };
-        let range = Range::ALL.into_iter().find(is_whole).unwrap_or(Range::FourHours);
+        let range = TimeRange::ALL.into_iter().find(is_whole).unwrap_or(TimeRange::FourHours);
         let step_s = range.step_s();
         // Times and sizes are relative to the newest, which keeps the sums small and exact.
         let [mut n, mut sum_x, mut sum_y, mut sum_xy, mut sum_xx] = [0i64; 5];
         for (newer, sample) in (0u64..).zip(self.samples[range as usize].iter().rev()) {
             let Some(point) = sample.point() else { continue };
             let x = -((now_s % step_s + newer * step_s).saturating_sub(step_s - 1) as i64);
-            let y = point.db_bytes as i64 - self.last().db_bytes as i64;
+            let y = point.db_bytes as i64 - self.last_sample().db_bytes as i64;
             (n, sum_x, sum_y) = (n + 1, sum_x + x, sum_y + y);
             (sum_xy, sum_xx) = (sum_xy + x * y, sum_xx + x * x);
         }
@@ -181,10 +182,10 @@ impl Target {
         let (rise, run) = (n * sum_xy - sum_x * sum_y, n * sum_xx - sum_x * sum_x);
         let scaled: i128 = sum_y * run + rise * (n * i128::from(ahead_s) - sum_x);
         let change = scaled.checked_div(n * run)?;
-        u64::try_from(i128::from(self.last().db_bytes) + change).ok()
+        u64::try_from(i128::from(self.last_sample().db_bytes) + change).ok()
     }
 
-    pub(super) fn series(&self, range: Range) -> Series {
+    pub(super) fn series(&self, range: TimeRange) -> Series {
         let samples = self.samples[range as usize].iter().copied().collect();
         let is_recorded = !self.recent.is_empty();
         let latest = if is_recorded { self.latest } else { Sample::Absent };
@@ -225,7 +226,7 @@ impl Increase<'_> {
     }
 }
 
-fn push<T>(ring: &mut VecDeque<T>, item: T, len_max: u64) {
+fn push_bounded<T>(ring: &mut VecDeque<T>, item: T, len_max: u64) {
     if ring.len() as u64 == len_max {
         ring.pop_front();
     }
@@ -233,7 +234,7 @@ fn push<T>(ring: &mut VecDeque<T>, item: T, len_max: u64) {
 }
 
 /// Combines two samples of one step so that a short fault stays visible.
-fn merged(earlier: Sample, later: Sample) -> Sample {
+fn merge_samples(earlier: Sample, later: Sample) -> Sample {
     match (earlier, later) {
         (Sample::Down, _) | (_, Sample::Down) => Sample::Down,
         (Sample::Absent, sample) | (sample, Sample::Absent) => sample,

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use member::{Input, TICK_US};
-use session_input::{Action, StepWhat};
+use session_input::{Action, StepTarget};
 
-use super::{Batch, Notice, Turn, Window, World};
-use crate::network::Fate;
-use crate::outside::Outside;
+use super::{Batch, Turn, Window, World, WorldEvent};
+use crate::external_clients::ExternalClients;
+use crate::network::Delivery;
 use crate::queue::Event;
 use crate::slot::Process;
 use crate::{ActorId, HostInput, Micros};
@@ -20,58 +20,62 @@ impl World {
             let start = self.next_time().filter(|time| *time <= limit)?;
             self.record_metrics_before(start);
             let mut end = (start + width_us.clamp(1, self.lookahead_us())).min(limit + 1);
-            match self.queue.next_act_before(end) {
+            match self.queue.next_action_before(end) {
                 Some(act) if act == start => {
-                    self.act_now(start);
+                    self.run_due_actions(start);
                     continue;
                 }
                 act => end = act.unwrap_or(end),
             }
-            return Some(self.window(start, end));
+            return Some(self.build_window(start, end));
         }
     }
 
     /// World events come first at their instant, before any actor's.
-    fn act_now(&mut self, start: Micros) {
-        let event = self.queue.pop_act(start);
+    fn run_due_actions(&mut self, start: Micros) {
+        let event = self.queue.pop_action(start);
         self.now = self.now.max(start.saturating_sub(1));
         let (action, origin) = match event {
             Some(Event::Act { action, origin }) => (action, origin),
-            Some(Event::Read { host, call, paths }) => {
+            Some(Event::ReadDataDirs { host, call, paths }) => {
                 return self.reply_data_dirs(start, host, call, paths);
             }
             _ => return,
         };
         match &action {
-            Action::Wait { .. } | Action::Settle => self.wait(start, action, origin),
-            action if action.is_about_time() && self.outside.is_some() => {
-                self.lab_reply(start, origin, Err(crate::KEEPS_WALL_TIME.into()));
+            Action::Wait { .. } | Action::Settle => self.register_wait(start, action, origin),
+            action if action.is_about_time() && self.external_clients.is_some() => {
+                self.send_lab_reply(start, origin, Err(crate::TIME_CONTROL_ERROR.into()));
             }
             // Reply to the console first, because the action may pause time.
             action if action.is_about_time() && origin.is_some() => {
-                self.lab_reply(start, origin, Ok(String::new()));
+                self.send_lab_reply(start, origin, Ok(String::new()));
                 let event = Event::Act { action: action.clone(), origin: None };
                 self.queue.push(start + self.options.network.latency_us, None, event);
             }
-            action if action.is_about_time() => self.notice(Notice::Time(action.clone())),
+            action if action.is_about_time() => self.push_notice(WorldEvent::Time(action.clone())),
             action => {
-                let result = self.act_at(start, action).map_err(|error| error.message);
-                self.lab_reply(start, origin, result);
+                let result = self.apply_action_at(start, action).map_err(|error| error.message);
+                self.send_lab_reply(start, origin, result);
             }
         }
     }
 
-    fn window(&mut self, start: Micros, end: Micros) -> Window {
+    fn build_window(&mut self, start: Micros, end: Micros) -> Window {
         let mut window = Window { start, end, ..Window::default() };
         let mut members: BTreeMap<u16, Vec<Turn<Input>>> = BTreeMap::new();
         let mut hosts: BTreeMap<u16, Vec<Turn<HostInput>>> = BTreeMap::new();
         while let Some((time, actor, events)) = self.queue.pop_before(end) {
             // A forward step also ends at an event that reaches no actor.
-            self.overview.step(StepWhat::Event, time);
+            self.overview.record_step(StepTarget::Event, time);
             match actor {
                 Some(ActorId::Member(to)) => {
                     let mut items = Vec::with_capacity(events.len());
-                    items.extend(events.into_iter().filter_map(|event| self.due(time, to, event)));
+                    items.extend(
+                        events
+                            .into_iter()
+                            .filter_map(|event| self.input_for_event(time, to, event)),
+                    );
                     if !items.is_empty() {
                         members.entry(to).or_default().push(Turn { time, items });
                     }
@@ -82,7 +86,7 @@ impl World {
                         event => unreachable!("{event:?} for a host"),
                     };
                     let mut items = events.into_iter().map(input).collect();
-                    if let Some(outside) = &mut self.outside {
+                    if let Some(outside) = &mut self.external_clients {
                         items = outside.intercept(to, items);
                     }
                     if !items.is_empty() {
@@ -103,10 +107,10 @@ impl World {
     }
 
     /// The input that an event gives a member, if any. A tick also schedules the next one.
-    fn due(&mut self, time: Micros, to: u16, event: Event) -> Option<Input> {
+    fn input_for_event(&mut self, time: Micros, to: u16, event: Event) -> Option<Input> {
         match event {
             Event::Member { incarnation, from, input } => {
-                self.deliverable(time, to, incarnation, from, input)
+                self.filter_deliverable(time, to, incarnation, from, input)
             }
             Event::Tick { incarnation } => {
                 let slot = &self.members[usize::from(to)];
@@ -123,7 +127,7 @@ impl World {
     }
 
     /// Returns the input unless the process has ended, is paused or is partitioned from the sender.
-    fn deliverable(
+    fn filter_deliverable(
         &mut self,
         time: Micros,
         to: u16,
@@ -134,7 +138,7 @@ impl World {
         let slot = &mut self.members[usize::from(to)];
         let alive = slot.incarnation == incarnation && slot.process.is_alive();
         if !alive {
-            self.bounce(time, input);
+            self.reject_input(time, input);
             return None;
         }
         if let Some(from) = from
@@ -148,7 +152,8 @@ impl World {
             return None;
         }
         if slot.process == Process::Paused {
-            if !(self.outside.is_some() && Outside::overflows(slot, &input)) {
+            if !(self.external_clients.is_some() && ExternalClients::is_backlog_full(slot, &input))
+            {
                 slot.backlog.push(input);
             }
             return None;
@@ -157,11 +162,11 @@ impl World {
     }
 
     /// Handles input for an ended process: a new call is refused and other input is dropped.
-    pub(super) fn bounce(&mut self, time: Micros, input: Input) {
+    pub(super) fn reject_input(&mut self, time: Micros, input: Input) {
         let (Input::Call { call, .. } | Input::Open { call, .. }) = input else { return };
         let Some(open) = self.take_call(call) else { return };
         let host = ActorId::Host(open.host);
-        if let Fate::Arrives(at) = self.network.send_on_connection(time, open.to, host) {
+        if let Delivery::Arrives(at) = self.network.send_on_connection(time, open.to, host) {
             let refused = HostInput::Refused { call: open.host_call };
             self.queue.push(at, Some(host), Event::Host(refused));
         }

@@ -16,19 +16,19 @@
 //! number of lost writes, the model, and a window of revisions. Responses that would need more are
 //! counted as not judged.
 
-mod asked;
+mod matcher;
 mod reads;
 #[cfg(test)]
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use asked::{Asked, Entry};
 use bytes::Bytes;
+use matcher::{Entry, RequestMatcher};
 
-use crate::model::{State, agrees};
-use crate::past::Replay;
+use crate::model::{State, compare_responses};
 use crate::request::{Answer, Request, Response};
+use crate::revisions::Replay;
 
 /// Virtual time in microseconds.
 pub type Micros = u64;
@@ -53,9 +53,9 @@ pub struct Counts {
     /// Entries applied.
     pub applied: u64,
     /// Answers judged.
-    pub judged: u64,
+    pub checked: u64,
     /// Responses that depend in part on discarded or unknown data.
-    pub not_judged: u64,
+    pub unchecked: u64,
     /// Operations without an answer.
     pub lost: u64,
     /// Operations that certainly did not happen.
@@ -66,18 +66,18 @@ pub struct Counts {
 
 /// An operation without an answer yet.
 #[derive(Clone, Debug)]
-struct Open {
+struct OpenOp {
     client: u32,
     request: Request,
     /// Its sequence number among the events fed.
     seq: u64,
     /// The acknowledged revisions when it began.
-    floor: Floor,
+    floor: RevisionFloor,
 }
 
 /// The highest revision and compaction acknowledged to any client.
 #[derive(Clone, Copy, Debug, Default)]
-struct Floor {
+struct RevisionFloor {
     revision: i64,
     compacted: i64,
     /// The operation that returned the revision, and its client.
@@ -92,11 +92,11 @@ pub struct Checker {
     seq: u64,
     now: Micros,
     last_index: u64,
-    open: BTreeMap<OpId, Open>,
+    open: BTreeMap<OpId, OpenOp>,
     /// Open reads by the oldest revision that they may show.
     reads: BTreeSet<(i64, OpId)>,
-    asked: Asked,
-    floor: Floor,
+    matcher: RequestMatcher,
+    floor: RevisionFloor,
     claims: VecDeque<(Request, OpId, u32, u64)>,
     served_prefixes: BTreeSet<Bytes>,
     violations: Vec<String>,
@@ -119,8 +119,8 @@ impl Checker {
             last_index: 0,
             open: BTreeMap::new(),
             reads: BTreeSet::new(),
-            asked: Asked::default(),
-            floor: Floor { revision: 0, compacted: -1, by: None },
+            matcher: RequestMatcher::default(),
+            floor: RevisionFloor { revision: 0, compacted: -1, by: None },
             claims: VecDeque::new(),
             served_prefixes: BTreeSet::new(),
             violations: Vec::new(),
@@ -130,7 +130,7 @@ impl Checker {
 
     /// Allows members to write keys under `prefix` without a client request, as they do for locks
     /// and elections. The effects of such entries are still checked.
-    pub fn served(&mut self, prefix: Bytes) {
+    pub fn allow_server_writes(&mut self, prefix: Bytes) {
         // No key is empty, and the empty prefix would excuse everything.
         if !prefix.is_empty() && !self.served_prefixes.iter().any(|known| prefix.starts_with(known))
         {
@@ -140,15 +140,17 @@ impl Checker {
 
     /// Records a client's request.
     pub fn invoke(&mut self, op: OpId, client: u32, now: Micros, request: Request) {
-        self.tick(now);
+        self.advance_time(now);
         self.counts.invoked += 1;
-        let open = Open { client, request, seq: self.seq, floor: self.floor };
+        let open = OpenOp { client, request, seq: self.seq, floor: self.floor };
         if self.open.contains_key(&op) {
-            return self
-                .violation(format!("{} began while another op {op} is open", open.name(op)));
+            return self.report_violation(format!(
+                "{} began while another op {op} is open",
+                open.describe(op)
+            ));
         }
-        if open.request.is_logged() {
-            self.asked.invoke(&open.request, (open.seq, op));
+        if open.request.needs_raft() {
+            self.matcher.invoke(&open.request, (open.seq, op));
         } else {
             self.reads.insert((open.floor.revision, op));
         }
@@ -157,36 +159,38 @@ impl Checker {
 
     /// Records the first application of a log entry by any member, in log order. Do not pass
     /// entries that were refused for reasons outside the model (auth, quota).
-    pub fn applied(&mut self, request: Request, index: u64) {
+    pub fn record_applied(&mut self, request: Request, index: u64) {
         self.seq += 1;
-        if !request.is_logged() {
+        if !request.needs_raft() {
             return;
         }
         self.counts.applied += 1;
         if index <= self.last_index {
             let last = self.last_index;
-            self.violation(format!("entry {index} ({request}) was applied after entry {last}"));
+            self.report_violation(format!(
+                "entry {index} ({request}) was applied after entry {last}"
+            ));
         }
         self.last_index = self.last_index.max(index);
-        let due = self.replay.apply(&request);
-        let entry = Entry { seq: self.seq, index, due, request };
-        if let Some(entry) = self.asked.applied(entry) {
+        let expected = self.replay.apply(&request);
+        let entry = Entry { seq: self.seq, index, expected, request };
+        if let Some(entry) = self.matcher.add_entry(entry) {
             self.report_unowned(&entry);
         }
-        self.forget();
+        self.trim_history();
     }
 
     /// Records a response, including an error that the model can return.
-    pub fn returned(&mut self, op: OpId, now: Micros, response: Response) {
-        self.tick(now);
-        let Some(open) = self.close(op) else { return };
-        let wrong = if open.request.is_logged() {
-            self.judge_write(op, &open, &response)
+    pub fn record_response(&mut self, op: OpId, now: Micros, response: Response) {
+        self.advance_time(now);
+        let Some(open) = self.close_op(op) else { return };
+        let wrong = if open.request.needs_raft() {
+            self.check_write(op, &open, &response)
         } else {
-            self.judge_read(&open, &response)
+            self.check_read(&open, &response)
         };
-        if let Err(what) = wrong {
-            self.violation(format!("{} {what}", open.name(op)));
+        if let Err(reason) = wrong {
+            self.report_violation(format!("{} {reason}", open.describe(op)));
         }
         if let Some(revision) = response.revision
             && revision > self.floor.revision
@@ -195,25 +199,25 @@ impl Checker {
             self.floor.revision = revision;
             self.floor.by = Some((op, open.client));
         }
-        self.forget();
+        self.trim_history();
     }
 
     /// Records that no response will arrive. The operation may take effect at any time, or never.
-    pub fn lost(&mut self, op: OpId) {
+    pub fn record_lost(&mut self, op: OpId) {
         self.seq += 1;
-        let Some(open) = self.close(op) else { return };
+        let Some(open) = self.close_op(op) else { return };
         self.counts.lost += 1;
-        if open.request.is_logged() {
-            self.asked.lost(&open.request, (open.seq, op));
+        if open.request.needs_raft() {
+            self.matcher.mark_lost(&open.request, (open.seq, op));
         }
     }
 
     /// Records that the operation certainly did not and will not take effect.
-    pub fn rejected(&mut self, op: OpId) {
+    pub fn record_rejected(&mut self, op: OpId) {
         self.seq += 1;
-        let Some(open) = self.close(op) else { return };
+        let Some(open) = self.close_op(op) else { return };
         self.counts.rejected += 1;
-        if open.request.is_logged() {
+        if open.request.needs_raft() {
             self.reject(op, &open);
         }
     }
@@ -233,29 +237,29 @@ impl Checker {
         &self.replay
     }
 
-    fn tick(&mut self, now: Micros) {
+    fn advance_time(&mut self, now: Micros) {
         self.seq += 1;
         if now < self.now {
-            self.violation(format!("time went back from {} to {now} us", self.now));
+            self.report_violation(format!("time went back from {} to {now} us", self.now));
         }
         self.now = self.now.max(now);
     }
 
-    fn close(&mut self, op: OpId) -> Option<Open> {
+    fn close_op(&mut self, op: OpId) -> Option<OpenOp> {
         let open = self.open.remove(&op);
         match &open {
             Some(open) => {
                 self.reads.remove(&(open.floor.revision, op));
             }
-            None => self.violation(format!("op {op} ended, but is not open")),
+            None => self.report_violation(format!("op {op} ended, but is not open")),
         }
         open
     }
 
-    fn judge_write(&mut self, op: OpId, open: &Open, response: &Response) -> Result<(), String> {
+    fn check_write(&mut self, op: OpId, open: &OpenOp, response: &Response) -> Result<(), String> {
         let mut first_reason = None;
-        let claimed = self.asked.claim(&open.request, (open.seq, op), |entry| {
-            let fits = fits(open, entry, response);
+        let claimed = self.matcher.claim_entry(&open.request, (open.seq, op), |entry| {
+            let fits = check_entry_match(open, entry, response);
             if let Err(reason) = &fits
                 && first_reason.is_none()
             {
@@ -264,10 +268,10 @@ impl Checker {
             fits.is_ok()
         });
         let error = matches!(response.answer, Answer::Error(_));
-        self.counts.judged += 1;
+        self.counts.checked += 1;
         match claimed {
             Some(entry) => {
-                self.claimed(op, open, &entry, response);
+                self.record_claim(op, open, &entry, response);
                 Ok(())
             }
             // An error may also come from before the log; then there must be no entry.
@@ -278,10 +282,10 @@ impl Checker {
             None => {
                 // The response is wrong, but the write was acknowledged, so it still owns one
                 // entry.
-                let entry = self.asked.claim(&open.request, (open.seq, op), |_| true);
-                self.asked.drop(&open.request, (open.seq, op));
+                let entry = self.matcher.claim_entry(&open.request, (open.seq, op), |_| true);
+                self.matcher.close_op(&open.request, (open.seq, op));
                 if let Some(entry) = &entry {
-                    self.claimed(op, open, entry, response);
+                    self.record_claim(op, open, entry, response);
                 }
                 let lost = || "was acknowledged, but no entry applied since it began is its own";
                 Err(first_reason.unwrap_or_else(|| lost().to_owned()))
@@ -289,10 +293,10 @@ impl Checker {
         }
     }
 
-    fn claimed(&mut self, op: OpId, open: &Open, entry: &Entry, response: &Response) {
-        if has_any(&entry.due.answer) {
-            self.counts.judged -= 1;
-            self.counts.not_judged += 1;
+    fn record_claim(&mut self, op: OpId, open: &OpenOp, entry: &Entry, response: &Response) {
+        if has_wildcard(&entry.expected.answer) {
+            self.counts.checked -= 1;
+            self.counts.unchecked += 1;
         }
         if let (Request::Compact { revision }, Answer::Done) = (&open.request, &response.answer) {
             self.floor.compacted = self.floor.compacted.max(*revision);
@@ -301,21 +305,23 @@ impl Checker {
             self.claims.pop_front();
         }
         self.claims.push_back((open.request.clone(), op, open.client, entry.index));
-        self.uncovered(&open.request, None);
+        self.check_unowned_entries(&open.request, None);
     }
 
-    fn reject(&mut self, op: OpId, open: &Open) {
-        self.asked.drop(&open.request, (open.seq, op));
-        self.uncovered(&open.request, Some(open.name(op)));
+    fn reject(&mut self, op: OpId, open: &OpenOp) {
+        self.matcher.close_op(&open.request, (open.seq, op));
+        self.check_unowned_entries(&open.request, Some(open.describe(op)));
     }
 
     /// Reports the entries that no remaining operation can own.
-    fn uncovered(&mut self, request: &Request, refused: Option<String>) {
-        while let Some(entry) = self.asked.uncovered(request) {
+    fn check_unowned_entries(&mut self, request: &Request, refused: Option<String>) {
+        while let Some(entry) = self.matcher.take_unowned_entry(request) {
             match &refused {
                 Some(name) => {
                     let index = entry.index;
-                    self.violation(format!("{name} was refused, but entry {index} is its own"));
+                    self.report_violation(format!(
+                        "{name} was refused, but entry {index} is its own"
+                    ));
                 }
                 None => self.report_unowned(&entry),
             }
@@ -323,8 +329,8 @@ impl Checker {
     }
 
     fn report_unowned(&mut self, entry: &Entry) {
-        if self.asked.has_forgotten() {
-            self.counts.not_judged += 1;
+        if self.matcher.has_forgotten_writes() {
+            self.counts.unchecked += 1;
             return;
         }
         let Entry { index, request, .. } = entry;
@@ -332,7 +338,7 @@ impl Checker {
             return;
         }
         let claim = self.claims.iter().rev().find(|(claimed, ..)| claimed == request);
-        self.violation(match claim {
+        self.report_violation(match claim {
             Some((_, op, client, first)) => format!(
                 "entry {index} ({request}) repeats entry {first}, which op {op} of client {client} \
                  asked for once"
@@ -341,7 +347,7 @@ impl Checker {
         });
     }
 
-    fn forget(&mut self) {
+    fn trim_history(&mut self) {
         let current = self.replay.state().revision();
         let window = current - self.window;
         let held = self.reads.first().map_or(window, |(floor, _)| window.min(*floor));
@@ -349,37 +355,37 @@ impl Checker {
         self.replay.forget_before(held.max(farthest));
     }
 
-    fn violation(&mut self, what: String) {
+    fn report_violation(&mut self, message: String) {
         self.counts.violations += 1;
         if self.violations.len() < VIOLATIONS_MAX {
-            self.violations.push(what);
+            self.violations.push(message);
         }
     }
 }
 
-impl Open {
-    fn name(&self, op: OpId) -> String {
+impl OpenOp {
+    fn describe(&self, op: OpId) -> String {
         format!("op {op} of client {} ({})", self.client, self.request)
     }
 }
 
 /// Whether a response matches an entry.
-fn fits(open: &Open, entry: &Entry, response: &Response) -> Result<(), String> {
-    if let (Request::LeaseGrant { id: asked }, Answer::LeaseGrant { id }) =
+fn check_entry_match(open: &OpenOp, entry: &Entry, response: &Response) -> Result<(), String> {
+    if let (Request::LeaseGrant { id: requested }, Answer::LeaseGrant { id }) =
         (&open.request, &response.answer)
-        && *asked != 0
-        && asked != id
+        && *requested != 0
+        && requested != id
     {
         return Err(format!("answered lease {id:x}"));
     }
-    agrees(&entry.request, &entry.due, response)
+    compare_responses(&entry.request, &entry.expected, response)
 }
 
 /// Whether a part of an answer is not known to the model.
-fn has_any(answer: &Answer) -> bool {
+fn has_wildcard(answer: &Answer) -> bool {
     match answer {
         Answer::Any => true,
-        Answer::Txn { answers, .. } => answers.iter().any(has_any),
+        Answer::Txn { answers, .. } => answers.iter().any(has_wildcard),
         _ => false,
     }
 }

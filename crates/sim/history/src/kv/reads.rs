@@ -1,50 +1,50 @@
 //! Checks the revision and contents of reads.
 
-use super::{Checker, Open, has_any};
-use crate::model::{agrees, read_in};
+use super::{Checker, OpenOp, has_wildcard};
+use crate::model::{compare_responses, evaluate_read};
 use crate::request::{Answer, Error, RangeRequest, Request, Response};
 
 impl Checker {
     /// Checks a read. The error is the end of a sentence.
-    pub(super) fn judge_read(&mut self, open: &Open, response: &Response) -> Result<(), String> {
-        let (ranges, serializable) = open.request.reads();
+    pub(super) fn check_read(&mut self, open: &OpenOp, response: &Response) -> Result<(), String> {
+        let (ranges, serializable) = open.request.read_ranges();
         let Request::Kv(op) = &open.request else {
-            self.counts.judged += 1;
+            self.counts.checked += 1;
             return Ok(());
         };
         if let Answer::Error(error) = &response.answer {
-            self.counts.judged += 1;
-            return self.read_failed(open, &ranges, serializable, *error);
+            self.counts.checked += 1;
+            return self.check_read_error(open, &ranges, serializable, *error);
         }
         let Some(revision) = response.revision else {
-            self.counts.not_judged += 1;
+            self.counts.unchecked += 1;
             return Ok(());
         };
-        self.revision_is_possible(open, serializable, revision)?;
+        self.check_header_revision(open, serializable, revision)?;
         if let [range] = ranges.as_slice() {
-            range_is_possible(open, serializable, revision, range)?;
+            check_range_revision(open, serializable, revision, range)?;
         }
-        let past = self.replay.past();
-        let due = past.at(revision).map(|view| read_in(&view, revision, past, op));
+        let past = self.replay.history();
+        let due = past.view_at(revision).map(|view| evaluate_read(&view, revision, past, op));
         match due {
             Some(due) => {
-                let judged = !has_any(&due);
-                self.counts.judged += u64::from(judged);
-                self.counts.not_judged += u64::from(!judged);
+                let is_checked = !has_wildcard(&due);
+                self.counts.checked += u64::from(is_checked);
+                self.counts.unchecked += u64::from(!is_checked);
                 let due = Response { revision: Some(revision), answer: due };
-                agrees(&open.request, &due, response)
-                    .map_err(|what| format!("{what} at revision {revision}"))
+                compare_responses(&open.request, &due, response)
+                    .map_err(|reason| format!("{reason} at revision {revision}"))
             }
             None => {
-                self.counts.not_judged += 1;
+                self.counts.unchecked += 1;
                 Ok(())
             }
         }
     }
 
-    fn revision_is_possible(
+    fn check_header_revision(
         &self,
-        open: &Open,
+        open: &OpenOp,
         serializable: bool,
         revision: i64,
     ) -> Result<(), String> {
@@ -66,14 +66,14 @@ impl Checker {
     }
 
     /// Checks that some state since the read began could have returned this error.
-    fn read_failed(
+    fn check_read_error(
         &self,
-        open: &Open,
+        open: &OpenOp,
         ranges: &[&RangeRequest],
         serializable: bool,
         error: Error,
     ) -> Result<(), String> {
-        let compacted = self.replay.state().compacted();
+        let compacted = self.replay.state().compact_revision();
         let possible = match error {
             Error::Compacted => {
                 ranges.iter().any(|range| range.revision != 0 && range.revision < compacted)
@@ -92,19 +92,19 @@ impl Checker {
 }
 
 /// Whether the revision asked for could be answered at all.
-fn range_is_possible(
-    open: &Open,
+fn check_range_revision(
+    open: &OpenOp,
     serializable: bool,
     revision: i64,
     range: &RangeRequest,
 ) -> Result<(), String> {
-    let asked = range.revision;
-    if asked > revision {
-        return Err(format!("was answered at {asked}, but {revision} was the newest"));
+    let requested = range.revision;
+    if requested > revision {
+        return Err(format!("was answered at {requested}, but {revision} was the newest"));
     }
-    if asked > 0 && !serializable && asked < open.floor.compacted {
+    if requested > 0 && !serializable && requested < open.floor.compacted {
         let compacted = open.floor.compacted;
-        return Err(format!("was answered at {asked}, but {compacted} was compacted before"));
+        return Err(format!("was answered at {requested}, but {compacted} was compacted before"));
     }
     Ok(())
 }

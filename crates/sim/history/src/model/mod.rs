@@ -5,7 +5,7 @@
 //! crate `mvcc` so that each can expose bugs in the other. Size limits and duplicate keys are
 //! validated before a request enters the log, so the model never sees them.
 
-mod agree;
+mod comparison;
 mod search;
 mod state;
 
@@ -14,9 +14,9 @@ use std::ops::Bound;
 
 use bytes::Bytes;
 
-pub use agree::agrees;
-pub(crate) use agree::pair;
-pub use search::{Etcd, EtcdOrLost};
+pub(crate) use comparison::compare_kv;
+pub use comparison::compare_responses;
+pub use search::{DeterministicModel, NonDeterministicModel};
 pub use state::State;
 
 use crate::request::{
@@ -25,7 +25,7 @@ use crate::request::{
 
 /// The value and metadata of a live key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Stored {
+pub struct StoredValue {
     /// Its value.
     pub value: Bytes,
     /// The revision that created it.
@@ -38,9 +38,9 @@ pub struct Stored {
     pub lease: i64,
 }
 
-impl Stored {
+impl StoredValue {
     /// The pair as a client sees it, with all fields set.
-    pub fn seen(&self, key: &Bytes) -> KeyValue {
+    pub fn to_key_value(&self, key: &Bytes) -> KeyValue {
         KeyValue {
             key: key.clone(),
             value: self.value.clone(),
@@ -58,31 +58,31 @@ pub struct Event {
     /// The key.
     pub key: Bytes,
     /// The new value, or `None` if it was deleted.
-    pub now: Option<Stored>,
+    pub after: Option<StoredValue>,
     /// The previous value.
-    pub before: Option<Stored>,
+    pub before: Option<StoredValue>,
 }
 
 /// Living keys, now or at some revision.
-pub trait View {
+pub trait KeyView {
     /// The keys inside, in order.
-    fn span<'a>(
+    fn iter_range<'a>(
         &'a self,
         key: &[u8],
         range_end: &[u8],
-    ) -> Box<dyn Iterator<Item = (&'a Bytes, &'a Stored)> + 'a>;
+    ) -> Box<dyn Iterator<Item = (&'a Bytes, &'a StoredValue)> + 'a>;
 }
 
 /// A source of range results at past revisions.
-pub trait Old {
+pub trait PastReader {
     /// The result of `range` at its revision, or `None` if that revision is not kept.
     fn range(&self, range: &RangeRequest) -> Option<RangeAnswer>;
 }
 
 /// Keeps nothing: any answer to a range at an old revision will do.
-pub struct NothingOld;
+pub struct NoHistory;
 
-impl Old for NothingOld {
+impl PastReader for NoHistory {
     fn range(&self, _: &RangeRequest) -> Option<RangeAnswer> {
         None
     }
@@ -92,7 +92,7 @@ impl Old for NothingOld {
 pub(crate) type Bounds<'a> = (Bound<&'a [u8]>, Bound<&'a [u8]>);
 
 /// The bounds for a request's `key` and `range_end`, or `None` if the range is empty.
-pub(crate) fn bounds<'a>(key: &'a [u8], range_end: &'a [u8]) -> Option<Bounds<'a>> {
+pub(crate) fn range_bounds<'a>(key: &'a [u8], range_end: &'a [u8]) -> Option<Bounds<'a>> {
     match range_end {
         [] => Some((Bound::Included(key), Bound::Included(key))),
         [0] => Some((Bound::Included(key), Bound::Unbounded)),
@@ -102,7 +102,7 @@ pub(crate) fn bounds<'a>(key: &'a [u8], range_end: &'a [u8]) -> Option<Bounds<'a
 }
 
 /// Whether `name` is inside a range on the wire.
-pub(crate) fn is_inside(name: &[u8], key: &[u8], range_end: &[u8]) -> bool {
+pub(crate) fn is_in_range(name: &[u8], key: &[u8], range_end: &[u8]) -> bool {
     match range_end {
         [] => name == key,
         [0] => name >= key,
@@ -110,13 +110,13 @@ pub(crate) fn is_inside(name: &[u8], key: &[u8], range_end: &[u8]) -> bool {
     }
 }
 
-impl View for BTreeMap<Bytes, Stored> {
-    fn span<'a>(
+impl KeyView for BTreeMap<Bytes, StoredValue> {
+    fn iter_range<'a>(
         &'a self,
         key: &[u8],
         range_end: &[u8],
-    ) -> Box<dyn Iterator<Item = (&'a Bytes, &'a Stored)> + 'a> {
-        match bounds(key, range_end) {
+    ) -> Box<dyn Iterator<Item = (&'a Bytes, &'a StoredValue)> + 'a> {
+        match range_bounds(key, range_end) {
             Some(bounds) => Box::new(self.range::<[u8], _>(bounds)),
             None => Box::new(std::iter::empty()),
         }
@@ -124,9 +124,9 @@ impl View for BTreeMap<Bytes, Stored> {
 }
 
 /// The result of a range over a view.
-pub fn range_in(view: &dyn View, range: &RangeRequest) -> RangeAnswer {
+pub fn evaluate_range(view: &dyn KeyView, range: &RangeRequest) -> RangeAnswer {
     let limit = u64::try_from(range.limit).ok().filter(|limit| *limit > 0).unwrap_or(u64::MAX);
-    let found = view.span(&range.key, &range.range_end);
+    let found = view.iter_range(&range.key, &range.range_end);
     if range.count_only {
         return RangeAnswer { kvs: vec![], count: found.count() as i64, more: Some(false) };
     }
@@ -136,7 +136,7 @@ pub fn range_in(view: &dyn View, range: &RangeRequest) -> RangeAnswer {
     let all = range.order != Order::Key;
     for (key, stored) in found {
         if all || (count as u64) < limit {
-            let mut seen = stored.seen(key);
+            let mut seen = stored.to_key_value(key);
             if range.keys_only {
                 seen.value = Bytes::new();
             }
@@ -152,14 +152,14 @@ pub fn range_in(view: &dyn View, range: &RangeRequest) -> RangeAnswer {
 }
 
 /// Whether all compares of a transaction hold.
-pub fn holds(view: &dyn View, txn: &Txn) -> bool {
+pub fn all_compares_hold(view: &dyn KeyView, txn: &Txn) -> bool {
     txn.compares.iter().all(|compare| compare_holds(view, compare))
 }
 
-fn compare_holds(view: &dyn View, compare: &Compare) -> bool {
-    let mut found = view.span(&compare.key, &compare.range_end).peekable();
+fn compare_holds(view: &dyn KeyView, compare: &Compare) -> bool {
+    let mut found = view.iter_range(&compare.key, &compare.range_end).peekable();
     if found.peek().is_none() {
-        let missing = Stored {
+        let missing = StoredValue {
             value: Bytes::new(),
             create_revision: 0,
             mod_revision: 0,
@@ -167,12 +167,12 @@ fn compare_holds(view: &dyn View, compare: &Compare) -> bool {
             lease: 0,
         };
         // A key that is not there has no value, not even an empty one.
-        return !matches!(compare.target, Target::Value(_)) && stands(&missing, compare);
+        return !matches!(compare.target, Target::Value(_)) && satisfies_compare(&missing, compare);
     }
-    found.all(|(_, stored)| stands(stored, compare))
+    found.all(|(_, stored)| satisfies_compare(stored, compare))
 }
 
-fn stands(stored: &Stored, compare: &Compare) -> bool {
+fn satisfies_compare(stored: &StoredValue, compare: &Compare) -> bool {
     let ordering = match &compare.target {
         Target::Version(target) => stored.version.cmp(target),
         Target::CreateRevision(target) => stored.create_revision.cmp(target),
@@ -192,16 +192,16 @@ fn stands(stored: &Stored, compare: &Compare) -> bool {
 ///
 /// Ranges at other revisions are passed to `old`. The caller must check whether those revisions are
 /// compacted or in the future, as a member may know more than the view.
-pub fn read_in(view: &dyn View, revision: i64, old: &dyn Old, op: &Op) -> Answer {
+pub fn evaluate_read(view: &dyn KeyView, revision: i64, old: &dyn PastReader, op: &Op) -> Answer {
     match op {
         Op::Range(range) if range.revision <= 0 || range.revision == revision => {
-            Answer::Range(range_in(view, range))
+            Answer::Range(evaluate_range(view, range))
         }
         Op::Range(range) => old.range(range).map_or(Answer::Any, Answer::Range),
         Op::Txn(txn) => {
-            let succeeded = holds(view, txn);
-            let ops = if succeeded { &txn.then } else { &txn.otherwise };
-            let answers = ops.iter().map(|op| read_in(view, revision, old, op)).collect();
+            let succeeded = all_compares_hold(view, txn);
+            let ops = if succeeded { &txn.success } else { &txn.failure };
+            let answers = ops.iter().map(|op| evaluate_read(view, revision, old, op)).collect();
             Answer::Txn { succeeded, answers }
         }
         Op::Put(_) | Op::Delete(_) => Answer::Any,

@@ -1,15 +1,15 @@
 //! Adapts the model to the linearizability search, with and without requests of unknown outcome.
 
-use super::{NothingOld, State, agrees};
+use super::{NoHistory, State, compare_responses};
 use crate::linearizable::Model;
 use crate::request::{Request, Response};
 
 /// Every request happened. Answers to ranges at revisions before the current one are not judged,
 /// but for their header's revision.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Etcd;
+pub struct DeterministicModel;
 
-impl Model for Etcd {
+impl Model for DeterministicModel {
     type State = State;
     type Input = Request;
     type Output = Response;
@@ -24,9 +24,9 @@ impl Model for Etcd {
 
     fn step(&self, state: &State, request: &Request, seen: Option<&Response>) -> Vec<State> {
         let mut next = state.clone();
-        let (due, _) = next.apply(request, &NothingOld);
+        let (due, _) = next.apply(request, &NoHistory);
         match seen {
-            Some(seen) if agrees(request, &due, seen).is_err() => vec![],
+            Some(seen) if compare_responses(request, &due, seen).is_err() => vec![],
             _ => vec![next],
         }
     }
@@ -34,9 +34,9 @@ impl Model for Etcd {
 
 /// A request without an answer may have happened at that moment, or never.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct EtcdOrLost;
+pub struct NonDeterministicModel;
 
-impl Model for EtcdOrLost {
+impl Model for NonDeterministicModel {
     type State = State;
     type Input = Request;
     type Output = Response;
@@ -49,7 +49,7 @@ impl Model for EtcdOrLost {
     fn key(&self, _: &Request) {}
 
     fn step(&self, state: &State, request: &Request, seen: Option<&Response>) -> Vec<State> {
-        let mut next = Etcd.step(state, request, seen);
+        let mut next = DeterministicModel.step(state, request, seen);
         if seen.is_none() {
             next.push(state.clone());
         }

@@ -12,16 +12,16 @@ use history::request::{
 type Keys = BTreeMap<Bytes, KeyValue>;
 
 #[derive(Clone, Default)]
-pub(crate) struct Naive {
+pub(crate) struct NaiveStore {
     /// The keys at revision 1, 2, ...
     copies: Vec<Keys>,
     leases: BTreeSet<i64>,
     pub(crate) compacted: i64,
 }
 
-impl Naive {
+impl NaiveStore {
     pub(crate) fn new() -> Self {
-        Naive { copies: vec![Keys::new()], leases: BTreeSet::new(), compacted: -1 }
+        NaiveStore { copies: vec![Keys::new()], leases: BTreeSet::new(), compacted: -1 }
     }
 
     pub(crate) fn revision(&self) -> i64 {
@@ -30,14 +30,14 @@ impl Naive {
 
     /// The response to a range from a member at `revision`.
     pub(crate) fn range_at(&self, revision: i64, range: &RangeRequest) -> Response {
-        let asked = if range.revision > 0 { range.revision } else { revision };
-        if asked > revision {
-            return failed(Error::FutureRevision);
+        let requested = if range.revision > 0 { range.revision } else { revision };
+        if requested > revision {
+            return error_response(Error::FutureRevision);
         }
-        if range.revision > 0 && asked < self.compacted {
-            return failed(Error::Compacted);
+        if range.revision > 0 && requested < self.compacted {
+            return error_response(Error::Compacted);
         }
-        let answer = Answer::Range(read(&self.copies[asked as usize - 1], range));
+        let answer = Answer::Range(read_range(&self.copies[requested as usize - 1], range));
         Response { revision: Some(revision), answer }
     }
 
@@ -65,7 +65,7 @@ impl Naive {
             }
             Request::Defragment => Ok(Answer::Done),
         };
-        let Ok(answer) = answer else { return failed(answer.expect_err("checked")) };
+        let Ok(answer) = answer else { return error_response(answer.expect_err("checked")) };
         if keys != before {
             self.copies.push(keys);
         }
@@ -74,7 +74,7 @@ impl Naive {
 
     fn write(&self, op: &Op, keys: &mut Keys, revision: i64) -> Result<Answer, Error> {
         match op {
-            Op::Range(range) => Ok(Answer::Range(read(keys, range))),
+            Op::Range(range) => Ok(Answer::Range(read_range(keys, range))),
             Op::Put(put) if put.lease != 0 && !self.leases.contains(&put.lease) => {
                 Err(Error::LeaseNotFound)
             }
@@ -96,7 +96,7 @@ impl Naive {
                 Ok(Answer::Put { prev: prev.filter(|_| put.prev_kv) })
             }
             Op::Delete(delete) => {
-                let inside = |key: &Bytes| is_inside(key, &delete.key, &delete.range_end);
+                let inside = |key: &Bytes| is_in_range(key, &delete.key, &delete.range_end);
                 let prev: Vec<KeyValue> =
                     keys.values().filter(|kv| inside(&kv.key)).cloned().collect();
                 keys.retain(|key, _| !inside(key));
@@ -104,8 +104,8 @@ impl Naive {
                 Ok(Answer::Delete { deleted, prev: if delete.prev_kv { prev } else { vec![] } })
             }
             Op::Txn(txn) => {
-                let succeeded = txn.compares.iter().all(|compare| holds(keys, compare));
-                let ops = if succeeded { &txn.then } else { &txn.otherwise };
+                let succeeded = txn.compares.iter().all(|compare| compare_holds(keys, compare));
+                let ops = if succeeded { &txn.success } else { &txn.failure };
                 let answers = ops.iter().map(|op| self.write(op, keys, revision));
                 Ok(Answer::Txn { succeeded, answers: answers.collect::<Result<_, _>>()? })
             }
@@ -113,18 +113,18 @@ impl Naive {
     }
 }
 
-fn failed(error: Error) -> Response {
+fn error_response(error: Error) -> Response {
     Response { revision: None, answer: Answer::Error(error) }
 }
 
-fn is_inside(key: &Bytes, first: &Bytes, end: &Bytes) -> bool {
+fn is_in_range(key: &Bytes, first: &Bytes, end: &Bytes) -> bool {
     if end.is_empty() { key == first } else { first <= key && key < end }
 }
 
-fn read(keys: &Keys, range: &RangeRequest) -> RangeAnswer {
+fn read_range(keys: &Keys, range: &RangeRequest) -> RangeAnswer {
     let mut kvs: Vec<KeyValue> = keys
         .values()
-        .filter(|kv| is_inside(&kv.key, &range.key, &range.range_end))
+        .filter(|kv| is_in_range(&kv.key, &range.key, &range.range_end))
         .cloned()
         .collect();
     let count = kvs.len() as i64;
@@ -135,7 +135,7 @@ fn read(keys: &Keys, range: &RangeRequest) -> RangeAnswer {
 }
 
 /// One key, its mod revision or its value, and whether it is equal.
-fn holds(keys: &Keys, compare: &Compare) -> bool {
+fn compare_holds(keys: &Keys, compare: &Compare) -> bool {
     assert_eq!(compare.relation, Relation::Equal);
     let kv = keys.get(&compare.key);
     match &compare.target {

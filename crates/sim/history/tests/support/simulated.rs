@@ -7,7 +7,7 @@ use history::request::{
     Target, Txn,
 };
 
-use super::naive::Naive;
+use super::naive::NaiveStore;
 
 /// SplitMix64: a generator of a few lines, the same everywhere.
 pub(crate) struct SplitMix64(pub(crate) u64);
@@ -30,7 +30,7 @@ impl SplitMix64 {
 
 /// An event fed to a checker. Its time is its index in the history.
 #[derive(Clone, Debug)]
-pub(crate) enum Fed {
+pub(crate) enum HistoryEvent {
     Invoke(u64, u32, Request),
     Applied(Request),
     Returned(u64, Response),
@@ -38,87 +38,98 @@ pub(crate) enum Fed {
     Rejected(u64),
 }
 
-pub(crate) fn feed(history: &[Fed], window: u32) -> Checker {
+pub(crate) fn run_checker(history: &[HistoryEvent], window: u32) -> Checker {
     let mut checker = Checker::new(window);
-    for (time, fed) in (0u64..).zip(history) {
-        match fed.clone() {
-            Fed::Invoke(op, client, request) => checker.invoke(op, client, time, request),
-            Fed::Applied(request) => checker.applied(request, time + 1),
-            Fed::Returned(op, response) => checker.returned(op, time, response),
-            Fed::Lost(op) => checker.lost(op),
-            Fed::Rejected(op) => checker.rejected(op),
+    for (time, event) in (0u64..).zip(history) {
+        match event.clone() {
+            HistoryEvent::Invoke(op, client, request) => checker.invoke(op, client, time, request),
+            HistoryEvent::Applied(request) => checker.record_applied(request, time + 1),
+            HistoryEvent::Returned(op, response) => checker.record_response(op, time, response),
+            HistoryEvent::Lost(op) => checker.record_lost(op),
+            HistoryEvent::Rejected(op) => checker.record_rejected(op),
         }
     }
     checker
 }
 
 /// An operation on its way.
-struct Pending {
+struct PendingOp {
     op: u64,
     client: Option<u32>,
     request: Request,
     response: Option<Response>,
     /// The revision when it began.
-    began: i64,
+    start_revision: i64,
 }
 
 /// A history of about `steps` events by `clients` clients, and the store at its end.
-pub(crate) fn history(seed: u64, steps: u32, clients: u32, plain: bool) -> (Vec<Fed>, Naive) {
-    let mut chance = SplitMix64(seed);
-    let mut store = Naive::new();
-    let mut fed = Vec::new();
-    let mut pending: Vec<Pending> = Vec::new();
+pub(crate) fn random_history(
+    seed: u64,
+    steps: u32,
+    clients: u32,
+    plain: bool,
+) -> (Vec<HistoryEvent>, NaiveStore) {
+    let mut rng = SplitMix64(seed);
+    let mut store = NaiveStore::new();
+    let mut events = Vec::new();
+    let mut pending: Vec<PendingOp> = Vec::new();
     let mut next_op = 0;
     for _ in 0..steps {
         let busy = |client: u32| pending.iter().any(|p| p.client == Some(client));
-        let client = chance.below(u64::from(clients)) as u32;
-        let what = chance.below(100);
-        if what < 40 && !busy(client) {
+        let client = rng.below(u64::from(clients)) as u32;
+        let roll = rng.below(100);
+        if roll < 40 && !busy(client) {
             next_op += 1;
-            let request = request(&mut chance, next_op, store.revision(), plain);
-            fed.push(Fed::Invoke(next_op, client, request.clone()));
-            let (client, began) = (Some(client), store.revision());
-            pending.push(Pending { op: next_op, client, request, response: None, began });
+            let request = random_request(&mut rng, next_op, store.revision(), plain);
+            events.push(HistoryEvent::Invoke(next_op, client, request.clone()));
+            let (client, start_revision) = (Some(client), store.revision());
+            pending.push(PendingOp {
+                op: next_op,
+                client,
+                request,
+                response: None,
+                start_revision,
+            });
         } else if !pending.is_empty() {
-            let place = chance.below(pending.len() as u64) as usize;
-            step(&mut chance, &mut store, &mut pending, place, what, &mut fed);
+            let place = rng.below(pending.len() as u64) as usize;
+            advance_op(&mut rng, &mut store, &mut pending, place, roll, &mut events);
         }
     }
-    (fed, store)
+    (events, store)
 }
 
 /// Something happens to a pending operation.
-fn step(
-    chance: &mut SplitMix64,
-    store: &mut Naive,
-    pending: &mut Vec<Pending>,
+fn advance_op(
+    rng: &mut SplitMix64,
+    store: &mut NaiveStore,
+    pending: &mut Vec<PendingOp>,
     place: usize,
-    what: u64,
-    fed: &mut Vec<Fed>,
+    roll: u64,
+    events: &mut Vec<HistoryEvent>,
 ) {
     let p = &mut pending[place];
     match (&p.response, p.client) {
-        (None, _) if what < 85 => {
-            if p.request.is_logged() {
-                fed.push(Fed::Applied(p.request.clone()));
+        (None, _) if roll < 85 => {
+            if p.request.needs_raft() {
+                events.push(HistoryEvent::Applied(p.request.clone()));
                 p.response = Some(store.apply(&p.request));
             } else {
-                p.response = Some(serve(chance, store, p));
+                p.response = Some(serve_read(rng, store, p));
             }
             if p.client.is_none() {
                 pending.remove(place);
             }
         }
-        (Some(response), Some(_)) if what < 90 => {
-            fed.push(Fed::Returned(p.op, response.clone()));
+        (Some(response), Some(_)) if roll < 90 => {
+            events.push(HistoryEvent::Returned(p.op, response.clone()));
             pending.remove(place);
         }
-        (None, Some(_)) if what < 92 => {
-            fed.push(Fed::Rejected(p.op));
+        (None, Some(_)) if roll < 92 => {
+            events.push(HistoryEvent::Rejected(p.op));
             pending.remove(place);
         }
-        (_, Some(_)) if what >= 95 => {
-            fed.push(Fed::Lost(p.op));
+        (_, Some(_)) if roll >= 95 => {
+            events.push(HistoryEvent::Lost(p.op));
             p.client = None;
             if p.response.is_some() {
                 pending.remove(place);
@@ -129,15 +140,16 @@ fn step(
 }
 
 /// A read is served by the newest state, or, when it may be stale, by any.
-fn serve(chance: &mut SplitMix64, store: &Naive, p: &Pending) -> Response {
+fn serve_read(rng: &mut SplitMix64, store: &NaiveStore, p: &PendingOp) -> Response {
     let current = store.revision();
     match &p.request {
         Request::Kv(Op::Range(range)) if range.serializable => {
-            store.range_at(1 + chance.below(current as u64) as i64, range)
+            store.range_at(1 + rng.below(current as u64) as i64, range)
         }
         // A member that lags may serve any state since the read began.
         Request::Kv(Op::Range(range)) => {
-            let since = p.began + chance.below((current - p.began + 1) as u64) as i64;
+            let since =
+                p.start_revision + rng.below((current - p.start_revision + 1) as u64) as i64;
             store.range_at(since, range)
         }
         other => store.clone().apply(other),
@@ -149,67 +161,67 @@ pub(crate) fn key(n: u64) -> Bytes {
 }
 
 /// `plain`: no stale reads, no old revisions, no compactions.
-fn request(chance: &mut SplitMix64, op: u64, revision: i64, plain: bool) -> Request {
-    let name = key(chance.below(5));
-    let prev_kv = chance.below(2) == 0;
-    match chance.below(if plain { 80 } else { 100 }) {
+fn random_request(rng: &mut SplitMix64, op: u64, revision: i64, plain: bool) -> Request {
+    let name = key(rng.below(5));
+    let prev_kv = rng.below(2) == 0;
+    match rng.below(if plain { 80 } else { 100 }) {
         0..25 => {
-            let lease = if chance.below(5) == 0 { 1 + chance.below(3) as i64 } else { 0 };
-            let value = value(chance, op);
+            let lease = if rng.below(5) == 0 { 1 + rng.below(3) as i64 } else { 0 };
+            let value = random_value(rng, op);
             let put = PutRequest { key: name, value, lease, prev_kv, ..Default::default() };
             Request::Kv(Op::Put(put))
         }
         25..35 => {
-            let range_end = if chance.below(3) == 0 { key(chance.below(6)) } else { Bytes::new() };
+            let range_end = if rng.below(3) == 0 { key(rng.below(6)) } else { Bytes::new() };
             Request::Kv(Op::Delete(DeleteRequest { key: name, range_end, prev_kv }))
         }
-        35..50 => txn(chance, op, revision),
+        35..50 => random_txn(rng, op, revision),
         50..75 => {
-            let range_end = if chance.below(2) == 0 { key(chance.below(6)) } else { Bytes::new() };
-            let limit = chance.below(4) as i64;
+            let range_end = if rng.below(2) == 0 { key(rng.below(6)) } else { Bytes::new() };
+            let limit = rng.below(4) as i64;
             let range = RangeRequest { key: name, range_end, limit, ..Default::default() };
             Request::Kv(Op::Range(range))
         }
-        75..78 => Request::LeaseGrant { id: 1 + chance.below(3) as i64 },
-        78..80 => Request::LeaseRevoke { id: 1 + chance.below(3) as i64 },
+        75..78 => Request::LeaseGrant { id: 1 + rng.below(3) as i64 },
+        78..80 => Request::LeaseRevoke { id: 1 + rng.below(3) as i64 },
         80..97 => {
-            let serializable = chance.below(2) == 0;
-            let revision = chance.below(revision as u64 + 2) as i64;
+            let serializable = rng.below(2) == 0;
+            let revision = rng.below(revision as u64 + 2) as i64;
             let range = RangeRequest { key: name, revision, serializable, ..Default::default() };
             Request::Kv(Op::Range(range))
         }
-        _ => Request::Compact { revision: chance.below(revision as u64 + 1) as i64 },
+        _ => Request::Compact { revision: rng.below(revision as u64 + 1) as i64 },
     }
 }
 
 /// Mostly one that no other operation has.
-fn value(chance: &mut SplitMix64, op: u64) -> Bytes {
-    if chance.below(4) == 0 { Bytes::from_static(b"same") } else { Bytes::from(format!("v{op}")) }
+fn random_value(rng: &mut SplitMix64, op: u64) -> Bytes {
+    if rng.below(4) == 0 { Bytes::from_static(b"same") } else { Bytes::from(format!("v{op}")) }
 }
 
-fn txn(chance: &mut SplitMix64, op: u64, revision: i64) -> Request {
-    let target = if chance.below(2) == 0 {
-        Target::ModRevision(chance.below(revision as u64 + 1) as i64)
+fn random_txn(rng: &mut SplitMix64, op: u64, revision: i64) -> Request {
+    let target = if rng.below(2) == 0 {
+        Target::ModRevision(rng.below(revision as u64 + 1) as i64)
     } else {
         Target::Value(Bytes::from_static(b"same"))
     };
     let relation = Relation::Equal;
-    let compare = Compare { key: key(chance.below(5)), range_end: Bytes::new(), relation, target };
-    let branch = |chance: &mut SplitMix64| {
+    let compare = Compare { key: key(rng.below(5)), range_end: Bytes::new(), relation, target };
+    let branch = |rng: &mut SplitMix64| {
         let mut ops = Vec::new();
-        if chance.below(3) > 0 {
-            let (key, value) = (key(chance.below(3)), value(chance, op));
+        if rng.below(3) > 0 {
+            let (key, value) = (key(rng.below(3)), random_value(rng, op));
             ops.push(Op::Put(PutRequest { key, value, prev_kv: true, ..Default::default() }));
         }
-        if chance.below(3) == 0 {
+        if rng.below(3) == 0 {
             ops.push(Op::Delete(DeleteRequest { key: key(4), ..Default::default() }));
         }
-        let (key, range_end) = (key(chance.below(5)), key(9));
+        let (key, range_end) = (key(rng.below(5)), key(9));
         ops.push(Op::Range(RangeRequest { key, range_end, ..Default::default() }));
         ops
     };
-    let (then, otherwise) = (branch(chance), branch(chance));
-    Request::Kv(Op::Txn(Txn { compares: vec![compare], then, otherwise }))
+    let (success, failure) = (branch(rng), branch(rng));
+    Request::Kv(Op::Txn(Txn { compares: vec![compare], success, failure }))
 }
 
 /// The answer of a range.

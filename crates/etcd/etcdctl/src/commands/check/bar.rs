@@ -6,7 +6,7 @@ use crate::process::Invocation;
 const REFRESH_US: u64 = 200_000;
 const SECOND_US: u64 = 1_000_000;
 
-pub(super) struct Bar<'i, 'a> {
+pub(super) struct ProgressBar<'i, 'a> {
     invocation: &'i Invocation<'a>,
     total: u64,
     current: u64,
@@ -20,16 +20,16 @@ pub(super) struct Bar<'i, 'a> {
     finished: bool,
 }
 
-impl<'i, 'a> Bar<'i, 'a> {
+impl<'i, 'a> ProgressBar<'i, 'a> {
     /// A bar that runs for `total_s` seconds.
     pub(super) fn timed(invocation: &'i Invocation<'a>, total_s: u64) -> Self {
-        Bar { timed: true, ..Bar::counted(invocation, total_s) }
+        ProgressBar { timed: true, ..ProgressBar::counted(invocation, total_s) }
     }
 
     /// A bar that counts `total` requests.
     pub(super) fn counted(invocation: &'i Invocation<'a>, total: u64) -> Self {
         let now_us = invocation.system.now_us();
-        let bar = Bar {
+        let bar = ProgressBar {
             invocation,
             total,
             current: 0,
@@ -40,24 +40,24 @@ impl<'i, 'a> Bar<'i, 'a> {
             next_us: now_us + REFRESH_US,
             finished: false,
         };
-        bar.show("");
+        bar.print("");
         bar
     }
 
     /// A request is done.
-    pub(super) fn count(&mut self) {
+    pub(super) fn increment(&mut self) {
         if !self.timed {
             self.current += 1;
         }
     }
 
     /// The time of the next refresh.
-    pub(super) fn next_us(&self) -> Option<u64> {
+    pub(super) fn next_refresh_us(&self) -> Option<u64> {
         (!self.finished).then_some(self.next_us)
     }
 
     /// Prints the refreshes that are due.
-    pub(super) fn look(&mut self, now_us: u64) {
+    pub(super) fn refresh(&mut self, now_us: u64) {
         while !self.finished && self.next_us <= now_us {
             let at_us = self.next_us;
             self.next_us += REFRESH_US;
@@ -71,7 +71,7 @@ impl<'i, 'a> Bar<'i, 'a> {
             if self.current != self.shown {
                 (self.shown, self.changed_us) = (self.current, at_us);
             }
-            self.show(&self.time_left(at_us));
+            self.print(&self.time_left(at_us));
         }
     }
 
@@ -80,16 +80,16 @@ impl<'i, 'a> Bar<'i, 'a> {
         self.finished = true;
         let took_s = (self.invocation.system.now_us() - self.started_us) / SECOND_US;
         let took_ns = i64::try_from(took_s.saturating_mul(1_000_000_000)).unwrap_or(i64::MAX);
-        self.show(&format!(" {}", golang::duration::format_ns(took_ns)));
-        self.invocation.stdout("\n");
+        self.print(&format!(" {}", golang::duration::format_ns(took_ns)));
+        self.invocation.print("\n");
     }
 
-    fn show(&self, time: &str) {
+    fn print(&self, time: &str) {
         let total = self.total.max(1);
         let hundredths = (self.current.saturating_mul(10_000) + total / 2) / total;
         let percent = format!("{}.{:02}", hundredths / 100, hundredths % 100);
         let (current, total) = (self.current, self.total);
-        self.invocation.stdout(format!("\r {current} / {total}{percent:>8}%{time}"));
+        self.invocation.print(format!("\r {current} / {total}{percent:>8}%{time}"));
     }
 
     /// The estimated time remaining in whole seconds; empty if less than one.

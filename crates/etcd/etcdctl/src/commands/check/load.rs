@@ -11,7 +11,7 @@ use bytes::Bytes;
 use proto::etcdserverpb::PutRequest;
 use proto::method;
 
-use super::bar::Bar;
+use super::bar::ProgressBar;
 use super::report::Report;
 use crate::client::{Client, ClientError, Deadline, Retry, encode};
 use crate::system::{LocalFuture, System};
@@ -26,30 +26,30 @@ pub(super) enum Pace {
 }
 
 /// A request under way.
-struct Active<'l> {
+struct InFlightRequest<'l> {
     client: usize,
     sent_us: u64,
-    answer: LocalFuture<'l, Result<Bytes, ClientError>>,
+    response: LocalFuture<'l, Result<Bytes, ClientError>>,
 }
 
-pub(super) struct Load<'l, 'a> {
+pub(super) struct LoadGenerator<'l, 'a> {
     system: &'a dyn System,
     clients: &'l [Client<'a>],
     prefix: &'l str,
     value: Bytes,
     /// The key buffer. Its first bytes are randomised for each write.
     key: Vec<u8>,
-    source: Source,
+    pacer: Pacer,
     waiting: VecDeque<Bytes>,
     idle: VecDeque<usize>,
-    active: Vec<Active<'l>>,
+    active: Vec<InFlightRequest<'l>>,
     timer: Option<(u64, LocalFuture<'a, ()>)>,
     report: Report,
 }
 
 /// When the next write is made.
 #[derive(Debug)]
-enum Source {
+enum Pacer {
     /// A token bucket of size one. `next_ns` is when the next token is available.
     Rate {
         next_ns: u64,
@@ -61,41 +61,41 @@ enum Source {
     },
 }
 
-impl Source {
-    fn new(pace: Pace, now_us: u64) -> Source {
+impl Pacer {
+    fn new(pace: Pace, now_us: u64) -> Pacer {
         let now_ns = now_us * 1_000;
         match pace {
-            Pace::Rate { per_s, duration_us } => Source::Rate {
+            Pace::Rate { per_s, duration_us } => Pacer::Rate {
                 next_ns: now_ns,
                 step_ns: 1_000_000_000 / per_s.max(1),
                 end_ns: now_ns + duration_us * 1_000,
             },
-            Pace::Count(left) => Source::Count { left },
+            Pace::Count(left) => Pacer::Count { left },
         }
     }
 
     /// The time of the next write in microseconds, or none when there is none.
-    fn next_us(&self) -> Option<u64> {
+    fn next_write_us(&self) -> Option<u64> {
         match *self {
-            Source::Rate { next_ns, end_ns, .. } => {
+            Pacer::Rate { next_ns, end_ns, .. } => {
                 (next_ns <= end_ns).then_some(next_ns.div_ceil(1_000))
             }
-            Source::Count { left } => (left > 0).then_some(0),
+            Pacer::Count { left } => (left > 0).then_some(0),
         }
     }
 
-    fn take(&mut self, now_us: u64) {
+    fn take_token(&mut self, now_us: u64) {
         match self {
             // At most one unused token accumulates.
-            Source::Rate { next_ns, step_ns, .. } => {
+            Pacer::Rate { next_ns, step_ns, .. } => {
                 *next_ns = (*next_ns + *step_ns).max(now_us * 1_000);
             }
-            Source::Count { left } => *left -= 1,
+            Pacer::Count { left } => *left -= 1,
         }
     }
 }
 
-impl<'l, 'a> Load<'l, 'a> {
+impl<'l, 'a> LoadGenerator<'l, 'a> {
     /// The sizes, in bytes, are those of the key without its prefix and of the value.
     pub(super) fn new(
         system: &'a dyn System,
@@ -104,13 +104,13 @@ impl<'l, 'a> Load<'l, 'a> {
         pace: Pace,
         [key_bytes, value_bytes]: [usize; 2],
     ) -> Self {
-        Load {
+        LoadGenerator {
             system,
             clients,
             prefix,
             value: Bytes::from(vec![0; value_bytes]),
             key: vec![0; key_bytes],
-            source: Source::new(pace, system.now_us()),
+            pacer: Pacer::new(pace, system.now_us()),
             waiting: VecDeque::new(),
             idle: (0..clients.len()).collect(),
             active: Vec::new(),
@@ -119,21 +119,21 @@ impl<'l, 'a> Load<'l, 'a> {
         }
     }
 
-    pub(super) async fn run(mut self, bar: &mut Bar<'_, '_>) -> Report {
+    pub(super) async fn run(mut self, bar: &mut ProgressBar<'_, '_>) -> Report {
         let started_us = self.system.now_us();
         poll_fn(|context| {
             loop {
                 let now_us = self.system.now_us();
-                bar.look(now_us);
+                bar.refresh(now_us);
                 let ended = self.poll_active(context, now_us, bar);
-                self.produce(now_us);
-                let sent = self.send(now_us);
-                let over = self.source.next_us().is_none() && self.waiting.is_empty();
+                self.queue_due_writes(now_us);
+                let sent = self.send_queued(now_us);
+                let over = self.pacer.next_write_us().is_none() && self.waiting.is_empty();
                 if over && self.active.is_empty() {
                     return Poll::Ready(());
                 }
                 // A new request must be polled once to start.
-                if !ended && !sent && self.wait(context, bar).is_pending() {
+                if !ended && !sent && self.poll_timer(context, bar).is_pending() {
                     return Poll::Pending;
                 }
             }
@@ -148,15 +148,15 @@ impl<'l, 'a> Load<'l, 'a> {
         &mut self,
         context: &mut Context<'_>,
         now_us: u64,
-        bar: &mut Bar<'_, '_>,
+        bar: &mut ProgressBar<'_, '_>,
     ) -> bool {
         let before = self.active.len();
         let (report, idle) = (&mut self.report, &mut self.idle);
-        self.active.retain_mut(|request| match request.answer.as_mut().poll(context) {
+        self.active.retain_mut(|request| match request.response.as_mut().poll(context) {
             Poll::Pending => true,
             Poll::Ready(answer) => {
                 report.add(now_us - request.sent_us, answer.err().map(|why| why.to_string()));
-                bar.count();
+                bar.increment();
                 idle.push_back(request.client);
                 false
             }
@@ -165,19 +165,19 @@ impl<'l, 'a> Load<'l, 'a> {
     }
 
     /// Queues the writes that are due, up to one per client.
-    fn produce(&mut self, now_us: u64) {
+    fn queue_due_writes(&mut self, now_us: u64) {
         while self.waiting.len() < self.clients.len()
-            && self.source.next_us().is_some_and(|at_us| at_us <= now_us)
+            && self.pacer.next_write_us().is_some_and(|at_us| at_us <= now_us)
         {
-            self.source.take(now_us);
-            let put = self.draw();
+            self.pacer.take_token(now_us);
+            let put = self.random_put();
             self.waiting.push_back(put);
         }
     }
 
     /// A put with a random key: a number in Go's `binary.PutVarint` encoding overwrites the last
     /// one.
-    fn draw(&mut self) -> Bytes {
+    fn random_put(&mut self) -> Bytes {
         let mut number = (self.system.random_u64() >> 1) << 1;
         for byte in &mut self.key {
             *byte = (number & 0x7f) as u8 | if number > 0x7f { 0x80 } else { 0 };
@@ -191,25 +191,25 @@ impl<'l, 'a> Load<'l, 'a> {
     }
 
     /// Whether something was sent.
-    fn send(&mut self, now_us: u64) -> bool {
+    fn send_queued(&mut self, now_us: u64) -> bool {
         let mut sent = false;
         while !self.waiting.is_empty()
             && let Some(client) = self.idle.pop_front()
             && let Some(put) = self.waiting.pop_front()
         {
             let call = &self.clients[client];
-            let answer = call.call_bytes(Deadline::NEVER, method::kv::PUT, put, Retry::Never);
-            self.active.push(Active { client, sent_us: now_us, answer });
+            let response = call.call_bytes(Deadline::NEVER, method::kv::PUT, put, Retry::Never);
+            self.active.push(InFlightRequest { client, sent_us: now_us, response });
             sent = true;
         }
         sent
     }
 
     /// Waits for the next write or the bar, whichever comes first.
-    fn wait(&mut self, context: &mut Context<'_>, bar: &Bar<'_, '_>) -> Poll<()> {
+    fn poll_timer(&mut self, context: &mut Context<'_>, bar: &ProgressBar<'_, '_>) -> Poll<()> {
         let has_capacity = self.waiting.len() < self.clients.len();
-        let write_us = self.source.next_us().filter(|_| has_capacity);
-        let Some(at_us) = write_us.into_iter().chain(bar.next_us()).min() else {
+        let write_us = self.pacer.next_write_us().filter(|_| has_capacity);
+        let Some(at_us) = write_us.into_iter().chain(bar.next_refresh_us()).min() else {
             return Poll::Pending;
         };
         if self.timer.as_ref().is_none_or(|(due_us, _)| *due_us != at_us) {

@@ -16,11 +16,11 @@ use proto::method;
 use crate::client::{Client, Config, Deadline, Retry, TlsFiles, with_prefix};
 use crate::exit::Exit;
 use crate::process::Invocation;
-use crate::v2::http::exchange;
-use bar::Bar;
+use crate::v2::http::round_trip;
+use bar::ProgressBar;
 use golang::quote::quote;
 use golang::url::Url;
-use load::{Load, Pace};
+use load::{LoadGenerator, Pace};
 use report::Report;
 
 /// How long `perf` writes.
@@ -28,7 +28,7 @@ const DURATION_S: u64 = 60;
 /// The timeout of the clean-up requests.
 const CLEAN_UP_TIMEOUT_NS: i64 = 30_000_000_000;
 /// The metric that `datascale` reads.
-const MEMORY: &str = "process_resident_memory_bytes";
+const MEMORY_METRIC: &str = "process_resident_memory_bytes";
 /// The megabyte that `datascale` reports in.
 const MB: u64 = 1024 * 1024;
 /// Short and long names of the loads.
@@ -45,57 +45,57 @@ const SLOWEST_US_MAX: u64 = 500_000;
 const STDDEV_US_MAX: u64 = 100_000;
 
 /// The index of `--load` in the tables above.
-fn load_of(invocation: &Invocation<'_>) -> Result<usize, Exit> {
+fn load_index(invocation: &Invocation<'_>) -> Result<usize, Exit> {
     let load = invocation.flags.text("load");
     let found = LOADS.iter().position(|names| names.contains(&load));
     found.ok_or_else(|| Exit::bad_feature(format!("unknown load option {load}")))
 }
 
 pub(super) async fn perf(mut invocation: Invocation<'_>) -> Result<(), Exit> {
-    let load = load_of(&invocation)?;
-    let (config, _) = invocation.config_and_display().await?;
-    let test = Test::new(&invocation, &config, CLIENTS[load]).await?;
-    test.refuse_keys(Deadline::after_ns(invocation.system, 60_000_000_000)).await?;
+    let load = load_index(&invocation)?;
+    let (config, _) = invocation.config_and_printer().await?;
+    let test = LoadTest::new(&invocation, &config, CLIENTS[load]).await?;
+    test.check_prefix_empty(Deadline::after_ns(invocation.system, 60_000_000_000)).await?;
     let duration_us = DURATION_S * 1_000_000;
-    let mut bar = Bar::timed(&invocation, DURATION_S);
+    let mut bar = ProgressBar::timed(&invocation, DURATION_S);
     let pace = Pace::Rate { per_s: RATES[load], duration_us };
-    let report = test.load(pace, [256, 1_024]).run(&mut bar).await;
+    let report = test.load_generator(pace, [256, 1_024]).run(&mut bar).await;
     test.clean_up().await?;
-    let failed = report.errors();
+    let failed = report.format_errors();
     let errors = !failed.is_empty();
-    failed.into_iter().for_each(|line| invocation.stdout(line));
-    let verdict = Verdict::of(&report, RATES[load]);
-    invocation.stdout(verdict.text);
+    failed.into_iter().for_each(|line| invocation.print(line));
+    let verdict = Verdict::from_report(&report, RATES[load]);
+    invocation.print(verdict.text);
     let passed = verdict.passed && !errors;
-    invocation.stdout(if passed { "PASS\n" } else { "FAIL\n" });
+    invocation.print(if passed { "PASS\n" } else { "FAIL\n" });
     if passed { Ok(()) } else { Err(Exit::silent(1)) }
 }
 
 pub(super) async fn datascale(mut invocation: Invocation<'_>) -> Result<(), Exit> {
-    let load = load_of(&invocation)?;
-    let (config, _) = invocation.config_and_display().await?;
-    let test = Test::new(&invocation, &config, CLIENTS[load]).await?;
-    test.refuse_keys(Deadline::NEVER).await?;
+    let load = load_index(&invocation)?;
+    let (config, _) = invocation.config_and_printer().await?;
+    let test = LoadTest::new(&invocation, &config, CLIENTS[load]).await?;
+    test.check_prefix_empty(Deadline::NEVER).await?;
     let before = test.memory_bytes("before").await?;
     let (keys, clients) = (KEYS[load], CLIENTS[load]);
-    invocation.stdout(format!(
+    invocation.print(format!(
         "Start data scale check for work load [{keys} key-value pairs, 1024 bytes per key-value, \
          {clients} concurrent clients].\n"
     ));
-    let mut bar = Bar::counted(&invocation, keys);
-    let report = test.load(Pace::Count(keys), [512, 512]).run(&mut bar).await;
+    let mut bar = ProgressBar::counted(&invocation, keys);
+    let report = test.load_generator(Pace::Count(keys), [512, 512]).run(&mut bar).await;
     bar.finish();
     let after = test.memory_bytes("after").await?;
     test.clean_up().await?;
-    let failed = report.errors();
+    let failed = report.format_errors();
     if !failed.is_empty() {
-        failed.into_iter().for_each(|line| invocation.stdout(line));
+        failed.into_iter().for_each(|line| invocation.print(line));
         return Err(Exit::silent(1));
     }
     let sign = if after < before { "-" } else { "" };
     let hundredths = (after.abs_diff(before).saturating_mul(100) + MB / 2) / MB;
     let used = format!("{sign}{}.{:02} MB", hundredths / 100, hundredths % 100);
-    invocation.stdout(format!("PASS: Approximate system memory used : {used}.\n"));
+    invocation.print(format!("PASS: Approximate system memory used : {used}.\n"));
     Ok(())
 }
 
@@ -106,7 +106,7 @@ struct Verdict {
 }
 
 impl Verdict {
-    fn of(report: &Report, rate: u64) -> Verdict {
+    fn from_report(report: &Report, rate: u64) -> Verdict {
         let fast = report.keeps_up_with(rate);
         // etcd rounds down and adds one.
         let shown = report.per_second() + 1;
@@ -130,13 +130,13 @@ impl Verdict {
 }
 
 /// One run: its clients, each with a separate connection, and their key prefix.
-struct Test<'i, 'a> {
+struct LoadTest<'i, 'a> {
     invocation: &'i Invocation<'a>,
     clients: Vec<Client<'a>>,
     prefix: String,
 }
 
-impl<'i, 'a> Test<'i, 'a> {
+impl<'i, 'a> LoadTest<'i, 'a> {
     async fn new(
         invocation: &'i Invocation<'a>,
         config: &Config,
@@ -147,20 +147,20 @@ impl<'i, 'a> Test<'i, 'a> {
             clients.push(Client::new(invocation.system, config.clone()).await?);
         }
         let prefix = invocation.flags.text("prefix").to_string();
-        Ok(Test { invocation, clients, prefix })
+        Ok(LoadTest { invocation, clients, prefix })
     }
 
-    fn load(&self, pace: Pace, sizes: [usize; 2]) -> Load<'_, 'a> {
-        Load::new(self.invocation.system, &self.clients, &self.prefix, pace, sizes)
+    fn load_generator(&self, pace: Pace, sizes: [usize; 2]) -> LoadGenerator<'_, 'a> {
+        LoadGenerator::new(self.invocation.system, &self.clients, &self.prefix, pace, sizes)
     }
 
-    fn range(&self) -> (Bytes, Bytes) {
+    fn key_range(&self) -> (Bytes, Bytes) {
         with_prefix(Bytes::from(self.prefix.clone()))
     }
 
     /// Fails if the prefix has keys, because the clean-up would delete them.
-    async fn refuse_keys(&self, deadline: Deadline) -> Result<(), Exit> {
-        let (key, range_end) = self.range();
+    async fn check_prefix_empty(&self, deadline: Deadline) -> Result<(), Exit> {
+        let (key, range_end) = self.key_range();
         let request = RangeRequest { key, range_end, limit: 1, ..RangeRequest::default() };
         let (method, retry) = (method::kv::RANGE, Retry::Repeatable);
         let found: RangeResponse =
@@ -177,7 +177,7 @@ impl<'i, 'a> Test<'i, 'a> {
     async fn clean_up(&self) -> Result<(), Exit> {
         let (invocation, client) = (self.invocation, &self.clients[0]);
         let deadline = || Deadline::after_ns(invocation.system, CLEAN_UP_TIMEOUT_NS);
-        let (key, range_end) = self.range();
+        let (key, range_end) = self.key_range();
         let request = DeleteRangeRequest { key, range_end, ..DeleteRangeRequest::default() };
         let deleted: DeleteRangeResponse = client
             .call(deadline(), method::kv::DELETE_RANGE, &request, Retry::Never)
@@ -185,20 +185,20 @@ impl<'i, 'a> Test<'i, 'a> {
             .map_err(Exit::error)?;
         if invocation.flags.bool("auto-compact") {
             let revision = deleted.header.unwrap_or_default().revision;
-            invocation.stdout(format!("Compacting with revision {revision}\n"));
+            invocation.print(format!("Compacting with revision {revision}\n"));
             let request = CompactionRequest { revision, physical: true };
             let _: CompactionResponse = client
                 .call(deadline(), method::kv::COMPACT, &request, Retry::Never)
                 .await
                 .map_err(Exit::error)?;
-            invocation.stdout(format!("Compacted with revision {revision}\n"));
+            invocation.print(format!("Compacted with revision {revision}\n"));
         }
         if invocation.flags.bool("auto-defrag") {
             for endpoint in client.endpoint_names() {
                 let quoted = quote(endpoint.as_bytes());
-                invocation.stdout(format!("Defragmenting {quoted}\n"));
+                invocation.print(format!("Defragmenting {quoted}\n"));
                 client.defragment(deadline(), endpoint).await.map_err(Exit::error)?;
-                invocation.stdout(format!("Defragmented {quoted}\n"));
+                invocation.print(format!("Defragmented {quoted}\n"));
             }
         }
         Ok(())
@@ -206,28 +206,28 @@ impl<'i, 'a> Test<'i, 'a> {
 
     /// The resident memory that the first endpoint reports.
     async fn memory_bytes(&self, when: &str) -> Result<u64, Exit> {
-        let found = match self.metrics().await {
+        let found = match self.fetch_metrics().await {
             Ok(page) => {
-                let line = page.lines().rev().find_map(|line| line.strip_prefix(MEMORY));
+                let line = page.lines().rev().find_map(|line| line.strip_prefix(MEMORY_METRIC));
                 // Prometheus writes large numbers with an exponent.
                 let number = line.and_then(|text| text.trim().parse::<f64>().ok());
                 let number = number.map(|bytes| bytes as u64);
-                number.ok_or_else(|| format!("could not find: {MEMORY}"))
+                number.ok_or_else(|| format!("could not find: {MEMORY_METRIC}"))
             }
             Err(why) => Err(format!("fetch error: {why}")),
         };
         match found {
             Ok(bytes) if bytes != 0 => return Ok(bytes),
             Ok(_) => {}
-            Err(line) => self.invocation.stdout(format!("{line}\n")),
+            Err(line) => self.invocation.print(format!("{line}\n")),
         }
-        let what = format!("FAIL: Could not read {MEMORY} {when} the put operations.\n");
-        self.invocation.stdout(what);
+        let message = format!("FAIL: Could not read {MEMORY_METRIC} {when} the put operations.\n");
+        self.invocation.print(message);
         Err(Exit::silent(1))
     }
 
     /// Over HTTPS the real tool presents its certificate, but ignores `--cacert`.
-    async fn metrics(&self) -> Result<String, String> {
+    async fn fetch_metrics(&self) -> Result<String, String> {
         let (system, flags) = (self.invocation.system, &self.invocation.flags);
         let endpoint = self.clients[0].endpoint_names().first().cloned().unwrap_or_default();
         let (scheme, host) = match endpoint.split_once("://") {
@@ -241,7 +241,7 @@ impl<'i, 'a> Test<'i, 'a> {
         let url = Url { scheme: scheme.into(), host: host.into(), path: String::new() };
         let (method, target) = ("GET".to_string(), "/metrics".to_string());
         let request = Request { method, target, ..Request::default() };
-        match exchange(system, &url, &request, &tls).await {
+        match round_trip(system, &url, &request, &tls).await {
             Ok(page) => Ok(String::from_utf8_lossy(&page.body).into_owned()),
             Err(why) => {
                 let url = quote(format!("{scheme}://{host}/metrics").as_bytes());

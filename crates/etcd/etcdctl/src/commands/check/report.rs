@@ -49,7 +49,7 @@ impl Report {
     }
 
     /// A heading and a line for each error; nothing where there was none.
-    pub(super) fn errors(&self) -> Vec<String> {
+    pub(super) fn format_errors(&self) -> Vec<String> {
         if self.failures.is_empty() {
             return Vec::new();
         }
@@ -75,6 +75,6 @@ mod tests {
         );
         assert!(report.keeps_up_with(1) && !report.keeps_up_with(2));
         let lines = ["FAIL: too many errors\n", "FAIL: ERROR(lost) -> 1\n"];
-        assert_eq!(report.errors(), lines);
+        assert_eq!(report.format_errors(), lines);
     }
 }

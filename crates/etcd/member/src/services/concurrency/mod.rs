@@ -14,7 +14,7 @@
 //! Left out: the keep-alive that etcd's session may or may not send before it is orphaned.
 
 mod observe;
-mod once;
+mod one_shot;
 mod queue;
 mod requests;
 
@@ -29,13 +29,13 @@ use proto::{Code, Metadata, Status, method};
 
 use super::context::ServiceContext;
 use super::proposals::{Recipient, Waiter};
-use super::watch::Watch;
-use super::{Answer, Caller, Disposition, decode, kv, lease, unknown_method};
+use super::watch::WatchService;
+use super::{Caller, Disposition, ServiceResult, decode, kv, lease, unknown_method_error};
 use crate::CallId;
 use crate::body::Body;
 
 /// A request to this member's own API.
-enum Ask {
+enum RecipeRequest {
     Grant(LeaseGrantRequest),
     Range(RangeRequest),
     DeleteRange(DeleteRangeRequest),
@@ -43,10 +43,10 @@ enum Ask {
 }
 
 /// A recipe's next action. It has one request or one watch open at a time.
-enum Next {
-    Ask(Ask),
-    /// Like [`Next::Ask`], but without credentials: clientv3 cleans up with the client's context.
-    RequestWithoutCredentials(Ask),
+enum RecipeAction {
+    Request(RecipeRequest),
+    /// Like [`RecipeAction::Request`], but without credentials: clientv3 cleans up with the client's context.
+    RequestWithoutCredentials(RecipeRequest),
     /// Opens a watch, replacing the previous one.
     Watch(WatchCreateRequest),
     /// A stream message for the caller.
@@ -60,19 +60,19 @@ enum Next {
 
 /// A recipe in progress.
 trait Recipe {
-    fn start(&mut self) -> Vec<Next>;
+    fn start(&mut self) -> Vec<RecipeAction>;
 
     /// Handles the response to the open request, header included, and its log index.
-    fn answered(&mut self, response: Bytes, index: u64) -> Vec<Next>;
+    fn on_response(&mut self, response: Bytes, index: u64) -> Vec<RecipeAction>;
 
     /// The open request failed; `status` is the error as a client library reports it.
-    fn failed(&mut self, status: Status) -> Vec<Next>;
+    fn on_error(&mut self, status: Status) -> Vec<RecipeAction>;
 
     /// Handles a response on the open watch.
-    fn watched(&mut self, response: WatchResponse) -> Vec<Next>;
+    fn on_watch_response(&mut self, response: WatchResponse) -> Vec<RecipeAction>;
 
     /// The cleanup request to send if the caller disconnects.
-    fn abandoned(&self) -> Option<Ask>;
+    fn cleanup_request(&self) -> Option<RecipeRequest>;
 }
 
 /// A recipe's output for a caller that uses the HTTP gateway.
@@ -81,7 +81,7 @@ pub(super) enum GatewayOutput {
     End(Result<Bytes, Status>),
 }
 
-struct Open {
+struct RunningRecipe {
     metadata: Metadata,
     is_from_gateway: bool,
     recipe: Box<dyn Recipe + Send>,
@@ -90,9 +90,9 @@ struct Open {
 /// The running recipes by call id, which also identifies each one's watch stream.
 #[derive(Default)]
 pub(super) struct Recipes {
-    open: BTreeMap<CallId, Open>,
-    /// A request was issued since the last `take_busy`.
-    busy: bool,
+    open: BTreeMap<CallId, RunningRecipe>,
+    /// A request was issued since the last `take_new_request_flag`.
+    has_new_requests: bool,
     gateway_outputs: Vec<(CallId, GatewayOutput)>,
 }
 
@@ -102,8 +102,8 @@ impl Recipes {
     }
 
     /// Whether any recipe has issued a request since the last call.
-    pub(super) fn take_busy(&mut self) -> bool {
-        std::mem::take(&mut self.busy)
+    pub(super) fn take_new_request_flag(&mut self) -> bool {
+        std::mem::take(&mut self.has_new_requests)
     }
 
     pub(super) fn take_gateway_outputs(&mut self) -> Vec<(CallId, GatewayOutput)> {
@@ -113,22 +113,22 @@ impl Recipes {
 
 impl Recipes {
     /// A unary call of Lock or Election.
-    pub(super) fn call(
+    pub(super) fn handle_call(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        watch: &mut Watch,
+        watch: &mut WatchService,
         caller: Caller<'_>,
         method: &str,
         body: Bytes,
-    ) -> Answer {
+    ) -> ServiceResult {
         let recipe: Box<dyn Recipe + Send> = match method {
-            method::lock::LOCK => Box::new(queue::Queue::lock(decode(body)?)),
-            method::lock::UNLOCK => Box::new(once::Once::unlock(decode(body)?)),
-            method::election::CAMPAIGN => Box::new(queue::Queue::campaign(decode(body)?)),
-            method::election::PROCLAIM => Box::new(once::Once::proclaim(decode(body)?)?),
-            method::election::LEADER => Box::new(once::Once::leader(decode(body)?)),
-            method::election::RESIGN => Box::new(once::Once::resign(decode(body)?)?),
-            _ => return Err(unknown_method(method)),
+            method::lock::LOCK => Box::new(queue::QueueWaiter::lock(decode(body)?)),
+            method::lock::UNLOCK => Box::new(one_shot::OneShot::unlock(decode(body)?)),
+            method::election::CAMPAIGN => Box::new(queue::QueueWaiter::campaign(decode(body)?)),
+            method::election::PROCLAIM => Box::new(one_shot::OneShot::proclaim(decode(body)?)?),
+            method::election::LEADER => Box::new(one_shot::OneShot::leader(decode(body)?)),
+            method::election::RESIGN => Box::new(one_shot::OneShot::resign(decode(body)?)?),
+            _ => return Err(unknown_method_error(method)),
         };
         self.begin(ctx, watch, caller, method, recipe)?;
         Ok(Disposition::Wait)
@@ -138,7 +138,7 @@ impl Recipes {
     pub(super) fn observe(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        watch: &mut Watch,
+        watch: &mut WatchService,
         caller: Caller<'_>,
         request: Bytes,
     ) -> Result<(), Status> {
@@ -149,7 +149,7 @@ impl Recipes {
     fn begin(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        watch: &mut Watch,
+        watch: &mut WatchService,
         caller: Caller<'_>,
         method: &str,
         mut recipe: Box<dyn Recipe + Send>,
@@ -157,18 +157,21 @@ impl Recipes {
         let (call, is_from_gateway) = match caller.to {
             Recipient::Call(call) => (call, false),
             Recipient::Http(call) => (call, true),
-            _ => return Err(unknown_method(method)),
+            _ => return Err(unknown_method_error(method)),
         };
         let next = recipe.start();
-        self.open.insert(call, Open { metadata: caller.metadata.clone(), is_from_gateway, recipe });
-        self.follow(ctx, watch, call, next);
+        self.open.insert(
+            call,
+            RunningRecipe { metadata: caller.metadata.clone(), is_from_gateway, recipe },
+        );
+        self.run_actions(ctx, watch, call, next);
         Ok(())
     }
 
-    pub(super) fn answered(
+    pub(super) fn on_response(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        watch: &mut Watch,
+        watch: &mut WatchService,
         call: CallId,
         index: u64,
         result: Result<Body, Status>,
@@ -176,81 +179,86 @@ impl Recipes {
         let result = result.map(|body| ctx.with_header(body));
         let Some(open) = self.open.get_mut(&call) else { return };
         let next = match result {
-            Ok(response) => open.recipe.answered(response, index),
-            Err(status) => open.recipe.failed(through_the_client(status)),
+            Ok(response) => open.recipe.on_response(response, index),
+            Err(status) => open.recipe.on_error(to_client_error(status)),
         };
-        self.follow(ctx, watch, call, next);
+        self.run_actions(ctx, watch, call, next);
     }
 
-    pub(super) fn watched(
+    pub(super) fn on_watch_response(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        watch: &mut Watch,
+        watch: &mut WatchService,
         call: CallId,
         mut response: WatchResponse,
     ) {
         let revision = response.header.take().map_or(0, |header| header.revision);
         response.header = Some(ctx.header(revision));
         let Some(open) = self.open.get_mut(&call) else { return };
-        let next = open.recipe.watched(response);
-        self.follow(ctx, watch, call, next);
+        let next = open.recipe.on_watch_response(response);
+        self.run_actions(ctx, watch, call, next);
     }
 
     /// The caller went away.
-    pub(super) fn cancel(&mut self, ctx: &mut ServiceContext<'_>, watch: &mut Watch, call: CallId) {
+    pub(super) fn cancel(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        watch: &mut WatchService,
+        call: CallId,
+    ) {
         let Some(open) = self.open.get(&call) else { return };
-        let request = match open.recipe.abandoned() {
-            Some(Ask::DeleteRange(delete)) => Some(InternalRaftRequest {
+        let request = match open.recipe.cleanup_request() {
+            Some(RecipeRequest::DeleteRange(delete)) => Some(InternalRaftRequest {
                 delete_range: Some(delete),
                 ..InternalRaftRequest::default()
             }),
-            Some(Ask::Txn(txn)) => {
+            Some(RecipeRequest::Txn(txn)) => {
                 Some(InternalRaftRequest { txn: Some(txn), ..InternalRaftRequest::default() })
             }
-            Some(Ask::Grant(_) | Ask::Range(_)) | None => None,
+            Some(RecipeRequest::Grant(_) | RecipeRequest::Range(_)) | None => None,
         };
         self.end(watch, call);
         if let Some(request) = request {
-            ctx.submit(Waiter::NoReply, None, request);
+            ctx.submit_proposal(Waiter::NoReply, None, request);
         }
     }
 
-    pub(super) fn end(&mut self, watch: &mut Watch, call: CallId) {
+    pub(super) fn end(&mut self, watch: &mut WatchService, call: CallId) {
         if self.open.remove(&call).is_some() {
             watch.close(call);
         }
     }
 
-    fn follow(
+    fn run_actions(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        watch: &mut Watch,
+        watch: &mut WatchService,
         call: CallId,
-        next: Vec<Next>,
+        next: Vec<RecipeAction>,
     ) {
         for next in next {
             let Some(open) = self.open.get(&call) else { return };
             match next {
-                Next::Ask(ask) => {
+                RecipeAction::Request(request) => {
                     let metadata = open.metadata.clone();
-                    self.ask(ctx, watch, call, &metadata, ask);
+                    self.send_request(ctx, watch, call, &metadata, request);
                 }
-                Next::RequestWithoutCredentials(ask) => {
-                    self.ask(ctx, watch, call, &Metadata::default(), ask)
+                RecipeAction::RequestWithoutCredentials(request) => {
+                    self.send_request(ctx, watch, call, &Metadata::default(), request)
                 }
-                Next::Watch(create) => {
-                    watch.replace(ctx, call, &open.metadata, &create);
-                    self.busy = true;
+                RecipeAction::Watch(create) => {
+                    watch.replace_recipe_watch(ctx, call, &open.metadata, &create);
+                    self.has_new_requests = true;
                 }
-                Next::StreamMessage(message) if open.is_from_gateway => {
+                RecipeAction::StreamMessage(message) if open.is_from_gateway => {
                     self.gateway_outputs.push((call, GatewayOutput::Message(message)));
                 }
-                Next::End { result, .. } if open.is_from_gateway => {
+                RecipeAction::End { result, .. } if open.is_from_gateway => {
                     self.end(watch, call);
                     self.gateway_outputs.push((call, GatewayOutput::End(result)));
                 }
-                Next::StreamMessage(message) => ctx.out.message(call, message),
-                Next::End { result, index } => {
+                RecipeAction::StreamMessage(message) => ctx.out.send_stream_message(call, message),
+                RecipeAction::End { result, index } => {
                     self.end(watch, call);
                     // This also ends a stream.
                     ctx.clients.streams.remove(call);
@@ -260,55 +268,55 @@ impl Recipes {
         }
     }
 
-    fn ask(
+    fn send_request(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        watch: &mut Watch,
+        watch: &mut WatchService,
         call: CallId,
         metadata: &Metadata,
-        ask: Ask,
+        recipe_request: RecipeRequest,
     ) {
-        self.busy = true;
+        self.has_new_requests = true;
         let caller = Caller { to: Recipient::Recipe(call), metadata };
-        let answer = match ask {
-            Ask::Grant(grant) => lease::grant(ctx, caller, grant),
-            Ask::Range(range) => kv::range(ctx, caller, range),
-            Ask::DeleteRange(delete) => kv::delete_range(ctx, caller, delete),
-            Ask::Txn(txn) => kv::txn(ctx, caller, txn),
+        let answer = match recipe_request {
+            RecipeRequest::Grant(grant) => lease::grant(ctx, caller, grant),
+            RecipeRequest::Range(range) => kv::range(ctx, caller, range),
+            RecipeRequest::DeleteRange(delete) => kv::delete_range(ctx, caller, delete),
+            RecipeRequest::Txn(txn) => kv::txn(ctx, caller, txn),
         };
         match answer {
-            Ok(Disposition::Answer(body)) => self.answered(ctx, watch, call, 0, Ok(body)),
+            Ok(Disposition::Reply(body)) => self.on_response(ctx, watch, call, 0, Ok(body)),
             // None of these requests is forwarded to the leader.
-            Ok(Disposition::Wait | Disposition::AskLeader(..)) => {}
-            Err(status) => self.answered(ctx, watch, call, 0, Err(status)),
+            Ok(Disposition::Wait | Disposition::ForwardToLeader(..)) => {}
+            Err(status) => self.on_response(ctx, watch, call, 0, Err(status)),
         }
     }
 }
 
 /// Converts a status as the embedded client does: a known etcd error becomes a client-side type,
 /// which has no gRPC code.
-fn through_the_client(status: Status) -> Status {
+fn to_client_error(status: Status) -> Status {
     let known = status.message.starts_with("etcdserver: ")
         && proto::error::known_text(&status.message).is_some();
-    if known { unknown(status.message) } else { status }
+    if known { unknown_error(status.message) } else { status }
 }
 
 /// An error of the recipes themselves.
-fn unknown(text: impl Into<String>) -> Status {
+fn unknown_error(text: impl Into<String>) -> Status {
     Status::new(Code::Unknown, text)
 }
 
 /// The end of a recipe with a response.
-fn done(response: &impl prost::Message, index: u64) -> Vec<Next> {
-    vec![Next::End { result: Ok(response.encode_to_vec().into()), index }]
+fn end_with_response(response: &impl prost::Message, index: u64) -> Vec<RecipeAction> {
+    vec![RecipeAction::End { result: Ok(response.encode_to_vec().into()), index }]
 }
 
-fn end(status: Status) -> Vec<Next> {
-    vec![Next::End { result: Err(status), index: 0 }]
+fn end_with_error(status: Status) -> Vec<RecipeAction> {
+    vec![RecipeAction::End { result: Err(status), index: 0 }]
 }
 
 /// Decodes a response that this member produced.
-fn own<M: prost::Message + Default>(response: Bytes) -> M {
+fn decode_own_response<M: prost::Message + Default>(response: Bytes) -> M {
     M::decode(response).expect("the member itself has just encoded it")
 }
 
@@ -318,12 +326,12 @@ mod tests {
 
     #[test]
     fn the_embedded_client_drops_the_codes_it_knows() {
-        let known = through_the_client(proto::error::lease_not_found());
-        assert_eq!(known, unknown("etcdserver: requested lease not found"));
+        let known = to_client_error(proto::error::lease_not_found());
+        assert_eq!(known, unknown_error("etcdserver: requested lease not found"));
         for kept in
             [proto::error::deadline_exceeded(), Status::new(Code::Internal, "grpc: something else")]
         {
-            assert_eq!(through_the_client(kept.clone()), kept);
+            assert_eq!(to_client_error(kept.clone()), kept);
         }
     }
 }

@@ -12,15 +12,18 @@ use proto::mvccpb::event::EventType;
 use proto::v3electionpb::{LeaderRequest, LeaderResponse};
 use proto::{Code, Status};
 
-use super::{Ask, Next, Recipe, end, own, requests, unknown};
+use super::{
+    Recipe, RecipeAction, RecipeRequest, decode_own_response, end_with_error, requests,
+    unknown_error,
+};
 
 enum Step {
     /// Reading the first key in the queue.
-    Look,
+    ReadLeader,
     /// The queue is empty; waiting for the next put.
     AwaitLeader,
     /// The leader's key is being watched.
-    Follow,
+    WatchLeader,
 }
 
 /// The stream of an election's leaders.
@@ -31,45 +34,45 @@ pub(super) struct Observe {
 
 impl Observe {
     pub(super) fn new(request: LeaderRequest) -> Self {
-        Observe { prefix: requests::prefix(&request.name), step: Step::Look }
+        Observe { prefix: requests::queue_prefix(&request.name), step: Step::ReadLeader }
     }
 
-    fn look(&mut self) -> Vec<Next> {
-        self.step = Step::Look;
-        vec![Next::Ask(Ask::Range(requests::first_created(&self.prefix)))]
+    fn read_leader(&mut self) -> Vec<RecipeAction> {
+        self.step = Step::ReadLeader;
+        vec![RecipeAction::Request(RecipeRequest::Range(requests::first_created(&self.prefix)))]
     }
 
     /// Reports a leader and watches its key from then on.
-    fn follow(&mut self, header: Option<ResponseHeader>, kv: KeyValue) -> Vec<Next> {
-        self.step = Step::Follow;
+    fn watch_leader(&mut self, header: Option<ResponseHeader>, kv: KeyValue) -> Vec<RecipeAction> {
+        self.step = Step::WatchLeader;
         let revision = header.as_ref().map_or(0, |header| header.revision);
         let watch = requests::watch(&kv.key, revision + 1);
-        vec![leader_message(header, kv), Next::Watch(watch)]
+        vec![leader_message(header, kv), RecipeAction::Watch(watch)]
     }
 }
 
 impl Recipe for Observe {
-    fn start(&mut self) -> Vec<Next> {
-        self.look()
+    fn start(&mut self) -> Vec<RecipeAction> {
+        self.read_leader()
     }
 
-    fn answered(&mut self, response: Bytes, _: u64) -> Vec<Next> {
-        let range: RangeResponse = own(response);
+    fn on_response(&mut self, response: Bytes, _: u64) -> Vec<RecipeAction> {
+        let range: RangeResponse = decode_own_response(response);
         match range.kvs.into_iter().next() {
-            Some(leader) => self.follow(range.header, leader),
+            Some(leader) => self.watch_leader(range.header, leader),
             None => {
                 self.step = Step::AwaitLeader;
                 let revision = range.header.map_or(0, |header| header.revision);
-                vec![Next::Watch(requests::watch_queue(&self.prefix, revision))]
+                vec![RecipeAction::Watch(requests::watch_queue(&self.prefix, revision))]
             }
         }
     }
 
-    fn failed(&mut self, _: Status) -> Vec<Next> {
-        end(closed_early())
+    fn on_error(&mut self, _: Status) -> Vec<RecipeAction> {
+        end_with_error(closed_early_error())
     }
 
-    fn watched(&mut self, response: WatchResponse) -> Vec<Next> {
+    fn on_watch_response(&mut self, response: WatchResponse) -> Vec<RecipeAction> {
         let header = response.header;
         let mut next = Vec::new();
         for event in response.events {
@@ -79,42 +82,42 @@ impl Recipe for Observe {
             match self.step {
                 // A delete does not identify a leader.
                 Step::AwaitLeader if deleted => {}
-                Step::AwaitLeader => return self.follow(at, kv),
-                Step::Follow if deleted => {
-                    next.extend(self.look());
+                Step::AwaitLeader => return self.watch_leader(at, kv),
+                Step::WatchLeader if deleted => {
+                    next.extend(self.read_leader());
                     return next;
                 }
-                Step::Follow => next.push(leader_message(at, kv)),
-                Step::Look => {}
+                Step::WatchLeader => next.push(leader_message(at, kv)),
+                Step::ReadLeader => {}
             }
         }
         if response.canceled {
-            next.extend(end(closed_early()));
+            next.extend(end_with_error(closed_early_error()));
         }
         next
     }
 
-    fn abandoned(&self) -> Option<Ask> {
+    fn cleanup_request(&self) -> Option<RecipeRequest> {
         None
     }
 }
 
-fn leader_message(header: Option<ResponseHeader>, kv: KeyValue) -> Next {
-    Next::StreamMessage(LeaderResponse { header, kv: Some(kv) }.encode_to_vec().into())
+fn leader_message(header: Option<ResponseHeader>, kv: KeyValue) -> RecipeAction {
+    RecipeAction::StreamMessage(LeaderResponse { header, kv: Some(kv) }.encode_to_vec().into())
 }
 
 /// The caller gets this error regardless of the cause.
-fn closed_early() -> Status {
-    unknown("election: observe closed early")
+fn closed_early_error() -> Status {
+    unknown_error("election: observe closed early")
 }
 
 /// The error that clientv3 reports for a cancelled watch.
 pub(super) fn watch_error(response: &WatchResponse) -> Status {
     if response.compact_revision != 0 {
-        return unknown(proto::error::compacted().message);
+        return unknown_error(proto::error::compacted().message);
     }
     if response.cancel_reason.is_empty() {
-        return unknown(proto::error::future_rev().message);
+        return unknown_error(proto::error::future_rev().message);
     }
     Status::new(Code::FailedPrecondition, response.cancel_reason.clone())
 }

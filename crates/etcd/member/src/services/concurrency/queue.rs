@@ -16,7 +16,10 @@ use proto::mvccpb::event::EventType;
 use proto::v3electionpb::{CampaignRequest, CampaignResponse, LeaderKey};
 use proto::v3lockpb::{LockRequest, LockResponse};
 
-use super::{Ask, Next, Recipe, done, end, own, requests, unknown};
+use super::{
+    Recipe, RecipeAction, RecipeRequest, decode_own_response, end_with_error, end_with_response,
+    requests, unknown_error,
+};
 
 enum Goal {
     Lock,
@@ -28,21 +31,21 @@ enum Step {
     /// A lease is being granted.
     Grant,
     /// The key is being put.
-    Enter,
+    Enqueue,
     /// The key was there; a new value is being put.
     Proclaim,
     /// Reading the predecessor's key.
-    Look,
+    ReadPredecessor,
     /// Watching the predecessor's key.
-    Wait,
+    WatchPredecessor,
     /// Checking that the caller's key still exists.
-    Check,
+    CheckOwnKey,
     /// It failed with this, and its key is being deleted.
-    Leave(Status),
+    Dequeue(Status),
 }
 
 /// A caller waiting in a queue.
-pub(super) struct Queue {
+pub(super) struct QueueWaiter {
     goal: Goal,
     name: Bytes,
     prefix: Bytes,
@@ -57,24 +60,24 @@ pub(super) struct Queue {
     step: Step,
 }
 
-impl Queue {
+impl QueueWaiter {
     pub(super) fn lock(request: LockRequest) -> Self {
-        Queue::new(Goal::Lock, request.name, request.lease)
+        QueueWaiter::new(Goal::Lock, request.name, request.lease)
     }
 
     pub(super) fn campaign(request: CampaignRequest) -> Self {
-        Queue::new(Goal::Leadership(request.value), request.name, request.lease)
+        QueueWaiter::new(Goal::Leadership(request.value), request.name, request.lease)
     }
 
     fn new(goal: Goal, name: Bytes, lease: i64) -> Self {
-        let prefix = requests::prefix(&name);
+        let prefix = requests::queue_prefix(&name);
         let (key, header) = (Bytes::new(), None);
-        Queue { goal, name, prefix, lease, key, rev: 0, header, index: 0, step: Step::Grant }
+        QueueWaiter { goal, name, prefix, lease, key, rev: 0, header, index: 0, step: Step::Grant }
     }
 
     /// Puts the caller's key, unless this lease already has one in the queue.
-    fn enter(&mut self) -> Vec<Next> {
-        self.key = requests::key(&self.prefix, self.lease);
+    fn enqueue(&mut self) -> Vec<RecipeAction> {
+        self.key = requests::queue_key(&self.prefix, self.lease);
         let get = requests::range_op(requests::get(&self.key));
         let value = match &self.goal {
             Goal::Lock => Bytes::new(),
@@ -88,11 +91,13 @@ impl Queue {
             success.push(owner.clone());
             failure.push(owner);
         }
-        self.step = Step::Enter;
-        vec![Next::Ask(Ask::Txn(requests::if_created_at(&self.key, 0, success, failure)))]
+        self.step = Step::Enqueue;
+        vec![RecipeAction::Request(RecipeRequest::Txn(requests::txn_if_created_at(
+            &self.key, 0, success, failure,
+        )))]
     }
 
-    fn entered(&mut self, txn: TxnResponse, index: u64) -> Vec<Next> {
+    fn on_enqueued(&mut self, txn: TxnResponse, index: u64) -> Vec<RecipeAction> {
         let mut found = txn.responses.into_iter().map(|op| match op.response {
             Some(Response::ResponseRange(range)) => range.kvs.into_iter().next(),
             _ => None,
@@ -106,44 +111,46 @@ impl Queue {
         self.index = index;
         match &self.goal {
             Goal::Lock => match found.next().flatten() {
-                Some(owner) if owner.create_revision != self.rev => self.look(),
-                _ => self.reached(),
+                Some(owner) if owner.create_revision != self.rev => self.read_predecessor(),
+                _ => self.on_acquired(),
             },
             Goal::Leadership(value) => match own {
                 Some(kv) if kv.value != *value => {
                     let put = requests::put_op(&self.key, value, self.lease);
-                    let txn = requests::if_created_at(&self.key, self.rev, vec![put], vec![]);
+                    let txn = requests::txn_if_created_at(&self.key, self.rev, vec![put], vec![]);
                     self.step = Step::Proclaim;
-                    vec![Next::Ask(Ask::Txn(txn))]
+                    vec![RecipeAction::Request(RecipeRequest::Txn(txn))]
                 }
-                _ => self.look(),
+                _ => self.read_predecessor(),
             },
         }
     }
 
-    fn look(&mut self) -> Vec<Next> {
-        self.step = Step::Look;
+    fn read_predecessor(&mut self) -> Vec<RecipeAction> {
+        self.step = Step::ReadPredecessor;
         let range = requests::last_created_before(&self.prefix, self.rev);
-        vec![Next::Ask(Ask::Range(range))]
+        vec![RecipeAction::Request(RecipeRequest::Range(range))]
     }
 
-    fn looked(&mut self, range: RangeResponse) -> Vec<Next> {
+    fn on_predecessor_read(&mut self, range: RangeResponse) -> Vec<RecipeAction> {
         if let Some(before) = range.kvs.first() {
             let revision = range.header.map_or(0, |header| header.revision);
-            self.step = Step::Wait;
-            return vec![Next::Watch(requests::watch(&before.key, revision))];
+            self.step = Step::WatchPredecessor;
+            return vec![RecipeAction::Watch(requests::watch(&before.key, revision))];
         }
         if matches!(self.goal, Goal::Lock) {
-            self.step = Step::Check;
-            return vec![Next::Ask(Ask::Range(requests::get(&self.key)))];
+            self.step = Step::CheckOwnKey;
+            return vec![RecipeAction::Request(RecipeRequest::Range(requests::get(&self.key)))];
         }
-        self.reached()
+        self.on_acquired()
     }
 
-    fn reached(&mut self) -> Vec<Next> {
+    fn on_acquired(&mut self) -> Vec<RecipeAction> {
         let header = self.header;
         match self.goal {
-            Goal::Lock => done(&LockResponse { header, key: self.key.clone() }, self.index),
+            Goal::Lock => {
+                end_with_response(&LockResponse { header, key: self.key.clone() }, self.index)
+            }
             Goal::Leadership(_) => {
                 let leader = LeaderKey {
                     name: self.name.clone(),
@@ -151,87 +158,91 @@ impl Queue {
                     rev: self.rev,
                     lease: self.lease,
                 };
-                done(&CampaignResponse { header, leader: Some(leader) }, self.index)
+                end_with_response(&CampaignResponse { header, leader: Some(leader) }, self.index)
             }
         }
     }
 
     /// Deletes the caller's key: unconditionally for a lock, and for a candidate only if its create
     /// revision is unchanged.
-    fn leave(&self) -> Ask {
+    fn dequeue_request(&self) -> RecipeRequest {
         match self.goal {
-            Goal::Lock => Ask::DeleteRange(requests::delete(&self.key)),
+            Goal::Lock => RecipeRequest::DeleteRange(requests::delete(&self.key)),
             Goal::Leadership(_) => {
                 let delete = vec![requests::delete_op(&self.key)];
-                Ask::Txn(requests::if_created_at(&self.key, self.rev, delete, vec![]))
+                RecipeRequest::Txn(requests::txn_if_created_at(&self.key, self.rev, delete, vec![]))
             }
         }
     }
 
     /// Handles a failure after the key was put.
-    fn fail(&mut self, status: Status) -> Vec<Next> {
-        let ask = self.leave();
+    fn fail(&mut self, status: Status) -> Vec<RecipeAction> {
+        let request = self.dequeue_request();
         match (&self.goal, &self.step) {
             (Goal::Lock, _) => {
-                self.step = Step::Leave(status);
-                vec![Next::RequestWithoutCredentials(ask)]
+                self.step = Step::Dequeue(status);
+                vec![RecipeAction::RequestWithoutCredentials(request)]
             }
             (Goal::Leadership(_), Step::Proclaim) => {
-                self.step = Step::Leave(status);
-                vec![Next::Ask(ask)]
+                self.step = Step::Dequeue(status);
+                vec![RecipeAction::Request(request)]
             }
-            (Goal::Leadership(_), _) => end(status),
+            (Goal::Leadership(_), _) => end_with_error(status),
         }
     }
 }
 
-impl Recipe for Queue {
-    fn start(&mut self) -> Vec<Next> {
+impl Recipe for QueueWaiter {
+    fn start(&mut self) -> Vec<RecipeAction> {
         if self.lease == 0 {
-            return vec![Next::Ask(Ask::Grant(requests::session()))];
+            return vec![RecipeAction::Request(RecipeRequest::Grant(requests::grant_session()))];
         }
-        self.enter()
+        self.enqueue()
     }
 
-    fn answered(&mut self, response: Bytes, index: u64) -> Vec<Next> {
+    fn on_response(&mut self, response: Bytes, index: u64) -> Vec<RecipeAction> {
         match &self.step {
             Step::Grant => {
-                self.lease = own::<LeaseGrantResponse>(response).id;
-                self.enter()
+                self.lease = decode_own_response::<LeaseGrantResponse>(response).id;
+                self.enqueue()
             }
-            Step::Enter => self.entered(own(response), index),
+            Step::Enqueue => self.on_enqueued(decode_own_response(response), index),
             Step::Proclaim => {
-                let txn: TxnResponse = own(response);
-                if txn.succeeded { self.look() } else { end(unknown("election: not leader")) }
+                let txn: TxnResponse = decode_own_response(response);
+                if txn.succeeded {
+                    self.read_predecessor()
+                } else {
+                    end_with_error(unknown_error("election: not leader"))
+                }
             }
-            Step::Look => self.looked(own(response)),
-            Step::Check => {
-                let range: RangeResponse = own(response);
+            Step::ReadPredecessor => self.on_predecessor_read(decode_own_response(response)),
+            Step::CheckOwnKey => {
+                let range: RangeResponse = decode_own_response(response);
                 if range.kvs.is_empty() {
-                    return end(unknown("mutex: session is expired"));
+                    return end_with_error(unknown_error("mutex: session is expired"));
                 }
                 self.header = range.header;
-                self.reached()
+                self.on_acquired()
             }
-            Step::Leave(status) => end(status.clone()),
-            Step::Wait => Vec::new(),
+            Step::Dequeue(status) => end_with_error(status.clone()),
+            Step::WatchPredecessor => Vec::new(),
         }
     }
 
-    fn failed(&mut self, status: Status) -> Vec<Next> {
+    fn on_error(&mut self, status: Status) -> Vec<RecipeAction> {
         match &self.step {
-            Step::Grant | Step::Enter | Step::Wait => end(status),
-            Step::Proclaim | Step::Look | Step::Check => self.fail(status),
-            Step::Leave(first) => end(first.clone()),
+            Step::Grant | Step::Enqueue | Step::WatchPredecessor => end_with_error(status),
+            Step::Proclaim | Step::ReadPredecessor | Step::CheckOwnKey => self.fail(status),
+            Step::Dequeue(first) => end_with_error(first.clone()),
         }
     }
 
-    fn watched(&mut self, response: WatchResponse) -> Vec<Next> {
-        if !matches!(self.step, Step::Wait) {
+    fn on_watch_response(&mut self, response: WatchResponse) -> Vec<RecipeAction> {
+        if !matches!(self.step, Step::WatchPredecessor) {
             return Vec::new();
         }
         if response.events.iter().any(|event| event.r#type() == EventType::Delete) {
-            return self.look();
+            return self.read_predecessor();
         }
         if response.canceled {
             return self.fail(super::observe::watch_error(&response));
@@ -239,11 +250,14 @@ impl Recipe for Queue {
         Vec::new()
     }
 
-    fn abandoned(&self) -> Option<Ask> {
+    fn cleanup_request(&self) -> Option<RecipeRequest> {
         match self.step {
             // A request under way may still put the key: then it stays until its lease ends.
-            Step::Grant | Step::Enter | Step::Proclaim => None,
-            Step::Look | Step::Wait | Step::Check | Step::Leave(_) => Some(self.leave()),
+            Step::Grant | Step::Enqueue | Step::Proclaim => None,
+            Step::ReadPredecessor
+            | Step::WatchPredecessor
+            | Step::CheckOwnKey
+            | Step::Dequeue(_) => Some(self.dequeue_request()),
         }
     }
 }

@@ -13,17 +13,17 @@ use proto::etcdserverpb::{
 const SESSION_TTL_S: i64 = 60;
 
 /// A lease for a session; the server picks its id.
-pub(super) fn session() -> LeaseGrantRequest {
+pub(super) fn grant_session() -> LeaseGrantRequest {
     LeaseGrantRequest { ttl: SESSION_TTL_S, id: 0 }
 }
 
 /// The key prefix of a queue.
-pub(super) fn prefix(name: &[u8]) -> Bytes {
+pub(super) fn queue_prefix(name: &[u8]) -> Bytes {
     [name, b"/"].concat().into()
 }
 
 /// A key in a queue: the prefix and the lease id in Go's `%x`, sign before digits.
-pub(super) fn key(prefix: &[u8], lease: i64) -> Bytes {
+pub(super) fn queue_key(prefix: &[u8], lease: i64) -> Bytes {
     let sign = if lease < 0 { "-" } else { "" };
     let hex = format!("{sign}{:x}", lease.unsigned_abs());
     [prefix, hex.as_bytes()].concat().into()
@@ -45,15 +45,15 @@ pub(super) fn get(key: &Bytes) -> RangeRequest {
 
 /// Reads the oldest key of a queue.
 pub(super) fn first_created(prefix: &Bytes) -> RangeRequest {
-    by_creation(prefix, SortOrder::Ascend)
+    range_by_creation(prefix, SortOrder::Ascend)
 }
 
 /// Reads the newest key of a queue that was created before `rev`.
 pub(super) fn last_created_before(prefix: &Bytes, rev: i64) -> RangeRequest {
-    RangeRequest { max_create_revision: rev - 1, ..by_creation(prefix, SortOrder::Descend) }
+    RangeRequest { max_create_revision: rev - 1, ..range_by_creation(prefix, SortOrder::Descend) }
 }
 
-fn by_creation(prefix: &Bytes, order: SortOrder) -> RangeRequest {
+fn range_by_creation(prefix: &Bytes, order: SortOrder) -> RangeRequest {
     RangeRequest {
         range_end: range_end(prefix),
         limit: 1,
@@ -78,7 +78,7 @@ pub(super) fn watch_queue(prefix: &Bytes, start_revision: i64) -> WatchCreateReq
 }
 
 /// A transaction that compares a key's create revision; 0 means that the key does not exist.
-pub(super) fn if_created_at(
+pub(super) fn txn_if_created_at(
     key: &Bytes,
     rev: i64,
     success: Vec<RequestOp>,
@@ -117,9 +117,9 @@ mod tests {
 
     #[test]
     fn keys_carry_the_lease_as_go_prints_it() {
-        let prefix = prefix(b"my/lock");
-        assert_eq!(key(&prefix, 0x0069_4d7f), "my/lock/694d7f");
-        assert_eq!(key(&prefix, -1), "my/lock/-1");
+        let prefix = queue_prefix(b"my/lock");
+        assert_eq!(queue_key(&prefix, 0x0069_4d7f), "my/lock/694d7f");
+        assert_eq!(queue_key(&prefix, -1), "my/lock/-1");
         assert_eq!(range_end(&prefix), "my/lock0");
     }
 }

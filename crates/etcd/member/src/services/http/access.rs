@@ -3,20 +3,20 @@
 
 use proto::http::header;
 
-use super::Ask;
-use super::records::{Failure, GUEST, ROOT, Role, User};
+use super::HttpCall;
+use super::records::{GUEST, ROOT, Role, User, V2AuthError};
 use crate::services::context::ServiceContext;
 use crate::state::PERMS;
 use v2store::Code;
 
 /// Whether the caller may manage the cluster.
-pub(super) fn has_root_access(ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> bool {
+pub(super) fn has_root_access(ctx: &mut ServiceContext<'_>, http_call: &HttpCall<'_>) -> bool {
     if !is_v2_auth_enabled(ctx) {
         return true;
     }
-    let user = match header(&ask.request.headers, "Authorization") {
-        None if ctx.flags.client_cert_auth => certified_user(ctx, ask),
-        _ => basic_user(ctx, ask),
+    let user = match header(&http_call.request.headers, "Authorization") {
+        None if ctx.flags.client_cert_auth => user_from_certificate(ctx, http_call),
+        _ => user_from_basic_auth(ctx, http_call),
     };
     user.is_some_and(|user| user.has_role(ROOT))
 }
@@ -25,18 +25,18 @@ pub(super) fn has_root_access(ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> bo
 /// checked as if it were for the key alone.
 pub(super) fn has_key_access(
     ctx: &mut ServiceContext<'_>,
-    ask: &Ask<'_>,
+    http_call: &HttpCall<'_>,
     key: &str,
     recursive: bool,
 ) -> bool {
     if !is_v2_auth_enabled(ctx) {
         return true;
     }
-    let write = !matches!(ask.request.method.as_str(), "GET" | "HEAD");
-    let named = header(&ask.request.headers, "Authorization").is_some_and(|a| !a.is_empty());
+    let write = !matches!(http_call.request.method.as_str(), "GET" | "HEAD");
+    let named = header(&http_call.request.headers, "Authorization").is_some_and(|a| !a.is_empty());
     let user = match named {
-        true => basic_user(ctx, ask),
-        false if ctx.flags.client_cert_auth => certified_user(ctx, ask),
+        true => user_from_basic_auth(ctx, http_call),
+        false if ctx.flags.client_cert_auth => user_from_certificate(ctx, http_call),
         false => None,
     };
     let Some(user) = user else {
@@ -49,8 +49,8 @@ pub(super) fn has_key_access(
         .any(|name| v2_role(ctx, name).is_ok_and(|role| role.has_access(key, recursive, write)))
 }
 
-fn basic_user(ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Option<User> {
-    let text = header(&ask.request.headers, "Authorization")?;
+fn user_from_basic_auth(ctx: &mut ServiceContext<'_>, http_call: &HttpCall<'_>) -> Option<User> {
+    let text = header(&http_call.request.headers, "Authorization")?;
     let (scheme, encoded) = text.split_once(' ')?;
     let decoded =
         golang::base64::decode_padded(encoded).filter(|_| scheme.eq_ignore_ascii_case("basic"))?;
@@ -60,8 +60,8 @@ fn basic_user(ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Option<User> {
     ::auth::verify(password, &user.password).then_some(user)
 }
 
-fn certified_user(ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Option<User> {
-    let name = ask.metadata.common_name.as_deref()?;
+fn user_from_certificate(ctx: &mut ServiceContext<'_>, http_call: &HttpCall<'_>) -> Option<User> {
+    let name = http_call.metadata.common_name.as_deref()?;
     v2_user(ctx, name).ok()
 }
 
@@ -71,21 +71,21 @@ pub(super) fn is_v2_auth_enabled(ctx: &mut ServiceContext<'_>) -> bool {
 
 /// In etcd a name with slashes can resolve to any record, including one that the caller wrote. Here
 /// such a user does not exist.
-pub(super) fn v2_user(ctx: &mut ServiceContext<'_>, name: &str) -> Result<User, Failure> {
-    if !is_name(name) {
-        return Err(Failure::Auth(404, format!("User {name} does not exist.")));
+pub(super) fn v2_user(ctx: &mut ServiceContext<'_>, name: &str) -> Result<User, V2AuthError> {
+    if !is_valid_name(name) {
+        return Err(V2AuthError::Auth(404, format!("User {name} does not exist.")));
     }
-    read_user(name, v2_resource(ctx, &format!("users/{name}")).map_err(Failure::V2))
+    parse_user(name, v2_resource(ctx, &format!("users/{name}")).map_err(V2AuthError::V2))
 }
 
-pub(super) fn v2_role(ctx: &mut ServiceContext<'_>, name: &str) -> Result<Role, Failure> {
+pub(super) fn v2_role(ctx: &mut ServiceContext<'_>, name: &str) -> Result<Role, V2AuthError> {
     if name == ROOT {
-        return Ok(Role::full(ROOT));
+        return Ok(Role::with_full_access(ROOT));
     }
-    if !is_name(name) {
-        return Err(Failure::Auth(404, format!("Role {name} does not exist.")));
+    if !is_valid_name(name) {
+        return Err(V2AuthError::Auth(404, format!("Role {name} does not exist.")));
     }
-    read_role(name, v2_resource(ctx, &format!("roles/{name}")).map_err(Failure::V2))
+    parse_role(name, v2_resource(ctx, &format!("roles/{name}")).map_err(V2AuthError::V2))
 }
 
 /// Reads a record locally; etcd counts it as a read of the store.
@@ -99,7 +99,7 @@ fn v2_resource(ctx: &mut ServiceContext<'_>, resource: &str) -> Result<String, v
 pub(super) fn v2_names(
     ctx: &mut ServiceContext<'_>,
     resources: &str,
-) -> Result<Vec<String>, Failure> {
+) -> Result<Vec<String>, V2AuthError> {
     let unix_ns = ctx.unix_ns();
     match ctx.state.get_v2(&format!("{PERMS}/{resources}"), false, unix_ns) {
         Ok(event) => {
@@ -107,31 +107,41 @@ pub(super) fn v2_names(
             Ok(names.map(str::to_owned).collect())
         }
         Err(error) if error.code == Code::KeyNotFound => Ok(Vec::new()),
-        Err(error) => Err(Failure::V2(error)),
+        Err(error) => Err(V2AuthError::V2(error)),
     }
 }
 
 /// Whether the name is a single path segment.
-fn is_name(name: &str) -> bool {
+fn is_valid_name(name: &str) -> bool {
     v2store::clean_path(name).strip_prefix('/') == Some(name) && !name.contains('/')
 }
 
 /// A user's record as it came from the store.
-pub(super) fn read_user(name: &str, found: Result<String, Failure>) -> Result<User, Failure> {
-    let json = found.map_err(|failure| absent(failure, &format!("User {name} does not exist.")))?;
-    User::read(json.as_bytes()).map(User::with_root_role).ok_or(Failure::Server)
+pub(super) fn parse_user(
+    name: &str,
+    found: Result<String, V2AuthError>,
+) -> Result<User, V2AuthError> {
+    let json =
+        found.map_err(|failure| map_not_found(failure, &format!("User {name} does not exist.")))?;
+    User::from_json(json.as_bytes()).map(User::with_root_role).ok_or(V2AuthError::Server)
 }
 
 /// A role's record as it came from the store.
-pub(super) fn read_role(name: &str, found: Result<String, Failure>) -> Result<Role, Failure> {
-    let json = found.map_err(|failure| absent(failure, &format!("Role {name} does not exist.")))?;
-    Role::read(json.as_bytes()).ok_or(Failure::Server)
+pub(super) fn parse_role(
+    name: &str,
+    found: Result<String, V2AuthError>,
+) -> Result<Role, V2AuthError> {
+    let json =
+        found.map_err(|failure| map_not_found(failure, &format!("Role {name} does not exist.")))?;
+    Role::from_json(json.as_bytes()).ok_or(V2AuthError::Server)
 }
 
 /// Converts a key-not-found error into a 404 with this text.
-pub(super) fn absent(failure: Failure, text: &str) -> Failure {
+pub(super) fn map_not_found(failure: V2AuthError, text: &str) -> V2AuthError {
     match failure {
-        Failure::V2(error) if error.code == Code::KeyNotFound => Failure::Auth(404, text.into()),
+        V2AuthError::V2(error) if error.code == Code::KeyNotFound => {
+            V2AuthError::Auth(404, text.into())
+        }
         failure => failure,
     }
 }

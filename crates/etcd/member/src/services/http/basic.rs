@@ -5,42 +5,46 @@ use proto::Profile;
 use proto::etcdserverpb::{AlarmType, RangeRequest, Request};
 
 use super::form::Form;
-use super::{Answer, Ask, Http, HttpResponse, Pending};
+use super::{HttpCall, HttpResponse, HttpService, ImmediateResponse, PendingCall};
 use crate::services::context::ServiceContext;
 use crate::services::proposals::{Recipient, Waiter};
-use crate::services::reads::What;
+use crate::services::reads::ReadOperation;
 use crate::{LogMessage, limits};
 
-impl Http {
+impl HttpService {
     /// Checks for alarms, then for a leader, then does a quorum read. The read uses v2 in 3.4, and
     /// in 3.5 if v2 is enabled.
-    pub(super) fn health(&mut self, ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Answer {
-        if ask.request.method != "GET" {
+    pub(super) fn handle_health(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        http_call: &HttpCall<'_>,
+    ) -> ImmediateResponse {
+        if http_call.request.method != "GET" {
             return Some(HttpResponse::method_not_allowed("GET"));
         }
-        let form = Form::parse(&ask.request, &ask.target).unwrap_or_default();
+        let form = Form::parse(&http_call.request, &http_call.target).unwrap_or_default();
         let alarms = [(AlarmType::Nospace, "NOSPACE"), (AlarmType::Corrupt, "CORRUPT")];
         for (alarm, name) in alarms {
-            if ctx.state.alarms().is_raised(alarm) && !form.has("exclude", name) {
-                let mut alarms = ctx.state.alarms().texts().into_iter();
+            if ctx.state.alarms().is_raised(alarm) && !form.has_value("exclude", name) {
+                let mut alarms = ctx.state.alarms().status_texts().into_iter();
                 let alarm = alarms.find(|text| text.contains(name)).unwrap_or_default();
                 ctx.out.log(LogMessage::HealthAlarm, &[&alarm]);
-                return Some(health_page(ctx, Some(format!("ALARM {name}"))));
+                return Some(health_response(ctx, Some(format!("ALARM {name}"))));
             }
         }
         // `serializable=true` (since 3.5.3) checks only this member's local store. kubeadm's older
         // probes use it.
         let is_local = form.get("serializable") == Some("true");
         if is_local && ctx.flags.profile >= Profile::V3_6 {
-            return Some(health_page(ctx, None));
+            return Some(health_response(ctx, None));
         }
         if ctx.raft.leader().is_none() {
             ctx.out.log(LogMessage::HealthNoLeader, &[]);
-            return Some(health_page(ctx, Some("RAFT NO LEADER".into())));
+            return Some(health_response(ctx, Some("RAFT NO LEADER".into())));
         }
         let deadline_us = ctx.now + limits::HEALTH_TIMEOUT_US;
-        self.pending.insert(ask.call, Pending::Health { deadline_us });
-        let to = Recipient::Http(ask.call);
+        self.pending.insert(http_call.call, PendingCall::Health { deadline_us });
+        let to = Recipient::Http(http_call.call);
         if ctx.flags.profile <= Profile::V3_4 || ctx.flags.enable_v2 {
             let request = Request { method: "QGET".into(), ..Request::default() };
             ctx.submit_v2(Waiter::Client(to), request);
@@ -48,13 +52,13 @@ impl Http {
         }
         let range = RangeRequest { keys_only: true, limit: 1, ..RangeRequest::default() };
         // The read has no credentials.
-        ctx.read_later(to, What::Range(range, AuthInfo::default()));
+        ctx.queue_linearizable_read(to, ReadOperation::Range(range, AuthInfo::default()));
         None
     }
 }
 
-pub(super) fn version(ctx: &ServiceContext<'_>, ask: &Ask<'_>) -> HttpResponse {
-    if ask.request.method != "GET" {
+pub(super) fn handle_version(ctx: &ServiceContext<'_>, http_call: &HttpCall<'_>) -> HttpResponse {
+    if http_call.request.method != "GET" {
         return HttpResponse::method_not_allowed("GET");
     }
     let (server, cluster) = (ctx.flags.version(), ctx.state.membership().cluster_version());
@@ -68,7 +72,10 @@ pub(super) fn version(ctx: &ServiceContext<'_>, ask: &Ask<'_>) -> HttpResponse {
 }
 
 /// Since 3.5 the response includes the reason.
-pub(super) fn health_page(ctx: &mut ServiceContext<'_>, reason: Option<String>) -> HttpResponse {
+pub(super) fn health_response(
+    ctx: &mut ServiceContext<'_>,
+    reason: Option<String>,
+) -> HttpResponse {
     let health = reason.is_none();
     if let Some((_, error)) = reason.as_ref().and_then(|reason| reason.split_once(" ERROR:")) {
         ctx.out.log(LogMessage::HealthReadFailed, &[&error]);

@@ -35,13 +35,13 @@ impl Form {
         let content_type = content_type.split(';').next().unwrap_or("").trim();
         let has_form = content_type.eq_ignore_ascii_case("application/x-www-form-urlencoded");
         if has_form && matches!(request.method.as_str(), "PUT" | "POST" | "PATCH") {
-            form.add(&String::from_utf8_lossy(&request.body))?;
+            form.add_query(&String::from_utf8_lossy(&request.body))?;
         }
-        form.add(&target.raw_query)?;
+        form.add_query(&target.raw_query)?;
         Ok(form)
     }
 
-    fn add(&mut self, query: &str) -> Result<(), String> {
+    fn add_query(&mut self, query: &str) -> Result<(), String> {
         for field in query.split('&').filter(|field| !field.is_empty()) {
             if field.contains(';') {
                 return Err("invalid semicolon separator in query".into());
@@ -59,7 +59,7 @@ impl Form {
     }
 
     /// Whether a field that can be there several times has this value.
-    pub(super) fn has(&self, name: &str, value: &str) -> bool {
+    pub(super) fn has_value(&self, name: &str, value: &str) -> bool {
         self.fields.iter().any(|(known, given)| known == name && given == value)
     }
 

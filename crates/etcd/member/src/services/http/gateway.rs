@@ -9,9 +9,9 @@ use proto::http::{Request, header};
 use proto::json::{self, BadValue};
 use proto::{Code, Metadata, Profile, Status, method};
 
-use super::{Http, HttpResponse, Pending};
+use super::{HttpResponse, HttpService, PendingCall};
 use crate::CallId;
-use crate::services::clients::Kind;
+use crate::services::clients::StreamKind;
 use crate::services::concurrency::GatewayOutput;
 use crate::services::context::ServiceContext;
 use crate::services::maintenance::snapshot;
@@ -76,7 +76,7 @@ const PATHS: [(&str, &str, Profile); 51] = [
 ];
 
 /// The path below this release's gateway prefix; `None` if the target is not for the gateway.
-fn below(profile: Profile, target: &str) -> Option<&str> {
+fn strip_gateway_prefix(profile: Profile, target: &str) -> Option<&str> {
     let path = target.split('?').next().unwrap_or(target);
     // Each release still serves the previous prefix.
     let roots: &[&str] = match profile {
@@ -98,7 +98,7 @@ fn expects_common_name(ctx: &ServiceContext<'_>, metadata: &Metadata) -> bool {
 }
 
 /// The gRPC call that a request translates to.
-struct Asked {
+struct GrpcCall {
     method: &'static str,
     request: Bytes,
     metadata: Metadata,
@@ -106,7 +106,7 @@ struct Asked {
 
 impl Services {
     /// Routes an HTTP request to the gateway or to the other handlers.
-    pub(in crate::services) fn http_call(
+    pub(in crate::services) fn handle_http_call(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
@@ -114,54 +114,65 @@ impl Services {
         bytes: Bytes,
     ) {
         let request = Request::decode(bytes.clone()).unwrap_or_default();
-        if let Err(page) = self.http.admit(ctx, call, metadata, &request) {
+        if let Err(page) = self.http.check_host_and_origin(ctx, call, metadata, &request) {
             return self.http.respond(ctx, call, page);
         }
         let is_for_clients =
             !metadata.at_metrics && metadata.connection.listener != proto::Listener::Peers;
-        let path = below(ctx.flags.profile, &request.target).filter(|_| is_for_clients);
+        let path =
+            strip_gateway_prefix(ctx.flags.profile, &request.target).filter(|_| is_for_clients);
         let path = path.filter(|_| ctx.flags.grpc_gateway);
         if path.is_some() && expects_common_name(ctx, metadata) {
             self.http.origins.insert(call, None);
             return self.http.respond(ctx, call, HttpResponse::error(400, COMMON_NAME_IGNORED));
         }
         let Some(path) = path.filter(|_| request.method != "OPTIONS") else {
-            return self.http.call(ctx, &self.watch, call, metadata, bytes);
+            return self.http.handle_call(ctx, &self.watch, call, metadata, bytes);
         };
-        match asked(ctx.flags.profile, path, &request, metadata) {
-            Ok(asked) => self.gateway(ctx, call, asked),
+        match to_grpc_call(ctx.flags.profile, path, &request, metadata) {
+            Ok(grpc_call) => self.handle_gateway_call(ctx, call, grpc_call),
             Err(page) => self.http.respond(ctx, call, page),
         }
     }
 
-    fn gateway(&mut self, ctx: &mut ServiceContext<'_>, call: CallId, asked: Asked) {
-        let Asked { method, request, metadata } = asked;
+    fn handle_gateway_call(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        call: CallId,
+        grpc_call: GrpcCall,
+    ) {
+        let GrpcCall { method, request, metadata } = grpc_call;
         let (_, output) = json::method(method).unwrap_or_default();
         if method == method::watch::WATCH {
-            return self.watch_in_json(ctx, call, metadata, request);
+            return self.start_gateway_watch(ctx, call, metadata, request);
         }
         if [method::maintenance::SNAPSHOT, method::election::OBSERVE].contains(&method) {
-            return self.stream_in_json(ctx, call, output, Asked { method, request, metadata });
+            return self.start_gateway_stream(
+                ctx,
+                call,
+                output,
+                GrpcCall { method, request, metadata },
+            );
         }
-        let wraps = method == method::lease::LEASE_KEEP_ALIVE;
-        self.http.pending.insert(call, Pending::Gateway { output, wraps });
+        let is_stream = method == method::lease::LEASE_KEEP_ALIVE;
+        self.http.pending.insert(call, PendingCall::Gateway { output, is_stream });
         let to = Recipient::Http(call);
-        let answer = match wraps {
-            true => Ok(Disposition::AskLeader(method, request)),
+        let answer = match is_stream {
+            true => Ok(Disposition::ForwardToLeader(method, request)),
             false => self.dispatch(ctx, Caller { to, metadata: &metadata }, method, request),
         };
-        self.deliver(ctx, to, answer);
+        self.handle_service_result(ctx, to, answer);
     }
 
     /// Starts a snapshot or an election's observer.
-    fn stream_in_json(
+    fn start_gateway_stream(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
         output: &'static str,
-        Asked { method, request, metadata }: Asked,
+        GrpcCall { method, request, metadata }: GrpcCall,
     ) {
-        self.http.pending.insert(call, Pending::GatewayStream { output, has_head: false });
+        self.http.pending.insert(call, PendingCall::GatewayStream { output, has_head: false });
         let is_snapshot = method == method::maintenance::SNAPSHOT;
         let admitted = match ctx.clients.streams.is_http(call) {
             true => admit_stream(ctx, is_snapshot, &metadata),
@@ -175,18 +186,18 @@ impl Services {
                 admitted.and_then(|()| ctx.check_root(&metadata)).and_then(|()| snapshot(ctx));
             let sent = pieces.map(|pieces| {
                 for piece in pieces {
-                    self.http.gateway_message(ctx, call, &piece);
+                    self.http.send_gateway_message(ctx, call, &piece);
                 }
                 Bytes::new()
             });
-            return self.http.gateway_end(ctx, call, sent);
+            return self.http.end_gateway_call(ctx, call, sent);
         }
         let to = Recipient::Http(call);
         let started = admitted.and_then(|()| {
             self.recipes.observe(ctx, &mut self.watch, Caller { to, metadata: &metadata }, request)
         });
         if let Err(status) = started {
-            self.http.gateway_end(ctx, call, Err(status));
+            self.http.end_gateway_call(ctx, call, Err(status));
         }
     }
 
@@ -194,14 +205,16 @@ impl Services {
     pub(in crate::services) fn send_recipe_outputs(&mut self, ctx: &mut ServiceContext<'_>) {
         for (call, output) in self.recipes.take_gateway_outputs() {
             match output {
-                GatewayOutput::Message(message) => self.http.gateway_message(ctx, call, &message),
-                GatewayOutput::End(result) => self.http.gateway_end(ctx, call, result),
+                GatewayOutput::Message(message) => {
+                    self.http.send_gateway_message(ctx, call, &message)
+                }
+                GatewayOutput::End(result) => self.http.end_gateway_call(ctx, call, result),
             }
         }
     }
 
     /// Sends the response head now, then one line per watch response.
-    fn watch_in_json(
+    fn start_gateway_watch(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
@@ -213,38 +226,45 @@ impl Services {
                 Code::Unimplemented,
                 "a watch whose answer is wanted whole: not in this lab",
             );
-            let page = refusal(ctx.flags.profile, &status);
+            let page = error_response(ctx.flags.profile, &status);
             return self.http.respond(ctx, call, page);
         }
-        let head = HttpResponse::json(200, "").chunked().of_grpc();
-        ctx.out.message(call, head.finish(self.http.origin(call)).encode_to_vec().into());
+        let head = HttpResponse::json(200, "").chunked().with_grpc_headers();
+        ctx.out.send_stream_message(
+            call,
+            head.finish(self.http.allowed_origin(call)).encode_to_vec().into(),
+        );
         self.watch.open(ctx, call);
-        ctx.clients.streams.insert(call, metadata, Kind::Watch);
-        self.http.in_json.insert(call);
-        if let Err(status) = self.watch.message(ctx, call, request) {
+        ctx.clients.streams.insert(call, metadata, StreamKind::Watch);
+        self.http.gateway_watches.insert(call);
+        if let Err(status) = self.watch.handle_request(ctx, call, request) {
             self.close_stream(ctx, call);
             ctx.reply(call, Err(status));
         }
     }
 }
 
-impl Http {
+impl HttpService {
     /// Sends a stream's message. The response head waits for the first one, because an error
     /// before it sets the HTTP status.
-    fn gateway_message(&mut self, ctx: &mut ServiceContext<'_>, call: CallId, message: &[u8]) {
-        let Some(Pending::GatewayStream { output, has_head }) = self.pending.get_mut(&call) else {
+    fn send_gateway_message(&mut self, ctx: &mut ServiceContext<'_>, call: CallId, message: &[u8]) {
+        let Some(PendingCall::GatewayStream { output, has_head }) = self.pending.get_mut(&call)
+        else {
             return;
         };
         let line = result_line(output, message);
         if !std::mem::replace(has_head, true) {
-            let head = HttpResponse::json(200, "").chunked().of_grpc();
-            ctx.out.message(call, head.finish(self.origin(call)).encode_to_vec().into());
+            let head = HttpResponse::json(200, "").chunked().with_grpc_headers();
+            ctx.out.send_stream_message(
+                call,
+                head.finish(self.allowed_origin(call)).encode_to_vec().into(),
+            );
         }
-        ctx.out.message(call, line);
+        ctx.out.send_stream_message(call, line);
     }
 
     /// Ends a stream, or answers a call with a response that already has its header.
-    fn gateway_end(
+    fn end_gateway_call(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
@@ -252,21 +272,25 @@ impl Http {
     ) {
         let profile = ctx.flags.profile;
         let page = match (self.pending.get(&call), result) {
-            (Some(Pending::Gateway { output, .. }), result) => {
-                answered(profile, output, false, result)
+            (Some(PendingCall::Gateway { output, .. }), result) => {
+                to_http_response(profile, output, false, result)
             }
-            (Some(Pending::GatewayStream { has_head: true, .. }), result) => {
+            (Some(PendingCall::GatewayStream { has_head: true, .. }), result) => {
                 if let Err(status) = result {
-                    ctx.out.message(call, stream_error(profile, &status).body.into());
+                    ctx.out.send_stream_message(call, stream_error(profile, &status).body.into());
                 }
                 return self.end_stream(ctx, call);
             }
-            (Some(Pending::GatewayStream { .. }), Err(status)) => stream_error(profile, &status),
+            (Some(PendingCall::GatewayStream { .. }), Err(status)) => {
+                stream_error(profile, &status)
+            }
             // grpc-gateway 2 sets the content type with the first message.
-            (Some(Pending::GatewayStream { .. }), Ok(_)) if profile >= Profile::V3_6 => {
+            (Some(PendingCall::GatewayStream { .. }), Ok(_)) if profile >= Profile::V3_6 => {
                 HttpResponse { status: 200, ..HttpResponse::default() }.chunked()
             }
-            (Some(Pending::GatewayStream { .. }), Ok(_)) => HttpResponse::json(200, "").chunked(),
+            (Some(PendingCall::GatewayStream { .. }), Ok(_)) => {
+                HttpResponse::json(200, "").chunked()
+            }
             _ => return,
         };
         self.respond(ctx, call, page);
@@ -274,7 +298,7 @@ impl Http {
 }
 
 /// Encodes a watch response as a JSON line.
-pub(super) fn watched(message: &[u8]) -> Bytes {
+pub(super) fn watch_response_line(message: &[u8]) -> Bytes {
     result_line("etcdserverpb.WatchResponse", message)
 }
 
@@ -285,7 +309,7 @@ fn result_line(output: &str, message: &[u8]) -> Bytes {
 
 /// The status that ends a stream, in the format of the release's grpc-gateway.
 fn stream_error(profile: Profile, status: &Status) -> HttpResponse {
-    let HttpResponse { status: http, body, .. } = refusal(profile, status);
+    let HttpResponse { status: http, body, .. } = error_response(profile, status);
     let error = match profile >= Profile::V3_6 {
         true => body,
         false => format!(
@@ -298,7 +322,7 @@ fn stream_error(profile: Profile, status: &Status) -> HttpResponse {
     HttpResponse::json(http, format!("{{\"error\":{error}}}\n")).chunked()
 }
 
-/// Go's `http.StatusText` for the statuses of [`refusal`].
+/// Go's `http.StatusText` for the statuses of [`error_response`].
 fn status_text(http: u32) -> &'static str {
     match http {
         400 => "Bad Request",
@@ -317,42 +341,42 @@ fn status_text(http: u32) -> &'static str {
 }
 
 /// Converts a gRPC result to an HTTP response.
-pub(super) fn answered(
+pub(super) fn to_http_response(
     profile: Profile,
     output: &str,
     wraps: bool,
     result: Result<Bytes, Status>,
 ) -> HttpResponse {
     match result.map(|bytes| json::from_bytes(output, &bytes)) {
-        Ok(Some(json)) if wraps => {
-            HttpResponse::json(200, format!("{{\"result\":{json}}}\n")).chunked().of_grpc()
-        }
-        Ok(json) => HttpResponse::json(200, json.unwrap_or_default()).of_grpc(),
-        Err(status) => refusal(profile, &status),
+        Ok(Some(json)) if wraps => HttpResponse::json(200, format!("{{\"result\":{json}}}\n"))
+            .chunked()
+            .with_grpc_headers(),
+        Ok(json) => HttpResponse::json(200, json.unwrap_or_default()).with_grpc_headers(),
+        Err(status) => error_response(profile, &status),
     }
 }
 
 impl HttpResponse {
     fn chunked(self) -> HttpResponse {
-        self.with("Transfer-Encoding", "chunked")
+        self.with_header("Transfer-Encoding", "chunked")
     }
 
-    fn of_grpc(self) -> HttpResponse {
-        self.with("Grpc-Metadata-Content-Type", "application/grpc")
+    fn with_grpc_headers(self) -> HttpResponse {
+        self.with_header("Grpc-Metadata-Content-Type", "application/grpc")
     }
 }
 
-fn asked(
+fn to_grpc_call(
     profile: Profile,
     path: &str,
     request: &Request,
     metadata: &Metadata,
-) -> Result<Asked, HttpResponse> {
+) -> Result<GrpcCall, HttpResponse> {
     let is_known = |(known, _, since): &&(&str, &str, Profile)| *known == path && profile >= *since;
     let Some((_, method, _)) = PATHS.iter().find(is_known) else {
         return Err(match profile {
             Profile::V3_6 | Profile::V3_7 => {
-                refusal(profile, &Status::new(Code::NotFound, "Not Found"))
+                error_response(profile, &Status::new(Code::NotFound, "Not Found"))
             }
             _ => HttpResponse::error(404, "Not Found"),
         });
@@ -360,32 +384,32 @@ fn asked(
     if request.method != "POST" {
         return Err(match profile {
             Profile::V3_6 | Profile::V3_7 => {
-                refusal(profile, &Status::new(Code::Unimplemented, "Method Not Allowed"))
+                error_response(profile, &Status::new(Code::Unimplemented, "Method Not Allowed"))
             }
             _ => HttpResponse::error(405, "Method Not Allowed"),
         });
     }
-    let invalid = |text: String| refusal(profile, &Status::new(Code::InvalidArgument, text));
+    let invalid = |text: String| error_response(profile, &Status::new(Code::InvalidArgument, text));
     let text = String::from_utf8_lossy(&request.body).into_owned();
     let json = match text.trim() {
         "" => serde_json::Value::Null,
-        text => serde_json::from_str(text).map_err(|error| invalid(syntax(text, &error)))?,
+        text => serde_json::from_str(text).map_err(|error| invalid(syntax_error(text, &error)))?,
     };
     let (input, _) = json::method(method).unwrap_or_default();
     // Since 3.6 an unknown enum name is ignored.
     let strict = profile < Profile::V3_6;
-    let message =
-        json::to_bytes(input, &json, strict).map_err(|bad| invalid(wrong(profile, &text, &bad)))?;
+    let message = json::to_bytes(input, &json, strict)
+        .map_err(|bad| invalid(bad_value_error(profile, &text, &bad)))?;
     // The token of `authenticate`.
     let token = header(&request.headers, "Authorization")
         .or(header(&request.headers, "Grpc-Metadata-Token"));
     let metadata =
         Metadata { token: token.map(String::from), common_name: None, ..metadata.clone() };
-    Ok(Asked { method, request: message.into(), metadata })
+    Ok(GrpcCall { method, request: message.into(), metadata })
 }
 
 /// A status in JSON, with the fields and the order of its release.
-fn refusal(profile: Profile, status: &Status) -> HttpResponse {
+fn error_response(profile: Profile, status: &Status) -> HttpResponse {
     let http = match status.code {
         Code::Canceled => 408,
         Code::Unknown | Code::Internal | Code::DataLoss => 500,
@@ -411,7 +435,7 @@ fn refusal(profile: Profile, status: &Status) -> HttpResponse {
 }
 
 /// The error for an invalid field value: jsonpb's message, or protojson's since 3.6.
-fn wrong(profile: Profile, text: &str, bad: &BadValue) -> String {
+fn bad_value_error(profile: Profile, text: &str, bad: &BadValue) -> String {
     if profile < Profile::V3_6 {
         return match (bad.of, profile) {
             _ if bad.is_base64 => "illegal base64 data at input byte 0".into(),
@@ -429,7 +453,7 @@ fn wrong(profile: Profile, text: &str, bad: &BadValue) -> String {
                 format!("invalid character '{c}' looking for beginning of value")
             }
             (None, _) => {
-                let what = match bad.value.as_bytes().first() {
+                let json_type = match bad.value.as_bytes().first() {
                     Some(b'"') => "string".into(),
                     Some(b'{') => "object".into(),
                     Some(b'[') => "array".into(),
@@ -438,7 +462,7 @@ fn wrong(profile: Profile, text: &str, bad: &BadValue) -> String {
                     _ => "number".into(),
                 };
                 let kind = if bad.kind == "bytes" { "[]uint8" } else { bad.kind };
-                format!("json: cannot unmarshal {what} into Go value of type {kind}")
+                format!("json: cannot unmarshal {json_type} into Go value of type {kind}")
             }
         };
     }
@@ -452,7 +476,7 @@ fn wrong(profile: Profile, text: &str, bad: &BadValue) -> String {
 }
 
 /// Go's error message for invalid JSON.
-fn syntax(text: &str, error: &serde_json::Error) -> String {
+fn syntax_error(text: &str, error: &serde_json::Error) -> String {
     for literal in ["null", "true", "false"] {
         let same = text.bytes().zip(literal.bytes()).take_while(|(a, b)| a == b).count();
         if same > 0 && same < literal.len() {

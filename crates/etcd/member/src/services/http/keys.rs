@@ -7,139 +7,148 @@ use v2store::{Code, Error, Event, KEYS_PREFIX};
 
 use super::access::has_key_access;
 use super::form::Form;
-use super::{Answer, Ask, Http, HttpResponse, Pending, cluster_id_text};
+use super::{HttpCall, HttpResponse, HttpService, ImmediateResponse, PendingCall, cluster_id_text};
 use crate::CallId;
 use crate::services::context::ServiceContext;
 use crate::services::proposals::{Recipient, Waiter};
-use crate::state::Applied;
+use crate::state::V2Result;
 
 const PREFIX: &str = "/v2/keys";
 
 /// A v2 watch that is waiting for an event.
-pub(super) struct Watching {
+pub(super) struct PendingWatch {
     pub(super) call: CallId,
     /// The response head of a unary call; a stream has already received it.
     head: Option<HttpResponse>,
 }
 
-impl Http {
-    pub(super) fn keys(&mut self, ctx: &mut ServiceContext<'_>, ask: Ask<'_>) -> Answer {
-        let method = ask.request.method.as_str();
+impl HttpService {
+    pub(super) fn handle_keys(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        http_call: HttpCall<'_>,
+    ) -> ImmediateResponse {
+        let method = http_call.request.method.as_str();
         if !matches!(method, "HEAD" | "GET" | "PUT" | "POST" | "DELETE") {
             return Some(HttpResponse::method_not_allowed("HEAD,GET,PUT,POST,DELETE"));
         }
-        let parsed = Form::parse(&ask.request, &ask.target)
+        let parsed = Form::parse(&http_call.request, &http_call.target)
             .map_err(|text| Error::new(Code::InvalidForm, text, 0))
-            .and_then(|form| parse(&ask, &form, ctx.unix_ns()));
+            .and_then(|form| parse_key_request(&http_call, &form, ctx.unix_ns()));
         let (request, no_value) = match parsed {
             Ok(parsed) => parsed,
             Err(error) => return Some(key_error(ctx, error)),
         };
-        if !has_key_access(ctx, &ask, &ask.target.path[PREFIX.len()..], request.recursive) {
+        if !has_key_access(
+            ctx,
+            &http_call,
+            &http_call.target.path[PREFIX.len()..],
+            request.recursive,
+        ) {
             let cause = "Insufficient credentials";
             return Some(key_error(ctx, Error::new(Code::Unauthorized, cause, 0)));
         }
         match request.method.as_str() {
-            "GET" if request.wait => self.key_watch(ctx, ask.call, &request),
+            "GET" if request.wait => self.start_key_watch(ctx, http_call.call, &request),
             "GET" | "HEAD" => {
                 let unix_ns = ctx.unix_ns();
                 let found = ctx.state.get_v2(&request.path, request.recursive, unix_ns);
                 Some(match found {
-                    Ok(event) => key_page(ctx, &event, no_value),
-                    Err(error) => key_error(ctx, trimmed(error)),
+                    Ok(event) => key_response(ctx, &event, no_value),
+                    Err(error) => key_error(ctx, trim_error_prefix(error)),
                 })
             }
             _ => {
                 if request.encoded_len() > ctx.flags.max_request_bytes as usize {
                     // etcd sets no bound here, and would take ten megabytes.
-                    return Some(key_failed(ctx, &error::request_too_large()));
+                    return Some(key_failure_response(ctx, &error::request_too_large()));
                 }
-                self.pending.insert(ask.call, Pending::Key { no_value });
-                ctx.submit_v2(Waiter::Client(Recipient::Http(ask.call)), request);
+                self.pending.insert(http_call.call, PendingCall::Key { no_value });
+                ctx.submit_v2(Waiter::Client(Recipient::Http(http_call.call)), request);
                 None
             }
         }
     }
 
     /// Starts a watch. A stream gets the response head now, a unary call with the first event.
-    fn key_watch(
+    fn start_key_watch(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
         request: &Request,
-    ) -> Answer {
+    ) -> ImmediateResponse {
         let (path, recursive) = (&request.path, request.recursive);
         let watch = ctx.state.watch_v2(path, recursive, request.stream, request.since);
         let watch = match watch {
             Ok(watch) => watch,
-            Err(error) => return Some(key_error(ctx, trimmed(error))),
+            Err(error) => return Some(key_error(ctx, trim_error_prefix(error))),
         };
-        let mut head = key_head(ctx, 200, watch.start_index);
+        let mut head = key_response_head(ctx, 200, watch.start_index);
         let is_stream = ctx.clients.streams.is_http(call);
         if is_stream {
-            let message = head.clone().finish(self.origin(call)).encode_to_vec().into();
-            ctx.out.message(call, message);
+            let message = head.clone().finish(self.allowed_origin(call)).encode_to_vec().into();
+            ctx.out.send_stream_message(call, message);
         }
         if let Some(event) = watch.event {
             if !is_stream {
-                head.body = line(&event);
+                head.body = event_line(&event);
                 return Some(head);
             }
-            ctx.out.message(call, line(&event).into());
+            ctx.out.send_stream_message(call, event_line(&event).into());
             if !request.stream {
                 self.end_stream(ctx, call);
             }
         }
         if let Some(watcher) = watch.watcher {
             let head = (!is_stream).then_some(head);
-            self.watching.insert(watcher, Watching { call, head });
+            self.watches.insert(watcher, PendingWatch { call, head });
         }
         None
     }
 
     /// Sends the events that were just applied to their watchers.
     pub(in crate::services) fn notify_watchers(&mut self, ctx: &mut ServiceContext<'_>) {
-        for notice in ctx.state.take_v2_notices() {
-            let Some(watching) = self.watching.get_mut(&notice.watcher) else { continue };
+        for notice in ctx.state.take_v2_notifications() {
+            let Some(watching) = self.watches.get_mut(&notice.watcher) else { continue };
             let call = watching.call;
-            let body = line(&notice.event);
+            let body = event_line(&notice.event);
             if let Some(mut head) = watching.head.take() {
                 // A unary call gets only the first event, even if it requested a stream.
-                self.watching.remove(&notice.watcher);
+                self.watches.remove(&notice.watcher);
                 ctx.state.unwatch_v2(notice.watcher);
                 head.body = body;
                 self.respond(ctx, call, head);
                 continue;
             }
-            ctx.out.message(call, body.into());
+            ctx.out.send_stream_message(call, body.into());
             if notice.last {
-                self.watching.remove(&notice.watcher);
+                self.watches.remove(&notice.watcher);
                 self.end_stream(ctx, call);
             }
         }
     }
 
     /// Responds to an applied write or quorum read.
-    pub(super) fn key_applied(
+    pub(super) fn on_key_applied(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
         index: u64,
         no_value: bool,
-        applied: Applied,
+        applied: V2Result,
     ) {
         let (page, index) = match applied {
-            Ok(Some(event)) => (key_page(ctx, &event, no_value), index),
+            Ok(Some(event)) => (key_response(ctx, &event, no_value), index),
             Ok(None) => {
                 let text = "received response with no Event/Watcher!";
                 (key_error(ctx, Error::new(Code::RaftInternal, text, 0)), 0)
             }
-            Err(error) => (key_error(ctx, trimmed(error)), 0),
+            Err(error) => (key_error(ctx, trim_error_prefix(error)), 0),
         };
         if ctx.clients.streams.is_http(call) {
             return self.respond(ctx, call, page);
         }
-        let result = Ok(page.finish(self.origin(call)).encode_to_vec().into());
+        let result = Ok(page.finish(self.allowed_origin(call)).encode_to_vec().into());
         self.origins.remove(&call);
         ctx.out.reply(call, result, index);
     }
@@ -147,7 +156,7 @@ impl Http {
 
 /// The outcome is unknown: error code 300 with etcd's text. An unsent request reports "context
 /// deadline exceeded" in v3, but a plain timeout in v2.
-pub(super) fn key_failed(ctx: &ServiceContext<'_>, status: &Status) -> HttpResponse {
+pub(super) fn key_failure_response(ctx: &ServiceContext<'_>, status: &Status) -> HttpResponse {
     let text = match status.message.as_str() {
         "context deadline exceeded" => error::timeout().message,
         text => text.to_owned(),
@@ -155,45 +164,50 @@ pub(super) fn key_failed(ctx: &ServiceContext<'_>, status: &Status) -> HttpRespo
     key_error(ctx, Error::new(Code::RaftInternal, text, 0))
 }
 
-fn key_page(ctx: &ServiceContext<'_>, event: &Event, no_value: bool) -> HttpResponse {
-    let mut page = key_head(ctx, if event.is_created() { 201 } else { 200 }, event.etcd_index);
+fn key_response(ctx: &ServiceContext<'_>, event: &Event, no_value: bool) -> HttpResponse {
+    let mut page =
+        key_response_head(ctx, if event.is_created() { 201 } else { 200 }, event.etcd_index);
     let action = event.action.name();
     page.body = match action {
         "set" | "compareAndSwap" | "create" | "update" if no_value => {
             format!("{{\"action\":\"{action}\"}}\n")
         }
-        _ => line(event),
+        _ => event_line(event),
     };
     page
 }
 
-fn key_head(ctx: &ServiceContext<'_>, status: u32, index: u64) -> HttpResponse {
+fn key_response_head(ctx: &ServiceContext<'_>, status: u32, index: u64) -> HttpResponse {
     HttpResponse::json(status, "")
-        .with("X-Etcd-Cluster-Id", cluster_id_text(ctx))
-        .with("X-Etcd-Index", index.to_string())
-        .with("X-Raft-Index", ctx.raft.commit().to_string())
-        .with("X-Raft-Term", ctx.raft.term().to_string())
+        .with_header("X-Etcd-Cluster-Id", cluster_id_text(ctx))
+        .with_header("X-Etcd-Index", index.to_string())
+        .with_header("X-Raft-Index", ctx.raft.commit_index().to_string())
+        .with_header("X-Raft-Term", ctx.raft.term().to_string())
 }
 
 fn key_error(ctx: &ServiceContext<'_>, error: Error) -> HttpResponse {
-    HttpResponse::v2_error(&error).with("X-Etcd-Cluster-Id", cluster_id_text(ctx))
+    HttpResponse::v2_error(&error).with_header("X-Etcd-Cluster-Id", cluster_id_text(ctx))
 }
 
-fn line(event: &Event) -> String {
+fn event_line(event: &Event) -> String {
     let mut line = event.to_json(KEYS_PREFIX);
     line.push('\n');
     line
 }
 
 /// Strips the internal key prefix, which clients never see.
-fn trimmed(error: Error) -> Error {
+fn trim_error_prefix(error: Error) -> Error {
     let cause = error.cause.strip_prefix(KEYS_PREFIX).unwrap_or(&error.cause).to_owned();
     Error { cause, ..error }
 }
 
 /// `parseKeyRequest`: the request, and whether the answer is to be without nodes. The order of the
 /// checks is etcd's.
-fn parse(ask: &Ask<'_>, form: &Form, unix_ns: i64) -> Result<(Request, bool), Error> {
+fn parse_key_request(
+    http_call: &HttpCall<'_>,
+    form: &Form,
+    unix_ns: i64,
+) -> Result<(Request, bool), Error> {
     let refuse = |code: Code, cause: &str| Error::new(code, cause, 0);
     let number = |name: &str, code: Code| {
         form.number(name).ok_or_else(|| refuse(code, &format!("invalid value for {name:?}")))
@@ -214,7 +228,7 @@ fn parse(ask: &Ask<'_>, form: &Form, unix_ns: i64) -> Result<(Request, bool), Er
         (number("prevIndex", Code::IndexNan)?, number("waitIndex", Code::IndexNan)?);
     let (recursive, sorted, wait) = (flag("recursive")?, flag("sorted")?, flag("wait")?);
     let (dir, quorum, stream) = (flag("dir")?, flag("quorum")?, flag("stream")?);
-    let method = ask.request.method.as_str();
+    let method = http_call.request.method.as_str();
     if wait && method != "GET" {
         let cause = "\"wait\" can only be used with GET requests";
         return Err(refuse(Code::InvalidField, cause));
@@ -239,7 +253,10 @@ fn parse(ask: &Ask<'_>, form: &Form, unix_ns: i64) -> Result<(Request, bool), Er
     }
     let request = Request {
         method: if method == "GET" && quorum { "QGET" } else { method }.into(),
-        path: v2store::clean_path(&format!("{KEYS_PREFIX}/{}", &ask.target.path[PREFIX.len()..])),
+        path: v2store::clean_path(&format!(
+            "{KEYS_PREFIX}/{}",
+            &http_call.target.path[PREFIX.len()..]
+        )),
         val: form.get("value").unwrap_or("").into(),
         dir,
         prev_value: prev_value.unwrap_or("").into(),

@@ -9,7 +9,7 @@ use proto::{Metadata, Status, error, http, method};
 use serde_json::Value;
 
 use super::access::has_root_access;
-use super::{Answer, Ask, Http, HttpResponse, Pending, cluster_id_text};
+use super::{HttpCall, HttpResponse, HttpService, ImmediateResponse, PendingCall, cluster_id_text};
 use crate::MemberInfo;
 use crate::body::Body;
 use crate::order;
@@ -20,85 +20,101 @@ use crate::state::json_strings;
 
 const PREFIX: &str = "/v2/members";
 
-impl Http {
-    pub(super) fn members(&mut self, ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Answer {
-        let method = ask.request.method.as_str();
+impl HttpService {
+    pub(super) fn handle_members(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        http_call: &HttpCall<'_>,
+    ) -> ImmediateResponse {
+        let method = http_call.request.method.as_str();
         if !matches!(method, "GET" | "POST" | "DELETE" | "PUT") {
             return Some(HttpResponse::method_not_allowed("GET,POST,DELETE,PUT"));
         }
-        if method != "GET" && !has_root_access(ctx, ask) {
+        if method != "GET" && !has_root_access(ctx, http_call) {
             return Some(HttpResponse::insufficient_credentials());
         }
         let answer = match method {
-            "GET" => Ok(members_page(ctx, rest(ask))),
-            "POST" => self.add_member(ctx, ask),
-            "DELETE" => self.remove_member(ctx, ask),
-            _ => self.update_member(ctx, ask),
+            "GET" => Ok(members_response(ctx, path_suffix(http_call))),
+            "POST" => self.add_member(ctx, http_call),
+            "DELETE" => self.remove_member(ctx, http_call),
+            _ => self.update_member(ctx, http_call),
         };
         match answer {
             Ok(answer) => answer,
             Err(page) => Some(page),
         }
-        .map(|page| page.with("X-Etcd-Cluster-Id", cluster_id_text(ctx)))
+        .map(|page| page.with_header("X-Etcd-Cluster-Id", cluster_id_text(ctx)))
     }
 
     fn add_member(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        ask: &Ask<'_>,
-    ) -> Result<Answer, HttpResponse> {
-        let peer_ur_ls = peer_urls(ask)?;
+        http_call: &HttpCall<'_>,
+    ) -> Result<ImmediateResponse, HttpResponse> {
+        let peer_ur_ls = parse_peer_urls(http_call)?;
         let request = MemberAddRequest { peer_ur_ls, is_learner: false };
         let deadline_us = ctx.now + ctx.flags.request_timeout_us();
-        let pending = Pending::MemberAdd { deadline_us };
-        Ok(self.change_membership(ctx, ask, pending, method::cluster::MEMBER_ADD, &request))
+        let pending = PendingCall::MemberAdd { deadline_us };
+        Ok(self.change_membership(ctx, http_call, pending, method::cluster::MEMBER_ADD, &request))
     }
 
     fn remove_member(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        ask: &Ask<'_>,
-    ) -> Result<Answer, HttpResponse> {
-        let id = member_id(ask)?;
+        http_call: &HttpCall<'_>,
+    ) -> Result<ImmediateResponse, HttpResponse> {
+        let id = parse_member_id(http_call)?;
         let deadline_us = ctx.now + ctx.flags.request_timeout_us();
-        let pending = Pending::MemberRemove { id, deadline_us };
+        let pending = PendingCall::MemberRemove { id, deadline_us };
         let request = MemberRemoveRequest { id };
-        Ok(self.change_membership(ctx, ask, pending, method::cluster::MEMBER_REMOVE, &request))
+        Ok(self.change_membership(
+            ctx,
+            http_call,
+            pending,
+            method::cluster::MEMBER_REMOVE,
+            &request,
+        ))
     }
 
     fn update_member(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        ask: &Ask<'_>,
-    ) -> Result<Answer, HttpResponse> {
-        let (id, peer_ur_ls) = (member_id(ask)?, peer_urls(ask)?);
+        http_call: &HttpCall<'_>,
+    ) -> Result<ImmediateResponse, HttpResponse> {
+        let (id, peer_ur_ls) = (parse_member_id(http_call)?, parse_peer_urls(http_call)?);
         let deadline_us = ctx.now + ctx.flags.request_timeout_us();
-        let pending = Pending::MemberUpdate { id, deadline_us };
+        let pending = PendingCall::MemberUpdate { id, deadline_us };
         let request = MemberUpdateRequest { id, peer_ur_ls };
-        Ok(self.change_membership(ctx, ask, pending, method::cluster::MEMBER_UPDATE, &request))
+        Ok(self.change_membership(
+            ctx,
+            http_call,
+            pending,
+            method::cluster::MEMBER_UPDATE,
+            &request,
+        ))
     }
 
     fn change_membership(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        ask: &Ask<'_>,
-        pending: Pending,
+        http_call: &HttpCall<'_>,
+        pending: PendingCall,
         method: &str,
         request: &impl prost::Message,
-    ) -> Answer {
-        self.pending.insert(ask.call, pending);
+    ) -> ImmediateResponse {
+        self.pending.insert(http_call.call, pending);
         // This API passes no v3 credentials, so every change is denied while v3 auth is enabled.
-        let caller = Caller { to: Recipient::Http(ask.call), metadata: &Metadata::default() };
+        let caller = Caller { to: Recipient::Http(http_call.call), metadata: &Metadata::default() };
         let body = request.encode_to_vec().into();
-        if let Err(status) = cluster::call(ctx, caller, method, body) {
-            self.answered(ctx, ask.call, Err(status));
+        if let Err(status) = cluster::handle_call(ctx, caller, method, body) {
+            self.on_result(ctx, http_call.call, Err(status));
         }
         None
     }
 }
 
-pub(super) fn machines(ctx: &ServiceContext<'_>, ask: &Ask<'_>) -> HttpResponse {
-    if !matches!(ask.request.method.as_str(), "GET" | "HEAD") {
+pub(super) fn handle_machines(ctx: &ServiceContext<'_>, http_call: &HttpCall<'_>) -> HttpResponse {
+    if !matches!(http_call.request.method.as_str(), "GET" | "HEAD") {
         return HttpResponse::method_not_allowed("GET,HEAD");
     }
     let members = ctx.state.membership().members();
@@ -108,7 +124,7 @@ pub(super) fn machines(ctx: &ServiceContext<'_>, ask: &Ask<'_>) -> HttpResponse 
     HttpResponse::text(200, urls.join(", "))
 }
 
-fn members_page(ctx: &ServiceContext<'_>, rest: &str) -> Answer {
+fn members_response(ctx: &ServiceContext<'_>, rest: &str) -> ImmediateResponse {
     let membership = &ctx.state.membership();
     Some(match rest {
         "" => {
@@ -117,13 +133,16 @@ fn members_page(ctx: &ServiceContext<'_>, rest: &str) -> Answer {
         }
         "leader" => match ctx.raft.leader().and_then(|id| membership.get(id)) {
             Some(leader) => HttpResponse::json(200, format!("{}\n", member_json(leader))),
-            None => HttpResponse::message(503, "During election"),
+            None => HttpResponse::json_error(503, "During election"),
         },
-        _ => HttpResponse::message(404, "Not found"),
+        _ => HttpResponse::json_error(404, "Not found"),
     })
 }
 
-pub(super) fn member_added(ctx: &ServiceContext<'_>, result: Result<Body, Status>) -> HttpResponse {
+pub(super) fn member_add_response(
+    ctx: &ServiceContext<'_>,
+    result: Result<Body, Status>,
+) -> HttpResponse {
     let page = match result {
         Ok(body) => {
             let added = MemberAddResponse::decode(body.bytes.as_slice()).unwrap_or_default();
@@ -132,14 +151,14 @@ pub(super) fn member_added(ctx: &ServiceContext<'_>, result: Result<Body, Status
             HttpResponse::json(201, format!("{json}\n"))
         }
         Err(status) if status == error::member_exists() => {
-            HttpResponse::message(409, "membership: ID exists")
+            HttpResponse::json_error(409, "membership: ID exists")
         }
-        Err(status) => changed_page(&status),
+        Err(status) => conf_change_error(&status),
     };
-    page.with("X-Etcd-Cluster-Id", cluster_id_text(ctx))
+    page.with_header("X-Etcd-Cluster-Id", cluster_id_text(ctx))
 }
 
-pub(super) fn member_removed(
+pub(super) fn member_remove_response(
     ctx: &ServiceContext<'_>,
     id: u64,
     result: Result<Body, Status>,
@@ -148,14 +167,14 @@ pub(super) fn member_removed(
         Ok(_) => HttpResponse { status: 204, ..HttpResponse::default() },
         Err(status) if status != error::member_not_found() => HttpResponse::internal_error(),
         Err(_) if ctx.state.membership().is_removed(id) => {
-            HttpResponse::message(410, &format!("Member permanently removed: {id:x}"))
+            HttpResponse::json_error(410, &format!("Member permanently removed: {id:x}"))
         }
-        Err(_) => HttpResponse::message(404, &format!("No such member: {id:x}")),
+        Err(_) => HttpResponse::json_error(404, &format!("No such member: {id:x}")),
     };
-    page.with("X-Etcd-Cluster-Id", cluster_id_text(ctx))
+    page.with_header("X-Etcd-Cluster-Id", cluster_id_text(ctx))
 }
 
-pub(super) fn member_updated(
+pub(super) fn member_update_response(
     ctx: &ServiceContext<'_>,
     id: u64,
     result: Result<Body, Status>,
@@ -164,16 +183,16 @@ pub(super) fn member_updated(
     let page = match result {
         Ok(_) => HttpResponse { status: 204, ..HttpResponse::default() },
         Err(status) if status == error::member_not_found() && !removed => {
-            HttpResponse::message(404, &format!("No such member: {id:x}"))
+            HttpResponse::json_error(404, &format!("No such member: {id:x}"))
         }
-        Err(status) => changed_page(&status),
+        Err(status) => conf_change_error(&status),
     };
-    page.with("X-Etcd-Cluster-Id", cluster_id_text(ctx))
+    page.with_header("X-Etcd-Cluster-Id", cluster_id_text(ctx))
 }
 
-fn changed_page(status: &Status) -> HttpResponse {
+fn conf_change_error(status: &Status) -> HttpResponse {
     if *status == error::peer_url_exists() {
-        return HttpResponse::message(409, "membership: peerURL exists");
+        return HttpResponse::json_error(409, "membership: peerURL exists");
     }
     HttpResponse::internal_error()
 }
@@ -187,34 +206,34 @@ fn member_json(member: &MemberInfo) -> String {
     )
 }
 
-fn rest<'a>(ask: &'a Ask<'_>) -> &'a str {
-    let rest = ask.target.path.strip_prefix(PREFIX).unwrap_or("");
+fn path_suffix<'a>(http_call: &'a HttpCall<'_>) -> &'a str {
+    let rest = http_call.target.path.strip_prefix(PREFIX).unwrap_or("");
     rest.strip_prefix('/').unwrap_or(rest)
 }
 
-fn member_id(ask: &Ask<'_>) -> Result<u64, HttpResponse> {
-    let text = rest(ask);
+fn parse_member_id(http_call: &HttpCall<'_>) -> Result<u64, HttpResponse> {
+    let text = path_suffix(http_call);
     if text.is_empty() {
         return Err(HttpResponse::error(405, "Method Not Allowed"));
     }
     let hex = text.bytes().all(|b| b.is_ascii_hexdigit());
     let id = u64::from_str_radix(text, 16).ok().filter(|_| hex);
-    id.ok_or_else(|| HttpResponse::message(404, &format!("No such member: {text}")))
+    id.ok_or_else(|| HttpResponse::json_error(404, &format!("No such member: {text}")))
 }
 
 /// The URLs in a request's JSON, as `types.NewURLs` takes them.
-fn peer_urls(ask: &Ask<'_>) -> Result<Vec<String>, HttpResponse> {
-    let full = http::header(&ask.request.headers, "Content-Type").unwrap_or("");
+fn parse_peer_urls(http_call: &HttpCall<'_>) -> Result<Vec<String>, HttpResponse> {
+    let full = http::header(&http_call.request.headers, "Content-Type").unwrap_or("");
     let content_type = match full.split_once(';') {
         Some((content_type, _)) => content_type.trim().to_lowercase(),
         None => full.to_owned(),
     };
     if content_type != "application/json" {
         let text = format!("Bad Content-Type {content_type}, accept application/json");
-        return Err(HttpResponse::message(415, &text));
+        return Err(HttpResponse::json_error(415, &text));
     }
-    let bad = |text: String| HttpResponse::message(400, &text);
-    let object: Value = serde_json::from_slice(&ask.request.body).map_err(|error| {
+    let bad = |text: String| HttpResponse::json_error(400, &text);
+    let object: Value = serde_json::from_slice(&http_call.request.body).map_err(|error| {
         let eof = error.is_eof();
         bad(if eof { "unexpected end of JSON input".into() } else { error.to_string() })
     })?;

@@ -10,7 +10,7 @@ use proto::etcdserverpb::AlarmType;
 
 use super::HttpResponse;
 use super::prometheus::{Families, Number as _, histogram_lines};
-use crate::counters::{Peer, grpc_type};
+use crate::counters::{PeerCounters, grpc_type};
 use crate::services::context::ServiceContext;
 use crate::{Micros, order};
 
@@ -42,23 +42,23 @@ const CODES: [&str; 17] = [
     "Unauthenticated",
 ];
 
-pub(super) fn metrics(
+pub(super) fn handle_metrics(
     ctx: &ServiceContext<'_>,
     watches: &WatchHub,
     started_us: Micros,
 ) -> HttpResponse {
     let mut families = Families::default();
-    server(ctx, &mut families);
-    store(ctx, &mut families);
-    watch(ctx, watches, &mut families);
-    disk(ctx, &mut families);
-    traffic(ctx, &mut families);
-    calls(ctx, &mut families);
-    process(ctx, started_us, &mut families);
-    HttpResponse::new(200, "text/plain; version=0.0.4; charset=utf-8", families.text())
+    collect_server(ctx, &mut families);
+    collect_store(ctx, &mut families);
+    collect_watch(ctx, watches, &mut families);
+    collect_disk(ctx, &mut families);
+    collect_traffic(ctx, &mut families);
+    collect_calls(ctx, &mut families);
+    collect_process(ctx, started_us, &mut families);
+    HttpResponse::new(200, "text/plain; version=0.0.4; charset=utf-8", families.into_text())
 }
 
-fn disk(ctx: &ServiceContext<'_>, families: &mut Families) {
+fn collect_disk(ctx: &ServiceContext<'_>, families: &mut Families) {
     let counters = &ctx.counters;
     for (name, help, durations) in [
         (
@@ -92,27 +92,27 @@ fn disk(ctx: &ServiceContext<'_>, families: &mut Families) {
             &counters.snapshot_save,
         ),
     ] {
-        families.histogram(name, help, durations);
+        families.add_histogram(name, help, durations);
     }
-    families.gauge(
+    families.add_gauge(
         "etcd_disk_wal_write_bytes_total",
         "Total number of bytes written in WAL.",
         counters.wal_bytes,
     );
     // Defragmentation and installing a snapshot take no virtual time.
-    families.gauge(
+    families.add_gauge(
         "etcd_disk_defrag_inflight",
         "Whether or not defrag is active on the member. 1 means active, 0 means not.",
         false,
     );
-    families.gauge(
+    families.add_gauge(
         "etcd_server_snapshot_apply_in_progress_total",
         "1 if the server is applying the incoming snapshot. 0 if none.",
         false,
     );
 }
 
-fn watch(ctx: &ServiceContext<'_>, watches: &WatchHub, families: &mut Families) {
+fn collect_watch(ctx: &ServiceContext<'_>, watches: &WatchHub, families: &mut Families) {
     for (name, help, count) in [
         (
             "etcd_debugging_mvcc_watch_stream_total",
@@ -132,94 +132,94 @@ fn watch(ctx: &ServiceContext<'_>, watches: &WatchHub, families: &mut Families) 
             0,
         ),
     ] {
-        families.gauge(name, help, count as u64);
+        families.add_gauge(name, help, count as u64);
     }
-    families.counter(
+    families.add_counter(
         "etcd_debugging_mvcc_events_total",
         "Total number of events sent by this member.",
         ctx.counters.watch_events,
     );
 }
 
-fn process(ctx: &ServiceContext<'_>, started_us: Micros, families: &mut Families) {
-    let peers = ctx.peers.active(ctx.now) as u64;
+fn collect_process(ctx: &ServiceContext<'_>, started_us: Micros, families: &mut Families) {
+    let peers = ctx.peers.active_count(ctx.now) as u64;
     let files = IDLE_FILES + FILES_PER_PEER * peers + ctx.counters.open_calls();
-    families.gauge("process_open_fds", "Number of open file descriptors.", files);
-    families.gauge("process_max_fds", "Maximum number of open file descriptors.", FILES_MAX);
-    families.gauge("os_fd_used", "The number of used file descriptors.", files);
-    families.gauge("os_fd_limit", "The file descriptor limit.", FILES_MAX);
+    families.add_gauge("process_open_fds", "Number of open file descriptors.", files);
+    families.add_gauge("process_max_fds", "Maximum number of open file descriptors.", FILES_MAX);
+    families.add_gauge("os_fd_used", "The number of used file descriptors.", files);
+    families.add_gauge("os_fd_limit", "The file descriptor limit.", FILES_MAX);
     // etcd reports the memory of its process. The lab approximates it with the database, which etcd
     // maps into memory, plus the uncompacted log.
-    families.gauge(
+    families.add_gauge(
         "process_resident_memory_bytes",
         "Resident memory size in bytes.",
         ctx.state.store().size_bytes() + ctx.raft.log_bytes(),
     );
-    families.gauge(
+    families.add_gauge(
         "process_start_time_seconds",
         "Start time of the process since unix epoch in seconds.",
         ctx.flags.unix_ns(started_us) / 1_000_000_000,
     );
 }
 
-fn server(ctx: &ServiceContext<'_>, families: &mut Families) {
+fn collect_server(ctx: &ServiceContext<'_>, families: &mut Families) {
     let (counters, leader) = (&ctx.counters, ctx.raft.leader());
-    families.gauge(
+    families.add_gauge(
         "etcd_server_has_leader",
         "Whether or not a leader exists. 1 is existence, 0 is not.",
         leader.is_some(),
     );
-    families.gauge(
+    families.add_gauge(
         "etcd_server_is_leader",
         "Whether or not this member is a leader. 1 if is, 0 otherwise.",
         leader == Some(ctx.member_id),
     );
-    families.gauge(
+    families.add_gauge(
         "etcd_server_is_learner",
         "Whether or not this member is a learner. 1 if is, 0 otherwise.",
         ctx.is_learner(),
     );
-    families.counter(
+    families.add_counter(
         "etcd_server_leader_changes_seen_total",
         "The number of leader changes seen.",
         counters.leader_changes,
     );
-    families.gauge(
+    families.add_gauge(
         "etcd_server_proposals_committed_total",
         "The total number of consensus proposals committed.",
-        ctx.raft.commit(),
+        ctx.raft.commit_index(),
     );
-    families.gauge(
+    families.add_gauge(
         "etcd_server_proposals_applied_total",
         "The total number of consensus proposals applied.",
-        ctx.state.applied(),
+        ctx.state.applied_index(),
     );
-    families.gauge(
+    families.add_gauge(
         "etcd_server_proposals_pending",
         "The current number of pending proposals to commit.",
-        ctx.requests.proposals.pending() as u64,
+        ctx.requests.proposals.pending_count() as u64,
     );
-    families.counter(
+    families.add_counter(
         "etcd_server_proposals_failed_total",
         "The total number of failed proposals seen.",
         counters.proposals_failed,
     );
-    families.counter(
+    families.add_counter(
         "etcd_server_slow_read_indexes_total",
         "The total number of pending read indexes not in sync with leader's or timed out read index requests.",
         counters.slow_read_indexes,
     );
-    families.counter(
+    families.add_counter(
         "etcd_server_health_success",
         "The total number of successful health checks",
         counters.health_checks.successes,
     );
-    families.counter(
+    families.add_counter(
         "etcd_server_health_failures",
         "The total number of failed health checks",
         counters.health_checks.failures,
     );
-    families.gauge(
+    families.add_gauge(
         "etcd_server_quota_backend_bytes",
         "Current backend storage quota size in bytes.",
         ctx.flags.quota_bytes().unwrap_or(0),
@@ -256,9 +256,9 @@ fn server(ctx: &ServiceContext<'_>, families: &mut Families) {
             counters.leases.renewed,
         ),
     ] {
-        families.counter(name, help, count);
+        families.add_counter(name, help, count);
     }
-    families.gauge(
+    families.add_gauge(
         "etcd_debugging_auth_revision",
         "The current revision of auth store.",
         ctx.state.auth().revision(),
@@ -288,7 +288,7 @@ fn server(ctx: &ServiceContext<'_>, families: &mut Families) {
         vec![(format!("{{server_id=\"{:x}\"}}", ctx.member_id), 1.0)],
     );
     if let Some(version) = ctx.state.membership().cluster_version() {
-        let minor = crate::log::minor(version);
+        let minor = crate::log::major_minor(version);
         families.add(
             "etcd_cluster_version",
             "Which version is running. 1 for 'cluster_version' label with current cluster version",
@@ -298,14 +298,14 @@ fn server(ctx: &ServiceContext<'_>, families: &mut Families) {
     }
 }
 
-fn store(ctx: &ServiceContext<'_>, families: &mut Families) {
+fn collect_store(ctx: &ServiceContext<'_>, families: &mut Families) {
     let (store, counters) = (ctx.state.store(), &ctx.counters);
     let help = "Total size of the underlying database physically allocated in bytes.";
-    families.gauge("etcd_mvcc_db_total_size_in_bytes", help, store.size_bytes());
+    families.add_gauge("etcd_mvcc_db_total_size_in_bytes", help, store.size_bytes());
     if ctx.flags.profile <= Profile::V3_5 {
-        families.gauge("etcd_debugging_mvcc_db_total_size_in_bytes", help, store.size_bytes());
+        families.add_gauge("etcd_debugging_mvcc_db_total_size_in_bytes", help, store.size_bytes());
     }
-    families.gauge(
+    families.add_gauge(
         "etcd_mvcc_db_total_size_in_use_in_bytes",
         "Total size of the underlying database logically in use in bytes.",
         store.size_in_use_bytes(),
@@ -337,61 +337,61 @@ fn store(ctx: &ServiceContext<'_>, families: &mut Families) {
             counters.ranges,
         ),
     ] {
-        families.counter(name, help, count);
+        families.add_counter(name, help, count);
         if ctx.flags.profile <= Profile::V3_4 {
-            families.counter(old_name, help, count);
+            families.add_counter(old_name, help, count);
         }
     }
-    families.gauge(
+    families.add_gauge(
         "etcd_debugging_mvcc_total_put_size_in_bytes",
         "The total size of put kv pairs seen by this member.",
         writes.put_bytes,
     );
-    families.gauge(
+    families.add_gauge(
         "etcd_debugging_mvcc_keys_total",
         "Total number of keys.",
         store.key_count() as u64,
     );
-    families.gauge(
+    families.add_gauge(
         "etcd_debugging_mvcc_current_revision",
         "The current revision of store.",
         store.rev(),
     );
-    families.gauge(
+    families.add_gauge(
         "etcd_debugging_mvcc_compact_revision",
         "The revision of the last compaction in store.",
         store.compact_rev(),
     );
-    families.counter(
+    families.add_counter(
         "etcd_debugging_lease_granted_total",
         "The total number of granted leases.",
         counters.leases.granted,
     );
-    families.counter(
+    families.add_counter(
         "etcd_debugging_lease_revoked_total",
         "The total number of revoked leases.",
         counters.leases.revoked,
     );
 }
 
-fn traffic(ctx: &ServiceContext<'_>, families: &mut Families) {
+fn collect_traffic(ctx: &ServiceContext<'_>, families: &mut Families) {
     let clients = &ctx.counters.client_bytes;
-    families.counter(
+    families.add_counter(
         "etcd_network_client_grpc_received_bytes_total",
         "The total number of bytes received from grpc clients.",
         clients.received,
     );
-    families.counter(
+    families.add_counter(
         "etcd_network_client_grpc_sent_bytes_total",
         "The total number of bytes sent to grpc clients.",
         clients.sent,
     );
     let (own, peers) = (ctx.member_id, &ctx.counters.peers);
     let pair = format!("Local=\"{own:x}\",Remote");
-    let mut by_peer = |name, help, label: &str, count: fn(&Peer) -> u64| {
+    let mut by_peer = |name, help, label: &str, count: fn(&PeerCounters) -> u64| {
         let counts =
             peers.iter().map(|(id, peer)| (id, count(peer))).filter(|(_, count)| *count > 0);
-        let lines = counts.map(|(id, count)| (format!("{{{label}=\"{id:x}\"}}"), count.float()));
+        let lines = counts.map(|(id, count)| (format!("{{{label}=\"{id:x}\"}}"), count.into_f64()));
         families.add(name, help, "counter", lines.collect());
     };
     by_peer(
@@ -425,7 +425,7 @@ fn traffic(ctx: &ServiceContext<'_>, families: &mut Families) {
         |peer| peer.snapshots_sent,
     );
     let active = peers.iter().filter(|(_, peer)| peer.bytes.received > 0).map(|(id, _)| {
-        (format!("{{{pair}=\"{id:x}\"}}"), ctx.peers.active_since_us(*id).is_some().float())
+        (format!("{{{pair}=\"{id:x}\"}}"), ctx.peers.active_since_us(*id).is_some().into_f64())
     });
     let help = "The current number of active peer connections.";
     families.add("etcd_network_active_peers", help, "gauge", active.collect());
@@ -452,7 +452,7 @@ fn traffic(ctx: &ServiceContext<'_>, families: &mut Families) {
     }
 }
 
-fn calls(ctx: &ServiceContext<'_>, families: &mut Families) {
+fn collect_calls(ctx: &ServiceContext<'_>, families: &mut Families) {
     let (mut started, mut handled, mut handling) = (Vec::new(), Vec::new(), Vec::new());
     for (method, calls) in &ctx.counters.calls {
         let (service, name) =
@@ -463,10 +463,10 @@ fn calls(ctx: &ServiceContext<'_>, families: &mut Families) {
         }
         let kind = grpc_type(method);
         let of = format!("grpc_method=\"{name}\",grpc_service=\"{service}\",grpc_type=\"{kind}\"");
-        started.push((format!("{{{of}}}"), calls.started.float()));
+        started.push((format!("{{{of}}}"), calls.started.into_f64()));
         for (code, count) in &calls.handled {
             let code = CODES[code.unwrap_or(0) as usize];
-            handled.push((format!("{{grpc_code=\"{code}\",{of}}}"), count.float()));
+            handled.push((format!("{{grpc_code=\"{code}\",{of}}}"), count.into_f64()));
         }
         if ctx.flags.options.extensive_metrics {
             handling.extend(histogram_lines(&of, &calls.handling));

@@ -2,16 +2,16 @@
 //! (`etcdserver/api/etcdhttp` and `etcdserver/api/v2http` of 3.4).
 //!
 //! A request is answered at once, when its entry is applied or, for a watch, when an event occurs.
-//! [`Pending`] records the reason that a call is waiting. Left out: `/debug` and transport headers
+//! [`PendingCall`] records the reason that a call is waiting. Left out: `/debug` and transport headers
 //! (`Date`, `Content-Length`). Stream readers are never slow here, so no watcher is dropped for
 //! lagging.
 
 mod access;
 mod auth;
+mod auth_job;
 mod basic;
 mod form;
 mod gateway;
-mod job;
 mod keys;
 mod members;
 mod metrics;
@@ -30,35 +30,37 @@ use proto::http::{Header, Request, Response};
 use proto::{Listener, Metadata, Profile, Status};
 
 use crate::body::Body;
-use crate::state::Applied;
+use crate::state::V2Result;
 use crate::{CallId, Micros};
 
 use super::context::ServiceContext;
-use super::watch::Watch;
-use basic::{health_page, version};
+use super::watch::WatchService;
+use auth_job::AuthJob;
+use basic::{handle_version, health_response};
 use form::Target;
-use job::Job;
-use keys::{Watching, key_failed};
-use members::{machines, member_added, member_removed, member_updated};
+use keys::{PendingWatch, key_failure_response};
+use members::{
+    handle_machines, member_add_response, member_remove_response, member_update_response,
+};
 use probes::ProbeResults;
-use stats::stats;
+use stats::handle_stats;
 
 /// The state of this member's HTTP handlers.
-pub(super) struct Http {
-    pending: BTreeMap<CallId, Pending>,
+pub(super) struct HttpService {
+    pending: BTreeMap<CallId, PendingCall>,
     /// By the store's watcher id.
-    watching: BTreeMap<u64, Watching>,
+    watches: BTreeMap<u64, PendingWatch>,
     /// This process has ensured that the v2 auth directories exist.
     auth_ensured: bool,
     /// Gateway watches, whose responses are encoded as JSON.
-    in_json: BTreeSet<CallId>,
+    gateway_watches: BTreeSet<CallId>,
     /// The allowed origin of the open calls for which it is not `*`; `None` adds no CORS headers.
     origins: BTreeMap<CallId, Option<String>>,
     started_us: Micros,
 }
 
 /// The reason that a call is waiting.
-enum Pending {
+enum PendingCall {
     /// The log entry of a key request; `no_value` omits the node from the response.
     Key {
         no_value: bool,
@@ -83,12 +85,12 @@ enum Pending {
         id: u64,
         deadline_us: Micros,
     },
-    Auth(Box<Job>),
+    Auth(Box<AuthJob>),
     /// A gateway call to gRPC; `output` is the type of the response message.
     Gateway {
         output: &'static str,
         /// The response is the single message of a stream.
-        wraps: bool,
+        is_stream: bool,
     },
     /// A gateway call to a stream of `output` messages.
     GatewayStream {
@@ -99,7 +101,7 @@ enum Pending {
 }
 
 /// A parsed HTTP request.
-struct Ask<'a> {
+struct HttpCall<'a> {
     call: CallId,
     metadata: &'a Metadata,
     request: Request,
@@ -115,15 +117,15 @@ struct HttpResponse {
 }
 
 /// An immediate response, or `None` if it is sent later.
-type Answer = Option<HttpResponse>;
+type ImmediateResponse = Option<HttpResponse>;
 
-impl Http {
-    pub(super) fn new(now: Micros) -> Http {
-        Http {
+impl HttpService {
+    pub(super) fn new(now: Micros) -> HttpService {
+        HttpService {
             pending: BTreeMap::new(),
-            watching: BTreeMap::new(),
+            watches: BTreeMap::new(),
             auth_ensured: false,
-            in_json: BTreeSet::new(),
+            gateway_watches: BTreeSet::new(),
             origins: BTreeMap::new(),
             started_us: now,
         }
@@ -133,7 +135,7 @@ impl Http {
 impl HttpResponse {
     fn new(status: u32, content_type: &str, body: impl Into<String>) -> HttpResponse {
         let page = HttpResponse { status, headers: Vec::new(), body: body.into() };
-        page.with("Content-Type", content_type)
+        page.with_header("Content-Type", content_type)
     }
 
     fn json(status: u32, body: impl Into<String>) -> HttpResponse {
@@ -146,7 +148,8 @@ impl HttpResponse {
 
     /// Go's `http.Error`.
     fn error(status: u32, text: &str) -> HttpResponse {
-        HttpResponse::text(status, format!("{text}\n")).with("X-Content-Type-Options", "nosniff")
+        HttpResponse::text(status, format!("{text}\n"))
+            .with_header("X-Content-Type-Options", "nosniff")
     }
 
     fn not_found() -> HttpResponse {
@@ -154,30 +157,30 @@ impl HttpResponse {
     }
 
     fn method_not_allowed(allowed: &str) -> HttpResponse {
-        HttpResponse::error(405, "Method Not Allowed").with("Allow", allowed)
+        HttpResponse::error(405, "Method Not Allowed").with_header("Allow", allowed)
     }
 
     /// `httptypes.HTTPError`.
-    fn message(status: u32, message: &str) -> HttpResponse {
+    fn json_error(status: u32, message: &str) -> HttpResponse {
         HttpResponse::json(status, format!("{{\"message\":{}}}", v2store::json_string(message)))
     }
 
     /// The response for an error that the handler does not recognise.
     fn internal_error() -> HttpResponse {
-        HttpResponse::message(500, "Internal Server Error")
+        HttpResponse::json_error(500, "Internal Server Error")
     }
 
     fn insufficient_credentials() -> HttpResponse {
-        HttpResponse::message(401, "Insufficient credentials")
+        HttpResponse::json_error(401, "Insufficient credentials")
     }
 
     /// The response that `v2error` writes.
     fn v2_error(error: &v2store::Error) -> HttpResponse {
-        let page = HttpResponse::json(error.code.status(), format!("{}\n", error.to_json()));
-        page.with("X-Etcd-Index", error.index.to_string())
+        let page = HttpResponse::json(error.code.http_status(), format!("{}\n", error.to_json()));
+        page.with_header("X-Etcd-Index", error.index.to_string())
     }
 
-    fn with(mut self, name: &str, value: impl Into<String>) -> HttpResponse {
+    fn with_header(mut self, name: &str, value: impl Into<String>) -> HttpResponse {
         self.headers.push(Header::new(name, value));
         self
     }
@@ -186,21 +189,21 @@ impl HttpResponse {
     fn finish(mut self, origin: Option<&str>) -> Response {
         if let Some(origin) = origin {
             self = self
-                .with("Access-Control-Allow-Headers", "accept, content-type, authorization")
-                .with("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE")
-                .with("Access-Control-Allow-Origin", origin);
+                .with_header("Access-Control-Allow-Headers", "accept, content-type, authorization")
+                .with_header("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE")
+                .with_header("Access-Control-Allow-Origin", origin);
         }
         crate::order::sort_by(&mut self.headers, |one, other| one.name < other.name);
         Response { status: self.status, headers: self.headers, body: self.body.into() }
     }
 }
 
-impl Http {
+impl HttpService {
     /// A call, or the one request of a stream.
-    pub(super) fn call(
+    pub(super) fn handle_call(
         &mut self,
         ctx: &mut ServiceContext<'_>,
-        watch: &Watch,
+        watch: &WatchService,
         call: CallId,
         metadata: &Metadata,
         bytes: Bytes,
@@ -212,7 +215,7 @@ impl Http {
         let Some(target) = Target::parse(&request.target) else {
             return self.respond(ctx, call, HttpResponse::text(400, "400 Bad Request"));
         };
-        let answer = self.route(ctx, watch, Ask { call, metadata, request, target });
+        let answer = self.route(ctx, watch, HttpCall { call, metadata, request, target });
         if let Some(mut page) = answer {
             if is_head {
                 page.body.clear();
@@ -222,37 +225,44 @@ impl Http {
     }
 
     /// etcd's two muxes: the base endpoints and those of API v2.
-    fn route(&mut self, ctx: &mut ServiceContext<'_>, watch: &Watch, ask: Ask<'_>) -> Answer {
-        if ask.metadata.connection.listener == Listener::Peers {
-            return Some(peer::route(ctx, &ask));
+    fn route(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        watch: &WatchService,
+        http_call: HttpCall<'_>,
+    ) -> ImmediateResponse {
+        if http_call.metadata.connection.listener == Listener::Peers {
+            return Some(peer::route(ctx, &http_call));
         }
-        if ask.request.method == "OPTIONS" {
+        if http_call.request.method == "OPTIONS" {
             return Some(HttpResponse { status: 200, ..HttpResponse::default() });
         }
-        if let Some(page) = redirect(&ask.target) {
+        if let Some(page) = canonical_redirect(&http_call.target) {
             return Some(page);
         }
-        let path = ask.target.path.clone();
+        let path = http_call.target.path.clone();
         let below = |prefix: &str| {
             path.strip_prefix(prefix).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
         };
         match path.as_str() {
-            "/version" if !ask.metadata.at_metrics => Some(version(ctx, &ask)),
-            "/health" => self.health(ctx, &ask),
-            "/metrics" => Some(metrics::metrics(ctx, &watch.hub, self.started_us)),
+            "/version" if !http_call.metadata.at_metrics => Some(handle_version(ctx, &http_call)),
+            "/health" => self.handle_health(ctx, &http_call),
+            "/metrics" => Some(metrics::handle_metrics(ctx, &watch.hub, self.started_us)),
             _ if ctx.flags.profile >= Profile::V3_6 && (below("/livez") || below("/readyz")) => {
-                self.probe(ctx, &ask)
+                self.handle_probe(ctx, &http_call)
             }
-            _ if !ctx.flags.enable_v2 || ask.metadata.at_metrics => Some(HttpResponse::not_found()),
-            _ if below("/v2/keys") => self.keys(ctx, ask),
-            _ if below("/v2/members") => self.members(ctx, &ask),
-            "/v2/machines" => Some(machines(ctx, &ask)),
+            _ if !ctx.flags.enable_v2 || http_call.metadata.at_metrics => {
+                Some(HttpResponse::not_found())
+            }
+            _ if below("/v2/keys") => self.handle_keys(ctx, http_call),
+            _ if below("/v2/members") => self.handle_members(ctx, &http_call),
+            "/v2/machines" => Some(handle_machines(ctx, &http_call)),
             "/v2/stats/self" | "/v2/stats/store" | "/v2/stats/leader" => {
-                Some(stats(ctx, &ask, self.started_us))
+                Some(handle_stats(ctx, &http_call, self.started_us))
             }
-            "/v2/auth/enable" => self.auth_enable(ctx, &ask),
-            _ if below("/v2/auth/users") => self.auth_users(ctx, &ask),
-            _ if below("/v2/auth/roles") => self.auth_roles(ctx, &ask),
+            "/v2/auth/enable" => self.handle_auth_enable(ctx, &http_call),
+            _ if below("/v2/auth/users") => self.handle_auth_users(ctx, &http_call),
+            _ if below("/v2/auth/roles") => self.handle_auth_roles(ctx, &http_call),
             _ => Some(HttpResponse::not_found()),
         }
     }
@@ -260,12 +270,12 @@ impl Http {
     /// Sends a complete response.
     fn respond(&mut self, ctx: &mut ServiceContext<'_>, call: CallId, page: HttpResponse) {
         self.pending.remove(&call);
-        let response = page.finish(self.origin(call)).encode_to_vec().into();
+        let response = page.finish(self.allowed_origin(call)).encode_to_vec().into();
         self.origins.remove(&call);
         if !ctx.clients.streams.is_http(call) {
             return ctx.reply(call, Ok(response));
         }
-        ctx.out.message(call, response);
+        ctx.out.send_stream_message(call, response);
         self.end_stream(ctx, call);
     }
 
@@ -276,63 +286,63 @@ impl Http {
     }
 
     /// Handles the applied v2 entry of a call.
-    pub(super) fn applied(
+    pub(super) fn on_v2_applied(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
         index: u64,
-        applied: Applied,
+        applied: V2Result,
     ) {
         match self.pending.remove(&call) {
-            Some(Pending::Key { no_value }) => {
-                self.key_applied(ctx, call, index, no_value, applied)
+            Some(PendingCall::Key { no_value }) => {
+                self.on_key_applied(ctx, call, index, no_value, applied)
             }
-            Some(Pending::Health { .. }) => {
-                let page = health_page(ctx, applied.err().map(|e| format!("QGET ERROR:{e}")));
+            Some(PendingCall::Health { .. }) => {
+                let page = health_response(ctx, applied.err().map(|e| format!("QGET ERROR:{e}")));
                 self.respond(ctx, call, page);
             }
-            Some(Pending::Auth(job)) => self.auth_step(ctx, call, *job, Ok(applied)),
+            Some(PendingCall::Auth(job)) => self.on_auth_job_result(ctx, call, *job, Ok(applied)),
             _ => {}
         }
     }
 
     /// Handles any other result of a call: a membership change, a read or a timeout.
-    pub(super) fn answered(
+    pub(super) fn on_result(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
         result: Result<Body, Status>,
     ) {
         let page = match self.pending.remove(&call) {
-            None | Some(Pending::GatewayStream { .. }) => return,
-            Some(Pending::Key { .. }) => match result {
+            None | Some(PendingCall::GatewayStream { .. }) => return,
+            Some(PendingCall::Key { .. }) => match result {
                 Ok(_) => return,
-                Err(status) => key_failed(ctx, &status),
+                Err(status) => key_failure_response(ctx, &status),
             },
-            Some(Pending::Health { .. }) => {
-                health_page(ctx, of_health(result).err().map(|e| format!("RANGE ERROR:{e}")))
-            }
-            Some(Pending::Probe { findings, .. }) => {
-                findings.close(of_health(result).map_err(|status| status.to_string()))
-            }
-            Some(Pending::Gateway { output, wraps }) => {
+            Some(PendingCall::Health { .. }) => health_response(
+                ctx,
+                ignore_auth_errors(result).err().map(|e| format!("RANGE ERROR:{e}")),
+            ),
+            Some(PendingCall::Probe { findings, .. }) => findings
+                .into_response(ignore_auth_errors(result).map_err(|status| status.to_string())),
+            Some(PendingCall::Gateway { output, is_stream }) => {
                 let result = match result {
                     // A keep-alive for an unknown lease reports a TTL of 0.
-                    Err(status) if wraps && status == proto::error::lease_not_found() => {
+                    Err(status) if is_stream && status == proto::error::lease_not_found() => {
                         Ok(Body::default())
                     }
                     result => result,
                 };
                 let result = result.map(|body| ctx.with_header(body));
-                gateway::answered(ctx.flags.profile, output, wraps, result)
+                gateway::to_http_response(ctx.flags.profile, output, is_stream, result)
             }
-            Some(Pending::Auth(job)) => match result {
+            Some(PendingCall::Auth(job)) => match result {
                 Ok(_) => return,
-                Err(status) => return self.auth_step(ctx, call, *job, Err(status)),
+                Err(status) => return self.on_auth_job_result(ctx, call, *job, Err(status)),
             },
-            Some(Pending::MemberAdd { .. }) => member_added(ctx, result),
-            Some(Pending::MemberRemove { id, .. }) => member_removed(ctx, id, result),
-            Some(Pending::MemberUpdate { id, .. }) => member_updated(ctx, id, result),
+            Some(PendingCall::MemberAdd { .. }) => member_add_response(ctx, result),
+            Some(PendingCall::MemberRemove { id, .. }) => member_remove_response(ctx, id, result),
+            Some(PendingCall::MemberUpdate { id, .. }) => member_update_response(ctx, id, result),
         };
         self.respond(ctx, call, page);
     }
@@ -343,36 +353,40 @@ impl Http {
             .pending
             .iter()
             .filter(|(_, pending)| match pending {
-                Pending::Health { deadline_us }
-                | Pending::Probe { deadline_us, .. }
-                | Pending::MemberAdd { deadline_us }
-                | Pending::MemberRemove { deadline_us, .. }
-                | Pending::MemberUpdate { deadline_us, .. } => *deadline_us <= ctx.now,
-                Pending::Key { .. }
-                | Pending::Auth(_)
-                | Pending::Gateway { .. }
-                | Pending::GatewayStream { .. } => false,
+                PendingCall::Health { deadline_us }
+                | PendingCall::Probe { deadline_us, .. }
+                | PendingCall::MemberAdd { deadline_us }
+                | PendingCall::MemberRemove { deadline_us, .. }
+                | PendingCall::MemberUpdate { deadline_us, .. } => *deadline_us <= ctx.now,
+                PendingCall::Key { .. }
+                | PendingCall::Auth(_)
+                | PendingCall::Gateway { .. }
+                | PendingCall::GatewayStream { .. } => false,
             })
             .map(|(call, _)| *call)
             .collect();
         for call in over {
             ctx.requests.cancel(call);
-            self.answered(ctx, call, Err(proto::error::timeout()));
+            self.on_result(ctx, call, Err(proto::error::timeout()));
         }
     }
 
     /// Encodes a watch response: JSON for a gateway watch, otherwise unchanged.
-    pub(super) fn watched(&self, call: CallId, message: Bytes) -> Bytes {
-        if self.in_json.contains(&call) { gateway::watched(&message) } else { message }
+    pub(super) fn encode_watch_response(&self, call: CallId, message: Bytes) -> Bytes {
+        if self.gateway_watches.contains(&call) {
+            gateway::watch_response_line(&message)
+        } else {
+            message
+        }
     }
 
     /// The client went away.
     pub(super) fn cancel(&mut self, ctx: &mut ServiceContext<'_>, call: CallId) {
         self.pending.remove(&call);
-        self.in_json.remove(&call);
+        self.gateway_watches.remove(&call);
         self.origins.remove(&call);
         let gone: Vec<u64> = self
-            .watching
+            .watches
             .extract_if(.., |_, watching| watching.call == call)
             .map(|(watcher, _)| watcher)
             .collect();
@@ -387,7 +401,7 @@ fn cluster_id_text(ctx: &ServiceContext<'_>) -> String {
 }
 
 /// With auth enabled, a denied read still shows that the member is healthy.
-fn of_health(read: Result<Body, Status>) -> Result<(), Status> {
+fn ignore_auth_errors(read: Result<Body, Status>) -> Result<(), Status> {
     let refusals = [proto::error::user_empty(), proto::error::permission_denied()];
     match read {
         Err(status) if !refusals.contains(&status) => Err(status),
@@ -396,7 +410,7 @@ fn of_health(read: Result<Body, Status>) -> Result<(), Status> {
 }
 
 /// Redirects a non-canonical path to its cleaned form, as Go's mux does.
-fn redirect(target: &Target) -> Option<HttpResponse> {
+fn canonical_redirect(target: &Target) -> Option<HttpResponse> {
     let mut clean = v2store::clean_path(&target.path);
     if target.path.ends_with('/') && clean != "/" {
         clean.push('/');
@@ -410,5 +424,5 @@ fn redirect(target: &Target) -> Option<HttpResponse> {
     let link = location.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     let link = link.replace('"', "&#34;").replace('\'', "&#39;");
     let body = format!("<a href=\"{link}\">Moved Permanently</a>.\n\n");
-    Some(HttpResponse::new(301, "text/html; charset=utf-8", body).with("Location", location))
+    Some(HttpResponse::new(301, "text/html; charset=utf-8", body).with_header("Location", location))
 }

@@ -3,7 +3,7 @@
 use proto::http::{Request, header};
 use proto::{Listener, Metadata};
 
-use super::{Http, HttpResponse};
+use super::{HttpResponse, HttpService};
 use crate::services::context::ServiceContext;
 use crate::{CallId, LogMessage};
 
@@ -11,9 +11,9 @@ fn allows_all(list: &[String]) -> bool {
     list.is_empty() || list.iter().any(|entry| entry == "*")
 }
 
-impl Http {
+impl HttpService {
     /// Checks the host of a request without TLS, and records the origin that its response allows.
-    pub(super) fn admit(
+    pub(super) fn check_host_and_origin(
         &mut self,
         ctx: &mut ServiceContext<'_>,
         call: CallId,
@@ -55,7 +55,7 @@ impl Http {
     }
 
     /// The value of `Access-Control-Allow-Origin` for a call, if it gets that header.
-    pub(super) fn origin(&self, call: CallId) -> Option<&str> {
+    pub(super) fn allowed_origin(&self, call: CallId) -> Option<&str> {
         self.origins.get(&call).map_or(Some("*"), Option::as_deref)
     }
 }

@@ -7,10 +7,10 @@ use auth::AuthInfo;
 use proto::etcdserverpb::{AlarmType, RangeRequest};
 
 use super::form::Form;
-use super::{Answer, Ask, Http, HttpResponse, Pending};
+use super::{HttpCall, HttpResponse, HttpService, ImmediateResponse, PendingCall};
 use crate::services::context::ServiceContext;
 use crate::services::proposals::Recipient;
-use crate::services::reads::What;
+use crate::services::reads::ReadOperation;
 
 const LIVEZ: [&str; 1] = [LOCAL_READ];
 const READYZ: [&str; 4] = ["data_corruption", LOCAL_READ, LINEARIZABLE_READ, "non_learner"];
@@ -22,12 +22,12 @@ const LINEARIZABLE_READ: &str = "linearizable_read";
 pub(super) struct ProbeResults {
     lines: String,
     /// Where the line of [`LINEARIZABLE_READ`] belongs.
-    open_at: Option<usize>,
+    pending_offset: Option<usize>,
     verbose: bool,
 }
 
 impl ProbeResults {
-    fn line(check: &str, result: Result<(), String>) -> String {
+    fn format_line(check: &str, result: Result<(), String>) -> String {
         match result {
             Ok(()) => format!("[+]{check} ok\n"),
             Err(why) => format!("[-]{check} failed: {why}\n"),
@@ -35,40 +35,44 @@ impl ProbeResults {
     }
 
     /// Adds the result of the linearizable read and builds the response.
-    pub(super) fn close(mut self, result: Result<(), String>) -> HttpResponse {
-        if let Some(at) = self.open_at {
-            self.lines.insert_str(at, &Self::line(LINEARIZABLE_READ, result));
+    pub(super) fn into_response(mut self, result: Result<(), String>) -> HttpResponse {
+        if let Some(at) = self.pending_offset {
+            self.lines.insert_str(at, &Self::format_line(LINEARIZABLE_READ, result));
         }
         if self.lines.contains("[-]") {
             return HttpResponse::error(503, &self.lines);
         }
         let details = if self.verbose { self.lines } else { String::new() };
-        HttpResponse::text(200, details + "ok\n").with("X-Content-Type-Options", "nosniff")
+        HttpResponse::text(200, details + "ok\n").with_header("X-Content-Type-Options", "nosniff")
     }
 }
 
-impl Http {
+impl HttpService {
     /// `/livez`, `/readyz`, or one of their checks by name.
-    pub(super) fn probe(&mut self, ctx: &mut ServiceContext<'_>, ask: &Ask<'_>) -> Answer {
-        let path = &ask.target.path;
+    pub(super) fn handle_probe(
+        &mut self,
+        ctx: &mut ServiceContext<'_>,
+        http_call: &HttpCall<'_>,
+    ) -> ImmediateResponse {
+        let path = &http_call.target.path;
         let (kind, one) = path[1..].split_once('/').unwrap_or((&path[1..], ""));
         let all: &[&str] = if kind == "livez" { &LIVEZ } else { &READYZ };
         if !one.is_empty() && !all.contains(&one) {
             return Some(HttpResponse::not_found());
         }
-        if ask.request.method != "GET" {
+        if http_call.request.method != "GET" {
             return Some(HttpResponse::method_not_allowed("GET"));
         }
-        let form = Form::parse(&ask.request, &ask.target).unwrap_or_default();
+        let form = Form::parse(&http_call.request, &http_call.target).unwrap_or_default();
         let mut findings =
             ProbeResults { verbose: form.get("verbose").is_some(), ..ProbeResults::default() };
         let wanted = |check: &&&str| match one {
-            "" => !form.has("exclude", check),
+            "" => !form.has_value("exclude", check),
             one => **check == one,
         };
         for check in all.iter().filter(wanted) {
             if *check == LINEARIZABLE_READ {
-                findings.open_at = Some(findings.lines.len());
+                findings.pending_offset = Some(findings.lines.len());
                 continue;
             }
             let corrupt = ctx.state.alarms().is_raised(AlarmType::Corrupt);
@@ -77,16 +81,19 @@ impl Http {
                 "non_learner" if ctx.is_learner() => Err("not supported for learner".into()),
                 _ => Ok(()),
             };
-            findings.lines += &ProbeResults::line(check, result);
+            findings.lines += &ProbeResults::format_line(check, result);
         }
-        if findings.open_at.is_none() {
-            return Some(findings.close(Ok(())));
+        if findings.pending_offset.is_none() {
+            return Some(findings.into_response(Ok(())));
         }
         let deadline_us = ctx.now + ctx.flags.request_timeout_us();
-        self.pending.insert(ask.call, Pending::Probe { deadline_us, findings });
+        self.pending.insert(http_call.call, PendingCall::Probe { deadline_us, findings });
         let range = RangeRequest { keys_only: true, limit: 1, ..RangeRequest::default() };
         // etcd does this read as root.
-        ctx.read_later(Recipient::Http(ask.call), What::Range(range, AuthInfo::default()));
+        ctx.queue_linearizable_read(
+            Recipient::Http(http_call.call),
+            ReadOperation::Range(range, AuthInfo::default()),
+        );
         None
     }
 }

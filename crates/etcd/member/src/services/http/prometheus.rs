@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::counters::Durations;
+use crate::counters::DurationHistogram;
 use crate::{Micros, order};
 
 /// One metric, with a value per label set.
@@ -17,19 +17,19 @@ struct Family {
 pub(super) struct Families(Vec<Family>);
 
 impl Families {
-    pub(super) fn gauge(&mut self, name: &'static str, help: &'static str, value: impl Number) {
-        self.add(name, help, "gauge", vec![(String::new(), value.float())]);
+    pub(super) fn add_gauge(&mut self, name: &'static str, help: &'static str, value: impl Number) {
+        self.add(name, help, "gauge", vec![(String::new(), value.into_f64())]);
     }
 
-    pub(super) fn counter(&mut self, name: &'static str, help: &'static str, value: u64) {
-        self.add(name, help, "counter", vec![(String::new(), value.float())]);
+    pub(super) fn add_counter(&mut self, name: &'static str, help: &'static str, value: u64) {
+        self.add(name, help, "counter", vec![(String::new(), value.into_f64())]);
     }
 
-    pub(super) fn histogram(
+    pub(super) fn add_histogram(
         &mut self,
         name: &'static str,
         help: &'static str,
-        durations: &Durations,
+        durations: &DurationHistogram,
     ) {
         self.add(name, help, "histogram", histogram_lines("", durations));
     }
@@ -47,13 +47,13 @@ impl Families {
         }
     }
 
-    pub(super) fn text(mut self) -> String {
+    pub(super) fn into_text(mut self) -> String {
         order::sort_by(&mut self.0, |one, other| one.name < other.name);
         let mut text = String::new();
         for Family { name, help, kind, lines } in self.0 {
             let _ = writeln!(text, "# HELP {name} {help}\n# TYPE {name} {kind}");
             for (labels, value) in lines {
-                let _ = writeln!(text, "{name}{labels} {}", number(value));
+                let _ = writeln!(text, "{name}{labels} {}", format_float(value));
             }
         }
         text
@@ -61,7 +61,7 @@ impl Families {
 }
 
 /// The samples of a histogram. `labels` is empty or has the form `a="b",c="d"`.
-pub(super) fn histogram_lines(labels: &str, durations: &Durations) -> Vec<(String, f64)> {
+pub(super) fn histogram_lines(labels: &str, durations: &DurationHistogram) -> Vec<(String, f64)> {
     let (before, all) = match labels {
         "" => Default::default(),
         labels => (format!("{labels},"), format!("{{{labels}}}")),
@@ -70,34 +70,34 @@ pub(super) fn histogram_lines(labels: &str, durations: &Durations) -> Vec<(Strin
     let mut so_far = 0;
     for (edge_us, count) in durations.edges_us.iter().zip(durations.buckets) {
         so_far += count;
-        let edge = number(seconds(*edge_us));
-        lines.push((format!("_bucket{{{before}le=\"{edge}\"}}"), so_far.float()));
+        let edge = format_float(seconds(*edge_us));
+        lines.push((format!("_bucket{{{before}le=\"{edge}\"}}"), so_far.into_f64()));
     }
-    lines.push((format!("_bucket{{{before}le=\"+Inf\"}}"), durations.count.float()));
+    lines.push((format!("_bucket{{{before}le=\"+Inf\"}}"), durations.count.into_f64()));
     lines.push((format!("_sum{all}"), seconds(durations.sum_us)));
-    lines.push((format!("_count{all}"), durations.count.float()));
+    lines.push((format!("_count{all}"), durations.count.into_f64()));
     lines
 }
 
 /// Prometheus values are always floats.
 pub(super) trait Number {
-    fn float(self) -> f64;
+    fn into_f64(self) -> f64;
 }
 
 impl Number for u64 {
-    fn float(self) -> f64 {
+    fn into_f64(self) -> f64 {
         self as f64
     }
 }
 
 impl Number for i64 {
-    fn float(self) -> f64 {
+    fn into_f64(self) -> f64 {
         self as f64
     }
 }
 
 impl Number for bool {
-    fn float(self) -> f64 {
+    fn into_f64(self) -> f64 {
         f64::from(u8::from(self))
     }
 }
@@ -107,7 +107,7 @@ fn seconds(duration_us: Micros) -> f64 {
 }
 
 /// A float as Go's `%g` writes it: with an exponent from a million on, and below a ten thousandth.
-fn number(value: f64) -> String {
+fn format_float(value: f64) -> String {
     let scientific = format!("{value:e}");
     let Some((digits, exponent)) = scientific.split_once('e') else { return scientific };
     let exponent: i32 = exponent.parse().unwrap_or(0);

@@ -14,14 +14,14 @@ use crate::state::json_strings;
 pub(super) const ROOT: &str = "root";
 pub(super) const GUEST: &str = "guest";
 
-type List = Option<Vec<String>>;
+type NullableList = Option<Vec<String>>;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct User {
     pub(super) user: String,
     /// Plain text in a request, hashed in a stored record.
     pub(super) password: String,
-    pub(super) roles: List,
+    pub(super) roles: NullableList,
     pub(super) grant: Vec<String>,
     pub(super) revoke: Vec<String>,
 }
@@ -37,13 +37,13 @@ pub(super) struct Role {
 /// Patterns of keys; one that ends in `*` is a prefix.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Permissions {
-    pub(super) read: List,
-    pub(super) write: List,
+    pub(super) read: NullableList,
+    pub(super) write: NullableList,
 }
 
 /// The error of a v2 auth request.
 #[derive(Clone, Debug)]
-pub(super) enum Failure {
+pub(super) enum V2AuthError {
     /// HTTP status and message, without the `auth: ` prefix.
     Auth(u32, String),
     V2(v2store::Error),
@@ -51,26 +51,28 @@ pub(super) enum Failure {
     Server,
 }
 
-impl Failure {
-    pub(super) fn page(&self) -> HttpResponse {
+impl V2AuthError {
+    pub(super) fn to_response(&self) -> HttpResponse {
         match self {
-            Failure::Auth(status, text) => HttpResponse::message(*status, &format!("auth: {text}")),
-            Failure::V2(error) => HttpResponse::v2_error(error),
-            Failure::Server => HttpResponse::internal_error(),
+            V2AuthError::Auth(status, text) => {
+                HttpResponse::json_error(*status, &format!("auth: {text}"))
+            }
+            V2AuthError::V2(error) => HttpResponse::v2_error(error),
+            V2AuthError::Server => HttpResponse::internal_error(),
         }
     }
 }
 
 impl User {
     /// Returns `None` if the JSON is not a valid user.
-    pub(super) fn read(json: &[u8]) -> Option<User> {
+    pub(super) fn from_json(json: &[u8]) -> Option<User> {
         let object: Value = serde_json::from_slice(json).ok().filter(Value::is_object)?;
         Some(User {
-            user: text(&object["user"])?,
-            password: text(&object["password"])?,
-            roles: list(&object["roles"])?,
-            grant: list(&object["grant"])?.unwrap_or_default(),
-            revoke: list(&object["revoke"])?.unwrap_or_default(),
+            user: parse_string(&object["user"])?,
+            password: parse_string(&object["password"])?,
+            roles: parse_list(&object["roles"])?,
+            grant: parse_list(&object["grant"])?.unwrap_or_default(),
+            revoke: parse_list(&object["revoke"])?.unwrap_or_default(),
         })
     }
 
@@ -97,19 +99,19 @@ impl User {
     }
 
     /// The user after applying a change whose password is already hashed.
-    pub(super) fn merge(&self, change: &User) -> Result<User, Failure> {
+    pub(super) fn merge(&self, change: &User) -> Result<User, V2AuthError> {
         let mut roles = self.roles.clone().unwrap_or_default();
         for role in &change.grant {
             if roles.contains(role) {
                 let text = format!("Granting duplicate role {role} for user {}", change.user);
-                return Err(Failure::Auth(409, text));
+                return Err(V2AuthError::Auth(409, text));
             }
             roles.push(role.clone());
         }
         for role in &change.revoke {
             if !roles.contains(role) {
                 let text = format!("Revoking ungranted role {role} for user {}", change.user);
-                return Err(Failure::Auth(409, text));
+                return Err(V2AuthError::Auth(409, text));
             }
             roles.retain(|known| known != role);
         }
@@ -124,21 +126,21 @@ impl User {
 
 impl Role {
     /// A role with full access: root always, and guest when auth is first enabled.
-    pub(super) fn full(name: &str) -> Role {
+    pub(super) fn with_full_access(name: &str) -> Role {
         let all = || Some(vec!["/*".to_owned()]);
         let permissions = Permissions { read: all(), write: all() };
         Role { role: name.into(), permissions, ..Role::default() }
     }
 
     /// Returns `None` if the JSON is not a valid role.
-    pub(super) fn read(json: &[u8]) -> Option<Role> {
+    pub(super) fn from_json(json: &[u8]) -> Option<Role> {
         let object: Value = serde_json::from_slice(json).ok().filter(Value::is_object)?;
         let optional = |value: &Value| match value {
             Value::Null => Some(None),
-            value => Permissions::read(value).map(Some),
+            value => Permissions::from_json(value).map(Some),
         };
         Some(Role {
-            role: text(&object["role"])?,
+            role: parse_string(&object["role"])?,
             permissions: optional(&object["permissions"])?.unwrap_or_default(),
             grant: optional(&object["grant"])?,
             revoke: optional(&object["revoke"])?,
@@ -154,23 +156,23 @@ impl Role {
     }
 
     /// Whether a request updates a role rather than creating one.
-    pub(super) fn is_change(&self) -> bool {
+    pub(super) fn is_update(&self) -> bool {
         [&self.grant, &self.revoke].into_iter().flatten().any(|p| !p.is_empty())
     }
 
     /// The role after applying a change.
-    pub(super) fn merge(&self, change: &Role) -> Result<Role, Failure> {
+    pub(super) fn merge(&self, change: &Role) -> Result<Role, V2AuthError> {
         let mut permissions = self.permissions.clone();
         if let Some(grant) = &change.grant {
             permissions = Permissions {
-                read: granted(&permissions.read, &grant.read, "read")?,
-                write: granted(&permissions.write, &grant.write, "write")?,
+                read: grant_patterns(&permissions.read, &grant.read, "read")?,
+                write: grant_patterns(&permissions.write, &grant.write, "write")?,
             };
         }
         if let Some(revoke) = &change.revoke {
             permissions = Permissions {
-                read: revoked(&permissions.read, &revoke.read),
-                write: revoked(&permissions.write, &revoke.write),
+                read: revoke_patterns(&permissions.read, &revoke.read),
+                write: revoke_patterns(&permissions.write, &revoke.write),
             };
         }
         Ok(Role { role: self.role.clone(), permissions, ..Role::default() })
@@ -190,13 +192,13 @@ impl Role {
 }
 
 impl Permissions {
-    fn read(value: &Value) -> Option<Permissions> {
+    fn from_json(value: &Value) -> Option<Permissions> {
         value.as_object()?;
         let kv = &value["kv"];
         if !kv.is_null() && !kv.is_object() {
             return None;
         }
-        Some(Permissions { read: list(&kv["read"])?, write: list(&kv["write"])? })
+        Some(Permissions { read: parse_list(&kv["read"])?, write: parse_list(&kv["write"])? })
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -204,12 +206,16 @@ impl Permissions {
     }
 }
 
-fn granted(known: &List, more: &List, kind: &str) -> Result<List, Failure> {
+fn grant_patterns(
+    known: &NullableList,
+    more: &NullableList,
+    kind: &str,
+) -> Result<NullableList, V2AuthError> {
     let mut list = known.clone().unwrap_or_default();
     for pattern in more.iter().flatten() {
         if list.contains(pattern) {
             let text = format!("Granting duplicate {kind} permission {pattern}");
-            return Err(Failure::Auth(409, text));
+            return Err(V2AuthError::Auth(409, text));
         }
         list.push(pattern.clone());
     }
@@ -218,29 +224,31 @@ fn granted(known: &List, more: &List, kind: &str) -> Result<List, Failure> {
 }
 
 /// Revoking a permission that was never granted is not an error.
-fn revoked(known: &List, less: &List) -> List {
+fn revoke_patterns(known: &NullableList, less: &NullableList) -> NullableList {
     let mut list = known.clone().unwrap_or_default();
     list.retain(|pattern| !less.iter().flatten().any(|gone| gone == pattern));
     order::sort(&mut list);
     Some(list)
 }
 
-fn text(value: &Value) -> Option<String> {
+fn parse_string(value: &Value) -> Option<String> {
     match value {
         Value::Null => Some(String::new()),
         value => value.as_str().map(str::to_owned),
     }
 }
 
-fn list(value: &Value) -> Option<List> {
+fn parse_list(value: &Value) -> Option<NullableList> {
     match value {
         Value::Null => Some(None),
-        Value::Array(texts) => texts.iter().map(text).collect::<Option<Vec<String>>>().map(Some),
+        Value::Array(texts) => {
+            texts.iter().map(parse_string).collect::<Option<Vec<String>>>().map(Some)
+        }
         _ => None,
     }
 }
 
-fn list_json(list: &List) -> String {
+fn list_json(list: &NullableList) -> String {
     list.as_ref().map_or("null".into(), |list| json_strings(list))
 }
 
@@ -250,7 +258,8 @@ mod tests {
 
     #[test]
     fn roles_grant_access_to_matching_keys() {
-        let role = Role::read(br#"{"role":"r","permissions":{"kv":{"read":["/a","/d/*",""]}}}"#);
+        let role =
+            Role::from_json(br#"{"role":"r","permissions":{"kv":{"read":["/a","/d/*",""]}}}"#);
         let role = role.expect("a role");
         for (key, recursive, write, access) in [
             ("/a", false, false, true),
@@ -263,12 +272,13 @@ mod tests {
         ] {
             assert_eq!(role.has_access(key, recursive, write), access, "{key} {recursive} {write}");
         }
-        assert!(Role::full(ROOT).has_access("/x", true, true));
+        assert!(Role::with_full_access(ROOT).has_access("/x", true, true));
     }
 
     #[test]
     fn records_are_the_json_that_etcd_writes() {
-        let user = User::read(br#"{"user":"a","password":"p","grant":["r"]}"#).expect("a user");
+        let user =
+            User::from_json(br#"{"user":"a","password":"p","grant":["r"]}"#).expect("a user");
         assert_eq!(user.to_json(), r#"{"user":"a","password":"p","roles":null}"#);
         let merged = User { password: String::new(), ..user.clone() }.merge(&user);
         assert_eq!(
@@ -277,14 +287,14 @@ mod tests {
         );
         let root = User { user: ROOT.into(), ..User::default() }.with_root_role();
         assert_eq!(root.to_json(), r#"{"user":"root","roles":["root"]}"#);
-        let role = Role::read(br#"{"role":"<r>"}"#).expect("a role");
+        let role = Role::from_json(br#"{"role":"<r>"}"#).expect("a role");
         let json = r#"{"role":"\u003cr\u003e","permissions":{"kv":{"read":null,"write":null}}}"#;
         assert_eq!(role.to_json(), json);
         for bad in ["", "null", "[]", "{", r#"{"user":1}"#, r#"{"roles":["a",1]}"#] {
-            assert_eq!(User::read(bad.as_bytes()), None, "{bad}");
+            assert_eq!(User::from_json(bad.as_bytes()), None, "{bad}");
         }
         for bad in ["[]", r#"{"permissions":[]}"#, r#"{"grant":{"kv":1}}"#] {
-            assert_eq!(Role::read(bad.as_bytes()), None, "{bad}");
+            assert_eq!(Role::from_json(bad.as_bytes()), None, "{bad}");
         }
     }
 }

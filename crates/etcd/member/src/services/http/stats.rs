@@ -2,21 +2,25 @@
 //! (`etcdserver/api/v2stats`). Left out: rates, which are not integers, and follower latencies,
 //! which measure stream writes and are zero in virtual time.
 
-use super::{Ask, HttpResponse};
+use super::{HttpCall, HttpResponse};
 use crate::Micros;
 use crate::services::context::ServiceContext;
 
 /// Go's zero time.
-const NEVER: &str = "0001-01-01T00:00:00Z";
+const ZERO_TIME: &str = "0001-01-01T00:00:00Z";
 
-pub(super) fn stats(ctx: &ServiceContext<'_>, ask: &Ask<'_>, started_us: Micros) -> HttpResponse {
-    if ask.request.method != "GET" {
+pub(super) fn handle_stats(
+    ctx: &ServiceContext<'_>,
+    http_call: &HttpCall<'_>,
+    started_us: Micros,
+) -> HttpResponse {
+    if http_call.request.method != "GET" {
         return HttpResponse::method_not_allowed("GET");
     }
-    match ask.target.path.as_str() {
+    match http_call.target.path.as_str() {
         "/v2/stats/store" => HttpResponse::json(200, ctx.state.v2().stats_json()),
         "/v2/stats/self" => HttpResponse::json(200, self_stats(ctx, started_us)),
-        _ if !ctx.raft.is_leader() => HttpResponse::message(403, "not current leader"),
+        _ if !ctx.raft.is_leader() => HttpResponse::json_error(403, "not current leader"),
         _ => HttpResponse::json(200, leader_stats(ctx)),
     }
 }
@@ -26,8 +30,10 @@ fn self_stats(ctx: &ServiceContext<'_>, started_us: Micros) -> String {
     let time = |at: Micros| v2store::format_time(ctx.flags.unix_ns(at));
     let since = ctx.leader_elected_us;
     let leader = match ctx.raft.leader() {
-        Some(id) => (format!("{id:x}"), duration(ctx.now.saturating_sub(since)), time(since)),
-        None => (String::new(), "2562047h47m16.854775807s".into(), NEVER.into()),
+        Some(id) => {
+            (format!("{id:x}"), format_duration(ctx.now.saturating_sub(since)), time(since))
+        }
+        None => (String::new(), "2562047h47m16.854775807s".into(), ZERO_TIME.into()),
     };
     let sent: u64 = ctx.raft.appends_sent().values().sum();
     format!(
@@ -64,13 +70,13 @@ fn leader_stats(ctx: &ServiceContext<'_>) -> String {
 }
 
 /// Go's `Duration.String`. Like `time.Since`, it saturates at about 292 years.
-fn duration(us: Micros) -> String {
+fn format_duration(us: Micros) -> String {
     golang::duration::format_ns(i64::try_from(us.saturating_mul(1_000)).unwrap_or(i64::MAX))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::duration;
+    use super::format_duration;
 
     #[test]
     fn durations_are_those_of_go() {
@@ -82,7 +88,7 @@ mod tests {
             (60_000_000, "1m0s"),
             (3_661_100_000, "1h1m1.1s"),
         ] {
-            assert_eq!(duration(us), text);
+            assert_eq!(format_duration(us), text);
         }
     }
 }

@@ -2,14 +2,14 @@
 
 use apimachinery::Value;
 
-use super::{load, save, words};
+use super::{exact_args, load, save};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 use crate::files::go_error;
 use crate::kubeconfig::Stanza;
 
 pub(super) async fn set_cluster(context: &Context) -> Outcome {
-    let [name] = words(context)?;
+    let [name] = exact_args(context)?;
     if name.is_empty() {
         return Err("you must specify a non-empty cluster name".into());
     }
@@ -43,25 +43,25 @@ pub(super) async fn set_cluster(context: &Context) -> Outcome {
         }
     }
     if flags.changed("certificate-authority") {
-        set_file(context, cluster, "certificate-authority")?;
+        set_file_field(context, cluster, "certificate-authority")?;
         cluster.set("insecure-skip-tls-verify", false);
     }
     save(context, &old, &new)?;
-    context.out(format!("Cluster \"{name}\" set.\n")).await
+    context.print(format!("Cluster \"{name}\" set.\n")).await
 }
 
 /// Stores a file's path, or its contents with `--embed-certs`.
-fn set_file(context: &Context, stanza: &mut Stanza, field: &str) -> Outcome {
+fn set_file_field(context: &Context, stanza: &mut Stanza, field: &str) -> Outcome {
     let name = context.flags.text(field);
     let data = format!("{field}-data");
-    let path = context.process.path(name);
+    let path = context.process.absolute_path(name);
     if !context.flags.bool("embed-certs") {
         // A path under the kubeconfig's directory is stored relative to that directory.
         let file = match stanza.origin.as_str() {
-            "" => super::file(context),
+            "" => super::display_path(context),
             origin => origin.to_string(),
         };
-        let folder = posix::path::parent(&context.process.path(&file)).to_vec();
+        let folder = posix::path::parent(&context.process.absolute_path(&file)).to_vec();
         let path = path.into_text();
         let folder = format!("{}/", String::from_utf8_lossy(&folder).trim_end_matches('/'));
         stanza.set(
@@ -81,7 +81,7 @@ fn set_file(context: &Context, stanza: &mut Stanza, field: &str) -> Outcome {
 
 pub(super) async fn set_context(context: &Context) -> Outcome {
     let flags = &context.flags;
-    let name = match &context.words[..] {
+    let name = match &context.args[..] {
         [] => "",
         [name] => name,
         words => return Err(Failure::Text(format!("Unexpected args: [{}]", words.join(" ")))),
@@ -89,8 +89,10 @@ pub(super) async fn set_context(context: &Context) -> Outcome {
     let old = load(context)?;
     let name = match (name, flags.bool("current")) {
         ("", false) => return Err("you must specify a non-empty context name or --current".into()),
-        ("", true) if old.current.is_empty() => return Err("no current context is set".into()),
-        ("", true) => old.current.as_str(),
+        ("", true) if old.current_context.is_empty() => {
+            return Err("no current context is set".into());
+        }
+        ("", true) => old.current_context.as_str(),
         (_, true) => return Err("you cannot specify both a context name and --current".into()),
         (name, false) => name,
     };
@@ -103,12 +105,12 @@ pub(super) async fn set_context(context: &Context) -> Outcome {
     }
     save(context, &old, &new)?;
     let done = if old.contexts.contains_key(name) { "modified" } else { "created" };
-    context.out(format!("Context \"{name}\" {done}.\n")).await
+    context.print(format!("Context \"{name}\" {done}.\n")).await
 }
 
 pub(super) async fn set_user(context: &Context) -> Outcome {
-    let [name] = words::<1>(context)
-        .map_err(|_| Failure::Text(format!("unexpected args: [{}]", context.words.join(" "))))?;
+    let [name] = exact_args::<1>(context)
+        .map_err(|_| Failure::Text(format!("unexpected args: [{}]", context.args.join(" "))))?;
     if name.is_empty() {
         return Err("you must specify a non-empty user name".into());
     }
@@ -130,7 +132,7 @@ pub(super) async fn set_user(context: &Context) -> Outcome {
     let user = new.users.entry(name.to_string()).or_default();
     for field in ["client-certificate", "client-key"] {
         if flags.changed(field) {
-            set_file(context, user, field)?;
+            set_file_field(context, user, field)?;
         }
     }
     for field in ["token", "username", "password"] {
@@ -144,13 +146,13 @@ pub(super) async fn set_user(context: &Context) -> Outcome {
     } else if has_name {
         user.set("token", "");
     }
-    set_helpers(context, user)?;
+    set_auth_plugins(context, user)?;
     save(context, &old, &new)?;
-    context.out(format!("User \"{name}\" set.\n")).await
+    context.print(format!("User \"{name}\" set.\n")).await
 }
 
 /// Exec plugins and auth providers. They are stored but never run.
-fn set_helpers(context: &Context, user: &mut Stanza) -> Outcome {
+fn set_auth_plugins(context: &Context, user: &mut Stanza) -> Outcome {
     let flags = &context.flags;
     let mut exec = user.fields.get("exec").cloned().unwrap_or_else(
         || serde_json::json!({"args": null, "env": null, "provideClusterInfo": false}),

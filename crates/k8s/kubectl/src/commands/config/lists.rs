@@ -2,20 +2,20 @@
 
 use golang::tabwriter::Columns;
 
-use super::{file, load, save, words};
+use super::{display_path, exact_args, load, save};
 use crate::context::Context;
-use crate::failure::{Failure, Outcome, all};
+use crate::failure::{Failure, Outcome, aggregate};
 
-pub(super) async fn current(context: &Context) -> Outcome {
+pub(super) async fn current_context(context: &Context) -> Outcome {
     let config = load(context)?;
-    match config.current.as_str() {
+    match config.current_context.as_str() {
         "" => Err("current-context is not set".into()),
-        name => context.out(format!("{name}\n")).await,
+        name => context.print(format!("{name}\n")).await,
     }
 }
 
-pub(super) async fn choose(context: &Context) -> Outcome {
-    let [name] = words(context)?;
+pub(super) async fn use_context(context: &Context) -> Outcome {
+    let [name] = exact_args(context)?;
     if name.is_empty() {
         return Err("empty context names are not allowed".into());
     }
@@ -24,12 +24,12 @@ pub(super) async fn choose(context: &Context) -> Outcome {
         return Err(Failure::Text(format!("no context exists with the name: \"{name}\"")));
     }
     let mut new = old.clone();
-    new.current = name.to_string();
+    new.current_context = name.to_string();
     save(context, &old, &new)?;
-    context.out(format!("Switched to context \"{name}\".\n")).await
+    context.print(format!("Switched to context \"{name}\".\n")).await
 }
 
-pub(super) async fn contexts(context: &Context) -> Outcome {
+pub(super) async fn get_contexts(context: &Context) -> Outcome {
     let output = context.flags.text("output");
     if !["", "name"].contains(&output) {
         return Err(Failure::Text(format!(
@@ -38,13 +38,13 @@ pub(super) async fn contexts(context: &Context) -> Outcome {
     }
     let config = load(context)?;
     let (mut names, mut missing) = (Vec::new(), Vec::new());
-    for name in &context.words {
+    for name in &context.args {
         match config.contexts.contains_key(name) {
             true => names.push(name),
             false => missing.push(Failure::Text(format!("context {name} not found"))),
         }
     }
-    if context.words.is_empty() {
+    if context.args.is_empty() {
         names = config.contexts.keys().collect();
     }
     names.sort();
@@ -57,70 +57,70 @@ pub(super) async fn contexts(context: &Context) -> Outcome {
         }
         for name in names {
             let entry = &config.contexts[name];
-            let mark = if *name == config.current { "*" } else { " " };
+            let mark = if *name == config.current_context { "*" } else { " " };
             let [cluster, user, namespace] =
                 ["cluster", "user", "namespace"].map(|field| entry.text(field));
             text.push_str(&format!("{mark}\t{name}\t{cluster}\t{user}\t{namespace}\n"));
         }
         text = Columns::new(6, 3).align(&text);
     }
-    context.out(text).await?;
-    all(missing)
+    context.print(text).await?;
+    aggregate(missing)
 }
 
-pub(super) async fn clusters(context: &Context) -> Outcome {
+pub(super) async fn get_clusters(context: &Context) -> Outcome {
     let config = load(context)?;
-    names(context, config.clusters.keys()).await
+    print_names(context, config.clusters.keys()).await
 }
 
-pub(super) async fn users(context: &Context) -> Outcome {
+pub(super) async fn get_users(context: &Context) -> Outcome {
     let config = load(context)?;
-    names(context, config.users.keys()).await
+    print_names(context, config.users.keys()).await
 }
 
-async fn names(context: &Context, names: impl Iterator<Item = &String>) -> Outcome {
+async fn print_names(context: &Context, names: impl Iterator<Item = &String>) -> Outcome {
     let lines: String = names.map(|name| format!("{name}\n")).collect();
-    context.out(format!("NAME\n{lines}")).await
+    context.print(format!("NAME\n{lines}")).await
 }
 
 pub(super) async fn delete_cluster(context: &Context) -> Outcome {
-    delete(context, "clusters", "cluster").await
+    delete_entry(context, "clusters", "cluster").await
 }
 
 pub(super) async fn delete_context(context: &Context) -> Outcome {
-    delete(context, "contexts", "context").await
+    delete_entry(context, "contexts", "context").await
 }
 
 pub(super) async fn delete_user(context: &Context) -> Outcome {
-    if context.words.len() != 1 {
-        return Err(context.usage("user to delete is required"));
+    if context.args.len() != 1 {
+        return Err(context.usage_error("user to delete is required"));
     }
-    delete(context, "users", "user").await
+    delete_entry(context, "users", "user").await
 }
 
-async fn delete(context: &Context, list: &str, item: &str) -> Outcome {
-    let [name] = words(context)?;
-    let (old, file) = (load(context)?, file(context));
+async fn delete_entry(context: &Context, list: &str, item: &str) -> Outcome {
+    let [name] = exact_args(context)?;
+    let (old, file) = (load(context)?, display_path(context));
     if !old.stanzas(list).contains_key(name) {
         return Err(Failure::Text(format!("cannot delete {item} {name}, not in {file}")));
     }
-    if list == "contexts" && old.current == name {
+    if list == "contexts" && old.current_context == name {
         let text = "warning: this removed your active context, use \"kubectl config use-context\" to select a \
                     different one\n";
-        context.err(text).await?;
+        context.eprint(text).await?;
     }
     let mut new = old.clone();
     new.stanzas_mut(list).remove(name);
     save(context, &old, &new)?;
-    context.out(format!("deleted {item} {name} from {file}\n")).await
+    context.print(format!("deleted {item} {name} from {file}\n")).await
 }
 
-pub(super) async fn rename(context: &Context) -> Outcome {
-    let [from, to] = words(context)?;
+pub(super) async fn rename_context(context: &Context) -> Outcome {
+    let [from, to] = exact_args(context)?;
     if to.is_empty() {
         return Err("You must specify a new non-empty context name".into());
     }
-    let (old, file) = (load(context)?, file(context));
+    let (old, file) = (load(context)?, display_path(context));
     let mut new = old.clone();
     let Some(entry) = new.contexts.remove(from) else {
         return Err(Failure::Text(format!(
@@ -133,9 +133,9 @@ pub(super) async fn rename(context: &Context) -> Outcome {
         )));
     }
     new.contexts.insert(to.to_string(), entry);
-    if new.current == from {
-        new.current = to.to_string();
+    if new.current_context == from {
+        new.current_context = to.to_string();
     }
     save(context, &old, &new)?;
-    context.out(format!("Context \"{from}\" renamed to \"{to}\".\n")).await
+    context.print(format!("Context \"{from}\" renamed to \"{to}\".\n")).await
 }

@@ -2,27 +2,27 @@
 
 use apimachinery::Value;
 
-use super::{load, save, words};
+use super::{exact_args, load, save};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
-use crate::kubeconfig::{Config, Field, KINDS, Shape};
+use crate::kubeconfig::{Config, Field, FieldType, KINDS};
 
 pub(super) async fn set(context: &Context) -> Outcome {
-    let [property, value] = words(context)?;
+    let [property, value] = exact_args(context)?;
     if value.is_empty() {
         return Err("you cannot use set to unset a property".into());
     }
-    change(context, property, Some(value))?;
-    context.out(format!("Property \"{property}\" set.\n")).await
+    change_and_save(context, property, Some(value))?;
+    context.print(format!("Property \"{property}\" set.\n")).await
 }
 
 pub(super) async fn unset(context: &Context) -> Outcome {
-    let [property] = words(context)?;
-    change(context, property, None)?;
-    context.out(format!("Property \"{property}\" unset.\n")).await
+    let [property] = exact_args(context)?;
+    change_and_save(context, property, None)?;
+    context.print(format!("Property \"{property}\" unset.\n")).await
 }
 
-fn change(context: &Context, property: &str, value: Option<&str>) -> Outcome {
+fn change_and_save(context: &Context, property: &str, value: Option<&str>) -> Outcome {
     if property.is_empty() {
         return Err("you must specify a property".into());
     }
@@ -36,7 +36,7 @@ fn change(context: &Context, property: &str, value: Option<&str>) -> Outcome {
 fn apply(config: &mut Config, property: &str, value: Option<&str>, is_raw: bool) -> Outcome {
     let (first, rest) = property.split_once('.').unwrap_or((property, ""));
     if property == "current-context" {
-        config.current = value.unwrap_or_default().into();
+        config.current_context = value.unwrap_or_default().into();
         return Ok(());
     }
     let Some((list, _, fields)) = KINDS.iter().find(|(list, ..)| *list == first) else {
@@ -56,7 +56,7 @@ fn apply(config: &mut Config, property: &str, value: Option<&str>, is_raw: bool)
             }
         };
     }
-    let (name, field) = name_and_field(rest, fields);
+    let (name, field) = split_name_and_field(rest, fields);
     let Some(field) = field else {
         return match value {
             Some(_) => Err("can't set a map to a value: map[]".into()),
@@ -72,14 +72,14 @@ fn apply(config: &mut Config, property: &str, value: Option<&str>, is_raw: bool)
     let stanza = stanzas.entry(name).or_default();
     let value: Value = match (field.shape, value) {
         (_, None) => Value::Null,
-        (Shape::Bool, Some(value)) => golang::number::parse_bool(value)?.into(),
-        (Shape::Bytes, Some(value)) if is_raw => {
+        (FieldType::Bool, Some(value)) => golang::number::parse_bool(value)?.into(),
+        (FieldType::Bytes, Some(value)) if is_raw => {
             golang::base64::encode_padded(value.as_bytes()).into()
         }
-        (Shape::Bytes, Some(value)) if golang::base64::decode_padded(value).is_none() => {
+        (FieldType::Bytes, Some(value)) if golang::base64::decode_padded(value).is_none() => {
             return Err("error decoding input value: illegal base64 data at input byte 0".into());
         }
-        (Shape::Other, Some(_)) => return Err("can't set a map to a value: map[]".into()),
+        (FieldType::Other, Some(_)) => return Err("can't set a map to a value: map[]".into()),
         (_, Some(value)) => value.into(),
     };
     stanza.set(field.name, value);
@@ -88,7 +88,7 @@ fn apply(config: &mut Config, property: &str, value: Option<&str>, is_raw: bool)
 
 /// Splits a path into entry name and field. A name may contain dots, so it ends at the first known
 /// field name.
-fn name_and_field<'f>(path: &str, fields: &'f [Field]) -> (String, Option<&'f Field>) {
+fn split_name_and_field<'f>(path: &str, fields: &'f [Field]) -> (String, Option<&'f Field>) {
     let parts: Vec<&str> = path.split('.').collect();
     for (at, part) in parts.iter().enumerate().skip(1) {
         if let Some(field) = fields.iter().find(|field| field.name == *part) {

@@ -5,20 +5,20 @@ use apimachinery::Value;
 use super::load;
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
-use crate::kubeconfig::{Config, KINDS, Shape};
+use crate::kubeconfig::{Config, FieldType, KINDS};
 use crate::output::Printer;
 
 pub(super) async fn run(context: &Context) -> Outcome {
-    if !context.words.is_empty() {
-        let words = context.words.join(" ");
-        return Err(context.usage(format!("unexpected arguments: [{words}]")));
+    if !context.args.is_empty() {
+        let words = context.args.join(" ");
+        return Err(context.usage_error(format!("unexpected arguments: [{words}]")));
     }
     let printer = Printer::new(context, "").await?;
-    if !context.flags.bool("merge") && context.paths().explicit.is_none() {
+    if !context.flags.bool("merge") && context.kubeconfig_paths().explicit.is_none() {
         return Err("if merge==false a precise file must be specified".into());
     }
-    if let Some(name) = context.paths().explicit.filter(|_| !context.flags.bool("merge"))
-        && let Err(error) = context.process.files().node(&context.process.path(&name))
+    if let Some(name) = context.kubeconfig_paths().explicit.filter(|_| !context.flags.bool("merge"))
+        && let Err(error) = context.process.files().node(&context.process.absolute_path(&name))
     {
         return Err(format!("open {name}: {}", crate::files::go_error(error)).into());
     }
@@ -26,7 +26,7 @@ pub(super) async fn run(context: &Context) -> Outcome {
     if context.flags.bool("minify") {
         let chosen = context.flags.text("context");
         if !chosen.is_empty() {
-            config.current = chosen.to_string();
+            config.current_context = chosen.to_string();
         }
         minify(&mut config)?;
     }
@@ -40,10 +40,10 @@ pub(super) async fn run(context: &Context) -> Outcome {
 
 /// Keeps only the entries that the current context uses.
 fn minify(config: &mut Config) -> Outcome {
-    if config.current.is_empty() {
+    if config.current_context.is_empty() {
         return Err("current-context must exist in order to minify".into());
     }
-    let current = config.current.clone();
+    let current = config.current_context.clone();
     let Some(context) = config.contexts.get(&current).cloned() else {
         return Err(Failure::Text(format!("cannot locate context {current}")));
     };
@@ -63,7 +63,7 @@ fn minify(config: &mut Config) -> Outcome {
 fn flatten(context: &Context, config: &mut Config) -> Outcome {
     for (list, _, fields) in KINDS {
         for stanza in config.stanzas_mut(list).values_mut() {
-            for field in fields.iter().filter(|field| field.shape == Shape::Bytes) {
+            for field in fields.iter().filter(|field| field.shape == FieldType::Bytes) {
                 let name = field.name.trim_end_matches("-data");
                 let path = stanza.text(name).to_string();
                 if path.is_empty() {
@@ -72,8 +72,8 @@ fn flatten(context: &Context, config: &mut Config) -> Outcome {
                 if !stanza.text(field.name).is_empty() {
                     return Err("cannot have values for both path and contents".into());
                 }
-                let origin = context.process.path(&stanza.origin);
-                let full = posix::path::normal(posix::path::parent(&origin), &path);
+                let origin = context.process.absolute_path(&stanza.origin);
+                let full = posix::path::normalise(posix::path::parent(&origin), &path);
                 let bytes =
                     context.process.files().read(&full).map_err(|error| {
                         format!("open {full}: {}", crate::files::go_error(error))
@@ -91,7 +91,7 @@ fn redact(config: &mut Config) {
         for stanza in config.stanzas_mut(list).values_mut() {
             for field in fields {
                 let hidden = match field.shape {
-                    Shape::Bytes => "DATA+OMITTED",
+                    FieldType::Bytes => "DATA+OMITTED",
                     _ if field.is_secret => "REDACTED",
                     _ => continue,
                 };

@@ -3,20 +3,20 @@
 
 mod render;
 
-use apimachinery::resources::of_kind;
+use apimachinery::resources::find_by_kind;
 use apimachinery::{ResourceExt, Value};
 
 use crate::client::{Client, Request, Resource};
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
-use render::{Asked, Schemas};
+use render::{ExplainOptions, Schemas};
 
 pub(super) async fn run(context: &Context) -> Outcome {
     let flags = &context.flags;
     let depth = flags.int("max-depth");
     let client = context.client().await?;
     let discovery = client.discover(context, 2).await?;
-    let word = match &context.words[..] {
+    let word = match &context.args[..] {
         [] => {
             return Err("You must specify the type of resource to explain. Use \"kubectl api-resources\" for a complete \
                         list of supported resources.\n"
@@ -34,14 +34,14 @@ pub(super) async fn run(context: &Context) -> Outcome {
     match flags.text("output") {
         "plaintext" => {}
         "plaintext-openapiv2" => {
-            return Err(Failure::not_here("explain -o plaintext-openapiv2"));
+            return Err(Failure::unsupported("explain -o plaintext-openapiv2"));
         }
         other => return Err(format!("unrecognized format: {other}").into()),
     }
     let (kind, fields) = word.split_once('.').unwrap_or((word, ""));
     let Some(mut resource) = discovery.find(kind).cloned() else {
         // kubectl prints this error without the `error: ` prefix.
-        context.err(format!("the server doesn't have a resource type \"{kind}\"\n")).await?;
+        context.eprint(format!("the server doesn't have a resource type \"{kind}\"\n")).await?;
         return Err(Failure::Silent(1));
     };
     // The resource name may be followed by its group.
@@ -55,8 +55,8 @@ pub(super) async fn run(context: &Context) -> Outcome {
         let (group, version) = wanted.split_once('/').unwrap_or(("", wanted));
         (resource.group, resource.version) = (group.into(), version.into());
     }
-    let document = document(client, &resource).await?;
-    let asked = Asked {
+    let document = fetch_openapi(client, &resource).await?;
+    let options = ExplainOptions {
         fields: fields.split('.').filter(|field| !field.is_empty()).collect(),
         is_recursive: flags.bool("recursive"),
         depth,
@@ -71,31 +71,31 @@ pub(super) async fn run(context: &Context) -> Outcome {
         head = format!("GROUP:      {}\n", text("group"));
     }
     head.push_str(&format!("KIND:       {}\nVERSION:    {}\n\n", text("kind"), text("version")));
-    context.out(head).await?;
-    let is_built_in = of_kind(&resource.api_version(), text("kind")).is_some();
-    let schemas = Schemas::of(&document, is_built_in);
-    let Some(schema) = schemas.of_kind(kind) else {
+    context.print(head).await?;
+    let is_built_in = find_by_kind(&resource.api_version(), text("kind")).is_some();
+    let schemas = Schemas::from_document(&document, is_built_in);
+    let Some(schema) = schemas.find_by_kind(kind) else {
         return Err(format!("GVK {kind} not found in OpenAPI schema").into());
     };
-    match schemas.explain(schema, &asked) {
-        Some(text) => context.out(text + "\n").await,
+    match schemas.explain(schema, &options) {
+        Some(text) => context.print(text + "\n").await,
         None => {
-            let last = asked.fields.last().copied().unwrap_or_default();
+            let last = options.fields.last().copied().unwrap_or_default();
             Err(format!("field \"{last}\" does not exist").into())
         }
     }
 }
 
 /// The OpenAPI document of the resource's group version.
-async fn document(client: &Client, resource: &Resource) -> Outcome<Value> {
-    let paths = client.object(Request::get("/openapi/v3")).await?;
+async fn fetch_openapi(client: &Client, resource: &Resource) -> Outcome<Value> {
+    let paths = client.fetch_object(Request::get("/openapi/v3")).await?;
     let (root, group) = match resource.group.is_empty() {
         true => ("api", String::new()),
         false => ("apis", format!("{}/", resource.group)),
     };
     let path = format!("{root}/{group}{}", resource.version);
     match paths["paths"][&path]["serverRelativeURL"].as_str() {
-        Some(url) => client.object(Request::get(url)).await,
+        Some(url) => client.fetch_object(Request::get(url)).await,
         None => {
             let Resource { name, group, version, .. } = resource;
             Err(format!("couldn't find resource for \"{group}/{version}, Resource={name}\"").into())

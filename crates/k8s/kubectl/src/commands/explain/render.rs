@@ -3,7 +3,7 @@
 use apimachinery::{ResourceExt, Value};
 
 /// The field to explain and the output options.
-pub(super) struct Asked<'a> {
+pub(super) struct ExplainOptions<'a> {
     /// The path to the field.
     pub(super) fields: Vec<&'a str>,
     pub(super) is_recursive: bool,
@@ -19,19 +19,19 @@ pub(super) struct Schemas<'a> {
 }
 
 /// The references followed to reach a schema, for cycle detection.
-type Way<'a> = Vec<&'a str>;
+type VisitedRefs<'a> = Vec<&'a str>;
 
 impl<'a> Schemas<'a> {
-    pub(super) fn of(document: &'a Value, is_built_in: bool) -> Schemas<'a> {
+    pub(super) fn from_document(document: &'a Value, is_built_in: bool) -> Schemas<'a> {
         Schemas { all: &document["components"]["schemas"], is_built_in }
     }
 
     /// The placeholder for a missing description.
-    fn lacking(&self, usual: &'static str) -> &'static str {
-        if self.is_built_in { "<its description is not in this lab>" } else { usual }
+    fn description_placeholder(&self, fallback: &'static str) -> &'static str {
+        if self.is_built_in { "<its description is not in this lab>" } else { fallback }
     }
 
-    pub(super) fn of_kind(&self, kind: &Value) -> Option<&'a Value> {
+    pub(super) fn find_by_kind(&self, kind: &Value) -> Option<&'a Value> {
         let is_its = |schema: &&Value| {
             let kinds = schema["x-kubernetes-group-version-kind"].as_array();
             kinds.is_some_and(|kinds| kinds.contains(kind))
@@ -47,27 +47,27 @@ impl<'a> Schemas<'a> {
     }
 
     /// The subschemas of a non-object schema: `allOf` parts, array items and map values.
-    fn inner(schema: &'a Value) -> impl Iterator<Item = &'a Value> {
+    fn subschemas(schema: &'a Value) -> impl Iterator<Item = &'a Value> {
         let parts = schema["allOf"].items().iter();
         let values = Some(&schema["additionalProperties"]).filter(|values| values.is_object());
         parts.chain(schema.get("items")).chain(values)
     }
 
     /// Returns `None` if there is no such field.
-    pub(super) fn explain(&self, schema: &'a Value, asked: &Asked) -> Option<String> {
-        self.follow(schema, &asked.fields, &Way::new(), asked)
+    pub(super) fn explain(&self, schema: &'a Value, options: &ExplainOptions) -> Option<String> {
+        self.explain_path(schema, &options.fields, &VisitedRefs::new(), options)
     }
 
-    fn follow(
+    fn explain_path(
         &self,
         schema: &'a Value,
         fields: &[&str],
-        way: &Way<'a>,
-        asked: &Asked,
+        way: &VisitedRefs<'a>,
+        options: &ExplainOptions,
     ) -> Option<String> {
         let (resolved, reference) = self.resolve(schema);
         let Some((field, rest)) = fields.split_first() else {
-            return Some(self.whole(resolved, asked));
+            return Some(self.render_schema(resolved, options));
         };
         if !reference.is_empty() && way.contains(&reference) {
             return None;
@@ -75,30 +75,34 @@ impl<'a> Schemas<'a> {
         if let Some(below) = resolved["properties"].get(field) {
             let mut text = String::new();
             if rest.is_empty() {
-                text = format!("FIELD: {field} <{}>\n", self.kind(below));
+                text = format!("FIELD: {field} <{}>\n", self.type_name(below));
                 if let Some(values) = below["enum"].as_array() {
-                    let values = values.iter().map(|value| format!("\n    {}", shown(value)));
+                    let values =
+                        values.iter().map(|value| format!("\n    {}", format_value(value)));
                     text.push_str(&format!("ENUM:{}", values.collect::<String>()));
                 }
                 text.push_str("\n\n");
             }
-            return Some(text + &self.follow(below, rest, &Way::new(), asked)?);
+            return Some(text + &self.explain_path(below, rest, &VisitedRefs::new(), options)?);
         }
         let mut way = way.clone();
         way.push(reference);
-        Self::inner(resolved).find_map(|inner| self.follow(inner, fields, &way, asked))
+        Self::subschemas(resolved).find_map(|inner| self.explain_path(inner, fields, &way, options))
     }
 
-    fn whole(&self, schema: &'a Value, asked: &Asked) -> String {
+    fn render_schema(&self, schema: &'a Value, options: &ExplainOptions) -> String {
         let description = match self.description(schema) {
-            text if text.is_empty() => self.lacking("<empty>").into(),
+            text if text.is_empty() => self.description_placeholder("<empty>").into(),
             text => text,
         };
-        let mut text = format!("DESCRIPTION:\n{}\n", block(&description, 76, 4));
+        let mut text = format!("DESCRIPTION:\n{}\n", wrap_and_indent(&description, 76, 4));
         if schema["externalDocs"].is_object() {
-            text.push_str(&format!("\nEXTERNAL DOCS:\n{}", documents(&schema["externalDocs"], 0)));
+            text.push_str(&format!(
+                "\nEXTERNAL DOCS:\n{}",
+                render_external_docs(&schema["externalDocs"], 0)
+            ));
         }
-        let fields = self.fields(schema, 1, &Way::new(), asked);
+        let fields = self.render_fields(schema, 1, &VisitedRefs::new(), options);
         if !fields.is_empty() {
             text.push_str("FIELDS:\n");
             text.push_str(&fields);
@@ -110,13 +114,19 @@ impl<'a> Schemas<'a> {
         let (resolved, _) = self.resolve(schema);
         let own = resolved["description"].as_str().filter(|text| !text.is_empty());
         let mut text = own.map(|text| format!("{text}\n")).unwrap_or_default();
-        for inner in Self::inner(resolved) {
+        for inner in Self::subschemas(resolved) {
             text.push_str(&self.description(inner));
         }
         text
     }
 
-    fn fields(&self, schema: &'a Value, level: i64, way: &Way<'a>, asked: &Asked) -> String {
+    fn render_fields(
+        &self,
+        schema: &'a Value,
+        level: i64,
+        way: &VisitedRefs<'a>,
+        options: &ExplainOptions,
+    ) -> String {
         let (resolved, reference) = self.resolve(schema);
         if !reference.is_empty() && way.contains(&reference) {
             return String::new();
@@ -130,18 +140,24 @@ impl<'a> Schemas<'a> {
         for (name, field) in properties {
             let required = resolved["required"].as_array();
             let is_required = required.is_some_and(|all| all.iter().any(|other| other == name));
-            text.push_str(&self.field(name, field, is_required, level, asked.is_recursive));
-            if asked.is_recursive && (asked.depth == 0 || level < asked.depth) {
-                text.push_str(&self.fields(field, level + 1, &way, asked));
+            text.push_str(&self.render_field(
+                name,
+                field,
+                is_required,
+                level,
+                options.is_recursive,
+            ));
+            if options.is_recursive && (options.depth == 0 || level < options.depth) {
+                text.push_str(&self.render_fields(field, level + 1, &way, options));
             }
         }
-        for inner in Self::inner(resolved) {
-            text.push_str(&self.fields(inner, level, &way, asked));
+        for inner in Self::subschemas(resolved) {
+            text.push_str(&self.render_fields(inner, level, &way, options));
         }
         text
     }
 
-    fn field(
+    fn render_field(
         &self,
         name: &str,
         schema: &'a Value,
@@ -151,10 +167,10 @@ impl<'a> Schemas<'a> {
     ) -> String {
         let width = usize::try_from(level).unwrap_or_default() * 2;
         let indent = " ".repeat(width);
-        let mut text = format!("{indent}{name}\t<{}>", self.kind(schema));
+        let mut text = format!("{indent}{name}\t<{}>", self.type_name(schema));
         text.push_str(if is_required { " -required-" } else { "" });
         if let Some(values) = schema["enum"].as_array() {
-            let mut some: Vec<String> = values.iter().take(4).map(shown).collect();
+            let mut some: Vec<String> = values.iter().take(4).map(format_value).collect();
             some.extend((values.len() > 4).then(|| "....".to_string()));
             text.push_str(&format!("\n{indent}enum: {}", some.join(", ")));
         }
@@ -163,32 +179,32 @@ impl<'a> Schemas<'a> {
             return text;
         }
         let description = schema["description"].as_str().filter(|text| !text.is_empty());
-        let description = description.unwrap_or(self.lacking("<no description>"));
-        text.push_str(&block(description, 78usize.saturating_sub(width), width + 2));
+        let description = description.unwrap_or(self.description_placeholder("<no description>"));
+        text.push_str(&wrap_and_indent(description, 78usize.saturating_sub(width), width + 2));
         text.push('\n');
         if schema["externalDocs"].is_object() {
             text.push_str(&format!("\n{indent}  EXTERNAL DOCS:\n"));
-            text.push_str(&documents(&schema["externalDocs"], width));
+            text.push_str(&render_external_docs(&schema["externalDocs"], width));
         }
         text + "\n"
     }
 
     /// The type name of a schema: `string`, `[]Object`, `map[string]string`, `ObjectMeta`.
-    fn kind(&self, schema: &'a Value) -> String {
+    fn type_name(&self, schema: &'a Value) -> String {
         let or_object = |kind: &Value| match kind.as_str() {
             None | Some("" | "object") => "Object".to_string(),
             Some(kind) => kind.to_string(),
         };
         if let Some(items) = schema.get("items") {
-            return format!("[]{}", self.kind(items));
+            return format!("[]{}", self.type_name(items));
         }
         if schema["additionalProperties"].is_object() {
-            return format!("map[string]{}", self.kind(&schema["additionalProperties"]));
+            return format!("map[string]{}", self.type_name(&schema["additionalProperties"]));
         }
         if let (None, Some([only])) =
             (schema.get("properties"), schema["allOf"].as_array().map(Vec::as_slice))
         {
-            return self.kind(only);
+            return self.type_name(only);
         }
         let (resolved, reference) = self.resolve(schema);
         if reference.is_empty() {
@@ -201,7 +217,7 @@ impl<'a> Schemas<'a> {
     }
 }
 
-fn shown(value: &Value) -> String {
+fn format_value(value: &Value) -> String {
     match value.as_str() {
         Some("") => "\"\"".into(),
         Some(text) => text.into(),
@@ -209,10 +225,10 @@ fn shown(value: &Value) -> String {
     }
 }
 
-fn documents(links: &Value, indent: usize) -> String {
+fn render_external_docs(links: &Value, indent: usize) -> String {
     let mut text = String::new();
     if let Some(description) = links["description"].as_str() {
-        text.push_str(&block(description, 76usize.saturating_sub(indent), indent + 4));
+        text.push_str(&wrap_and_indent(description, 76usize.saturating_sub(indent), indent + 4));
         text.push('\n');
     }
     if let Some(url) = links["url"].as_str() {
@@ -222,7 +238,7 @@ fn documents(links: &Value, indent: usize) -> String {
 }
 
 /// Wraps the text, then indents every line, including empty ones.
-fn block(text: &str, width: usize, indent: usize) -> String {
+fn wrap_and_indent(text: &str, width: usize, indent: usize) -> String {
     let indent = " ".repeat(indent);
     format!("{indent}{}", wrap(text, width).replace('\n', &format!("\n{indent}")))
 }
@@ -288,18 +304,19 @@ mod tests {
             },
             "required": ["heat"],
         }}}});
-        let schemas = Schemas::of(&document, false);
+        let schemas = Schemas::from_document(&document, false);
         let oven = &document["components"]["schemas"]["example.Oven"];
-        let ask = |fields: &[&'static str], is_recursive| {
-            schemas.explain(oven, &Asked { fields: fields.to_vec(), is_recursive, depth: 0 })
+        let run_query = |fields: &[&'static str], is_recursive| {
+            schemas
+                .explain(oven, &ExplainOptions { fields: fields.to_vec(), is_recursive, depth: 0 })
         };
         let fields = "FIELDS:\n  heat\t<integer> -required-\n  next\t<Oven>\n";
-        let all = ask(&[], true).unwrap_or_default();
+        let all = run_query(&[], true).unwrap_or_default();
         assert!(all.contains(fields), "{all}");
         assert_eq!(
-            ask(&["next", "heat"], false).as_deref(),
+            run_query(&["next", "heat"], false).as_deref(),
             Some("FIELD: heat <integer>\n\n\nDESCRIPTION:\n    Degrees.\n    \n")
         );
-        assert_eq!(ask(&["nosuch"], false), None);
+        assert_eq!(run_query(&["nosuch"], false), None);
     }
 }

@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 use apimachinery::Value;
 use apimachinery::jsonpath::go_text;
 
-use super::{Branch, GoTemplate, Node, Operand, Pipe};
+use super::{Branch, GoTemplate, Node, Operand, Pipeline};
 
 /// Go's built-in functions, plus kubectl's `exists` and `base64decode`.
 pub(super) const FUNCTIONS: &[&str] = &[
@@ -32,76 +32,76 @@ pub(super) const FUNCTIONS: &[&str] = &[
 ];
 
 pub(super) fn run(template: &GoTemplate, object: &Value) -> Result<String, String> {
-    let mut run = Run {
+    let mut run = Evaluator {
         allows_missing: template.allows_missing,
         variables: vec![(String::new(), Some(object.clone()))],
         text: String::new(),
     };
-    run.list(&template.nodes, &Some(object.clone()))?;
+    run.eval_list(&template.nodes, &Some(object.clone()))?;
     Ok(run.text)
 }
 
 /// A value, or `None` for a missing one.
-type Found = Option<Value>;
+type MaybeValue = Option<Value>;
 
 enum Flow {
-    On,
+    Normal,
     Break,
     Continue,
 }
 
-struct Run {
+struct Evaluator {
     allows_missing: bool,
-    variables: Vec<(String, Found)>,
+    variables: Vec<(String, MaybeValue)>,
     text: String,
 }
 
-fn failed(text: impl std::fmt::Display) -> String {
+fn exec_error(text: impl std::fmt::Display) -> String {
     format!("template: output:1: {text}")
 }
 
-impl Run {
-    fn list(&mut self, nodes: &[Node], dot: &Found) -> Result<Flow, String> {
+impl Evaluator {
+    fn eval_list(&mut self, nodes: &[Node], dot: &MaybeValue) -> Result<Flow, String> {
         for node in nodes {
             let flow = match node {
                 Node::Text(text) => {
                     self.text.push_str(text);
-                    Flow::On
+                    Flow::Normal
                 }
                 Node::Action(pipe) => {
-                    let value = self.pipe(pipe, dot)?;
+                    let value = self.eval_pipeline(pipe, dot)?;
                     if pipe.variables.is_empty() {
-                        self.text.push_str(&shown(&value));
+                        self.text.push_str(&format_value(&value));
                     } else {
                         self.assign(pipe, value);
                     }
-                    Flow::On
+                    Flow::Normal
                 }
                 Node::If(branch) | Node::With(branch) => {
                     let depth = self.variables.len();
-                    let value = self.pipe(&branch.pipe, dot)?;
+                    let value = self.eval_pipeline(&branch.pipe, dot)?;
                     self.assign(&branch.pipe, value.clone());
                     let is_with = matches!(node, Node::With(_));
                     let flow = match is_true(&value) {
-                        true if is_with => self.list(&branch.then, &value)?,
-                        true => self.list(&branch.then, dot)?,
-                        false => self.list(&branch.otherwise, dot)?,
+                        true if is_with => self.eval_list(&branch.then, &value)?,
+                        true => self.eval_list(&branch.then, dot)?,
+                        false => self.eval_list(&branch.otherwise, dot)?,
                     };
                     self.variables.truncate(depth);
                     flow
                 }
-                Node::Range(branch) => self.range(branch, dot)?,
+                Node::Range(branch) => self.eval_range(branch, dot)?,
                 Node::Break => Flow::Break,
                 Node::Continue => Flow::Continue,
             };
-            if !matches!(flow, Flow::On) {
+            if !matches!(flow, Flow::Normal) {
                 return Ok(flow);
             }
         }
-        Ok(Flow::On)
+        Ok(Flow::Normal)
     }
 
-    fn assign(&mut self, pipe: &Pipe, value: Found) {
+    fn assign(&mut self, pipe: &Pipeline, value: MaybeValue) {
         let Some(name) = pipe.variables.first() else { return };
         match self.variables.iter_mut().rev().find(|(other, _)| other == name) {
             Some(slot) if !pipe.declares => slot.1 = value,
@@ -109,8 +109,8 @@ impl Run {
         }
     }
 
-    fn range(&mut self, branch: &Branch, dot: &Found) -> Result<Flow, String> {
-        let value = self.pipe(&branch.pipe, dot)?;
+    fn eval_range(&mut self, branch: &Branch, dot: &MaybeValue) -> Result<Flow, String> {
+        let value = self.eval_pipeline(&branch.pipe, dot)?;
         let pairs: Vec<(Value, Value)> = match value {
             Some(Value::Array(items)) => {
                 items.into_iter().enumerate().map(|(at, item)| (at.into(), item)).collect()
@@ -120,11 +120,11 @@ impl Run {
             }
             None | Some(Value::Null) => Vec::new(),
             Some(other) => {
-                return Err(failed(format!("range can't iterate over {}", go_text(&other))));
+                return Err(exec_error(format!("range can't iterate over {}", go_text(&other))));
             }
         };
         if pairs.is_empty() {
-            return self.list(&branch.otherwise, dot);
+            return self.eval_list(&branch.otherwise, dot);
         }
         let depth = self.variables.len();
         for (key, item) in pairs {
@@ -136,17 +136,17 @@ impl Run {
                     self.variables.push((value.clone(), Some(item.clone())));
                 }
             }
-            let flow = self.list(&branch.then, &Some(item))?;
+            let flow = self.eval_list(&branch.then, &Some(item))?;
             self.variables.truncate(depth);
             if matches!(flow, Flow::Break) {
                 break;
             }
         }
-        Ok(Flow::On)
+        Ok(Flow::Normal)
     }
 
-    fn pipe(&mut self, pipe: &Pipe, dot: &Found) -> Result<Found, String> {
-        let mut last: Option<Found> = None;
+    fn eval_pipeline(&mut self, pipe: &Pipeline, dot: &MaybeValue) -> Result<MaybeValue, String> {
+        let mut last: Option<MaybeValue> = None;
         for command in &pipe.commands {
             let (first, rest) = match command.split_first() {
                 Some(parts) => parts,
@@ -154,31 +154,31 @@ impl Run {
             };
             let mut arguments = Vec::new();
             for operand in rest {
-                arguments.push(self.operand(operand, dot)?);
+                arguments.push(self.eval_operand(operand, dot)?);
             }
             arguments.extend(last.take());
             last = Some(match first {
-                Operand::Function(name) => call(name, arguments)?,
-                other if arguments.is_empty() => self.operand(other, dot)?,
-                _ => return Err(failed("can't give argument to non-function")),
+                Operand::Function(name) => call_function(name, arguments)?,
+                other if arguments.is_empty() => self.eval_operand(other, dot)?,
+                _ => return Err(exec_error("can't give argument to non-function")),
             });
         }
         Ok(last.flatten())
     }
 
-    fn operand(&mut self, operand: &Operand, dot: &Found) -> Result<Found, String> {
+    fn eval_operand(&mut self, operand: &Operand, dot: &MaybeValue) -> Result<MaybeValue, String> {
         match operand {
             Operand::Dot => Ok(dot.clone()),
             Operand::Constant(value) => Ok(Some(value.clone())),
             Operand::Variable(name) => {
                 let found = self.variables.iter().rev().find(|(other, _)| other == name);
                 let found = found.map(|(_, value)| value.clone());
-                found.ok_or_else(|| failed(format!("undefined variable \"${name}\"")))
+                found.ok_or_else(|| exec_error(format!("undefined variable \"${name}\"")))
             }
-            Operand::Function(name) => call(name, Vec::new()),
-            Operand::Pipe(pipe) => self.pipe(pipe, dot),
+            Operand::Function(name) => call_function(name, Vec::new()),
+            Operand::Pipe(pipe) => self.eval_pipeline(pipe, dot),
             Operand::Fields(of, names) => {
-                let mut value = self.operand(of, dot)?;
+                let mut value = self.eval_operand(of, dot)?;
                 for name in names {
                     value = match value {
                         Some(Value::Object(mut fields)) => fields.remove(name),
@@ -190,13 +190,13 @@ impl Run {
                                 Value::Number(_) => "float64",
                                 _ => "[]interface {}",
                             };
-                            return Err(failed(format!(
+                            return Err(exec_error(format!(
                                 "can't evaluate field {name} in type {kind}"
                             )));
                         }
                     };
                     if value.is_none() && !self.allows_missing {
-                        return Err(failed(format!("map has no entry for key \"{name}\"")));
+                        return Err(exec_error(format!("map has no entry for key \"{name}\"")));
                     }
                 }
                 Ok(value)
@@ -206,14 +206,14 @@ impl Run {
 }
 
 /// Formats a value as an action prints it.
-fn shown(value: &Found) -> String {
+fn format_value(value: &MaybeValue) -> String {
     match value {
         None | Some(Value::Null) => "<no value>".into(),
         Some(value) => go_text(value),
     }
 }
 
-fn is_true(value: &Found) -> bool {
+fn is_true(value: &MaybeValue) -> bool {
     match value {
         None | Some(Value::Null) => false,
         Some(Value::Bool(value)) => *value,
@@ -224,8 +224,8 @@ fn is_true(value: &Found) -> bool {
     }
 }
 
-fn call(name: &str, arguments: Vec<Found>) -> Result<Found, String> {
-    let wrong = |why: String| failed(format!("error calling {name}: {why}"));
+fn call_function(name: &str, arguments: Vec<MaybeValue>) -> Result<MaybeValue, String> {
+    let wrong = |why: String| exec_error(format!("error calling {name}: {why}"));
     let count = arguments.len();
     let first = arguments.first().cloned().flatten();
     let text = || first.as_ref().map(go_text).unwrap_or_default();
@@ -253,8 +253,8 @@ fn call(name: &str, arguments: Vec<Found>) -> Result<Found, String> {
             Some(Value::String(text)) => text.len().into(),
             _ => return Err(wrong("len of nil pointer".into())),
         },
-        "index" => return index(arguments).map_err(wrong),
-        "exists" => index(arguments).is_ok_and(|value| value.is_some()).into(),
+        "index" => return builtin_index(arguments).map_err(wrong),
+        "exists" => builtin_index(arguments).is_ok_and(|value| value.is_some()).into(),
         "slice" => {
             let at = |place: usize, other: usize| {
                 let given = arguments.get(place).and_then(|value| value.as_ref()?.as_u64());
@@ -298,7 +298,7 @@ fn call(name: &str, arguments: Vec<Found>) -> Result<Found, String> {
         }
         "print" => {
             let mut printed = String::new();
-            let is_text = |value: &Found| matches!(value, Some(Value::String(_)));
+            let is_text = |value: &MaybeValue| matches!(value, Some(Value::String(_)));
             for (at, value) in arguments.iter().enumerate() {
                 // Go adds a space between operands if neither is a string.
                 if at > 0 && !is_text(value) && !is_text(&arguments[at - 1]) {
@@ -315,7 +315,7 @@ fn call(name: &str, arguments: Vec<Found>) -> Result<Found, String> {
                 .collect();
             (texts.join(" ") + "\n").into()
         }
-        "printf" => formatted(&text(), &arguments[1.min(count)..]).into(),
+        "printf" => sprintf(&text(), &arguments[1.min(count)..]).into(),
         "base64decode" => match golang::base64::decode_padded(&text()) {
             Some(bytes) => String::from_utf8_lossy(&bytes).into_owned().into(),
             None => {
@@ -333,12 +333,12 @@ fn call(name: &str, arguments: Vec<Found>) -> Result<Found, String> {
             });
             escaped.collect::<String>().into()
         }
-        "urlquery" => crate::client::query(&[("", &text())]).trim_start_matches("?=").into(),
+        "urlquery" => crate::client::encode_query(&[("", &text())]).trim_start_matches("?=").into(),
         _ => return Err(format!("{name} in a template is not in this lab")),
     }))
 }
 
-fn index(arguments: Vec<Found>) -> Result<Found, String> {
+fn builtin_index(arguments: Vec<MaybeValue>) -> Result<MaybeValue, String> {
     let mut arguments = arguments.into_iter();
     let mut value = arguments.next().flatten();
     for key in arguments {
@@ -358,7 +358,7 @@ fn index(arguments: Vec<Found>) -> Result<Found, String> {
     Ok(value)
 }
 
-fn compare(a: &Found, b: &Found) -> Option<Ordering> {
+fn compare(a: &MaybeValue, b: &MaybeValue) -> Option<Ordering> {
     match (a.as_ref()?, b.as_ref()?) {
         (Value::String(a), Value::String(b)) => Some(a.cmp(b)),
         (Value::Bool(a), Value::Bool(b)) => Some(a.cmp(b)),
@@ -368,7 +368,7 @@ fn compare(a: &Found, b: &Found) -> Option<Ordering> {
 }
 
 /// `%s`, `%v`, `%d`, `%q` and `%%`, with widths.
-fn formatted(format: &str, arguments: &[Found]) -> String {
+fn sprintf(format: &str, arguments: &[MaybeValue]) -> String {
     let (mut text, mut given) = (String::new(), arguments.iter());
     let mut rest = format;
     while let Some(at) = rest.find('%') {

@@ -25,7 +25,7 @@ pub(super) enum Token {
     Blank,
 }
 
-pub(super) fn error(line: usize, text: impl std::fmt::Display) -> String {
+pub(super) fn syntax_error(line: usize, text: impl std::fmt::Display) -> String {
     format!("template: output:{line}: {text}")
 }
 
@@ -51,17 +51,19 @@ pub(super) fn lex(text: &str) -> Result<Vec<Token>, String> {
             tokens.push(Token::Text(before.to_string()));
         }
         if let Some(comment) = inside.trim_start().strip_prefix("/*") {
-            let Some(end) = comment.find("*/") else { return Err(error(line, "unclosed comment")) };
+            let Some(end) = comment.find("*/") else {
+                return Err(syntax_error(line, "unclosed comment"));
+            };
             let after = comment[end + 2..].trim_start();
             trims = after.starts_with('-');
             let Some(after) = after.trim_start_matches('-').strip_prefix("}}") else {
-                return Err(error(line, "comment ends before closing delimiter"));
+                return Err(syntax_error(line, "comment ends before closing delimiter"));
             };
             rest = after;
             continue;
         }
         tokens.push(Token::Open(line));
-        (rest, trims) = action(inside, line, &mut tokens)?;
+        (rest, trims) = lex_action(inside, line, &mut tokens)?;
     }
     let end = if trims { rest.trim_start() } else { rest };
     if !end.is_empty() {
@@ -71,7 +73,7 @@ pub(super) fn lex(text: &str) -> Result<Vec<Token>, String> {
 }
 
 /// Lexes one action. Returns the remaining text and whether to trim its leading whitespace.
-fn action<'t>(
+fn lex_action<'t>(
     text: &'t str,
     line: usize,
     tokens: &mut Vec<Token>,
@@ -92,7 +94,7 @@ fn action<'t>(
             }
         }
         let Some(first) = trimmed.chars().next() else {
-            return Err(error(line, "unclosed action"));
+            return Err(syntax_error(line, "unclosed action"));
         };
         let is_word = |c: char| c.is_alphanumeric() || c == '_';
         let end_of = |text: &str| text.find(|c| !is_word(c)).unwrap_or(text.len());
@@ -109,8 +111,8 @@ fn action<'t>(
                 tokens.push(Token::Assign { declares: false });
                 1
             }
-            '"' | '`' => quoted(trimmed, first, line, tokens)?,
-            '\'' => return Err(error(line, "unterminated character constant")),
+            '"' | '`' => lex_quoted(trimmed, first, line, tokens)?,
+            '\'' => return Err(syntax_error(line, "unterminated character constant")),
             '$' => {
                 let end = end_of(&trimmed[1..]) + 1;
                 tokens.push(Token::Variable(trimmed[1..end].to_string()));
@@ -125,7 +127,7 @@ fn action<'t>(
                 tokens.push(Token::Dot);
                 1
             }
-            '0'..='9' | '+' | '-' => number(trimmed, line, tokens)?,
+            '0'..='9' | '+' | '-' => lex_number(trimmed, line, tokens)?,
             _ if is_word(first) => {
                 let end = end_of(trimmed);
                 tokens.push(match &trimmed[..end] {
@@ -139,16 +141,21 @@ fn action<'t>(
             other => {
                 let code = u32::from(other);
                 let text = format!("unrecognized character in action: U+{code:04X} '{other}'");
-                return Err(error(line, text));
+                return Err(syntax_error(line, text));
             }
         };
         rest = &trimmed[length..];
     }
 }
 
-fn quoted(text: &str, quote: char, line: usize, tokens: &mut Vec<Token>) -> Result<usize, String> {
-    let what = if quote == '"' { "quoted string" } else { "raw quoted string" };
-    let unterminated = || error(line, format!("unterminated {what}"));
+fn lex_quoted(
+    text: &str,
+    quote: char,
+    line: usize,
+    tokens: &mut Vec<Token>,
+) -> Result<usize, String> {
+    let noun = if quote == '"' { "quoted string" } else { "raw quoted string" };
+    let unterminated = || syntax_error(line, format!("unterminated {noun}"));
     let mut escaped = false;
     for (at, character) in text.char_indices().skip(1) {
         if escaped {
@@ -163,7 +170,7 @@ fn quoted(text: &str, quote: char, line: usize, tokens: &mut Vec<Token>) -> Resu
                 '`' => literal[1..at].to_string(),
                 _ => match golang::quote::unquote(literal) {
                     Some(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
-                    None => return Err(error(line, "invalid syntax")),
+                    None => return Err(syntax_error(line, "invalid syntax")),
                 },
             };
             tokens.push(Token::Constant(plain.into()));
@@ -173,13 +180,14 @@ fn quoted(text: &str, quote: char, line: usize, tokens: &mut Vec<Token>) -> Resu
     Err(unterminated())
 }
 
-fn number(text: &str, line: usize, tokens: &mut Vec<Token>) -> Result<usize, String> {
+fn lex_number(text: &str, line: usize, tokens: &mut Vec<Token>) -> Result<usize, String> {
     let is_part = |c: char| c.is_alphanumeric() || ['_', '.', '+', '-'].contains(&c);
     let end = text.find(|c| !is_part(c)).unwrap_or(text.len());
     let digits = &text[..end];
     let whole = golang::number::parse_int(digits, 0).ok().map(Value::from);
     let value = whole.or_else(|| digits.parse::<f64>().ok().map(Value::from));
-    let value = value.ok_or_else(|| error(line, format!("bad number syntax: \"{digits}\"")))?;
+    let value =
+        value.ok_or_else(|| syntax_error(line, format!("bad number syntax: \"{digits}\"")))?;
     tokens.push(Token::Constant(value));
     Ok(end)
 }

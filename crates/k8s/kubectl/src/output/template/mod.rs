@@ -15,7 +15,7 @@ use apimachinery::Value;
 enum Node {
     Text(String),
     /// Its value is printed, unless it only sets variables.
-    Action(Pipe),
+    Action(Pipeline),
     If(Branch),
     With(Branch),
     Range(Branch),
@@ -25,14 +25,14 @@ enum Node {
 
 #[derive(Clone, Debug, PartialEq)]
 struct Branch {
-    pipe: Pipe,
+    pipe: Pipeline,
     then: Vec<Node>,
     otherwise: Vec<Node>,
 }
 
 /// `$i, $x := a | b c`
 #[derive(Clone, Debug, Default, PartialEq)]
-struct Pipe {
+struct Pipeline {
     variables: Vec<String>,
     /// `:=` and not `=`.
     declares: bool,
@@ -48,7 +48,7 @@ enum Operand {
     /// `$x`, or `$` alone.
     Variable(String),
     Function(String),
-    Pipe(Box<Pipe>),
+    Pipe(Box<Pipeline>),
     /// A field chain such as `.a.b` on another operand.
     Fields(Box<Operand>, Vec<String>),
 }

@@ -1,26 +1,26 @@
 //! The template parser.
 
 use super::evaluate::FUNCTIONS;
-use super::lex::{Token, error};
-use super::{Branch, Node, Operand, Pipe};
+use super::lex::{Token, syntax_error};
+use super::{Branch, Node, Operand, Pipeline};
 
 /// The nesting limit, which prevents a stack overflow.
 const DEPTH_MAX: u32 = 64;
 
 pub(super) fn parse(tokens: Vec<Token>) -> Result<Vec<Node>, String> {
     let mut parser = Parser { tokens, at: 0, line: 1, depth: 0 };
-    let (nodes, end) = parser.list()?;
+    let (nodes, end) = parser.parse_list()?;
     match end {
-        End::Input => Ok(nodes),
-        End::Word => Err(parser.error("unexpected {{end}}")),
-        End::Else => Err(parser.error("unexpected {{else}}")),
+        Terminator::Eof => Ok(nodes),
+        Terminator::End => Err(parser.error("unexpected {{end}}")),
+        Terminator::Else => Err(parser.error("unexpected {{else}}")),
     }
 }
 
 /// The terminator of a list of nodes.
-enum End {
-    Input,
-    Word,
+enum Terminator {
+    Eof,
+    End,
     /// The `else` keyword has been consumed.
     Else,
 }
@@ -34,7 +34,7 @@ struct Parser {
 
 impl Parser {
     fn error(&self, text: impl std::fmt::Display) -> String {
-        error(self.line, text)
+        syntax_error(self.line, text)
     }
 
     fn peek(&self) -> Option<&Token> {
@@ -47,21 +47,21 @@ impl Parser {
         token
     }
 
-    fn blanks(&mut self) {
+    fn skip_blanks(&mut self) {
         while self.peek() == Some(&Token::Blank) {
             self.at += 1;
         }
     }
 
-    fn close(&mut self) -> Result<(), String> {
-        self.blanks();
+    fn expect_close(&mut self) -> Result<(), String> {
+        self.skip_blanks();
         match self.next() {
             Some(Token::Close) => Ok(()),
             _ => Err(self.error("unexpected token in action")),
         }
     }
 
-    fn list(&mut self) -> Result<(Vec<Node>, End), String> {
+    fn parse_list(&mut self) -> Result<(Vec<Node>, Terminator), String> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
             return Err(self.error("template is nested too deeply"));
@@ -69,11 +69,11 @@ impl Parser {
         let mut nodes = Vec::new();
         let end = loop {
             match self.next() {
-                None => break End::Input,
+                None => break Terminator::Eof,
                 Some(Token::Text(text)) => nodes.push(Node::Text(text)),
                 Some(Token::Open(line)) => {
                     self.line = line;
-                    self.blanks();
+                    self.skip_blanks();
                     let word = match self.peek() {
                         Some(Token::Word(word)) => word.clone(),
                         _ => String::new(),
@@ -81,28 +81,28 @@ impl Parser {
                     match word.as_str() {
                         "end" => {
                             self.at += 1;
-                            self.close()?;
-                            break End::Word;
+                            self.expect_close()?;
+                            break Terminator::End;
                         }
                         "else" => {
                             self.at += 1;
-                            break End::Else;
+                            break Terminator::Else;
                         }
                         "if" | "with" | "range" => {
                             self.at += 1;
-                            nodes.push(self.branch(&word)?);
+                            nodes.push(self.parse_branch(&word)?);
                         }
                         "break" | "continue" => {
                             self.at += 1;
-                            self.close()?;
+                            self.expect_close()?;
                             nodes.push(if word == "break" { Node::Break } else { Node::Continue });
                         }
                         "define" | "template" | "block" => {
                             return Err(self.error(format!("{{{{{word}}}}} is not in this lab")));
                         }
                         _ => {
-                            let pipe = self.pipe()?;
-                            self.close()?;
+                            let pipe = self.parse_pipeline()?;
+                            self.expect_close()?;
                             nodes.push(Node::Action(pipe));
                         }
                     }
@@ -114,28 +114,30 @@ impl Parser {
         Ok((nodes, end))
     }
 
-    fn branch(&mut self, word: &str) -> Result<Node, String> {
-        let pipe = self.pipe()?;
-        self.close()?;
-        let (then, end) = self.list()?;
+    fn parse_branch(&mut self, word: &str) -> Result<Node, String> {
+        let pipe = self.parse_pipeline()?;
+        self.expect_close()?;
+        let (then, end) = self.parse_list()?;
         let otherwise = match end {
-            End::Input => return Err(self.error("unexpected EOF")),
-            End::Word => Vec::new(),
-            End::Else => {
-                self.blanks();
+            Terminator::Eof => return Err(self.error("unexpected EOF")),
+            Terminator::End => Vec::new(),
+            Terminator::Else => {
+                self.skip_blanks();
                 match self.peek().cloned() {
                     // `{{else if x}}` shares its end with the outer one.
                     Some(Token::Word(next)) if next == "if" || next == "with" => {
                         self.at += 1;
-                        vec![self.branch(&next)?]
+                        vec![self.parse_branch(&next)?]
                     }
                     _ => {
-                        self.close()?;
-                        let (nodes, end) = self.list()?;
+                        self.expect_close()?;
+                        let (nodes, end) = self.parse_list()?;
                         match end {
-                            End::Word => nodes,
-                            End::Input => return Err(self.error("unexpected EOF")),
-                            End::Else => return Err(self.error("expected end; found {{else}}")),
+                            Terminator::End => nodes,
+                            Terminator::Eof => return Err(self.error("unexpected EOF")),
+                            Terminator::Else => {
+                                return Err(self.error("expected end; found {{else}}"));
+                            }
                         }
                     }
                 }
@@ -149,17 +151,17 @@ impl Parser {
         })
     }
 
-    fn pipe(&mut self) -> Result<Pipe, String> {
-        let mut pipe = Pipe::default();
+    fn parse_pipeline(&mut self) -> Result<Pipeline, String> {
+        let mut pipe = Pipeline::default();
         let start = self.at;
-        self.blanks();
+        self.skip_blanks();
         while let Some(Token::Variable(name)) = self.peek().cloned() {
             self.at += 1;
-            self.blanks();
+            self.skip_blanks();
             match self.peek().cloned() {
                 Some(Token::Sign(',')) => {
                     self.at += 1;
-                    self.blanks();
+                    self.skip_blanks();
                     pipe.variables.push(name);
                 }
                 Some(Token::Assign { declares }) => {
@@ -176,7 +178,7 @@ impl Parser {
             }
         }
         loop {
-            let command = self.command()?;
+            let command = self.parse_command()?;
             pipe.commands.push(command);
             if self.peek() != Some(&Token::Sign('|')) {
                 return Ok(pipe);
@@ -185,13 +187,13 @@ impl Parser {
         }
     }
 
-    fn command(&mut self) -> Result<Vec<Operand>, String> {
+    fn parse_command(&mut self) -> Result<Vec<Operand>, String> {
         let mut operands = Vec::new();
         loop {
-            self.blanks();
+            self.skip_blanks();
             match self.peek() {
                 None | Some(Token::Close | Token::Sign(')' | '|')) => break,
-                _ => operands.push(self.operand()?),
+                _ => operands.push(self.parse_operand()?),
             }
         }
         match operands.is_empty() {
@@ -200,7 +202,7 @@ impl Parser {
         }
     }
 
-    fn operand(&mut self) -> Result<Operand, String> {
+    fn parse_operand(&mut self) -> Result<Operand, String> {
         let mut fields = Vec::new();
         let first = match self.next() {
             Some(Token::Field(name)) => {
@@ -221,8 +223,8 @@ impl Parser {
                 if self.depth > DEPTH_MAX {
                     return Err(self.error("template is nested too deeply"));
                 }
-                let pipe = self.pipe()?;
-                self.blanks();
+                let pipe = self.parse_pipeline()?;
+                self.skip_blanks();
                 if self.next() != Some(Token::Sign(')')) {
                     return Err(self.error("unclosed left paren"));
                 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 /// `etcdctl` arguments that list every key with its mod revision.
-pub(super) const KEYS: &str =
+pub(super) const LIST_KEYS_ARGS: &str =
     "get /registry/ --prefix --keys-only -w fields | grep -e '^\"Key\"' -e '^\"ModRevision\"'";
 /// Key prefixes that are written continuously.
 const VOLATILE_PREFIXES: [&str; 4] = [
@@ -15,10 +15,10 @@ const VOLATILE_PREFIXES: [&str; 4] = [
 
 /// Keys, and when each was written last.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Registry(BTreeMap<String, String>);
+pub(super) struct KeyRevisions(BTreeMap<String, String>);
 
-impl Registry {
-    pub(super) fn read(text: &str) -> Registry {
+impl KeyRevisions {
+    pub(super) fn parse(text: &str) -> KeyRevisions {
         let value = |line: &str| {
             let value = line.split_once(" : ").map_or("", |(_, value)| value);
             value.trim_matches('"').to_string()
@@ -26,14 +26,14 @@ impl Registry {
         let lines: Vec<&str> = text.lines().collect();
         let keys =
             lines.chunks(2).filter_map(|pair| Some((value(pair.first()?), value(pair.get(1)?))));
-        Registry(
+        KeyRevisions(
             keys.filter(|(key, _)| !VOLATILE_PREFIXES.iter().any(|it| key.starts_with(it)))
                 .collect(),
         )
     }
 
     /// Lists up to five keys that have changed.
-    pub(super) fn difference(&self, before: &Registry) -> String {
+    pub(super) fn describe_changes(&self, before: &KeyRevisions) -> String {
         let all: BTreeSet<&String> = self.0.keys().chain(before.0.keys()).collect();
         let changed = all.into_iter().filter(|key| self.0.get(*key) != before.0.get(*key));
         let changed: Vec<&str> = changed.take(5).map(String::as_str).collect();
@@ -53,7 +53,7 @@ pub(super) struct Object {
     pub(super) phase: String,
     /// The field that the simulated users change.
     pub(super) value: String,
-    pub(super) is_ending: bool,
+    pub(super) is_terminating: bool,
 }
 
 const COLUMNS: [&str; 8] = [
@@ -68,7 +68,7 @@ const COLUMNS: [&str; 8] = [
 ];
 
 /// The JSONPath of that field for a resource.
-pub(super) fn value_of(resource: &str) -> &'static str {
+pub(super) fn value_json_path(resource: &str) -> &'static str {
     match resource {
         "configmap" => ".data.value",
         "service" => ".spec.ports[0].port",
@@ -78,7 +78,7 @@ pub(super) fn value_of(resource: &str) -> &'static str {
 
 /// The command that lists the users' objects, the objects that controllers derive from them, and
 /// the owners of system pods.
-pub(super) fn question() -> String {
+pub(super) fn list_command() -> String {
     let resources = [
         "namespace",
         "configmap",
@@ -95,7 +95,7 @@ pub(super) fn question() -> String {
             .iter()
             .enumerate()
             .map(|(at, path)| {
-                format!("C{at}:{}", if path.is_empty() { value_of(resource) } else { path })
+                format!("C{at}:{}", if path.is_empty() { value_json_path(resource) } else { path })
             })
             .collect();
         format!("kubectl get {resource} -A --no-headers -o custom-columns='{}'", columns.join(","))
@@ -103,7 +103,7 @@ pub(super) fn question() -> String {
     lines.join(" && ")
 }
 
-pub(super) fn objects(text: &str) -> Vec<Object> {
+pub(super) fn parse_objects(text: &str) -> Vec<Object> {
     let object = |line: &str| {
         let mut words = line.split_whitespace().map(|word| match word {
             "<none>" => String::new(),
@@ -118,21 +118,21 @@ pub(super) fn objects(text: &str) -> Vec<Object> {
             owner: next(),
             phase: next(),
             value: next(),
-            is_ending: !next().is_empty(),
+            is_terminating: !next().is_empty(),
         }
     };
     text.lines().map(object).collect()
 }
 
 /// Differences between the desired state and the state that the controllers produced.
-pub(super) fn undone(objects: &[Object]) -> Vec<String> {
+pub(super) fn find_unreconciled(objects: &[Object]) -> Vec<String> {
     let mut found = Vec::new();
     let uids: BTreeSet<&str> = objects.iter().map(|object| &*object.uid).collect();
     let namespaces: BTreeSet<&str> =
         objects.iter().filter(|it| it.kind == "Namespace").map(|it| &*it.name).collect();
     for object in objects {
         let Object { kind, namespace, name, .. } = object;
-        if object.is_ending {
+        if object.is_terminating {
             found.push(format!("controllers: {kind} {namespace}/{name} does not end"));
         }
         if !object.owner.is_empty() && !uids.contains(&*object.owner) {

@@ -5,23 +5,23 @@
 use frame::{Action, Scene};
 
 use super::super::faults::Fault;
+use super::super::hosting::Hosting;
 use super::super::rng::Rng;
-use super::super::site::Site;
 use super::super::{MemberInfo, SimOptions};
-use super::control_plane::{ControlPlane, Typed};
+use super::control_plane::{ControlPlane, ScheduledLine};
 use crate::{InProcess, Lab};
 
 const CERTIFICATES: &str = "--cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
                             --key=/etc/kubernetes/pki/etcd/server.key";
 /// The programs on every node.
-const OF_NODES: [&str; 2] = ["kubelet", "containerd"];
+const NODE_PROGRAMS: [&str; 2] = ["kubelet", "containerd"];
 /// The additional programs on nodes that have etcd.
-const OF_CONTROL_PLANES: [&str; 4] =
+const CONTROL_PLANE_PROGRAMS: [&str; 4] =
     ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
 /// Generates the schedule of kills and partitions.
-pub(super) fn draw(options: SimOptions, scene: &Scene) -> ControlPlane {
-    let mut rng = Rng::of_faults(options.seed, 8);
+pub(super) fn generate_plan(options: SimOptions, scene: &Scene) -> ControlPlane {
+    let mut rng = Rng::for_faults(options.seed, 8);
     let all = &scene.options.machines;
     let names = |has_etcd: bool| {
         let some = all.iter().filter(move |machine| machine.has_etcd || !has_etcd);
@@ -33,22 +33,22 @@ pub(super) fn draw(options: SimOptions, scene: &Scene) -> ControlPlane {
     let calm_us = rng.pick(&[5_000_000, 10_000_000, 20_000_000]);
     let mut time_us = rng.below(calm_us);
     while time_us < options.duration_us {
-        if rng.percent(25) {
+        if rng.roll_percent(25) {
             let cut = &nodes[rng.below(nodes.len() as u64) as usize];
             let others: Vec<&str> =
                 nodes.iter().filter(|it| *it != cut).map(String::as_str).collect();
             let line = format!("lab cut '{cut}|{}'", others.join(","));
-            planned.push(Typed::new(time_us, cut, line));
+            planned.push(ScheduledLine::new(time_us, cut, line));
             let heal_us = time_us + 500_000 + rng.below(15_000_000);
-            planned.push(Typed::new(heal_us, cut, "lab heal".into()));
+            planned.push(ScheduledLine::new(heal_us, cut, "lab heal".into()));
         } else {
             let machine = &all[rng.below(all.len() as u64) as usize];
             let programs = match machine.has_etcd {
-                true => [&OF_NODES[..], &OF_CONTROL_PLANES[..]].concat(),
-                false => OF_NODES.to_vec(),
+                true => [&NODE_PROGRAMS[..], &CONTROL_PLANE_PROGRAMS[..]].concat(),
+                false => NODE_PROGRAMS.to_vec(),
             };
             let line = format!("kill -9 $(pidof {})", rng.pick(&programs));
-            planned.push(Typed::new(time_us, &machine.name, line));
+            planned.push(ScheduledLine::new(time_us, &machine.name, line));
         }
         faults += 1;
         time_us += 500_000 + rng.below(calm_us);
@@ -56,9 +56,9 @@ pub(super) fn draw(options: SimOptions, scene: &Scene) -> ControlPlane {
     // A container that failed often backs off for minutes, unless its kubelet is restarted.
     let restart = |node: &String| format!("ssh {node} systemctl restart kubelet");
     ControlPlane {
-        opening: scene.opening().unwrap_or_default(),
+        setup_script: scene.opening().unwrap_or_default(),
         repair_script: nodes.iter().map(restart).collect::<Vec<_>>().join("\n"),
-        all: "true".into(),
+        restart_script: "true".into(),
         machines,
         kubectl: vec!["kubectl".into()],
         etcdctl: format!("etcdctl {CERTIFICATES}"),
@@ -70,12 +70,12 @@ pub(super) fn draw(options: SimOptions, scene: &Scene) -> ControlPlane {
 /// The machines supervise their own members.
 pub(super) struct Nodes;
 
-impl Site for Nodes {
+impl Hosting for Nodes {
     fn endpoints(&self, lab: &Lab) -> Vec<String> {
         lab.endpoints()
     }
 
-    fn take_faults(&mut self, _: &mut InProcess, _: Vec<Fault>) {}
+    fn schedule_faults(&mut self, _: &mut InProcess, _: Vec<Fault>) {}
 
     fn heal(&mut self, run: &mut InProcess, _: &[MemberInfo]) {
         run.lab_mut().world_mut().end_crashes();

@@ -2,7 +2,7 @@
 
 use super::super::SimOptions;
 use super::super::rng::Rng;
-use super::control_plane::{ControlPlane, Typed};
+use super::control_plane::{ControlPlane, ScheduledLine};
 
 const MEMBERS: &str = "http://127.0.0.1:2379,http://127.0.0.1:22379,http://127.0.0.1:32379";
 const CONFIG: &str = "--kubeconfig=/root/.kube/config";
@@ -23,27 +23,27 @@ impl Program {
     }
 
     /// Starts it, unless it runs.
-    fn start(&self) -> String {
+    fn start_command(&self) -> String {
         let Program { name, line } = self;
         format!(
             "kill -0 $(cat {name}.pid) 2> /dev/null || {{ {line} >> {name}.log 2>&1 & echo $! > {name}.pid; disown; }}"
         )
     }
 
-    fn kill(&self) -> String {
+    fn kill_command(&self) -> String {
         format!("kill -9 $(cat {}.pid) 2> /dev/null", self.name)
     }
 }
 
 /// Also restarts programs that exited on their own, as the kubelet does for static pods.
-fn start_all(all: &[Program]) -> String {
-    let lines: Vec<String> = all.iter().map(Program::start).collect();
+fn start_all_script(all: &[Program]) -> String {
+    let lines: Vec<String> = all.iter().map(Program::start_command).collect();
     lines.join("\n")
 }
 
 /// Generates the set of programs and the times at which they are killed.
-pub(super) fn draw(options: SimOptions) -> ControlPlane {
-    let mut rng = Rng::of_faults(options.seed, 7);
+pub(super) fn generate_plan(options: SimOptions) -> ControlPlane {
+    let mut rng = Rng::for_faults(options.seed, 7);
     let mut all: Vec<Program> = PORTS
         .iter()
         .map(|port| {
@@ -52,7 +52,7 @@ pub(super) fn draw(options: SimOptions) -> ControlPlane {
         })
         .collect();
     // With two managers, they compete for the leader election lease.
-    let managers = rng.within(1, 2);
+    let managers = rng.in_range(1, 2);
     for number in 0..managers {
         let (elects, port) = (managers > 1, 10_257 + number * 1_000);
         let line = format!(
@@ -74,16 +74,16 @@ pub(super) fn draw(options: SimOptions) -> ControlPlane {
     let mut time_us = rng.below(calm_us);
     while time_us < options.duration_us {
         let program = &all[rng.below(all.len() as u64) as usize];
-        planned.push(Typed::new(time_us, CLIENT, program.kill()));
+        planned.push(ScheduledLine::new(time_us, CLIENT, program.kill_command()));
         let again_us = time_us + 100_000 + rng.below(5_000_000);
-        planned.push(Typed::new(again_us, CLIENT, start_all(&all)));
+        planned.push(ScheduledLine::new(again_us, CLIENT, start_all_script(&all)));
         faults += 1;
         time_us += 200_000 + rng.below(calm_us);
     }
     ControlPlane {
-        opening: opening(&all),
-        repair_script: start_all(&all),
-        all: start_all(&all),
+        setup_script: setup_script(&all),
+        repair_script: start_all_script(&all),
+        restart_script: start_all_script(&all),
         machines: vec![CLIENT.into()],
         kubectl: PORTS.map(|port| format!("kubectl --server=https://127.0.0.1:{port}")).into(),
         etcdctl: format!("etcdctl --endpoints={MEMBERS}"),
@@ -93,7 +93,7 @@ pub(super) fn draw(options: SimOptions) -> ControlPlane {
 }
 
 /// Starts all of it for the first time, and waits for the nodes.
-fn opening(all: &[Program]) -> String {
+fn setup_script(all: &[Program]) -> String {
     let config = format!(
         "kubectl config set-cluster own --server=https://127.0.0.1:{} --insecure-skip-tls-verify=true > /dev/null
 kubectl config set-credentials admin --token=admin > /dev/null
@@ -108,5 +108,5 @@ containerd > /dev/null 2>&1 & disown",
         "until [ $(kubectl get nodes -o name 2> /dev/null | wc -l) = 2 ]; do sleep 0.1; done
 kubectl wait --for=condition=Ready nodes --all > /dev/null";
     // The other programs find the objects that the first has written.
-    format!("{config}\n{}\n{ready}", start_all(all))
+    format!("{config}\n{}\n{ready}", start_all_script(all))
 }

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::super::rng::Rng;
-use super::checks::{Object, undone, value_of};
+use super::checks::{Object, find_unreconciled, value_json_path};
 use super::control_plane::ControlPlane;
 use crate::clients::OpCount;
 use crate::{Lab, Micros};
@@ -20,16 +20,16 @@ const OBJECTS_MAX: usize = 8;
 
 /// An object that a user has tried to create.
 #[derive(Clone, Debug)]
-struct Wanted {
+struct TrackedObject {
     resource: &'static str,
     namespace: String,
     name: String,
     /// Its possible values. `None` means that it does not exist.
-    may_be: BTreeSet<Option<u64>>,
+    possible_values: BTreeSet<Option<u64>>,
     /// The value of a create that got no response and may still take effect.
-    on_its_way: Option<u64>,
+    in_flight_create: Option<u64>,
     /// It or its namespace is being deleted. The delete is retried until it succeeds.
-    is_over: bool,
+    is_deleting: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -56,36 +56,36 @@ impl Verb {
 
 /// A command that has not ended.
 #[derive(Clone, Debug)]
-struct Asked {
+struct PendingCommand {
     exec: u64,
-    at: usize,
+    object_index: usize,
     verb: Verb,
     since_us: Micros,
     is_interrupted: bool,
 }
 
-struct Person {
+struct User {
     console: String,
     rng: Rng,
     pause_us: Micros,
     next_us: Micros,
-    objects: Vec<Wanted>,
-    asked: Option<Asked>,
+    objects: Vec<TrackedObject>,
+    pending: Option<PendingCommand>,
     /// A counter for unique names and values.
     number: u64,
 }
 
-pub(super) struct People {
-    all: Vec<Person>,
+pub(super) struct Users {
+    all: Vec<User>,
     ops: BTreeMap<&'static str, OpCount>,
     refusals: BTreeMap<String, u64>,
     failures: Vec<String>,
     is_finishing: bool,
 }
 
-impl Wanted {
-    fn line(&self, verb: Verb) -> String {
-        let Wanted { resource, namespace, name, .. } = self;
+impl TrackedObject {
+    fn kubectl_command(&self, verb: Verb) -> String {
+        let TrackedObject { resource, namespace, name, .. } = self;
         let place = if namespace.is_empty() { String::new() } else { format!(" -n {namespace}") };
         let patch = |kind: &str, patch: String| {
             format!("kubectl patch {resource} {name}{place} --type={kind} -p '{patch}'")
@@ -107,7 +107,7 @@ impl Wanted {
             (Verb::Read, _) => {
                 format!(
                     "kubectl get {resource} {name}{place} -o jsonpath='{{{}}}'",
-                    value_of(resource)
+                    value_json_path(resource)
                 )
             }
             (Verb::Change(value), "configmap") => {
@@ -135,66 +135,66 @@ impl Wanted {
     }
 
     /// Processes a response. The error explains why it is impossible.
-    fn answered(&mut self, verb: Verb, output: &str) -> Result<(), String> {
+    fn record_response(&mut self, verb: Verb, output: &str) -> Result<(), String> {
         match verb {
-            Verb::Create(value) => self.may_be = BTreeSet::from([Some(value)]),
+            Verb::Create(value) => self.possible_values = BTreeSet::from([Some(value)]),
             Verb::Read if self.resource == "namespace" => {
-                if !self.may_be.iter().any(Option::is_some) {
+                if !self.possible_values.iter().any(Option::is_some) {
                     return Err("it is there and was deleted".into());
                 }
             }
             Verb::Read => {
                 let value = output.trim().parse().ok();
-                if !self.may_be.contains(&value) {
-                    return Err(format!("it is '{output}' and may be {:?}", self.may_be));
+                if !self.possible_values.contains(&value) {
+                    return Err(format!("it is '{output}' and may be {:?}", self.possible_values));
                 }
             }
             Verb::Restart(_) => {}
             Verb::Change(value) => {
                 // If the value was unchanged, nothing was written and a pending request may still
                 // apply.
-                if !self.may_be.remove(&Some(value)) {
-                    self.may_be.clear();
+                if !self.possible_values.remove(&Some(value)) {
+                    self.possible_values.clear();
                 }
-                self.may_be.insert(Some(value));
+                self.possible_values.insert(Some(value));
             }
             Verb::Delete => {
                 // A pending create may still arrive after the delete.
-                self.may_be = [None, self.on_its_way].into_iter().collect();
-                self.is_over = true;
+                self.possible_values = [None, self.in_flight_create].into_iter().collect();
+                self.is_deleting = true;
             }
         }
         Ok(())
     }
 
     /// Processes a request whose outcome is unknown.
-    fn unanswered(&mut self, verb: Verb) {
+    fn record_unknown_outcome(&mut self, verb: Verb) {
         match verb {
             Verb::Create(value) => {
-                self.may_be.insert(Some(value));
-                self.on_its_way = Some(value);
+                self.possible_values.insert(Some(value));
+                self.in_flight_create = Some(value);
             }
             Verb::Change(value) => {
-                self.may_be.insert(Some(value));
+                self.possible_values.insert(Some(value));
             }
             Verb::Delete => {
-                self.may_be.insert(None);
+                self.possible_values.insert(None);
             }
             Verb::Read | Verb::Restart(_) => {}
         }
     }
 }
 
-impl Person {
-    fn new(seed: u64, number: u64, plane: &ControlPlane) -> Person {
-        let mut rng = Rng::of_client(seed, 1_000 + number);
-        Person {
-            console: plane.console(number),
+impl User {
+    fn new(seed: u64, number: u64, plane: &ControlPlane) -> User {
+        let mut rng = Rng::for_client(seed, 1_000 + number);
+        User {
+            console: plane.console_name(number),
             pause_us: rng.pick(&[100_000, 500_000, 2_000_000]),
             rng,
             next_us: 0,
             objects: Vec::new(),
-            asked: None,
+            pending: None,
             number: number * 1_000,
         }
     }
@@ -205,19 +205,20 @@ impl Person {
     }
 
     /// One of the user's namespaces that certainly exists, or `default`.
-    fn namespace(&mut self) -> String {
-        let certain =
-            |it: &&Wanted| it.resource == "namespace" && !it.is_over && !it.may_be.contains(&None);
+    fn pick_namespace(&mut self) -> String {
+        let certain = |it: &&TrackedObject| {
+            it.resource == "namespace" && !it.is_deleting && !it.possible_values.contains(&None)
+        };
         let own: Vec<String> =
             self.objects.iter().filter(certain).map(|it| it.name.clone()).collect();
-        if own.is_empty() || self.rng.percent(40) {
+        if own.is_empty() || self.rng.roll_percent(40) {
             "default".into()
         } else {
             self.rng.pick(&own.iter().collect::<Vec<_>>()).clone()
         }
     }
 
-    fn value(&mut self, resource: &str) -> u64 {
+    fn next_value(&mut self, resource: &str) -> u64 {
         match resource {
             "deployment" => self.rng.below(REPLICAS_MAX + 1),
             _ => self.next_number(),
@@ -225,29 +226,30 @@ impl Person {
     }
 
     /// Chooses the next object and operation.
-    fn choose(&mut self) -> (usize, Verb) {
+    fn choose_operation(&mut self) -> (usize, Verb) {
         let alive: Vec<usize> =
-            (0..self.objects.len()).filter(|at| !self.objects[*at].is_over).collect();
-        if alive.is_empty() || alive.len() < OBJECTS_MAX && self.rng.percent(35) {
+            (0..self.objects.len()).filter(|at| !self.objects[*at].is_deleting).collect();
+        if alive.is_empty() || alive.len() < OBJECTS_MAX && self.rng.roll_percent(35) {
             let resource =
                 self.rng.pick(&["configmap", "deployment", "deployment", "service", "namespace"]);
-            let namespace = if resource == "namespace" { String::new() } else { self.namespace() };
+            let namespace =
+                if resource == "namespace" { String::new() } else { self.pick_namespace() };
             let name = format!("{}-{}", &resource[..2], self.next_number());
-            let may_be = BTreeSet::from([None]);
-            self.objects.push(Wanted {
+            let possible_values = BTreeSet::from([None]);
+            self.objects.push(TrackedObject {
                 resource,
                 namespace,
                 name,
-                may_be,
-                on_its_way: None,
-                is_over: false,
+                possible_values,
+                in_flight_create: None,
+                is_deleting: false,
             });
-            let value = self.value(resource);
+            let value = self.next_value(resource);
             return (self.objects.len() - 1, Verb::Create(value));
         }
         let at = self.rng.pick(&alive);
         let resource = self.objects[at].resource;
-        let value = self.value(resource);
+        let value = self.next_value(resource);
         let verb = match (self.rng.below(10), resource) {
             (0 | 1, _) => Verb::Delete,
             (2..=4, _) | (_, "namespace") => Verb::Read,
@@ -258,18 +260,18 @@ impl Person {
     }
 
     /// An object whose deletion has not been acknowledged.
-    fn unfinished(&self) -> Option<usize> {
-        self.objects
-            .iter()
-            .position(|it| it.is_over && it.may_be.len() > 1 && it.on_its_way.is_none())
+    fn pending_deletion(&self) -> Option<usize> {
+        self.objects.iter().position(|it| {
+            it.is_deleting && it.possible_values.len() > 1 && it.in_flight_create.is_none()
+        })
     }
 }
 
-impl People {
-    pub(super) fn new(seed: u64, plane: &ControlPlane) -> People {
-        let count = Rng::of_client(seed, 1_000).within(2, 5);
-        People {
-            all: (1..=count).map(|number| Person::new(seed, number, plane)).collect(),
+impl Users {
+    pub(super) fn new(seed: u64, plane: &ControlPlane) -> Users {
+        let count = Rng::for_client(seed, 1_000).in_range(2, 5);
+        Users {
+            all: (1..=count).map(|number| User::new(seed, number, plane)).collect(),
             ops: BTreeMap::new(),
             refusals: BTreeMap::new(),
             failures: Vec::new(),
@@ -287,57 +289,63 @@ impl People {
     }
 
     pub(super) fn are_busy(&self) -> bool {
-        self.all.iter().any(|person| person.asked.is_some() || person.unfinished().is_some())
+        self.all.iter().any(|user| user.pending.is_some() || user.pending_deletion().is_some())
     }
 
     /// Each idle user enters the next command.
-    pub(super) fn act(&mut self, lab: &mut Lab, plane: &ControlPlane) {
+    pub(super) fn start_commands(&mut self, lab: &mut Lab, plane: &ControlPlane) {
         let now = lab.now();
-        for person in &mut self.all {
-            if let Some(asked) = &mut person.asked {
-                if now - asked.since_us > TIMEOUT_US && !asked.is_interrupted {
-                    asked.is_interrupted = true;
-                    let _ = lab.interrupt(&person.console);
+        for user in &mut self.all {
+            if let Some(pending) = &mut user.pending {
+                if now - pending.since_us > TIMEOUT_US && !pending.is_interrupted {
+                    pending.is_interrupted = true;
+                    let _ = lab.interrupt(&user.console);
                 }
                 continue;
             }
-            if now < person.next_us {
+            if now < user.next_us {
                 continue;
             }
-            let (at, verb) = match person.unfinished() {
-                Some(at) => (at, Verb::Delete),
+            let (object_index, verb) = match user.pending_deletion() {
+                Some(object_index) => (object_index, Verb::Delete),
                 None if self.is_finishing => continue,
-                None => person.choose(),
+                None => user.choose_operation(),
             };
-            let wanted = &mut person.objects[at];
+            let wanted = &mut user.objects[object_index];
             if verb == Verb::Delete {
-                wanted.is_over = true;
+                wanted.is_deleting = true;
             }
-            let kubectl = person.rng.pick(&plane.kubectl.iter().collect::<Vec<_>>());
-            let line = wanted.line(verb).replacen("kubectl", kubectl, 1);
-            if let Ok(exec) = lab.exec(&person.console, &line) {
-                person.asked = Some(Asked { exec, at, verb, since_us: now, is_interrupted: false });
+            let kubectl = user.rng.pick(&plane.kubectl.iter().collect::<Vec<_>>());
+            let line = wanted.kubectl_command(verb).replacen("kubectl", kubectl, 1);
+            if let Ok(exec) = lab.exec(&user.console, &line) {
+                user.pending = Some(PendingCommand {
+                    exec,
+                    object_index,
+                    verb,
+                    since_us: now,
+                    is_interrupted: false,
+                });
             }
         }
     }
 
     /// Processes the finished commands.
-    pub(super) fn hear(&mut self, now: Micros, ended: &mut BTreeMap<u64, (i32, String)>) {
-        for person in &mut self.all {
-            let Some(asked) = person.asked.clone() else { continue };
-            let Some((code, output)) = ended.remove(&asked.exec) else { continue };
-            person.asked = None;
-            person.next_us = now + person.rng.below(person.pause_us);
-            let count = self.ops.entry(asked.verb.name()).or_default();
-            let wanted = &mut person.objects[asked.at];
+    pub(super) fn handle_results(&mut self, now: Micros, ended: &mut BTreeMap<u64, (i32, String)>) {
+        for user in &mut self.all {
+            let Some(pending) = user.pending.clone() else { continue };
+            let Some((code, output)) = ended.remove(&pending.exec) else { continue };
+            user.pending = None;
+            user.next_us = now + user.rng.below(user.pause_us);
+            let count = self.ops.entry(pending.verb.name()).or_default();
+            let wanted = &mut user.objects[pending.object_index];
             let result = if code == 0 {
                 count.done += 1;
-                wanted.answered(asked.verb, &output)
+                wanted.record_response(pending.verb, &output)
             } else if output.contains("(NotFound)") {
                 count.failed += 1;
-                if wanted.may_be.contains(&None) {
-                    if asked.verb == Verb::Delete {
-                        wanted.answered(Verb::Delete, "")
+                if wanted.possible_values.contains(&None) {
+                    if pending.verb == Verb::Delete {
+                        wanted.record_response(Verb::Delete, "")
                     } else {
                         Ok(())
                     }
@@ -348,20 +356,20 @@ impl People {
                 count.unknown += 1;
                 let why = output.lines().last().unwrap_or_default();
                 *self.refusals.entry(why.to_string()).or_default() += 1;
-                wanted.unanswered(asked.verb);
+                wanted.record_unknown_outcome(pending.verb);
                 Ok(())
             };
             if let Err(why) = result {
                 let text =
-                    format!("objects: {}: {why} ({:?} at {now})", wanted.describe(), asked.verb);
+                    format!("objects: {}: {why} ({:?} at {now})", wanted.describe(), pending.verb);
                 self.failures.push(text);
             }
             // Deleting a namespace deletes its objects.
-            if asked.verb == Verb::Delete && wanted.resource == "namespace" {
+            if pending.verb == Verb::Delete && wanted.resource == "namespace" {
                 let name = wanted.name.clone();
-                for inside in person.objects.iter_mut().filter(|it| it.namespace == name) {
-                    inside.is_over = true;
-                    inside.may_be = BTreeSet::from([None]);
+                for inside in user.objects.iter_mut().filter(|it| it.namespace == name) {
+                    inside.is_deleting = true;
+                    inside.possible_values = BTreeSet::from([None]);
                 }
             }
         }
@@ -369,47 +377,47 @@ impl People {
 
     pub(super) fn take_failures(&mut self) -> Vec<String> {
         let mut failures = std::mem::take(&mut self.failures);
-        for person in self.all.iter().filter(|person| person.asked.is_some()) {
-            failures.push(format!("liveness: {} waits for kubectl", person.console));
+        for user in self.all.iter().filter(|user| user.pending.is_some()) {
+            failures.push(format!("liveness: {} waits for kubectl", user.console));
         }
         failures
     }
 
     /// Compares the existing objects with the acknowledged values.
-    pub(super) fn judge(&self, objects: &[Object]) -> Vec<String> {
+    pub(super) fn check_objects(&self, objects: &[Object]) -> Vec<String> {
         let mut failures = Vec::new();
-        for wanted in self.all.iter().flat_map(|person| &person.objects) {
+        for wanted in self.all.iter().flat_map(|user| &user.objects) {
             let is_it = |it: &&Object| {
                 it.kind.eq_ignore_ascii_case(wanted.resource)
                     && (it.namespace == wanted.namespace || wanted.namespace.is_empty())
                     && it.name == wanted.name
             };
-            let there = objects.iter().find(is_it);
-            let is_right = match there {
-                None => wanted.may_be.contains(&None),
+            let actual = objects.iter().find(is_it);
+            let is_right = match actual {
+                None => wanted.possible_values.contains(&None),
                 Some(_) if wanted.resource == "namespace" => {
-                    wanted.may_be.iter().any(Option::is_some)
+                    wanted.possible_values.iter().any(Option::is_some)
                 }
-                Some(object) => wanted.may_be.contains(&object.value.parse().ok()),
+                Some(object) => wanted.possible_values.contains(&object.value.parse().ok()),
             };
             if !is_right {
                 failures.push(format!(
                     "objects: {} is {:?} and may be {:?}",
                     wanted.describe(),
-                    there.map(|object| &object.value),
-                    wanted.may_be
+                    actual.map(|object| &object.value),
+                    wanted.possible_values
                 ));
             }
         }
-        failures.extend(undone(objects));
+        failures.extend(find_unreconciled(objects));
         failures
     }
 
-    pub(super) fn ops(&self) -> BTreeMap<&'static str, OpCount> {
+    pub(super) fn op_counts(&self) -> BTreeMap<&'static str, OpCount> {
         self.ops.clone()
     }
 
-    pub(super) fn refusals(&self) -> BTreeMap<String, u64> {
+    pub(super) fn refusal_counts(&self) -> BTreeMap<String, u64> {
         self.refusals.clone()
     }
 }

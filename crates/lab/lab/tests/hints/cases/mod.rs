@@ -1,15 +1,15 @@
 //! The cases, one table for each file of rules.
 
 mod more;
-pub(crate) use more::{ANSWERS, CONNECTIONS, OLD_API};
+pub(crate) use more::{CONNECTIONS, SERVER_ERRORS, V2_API};
 
 use super::Case;
 
 pub(crate) const fn case(bad: &'static str, hint: &'static str, good: &'static str) -> Case {
-    after(&[], bad, hint, good)
+    case_with_setup(&[], bad, hint, good)
 }
 
-pub(crate) const fn after(
+pub(crate) const fn case_with_setup(
     setup: &'static [&'static str],
     bad: &'static str,
     hint: &'static str,
@@ -18,7 +18,7 @@ pub(crate) const fn after(
     Case { profile: "3.4", members: 3, v2: false, setup, bad, hint, good }
 }
 
-const fn in_3_5(bad: &'static str, hint: &'static str, good: &'static str) -> Case {
+const fn case_in_3_5(bad: &'static str, hint: &'static str, good: &'static str) -> Case {
     Case { profile: "3.5", ..case(bad, hint, good) }
 }
 
@@ -87,7 +87,7 @@ pub(crate) const APIS: &[Case] = &[
     ),
     case("etcdctl member-list", "two words: etcdctl member list", "etcdctl member list"),
     case("ETCDCTL_API=2 etcdctl put k v", "ETCDCTL_API=3 etcdctl put k v", "etcdctl put k v"),
-    after(
+    case_with_setup(
         &["export ETCDCTL_API=2"],
         "etcdctl snapshot save x",
         "ETCDCTL_API=3 etcdctl snapshot save x",
@@ -126,11 +126,11 @@ pub(crate) const APIS: &[Case] = &[
         profile: "3.3",
         ..case("etcdctl put k v", "ETCDCTL_API=3 etcdctl put k v", "ETCDCTL_API=3 etcdctl put k v")
     },
-    in_3_5("etcdctl set k v", "etcdctl put KEY VALUE", "etcdctl put k v"),
-    in_3_5("ETCDCTL_API=2 etcdctl put k v", "API v3", "etcdctl put k v"),
+    case_in_3_5("etcdctl set k v", "etcdctl put KEY VALUE", "etcdctl put k v"),
+    case_in_3_5("ETCDCTL_API=2 etcdctl put k v", "API v3", "etcdctl put k v"),
 ];
 
-pub(crate) const WORDS: &[Case] = &[
+pub(crate) const USAGE: &[Case] = &[
     case(
         "etcdctl get / --prefix -keys-only",
         "two dashes: --keys-only",
@@ -198,7 +198,7 @@ pub(crate) const WORDS: &[Case] = &[
         "Durations need a unit",
         "etcdctl get k --command-timeout=5s",
     ),
-    after(
+    case_with_setup(
         &["etcdctl role add r"],
         "etcdctl role grant-permission r rw k",
         "read, write and readwrite",
@@ -216,7 +216,7 @@ pub(crate) const WORDS: &[Case] = &[
     ),
     case("etcdctl --cacert=/x --cert=/c get k", "also needs its private key", "etcdctl get k"),
     case("etcdctl snapshot status /nope.db", "no file /nope.db", "etcdctl snapshot save ok.db"),
-    after(
+    case_with_setup(
         &["export ETCDCTL_ENDPOINTS=127.0.0.1:2379"],
         "etcdctl --endpoints=127.0.0.1:2379 get k",
         "unset ETCDCTL_ENDPOINTS",

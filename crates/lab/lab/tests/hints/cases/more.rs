@@ -1,6 +1,6 @@
 //! Cases for unreachable members and for errors that members return.
 
-use super::{Case, after, case};
+use super::{Case, case, case_with_setup};
 
 pub(crate) const CONNECTIONS: &[Case] = &[
     case(
@@ -8,13 +8,13 @@ pub(crate) const CONNECTIONS: &[Case] = &[
         "client ports are 2379, 22379, 32379",
         "etcdctl get k",
     ),
-    after(
+    case_with_setup(
         &["lab kill m2"],
         "etcdctl --endpoints=127.0.0.1:22379 get k",
         "lab start m2",
         "etcdctl --endpoints=127.0.0.1:32379 get k",
     ),
-    after(
+    case_with_setup(
         &["lab kill m2", "lab kill m3", "sleep 3"],
         "etcdctl put k v",
         "lab status",
@@ -25,19 +25,19 @@ pub(crate) const CONNECTIONS: &[Case] = &[
         "for traffic between members",
         "etcdctl get k",
     ),
-    after(
+    case_with_setup(
         &["lab kill m1"],
         "etcdctl get k",
         "Member m1 is down",
         "etcdctl --endpoints=127.0.0.1:22379 get k",
     ),
-    after(
+    case_with_setup(
         &["lab kill m1; lab kill m2"],
         "etcdctl --endpoints=127.0.0.1:2379,127.0.0.1:22379 get k",
         "m1, m2 are all down",
         "etcdctl --endpoints=127.0.0.1:32379 get k --consistency=s",
     ),
-    after(
+    case_with_setup(
         &["lab pause m1"],
         "etcdctl get k",
         "lab status",
@@ -50,9 +50,9 @@ pub(crate) const CONNECTIONS: &[Case] = &[
     ),
 ];
 
-pub(crate) const ANSWERS: &[Case] = &[
+pub(crate) const SERVER_ERRORS: &[Case] = &[
     case("etcdctl lease revoke 1234", "No lease has this ID", "etcdctl lease list"),
-    after(
+    case_with_setup(
         &["etcdctl put k 1", "etcdctl put k 2", "etcdctl put k 3", "etcdctl compact 3"],
         "etcdctl get k --rev=2",
         "Compaction has removed this revision",
@@ -60,7 +60,7 @@ pub(crate) const ANSWERS: &[Case] = &[
     ),
     case("etcdctl get k --rev=99", "not reached this revision", "etcdctl get k --rev=1"),
     case("etcdctl auth enable", "user add root:PASSWORD", "etcdctl user list"),
-    after(
+    case_with_setup(
         &[
             "etcdctl user add root:r; etcdctl user grant-role root root",
             "etcdctl user add ann:a; etcdctl role add r; etcdctl role grant-permission r read k",
@@ -70,7 +70,7 @@ pub(crate) const ANSWERS: &[Case] = &[
         "--user NAME:PASSWORD",
         "etcdctl --user root:r get k",
     ),
-    after(
+    case_with_setup(
         &[
             "etcdctl user add root:r; etcdctl user grant-role root root",
             "etcdctl user add ann:a; etcdctl role add r; etcdctl role grant-permission r read k",
@@ -80,7 +80,7 @@ pub(crate) const ANSWERS: &[Case] = &[
         "grant-permission ROLE readwrite KEY",
         "etcdctl --user ann:a get k",
     ),
-    after(
+    case_with_setup(
         &["etcdctl user add root:r; etcdctl user grant-role root root; etcdctl auth enable"],
         "etcdctl --user root:wrong get k",
         "user name or password is wrong",
@@ -89,7 +89,7 @@ pub(crate) const ANSWERS: &[Case] = &[
     case("etcdctl --user root:r get k", "Authentication is disabled", "etcdctl get k"),
     case("etcdctl user get nobody", "etcdctl user list", "etcdctl user list"),
     case("etcdctl role get nothing", "etcdctl role list", "etcdctl role list"),
-    after(
+    case_with_setup(
         &["etcdctl role add r"],
         "etcdctl role add r",
         "role grant-permission",
@@ -101,7 +101,7 @@ pub(crate) const ANSWERS: &[Case] = &[
         "five seconds",
         "etcdctl member list",
     ),
-    after(
+    case_with_setup(
         &["sleep 6"],
         "etcdctl member add m4 --peer-urls=http://127.0.0.1:2380",
         "has this peer URL",
@@ -112,7 +112,7 @@ pub(crate) const ANSWERS: &[Case] = &[
         "Only learners can be promoted",
         "etcdctl member list",
     ),
-    after(
+    case_with_setup(
         &[
             "sleep 6",
             "etcdctl member add m4 --peer-urls=http://127.0.0.1:2390 --learner",
@@ -122,7 +122,7 @@ pub(crate) const ANSWERS: &[Case] = &[
         "one learner at a time",
         "etcdctl member list",
     ),
-    after(
+    case_with_setup(
         &["lab kill m3", "sleep 6"],
         "etcdctl member add m4 --peer-urls=http://127.0.0.1:2390",
         "etcdctl endpoint health --cluster",
@@ -134,7 +134,7 @@ pub(crate) const ANSWERS: &[Case] = &[
         "only once",
         "printf '\\nput k 1\\nput j 2\\n\\n\\n' | etcdctl txn",
     ),
-    after(
+    case_with_setup(
         &["etcdctl snapshot save s.db", "etcdctl snapshot restore s.db --data-dir d"],
         "etcdctl snapshot restore s.db --data-dir d",
         "Choose another",
@@ -142,31 +142,31 @@ pub(crate) const ANSWERS: &[Case] = &[
     ),
     case("etcdctl move-leader 1234", "lead", "etcdctl endpoint status --cluster"),
     case("etcdctl lease grant 9000000001", "9,000,000,000 seconds", "etcdctl lease grant 9000"),
-    after(
+    case_with_setup(
         &["etcdctl user add ann:a"],
         "etcdctl user add ann:a",
         "user passwd",
         "etcdctl user get ann",
     ),
-    after(
+    case_with_setup(
         &["etcdctl user add ann:a"],
         "etcdctl user grant-role ann nothing",
         "etcdctl role add",
         "etcdctl role list",
     ),
-    after(
+    case_with_setup(
         &["etcdctl user add ann:a; etcdctl role add r"],
         "etcdctl user revoke-role ann r",
         "etcdctl user get NAME",
         "etcdctl user get ann",
     ),
-    after(
+    case_with_setup(
         &["etcdctl role add r"],
         "etcdctl role revoke-permission r k",
         "must match the granted permission",
         "etcdctl role grant-permission r read j",
     ),
-    after(
+    case_with_setup(
         &["sleep 6"],
         "etcdctl member add m4 --peer-urls=http://127.0.0.1:2390 --learner; etcdctl member promote $(etcdctl member list | grep 2390 | cut -d, -f1)",
         "not caught up",
@@ -180,7 +180,7 @@ pub(crate) const ANSWERS: &[Case] = &[
             "etcdctl member list",
         )
     },
-    after(
+    case_with_setup(
         &[
             "sleep 6; etcdctl member add m4 --peer-urls=http://127.0.0.1:42380 --learner > /dev/null",
             "etcd --name m4 --data-dir d4 --listen-client-urls http://127.0.0.1:42379 \
@@ -211,60 +211,60 @@ pub(crate) const ANSWERS: &[Case] = &[
     ),
 ];
 
-const fn old(
+const fn v2_case(
     setup: &'static [&'static str],
     bad: &'static str,
     hint: &'static str,
     good: &'static str,
 ) -> Case {
-    Case { v2: true, ..after(setup, bad, hint, good) }
+    Case { v2: true, ..case_with_setup(setup, bad, hint, good) }
 }
 
 /// With `ETCDCTL_API=2`, against members that serve it.
-pub(crate) const OLD_API: &[Case] = &[
-    old(
+pub(crate) const V2_API: &[Case] = &[
+    v2_case(
         &["sleep 1; export ETCDCTL_API=2; etcdctl set k v"],
         "etcdctl get nosuch",
         "no such key",
         "etcdctl get k",
     ),
-    old(
+    v2_case(
         &["sleep 1; export ETCDCTL_API=2; etcdctl set k v"],
         "etcdctl mk k v",
         "etcdctl set writes a key",
         "etcdctl mk j v",
     ),
-    old(
+    v2_case(
         &["sleep 1; export ETCDCTL_API=2; etcdctl set d/k v"],
         "etcdctl rmdir d",
         "rm --recursive",
         "etcdctl ls d",
     ),
-    old(
+    v2_case(
         &["sleep 1; export ETCDCTL_API=2; etcdctl set d/k v"],
         "etcdctl get /d",
         "etcdctl ls /d",
         "etcdctl get /d/k",
     ),
-    old(
+    v2_case(
         &["sleep 1; export ETCDCTL_API=2; etcdctl set d/k v"],
         "etcdctl set d v",
         "This is a directory",
         "etcdctl set d/j v",
     ),
-    old(
+    v2_case(
         &["sleep 1; export ETCDCTL_API=2; etcdctl set k v"],
         "etcdctl set k/j v",
         "is a key, not a directory",
         "etcdctl set k w",
     ),
-    old(
+    v2_case(
         &["sleep 1; export ETCDCTL_API=2; etcdctl set k v"],
         "etcdctl set k w --swap-with-value x",
         "different value or index",
         "etcdctl set k v --swap-with-value v",
     ),
-    old(
+    v2_case(
         &["sleep 1; export ETCDCTL_API=2; etcdctl set /registry/k v"],
         "etcdctl get / --prefix --keys-only",
         "ETCDCTL_API=3 before",

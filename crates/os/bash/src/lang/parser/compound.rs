@@ -3,136 +3,150 @@
 use super::*;
 
 impl Parser {
-    pub(super) fn compound(&mut self) -> Parse<Option<Kind>> {
+    pub(super) fn parse_compound(&mut self) -> ParseResult<Option<CommandKind>> {
         self.skip_blanks();
         if self.starts_with("((")
-            && let Some(inner) = self.double_parens()?
+            && let Some(inner) = self.parse_double_parens()?
         {
-            return Ok(Some(Kind::Arith(inner)));
+            return Ok(Some(CommandKind::Arith(inner)));
         }
         if self.eat("(") {
-            let list = self.body()?;
+            let list = self.parse_body()?;
             self.expect(")")?;
-            return Ok(Some(Kind::Subshell(Rc::new(list))));
+            return Ok(Some(CommandKind::Subshell(Rc::new(list))));
         }
-        let Some(keyword) = self.keyword() else { return self.function() };
+        let Some(keyword) = self.peek_keyword() else { return self.parse_function() };
         let kind = match keyword.as_str() {
             "{" => {
                 self.at += 1;
-                let list = self.body()?;
+                let list = self.parse_body()?;
                 self.expect_keyword("}")?;
-                Kind::Group(list)
+                CommandKind::Group(list)
             }
-            "if" => self.if_clause()?,
-            "for" => self.for_clause()?,
-            "case" => self.case_clause()?,
+            "if" => self.parse_if()?,
+            "for" => self.parse_for()?,
+            "case" => self.parse_case()?,
             "while" | "until" => {
                 self.at += keyword.len();
-                let condition = self.body()?;
-                Kind::While { until: keyword == "until", condition, body: self.do_group()? }
+                let condition = self.parse_body()?;
+                CommandKind::While {
+                    until: keyword == "until",
+                    condition,
+                    body: self.parse_do_group()?,
+                }
             }
             "function" => {
                 self.at += keyword.len();
                 self.skip_blanks();
-                let name = self.raw_word();
+                let name = self.peek_raw_word();
                 self.at += name.chars().count();
                 self.skip_blanks();
                 if !self.starts_with("((") && self.eat("(") {
                     self.expect(")")?;
                 }
                 self.skip_newlines();
-                Kind::Function { name, body: Rc::new(self.command()?) }
+                CommandKind::Function { name, body: Rc::new(self.parse_command()?) }
             }
             "[[" => {
                 self.at += 2;
-                Kind::Test(self.conditional()?)
+                CommandKind::Test(self.parse_conditional()?)
             }
             "in" | "time" => return Ok(None),
             "select" | "coproc" => {
                 return Err(SyntaxError::new(format!("{keyword}: not in this lab")));
             }
-            _ => return Err(unexpected(&keyword)),
+            _ => return Err(unexpected_token_error(&keyword)),
         };
         Ok(Some(kind))
     }
 
     /// `name() command`.
-    fn function(&mut self) -> Parse<Option<Kind>> {
-        let name = self.raw_word();
+    fn parse_function(&mut self) -> ParseResult<Option<CommandKind>> {
+        let name = self.peek_raw_word();
         let start = self.at;
         if !name.is_empty() && !name.contains(['$', '\'', '"', '\\', '=', '`']) {
             self.at += name.chars().count();
             if self.eat("(") {
                 self.expect(")")?;
                 self.skip_newlines();
-                return Ok(Some(Kind::Function { name, body: Rc::new(self.command()?) }));
+                return Ok(Some(CommandKind::Function {
+                    name,
+                    body: Rc::new(self.parse_command()?),
+                }));
             }
             self.at = start;
         }
         Ok(None)
     }
 
-    fn expect(&mut self, operator: &str) -> Parse<()> {
+    fn expect(&mut self, operator: &str) -> ParseResult<()> {
         self.skip_newlines();
         if self.eat(operator) {
             return Ok(());
         }
-        Err(self.token().map_or_else(end_of_file, |token| unexpected(&token)))
+        Err(self
+            .peek_token()
+            .map_or_else(unexpected_eof_error, |token| unexpected_token_error(&token)))
     }
 
-    fn do_group(&mut self) -> Parse<List> {
+    fn parse_do_group(&mut self) -> ParseResult<List> {
         self.expect_keyword("do")?;
-        let body = self.body()?;
+        let body = self.parse_body()?;
         self.expect_keyword("done")?;
         Ok(body)
     }
 
-    fn if_clause(&mut self) -> Parse<Kind> {
+    fn parse_if(&mut self) -> ParseResult<CommandKind> {
         let mut branches = Vec::new();
         self.at += 2;
         loop {
-            let condition = self.body()?;
+            let condition = self.parse_body()?;
             self.expect_keyword("then")?;
-            branches.push((condition, self.body()?));
-            match self.keyword().as_deref() {
+            branches.push((condition, self.parse_body()?));
+            match self.peek_keyword().as_deref() {
                 Some("elif") => self.at += 4,
                 Some("else") => {
                     self.at += 4;
-                    let otherwise = Some(self.body()?);
+                    let otherwise = Some(self.parse_body()?);
                     self.expect_keyword("fi")?;
-                    return Ok(Kind::If { branches, otherwise });
+                    return Ok(CommandKind::If { branches, otherwise });
                 }
                 _ => {
                     self.expect_keyword("fi")?;
-                    return Ok(Kind::If { branches, otherwise: None });
+                    return Ok(CommandKind::If { branches, otherwise: None });
                 }
             }
         }
     }
 
-    fn for_clause(&mut self) -> Parse<Kind> {
+    fn parse_for(&mut self) -> ParseResult<CommandKind> {
         let start = self.at;
         self.at += 3;
         self.skip_blanks();
         if self.starts_with("((")
-            && let Some(head) = self.double_parens()?
+            && let Some(head) = self.parse_double_parens()?
         {
             self.eat(";");
-            return Ok(Kind::ForArith { head: split_head(head)?, body: self.do_group()? });
+            return Ok(CommandKind::ForArith {
+                head: split_arith_for(head)?,
+                body: self.parse_do_group()?,
+            });
         }
-        let name = self.raw_word();
+        let name = self.peek_raw_word();
         // The name is validated at run time.
         if name.is_empty() {
-            return Err(self.token().map_or_else(end_of_file, |token| unexpected(&token)));
+            return Err(self
+                .peek_token()
+                .map_or_else(unexpected_eof_error, |token| unexpected_token_error(&token)));
         }
         self.at += name.chars().count();
         self.skip_newlines();
         let mut words = None;
-        if self.keyword().as_deref() == Some("in") {
+        if self.peek_keyword().as_deref() == Some("in") {
             self.at += 2;
             let mut list = Vec::new();
             self.skip_blanks();
-            while let Some(word) = self.word()? {
+            while let Some(word) = self.parse_word()? {
                 list.push(word);
                 self.skip_blanks();
             }
@@ -140,36 +154,38 @@ impl Parser {
         }
         let text = self.text_from(start).trim().to_string();
         self.eat(";");
-        Ok(Kind::For { name, words, text, body: self.do_group()? })
+        Ok(CommandKind::For { name, words, text, body: self.parse_do_group()? })
     }
 
-    fn case_clause(&mut self) -> Parse<Kind> {
+    fn parse_case(&mut self) -> ParseResult<CommandKind> {
         let start = self.at;
         self.at += 4;
         self.skip_blanks();
-        let word = self.word()?;
+        let word = self.parse_word()?;
         let Some(word) = word else {
-            return Err(self.token().map_or_else(end_of_file, |token| unexpected(&token)));
+            return Err(self
+                .peek_token()
+                .map_or_else(unexpected_eof_error, |token| unexpected_token_error(&token)));
         };
         self.expect_keyword("in")?;
         let text = self.text_from(start);
         let mut arms = Vec::new();
         loop {
             self.skip_newlines();
-            if self.keyword().as_deref() == Some("esac") {
+            if self.peek_keyword().as_deref() == Some("esac") {
                 self.at += 4;
-                return Ok(Kind::Case { word, arms, text });
+                return Ok(CommandKind::Case { word, arms, text });
             }
             self.eat("(");
             let mut patterns = Vec::new();
             loop {
                 self.skip_blanks();
-                match self.word()? {
+                match self.parse_word()? {
                     Some(pattern) => patterns.push(pattern),
                     None => {
-                        return Err(self
-                            .token()
-                            .map_or_else(end_of_file, |token| unexpected(&token)));
+                        return Err(self.peek_token().map_or_else(unexpected_eof_error, |token| {
+                            unexpected_token_error(&token)
+                        }));
                     }
                 }
                 if !self.eat("|") {
@@ -177,23 +193,31 @@ impl Parser {
                 }
             }
             self.expect(")")?;
-            let body = self.deeper(Self::list)?;
-            let ends = [(";;&", Then::Test), (";&", Then::Next), (";;", Then::End)];
+            let body = self.parse_nested(Self::parse_list)?;
+            let ends = [
+                (";;&", ArmTerminator::TestNext),
+                (";&", ArmTerminator::FallThrough),
+                (";;", ArmTerminator::Break),
+            ];
             let end = ends.into_iter().find(|(operator, _)| self.eat(operator));
-            arms.push(Arm { patterns, body, then: end.map_or(Then::End, |(_, then)| then) });
+            arms.push(CaseArm {
+                patterns,
+                body,
+                terminator: end.map_or(ArmTerminator::Break, |(_, then)| then),
+            });
             if end.is_none() {
                 self.expect_keyword("esac")?;
-                return Ok(Kind::Case { word, arms, text });
+                return Ok(CommandKind::Case { word, arms, text });
             }
         }
     }
 }
 
 /// `init; condition; step` of an arithmetic `for`.
-fn split_head(head: Word) -> Parse<[Word; 3]> {
+fn split_arith_for(head: Word) -> ParseResult<[Word; 3]> {
     let (mut words, mut at) = ([Word::new(), Word::new(), Word::new()], 0);
     for part in head {
-        let Part::Literal(text) = part else {
+        let WordPart::Literal(text) = part else {
             words[at].push(part);
             continue;
         };
@@ -202,7 +226,7 @@ fn split_head(head: Word) -> Parse<[Word; 3]> {
             let Some(word) = words.get_mut(at) else {
                 return Err(SyntaxError::new("syntax error: `;' unexpected"));
             };
-            word.push(Part::Literal(text.to_string()));
+            word.push(WordPart::Literal(text.to_string()));
         }
     }
     if at < 2 {

@@ -16,10 +16,10 @@ use prost::Message;
 use proto::Metadata;
 use proto::http::{Header, METHOD, Request, Response, header};
 
-use crate::network::connect::{is_open, limited};
+use crate::network::connect::{is_port_open, with_timeout};
 use crate::network::internet;
 use crate::network::url::{Syntax, Url, UrlError};
-use options::{NOT_HERE, Options};
+use options::{Options, UNSUPPORTED_MESSAGE};
 use output::Progress;
 
 /// A failed transfer: curl's exit code and message.
@@ -36,7 +36,7 @@ const VERSION: &str = "curl 7.88.1 (x86_64-pc-linux-gnu) libcurl/7.88.1 OpenSSL/
 fn parse_url(text: &str) -> Result<Url, Failure> {
     match Url::parse(text, Syntax::Curl) {
         Ok(url) if !url.target.contains([' ', '\t', '\n']) => Ok(url),
-        Err(UrlError::Scheme(scheme)) => Err(unsupported(scheme)),
+        Err(UrlError::Scheme(scheme)) => Err(unsupported_scheme_error(scheme)),
         _ => Err(Failure(3, "URL using bad/illegal format or missing URL".into())),
     }
 }
@@ -44,14 +44,14 @@ fn parse_url(text: &str) -> Result<Url, Failure> {
 pub(super) async fn curl(process: Process) -> ToolResult {
     const HINT: &str = "curl: try 'curl --help' or 'curl --manual' for more information\n";
     let options = match Options::parse(&process).await {
-        Ok(options) if options.version => return process.out(VERSION).await.map(|()| 0),
+        Ok(options) if options.version => return process.print(VERSION).await.map(|()| 0),
         Ok(options) if options.urls.is_empty() => {
-            process.err(HINT).await?;
+            process.eprint(HINT).await?;
             return Ok(2);
         }
         Ok(options) => options,
         Err(error) => {
-            process.err(format!("curl: {error}\n{HINT}")).await?;
+            process.eprint(format!("curl: {error}\n{HINT}")).await?;
             return Ok(2);
         }
     };
@@ -69,7 +69,7 @@ pub(super) async fn curl(process: Process) -> ToolResult {
             has_written: Cell::new(false),
             progress: RefCell::default(),
         };
-        status = transfer.with_retries(url).await?;
+        status = transfer.run_with_retries(url).await?;
     }
     Ok(status)
 }
@@ -96,18 +96,18 @@ type Outcome<T> = Result<Result<T, Failure>, Exit>;
 
 impl Transfer<'_> {
     /// Runs the transfer as often as `--retry` allows, and returns the exit status.
-    async fn with_retries(&self, url: &str) -> ToolResult {
+    async fn run_with_retries(&self, url: &str) -> ToolResult {
         let (Transfer { process, options, .. }, retry) = (self, &self.options.retry);
         let (first_us, mut left, mut pause_us) = (process.kernel.now_us(), retry.count, 1_000_000);
         loop {
             let started_us = process.kernel.now_us();
             self.has_written.set(false);
             self.progress.replace(Progress { url: url.into(), started_us, ..Progress::default() });
-            let outcome = limited(process, options.limit_us, self.run(url)).await;
+            let outcome = with_timeout(process, options.max_time_us, self.run(url)).await;
             let Failure(code, text) = match outcome.transpose()? {
                 Some(outcome) => outcome.err().unwrap_or(Failure(0, String::new())),
                 None => {
-                    let ms = options.limit_us.unwrap_or(0) / 1_000;
+                    let ms = options.max_time_us.unwrap_or(0) / 1_000;
                     let text = format!(
                         "Operation timed out after {ms} milliseconds with 0 bytes received"
                     );
@@ -115,9 +115,9 @@ impl Transfer<'_> {
                 }
             };
             // `-s` does not hide the lab's own refusal, which a real machine would not have.
-            let is_refusal = text.contains(NOT_HERE);
+            let is_refusal = text.contains(UNSUPPORTED_MESSAGE);
             if code != 0 && (!options.silent || options.show_error || is_refusal) {
-                process.err(format!("curl: ({code}) {text}\n")).await?;
+                process.eprint(format!("curl: ({code}) {text}\n")).await?;
             }
             let problem = match (code, self.progress.borrow().status) {
                 _ if is_refusal => None,
@@ -127,7 +127,8 @@ impl Transfer<'_> {
                 (1.., _) if retry.on_all_errors => Some("(retrying all errors)"),
                 _ => None,
             };
-            let is_late = retry.limit_us.is_some_and(|us| process.kernel.now_us() - first_us >= us);
+            let is_late =
+                retry.max_time_us.is_some_and(|us| process.kernel.now_us() - first_us >= us);
             let Some(problem) = problem.filter(|_| left > 0 && !is_late) else {
                 self.write_out(code, &text).await?;
                 return Ok(code);
@@ -136,7 +137,7 @@ impl Transfer<'_> {
             if !options.silent {
                 let seconds = wait_us / 1_000_000;
                 let text = format!("Will retry in {seconds} seconds. {left} retries left.");
-                process.err(format!("Warning: Problem {problem}. {text}\n")).await?;
+                process.eprint(format!("Warning: Problem {problem}. {text}\n")).await?;
             }
             process.kernel.sleep_us(wait_us).await;
             (left, pause_us) = (left - 1, RETRY_PAUSE_US_MAX.min(pause_us * 2));
@@ -152,15 +153,15 @@ impl Transfer<'_> {
         for redirects in 0..=redirects_max {
             let url = match parse_url(&text) {
                 Ok(url) if url.is_secure || !self.options.https_only => url,
-                Ok(_) => return Ok(Err(unsupported("http"))),
+                Ok(_) => return Ok(Err(unsupported_scheme_error("http"))),
                 Err(failure) => return Ok(Err(failure)),
             };
             self.progress.borrow_mut().begin(url.text(), redirects);
-            let request = self.request(&url);
+            let request = self.build_request(&url);
             // These responses stream until the client disconnects.
             let is_watch = request.target.starts_with("/v3") && request.target.ends_with("/watch");
             let streams = is_watch || request.target.contains("stream=true");
-            let response = match self.exchange(&url, &request, streams).await? {
+            let response = match self.round_trip(&url, &request, streams).await? {
                 Ok(response) => response,
                 Err(failure) => return Ok(Err(failure)),
             };
@@ -182,7 +183,7 @@ impl Transfer<'_> {
 
     /// The IP address that `--resolve` or the machine has for the URL's host. `None` if the host is
     /// on the internet.
-    fn resolve(&self, url: &Url) -> Result<Option<String>, Failure> {
+    fn resolve_host(&self, url: &Url) -> Result<Option<String>, Failure> {
         for entry in &self.options.resolve {
             let [host, port, address] = entry.splitn(3, ':').collect::<Vec<_>>()[..] else {
                 return Err(Failure(49, format!("Couldn't parse CURLOPT_RESOLVE entry '{entry}'")));
@@ -192,7 +193,7 @@ impl Transfer<'_> {
                 return Ok(address.split(',').next().map(String::from));
             }
         }
-        if internet::is_outside(self.process, &url.host) {
+        if internet::is_public_host(self.process, &url.host) {
             return Ok(None);
         }
         let unknown = || Failure(6, format!("Could not resolve host: {}", url.host));
@@ -200,33 +201,36 @@ impl Transfer<'_> {
     }
 
     /// Connects and sends one request.
-    async fn exchange(&self, url: &Url, request: &Request, streams: bool) -> Outcome<Response> {
+    async fn round_trip(&self, url: &Url, request: &Request, streams: bool) -> Outcome<Response> {
         let Transfer { process, options, .. } = self;
-        let ip = match self.resolve(url) {
+        let ip = match self.resolve_host(url) {
             Ok(Some(ip)) => ip,
             Ok(None) => {
                 self.print_request(url, request).await?;
-                let response = internet::get(&url.host, &request.target);
-                return Ok(response.ok_or_else(|| Failure(6, internet::absent(&url.text()))));
+                let response = internet::handle_get(&url.host, &request.target);
+                return Ok(
+                    response.ok_or_else(|| Failure(6, internet::not_served_error(&url.text())))
+                );
             }
             Err(failure) => return Ok(Err(failure)),
         };
         let address = format!("{ip}:{}", url.port);
         self.progress.borrow_mut().remote_ip = ip;
         self.print_request(url, request).await?;
-        let connected = match (url.is_secure, options.connect_us) {
+        let connected = match (url.is_secure, options.connect_timeout_us) {
             (true, us) => {
-                let session = tls::session(process, options, &url.host, &address);
-                limited(process, us, session).await.map(|session| session.map(Some))
+                let session = tls::establish_session(process, options, &url.host, &address);
+                with_timeout(process, us, session).await.map(|session| session.map(Some))
             }
-            (false, Some(us)) => is_open(process, &address, us).await.map(|_| Ok(None)),
+            (false, Some(us)) => is_port_open(process, &address, us).await.map(|_| Ok(None)),
             (false, None) => Some(Ok(None)),
         };
         let metadata = match connected {
             Some(Ok(tls_session)) => Metadata { tls_session, ..Metadata::default() },
             Some(Err(failure)) => return Ok(Err(failure)),
             None => {
-                let (Url { host, port, .. }, ms) = (url, options.connect_us.unwrap_or(0) / 1_000);
+                let (Url { host, port, .. }, ms) =
+                    (url, options.connect_timeout_us.unwrap_or(0) / 1_000);
                 let text = format!(
                     "Failed to connect to {host} port {port} after {ms} ms: Timeout was reached"
                 );
@@ -235,12 +239,12 @@ impl Transfer<'_> {
         };
         let message = Bytes::from(request.encode_to_vec());
         match streams {
-            true => self.stream(url, &address, metadata, message).await,
+            true => self.stream_response(url, &address, metadata, message).await,
             false => self.call(url, &address, metadata, message).await,
         }
     }
 
-    fn request(&self, url: &Url) -> Request {
+    fn build_request(&self, url: &Url) -> Request {
         let options = self.options;
         let mut target = url.target.clone();
         let mut body = options.data.clone();
@@ -250,12 +254,12 @@ impl Transfer<'_> {
             target.push(if target.contains('?') { '&' } else { '?' });
             target.push_str(&String::from_utf8_lossy(&data));
         }
-        let usual = match (options.head, &body) {
+        let default_method = match (options.head, &body) {
             (true, _) => "HEAD",
             (_, Some(_)) => "POST",
             _ => "GET",
         };
-        let method = options.method.clone().unwrap_or_else(|| usual.to_string());
+        let method = options.method.clone().unwrap_or_else(|| default_method.to_string());
         let mut headers = vec![Header::new("Host", url.authority())];
         if let Some(user) = options.user.as_ref().or(url.user.as_ref()) {
             let user = golang::base64::encode_padded(user.as_bytes());
@@ -289,26 +293,28 @@ impl Transfer<'_> {
     ) -> Outcome<Response> {
         let kernel = &self.process.kernel;
         Ok(match kernel.call(address, METHOD, metadata, message).await {
-            CallResult::Reply(Ok(bytes)) => Response::decode(bytes).map_err(|_| empty()),
-            other => Err(broken(url, &other)),
+            CallResult::Reply(Ok(bytes)) => {
+                Response::decode(bytes).map_err(|_| empty_reply_error())
+            }
+            other => Err(connection_error(url, &other)),
         })
     }
 
     /// Prints a streamed response: the headers, then each chunk as it arrives.
-    async fn stream(
+    async fn stream_response(
         &self,
         url: &Url,
         address: &str,
         metadata: Metadata,
         message: Bytes,
     ) -> Outcome<Response> {
-        let stream = self.process.kernel.open(address, METHOD, metadata);
+        let stream = self.process.kernel.open_stream(address, METHOD, metadata);
         stream.send(message);
         let head = match stream.next().await {
             Ok(bytes) => Response::decode(bytes),
-            Err(end) => return Ok(Err(broken(url, &end))),
+            Err(end) => return Ok(Err(connection_error(url, &end))),
         };
-        let Ok(mut head) = head else { return Ok(Err(empty())) };
+        let Ok(mut head) = head else { return Ok(Err(empty_reply_error())) };
         self.print_head(&head).await?;
         self.write(&std::mem::take(&mut head.body)).await?;
         loop {
@@ -337,15 +343,15 @@ impl Transfer<'_> {
     }
 }
 
-fn unsupported(scheme: &str) -> Failure {
+fn unsupported_scheme_error(scheme: &str) -> Failure {
     Failure(1, format!("Protocol \"{scheme}\" not supported or disabled in libcurl"))
 }
 
-fn empty() -> Failure {
+fn empty_reply_error() -> Failure {
     Failure(52, "Empty reply from server".into())
 }
 
-fn broken(url: &Url, end: &CallResult) -> Failure {
+fn connection_error(url: &Url, end: &CallResult) -> Failure {
     match end {
         CallResult::Refused => {
             let (host, port) = (&url.host, url.port);
@@ -355,12 +361,12 @@ fn broken(url: &Url, end: &CallResult) -> Failure {
             Failure(7, text)
         }
         // A server that replies with a gRPC status does not speak HTTP.
-        _ => empty(),
+        _ => empty_reply_error(),
     }
 }
 
 /// The HTTP reason phrase.
-pub(super) fn reason(status: u32) -> &'static str {
+pub(super) fn reason_phrase(status: u32) -> &'static str {
     match status {
         200 => "OK",
         201 => "Created",

@@ -3,7 +3,7 @@
 //! reported.
 
 use golang::url::escape_component;
-use posix::{Process, carry, duration_us, uncarry};
+use posix::{Process, decode_lossless, encode_lossless, parse_duration_us};
 
 /// The parsed command line.
 #[derive(Default)]
@@ -26,7 +26,7 @@ pub(super) struct Options {
     pub(super) resolve: Vec<String>,
     pub(super) https_only: bool,
     pub(super) redirects_max: Option<u64>,
-    pub(super) connect_us: Option<u64>,
+    pub(super) connect_timeout_us: Option<u64>,
     pub(super) retry: Retry,
     /// Minor versions of TLS 1.
     pub(super) tls_min: u32,
@@ -42,7 +42,7 @@ pub(super) struct Options {
     pub(super) follow: bool,
     pub(super) write_out: Option<String>,
     pub(super) user: Option<String>,
-    pub(super) limit_us: Option<u64>,
+    pub(super) max_time_us: Option<u64>,
     /// Paths of certificates; empty for none.
     pub(super) ca: String,
     pub(super) cert: String,
@@ -56,13 +56,13 @@ pub(super) struct Options {
 pub(super) struct Retry {
     pub(super) count: u64,
     pub(super) delay_us: Option<u64>,
-    pub(super) limit_us: Option<u64>,
+    pub(super) max_time_us: Option<u64>,
     pub(super) if_refused: bool,
     pub(super) on_all_errors: bool,
 }
 
 /// Options as `LETTER,NAME`, with `=` at the end if they take a value.
-const OBEYED: &str = "X,request= d,data= data-ascii= data-raw= data-binary= data-urlencode= json= H,header= \
+const IMPLEMENTED: &str = "X,request= d,data= data-ascii= data-raw= data-binary= data-urlencode= json= H,header= \
     o,output= output-dir= create-dirs O,remote-name remote-name-all D,dump-header= i,include \
     I,head s,silent S,show-error f,fail fail-with-body v,verbose V,version L,location G,get \
     w,write-out= u,user= oauth2-bearer= m,max-time= url= A,user-agent= e,referer= resolve= proto= \
@@ -70,9 +70,9 @@ const OBEYED: &str = "X,request= d,data= data-ascii= data-raw= data-binary= data
     max-redirs= cacert= E,cert= key= cert-type= key-type= k,insecure tls-max= ciphers= 1,tlsv1 tlsv1.0 \
     tlsv1.1 tlsv1.2 tlsv1.3";
 /// Options for buffering, progress, proxies and transport, which change nothing here.
-const IDLE: &str = "basic q,disable N,no-buffer no-progress-meter no-keepalive #,progress-bar g,globoff compressed \
+const IGNORED: &str = "basic q,disable N,no-buffer no-progress-meter no-keepalive #,progress-bar g,globoff compressed \
     http1.1 0,http1.0 http2 4,ipv4 6,ipv6 raw noproxy= tcp-nodelay J,remote-header-name";
-const ABSENT: &str = "abstract-unix-socket alt-svc anyauth append aws-sigv4 capath cert-status \
+const UNSUPPORTED: &str = "abstract-unix-socket alt-svc anyauth append aws-sigv4 capath cert-status \
     compressed-ssh config connect-to continue-at cookie cookie-jar create-file-mode crlf crlfile \
     curves delegation digest disable-eprt disable-epsv disallow-username-in-url dns-interface \
     dns-ipv4-addr dns-ipv6-addr dns-servers doh-cert-status doh-insecure doh-url egd-file engine \
@@ -97,20 +97,20 @@ const ABSENT: &str = "abstract-unix-socket alt-svc anyauth append aws-sigv4 capa
     styled-output suppress-connect-headers tcp-fastopen telnet-option tftp-blksize tftp-no-options \
     time-cond tls13-ciphers tlsauthtype tlspassword tlsuser tr-encoding trace trace-ascii \
     trace-time unix-socket upload-file url-query use-ascii xattr";
-const ABSENT_LETTERS: &str = "23:BCFKMPQRTUYZabchjlnprtxyz";
+const UNSUPPORTED_LETTERS: &str = "23:BCFKMPQRTUYZabchjlnprtxyz";
 
 /// Each supported option's letter (or nothing) and name, and whether it takes a value.
-fn supported() -> impl Iterator<Item = (&'static str, &'static str, bool)> {
-    OBEYED.split(' ').chain(IDLE.split(' ')).map(|option| {
+fn supported_options() -> impl Iterator<Item = (&'static str, &'static str, bool)> {
+    IMPLEMENTED.split(' ').chain(IGNORED.split(' ')).map(|option| {
         let (letter, name) = option.split_once(',').unwrap_or(("", option));
         (letter, name.trim_end_matches('='), name.ends_with('='))
     })
 }
 
 /// Looks up a long option, which may be abbreviated.
-fn long(given: &str) -> Result<(&'static str, bool), &'static str> {
-    let all = supported().map(|(_, name, valued)| (name, Some(valued)));
-    let all = all.chain(ABSENT.split(' ').map(|name| (name, None)));
+fn find_long_option(given: &str) -> Result<(&'static str, bool), &'static str> {
+    let all = supported_options().map(|(_, name, valued)| (name, Some(valued)));
+    let all = all.chain(UNSUPPORTED.split(' ').map(|name| (name, None)));
     let mut fitting: Vec<_> = all.filter(|(name, _)| name.starts_with(given)).collect();
     if fitting.iter().any(|(name, _)| *name == given) {
         fitting.retain(|(name, _)| *name == given);
@@ -118,28 +118,32 @@ fn long(given: &str) -> Result<(&'static str, bool), &'static str> {
     match fitting[..] {
         [] => Err("is unknown"),
         [(name, Some(valued))] => Ok((name, valued)),
-        [_] => Err(NOT_HERE),
+        [_] => Err(UNSUPPORTED_MESSAGE),
         _ => Err("is ambiguous"),
     }
 }
 
-pub(super) const NOT_HERE: &str = "not in this lab";
+pub(super) const UNSUPPORTED_MESSAGE: &str = "not in this lab";
 
 impl Options {
     /// Parses the arguments. The error is curl's message without the `curl:` prefix.
     pub(super) async fn parse(process: &Process) -> Result<Options, String> {
         let mut options = Options::default();
-        let mut words = process.words().iter().map(|word| carry(word));
+        let mut words = process.arguments().iter().map(|word| encode_lossless(word));
         while let Some(word) = words.next() {
             let wrong = |why: &str| format!("option {word}: {why}");
-            let lacking = || wrong("requires parameter");
+            let missing_value_error = || wrong("requires parameter");
             if word == "--" {
                 options.urls.extend(words);
                 break;
             }
             if let Some(name) = word.strip_prefix("--") {
-                let (name, valued) = long(name).map_err(wrong)?;
-                let value = if valued { words.next().ok_or_else(lacking)? } else { String::new() };
+                let (name, valued) = find_long_option(name).map_err(wrong)?;
+                let value = if valued {
+                    words.next().ok_or_else(missing_value_error)?
+                } else {
+                    String::new()
+                };
                 options.set(process, name, value, wrong).await?;
                 continue;
             }
@@ -148,17 +152,18 @@ impl Options {
                 continue;
             };
             for (at, letter) in letters.char_indices() {
-                let Some((_, name, valued)) = supported().find(|(own, ..)| own.starts_with(letter))
+                let Some((_, name, valued)) =
+                    supported_options().find(|(own, ..)| own.starts_with(letter))
                 else {
-                    return Err(wrong(if ABSENT_LETTERS.contains(letter) {
-                        NOT_HERE
+                    return Err(wrong(if UNSUPPORTED_LETTERS.contains(letter) {
+                        UNSUPPORTED_MESSAGE
                     } else {
                         "is unknown"
                     }));
                 };
                 let value = match &letters[at + 1..] {
                     _ if !valued => String::new(),
-                    "" => words.next().ok_or_else(lacking)?,
+                    "" => words.next().ok_or_else(missing_value_error)?,
                     attached => attached.into(),
                 };
                 options.set(process, name, value, wrong).await?;
@@ -181,13 +186,13 @@ impl Options {
         let count = || value.parse::<u64>().map_err(|_| not_a_number());
         // Zero means the default.
         let seconds =
-            || duration_us(&value).map(|us| (us > 0).then_some(us)).ok_or_else(not_a_number);
+            || parse_duration_us(&value).map(|us| (us > 0).then_some(us)).ok_or_else(not_a_number);
         match name {
             "request" => self.method = Some(value),
             "data" | "data-ascii" | "data-binary" | "json" => {
                 let mut bytes = match value.strip_prefix('@') {
-                    Some(name) => read(process, name).await?,
-                    None => uncarry(&value),
+                    Some(name) => read_file(process, name).await?,
+                    None => decode_lossless(&value),
                 };
                 if matches!(name, "data" | "data-ascii") && value.starts_with('@') {
                     bytes.retain(|b| !b"\r\n\0".contains(b));
@@ -198,9 +203,9 @@ impl Options {
                     self.headers.extend(["Content-Type", "Accept"].map(json));
                 }
             }
-            "data-raw" => self.add_data(&uncarry(&value)),
+            "data-raw" => self.add_data(&decode_lossless(&value)),
             "data-urlencode" => {
-                let encoded = urlencoded(process, &value).await?;
+                let encoded = urlencode_data(process, &value).await?;
                 self.add_data(encoded.as_bytes());
             }
             "url" => self.urls.push(value),
@@ -208,14 +213,15 @@ impl Options {
             "key" => self.key = value,
             "cert" => self.cert = value,
             "cert-type" | "key-type" if !value.eq_ignore_ascii_case("PEM") => {
-                return Err(wrong(NOT_HERE));
+                return Err(wrong(UNSUPPORTED_MESSAGE));
             }
             "insecure" => self.insecure = true,
             "tlsv1" | "tlsv1.0" | "tlsv1.1" | "tlsv1.2" | "tlsv1.3" => {
                 self.tls_min = name.trim_start_matches("tlsv1.").parse().unwrap_or(0);
             }
             "ciphers" => {
-                self.cipher_suites = certs::cipher_suites(&value).ok_or_else(|| wrong(NOT_HERE))?
+                self.cipher_suites =
+                    certs::parse_cipher_list(&value).ok_or_else(|| wrong(UNSUPPORTED_MESSAGE))?
             }
             "tls-max" => {
                 let minor = (0..=3).find(|minor| value == format!("1.{minor}"));
@@ -252,20 +258,22 @@ impl Options {
             "get" => self.data_in_query = true,
             "write-out" => {
                 self.write_out = Some(match value.strip_prefix('@') {
-                    Some(name) => carry(&read(process, name).await?).replace(['\r', '\n'], ""),
+                    Some(name) => {
+                        encode_lossless(&read_file(process, name).await?).replace(['\r', '\n'], "")
+                    }
                     None => value,
                 });
             }
             "user" => self.user = Some(value),
             "resolve" => self.resolve.push(value),
             "proto" if value == "=https" => self.https_only = true,
-            "proto" => return Err(wrong(NOT_HERE)),
+            "proto" => return Err(wrong(UNSUPPORTED_MESSAGE)),
             "max-redirs" => self.redirects_max = Some(count()?),
-            "max-time" => self.limit_us = seconds()?,
-            "connect-timeout" => self.connect_us = seconds()?,
+            "max-time" => self.max_time_us = seconds()?,
+            "connect-timeout" => self.connect_timeout_us = seconds()?,
             "retry" => self.retry.count = count()?,
             "retry-delay" => self.retry.delay_us = seconds()?,
-            "retry-max-time" => self.retry.limit_us = seconds()?,
+            "retry-max-time" => self.retry.max_time_us = seconds()?,
             "retry-connrefused" => self.retry.if_refused = true,
             "retry-all-errors" => self.retry.on_all_errors = true,
             _ => {}
@@ -284,20 +292,22 @@ impl Options {
     }
 }
 
-async fn read(process: &Process, name: &str) -> Result<Vec<u8>, String> {
-    match process.open(uncarry(name)) {
-        Ok(mut reader) => Ok(reader.all().await),
+async fn read_file(process: &Process, name: &str) -> Result<Vec<u8>, String> {
+    match process.open(decode_lossless(name)) {
+        Ok(mut reader) => Ok(reader.read_to_end().await),
         Err(_) => Err(format!("Failed to open {name}")),
     }
 }
 
 /// `text`, `=text`, `name=text`, `@file` or `name@file`.
-async fn urlencoded(process: &Process, value: &str) -> Result<String, String> {
-    let Some(at) = value.find(['=', '@']) else { return Ok(escape_component(&uncarry(value))) };
+async fn urlencode_data(process: &Process, value: &str) -> Result<String, String> {
+    let Some(at) = value.find(['=', '@']) else {
+        return Ok(escape_component(&decode_lossless(value)));
+    };
     let (name, rest) = (&value[..at], &value[at + 1..]);
     let bytes = match value.as_bytes()[at] {
-        b'@' => read(process, rest).await?,
-        _ => uncarry(rest),
+        b'@' => read_file(process, rest).await?,
+        _ => decode_lossless(rest),
     };
     let equals = if name.is_empty() { "" } else { "=" };
     Ok(format!("{name}{equals}{}", escape_component(&bytes)))

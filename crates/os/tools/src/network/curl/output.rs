@@ -1,10 +1,10 @@
 //! curl's output: the body, headers, the `-v` trace and the variables of `-w`.
 
 use posix::escape::{Style, unescape};
-use posix::{Exit, path, uncarry};
+use posix::{Exit, decode_lossless, path};
 use proto::http::{Request, Response, header};
 
-use super::{Transfer, Url, reason};
+use super::{Transfer, Url, reason_phrase};
 
 /// The state of an attempt, for `-w`.
 #[derive(Default)]
@@ -43,21 +43,22 @@ impl Transfer<'_> {
             text.push_str(&format!("> {}: {}\n", header.name, header.value));
         }
         text.push_str("> \n");
-        self.process.err(text).await
+        self.process.eprint(text).await
     }
 
     /// Prints the status line and headers, if the options ask for them.
     pub(super) async fn print_head(&self, response: &Response) -> Result<(), Exit> {
-        let mut lines = vec![format!("HTTP/1.1 {} {}", response.status, reason(response.status))];
+        let mut lines =
+            vec![format!("HTTP/1.1 {} {}", response.status, reason_phrase(response.status))];
         lines.extend(response.headers.iter().map(|h| format!("{}: {}", h.name, h.value)));
         lines.push(String::new());
         if self.options.verbose {
             let text: String = lines.iter().map(|line| format!("< {line}\n")).collect();
-            self.process.err(text).await?;
+            self.process.eprint(text).await?;
         }
         let text: String = lines.iter().map(|line| format!("{line}\r\n")).collect();
         match self.options.dump_header.as_deref() {
-            Some("-") => self.process.out(&text).await?,
+            Some("-") => self.process.print(&text).await?,
             Some(name) => {
                 let appends = self.progress.borrow().redirects > 0;
                 self.write_file(name, text.as_bytes(), appends).await?;
@@ -72,7 +73,7 @@ impl Transfer<'_> {
 
     /// Writes to standard output or to the output file.
     pub(super) async fn write(&self, bytes: &[u8]) -> Result<(), Exit> {
-        let Some(name) = self.output else { return self.process.out(bytes).await };
+        let Some(name) = self.output else { return self.process.print(bytes).await };
         let name = match &self.options.output_dir {
             Some(dir) => format!("{dir}/{name}"),
             None => name.to_string(),
@@ -82,7 +83,7 @@ impl Transfer<'_> {
 
     async fn write_file(&self, name: &str, bytes: &[u8], appends: bool) -> Result<(), Exit> {
         let (process, files) = (self.process, self.process.files());
-        let path = process.path(uncarry(name));
+        let path = process.absolute_path(decode_lossless(name));
         if self.options.create_dirs {
             // A failure shows when the file is written.
             let _ = files.make_dirs(path::parent(&path), process.user);
@@ -96,7 +97,7 @@ impl Transfer<'_> {
             }
         };
         if !is_written {
-            process.err("curl: (23) Failure writing output to destination\n").await?;
+            process.eprint("curl: (23) Failure writing output to destination\n").await?;
             return Err(Exit(23));
         }
         Ok(())
@@ -110,20 +111,20 @@ impl Transfer<'_> {
             && let Some((name, after)) = after.split_once('}')
         {
             text.extend(unescape(before, Style::Echo).bytes);
-            match self.variable(name, code, error) {
+            match self.write_out_variable(name, code, error) {
                 Some(value) => text.extend(value.as_bytes()),
                 None => {
                     let text = format!("curl: --write-out variable '{name}': not in this lab\n");
-                    self.process.err(text).await?;
+                    self.process.eprint(text).await?;
                 }
             }
             rest = after;
         }
         text.extend(unescape(rest, Style::Echo).bytes);
-        self.process.out(text).await
+        self.process.print(text).await
     }
 
-    fn variable(&self, name: &str, code: i32, error: &str) -> Option<String> {
+    fn write_out_variable(&self, name: &str, code: i32, error: &str) -> Option<String> {
         let progress = self.progress.borrow();
         Some(match name {
             "http_code" | "response_code" => format!("{:03}", progress.status),

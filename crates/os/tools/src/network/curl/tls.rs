@@ -1,9 +1,9 @@
 //! curl's TLS client, with the messages of its OpenSSL build. The machine has no system CA
 //! certificates.
 
-use certs::{ConnectError, greet_with, openssl_alert};
+use certs::{ConnectError, openssl_alert, start_handshake_with};
 use pki::handshake::ClientConfig;
-use pki::{KeyPair, PrivateKey, pool};
+use pki::{KeyPair, PrivateKey, parse_cert_pool};
 use posix::Process;
 use proto::tls::{Offer, TLS_1_2};
 
@@ -13,13 +13,13 @@ use super::options::Options;
 const OPENSSL: &str = "OpenSSL/3.0.19";
 
 /// Connects to `address` and verifies it as `host`. Returns the session ID to use for calls.
-pub(super) async fn session(
+pub(super) async fn establish_session(
     process: &Process,
     options: &Options,
     host: &str,
     address: &str,
 ) -> Result<u64, Failure> {
-    let config = config(process, options).await?;
+    let config = load_config(process, options).await?;
     if options.tls_max.is_some_and(|max| max < options.tls_min) {
         return Err(Failure(35, "CURL_SSLVERSION_MAX incompatible with CURL_SSLVERSION".into()));
     }
@@ -46,15 +46,16 @@ pub(super) async fn session(
             Failure(56, text)
         }
     };
-    let server = greet_with(process, address, &offer).await.map_err(|error| match error {
-        ConnectError::Alert(alert) => {
-            let (code, alert, _) = openssl_alert(&alert);
-            Failure(35, format!("{OPENSSL}: error:{code}:SSL routines::{alert}"))
-        }
-        error => failed(error),
-    })?;
+    let server =
+        start_handshake_with(process, address, &offer).await.map_err(|error| match error {
+            ConnectError::Alert(alert) => {
+                let (code, alert, _) = openssl_alert(&alert);
+                Failure(35, format!("{OPENSSL}: error:{code}:SSL routines::{alert}"))
+            }
+            error => failed(error),
+        })?;
     if !options.insecure
-        && let Some(why) = server.distrust(process, &config.roots, host)
+        && let Some(why) = server.verification_error(process, &config.roots, host)
     {
         return Err(Failure(60, format!("{why}\n{DETAILS}")));
     }
@@ -68,16 +69,17 @@ curl failed to verify the legitimacy of the server and therefore could not
 establish a secure connection to it. To learn more about this situation and
 how to fix it, please visit the web page mentioned above.";
 
-async fn config(process: &Process, options: &Options) -> Result<ClientConfig, Failure> {
+async fn load_config(process: &Process, options: &Options) -> Result<ClientConfig, Failure> {
     let mut config = ClientConfig::default();
     let read = async |name: &str| match process.open(name) {
-        Ok(mut reader) => Ok(reader.all().await),
+        Ok(mut reader) => Ok(reader.read_to_end().await),
         Err(error) => Err(error),
     };
     if !options.ca.is_empty() {
         let wrong = || Failure(77, format!("error setting certificate file: {}", options.ca));
         let file = read(&options.ca).await.map_err(|_| wrong())?;
-        config.roots = pool(&file).ok().filter(|roots| !roots.is_empty()).ok_or_else(wrong)?;
+        config.roots =
+            parse_cert_pool(&file).ok().filter(|roots| !roots.is_empty()).ok_or_else(wrong)?;
     }
     if options.cert.is_empty() {
         return Ok(config);
@@ -91,9 +93,9 @@ async fn config(process: &Process, options: &Options) -> Result<ClientConfig, Fa
         Failure(58, text)
     })?;
     let name = if options.key.is_empty() { &options.cert } else { &options.key };
-    let unfit = || Failure(58, format!("unable to set private key file: '{name}' type PEM"));
-    let key = read(name).await.map_err(|_| unfit())?;
-    PrivateKey::parse_pem(&key).map_err(|_| unfit())?;
-    config.key_pair = Some(KeyPair::parse(&cert, &key).map_err(|_| unfit())?);
+    let key_error = || Failure(58, format!("unable to set private key file: '{name}' type PEM"));
+    let key = read(name).await.map_err(|_| key_error())?;
+    PrivateKey::parse_pem(&key).map_err(|_| key_error())?;
+    config.key_pair = Some(KeyPair::parse(&cert, &key).map_err(|_| key_error())?);
     Ok(config)
 }

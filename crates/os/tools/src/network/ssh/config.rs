@@ -1,10 +1,10 @@
 //! ssh's settings: `-o` options, then `~/.ssh/config` or the file of `-F`. The first value counts.
 
-use posix::{Given, Process, pattern};
+use posix::{ParsedArgs, Process, pattern};
 
 /// Settings for keys, host key checks, logging, keep-alives and connection sharing. They change
 /// nothing here, where every login succeeds with a key and host keys never change.
-const IDLE: &str = "addkeystoagent addressfamily batchmode checkhostip compression connectionattempts \
+const IGNORED: &str = "addkeystoagent addressfamily batchmode checkhostip compression connectionattempts \
     controlmaster controlpath controlpersist forwardagent forwardx11 globalknownhostsfile \
     gssapiauthentication hashknownhosts identitiesonly identityfile kbdinteractiveauthentication \
     loglevel numberofpasswordprompts passwordauthentication preferredauthentications requesttty \
@@ -15,19 +15,23 @@ pub(super) struct Settings {
     pub(super) host_name: Option<String>,
     pub(super) user: Option<String>,
     pub(super) port: Option<u16>,
-    pub(super) connect_us: Option<u64>,
+    pub(super) connect_timeout_us: Option<u64>,
 }
 
 impl Settings {
     /// The settings for a destination. The error is the message for the user.
-    pub(super) fn read(process: &Process, host: &str, options: &Given) -> Result<Settings, String> {
+    pub(super) fn read(
+        process: &Process,
+        host: &str,
+        options: &ParsedArgs,
+    ) -> Result<Settings, String> {
         let mut settings = Settings::default();
-        for option in options.all('o') {
+        for option in options.all_values('o') {
             settings.parse("command-line", &option, host)?;
         }
         let home = process.env.get("HOME").map(ToString::to_string).unwrap_or_default();
         let name = options.value('F').unwrap_or_else(|| format!("{home}/.ssh/config"));
-        match process.files().read(&process.path(&name)) {
+        match process.files().read(&process.absolute_path(&name)) {
             Ok(bytes) => settings.parse(&name, &String::from_utf8_lossy(&bytes), host)?,
             Err(error) if options.has('F') && name != "none" => {
                 return Err(format!("Can't open user config file {name}: {error}"));
@@ -63,11 +67,11 @@ impl Settings {
                     self.port.get_or_insert(port);
                 }
                 "connecttimeout" => {
-                    let us = posix::duration_us(value)
+                    let us = posix::parse_duration_us(value)
                         .ok_or_else(|| wrong("invalid time value.".into()))?;
-                    self.connect_us = self.connect_us.or((us > 0).then_some(us));
+                    self.connect_timeout_us = self.connect_timeout_us.or((us > 0).then_some(us));
                 }
-                _ if IDLE.split(' ').any(|idle| idle == name) => {}
+                _ if IGNORED.split(' ').any(|idle| idle == name) => {}
                 _ => return Err(wrong(format!("{keyword}: not in this lab"))),
             }
         }

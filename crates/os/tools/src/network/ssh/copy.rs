@@ -1,11 +1,12 @@
 //! `scp`, with the behaviour and messages of OpenSSH 9.
 
 use posix::{
-    Given, Kind, NOT_DIRECTORY, Options, Process, ToolResult, carry, flag, uncarry, value,
+    Kind, NOT_DIRECTORY, Options, ParsedArgs, Process, ToolResult, decode_lossless,
+    encode_lossless, flag, value,
 };
 
-use super::protocol::{COPY, Copied, Copy, Failure, Target, Tree};
-use super::{Place, ask, files, openssh_refusal};
+use super::protocol::{COPY, CopyReply, CopyRequest, Failure, FileTree, Target};
+use super::{Destination, call_remote, files, openssh_option_error};
 
 pub(crate) const SCP: Options = Options::new(&[
     flag('r', ""),
@@ -14,18 +15,18 @@ pub(crate) const SCP: Options = Options::new(&[
     value('o', ""),
     value('F', ""),
     // Options for output, transport and authentication have no effect here.
-    flag('3', "").idle(),
-    flag('4', "").idle(),
-    flag('q', "").idle(),
-    flag('v', "").idle(),
-    flag('C', "").idle(),
-    flag('B', "").idle(),
-    flag('O', "").idle(),
-    value('i', "").idle(),
-    value('l', "").idle(),
+    flag('3', "").ignored(),
+    flag('4', "").ignored(),
+    flag('q', "").ignored(),
+    flag('v', "").ignored(),
+    flag('C', "").ignored(),
+    flag('B', "").ignored(),
+    flag('O', "").ignored(),
+    value('i', "").ignored(),
+    value('l', "").ignored(),
 ])
-.without("6 A c D J R S s T X")
-.refusing(|_, refused| format!("{}{USAGE}", openssh_refusal("scp: ", refused)));
+.with_unsupported("6 A c D J R S s T X")
+.with_error_format(|_, refused| format!("{}{USAGE}", openssh_option_error("scp: ", refused)));
 
 const USAGE: &str = "\
 usage: scp [-346ABCOpqRrsTv] [-c cipher] [-D sftp_server_path] [-F ssh_config]
@@ -37,36 +38,39 @@ usage: scp [-346ABCOpqRrsTv] [-c cipher] [-D sftp_server_path] [-F ssh_config]
 const FATAL: i32 = 255;
 
 /// Splits `HOST:PATH`. A word is a local path if a slash comes before its colon.
-fn remote(word: &str) -> Option<(&str, &str)> {
+fn split_remote_path(word: &str) -> Option<(&str, &str)> {
     word.split_once(':').filter(|(host, _)| !host.is_empty() && !host.contains('/'))
 }
 
 pub(crate) async fn scp(process: Process) -> ToolResult {
-    let options = process.options(&SCP).await?;
-    let words: Vec<String> = options.operands.iter().map(|word| carry(word)).collect();
+    let options = process.parse_options(&SCP).await?;
+    let words: Vec<String> = options.operands.iter().map(|word| encode_lossless(word)).collect();
     let Some((target, sources)) = words.split_last().filter(|(_, sources)| !sources.is_empty())
     else {
-        return process.err(USAGE).await.map(|()| 1);
+        return process.eprint(USAGE).await.map(|()| 1);
     };
-    if sources.len() > 1 && remote(target).is_none() {
-        let kind = process.files().kind(&process.path(uncarry(target)));
+    if sources.len() > 1 && split_remote_path(target).is_none() {
+        let kind = process.files().kind(&process.absolute_path(decode_lossless(target)));
         if !matches!(kind, Ok(Kind::Directory)) {
             let error = kind.err().unwrap_or(NOT_DIRECTORY);
-            return process.err(uncarry(&format!("{target}: {error}\n"))).await.map(|()| 1);
+            return process
+                .eprint(decode_lossless(&format!("{target}: {error}\n")))
+                .await
+                .map(|()| 1);
         }
     }
     let run = Scp { process: &process, options: &options };
     let mut status = 0;
     for source in sources {
-        let trees = run.read(source).await;
+        let trees = run.read_source(source).await;
         let is_for_several = sources.len() > 1 || trees.len() > 1;
         for tree in trees {
             let copied = match tree {
-                Ok(tree) => run.write(tree, target, is_for_several).await,
+                Ok(tree) => run.write_target(tree, target, is_for_several).await,
                 Err(failure) => Err(failure),
             };
             if let Err((code, text)) = copied {
-                process.err(uncarry(&(text + "\n"))).await?;
+                process.eprint(decode_lossless(&(text + "\n"))).await?;
                 if code == FATAL {
                     return Ok(code);
                 }
@@ -79,55 +83,70 @@ pub(crate) async fn scp(process: Process) -> ToolResult {
 
 struct Scp<'a> {
     process: &'a Process,
-    options: &'a Given,
+    options: &'a ParsedArgs,
 }
 
 impl Scp<'_> {
-    async fn read(&self, source: &str) -> Copied {
+    async fn read_source(&self, source: &str) -> CopyReply {
         let recursive = self.options.has('r');
-        if let Some((host, from)) = remote(source) {
-            return self.ask(host, |user| Copy::Get { user, from: from.into(), recursive }).await;
+        if let Some((host, from)) = split_remote_path(source) {
+            return self
+                .send_request(host, |user| CopyRequest::Get { user, from: from.into(), recursive })
+                .await;
         }
-        let (all, path) = (self.process.files(), self.process.path(uncarry(source)));
+        let (all, path) =
+            (self.process.files(), self.process.absolute_path(decode_lossless(source)));
         vec![match all.kind(&path) {
             Err(error) => Err((FATAL, format!("scp: stat local \"{source}\": {error}"))),
             Ok(Kind::Directory) if !recursive => {
                 Err((1, format!("scp: local \"{source}\" is not a regular file")))
             }
-            Ok(_) => files::read(all, source, &path)
+            Ok(_) => files::read_tree(all, source, &path)
                 .map_err(|error| (1, format!("scp: open local \"{source}\": {error}"))),
         }]
     }
 
-    async fn write(&self, tree: Tree, target: &str, is_for_several: bool) -> Result<(), Failure> {
-        let path = remote(target).map_or(target, |(_, path)| path).to_string();
+    async fn write_target(
+        &self,
+        tree: FileTree,
+        target: &str,
+        is_for_several: bool,
+    ) -> Result<(), Failure> {
+        let path = split_remote_path(target).map_or(target, |(_, path)| path).to_string();
         let to = Target { path, is_for_several, preserves: self.options.has('p') };
-        if let Some((host, _)) = remote(target) {
-            let answer = self.ask(host, |user| Copy::Put { user, to, tree }).await;
+        if let Some((host, _)) = split_remote_path(target) {
+            let answer = self.send_request(host, |user| CopyRequest::Put { user, to, tree }).await;
             return answer.into_iter().try_for_each(|result| result.map(drop));
         }
         let process = self.process;
-        let full = process.path(uncarry(target));
+        let full = process.absolute_path(decode_lossless(target));
         if is_for_several && process.files().make_dirs(&full, process.user).is_err() {
             let text = format!("destination \"{target}\" is not a directory");
             return Err((1, format!("scp: Multiple files match pattern, but {text}")));
         }
-        files::write(&*process.kernel, &process.cwd, &to, &tree).map_err(|(name, error)| match tree
-            .files
-            .first()
-            .is_some_and(|first| first.bytes.is_none())
-        {
-            true => (1, format!("scp: mkdir {name}: {error}")),
-            false => (1, format!("scp: open local \"{name}\": {error}")),
+        files::write_tree(&*process.kernel, &process.cwd, &to, &tree).map_err(|(name, error)| {
+            match tree.files.first().is_some_and(|first| first.bytes.is_none()) {
+                true => (1, format!("scp: mkdir {name}: {error}")),
+                false => (1, format!("scp: open local \"{name}\": {error}")),
+            }
         })
     }
 
     /// Sends a request, which is made from the remote user's name, to `[USER@]HOST`.
-    async fn ask(&self, host: &str, request: impl FnOnce(String) -> Copy) -> Copied {
-        let reply = match Place::find(self.process, host, self.options, 'P') {
+    async fn send_request(
+        &self,
+        host: &str,
+        request: impl FnOnce(String) -> CopyRequest,
+    ) -> CopyReply {
+        let reply = match Destination::resolve(self.process, host, self.options, 'P') {
             Ok(place) => {
-                ask(self.process, &place, COPY, primitives::encode(&request(place.user.clone())))
-                    .await
+                call_remote(
+                    self.process,
+                    &place,
+                    COPY,
+                    primitives::encode(&request(place.user.clone())),
+                )
+                .await
             }
             Err(text) => Err(text),
         };

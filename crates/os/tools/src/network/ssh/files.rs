@@ -1,46 +1,51 @@
 //! Reads and writes the files of a copy, on either machine, with the messages of OpenSSH 9.2.
 
 use posix::{
-    ByteString, Files, FsError, IS_DIRECTORY, Kernel, Kind, NOT_FOUND, carry, path, pattern,
-    uncarry,
+    ByteString, Files, FsError, IS_DIRECTORY, Kernel, Kind, NOT_FOUND, decode_lossless,
+    encode_lossless, path, pattern,
 };
 
-use super::protocol::{Copied, Failure, Sent, Target, Tree};
+use super::protocol::{CopyReply, Failure, FileEntry, FileTree, Target};
 
 /// Collects a file or a directory with all its contents. Links to files are followed.
-pub(super) fn read(files: &dyn Files, name: &str, root: &[u8]) -> Result<Tree, FsError> {
-    let root = files.real(root)?;
-    let below = files.below(&root).into_iter().map(|(path, _)| path);
-    let sent = |path: ByteString| -> Result<Sent, FsError> {
+pub(super) fn read_tree(files: &dyn Files, name: &str, root: &[u8]) -> Result<FileTree, FsError> {
+    let root = files.real_path(root)?;
+    let below = files.descendants(&root).into_iter().map(|(path, _)| path);
+    let sent = |path: ByteString| -> Result<FileEntry, FsError> {
         let node = files.node(&path)?;
         let bytes =
             if matches!(node.kind, Kind::Directory) { None } else { Some(files.read(&path)?) };
         let below = path.get(root.len()..).unwrap_or_default().to_vec();
-        Ok(Sent { path: below, mode: node.mode & 0o777, modified_us: node.modified_us(), bytes })
+        Ok(FileEntry {
+            path: below,
+            mode: node.mode & 0o777,
+            modified_us: node.modified_us(),
+            bytes,
+        })
     };
     let files = std::iter::once(root.clone()).chain(below).map(sent).collect::<Result<_, _>>()?;
-    Ok(Tree { name: name.into(), files })
+    Ok(FileTree { name: name.into(), files })
 }
 
 /// Writes a tree to the target, or into it if it is a directory. The error has the failing path as
 /// the user would write it.
-pub(super) fn write(
+pub(super) fn write_tree(
     kernel: &dyn Kernel,
     cwd: &[u8],
     target: &Target,
-    tree: &Tree,
+    tree: &FileTree,
 ) -> Result<(), (String, FsError)> {
     let (files, user) = (kernel.files(), kernel.user());
     let mut root = target.path.clone();
-    if files.is_dir(&path::normal(cwd, uncarry(&root))) {
+    if files.is_dir(&path::normalise(cwd, decode_lossless(&root))) {
         let name = tree.name.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
         root = format!("{}/{}", root.trim_end_matches('/'), if name == ".." { "." } else { name });
     }
-    for Sent { path, mode, modified_us, bytes } in &tree.files {
-        let shown = format!("{root}{}", carry(path));
-        let path = path::normal(cwd, uncarry(&shown));
+    for FileEntry { path, mode, modified_us, bytes } in &tree.files {
+        let shown = format!("{root}{}", encode_lossless(path));
+        let path = path::normalise(cwd, decode_lossless(&shown));
         let is_new = !files.exists(&path);
-        let made = match bytes {
+        let created = match bytes {
             Some(_) if shown.ends_with('/') => Err(IS_DIRECTORY),
             Some(bytes) => files.write(&path, bytes, user),
             None if files.is_dir(&path) => Ok(()),
@@ -48,8 +53,8 @@ pub(super) fn write(
         };
         // A directory stays writable, for the files that follow.
         let mode = if bytes.is_none() { mode | 0o700 } else { *mode };
-        let finished = made.and_then(|()| match target.preserves {
-            true => files.set_mode(&path, mode).and(files.set_time(&path, *modified_us)),
+        let finished = created.and_then(|()| match target.preserves {
+            true => files.set_mode(&path, mode).and(files.set_mtime(&path, *modified_us)),
             false if is_new => files.set_mode(&path, mode & !kernel.attributes().umask),
             false => Ok(()),
         });
@@ -60,12 +65,12 @@ pub(super) fn write(
 
 /// Makes `~` and `~/NAME` relative to the home directory, where the server works, and expands
 /// `~USER`.
-fn without_tilde(files: &dyn Files, text: &str) -> String {
+fn expand_tilde(files: &dyn Files, text: &str) -> String {
     let expanded = text.strip_prefix('~').and_then(|rest| {
         let (user, rest) = rest.split_once('/').unwrap_or((rest, ""));
         match user {
             "" => Some(rest.trim_start_matches('/').to_string()),
-            _ => Some(format!("{}/{rest}", posix::account(files, user)?.home)),
+            _ => Some(format!("{}/{rest}", posix::find_account(files, user)?.home)),
         }
     });
     Some(expanded.unwrap_or_else(|| text.into()))
@@ -77,15 +82,15 @@ fn without_tilde(files: &dyn Files, text: &str) -> String {
 ///
 /// # Errors
 /// scp's exit status and message.
-pub fn upload(
+pub fn serve_upload(
     kernel: &dyn Kernel,
     home: &[u8],
     mut to: Target,
-    tree: &Tree,
+    tree: &FileTree,
 ) -> Result<(), Failure> {
     let files = kernel.files();
-    to.path = without_tilde(files, &to.path);
-    let (shown, full) = (&to.path, path::normal(home, uncarry(&to.path)));
+    to.path = expand_tilde(files, &to.path);
+    let (shown, full) = (&to.path, path::normalise(home, decode_lossless(&to.path)));
     // SFTP has codes for only a few errors.
     let reason =
         |error| if [NOT_FOUND, posix::DENIED].contains(&error) { error } else { "Failure" };
@@ -107,14 +112,14 @@ pub fn upload(
             return Err(failed(format!("realpath {shown}: No such file\nscp: {why}")));
         }
     }
-    write(kernel, home, &to, tree)
+    write_tree(kernel, home, &to, tree)
         .map_err(|(name, error)| failed(format!("dest open \"{name}\": {}", reason(error))))
 }
 
 /// The server's side of a download: everything that a pattern matches.
-pub fn download(files: &dyn Files, home: &[u8], from: &str, recursive: bool) -> Copied {
-    let from = without_tilde(files, from);
-    let full = |name: &str| path::normal(home, uncarry(name));
+pub fn serve_download(files: &dyn Files, home: &[u8], from: &str, recursive: bool) -> CopyReply {
+    let from = expand_tilde(files, from);
+    let full = |name: &str| path::normalise(home, decode_lossless(name));
     let mut found = vec![String::new()];
     for part in from.split_inclusive('/') {
         let wanted = part.trim_end_matches('/');
@@ -123,7 +128,7 @@ pub fn download(files: &dyn Files, home: &[u8], from: &str, recursive: bool) -> 
             if !wanted.contains(['*', '?', '[']) {
                 return vec![format!("{dir}{}", part.replace('\\', ""))];
             }
-            let names = files.list(&full(dir)).into_iter().map(|name| carry(&name));
+            let names = files.list(&full(dir)).into_iter().map(|name| encode_lossless(&name));
             let shown = names.filter(|name| !name.starts_with('.') || wanted.starts_with('.'));
             let fitting = shown.filter(|name| pattern::matches(wanted, name));
             fitting.map(|name| format!("{dir}{name}{slash}")).collect()
@@ -136,7 +141,7 @@ pub fn download(files: &dyn Files, home: &[u8], from: &str, recursive: bool) -> 
     }
     let tree = |name: &String| match files.is_dir(&full(name)) && !recursive {
         true => Err(format!("scp: download {}/: not a regular file", name.trim_end_matches('/'))),
-        false => read(files, name, &full(name))
+        false => read_tree(files, name, &full(name))
             .map_err(|why| format!("scp: remote open \"{name}\": {why}")),
     };
     found.iter().map(|name| tree(name).map_err(|text| (1, text))).collect()

@@ -1,7 +1,7 @@
 //! `ssh` and `scp` between the lab's machines. The user has keys for all of them.
 //!
 //! An interactive session is a new console on the other machine, which the user is switched to
-//! ([`posix::Terminal::follow`]). Left out: password and host key prompts, tunnels, agents, and
+//! ([`posix::Terminal::attach_console`]). Left out: password and host key prompts, tunnels, agents, and
 //! keyboard input for a remote command.
 
 mod config;
@@ -10,14 +10,16 @@ mod files;
 pub mod protocol;
 
 use bytes::Bytes;
-use posix::{CallResult, Exit, Fd, Given, Options, Process, Refused, ToolResult, flag, value};
+use posix::{
+    CallResult, Exit, Fd, OptionError, Options, ParsedArgs, Process, ToolResult, flag, value,
+};
 use proto::Metadata;
 
 pub(crate) use copy::{SCP, scp};
-pub use files::{download, upload};
-use protocol::{Heard, LOGIN, Login, PORT};
+pub use files::{serve_download, serve_upload};
+use protocol::{LOGIN, Login, PORT, ServerMessage};
 
-use super::connect::{CONNECT_US, is_open, limited};
+use super::connect::{CONNECT_TIMEOUT_US, is_port_open, with_timeout};
 use super::internet;
 use config::Settings;
 
@@ -30,19 +32,19 @@ pub(crate) const SSH: Options = Options::new(&[
     value('o', ""),
     value('F', ""),
     // Options for terminals, logging, forwarding and authentication have no effect here.
-    flag('t', "").idle(),
-    flag('T', "").idle(),
-    flag('v', "").idle(),
-    flag('x', "").idle(),
-    flag('4', "").idle(),
-    flag('A', "").idle(),
-    flag('C', "").idle(),
-    value('i', "").idle(),
+    flag('t', "").ignored(),
+    flag('T', "").ignored(),
+    flag('v', "").ignored(),
+    flag('x', "").ignored(),
+    flag('4', "").ignored(),
+    flag('A', "").ignored(),
+    flag('C', "").ignored(),
+    value('i', "").ignored(),
 ])
-.without("6 B b c D E e f G g I J K k L M m N O Q R S s W w X Y y a")
-.in_front()
+.with_unsupported("6 B b c D E e f G g I J K k L M m N O Q R S s W w X Y y a")
+.stop_at_operand()
 .with_status(255)
-.refusing(|_, refused| format!("{}{USAGE}", openssh_refusal("", refused)));
+.with_error_format(|_, refused| format!("{}{USAGE}", openssh_option_error("", refused)));
 
 const USAGE: &str = "\
 usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-B bind_interface]
@@ -55,11 +57,13 @@ usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-B bind_interface]
 ";
 
 /// OpenSSH's message for a rejected option, without the usage text.
-pub(crate) fn openssh_refusal(by: &str, refused: &Refused) -> String {
+pub(crate) fn openssh_option_error(by: &str, refused: &OptionError) -> String {
     match refused {
-        Refused::Absent(option) => format!("{by}{option}: not in this lab\n"),
-        Refused::Lacking(name) => format!("{by}option requires an argument -- {name}\n"),
-        refused => format!("{by}unknown option -- {}\n", refused.word().trim_start_matches('-')),
+        OptionError::Unsupported(option) => format!("{by}{option}: not in this lab\n"),
+        OptionError::MissingValue(name) => format!("{by}option requires an argument -- {name}\n"),
+        refused => {
+            format!("{by}unknown option -- {}\n", refused.option_text().trim_start_matches('-'))
+        }
     }
 }
 
@@ -72,25 +76,25 @@ const PROBE_US: u64 = 5_000_000;
 const CHUNK_BYTES: usize = 32 << 10;
 
 /// A machine and a user, as `USER@HOST` names them.
-pub(crate) struct Place {
+pub(crate) struct Destination {
     pub(crate) user: String,
     pub(crate) host: String,
     /// The IP address and port.
     address: String,
     port: u16,
     /// `ConnectTimeout`.
-    connect_us: Option<u64>,
+    connect_timeout_us: Option<u64>,
 }
 
-impl Place {
+impl Destination {
     /// Looks up `[USER@]HOST` in the options, the configuration and `/etc/hosts`. `port_option` is
     /// the letter of the program's option for the port. The error is the message for the user.
-    fn find(
+    fn resolve(
         process: &Process,
         text: &str,
-        options: &Given,
+        options: &ParsedArgs,
         port_option: char,
-    ) -> Result<Place, String> {
+    ) -> Result<Destination, String> {
         let (user, alias) = match text.rsplit_once('@') {
             Some((user, host)) => (Some(user.to_string()), host),
             None => (None, text),
@@ -103,37 +107,43 @@ impl Place {
         // scp's `-l` is a bandwidth limit.
         let login = options.value('l').filter(|_| port_option == 'p');
         let user = login.or(user).or(settings.user);
-        let user = user.unwrap_or_else(|| posix::name_of(process.files(), process.user));
+        let user = user.unwrap_or_else(|| posix::user_name(process.files(), process.user));
         let host = settings.host_name.unwrap_or_else(|| alias.into());
-        if internet::is_outside(process, &host) {
-            return Err(format!("ssh: {}", internet::absent(&host)));
+        if internet::is_public_host(process, &host) {
+            return Err(format!("ssh: {}", internet::not_served_error(&host)));
         }
         let unknown =
             || format!("ssh: Could not resolve hostname {host}: Name or service not known");
         let address = format!("{}:{port}", process.kernel.resolve(&host).ok_or_else(unknown)?);
-        Ok(Place { user, host, address, port, connect_us: settings.connect_us })
+        Ok(Destination {
+            user,
+            host,
+            address,
+            port,
+            connect_timeout_us: settings.connect_timeout_us,
+        })
     }
 
     /// Awaits the server's first answer. If there is none in time, a probe tells a silent command
     /// (`None`) from a host that is down (an error).
-    async fn first_answer<T>(
+    async fn await_first_reply<T>(
         &self,
         process: &Process,
         answer: impl Future<Output = T>,
     ) -> Result<Option<T>, String> {
         // The probe's time is part of `ConnectTimeout`.
         let (wait_us, probe_us) =
-            self.connect_us.map_or((CONNECT_US, PROBE_US), |us| (us / 2, us / 2));
-        let answer = limited(process, Some(wait_us), answer).await;
-        if answer.is_none() && is_open(process, &self.address, probe_us).await.is_none() {
-            let Place { host, port, .. } = self;
+            self.connect_timeout_us.map_or((CONNECT_TIMEOUT_US, PROBE_US), |us| (us / 2, us / 2));
+        let answer = with_timeout(process, Some(wait_us), answer).await;
+        if answer.is_none() && is_port_open(process, &self.address, probe_us).await.is_none() {
+            let Destination { host, port, .. } = self;
             return Err(format!("ssh: connect to host {host} port {port}: Connection timed out"));
         }
         Ok(answer)
     }
 
     /// The message for a connection that failed or was lost.
-    pub(crate) fn broken(&self, end: &CallResult) -> String {
+    pub(crate) fn connection_error(&self, end: &CallResult) -> String {
         let (user, host, port) = (&self.user, &self.host, self.port);
         match end {
             CallResult::Refused => {
@@ -147,69 +157,72 @@ impl Place {
 
 pub(crate) async fn ssh(process: Process) -> ToolResult {
     // Options may also follow the destination, so parse again without it.
-    let (all, first) = (process.words(), process.options(&SSH).await?);
+    let (all, first) = (process.arguments(), process.parse_options(&SSH).await?);
     if first.has('V') {
-        return process.err(VERSION).await.map(|()| 0);
+        return process.eprint(VERSION).await.map(|()| 0);
     }
     let Some((host, rest)) = first.operands.split_first() else {
-        process.err(USAGE).await?;
+        process.eprint(USAGE).await?;
         return Ok(255);
     };
-    let options =
-        process.options_of(&[&all[..all.len() - rest.len() - 1], rest].concat(), &SSH).await?;
-    let place = match Place::find(&process, &host.text(), &options, 'p') {
+    let options = process
+        .parse_options_from(&[&all[..all.len() - rest.len() - 1], rest].concat(), &SSH)
+        .await?;
+    let place = match Destination::resolve(&process, &host.text(), &options, 'p') {
         Ok(place) => place,
-        Err(text) => return said(&process, &text).await,
+        Err(text) => return report_connection_error(&process, &text).await,
     };
-    let words: Vec<String> = options.operands.iter().map(|word| posix::carry(word)).collect();
-    let command = (!words.is_empty()).then(|| words.join(" ")).or_else(|| script(&process));
+    let words: Vec<String> =
+        options.operands.iter().map(|word| posix::encode_lossless(word)).collect();
+    let command =
+        (!words.is_empty()).then(|| words.join(" ")).or_else(|| default_command(&process));
     let stdin = process.io.get(0).filter(|stdin| {
         !options.has('n') && command.is_some() && matches!(stdin, Fd::Reader(_) | Fd::File(_))
     });
     let is_shell = command.is_none();
     let login = Login { user: place.user.clone(), command };
-    match visit(&process, &place, &login, stdin).await? {
+    match run_session(&process, &place, &login, stdin).await? {
         Ok(status) if is_shell && !options.has('q') => {
-            process.err(format!("Connection to {} closed.\n", place.host)).await?;
+            process.eprint(format!("Connection to {} closed.\n", place.host)).await?;
             Ok(status)
         }
         Ok(status) => Ok(status),
         Err(_) if options.has('q') => Ok(255),
-        Err(text) => said(&process, &text).await,
+        Err(text) => report_connection_error(&process, &text).await,
     }
 }
 
 /// Without a terminal, the remote shell reads its commands from standard input.
-fn script(process: &Process) -> Option<String> {
+fn default_command(process: &Process) -> Option<String> {
     let types = process.io.get(0).is_some_and(|stdin| stdin.is_terminal());
     (!types).then(|| "bash -s".into())
 }
 
 /// Starts a shell as another user on this machine.
-pub(crate) async fn login_here(process: &Process, user: &str) -> ToolResult {
-    let place = Place {
+pub(crate) async fn login_locally(process: &Process, user: &str) -> ToolResult {
+    let place = Destination {
         user: user.into(),
         host: "localhost".into(),
         address: format!("127.0.0.1:{PORT}"),
         port: PORT,
-        connect_us: None,
+        connect_timeout_us: None,
     };
-    let login = Login { user: user.into(), command: script(process) };
+    let login = Login { user: user.into(), command: default_command(process) };
     let stdin = process.io.get(0).filter(|_| login.command.is_some());
-    match visit(process, &place, &login, stdin).await? {
+    match run_session(process, &place, &login, stdin).await? {
         Ok(status) => Ok(status),
-        Err(text) => said(process, &text).await,
+        Err(text) => report_connection_error(process, &text).await,
     }
 }
 
 /// Logs in and waits for the command or shell to exit. The error is a message about the connection.
-async fn visit(
+async fn run_session(
     process: &Process,
-    place: &Place,
+    place: &Destination,
     login: &Login,
     stdin: Option<Fd>,
 ) -> Result<Result<i32, String>, Exit> {
-    let stream = process.kernel.open(&place.address, LOGIN, Metadata::default());
+    let stream = process.kernel.open_stream(&place.address, LOGIN, Metadata::default());
     stream.send(primitives::encode(login).into());
     let sending = async {
         if let Some(stdin) = stdin {
@@ -224,7 +237,7 @@ async fn visit(
         stream.close_send();
     };
     let hearing = async {
-        let mut first = match place.first_answer(process, stream.next()).await {
+        let mut first = match place.await_first_reply(process, stream.next()).await {
             Ok(first) => first,
             Err(text) => return Ok(Err(text)),
         };
@@ -238,13 +251,15 @@ async fn visit(
                 Err(CallResult::Reply(Ok(status))) => {
                     return Ok(Ok(i32::from(status.first().copied().unwrap_or_default())));
                 }
-                Err(end) => return Ok(Err(place.broken(&end))),
+                Err(end) => return Ok(Err(place.connection_error(&end))),
             };
             match primitives::decode(&message) {
-                Ok(Heard::Console(machine, console)) => process.kernel.follow(&machine, console),
-                Ok(Heard::Out(bytes)) => process.out(bytes).await?,
-                Ok(Heard::Err(bytes)) => process.err(bytes).await?,
-                Ok(Heard::Download(name, content)) => {
+                Ok(ServerMessage::Console(machine, console)) => {
+                    process.kernel.attach_console(&machine, console)
+                }
+                Ok(ServerMessage::Out(bytes)) => process.print(bytes).await?,
+                Ok(ServerMessage::Err(bytes)) => process.eprint(bytes).await?,
+                Ok(ServerMessage::Download(name, content)) => {
                     if let Err(error) = crate::download::send(process, name, content.into()) {
                         return Ok(Err(format!("lab: download: {error}")));
                     }
@@ -253,11 +268,11 @@ async fn visit(
             }
         }
     };
-    first_of(hearing, sending).await
+    with_background(hearing, sending).await
 }
 
 /// Runs both futures until the first completes, then drops the second.
-async fn first_of<T>(first: impl Future<Output = T>, second: impl Future<Output = ()>) -> T {
+async fn with_background<T>(first: impl Future<Output = T>, second: impl Future<Output = ()>) -> T {
     let (mut first, mut second) = (std::pin::pin!(first), std::pin::pin!(second));
     let mut is_done = false;
     std::future::poll_fn(|cx| {
@@ -268,25 +283,25 @@ async fn first_of<T>(first: impl Future<Output = T>, second: impl Future<Output 
 }
 
 /// Prints a connection error, without a program name prefix, and returns 255.
-pub(crate) async fn said(process: &Process, text: &str) -> Result<i32, Exit> {
-    process.err(format!("{text}\n")).await?;
+pub(crate) async fn report_connection_error(process: &Process, text: &str) -> Result<i32, Exit> {
+    process.eprint(format!("{text}\n")).await?;
     Ok(255)
 }
 
 /// Makes a unary call to the remote machine.
-pub(crate) async fn ask(
+pub(crate) async fn call_remote(
     process: &Process,
-    place: &Place,
+    place: &Destination,
     method: &str,
     request: Vec<u8>,
 ) -> Result<Bytes, String> {
     let mut call = process.kernel.call(&place.address, method, Metadata::default(), request.into());
-    let answer = match place.first_answer(process, &mut call).await? {
+    let answer = match place.await_first_reply(process, &mut call).await? {
         Some(answer) => answer,
         None => call.await,
     };
     match answer {
         CallResult::Reply(Ok(reply)) => Ok(reply),
-        end => Err(place.broken(&end)),
+        end => Err(place.connection_error(&end)),
     }
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 pub const PORT: u16 = 22;
 /// A stream whose first message is a [`Login`].
 pub const LOGIN: &str = "/ssh/login";
-/// A call with a [`Copy`], answered with a [`Copied`].
+/// A call with a [`CopyRequest`], answered with a [`CopyReply`].
 pub const COPY: &str = "/ssh/copy";
 
 /// A login request.
@@ -21,7 +21,7 @@ pub struct Login {
 /// A server message on the login stream. The stream ends with the exit status as one byte, or with
 /// a login error.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum Heard {
+pub enum ServerMessage {
     /// The shell is ready at this machine and console.
     Console(String, u16),
     Out(Vec<u8>),
@@ -32,7 +32,7 @@ pub enum Heard {
 
 /// A copied file, or a directory if it has no bytes.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Sent {
+pub struct FileEntry {
     /// The path below the source operand, with a leading slash; empty for the operand itself.
     pub path: Vec<u8>,
     pub mode: u32,
@@ -42,9 +42,9 @@ pub struct Sent {
 
 /// One source: its name as given, and its files with each directory before its contents.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Tree {
+pub struct FileTree {
     pub name: String,
-    pub files: Vec<Sent>,
+    pub files: Vec<FileEntry>,
 }
 
 /// The destination of a copy.
@@ -59,11 +59,11 @@ pub struct Target {
 
 /// Paths are encoded with [`posix::carry`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum Copy {
+pub enum CopyRequest {
     Put {
         user: String,
         to: Target,
-        tree: Tree,
+        tree: FileTree,
     },
     /// `from` is a pattern.
     Get {
@@ -77,4 +77,4 @@ pub enum Copy {
 pub type Failure = (i32, String);
 
 /// A result for each source that a `Get` has found. For a `Put`, nothing or its failure.
-pub type Copied = Vec<Result<Tree, Failure>>;
+pub type CopyReply = Vec<Result<FileTree, Failure>>;

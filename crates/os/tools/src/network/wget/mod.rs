@@ -10,15 +10,15 @@ use std::cell::OnceCell;
 use bytes::Bytes;
 use pki::handshake::ClientConfig;
 use posix::{
-    CallResult, Exit, Options, Process, ToolResult, duration_us, flag, format_date, value,
+    CallResult, Exit, Options, Process, ToolResult, flag, format_date, parse_duration_us, value,
 };
 use prost::Message;
 use proto::Metadata;
 use proto::http::{Header, METHOD, Request, Response, header};
 
-use crate::human::human;
-use crate::network::connect::limited;
-use crate::network::curl::reason;
+use crate::human::format_size;
+use crate::network::connect::with_timeout;
+use crate::network::curl::reason_phrase;
 use crate::network::internet;
 use crate::network::url::{Syntax, Url, UrlError};
 
@@ -57,10 +57,10 @@ pub(super) const WGET: Options = Options::new(&[
     value(HEADER, "header").long_only(),
     value(POST_DATA, "post-data").long_only(),
     flag('c', "continue"),
-    flag('4', "inet4-only").idle(),
-    value('\u{4}', "progress").long_only().idle(),
+    flag('4', "inet4-only").ignored(),
+    value('\u{4}', "progress").long_only().ignored(),
 ])
-.without(
+.with_unsupported(
     "b --background o --output-file a --append-output r --recursive m --mirror k \
      --convert-links l --level A --accept R --reject \
      --post-file --user --password v --verbose x \
@@ -94,10 +94,10 @@ const TRIES: u64 = 20;
 const WAIT_S_MAX: u64 = 10;
 
 /// How an attempt failed.
-enum Ended {
-    With(i32),
+enum AttemptError {
+    Fatal(i32),
     /// The connection broke.
-    TryAgain,
+    Retryable,
 }
 
 fn parse_url(text: &str) -> Result<Url, String> {
@@ -111,38 +111,39 @@ fn parse_url(text: &str) -> Result<Url, String> {
 /// One run over its URLs.
 struct Wget<'p> {
     process: &'p Process,
-    options: &'p posix::Given,
+    options: &'p posix::ParsedArgs,
     /// For TLS; read when it is first needed.
-    trust: OnceCell<ClientConfig>,
+    tls_config: OnceCell<ClientConfig>,
 }
 
 pub(super) async fn wget(process: Process) -> ToolResult {
-    let options = process.options(&WGET).await?;
-    if let Some(letters) = options.all('n').find(|letters| !["v", "c"].contains(&letters.as_str()))
+    let options = process.parse_options(&WGET).await?;
+    if let Some(letters) =
+        options.all_values('n').find(|letters| !["v", "c"].contains(&letters.as_str()))
     {
         return process.fail(2, format!("-n{letters}: not in this lab")).await;
     }
-    let mut urls = posix::texts(&options.operands);
-    if let Some(name) = options.bytes('i') {
+    let mut urls = posix::to_strings(&options.operands);
+    if let Some(name) = options.value_bytes('i') {
         let list = match process.open(name) {
-            Ok(mut reader) => reader.all().await,
+            Ok(mut reader) => reader.read_to_end().await,
             Err(error) => {
-                process.err(format!("{name}: {error}\n")).await?;
+                process.eprint(format!("{name}: {error}\n")).await?;
                 Vec::new()
             }
         };
         let list = String::from_utf8_lossy(&list);
         if list.trim().is_empty() && !options.has('q') {
-            process.err(format!("No URLs found in {name}.\n")).await?;
+            process.eprint(format!("No URLs found in {name}.\n")).await?;
         }
         urls.extend(list.lines().map(str::trim).filter(|url| !url.is_empty()).map(String::from));
     } else if urls.is_empty() {
         let text = "wget: missing URL\nUsage: wget [OPTION]... [URL]...\n\n\
                     Try `wget --help' for more options.\n";
-        process.err(text).await?;
+        process.eprint(text).await?;
         return Ok(1);
     }
-    let run = Wget { process: &process, options: &options, trust: OnceCell::new() };
+    let run = Wget { process: &process, options: &options, tls_config: OnceCell::new() };
     let mut status = 0;
     for url in &urls {
         let ended = run.fetch(url).await?;
@@ -152,24 +153,24 @@ pub(super) async fn wget(process: Process) -> ToolResult {
 }
 
 impl Wget<'_> {
-    async fn say(&self, text: impl AsRef<str>) -> Result<(), Exit> {
+    async fn log(&self, text: impl AsRef<str>) -> Result<(), Exit> {
         match self.options.has('q') || self.is_off(NO_VERBOSE, "v") {
             true => Ok(()),
-            false => self.process.err(text.as_ref()).await,
+            false => self.process.eprint(text.as_ref()).await,
         }
     }
 
     /// Prints the one line per URL of `--no-verbose`.
-    async fn summarise(&self, text: String) -> Result<(), Exit> {
+    async fn print_summary(&self, text: String) -> Result<(), Exit> {
         match !self.options.has('q') && self.is_off(NO_VERBOSE, "v") {
-            true => self.process.err(text).await,
+            true => self.process.eprint(text).await,
             false => Ok(()),
         }
     }
 
     /// Whether a `--no-` option, or its short form after `-n`, was given.
     fn is_off(&self, option: char, short: &str) -> bool {
-        self.options.has(option) || self.options.all('n').any(|letters| letters == short)
+        self.options.has(option) || self.options.all_values('n').any(|letters| letters == short)
     }
 
     /// The path to save a download under, before it is made unique.
@@ -181,7 +182,7 @@ impl Wget<'_> {
         }
     }
 
-    fn now(&self, format: &str) -> String {
+    fn format_now(&self, format: &str) -> String {
         format_date(self.process.kernel.wall_us(), format)
     }
 
@@ -189,41 +190,43 @@ impl Wget<'_> {
         let mut url = match parse_url(text) {
             Ok(url) => url,
             Err(why) => {
-                self.process.err(format!("{why}\n")).await?;
+                self.process.eprint(format!("{why}\n")).await?;
                 return Ok(1);
             }
         };
         let name = url.target.split('?').next().and_then(|path| path.rsplit('/').next());
         let name = name.filter(|name| !name.is_empty()).unwrap_or("index.html").to_string();
         let name = self.destination(&name);
-        if self.is_off(NO_CLOBBER, "c") && self.process.files().exists(&self.process.path(&name)) {
-            self.say(format!("File ‘{name}’ already there; not retrieving.\n\n")).await?;
+        if self.is_off(NO_CLOBBER, "c")
+            && self.process.files().exists(&self.process.absolute_path(&name))
+        {
+            self.log(format!("File ‘{name}’ already there; not retrieving.\n\n")).await?;
             return Ok(0);
         }
         if self.options.has(SPIDER) {
-            self.say("Spider mode enabled. Check if remote file exists.\n").await?;
+            self.log("Spider mode enabled. Check if remote file exists.\n").await?;
         }
         for _ in 0..REDIRECTS_MAX {
             if self.options.has(HTTPS_ONLY) && !url.is_secure {
                 // With `--https-only`, wget silently skips other URLs.
                 return Ok(0);
             }
-            let response = match self.ask_again(&url).await? {
+            let response = match self.request_with_retries(&url).await? {
                 Ok(response) => response,
                 Err(status) => return Ok(status),
             };
-            let reason = reason(response.status);
+            let reason = reason_phrase(response.status);
             let answer = format!("{} {reason}", response.status);
-            self.say(format!("HTTP request sent, awaiting response... {}\n", answer.trim_end()))
+            self.log(format!("HTTP request sent, awaiting response... {}\n", answer.trim_end()))
                 .await?;
             if self.options.has('S') {
                 for header in &response.headers {
-                    self.say(format!("  {}: {}\n", header.name, header.value)).await?;
+                    self.log(format!("  {}: {}\n", header.name, header.value)).await?;
                 }
             }
             match header(&response.headers, "Location") {
                 Some(place) if (300..400).contains(&response.status) => {
-                    self.say(format!("Location: {place} [following]\n")).await?;
+                    self.log(format!("Location: {place} [following]\n")).await?;
                     url = match parse_url(place) {
                         Ok(next) => next,
                         Err(_) => Url { target: place.into(), ..url },
@@ -233,95 +236,106 @@ impl Wget<'_> {
                     let exists = response.status < 400;
                     let verdict =
                         if exists { "exists." } else { "does not exist -- broken link!!!" };
-                    self.say(format!("Remote file {verdict}\n\n")).await?;
+                    self.log(format!("Remote file {verdict}\n\n")).await?;
                     return Ok(if exists { 0 } else { 8 });
                 }
                 _ if response.status >= 400 => {
-                    let error =
-                        format!("{} ERROR {}: {reason}.\n", self.now("%F %T"), response.status);
-                    self.say(format!("{error}\n")).await?;
-                    self.summarise(format!("{}:\n{error}", url.text())).await?;
+                    let error = format!(
+                        "{} ERROR {}: {reason}.\n",
+                        self.format_now("%F %T"),
+                        response.status
+                    );
+                    self.log(format!("{error}\n")).await?;
+                    self.print_summary(format!("{}:\n{error}", url.text())).await?;
                     return Ok(8);
                 }
                 _ => return self.save(name, &url, &response).await,
             }
         }
-        self.process.err(format!("{REDIRECTS_MAX} redirections exceeded.\n")).await?;
+        self.process.eprint(format!("{REDIRECTS_MAX} redirections exceeded.\n")).await?;
         Ok(8)
     }
 
     /// Retries until there is a response. The error is the exit status.
-    async fn ask_again(&self, url: &Url) -> Result<Result<Response, i32>, Exit> {
+    async fn request_with_retries(&self, url: &Url) -> Result<Result<Response, i32>, Exit> {
         let tries = match self.options.value('t').map(|tries| tries.parse()) {
             Some(Ok(0)) => u64::MAX,
             Some(Ok(tries)) => tries,
             _ => TRIES,
         };
         for number in 1..=tries {
-            let timeout_us = self.options.value('T').and_then(|seconds| duration_us(&seconds));
-            let asked =
-                limited(self.process, timeout_us.filter(|us| *us > 0), self.ask(url, number));
-            let Some(asked) = asked.await else {
-                self.say("failed: Connection timed out.\n").await?;
-                self.say(if number == tries { "" } else { "Retrying.\n\n" }).await?;
+            let timeout_us =
+                self.options.value('T').and_then(|seconds| parse_duration_us(&seconds));
+            let attempt = with_timeout(
+                self.process,
+                timeout_us.filter(|us| *us > 0),
+                self.request_once(url, number),
+            );
+            let Some(attempt) = attempt.await else {
+                self.log("failed: Connection timed out.\n").await?;
+                self.log(if number == tries { "" } else { "Retrying.\n\n" }).await?;
                 continue;
             };
-            match asked? {
+            match attempt? {
                 Ok(response) => return Ok(Ok(response)),
-                Err(Ended::With(status)) => return Ok(Err(status)),
-                Err(Ended::TryAgain) if number == tries => {}
-                Err(Ended::TryAgain) => {
-                    self.say("Retrying.\n\n").await?;
+                Err(AttemptError::Fatal(status)) => return Ok(Err(status)),
+                Err(AttemptError::Retryable) if number == tries => {}
+                Err(AttemptError::Retryable) => {
+                    self.log("Retrying.\n\n").await?;
                     self.process.kernel.sleep_us(number.min(WAIT_S_MAX) * 1_000_000).await;
                 }
             }
         }
-        self.say("Giving up.\n\n").await?;
+        self.log("Giving up.\n\n").await?;
         Ok(Err(4))
     }
 
-    async fn ask(&self, url: &Url, number: u64) -> Result<Result<Response, Ended>, Exit> {
+    async fn request_once(
+        &self,
+        url: &Url,
+        number: u64,
+    ) -> Result<Result<Response, AttemptError>, Exit> {
         let (host, port) = (&url.host, url.port);
         let again = if number > 1 { format!("(try:{number:2})  ") } else { String::new() };
-        let outside = match internet::is_outside(self.process, host)
-            .then(|| internet::get(host, &url.target))
+        let outside = match internet::is_public_host(self.process, host)
+            .then(|| internet::handle_get(host, &url.target))
         {
             Some(None) => {
-                return Ok(Err(Ended::With(
-                    self.process.fail(4, internet::absent(&url.text())).await?,
+                return Ok(Err(AttemptError::Fatal(
+                    self.process.fail(4, internet::not_served_error(&url.text())).await?,
                 )));
             }
             served => served.flatten(),
         };
-        self.say(format!("--{}--  {again}{}\n", self.now("%F %T"), url.text())).await?;
+        self.log(format!("--{}--  {again}{}\n", self.format_now("%F %T"), url.text())).await?;
         let is_secure = url.is_secure;
-        if is_secure && self.trust.get().is_none() {
-            let _ = self.trust.set(self.trust().await?);
+        if is_secure && self.tls_config.get().is_none() {
+            let _ = self.tls_config.set(self.load_tls_config().await?);
         }
         let address = match outside.is_some() {
-            true => Some(internet::SOME_ADDRESS.to_string()),
+            true => Some(internet::PLACEHOLDER_ADDRESS.to_string()),
             false => self.process.kernel.resolve(host),
         };
         let is_number = address.as_ref() == Some(host);
         let resolving = format!("Resolving {host} ({host})... ");
         let Some(address) = address else {
-            self.say(format!("{resolving}failed: Name or service not known.\n")).await?;
-            self.say(format!("wget: unable to resolve host address ‘{host}’\n")).await?;
-            return Ok(Err(Ended::With(4)));
+            self.log(format!("{resolving}failed: Name or service not known.\n")).await?;
+            self.log(format!("wget: unable to resolve host address ‘{host}’\n")).await?;
+            return Ok(Err(AttemptError::Fatal(4)));
         };
         if !is_number && number == 1 {
-            self.say(format!("{resolving}{address}\n")).await?;
+            self.log(format!("{resolving}{address}\n")).await?;
         }
         let shown = if is_number { host.clone() } else { format!("{host} ({host})|{address}|") };
-        self.say(format!("Connecting to {shown}:{port}... ")).await?;
+        self.log(format!("Connecting to {shown}:{port}... ")).await?;
         if let Some(response) = outside {
-            self.say("connected.\n").await?;
+            self.log("connected.\n").await?;
             return Ok(Ok(response));
         }
         let address = format!("{address}:{port}");
-        let metadata = match self.trust.get().filter(|_| is_secure) {
+        let metadata = match self.tls_config.get().filter(|_| is_secure) {
             None => Metadata::default(),
-            Some(config) => match self.secure(config, host, &address).await? {
+            Some(config) => match self.connect_tls(config, host, &address).await? {
                 Ok(metadata) => metadata,
                 Err(ended) => return Ok(Err(ended)),
             },
@@ -329,11 +343,11 @@ impl Wget<'_> {
         let authority = if port == 80 { host.clone() } else { format!("{host}:{port}") };
         let mut headers =
             vec![Header::new("Host", authority), Header::new("User-Agent", "Wget/1.21.3")];
-        for line in self.options.all(HEADER) {
+        for line in self.options.all_values(HEADER) {
             headers
                 .extend(line.split_once(':').map(|(name, value)| Header::new(name, value.trim())));
         }
-        let body = self.options.bytes(POST_DATA).map(|data| Bytes::copy_from_slice(data));
+        let body = self.options.value_bytes(POST_DATA).map(|data| Bytes::copy_from_slice(data));
         if body.is_some() && header(&headers, "Content-Type").is_none() {
             headers.push(Header::new("Content-Type", "application/x-www-form-urlencoded"));
         }
@@ -348,18 +362,18 @@ impl Wget<'_> {
         let connected = if is_secure { "" } else { "connected.\n" };
         match self.process.kernel.call(&address, METHOD, metadata, message).await {
             CallResult::Reply(Ok(bytes)) => {
-                self.say(connected).await?;
+                self.log(connected).await?;
                 let empty = |_| Response { status: 200, headers: Vec::new(), body: Bytes::new() };
                 Ok(Ok(Response::decode(bytes).unwrap_or_else(empty)))
             }
             CallResult::Refused => {
-                self.say("failed: Connection refused.\n").await?;
-                Ok(Err(Ended::With(4)))
+                self.log("failed: Connection refused.\n").await?;
+                Ok(Err(AttemptError::Fatal(4)))
             }
             _ => {
                 let text = "HTTP request sent, awaiting response... No data received.\n";
-                self.say(format!("{connected}{text}")).await?;
-                Ok(Err(Ended::TryAgain))
+                self.log(format!("{connected}{text}")).await?;
+                Ok(Err(AttemptError::Retryable))
             }
         }
     }
@@ -368,18 +382,22 @@ impl Wget<'_> {
         let process = self.process;
         let (size, body) = (response.body.len(), &response.body);
         let kind = header(&response.headers, "Content-Type").unwrap_or("text/plain");
-        let short = if size >= 1024 { format!(" ({})", human(size)) } else { String::new() };
-        self.say(format!("Length: {size}{short} [{kind}]\n")).await?;
-        let output = self.options.bytes('O');
+        let short = if size >= 1024 { format!(" ({})", format_size(size)) } else { String::new() };
+        self.log(format!("Length: {size}{short} [{kind}]\n")).await?;
+        let output = self.options.value_bytes('O');
         let summary = |name: &str| {
-            format!("{} URL:{} [{size}/{size}] -> \"{name}\" [1]\n", self.now("%F %T"), url.text())
+            format!(
+                "{} URL:{} [{size}/{size}] -> \"{name}\" [1]\n",
+                self.format_now("%F %T"),
+                url.text()
+            )
         };
         if output.is_some_and(|name| *name == "-") {
-            self.say("Saving to: ‘STDOUT’\n\n").await?;
-            process.out(body).await?;
-            let time = self.now("%F %T");
-            self.say(format!("\n{time} - written to stdout [{size}/{size}]\n\n")).await?;
-            self.summarise(summary("-")).await?;
+            self.log("Saving to: ‘STDOUT’\n\n").await?;
+            process.print(body).await?;
+            let time = self.format_now("%F %T");
+            self.log(format!("\n{time} - written to stdout [{size}/{size}]\n\n")).await?;
+            self.print_summary(summary("-")).await?;
             return Ok(0);
         }
         let folder = self.options.value('P').unwrap_or_default();
@@ -387,34 +405,36 @@ impl Wget<'_> {
         let replaces = output.is_some() || self.options.has('N') || self.options.has('c');
         let base = shown.clone();
         let mut number = 0;
-        while !replaces && process.files().exists(&process.path(&shown)) {
+        while !replaces && process.files().exists(&process.absolute_path(&shown)) {
             number += 1;
             shown = format!("{base}.{number}");
         }
-        self.say(format!("Saving to: ‘{shown}’\n\n")).await?;
-        let path = process.path(&shown);
+        self.log(format!("Saving to: ‘{shown}’\n\n")).await?;
+        let path = process.absolute_path(&shown);
         let files = process.files();
-        let made = match output {
-            None if !folder.is_empty() => files.make_dirs(&process.path(&folder), process.user),
+        let created = match output {
+            None if !folder.is_empty() => {
+                files.make_dirs(&process.absolute_path(&folder), process.user)
+            }
             _ => Ok(()),
         };
-        if let Err(error) = made.and_then(|()| files.write(&path, body, process.user)) {
+        if let Err(error) = created.and_then(|()| files.write(&path, body, process.user)) {
             process
-                .err(format!("{shown}: {error}\n\nCannot write to ‘{shown}’ ({error}).\n"))
+                .eprint(format!("{shown}: {error}\n\nCannot write to ‘{shown}’ ({error}).\n"))
                 .await?;
             return Ok(3);
         }
         let bar = format!(
             "{shown:<20} 100%[===================>] {:>7}  --.-KB/s    in 0s      \n",
-            human(size)
+            format_size(size)
         );
         match self.options.has(PROGRESS) {
-            true => process.err(bar).await?,
-            false => self.say(bar).await?,
+            true => process.eprint(bar).await?,
+            false => self.log(bar).await?,
         }
-        self.summarise(summary(&shown)).await?;
-        let time = self.now("%F %T");
-        self.say(format!("\n{time} - ‘{shown}’ saved [{size}/{size}]\n\n")).await?;
+        self.print_summary(summary(&shown)).await?;
+        let time = self.format_now("%F %T");
+        self.log(format!("\n{time} - ‘{shown}’ saved [{size}/{size}]\n\n")).await?;
         Ok(0)
     }
 }

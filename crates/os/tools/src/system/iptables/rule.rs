@@ -46,7 +46,7 @@ pub(super) fn verdict_name(verdict: Verdict) -> &'static str {
     }
 }
 
-fn networks(kernel: &dyn Kernel, list: &str) -> Result<Vec<Network>, Failure> {
+fn parse_networks(kernel: &dyn Kernel, list: &str) -> Result<Vec<Network>, Failure> {
     let network = |text: &str| {
         let (host, mask) = text.split_once('/').unwrap_or((text, "32"));
         let prefix = mask
@@ -66,7 +66,7 @@ fn networks(kernel: &dyn Kernel, list: &str) -> Result<Vec<Network>, Failure> {
     list.split(',').map(network).collect()
 }
 
-fn port_ranges(list: &str) -> Option<Vec<(u16, u16)>> {
+fn parse_port_ranges(list: &str) -> Option<Vec<(u16, u16)>> {
     let range = |text: &str| {
         let (first, last) = text.split_once(':').unwrap_or((text, text));
         Some((first.parse().ok()?, last.parse().ok()?))
@@ -96,7 +96,9 @@ impl Rule {
                 let negatable = |network: Network| {
                     (network.1 > 0 || is_negated).then_some((network, is_negated))
                 };
-                Ok::<Vec<_>, Failure>(networks(kernel, value)?.into_iter().map(negatable).collect())
+                Ok::<Vec<_>, Failure>(
+                    parse_networks(kernel, value)?.into_iter().map(negatable).collect(),
+                )
             };
             match option {
                 "-s" | "--source" | "--src" => sources = addresses()?,
@@ -110,13 +112,13 @@ impl Rule {
                     name @ ("tcp" | "udp" | "icmp") => {
                         rule.protocol = Some((name.into(), is_negated))
                     }
-                    _ => return Err(Failure::Absent(format!("-p {value}"))),
+                    _ => return Err(Failure::Unsupported(format!("-p {value}"))),
                 },
                 "-m" | "--match" => match value {
                     "tcp" | "udp" | "multiport" | "state" | "conntrack" | "comment" => {
                         modules.push(value)
                     }
-                    _ => return Err(Failure::Absent(format!("-m {value}"))),
+                    _ => return Err(Failure::Unsupported(format!("-m {value}"))),
                 },
                 "-j" | "--jump" => rule.set_target(value)?,
                 "--reject-with" if rule.target == Some(Verdict::Reject) => {
@@ -143,7 +145,7 @@ impl Rule {
                     "Couldn't load target `{name}':No such file or directory\n"
                 )));
             }
-            None => return Err(Failure::Absent(format!("-j {name}"))),
+            None => return Err(Failure::Unsupported(format!("-j {name}"))),
         }
         Ok(())
     }
@@ -170,7 +172,7 @@ impl Rule {
             "--state" => ("state", loaded("state")),
             "--ctstate" => ("ctstate", loaded("conntrack")),
             "--comment" => ("comment", loaded("comment")),
-            _ => return Err(Failure::Absent(word.into())),
+            _ => return Err(Failure::Unsupported(word.into())),
         };
         let module =
             module.ok_or_else(|| Failure::Usage(format!("unknown option \"{word}\"")))?.to_string();
@@ -184,7 +186,8 @@ impl Rule {
             value = given.collect::<Vec<_>>().join(",");
         } else if option != "comment" {
             value = if value == "ssh" { "22".into() } else { value };
-            if !port_ranges(&value).is_some_and(|ranges| ranges.len() == 1 || module == "multiport")
+            if !parse_port_ranges(&value)
+                .is_some_and(|ranges| ranges.len() == 1 || module == "multiport")
             {
                 return Err(Failure::Usage(format!("invalid port/service `{value}' specified")));
             }
@@ -199,7 +202,7 @@ impl Rule {
     }
 
     /// `None` for a rule without a target.
-    pub(super) fn for_firewall(&self) -> Option<firewall::Rule> {
+    pub(super) fn to_firewall_rule(&self) -> Option<firewall::Rule> {
         let mut conditions = Vec::new();
         conditions
             .extend(self.source.map(|((ip, prefix), not)| (Condition::Source(ip, prefix), not)));
@@ -215,7 +218,7 @@ impl Rule {
             self.protocol.iter().map(|(name, not)| (Condition::Never, (name == "tcp") != *not)),
         );
         for Match { option, value, is_negated, .. } in &self.matches {
-            let (ranges, not) = (port_ranges(value).unwrap_or_default(), *is_negated);
+            let (ranges, not) = (parse_port_ranges(value).unwrap_or_default(), *is_negated);
             conditions.push(
                 match (*option, value.contains("NEW"), value.contains("ESTABLISHED")) {
                     ("comment", ..) => continue,
@@ -232,7 +235,7 @@ impl Rule {
     }
 
     /// The options that `iptables -S` prints after the chain.
-    pub(super) fn specification(&self) -> String {
+    pub(super) fn format_specification(&self) -> String {
         let mut text = String::new();
         let mut add = |is_negated: bool, words: String| {
             text += &format!("{} {words}", if is_negated { " !" } else { "" })
@@ -262,7 +265,7 @@ impl Rule {
     }
 
     /// The row of `iptables -L`, from the target on.
-    pub(super) fn row(&self, is_numeric: bool, is_verbose: bool) -> String {
+    pub(super) fn format_row(&self, is_numeric: bool, is_verbose: bool) -> String {
         let not = |is_negated| if is_negated { "!" } else { " " };
         let (protocol, is_negated) =
             self.protocol.as_ref().map_or(("all", false), |(name, not)| (name, *not));

@@ -2,17 +2,19 @@
 
 use posix::ustar::{self, Entry, Link};
 use posix::{
-    ByteString, Exit, FsError, Given, Kind, Node, Process, READ, ToolResult, limits, path,
+    ByteString, Exit, FsError, Kind, Node, ParsedArgs, Process, READ, ToolResult, limits, path,
 };
 
-use super::{NUMERIC_OWNER, REMOVE, TAR, failed, finished, gzip, is_excluded};
+use super::{
+    NUMERIC_OWNER, REMOVE, TAR, gzip, is_excluded, report_exit_status, report_fatal_error,
+};
 
 /// With `--dereference`, links can form a cycle.
 const PATH_BYTES_MAX: usize = 4096;
 
 struct Archive<'a> {
     process: &'a Process,
-    options: &'a Given,
+    options: &'a ParsedArgs,
     /// The archive's own path; `None` for standard output.
     path: Option<ByteString>,
     entries: Vec<Entry>,
@@ -22,24 +24,25 @@ struct Archive<'a> {
 
 pub(super) async fn create(
     process: &Process,
-    options: &Given,
+    options: &ParsedArgs,
     words: &[ByteString],
     file: &ByteString,
 ) -> ToolResult {
     if options.operands.is_empty() {
         let text = "tar: Cowardly refusing to create an empty archive\n\
                     Try 'tar --help' or 'tar --usage' for more information.\n";
-        process.err(text).await?;
+        process.eprint(text).await?;
         return Ok(2);
     }
-    let path = (*file != "-").then(|| process.path(file));
+    let path = (*file != "-").then(|| process.absolute_path(file));
     let mut archive = Archive { process, options, path, entries: Vec::new(), bytes: 0, status: 0 };
     let (mut tops, mut reported) = (Vec::new(), Vec::new());
     // `-C` applies to the operands after it, so parse the words up to each operand.
-    for before in (1..=words.len()).filter_map(|end| TAR.read(&words[..end]).ok()) {
+    for before in (1..=words.len()).filter_map(|end| TAR.parse(&words[..end]).ok()) {
         let Some(name) = before.operands.get(tops.len()) else { continue };
-        let folder = before.all('C').fold(process.cwd.clone(), |at, next| path::normal(&at, next));
-        let top = path::normal(&folder, name);
+        let folder =
+            before.all_values('C').fold(process.cwd.clone(), |at, next| path::normalise(&at, next));
+        let top = path::normalise(&folder, name);
         let mut removed = 0;
         while !options.has('P')
             && let Some(prefix) =
@@ -49,7 +52,7 @@ pub(super) async fn create(
         }
         if removed > 0 && !reported.contains(&name[..removed].to_vec()) {
             let prefix = String::from_utf8_lossy(&name[..removed]);
-            process.err(format!("tar: Removing leading `{prefix}' from member names\n")).await?;
+            process.eprint(format!("tar: Removing leading `{prefix}' from member names\n")).await?;
             reported.push(name[..removed].to_vec());
         }
         process.kernel.fetch_data_dirs(std::slice::from_ref(&top)).await;
@@ -58,22 +61,26 @@ pub(super) async fn create(
     }
     let bytes = ustar::write(&archive.entries);
     let is_packed = options.has('z') || options.has('a') && file.ends_with(b"gz");
-    let bytes = if is_packed { gzip::pack(&bytes) } else { bytes };
+    let bytes = if is_packed { gzip::compress(&bytes) } else { bytes };
     match &archive.path {
-        None => process.out(bytes).await?,
+        None => process.print(bytes).await?,
         Some(path) => {
             if let Err(error) = process.files().write(path, &bytes, process.user) {
-                return failed(process, &format!("tar: {file}: Cannot open: {error}\n")).await;
+                return report_fatal_error(
+                    process,
+                    &format!("tar: {file}: Cannot open: {error}\n"),
+                )
+                .await;
             }
         }
     }
     for top in tops.iter().filter(|_| options.has(REMOVE) && archive.status == 0) {
         if let Err(error) = process.files().remove_all(top) {
-            process.err(format!("tar: {top}: Cannot unlink: {error}\n")).await?;
-            return finished(process, 2).await;
+            process.eprint(format!("tar: {top}: Cannot unlink: {error}\n")).await?;
+            return report_exit_status(process, 2).await;
         }
     }
-    finished(process, archive.status).await
+    report_exit_status(process, archive.status).await
 }
 
 impl Archive<'_> {
@@ -91,21 +98,21 @@ impl Archive<'_> {
                 continue;
             }
             if self.path.as_ref() == Some(&path) {
-                process.err(format!("tar: {name}: file is the archive; not dumped\n")).await?;
+                process.eprint(format!("tar: {name}: file is the archive; not dumped\n")).await?;
                 continue;
             }
-            let node = match files.link(&path).filter(|_| !self.options.has('h')) {
+            let node = match files.symlink_node(&path).filter(|_| !self.options.has('h')) {
                 _ if path.len() > PATH_BYTES_MAX => Err("File name too long"),
                 Some(link) => Ok(link),
                 None => files.node(&path),
             };
             let entry = node
                 .map_err(|error| ("stat", error))
-                .and_then(|node| self.entry(&path, &node).map_err(|error| ("open", error)));
+                .and_then(|node| self.build_entry(&path, &node).map_err(|error| ("open", error)));
             let mut entry = match entry {
                 Ok(entry) => entry,
                 Err((verb, error)) => {
-                    process.err(format!("tar: {name}: Cannot {verb}: {error}\n")).await?;
+                    process.eprint(format!("tar: {name}: Cannot {verb}: {error}\n")).await?;
                     self.status = 2;
                     continue;
                 }
@@ -114,18 +121,21 @@ impl Archive<'_> {
             if entry.bytes.is_none() {
                 shown.extend((!name.ends_with(b"/")).then_some(b'/'));
                 for child in files.list(&path).into_iter().rev() {
-                    open.push((path::normal(&path, &child), [&shown[..], &child].concat().into()));
+                    open.push((
+                        path::normalise(&path, &child),
+                        [&shown[..], &child].concat().into(),
+                    ));
                 }
             }
             entry.name =
                 if shown.len() > removed { shown[removed..].to_vec() } else { b"./".to_vec() };
             self.bytes += 512 + entry.bytes.as_ref().map_or(0, Vec::len);
-            crate::text::input::within(process, limits::INPUT, self.bytes).await?;
+            crate::text::input::enforce_limit(process, limits::INPUT, self.bytes).await?;
             self.entries.push(entry);
             shown.push(b'\n');
             match (self.options.has('v'), &self.path) {
-                (true, Some(_)) => process.out(shown).await?,
-                (true, None) => process.err(shown).await?,
+                (true, Some(_)) => process.print(shown).await?,
+                (true, None) => process.eprint(shown).await?,
                 (false, _) => {}
             }
         }
@@ -133,7 +143,7 @@ impl Archive<'_> {
     }
 
     /// The entry for a node, without its name.
-    fn entry(&self, path: &[u8], node: &Node) -> Result<Entry, FsError> {
+    fn build_entry(&self, path: &[u8], node: &Node) -> Result<Entry, FsError> {
         let files = self.process.files();
         let (bytes, link) = match &node.kind {
             Kind::Directory => (files.access(path, READ).map(|()| None)?, None),
@@ -150,7 +160,7 @@ impl Archive<'_> {
             mode: node.mode,
             owner: node.owner.id,
             group: node.owner.group,
-            owner_name: named(posix::name_of(files, node.owner)),
+            owner_name: named(posix::user_name(files, node.owner)),
             group_name: named(posix::group_name(files, node.owner.group)),
             modified_s: node.modified_us() / 1_000_000,
             bytes,

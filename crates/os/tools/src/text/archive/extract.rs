@@ -1,16 +1,18 @@
 //! `tar --extract` and `tar --list`.
 
 use posix::ustar::{Entry, Link};
-use posix::{ByteString, EXISTS, FsError, Given, Process, ToolResult, User, format_date, path};
+use posix::{
+    ByteString, EXISTS, FsError, ParsedArgs, Process, ToolResult, User, format_date, path,
+};
 
 use super::{
-    NEW_MODES, NUMERIC_OWNER, SAME_OWNER, SKIP_OLD, STRIP, UNANCHORED, WILDCARDS, finished,
-    is_excluded, selects,
+    NO_SAME_PERMISSIONS, NUMERIC_OWNER, SAME_OWNER, SKIP_OLD, STRIP, UNANCHORED, WILDCARDS,
+    is_excluded, matches_member, report_exit_status,
 };
 
 pub(super) async fn extract(
     process: &Process,
-    options: &Given,
+    options: &ParsedArgs,
     folder: &ByteString,
     entries: Vec<Entry>,
 ) -> ToolResult {
@@ -19,7 +21,12 @@ pub(super) async fn extract(
         return process.fail(2, format!("{strip}: Invalid number of elements")).await;
     };
     let is_named = |operand: &ByteString, entry: &Entry| {
-        selects(&operand.text(), &entry.name, options.has(WILDCARDS), !options.has(UNANCHORED))
+        matches_member(
+            &operand.text(),
+            &entry.name,
+            options.has(WILDCARDS),
+            !options.has(UNANCHORED),
+        )
     };
     let is_wanted = |entry: &&Entry| {
         let operands = &options.operands;
@@ -30,26 +37,29 @@ pub(super) async fn extract(
         let parts = name.split(|byte| *byte == b'/').filter(|part| !part.is_empty());
         let parts: Vec<&[u8]> = parts.skip(strip).collect();
         let top: &[u8] = if options.has('P') && name.starts_with(b"/") { b"/" } else { folder };
-        (!parts.is_empty()).then(|| path::normal(top, parts.join(&b'/')))
+        (!parts.is_empty()).then(|| path::normalise(top, parts.join(&b'/')))
     };
     process.kernel.fetch_data_dirs(std::slice::from_ref(folder)).await;
     let (mut status, mut width, mut directories) = (0, 19, Vec::new());
     for entry in entries.iter().filter(is_wanted) {
         let name = String::from_utf8_lossy(&entry.name);
         if options.has('t') {
-            let line =
-                if options.has('v') { long(entry, options, &mut width) } else { name.into() };
-            process.out(line + "\n").await?;
+            let line = if options.has('v') {
+                format_long_entry(entry, options, &mut width)
+            } else {
+                name.into()
+            };
+            process.print(line + "\n").await?;
             continue;
         }
         let Some(target) = target_of(&entry.name) else { continue };
         match (options.has('v'), options.has('O')) {
-            (true, true) => process.err(format!("{name}\n")).await?,
-            (true, false) => process.out(format!("{name}\n")).await?,
+            (true, true) => process.eprint(format!("{name}\n")).await?,
+            (true, false) => process.print(format!("{name}\n")).await?,
             (false, _) => {}
         }
         if options.has('O') {
-            process.out(entry.bytes.as_deref().unwrap_or_default()).await?;
+            process.print(entry.bytes.as_deref().unwrap_or_default()).await?;
             continue;
         }
         if !options.has('P') && name.split('/').any(|part| part == "..") {
@@ -60,7 +70,7 @@ pub(super) async fn extract(
             Some(Link::Hard(name)) => target_of(name),
             _ => None,
         };
-        match place(process, options, &target, entry, source) {
+        match extract_entry(process, options, &target, entry, source) {
             Ok(()) if entry.bytes.is_none() => directories.push((target, entry)),
             Ok(()) => {}
             Err(error) => {
@@ -82,18 +92,18 @@ pub(super) async fn extract(
             if !options.has(WILDCARDS) && operand.contains(&b'*') {
                 let text = "tar: Pattern matching characters used in file names\n\
                             tar: Use --wildcards to enable pattern matching, or --no-wildcards to suppress this warning\n";
-                process.err(text).await?;
+                process.eprint(text).await?;
             }
             status = process.fail(2, format!("{operand}: Not found in archive")).await?;
         }
     }
-    finished(process, status).await
+    report_exit_status(process, status).await
 }
 
 /// Creates the entry's file, directory or link. `source` is the file that a hard link refers to.
-fn place(
+fn extract_entry(
     process: &Process,
-    options: &Given,
+    options: &ParsedArgs,
     target: &[u8],
     entry: &Entry,
     source: Option<ByteString>,
@@ -101,7 +111,7 @@ fn place(
     let files = process.files();
     let Some(bytes) = &entry.bytes else { return files.make_dirs(target, process.user) };
     let copy = source.map(|source| files.read(&source)).transpose()?;
-    if files.exists(target) || files.link(target).is_some() {
+    if files.exists(target) || files.symlink_node(target).is_some() {
         if options.has(SKIP_OLD) {
             return Ok(());
         }
@@ -113,7 +123,7 @@ fn place(
     }
     files.make_dirs(path::parent(target), process.user)?;
     match &entry.link {
-        Some(Link::Symbolic(to)) => files.make_link(target, to, process.user)?,
+        Some(Link::Symbolic(to)) => files.make_symlink(target, to, process.user)?,
         _ => files.write(target, copy.as_ref().unwrap_or(bytes), process.user)?,
     }
     restore_metadata(process, options, target, entry)
@@ -122,7 +132,7 @@ fn place(
 /// By default root gets the archive's owners and modes, and other users their own and the umask.
 fn restore_metadata(
     process: &Process,
-    options: &Given,
+    options: &ParsedArgs,
     target: &[u8],
     entry: &Entry,
 ) -> Result<(), FsError> {
@@ -132,10 +142,11 @@ fn restore_metadata(
         last.map_or(process.user.is_root(), |letter| letter == on)
     };
     if !matches!(entry.link, Some(Link::Symbolic(_))) {
-        let umask = if chosen('p', NEW_MODES) { 0 } else { process.kernel.attributes().umask };
+        let umask =
+            if chosen('p', NO_SAME_PERMISSIONS) { 0 } else { process.kernel.attributes().umask };
         files.set_mode(target, entry.mode & !umask)?;
         if !options.has('m') {
-            files.set_time(target, entry.modified_s.saturating_mul(1_000_000))?;
+            files.set_mtime(target, entry.modified_s.saturating_mul(1_000_000))?;
         }
     }
     if !chosen(SAME_OWNER, 'o') {
@@ -143,14 +154,14 @@ fn restore_metadata(
     }
     // The same account can have another ID on this machine.
     let by_name = !options.has(NUMERIC_OWNER);
-    let account = posix::account(files, &entry.owner_name).filter(|_| by_name);
-    let group = posix::group(files, &entry.group_name).filter(|_| by_name);
+    let account = posix::find_account(files, &entry.owner_name).filter(|_| by_name);
+    let group = posix::find_group(files, &entry.group_name).filter(|_| by_name);
     let id = account.map_or(entry.owner, |account| account.user.id);
     files.set_owner(target, User { id, group: group.map_or(entry.group, |group| group.id) })
 }
 
 /// The line that `-tv` prints. `width` is that of the owner and size, which only ever grows.
-fn long(entry: &Entry, options: &Given, width: &mut usize) -> String {
+fn format_long_entry(entry: &Entry, options: &ParsedArgs, width: &mut usize) -> String {
     let signs = (0..9).rev().map(|at| match entry.mode >> at & 1 {
         1 => ['x', 'w', 'r'][at % 3],
         _ => '-',

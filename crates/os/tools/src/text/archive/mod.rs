@@ -7,12 +7,12 @@ mod create;
 mod extract;
 pub(crate) mod gzip;
 
-use posix::ustar::{self, Damage};
-use posix::{ByteString, Given, Options, Process, ToolResult, flag, pattern, value};
+use posix::ustar::{self, ArchiveError};
+use posix::{ByteString, Options, ParsedArgs, Process, ToolResult, flag, pattern, value};
 
 /// Options without a letter.
 const STRIP: char = '\u{1}';
-const NEW_MODES: char = '\u{2}';
+const NO_SAME_PERMISSIONS: char = '\u{2}';
 const SAME_OWNER: char = '\u{3}';
 const NUMERIC_OWNER: char = '\u{4}';
 const WILDCARDS: char = '\u{5}';
@@ -21,7 +21,7 @@ const EXCLUDE: char = '\u{7}';
 const REMOVE: char = '\u{8}';
 const SKIP_OLD: char = '\u{9}';
 const WARNING: char = '\u{a}';
-const IDLE: char = '\u{b}';
+const IGNORED: char = '\u{b}';
 
 pub(crate) const TAR: Options = Options::new(&[
     flag('c', "create"),
@@ -42,7 +42,7 @@ pub(crate) const TAR: Options = Options::new(&[
     flag('P', "absolute-names"),
     flag('p', "preserve-permissions"),
     flag('p', "same-permissions"),
-    flag(NEW_MODES, "no-same-permissions").long_only(),
+    flag(NO_SAME_PERMISSIONS, "no-same-permissions").long_only(),
     flag('o', "no-same-owner"),
     flag(SAME_OWNER, "same-owner").long_only(),
     flag(NUMERIC_OWNER, "numeric-owner").long_only(),
@@ -51,16 +51,16 @@ pub(crate) const TAR: Options = Options::new(&[
     value(EXCLUDE, "exclude").long_only(),
     flag(REMOVE, "remove-files").long_only(),
     // Files never change while they are read, and are replaced by default.
-    value(WARNING, "warning").long_only().idle(),
-    flag(IDLE, "overwrite").long_only().idle(),
+    value(WARNING, "warning").long_only().ignored(),
+    flag(IGNORED, "overwrite").long_only().ignored(),
     // A machine has one file system, without holes or extended attributes.
-    flag('S', "sparse").idle(),
-    flag(IDLE, "acls").long_only().idle(),
-    flag(IDLE, "xattrs").long_only().idle(),
-    flag(IDLE, "selinux").long_only().idle(),
-    flag(IDLE, "one-file-system").long_only().idle(),
+    flag('S', "sparse").ignored(),
+    flag(IGNORED, "acls").long_only().ignored(),
+    flag(IGNORED, "xattrs").long_only().ignored(),
+    flag(IGNORED, "selinux").long_only().ignored(),
+    flag(IGNORED, "one-file-system").long_only().ignored(),
 ])
-.without(
+.with_unsupported(
     "A --concatenate d --diff --delete r --append u --update j --bzip2 J --xz l --no-recursion \
      --owner --group --mode --sort --transform X --exclude-from T --files-from w --interactive W \
      --verify Z --zstd --add-file --after-date --anchored --atime-preserve --backup \
@@ -90,7 +90,7 @@ pub(crate) const TAR: Options = Options::new(&[
 
 /// Rewrites old-style options, as in `tar xvzf FILE`: letters without a dash, followed by their
 /// values in order.
-fn with_dashes(words: &[ByteString]) -> Vec<ByteString> {
+fn expand_old_options(words: &[ByteString]) -> Vec<ByteString> {
     let Some((first, rest)) = words.split_first().filter(|(first, _)| !first.starts_with(b"-"))
     else {
         return words.to_vec();
@@ -107,8 +107,8 @@ fn with_dashes(words: &[ByteString]) -> Vec<ByteString> {
 }
 
 pub(crate) async fn tar(process: Process) -> ToolResult {
-    let words = with_dashes(process.words());
-    let options = process.options_of(&words, &TAR).await?;
+    let words = expand_old_options(process.arguments());
+    let options = process.parse_options_from(&words, &TAR).await?;
     let ways: String = ['c', 'x', 't'].into_iter().filter(|way| options.has(*way)).collect();
     let hint = "Try 'tar --help' or 'tar --usage' for more information.\n";
     if ways.len() != 1 {
@@ -118,68 +118,69 @@ pub(crate) async fn tar(process: Process) -> ToolResult {
                 "You may not specify more than one '-Acdtrux', '--delete' or  '--test-label' option"
             }
         };
-        process.err(format!("tar: {text}\n{hint}")).await?;
+        process.eprint(format!("tar: {text}\n{hint}")).await?;
         return Ok(2);
     }
     let mut folder = process.cwd.clone();
-    for name in options.all('C') {
-        folder = posix::path::normal(&folder, &name);
+    for name in options.all_values('C') {
+        folder = posix::path::normalise(&folder, &name);
         if !process.files().is_dir(&folder) {
             let text = format!("tar: {name}: Cannot open: No such file or directory\n");
-            return failed(&process, &text).await;
+            return report_fatal_error(&process, &text).await;
         }
     }
-    let file = options.bytes('f').cloned().unwrap_or_else(|| "-".into());
+    let file = options.value_bytes('f').cloned().unwrap_or_else(|| "-".into());
     if ways == "c" {
         return create::create(&process, &options, &words, &file).await;
     }
     let bytes = match process.open(&file) {
-        Ok(mut reader) => reader.all().await,
+        Ok(mut reader) => reader.read_to_end().await,
         Err(error) => {
-            return failed(&process, &format!("tar: {file}: Cannot open: {error}\n")).await;
+            return report_fatal_error(&process, &format!("tar: {file}: Cannot open: {error}\n"))
+                .await;
         }
     };
-    let bytes = match gzip::is_packed(&bytes) || options.has('z') {
+    let bytes = match gzip::is_compressed(&bytes) || options.has('z') {
         false => bytes,
-        true => match gzip::unpack(&bytes) {
+        true => match gzip::decompress(&bytes) {
             Ok(bytes) => bytes,
             Err(why) => {
                 let text = format!("\ngzip: stdin: {why}\ntar: Child returned status 1\n");
-                return failed(&process, &text).await;
+                return report_fatal_error(&process, &text).await;
             }
         },
     };
     let entries = match ustar::read(&bytes) {
         Ok(entries) => entries,
-        Err(Damage::NotTar) => {
+        Err(ArchiveError::NotTar) => {
             let text = "tar: This does not look like a tar archive\n\
                         tar: Exiting with failure status due to previous errors\n";
-            process.err(text).await?;
+            process.eprint(text).await?;
             return Ok(2);
         }
-        Err(Damage::Truncated) => {
-            return failed(&process, "tar: Unexpected EOF in archive\n").await;
+        Err(ArchiveError::Truncated) => {
+            return report_fatal_error(&process, "tar: Unexpected EOF in archive\n").await;
         }
     };
     extract::extract(&process, &options, &folder, entries).await
 }
 
-async fn failed(process: &Process, text: &str) -> ToolResult {
-    process.err(format!("{text}tar: Error is not recoverable: exiting now\n")).await?;
+async fn report_fatal_error(process: &Process, text: &str) -> ToolResult {
+    process.eprint(format!("{text}tar: Error is not recoverable: exiting now\n")).await?;
     Ok(2)
 }
 
 /// Ends with tar's summary if there were errors.
-async fn finished(process: &Process, status: i32) -> ToolResult {
+async fn report_exit_status(process: &Process, status: i32) -> ToolResult {
     if status != 0 {
-        process.err("tar: Exiting with failure status due to previous errors\n").await?;
+        process.eprint("tar: Exiting with failure status due to previous errors\n").await?;
     }
     Ok(status)
 }
 
 /// Whether `wanted` names a member or a directory above it. Unless it is anchored, it may also
 /// match after any slash.
-fn selects(wanted: &str, name: &[u8], is_pattern: bool, is_anchored: bool) -> bool {
+fn matches_member(wanted: &str, name: &[u8], is_pattern: bool, is_anchored: bool) -> bool {
     let (wanted, name) = (wanted.trim_end_matches('/'), String::from_utf8_lossy(name));
     let slashes = || name.match_indices('/').map(|(at, _)| at);
     let mut starts = [0].into_iter().chain(slashes().filter(|_| !is_anchored).map(|at| at + 1));
@@ -189,6 +190,6 @@ fn selects(wanted: &str, name: &[u8], is_pattern: bool, is_anchored: bool) -> bo
     })
 }
 
-fn is_excluded(options: &Given, name: &[u8]) -> bool {
-    options.all(EXCLUDE).any(|pattern| selects(&pattern, name, true, false))
+fn is_excluded(options: &ParsedArgs, name: &[u8]) -> bool {
+    options.all_values(EXCLUDE).any(|pattern| matches_member(&pattern, name, true, false))
 }

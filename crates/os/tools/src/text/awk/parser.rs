@@ -41,14 +41,14 @@ pub(super) enum Expr {
     Field(Box<Expr>),
     Assign(Box<Expr>, Option<&'static str>, Box<Expr>),
     /// `++` or `--`, prefix or postfix.
-    Step {
+    Increment {
         target: Box<Expr>,
         by: f64,
         prefix: bool,
     },
     Binary(&'static str, Box<Expr>, Box<Expr>),
     Unary(char, Box<Expr>),
-    Choice(Box<Expr>, Box<Expr>, Box<Expr>),
+    Conditional(Box<Expr>, Box<Expr>, Box<Expr>),
     In(Box<Expr>, String),
     Call(String, Vec<Expr>),
 }
@@ -66,14 +66,14 @@ struct Parser {
     /// The number of operators since the start of the statement or pattern.
     operators: usize,
     /// Inside `print`, `>` is a redirection, not a comparison.
-    no_greater: bool,
+    is_in_print: bool,
 }
 
-type Parse<T> = Result<T, String>;
+type ParseResult<T> = Result<T, String>;
 
-pub(super) fn parse(text: &str) -> Parse<Program> {
+pub(super) fn parse(text: &str) -> ParseResult<Program> {
     let mut parser =
-        Parser { text: text.chars().collect(), at: 0, depth: 0, operators: 0, no_greater: false };
+        Parser { text: text.chars().collect(), at: 0, depth: 0, operators: 0, is_in_print: false };
     let mut program = Vec::new();
     loop {
         parser.skip("; \t\n\r");
@@ -81,7 +81,7 @@ pub(super) fn parse(text: &str) -> Parse<Program> {
             return Ok(program);
         }
         parser.operators = 0;
-        let pattern = match parser.word().as_str() {
+        let pattern = match parser.peek_word().as_str() {
             "BEGIN" => {
                 parser.at += 5;
                 Pattern::Begin
@@ -91,14 +91,14 @@ pub(super) fn parse(text: &str) -> Parse<Program> {
                 Pattern::End
             }
             _ if parser.peek() == Some('{') => Pattern::Always,
-            _ => match (parser.expr()?, parser.eat(",")) {
-                (from, true) => Pattern::Range(from, parser.expr()?, Cell::new(false)),
+            _ => match (parser.parse_expr()?, parser.eat(",")) {
+                (from, true) => Pattern::Range(from, parser.parse_expr()?, Cell::new(false)),
                 (when, false) => Pattern::When(when),
             },
         };
         parser.skip(" \t");
         let body = if parser.peek() == Some('{') {
-            parser.block()?
+            parser.parse_block()?
         } else {
             vec![Statement::Print(Vec::new())]
         };
@@ -126,31 +126,31 @@ impl Parser {
         }
     }
 
-    fn error<T>(&self) -> Parse<T> {
+    fn syntax_error<T>(&self) -> ParseResult<T> {
         let rest: String = self.text[self.at..].iter().take_while(|c| !c.is_whitespace()).collect();
         let near = if rest.is_empty() { "end of file" } else { &rest };
         Err(format!("syntax error at or near {near}"))
     }
 
-    fn starts(&self, token: &str) -> bool {
+    fn starts_with(&self, token: &str) -> bool {
         token.chars().enumerate().all(|(i, c)| self.text.get(self.at + i) == Some(&c))
     }
 
     fn eat(&mut self, token: &str) -> bool {
         self.skip(" \t");
-        let found = self.starts(token);
+        let found = self.starts_with(token);
         if found {
             self.at += token.len();
         }
         found
     }
 
-    fn expect(&mut self, token: &str) -> Parse<()> {
-        if self.eat(token) { Ok(()) } else { self.error() }
+    fn expect(&mut self, token: &str) -> ParseResult<()> {
+        if self.eat(token) { Ok(()) } else { self.syntax_error() }
     }
 
     /// The name that starts here, not consumed.
-    fn word(&mut self) -> String {
+    fn peek_word(&mut self) -> String {
         self.skip(" \t");
         let rest = &self.text[self.at..];
         if !rest.first().is_some_and(|c| c.is_ascii_alphabetic() || *c == '_') {
@@ -159,7 +159,10 @@ impl Parser {
         rest.iter().take_while(|c| c.is_ascii_alphanumeric() || **c == '_').collect()
     }
 
-    fn deeper<T>(&mut self, parse: impl FnOnce(&mut Self) -> Parse<T>) -> Parse<T> {
+    fn parse_nested<T>(
+        &mut self,
+        parse: impl FnOnce(&mut Self) -> ParseResult<T>,
+    ) -> ParseResult<T> {
         if self.depth >= limits::SYNTAX_NESTING.max {
             return Err("program nests too deeply".into());
         }
@@ -169,7 +172,7 @@ impl Parser {
         result
     }
 
-    fn block(&mut self) -> Parse<Vec<Statement>> {
+    fn parse_block(&mut self) -> ParseResult<Vec<Statement>> {
         self.expect("{")?;
         let mut body = Vec::new();
         loop {
@@ -177,30 +180,30 @@ impl Parser {
             if self.eat("}") {
                 return Ok(body);
             }
-            body.push(self.deeper(Self::statement)?);
+            body.push(self.parse_nested(Self::parse_statement)?);
         }
     }
 
-    fn body(&mut self) -> Parse<Vec<Statement>> {
+    fn parse_body(&mut self) -> ParseResult<Vec<Statement>> {
         self.skip(" \t\n\r");
         if self.eat(";") {
             return Ok(Vec::new());
         }
-        Ok(vec![self.deeper(Self::statement)?])
+        Ok(vec![self.parse_nested(Self::parse_statement)?])
     }
 
-    fn statement(&mut self) -> Parse<Statement> {
+    fn parse_statement(&mut self) -> ParseResult<Statement> {
         self.skip(" \t\n\r");
         if self.peek() == Some('{') {
-            return Ok(Statement::Block(self.block()?));
+            return Ok(Statement::Block(self.parse_block()?));
         }
         self.operators = 0;
-        let word = self.word();
+        let word = self.peek_word();
         let start = self.at;
         self.at += word.len();
         let statement = match word.as_str() {
             "print" | "printf" => {
-                let args = self.print_args()?;
+                let args = self.parse_print_args()?;
                 if self.eat(">") || self.eat("|") {
                     return Err("output redirection: not in this lab".into());
                 }
@@ -208,14 +211,14 @@ impl Parser {
             }
             "if" => {
                 self.expect("(")?;
-                let condition = self.expr()?;
+                let condition = self.parse_expr()?;
                 self.expect(")")?;
-                let yes = self.body()?;
+                let yes = self.parse_body()?;
                 let mark = self.at;
                 self.skip("; \t\n\r");
-                let no = if self.word() == "else" {
+                let no = if self.peek_word() == "else" {
                     self.at += 4;
-                    self.body()?
+                    self.parse_body()?
                 } else {
                     self.at = mark;
                     Vec::new()
@@ -224,85 +227,88 @@ impl Parser {
             }
             "while" => {
                 self.expect("(")?;
-                let condition = self.expr()?;
+                let condition = self.parse_expr()?;
                 self.expect(")")?;
-                return Ok(Statement::While(condition, self.body()?));
+                return Ok(Statement::While(condition, self.parse_body()?));
             }
-            "for" => return self.for_statement(),
+            "for" => return self.parse_for(),
             "next" => Statement::Next,
             "break" => Statement::Break,
             "continue" => Statement::Continue,
             "exit" => {
                 self.skip(" \t");
                 let none = matches!(self.peek(), None | Some(';' | '}' | '\n'));
-                Statement::Exit(if none { None } else { Some(self.expr()?) })
+                Statement::Exit(if none { None } else { Some(self.parse_expr()?) })
             }
             "delete" => {
-                let name = self.word();
+                let name = self.peek_word();
                 self.at += name.len();
                 let mut index = None;
                 if self.eat("[") {
-                    index = Some(self.expr()?);
+                    index = Some(self.parse_expr()?);
                     self.expect("]")?;
                 }
                 Statement::Delete(name, index)
             }
             _ => {
                 self.at = start;
-                Statement::Expr(self.expr()?)
+                Statement::Expr(self.parse_expr()?)
             }
         };
         self.skip(" \t");
         match self.peek() {
             None | Some(';' | '\n' | '}' | ')' | '#') => Ok(statement),
             Some('|') => Err("getline: not in this lab".into()),
-            _ => self.error(),
+            _ => self.syntax_error(),
         }
     }
 
-    fn for_statement(&mut self) -> Parse<Statement> {
+    fn parse_for(&mut self) -> ParseResult<Statement> {
         self.expect("(")?;
         let start = self.at;
-        let name = self.word();
+        let name = self.peek_word();
         self.at += name.len();
-        if !name.is_empty() && self.word() == "in" {
+        if !name.is_empty() && self.peek_word() == "in" {
             self.at += 2;
-            let array = self.word();
+            let array = self.peek_word();
             self.at += array.len();
             if self.eat(")") {
-                return Ok(Statement::ForIn(name, array, self.body()?));
+                return Ok(Statement::ForIn(name, array, self.parse_body()?));
             }
         }
         self.at = start;
-        let first =
-            if self.eat(";") { None } else { Some(Box::new(self.deeper(Self::statement)?)) };
+        let first = if self.eat(";") {
+            None
+        } else {
+            Some(Box::new(self.parse_nested(Self::parse_statement)?))
+        };
         if first.is_some() {
             self.expect(";")?;
         }
         self.skip(" \t");
-        let condition = if self.peek() == Some(';') { None } else { Some(self.expr()?) };
+        let condition = if self.peek() == Some(';') { None } else { Some(self.parse_expr()?) };
         self.expect(";")?;
         self.skip(" \t");
         let step = if self.peek() == Some(')') {
             None
         } else {
-            Some(Box::new(self.deeper(Self::statement)?))
+            Some(Box::new(self.parse_nested(Self::parse_statement)?))
         };
         self.expect(")")?;
-        Ok(Statement::For(first, condition, step, self.body()?))
+        Ok(Statement::For(first, condition, step, self.parse_body()?))
     }
 
-    fn print_args(&mut self) -> Parse<Vec<Expr>> {
-        self.no_greater = true;
+    fn parse_print_args(&mut self) -> ParseResult<Vec<Expr>> {
+        self.is_in_print = true;
         let mut args = Vec::new();
         self.skip(" \t");
         while !matches!(self.peek(), None | Some(';' | '}' | '\n' | '>' | '|' | '#')) {
-            args.push(self.expr()?);
+            args.push(self.parse_expr()?);
             if !self.eat(",") {
                 break;
             }
         }
-        self.no_greater = false;
+        self.is_in_print = false;
         // `printf("...", x)`: one parenthesised list.
         if let [Expr::Call(name, _)] = args.as_slice()
             && name.is_empty()
@@ -313,9 +319,9 @@ impl Parser {
         Ok(args)
     }
 
-    fn expr(&mut self) -> Parse<Expr> {
-        self.deeper(|parser| {
-            let left = parser.choice()?;
+    fn parse_expr(&mut self) -> ParseResult<Expr> {
+        self.parse_nested(|parser| {
+            let left = parser.parse_conditional()?;
             if !matches!(left, Expr::Var(_) | Expr::Index(..) | Expr::Field(_)) {
                 return Ok(left);
             }
@@ -323,29 +329,29 @@ impl Parser {
                 if parser.eat(op) {
                     let sign =
                         ["+", "-", "*", "/", "%", "^"].into_iter().find(|s| op.starts_with(s));
-                    return Ok(Expr::Assign(left.into(), sign, parser.expr()?.into()));
+                    return Ok(Expr::Assign(left.into(), sign, parser.parse_expr()?.into()));
                 }
             }
             parser.skip(" \t");
-            if parser.starts("=") && !parser.starts("==") {
+            if parser.starts_with("=") && !parser.starts_with("==") {
                 parser.at += 1;
-                return Ok(Expr::Assign(left.into(), None, parser.expr()?.into()));
+                return Ok(Expr::Assign(left.into(), None, parser.parse_expr()?.into()));
             }
             Ok(left)
         })
     }
 
-    fn choice(&mut self) -> Parse<Expr> {
-        let condition = self.binary(1)?;
+    fn parse_conditional(&mut self) -> ParseResult<Expr> {
+        let condition = self.parse_binary(1)?;
         if !self.eat("?") {
             return Ok(condition);
         }
-        let yes = self.expr()?;
+        let yes = self.parse_expr()?;
         self.expect(":")?;
-        Ok(Expr::Choice(condition.into(), yes.into(), self.expr()?.into()))
+        Ok(Expr::Conditional(condition.into(), yes.into(), self.parse_expr()?.into()))
     }
 
-    fn operator(&mut self) -> Option<(&'static str, u8)> {
+    fn peek_operator(&mut self) -> Option<(&'static str, u8)> {
         self.skip(" \t");
         const OPERATORS: [(&str, u8); 16] = [
             ("||", 1),
@@ -365,33 +371,33 @@ impl Parser {
             ("%", 8),
             ("^", 10),
         ];
-        if self.word() == "in" {
+        if self.peek_word() == "in" {
             return Some(("in", 3));
         }
-        let found = OPERATORS.into_iter().find(|(op, _)| self.starts(op));
+        let found = OPERATORS.into_iter().find(|(op, _)| self.starts_with(op));
         if let Some((op, _)) = found {
             let assigns = "+-*/%^".contains(op) && self.text.get(self.at + 1) == Some(&'=');
-            if assigns || (op == ">" && self.no_greater) {
+            if assigns || (op == ">" && self.is_in_print) {
                 return None;
             }
             return found;
         }
         // Adjacent values are concatenated.
         let value = self.peek().is_some_and(|c| c.is_ascii_alphanumeric() || "\"$(_.!".contains(c));
-        (value && !self.starts("!=")).then_some(("", 6))
+        (value && !self.starts_with("!=")).then_some(("", 6))
     }
 
-    fn binary(&mut self, least: u8) -> Parse<Expr> {
-        let mut left = self.deeper(Self::unary)?;
-        while let Some((op, level)) = self.operator() {
-            if level < least {
+    fn parse_binary(&mut self, precedence_min: u8) -> ParseResult<Expr> {
+        let mut left = self.parse_nested(Self::parse_unary)?;
+        while let Some((op, level)) = self.peek_operator() {
+            if level < precedence_min {
                 break;
             }
             self.operators += 1;
             limits::OPERATORS.check(self.operators)?;
             self.at += op.len();
             if op == "in" {
-                let array = self.word();
+                let array = self.peek_word();
                 self.at += array.len();
                 left = Expr::In(left.into(), array);
                 continue;
@@ -399,65 +405,69 @@ impl Parser {
             if op == "&&" || op == "||" {
                 self.skip(" \t\n\r");
             }
-            let right = self.deeper(|p| p.binary(if op == "^" { level } else { level + 1 }))?;
+            let right =
+                self.parse_nested(|p| p.parse_binary(if op == "^" { level } else { level + 1 }))?;
             left = Expr::Binary(op, left.into(), right.into());
         }
         Ok(left)
     }
 
-    fn unary(&mut self) -> Parse<Expr> {
+    fn parse_unary(&mut self) -> ParseResult<Expr> {
         for (token, by) in [("++", 1.0), ("--", -1.0)] {
             if self.eat(token) {
-                let target = Box::new(self.primary()?);
-                return Ok(Expr::Step { target, by, prefix: true });
+                let target = Box::new(self.parse_primary()?);
+                return Ok(Expr::Increment { target, by, prefix: true });
             }
         }
         for sign in ['!', '-', '+'] {
             if self.eat(&sign.to_string()) {
-                let least = if sign == '!' { 9 } else { 8 };
-                return Ok(Expr::Unary(sign, self.deeper(|p| p.binary(least))?.into()));
+                let precedence_min = if sign == '!' { 9 } else { 8 };
+                return Ok(Expr::Unary(
+                    sign,
+                    self.parse_nested(|p| p.parse_binary(precedence_min))?.into(),
+                ));
             }
         }
-        let value = self.primary()?;
+        let value = self.parse_primary()?;
         if matches!(value, Expr::Var(_) | Expr::Index(..) | Expr::Field(_)) {
             for (token, by) in [("++", 1.0), ("--", -1.0)] {
-                if self.starts(token) {
+                if self.starts_with(token) {
                     self.at += 2;
-                    return Ok(Expr::Step { target: value.into(), by, prefix: false });
+                    return Ok(Expr::Increment { target: value.into(), by, prefix: false });
                 }
             }
         }
         Ok(value)
     }
 
-    fn primary(&mut self) -> Parse<Expr> {
+    fn parse_primary(&mut self) -> ParseResult<Expr> {
         self.skip(" \t");
         match self.peek() {
             Some('$') => {
                 self.at += 1;
-                let inner = if self.starts("++") || self.starts("--") {
-                    self.deeper(Self::unary)?
+                let inner = if self.starts_with("++") || self.starts_with("--") {
+                    self.parse_nested(Self::parse_unary)?
                 } else {
-                    self.deeper(Self::primary)?
+                    self.parse_nested(Self::parse_primary)?
                 };
                 Ok(Expr::Field(inner.into()))
             }
             Some('"') => {
                 self.at += 1;
-                Ok(Expr::Text(self.quoted('"')?))
+                Ok(Expr::Text(self.parse_quoted('"')?))
             }
             Some('/') => {
                 self.at += 1;
-                Ok(Expr::Regex(self.quoted('/')?))
+                Ok(Expr::Regex(self.parse_quoted('/')?))
             }
             Some('(') => {
                 self.at += 1;
-                let outer = std::mem::replace(&mut self.no_greater, false);
-                let mut list = vec![self.expr()?];
+                let outer = std::mem::replace(&mut self.is_in_print, false);
+                let mut list = vec![self.parse_expr()?];
                 while self.eat(",") {
-                    list.push(self.expr()?);
+                    list.push(self.parse_expr()?);
                 }
-                self.no_greater = outer;
+                self.is_in_print = outer;
                 self.expect(")")?;
                 if list.len() > 1 {
                     return Ok(Expr::Call(String::new(), list));
@@ -480,32 +490,32 @@ impl Parser {
                         self.at = from + count;
                     }
                 }
-                digits.parse().map(Expr::Number).or_else(|_| self.error())
+                digits.parse().map(Expr::Number).or_else(|_| self.syntax_error())
             }
-            _ => self.name(),
+            _ => self.parse_name(),
         }
     }
 
-    fn name(&mut self) -> Parse<Expr> {
-        let name = self.word();
+    fn parse_name(&mut self) -> ParseResult<Expr> {
+        let name = self.peek_word();
         if name.is_empty() || name == "in" {
-            return self.error();
+            return self.syntax_error();
         }
         if UNSUPPORTED.contains(&name.as_str()) {
             return Err(format!("{name}: not in this lab"));
         }
         self.at += name.len();
-        if self.starts("[") {
+        if self.starts_with("[") {
             self.at += 1;
-            let index = self.expr()?;
+            let index = self.parse_expr()?;
             self.expect("]")?;
             return Ok(Expr::Index(name, index.into()));
         }
-        if self.starts("(") {
+        if self.starts_with("(") {
             self.at += 1;
             let mut args = Vec::new();
             while !self.eat(")") {
-                args.push(self.expr()?);
+                args.push(self.parse_expr()?);
                 if !self.eat(",") {
                     self.expect(")")?;
                     break;
@@ -519,18 +529,18 @@ impl Parser {
         Ok(Expr::Var(name))
     }
 
-    fn quoted(&mut self, end: char) -> Parse<String> {
+    fn parse_quoted(&mut self, end: char) -> ParseResult<String> {
         let start = self.at;
         loop {
             match self.peek() {
                 None | Some('\n') => {
-                    let what = if end == '"' {
+                    let description = if end == '"' {
                         "runaway string constant"
                     } else {
                         "runaway regular expression"
                     };
                     let text: String = self.text[start..self.at].iter().collect();
-                    return Err(format!("{what} {end}{text} ..."));
+                    return Err(format!("{description} {end}{text} ..."));
                 }
                 Some('\\') => self.at = (self.at + 2).min(self.text.len()),
                 Some(c) if c == end => break,

@@ -14,9 +14,9 @@ use super::parser::{Expr, Pattern, Statement};
 use crate::text::sed::substitute;
 
 /// Where control goes after a statement.
-pub(super) enum Next {
-    On,
-    Record,
+pub(super) enum Flow {
+    Normal,
+    NextRecord,
     Exit(i32),
     Break,
     Continue,
@@ -33,14 +33,14 @@ enum Value {
     Unset,
 }
 
-type Eval<T> = Result<T, String>;
+type EvalResult<T> = Result<T, String>;
 
 pub(super) struct Awk {
     vars: BTreeMap<String, Value>,
     arrays: BTreeMap<String, BTreeMap<String, Value>>,
     /// `$0`, `$1` and so on.
     fields: Vec<String>,
-    number: f64,
+    record_number: f64,
     /// `FNR`.
     pub(super) number_in_file: f64,
     /// An upper bound on the memory that variables and arrays use. It is recounted at the limit.
@@ -54,15 +54,15 @@ pub(super) struct Awk {
 const FLUSH_BYTES: usize = 4 << 10;
 const CACHED_REGEXES: usize = 64;
 
-fn text_of_number(number: f64) -> String {
+fn format_number(number: f64) -> String {
     if number == number.trunc() && number.abs() < 1e16 {
         return format!("{}", number as i64);
     }
-    general(number, 6)
+    format_general(number, 6)
 }
 
 /// C's `%.6g`.
-fn general(number: f64, digits: usize) -> String {
+fn format_general(number: f64, digits: usize) -> String {
     if !number.is_finite() {
         return if number.is_nan() {
             "nan".into()
@@ -91,7 +91,7 @@ fn general(number: f64, digits: usize) -> String {
 }
 
 /// The number that a text begins with.
-fn leading_number(text: &str) -> (f64, bool) {
+fn parse_leading_number(text: &str) -> (f64, bool) {
     let trimmed = text.trim();
     let bytes = trimmed.as_bytes();
     let mut end = usize::from(trimmed.starts_with(['-', '+']));
@@ -112,9 +112,9 @@ fn leading_number(text: &str) -> (f64, bool) {
 }
 
 impl Value {
-    fn text(&self) -> String {
+    fn to_text(&self) -> String {
         match self {
-            Value::Number(number) => text_of_number(*number),
+            Value::Number(number) => format_number(*number),
             Value::Text(text) | Value::Input(text) => text.clone(),
             Value::Unset => String::new(),
         }
@@ -127,19 +127,19 @@ impl Value {
         }
     }
 
-    fn number(&self) -> f64 {
+    fn to_number(&self) -> f64 {
         match self {
             Value::Number(number) => *number,
-            Value::Text(text) | Value::Input(text) => leading_number(text).0,
+            Value::Text(text) | Value::Input(text) => parse_leading_number(text).0,
             Value::Unset => 0.0,
         }
     }
 
-    fn truth(&self) -> bool {
+    fn is_truthy(&self) -> bool {
         match self {
             Value::Number(number) => *number != 0.0,
             Value::Text(text) => !text.is_empty(),
-            Value::Input(text) => match leading_number(text) {
+            Value::Input(text) => match parse_leading_number(text) {
                 (number, true) => number != 0.0,
                 _ => !text.is_empty(),
             },
@@ -151,7 +151,7 @@ impl Value {
         match self {
             Value::Number(_) | Value::Unset => true,
             Value::Text(_) => false,
-            Value::Input(text) => leading_number(text).1,
+            Value::Input(text) => parse_leading_number(text).1,
         }
     }
 }
@@ -162,7 +162,7 @@ impl Awk {
             vars: BTreeMap::new(),
             arrays: BTreeMap::new(),
             fields: vec![String::new()],
-            number: 0.0,
+            record_number: 0.0,
             number_in_file: 0.0,
             charged_bytes: 0,
             regexes: BTreeMap::new(),
@@ -171,31 +171,31 @@ impl Awk {
         for (name, value) in
             [("FS", " "), ("RS", "\n"), ("OFS", " "), ("ORS", "\n"), ("SUBSEP", "\u{1c}")]
         {
-            awk.set(name, value);
+            awk.set_var(name, value);
         }
         let environ = env.into_iter().map(|(name, value)| (name, Value::Input(value)));
         awk.arrays.insert("ENVIRON".into(), environ.collect());
         awk
     }
 
-    pub(super) fn set(&mut self, name: &str, value: &str) {
+    pub(super) fn set_var(&mut self, name: &str, value: &str) {
         let value = unescape(value, Style::Format).bytes;
         let value = String::from_utf8_lossy(&value).into_owned();
         self.vars.insert(name.to_string(), Value::Input(value));
     }
 
     pub(super) fn text_var(&self, name: &str) -> String {
-        self.vars.get(name).map(Value::text).unwrap_or_default()
+        self.vars.get(name).map(Value::to_text).unwrap_or_default()
     }
 
     /// Takes the next input line.
-    pub(super) fn record(&mut self, line: &str) -> Eval<()> {
-        self.number += 1.0;
+    pub(super) fn load_record(&mut self, line: &str) -> EvalResult<()> {
+        self.record_number += 1.0;
         self.number_in_file += 1.0;
         self.split_record(line)
     }
 
-    fn regex(&mut self, text: &str) -> Eval<Rc<Regex>> {
+    fn compile_regex(&mut self, text: &str) -> EvalResult<Rc<Regex>> {
         if let Some(regex) = self.regexes.get(text) {
             return Ok(regex.clone());
         }
@@ -207,7 +207,7 @@ impl Awk {
     }
 
     /// Accounts for a key or value of this length that is about to be stored.
-    fn charge(&mut self, length: usize) -> Eval<()> {
+    fn charge_memory(&mut self, length: usize) -> EvalResult<()> {
         limits::STRING.check(length)?;
         self.charged_bytes += length + limits::VALUE_OVERHEAD_BYTES;
         if self.charged_bytes > 2 * limits::VARIABLES.max {
@@ -221,137 +221,141 @@ impl Awk {
         Ok(())
     }
 
-    fn split_record(&mut self, line: &str) -> Eval<()> {
+    fn split_record(&mut self, line: &str) -> EvalResult<()> {
         let separator = self.text_var("FS");
         self.fields = vec![line.to_string()];
-        let fields = self.split(line, &separator)?;
+        let fields = self.split_fields(line, &separator)?;
         self.fields.extend(fields);
         Ok(())
     }
 
-    pub(super) fn applies(&mut self, pattern: &Pattern) -> Eval<bool> {
+    pub(super) fn matches_pattern(&mut self, pattern: &Pattern) -> EvalResult<bool> {
         match pattern {
             Pattern::Always => Ok(true),
-            Pattern::When(expr) => Ok(self.eval(expr)?.truth()),
+            Pattern::When(expr) => Ok(self.eval(expr)?.is_truthy()),
             Pattern::Range(from, to, is_open) => {
-                let applies = is_open.get() || self.eval(from)?.truth();
-                is_open.set(applies && !self.eval(to)?.truth());
+                let applies = is_open.get() || self.eval(from)?.is_truthy();
+                is_open.set(applies && !self.eval(to)?.is_truthy());
                 Ok(applies)
             }
             Pattern::Begin | Pattern::End => Ok(false),
         }
     }
 
-    pub(super) fn block<'a>(
+    pub(super) fn run_block<'a>(
         &'a mut self,
         body: &'a [Statement],
         process: &'a Process,
-    ) -> Pin<Box<dyn Future<Output = Eval<Next>> + 'a>> {
+    ) -> Pin<Box<dyn Future<Output = EvalResult<Flow>> + 'a>> {
         Box::pin(async move {
             for statement in body {
                 if self.out.len() > FLUSH_BYTES
-                    && let Err(exit) = process.out(std::mem::take(&mut self.out)).await
+                    && let Err(exit) = process.print(std::mem::take(&mut self.out)).await
                 {
-                    return Ok(Next::Abort(exit));
+                    return Ok(Flow::Abort(exit));
                 }
-                match self.statement(statement, process).await? {
-                    Next::On => {}
+                match self.run_statement(statement, process).await? {
+                    Flow::Normal => {}
                     next => return Ok(next),
                 }
             }
-            Ok(Next::On)
+            Ok(Flow::Normal)
         })
     }
 
-    async fn statement(&mut self, statement: &Statement, process: &Process) -> Eval<Next> {
+    async fn run_statement(
+        &mut self,
+        statement: &Statement,
+        process: &Process,
+    ) -> EvalResult<Flow> {
         match statement {
             Statement::Expr(expr) => {
                 self.eval(expr)?;
             }
             Statement::Print(args) => self.print(args)?,
             Statement::Printf(args) => {
-                let text = self.format(args)?;
+                let text = self.sprintf(args)?;
                 self.out.extend(text);
             }
-            Statement::Block(body) => return self.block(body, process).await,
+            Statement::Block(body) => return self.run_block(body, process).await,
             Statement::If(condition, yes, no) => {
-                let body = if self.eval(condition)?.truth() { yes } else { no };
-                return self.block(body, process).await;
+                let body = if self.eval(condition)?.is_truthy() { yes } else { no };
+                return self.run_block(body, process).await;
             }
             Statement::While(condition, body) => {
-                return self.repeat(Some(condition), None, body, process).await;
+                return self.run_loop(Some(condition), None, body, process).await;
             }
             Statement::For(first, condition, step, body) => {
                 if let Some(first) = first {
-                    self.block(std::slice::from_ref(first), process).await?;
+                    self.run_block(std::slice::from_ref(first), process).await?;
                 }
-                return self.repeat(condition.as_ref(), step.as_deref(), body, process).await;
+                return self.run_loop(condition.as_ref(), step.as_deref(), body, process).await;
             }
             Statement::ForIn(name, array, body) => {
                 // Iterate in byte order of the keys. Real awks use an unspecified hash order.
                 let keys: Vec<String> =
                     self.arrays.get(array).map(|a| a.keys().cloned().collect()).unwrap_or_default();
                 for key in keys {
-                    process.kernel.step().await;
+                    process.kernel.charge_step().await;
                     self.vars.insert(name.clone(), Value::Input(key));
-                    match self.block(body, process).await? {
-                        Next::Break => break,
-                        Next::On | Next::Continue => {}
+                    match self.run_block(body, process).await? {
+                        Flow::Break => break,
+                        Flow::Normal | Flow::Continue => {}
                         next => return Ok(next),
                     }
                 }
             }
-            Statement::Next => return Ok(Next::Record),
-            Statement::Break => return Ok(Next::Break),
-            Statement::Continue => return Ok(Next::Continue),
+            Statement::Next => return Ok(Flow::NextRecord),
+            Statement::Break => return Ok(Flow::Break),
+            Statement::Continue => return Ok(Flow::Continue),
             Statement::Exit(status) => {
                 let status = match status {
-                    Some(expr) => self.eval(expr)?.number(),
+                    Some(expr) => self.eval(expr)?.to_number(),
                     None => 0.0,
                 };
-                return Ok(Next::Exit(status as i32 & 255));
+                return Ok(Flow::Exit(status as i32 & 255));
             }
             Statement::Delete(array, index) => {
                 let key = index.as_ref().map(|index| self.eval(index)).transpose()?;
                 let array = self.arrays.entry(array.clone()).or_default();
                 match key {
-                    Some(key) => drop(array.remove(&key.text())),
+                    Some(key) => drop(array.remove(&key.to_text())),
                     None => array.clear(),
                 }
             }
         }
-        Ok(Next::On)
+        Ok(Flow::Normal)
     }
 
-    async fn repeat(
+    async fn run_loop(
         &mut self,
         condition: Option<&Expr>,
         step: Option<&Statement>,
         body: &[Statement],
         process: &Process,
-    ) -> Eval<Next> {
+    ) -> EvalResult<Flow> {
         loop {
-            process.kernel.step().await;
+            process.kernel.charge_step().await;
             if let Some(condition) = condition
-                && !self.eval(condition)?.truth()
+                && !self.eval(condition)?.is_truthy()
             {
-                return Ok(Next::On);
+                return Ok(Flow::Normal);
             }
-            match self.block(body, process).await? {
-                Next::Break => return Ok(Next::On),
-                Next::On | Next::Continue => {}
+            match self.run_block(body, process).await? {
+                Flow::Break => return Ok(Flow::Normal),
+                Flow::Normal | Flow::Continue => {}
                 next => return Ok(next),
             }
             if let Some(step) = step {
-                self.block(std::slice::from_ref(step), process).await?;
+                self.run_block(std::slice::from_ref(step), process).await?;
             }
         }
     }
 
-    fn print(&mut self, args: &[Expr]) -> Eval<()> {
+    fn print(&mut self, args: &[Expr]) -> EvalResult<()> {
         let mut texts = Vec::new();
         for arg in args {
-            texts.push(self.eval(arg)?.text());
+            texts.push(self.eval(arg)?.to_text());
         }
         if args.is_empty() {
             texts.push(self.fields[0].clone());
@@ -361,7 +365,7 @@ impl Awk {
         Ok(())
     }
 
-    fn format(&mut self, args: &[Expr]) -> Eval<Vec<u8>> {
+    fn sprintf(&mut self, args: &[Expr]) -> EvalResult<Vec<u8>> {
         let mut values = Vec::new();
         for arg in args {
             values.push(self.eval(arg)?);
@@ -369,7 +373,7 @@ impl Awk {
         let Some((format, values)) = values.split_first() else {
             return Err("no arguments in call to printf".into());
         };
-        let (format, mut values) = (format.text(), values.iter());
+        let (format, mut values) = (format.to_text(), values.iter());
         let (mut out, mut rest) = (Vec::new(), format.as_str());
         while let Some(at) = rest.find('%') {
             out.extend(rest[..at].bytes());
@@ -386,64 +390,64 @@ impl Awk {
             let value = values.next().cloned().unwrap_or(Value::Unset);
             match conversion {
                 'd' | 'i' | 'x' | 'X' | 'o' | 'u' => {
-                    spec.integer(conversion, value.number() as i64, &mut out);
+                    spec.write_integer(conversion, value.to_number() as i64, &mut out);
                 }
                 'f' | 'F' | 'e' | 'E' | 'g' | 'G' => {
-                    spec.float(conversion, value.number(), &mut out);
+                    spec.write_float(conversion, value.to_number(), &mut out);
                 }
                 'c' => {
                     let text: String = match value {
                         Value::Number(n) => char::from_u32(n as u32).into_iter().collect(),
-                        value => value.text().chars().take(1).collect(),
+                        value => value.to_text().chars().take(1).collect(),
                     };
-                    spec.pad(text.as_bytes(), &mut out);
+                    spec.write_text(text.as_bytes(), &mut out);
                 }
-                _ => spec.pad(value.text().as_bytes(), &mut out),
+                _ => spec.write_text(value.to_text().as_bytes(), &mut out),
             }
         }
         out.extend(rest.bytes());
         Ok(out)
     }
 
-    fn eval(&mut self, expr: &Expr) -> Eval<Value> {
+    fn eval(&mut self, expr: &Expr) -> EvalResult<Value> {
         Ok(match expr {
             Expr::Number(number) => Value::Number(*number),
             Expr::Text(text) => Value::Text(text.clone()),
             Expr::Regex(text) => {
-                let regex = self.regex(text)?;
-                truth(regex.is_match(&self.fields[0]))
+                let regex = self.compile_regex(text)?;
+                bool_value(regex.is_match(&self.fields[0]))
             }
             Expr::Var(name) => match name.as_str() {
                 "NF" => Value::Number((self.fields.len() - 1) as f64),
-                "NR" => Value::Number(self.number),
+                "NR" => Value::Number(self.record_number),
                 "FNR" => Value::Number(self.number_in_file),
                 name => self.vars.get(name).cloned().unwrap_or(Value::Unset),
             },
             Expr::Field(index) => {
-                let index = self.eval(index)?.number();
+                let index = self.eval(index)?.to_number();
                 self.fields.get(index as usize).cloned().map_or(Value::Unset, Value::Input)
             }
             Expr::Index(array, index) => {
-                let key = self.eval(index)?.text();
-                self.charge(key.len())?;
+                let key = self.eval(index)?.to_text();
+                self.charge_memory(key.len())?;
                 let array = self.arrays.entry(array.clone()).or_default();
                 array.entry(key).or_insert(Value::Unset).clone()
             }
             Expr::In(index, array) => {
-                let key = self.eval(index)?.text();
-                truth(self.arrays.get(array).is_some_and(|array| array.contains_key(&key)))
+                let key = self.eval(index)?.to_text();
+                bool_value(self.arrays.get(array).is_some_and(|array| array.contains_key(&key)))
             }
             Expr::Assign(target, op, value) => {
                 let mut value = self.eval(value)?;
                 if let Some(op) = op {
-                    let old = self.eval(target)?.number();
-                    value = Value::Number(calculate(op, old, value.number())?);
+                    let old = self.eval(target)?.to_number();
+                    value = Value::Number(apply_arithmetic(op, old, value.to_number())?);
                 }
                 self.assign(target, value.clone())?;
                 value
             }
-            Expr::Step { target, by, prefix } => {
-                let old = self.eval(target)?.number();
+            Expr::Increment { target, by, prefix } => {
+                let old = self.eval(target)?.to_number();
                 self.assign(target, Value::Number(old + by))?;
                 Value::Number(if *prefix { old + by } else { old })
             }
@@ -451,46 +455,46 @@ impl Awk {
                 let value = self.eval(inner)?;
                 match sign {
                     '(' => value,
-                    '!' => truth(!value.truth()),
-                    '-' => Value::Number(-value.number()),
-                    _ => Value::Number(value.number()),
+                    '!' => bool_value(!value.is_truthy()),
+                    '-' => Value::Number(-value.to_number()),
+                    _ => Value::Number(value.to_number()),
                 }
             }
-            Expr::Choice(condition, yes, no) => {
-                let chosen = if self.eval(condition)?.truth() { yes } else { no };
+            Expr::Conditional(condition, yes, no) => {
+                let chosen = if self.eval(condition)?.is_truthy() { yes } else { no };
                 self.eval(chosen)?
             }
-            Expr::Binary(op, left, right) => self.binary(op, left, right)?,
-            Expr::Call(name, args) => self.call(name, args)?,
+            Expr::Binary(op, left, right) => self.eval_binary(op, left, right)?,
+            Expr::Call(name, args) => self.eval_call(name, args)?,
         })
     }
 
-    fn binary(&mut self, op: &str, left: &Expr, right: &Expr) -> Eval<Value> {
+    fn eval_binary(&mut self, op: &str, left: &Expr, right: &Expr) -> EvalResult<Value> {
         if op == "&&" || op == "||" {
-            let first = self.eval(left)?.truth();
+            let first = self.eval(left)?.is_truthy();
             let decided = first == (op == "||");
-            return Ok(truth(if decided { first } else { self.eval(right)?.truth() }));
+            return Ok(bool_value(if decided { first } else { self.eval(right)?.is_truthy() }));
         }
         if op == "~" || op == "!~" {
-            let text = self.eval(left)?.text();
-            let pattern = self.pattern(right)?;
-            let regex = self.regex(&pattern)?;
-            return Ok(truth(regex.is_match(&text) == (op == "~")));
+            let text = self.eval(left)?.to_text();
+            let pattern = self.regex_source(right)?;
+            let regex = self.compile_regex(&pattern)?;
+            return Ok(bool_value(regex.is_match(&text) == (op == "~")));
         }
         let (left, right) = (self.eval(left)?, self.eval(right)?);
         if op.is_empty() {
             limits::STRING.check(left.len() + right.len())?;
-            return Ok(Value::Text(left.text() + &right.text()));
+            return Ok(Value::Text(left.to_text() + &right.to_text()));
         }
         if !["==", "!=", "<", ">", "<=", ">="].contains(&op) {
-            return Ok(Value::Number(calculate(op, left.number(), right.number())?));
+            return Ok(Value::Number(apply_arithmetic(op, left.to_number(), right.to_number())?));
         }
         let order = if left.is_numeric() && right.is_numeric() {
-            left.number().partial_cmp(&right.number())
+            left.to_number().partial_cmp(&right.to_number())
         } else {
-            Some(left.text().cmp(&right.text()))
+            Some(left.to_text().cmp(&right.to_text()))
         };
-        Ok(truth(order.is_some_and(|order| match op {
+        Ok(bool_value(order.is_some_and(|order| match op {
             "==" => order.is_eq(),
             "!=" => order.is_ne(),
             "<" => order.is_lt(),
@@ -501,39 +505,39 @@ impl Awk {
     }
 
     /// The source of a regex literal, or any other expression evaluated as a string.
-    fn pattern(&mut self, expr: &Expr) -> Eval<String> {
+    fn regex_source(&mut self, expr: &Expr) -> EvalResult<String> {
         match expr {
             Expr::Regex(text) => Ok(text.clone()),
-            expr => Ok(self.eval(expr)?.text()),
+            expr => Ok(self.eval(expr)?.to_text()),
         }
     }
 
-    fn assign(&mut self, target: &Expr, value: Value) -> Eval<()> {
-        self.charge(value.len())?;
+    fn assign(&mut self, target: &Expr, value: Value) -> EvalResult<()> {
+        self.charge_memory(value.len())?;
         match target {
             Expr::Var(name) if name == "NF" => {
-                let count = value.number() as usize;
+                let count = value.to_number() as usize;
                 limits::AWK_FIELDS.check(count)?;
                 self.fields.resize(count + 1, String::new());
                 self.join_record()?;
             }
-            Expr::Var(name) if name == "NR" => self.number = value.number(),
+            Expr::Var(name) if name == "NR" => self.record_number = value.to_number(),
             Expr::Var(name) => {
                 self.vars.insert(name.clone(), value);
             }
             Expr::Index(array, index) => {
-                let key = self.eval(index)?.text();
+                let key = self.eval(index)?.to_text();
                 self.charged_bytes += key.len();
                 self.arrays.entry(array.clone()).or_default().insert(key, value);
             }
-            Expr::Field(index) => match self.eval(index)?.number() as usize {
-                0 => self.split_record(&value.text())?,
+            Expr::Field(index) => match self.eval(index)?.to_number() as usize {
+                0 => self.split_record(&value.to_text())?,
                 index => {
                     limits::AWK_FIELDS.check(index)?;
                     if self.fields.len() <= index {
                         self.fields.resize(index + 1, String::new());
                     }
-                    self.fields[index] = value.text();
+                    self.fields[index] = value.to_text();
                     self.join_record()?;
                 }
             },
@@ -542,14 +546,14 @@ impl Awk {
         Ok(())
     }
 
-    fn join_record(&mut self) -> Eval<()> {
+    fn join_record(&mut self) -> EvalResult<()> {
         let separator = self.text_var("OFS");
         limits::STRING.check(separator.len().saturating_mul(self.fields.len()))?;
         self.fields[0] = self.fields[1..].join(&separator);
         limits::STRING.check(self.fields[0].len())
     }
 
-    fn call(&mut self, name: &str, args: &[Expr]) -> Eval<Value> {
+    fn eval_call(&mut self, name: &str, args: &[Expr]) -> EvalResult<Value> {
         if name == "length"
             && let [Expr::Var(array)] = args
             && let Some(array) = self.arrays.get(array)
@@ -559,9 +563,9 @@ impl Awk {
         if let ("sub" | "gsub", [pattern, with, rest @ ..]) = (name, args) {
             let whole = Expr::Field(Box::new(Expr::Number(0.0)));
             let target = rest.first().unwrap_or(&whole);
-            let pattern = self.pattern(pattern)?;
-            let regex = self.regex(&pattern)?;
-            let (text, with) = (self.eval(target)?.text(), self.eval(with)?.text());
+            let pattern = self.regex_source(pattern)?;
+            let regex = self.compile_regex(&pattern)?;
+            let (text, with) = (self.eval(target)?.to_text(), self.eval(with)?.to_text());
             let count = if name == "gsub" {
                 regex.find_iter(&text).count()
             } else {
@@ -574,13 +578,13 @@ impl Awk {
             return Ok(Value::Number(count as f64));
         }
         if let ("split", [text, Expr::Var(array), rest @ ..]) = (name, args) {
-            let text = self.eval(text)?.text();
+            let text = self.eval(text)?.to_text();
             let separator = match rest.first() {
-                Some(separator) => self.pattern(separator)?,
+                Some(separator) => self.regex_source(separator)?,
                 None => self.text_var("FS"),
             };
-            let parts = self.split(&text, &separator)?;
-            self.charge(text.len())?;
+            let parts = self.split_fields(&text, &separator)?;
+            self.charge_memory(text.len())?;
             let count = parts.len();
             let numbered = parts.into_iter().enumerate();
             let map = numbered.map(|(at, part)| ((at + 1).to_string(), Value::Input(part)));
@@ -588,23 +592,23 @@ impl Awk {
             return Ok(Value::Number(count as f64));
         }
         if name == "sprintf" {
-            return Ok(Value::Text(String::from_utf8_lossy(&self.format(args)?).into_owned()));
+            return Ok(Value::Text(String::from_utf8_lossy(&self.sprintf(args)?).into_owned()));
         }
         let mut values = Vec::new();
         if name == "match" && args.len() == 2 {
             values.push(self.eval(&args[0])?);
-            values.push(Value::Text(self.pattern(&args[1])?));
+            values.push(Value::Text(self.regex_source(&args[1])?));
         } else {
             for arg in args {
                 values.push(self.eval(arg)?);
             }
         }
-        self.function(name, &values)
+        self.call_builtin(name, &values)
     }
 
-    fn function(&mut self, name: &str, values: &[Value]) -> Eval<Value> {
-        let text = |at: usize| values.get(at).map(Value::text).unwrap_or_default();
-        let number = |at: usize| values.get(at).map_or(0.0, Value::number);
+    fn call_builtin(&mut self, name: &str, values: &[Value]) -> EvalResult<Value> {
+        let text = |at: usize| values.get(at).map(Value::to_text).unwrap_or_default();
+        let number = |at: usize| values.get(at).map_or(0.0, Value::to_number);
         Ok(match (name, values.len()) {
             ("length", 0) => Value::Number(self.fields[0].chars().count() as f64),
             ("length", 1) => Value::Number(text(0).chars().count() as f64),
@@ -625,7 +629,7 @@ impl Awk {
             }
             ("match", 2) => {
                 let whole = text(0);
-                let regex = self.regex(&text(1))?;
+                let regex = self.compile_regex(&text(1))?;
                 let (start, length) = regex.find(&whole).map_or((0, -1.0), |m| {
                     (whole[..m.start()].chars().count() + 1, m.as_str().chars().count() as f64)
                 });
@@ -638,7 +642,7 @@ impl Awk {
             ("int", 1) => Value::Number(number(0).trunc()),
             ("sqrt", 1) => Value::Number(number(0).sqrt()),
             ("", _) => {
-                let keys: Vec<String> = values.iter().map(Value::text).collect();
+                let keys: Vec<String> = values.iter().map(Value::to_text).collect();
                 Value::Text(keys.join(&self.text_var("SUBSEP")))
             }
             _ => return Err(format!("line 1: function {name} never defined")),
@@ -647,18 +651,18 @@ impl Awk {
 
     /// Splits a text into fields: on blanks for a single space, literally for one character, else
     /// by regex.
-    fn split(&mut self, text: &str, separator: &str) -> Eval<Vec<String>> {
-        let most = limits::AWK_FIELDS.max + 1;
+    fn split_fields(&mut self, text: &str, separator: &str) -> EvalResult<Vec<String>> {
+        let fields_max = limits::AWK_FIELDS.max + 1;
         let fields: Vec<String> = match separator {
             _ if text.is_empty() => Vec::new(),
             " " => {
                 let words = text.split([' ', '\t', '\n']).filter(|word| !word.is_empty());
-                words.take(most).map(String::from).collect()
+                words.take(fields_max).map(String::from).collect()
             }
-            "" => text.chars().take(most).map(String::from).collect(),
-            _ => match separator.chars().nth(1).map(|_| self.regex(separator)) {
-                Some(Ok(regex)) => regex.split(text).take(most).map(String::from).collect(),
-                _ => text.split(separator).take(most).map(String::from).collect(),
+            "" => text.chars().take(fields_max).map(String::from).collect(),
+            _ => match separator.chars().nth(1).map(|_| self.compile_regex(separator)) {
+                Some(Ok(regex)) => regex.split(text).take(fields_max).map(String::from).collect(),
+                _ => text.split(separator).take(fields_max).map(String::from).collect(),
             },
         };
         limits::AWK_FIELDS.check(fields.len())?;
@@ -666,11 +670,11 @@ impl Awk {
     }
 }
 
-fn truth(value: bool) -> Value {
+fn bool_value(value: bool) -> Value {
     Value::Number(if value { 1.0 } else { 0.0 })
 }
 
-fn calculate(op: &str, left: f64, right: f64) -> Eval<f64> {
+fn apply_arithmetic(op: &str, left: f64, right: f64) -> EvalResult<f64> {
     Ok(match op {
         "+" => left + right,
         "-" => left - right,

@@ -5,7 +5,7 @@
 mod run;
 mod script;
 
-use posix::{ByteString, Options, Process, ToolResult, flag, maybe, value};
+use posix::{ByteString, Options, Process, ToolResult, flag, optional_value, value};
 
 pub(crate) use run::substitute;
 use run::{Input, Sed};
@@ -21,23 +21,23 @@ pub(super) const SED: Options = Options::new(&[
     flag('r', ""),
     flag('s', "separate"),
     flag('z', "null-data"),
-    maybe('i', "in-place"),
+    optional_value('i', "in-place"),
     value(EXPRESSION, "expression"),
     value(FILE, "file"),
     // Output is never buffered, and links are always followed.
-    flag('u', "unbuffered").idle(),
-    flag('l', "").idle(),
-    flag('L', "follow-symlinks").long_only().idle(),
+    flag('u', "unbuffered").ignored(),
+    flag('l', "").ignored(),
+    flag('L', "follow-symlinks").long_only().ignored(),
 ])
-.without("--debug --line-length --posix --sandbox");
+.with_unsupported("--debug --line-length --posix --sandbox");
 
 pub(super) async fn sed(process: Process) -> ToolResult {
-    let mut options = process.options(&SED).await?;
-    let mut text: Vec<String> = options.all(EXPRESSION).collect();
-    for name in options.all(FILE) {
+    let mut options = process.parse_options(&SED).await?;
+    let mut text: Vec<String> = options.all_values(EXPRESSION).collect();
+    for name in options.all_values(FILE) {
         match process.open(&name) {
             Ok(mut reader) => {
-                let file = String::from_utf8_lossy(&reader.all().await).into_owned();
+                let file = String::from_utf8_lossy(&reader.read_to_end().await).into_owned();
                 text.push(file.trim_end_matches('\n').into());
             }
             Err(error) => {
@@ -48,7 +48,7 @@ pub(super) async fn sed(process: Process) -> ToolResult {
     if text.is_empty() {
         if options.operands.is_empty() {
             process
-                .err("Usage: sed [OPTION]... {script-only-if-no-other-script} [input-file]...\n")
+                .eprint("Usage: sed [OPTION]... {script-only-if-no-other-script} [input-file]...\n")
                 .await?;
             return Ok(1);
         }
@@ -67,8 +67,8 @@ pub(super) async fn sed(process: Process) -> ToolResult {
     }
     let mut sed = Sed::new(&process, commands, options.has('n'), options.has('z'));
     let (mut status, mut inputs) = (0, Vec::new());
-    for name in options.files() {
-        let is_folder = name != "-" && process.files().is_dir(&process.path(&name));
+    for name in options.input_files() {
+        let is_folder = name != "-" && process.files().is_dir(&process.absolute_path(&name));
         match process.open(&name) {
             Ok(reader) if !is_folder => inputs.push((name, reader)),
             _ if is_folder && in_place => {
@@ -89,14 +89,14 @@ pub(super) async fn sed(process: Process) -> ToolResult {
     if !in_place && !options.has('s') {
         let readers = inputs.into_iter().map(|(_, reader)| reader);
         let lines = Input::new(readers, options.has('z'));
-        return Ok(sed.file(lines, true).await?.unwrap_or(status));
+        return Ok(sed.process_input(lines, true).await?.unwrap_or(status));
     }
     for (name, reader) in inputs {
         let lines = Input::new([reader], options.has('z'));
-        let ended = sed.file(lines, !in_place).await?;
+        let ended = sed.process_input(lines, !in_place).await?;
         if in_place {
-            let out = sed.take_out();
-            if let Err(error) = replace(&process, &name, &out, options.value('i')) {
+            let out = sed.take_output();
+            if let Err(error) = write_in_place(&process, &name, &out, options.value('i')) {
                 return process
                     .fail(4, format!("couldn't open temporary file {name}: {error}"))
                     .await;
@@ -110,7 +110,7 @@ pub(super) async fn sed(process: Process) -> ToolResult {
 }
 
 /// Writes the result of `-i`, keeping a backup if a suffix was given.
-fn replace(
+fn write_in_place(
     process: &Process,
     name: &ByteString,
     new: &[u8],
@@ -122,8 +122,8 @@ fn replace(
             true => suffix.replace('*', &name.text()),
             false => format!("{name}{suffix}"),
         };
-        let old = files.read(&process.path(name))?;
-        files.write(&process.path(kept), &old, process.user)?;
+        let old = files.read(&process.absolute_path(name))?;
+        files.write(&process.absolute_path(kept), &old, process.user)?;
     }
-    files.write(&process.path(name), new, process.user)
+    files.write(&process.absolute_path(name), new, process.user)
 }

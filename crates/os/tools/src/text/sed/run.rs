@@ -6,7 +6,7 @@ use std::rc::Rc;
 use posix::{Exit, Process, Reader, limits};
 use regex_lite::Regex;
 
-use super::script::{Action, Address, Command, Replace, Until};
+use super::script::{Action, Address, Command, RangeEnd, Substitution};
 
 /// The lines of one or more concatenated inputs, each with whether it had a terminator.
 pub(super) struct Input {
@@ -33,8 +33,10 @@ impl Input {
         while self.ahead.is_none()
             && let Some(reader) = self.readers.front_mut()
         {
-            match reader.record(self.terminator).await {
-                Some((line, is_ended)) => self.ahead = Some((posix::carry(&line), is_ended)),
+            match reader.read_until(self.terminator).await {
+                Some((line, is_ended)) => {
+                    self.ahead = Some((posix::encode_lossless(&line), is_ended))
+                }
                 None => drop(self.readers.pop_front()),
             }
         }
@@ -44,7 +46,7 @@ impl Input {
 
 /// The state of a command's address range.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Range {
+enum RangeState {
     Closed,
     Open,
     /// It ends with this line.
@@ -54,36 +56,36 @@ enum Range {
 pub(super) struct Sed<'a> {
     process: &'a Process,
     commands: Vec<Command>,
-    ranges: Vec<Range>,
+    ranges: Vec<RangeState>,
     quiet: bool,
-    end: char,
+    terminator: char,
     hold: String,
     /// Number of the present line.
-    number: u64,
+    line_number: u64,
     pattern: String,
     /// Whether the line had a terminator. Only a file's last line can lack one.
-    is_ended: bool,
-    hold_is_ended: bool,
+    is_terminated: bool,
+    hold_is_terminated: bool,
     out: Vec<u8>,
     /// The last output had no terminator, so one must precede any further output.
     needs_terminator: bool,
     /// Output queued for the end of the cycle: texts of `a` and files of `r`.
-    after: Vec<Result<String, String>>,
+    append_queue: Vec<Result<String, String>>,
     last_regex: Option<Rc<Regex>>,
     /// Files that `w` has already opened.
     written: Vec<String>,
 }
 
 /// The control flow after a command.
-enum Next {
+enum Flow {
     Command(usize),
     /// Start the next cycle, printing this line if true.
-    Line(bool),
+    NextCycle(bool),
     /// The same script again, without reading a line.
-    Again,
+    Restart,
     Quit(i32, bool),
     /// A command needed another line at the end of the input.
-    Over,
+    EndOfInput,
 }
 
 impl<'a> Sed<'a> {
@@ -95,49 +97,49 @@ impl<'a> Sed<'a> {
     ) -> Sed<'a> {
         Sed {
             process,
-            ranges: vec![Range::Closed; commands.len()],
+            ranges: vec![RangeState::Closed; commands.len()],
             commands,
             quiet,
-            end: if zeros { '\0' } else { '\n' },
+            terminator: if zeros { '\0' } else { '\n' },
             hold: String::new(),
-            number: 0,
+            line_number: 0,
             pattern: String::new(),
-            is_ended: true,
-            hold_is_ended: true,
+            is_terminated: true,
+            hold_is_terminated: true,
             out: Vec::new(),
             needs_terminator: false,
-            after: Vec::new(),
+            append_queue: Vec::new(),
             last_regex: None,
             written: Vec::new(),
         }
     }
 
     /// Takes the output for one file.
-    pub(super) fn take_out(&mut self) -> Vec<u8> {
+    pub(super) fn take_output(&mut self) -> Vec<u8> {
         self.needs_terminator = false;
         std::mem::take(&mut self.out)
     }
 
     pub(super) async fn flush(&mut self) -> Result<(), Exit> {
         let out = std::mem::take(&mut self.out);
-        self.process.out(out).await
+        self.process.print(out).await
     }
 
     /// Runs the script on each line. Returns the exit status if it quits.
-    pub(super) async fn file(
+    pub(super) async fn process_input(
         &mut self,
         mut lines: Input,
         flushes: bool,
     ) -> Result<Option<i32>, Exit> {
-        let mut keeps = false;
+        let mut keeps_pattern = false;
         loop {
-            if !std::mem::take(&mut keeps) {
+            if !std::mem::take(&mut keeps_pattern) {
                 let Some((line, is_ended)) = lines.next().await else { return Ok(None) };
-                (self.pattern, self.is_ended) = (line, is_ended);
-                self.number += 1;
+                (self.pattern, self.is_terminated) = (line, is_ended);
+                self.line_number += 1;
             }
-            self.process.kernel.step().await;
-            let next = match self.script(&mut lines).await {
+            self.process.kernel.charge_step().await;
+            let next = match self.run_script(&mut lines).await {
                 Ok(next) => next,
                 Err(error) => {
                     // With `-i`, the file stays as it was.
@@ -147,25 +149,25 @@ impl<'a> Sed<'a> {
                     return Err(Exit(self.process.fail(1, error).await?));
                 }
             };
-            let is_over = matches!(next, Next::Over);
+            let is_over = matches!(next, Flow::EndOfInput);
             let (prints, quits) = match next {
-                Next::Line(prints) => (prints, None),
-                Next::Quit(status, prints) => (prints, Some(status)),
-                Next::Over => (true, Some(0)),
-                Next::Again => {
-                    keeps = true;
+                Flow::NextCycle(prints) => (prints, None),
+                Flow::Quit(status, prints) => (prints, Some(status)),
+                Flow::EndOfInput => (true, Some(0)),
+                Flow::Restart => {
+                    keeps_pattern = true;
                     (false, None)
                 }
-                Next::Command(_) => (true, None),
+                Flow::Command(_) => (true, None),
             };
             if prints && !self.quiet {
-                self.print();
+                self.print_pattern_space();
             }
             if quits.is_some() && !is_over {
                 // `q` adds the terminator to the last line even if the input lacked it.
-                self.say(b"");
+                self.write_output(b"");
             }
-            self.appended();
+            self.flush_append_queue();
             if flushes {
                 self.flush().await?;
             }
@@ -175,35 +177,35 @@ impl<'a> Sed<'a> {
         }
     }
 
-    fn print(&mut self) {
-        self.say(&posix::uncarry(&self.pattern));
-        match self.is_ended {
-            true => self.out.push(self.end as u8),
+    fn print_pattern_space(&mut self) {
+        self.write_output(&posix::decode_lossless(&self.pattern));
+        match self.is_terminated {
+            true => self.out.push(self.terminator as u8),
             false => self.needs_terminator = true,
         }
     }
 
-    fn say(&mut self, bytes: &[u8]) {
+    fn write_output(&mut self, bytes: &[u8]) {
         if std::mem::take(&mut self.needs_terminator) {
             self.out.push(b'\n');
         }
         self.out.extend_from_slice(bytes);
     }
 
-    fn appended(&mut self) {
-        for text in std::mem::take(&mut self.after) {
+    fn flush_append_queue(&mut self) {
+        for text in std::mem::take(&mut self.append_queue) {
             match text {
-                Ok(text) => self.say(&posix::uncarry(&text)),
+                Ok(text) => self.write_output(&posix::decode_lossless(&text)),
                 // A file that is not there adds nothing.
                 Err(name) => {
-                    let bytes = self.process.files().read(&self.process.path(name));
-                    self.say(&bytes.unwrap_or_default());
+                    let bytes = self.process.files().read(&self.process.absolute_path(name));
+                    self.write_output(&bytes.unwrap_or_default());
                 }
             }
         }
     }
 
-    async fn script(&mut self, lines: &mut Input) -> Result<Next, String> {
+    async fn run_script(&mut self, lines: &mut Input) -> Result<Flow, String> {
         let (mut at, mut steps, mut replaced) = (0, 0, false);
         while at < self.commands.len() {
             steps += 1;
@@ -211,97 +213,101 @@ impl<'a> Sed<'a> {
             limits::STRING.check(self.pattern.len().max(self.hold.len()))?;
             limits::INPUT.check(self.out.len())?;
             // Waiting for the next line would delay the output, so only `$` does it.
-            let is_last = self.commands[at].needs_last() && lines.is_empty().await;
-            if !self.applies(at, is_last)? {
+            let is_last = self.commands[at].needs_last_line() && lines.is_empty().await;
+            if !self.selects_line(at, is_last)? {
                 at = match self.commands[at].action {
                     Action::Group(end) => end + 1,
                     _ => at + 1,
                 };
                 continue;
             }
-            match self.act(at, lines, &mut replaced).await? {
-                Next::Command(next) => at = next,
+            match self.run_command(at, lines, &mut replaced).await? {
+                Flow::Command(next) => at = next,
                 next => return Ok(next),
             }
         }
-        Ok(Next::Line(true))
+        Ok(Flow::NextCycle(true))
     }
 
-    fn regex(&mut self, regex: Option<Rc<Regex>>) -> Result<Rc<Regex>, String> {
+    fn resolve_regex(&mut self, regex: Option<Rc<Regex>>) -> Result<Rc<Regex>, String> {
         if regex.is_some() {
             self.last_regex = regex;
         }
         self.last_regex.clone().ok_or("no previous regular expression".into())
     }
 
-    fn hits(&mut self, at: usize, end: bool, is_last: bool) -> Result<bool, String> {
+    fn matches_address(&mut self, at: usize, end: bool, is_last: bool) -> Result<bool, String> {
         let command = &self.commands[at];
         let address = match (&command.from, &command.to, end) {
             (Some(from), _, false) => from,
-            (_, Some(Until::Address(to)), true) => to,
+            (_, Some(RangeEnd::Address(to)), true) => to,
             _ => return Ok(true),
         };
         Ok(match address {
-            Address::Line(line) => self.number == *line,
-            Address::Step(first, 0) => self.number == *first,
+            Address::Line(line) => self.line_number == *line,
+            Address::Step(first, 0) => self.line_number == *first,
             Address::Step(first, step) => {
-                self.number >= *first && (self.number - first).is_multiple_of(*step)
+                self.line_number >= *first && (self.line_number - first).is_multiple_of(*step)
             }
             Address::Last => is_last,
             Address::Regex(regex) => {
                 let regex = regex.clone();
-                self.regex(regex)?.is_match(&self.pattern)
+                self.resolve_regex(regex)?.is_match(&self.pattern)
             }
         })
     }
 
-    fn applies(&mut self, at: usize, is_last: bool) -> Result<bool, String> {
-        let number = self.number;
+    fn selects_line(&mut self, at: usize, is_last: bool) -> Result<bool, String> {
+        let number = self.line_number;
         let holds = if self.commands[at].to.is_none() {
-            self.hits(at, false, is_last)?
+            self.matches_address(at, false, is_last)?
         } else {
             match self.ranges[at] {
-                Range::Closed => {
+                RangeState::Closed => {
                     // `0,/x/` is open before the first line.
                     let zero = matches!(self.commands[at].from, Some(Address::Line(0)));
                     if zero && number == 1 {
-                        self.ranges[at] = if self.hits(at, true, is_last)? {
-                            Range::Until(1)
+                        self.ranges[at] = if self.matches_address(at, true, is_last)? {
+                            RangeState::Until(1)
                         } else {
-                            Range::Open
+                            RangeState::Open
                         };
                         true
-                    } else if self.hits(at, false, is_last)? {
+                    } else if self.matches_address(at, false, is_last)? {
                         self.ranges[at] = match &self.commands[at].to {
-                            Some(Until::Address(Address::Line(line))) if *line <= number => {
-                                Range::Closed
+                            Some(RangeEnd::Address(Address::Line(line))) if *line <= number => {
+                                RangeState::Closed
                             }
-                            Some(Until::Address(Address::Line(line))) => Range::Until(*line),
-                            Some(Until::More(count)) => Range::Until(number.saturating_add(*count)),
-                            Some(Until::Multiple(0)) => Range::Closed,
-                            Some(Until::Multiple(count)) => {
-                                Range::Until(number.div_ceil(*count) * count)
+                            Some(RangeEnd::Address(Address::Line(line))) => {
+                                RangeState::Until(*line)
                             }
-                            _ => Range::Open,
+                            Some(RangeEnd::Relative(count)) => {
+                                RangeState::Until(number.saturating_add(*count))
+                            }
+                            Some(RangeEnd::Multiple(0)) => RangeState::Closed,
+                            Some(RangeEnd::Multiple(count)) => {
+                                RangeState::Until(number.div_ceil(*count) * count)
+                            }
+                            _ => RangeState::Open,
                         };
-                        if self.ranges[at] == Range::Until(number) {
-                            self.ranges[at] = Range::Closed;
+                        if self.ranges[at] == RangeState::Until(number) {
+                            self.ranges[at] = RangeState::Closed;
                         }
                         true
                     } else {
                         false
                     }
                 }
-                Range::Until(line) => {
+                RangeState::Until(line) => {
                     if number >= line {
-                        self.ranges[at] = Range::Closed;
+                        self.ranges[at] = RangeState::Closed;
                     }
                     // If a branch skipped the range's last line, the range has ended.
                     number <= line
                 }
-                Range::Open => {
-                    if self.hits(at, true, is_last)? {
-                        self.ranges[at] = Range::Closed;
+                RangeState::Open => {
+                    if self.matches_address(at, true, is_last)? {
+                        self.ranges[at] = RangeState::Closed;
                     }
                     true
                 }
@@ -310,121 +316,121 @@ impl<'a> Sed<'a> {
         Ok(holds != self.commands[at].negated)
     }
 
-    async fn act(
+    async fn run_command(
         &mut self,
         at: usize,
         lines: &mut Input,
         replaced: &mut bool,
-    ) -> Result<Next, String> {
-        let next = Next::Command(at + 1);
+    ) -> Result<Flow, String> {
+        let next = Flow::Command(at + 1);
         // Take the action out temporarily, so that `self` can be borrowed mutably.
         let action = std::mem::replace(&mut self.commands[at].action, Action::End);
-        let result = self.done(&action, at, lines, replaced).await;
+        let result = self.run_action(&action, at, lines, replaced).await;
         self.commands[at].action = action;
         Ok(result?.unwrap_or(next))
     }
 
     /// Executes an action. `None` continues with the next command.
-    async fn done(
+    async fn run_action(
         &mut self,
         action: &Action,
         at: usize,
         lines: &mut Input,
         replaced: &mut bool,
-    ) -> Result<Option<Next>, String> {
+    ) -> Result<Option<Flow>, String> {
         let first_line = |text: &str| text.split('\n').next().unwrap_or_default().to_string();
         match action {
             Action::Group(_) | Action::End | Action::Label => {}
             Action::Append(text) => {
-                limits::INPUT.check(self.after.len() * text.len())?;
-                self.after.push(Ok(text.clone()));
+                limits::INPUT.check(self.append_queue.len() * text.len())?;
+                self.append_queue.push(Ok(text.clone()));
             }
-            Action::Insert(text) => self.say(&posix::uncarry(text)),
+            Action::Insert(text) => self.write_output(&posix::decode_lossless(text)),
             Action::Change(text) => {
                 // A range is replaced by one text, at its end.
-                if self.ranges[at] == Range::Closed {
-                    self.say(&posix::uncarry(text));
+                if self.ranges[at] == RangeState::Closed {
+                    self.write_output(&posix::decode_lossless(text));
                 }
-                return Ok(Some(Next::Line(false)));
+                return Ok(Some(Flow::NextCycle(false)));
             }
-            Action::Delete => return Ok(Some(Next::Line(false))),
+            Action::Delete => return Ok(Some(Flow::NextCycle(false))),
             Action::DeleteFirst => match self.pattern.split_once('\n') {
                 Some((_, rest)) => {
                     self.pattern = rest.to_string();
-                    return Ok(Some(Next::Again));
+                    return Ok(Some(Flow::Restart));
                 }
-                None => return Ok(Some(Next::Line(false))),
+                None => return Ok(Some(Flow::NextCycle(false))),
             },
-            Action::Print => self.print(),
+            Action::Print => self.print_pattern_space(),
             Action::PrintFirst => {
                 let line = first_line(&self.pattern);
                 if line.len() == self.pattern.len() {
-                    self.print();
+                    self.print_pattern_space();
                 } else {
-                    self.say(&posix::uncarry(&(line + "\n")));
+                    self.write_output(&posix::decode_lossless(&(line + "\n")));
                 }
             }
-            Action::Show => {
-                let shown = shown(&posix::uncarry(&self.pattern));
-                self.say(shown.as_bytes());
+            Action::PrintEscaped => {
+                let shown = escape_nonprinting(&posix::decode_lossless(&self.pattern));
+                self.write_output(shown.as_bytes());
             }
             Action::Next => {
                 if lines.is_empty().await {
-                    return Ok(Some(Next::Over));
+                    return Ok(Some(Flow::EndOfInput));
                 }
                 if !self.quiet {
-                    self.print();
+                    self.print_pattern_space();
                 }
-                self.appended();
+                self.flush_append_queue();
                 if let Some((line, is_ended)) = lines.next().await {
-                    (self.pattern, self.is_ended) = (line, is_ended);
-                    self.number += 1;
+                    (self.pattern, self.is_terminated) = (line, is_ended);
+                    self.line_number += 1;
                 }
             }
             Action::AppendNext => {
                 let Some((line, is_ended)) = lines.next().await else {
-                    return Ok(Some(Next::Over));
+                    return Ok(Some(Flow::EndOfInput));
                 };
-                self.appended();
+                self.flush_append_queue();
                 self.pattern.extend(["\n", &line]);
-                self.is_ended = is_ended;
-                self.number += 1;
+                self.is_terminated = is_ended;
+                self.line_number += 1;
             }
-            Action::Quit(status, prints) => return Ok(Some(Next::Quit(*status, *prints))),
-            Action::Number => self.say(format!("{}\n", self.number).as_bytes()),
+            Action::Quit(status, prints) => return Ok(Some(Flow::Quit(*status, *prints))),
+            Action::LineNumber => self.write_output(format!("{}\n", self.line_number).as_bytes()),
             Action::HoldToPattern => {
-                (self.pattern, self.is_ended) = (self.hold.clone(), self.hold_is_ended);
+                (self.pattern, self.is_terminated) = (self.hold.clone(), self.hold_is_terminated);
             }
-            Action::HoldAppend => {
+            Action::AppendHoldToPattern => {
                 self.pattern = format!("{}\n{}", self.pattern, self.hold);
-                self.is_ended = self.hold_is_ended;
+                self.is_terminated = self.hold_is_terminated;
             }
             Action::PatternToHold => {
-                (self.hold, self.hold_is_ended) = (self.pattern.clone(), self.is_ended);
+                (self.hold, self.hold_is_terminated) = (self.pattern.clone(), self.is_terminated);
             }
-            Action::PatternAppend => {
+            Action::AppendPatternToHold => {
                 self.hold.extend(["\n", &self.pattern]);
-                self.hold_is_ended = self.is_ended;
+                self.hold_is_terminated = self.is_terminated;
             }
             Action::Exchange => {
                 std::mem::swap(&mut self.hold, &mut self.pattern);
-                std::mem::swap(&mut self.hold_is_ended, &mut self.is_ended);
+                std::mem::swap(&mut self.hold_is_terminated, &mut self.is_terminated);
             }
             Action::Zap => self.pattern.clear(),
-            Action::Read(name) => self.after.push(Err(name.clone())),
-            Action::Write(name) => self.write(name)?,
-            Action::Branch(to) => return Ok(Some(Next::Command(*to))),
+            Action::Read(name) => self.append_queue.push(Err(name.clone())),
+            Action::Write(name) => self.write_file(name)?,
+            Action::Branch(to) => return Ok(Some(Flow::Command(*to))),
             Action::BranchIf(to) => {
                 if std::mem::take(replaced) {
-                    return Ok(Some(Next::Command(*to)));
+                    return Ok(Some(Flow::Command(*to)));
                 }
             }
             Action::BranchUnless(to) => {
                 if !std::mem::take(replaced) {
-                    return Ok(Some(Next::Command(*to)));
+                    return Ok(Some(Flow::Command(*to)));
                 }
             }
-            Action::Replace(replace) => *replaced |= self.replace(replace)?,
+            Action::Substitute(replace) => *replaced |= self.run_substitution(replace)?,
             Action::Translate(from, to) => {
                 let change = |c| from.iter().position(|other| *other == c).map_or(c, |at| to[at]);
                 self.pattern = self.pattern.chars().map(change).collect();
@@ -433,31 +439,31 @@ impl<'a> Sed<'a> {
         Ok(None)
     }
 
-    fn replace(&mut self, replace: &Replace) -> Result<bool, String> {
-        let regex = self.regex(replace.regex.clone())?;
+    fn run_substitution(&mut self, replace: &Substitution) -> Result<bool, String> {
+        let regex = self.resolve_regex(replace.regex.clone())?;
         let (text, changed) =
-            substitute(&regex, &self.pattern, &replace.with, replace.all, replace.nth);
+            substitute(&regex, &self.pattern, &replace.replacement, replace.global, replace.nth);
         if changed {
             limits::STRING.check(text.len())?;
             self.pattern = text;
             if replace.print {
-                self.print();
+                self.print_pattern_space();
             }
             if let Some(name) = &replace.file {
-                self.write(name)?;
+                self.write_file(name)?;
             }
         }
         Ok(changed)
     }
 
-    fn write(&mut self, name: &str) -> Result<(), String> {
-        let mut line = posix::uncarry(&self.pattern);
-        line.extend(self.is_ended.then_some(b'\n'));
+    fn write_file(&mut self, name: &str) -> Result<(), String> {
+        let mut line = posix::decode_lossless(&self.pattern);
+        line.extend(self.is_terminated.then_some(b'\n'));
         if name == "/dev/stdout" {
-            self.say(&line);
+            self.write_output(&line);
             return Ok(());
         }
-        let (files, path) = (self.process.files(), self.process.path(name));
+        let (files, path) = (self.process.files(), self.process.absolute_path(name));
         let mut bytes = match self.written.iter().any(|known| known == name) {
             true => files.read(&path).unwrap_or_default(),
             false => Vec::new(),
@@ -473,7 +479,7 @@ impl<'a> Sed<'a> {
 }
 
 /// `l`: escapes non-printing characters and wraps at 70 columns.
-fn shown(bytes: &[u8]) -> String {
+fn escape_nonprinting(bytes: &[u8]) -> String {
     let (mut out, mut width) = (String::new(), 0);
     for byte in bytes {
         let text = match byte {

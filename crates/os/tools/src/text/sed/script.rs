@@ -16,33 +16,33 @@ pub(super) enum Address {
 }
 
 /// Where a range of lines ends.
-pub(super) enum Until {
+pub(super) enum RangeEnd {
     Address(Address),
     /// `+N`.
-    More(u64),
+    Relative(u64),
     /// `~N`.
     Multiple(u64),
 }
 
 pub(super) struct Command {
     pub(super) from: Option<Address>,
-    pub(super) to: Option<Until>,
+    pub(super) to: Option<RangeEnd>,
     pub(super) negated: bool,
     pub(super) action: Action,
 }
 
 impl Command {
     /// Whether it has the address `$`.
-    pub(super) fn needs_last(&self) -> bool {
+    pub(super) fn needs_last_line(&self) -> bool {
         matches!(self.from, Some(Address::Last))
-            || matches!(self.to, Some(Until::Address(Address::Last)))
+            || matches!(self.to, Some(RangeEnd::Address(Address::Last)))
     }
 }
 
-pub(super) struct Replace {
+pub(super) struct Substitution {
     pub(super) regex: Option<Rc<Regex>>,
-    pub(super) with: String,
-    pub(super) all: bool,
+    pub(super) replacement: String,
+    pub(super) global: bool,
     pub(super) nth: usize,
     pub(super) print: bool,
     pub(super) file: Option<String>,
@@ -61,15 +61,15 @@ pub(super) enum Action {
     Print,
     PrintFirst,
     /// `l`: print with non-printing characters escaped.
-    Show,
+    PrintEscaped,
     Next,
     AppendNext,
     Quit(i32, bool),
-    Number,
+    LineNumber,
     HoldToPattern,
-    HoldAppend,
+    AppendHoldToPattern,
     PatternToHold,
-    PatternAppend,
+    AppendPatternToHold,
     Exchange,
     Read(String),
     Write(String),
@@ -78,11 +78,11 @@ pub(super) enum Action {
     Branch(usize),
     BranchIf(usize),
     BranchUnless(usize),
-    Replace(Box<Replace>),
+    Substitute(Box<Substitution>),
     Translate(Vec<char>, Vec<char>),
 }
 
-type Read<T> = Result<T, String>;
+type ParseResult<T> = Result<T, String>;
 
 struct Parser {
     text: Vec<char>,
@@ -93,7 +93,7 @@ struct Parser {
 /// Parses a script. The error includes the character position.
 pub(super) fn parse(text: &str, extended: bool) -> Result<Vec<Command>, (usize, String)> {
     let mut parser = Parser { text: text.chars().collect(), at: 0, extended };
-    parser.commands().map_err(|error| (parser.at, error))
+    parser.parse_commands().map_err(|error| (parser.at, error))
 }
 
 impl Parser {
@@ -113,7 +113,7 @@ impl Parser {
         }
     }
 
-    fn commands(&mut self) -> Read<Vec<Command>> {
+    fn parse_commands(&mut self) -> ParseResult<Vec<Command>> {
         let (mut commands, mut open) = (Vec::new(), Vec::new());
         let mut labels: Vec<(String, usize)> = Vec::new();
         let mut jumps: Vec<(usize, String)> = Vec::new();
@@ -129,11 +129,11 @@ impl Parser {
                 }
                 Some(_) => {}
             }
-            let from = self.address()?;
+            let from = self.parse_address()?;
             let mut to = None;
             if from.is_some() && self.peek() == Some(',') {
                 self.at += 1;
-                to = Some(self.until()?);
+                to = Some(self.parse_range_end()?);
             }
             self.skip(" \t");
             let negated = self.peek() == Some('!');
@@ -155,7 +155,7 @@ impl Parser {
                     Action::End
                 }
                 ':' => {
-                    let name = self.label();
+                    let name = self.parse_label();
                     if name.is_empty() {
                         return Err("\":\" lacks a label".into());
                     }
@@ -163,7 +163,7 @@ impl Parser {
                     Action::Label
                 }
                 'b' | 't' | 'T' => {
-                    let name = self.label();
+                    let name = self.parse_label();
                     if !name.is_empty() {
                         jumps.push((place, name));
                     }
@@ -173,7 +173,7 @@ impl Parser {
                         _ => Action::BranchUnless(usize::MAX),
                     }
                 }
-                letter => self.action(letter)?,
+                letter => self.parse_action(letter)?,
             };
             let is_group = matches!(action, Action::Group(_));
             commands.push(Command { from, to, negated, action });
@@ -200,7 +200,7 @@ impl Parser {
         Ok(commands)
     }
 
-    fn label(&mut self) -> String {
+    fn parse_label(&mut self) -> String {
         self.skip(" \t");
         let rest = self.text[self.at..].iter();
         let name: String = rest.take_while(|c| !c.is_whitespace() && !";}".contains(**c)).collect();
@@ -208,7 +208,7 @@ impl Parser {
         name
     }
 
-    fn number(&mut self) -> Option<u64> {
+    fn parse_number(&mut self) -> Option<u64> {
         let start = self.at;
         while self.peek().is_some_and(|c| c.is_ascii_digit()) {
             self.at += 1;
@@ -216,7 +216,7 @@ impl Parser {
         self.text[start..self.at].iter().collect::<String>().parse().ok()
     }
 
-    fn address(&mut self) -> Read<Option<Address>> {
+    fn parse_address(&mut self) -> ParseResult<Option<Address>> {
         self.skip(" \t");
         Ok(match self.peek() {
             Some('$') => {
@@ -224,43 +224,43 @@ impl Parser {
                 Some(Address::Last)
             }
             Some(c) if c.is_ascii_digit() => {
-                let first = self.number().ok_or("invalid line number")?;
+                let first = self.parse_number().ok_or("invalid line number")?;
                 if self.peek() != Some('~') {
                     return Ok(Some(Address::Line(first)));
                 }
                 self.at += 1;
-                Some(Address::Step(first, self.number().unwrap_or(0)))
+                Some(Address::Step(first, self.parse_number().unwrap_or(0)))
             }
             Some(c @ ('/' | '\\')) => {
                 self.at += 1;
                 let delimiter = if c == '/' { Some(c) } else { self.next() };
                 let delimiter = delimiter.ok_or("unterminated address regex")?;
-                let text = self.until_mark(delimiter, true, "unterminated address regex")?;
+                let text = self.parse_delimited(delimiter, true, "unterminated address regex")?;
                 let mut ignore_case = false;
                 while let Some(flag) = self.peek().filter(|c| "IM".contains(*c)) {
                     ignore_case |= flag == 'I';
                     self.at += 1;
                 }
-                Some(Address::Regex(self.regex(&text, ignore_case)?))
+                Some(Address::Regex(self.compile_regex(&text, ignore_case)?))
             }
             _ => None,
         })
     }
 
-    fn until(&mut self) -> Read<Until> {
+    fn parse_range_end(&mut self) -> ParseResult<RangeEnd> {
         self.skip(" \t");
         match self.peek() {
             Some(sign @ ('+' | '~')) => {
                 self.at += 1;
-                let count = self.number().ok_or("expected number")?;
-                Ok(if sign == '+' { Until::More(count) } else { Until::Multiple(count) })
+                let count = self.parse_number().ok_or("expected number")?;
+                Ok(if sign == '+' { RangeEnd::Relative(count) } else { RangeEnd::Multiple(count) })
             }
-            _ => Ok(Until::Address(self.address()?.ok_or("unexpected `,'")?)),
+            _ => Ok(RangeEnd::Address(self.parse_address()?.ok_or("unexpected `,'")?)),
         }
     }
 
     /// None for an empty one.
-    fn regex(&self, text: &str, ignore_case: bool) -> Read<Option<Rc<Regex>>> {
+    fn compile_regex(&self, text: &str, ignore_case: bool) -> ParseResult<Option<Rc<Regex>>> {
         let dialect = if self.extended { Dialect::Extended } else { Dialect::Basic };
         let compiled = || compile(&decode_escapes(text), dialect, ignore_case).map(Rc::new);
         (!text.is_empty()).then(compiled).transpose()
@@ -268,7 +268,12 @@ impl Parser {
 
     /// Text up to an unescaped delimiter; an escaped one is the plain character. In a regex, a
     /// delimiter in brackets is plain too.
-    fn until_mark(&mut self, delimiter: char, is_regex: bool, error: &str) -> Read<String> {
+    fn parse_delimited(
+        &mut self,
+        delimiter: char,
+        is_regex: bool,
+        error: &str,
+    ) -> ParseResult<String> {
         let (mut out, mut set) = (String::new(), false);
         while let Some(c) = self.next() {
             match c {
@@ -290,7 +295,7 @@ impl Parser {
 
     /// The text of `a`, `i` and `c`. Leading blanks are dropped unless a backslash precedes them. A
     /// backslash at the end of a line continues the text on the next.
-    fn lines(&mut self) -> Read<String> {
+    fn parse_text_argument(&mut self) -> ParseResult<String> {
         self.skip(" \t");
         match self.peek() {
             None => return Err("expected \\ after `a', `c' or `i'".into()),
@@ -324,47 +329,47 @@ impl Parser {
         Ok(text + "\n")
     }
 
-    fn file_name(&mut self) -> Read<String> {
+    fn parse_file_name(&mut self) -> ParseResult<String> {
         self.skip(" \t");
         let name: String = self.text[self.at..].iter().take_while(|c| **c != '\n').collect();
         self.at += name.chars().count();
         if name.is_empty() { Err("missing filename in r/R/w/W commands".into()) } else { Ok(name) }
     }
 
-    fn action(&mut self, letter: char) -> Read<Action> {
+    fn parse_action(&mut self, letter: char) -> ParseResult<Action> {
         Ok(match letter {
-            'a' => Action::Append(self.lines()?),
-            'i' => Action::Insert(self.lines()?),
-            'c' => Action::Change(self.lines()?),
+            'a' => Action::Append(self.parse_text_argument()?),
+            'i' => Action::Insert(self.parse_text_argument()?),
+            'c' => Action::Change(self.parse_text_argument()?),
             'd' => Action::Delete,
             'D' => Action::DeleteFirst,
             'p' => Action::Print,
             'P' => Action::PrintFirst,
-            'l' => Action::Show,
+            'l' => Action::PrintEscaped,
             'n' => Action::Next,
             'N' => Action::AppendNext,
             'q' | 'Q' => {
                 self.skip(" \t");
-                let status = self.number().and_then(|status| i32::try_from(status).ok());
+                let status = self.parse_number().and_then(|status| i32::try_from(status).ok());
                 Action::Quit(status.unwrap_or(0), letter == 'q')
             }
-            '=' => Action::Number,
+            '=' => Action::LineNumber,
             'g' => Action::HoldToPattern,
-            'G' => Action::HoldAppend,
+            'G' => Action::AppendHoldToPattern,
             'h' => Action::PatternToHold,
-            'H' => Action::PatternAppend,
+            'H' => Action::AppendPatternToHold,
             'x' => Action::Exchange,
             'z' => Action::Zap,
-            'r' => Action::Read(self.file_name()?),
-            'w' => Action::Write(self.file_name()?),
-            's' => self.replace()?,
+            'r' => Action::Read(self.parse_file_name()?),
+            'w' => Action::Write(self.parse_file_name()?),
+            's' => self.parse_substitution()?,
             'y' => {
                 let missing = "unterminated `y' command";
                 let delimiter = self.next().ok_or(missing)?;
                 let plain =
                     |text: String| decode_escapes(&text).replace("\\\\", "\\").chars().collect();
-                let from: Vec<char> = plain(self.until_mark(delimiter, false, missing)?);
-                let to: Vec<char> = plain(self.until_mark(delimiter, false, missing)?);
+                let from: Vec<char> = plain(self.parse_delimited(delimiter, false, missing)?);
+                let to: Vec<char> = plain(self.parse_delimited(delimiter, false, missing)?);
                 if from.len() != to.len() {
                     return Err("strings for `y' command are different lengths".into());
                 }
@@ -375,28 +380,34 @@ impl Parser {
         })
     }
 
-    fn replace(&mut self) -> Read<Action> {
+    fn parse_substitution(&mut self) -> ParseResult<Action> {
         let missing = "unterminated `s' command";
         let delimiter = self.next().ok_or(missing)?;
-        let pattern = self.until_mark(delimiter, true, missing)?;
-        let with = decode_escapes(&self.until_mark(delimiter, false, missing)?);
-        let mut replace =
-            Replace { regex: None, with, all: false, nth: 1, print: false, file: None };
+        let pattern = self.parse_delimited(delimiter, true, missing)?;
+        let replacement = decode_escapes(&self.parse_delimited(delimiter, false, missing)?);
+        let mut replace = Substitution {
+            regex: None,
+            replacement,
+            global: false,
+            nth: 1,
+            print: false,
+            file: None,
+        };
         let mut ignore_case = false;
         while let Some(flag) = self.peek() {
             match flag {
-                'g' => replace.all = true,
+                'g' => replace.global = true,
                 'p' => replace.print = true,
                 'i' | 'I' => ignore_case = true,
                 'm' | 'M' | 'e' => return Err(format!("flag `{flag}' of `s': not in this lab")),
                 'w' => {
                     self.at += 1;
-                    replace.file = Some(self.file_name()?);
+                    replace.file = Some(self.parse_file_name()?);
                     break;
                 }
                 '0' => return Err("number option to `s' command may not be zero".into()),
                 '1'..='9' => {
-                    let nth = self.number().and_then(|nth| usize::try_from(nth).ok());
+                    let nth = self.parse_number().and_then(|nth| usize::try_from(nth).ok());
                     replace.nth = nth.unwrap_or(1);
                     continue;
                 }
@@ -408,7 +419,7 @@ impl Parser {
             }
             self.at += 1;
         }
-        replace.regex = self.regex(&pattern, ignore_case)?;
-        Ok(Action::Replace(Box::new(replace)))
+        replace.regex = self.compile_regex(&pattern, ignore_case)?;
+        Ok(Action::Substitute(Box::new(replace)))
     }
 }

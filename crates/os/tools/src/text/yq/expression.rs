@@ -8,7 +8,7 @@ use posix::{Env, limits};
 
 use super::print;
 use super::yaml::{self, NodeExt};
-use crate::text::jq::json_text;
+use crate::text::jq::quote_json;
 
 /// Definitions that the translated program uses.
 pub(super) const PRELUDE: &str = r#"
@@ -53,7 +53,7 @@ const OPERATORS: [(&str, u8); 20] = [
 const ABOVE_COMMA: u8 = 11;
 
 /// Functions that are the same in jq, with their number of arguments.
-const SAME: [(&str, usize); 21] = [
+const JQ_FUNCTIONS: [(&str, usize); 21] = [
     ("true", 0),
     ("false", 0),
     ("null", 0),
@@ -84,12 +84,13 @@ struct Translator<'a> {
     depth: usize,
 }
 
-type Jq = Result<String, String>;
+type Translation = Result<String, String>;
 
-pub(super) fn translate(text: &str, env: &Env) -> Jq {
+pub(super) fn translate(text: &str, env: &Env) -> Translation {
     let mut translator = Translator { rest: text, env, operators: 0, depth: 0 };
-    let program = if translator.is_at_end() { ".".into() } else { translator.expression(0)? };
-    if translator.is_at_end() { Ok(program) } else { Err(translator.unexpected()) }
+    let program =
+        if translator.is_at_end() { ".".into() } else { translator.translate_expression(0)? };
+    if translator.is_at_end() { Ok(program) } else { Err(translator.syntax_error()) }
 }
 
 impl<'a> Translator<'a> {
@@ -101,8 +102,8 @@ impl<'a> Translator<'a> {
         self.rest.is_empty()
     }
 
-    fn unexpected(&self) -> String {
-        format!("lexer: invalid input text {}", json_text(self.rest))
+    fn syntax_error(&self) -> String {
+        format!("lexer: invalid input text {}", quote_json(self.rest))
     }
 
     fn eat(&mut self, token: &str) -> bool {
@@ -115,40 +116,43 @@ impl<'a> Translator<'a> {
             .ok_or(format!("bad expression, could not find matching `{token}`"))
     }
 
-    fn take(&mut self, is_part: fn(char) -> bool) -> &'a str {
+    fn take_while(&mut self, is_part: fn(char) -> bool) -> &'a str {
         let (taken, rest) =
             self.rest.split_at(self.rest.find(|c| !is_part(c)).unwrap_or(self.rest.len()));
         self.rest = rest;
         taken
     }
 
-    fn name(&mut self) -> &'a str {
-        self.take(|c| c.is_ascii_alphanumeric() || "_@$".contains(c))
+    fn take_name(&mut self) -> &'a str {
+        self.take_while(|c| c.is_ascii_alphanumeric() || "_@$".contains(c))
     }
 
-    fn expression(&mut self, least: u8) -> Jq {
+    fn translate_expression(&mut self, precedence_min: u8) -> Translation {
         self.operators += 1;
         limits::OPERATORS.check(self.operators)?;
         self.depth += 1;
         limits::SYNTAX_NESTING.check(self.depth)?;
-        let mut left = self.term()?;
+        let mut left = self.translate_term()?;
         self.depth -= 1;
         if self.eat("as ") && !self.is_at_end() {
-            let name = self.name();
+            let name = self.take_name();
             self.expect("|")?;
-            return Ok(format!("({left} as {name} | {})", self.expression(least)?));
+            return Ok(format!(
+                "({left} as {name} | {})",
+                self.translate_expression(precedence_min)?
+            ));
         }
         while !self.is_at_end()
             && let Some((sign, level)) =
                 OPERATORS.into_iter().find(|it| self.rest.starts_with(it.0))
-            && level >= least
+            && level >= precedence_min
         {
             self.eat(sign);
             if sign == "*" && self.rest.starts_with(['+', '?', 'd', 'n', 'c']) {
                 return Err("options of the merge operator: not in this lab".into());
             }
-            let right = self.expression(level)?;
-            let update = |how: &str| format!("([{right}] as $_v | _update({left}; {how}))");
+            let right = self.translate_expression(level)?;
+            let update = |filter: &str| format!("([{right}] as $_v | _update({left}; {filter}))");
             left = match sign {
                 "=" => update("$_v[]"),
                 "+=" => update("_add($_v[])"),
@@ -164,13 +168,13 @@ impl<'a> Translator<'a> {
     }
 
     /// A value with the keys and indices that follow it.
-    fn term(&mut self) -> Jq {
+    fn translate_term(&mut self) -> Translation {
         let mut term = if self.eat("..") {
             "(..)".into()
         } else if self.rest.starts_with('.') {
             "(.)".into()
         } else {
-            self.value()?
+            self.translate_value()?
         };
         loop {
             if self.eat("[") {
@@ -179,15 +183,15 @@ impl<'a> Translator<'a> {
                     match self.eat(":") {
                         true => index.push(':'),
                         false if self.is_at_end() => self.expect("]")?,
-                        false => index += &self.expression(0)?,
+                        false => index += &self.translate_expression(0)?,
                     }
                 }
                 term += &format!("[{index}]?");
             } else if self.eat(".") {
                 let key = match self.rest.starts_with('"') {
-                    true => self.value()?,
+                    true => self.translate_value()?,
                     false => match self
-                        .take(|c| !c.is_whitespace() && !";}{:[],|.()=!?".contains(c))
+                        .take_while(|c| !c.is_whitespace() && !";}{:[],|.()=!?".contains(c))
                     {
                         "" => continue,
                         "*" => String::new(),
@@ -195,7 +199,7 @@ impl<'a> Translator<'a> {
                         key if key.parse::<u32>().is_ok() => {
                             format!("if type == \"array\" then {key} else \"{key}\" end")
                         }
-                        key => json_text(key),
+                        key => quote_json(key),
                     },
                 };
                 term += &match key.starts_with("if ") {
@@ -208,50 +212,50 @@ impl<'a> Translator<'a> {
         }
     }
 
-    fn value(&mut self) -> Jq {
+    fn translate_value(&mut self) -> Translation {
         if self.eat("(") {
-            let inner = self.expression(0)?;
+            let inner = self.translate_expression(0)?;
             return self.expect(")").map(|()| inner);
         }
         if self.eat("[") {
             if self.eat("]") {
                 return Ok("[]".into());
             }
-            let items = self.expression(0)?;
+            let items = self.translate_expression(0)?;
             return self.expect("]").map(|()| format!("[{items}]"));
         }
         if self.eat("{") {
             let mut pairs = Vec::new();
             while !self.eat("}") {
-                let key = self.expression(ABOVE_COMMA)?;
+                let key = self.translate_expression(ABOVE_COMMA)?;
                 self.expect(":")?;
-                pairs.push(format!("({key}): ({})", self.expression(ABOVE_COMMA)?));
+                pairs.push(format!("({key}): ({})", self.translate_expression(ABOVE_COMMA)?));
                 self.eat(",");
             }
             return Ok(format!("{{{}}}", pairs.join(",")));
         }
         if self.eat("\"") {
-            return self.string();
+            return self.translate_string();
         }
         if self.rest.starts_with(|c: char| c.is_ascii_digit() || c == '-') {
             let sign = if self.eat("-") { "-" } else { "" };
-            return Ok(format!("({sign}{})", self.take(|c| c.is_ascii_digit() || c == '.')));
+            return Ok(format!("({sign}{})", self.take_while(|c| c.is_ascii_digit() || c == '.')));
         }
-        self.call()
+        self.translate_call()
     }
 
     /// The rest of a string literal. Unknown escapes, as in `"\d"`, keep their backslash.
-    fn string(&mut self) -> Jq {
+    fn translate_string(&mut self) -> Translation {
         let mut out = String::from("\"");
         loop {
-            let plain = json_text(self.take(|c| !"\"\\".contains(c)));
+            let plain = quote_json(self.take_while(|c| !"\"\\".contains(c)));
             out.push_str(&plain[1..plain.len() - 1]);
             let (first, second) = (self.rest.chars().next(), self.rest.chars().nth(1));
             self.rest = self.rest.get(1..).unwrap_or_default();
             match (first, second) {
                 (None, _) => return Err("lexer: unterminated string".into()),
                 (Some('"'), _) => return Ok(out + "\""),
-                (_, Some('(')) => out.push_str(&format!("\\({})", self.value()?)),
+                (_, Some('(')) => out.push_str(&format!("\\({})", self.translate_value()?)),
                 (_, Some(c @ ('"' | '\\' | 'n' | 't' | 'r'))) => {
                     out.extend(['\\', c]);
                     self.rest = &self.rest[1..];
@@ -261,33 +265,37 @@ impl<'a> Translator<'a> {
         }
     }
 
-    fn call(&mut self) -> Jq {
-        let name = self.name();
+    fn translate_call(&mut self) -> Translation {
+        let name = self.take_name();
         if name.is_empty() {
-            return Err(self.unexpected());
+            return Err(self.syntax_error());
         }
         if ["env", "strenv"].contains(&name) && self.eat("(") {
-            let variable = self.name();
+            let variable = self.take_name();
             self.expect(")")?;
             let text = self.env.get(variable).map(|value| value.text()).unwrap_or_default();
             return match yaml::parse(&text) {
-                _ if name == "strenv" => Ok(json_text(&text)),
+                _ if name == "strenv" => Ok(quote_json(&text)),
                 _ if text.is_empty() => {
                     Err(format!("value for env variable '{variable}' not provided in env()"))
                 }
-                documents => Ok(print::json(&documents?[0].root.value(), 0)),
+                documents => Ok(print::format_json(&documents?[0].root.value(), 0)),
             };
         }
         let mut arguments = Vec::new();
         if self.eat("(") {
             while arguments.is_empty() || self.eat(";") || self.eat(",") {
-                arguments.push(self.expression(if name == "sub" { ABOVE_COMMA } else { 0 })?);
+                arguments.push(self.translate_expression(if name == "sub" {
+                    ABOVE_COMMA
+                } else {
+                    0
+                })?);
             }
             self.expect(")")?;
         }
         Ok(match (name, &arguments[..]) {
-            (_, []) if name.starts_with('$') || SAME.contains(&(name, 0)) => name.into(),
-            (_, [argument]) if SAME.contains(&(name, 1)) => format!("{name}({argument})"),
+            (_, []) if name.starts_with('$') || JQ_FUNCTIONS.contains(&(name, 0)) => name.into(),
+            (_, [argument]) if JQ_FUNCTIONS.contains(&(name, 1)) => format!("{name}({argument})"),
             ("select", [test]) => format!("select(any({test}; .))"),
             ("map", [each]) => format!("[.[]? | {each}]"),
             ("test", [regex]) => format!("(tostring | test({regex}))"),

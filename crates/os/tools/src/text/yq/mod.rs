@@ -10,10 +10,13 @@ mod print;
 mod yaml;
 
 use golang::unmarshal::{Value, unmarshal};
-use posix::{ByteString, Given, Options, Process, Refused, ToolResult, flag, limits, maybe, value};
+use posix::{
+    ByteString, OptionError, Options, ParsedArgs, Process, ToolResult, flag, limits,
+    optional_value, value,
+};
 use yaml_tree::{Document, Node};
 
-use super::jq::{STATUS_BAD_PROGRAM, answer};
+use super::jq::{STATUS_BAD_PROGRAM, call_interpreter};
 use print::Printer;
 use yaml::NodeExt;
 
@@ -30,18 +33,18 @@ const YQ: Options = Options::new(&[
     value('p', "input-format"),
     flag('P', "prettyPrint"),
     flag('r', ""),
-    maybe(UNWRAP, "unwrapScalar").long_only(),
+    optional_value(UNWRAP, "unwrapScalar").long_only(),
     flag('V', "version"),
     // There are no colours.
-    flag('M', "no-colors").idle(),
+    flag('M', "no-colors").ignored(),
 ])
-.without(
+.with_unsupported(
     "C --colors --expression --from-file f --front-matter --header-preprocess 0 --nul-output s --split-exp \
      v --verbose c --yaml-compact-seq-indent h j --tojson",
 )
-.refusing(|tool, refused| match refused {
-    Refused::Absent(_) => posix::usual_refusal(tool, refused),
-    _ => format!("Error: unknown flag: {}\n", refused.word()),
+.with_error_format(|tool, refused| match refused {
+    OptionError::Unsupported(_) => posix::coreutils_option_error(tool, refused),
+    _ => format!("Error: unknown flag: {}\n", refused.option_text()),
 });
 
 const VERSION: &str = "yq (https://github.com/mikefarah/yq/) version v4.53.2\n";
@@ -54,24 +57,24 @@ pub(super) async fn yq(process: Process) -> ToolResult {
         }
         _ => word.clone(),
     };
-    let words: Vec<ByteString> = process.words().iter().map(attach).collect();
-    let options = process.options_of(&words, &YQ).await?;
+    let words: Vec<ByteString> = process.arguments().iter().map(attach).collect();
+    let options = process.parse_options_from(&words, &YQ).await?;
     let (out, result) = match options.has('V') {
         true => (VERSION.into(), Ok(())),
         false => {
             evaluate(&process, &options).await.unwrap_or_else(|error| (String::new(), Err(error)))
         }
     };
-    process.out(out).await?;
+    process.print(out).await?;
     let Err(error) = result else { return Ok(0) };
-    process.err(format!("Error: {error}\n")).await?;
+    process.eprint(format!("Error: {error}\n")).await?;
     Ok(1)
 }
 
 /// Returns the output, and the error that follows it with `--exit-status`.
 async fn evaluate(
     process: &Process,
-    options: &Given,
+    options: &ParsedArgs,
 ) -> Result<(String, Result<(), String>), String> {
     let mut files = &options.operands[..];
     let command = files.first().map(ByteString::text).unwrap_or_default();
@@ -79,7 +82,7 @@ async fn evaluate(
         files = &files[1..];
     }
     let is_file = |word: &ByteString| {
-        let path = process.path(word);
+        let path = process.absolute_path(word);
         *word == "-" || process.files().exists(&path) && !process.files().is_dir(&path)
     };
     let program = match files.split_first().filter(|(first, _)| !is_file(first)) {
@@ -106,15 +109,15 @@ async fn evaluate(
                 .into(),
         ),
     };
-    let mut documents = read(process, files, options.has('n')).await?;
+    let mut documents = read_documents(process, files, options.has('n')).await?;
     if documents.len() > 1 && ["ea", "eval-all"].contains(&&*command) {
         return Err("eval-all with several documents: not in this lab".into());
     }
     if is_json('p')? || is_json('o')? || files.first().is_some_and(|it| it.ends_with(b".json")) {
         documents.iter_mut().for_each(|document| document.root.prettify());
     }
-    let results = run(process, &program, &documents)?;
-    let out = printed(options, is_json('o')?, &documents, &results)?;
+    let results = run_program(process, &program, &documents)?;
+    let out = format_results(options, is_json('o')?, &documents, &results)?;
     let is_true = |(_, value): &(usize, Value)| !matches!(value, Value::Null | Value::Bool(false));
     let found = match options.has('e') && !results.iter().any(is_true) {
         true => Err("no matches found".into()),
@@ -122,12 +125,12 @@ async fn evaluate(
     };
     let Some(file) = in_place else { return Ok((out, found)) };
     found?;
-    let written = process.files().write(&process.path(file), out.as_bytes(), process.user);
+    let written = process.files().write(&process.absolute_path(file), out.as_bytes(), process.user);
     written.map_err(|error| format!("open {file}: {}", error.to_lowercase()))?;
     Ok((String::new(), Ok(())))
 }
 
-async fn read(
+async fn read_documents(
     process: &Process,
     files: &[ByteString],
     is_null: bool,
@@ -139,8 +142,10 @@ async fn read(
     }
     for name in if files.is_empty() { &stdin } else { files } {
         let reader = process.open(name);
-        let bytes =
-            reader.map_err(|error| format!("open {name}: {}", error.to_lowercase()))?.all().await;
+        let bytes = reader
+            .map_err(|error| format!("open {name}: {}", error.to_lowercase()))?
+            .read_to_end()
+            .await;
         limits::STRING.check(bytes.len())?;
         let text = std::str::from_utf8(&bytes)
             .map_err(|_| "text that is not UTF-8: not in this lab".into());
@@ -152,7 +157,7 @@ async fn read(
 }
 
 /// The results of the program, each with the index of its document.
-fn run(
+fn run_program(
     process: &Process,
     program: &str,
     documents: &[Document],
@@ -163,10 +168,10 @@ fn run(
         program: format!("{}{each} | {program} | [$_index, .]", expression::PRELUDE),
         options: jq::Options { null_input: true, compact: true, ..jq::Options::default() },
         // Unlike jq's input, a variable keeps all digits of a 64-bit integer.
-        named: vec![("_documents".into(), print::json(&values, 0))],
+        named: vec![("_documents".into(), print::format_json(&values, 0))],
         ..jq::Request::default()
     };
-    let answer = answer(&*process.kernel, &request)?;
+    let answer = call_interpreter(&*process.kernel, &request)?;
     match answer.status {
         0 => {}
         STATUS_BAD_PROGRAM => return Err("this expression: not in this lab".into()),
@@ -185,8 +190,8 @@ fn run(
     answer.out.split_inclusive(|byte| *byte == b'\n').map(result).collect()
 }
 
-fn printed(
-    options: &Given,
+fn format_results(
+    options: &ParsedArgs,
     is_json: bool,
     documents: &[Document],
     results: &[(usize, Value)],
@@ -227,15 +232,15 @@ fn printed(
             Node::Scalar(scalar) if unwraps && !is_whole => {
                 printer.out.extend([&scalar.text, "\n"])
             }
-            _ if is_json => printer.out.extend([&print::json(value, indent.into()), "\n"]),
+            _ if is_json => printer.out.extend([&print::format_json(value, indent.into()), "\n"]),
             _ if old.is_some_and(|old| std::ptr::eq(old, &document.root)) => {
                 let lines = document.header.lines();
                 let lines = lines.filter(|line| *line != "---" || !is_next && !options.has('N'));
                 printer.out.extend(lines.flat_map(|line| [line, "\n"]));
-                printer.node(&node, 0);
-                printer.comments(&document.foot, 0);
+                printer.write_node(&node, 0);
+                printer.write_comments(&document.foot, 0);
             }
-            _ => printer.node(&node, 0),
+            _ => printer.write_node(&node, 0),
         }
     }
     Ok(printer.out)

@@ -3,20 +3,22 @@
 use golang::unmarshal::Value;
 use yaml_tree::{Node, Scalar, ScalarStyle};
 
-use crate::text::jq::json_text;
+use crate::text::jq::quote_json;
 
 /// JSON that is indented by `indent` spaces per level, or on one line for 0.
-pub(super) fn json(value: &Value, indent: usize) -> String {
+pub(super) fn format_json(value: &Value, indent: usize) -> String {
     let space = if indent > 0 { " " } else { "" };
     let (open, items, close): (_, Vec<String>, _) = match value {
         Value::Null => return "null".into(),
         Value::Bool(flag) => return flag.to_string(),
         Value::Number(text) => return text.clone(),
-        Value::Text(text) => return json_text(text),
-        Value::Array(items) => ('[', items.iter().map(|item| json(item, indent)).collect(), ']'),
+        Value::Text(text) => return quote_json(text),
+        Value::Array(items) => {
+            ('[', items.iter().map(|item| format_json(item, indent)).collect(), ']')
+        }
         Value::Object(pairs) => {
             let pair = |(key, it): &(String, Value)| {
-                format!("{}:{space}{}", json_text(key), json(it, indent))
+                format!("{}:{space}{}", quote_json(key), format_json(it, indent))
             };
             ('{', pairs.iter().map(pair).collect(), '}')
         }
@@ -35,13 +37,13 @@ pub(super) struct Printer {
 
 impl Printer {
     /// Writes a node that starts a line.
-    pub(super) fn node(&mut self, node: &Node, column: usize) {
-        self.comments(&head(node), column);
+    pub(super) fn write_node(&mut self, node: &Node, column: usize) {
+        self.write_comments(&head_comments(node), column);
         self.out.push_str(&" ".repeat(column));
-        self.rest(node, column);
+        self.write_node_body(node, column);
     }
 
-    pub(super) fn comments(&mut self, lines: &[String], column: usize) {
+    pub(super) fn write_comments(&mut self, lines: &[String], column: usize) {
         for line in lines {
             self.out.push_str(format!("{:column$}{line}", "").trim_end());
             self.out.push('\n');
@@ -49,34 +51,34 @@ impl Printer {
     }
 
     /// Writes a node from the current position, which is at `column`. Its [`head`] is written.
-    fn rest(&mut self, node: &Node, column: usize) {
+    fn write_node_body(&mut self, node: &Node, column: usize) {
         let next_line = |printer: &mut Printer, at: usize, head: &[String]| {
             if at > 0 {
-                printer.comments(head, column);
+                printer.write_comments(head, column);
                 printer.out.push_str(&" ".repeat(column));
             }
         };
         match node {
             Node::List(items, _) if !is_inline(node) => {
                 for (at, item) in items.iter().enumerate() {
-                    next_line(self, at, &head(item));
+                    next_line(self, at, &head_comments(item));
                     self.out.push_str("- ");
-                    self.rest(item, column + 2);
+                    self.write_node_body(item, column + 2);
                 }
             }
             Node::Map(pairs, _) if !is_inline(node) => {
                 for (at, (key, value)) in pairs.iter().enumerate() {
-                    next_line(self, at, &pair_head(key, value));
-                    self.out.push_str(&format!("{}: ", quoted(key, false)));
+                    next_line(self, at, &pair_head_comments(key, value));
+                    self.out.push_str(&format!("{}: ", format_scalar(key, false)));
                     if is_inline(value) {
-                        self.inline(value, &key.line, column + self.indent);
+                        self.write_inline(value, &key.line, column + self.indent);
                     } else {
                         self.end_line(&key.line);
-                        self.node(value, column + self.indent);
+                        self.write_node(value, column + self.indent);
                     }
                 }
             }
-            _ => self.inline(node, "", column.max(self.indent)),
+            _ => self.write_inline(node, "", column.max(self.indent)),
         }
     }
 
@@ -86,8 +88,8 @@ impl Printer {
     }
 
     /// Writes a scalar or a flow collection. The lines of a block scalar go to `column`.
-    fn inline(&mut self, node: &Node, key_comment: &str, column: usize) {
-        let lines = scalars(node).into_iter().map(|scalar| scalar.line.as_str());
+    fn write_inline(&mut self, node: &Node, key_comment: &str, column: usize) {
+        let lines = collect_scalars(node).into_iter().map(|scalar| scalar.line.as_str());
         let comment: String = [key_comment].into_iter().chain(lines).collect();
         match node {
             Node::Scalar(Scalar {
@@ -109,7 +111,7 @@ impl Printer {
                 }
             }
             _ => {
-                self.out.push_str(&flow(node, false));
+                self.out.push_str(&format_flow(node, false));
                 self.end_line(&comment);
             }
         }
@@ -124,53 +126,58 @@ fn is_inline(node: &Node) -> bool {
     }
 }
 
-fn scalars(node: &Node) -> Vec<&Scalar> {
+fn collect_scalars(node: &Node) -> Vec<&Scalar> {
     match node {
         Node::Scalar(scalar) => vec![scalar],
-        Node::List(items, _) => items.iter().flat_map(scalars).collect(),
-        Node::Map(pairs, _) => {
-            pairs.iter().flat_map(|(key, it)| [key].into_iter().chain(scalars(it))).collect()
-        }
+        Node::List(items, _) => items.iter().flat_map(collect_scalars).collect(),
+        Node::Map(pairs, _) => pairs
+            .iter()
+            .flat_map(|(key, it)| [key].into_iter().chain(collect_scalars(it)))
+            .collect(),
     }
 }
 
 /// The comments that go above the node's first line.
-fn head(node: &Node) -> Vec<String> {
+fn head_comments(node: &Node) -> Vec<String> {
     match node {
-        Node::List(items, _) if !is_inline(node) => head(&items[0]),
-        Node::Map(pairs, _) if !is_inline(node) => pair_head(&pairs[0].0, &pairs[0].1),
-        _ => scalars(node).into_iter().flat_map(|scalar| scalar.head.clone()).collect(),
+        Node::List(items, _) if !is_inline(node) => head_comments(&items[0]),
+        Node::Map(pairs, _) if !is_inline(node) => pair_head_comments(&pairs[0].0, &pairs[0].1),
+        _ => collect_scalars(node).into_iter().flat_map(|scalar| scalar.head.clone()).collect(),
     }
 }
 
-fn pair_head(key: &Scalar, value: &Node) -> Vec<String> {
-    [key.head.clone(), if is_inline(value) { head(value) } else { Vec::new() }].concat()
+fn pair_head_comments(key: &Scalar, value: &Node) -> Vec<String> {
+    [key.head.clone(), if is_inline(value) { head_comments(value) } else { Vec::new() }].concat()
 }
 
-fn flow(node: &Node, is_nested: bool) -> String {
+fn format_flow(node: &Node, is_nested: bool) -> String {
     match node {
-        Node::Scalar(scalar) => quoted(scalar, is_nested),
+        Node::Scalar(scalar) => format_scalar(scalar, is_nested),
         Node::List(items, _) => {
-            format!("[{}]", items.iter().map(|it| flow(it, true)).collect::<Vec<_>>().join(", "))
+            format!(
+                "[{}]",
+                items.iter().map(|it| format_flow(it, true)).collect::<Vec<_>>().join(", ")
+            )
         }
         Node::Map(pairs, _) => {
-            let pair =
-                |(key, it): &(Scalar, Node)| format!("{}: {}", quoted(key, true), flow(it, true));
+            let pair = |(key, it): &(Scalar, Node)| {
+                format!("{}: {}", format_scalar(key, true), format_flow(it, true))
+            };
             format!("{{{}}}", pairs.iter().map(pair).collect::<Vec<_>>().join(", "))
         }
     }
 }
 
 /// A scalar on one line.
-fn quoted(scalar: &Scalar, is_in_flow: bool) -> String {
+fn format_scalar(scalar: &Scalar, is_in_flow: bool) -> String {
     let text = &scalar.text;
     match scalar.style {
-        _ if text.contains(char::is_control) => json_text(text),
+        _ if text.contains(char::is_control) => quote_json(text),
         ScalarStyle::Plain if is_in_flow && text.is_empty() => "null".into(),
         ScalarStyle::Plain if !is_in_flow || !text.contains([',', '[', ']', '{', '}', ':']) => {
             text.clone()
         }
         ScalarStyle::Plain | ScalarStyle::SingleQuoted => format!("'{}'", text.replace('\'', "''")),
-        _ => json_text(text),
+        _ => quote_json(text),
     }
 }

@@ -97,14 +97,14 @@ impl NodeExt for Node {
                     .find(|(key, _)| key.text == *name)
                 {
                     Some((key, old)) => (key.clone(), Node::styled(value, Some(old))),
-                    None => (Scalar::new(name, style_for(name)), Node::styled(value, None)),
+                    None => (Scalar::new(name, style_for_string(name)), Node::styled(value, None)),
                 };
                 return Node::Map(values.iter().map(pair).collect(), is_flow);
             }
             (Value::Text(text), Some(Node::Scalar(old))) if old.style != ScalarStyle::Plain => {
                 Scalar::new(text, old.style)
             }
-            (Value::Text(text), _) => Scalar::new(text, style_for(text)),
+            (Value::Text(text), _) => Scalar::new(text, style_for_string(text)),
             (Value::Number(text), _) => plain(text),
             (Value::Bool(flag), _) => plain(&flag.to_string()),
             (Value::Null, _) => plain("null"),
@@ -124,7 +124,7 @@ impl NodeExt for Node {
             let is_boolean =
                 ["y", "yes", "n", "no", "on", "off"].contains(&&*scalar.text.to_lowercase());
             if scalar.style != ScalarStyle::Plain && !is_boolean {
-                scalar.style = style_for(&scalar.text);
+                scalar.style = style_for_string(&scalar.text);
             }
         };
         match self {
@@ -145,7 +145,7 @@ impl NodeExt for Node {
 }
 
 /// The style in which go-yaml writes a new string.
-fn style_for(text: &str) -> ScalarStyle {
+fn style_for_string(text: &str) -> ScalarStyle {
     let is_text = matches!(resolve(&Scalar::new(text, ScalarStyle::Plain)), Value::Text(_));
     let is_date = matches!(
         text.as_bytes(),
@@ -173,8 +173,8 @@ pub(super) fn parse(text: &str) -> Result<Vec<Document>, String> {
             let (line, column) = (error.marker().line(), error.marker().col() + 1);
             format!("yaml: line {line}, column {column}: {}", error.info())
         }
-        Error::TooDeep => limits::YAML_NESTING.exceeded(),
-        Error::TooLarge => limits::LINES.exceeded(),
+        Error::TooDeep => limits::YAML_NESTING.exceeded_error(),
+        Error::TooLarge => limits::LINES.exceeded_error(),
         Error::ComplexKey => "a key that is not a scalar: not in this lab".into(),
         Error::Anchor => "anchors, aliases and tags: not in this lab".into(),
     })

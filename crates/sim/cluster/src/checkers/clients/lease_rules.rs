@@ -14,7 +14,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use bytes::Bytes;
-use history::past::Replay;
+use history::revisions::Replay;
 use primitives::Role;
 use prost::Message;
 use proto::etcdserverpb::{
@@ -22,7 +22,7 @@ use proto::etcdserverpb::{
 };
 use proto::method;
 
-use super::{Judged, Property, What};
+use super::{CheckedCounts, Property, PropertyEvent};
 use crate::Micros;
 
 /// The minimum lease TTL.
@@ -33,7 +33,7 @@ const EXTENSION_US: Micros = 1_000_000;
 /// pause.
 const SLACK_US: Micros = 10_000_000;
 /// Interval between checks for overdue leases.
-const LOOK_US: Micros = 500_000;
+const CHECK_INTERVAL_US: Micros = 500_000;
 
 #[derive(Default)]
 struct Lease {
@@ -62,7 +62,7 @@ pub(super) struct LeaseRules {
     leaders_since_us: Micros,
     /// When a new leader's first entry was last applied.
     term_applied_us: Micros,
-    looked_us: Micros,
+    checked_us: Micros,
     expired: u64,
 }
 
@@ -71,29 +71,35 @@ impl Property for LeaseRules {
         "lease rules"
     }
 
-    fn see(&mut self, now: Micros, _: &Replay, what: &What<'_>) -> Vec<String> {
-        match *what {
-            What::Asked(call) if call.method == method::lease::LEASE_REVOKE => {
+    fn observe(&mut self, now: Micros, _: &Replay, event: &PropertyEvent<'_>) -> Vec<String> {
+        match *event {
+            PropertyEvent::Called(call) if call.method == method::lease::LEASE_REVOKE => {
                 if let Ok(request) = LeaseRevokeRequest::decode(call.bytes.clone()) {
                     self.revoked.insert(request.id);
                 }
             }
-            What::Answered(call, Ok(reply)) if call.method == method::lease::LEASE_GRANT => {
+            PropertyEvent::Answered(call, Ok(reply))
+                if call.method == method::lease::LEASE_GRANT =>
+            {
                 if let Ok(response) = LeaseGrantResponse::decode(reply.clone())
                     && let Some(lease) = self.leases.get_mut(&response.id)
                 {
                     lease.ttl_s = response.ttl;
                 }
             }
-            What::Opened { call, method: method::lease::LEASE_KEEP_ALIVE } => {
+            PropertyEvent::Opened { call, method: method::lease::LEASE_KEEP_ALIVE } => {
                 self.renewals.insert(call, VecDeque::new());
             }
-            What::Sent { call, message } => self.asked(now, call, message),
-            What::Received { call, message } => self.answered(now, call, message),
-            What::StreamEnded { call } => {
+            PropertyEvent::Sent { call, message } => {
+                self.record_keep_alive_request(now, call, message)
+            }
+            PropertyEvent::Received { call, message } => {
+                self.record_keep_alive_response(now, call, message)
+            }
+            PropertyEvent::StreamEnded { call } => {
                 self.renewals.remove(&call);
             }
-            What::Applied(request) => {
+            PropertyEvent::Applied(request) => {
                 if let Some(grant) = &request.lease_grant {
                     let again = self.expired_ids.contains(&grant.id);
                     let lease = Lease {
@@ -107,13 +113,13 @@ impl Property for LeaseRules {
                 }
                 let mut found = Vec::new();
                 if let Some(revoke) = &request.lease_revoke {
-                    found.extend(self.ended(now, revoke.id));
+                    found.extend(self.check_early_expiry(now, revoke.id));
                 }
-                found.extend(self.overdue(now));
+                found.extend(self.check_overdue(now));
                 return found;
             }
-            What::AppliedEmpty => self.term_applied_us = now,
-            What::Role { member, role } => {
+            PropertyEvent::AppliedEmpty => self.term_applied_us = now,
+            PropertyEvent::Role { member, role } => {
                 let changed = if role == Role::Leader {
                     self.leaders.insert(member)
                 } else {
@@ -123,26 +129,26 @@ impl Property for LeaseRules {
                     self.leaders_since_us = now;
                 }
             }
-            What::Ended { member } => {
-                let led = self.leaders.remove(&member);
-                self.leaders_since_us = if led { now } else { self.leaders_since_us };
+            PropertyEvent::Ended { member } => {
+                let was_leader = self.leaders.remove(&member);
+                self.leaders_since_us = if was_leader { now } else { self.leaders_since_us };
             }
-            What::Finish => {
-                self.looked_us = 0;
-                return self.overdue(now);
+            PropertyEvent::Finish => {
+                self.checked_us = 0;
+                return self.check_overdue(now);
             }
             _ => {}
         }
         Vec::new()
     }
 
-    fn count(&self, judged: &mut Judged) {
-        judged.leases_expired = self.expired;
+    fn add_counts(&self, totals: &mut CheckedCounts) {
+        totals.leases_expired = self.expired;
     }
 }
 
 impl LeaseRules {
-    fn asked(&mut self, now: Micros, call: (u16, u64), message: &Bytes) {
+    fn record_keep_alive_request(&mut self, now: Micros, call: (u16, u64), message: &Bytes) {
         let Some(renewals) = self.renewals.get_mut(&call) else { return };
         let Ok(request) = LeaseKeepAliveRequest::decode(message.clone()) else { return };
         renewals.push_back((request.id, now));
@@ -151,22 +157,22 @@ impl LeaseRules {
         }
     }
 
-    fn answered(&mut self, now: Micros, call: (u16, u64), message: &Bytes) {
+    fn record_keep_alive_response(&mut self, now: Micros, call: (u16, u64), message: &Bytes) {
         let Some(renewals) = self.renewals.get_mut(&call) else { return };
         let Ok(response) = LeaseKeepAliveResponse::decode(message.clone()) else { return };
         let Some(place) = renewals.iter().position(|(id, _)| *id == response.id) else { return };
-        let Some((id, asked_us)) = renewals.remove(place) else { return };
+        let Some((id, requested_us)) = renewals.remove(place) else { return };
         let Some(lease) = self.leases.get_mut(&id) else { return };
         lease.touched_us = now;
         let one_leader = self.leaders.len() == 1
             && self.leaders_since_us < self.term_applied_us
-            && self.term_applied_us < asked_us;
+            && self.term_applied_us < requested_us;
         if response.ttl > 0 && one_leader {
-            lease.counts_from_us = lease.counts_from_us.max(asked_us);
+            lease.counts_from_us = lease.counts_from_us.max(requested_us);
         }
     }
 
-    fn ended(&mut self, now: Micros, id: i64) -> Option<String> {
+    fn check_early_expiry(&mut self, now: Micros, id: i64) -> Option<String> {
         let lease = self.leases.remove(&id)?;
         if self.revoked.contains(&id) {
             return None;
@@ -177,7 +183,7 @@ impl LeaseRules {
             return None;
         }
         let lived_us = now.saturating_sub(lease.counts_from_us);
-        (lived_us < micros(lease.ttl_s)).then(|| {
+        (lived_us < ttl_to_micros(lease.ttl_s)).then(|| {
             let ttl_s = lease.ttl_s;
             format!(
                 "lease {id:x} of {ttl_s} s ended {} ms after its grant or renewal",
@@ -186,15 +192,15 @@ impl LeaseRules {
         })
     }
 
-    fn overdue(&mut self, now: Micros) -> Vec<String> {
-        if now < self.looked_us + LOOK_US {
+    fn check_overdue(&mut self, now: Micros) -> Vec<String> {
+        if now < self.checked_us + CHECK_INTERVAL_US {
             return Vec::new();
         }
-        self.looked_us = now;
+        self.checked_us = now;
         let mut found = Vec::new();
         for (id, lease) in &mut self.leases {
             let from_us = lease.touched_us.max(self.leaders_since_us);
-            let due_us = from_us + micros(lease.ttl_s) + EXTENSION_US + SLACK_US;
+            let due_us = from_us + ttl_to_micros(lease.ttl_s) + EXTENSION_US + SLACK_US;
             if now > due_us && !lease.overdue {
                 lease.overdue = true;
                 let ttl_s = lease.ttl_s;
@@ -206,6 +212,6 @@ impl LeaseRules {
     }
 }
 
-fn micros(ttl_s: i64) -> Micros {
+fn ttl_to_micros(ttl_s: i64) -> Micros {
     u64::try_from(ttl_s).unwrap_or(0).saturating_mul(1_000_000)
 }

@@ -3,11 +3,11 @@
 
 use bytes::Bytes;
 use history::kv;
-use history::past::Replay;
 use history::request::{Answer, Error, Request, Response};
+use history::revisions::Replay;
 use proto::{Code, Status, error};
 
-use super::{Call, Judged, wire};
+use super::{Call, CheckedCounts, wire};
 use crate::Micros;
 
 const NAME: &str = "linearizable history";
@@ -35,91 +35,96 @@ impl Linearizable {
         self.checker.replay()
     }
 
-    pub(super) fn asked(&mut self, now: Micros, call: &Call) {
-        if let Some(prefix) = wire::served_prefix(&call.method, &call.bytes) {
-            self.checker.served(prefix);
+    pub(super) fn record_request(&mut self, now: Micros, call: &Call) {
+        if let Some(prefix) = wire::server_write_prefix(&call.method, &call.bytes) {
+            self.checker.allow_server_writes(prefix);
         }
         let Some(request) = &call.request else { return };
         self.checker.invoke(call.op, u32::from(call.host), now, request.clone());
     }
 
-    pub(super) fn applied(&mut self, request: Request, index: u64) {
-        self.checker.applied(request, index);
+    pub(super) fn record_applied(&mut self, request: Request, index: u64) {
+        self.checker.record_applied(request, index);
     }
 
-    pub(super) fn answered(&mut self, now: Micros, call: &Call, result: &Result<Bytes, Status>) {
+    pub(super) fn record_response(
+        &mut self,
+        now: Micros,
+        call: &Call,
+        result: &Result<Bytes, Status>,
+    ) {
         let Some(request) = &call.request else { return };
         match result {
-            Ok(bytes) => match wire::response(request, bytes) {
-                Some(response) => self.checker.returned(call.op, now, response),
-                None => self.checker.lost(call.op),
+            Ok(bytes) => match wire::decode_response(request, bytes) {
+                Some(response) => self.checker.record_response(call.op, now, response),
+                None => self.checker.record_lost(call.op),
             },
-            Err(status) => match failure(status) {
-                Failure::Says(error) => {
+            Err(status) => match classify_failure(status) {
+                FailureKind::Modelled(error) => {
                     let response = Response { revision: None, answer: Answer::Error(error) };
-                    self.checker.returned(call.op, now, response);
+                    self.checker.record_response(call.op, now, response);
                 }
-                Failure::Rejected => self.checker.rejected(call.op),
-                Failure::Unknown => self.checker.lost(call.op),
+                FailureKind::Rejected => self.checker.record_rejected(call.op),
+                FailureKind::Unknown => self.checker.record_lost(call.op),
             },
         }
     }
 
-    pub(super) fn unanswered(&mut self, call: &Call, refused: bool) {
+    pub(super) fn record_unanswered(&mut self, call: &Call, refused: bool) {
         if call.request.is_none() {
             return;
         }
         if refused {
-            self.checker.rejected(call.op);
+            self.checker.record_rejected(call.op);
         } else {
-            self.checker.lost(call.op);
+            self.checker.record_lost(call.op);
         }
     }
 
-    pub(super) fn take_new(&mut self) -> Vec<(&'static str, String)> {
+    pub(super) fn take_new_violations(&mut self) -> Vec<(&'static str, String)> {
         let new = &self.checker.violations()[self.reported..];
         self.reported += new.len();
         new.iter().map(|text| (NAME, text.clone())).collect()
     }
 
-    pub(super) fn count(&self, judged: &mut Judged) {
+    pub(super) fn add_counts(&self, totals: &mut CheckedCounts) {
         let counts = self.checker.counts();
-        judged.answers = counts.judged;
-        judged.not_judged = counts.not_judged;
+        totals.answers = counts.checked;
+        totals.not_judged = counts.unchecked;
     }
 }
 
 /// The meaning of an error for the request's outcome.
-enum Failure {
+enum FailureKind {
     /// An error that the model must also return at the request's position in the order.
-    Says(Error),
+    Modelled(Error),
     /// The request did not and will not take effect.
     Rejected,
     /// The request may have taken effect, or may do so later.
     Unknown,
 }
 
-fn failure(status: &Status) -> Failure {
+fn classify_failure(status: &Status) -> FailureKind {
     let is = |other: Status| status.message == other.message;
     if is(error::compacted()) {
-        Failure::Says(Error::Compacted)
+        FailureKind::Modelled(Error::Compacted)
     } else if is(error::future_rev()) {
-        Failure::Says(Error::FutureRevision)
+        FailureKind::Modelled(Error::FutureRevision)
     } else if is(error::lease_not_found()) {
-        Failure::Says(Error::LeaseNotFound)
+        FailureKind::Modelled(Error::LeaseNotFound)
     } else if is(error::lease_exists()) {
-        Failure::Says(Error::LeaseExists)
+        FailureKind::Modelled(Error::LeaseExists)
     } else if is(error::key_not_found()) {
-        Failure::Says(Error::KeyNotFound)
+        FailureKind::Modelled(Error::KeyNotFound)
     } else if is(error::not_supported_for_learner()) || is(error::too_many_requests()) {
-        Failure::Rejected
+        FailureKind::Rejected
     } else {
         match status.code {
             Code::InvalidArgument
             | Code::PermissionDenied
             | Code::Unauthenticated
-            | Code::Unimplemented => Failure::Rejected,
-            _ => Failure::Unknown,
+            | Code::Unimplemented => FailureKind::Rejected,
+            _ => FailureKind::Unknown,
         }
     }
 }

@@ -8,7 +8,7 @@
 //! Every entry must come from a client's write, except those that members propose themselves: lease
 //! expiry, automatic compaction, and keys under the name of a requested lock or election.
 //!
-//! The checks are behind the [`Judge`] trait, so a build that does not use them links none of this
+//! The checks are behind the [`ClientChecker`] trait, so a build that does not use them links none of this
 //! code. Only the simulation enables them, because tracing every entry in full reduces put
 //! throughput. In the page, clients are checked by revision order.
 //!
@@ -25,8 +25,8 @@ mod wire;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use history::past::Replay;
 use history::request::Request;
+use history::revisions::Replay;
 use member::{AppliedEntry, Trace};
 use primitives::Role;
 use prost::Message;
@@ -38,7 +38,7 @@ use linearizable::Linearizable;
 
 /// Counts of the items checked.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Judged {
+pub struct CheckedCounts {
     /// Entries of the applied log.
     pub entries: u64,
     /// Responses to reads and writes.
@@ -56,8 +56,8 @@ pub struct Judged {
 }
 
 /// An observation at the cluster's boundary. A call is identified by (host, call number).
-pub(crate) enum Seen<'a> {
-    Asked {
+pub(crate) enum BoundaryEvent<'a> {
+    Called {
         call: (u16, u64),
         method: &'a str,
         request: &'a Bytes,
@@ -99,12 +99,12 @@ pub(crate) enum Seen<'a> {
 }
 
 /// A checker of client-visible behaviour.
-pub(crate) trait Judge {
+pub(crate) trait ClientChecker {
     /// Names of its properties.
-    fn names(&self) -> Vec<&'static str>;
+    fn property_names(&self) -> Vec<&'static str>;
     /// Processes one observation. Returns each violated property with a description.
-    fn see(&mut self, now: Micros, seen: &Seen<'_>) -> Vec<(&'static str, String)>;
-    fn judged(&self) -> Judged;
+    fn observe(&mut self, now: Micros, seen: &BoundaryEvent<'_>) -> Vec<(&'static str, String)>;
+    fn counts(&self) -> CheckedCounts;
 }
 
 /// An open call.
@@ -118,8 +118,8 @@ pub(crate) struct Call {
 }
 
 /// The events passed to every property other than linearizability.
-pub(crate) enum What<'a> {
-    Asked(&'a Call),
+pub(crate) enum PropertyEvent<'a> {
+    Called(&'a Call),
     /// A response or an error.
     Answered(&'a Call, &'a Result<Bytes, Status>),
     Opened {
@@ -155,12 +155,12 @@ pub(crate) enum What<'a> {
 pub(crate) trait Property {
     fn name(&self) -> &'static str;
     /// `replay` is the model after all applied entries.
-    fn see(&mut self, now: Micros, replay: &Replay, what: &What<'_>) -> Vec<String>;
-    fn count(&self, judged: &mut Judged);
+    fn observe(&mut self, now: Micros, replay: &Replay, event: &PropertyEvent<'_>) -> Vec<String>;
+    fn add_counts(&self, totals: &mut CheckedCounts);
 }
 
 /// All client-visible properties.
-pub(crate) struct Clients {
+pub(crate) struct ClientProperties {
     linearizable: Linearizable,
     properties: Vec<Box<dyn Property>>,
     open: BTreeMap<(u16, u64), Call>,
@@ -170,9 +170,9 @@ pub(crate) struct Clients {
     entries: u64,
 }
 
-impl Clients {
+impl ClientProperties {
     pub(crate) fn new() -> Self {
-        Clients {
+        ClientProperties {
             linearizable: Linearizable::default(),
             properties: vec![
                 Box::<serializable_reads::SerializableReads>::default(),
@@ -186,17 +186,22 @@ impl Clients {
         }
     }
 
-    fn dispatch(&mut self, now: Micros, what: &What<'_>, found: &mut Vec<(&'static str, String)>) {
+    fn dispatch(
+        &mut self,
+        now: Micros,
+        event: &PropertyEvent<'_>,
+        found: &mut Vec<(&'static str, String)>,
+    ) {
         let replay = self.linearizable.replay();
         for property in &mut self.properties {
             let name = property.name();
-            let broken = property.see(now, replay, what);
+            let broken = property.observe(now, replay, event);
             found.extend(broken.into_iter().map(|text| (name, text)));
         }
     }
 
     /// Processes the entries that no member has applied before.
-    fn entries(
+    fn apply_entries(
         &mut self,
         now: Micros,
         first_index: u64,
@@ -214,86 +219,93 @@ impl Clients {
             self.applied = index;
             self.entries += 1;
             if entry.data.is_empty() {
-                self.dispatch(now, &What::AppliedEmpty, found);
+                self.dispatch(now, &PropertyEvent::AppliedEmpty, found);
             }
             if entry.data.is_empty() || entry.refused {
                 continue;
             }
             let Ok(request) = InternalRaftRequest::decode(entry.data.clone()) else { continue };
-            if let Some(request) = wire::entry(&request) {
-                self.linearizable.applied(request, index);
+            if let Some(request) = wire::convert_entry(&request) {
+                self.linearizable.record_applied(request, index);
             }
-            self.dispatch(now, &What::Applied(&request), found);
+            self.dispatch(now, &PropertyEvent::Applied(&request), found);
         }
     }
 }
 
-impl Judge for Clients {
-    fn names(&self) -> Vec<&'static str> {
+impl ClientChecker for ClientProperties {
+    fn property_names(&self) -> Vec<&'static str> {
         let others = self.properties.iter().map(|property| property.name());
         std::iter::once(self.linearizable.name()).chain(others).collect()
     }
 
-    fn see(&mut self, now: Micros, seen: &Seen<'_>) -> Vec<(&'static str, String)> {
+    fn observe(&mut self, now: Micros, seen: &BoundaryEvent<'_>) -> Vec<(&'static str, String)> {
         let mut found = Vec::new();
         match *seen {
-            Seen::Asked { call, method, request } => {
+            BoundaryEvent::Called { call, method, request } => {
                 self.last_op += 1;
-                let asked = Call {
+                let open_call = Call {
                     op: self.last_op,
                     host: call.0,
                     method: method.to_owned(),
                     bytes: request.clone(),
-                    request: wire::request(method, request),
+                    request: wire::decode_request(method, request),
                 };
-                self.linearizable.asked(now, &asked);
-                self.dispatch(now, &What::Asked(&asked), &mut found);
-                self.open.insert(call, asked);
+                self.linearizable.record_request(now, &open_call);
+                self.dispatch(now, &PropertyEvent::Called(&open_call), &mut found);
+                self.open.insert(call, open_call);
             }
-            Seen::Answered { call, result } => match self.open.remove(&call) {
-                Some(asked) => {
-                    self.linearizable.answered(now, &asked, result);
-                    self.dispatch(now, &What::Answered(&asked, result), &mut found);
+            BoundaryEvent::Answered { call, result } => match self.open.remove(&call) {
+                Some(open_call) => {
+                    self.linearizable.record_response(now, &open_call, result);
+                    self.dispatch(now, &PropertyEvent::Answered(&open_call, result), &mut found);
                 }
-                None => self.dispatch(now, &What::StreamEnded { call }, &mut found),
+                None => self.dispatch(now, &PropertyEvent::StreamEnded { call }, &mut found),
             },
-            Seen::Refused { call } | Seen::Lost { call } => match self.open.remove(&call) {
-                Some(asked) => {
-                    self.linearizable.unanswered(&asked, matches!(seen, Seen::Refused { .. }));
+            BoundaryEvent::Refused { call } | BoundaryEvent::Lost { call } => {
+                match self.open.remove(&call) {
+                    Some(open_call) => {
+                        self.linearizable.record_unanswered(
+                            &open_call,
+                            matches!(seen, BoundaryEvent::Refused { .. }),
+                        );
+                    }
+                    None => self.dispatch(now, &PropertyEvent::StreamEnded { call }, &mut found),
                 }
-                None => self.dispatch(now, &What::StreamEnded { call }, &mut found),
-            },
-            Seen::Opened { call, method } => {
-                self.dispatch(now, &What::Opened { call, method }, &mut found);
             }
-            Seen::Sent { call, message } => {
-                self.dispatch(now, &What::Sent { call, message }, &mut found);
+            BoundaryEvent::Opened { call, method } => {
+                self.dispatch(now, &PropertyEvent::Opened { call, method }, &mut found);
             }
-            Seen::Received { call, message } => {
-                self.dispatch(now, &What::Received { call, message }, &mut found);
+            BoundaryEvent::Sent { call, message } => {
+                self.dispatch(now, &PropertyEvent::Sent { call, message }, &mut found);
             }
-            Seen::Traced { member, trace } => match trace {
+            BoundaryEvent::Received { call, message } => {
+                self.dispatch(now, &PropertyEvent::Received { call, message }, &mut found);
+            }
+            BoundaryEvent::Traced { member, trace } => match trace {
                 Trace::Entries { first_index, entries } => {
-                    self.entries(now, *first_index, entries, &mut found);
+                    self.apply_entries(now, *first_index, entries, &mut found);
                 }
                 Trace::Role { role, .. } => {
-                    self.dispatch(now, &What::Role { member, role: *role }, &mut found);
+                    self.dispatch(now, &PropertyEvent::Role { member, role: *role }, &mut found);
                 }
                 _ => {}
             },
-            Seen::Ended { member } => self.dispatch(now, &What::Ended { member }, &mut found),
-            Seen::Finish => self.dispatch(now, &What::Finish, &mut found),
+            BoundaryEvent::Ended { member } => {
+                self.dispatch(now, &PropertyEvent::Ended { member }, &mut found)
+            }
+            BoundaryEvent::Finish => self.dispatch(now, &PropertyEvent::Finish, &mut found),
         }
-        found.extend(self.linearizable.take_new());
+        found.extend(self.linearizable.take_new_violations());
         found
     }
 
-    fn judged(&self) -> Judged {
-        let mut judged = Judged { entries: self.entries, ..Judged::default() };
-        self.linearizable.count(&mut judged);
+    fn counts(&self) -> CheckedCounts {
+        let mut counts = CheckedCounts { entries: self.entries, ..CheckedCounts::default() };
+        self.linearizable.add_counts(&mut counts);
         for property in &self.properties {
-            property.count(&mut judged);
+            property.add_counts(&mut counts);
         }
-        judged
+        counts
     }
 }

@@ -1,11 +1,11 @@
 //! A serializable read may be stale, but must return the true contents of the revision that it
 //! claims ([`history::serializable`]).
 
-use history::past::Replay;
 use history::request::{Op, Request};
-use history::serializable::{Finding, Violation, validate};
+use history::revisions::Replay;
+use history::serializable::{ReadVerdict, Violation, validate};
 
-use super::{Judged, Property, What, wire};
+use super::{CheckedCounts, Property, PropertyEvent, wire};
 use crate::Micros;
 
 #[derive(Default)]
@@ -16,21 +16,21 @@ impl Property for SerializableReads {
         "serializable reads"
     }
 
-    fn see(&mut self, _: Micros, replay: &Replay, what: &What<'_>) -> Vec<String> {
-        let What::Answered(call, Ok(bytes)) = what else { return Vec::new() };
+    fn observe(&mut self, _: Micros, replay: &Replay, event: &PropertyEvent<'_>) -> Vec<String> {
+        let PropertyEvent::Answered(call, Ok(bytes)) = event else { return Vec::new() };
         let Some(request @ Request::Kv(Op::Range(range))) = &call.request else {
             return Vec::new();
         };
         if !range.serializable {
             return Vec::new();
         }
-        let Some(response) = wire::response(request, bytes) else { return Vec::new() };
+        let Some(response) = wire::decode_response(request, bytes) else { return Vec::new() };
         match validate(replay, range, response.revision, &response.answer) {
-            Finding::Right | Finding::NotJudged => Vec::new(),
-            Finding::Wrong(Violation::ResponseNotMatched(what)) => {
-                vec![format!("op {} ({request}) {what}", call.op)]
+            ReadVerdict::Valid | ReadVerdict::Unchecked => Vec::new(),
+            ReadVerdict::Invalid(Violation::ResponseNotMatched(event)) => {
+                vec![format!("op {} ({request}) {event}", call.op)]
             }
-            Finding::Wrong(Violation::FutureRevisionAnswered { revision }) => {
+            ReadVerdict::Invalid(Violation::FutureRevisionAnswered { revision }) => {
                 vec![format!(
                     "op {} ({request}) shows revision {revision} before its time",
                     call.op
@@ -39,5 +39,5 @@ impl Property for SerializableReads {
         }
     }
 
-    fn count(&self, _: &mut Judged) {}
+    fn add_counts(&self, _: &mut CheckedCounts) {}
 }

@@ -10,10 +10,10 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use bytes::Bytes;
-use history::past::Replay;
 use history::request::KeyValue;
+use history::revisions::Replay;
 use history::watch::{
-    Expect, Guarantee, Violation, WatchEvent, WatchRequest, WatchResponse, Watcher,
+    Guarantee, Strictness, Violation, WatchEvent, WatchRequest, WatchResponse, Watcher,
 };
 use prost::Message;
 use proto::etcdserverpb::watch_create_request::FilterType;
@@ -22,18 +22,18 @@ use proto::etcdserverpb::{self as pb, WatchCreateRequest};
 use proto::mvccpb::event::EventType;
 use proto::{method, mvccpb};
 
-use super::{Judged, Property, What, wire};
+use super::{CheckedCounts, Property, PropertyEvent, wire};
 use crate::Micros;
 
 /// The watch id of a response addressed to the whole stream.
 const WHOLE_STREAM: i64 = -1;
 
-const EXPECT: Expect = Expect { revision_unique: false, prev_kv_complete: true };
+const STRICTNESS: Strictness = Strictness { revision_unique: false, prev_kv_complete: true };
 
 #[derive(Default)]
 struct Stream {
     /// Create requests that await a response, in order.
-    asked: VecDeque<WatchCreateRequest>,
+    pending: VecDeque<WatchCreateRequest>,
     watches: BTreeMap<i64, Watcher>,
     /// Watches ended by a compaction that the client has not cancelled yet.
     compacted: BTreeSet<i64>,
@@ -54,25 +54,27 @@ impl Property for WatchGuarantees {
         "watch guarantees"
     }
 
-    fn see(&mut self, _: Micros, replay: &Replay, what: &What<'_>) -> Vec<String> {
-        match *what {
-            What::Opened { call, method: method::watch::WATCH } => {
+    fn observe(&mut self, _: Micros, replay: &Replay, observed: &PropertyEvent<'_>) -> Vec<String> {
+        match *observed {
+            PropertyEvent::Opened { call, method: method::watch::WATCH } => {
                 self.streams.insert(call, Stream::default());
             }
-            What::Sent { call, message } => {
+            PropertyEvent::Sent { call, message } => {
                 let Some(stream) = self.streams.get_mut(&call) else { return Vec::new() };
                 let Ok(request) = pb::WatchRequest::decode(message.clone()) else {
                     return Vec::new();
                 };
                 if let Some(RequestUnion::CreateRequest(create)) = request.request_union {
-                    stream.asked.push_back(create);
+                    stream.pending.push_back(create);
                 }
             }
-            What::Applied(request) => {
+            PropertyEvent::Applied(request) => {
                 self.compacted.extend(request.compaction.as_ref().map(|one| one.revision));
             }
-            What::Received { call, message } => return self.received(replay, call, message),
-            What::StreamEnded { call } => {
+            PropertyEvent::Received { call, message } => {
+                return self.check_response(replay, call, message);
+            }
+            PropertyEvent::StreamEnded { call } => {
                 self.streams.remove(&call);
             }
             _ => {}
@@ -80,29 +82,34 @@ impl Property for WatchGuarantees {
         Vec::new()
     }
 
-    fn count(&self, judged: &mut Judged) {
-        judged.watches = self.watches;
-        judged.watch_events = self.events;
-        judged.tombstones_lost = self.tombstones_lost;
+    fn add_counts(&self, totals: &mut CheckedCounts) {
+        totals.watches = self.watches;
+        totals.watch_events = self.events;
+        totals.tombstones_lost = self.tombstones_lost;
     }
 }
 
 impl WatchGuarantees {
-    fn received(&mut self, replay: &Replay, call: (u16, u64), message: &Bytes) -> Vec<String> {
+    fn check_response(
+        &mut self,
+        replay: &Replay,
+        call: (u16, u64),
+        message: &Bytes,
+    ) -> Vec<String> {
         let Some(stream) = self.streams.get_mut(&call) else { return Vec::new() };
         let Ok(response) = pb::WatchResponse::decode(message.clone()) else { return Vec::new() };
         let id = response.watch_id;
         let name = |text: &str| format!("watch {id} of stream {} {text}", call.1);
         let revision = response.header.as_ref().map_or(0, |header| header.revision);
         if response.created {
-            let Some(asked) = stream.asked.pop_front() else {
+            let Some(create_request) = stream.pending.pop_front() else {
                 return vec![name("was created, but nobody asked for it")];
             };
             if response.canceled {
                 return Vec::new();
             }
             self.watches += 1;
-            let watcher = Watcher::new(request(asked), Some(revision), EXPECT);
+            let watcher = Watcher::new(convert_request(create_request), Some(revision), STRICTNESS);
             if stream.watches.insert(id, watcher).is_some() {
                 return vec![name("has another one's id")];
             }
@@ -126,14 +133,14 @@ impl WatchGuarantees {
         let canceled = response.canceled;
         let compacted = response.compact_revision;
         let mut found = Vec::new();
-        for broken in watcher.response(replay, &seen(revision, response)) {
+        for broken in watcher.check_response(replay, &convert_response(revision, response)) {
             if is_lost_tombstone(replay, &self.compacted, &broken) {
                 self.tombstones_lost += 1;
                 continue;
             }
-            found.push(name(&format!("is not {:?}: {}", broken.guarantee, broken.what)));
+            found.push(name(&format!("is not {:?}: {}", broken.guarantee, broken.message)));
         }
-        if compacted > replay.state().compacted().max(0) {
+        if compacted > replay.state().compact_revision().max(0) {
             found.push(name(&format!("ended by a compaction at {compacted} that never was")));
         }
         if canceled {
@@ -151,13 +158,13 @@ fn is_lost_tombstone(replay: &Replay, compacted: &BTreeSet<i64>, broken: &Violat
     let missing = matches!(broken.guarantee, Guarantee::Resumable | Guarantee::Reliable);
     missing
         && compacted.iter().any(|at| {
-            broken.what.contains(&format!(" at {at} is missing"))
-                && replay.events(*at, *at).any(|(_, event)| event.now.is_none())
+            broken.message.contains(&format!(" at {at} is missing"))
+                && replay.events(*at, *at).any(|(_, event)| event.after.is_none())
         })
 }
 
 /// Converts a create request to the model's type. An empty key means the smallest key, `\0`.
-fn request(create: WatchCreateRequest) -> WatchRequest {
+fn convert_request(create: WatchCreateRequest) -> WatchRequest {
     let filters = |kind: FilterType| create.filters.contains(&(kind as i32));
     WatchRequest {
         no_put: filters(FilterType::Noput),
@@ -169,20 +176,20 @@ fn request(create: WatchCreateRequest) -> WatchRequest {
     }
 }
 
-fn seen(revision: i64, response: pb::WatchResponse) -> WatchResponse {
+fn convert_response(revision: i64, response: pb::WatchResponse) -> WatchResponse {
     WatchResponse {
         revision,
         is_progress_notify: response.events.is_empty() && !response.canceled,
         fragment: response.fragment,
         canceled: response.canceled,
-        events: response.events.into_iter().map(event).collect(),
+        events: response.events.into_iter().map(convert_event).collect(),
     }
 }
 
-fn event(event: mvccpb::Event) -> WatchEvent {
+fn convert_event(event: mvccpb::Event) -> WatchEvent {
     let is_put = event.r#type == EventType::Put as i32;
     let kv = event.kv.unwrap_or_default();
-    let prev: Option<KeyValue> = event.prev_kv.map(wire::pair);
+    let prev: Option<KeyValue> = event.prev_kv.map(wire::convert_key_value);
     WatchEvent {
         revision: kv.mod_revision,
         is_create: is_put && kv.create_revision == kv.mod_revision,

@@ -19,15 +19,15 @@ use proto::v3lockpb::{LockRequest, UnlockRequest};
 use proto::{method, mvccpb};
 
 /// The model's request for a call, or `None` if the model does not support it.
-pub(super) fn request(method: &str, bytes: &Bytes) -> Option<Request> {
+pub(super) fn decode_request(method: &str, bytes: &Bytes) -> Option<Request> {
     let bytes = bytes.clone();
     match method {
-        method::kv::RANGE => range(pb::RangeRequest::decode(bytes).ok()?).map(Request::Kv),
-        method::kv::PUT => Some(Request::Kv(put(pb::PutRequest::decode(bytes).ok()?))),
+        method::kv::RANGE => convert_range(pb::RangeRequest::decode(bytes).ok()?).map(Request::Kv),
+        method::kv::PUT => Some(Request::Kv(convert_put(pb::PutRequest::decode(bytes).ok()?))),
         method::kv::DELETE_RANGE => {
-            Some(Request::Kv(delete(pb::DeleteRangeRequest::decode(bytes).ok()?)))
+            Some(Request::Kv(convert_delete(pb::DeleteRangeRequest::decode(bytes).ok()?)))
         }
-        method::kv::TXN => txn(pb::TxnRequest::decode(bytes).ok()?).map(Request::Kv),
+        method::kv::TXN => convert_txn(pb::TxnRequest::decode(bytes).ok()?).map(Request::Kv),
         method::kv::COMPACT => {
             let revision = pb::CompactionRequest::decode(bytes).ok()?.revision;
             Some(Request::Compact { revision })
@@ -44,7 +44,7 @@ pub(super) fn request(method: &str, bytes: &Bytes) -> Option<Request> {
 
 /// The key prefix that a member writes under to serve a lock or election call. `None` for other
 /// calls.
-pub(super) fn served_prefix(method: &str, bytes: &Bytes) -> Option<Bytes> {
+pub(super) fn server_write_prefix(method: &str, bytes: &Bytes) -> Option<Bytes> {
     let bytes = bytes.clone();
     let below = |name: Bytes| Some([&name[..], b"/"].concat().into());
     let key = |leader: Option<LeaderKey>| leader.map(|leader| leader.key);
@@ -59,13 +59,13 @@ pub(super) fn served_prefix(method: &str, bytes: &Bytes) -> Option<Bytes> {
 }
 
 /// The effect of a log entry on the key space, or `None` if it has none.
-pub(super) fn entry(request: &InternalRaftRequest) -> Option<Request> {
+pub(super) fn convert_entry(request: &InternalRaftRequest) -> Option<Request> {
     if let Some(request) = &request.put {
-        Some(Request::Kv(put(request.clone())))
+        Some(Request::Kv(convert_put(request.clone())))
     } else if let Some(request) = &request.delete_range {
-        Some(Request::Kv(delete(request.clone())))
+        Some(Request::Kv(convert_delete(request.clone())))
     } else if let Some(request) = &request.txn {
-        txn(request.clone()).map(Request::Kv)
+        convert_txn(request.clone()).map(Request::Kv)
     } else if let Some(request) = &request.compaction {
         Some(Request::Compact { revision: request.revision })
     } else if let Some(request) = &request.lease_grant {
@@ -77,24 +77,24 @@ pub(super) fn entry(request: &InternalRaftRequest) -> Option<Request> {
 }
 
 /// Decodes the response to `request`.
-pub(super) fn response(request: &Request, bytes: &Bytes) -> Option<Response> {
+pub(super) fn decode_response(request: &Request, bytes: &Bytes) -> Option<Response> {
     let bytes = bytes.clone();
     let (header, answer) = match request {
         Request::Kv(Op::Range(_)) => {
             let mut response = pb::RangeResponse::decode(bytes).ok()?;
-            (response.header.take(), ranged(response))
+            (response.header.take(), convert_range_response(response))
         }
         Request::Kv(Op::Put(_)) => {
             let mut response = pb::PutResponse::decode(bytes).ok()?;
-            (response.header.take(), put_done(response))
+            (response.header.take(), convert_put_response(response))
         }
         Request::Kv(Op::Delete(_)) => {
             let mut response = pb::DeleteRangeResponse::decode(bytes).ok()?;
-            (response.header.take(), deleted(response))
+            (response.header.take(), convert_delete_response(response))
         }
         Request::Kv(Op::Txn(_)) => {
             let mut response = pb::TxnResponse::decode(bytes).ok()?;
-            (response.header.take(), txn_done(response))
+            (response.header.take(), convert_txn_response(response))
         }
         Request::Compact { .. } => {
             (pb::CompactionResponse::decode(bytes).ok()?.header, Answer::Done)
@@ -112,7 +112,7 @@ pub(super) fn response(request: &Request, bytes: &Bytes) -> Option<Response> {
     Some(Response { revision, answer })
 }
 
-fn range(range: pb::RangeRequest) -> Option<Op> {
+fn convert_range(range: pb::RangeRequest) -> Option<Op> {
     let filters = [
         range.min_mod_revision,
         range.max_mod_revision,
@@ -144,7 +144,7 @@ fn range(range: pb::RangeRequest) -> Option<Op> {
     }))
 }
 
-fn put(put: pb::PutRequest) -> Op {
+fn convert_put(put: pb::PutRequest) -> Op {
     Op::Put(PutRequest {
         key: put.key,
         value: put.value,
@@ -155,7 +155,7 @@ fn put(put: pb::PutRequest) -> Op {
     })
 }
 
-fn delete(delete: pb::DeleteRangeRequest) -> Op {
+fn convert_delete(delete: pb::DeleteRangeRequest) -> Op {
     Op::Delete(DeleteRequest {
         key: delete.key,
         range_end: delete.range_end,
@@ -163,22 +163,24 @@ fn delete(delete: pb::DeleteRangeRequest) -> Op {
     })
 }
 
-fn txn(txn: pb::TxnRequest) -> Option<Op> {
-    let ops = |ops: Vec<pb::RequestOp>| ops.into_iter().map(op).collect::<Option<Vec<Op>>>();
-    let compares = txn.compare.into_iter().map(compare).collect::<Option<Vec<Compare>>>()?;
-    Some(Op::Txn(Txn { compares, then: ops(txn.success)?, otherwise: ops(txn.failure)? }))
+fn convert_txn(txn: pb::TxnRequest) -> Option<Op> {
+    let ops =
+        |ops: Vec<pb::RequestOp>| ops.into_iter().map(convert_op).collect::<Option<Vec<Op>>>();
+    let compares =
+        txn.compare.into_iter().map(convert_compare).collect::<Option<Vec<Compare>>>()?;
+    Some(Op::Txn(Txn { compares, success: ops(txn.success)?, failure: ops(txn.failure)? }))
 }
 
-fn op(op: pb::RequestOp) -> Option<Op> {
+fn convert_op(op: pb::RequestOp) -> Option<Op> {
     match op.request? {
-        RequestUnion::RequestRange(request) => range(request),
-        RequestUnion::RequestPut(request) => Some(put(request)),
-        RequestUnion::RequestDeleteRange(request) => Some(delete(request)),
-        RequestUnion::RequestTxn(request) => txn(request),
+        RequestUnion::RequestRange(request) => convert_range(request),
+        RequestUnion::RequestPut(request) => Some(convert_put(request)),
+        RequestUnion::RequestDeleteRange(request) => Some(convert_delete(request)),
+        RequestUnion::RequestTxn(request) => convert_txn(request),
     }
 }
 
-fn compare(compare: pb::Compare) -> Option<Compare> {
+fn convert_compare(compare: pb::Compare) -> Option<Compare> {
     let relation = match CompareResult::try_from(compare.result).ok()? {
         CompareResult::Equal => Relation::Equal,
         CompareResult::NotEqual => Relation::NotEqual,
@@ -196,36 +198,36 @@ fn compare(compare: pb::Compare) -> Option<Compare> {
     Some(Compare { key: compare.key, range_end: compare.range_end, relation, target })
 }
 
-fn ranged(response: pb::RangeResponse) -> Answer {
+fn convert_range_response(response: pb::RangeResponse) -> Answer {
     Answer::Range(RangeAnswer {
-        kvs: response.kvs.into_iter().map(pair).collect(),
+        kvs: response.kvs.into_iter().map(convert_key_value).collect(),
         count: response.count,
         more: Some(response.more),
     })
 }
 
-fn put_done(response: pb::PutResponse) -> Answer {
-    Answer::Put { prev: response.prev_kv.map(pair) }
+fn convert_put_response(response: pb::PutResponse) -> Answer {
+    Answer::Put { prev: response.prev_kv.map(convert_key_value) }
 }
 
-fn deleted(response: pb::DeleteRangeResponse) -> Answer {
-    let prev = response.prev_kvs.into_iter().map(pair).collect();
+fn convert_delete_response(response: pb::DeleteRangeResponse) -> Answer {
+    let prev = response.prev_kvs.into_iter().map(convert_key_value).collect();
     Answer::Delete { deleted: response.deleted, prev }
 }
 
-fn txn_done(response: pb::TxnResponse) -> Answer {
+fn convert_txn_response(response: pb::TxnResponse) -> Answer {
     let answers = response.responses.into_iter().map(|one| match one.response {
-        Some(ResponseUnion::ResponseRange(response)) => ranged(response),
-        Some(ResponseUnion::ResponsePut(response)) => put_done(response),
-        Some(ResponseUnion::ResponseDeleteRange(response)) => deleted(response),
-        Some(ResponseUnion::ResponseTxn(response)) => txn_done(response),
+        Some(ResponseUnion::ResponseRange(response)) => convert_range_response(response),
+        Some(ResponseUnion::ResponsePut(response)) => convert_put_response(response),
+        Some(ResponseUnion::ResponseDeleteRange(response)) => convert_delete_response(response),
+        Some(ResponseUnion::ResponseTxn(response)) => convert_txn_response(response),
         None => Answer::Done,
     });
     Answer::Txn { succeeded: response.succeeded, answers: answers.collect() }
 }
 
 /// Converts a key-value pair with all its metadata.
-pub(super) fn pair(kv: mvccpb::KeyValue) -> KeyValue {
+pub(super) fn convert_key_value(kv: mvccpb::KeyValue) -> KeyValue {
     KeyValue {
         key: kv.key,
         value: kv.value,

@@ -1,0 +1,303 @@
+//! Tips for errors before any program runs: pasted prompts, typographic quotes, unknown commands
+//! and shell syntax.
+
+use bash::scan::SimpleCommand;
+use etcdctl::outline::{self, Api};
+
+use super::Rule;
+use super::finished_line::FinishedLine;
+use super::spelling::closest_name;
+use crate::complete::command_names;
+
+pub(super) const RULES: &[Rule] = &[
+    pasted_prompt_tip,
+    root_prompt_tip,
+    typographic_quotes_tip,
+    typographic_dash_tip,
+    non_breaking_space_tip,
+    pasted_unit_file_tip,
+    broken_line_tip,
+    pasted_output_tip,
+    bare_subcommand_tip,
+    newer_tool_tip,
+    misspelt_command_tip,
+    no_kubernetes_tip,
+    unsupported_program_tip,
+    sudo_env_tip,
+    curl_redirect_tip,
+    release_archive_tip,
+    missing_unit_tip,
+    unclosed_quote_tip,
+    placeholder_tip,
+    compare_as_command_tip,
+];
+
+/// The name of a command of this line that bash did not find.
+fn unknown_command_name<'a>(case: &FinishedLine<'a>) -> Option<&'a str> {
+    let name = case.output_between("bash: ", ": command not found")?;
+    let called = |simple: &SimpleCommand| {
+        simple.words.first().is_some_and(|word| word.as_deref() == Some(name))
+    };
+    case.commands.iter().any(called).then_some(name)
+}
+
+/// `$ etcdctl get x`
+fn pasted_prompt_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let name = unknown_command_name(case)?;
+    let is_prompt = name.ends_with(['$', '#', '➜', '%']) && case.first_word() == name;
+    let rest = case.line.trim_start().strip_prefix(name)?.trim();
+    let rest = rest.lines().next().unwrap_or_default();
+    is_prompt.then(|| {
+        format!("{name} is a copied shell prompt, not part of the command. Type only: {rest}")
+    })
+}
+
+/// `# etcdctl get x`
+fn root_prompt_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let rest = case.line.trim().strip_prefix("# ")?.trim_start();
+    let name = rest.split_whitespace().next()?;
+    let known = ["etcdctl", "etcd", "etcdutl"].contains(&name) || name.starts_with("ETCDCTL_");
+    (known && !rest.contains('\n')).then(|| {
+        format!(
+            "The shell treats everything after # as a comment, so nothing ran. If # is a copied \
+             prompt, type only: {rest}"
+        )
+    })
+}
+
+const CURLY_QUOTES: &[char] = &['“', '”', '„', '‘', '’', '«', '»'];
+
+/// Typographic quotes around words.
+fn typographic_quotes_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let is_curly = |word: &String| word.starts_with(CURLY_QUOTES) || word.ends_with(CURLY_QUOTES);
+    let mut words = case.commands.iter().flat_map(|simple| simple.words.iter().flatten());
+    let assigned = case.commands.iter().flat_map(|simple| &simple.assigns);
+    let mut values = assigned.filter_map(|(_, value)| value.as_ref());
+    let found = words.any(is_curly) || values.any(is_curly);
+    // Inside straight quotes they are intentional.
+    let inside =
+        ["\"“", "'“", "\"„", "'„", "'«", "\"«", "\"‘"].iter().any(|pair| case.line.contains(pair));
+    (found && !inside).then(|| {
+        "The shell treats curly quotes as ordinary characters. Use straight quotes: ' or \".".into()
+    })
+}
+
+/// Typographic dashes before flags.
+fn typographic_dash_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let dashed = |word: &&String| {
+        word.starts_with(['–', '—', '−']) && word.chars().any(|c| c.is_ascii_alphabetic())
+    };
+    let mut words = case.commands.iter().flat_map(|simple| simple.words.iter().flatten());
+    let word = words.find(dashed)?;
+    let name = word.trim_start_matches(['–', '—', '−', '-']);
+    Some(format!(
+        "{word} starts with a typographic dash, but flags need plain hyphens. Type --{name}"
+    ))
+}
+
+/// A non-breaking space.
+fn non_breaking_space_tip(case: &FinishedLine<'_>) -> Option<String> {
+    (case.code != 0 && case.line.contains('\u{a0}')).then(|| {
+        "This line contains a non-breaking space, which does not separate arguments. Replace it \
+         with an ordinary space."
+            .into()
+    })
+}
+
+/// `ExecStart=/usr/local/bin/etcd --name ...`
+fn pasted_unit_file_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let assigned = case.commands.iter().flat_map(|simple| &simple.assigns);
+    let mut settings = assigned.filter(|(name, _)| name.starts_with("ExecSta"));
+    unknown_command_name(case).and(settings.next())?;
+    Some(
+        "ExecStart= belongs in a systemd unit file. In the terminal, type only the command: etcd \
+         --name ..."
+            .into(),
+    )
+}
+
+/// `--prefix: command not found`
+fn broken_line_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let name = unknown_command_name(case)?;
+    name.starts_with("--").then(|| {
+        format!(
+            "The shell ran {name} as a separate command. A line that continues on the next needs a \
+             \\ as its last character."
+        )
+    })
+}
+
+/// Output that was copied together with a command.
+fn pasted_output_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let name = unknown_command_name(case)?;
+    let known = ["OK", "Error:", "NAME", "NAMESPACE", "cluster_id"].contains(&name);
+    let shaped = name.starts_with(['{', '|', '+']) || name.ends_with(':') || name.ends_with(',');
+    (known || shaped).then(|| {
+        format!(
+            "{name} looks like output from a command. Paste only the command that follows the \
+             prompt."
+        )
+    })
+}
+
+/// `put a b` without the tool's name.
+fn bare_subcommand_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let name = unknown_command_name(case)?;
+    let exists_in = |api| {
+        let place = outline::completion_context(case.profile, api, &[]).unwrap_or_default();
+        place.commands.iter().any(|command| command.name == name)
+    };
+    let rest = case.line.trim();
+    let whole = case.commands.len() == 1 && case.first_word() == name;
+    (whole && (exists_in(Api::V3) || exists_in(Api::V2)))
+        .then(|| format!("{name} is an etcdctl subcommand. Type: etcdctl {rest}"))
+}
+
+fn newer_tool_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let name = unknown_command_name(case).or_else(|| unsupported_program_name(case))?;
+    (name == "etcdutl" && case.profile < proto::Profile::V3_5).then(|| {
+        "etcdutl was added in etcd 3.5. In this release, use etcdctl instead, for example etcdctl \
+         snapshot restore."
+            .into()
+    })
+}
+
+fn misspelt_command_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let name = unknown_command_name(case)?;
+    let mut names: Vec<&str> = command_names(case.profile).collect();
+    names.extend(case.names.functions.iter().map(String::as_str));
+    let near = closest_name(name, names)?;
+    Some(format!("There is no command {name}. Did you mean {near}?"))
+}
+
+fn unsupported_program_name<'a>(case: &FinishedLine<'a>) -> Option<&'a str> {
+    let line = case.output.lines().find_map(|line| line.strip_suffix(": not in this lab"))?;
+    (!line.contains(' ')).then_some(line)
+}
+
+fn no_kubernetes_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let name = unsupported_program_name(case)?;
+    if !["kubectl", "kubeadm", "kubelet", "crictl", "helm"].contains(&name) {
+        return None;
+    }
+    let inner = case.line.find("etcdctl").filter(|at| *at > 0);
+    Some(match inner {
+        Some(_) => "There is no Kubernetes in this session. Run only the etcdctl part of the \
+                    command."
+            .into(),
+        None => "There is no Kubernetes in this session. To use kubectl, open a Kubernetes scene \
+                 such as ?scene=api-server."
+            .into(),
+    })
+}
+
+/// Alternatives to programs that the lab does not have.
+fn unsupported_program_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let name = unsupported_program_name(case)?;
+    let text = match name {
+        "yum" | "dnf" | "git" => {
+            "If etcd is not installed yet, install etcd-server and etcd-client with apt, or \
+             download a release with wget."
+        }
+        "docker" | "podman" | "ctr" => {
+            "There are no containers here. etcd and etcdctl run directly on this machine."
+        }
+        "curl" => {
+            "The members' HTTP API is not available here. Use etcdctl endpoint health or etcdctl \
+             endpoint status."
+        }
+        _ => return None,
+    };
+    Some(text.into())
+}
+
+/// `ETCDCTL_API=2 sudo etcdctl ls`
+fn sudo_env_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let (before, after) = case.line.split_once(" sudo ")?;
+    let is_assignment = |word: &str| word.starts_with("ETCDCTL_") && word.contains('=');
+    (case.code != 0 && before.split_whitespace().all(is_assignment)).then(|| {
+        format!(
+            "sudo resets the environment, so the variable is lost. Set it after sudo: sudo {} \
+             {after}",
+            before.trim()
+        )
+    })
+}
+
+/// A downloaded etcd release archive.
+fn release_archive_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let (_, rest) = case.line.split_once("/etcd-v")?;
+    let (version, rest) = rest.split_once("-linux-")?;
+    let fetches = ["wget", "curl"].iter().any(|tool| case.line.contains(tool));
+    (case.code == 0 && fetches && rest.contains(".tar.gz")).then(|| {
+        format!(
+            "This archive contains the lab's own etcd and etcdctl. They report version {version} \
+             and behave like the lab's implementation of that minor release."
+        )
+    })
+}
+
+/// `curl` without `-L`, which saves the redirect instead of the archive.
+fn curl_redirect_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let is_download = case.line.contains("curl") && case.line.contains("releases/download");
+    let follows = case.line.split_whitespace().any(|word| {
+        word == "--location"
+            || word.starts_with('-') && !word.starts_with("--") && word.contains('L')
+    });
+    (is_download && !follows && case.code == 0).then(|| {
+        "GitHub redirects this download, so the saved file is empty. Add -L to make curl follow \
+         the redirect."
+            .into()
+    })
+}
+
+/// `systemctl start etcd` where the lab's own members run.
+fn missing_unit_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let is_unit_missing = case.output_contains("Unit etcd.service not found")
+        || case.output_contains("Unit etcd.service could not be found");
+    (is_unit_missing && !case.members.is_empty()).then(|| {
+        "These members are not systemd services. Use lab start m1, lab stop m1, lab kill m1 and \
+         lab status. To install etcd as a service, open the scene scratch."
+            .into()
+    })
+}
+
+fn unclosed_quote_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let quote = case.output_between("unexpected EOF while looking for matching `", "'")?;
+    Some(match quote {
+        ")" | "}" | "`" => format!("The closing {quote} is missing."),
+        "" => {
+            "The closing ' is missing. If the text contains an apostrophe, put it in double quotes."
+                .into()
+        }
+        _ => format!("The closing {quote} is missing."),
+    })
+}
+
+/// `etcdctl get <key>`
+fn placeholder_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let failed = case.output_contains("syntax error near unexpected token")
+        || case.output_contains(": No such file or directory");
+    let (_, rest) = case.line.split_once('<')?;
+    let (name, _) = rest.split_once('>')?;
+    let word = |c: char| c.is_ascii_alphanumeric() || "_- ".contains(c);
+    let is_name = !name.is_empty() && name.len() <= 30 && name.chars().all(word);
+    (failed && case.code != 0 && is_name && !name.starts_with(' ')).then(|| {
+        format!(
+            "<{name}> is a placeholder. Replace it with your own value, without < and >, which the \
+             shell treats as redirections."
+        )
+    })
+}
+
+/// `mod("key") > "0"` at the prompt.
+fn compare_as_command_tip(case: &FinishedLine<'_>) -> Option<String> {
+    let first = case.line.trim_start();
+    let targets = ["mod(", "value(", "version(", "create(", "ver(", "val(", "lease("];
+    let compares = targets.iter().any(|target| first.starts_with(target));
+    (compares && case.output_contains("syntax error")).then(|| {
+        "A comparison is part of a transaction, not a shell command. Run etcdctl txn -i, which \
+         prompts for comparisons."
+            .into()
+    })
+}

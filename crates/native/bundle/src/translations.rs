@@ -1,0 +1,50 @@
+//! Builds the page's translation tables: one per language, and a pseudo-locale for tests.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use anyhow::Result;
+use xtask::tidy::Source;
+use xtask::translations::{DIR, SOURCE_DIRS, extract_texts, language_code, parse_entries};
+use xtask::workspace::files_below;
+
+use crate::assets::Files;
+
+/// The pseudo-locale. Its accents and brackets reveal text that bypasses translation.
+const PSEUDO: &str = "en-XA";
+
+/// The tables that the page fetches, by their names in the build.
+///
+/// # Errors
+/// When a file cannot be read.
+pub(crate) fn build_tables(root: &Path) -> Result<Files> {
+    let mut sources = Vec::new();
+    for folder in SOURCE_DIRS.iter().chain(&[DIR]) {
+        for path in files_below(&root.join(folder))? {
+            sources.push(Source::read(root, &path)?);
+        }
+    }
+    for name in ["index.html", "web/boot.js"] {
+        sources.push(Source::read(root, &root.join(name))?);
+    }
+    let pseudo = extract_texts(&sources).into_keys().map(|english| {
+        let other = draw::pseudo_localise(&english);
+        (english, other)
+    });
+    let mut tables = Files::from([build_table(PSEUDO, pseudo)]);
+    for (name, source) in sources.iter().filter_map(|source| Some((language_code(source)?, source)))
+    {
+        let pairs =
+            parse_entries(&source.text).into_iter().map(|entry| (entry.english, entry.translation));
+        tables.extend([build_table(name, pairs)]);
+    }
+    Ok(tables)
+}
+
+/// Lines of English text, a tab and the translation, sorted as `draw::Language` requires.
+fn build_table(name: &str, pairs: impl Iterator<Item = (String, String)>) -> (String, Vec<u8>) {
+    let pairs: BTreeMap<String, String> = pairs.collect();
+    let lines: String =
+        pairs.iter().map(|(english, other)| format!("{english}\t{other}\n")).collect();
+    (format!("words/{name}.tsv"), lines.into_bytes())
+}

@@ -1,0 +1,434 @@
+//! Runs each step of a lesson with its solution and with the `right` and `wrong` ways (alternative
+//! answers) of its manifest.
+//!
+//! One session plays the lesson's solutions. Every other attempt runs on a [fork](super::fork) of it.
+//! Without `fork`, replaying the earlier solutions in a new session recreates the same state.
+
+use std::cell::Cell;
+
+use frame::{Lesson, LessonStep, StepEvaluation};
+use lab::{InProcess, Lab, Micros};
+use lesson::{CompiledLesson, Problem, StepTests};
+use practice::{Condition, Guidance};
+
+use super::fork;
+use crate::session::{LEADER_TIMEOUT_US, PUBLISH_US, SECOND_US};
+use crate::start_script;
+
+/// How often the goals are checked while waiting for them.
+const CHECK_INTERVAL_US: Micros = 500_000;
+
+/// How many of a step's ways are run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Depth {
+    AllWays,
+    SolutionOnly,
+}
+
+/// Counts of the steps, ways and example blocks that were run.
+#[derive(Default)]
+pub(crate) struct Report {
+    pub(crate) steps: usize,
+    pub(crate) right: usize,
+    pub(crate) wrong: usize,
+    pub(crate) examples: usize,
+    /// From the session's start to the end of the last solution.
+    pub(crate) virtual_us: Micros,
+    /// The start script ended with a failure. A lesson may intend that, so it is not an error.
+    pub(crate) warning: Option<Problem>,
+}
+
+/// Runs every step, or the one that is named.
+///
+/// # Errors
+/// The lesson has no such step.
+pub(crate) fn verify_lesson(
+    compiled: &CompiledLesson,
+    only: Option<&str>,
+    depth: Depth,
+) -> Result<(Report, Vec<Problem>), String> {
+    let prover = Verifier::new(compiled)?;
+    let lesson = prover.lesson;
+    let mut report = Report::default();
+    let mut problems = Vec::new();
+    let mut session = None;
+    for (at, step) in lesson.steps.iter().enumerate() {
+        if only.is_some_and(|only| only != step.id) {
+            continue;
+        }
+        report.steps += 1;
+        report.right += 1;
+        if depth == Depth::AllWays {
+            report.right += compiled.tests[at].right.len();
+            report.wrong += compiled.tests[at].wrong.len();
+            report.examples += compiled.tests[at].run_blocks.len();
+        }
+        let started = session.take().map_or_else(|| prover.session_before_step(at), Ok);
+        let checked = started.map_err(|text| prover.step_problem(at, &text)).and_then(|started| {
+            let session = session.insert(started);
+            problems.extend(prover.check_step(session, at, depth)?);
+            report.virtual_us = session.lab().now();
+            Ok(())
+        });
+        if let Err(problem) = checked {
+            problems.push(problem);
+            // Later steps would begin in an undefined state.
+            break;
+        }
+    }
+    if report.steps == 0 {
+        let id = &lesson.id;
+        return Err(match only {
+            Some(step) => format!("lesson {id} has no step '{step}'"),
+            None => format!("lesson {id} has no steps"),
+        });
+    }
+    if prover.has_start_failed.get() {
+        let failures = start_script::describe_failures(prover.boot()?, &lesson.start.join("\n"));
+        let text = format!("warning: the start script failed{failures}");
+        report.warning =
+            Some(Problem { file: compiled.manifest.clone(), line: compiled.start_line, text });
+    }
+    Ok((report, problems))
+}
+
+/// A session in which the step has just begun.
+pub(crate) fn session_at_step(compiled: &CompiledLesson, at: usize) -> Result<InProcess, String> {
+    let prover = Verifier::new(compiled)?;
+    let mut session = prover.session_before_step(at)?;
+    begin_step(&mut session, &prover.lesson.steps[at])?;
+    Ok(session)
+}
+
+struct Verifier<'p> {
+    lesson: &'p Lesson,
+    manifest: &'p str,
+    ways: &'p [StepTests],
+    guidance: &'p [Guidance],
+    has_start_failed: Cell<bool>,
+}
+
+/// The result of one attempt at a step.
+#[derive(Default)]
+struct Outcome {
+    passed: bool,
+    /// The state of the goals at the end of the attempt.
+    evaluation: StepEvaluation,
+    /// All checks before the step passed, which are those that a learner would see.
+    earlier_evaluations: Vec<StepEvaluation>,
+}
+
+impl Outcome {
+    fn has_triggered(&self, condition: &Condition) -> bool {
+        self.earlier_evaluations.iter().any(|evaluation| condition.is_met(&evaluation.saves))
+    }
+
+    fn evaluate_goals(&mut self, session: &mut InProcess) -> Result<(), String> {
+        self.evaluation = session.judge()?;
+        self.passed |= self.evaluation.passes();
+        if !self.passed {
+            self.earlier_evaluations.push(self.evaluation.clone());
+        }
+        Ok(())
+    }
+}
+
+impl Verifier<'_> {
+    fn new(compiled: &CompiledLesson) -> Result<Verifier<'_>, String> {
+        let first = compiled.lessons.first().zip(compiled.guidance.first());
+        let (lesson, guidance) = first.ok_or("the lesson has no text")?;
+        let (manifest, ways) = (&compiled.manifest, &compiled.tests);
+        Ok(Verifier { lesson, manifest, ways, guidance, has_start_failed: Cell::new(false) })
+    }
+
+    /// Checks one step and leaves it solved in the session. An error means that the later steps
+    /// cannot be checked.
+    fn check_step(
+        &self,
+        session: &mut InProcess,
+        at: usize,
+        depth: Depth,
+    ) -> Result<Vec<Problem>, Problem> {
+        let problem = |text: String| self.step_problem(at, &text);
+        let mut problems = Vec::new();
+        if depth == Depth::AllWays {
+            let mut idle =
+                self.check_on_copy(session, at, |it| self.check_idle(it, at).err().map(problem));
+            idle.pop().map_or(Ok(()), Err)?;
+            problems = self.check_ways(session, at);
+        }
+        let outcome =
+            self.attempt_step(session, at, &self.lesson.steps[at].solution).map_err(problem)?;
+        if !outcome.passed {
+            return Err(problem(format!(
+                "the solution does not pass: {}",
+                format_unmet_goals(&outcome.evaluation)
+            )));
+        }
+        if let Err(text) = self.check_no_condition(at, &outcome) {
+            problems.insert(0, problem(format!("{text} the solution")));
+        }
+        if depth == Depth::AllWays && !self.ways[at].run_blocks.is_empty() {
+            problems.extend(self.check_on_copy(session, at + 1, |it| self.check_examples(it, at)));
+        }
+        Ok(problems)
+    }
+
+    /// Runs a check on a copy of a session in which the first `solved` steps are solved.
+    fn check_on_copy<P: IntoIterator<Item = Problem>>(
+        &self,
+        session: &mut InProcess,
+        solved: usize,
+        check: impl Fn(&mut InProcess) -> P,
+    ) -> Vec<Problem> {
+        let check = |session: &mut InProcess| check(session).into_iter().collect();
+        fork::run_in_child(|| check(session)).unwrap_or_else(|| {
+            check(
+                &mut self
+                    .session_before_step(solved)
+                    .expect("the same inputs have succeeded before"),
+            )
+        })
+    }
+
+    /// Checks the right ways, the wrong ways, and the ways that trigger hints and dead ends.
+    fn check_ways(&self, session: &mut InProcess, at: usize) -> Vec<Problem> {
+        let ways = &self.ways[at];
+        let at_line = |line, text| Problem { file: self.manifest.into(), line, text };
+        let mut problems = Vec::new();
+        for way in &ways.right {
+            problems.extend(self.check_on_copy(session, at, |copy| {
+                Some(self.step_problem(at, &self.check_right_way(copy, at, way).err()?))
+            }));
+        }
+        for way in &ways.wrong {
+            problems.extend(self.check_on_copy(session, at, |copy| {
+                let text = self.check_wrong_way(copy, at, &way.lines, &way.reason).err()?;
+                Some(at_line(way.line, text))
+            }));
+        }
+        for (condition, trigger) in self.guidance[at].conditions.iter().zip(&ways.triggers) {
+            problems.extend(self.check_on_copy(session, at, |copy| {
+                let text = self.check_trigger(copy, at, condition, &trigger.lines).err()?;
+                Some(at_line(trigger.line, format!("{}: {text}", condition.name)))
+            }));
+        }
+        problems
+    }
+
+    /// Checks that waiting neither passes the step nor triggers a condition.
+    fn check_idle(&self, session: &mut InProcess, at: usize) -> Result<(), String> {
+        let idle = self.attempt_step(session, at, &[])?;
+        if idle.passed && !self.ways[at].is_solved_by_waiting {
+            return Err("the step passes before anything is done".into());
+        }
+        let shown = self.guidance[at].conditions.iter().find(|it| idle.has_triggered(it));
+        shown.map_or(Ok(()), |it| Err(format!("{} holds before anything is done", it.name)))
+    }
+
+    /// Checks that a wrong way fails for its reason.
+    fn check_wrong_way(
+        &self,
+        session: &mut InProcess,
+        at: usize,
+        way: &[String],
+        reason: &str,
+    ) -> Result<(), String> {
+        let outcome =
+            self.attempt_step(session, at, way).map_err(|text| format!("a wrong way: {text}"))?;
+        let got = format_unmet_goals(&outcome.evaluation);
+        if outcome.passed {
+            Err(format!("a wrong way passes: {}", join_lines(way)))
+        } else if got.contains(reason) {
+            Ok(())
+        } else {
+            Err(format!("a wrong way fails with {got:?}, expected {reason:?}: {}", join_lines(way)))
+        }
+    }
+
+    /// Checks that no condition holds after a correct attempt. A hint may hold on the way there,
+    /// but a dead end may not.
+    fn check_no_condition(&self, at: usize, outcome: &Outcome) -> Result<(), String> {
+        for condition in &self.guidance[at].conditions {
+            if condition.is_met(&outcome.evaluation.saves) {
+                return Err(format!("{} holds after", condition.name));
+            } else if condition.is_dead_end && outcome.has_triggered(condition) {
+                return Err(format!("{} holds during", condition.name));
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that a condition holds after its way, and that a dead end really stops the solution.
+    fn check_trigger(
+        &self,
+        session: &mut InProcess,
+        at: usize,
+        condition: &Condition,
+        way: &[String],
+    ) -> Result<(), String> {
+        let outcome = self.attempt_step(session, at, way)?;
+        if outcome.passed {
+            return Err(format!("its way passes the step: {}", join_lines(way)));
+        } else if !condition.is_met(&outcome.evaluation.saves) {
+            return Err(format!("the check does not hold after its way: {}", join_lines(way)));
+        }
+        let (solution, settle_s) = (&self.lesson.steps[at].solution, self.ways[at].settle_s);
+        if condition.is_dead_end
+            && run_attempt(session, solution, settle_s).is_ok_and(|it| it.passed)
+        {
+            return Err("the solution still passes after its way, so make it a hint".into());
+        }
+        Ok(())
+    }
+
+    /// Runs the example blocks of the step's text after the solution, and checks that the next step
+    /// still passes.
+    fn check_examples(&self, session: &mut InProcess, at: usize) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        for shown in &self.ways[at].run_blocks {
+            let text = match enter_lines(session, &shown.lines) {
+                Ok(0) if shown.fails => {
+                    "these commands succeed, but the block is marked `run fails`".into()
+                }
+                Ok(0) => continue,
+                Ok(_) if shown.fails => continue,
+                Ok(code) => format!("these commands exit with status {code}"),
+                Err(text) => text,
+            };
+            let (file, line) = (shown.file.clone(), shown.line);
+            problems.push(Problem { file, line, text });
+        }
+        if let Err(text) = self.check_next_step(at, session) {
+            problems
+                .push(self.step_problem(at, &format!("after the examples in its text, {text}")));
+        }
+        problems
+    }
+
+    /// Checks that a right way passes, and that the next step passes after it.
+    fn check_right_way(
+        &self,
+        session: &mut InProcess,
+        at: usize,
+        way: &[String],
+    ) -> Result<(), String> {
+        let name = join_lines(way);
+        let outcome = self
+            .attempt_step(session, at, way)
+            .map_err(|text| format!("a right way fails: {text}"))?;
+        if !outcome.passed {
+            let reasons = format_unmet_goals(&outcome.evaluation);
+            return Err(format!("a right way does not pass: {name}: {reasons}"));
+        }
+        self.check_no_condition(at, &outcome)
+            .map_err(|text| format!("{text} the right way {name}"))?;
+        let next = self.check_next_step(at, session);
+        next.map_err(|text| format!("after the right way {name}, {text}"))
+    }
+
+    /// Checks that the solution of the step after `at` passes in this session.
+    fn check_next_step(&self, at: usize, session: &mut InProcess) -> Result<(), String> {
+        let Some(next) = self.lesson.steps.get(at + 1) else { return Ok(()) };
+        let outcome = begin_step(session, next)
+            .and_then(|_| run_attempt(session, &next.solution, self.ways[at + 1].settle_s));
+        let why = match outcome {
+            Ok(outcome) if outcome.passed => {
+                let mut conditions = self.guidance[at + 1].conditions.iter();
+                let shown = conditions.find(|it| it.is_dead_end && outcome.has_triggered(it));
+                return shown
+                    .map_or(Ok(()), |it| Err(format!("{} of step {} holds", it.name, next.id)));
+            }
+            Ok(outcome) => format_unmet_goals(&outcome.evaluation),
+            Err(text) => text,
+        };
+        Err(format!("step {} cannot be done: {why}", next.id))
+    }
+
+    /// Begins step `at` and enters `lines` as an answer.
+    fn attempt_step(
+        &self,
+        session: &mut InProcess,
+        at: usize,
+        lines: &[String],
+    ) -> Result<Outcome, String> {
+        let evaluation = begin_step(session, &self.lesson.steps[at])?;
+        if evaluation.passes() && !lines.is_empty() {
+            return Err("the step passes before anything is done".into());
+        }
+        let mut outcome = run_attempt(session, lines, self.ways[at].settle_s)?;
+        outcome.earlier_evaluations.insert(0, evaluation);
+        Ok(outcome)
+    }
+
+    /// Creates a session that is ready for the start script.
+    fn boot(&self) -> Result<InProcess, String> {
+        let mut session = InProcess::new(Lab::new(self.lesson.options.clone())?);
+        let leader_us = session.run_to_first_leader(LEADER_TIMEOUT_US)?;
+        session.run_until(leader_us + PUBLISH_US);
+        Ok(session)
+    }
+
+    /// Creates a session in which all steps before `at` are solved.
+    fn session_before_step(&self, at: usize) -> Result<InProcess, String> {
+        let mut session = self.boot()?;
+        let status = enter_lines(&mut session, &self.lesson.start)
+            .map_err(|text| format!("the start script: {text}"))?;
+        self.has_start_failed.set(status != 0);
+        for (step, ways) in self.lesson.steps.iter().zip(self.ways).take(at) {
+            begin_step(&mut session, step)?;
+            let outcome = run_attempt(&mut session, &step.solution, ways.settle_s)?;
+            if !outcome.passed {
+                return Err(format!("the solution of the earlier step {} does not pass", step.id));
+            }
+        }
+        Ok(session)
+    }
+
+    fn step_problem(&self, at: usize, text: &str) -> Problem {
+        let step = &self.lesson.steps[at].id;
+        let line = self.ways[at].line;
+        let text = format!("step {step}: {text}");
+        Problem { file: self.manifest.into(), line, text }
+    }
+}
+
+/// Begins a step and returns the initial state of its goals.
+fn begin_step(session: &mut InProcess, step: &LessonStep) -> Result<StepEvaluation, String> {
+    session.lab_mut().begin_step(step.step.clone())?;
+    session.judge()
+}
+
+/// Enters lines and waits up to `settle_s` for the goals. The step passes if they are all met at any
+/// one check.
+fn run_attempt(
+    session: &mut InProcess,
+    lines: &[String],
+    settle_s: u32,
+) -> Result<Outcome, String> {
+    let mut outcome = Outcome::default();
+    session.enter(lines, &mut |session| outcome.evaluate_goals(session))?;
+    let until = session.lab().now() + Micros::from(settle_s) * SECOND_US;
+    // While the clock is paused, waiting cannot change the result.
+    while !outcome.passed && !session.is_held() && session.lab().now() < until {
+        session.run_until((session.lab().now() + CHECK_INTERVAL_US).min(until));
+        outcome.evaluate_goals(session)?;
+    }
+    Ok(outcome)
+}
+
+/// Enters lines without checking goals, and returns the exit status of the last one.
+fn enter_lines(session: &mut InProcess, lines: &[String]) -> Result<i32, String> {
+    session.enter(lines, &mut |_| Ok(()))
+}
+
+/// Lists the reasons of the unmet goals.
+fn format_unmet_goals(evaluation: &StepEvaluation) -> String {
+    let unmet = evaluation.goals.iter().filter(|goal| !goal.met);
+    let reasons: Vec<&str> = unmet.map(|goal| goal.reason.as_str()).collect();
+    reasons.join("; ")
+}
+
+fn join_lines(lines: &[String]) -> String {
+    lines.join(" ⏎ ")
+}

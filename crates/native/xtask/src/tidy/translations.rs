@@ -1,0 +1,165 @@
+//! Checks that the page is fully translatable: no text bypasses translation, and each language file
+//! has exactly the texts that the sources use.
+
+use super::Source;
+use super::mask::mask_without_tests;
+use crate::translations::{
+    Entry, Texts, extract_texts, language_code, needs_translation, parse_entries, unescape,
+};
+
+/// Attributes that are shown to users or read by screen readers.
+const ATTRIBUTES: [&str; 3] = [" title=", " aria-label=", " placeholder="];
+
+/// Findings over all sources.
+pub fn findings(sources: &[Source]) -> Vec<String> {
+    let texts = extract_texts(sources);
+    let mut found: Vec<String> = sources.iter().flat_map(untranslated_findings).collect();
+    for source in sources {
+        if let Some(code) = language_code(source) {
+            found.extend(language_findings(source, &texts));
+            found.extend(unlisted_language_findings(code, source, sources));
+        }
+    }
+    found
+}
+
+/// Reports literals that `html!` renders untranslated.
+fn untranslated_findings(source: &Source) -> Vec<String> {
+    if !source.path.starts_with("web/src/") || !source.is_rust() {
+        return Vec::new();
+    }
+    let chars: Vec<char> = source.text.chars().collect();
+    let code: Vec<char> = mask_without_tests(&source.text).chars().collect();
+    let mut found = Vec::new();
+    for at in 0..code.len() {
+        let is_drawn = match code[at] {
+            '{' => is_element_child(&code[..at]),
+            '=' => ATTRIBUTES.iter().any(|name| ends_with(&code[..=at], name)),
+            _ => continue,
+        };
+        let blank = code[at + 1..].iter().take_while(|c| c.is_whitespace()).count();
+        let literal = unescape(&chars[at + 1..at + 1 + blank]);
+        let is_alone = code[at] == '=' || code.get(at + 1 + blank) == Some(&'}');
+        let literal = literal.trim();
+        if is_drawn && is_alone && literal.starts_with('"') && needs_translation(literal) {
+            let line = 1 + chars[..at].iter().filter(|c| **c == '\n').count();
+            found.push(format!("{}:{line}: wrap {literal} in say(...)", source.path));
+        }
+    }
+    found
+}
+
+/// Whether a brace after this code holds an element's child, that is, follows a tag or another
+/// child.
+fn is_element_child(before: &[char]) -> bool {
+    let mut before = before.iter().rev().skip_while(|c| c.is_whitespace());
+    match before.next() {
+        Some('>') => !matches!(before.next(), Some('=' | '-')),
+        last => last == Some(&'}'),
+    }
+}
+
+fn ends_with(code: &[char], name: &str) -> bool {
+    let plain = |c: &char| if c.is_whitespace() { ' ' } else { *c };
+    code.iter().rev().map(plain).take(name.len()).eq(name.chars().rev())
+}
+
+fn language_findings(source: &Source, texts: &Texts) -> Vec<String> {
+    let (path, entries) = (&source.path, parse_entries(&source.text));
+    let mut found = Vec::new();
+    for (text, place) in texts {
+        if !entries.iter().any(|entry| entry.english == *text) {
+            found.push(format!("{place}: {path} has no words for: {text}"));
+        }
+    }
+    for (at, entry) in entries.iter().enumerate() {
+        let Entry { line, english, translation } = entry;
+        let places = |text: &str| {
+            let mut places: Vec<String> = text
+                .split('{')
+                .skip(1)
+                .filter_map(|part| Some(part.split_once('}')?.0.to_string()))
+                .collect();
+            places.sort();
+            places.dedup();
+            places
+        };
+        let message = if !texts.contains_key(english) {
+            "unused translation"
+        } else if translation.is_empty() {
+            "the line below must have its words, with spaces before them"
+        } else if places(english) != places(translation) {
+            "the places {0}, {1} differ"
+        } else if entries[..at].iter().any(|before| before.english == *english) {
+            "it is there twice"
+        } else {
+            continue;
+        };
+        found.push(format!("{path}:{line}: {message}: {english}"));
+    }
+    found
+}
+
+/// Reports a language that is missing from the loader or the language selector.
+fn unlisted_language_findings(code: &str, source: &Source, sources: &[Source]) -> Vec<String> {
+    let is_missing = |(path, words): &(&str, String)| {
+        sources.iter().any(|source| source.path == *path && !source.text.contains(words))
+    };
+    let needed = [
+        ("web/boot.js", format!("'./words/{code}.tsv'")),
+        ("web/src/language.rs", format!("(\"{code}\", ")),
+    ];
+    let needed = needed.into_iter().filter(is_missing);
+    needed.map(|(path, words)| format!("{}:1: {path} lacks {words}", source.path)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn source(path: &str, text: &str) -> Source {
+        Source { path: path.into(), text: text.into() }
+    }
+
+    #[test]
+    fn an_untranslated_literal_is_reported() {
+        for (text, expected) in [
+            ("html! { <b>{ \"Close\" }</b> }", 1),
+            ("html! { <b>{ say(\"a\") }{ \"Close\" }</b> }", 1),
+            ("html! { <b\n title=\"Close\" class=\"quiet\" /> }", 1),
+            ("html! { <b>{ say(\"Close\") }{ \" \" }{ \"?\" }</b> }", 0),
+            ("html! { <b title={say(\"Close\")} data-title=\"ab\">{ NAME }</b> }", 0),
+            ("match a { 1 => { \"quiet\" } _ => \"\" }", 0),
+            ("let class = if a { \"quiet\" } else { \"primary\" };", 0),
+        ] {
+            let found = untranslated_findings(&source("web/src/a.rs", text));
+            assert_eq!(found.len(), expected, "{text}: {found:?}");
+        }
+    }
+
+    #[test]
+    fn each_error_in_a_language_file_is_reported_with_its_location() {
+        let code = source("web/src/a.rs", "//! x\nsay(\"Close\"); fill(\"{0} keys\", &[&1]);");
+        for (words, expected) in [
+            ("Close\n  Schließen\n{0} keys\n  {0} Keys\n", vec![]),
+            ("{0} keys\n  {0} Keys\n", vec!["web/src/a.rs:2: "]),
+            (
+                "Close\n  Zu\n{0} keys\n  {0} Keys\nOpen\n  Auf\n",
+                vec!["web/words/de.txt:5: unused"],
+            ),
+            ("Close\n{0} keys\n  {0} Keys\n", vec!["web/words/de.txt:1: the line below"]),
+            ("Close\n  Zu\n{0} keys\n  Keys\n", vec!["web/words/de.txt:3: the places"]),
+            (
+                "Close\n  Zu\nClose\n  Zu\n{0} keys\n  {0}\n",
+                vec!["web/words/de.txt:3: it is there"],
+            ),
+        ] {
+            let texts = extract_texts(std::slice::from_ref(&code));
+            let found = language_findings(&source("web/words/de.txt", words), &texts);
+            assert_eq!(found.len(), expected.len(), "{words}: {found:?}");
+            for (found, expected) in found.iter().zip(expected) {
+                assert!(found.starts_with(expected), "{words}: {found}");
+            }
+        }
+    }
+}

@@ -1,0 +1,211 @@
+//! Extracts the page's translatable texts and parses the language files.
+//!
+//! A text is a literal inside `say(...)`, `fill(...)`, `plural(...)` or `texts(...)` in Rust, a
+//! literal inside `say(...)` in `boot.js`, or the content of a `data-say` element in `index.html`.
+//! Each language is a file under `web/words/`, with every English text on one line and its
+//! translation indented on the next. Crate `bundle` compiles these files into tables.
+
+use crate::tidy::Source;
+use crate::tidy::mask::{mask_without_tests, skip_comment_or_literal};
+use std::collections::BTreeMap;
+
+/// The directory of the language files.
+pub const DIR: &str = "web/words/";
+
+/// The functions whose literal arguments are translatable.
+const TRANSLATION_FUNCTIONS: [&str; 4] = ["say", "fill", "plural", "texts"];
+/// The directories of the page's Rust sources.
+pub const SOURCE_DIRS: [&str; 2] = ["web/src/", "crates/page/draw/src/"];
+
+/// Maps each English text to its first use, as `path:line`.
+pub type Texts = BTreeMap<String, String>;
+
+/// One entry of a language file.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Entry {
+    /// Line of the English text, from 1.
+    pub line: usize,
+    pub english: String,
+    /// The translation, or empty if it is missing.
+    pub translation: String,
+}
+
+/// All texts of the page.
+pub fn extract_texts(sources: &[Source]) -> Texts {
+    let mut texts = Texts::new();
+    for source in sources {
+        let found = match source.path.as_str() {
+            "index.html" => extract_from_html(&source.text),
+            "web/boot.js" => extract_from_js(&source.text),
+            path if source.is_rust() && SOURCE_DIRS.iter().any(|place| path.starts_with(place)) => {
+                extract_from_rust(&source.text)
+            }
+            _ => continue,
+        };
+        for (at, text) in found {
+            let line = 1 + source.text.chars().take(at).filter(|c| *c == '\n').count();
+            texts.entry(text).or_insert_with(|| format!("{}:{line}", source.path));
+        }
+    }
+    texts
+}
+
+/// Parses a language file. Comments begin with `#`.
+pub fn parse_entries(text: &str) -> Vec<Entry> {
+    let mut entries: Vec<Entry> = Vec::new();
+    for (number, line) in text.lines().enumerate() {
+        match (line.strip_prefix(' '), entries.last_mut()) {
+            _ if line.starts_with('#') || line.trim().is_empty() => {}
+            (Some(other), Some(entry)) if entry.translation.is_empty() => {
+                entry.translation = other.trim().into();
+            }
+            _ => {
+                let english = line.trim().into();
+                entries.push(Entry { line: number + 1, english, translation: String::new() });
+            }
+        }
+    }
+    entries
+}
+
+/// The language code, if this is a language file.
+pub fn language_code(source: &Source) -> Option<&str> {
+    source.path.strip_prefix(DIR)?.strip_suffix(".txt")
+}
+
+/// Whether a literal needs translation: it has a word or a placeholder. Single letters and symbols
+/// do not.
+pub fn needs_translation(text: &str) -> bool {
+    let letters: Vec<bool> = text.chars().map(char::is_alphabetic).collect();
+    letters.windows(2).any(|two| two[0] && two[1]) || text.contains("{0}")
+}
+
+/// The literals inside calls to [`TRANSLATION_FUNCTIONS`], each with its character offset.
+fn extract_from_rust(text: &str) -> Vec<(usize, String)> {
+    let chars: Vec<char> = text.chars().collect();
+    let code: Vec<char> = mask_without_tests(text).chars().collect();
+    let mut found = Vec::new();
+    for name in TRANSLATION_FUNCTIONS {
+        let name: Vec<char> = name.chars().chain(['(']).collect();
+        for at in 0..code.len().saturating_sub(name.len()) {
+            let is_word = at > 0 && (code[at - 1].is_alphanumeric() || code[at - 1] == '_');
+            if code[at..].starts_with(&name) && !is_word {
+                found.extend(argument_literals(&chars, &code, at + name.len()));
+            }
+        }
+    }
+    found
+}
+
+/// The literals up to the closing parenthesis, excluding match patterns.
+fn argument_literals(chars: &[char], code: &[char], from: usize) -> Vec<(usize, String)> {
+    let (mut found, mut depth, mut at) = (Vec::new(), 1, from);
+    while at < code.len() && depth > 0 {
+        let end = skip_comment_or_literal(chars, at);
+        if end == at {
+            depth += i32::from(code[at] == '(') - i32::from(code[at] == ')');
+            at += 1;
+            continue;
+        }
+        let after: String = code[end..].iter().skip_while(|c| c.is_whitespace()).take(2).collect();
+        let is_pattern = after == "=>" || after.starts_with('|');
+        if chars[at] == '"' && !is_pattern {
+            let text = unescape(&chars[at + 1..end - 1]);
+            found.extend(needs_translation(&text).then_some((at, text)));
+        }
+        at = end;
+    }
+    found
+}
+
+/// Resolves the escapes of a Rust string literal.
+pub(crate) fn unescape(literal: &[char]) -> String {
+    let (mut text, mut rest) = (String::new(), literal.iter().copied().peekable());
+    while let Some(c) = rest.next() {
+        if c != '\\' {
+            text.push(c);
+            continue;
+        }
+        match rest.next() {
+            Some('n') => text.push('\n'),
+            Some('t') => text.push('\t'),
+            Some('u') => {
+                let code: String = rest.by_ref().skip(1).take_while(|c| *c != '}').collect();
+                text.extend(u32::from_str_radix(&code, 16).ok().and_then(char::from_u32));
+            }
+            // A line continuation skips the following whitespace.
+            Some('\n') => while rest.next_if(|c| c.is_whitespace()).is_some() {},
+            Some(other) => text.push(other),
+            None => {}
+        }
+    }
+    text
+}
+
+fn extract_from_js(text: &str) -> Vec<(usize, String)> {
+    let chars: Vec<char> = text.chars().collect();
+    let call: Vec<char> = "say(".chars().collect();
+    let starts = (0..chars.len()).filter(|at| chars[*at..].starts_with(&call));
+    let literal = |at: usize| {
+        let quote = *chars.get(at + 4).filter(|c| ['"', '\''].contains(*c))?;
+        let text: String = chars[at + 5..].iter().take_while(|c| **c != quote).collect();
+        Some((at, text))
+    };
+    starts.filter_map(literal).collect()
+}
+
+/// The contents of the `data-say` elements.
+fn extract_from_html(html: &str) -> Vec<(usize, String)> {
+    let text = |(at, _): (usize, &str)| {
+        let inner = html[at..].split_once('>')?.1;
+        let text = inner.split('<').next()?.trim();
+        Some((html[..at].chars().count(), text.to_string()))
+    };
+    html.match_indices(" data-say").filter_map(text).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn extracted_texts(path: &str, text: &str) -> Vec<String> {
+        let source = Source { path: path.into(), text: text.into() };
+        extract_texts(&[source]).into_keys().collect()
+    }
+
+    #[test]
+    fn texts_are_extracted_from_every_kind_of_call() {
+        for (text, expected) in [
+            ("say(\"Close\")", vec!["Close"]),
+            ("language.fill(\"{0} of {1}\", &[&\"x\"])", vec!["{0} of {1}"]),
+            ("say(match a { \"key\" => \"Yes\", \"b\" | \"cc\" => \"No\" })", vec!["No", "Yes"]),
+            ("texts([(\".\", \"next event\"), (\"v2\", \"\")])", vec!["next event"]),
+            ("say(\"a \\\n   b\\u{2019}s \\\"own\\\"\")", vec!["a b\u{2019}s \"own\""]),
+            ("essay(\"Close\") // say(\"Never\")", vec![]),
+            ("say(text); other(\"Close\")", vec![]),
+            ("#[cfg(test)]\nmod tests { say(\"Close\") }", vec![]),
+        ] {
+            assert_eq!(extracted_texts("web/src/a.rs", text), expected, "{text}");
+        }
+        assert_eq!(
+            extracted_texts("crates/etcd/member/src/a.rs", "say(\"Close\")"),
+            Vec::<String>::new()
+        );
+        assert_eq!(
+            extracted_texts("web/boot.js", "say('It failed: {0}', why)"),
+            ["It failed: {0}"]
+        );
+        assert_eq!(
+            extracted_texts("index.html", "<p class=\"a\" data-say> Soon </p><p>m1</p>"),
+            ["Soon"]
+        );
+    }
+
+    #[test]
+    fn a_language_is_pairs_of_lines() {
+        let read = parse_entries("# Deutsch\nClose\n    Schließen\n\nOpen\nName\n  Name\n");
+        let read: Vec<(usize, &str, &str)> =
+            read.iter().map(|entry| (entry.line, &*entry.english, &*entry.translation)).collect();
+        assert_eq!(read, [(2, "Close", "Schließen"), (5, "Open", ""), (6, "Name", "Name")]);
+    }
+}

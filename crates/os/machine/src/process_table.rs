@@ -1,0 +1,63 @@
+//! The table of processes, which gives them their pids.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use posix::{Kernel, Proc, ProcessGroup, Processes, StateChange};
+
+use crate::Machine;
+
+#[derive(Default)]
+pub(crate) struct ProcessTable {
+    next_pid: Cell<u32>,
+    alive: RefCell<BTreeMap<u32, Rc<Proc>>>,
+}
+
+const FIRST_PID: u32 = 101;
+
+impl Processes for Machine {
+    fn add_process(&self, parent: u32, group: Option<ProcessGroup>) -> Rc<Proc> {
+        let table = self.shared.process_table.clone();
+        let pid = table.next_pid.get().max(FIRST_PID);
+        table.next_pid.set(pid + 1);
+        let on_change = {
+            let (table, parts) = (table.clone(), Rc::downgrade(&self.shared));
+            move |change| match (change, parts.upgrade()) {
+                // The borrow ends before the process is dropped.
+                (StateChange::Exited, _) => drop(table.remove(pid)),
+                (change, Some(parts)) => parts.pause_members(pid, change == StateChange::Stopped),
+                (_, None) => {}
+            }
+        };
+        let group = group.unwrap_or(ProcessGroup::Job(pid));
+        let proc = Rc::new(Proc::new(
+            pid,
+            parent,
+            group,
+            self.user(),
+            self.wall_now_us(),
+            Box::new(on_change),
+        ));
+        table.alive.borrow_mut().insert(pid, proc.clone());
+        proc
+    }
+
+    fn live_processes(&self) -> Vec<Rc<Proc>> {
+        self.shared.process_table.alive.borrow().values().cloned().collect()
+    }
+
+    fn current_process(&self) -> Option<Rc<Proc>> {
+        self.shared.process_table.get(self.pid)
+    }
+}
+
+impl ProcessTable {
+    pub(crate) fn get(&self, pid: u32) -> Option<Rc<Proc>> {
+        self.alive.borrow().get(&pid).cloned()
+    }
+
+    fn remove(&self, pid: u32) -> Option<Rc<Proc>> {
+        self.alive.borrow_mut().remove(&pid)
+    }
+}

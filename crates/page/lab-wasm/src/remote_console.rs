@@ -1,0 +1,85 @@
+//! A proxy for a machine, which is a separate Wasm module and instance in the same worker.
+//!
+//! Machines are not needed until the user enters a line, so the conductor runs without them until
+//! then. Lines wait in the inbox until they have loaded.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use cluster::{
+    Actor, Console, ConsoleTurn, HostInput, HostOptions, HostOutput, HostQuery, HostReply, Micros,
+    Prompt,
+};
+
+use crate::hooks;
+
+/// The error for queries if the module could not be loaded.
+const NOT_LOADED: &str = "the console could not be loaded";
+
+/// Whether the machines' module has neither loaded nor failed.
+pub(crate) fn is_loading() -> bool {
+    !hooks::machines_are_ready() && hooks::machines_failure().is_none()
+}
+
+/// The error for a command if the machines' module could not be loaded.
+pub(crate) fn load_error() -> Option<String> {
+    hooks::machines_failure().map(|text| format!("{NOT_LOADED}: {text}"))
+}
+
+pub(crate) struct RemoteConsole {
+    machine: u16,
+    /// The last turn, without its outputs.
+    last: ConsoleTurn,
+    /// Shared by all machines and the conductor.
+    has_trapped: Rc<Cell<bool>>,
+}
+
+impl RemoteConsole {
+    pub(crate) fn new(machine: u16, options: &HostOptions, has_trapped: Rc<Cell<bool>>) -> Self {
+        hooks::add_machine(frame::encode(options), options.has_kubernetes);
+        let first = Prompt { user: "root".into(), cwd: options.cwd.clone(), ..Prompt::default() };
+        let last = ConsoleTurn { prompts: vec![first], ..ConsoleTurn::default() };
+        RemoteConsole { machine, last, has_trapped }
+    }
+
+    fn decode_reply<T: serde::de::DeserializeOwned>(&self, reply: Option<Vec<u8>>) -> Option<T> {
+        self.has_trapped.set(self.has_trapped.get() || reply.is_none());
+        Some(frame::decode(&reply?).expect("the console of this very build wrote it"))
+    }
+}
+
+impl Actor for RemoteConsole {
+    type Input = HostInput;
+    type Output = HostOutput;
+
+    fn turn(&mut self, now: Micros, inputs: Vec<HostInput>) -> Vec<HostOutput> {
+        let reply = hooks::machine_turn(self.machine, frame::encode(&(now, inputs)));
+        self.last = self.decode_reply(reply).unwrap_or_default();
+        std::mem::take(&mut self.last.outputs)
+    }
+
+    fn next_wake(&self) -> Option<Micros> {
+        self.last.next_wake
+    }
+}
+
+impl Console for RemoteConsole {
+    fn prompts(&self) -> Vec<Prompt> {
+        self.last.prompts.clone()
+    }
+
+    fn services(&self) -> Vec<(String, String)> {
+        self.last.services.clone()
+    }
+
+    fn ask(&self, question: HostQuery) -> HostReply {
+        let query =
+            || self.decode_reply(hooks::ask_machine(self.machine, frame::encode(&question)));
+        hooks::machines_are_ready().then(query).flatten().unwrap_or_else(|| match question {
+            HostQuery::Complete { .. } => HostReply::Completion(frame::Completion::default()),
+            HostQuery::Judge { .. } => HostReply::Judged(Err(NOT_LOADED.into())),
+            HostQuery::Drill(_) => HostReply::Drill(Err(NOT_LOADED.into())),
+            HostQuery::Kubernetes(_) => HostReply::Kubernetes(Vec::new()),
+        })
+    }
+}

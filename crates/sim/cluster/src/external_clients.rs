@@ -1,0 +1,209 @@
+//! Clients outside the simulation, for a world that runs in real time behind real ports.
+//!
+//! Each such client is a host without an actor: the world's owner passes its requests in and takes
+//! its responses out. Its calls travel over the simulated network, so they appear in every view.
+//!
+//! A partition between an outside client and a member is a **blackhole**. The world only records
+//! it. The owner enforces it at the socket, so that HTTP/2 pings go unanswered too.
+
+use std::collections::BTreeSet;
+
+use member::Input;
+use world_view::LinkView;
+
+use crate::LabErrorKind::{InvalidPartition, UnknownMember};
+use crate::messages::{CallStart, ServerInput};
+use crate::slot::MemberSlot;
+use crate::{ActorId, HostInput, LabError, Micros, World};
+
+/// In a partition, the name for all outside clients.
+pub const ALL_CLIENTS: &str = "clients";
+/// The error for a command that controls time.
+pub const TIME_CONTROL_ERROR: &str =
+    "this lab runs in real time, because real clients keep wall time";
+/// A paused member loses the peer messages beyond this many, as with rafthttp's full buffers.
+const BACKLOG_MAX: usize = 4096;
+
+#[derive(Default)]
+pub(crate) struct ExternalClients {
+    clients: Vec<u16>,
+    /// Pairs of a client, or `None` for all, and a member.
+    blackholes: BTreeSet<(Option<u16>, u16)>,
+    delivered: Vec<(u16, HostInput)>,
+}
+
+impl ExternalClients {
+    /// Keeps the inputs that are for an outside client, and returns any others.
+    pub(crate) fn intercept(&mut self, host: u16, inputs: Vec<HostInput>) -> Vec<HostInput> {
+        if !self.clients.contains(&host) {
+            return inputs;
+        }
+        self.delivered.extend(inputs.into_iter().map(|input| (host, input)));
+        Vec::new()
+    }
+
+    pub(crate) fn heal(&mut self) {
+        self.blackholes.clear();
+    }
+
+    /// Whether a paused member loses this input.
+    pub(crate) fn is_backlog_full(slot: &MemberSlot, input: &Input) -> bool {
+        matches!(input, Input::Peer { .. }) && slot.backlog.len() >= BACKLOG_MAX
+    }
+}
+
+impl World {
+    /// Prepares the world for outside clients. From now on it refuses commands that control time.
+    pub fn serve_outside(&mut self) {
+        self.external_clients.get_or_insert_default();
+    }
+
+    /// Adds an outside client, and returns its host index.
+    pub fn add_outside_client(&mut self, name: &str) -> u16 {
+        let host = self.add_host(name);
+        self.external_clients.get_or_insert_default().clients.push(host);
+        host
+    }
+
+    /// Gives the host of a client that has gone to a new one.
+    pub fn rename_outside_client(&mut self, host: u16, name: &str) {
+        self.hosts[usize::from(host)].name = name.into();
+    }
+
+    /// Makes a member answer on a second port of the simulated machine.
+    pub fn add_client_port(&mut self, member: u16, port: u16) {
+        self.members[usize::from(member)].sockets.clients.push(actor::Socket::any(port));
+    }
+
+    /// A member's client port, unless it has none or uses TLS.
+    pub fn plain_client_port(&self, member: u16) -> Option<u16> {
+        let slot = &self.members[usize::from(member)];
+        Some(slot.client_port()).filter(|port| *port != 0 && slot.config.client_tls.is_none())
+    }
+
+    /// A number that changes whenever the member's process starts or ends.
+    pub fn incarnation(&self, member: u16) -> u32 {
+        self.members[usize::from(member)].incarnation
+    }
+
+    /// Sends an outside client's input to a member. Its call id must be unique for that client, and
+    /// comes back in [`World::take_outside_responses`].
+    pub fn send_from_outside(&mut self, host: u16, member: u16, input: Input) {
+        let time = self.now();
+        let (call, question) = match input {
+            Input::Call { call, method, metadata, request } => {
+                (call, CallStart { method, metadata, request: Some(request) })
+            }
+            Input::Open { call, method, metadata } => {
+                (call, CallStart { method, metadata, request: None })
+            }
+            Input::Message { call, message } => {
+                return self.send_stream_request(time, host, call, Some(message));
+            }
+            Input::CloseSend { call } => return self.send_stream_request(time, host, call, None),
+            Input::CancelCall { call } => return self.cancel_call(time, host, call),
+            Input::Backpressure { call, is_blocked } => {
+                if let Some((call, target)) = self.find_open_call(host, call) {
+                    let input = Input::Backpressure { call, is_blocked };
+                    self.send_to_server(time, host, target, ServerInput::Member(input));
+                }
+                return;
+            }
+            _ => return,
+        };
+        let address = format!("127.0.0.1:{}", self.members[usize::from(member)].client_port());
+        self.route_call(time, host, call, &address, question);
+    }
+
+    /// Takes what has arrived for outside clients, with their hosts, in order.
+    pub fn take_outside_responses(&mut self) -> Vec<(u16, HostInput)> {
+        self.external_clients
+            .as_mut()
+            .map(|it| std::mem::take(&mut it.delivered))
+            .unwrap_or_default()
+    }
+
+    /// The blackholes, as pairs of a client (`None` for all) and a member.
+    pub fn blackholes(&self) -> impl Iterator<Item = (Option<u16>, u16)> {
+        self.external_clients.iter().flat_map(|outside| outside.blackholes.iter().copied())
+    }
+
+    /// Each blackhole as a cut link in both directions.
+    pub fn blackhole_links(&self) -> impl Iterator<Item = LinkView> {
+        let link = |from: &str, to: &str| LinkView {
+            from: from.into(),
+            to: to.into(),
+            cut: true,
+            ..LinkView::default()
+        };
+        self.blackholes().flat_map(move |(client, member)| {
+            let client = client.map_or(ALL_CLIENTS, |host| self.name(ActorId::Host(host)));
+            let member = self.name(ActorId::Member(member));
+            [link(client, member), link(member, client)]
+        })
+    }
+
+    /// Makes the checkers forget all but the newest `kept` log entries, so that a long run needs
+    /// bounded memory. A violation that involves an older entry then goes unnoticed.
+    pub fn trim_checkers(&mut self, kept: usize) {
+        self.catch_up();
+        self.checkers.trim(kept);
+    }
+
+    /// The outside client with this name; the inner `None` stands for all of them.
+    pub(crate) fn external_client_named(&self, name: &str) -> Option<Option<u16>> {
+        let mut clients = self.external_clients.as_ref()?.clients.iter();
+        let found = clients.find(|host| self.name(ActorId::Host(**host)) == name);
+        found.map(|host| Some(*host)).or((name == ALL_CLIENTS).then_some(None))
+    }
+
+    /// A partition in which outside clients may be named beside the members.
+    pub(crate) fn partition_with_clients(
+        &mut self,
+        time: Micros,
+        groups: &[Vec<String>],
+    ) -> Result<(), LabError> {
+        let (mut clients, mut members) = (Vec::new(), Vec::new());
+        let mut member_groups = vec![Vec::new(); groups.len()];
+        for (side, group) in groups.iter().enumerate() {
+            for name in group {
+                if let Some(client) = self.external_client_named(name) {
+                    clients.push((side, client));
+                    continue;
+                }
+                let member = self.find_member(name).map_err(|error| match name.as_str() {
+                    "leader" => error,
+                    _ => UnknownMember
+                        .error(format!("no member or client named '{name}'; see 'lab status'")),
+                })?;
+                members.push((side, member));
+                member_groups[side].push(name.clone());
+            }
+        }
+        if members.is_empty() {
+            return Err(InvalidPartition
+                .error(format!("a partition needs a member, as in '{ALL_CLIENTS}|m1'")));
+        }
+        member_groups.retain(|group| !group.is_empty());
+        if member_groups.len() > 1 {
+            self.partition(time, &member_groups)?;
+        }
+        for (side, client) in clients {
+            for (_, member) in members.iter().filter(|(other, _)| *other != side) {
+                self.external_clients.get_or_insert_default().blackholes.insert((client, *member));
+                let client = client.map_or(ALL_CLIENTS, |host| self.name(ActorId::Host(host)));
+                let text = format!("cut {client} | {}", self.name(ActorId::Member(*member)));
+                self.log.record_action(time, "lab", &text);
+            }
+        }
+        Ok(())
+    }
+
+    /// The line of `lab status` that lists the outside clients; empty in an ordinary world.
+    pub(crate) fn format_external_clients(&self) -> String {
+        let Some(outside) = &self.external_clients else { return String::new() };
+        let names: Vec<&str> =
+            outside.clients.iter().map(|host| self.name(ActorId::Host(*host))).collect();
+        format!("clients: {}\n", if names.is_empty() { "none".into() } else { names.join(" ") })
+    }
+}

@@ -97,9 +97,10 @@ fn parse_response(response: Result<Response<ureq::Body>, ureq::Error>) -> Result
     let mut response = response.map_err(|error| error.to_string())?;
     let reader = std::io::BufReader::new(response.body_mut().as_reader());
     let mut body: Value = serde_json::from_reader(reader).map_err(|error| error.to_string())?;
-    match response.status().is_success() {
-        true => Ok(body["value"].take()),
-        false => Err(body["value"]["message"].as_str().unwrap_or("no message").to_owned()),
+    if response.status().is_success() {
+        Ok(body["value"].take())
+    } else {
+        Err(body["value"]["message"].as_str().unwrap_or("no message").to_owned())
     }
 }
 

@@ -192,9 +192,10 @@ fn three_upgrades_under_load_lose_neither_writes_nor_quorum() {
     let notes = include_str!("../../crates/lab/lab/tests/course_notes/upgrade.trycmd");
     let mut table_text = Vec::new();
     for command in transcript_commands(notes, "awk 'last") {
-        match command.contains('\n') {
-            true => paste(&lab, &command),
-            false => table_text.push(enter_line(&lab, &command).1),
+        if command.contains('\n') {
+            paste(&lab, &command)
+        } else {
+            table_text.push(enter_line(&lab, &command).1)
         }
     }
     // There were enough writes, none was lost, and every second had at least one.

@@ -135,10 +135,8 @@ fn run_our_tool(bench: &Fixture, file: &[u8], command: &str) -> MemorySystem<'st
     system.profile = bench.profile;
     system.files.write_file("a.db", file).expect("a file");
     let words: Vec<_> = command.split_whitespace().collect();
-    let status = match has_v2(bench.profile) {
-        true => system.run(&words),
-        false => system.run_etcdutl(&words),
-    };
+    let status =
+        if has_v2(bench.profile) { system.run(&words) } else { system.run_etcdutl(&words) };
     let stderr = String::from_utf8_lossy(&system.stderr.borrow()).into_owned();
     assert_eq!(status, Some(0), "{stderr}");
     system

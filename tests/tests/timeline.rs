@@ -51,15 +51,16 @@ fn point_on_element(lab: &LabPage, css: &str, across: f64, down: f64) -> Value {
 
 /// Presses at the first point, moves through the others and releases.
 fn drag(lab: &LabPage, is_touch: bool, points: &[Value]) {
-    let send = |touch: &str, mouse: &str, at: &Value| match is_touch {
-        true => {
+    let send = |touch: &str, mouse: &str, at: &Value| {
+        if is_touch {
             let points = if touch == "touchEnd" { json!([]) } else { json!([at]) };
             lab.call_cdp("Input.dispatchTouchEvent", json!({"type": touch, "touchPoints": points}))
-        }
-        false => lab.call_cdp(
+        } else {
+            lab.call_cdp(
             "Input.dispatchMouseEvent",
             json!({"type": mouse, "x": at["x"], "y": at["y"], "button": "left", "clickCount": 1}),
-        ),
+        )
+        }
     };
     send("touchStart", "mousePressed", &points[0]);
     points[1..].iter().for_each(|at| drop(send("touchMove", "mouseMoved", at)));

@@ -99,10 +99,7 @@ impl CaseRunner {
         let typed: Vec<String> = string_array(step, "stdin_lines")
             .map(|line| quote(&self.substitute_bindings(line)))
             .collect();
-        match typed.is_empty() {
-            true => line,
-            false => format!("printf '%s\\n' {} | {line}", typed.join(" ")),
-        }
+        if typed.is_empty() { line } else { format!("printf '%s\\n' {} | {line}", typed.join(" ")) }
     }
 
     /// Binds the endpoints and ids of the leader and of one follower.
@@ -244,13 +241,12 @@ impl CaseRunner {
         let other =
             step["different_from"].as_str().map(|other| self.exec(&format!("head -1 {other}")).1);
         let blocks = step["blocks"].as_bool() == Some(true);
-        let right = match blocks {
-            true => output.is_empty(),
-            false => {
-                first.starts_with(prefix)
-                    && !first.is_empty()
-                    && other.is_none_or(|o| o.trim() != first)
-            }
+        let right = if blocks {
+            output.is_empty()
+        } else {
+            first.starts_with(prefix)
+                && !first.is_empty()
+                && other.is_none_or(|o| o.trim() != first)
         };
         if right { Ok(()) } else { Err(format!("{name} has said {output:?}")) }
     }

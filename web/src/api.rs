@@ -54,9 +54,12 @@ pub(crate) fn install(lab: &Rc<Controller>) {
         }),
     );
     let this = Rc::clone(lab);
-    let link = move |options: JsValue| match get_property(&options, "moment").is_truthy() {
-        true => this.link_to_moment(),
-        false => this.session_url(),
+    let link = move |options: JsValue| {
+        if get_property(&options, "moment").is_truthy() {
+            this.link_to_moment()
+        } else {
+            this.session_url()
+        }
     };
     define_method::<dyn Fn(JsValue) -> String>(&api, "link", Closure::new(link));
     let this = Rc::clone(lab);

@@ -99,9 +99,10 @@ impl TabCompletion {
         let next = (put.len() > typed.len()).then(|| replace_to_cursor(&line, start, put));
         let line = next.clone().unwrap_or(line);
         let completion = completion.clone();
-        *self = match pressed_again {
-            true => TabCompletion::Listed(CandidateList { line, completion, chosen: None }),
-            false => TabCompletion::Ambiguous { line, completion },
+        *self = if pressed_again {
+            TabCompletion::Listed(CandidateList { line, completion, chosen: None })
+        } else {
+            TabCompletion::Ambiguous { line, completion }
         };
         next
     }

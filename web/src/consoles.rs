@@ -63,9 +63,10 @@ impl State {
     /// The console that holds a call's block, or the active one if none does.
     pub(crate) fn console_for_call(&mut self, call: u64) -> &mut Console {
         let has = |console: &Rc<Console>| console.block(call).is_some();
-        let found = match has(&self.console) {
-            true => None,
-            false => self.consoles.others.values_mut().find(|console| has(console)),
+        let found = if has(&self.console) {
+            None
+        } else {
+            self.consoles.others.values_mut().find(|console| has(console))
         };
         Rc::make_mut(found.unwrap_or(&mut self.console))
     }
@@ -84,9 +85,10 @@ impl State {
         let first = hosts.first().filter(|_| hosts.iter().all(|view| view.name != machine));
         let first = first.map(|view| view.name.clone());
         let host = first.as_deref().unwrap_or(host);
-        match *self.consoles.host == *host {
-            true => Rc::make_mut(&mut self.console),
-            false => Rc::make_mut(self.consoles.others.entry(host.into()).or_default()),
+        if *self.consoles.host == *host {
+            Rc::make_mut(&mut self.console)
+        } else {
+            Rc::make_mut(self.consoles.others.entry(host.into()).or_default())
         }
     }
 

@@ -419,13 +419,14 @@ impl Controller {
 
     /// Reloads the page with another etcd release, asking first if the session was used.
     pub(crate) fn switch_profile(self: &Rc<Self>, profile: &str) {
-        match self.confirm_end_session(&fill(
+        if self.confirm_end_session(&fill(
             "Start a new cluster with etcd {0}? You can resume the current one under Share.",
             &[&profile],
         )) {
-            true => self.reload_with_profile(profile),
+            self.reload_with_profile(profile)
+        } else {
             // Redraw to reset the selector to the running release.
-            false => self.schedule_redraw(),
+            self.schedule_redraw()
         }
     }
 

@@ -134,20 +134,22 @@ fn PieceView(props: &PieceProps) -> Html {
         is_stderr.then_some("stderr")
     );
     let (text, hidden) = piece.text.split_at(piece.text.len() - props.hidden_bytes);
-    let runs: Html = match props.marks_binary {
-        true => binary::split_runs(text).map(|text| render_text_run(text, "binary")).collect(),
-        false => render_text_run(text, ""),
+    let runs: Html = if props.marks_binary {
+        binary::split_runs(text).map(|text| render_text_run(text, "binary")).collect()
+    } else {
+        render_text_run(text, "")
     };
     html! { <span {class}>{ runs }<span hidden=true>{ hidden }</span></span> }
 }
 
 /// Text with binary characters is drawn with dots, and stays unchanged in the document.
 fn render_text_run(text: &str, class: &'static str) -> Html {
-    match binary::has_binary(text) {
-        true => html! {
+    if binary::has_binary(text) {
+        html! {
             <span {class} data-dots={binary::replace_with_dots(text)}><span hidden=true>{ text }</span></span>
-        },
-        false => html! { text },
+        }
+    } else {
+        html! { text }
     }
 }
 

@@ -243,9 +243,10 @@ struct DescriptionProps {
 /// The diagram's text alternative. It is read on request; changes are announced elsewhere.
 #[component]
 fn Description(props: &DescriptionProps) -> Html {
-    let lines = match props.started {
-        true => draw::wording::describe(&props.frame, &current_language()),
-        false => vec![fill("The cluster is starting.", &[])],
+    let lines = if props.started {
+        draw::wording::describe(&props.frame, &current_language())
+    } else {
+        vec![fill("The cluster is starting.", &[])]
     };
     html! {
         <ul id="diagram-text" class="unseen" data-testid="picture-words">

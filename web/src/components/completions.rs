@@ -25,9 +25,10 @@ pub(crate) fn Completions(props: &Props) -> Html {
     let completion = listed.map(|listed| &listed.completion);
     let hint = match &props.tab {
         TabCompletion::Ambiguous { completion, .. } => {
-            let text = texts(match completion.more {
-                true => "More than {0} matches. Press Tab again to list them.",
-                false => "{0} matches. Press Tab again to list them.",
+            let text = texts(if completion.more {
+                "More than {0} matches. Press Tab again to list them."
+            } else {
+                "{0} matches. Press Tab again to list them."
             });
             fill(text, &[&completion.candidates.len()])
         }

@@ -130,9 +130,10 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
 
 fn render_title(props: &Props) -> Html {
     let settings = props.settings;
-    let completion = say(match props.completion_forbidden {
-        true => "Completion is disabled by this page's URL",
-        false => "Complete with Tab, and suggest commands from the history",
+    let completion = say(if props.completion_forbidden {
+        "Completion is disabled by this page's URL"
+    } else {
+        "Complete with Tab, and suggest commands from the history"
     });
     let interrupt = click_callback(&props.lab, |lab| {
         lab.interrupt(&lab.active_host(), Some(String::new()));

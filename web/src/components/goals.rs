@@ -38,9 +38,10 @@ pub(crate) fn render_goal_with_fields(
     tick_waits: bool,
     fields: Html,
 ) -> Html {
-    let (class, sign, word) = match goal.met && !tick_waits {
-        true => ("met", "\u{2713}", say("Done:")),
-        false => ("open", "", say("To do:")),
+    let (class, sign, word) = if goal.met && !tick_waits {
+        ("met", "\u{2713}", say("Done:"))
+    } else {
+        ("open", "", say("To do:"))
     };
     let lang = &AttrValue::from(lang.to_string());
     html! {

@@ -18,17 +18,18 @@ pub(super) fn render_conditions(
 ) -> Html {
     let view = |condition: &&Condition| {
         let (key, text) = (condition.name.clone(), render_blocks(lab, lang, &condition.text));
-        match condition.is_dead_end {
-            true => html! {
+        if condition.is_dead_end {
+            html! {
                 <div {key} class="dead-end" data-testid="lesson-dead-end">
                     <h3>{ say("This step can no longer be finished") }</h3>
                     { text }
                     { render_button(lab, say("Reset step"), "primary", "dead-end-reset", Controller::reset_step) }
                 </div>
-            },
-            false => html! {
+            }
+        } else {
+            html! {
                 <div {key} class="state-hint" data-testid="lesson-state-hint"><h3>{ say("Hint") }</h3>{ text }</div>
-            },
+            }
         }
     };
     html! { <div class="conditions" role="status">{ for shown.iter().map(view) }</div> }

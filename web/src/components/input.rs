@@ -163,9 +163,10 @@ fn render_text_field(
     on: Handlers,
 ) -> Html {
     let text = typing.editor.text();
-    let suggestion = match should_suggest(props, typing) {
-        true => typing.editor.suggestion(&props.history).unwrap_or_default(),
-        false => "",
+    let suggestion = if should_suggest(props, typing) {
+        typing.editor.suggestion(&props.history).unwrap_or_default()
+    } else {
+        ""
     };
     let chosen = typing.tab.candidate_list().and_then(|listed| listed.chosen);
     // A hidden copy of the text gives the field its height. A password must not be copied.

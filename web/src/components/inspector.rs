@@ -149,10 +149,7 @@ fn render_links(member: &MemberView, props: &Props) -> Html {
                 }
             })
         };
-        let text = texts(match out || back {
-            true => "Heal link to {0}",
-            false => "Cut link to {0}",
-        });
+        let text = texts(if out || back { "Heal link to {0}" } else { "Cut link to {0}" });
         let text = fill(text, &[other]);
         html! { <button key={other.clone()} onclick={press}>{ text }</button> }
     };
@@ -169,9 +166,10 @@ fn render_facts(member: &MemberView) -> Html {
     let timer = fill("{0} of {1} ticks", &[election_elapsed_ticks, election_timeout_ticks]);
     let matches: Vec<String> =
         member.matches.iter().map(|(name, index)| format!("{name} {index}")).collect();
-    let client = match member.machine.is_empty() {
-        true => member.client_endpoint.clone(),
-        false => member.client_urls.join(", "),
+    let client = if member.machine.is_empty() {
+        member.client_endpoint.clone()
+    } else {
+        member.client_urls.join(", ")
     };
     let timer_name = texts(match member.role {
         Role::Leader => "Since the last quorum check",

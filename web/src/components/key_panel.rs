@@ -146,16 +146,18 @@ fn format_status(keys: &Keyspace) -> String {
         None => return String::new(),
         Some(seen) => seen,
     };
-    let count = match seen.fetched_for.0.is_empty() {
-        true => fill(plural(seen.key_count, "{0} key", "{0} keys"), &[&seen.key_count]),
-        false => fill(
+    let count = if seen.fetched_for.0.is_empty() {
+        fill(plural(seen.key_count, "{0} key", "{0} keys"), &[&seen.key_count])
+    } else {
+        fill(
             plural(seen.unfiltered_count, "{0} of {1} key", "{0} of {1} keys"),
             &[&seen.key_count, &seen.unfiltered_count],
-        ),
+        )
     };
-    let text = texts(match seen.is_leader {
-        true => "{0} in {1} (leader), revision {2}",
-        false => "{0} in {1}, revision {2}",
+    let text = texts(if seen.is_leader {
+        "{0} in {1} (leader), revision {2}"
+    } else {
+        "{0} in {1}, revision {2}"
     });
     fill(text, &[&count, &seen.member, &seen.revision])
 }
@@ -188,9 +190,10 @@ fn render_rows(lab: &ControllerHandle, keys: &Keyspace, node: NodeRef) -> Html {
     };
     let is_empty = count == 0;
     let is_open = keys.detail.is_some();
-    let empty = say(match keys.prefix.is_empty() {
-        true => "No keys yet. Try: `etcdctl put name Alice`",
-        false => "No keys match this prefix.",
+    let empty = say(if keys.prefix.is_empty() {
+        "No keys yet. Try: `etcdctl put name Alice`"
+    } else {
+        "No keys match this prefix."
     });
     html! {
         <>

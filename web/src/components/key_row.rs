@@ -95,9 +95,10 @@ fn render_cells(row: &Row, is_open: bool, is_sorted: bool) -> Html {
     };
     let from = row.label_offset.min(pair.key.len());
     // A key equal to the prefix has an empty remainder.
-    let name = match from == pair.key.len() {
-        true => fill("(same as the prefix)", &[]),
-        false => display_key(&pair.key[from..]),
+    let name = if from == pair.key.len() {
+        fill("(same as the prefix)", &[])
+    } else {
+        display_key(&pair.key[from..])
     };
     let name =
         render_cell("key", format!("{sign}{}", truncate_line(&name, SHOWN_CHARS_MAX, false)));

@@ -82,9 +82,10 @@ fn render_group(lab: &ControllerHandle, group: &Group) -> Html {
             }
         })
     });
-    let tooltip = match is_button {
-        true => format!("{}\n{}", group.tooltip, say("Click to open its terminal")),
-        false => group.tooltip.clone(),
+    let tooltip = if is_button {
+        format!("{}\n{}", group.tooltip, say("Click to open its terminal"))
+    } else {
+        group.tooltip.clone()
     };
     html! {
         <g

@@ -90,9 +90,10 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
             html! { <div key="loading" class="lesson-head">{ render_progress_bar(props.setup) }</div> }
         }
     };
-    let (class, label) = match library.open {
-        true => ("library-pane", say("Library")),
-        false => ("pane lesson", say("Lesson")),
+    let (class, label) = if library.open {
+        ("library-pane", say("Library"))
+    } else {
+        ("pane lesson", say("Lesson"))
     };
     html! { <section {class} aria-label={label} hidden={is_hidden} data-testid="lesson">{ body }</section> }
 }
@@ -126,9 +127,10 @@ fn newest_part_selector(props: &Props, run: &Run) -> Option<&'static str> {
 
 /// `Step 2 of 5`, or the name of the last page.
 pub(super) fn format_step_position(lesson: &Lesson, at: usize) -> String {
-    match at < lesson.steps.len() {
-        true => fill("Step {0} of {1}", &[&(at + 1), &lesson.steps.len()]),
-        false => fill("Quiz", &[]),
+    if at < lesson.steps.len() {
+        fill("Step {0} of {1}", &[&(at + 1), &lesson.steps.len()])
+    } else {
+        fill("Quiz", &[])
     }
 }
 

@@ -21,9 +21,10 @@ fn render_block(lab: &ControllerHandle, lang: &AttrValue, at: usize, block: &Blo
             let items = items.iter().enumerate();
             let items =
                 items.map(|(at, item)| html! { <li key={at}>{ render_inlines(lang, item) }</li> });
-            match is_ordered {
-                true => html! { <ol key={at}>{ for items }</ol> },
-                false => html! { <ul key={at} class="dots">{ for items }</ul> },
+            if is_ordered {
+                html! { <ol key={at}>{ for items }</ol> }
+            } else {
+                html! { <ul key={at} class="dots">{ for items }</ul> }
             }
         }
         Block::Command(lines) => render_command(lab, at, lines),

@@ -89,19 +89,20 @@ pub(super) fn render_maximise_button(
     is_maximised: bool,
     testid: &'static str,
 ) -> Html {
-    match is_maximised {
-        true => render_icon_button(
+    if is_maximised {
+        render_icon_button(
             Icon::Restore,
             say("Restore size"),
             testid,
             lab.event_callback(Event::Maximise(None)),
-        ),
-        false => render_icon_button(
+        )
+    } else {
+        render_icon_button(
             Icon::Maximise,
             say("Maximise"),
             testid,
             lab.event_callback(Event::Maximise(Some(pane))),
-        ),
+        )
     }
 }
 

@@ -40,9 +40,10 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
         .into_iter()
         .map(|(name, value)| render_speed_option(lab, *chosen, name, value))
         .collect();
-    let (sign, label, title) = match is_paused {
-        true => (Icon::Play, say("Play"), say("Play (Space)")),
-        false => (Icon::Pause, say("Pause"), say("Pause (Space)")),
+    let (sign, label, title) = if is_paused {
+        (Icon::Play, say("Play"), say("Play (Space)"))
+    } else {
+        (Icon::Pause, say("Pause"), say("Pause (Space)"))
     };
     html! {
         <div class="transport" role="group" aria-label={say("Time")} data-held={is_paused.to_string()}>

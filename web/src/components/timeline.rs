@@ -64,9 +64,10 @@ impl Props {
             if compared == Some(branch) {
                 end_us = end_us.max(state.end_us(current).min(known_us));
             }
-            match is_playing && known_us >= end_us {
-                true => (round_up_time(end_us), round_up_time(end_us)),
-                false => (end_us, known_us.min(end_us)),
+            if is_playing && known_us >= end_us {
+                (round_up_time(end_us), round_up_time(end_us))
+            } else {
+                (end_us, known_us.min(end_us))
             }
         };
         let all = 0..state.branches.all.len();
@@ -275,9 +276,10 @@ fn handle_key(lab: &Rc<Controller>, branches: &[Branch], event: &KeyboardEvent) 
     if event.shift_key() && by_us == ARROW_US {
         let all = branches.get(branch).map(|it| branch_events(it, Moment::default(), None));
         let mut moments = all.iter().flatten().map(|event| event.moment);
-        let next = match is_back {
-            true => moments.rfind(|moment| *moment < shown),
-            false => moments.find(|moment| *moment > shown),
+        let next = if is_back {
+            moments.rfind(|moment| *moment < shown)
+        } else {
+            moments.find(|moment| *moment > shown)
         };
         next.into_iter().for_each(|moment| lab.go_to_moment(branch, moment));
     } else if is_back {

@@ -73,9 +73,10 @@ fn accept_drops(lab: &Rc<Controller>, pane: &HtmlElement) -> [EventListener; 4] 
             };
             data.set_drop_effect("copy");
             // The attribute's name is valid, so neither call can fail.
-            let _ = match is_over {
-                true => target.set_attribute(HIGHLIGHT, &drop_hint(&lab)),
-                false => target.remove_attribute(HIGHLIGHT),
+            let _ = if is_over {
+                target.set_attribute(HIGHLIGHT, &drop_hint(&lab))
+            } else {
+                target.remove_attribute(HIGHLIGHT)
             };
             if name == "drop" {
                 upload(&lab, dropped_files(&data));

@@ -88,11 +88,10 @@ pub(crate) fn WhatIsRealDialog(props: &Props) -> Html {
     let row = |(name, text): &(&'static str, &'static str)| {
         html! { <div key={*name}><dt>{ say(name) }</dt><dd>{ say(text) }</dd></div> }
     };
-    let compared = texts(match PROFILES_COMPARED.contains(&props.frame.profile.as_str()) {
-        true => "The lab's etcd {0} was compared with the real binary.",
-        false => {
-            "The lab's etcd {0} follows etcd's source code, but was not compared with the real binary."
-        }
+    let compared = texts(if PROFILES_COMPARED.contains(&props.frame.profile.as_str()) {
+        "The lab's etcd {0} was compared with the real binary."
+    } else {
+        "The lab's etcd {0} follows etcd's source code, but was not compared with the real binary."
     });
     html! {
         <Modal lab={props.lab.clone()} open={props.open} title={say("What is real here")}>

@@ -235,9 +235,10 @@ impl Controller {
             let drill = Some(drill.id.clone());
             Params { options, drill, scene: None, ..(*state.params).clone() }
         };
-        let before = match self.state().drill.has_session {
-            true => OutgoingPolicy::End,
-            false => OutgoingPolicy::Suspend,
+        let before = if self.state().drill.has_session {
+            OutgoingPolicy::End
+        } else {
+            OutgoingPolicy::Suspend
         };
         self.update_drill(|drill_state| *drill_state = drill_state.with_new_drill(drill));
         if let Err(text) = self.start_another_session(params, before) {

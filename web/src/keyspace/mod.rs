@@ -210,9 +210,10 @@ impl Keyspace {
         }
         let left_ms = QUERY_INTERVAL_MS - (now_ms - sent.at_ms);
         // A clock that was set back must not stop the panel.
-        match left_ms > 0.0 && left_ms <= QUERY_INTERVAL_MS {
-            true => QueryDue::Later(left_ms as u32 + 1),
-            false => QueryDue::Now(question),
+        if left_ms > 0.0 && left_ms <= QUERY_INTERVAL_MS {
+            QueryDue::Later(left_ms as u32 + 1)
+        } else {
+            QueryDue::Now(question)
         }
     }
 
@@ -326,9 +327,10 @@ impl KeyResults {
         self.key_count = first.count;
         self.rows.clear();
         rows::add_range_rows(&mut self.rows, question, views, root, 1, named_from);
-        (self.first_row, self.row_count) = match root.as_tree {
-            true => (0, self.rows.len()),
-            false => (root.skip as usize, first.pair_count as usize),
+        (self.first_row, self.row_count) = if root.as_tree {
+            (0, self.rows.len())
+        } else {
+            (root.skip as usize, first.pair_count as usize)
         };
     }
 

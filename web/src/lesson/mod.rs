@@ -341,9 +341,10 @@ impl Run {
 
     /// Whether the step was done with or without help.
     fn step_outcome(&self, step: &LessonStep) -> StepOutcome {
-        match self.is_helped || self.hints >= step.hints.len() {
-            true => StepOutcome::Helped,
-            false => StepOutcome::Unaided,
+        if self.is_helped || self.hints >= step.hints.len() {
+            StepOutcome::Helped
+        } else {
+            StepOutcome::Unaided
         }
     }
 }

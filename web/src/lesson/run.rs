@@ -463,9 +463,10 @@ impl Controller {
         });
         self.record_assigned_answers();
         // After the last answer, focusing its reason would scroll the finish card out of view.
-        restore_lost_focus(match self.state().learning.is_quiz_answered() {
-            true => "[data-testid=lesson-finish]".into(),
-            false => format!(".predict:nth-of-type({}) [data-testid=quiz-why]", question + 1),
+        restore_lost_focus(if self.state().learning.is_quiz_answered() {
+            "[data-testid=lesson-finish]".into()
+        } else {
+            format!(".predict:nth-of-type({}) [data-testid=quiz-why]", question + 1)
         });
         let (id, right, of) = {
             let state = self.state();

@@ -29,8 +29,9 @@ pub(crate) fn build_command(
     }
     let key = format!("'{}'", key.replace('\'', r"'\''"));
     let text = text.trim_end();
-    match is_binary {
-        true => format!("auger encode <<'{end}' | etcdctl{tls} put {key}\n{text}\n{end}"),
-        false => format!("etcdctl{tls} put {key} <<'{end}'\n{text}\n{end}"),
+    if is_binary {
+        format!("auger encode <<'{end}' | etcdctl{tls} put {key}\n{text}\n{end}")
+    } else {
+        format!("etcdctl{tls} put {key} <<'{end}'\n{text}\n{end}")
     }
 }

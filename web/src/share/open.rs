@@ -66,9 +66,10 @@ fn open_stored(
             OpenOptions { is_file: true, is_from_url: worker.is_some(), replaces, worker };
         result.resolve(&open_decoded(&lab, file::decode_stored(&stored, &lookup), opening).promise);
     };
-    match text.contains("\nupload\t") {
-        true => fetch("loadUploads", Some(&text), proceed),
-        false => proceed(Ok(JsValue::UNDEFINED)),
+    if text.contains("\nupload\t") {
+        fetch("loadUploads", Some(&text), proceed)
+    } else {
+        proceed(Ok(JsValue::UNDEFINED))
     }
     deferred
 }

@@ -7,10 +7,11 @@ pub fn encode_lossless(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len());
     for chunk in bytes.utf8_chunks() {
         for c in chunk.valid().chars() {
-            match is_byte_escape(c) {
+            if is_byte_escape(c) {
                 // This character would decode as a raw byte, so escape its own bytes.
-                true => text.extend(c.encode_utf8(&mut [0; 4]).bytes().map(escape_byte)),
-                false => text.push(c),
+                text.extend(c.encode_utf8(&mut [0; 4]).bytes().map(escape_byte))
+            } else {
+                text.push(c)
             }
         }
         text.extend(chunk.invalid().iter().copied().map(escape_byte));
@@ -25,9 +26,10 @@ pub fn decode_lossless(text: &str) -> Vec<u8> {
     }
     let mut bytes = Vec::with_capacity(text.len());
     for c in text.chars() {
-        match is_byte_escape(c) {
-            true => bytes.push(u32::from(c) as u8),
-            false => bytes.extend(c.encode_utf8(&mut [0; 4]).as_bytes()),
+        if is_byte_escape(c) {
+            bytes.push(u32::from(c) as u8)
+        } else {
+            bytes.extend(c.encode_utf8(&mut [0; 4]).as_bytes())
         }
     }
     bytes

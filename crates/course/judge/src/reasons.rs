@@ -147,9 +147,10 @@ fn not_run_reason(call: &Call) -> String {
     let pattern = call.pattern.as_ref().map_or("", |pattern| &pattern.source);
     // Do not show regular expression syntax such as `\\b` or `.*` to learners.
     let is_plain = !pattern.contains(['\\', '.', '*', '+', '?', '(', '[', '{', '|', '^', '$']);
-    let (command, text) = match is_plain {
-        true => (format!("no command with {pattern}"), pattern),
-        false => ("no such command".to_string(), "the expected output"),
+    let (command, text) = if is_plain {
+        (format!("no command with {pattern}"), pattern)
+    } else {
+        ("no such command".to_string(), "the expected output")
     };
     let on_machine = match call.machine.as_str() {
         "" => String::new(),

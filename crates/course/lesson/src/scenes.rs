@@ -79,11 +79,10 @@ pub(crate) fn read_scenes(files: &Files, problems: &mut Problems) -> Vec<Scene> 
 pub(crate) fn unknown_machine_error(named: &[String], options: &SessionOptions) -> Option<String> {
     let known: Vec<&str> = options.machines.iter().map(|machine| &*machine.name).collect();
     let lost = named.iter().find(|name| !known.contains(&name.as_str()))?;
-    Some(match known.is_empty() {
-        true => {
-            format!("there is no machine {lost}; to name machines, use a scene that defines them")
-        }
-        false => format!("there is no machine {lost}; available machines: {}", known.join(", ")),
+    Some(if known.is_empty() {
+        format!("there is no machine {lost}; to name machines, use a scene that defines them")
+    } else {
+        format!("there is no machine {lost}; available machines: {}", known.join(", "))
     })
 }
 

@@ -203,9 +203,10 @@ impl FlagSet {
             .filter(missing)
             .map(|flag| format!("\"{}\"", flag.spec.name))
             .collect();
-        match names.is_empty() {
-            true => Ok(()),
-            false => Err(format!("required flag(s) {} not set", names.join(", "))),
+        if names.is_empty() {
+            Ok(())
+        } else {
+            Err(format!("required flag(s) {} not set", names.join(", ")))
         }
     }
 

@@ -49,9 +49,10 @@ pub(crate) fn read_dir_files(
 /// # Errors
 /// Go's message.
 pub(crate) fn write(files: &dyn Files, path: &str, bytes: &[u8]) -> Result<(), String> {
-    match path.ends_with(".snap") {
-        true => files.write_file(path, bytes),
-        false => files.write_private_file(path, bytes),
+    if path.ends_with(".snap") {
+        files.write_file(path, bytes)
+    } else {
+        files.write_private_file(path, bytes)
     }
 }
 

@@ -46,9 +46,10 @@ impl Endpoint {
 
     /// The address for a real connection, or why there is none.
     pub(crate) fn socket_address(&self) -> Result<Address, String> {
-        match self.is_unix {
-            true => Ok(Address::Unix(self.host.clone())),
-            false => self.address.clone().map(|_| Address::Tcp(self.host.clone())),
+        if self.is_unix {
+            Ok(Address::Unix(self.host.clone()))
+        } else {
+            self.address.clone().map(|_| Address::Tcp(self.host.clone()))
         }
     }
 

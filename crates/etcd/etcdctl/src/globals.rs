@@ -116,9 +116,10 @@ impl<'a> Invocation<'a> {
 
     fn log_json(&self, level: &str, line: u32, text: &str, variable: &str, more: &str) {
         let wall_us = self.system.wall_us();
-        let time = match self.profile() >= Profile::V3_6 {
-            true => encode_string(&format_iso8601_us(wall_us)),
-            false => format_seconds(wall_us),
+        let time = if self.profile() >= Profile::V3_6 {
+            encode_string(&format_iso8601_us(wall_us))
+        } else {
+            format_seconds(wall_us)
         };
         let variable = quote_for_log(variable);
         self.print_stderr(format!(

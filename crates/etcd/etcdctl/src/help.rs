@@ -123,9 +123,10 @@ fn format_cobra_usage(path: &[&'static Command], flags: &FlagSet, profile: Profi
             for child in children.iter().filter(|child| names.contains(&child.name)) {
                 let is_group =
                     is_grouped && child.run == CommandId::Group && child.name != "snapshot";
-                let more = match is_group {
-                    true => format!(". Use `{name} {} --help` to see subcommands", child.name),
-                    false => String::new(),
+                let more = if is_group {
+                    format!(". Use `{name} {} --help` to see subcommands", child.name)
+                } else {
+                    String::new()
                 };
                 push_formatted(
                     &mut text,

@@ -271,9 +271,10 @@ fn echo_output(command: &str) -> Option<String> {
 }
 
 fn strip_ending(command: &str, ending: &str) -> (String, bool) {
-    match command.contains(ending) {
-        true => (command.replacen(ending, "", 1), true),
-        false => (command.to_string(), false),
+    if command.contains(ending) {
+        (command.replacen(ending, "", 1), true)
+    } else {
+        (command.to_string(), false)
     }
 }
 

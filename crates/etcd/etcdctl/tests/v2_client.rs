@@ -299,9 +299,10 @@ fn programs_run_at_every_event_without_waiting() {
                     let env: Vec<String> =
                         env.iter().map(|(name, value)| format!("{name}={value}")).collect();
                     ran.borrow_mut().push(format!("{} {}", argv.join(" "), env.join(" ")));
-                    match started {
-                        true => (900 * SECOND_US, Vec::new(), ChildExit::Status(1)),
-                        false => (0, Vec::new(), ChildExit::NotStarted("exec: no".into())),
+                    if started {
+                        (900 * SECOND_US, Vec::new(), ChildExit::Status(1))
+                    } else {
+                        (0, Vec::new(), ChildExit::NotStarted("exec: no".into()))
                     }
                 });
         system.signals.borrow_mut().push_back((3_000 * SECOND_US, Signal::Interrupt));

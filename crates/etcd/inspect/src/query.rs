@@ -54,15 +54,14 @@ impl<S: Source> Database<S> {
         keep_largest(&mut numbers);
         let mut listing = Vec::with_capacity(numbers.len());
         self.visit_newest(numbers, |index, number, record| {
-            let (bytes, writes) = match with_history {
-                true => (
+            let (bytes, writes) = if with_history {
+                (
                     bytes(index, number).saturating_sub(record.key.len() as u64),
                     index.key(number).revisions.into(),
-                ),
+                )
+            } else {
                 // The cap keeps sums of versions from overflowing in a damaged file.
-                false => {
-                    (record.value.len() as u64, record.version.clamp(0, u32::MAX.into()) as u64)
-                }
+                (record.value.len() as u64, record.version.clamp(0, u32::MAX.into()) as u64)
             };
             let (key, mod_revision) = (record.key.into(), record.revision.0);
             listing.push(ListedKey { key, bytes, writes, mod_revision });

@@ -23,9 +23,10 @@ pub(crate) struct Location {
 
 impl Location {
     pub(crate) fn parse(self, bytes: &[u8], page_bytes: u64) -> Option<Page<'_>> {
-        match self.is_inline {
-            true => Page::inline(bytes).ok(),
-            false => Page::new(self.offset / page_bytes, bytes).ok(),
+        if self.is_inline {
+            Page::inline(bytes).ok()
+        } else {
+            Page::new(self.offset / page_bytes, bytes).ok()
         }
     }
 }

@@ -24,9 +24,10 @@ pub fn peer_urls(config: &MemberConfig) -> Vec<String> {
 /// The member has run before, and has lost its data.
 pub fn check_not_bootstrapped(id: u64, members: &[MemberInfo]) -> Result<(), String> {
     // A new cluster's log starts with all member names but no client URLs.
-    match members.iter().any(|member| member.id == id && !member.client_urls.is_empty()) {
-        true => Err(format!("member {id:x} has already been bootstrapped")),
-        false => Ok(()),
+    if members.iter().any(|member| member.id == id && !member.client_urls.is_empty()) {
+        Err(format!("member {id:x} has already been bootstrapped"))
+    } else {
+        Ok(())
     }
 }
 

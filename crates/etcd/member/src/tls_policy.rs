@@ -107,8 +107,9 @@ pub fn check_allowed(info: &TlsInfo, client: &Certificate) -> Result<(), Rejecti
     };
     let is_allowed = allows(&info.allowed_cn, &|name| name == client.common_name)
         && allows(&info.allowed_hostname, &|name| client.verify_host(name).is_ok());
-    match is_allowed {
-        true => Ok(()),
-        false => Err(Rejection::new("client certificate authentication failed", "bad certificate")),
+    if is_allowed {
+        Ok(())
+    } else {
+        Err(Rejection::new("client certificate authentication failed", "bad certificate"))
     }
 }

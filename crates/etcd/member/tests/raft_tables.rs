@@ -56,9 +56,10 @@ fn node_interactions_match_etcd() {
         let mut interaction = interaction::Interaction::default();
         let mut judge = OutcomeChecker::new(file, known::INTERACTION);
         cases.iter().for_each(|case| judge.check_case(case, interaction.run(case)));
-        let end = match interaction.panicked {
-            true => "not reached",
-            false => judge.check_final_states(&interaction.state_mismatches()),
+        let end = if interaction.panicked {
+            "not reached"
+        } else {
+            judge.check_final_states(&interaction.state_mismatches())
         };
         let levels = &interaction.levels;
         let (exact, same, set_up) = (levels.exact, levels.same_content, levels.set_up);

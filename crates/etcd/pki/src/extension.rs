@@ -81,9 +81,12 @@ impl AlternativeName {
     }
 
     fn read(name: der::Element<'_>) -> Result<AlternativeName, InvalidDer> {
-        let text = || match name.contents.is_ascii() {
-            true => Ok(String::from_utf8_lossy(name.contents).into_owned()),
-            false => Err(InvalidDer),
+        let text = || {
+            if name.contents.is_ascii() {
+                Ok(String::from_utf8_lossy(name.contents).into_owned())
+            } else {
+                Err(InvalidDer)
+            }
         };
         Ok(match name.tag {
             DNS => AlternativeName::Dns(text()?),

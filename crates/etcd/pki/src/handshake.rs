@@ -202,9 +202,10 @@ impl RemoteServer {
     /// The request of [`FINISHED`](proto::tls::FINISHED), with the client's chain if it was
     /// requested.
     pub fn finished_message(&self, client: &ClientConfig) -> Vec<u8> {
-        let (certificates, signature) = match self.wants_certificate {
-            true => client.chain_and_signature(&self.transcript),
-            false => Default::default(),
+        let (certificates, signature) = if self.wants_certificate {
+            client.chain_and_signature(&self.transcript)
+        } else {
+            Default::default()
         };
         ClientFinished { session: self.session, certificates, signature }.encode_to_vec()
     }

@@ -29,11 +29,10 @@ impl Certificate {
             Ok(_) => self.ip_addresses.iter().map(IpAddr::to_string).collect(),
             Err(_) => self.dns_names.clone(),
         };
-        match valid.is_empty() {
-            true => {
-                format!("x509: certificate is not valid for any names, but wanted to match {host}")
-            }
-            false => format!("x509: certificate is valid for {}, not {host}", valid.join(", ")),
+        if valid.is_empty() {
+            format!("x509: certificate is not valid for any names, but wanted to match {host}")
+        } else {
+            format!("x509: certificate is valid for {}, not {host}", valid.join(", "))
         }
     }
 }

@@ -21,9 +21,10 @@ pub(crate) fn format_rfc3339(unix_s: i64) -> String {
 pub(crate) fn write_time(unix_s: i64) -> Vec<u8> {
     let (year, month, day, [hour, minute, second]) = to_date_time(unix_s);
     let rest = format!("{month:02}{day:02}{hour:02}{minute:02}{second:02}Z");
-    match (1950..2050).contains(&year) {
-        true => write(UTC_TIME, format!("{:02}{rest}", year % 100).as_bytes()),
-        false => write(GENERALIZED_TIME, format!("{year:04}{rest}").as_bytes()),
+    if (1950..2050).contains(&year) {
+        write(UTC_TIME, format!("{:02}{rest}", year % 100).as_bytes())
+    } else {
+        write(GENERALIZED_TIME, format!("{year:04}{rest}").as_bytes())
     }
 }
 

@@ -253,9 +253,10 @@ fn message_to_json(message: &str, mut bytes: &[u8], out: &mut String, depth: u32
             out.push(',');
         }
         out.push_str(&format!("\"{}\":", field.name));
-        match field.is_repeated {
-            true => out.push_str(&format!("[{}]", shown.join(","))),
-            false => out.push_str(first),
+        if field.is_repeated {
+            out.push_str(&format!("[{}]", shown.join(",")))
+        } else {
+            out.push_str(first)
         }
     }
     out.push('}');

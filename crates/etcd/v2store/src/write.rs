@@ -238,9 +238,10 @@ impl Store {
         }
         let index = self.current_index + 1;
         let expire_ns = draft.expire_ns.filter(|expire_ns| *expire_ns >= EXPIRE_NS_MIN);
-        let node = match draft.dir {
-            true => Node::dir(index, expire_ns),
-            false => Node::file(draft.value.to_owned(), index, expire_ns),
+        let node = if draft.dir {
+            Node::dir(index, expire_ns)
+        } else {
+            Node::file(draft.value.to_owned(), index, expire_ns)
         };
         let mut event = Event::new(action, path, index, index);
         node.fill_event(&mut event, now_ns);
@@ -338,9 +339,10 @@ impl Store {
     }
 
     fn check_writable(&self, path: &str) -> Result<(), Error> {
-        match self.read_only.contains(path) {
-            true => Err(Error::new(Code::RootReadOnly, "/", self.current_index)),
-            false => Ok(()),
+        if self.read_only.contains(path) {
+            Err(Error::new(Code::RootReadOnly, "/", self.current_index))
+        } else {
+            Ok(())
         }
     }
 

@@ -111,9 +111,10 @@ impl Model {
     fn run(&mut self, op: &Op, value: &str) -> OpResult {
         match op {
             Op::Create { path, dir, unique, ttl } => {
-                let path = match unique {
-                    true => clean_path(&format!("{path}/{:020}", self.index + 1)),
-                    false => path.clone(),
+                let path = if unique {
+                    clean_path(&format!("{path}/{:020}", self.index + 1))
+                } else {
+                    path.clone()
                 };
                 Model::check_writable(&path)?;
                 match self.lookup(&path) {

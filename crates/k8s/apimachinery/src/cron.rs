@@ -189,9 +189,10 @@ impl Fields {
         // The first day of Unix time was a Thursday.
         let (is_day, is_weekday) =
             (self.days.matches(of_month), self.weekdays.matches((day + 4).rem_euclid(7)));
-        let is_either = match self.days.is_wildcard || self.weekdays.is_wildcard {
-            true => is_day && is_weekday,
-            false => is_day || is_weekday,
+        let is_either = if self.days.is_wildcard || self.weekdays.is_wildcard {
+            is_day && is_weekday
+        } else {
+            is_day || is_weekday
         };
         self.months.matches(month) && is_either
     }

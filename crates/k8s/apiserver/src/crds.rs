@@ -324,11 +324,10 @@ pub(crate) async fn run_controller(server: Rc<Server>) {
                 own.cache.wait_for_change().await;
             }
         };
-        match own.cache.objects().iter().any(is_ending) {
-            true => {
-                with_deadline(&server.kernel, server.kernel.now_us() + CLEANUP_US, changed).await;
-            }
-            false => changed.await,
+        if own.cache.objects().iter().any(is_ending) {
+            with_deadline(&server.kernel, server.kernel.now_us() + CLEANUP_US, changed).await;
+        } else {
+            changed.await
         }
     }
 }

@@ -106,12 +106,11 @@ pub(crate) async fn serve(
     let is_stream = caller.request().is_none();
     let refuse = |status: &Status| {
         let bytes: Bytes = error_response(status).encode_to_vec().into();
-        match is_stream {
-            true => {
-                caller.send(bytes);
-                caller.end(Ok(Bytes::new()));
-            }
-            false => caller.end(Ok(bytes)),
+        if is_stream {
+            caller.send(bytes);
+            caller.end(Ok(Bytes::new()));
+        } else {
+            caller.end(Ok(bytes))
         }
     };
     let (address, path) = match resolve_location(server, request, target).await {

@@ -26,9 +26,10 @@ const DESCRIPTIONS: [(&str, &str); 1] = [("Lease", "Lease defines a lease concep
 
 /// The version of a group as its path names it: `apis/apps/v1`.
 fn document_path(resource: &Resource) -> String {
-    match resource.name.group.is_empty() {
-        true => format!("api/{}", resource.version),
-        false => format!("apis/{}", resource.api_version()),
+    if resource.name.group.is_empty() {
+        format!("api/{}", resource.version)
+    } else {
+        format!("apis/{}", resource.api_version())
     }
 }
 

@@ -62,9 +62,10 @@ async fn run(process: Process, has_all: bool) -> ToolResult {
     }
     log.write_line('I', "server.go:151", "Version: v1.37.2").await;
     let (address, port) = (flags.text("bind-address").to_string(), flags.port());
-    let place = match address.contains(':') {
-        true => format!("[{address}]:{port}"),
-        false => format!("{address}:{port}"),
+    let place = if address.contains(':') {
+        format!("[{address}]:{port}")
+    } else {
+        format!("{address}:{port}")
     };
     let listener = match kernel.listen(&place) {
         Ok(listener) => listener,

@@ -67,10 +67,8 @@ impl Resource {
 
     /// A built-in resource as listed in discovery.
     pub(crate) fn for_discovery(prefix: &str, of: &resources::Resource) -> Resource {
-        let dir = match of.directory.is_empty() {
-            true => String::new(),
-            false => format!("/{}", of.directory),
-        };
+        let dir =
+            if of.directory.is_empty() { String::new() } else { format!("/{}", of.directory) };
         let has = |name: &str| of.subresources.iter().any(|own| own == name);
         let scale = has("scale").then(|| ScalePaths {
             spec_replicas: ".spec.replicas".into(),

@@ -61,22 +61,21 @@ async fn review_access(server: &Rc<Server>, request: &Request, of_self: bool) ->
         let named = ResourceName { group, plural: String::new(), kind: String::new() };
         return Err(named.invalid_error("", &[cause]));
     }
-    let attributes = match of_objects.is_null() {
-        true => Attributes {
+    let attributes = if of_objects.is_null() {
+        Attributes {
             verb: of_paths["verb"].string(),
             target: AuthzTarget::Path(of_paths["path"].string()),
-        },
-        false => {
-            let target = Target {
-                group: of_objects["group"].string(),
-                version: of_objects["version"].string(),
-                namespace: some(of_objects["namespace"].string()),
-                plural: of_objects["resource"].string(),
-                name: some(of_objects["name"].string()),
-                subresource: some(of_objects["subresource"].string()),
-            };
-            Attributes { verb: of_objects["verb"].string(), target: AuthzTarget::Objects(target) }
         }
+    } else {
+        let target = Target {
+            group: of_objects["group"].string(),
+            version: of_objects["version"].string(),
+            namespace: some(of_objects["namespace"].string()),
+            plural: of_objects["resource"].string(),
+            name: some(of_objects["name"].string()),
+            subresource: some(of_objects["subresource"].string()),
+        };
+        Attributes { verb: of_objects["verb"].string(), target: AuthzTarget::Objects(target) }
     };
     let groups = spec["groups"].items().iter();
     let groups = groups.filter_map(|group| group.as_str().map(String::from));

@@ -200,9 +200,10 @@ async fn route_request(server: &Rc<Server>, request: &Request) -> Response {
         (target.plural, target.subresource) = ("pods".into(), Some("binding".into()));
     }
     let Some(resource) = server.registry.get(&target.group, &target.version, &target.plural) else {
-        return match discovery_resources(server).iter().any(|it| matches_target(it, &target)) {
-            true => error_response(&unsupported::not_implemented_error(&target.plural)),
-            false => text_response(404, "404 page not found\n"),
+        return if discovery_resources(server).iter().any(|it| matches_target(it, &target)) {
+            error_response(&unsupported::not_implemented_error(&target.plural))
+        } else {
+            text_response(404, "404 page not found\n")
         };
     };
     let answered = match resource.name.kind.as_str() {
@@ -514,9 +515,10 @@ fn serialise_group(name: &str, versions: &[String], is_alone: bool) -> String {
             .string("version", version)
             .finish()
     };
-    let own = match is_alone {
-        true => Object::new().string("kind", "APIGroup").string("apiVersion", "v1"),
-        false => Object::new(),
+    let own = if is_alone {
+        Object::new().string("kind", "APIGroup").string("apiVersion", "v1")
+    } else {
+        Object::new()
     };
     let first = versions.first().map(version).unwrap_or_default();
     own.string("name", name)
@@ -539,9 +541,10 @@ fn discovery_entries(resource: &Resource) -> Vec<String> {
         _ => &all,
     };
     // A resource that is not stored has no storage version hash.
-    let version = match resource.dir.is_empty() {
-        true => String::new(),
-        false => golang::base64::encode_padded(&storage_version_hash(resource).to_be_bytes()),
+    let version = if resource.dir.is_empty() {
+        String::new()
+    } else {
+        golang::base64::encode_padded(&storage_version_hash(resource).to_be_bytes())
     };
     let mut entries = vec![
         Object::new()

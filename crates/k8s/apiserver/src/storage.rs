@@ -84,9 +84,10 @@ pub(crate) fn with_revision(mut object: Value, revision: i64) -> Value {
 
 /// Encodes an object for storage.
 pub(crate) fn encode_object(etcd: &Etcd, object: &Value) -> Result<Bytes, String> {
-    let bytes = match etcd.settings.stores_json {
-        true => protobuf::encode_json(object),
-        false => protobuf::encode(object),
+    let bytes = if etcd.settings.stores_json {
+        protobuf::encode_json(object)
+    } else {
+        protobuf::encode(object)
     };
     bytes.map(Bytes::from)
 }

@@ -68,9 +68,10 @@ fn build_table(
         let cells = resource.columns.iter().map(|column| cell(object, column, now_s));
         [name].into_iter().chain(cells).collect()
     };
-    let rows = match is_printed {
-        true => printers::rows(objects, is_list, now_s),
-        false => objects.iter().map(|object| (object, found(object))).collect(),
+    let rows = if is_printed {
+        printers::rows(objects, is_list, now_s)
+    } else {
+        objects.iter().map(|object| (object, found(object))).collect()
     };
     let row = |(object, cells): (&Value, Vec<Value>)| {
         let shown = match include {

@@ -46,9 +46,10 @@ pub(crate) async fn issue(place: &ObjectRef<'_>, request: &Request) -> Outcome<V
     let server = place.server;
     let seconds = attributes["spec"]["expirationSeconds"].as_u64().unwrap_or(HOUR_S);
     if !(EXPIRATION_MIN_S..=EXPIRATION_MAX_S).contains(&seconds) {
-        let why = match seconds < EXPIRATION_MIN_S {
-            true => "may not specify a duration less than 10 minutes",
-            false => "may not specify a duration larger than 2^32 seconds",
+        let why = if seconds < EXPIRATION_MIN_S {
+            "may not specify a duration less than 10 minutes"
+        } else {
+            "may not specify a duration larger than 2^32 seconds"
         };
         let cause = FieldError::invalid("spec.expirationSeconds", &seconds.to_string(), why);
         return Err(place.resource.name.invalid_error(place.name, &[cause]));

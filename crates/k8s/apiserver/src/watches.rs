@@ -41,21 +41,18 @@ impl ListScope<'_> {
         let kernel = &self.server.kernel;
         let lasts_us = seconds.unwrap_or(1_800).saturating_mul(1_000_000);
         let until_us = kernel.now_us() + lasts_us.min(WATCH_US);
-        match self.has_cache() {
-            true => {
-                with_deadline(
-                    kernel,
-                    until_us,
-                    self.stream_from_cache(request, caller, &selectors, begins_at),
-                )
-                .await
-            }
-            false => {
-                let sent = self.stream_from_etcd(request, caller, &selectors, begins_at);
-                with_deadline(kernel, until_us, sent).await.map(|Err(why)| {
-                    caller.send(encode_event("ERROR", &serialise_status(&why)));
-                })
-            }
+        if self.has_cache() {
+            with_deadline(
+                kernel,
+                until_us,
+                self.stream_from_cache(request, caller, &selectors, begins_at),
+            )
+            .await
+        } else {
+            let sent = self.stream_from_etcd(request, caller, &selectors, begins_at);
+            with_deadline(kernel, until_us, sent).await.map(|Err(why)| {
+                caller.send(encode_event("ERROR", &serialise_status(&why)));
+            })
         };
         Ok(())
     }

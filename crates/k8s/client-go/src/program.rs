@@ -37,9 +37,10 @@ impl Flags {
                 return Err(Exit(1));
             };
             let value = value.map(String::from).or_else(|| words.next().cloned());
-            match own.ends_with('-') {
-                true => idle.push(format!("--{name}")),
-                false => flags.push((name.to_string(), value.unwrap_or_default())),
+            if own.ends_with('-') {
+                idle.push(format!("--{name}"))
+            } else {
+                flags.push((name.to_string(), value.unwrap_or_default()))
             }
         }
         if !idle.is_empty() {

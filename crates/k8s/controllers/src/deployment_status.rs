@@ -63,13 +63,10 @@ pub(crate) async fn sync_status(
         wanted,
         false,
     );
-    let (is_so, reason, text) = match available >= wanted.saturating_sub(max_unavailable) {
-        true => ("True", "MinimumReplicasAvailable", "Deployment has minimum availability."),
-        false => (
-            "False",
-            "MinimumReplicasUnavailable",
-            "Deployment does not have minimum availability.",
-        ),
+    let (is_so, reason, text) = if available >= wanted.saturating_sub(max_unavailable) {
+        ("True", "MinimumReplicasAvailable", "Deployment has minimum availability.")
+    } else {
+        ("False", "MinimumReplicasUnavailable", "Deployment does not have minimum availability.")
     };
     let (wall_us, old) = (api.kernel.wall_us(), deployment["status"]["conditions"].as_array());
     let (now, mut conditions) = (format_timestamp(wall_us), old.cloned().unwrap_or_default());

@@ -78,12 +78,13 @@ async fn sync_deployment(api: &Api, stores: &Stores, deployment: &Value) {
     let newest = sets.iter().map(|set| revision(set)).max().unwrap_or(0);
     let rolling = &spec["strategy"]["rollingUpdate"];
     let is_recreated = spec["strategy"]["type"] == "Recreate";
-    let (surge, max_unavailable) = match is_recreated {
-        true => (0, wanted),
-        false => (
+    let (surge, max_unavailable) = if is_recreated {
+        (0, wanted)
+    } else {
+        (
             resolve_percent(&rolling["maxSurge"], wanted, true),
             resolve_percent(&rolling["maxUnavailable"], wanted, false),
-        ),
+        )
     };
     // If maxSurge and maxUnavailable are both 0 the rollout could never progress, so allow one
     // unavailable pod.

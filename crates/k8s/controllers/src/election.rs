@@ -286,9 +286,10 @@ impl Election {
 
     fn format_status_error(&self, verb: &str, why: &Status) -> String {
         // Connection errors are formatted like those of Go's HTTP client.
-        match why.reason == "ServiceUnavailable" {
-            true => self.format_request_error(verb, &why.message),
-            false => why.message.clone(),
+        if why.reason == "ServiceUnavailable" {
+            self.format_request_error(verb, &why.message)
+        } else {
+            why.message.clone()
         }
     }
 

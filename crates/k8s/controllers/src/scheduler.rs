@@ -116,9 +116,10 @@ async fn scheduling_loop(api: Rc<Api>, instance: &str) -> ToolResult {
             }
         }
         // Retry after a delay, since no further change may trigger a pass.
-        match has_failed {
-            true => drop(with_timeout(&*api.kernel, RETRY_US, notify.notified_since(before)).await),
-            false => notify.notified_since(before).await,
+        if has_failed {
+            drop(with_timeout(&*api.kernel, RETRY_US, notify.notified_since(before)).await)
+        } else {
+            notify.notified_since(before).await
         }
         pods.throttle(&*api.kernel).await;
     }

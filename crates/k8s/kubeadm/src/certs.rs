@@ -21,10 +21,7 @@ async fn load_config(context: &Context, prefix: &str, quiet: bool) -> Outcome<Co
         _ => None,
     };
     let Some(client) = client else { return Config::load(context).await };
-    let print = async |text: &str| match quiet {
-        true => Ok(()),
-        false => context.print_line(text).await,
-    };
+    let print = async |text: &str| if quiet { Ok(()) } else { context.print_line(text).await };
     print(&format!(
         "[{prefix}] Reading configuration from the \"kubeadm-config\" ConfigMap in namespace \
          \"kube-system\"..."
@@ -54,9 +51,10 @@ pub(crate) async fn check_expiration(context: Rc<Context>) -> Outcome {
     let output = context.flags.text("experimental-output").to_string();
     let is_text = ["", "text"].contains(&output.as_str());
     let config = load_config(&context, "check-expiration", !is_text).await?;
-    let text = match is_text {
-        true => expiration::format_table(&context, &config)?,
-        false => format_output(&expiration::to_json(&context, &config)?, &output)?,
+    let text = if is_text {
+        expiration::format_table(&context, &config)?
+    } else {
+        format_output(&expiration::to_json(&context, &config)?, &output)?
     };
     Ok(context.print(text).await?)
 }

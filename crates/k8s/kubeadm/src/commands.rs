@@ -107,9 +107,10 @@ fn phase_command<D>(
     let one = |name, short| {
         let command = Command::new(name, short, Action::Phase(part(phase), above));
         // Phases that do discovery accept the API server's endpoint as an argument.
-        let command = match phase.flags.contains(&"discovery-file") {
-            true => command.with_args("[api-server-endpoint]", 1),
-            false => command,
+        let command = if phase.flags.contains(&"discovery-file") {
+            command.with_args("[api-server-endpoint]", 1)
+        } else {
+            command
         };
         command.with_flags(by_names(phase.flags))
     };

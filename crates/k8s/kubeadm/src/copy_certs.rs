@@ -120,11 +120,10 @@ pub(crate) async fn upload(
     let owner = owner.wrap_err("error to get token reference")?;
     let mut data = json!({});
     for (entry, path) in shared_files(config) {
-        let sealed = match context.exists(&path) {
-            true => {
-                encrypt(&cipher, &context.random_bytes(NONCE_BYTES), &context.read_file(&path)?)
-            }
-            false => Vec::new(),
+        let sealed = if context.exists(&path) {
+            encrypt(&cipher, &context.random_bytes(NONCE_BYTES), &context.read_file(&path)?)
+        } else {
+            Vec::new()
         };
         data[entry] = encode_padded(&sealed).into();
     }

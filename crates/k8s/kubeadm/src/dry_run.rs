@@ -224,9 +224,10 @@ pub(crate) async fn print_files(
     folder: &str,
     is_control_plane: bool,
 ) -> Outcome {
-    let description = match is_control_plane {
-        true => "certificates, kubeconfig files and control plane manifests",
-        false => "certificates and kubeconfig files",
+    let description = if is_control_plane {
+        "certificates, kubeconfig files and control plane manifests"
+    } else {
+        "certificates and kubeconfig files"
     };
     let text = format!(
         "[dryrun] Wrote {description} to the \"{folder}\" directory\n\

@@ -273,10 +273,7 @@ async fn discover_endpoints(admin: &Client) -> Outcome<Vec<String>> {
     let pods = pods["items"].items().iter();
     let urls = pods.filter_map(|pod| pod.annotations()[ANNOTATION].as_str());
     let urls: Vec<String> = urls.map(String::from).collect();
-    match urls.is_empty() {
-        true => Err("timed out waiting for the condition".into()),
-        false => Ok(urls),
-    }
+    if urls.is_empty() { Err("timed out waiting for the condition".into()) } else { Ok(urls) }
 }
 
 fn load_tls(context: &Context, folder: &str) -> Outcome<ClientConfig> {

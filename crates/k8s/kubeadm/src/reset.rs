@@ -51,9 +51,10 @@ pub(crate) async fn confirm(context: &Context, action: &str) -> Outcome {
     context.print(format!("[{action}] Are you sure you want to proceed? [y/N]: ")).await?;
     let line = context.process.stdin().read_line().await.map(|(line, _)| line).unwrap_or_default();
     let answer = String::from_utf8_lossy(&line).trim().to_lowercase();
-    match ["y", "yes"].contains(&answer.as_str()) {
-        true => Ok(()),
-        false => Err("won't proceed; the user didn't answer (Y|y) in order to continue".into()),
+    if ["y", "yes"].contains(&answer.as_str()) {
+        Ok(())
+    } else {
+        Err("won't proceed; the user didn't answer (Y|y) in order to continue".into())
     }
 }
 

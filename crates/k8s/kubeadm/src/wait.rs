@@ -124,10 +124,10 @@ async fn check_health(
     let pod =
         admin.get_object("Pod", "kube-system", &format!("{name}-{}", config.node_name())).await?;
     let mut conditions = pod["status"]["conditions"].items().iter();
-    match conditions.any(|condition| condition["type"] == "Ready" && condition["status"] == "True")
-    {
-        true => Ok(()),
-        false => Err(why.into()),
+    if conditions.any(|condition| condition["type"] == "Ready" && condition["status"] == "True") {
+        Ok(())
+    } else {
+        Err(why.into())
     }
 }
 
@@ -233,14 +233,15 @@ pub(crate) async fn for_hash_change(
     let limit_us = config.timeout_us("upgradeManifests");
     let attempt = async || -> Outcome {
         let pod = admin.get_object("Pod", "kube-system", &pod).await?;
-        match pod["metadata"]["annotations"]["kubernetes.io/config.hash"] == before {
-            false => Ok(()),
-            true => Err(format!(
+        if pod["metadata"]["annotations"]["kubernetes.io/config.hash"] == before {
+            Err(format!(
                 "static Pod hash for component {name} on Node {} did not change after {}",
                 config.node_name(),
                 format_timeout(limit_us)
             )
-            .into()),
+            .into())
+        } else {
+            Ok(())
         }
     };
     poll(context, limit_us, attempt).await

@@ -171,9 +171,10 @@ fn format_multiline(prefix: &str, texts: &[String]) -> String {
 /// `The Oven "x" is invalid: ...`
 fn format_invalid(status: &Status) -> String {
     let Some(details) = &status.details else {
-        return match status.message.is_empty() {
-            true => "The request is invalid".into(),
-            false => format!("The request is invalid: {}", status.message),
+        return if status.message.is_empty() {
+            "The request is invalid".into()
+        } else {
+            format!("The request is invalid: {}", status.message)
         };
     };
     let field = |name: &str| details[name].text();

@@ -33,10 +33,7 @@ pub(crate) fn is_stream(context: &Context) -> bool {
 
 /// Fails unless `-f` or `-k` is given.
 pub(crate) fn require(context: &Context) -> Outcome {
-    match are_given(context) {
-        true => Ok(()),
-        false => Err("must specify one of -f and -k".into()),
-    }
+    if are_given(context) { Ok(()) } else { Err("must specify one of -f and -k".into()) }
 }
 
 /// The objects of all files, with lists flattened.

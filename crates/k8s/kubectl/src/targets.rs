@@ -206,9 +206,10 @@ async fn parse_kind_name_pairs(
 }
 
 fn check_scope(context: &Context, resource: &Resource) -> Outcome {
-    match resource.is_namespaced && context.flags.bool("all-namespaces") {
-        true => Err("a resource cannot be retrieved by name across all namespaces".into()),
-        false => Ok(()),
+    if resource.is_namespaced && context.flags.bool("all-namespaces") {
+        Err("a resource cannot be retrieved by name across all namespaces".into())
+    } else {
+        Ok(())
     }
 }
 
@@ -402,11 +403,12 @@ fn enhance_list_error(
     let Failure::Status(mut status) = failure else { return failure };
     if ["BadRequest", "NotFound"].contains(&status.reason.as_str()) {
         let subject = format!("{}, Resource={}", resource.api_version(), resource.name);
-        let description = match labels.is_empty() && fields.is_empty() {
-            true => format!("Unable to list \"{subject}\""),
-            false => format!(
+        let description = if labels.is_empty() && fields.is_empty() {
+            format!("Unable to list \"{subject}\"")
+        } else {
+            format!(
                 "Unable to find \"{subject}\" that match label selector \"{labels}\", field selector \"{fields}\""
-            ),
+            )
         };
         status.message = format!("{description}: {}", status.message);
     }

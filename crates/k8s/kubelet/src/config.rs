@@ -81,9 +81,10 @@ impl Config {
             };
             let known = FLAGS.iter().find(|known| known.trim_end_matches('-') == name);
             let Some(known) = known.filter(|_| !name.is_empty()) else {
-                let problem = match word.starts_with("--") {
-                    true => format!("unknown flag: --{name}"),
-                    false => format!("unknown command {}", golang::quote::quote(word.as_bytes())),
+                let problem = if word.starts_with("--") {
+                    format!("unknown flag: --{name}")
+                } else {
+                    format!("unknown command {}", golang::quote::quote(word.as_bytes()))
                 };
                 return fail_startup(process, &format!("failed to parse kubelet flag: {problem}"))
                     .await;

@@ -613,9 +613,10 @@ impl Crictl {
                     String::new()
                 };
                 let text = [time.as_bytes(), line.text, b"\n"].concat();
-                match line.is_stderr {
-                    true => self.process.eprint(text).await?,
-                    false => self.process.print(text).await?,
+                if line.is_stderr {
+                    self.process.eprint(text).await?
+                } else {
+                    self.process.print(text).await?
                 }
             }
             seen = log.len();

@@ -128,11 +128,12 @@ impl Node {
         let names = self.process.files().list(NETWORKS.as_bytes());
         let is_plan =
             |name: &posix::ByteString| name.ends_with(b".conf") || name.ends_with(b".conflist");
-        match names.iter().any(is_plan) {
-            true => Ok(()),
-            false => Err("container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network \
+        if names.iter().any(is_plan) {
+            Ok(())
+        } else {
+            Err("container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network \
                           plugin returns error: cni plugin not initialized"
-                .into()),
+                .into())
         }
     }
 
@@ -246,11 +247,10 @@ impl Node {
                     if is_leaving {
                         self.terminate_pod(&pod);
                     }
-                    match is_static {
-                        true => {
-                            pod.observe_mirror(self.pods.get(object.namespace(), object.name()))
-                        }
-                        false => pod.update(object.clone()),
+                    if is_static {
+                        pod.observe_mirror(self.pods.get(object.namespace(), object.name()))
+                    } else {
+                        pod.update(object.clone())
                     }
                 }
                 // It has been torn down, and the deletion is still queued.
@@ -356,18 +356,19 @@ impl Node {
         if pod.is_terminating.get() && pod.is_static {
             return true;
         }
-        let object = match pod.is_static {
-            true => match self.mirror_pod(pod) {
+        let object = if pod.is_static {
+            match self.mirror_pod(pod) {
                 Some(mirror) => mirror,
                 None => match self.create_mirror_pod(pod).await {
                     Some(mirror) => mirror,
                     None => return false,
                 },
-            },
-            false => match self.pods.get(pod.object().namespace(), pod.object().name()) {
+            }
+        } else {
+            match self.pods.get(pod.object().namespace(), pod.object().name()) {
                 Some(object) if object.uid() == pod.uid() => object,
                 _ => return true,
-            },
+            }
         };
         let status = pod_status(pod, &object["status"], self.kernel().wall_us());
         if pod.reported_status.borrow().as_ref() == Some(&(status.clone()))

@@ -67,9 +67,10 @@ impl PodWorker {
         let uid = object.uid().to_string();
         let sandbox = node.runtime.pods.borrow().iter().find(|it| it.uid == uid).cloned();
         let is_on_host = object["spec"]["hostNetwork"] == true;
-        let ip = match is_on_host {
-            true => node.ip().to_string(),
-            false => object["status"]["podIP"].text().into(),
+        let ip = if is_on_host {
+            node.ip().to_string()
+        } else {
+            object["status"]["podIP"].text().into()
         };
         PodWorker {
             object: RefCell::new(object),
@@ -310,9 +311,10 @@ impl PodWorker {
                     self.set_waiting(name, "CrashLoopBackOff", &message);
                     return Some(due_us);
                 }
-                let pause_us = match ran_us > BACKOFF_RESET_US || pause_us == 0 {
-                    true => BACKOFF_US,
-                    false => (pause_us * 2).min(BACKOFF_MAX_US),
+                let pause_us = if ran_us > BACKOFF_RESET_US || pause_us == 0 {
+                    BACKOFF_US
+                } else {
+                    (pause_us * 2).min(BACKOFF_MAX_US)
                 };
                 backoffs.insert(name.into(), (now_us + pause_us, pause_us));
                 it.config.attempt + 1

@@ -104,9 +104,10 @@ fn pod_report(pod: &PodWorker, containers: &Containers) -> PodReport {
     let spec = &object["spec"];
     let failing_init = spec["initContainers"].items().iter().map(state_of);
     let failing_init = failing_init.filter(|state| matches!(state, PodState::Failing(_)));
-    let state = match pod.is_terminating.get() {
-        true => Some(PodState::Terminating),
-        false => spec["containers"].items().iter().map(state_of).chain(failing_init).min(),
+    let state = if pod.is_terminating.get() {
+        Some(PodState::Terminating)
+    } else {
+        spec["containers"].items().iter().map(state_of).chain(failing_init).min()
     };
     let name = format!("{}/{}", object.namespace(), object.name());
     PodReport { state: state.unwrap_or(PodState::Starting), name }

@@ -69,9 +69,12 @@ async fn set_up_volume(
         let host = volume["hostPath"]["path"].text();
         let place = path::normalise(b"/", host);
         let is_there = files.exists(&place);
-        let checked = |is_so: bool, expected_type: &str| match is_so {
-            true => Ok(()),
-            false => Err(format!("hostPath type check failed: {host} is not a {expected_type}")),
+        let checked = |is_so: bool, expected_type: &str| {
+            if is_so {
+                Ok(())
+            } else {
+                Err(format!("hostPath type check failed: {host} is not a {expected_type}"))
+            }
         };
         match volume["hostPath"]["type"].text() {
             "Directory" => checked(files.is_dir(&place), "directory")?,
@@ -256,22 +259,19 @@ pub(crate) fn host_name(kernel: &dyn Kernel, pod: &Value) -> String {
 pub(crate) fn etc_hosts_mount(kernel: &dyn Kernel, pod: &Value, ip: &str) -> Option<Mount> {
     const HOSTS: &str = "/etc/hosts";
     let files = kernel.files();
-    let text = match pod["spec"]["hostNetwork"] == true {
-        true => {
-            let own = files.read(HOSTS.as_bytes()).unwrap_or_default();
-            format!(
-                "# Kubernetes-managed hosts file (host network).\n{}",
-                String::from_utf8_lossy(&own)
-            )
-        }
-        false => {
-            let name = host_name(kernel, pod);
-            format!(
-                "# Kubernetes-managed hosts file.\n127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n\
+    let text = if pod["spec"]["hostNetwork"] == true {
+        let own = files.read(HOSTS.as_bytes()).unwrap_or_default();
+        format!(
+            "# Kubernetes-managed hosts file (host network).\n{}",
+            String::from_utf8_lossy(&own)
+        )
+    } else {
+        let name = host_name(kernel, pod);
+        format!(
+            "# Kubernetes-managed hosts file.\n127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n\
                  fe00::\tip6-localnet\nfe00::\tip6-mcastprefix\nfe00::1\tip6-allnodes\nfe00::2\tip6-allrouters\n\
                  {ip}\t{name}\n"
-            )
-        }
+        )
     };
     let place = format!("{PODS}/{}/etc-hosts", pod.uid());
     files.make_dirs(path::parent(place.as_bytes()), User::ROOT).ok()?;

@@ -200,9 +200,10 @@ impl Command {
         if self.is_interrupted || self.end_us.is_none() {
             let limit = format_seconds(end_us.saturating_sub(self.start_us).max(SLEEP_MIN_US));
             let has_assignment = words.first().is_some_and(|word| word.contains('='));
-            text = match is_simple_command(&text) && !has_assignment {
-                true => format!("timeout {limit} {text}"),
-                false => format!("timeout {limit} bash -c {}", quote_word(&text)),
+            text = if is_simple_command(&text) && !has_assignment {
+                format!("timeout {limit} {text}")
+            } else {
+                format!("timeout {limit} bash -c {}", quote_word(&text))
             };
         }
         match (self.stdin.is_empty(), is_simple_command(&text)) {

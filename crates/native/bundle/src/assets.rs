@@ -41,9 +41,10 @@ pub fn hash_names(sources: &Files, later: &[String]) -> Result<HashedFiles> {
     let mut files = Files::new();
     for source in order {
         let Some(bytes) = sources.get(&source) else { bail!("{source} does not exist") };
-        let bytes = match is_text(&source) {
-            true => rewrite_references(std::str::from_utf8(bytes)?, &names).into_bytes(),
-            false => bytes.clone(),
+        let bytes = if is_text(&source) {
+            rewrite_references(std::str::from_utf8(bytes)?, &names).into_bytes()
+        } else {
+            bytes.clone()
         };
         let name = if source == INDEX { source.clone() } else { hashed_name(&source, &bytes) };
         files.insert(name.clone(), bytes);

@@ -61,9 +61,10 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let summary = Database::open(source).map(|database| database.summary().clone());
     let summary =
         summary.map_err(|why| failed(&snapshot::describe_failure(&why, &Language::ENGLISH)))?;
-    match matches.get_flag("json") {
-        true => outln!("{}", format_json(&summary).map_err(|error| error.to_string())?)?,
-        false => out!("{}", format_text(&summary))?,
+    if matches.get_flag("json") {
+        outln!("{}", format_json(&summary).map_err(|error| error.to_string())?)?
+    } else {
+        out!("{}", format_text(&summary))?
     }
     Ok(if summary.problems.is_empty() { 0 } else { STATUS_DAMAGED })
 }

@@ -14,10 +14,8 @@ const FULL_PIPE_PAUSE: Duration = Duration::from_millis(5);
 
 /// Writes at once. As in Go, a closed pipe ends the process and other errors are ignored.
 pub(crate) fn print(stderr: bool, text: &[u8]) {
-    let written = match stderr {
-        true => write(&mut io::stderr(), text),
-        false => write(&mut io::stdout(), text),
-    };
+    let written =
+        if stderr { write(&mut io::stderr(), text) } else { write(&mut io::stdout(), text) };
     if written.is_err_and(|error| error.kind() == io::ErrorKind::BrokenPipe) {
         crate::signals::die_of_closed_pipe();
     }

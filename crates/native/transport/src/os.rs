@@ -122,9 +122,10 @@ impl OsFiles {
         let mut file = opened.map_err(|error| path_error("open", path, &error))?;
         file.write_all(bytes).map_err(|error| path_error("write", path, &error))?;
         // A device or a pipe cannot be synced.
-        match file.metadata().is_ok_and(|it| it.is_file()) {
-            true => file.sync_all().map_err(|error| path_error("sync", path, &error)),
-            false => Ok(()),
+        if file.metadata().is_ok_and(|it| it.is_file()) {
+            file.sync_all().map_err(|error| path_error("sync", path, &error))
+        } else {
+            Ok(())
         }
     }
 }
@@ -132,9 +133,10 @@ impl OsFiles {
 impl Files for OsFiles {
     fn stat(&self, path: &str) -> Result<FileKind, String> {
         let found = fs::metadata(decode_path(path)).map_err(|it| path_error("stat", path, &it))?;
-        Ok(match found.is_dir() {
-            true => FileKind::Directory,
-            false => FileKind::File { size_bytes: found.len() },
+        Ok(if found.is_dir() {
+            FileKind::Directory
+        } else {
+            FileKind::File { size_bytes: found.len() }
         })
     }
 
@@ -179,9 +181,8 @@ impl Files for OsFiles {
 
     fn remove_all(&self, path: &str) -> Result<(), String> {
         let full = decode_path(path);
-        let removed = fs::symlink_metadata(&full).and_then(|found| match found.is_dir() {
-            true => fs::remove_dir_all(&full),
-            false => fs::remove_file(&full),
+        let removed = fs::symlink_metadata(&full).and_then(|found| {
+            if found.is_dir() { fs::remove_dir_all(&full) } else { fs::remove_file(&full) }
         });
         match removed {
             Err(error) if error.kind() != io::ErrorKind::NotFound => {

@@ -30,9 +30,10 @@ pub(crate) fn expand(word: &Word) -> Result<Vec<Cow<'_, Word>>, Limit> {
         }
     }
     let words = expand_atoms(&atoms, 0)?;
-    Ok(match is_unexpanded(&words, &atoms) {
-        true => vec![Cow::Borrowed(word)],
-        false => words.into_iter().map(|atoms| Cow::Owned(atoms_to_word(atoms))).collect(),
+    Ok(if is_unexpanded(&words, &atoms) {
+        vec![Cow::Borrowed(word)]
+    } else {
+        words.into_iter().map(|atoms| Cow::Owned(atoms_to_word(atoms))).collect()
     })
 }
 

@@ -120,11 +120,12 @@ impl Commands {
         };
         let Some(file) = file else {
             let name = strip_bin_dir(name);
-            return match is_preinstalled(kernel, name)
+            return if is_preinstalled(kernel, name)
                 || !self.has_etcd && ETCD_PROGRAMS.contains(&name)
             {
-                true => ResolvedCommand::NotFound,
-                false => self.resolve_program(name, self.profile.release()),
+                ResolvedCommand::NotFound
+            } else {
+                self.resolve_program(name, self.profile.release())
             };
         };
         let path = process.absolute_path(&file);
@@ -198,9 +199,10 @@ impl Programs for Commands {
         let name = process.name().into_owned();
         match self.resolve_command(&process) {
             ResolvedCommand::Tool(program, release) => {
-                let kernel = match process.kernel.release() == release {
-                    true => process.kernel.clone(),
-                    false => process.kernel.as_release(release),
+                let kernel = if process.kernel.release() == release {
+                    process.kernel.clone()
+                } else {
+                    process.kernel.as_release(release)
                 };
                 Box::pin(run_tool(Process { kernel, ..process }, program, self.on_exit.clone()))
             }

@@ -251,9 +251,10 @@ impl Shell {
     /// `<(...)` and `>(...)`: starts a concurrent process and returns the path of a pipe to it.
     fn substitute_process(&mut self, list: Rc<List>, writes: bool, io: &Io) -> String {
         let (writer, reader) = pipe(PIPE_BYTES);
-        let (own, io) = match writes {
-            true => (Fd::Writer(writer), io.with_fd(0, Fd::Reader(reader))),
-            false => (Fd::Reader(reader), io.with_fd(1, Fd::Writer(writer))),
+        let (own, io) = if writes {
+            (Fd::Writer(writer), io.with_fd(0, Fd::Reader(reader)))
+        } else {
+            (Fd::Reader(reader), io.with_fd(1, Fd::Writer(writer)))
         };
         let number = FIRST_SUBSTITUTION_FD.saturating_sub(self.substitution_fds.len() as u32);
         self.substitution_fds.push((number, own));
@@ -312,11 +313,10 @@ fn substituted_file(list: &List) -> Option<&Word> {
 /// Converts a command's output to a word, dropping NULs and trailing newlines.
 fn output_to_word(bytes: &[u8]) -> String {
     let end = bytes.iter().rposition(|byte| *byte != b'\n').map_or(0, |at| at + 1);
-    match bytes[..end].contains(&0) {
-        true => encode_lossless(
-            &bytes[..end].iter().copied().filter(|byte| *byte != 0).collect::<Vec<_>>(),
-        ),
-        false => encode_lossless(&bytes[..end]),
+    if bytes[..end].contains(&0) {
+        encode_lossless(&bytes[..end].iter().copied().filter(|byte| *byte != 0).collect::<Vec<_>>())
+    } else {
+        encode_lossless(&bytes[..end])
     }
 }
 

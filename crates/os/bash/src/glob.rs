@@ -18,9 +18,12 @@ pub(crate) fn expand(
     pattern: &str,
     settings: Settings,
 ) -> Vec<String> {
-    let fits = |part: &str, name: &str| match settings.ignore_case {
-        true => pattern::matches(&part.to_lowercase(), &name.to_lowercase()),
-        false => pattern::matches(part, name),
+    let fits = |part: &str, name: &str| {
+        if settings.ignore_case {
+            pattern::matches(&part.to_lowercase(), &name.to_lowercase())
+        } else {
+            pattern::matches(part, name)
+        }
     };
     let (mut found, rest) = match pattern.strip_prefix('/') {
         Some(rest) => (vec!["/".to_string()], rest),

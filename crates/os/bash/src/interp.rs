@@ -271,9 +271,10 @@ impl Shell {
         let status = self.handle_foreground_exit(end).await?;
         let statuses: Vec<i32> = ends.into_iter().map(ProcessEnd::status).collect();
         self.set_pipestatus(&statuses);
-        match self.options.has(PIPEFAIL) {
-            true => Ok(statuses.into_iter().rev().find(|status| *status != 0).unwrap_or(0)),
-            false => Ok(status),
+        if self.options.has(PIPEFAIL) {
+            Ok(statuses.into_iter().rev().find(|status| *status != 0).unwrap_or(0))
+        } else {
+            Ok(status)
         }
     }
 
@@ -312,9 +313,10 @@ impl Shell {
             if let Poll::Ready(end) = program.as_mut().poll(cx) {
                 return Poll::Ready(end);
             }
-            let number = match has_exit_trap && signal.as_mut().poll(cx).is_ready() {
-                true => self.proc.peek_trapped(),
-                false => None,
+            let number = if has_exit_trap && signal.as_mut().poll(cx).is_ready() {
+                self.proc.peek_trapped()
+            } else {
+                None
             };
             match number.filter(|number| !self.traps.contains_key(number)) {
                 Some(number) => Poll::Ready(ProcessEnd::Signal(number)),

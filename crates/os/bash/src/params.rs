@@ -167,9 +167,10 @@ impl Shell {
         if let Some((values, joined)) = listed {
             return Ok(self.list_to_pieces(values, joined, quoted));
         }
-        let (name, index) = match param.indirect {
-            true => self.resolve_indirect(param, io).await?,
-            false => (param.name.clone(), param.index.clone()),
+        let (name, index) = if param.indirect {
+            self.resolve_indirect(param, io).await?
+        } else {
+            (param.name.clone(), param.index.clone())
         };
         let chosen = self.look_up_param(&name, index.as_ref(), io).await?;
         if let ParamOp::Default { sign, colon, word } = &param.op {
@@ -286,12 +287,11 @@ impl Shell {
         length: Option<i64>,
     ) -> Option<Vec<String>> {
         let is_positional = name == "@" || name == "*";
-        let places: Vec<i64> = match is_positional {
-            true => (1..=values.len() as i64).collect(),
-            false => {
-                let places = self.array_entries(name).into_iter().enumerate();
-                places.map(|(at, (key, _))| key.parse().unwrap_or(at as i64)).collect()
-            }
+        let places: Vec<i64> = if is_positional {
+            (1..=values.len() as i64).collect()
+        } else {
+            let places = self.array_entries(name).into_iter().enumerate();
+            places.map(|(at, (key, _))| key.parse().unwrap_or(at as i64)).collect()
         };
         if length.is_some_and(|length| length < 0) {
             return None;
@@ -441,9 +441,10 @@ impl Shell {
                     Some(Index::At(word)) => Some(self.expand_to_string(word, io).await?),
                     _ => None,
                 };
-                let assigned = match is_variable_name(name) {
-                    true => self.assign(name, index.as_deref(), text.clone(), false),
-                    false => Err(format!("${name}: cannot assign in this way")),
+                let assigned = if is_variable_name(name) {
+                    self.assign(name, index.as_deref(), text.clone(), false)
+                } else {
+                    Err(format!("${name}: cannot assign in this way"))
                 };
                 if let Err(error) = assigned {
                     self.print_error(io, error).await;
@@ -478,9 +479,10 @@ fn replace_matches(
     place: ReplaceMode,
     fold: bool,
 ) -> Result<String, String> {
-    let (pattern, folded) = match fold {
-        true => (pattern.to_lowercase(), text.to_lowercase()),
-        false => (pattern.to_string(), text.to_string()),
+    let (pattern, folded) = if fold {
+        (pattern.to_lowercase(), text.to_lowercase())
+    } else {
+        (pattern.to_string(), text.to_string())
     };
     // Case folding that changes the byte length would shift the match positions.
     let subject = if folded.len() == text.len() { &folded } else { text };

@@ -535,9 +535,10 @@ impl<'a> Scanner<'a> {
     fn expand_variable(&mut self, name: &str, quoted: bool) {
         let value = (self.lookup)(name).unwrap_or_default();
         let plain = quoted || !value.contains(|c: char| c.is_whitespace() || "*?[".contains(c));
-        match plain {
-            true => self.current_word().push(&value),
-            false => self.current_word().value = None,
+        if plain {
+            self.current_word().push(&value)
+        } else {
+            self.current_word().value = None;
         }
         self.current_word().quoted |= quoted;
     }

@@ -93,9 +93,10 @@ pub(crate) async fn sh(process: Process) -> ToolResult {
         rest if has_terminal => {
             let name = process.name().into_owned();
             init_shell(&mut shell, &process, &name, rest);
-            match shell.depth < DEPTH_MAX {
-                true => Ok(interactive::run(shell, &process).await),
-                false => Ok(report_too_deep(&process).await),
+            if shell.depth < DEPTH_MAX {
+                Ok(interactive::run(shell, &process).await)
+            } else {
+                Ok(report_too_deep(&process).await)
             }
         }
         rest => {

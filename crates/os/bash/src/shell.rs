@@ -344,10 +344,7 @@ impl Shell {
     /// Applies history expansion, such as `!!`; `None` if the line has none. The error is the event
     /// that was not found.
     pub fn expand_history(&self, line: &str) -> Result<Option<String>, String> {
-        match self.options.has(HISTEXPAND) {
-            true => self.history.borrow().expand(line),
-            false => Ok(None),
-        }
+        if self.options.has(HISTEXPAND) { self.history.borrow().expand(line) } else { Ok(None) }
     }
 
     /// Finishes a line and returns its status. `exit` ends only the line, not the host, because

@@ -81,12 +81,11 @@ impl Shell {
     /// Runs the traps of pending signals.
     pub(crate) async fn run_pending_traps(&mut self, io: &Io) -> Result<(), Flow> {
         while let Some(number) = self.proc.take_trapped() {
-            match self.traps.contains_key(&number) {
-                true => self.run_trap(number, io).await?,
-                false => {
-                    self.run_exit_trap(Ok(128 + number), io).await;
-                    self.proc.die_by_signal(number).await;
-                }
+            if self.traps.contains_key(&number) {
+                self.run_trap(number, io).await?
+            } else {
+                self.run_exit_trap(Ok(128 + number), io).await;
+                self.proc.die_by_signal(number).await;
             }
         }
         Ok(())
@@ -115,9 +114,10 @@ impl Shell {
     /// Runs the DEBUG trap before a command.
     pub(crate) async fn run_debug_trap(&mut self, io: &Io) -> Result<(), Flow> {
         let is_traced = self.call_stack.is_empty() || self.options.has(FUNCTRACE);
-        match is_traced && self.traps.contains_key(&DEBUG) && self.running_traps.is_empty() {
-            true => self.run_trap(DEBUG, io).await,
-            false => Ok(()),
+        if is_traced && self.traps.contains_key(&DEBUG) && self.running_traps.is_empty() {
+            self.run_trap(DEBUG, io).await
+        } else {
+            Ok(())
         }
     }
 

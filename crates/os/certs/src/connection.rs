@@ -91,9 +91,10 @@ pub async fn start_handshake_with(
     };
     let chain: Vec<_> =
         server.chain.iter().filter_map(|der| Certificate::parse(der).ok()).collect();
-    match chain.is_empty() {
-        true => Err(ConnectError::Lost),
-        false => Ok(PendingHandshake { address: address.into(), server, chain, negotiated }),
+    if chain.is_empty() {
+        Err(ConnectError::Lost)
+    } else {
+        Ok(PendingHandshake { address: address.into(), server, chain, negotiated })
     }
 }
 

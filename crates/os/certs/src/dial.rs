@@ -96,9 +96,10 @@ impl Peer {
     fn resolve_addresses(&self, kernel: &dyn Kernel) -> Result<Vec<String>, DialError> {
         let (name, port) = self.host.rsplit_once(':').unwrap_or((&self.host, "443"));
         let all = kernel.addresses(name.trim_matches(['[', ']']));
-        match all.is_empty() {
-            true => Err(DialError::Dial(format!("dial tcp: lookup {name}: no such host"))),
-            false => Ok(all.into_iter().map(|address| format!("{address}:{port}")).collect()),
+        if all.is_empty() {
+            Err(DialError::Dial(format!("dial tcp: lookup {name}: no such host")))
+        } else {
+            Ok(all.into_iter().map(|address| format!("{address}:{port}")).collect())
         }
     }
 

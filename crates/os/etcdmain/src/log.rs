@@ -453,30 +453,28 @@ impl<'p> Log<'p> {
             let (scheme, address) = url.split_once("://").unwrap_or(("http", url));
             let is_secure = scheme == "https";
             if self.is_capnslog() {
-                match is_secure {
-                    true => {
-                        self.write_capnslog(
-                            'I',
-                            "embed",
-                            &format!("serving client requests on {address}"),
-                        )
-                        .await?
-                    }
-                    false => {
-                        let text = format!(
-                            "serving insecure client requests on {address}, this is strongly discouraged!"
-                        );
-                        self.write_capnslog('N', "embed", &text).await?;
-                    }
+                if is_secure {
+                    self.write_capnslog(
+                        'I',
+                        "embed",
+                        &format!("serving client requests on {address}"),
+                    )
+                    .await?
+                } else {
+                    let text = format!(
+                        "serving insecure client requests on {address}, this is strongly discouraged!"
+                    );
+                    self.write_capnslog('N', "embed", &text).await?;
                 }
                 continue;
             }
-            let (line, text) = match is_secure {
-                true => (self.source_line([188, 294, 288]), "serving client traffic securely"),
-                false => (
+            let (line, text) = if is_secure {
+                (self.source_line([188, 294, 288]), "serving client traffic securely")
+            } else {
+                (
                     self.source_line([140, 222, 219]),
                     "serving client traffic insecurely; this is strongly discouraged!",
-                ),
+                )
             };
             let fields = [("address", json_string(address))];
             self.write_zap("info", false, &place(line), text, &fields).await?;

@@ -68,11 +68,10 @@ pub(crate) fn check_conflicts(profile: Profile, given: &RawFlags) -> Result<(), 
     {
         let Feature { name: persist_gate, flag: persist_flag } = CHECKPOINT_PERSIST;
         let Feature { name: gate, flag } = LEASE_CHECKPOINT;
-        return Err(match profile >= Profile::V3_6 {
-            true => format!(
-                "enabling feature gate {persist_gate} requires enabling feature gate {gate}"
-            ),
-            false => format!("setting {persist_flag} requires {flag}"),
+        return Err(if profile >= Profile::V3_6 {
+            format!("enabling feature gate {persist_gate} requires enabling feature gate {gate}")
+        } else {
+            format!("setting {persist_flag} requires {flag}")
         });
     }
     match given.stable_or_experimental("compact-hash-check-time").and_then(parse_duration_us) {
@@ -101,9 +100,10 @@ pub(crate) fn build_server_options(profile: Profile, given: &RawFlags) -> Server
         logs: true,
         initial_corrupt_check: is_enabled(profile, given, INITIAL_CHECK),
         corrupt_check_us: duration("corrupt-check-time", 0),
-        compact_hash_check_us: match is_enabled(profile, given, COMPACT_CHECK) {
-            true => duration("compact-hash-check-time", COMPACT_HASH_CHECK_US),
-            false => 0,
+        compact_hash_check_us: if is_enabled(profile, given, COMPACT_CHECK) {
+            duration("compact-hash-check-time", COMPACT_HASH_CHECK_US)
+        } else {
+            0
         },
         warning_apply_us: duration("warning-apply-duration", defaults.warning_apply_us),
         warning_unary_request_us: duration(

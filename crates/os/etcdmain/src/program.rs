@@ -91,9 +91,8 @@ Usage:
 
 /// The usage text, listing every flag of the release.
 fn format_usage(profile: Profile) -> String {
-    let flag = |(name, is_switch): (&str, bool)| match is_switch {
-        true => format!("  --{name}\n"),
-        false => format!("  --{name} VALUE\n"),
+    let flag = |(name, is_switch): (&str, bool)| {
+        if is_switch { format!("  --{name}\n") } else { format!("  --{name} VALUE\n") }
     };
     let flags: String = flag_names(profile).map(flag).collect();
     format!("{USAGE}Flags:\n\n{flags}\n")

@@ -228,8 +228,9 @@ impl RawFlags {
 }
 
 fn invalid_flag_error(profile: Profile, word: &str) -> FlagError {
-    FlagError::EarlyConfig(match profile >= Profile::V3_6 {
-        true => format!("{word:?} is not a valid flag"),
-        false => format!("'{word}' is not a valid flag"),
+    FlagError::EarlyConfig(if profile >= Profile::V3_6 {
+        format!("{word:?} is not a valid flag")
+    } else {
+        format!("'{word}' is not a valid flag")
     })
 }

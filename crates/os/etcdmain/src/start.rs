@@ -33,9 +33,10 @@ pub fn build_member_start(system: &dyn System, flags: EtcdFlags) -> MemberStart 
     };
     // The native server reads this flag itself.
     if system.host() == Host::Simulated && !["", "simple"].contains(&flags.auth_token.as_str()) {
-        flaws.serving = Some(match flags.auth_token.starts_with("jwt") {
-            true => "not in this lab: --auth-token=jwt".into(),
-            false => "auth: invalid auth options".into(),
+        flaws.serving = Some(if flags.auth_token.starts_with("jwt") {
+            "not in this lab: --auth-token=jwt".into()
+        } else {
+            "auth: invalid auth options".into()
         });
     }
     let client_tls = match tls::load_client_listener(system, system.files(), &flags) {

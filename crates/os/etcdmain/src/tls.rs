@@ -244,13 +244,12 @@ impl Log<'_> {
         let flag = if is_peer { "--peer-client-cert-auth" } else { "--client-cert-auth" };
         if self.is_capnslog() {
             let ignored = if is_peer { "peer key/cert" } else { "key/cert" };
-            let text = match auth {
-                false => {
-                    format!("while peer key/cert files are presented. Ignored {ignored} files.")
-                }
-                true => format!(
+            let text = if auth {
+                format!(
                     "while client cert auth ({flag}) is enabled. Ignored client cert auth for this url."
-                ),
+                )
+            } else {
+                format!("while peer key/cert files are presented. Ignored {ignored} files.")
             };
             return self
                 .write_capnslog(
@@ -262,17 +261,15 @@ impl Log<'_> {
         }
         let line = if is_peer { [507, 573, 569] } else { [606, 665, 661] };
         let place = format!("embed/etcd.go:{}", self.source_line(line) + if auth { 3 } else { 0 });
-        let scheme = match is_peer || self.source_line([0, 1, 1]) == 0 {
-            true => "scheme is HTTP",
-            false => "scheme is http or unix",
+        let scheme = if is_peer || self.source_line([0, 1, 1]) == 0 {
+            "scheme is HTTP"
+        } else {
+            "scheme is http or unix"
         };
-        let text = match auth {
-            false => format!(
-                "{scheme} while key and cert files are present; ignoring key and cert files"
-            ),
-            true => {
-                format!("{scheme} while {flag} is enabled; ignoring client cert auth for this URL")
-            }
+        let text = if auth {
+            format!("{scheme} while {flag} is enabled; ignoring client cert auth for this URL")
+        } else {
+            format!("{scheme} while key and cert files are present; ignoring key and cert files")
         };
         let (name, url) = (format!("{listener_kind}-url"), json_string(url));
         self.write_zap("warn", false, &place, &text, &[(&name, url)]).await

@@ -120,9 +120,10 @@ fn compile(program: &str, names: &[String]) -> Result<Filter<Jq>, String> {
     if count_tokens(&tokens) > TOKENS_MAX {
         return Err(format!("jq: error: a program has at most {TOKENS_MAX} words and signs\n"));
     }
-    let body = match program.trim().is_empty() {
-        true => jaq_core::load::parse::Term::Id,
-        false => parse(program, |parser| parser.term()).ok_or_else(syntax_error)?,
+    let body = if program.trim().is_empty() {
+        jaq_core::load::parse::Term::Id
+    } else {
+        parse(program, |parser| parser.term()).ok_or_else(syntax_error)?
     };
     let combine =
         native_filters().filter(|(_, arguments, _)| arguments.len() > 1).map(|(name, ..)| name);
@@ -203,9 +204,10 @@ struct RunOutput {
 
 impl RunOutput {
     fn process_inputs(&mut self, filter: &Filter<Jq>, run: &RunState, request: &Request) {
-        let place = match request.options.null_input {
-            true => "<unknown>".to_string(),
-            false => format!("<stdin>:{}", request.input.iter().filter(|b| **b == b'\n').count()),
+        let place = if request.options.null_input {
+            "<unknown>".to_string()
+        } else {
+            format!("<stdin>:{}", request.input.iter().filter(|b| **b == b'\n').count())
         };
         let mut inputs = match (request.options.raw_input, request.options.slurp) {
             (false, _) => read::parse_values(&request.input),
@@ -223,9 +225,8 @@ impl RunOutput {
         run.inputs.replace(inputs.into());
         let mut first = request.options.null_input.then_some(Ok(Val::Null));
         loop {
-            let next = || match request.options.null_input {
-                true => None,
-                false => run.inputs.borrow_mut().pop_front(),
+            let next = || {
+                if request.options.null_input { None } else { run.inputs.borrow_mut().pop_front() }
             };
             let Some(input) = first.take().or_else(next) else { return };
             let end = match input {

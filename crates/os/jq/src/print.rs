@@ -11,10 +11,8 @@ pub(crate) fn print(out: &mut Vec<u8>, value: &Val, options: &Options) {
     match value {
         Val::TStr(text) if raw => out.extend_from_slice(String::from_utf8_lossy(text).as_bytes()),
         value => {
-            let text = match options.sort_keys {
-                true => sort_keys(value).to_string(),
-                false => value.to_string(),
-            };
+            let text =
+                if options.sort_keys { sort_keys(value).to_string() } else { value.to_string() };
             let unit = match (options.tab, options.indent) {
                 (true, _) => "\t".to_string(),
                 (_, Some(width)) => " ".repeat(usize::from(width)),

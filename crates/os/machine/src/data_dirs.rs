@@ -167,16 +167,14 @@ impl Machine {
                 continue;
             };
             let (before, path) = (std::mem::replace(&mut copy.files, files.clone()), path.clone());
-            self.push_output(match copy.in_use {
-                false => HostOutput::WriteDataDir { dir: DataDir { path, files, in_use: false } },
-                true => {
-                    let is_gone = |old: &&DiskFile| files.iter().all(|file| file.path != old.path);
-                    let removed =
-                        before.iter().filter(is_gone).map(|old| old.path.clone()).collect();
-                    let written = files.into_iter().filter(|file| !before.contains(file)).collect();
-                    let change = OpenFileChange::Edited { written, removed };
-                    HostOutput::ChangeOpenFiles { path, change }
-                }
+            self.push_output(if copy.in_use {
+                let is_gone = |old: &&DiskFile| files.iter().all(|file| file.path != old.path);
+                let removed = before.iter().filter(is_gone).map(|old| old.path.clone()).collect();
+                let written = files.into_iter().filter(|file| !before.contains(file)).collect();
+                let change = OpenFileChange::Edited { written, removed };
+                HostOutput::ChangeOpenFiles { path, change }
+            } else {
+                HostOutput::WriteDataDir { dir: DataDir { path, files, in_use: false } }
             });
         }
     }

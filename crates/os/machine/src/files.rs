@@ -60,9 +60,10 @@ impl Machine {
             return Err(DENIED);
         }
         // One directory can be mounted twice, so prefer the name that the caller used.
-        let access = match real == outside {
-            true => self.attributes().access(path),
-            false => self.attributes().access(&self.to_container_path(&real)),
+        let access = if real == outside {
+            self.attributes().access(path)
+        } else {
+            self.attributes().access(&self.to_container_path(&real))
         };
         match access {
             Access::Inaccessible => Err(DENIED),
@@ -115,9 +116,10 @@ impl Machine {
         }
         // In a sticky directory, users cannot remove each other's files.
         let is_foreign = tree.nodes.get(path).is_some_and(|node| !self.is_owner(node));
-        match directory.mode & STICKY != 0 && is_foreign && !self.is_owner(directory) {
-            true => Err(NOT_PERMITTED),
-            false => Ok(()),
+        if directory.mode & STICKY != 0 && is_foreign && !self.is_owner(directory) {
+            Err(NOT_PERMITTED)
+        } else {
+            Ok(())
         }
     }
 

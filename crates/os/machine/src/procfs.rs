@@ -29,9 +29,10 @@ impl Machine {
             }
             tree.nodes.insert(directory, node(Kind::Directory, 0o555));
         }
-        match is_within(path, SELF) {
-            true => [&join(PROC, self.pid.to_string())[..], &path[SELF.len()..]].concat().into(),
-            false => path.into(),
+        if is_within(path, SELF) {
+            [&join(PROC, self.pid.to_string())[..], &path[SELF.len()..]].concat().into()
+        } else {
+            path.into()
         }
     }
 }

@@ -44,10 +44,7 @@ impl Machine {
         let small = name.to_ascii_lowercase();
         let own = self.host_entries().into_iter().filter(|(other, _)| *other == small);
         let own: Vec<String> = own.map(|(_, address)| address).collect();
-        match own.is_empty() {
-            true => self.address_of(name).into_iter().collect(),
-            false => own,
-        }
+        if own.is_empty() { self.address_of(name).into_iter().collect() } else { own }
     }
 
     fn hosts_file(&self) -> String {

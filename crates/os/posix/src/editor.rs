@@ -12,11 +12,10 @@ impl Process {
 
     /// Runs `editor`, which may include arguments, on a file. Returns its exit status.
     pub async fn run_editor(&self, editor: &str, path: &ByteString) -> i32 {
-        let words: Vec<ByteString> = match editor.contains(['"', '\'', '\\']) {
-            true => vec!["bash".into(), "-c".into(), format!("{editor} {path}").into()],
-            false => {
-                editor.split_whitespace().map(ByteString::from).chain([path.clone()]).collect()
-            }
+        let words: Vec<ByteString> = if editor.contains(['"', '\'', '\\']) {
+            vec!["bash".into(), "-c".into(), format!("{editor} {path}").into()]
+        } else {
+            editor.split_whitespace().map(ByteString::from).chain([path.clone()]).collect()
         };
         self.child(words).run().await.status()
     }

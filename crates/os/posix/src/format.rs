@@ -128,9 +128,12 @@ impl Spec {
             Some((_, exponent)) => exponent.parse().unwrap_or(0),
             None => 0,
         };
-        let trimmed = |text: String| match text.contains('.') && !self.alternate {
-            true => text.trim_end_matches('0').trim_end_matches('.').to_string(),
-            false => text,
+        let trimmed = |text: String| {
+            if text.contains('.') && !self.alternate {
+                text.trim_end_matches('0').trim_end_matches('.').to_string()
+            } else {
+                text
+            }
         };
         if exponent < -4 || exponent >= digits as i32 {
             let text = format_scientific(size, digits - 1);

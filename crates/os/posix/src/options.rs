@@ -249,9 +249,10 @@ impl Options {
                 let letter = String::from_utf8_lossy(letters).chars().next().unwrap_or_default();
                 let Some(option) = self.find_short(letter) else {
                     let name = letter.to_string();
-                    return Err(match self.unsupported.split(' ').any(|absent| absent == name) {
-                        true => OptionError::Unsupported(format!("-{letter}")),
-                        false => OptionError::Unknown(format!("-{letter}")),
+                    return Err(if self.unsupported.split(' ').any(|absent| absent == name) {
+                        OptionError::Unsupported(format!("-{letter}"))
+                    } else {
+                        OptionError::Unknown(format!("-{letter}"))
                     });
                 };
                 let rest = letters.get(letter.len_utf8()..).unwrap_or_default();

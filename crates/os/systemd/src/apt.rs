@@ -200,9 +200,10 @@ pub(crate) async fn apt(process: Process) -> ToolResult {
     let idle = "upgrade dist-upgrade full-upgrade autoremove clean autoclean";
     if !is_listed("update install reinstall remove purge", verb) && !is_listed(idle, verb) {
         let real = "list search show policy source build-dep download check changelog satisfy";
-        return match is_listed(real, verb) {
-            true => process.fail(ERROR_STATUS, format!("{verb}: not in this lab")).await,
-            false => fail(&process, ERROR_STATUS, &format!("E: Invalid operation {verb}")).await,
+        return if is_listed(real, verb) {
+            process.fail(ERROR_STATUS, format!("{verb}: not in this lab")).await
+        } else {
+            fail(&process, ERROR_STATUS, &format!("E: Invalid operation {verb}")).await
         };
     }
     require_root(&process).await?;
@@ -218,23 +219,24 @@ pub(crate) async fn apt(process: Process) -> ToolResult {
     packages.dedup_by_key(|package| package.name);
     let mut missing = Vec::new();
     for name in names.iter().filter(|name| etcd_packages(name).next().is_none()) {
-        match is_installing && is_preinstalled(&apt.process, name) {
-            true => apt.print(&format!("{name} is already the newest version.\n")).await?,
-            false => missing.push(name.as_str()),
+        if is_installing && is_preinstalled(&apt.process, name) {
+            apt.print(&format!("{name} is already the newest version.\n")).await?
+        } else {
+            missing.push(name.as_str())
         }
     }
-    match is_installing {
-        true => apt.install(packages, verb == "reinstall" || apt.options.has('r')).await?,
-        false => apt.remove(packages, verb == "purge" || apt.options.has('p')).await?,
+    if is_installing {
+        apt.install(packages, verb == "reinstall" || apt.options.has('r')).await?
+    } else {
+        apt.remove(packages, verb == "purge" || apt.options.has('p')).await?
     }
     // Unlike the real program, this one has dealt with the other packages by now.
-    match missing.is_empty() {
-        true => Ok(0),
-        false => {
-            apt.process
-                .fail(ERROR_STATUS, format!("{verb} {}: not in this lab", missing.join(" ")))
-                .await
-        }
+    if missing.is_empty() {
+        Ok(0)
+    } else {
+        apt.process
+            .fail(ERROR_STATUS, format!("{verb} {}: not in this lab", missing.join(" ")))
+            .await
     }
 }
 

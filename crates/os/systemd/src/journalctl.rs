@@ -189,9 +189,10 @@ fn format_entry(manager: &Manager, options: &ParsedArgs, output: &str, entry: &E
         "short-unix" => format!("{}.{us:06}", entry.wall_us / SECOND_US),
         _ => date("%b %d %T"),
     };
-    match options.has(NO_HOSTNAME) {
-        true => entry.format_line(&time),
-        false => entry.format_line(&format!("{time} {}", manager.kernel.name())),
+    if options.has(NO_HOSTNAME) {
+        entry.format_line(&time)
+    } else {
+        entry.format_line(&format!("{time} {}", manager.kernel.name()))
     }
 }
 

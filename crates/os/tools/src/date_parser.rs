@@ -92,9 +92,10 @@ fn tokenise(text: &str) -> Option<Vec<Token>> {
             }
             let digits = run(at, char::is_ascii_digit);
             at += digits.len();
-            tokens.push(match digits.is_empty() {
-                true => Token::Sign(c),
-                false => Token::Number(digits, Some(c)),
+            tokens.push(if digits.is_empty() {
+                Token::Sign(c)
+            } else {
+                Token::Number(digits, Some(c))
             });
         } else if ":/.".contains(c) {
             at += 1;
@@ -205,9 +206,10 @@ impl DateParts {
             [Number(month, None), Sign('/'), day, Sign('/'), year, ..] => {
                 let (first, year) = (month.parse::<i64>().ok()?, number(year)?);
                 // 2024/1/9 or 1/9/2024.
-                self.date = Some(match month.len() >= 4 {
-                    true => (first, number(day)?, year),
-                    false => (if year < 100 { 2000 + year } else { year }, first, number(day)?),
+                self.date = Some(if month.len() >= 4 {
+                    (first, number(day)?, year)
+                } else {
+                    (if year < 100 { 2000 + year } else { year }, first, number(day)?)
                 });
                 Some(5)
             }

@@ -53,9 +53,10 @@ async fn show_or_switch_profile(process: &Process) -> ToolResult {
     let (name, version) = (present.minor_version(), present.version());
     let wanted = match &process.text_arguments()[1..] {
         [] => {
-            let compared = match present.is_compared() {
-                true => "compared with a real binary",
-                false => "made after etcd's source, not compared with a real binary",
+            let compared = if present.is_compared() {
+                "compared with a real binary"
+            } else {
+                "made after etcd's source, not compared with a real binary"
             };
             let all = Profile::names();
             let text = format!("profile {name} (etcd {version}, {compared})\nthere are: {all}\n");

@@ -49,9 +49,10 @@ pub(crate) async fn resolve_targets(
             return Target { source, display_name: last.clone(), path: target.clone() };
         }
         // `cp -a DIR/. TARGET` copies the directory's contents.
-        let own = match source.ends_with(b"/.") || source == "." {
-            true => b".".to_vec(),
-            false => path::file_name(&process.absolute_path(&source)).to_vec(),
+        let own = if source.ends_with(b"/.") || source == "." {
+            b".".to_vec()
+        } else {
+            path::file_name(&process.absolute_path(&source)).to_vec()
         };
         let stem = last.strip_suffix(b"/").unwrap_or(last);
         Target {

@@ -67,9 +67,10 @@ impl Layout {
             for rows in [false, true].into_iter().filter(|rows| *rows || wants_ring) {
                 for size in SIZES.into_iter().filter(|size| size.has_log || (is_tight && rows)) {
                     let mut layout = empty(pane, size);
-                    let fits = match machines.is_empty() {
-                        true => layout.place_regions(regions, rows),
-                        false => layout.place_machines(machines),
+                    let fits = if machines.is_empty() {
+                        layout.place_regions(regions, rows)
+                    } else {
+                        layout.place_machines(machines)
                     };
                     if fits.is_some() {
                         return layout;
@@ -174,9 +175,10 @@ impl Layout {
             let count = machine.members.len();
             let ring = (count > 2).then(|| space.place_ring(count)).flatten();
             // An empty machine must have space for a member too, or starting one would move it.
-            let slots = match machine.is_client() {
-                true => Vec::new(),
-                false => ring.or_else(|| space.place_row(count.max(1), true))?,
+            let slots = if machine.is_client() {
+                Vec::new()
+            } else {
+                ring.or_else(|| space.place_row(count.max(1), true))?
             };
             self.slots.extend(machine.members.iter().cloned().zip(slots));
             if machine.is_client() {
@@ -243,9 +245,10 @@ fn divide_rect(whole: Rect, weights: &[f64], is_stacked: bool, gap: f64) -> Vec<
     let part = |weight: &f64| {
         let (start, length) = (offset, weight * unit);
         offset += length + gap;
-        match is_stacked {
-            true => Rect { y: whole.y + start, height: length, ..whole },
-            false => Rect { x: whole.x + start, width: length, ..whole },
+        if is_stacked {
+            Rect { y: whole.y + start, height: length, ..whole }
+        } else {
+            Rect { x: whole.x + start, width: length, ..whole }
         }
     };
     weights.iter().map(part).collect()

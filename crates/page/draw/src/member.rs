@@ -104,9 +104,10 @@ pub(crate) fn draw(member: &MemberView, cluster: &Cluster, context: &Context) ->
     let selected = view.selected.as_ref() == Some(name);
     let sign =
         Entity::Member { name: name.clone(), role: *role, status: *status, term: *term, selected };
-    let title = match view.starting {
-        true => language.fill("{0} is starting", &[name]),
-        false => wording::describe_cluster_member(member, cluster, language),
+    let title = if view.starting {
+        language.fill("{0} is starting", &[name])
+    } else {
+        wording::describe_cluster_member(member, cluster, language)
     };
     Some(group(sign, title, items))
 }
@@ -120,9 +121,10 @@ pub(crate) fn draw_unstarted(peer: &PeerView, context: &Context) -> Option<Group
     let name = peer_name(peer);
     let short = if peer.name.is_empty() { "?".into() } else { initials(&name) };
     items.extend(draw_labels(&[name, short], Some(look), slot.at, context));
-    let effect = texts(match peer.learner {
-        true => ["does not vote", "no vote"],
-        false => ["counts for quorum", "is a voter"],
+    let effect = texts(if peer.learner {
+        ["does not vote", "no vote"]
+    } else {
+        ["counts for quorum", "is a voter"]
     });
     let notes = [
         ("note warn", vec![language.say("not started").to_string()]),

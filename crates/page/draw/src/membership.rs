@@ -69,9 +69,10 @@ impl MembershipChange {
             _ => plural(spare, "now survives {0} failure", "now survives {0} failures"),
         };
         let tolerance = language.fill(tolerance, &[&spare]);
-        let effect = texts(match old_quorum == quorum {
-            true => "{0}. {1}: quorum stays {3}, {4}.",
-            false => "{0}. {1}: quorum {2} \u{2192} {3}, {4}.",
+        let effect = texts(if old_quorum == quorum {
+            "{0}. {1}: quorum stays {3}, {4}."
+        } else {
+            "{0}. {1}: quorum {2} \u{2192} {3}, {4}."
         });
         let voters = language.fill(plural(voters, "{0} voter", "{0} voters"), &[&voters]);
         language.fill(effect, &[&action, &voters, &old_quorum, &quorum, &tolerance])

@@ -36,9 +36,10 @@ pub fn gauge(frame: &Frame, language: &Language) -> Option<Gauge> {
         _ if up == needed || is_new_cluster(cluster) => "warn",
         _ => "bad",
     };
-    let [text, short_text] = texts(match up < cluster.running_voters() {
-        true => ["Quorum: {0} of {1} connected, {2} needed", "{0} of {1}"],
-        false => ["Quorum: {0} of {1} up, {2} needed", "{0} of {1} up"],
+    let [text, short_text] = texts(if up < cluster.running_voters() {
+        ["Quorum: {0} of {1} connected, {2} needed", "{0} of {1}"]
+    } else {
+        ["Quorum: {0} of {1} up, {2} needed", "{0} of {1} up"]
     })
     .map(|text| language.fill(text, &[&up, &voters, &needed]));
     let segments = (0..voters.max(cluster.peers.len())).map(segment).collect();

@@ -91,9 +91,10 @@ pub(crate) fn draw(regions: &[Region], machines: &[Machine], context: &Context) 
     }
     let mut groups = Vec::new();
     for (index, (region, first, cell)) in areas.iter().enumerate() {
-        let mut items = match machines.is_empty() {
-            true => draw_background(region, *cell),
-            false => draw_badge(region, *cell, context),
+        let mut items = if machines.is_empty() {
+            draw_background(region, *cell)
+        } else {
+            draw_badge(region, *cell, context)
         };
         let before = index.checked_sub(1).map(|before| &areas[before]);
         if let Some((_, _, other)) = before.filter(|before| before.0.cluster == region.cluster) {
@@ -107,9 +108,10 @@ pub(crate) fn draw(regions: &[Region], machines: &[Machine], context: &Context) 
 
 fn divider_path(before: Rect, after: Rect) -> String {
     let (x, y) = ((before.right() + after.x) / 2.0, (before.bottom() + after.y) / 2.0);
-    let ends = match after.x > before.x {
-        true => [Point { x, y: after.y }, Point { x, y: after.bottom() }],
-        false => [Point { x: after.x, y }, Point { x: after.right(), y }],
+    let ends = if after.x > before.x {
+        [Point { x, y: after.y }, Point { x, y: after.bottom() }]
+    } else {
+        [Point { x: after.x, y }, Point { x: after.right(), y }]
     };
     polyline_path(&ends, false)
 }

@@ -172,9 +172,10 @@ impl Replay {
                 commits.push(reply);
                 replay.add_step(
                     &commits,
-                    texts(match acks.is_empty() {
-                        true => "{0} is the only voter, so it commits and answers at once.",
-                        false => "The entry is committed. {0} answers the client.",
+                    texts(if acks.is_empty() {
+                        "{0} is the only voter, so it commits and answers at once."
+                    } else {
+                        "The entry is committed. {0} answers the client."
                     }),
                 );
             } else {
@@ -225,9 +226,10 @@ impl Replay {
         );
         replay.add_step(
             &requests,
-            texts(match replay.captions.is_empty() {
-                true => "{0} times out, starts a new term and asks for votes.",
-                false => "{0} starts a new term and asks for votes.",
+            texts(if replay.captions.is_empty() {
+                "{0} times out, starts a new term and asks for votes."
+            } else {
+                "{0} starts a new term and asks for votes."
             }),
         );
         replay.add_step(&votes, texts("The others vote. {0} needs {2} of {3}."));
@@ -364,9 +366,10 @@ impl Replay {
                 truncate_log(member, last, last);
                 member.leader.clear();
             }
-            let has_term = match is_winner {
-                true => matches!(role, Role::Candidate | Role::Leader),
-                false => has_entry || has_received(K::Vote, &member.name),
+            let has_term = if is_winner {
+                matches!(role, Role::Candidate | Role::Leader)
+            } else {
+                has_entry || has_received(K::Vote, &member.name)
             };
             if !has_term {
                 member.term = term - 1;

@@ -158,9 +158,10 @@ fn reason_in_english(member: &MemberView) -> &str {
 /// A member that was added and never started, without the full stop.
 pub(crate) fn describe_unstarted(peer: &PeerView, language: &Language) -> String {
     let which = if peer.name.is_empty() { format_id(peer.id) } else { peer.name.clone() };
-    let text = texts(match peer.learner {
-        true => "Learner {0} was added but has not started. It does not vote",
-        false => "Member {0} was added but has not started. It already counts for quorum",
+    let text = texts(if peer.learner {
+        "Learner {0} was added but has not started. It does not vote"
+    } else {
+        "Member {0} was added but has not started. It already counts for quorum"
     });
     language.fill(text, &[&which])
 }

@@ -232,12 +232,13 @@ impl Buffer {
         self.size -= char_count(&old);
         self.version += 1;
         // Returns false if the line was deleted.
-        let adjust = |line: &mut usize| match *line >= first + count {
-            true => {
+        let adjust = |line: &mut usize| {
+            if *line >= first + count {
                 *line = *line - count + added;
                 true
+            } else {
+                *line < first + added
             }
-            false => *line < first + added,
         };
         if added != count {
             self.pending_lines.retain_mut(adjust);
@@ -282,9 +283,10 @@ impl Buffer {
         }
         if is_redo { &mut self.undo } else { &mut self.redo }.push(inverse);
         let line = top.unwrap_or(change.cursor.line);
-        Some(self.clamp(match line == change.cursor.line || line == change.cursor.line + 1 {
-            true => change.cursor,
-            false => Pos::new(line, indent_len(self.line(line.min(self.last_line_index())))),
+        Some(self.clamp(if line == change.cursor.line || line == change.cursor.line + 1 {
+            change.cursor
+        } else {
+            Pos::new(line, indent_len(self.line(line.min(self.last_line_index()))))
         }))
     }
 

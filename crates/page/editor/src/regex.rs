@@ -275,9 +275,10 @@ impl Regex {
 
     /// Fails if matching was abandoned, in which case missing matches mean nothing.
     pub(crate) fn check_step_limit(&self) -> Result<(), String> {
-        match self.steps.get() > STEPS_MAX {
-            true => Err("E363: Pattern uses more memory than 'maxmempattern'".into()),
-            false => Ok(()),
+        if self.steps.get() > STEPS_MAX {
+            Err("E363: Pattern uses more memory than 'maxmempattern'".into())
+        } else {
+            Ok(())
         }
     }
 

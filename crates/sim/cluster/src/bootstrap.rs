@@ -90,14 +90,13 @@ impl World {
             return Err(format!("dial tcp: lookup {host}: no such host"));
         }
         let address = address.replace("localhost", "127.0.0.1");
-        let found = match self.has_network() {
-            true => self.peer_at(slot, url),
+        let found = if self.has_network() {
+            self.peer_at(slot, url)
+        } else {
             // Without a network, a member may listen at a URL other than the one set by `etcdctl
             // member update`.
-            false => {
-                let runs = |peer: &MemberSlot| peer.process.is_alive() && has_peer_url(peer, url);
-                self.members.iter().position(runs).map(|at| at as u16)
-            }
+            let runs = |peer: &MemberSlot| peer.process.is_alive() && has_peer_url(peer, url);
+            self.members.iter().position(runs).map(|at| at as u16)
         };
         let timeout = || Err(format!("dial tcp {address}:{port}: i/o timeout"));
         let is_parted =

@@ -27,9 +27,10 @@ pub fn count_keys(database: Bytes) -> Option<u64> {
     for pair in db.pairs(&bucket).ok()? {
         let (revision, value) = pair.ok()?;
         let key = KeyValue::decode(value).ok()?.key;
-        match revision.len() > REVISION_BYTES {
-            true => keys.remove(&key),
-            false => keys.insert(key),
+        if revision.len() > REVISION_BYTES {
+            keys.remove(&key)
+        } else {
+            keys.insert(key)
         };
     }
     Some(keys.len() as u64)

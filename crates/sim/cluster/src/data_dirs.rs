@@ -58,9 +58,10 @@ impl World {
                 commits = true;
             }
         }
-        match commits {
-            true => self.queue.push(at + 1, None, Event::ReadDataDirs { host, call, paths }),
-            false => self.reply_data_dirs(time, host, call, paths),
+        if commits {
+            self.queue.push(at + 1, None, Event::ReadDataDirs { host, call, paths })
+        } else {
+            self.reply_data_dirs(time, host, call, paths)
         }
     }
 

@@ -149,9 +149,10 @@ impl World {
                     self.hosts[host].dropped_calls.insert(call, dropped);
                     continue;
                 }
-                let input = match dropped.was_connected {
-                    true => HostInput::ConnectionLost { call },
-                    false => HostInput::Refused { call },
+                let input = if dropped.was_connected {
+                    HostInput::ConnectionLost { call }
+                } else {
+                    HostInput::Refused { call }
                 };
                 self.queue.push(at, Some(ActorId::Host(host as u16)), Event::Host(input));
             }

@@ -59,9 +59,10 @@ where
         let trace = TurnTrace::begin(time, &inputs);
         let outputs = host.turn(time, inputs.clone());
         let is_observation = |output: &HostOutput| matches!(output, HostOutput::LineCall { .. });
-        let digest = match outputs.iter().any(is_observation) {
-            true => trace.end(&outputs.iter().filter(|it| !is_observation(it)).collect::<Vec<_>>()),
-            false => trace.end(&outputs),
+        let digest = if outputs.iter().any(is_observation) {
+            trace.end(&outputs.iter().filter(|it| !is_observation(it)).collect::<Vec<_>>())
+        } else {
+            trace.end(&outputs)
         };
         turns.push(HostTurn { time, inputs, outputs, digest });
     }

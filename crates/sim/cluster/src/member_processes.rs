@@ -142,9 +142,10 @@ impl World {
         if !self.has_address(machine, socket.ip) {
             return failed("cannot assign requested address");
         }
-        match self.is_socket_in_use(machine, socket) {
-            true => failed("address already in use"),
-            false => Ok(()),
+        if self.is_socket_in_use(machine, socket) {
+            failed("address already in use")
+        } else {
+            Ok(())
         }
     }
 
@@ -162,9 +163,10 @@ impl World {
         let port = start.client_addresses.first().and_then(|address| Socket::parse(address));
         let port = port.map(|socket| socket.port);
         let is_taken = |(at, slot): (usize, &MemberSlot)| Some(at) != found && slot.name == *name;
-        let label = match self.members.iter().enumerate().any(is_taken) {
-            true => format!("{name}:{}", port.unwrap_or(0)),
-            false => name.clone(),
+        let label = if self.members.iter().enumerate().any(is_taken) {
+            format!("{name}:{}", port.unwrap_or(0))
+        } else {
+            name.clone()
         };
         match found {
             Some(at) => {

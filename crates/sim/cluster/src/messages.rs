@@ -73,9 +73,10 @@ impl World {
         }
         let is_there = (!self.has_network() || self.peer_by_url(from, to_id) == Some(to))
             && self.try_connect_peers(time, from, to);
-        let delivery = match is_there {
-            true => self.network.send_to_peer(time, source, target, label.kind),
-            false => Delivery::Lost(time + self.options.network.latency_us / 2),
+        let delivery = if is_there {
+            self.network.send_to_peer(time, source, target, label.kind)
+        } else {
+            Delivery::Lost(time + self.options.network.latency_us / 2)
         };
         let incarnation = self.members[usize::from(to)].incarnation;
         let bytes = self.tamper_append(bytes, &label);

@@ -248,9 +248,10 @@ impl HostSlot {
 
     /// Records that a program opened or closed a listener.
     pub(crate) fn set_listening(&mut self, at: Socket, is_open: bool) {
-        match is_open {
-            true => self.opened.insert(at),
-            false => self.opened.remove(&at),
+        if is_open {
+            self.opened.insert(at)
+        } else {
+            self.opened.remove(&at)
         };
     }
 }

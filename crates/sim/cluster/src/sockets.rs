@@ -18,9 +18,10 @@ fn ephemeral_socket(ip: Ipv4Addr, number: u64) -> Socket {
 }
 
 fn format_socket(socket: Socket) -> String {
-    match socket.ip.is_unspecified() {
-        true => format!("*:{}", socket.port),
-        false => format!("{}:{}", socket.ip, socket.port),
+    if socket.ip.is_unspecified() {
+        format!("*:{}", socket.port)
+    } else {
+        format!("{}:{}", socket.ip, socket.port)
     }
 }
 

@@ -193,9 +193,10 @@ impl World {
 
     /// The blocked links between members or, if machines have addresses, between machines.
     fn describe_cut_links(&self) -> Vec<String> {
-        let (count, actor): (usize, fn(u16) -> ActorId) = match self.has_network() {
-            true => (self.hosts.len(), ActorId::Host),
-            false => (self.members.len(), ActorId::Member),
+        let (count, actor): (usize, fn(u16) -> ActorId) = if self.has_network() {
+            (self.hosts.len(), ActorId::Host)
+        } else {
+            (self.members.len(), ActorId::Member)
         };
         let count = count as u16;
         let pairs = (0..count).flat_map(|from| (0..count).map(move |to| (actor(from), actor(to))));
@@ -255,9 +256,10 @@ impl World {
             votes_refused: names(&status_now.votes_refused),
             matches: status_now.matches.iter().map(|(id, index)| (name(*id), *index)).collect(),
             cells: cells.collect(),
-            machine: match self.has_network() {
-                true => self.hosts[usize::from(slot.machine)].name.clone(),
-                false => String::new(),
+            machine: if self.has_network() {
+                self.hosts[usize::from(slot.machine)].name.clone()
+            } else {
+                String::new()
             },
             version: slot.config.version(),
             client_endpoint: self.endpoint(at),

@@ -28,9 +28,10 @@ impl SessionLog {
     /// The moment at that time, before any input of the same instant. From the end onwards, all
     /// inputs have been applied.
     pub fn moment_at(&self, time_us: Micros) -> Moment {
-        let inputs = match time_us < self.end_us {
-            true => self.inputs.partition_point(|input| input.time_us < time_us),
-            false => self.inputs.len(),
+        let inputs = if time_us < self.end_us {
+            self.inputs.partition_point(|input| input.time_us < time_us)
+        } else {
+            self.inputs.len()
         };
         Moment { time_us, inputs: inputs as u32 }
     }

@@ -83,9 +83,10 @@ fn SideBySide(props: &Props) -> Html {
     let side = |branch: usize| {
         let is_current = branch == comparison.current;
         let (current_reply, other_reply) = (&comparison.current_reply, &comparison.other_reply);
-        let (frame, send, reply, opposite_reply) = match is_current {
-            true => (Some(Rc::clone(frame)), &send_current, current_reply, other_reply),
-            false => ((*other_frame).clone(), &send_other, other_reply, current_reply),
+        let (frame, send, reply, opposite_reply) = if is_current {
+            (Some(Rc::clone(frame)), &send_current, current_reply, other_reply)
+        } else {
+            ((*other_frame).clone(), &send_other, other_reply, current_reply)
         };
         let data = &branches.all[branch];
         let first_own = data.origin.map_or(fork, |(_, moment)| moment).inputs;

@@ -153,9 +153,10 @@ fn warning_text(session: &Session, status: &str, is_paused: bool) -> String {
 }
 
 fn format_cursor_position(session: &Session) -> String {
-    let text = texts(match session.is_changed() {
-        true => "changed, line {0}, column {1}",
-        false => "line {0}, column {1}",
+    let text = texts(if session.is_changed() {
+        "changed, line {0}, column {1}"
+    } else {
+        "line {0}, column {1}"
     });
     let cursor = if session.is_plain { session.caret } else { session.editor.cursor() };
     fill(text, &[&(cursor.line + 1), &(cursor.col + 1)])

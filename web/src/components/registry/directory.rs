@@ -73,9 +73,10 @@ fn render_key_layout(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
 
 fn render_facts(node: &Node, explorer: &Explorer) -> Html {
     let path = crate::keyspace::display_key(&node.path);
-    let (title, argument) = match path.is_empty() {
-        true => (node.label(&current_language()), "''"),
-        false => (path.clone(), path.as_str()),
+    let (title, argument) = if path.is_empty() {
+        (node.label(&current_language()), "''")
+    } else {
+        (path.clone(), path.as_str())
     };
     let totals = explorer.all_keys().totals(explorer.all_keys().directory(&node.path));
     let category = Category::for_path(&path);

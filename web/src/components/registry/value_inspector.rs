@@ -246,9 +246,12 @@ fn HexDump(props: &BytesProps) -> Html {
         Callback::from(move |_: MouseEvent| folds.set(false))
     };
     let column = |content: &dyn Fn(&DumpSection) -> Html| -> Html {
-        let section = |it: &DumpSection| match it.is_folded {
-            true => html! { <span class="folded"><span hidden=true>{ content(it) }</span></span> },
-            false => content(it),
+        let section = |it: &DumpSection| {
+            if it.is_folded {
+                html! { <span class="folded"><span hidden=true>{ content(it) }</span></span> }
+            } else {
+                content(it)
+            }
         };
         sections.iter().map(section).collect()
     };
@@ -260,9 +263,10 @@ fn HexDump(props: &BytesProps) -> Html {
                 ByteHighlight::Secret => Some("secret"),
                 ByteHighlight::Ciphertext => Some("muted"),
             };
-            match is_hex {
-                true => html! { <><span {class}>{ hex.trim_end() }</span>{ " " }</> },
-                false => html! { <span {class}>{ text }</span> },
+            if is_hex {
+                html! { <><span {class}>{ hex.trim_end() }</span>{ " " }</> }
+            } else {
+                html! { <span {class}>{ text }</span> }
             }
         };
         section.runs.iter().map(run).collect()

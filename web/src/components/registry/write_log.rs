@@ -171,9 +171,10 @@ fn GroupView(GroupProps { controller, group, selected }: &GroupProps) -> Html {
         }
     }
     let total = group.writes.len() as u64;
-    let count = match group.is_truncated {
-        true => fill(plural(total, "last {0} write", "last {0} writes"), &[&total]),
-        false => fill(plural(total, "{0} write", "{0} writes"), &[&total]),
+    let count = if group.is_truncated {
+        fill(plural(total, "last {0} write", "last {0} writes"), &[&total])
+    } else {
+        fill(plural(total, "{0} write", "{0} writes"), &[&total])
     };
     let start_us = group
         .writes

@@ -50,9 +50,10 @@ pub(super) fn Elections(props: &Props) -> Html {
     });
     let body = match experiment.filter(|_| props.open) {
         Some(experiment) => {
-            let (text, action) = match experiment.is_active() {
-                true => (say("Stop"), stop),
-                false => (say("Run again from the moment shown"), start),
+            let (text, action) = if experiment.is_active() {
+                (say("Stop"), stop)
+            } else {
+                (say("Run again from the moment shown"), start)
             };
             let state = match experiment.phase {
                 Phase::Preparing | Phase::Running => "running",
@@ -155,9 +156,10 @@ fn describe_run(experiment: &Experiment, run: usize) -> String {
     };
     let values: [&dyn std::fmt::Display; 4] =
         [&seed, &election.leader, &election.term, &format_seconds(election.duration_us)];
-    match election.has_split_vote {
-        true => fill("Seed {0}: after a split vote, {1} wins term {2} in {3}.", &values),
-        false => fill("Seed {0}: {1} wins term {2} in {3}.", &values),
+    if election.has_split_vote {
+        fill("Seed {0}: after a split vote, {1} wins term {2} in {3}.", &values)
+    } else {
+        fill("Seed {0}: {1} wins term {2} in {3}.", &values)
     }
 }
 

@@ -99,9 +99,10 @@ fn render_actions(
         move |_| {
             let name = Node::key(&object.pair.key).name();
             let name = name.replace(|it: char| !it.is_alphanumeric() && !"-_.".contains(it), "_");
-            match is_yaml {
-                true => download(&format!("{name}.yaml"), object.manifest.as_bytes()),
-                false => download(&name, &object.pair.value),
+            if is_yaml {
+                download(&format!("{name}.yaml"), object.manifest.as_bytes())
+            } else {
+                download(&name, &object.pair.value)
             };
         }
     };

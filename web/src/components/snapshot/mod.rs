@@ -124,9 +124,10 @@ pub(crate) fn SnapshotExplorer(Props { lab, open, file }: &Props) -> Html {
             render_file_prompt(lab, Some((file, fill("The explorer failed: {0}.", &[why])))),
         ),
         (Phase::Open(summary), Some(file)) => {
-            let view = match snapshot.shows_keys {
-                true => keys::render_keys(summary, &snapshot, &controller),
-                false => overview::render_overview(summary, &controller),
+            let view = if snapshot.shows_keys {
+                keys::render_keys(summary, &snapshot, &controller)
+            } else {
+                overview::render_overview(summary, &controller)
             };
             let toolbar = render_toolbar(lab, file, summary, &controller);
             (

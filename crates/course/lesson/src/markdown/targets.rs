@@ -11,12 +11,13 @@ pub(super) fn resolve_link(url: &str) -> Result<String, String> {
         let parts = url.split_at_checked(prefix.len());
         parts.is_some_and(|(start, rest)| start.eq_ignore_ascii_case(prefix) && !rest.is_empty())
     };
-    match ["https://", "http://", "mailto:", "?", "./?"].into_iter().any(has_prefix) {
-        true => Ok(url.into()),
-        false => Err(format!(
+    if ["https://", "http://", "mailto:", "?", "./?"].into_iter().any(has_prefix) {
+        Ok(url.into())
+    } else {
+        Err(format!(
             "the link to `{url}` is not allowed; a link must start with https://, http:// or \
              mailto:, or point into the lab, as in ?lesson=v1"
-        )),
+        ))
     }
 }
 

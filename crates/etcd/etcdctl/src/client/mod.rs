@@ -373,9 +373,10 @@ impl<'a> Client<'a> {
         let (has_login, is_new) = (self.config.login.is_some(), self.profile >= Profile::V3_6);
         let is_stale = is(error::invalid_auth_token())
             || (self.profile > Profile::V3_4 && is(error::auth_old_revision()));
-        match has_login {
-            true => is_stale || (is_new && is(error::user_empty())),
-            false => is_stale && is_new && self.config.token.is_none(),
+        if has_login {
+            is_stale || (is_new && is(error::user_empty()))
+        } else {
+            is_stale && is_new && self.config.token.is_none()
         }
     }
 

@@ -137,10 +137,9 @@ impl<'c, 'a> Watcher<'c, 'a> {
     pub(crate) async fn drive(&self) {
         let mut pause_us = REOPEN_PAUSE_US;
         loop {
-            poll_fn(|_| match self.state.borrow().has_work() {
-                true => Poll::Ready(()),
-                false => Poll::Pending,
-            })
+            poll_fn(
+                |_| if self.state.borrow().has_work() { Poll::Ready(()) } else { Poll::Pending },
+            )
             .await;
             let wire =
                 match self.client.open_stream(method::watch::WATCH, self.require_leader).await {

@@ -69,9 +69,10 @@ pub(super) async fn add(mut invocation: Invocation<'_>) -> Result<(), Exit> {
     let header = reply.header.unwrap_or_default();
     let id = reply.member.as_ref().map_or(0, |member| member.id);
     let learner = reply.member.as_ref().is_some_and(|member| member.is_learner);
-    let added = match learner && invocation.profile() >= Profile::V3_6 {
-        true => "added as learner to",
-        false => "added to",
+    let added = if learner && invocation.profile() >= Profile::V3_6 {
+        "added as learner to"
+    } else {
+        "added to"
     };
     let text = format!("Member {id:16x} {added} cluster {:16x}\n", header.cluster_id);
     display.print(&invocation, &Reply::MemberAdded(&reply, &text))?;

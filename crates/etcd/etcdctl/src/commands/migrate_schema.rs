@@ -20,9 +20,10 @@ pub(super) async fn run(invocation: &Invocation<'_>) -> Result<(), Exit> {
     let files = invocation.system.files();
     let path = data_dir::db_path(dir);
     files.stat(&path).map_err(Exit::error)?;
-    let db = match data_dir::lock_silently(invocation, &path).await {
-        true => files.read_file(&path),
-        false => Err("timeout".into()),
+    let db = if data_dir::lock_silently(invocation, &path).await {
+        files.read_file(&path)
+    } else {
+        Err("timeout".into())
     };
     let db = db.map_err(|why| {
         let text = "failed to open database";

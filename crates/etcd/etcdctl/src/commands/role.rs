@@ -23,11 +23,10 @@ pub(super) fn add_or_delete(invocation: &Invocation<'_>) -> Result<CallPlan, Exi
     let usage = format!("role {verb} command requires role name as its argument");
     let role = invocation.expect_one_arg(&usage)?.to_string();
     let text = format!("Role {role} {}\n", if adds { "created" } else { "deleted" });
-    Ok(match adds {
-        true => CallPlan::for_auth_change(auth::ROLE_ADD, &AuthRoleAddRequest { name: role }, text),
-        false => {
-            CallPlan::for_auth_change(auth::ROLE_DELETE, &AuthRoleDeleteRequest { role }, text)
-        }
+    Ok(if adds {
+        CallPlan::for_auth_change(auth::ROLE_ADD, &AuthRoleAddRequest { name: role }, text)
+    } else {
+        CallPlan::for_auth_change(auth::ROLE_DELETE, &AuthRoleDeleteRequest { role }, text)
     })
 }
 

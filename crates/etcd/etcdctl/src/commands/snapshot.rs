@@ -22,9 +22,10 @@ use golang::zap::{Fields, format_json_line};
 const CHECKSUM_BYTES: u64 = 32;
 
 pub(super) async fn save(mut invocation: Invocation<'_>) -> Result<(), Exit> {
-    let usage = match invocation.profile() >= Profile::V3_6 {
-        true => "snapshot save expects one argument <filename>",
-        false => "snapshot save expects one argument",
+    let usage = if invocation.profile() >= Profile::V3_6 {
+        "snapshot save expects one argument <filename>"
+    } else {
+        "snapshot save expects one argument"
     };
     let path = invocation.expect_one_arg(usage)?.to_string();
     let (client, _) = invocation.client_and_printer().await?;

@@ -107,15 +107,14 @@ pub(super) fn grant_or_revoke(invocation: &Invocation<'_>) -> Result<CallPlan, E
     let (user, role) = (user.clone(), role.clone());
     let done = if grants { "granted to" } else { "revoked from" };
     let text = format!("Role {role} is {done} user {user}\n");
-    Ok(match grants {
-        true => CallPlan::for_auth_change(
+    Ok(if grants {
+        CallPlan::for_auth_change(
             auth::USER_GRANT_ROLE,
             &AuthUserGrantRoleRequest { user, role },
             text,
-        ),
-        false => {
-            let request = AuthUserRevokeRoleRequest { name: user, role };
-            CallPlan::for_auth_change(auth::USER_REVOKE_ROLE, &request, text)
-        }
+        )
+    } else {
+        let request = AuthUserRevokeRoleRequest { name: user, role };
+        CallPlan::for_auth_change(auth::USER_REVOKE_ROLE, &request, text)
     })
 }

@@ -151,16 +151,18 @@ impl FieldWriter {
     }
 
     fn write_id(&mut self, name: &str, id: u64) {
-        match self.has_hex_ids() {
-            true => self.write_field(name, format_args!("{id:x}")),
-            false => self.write_field(name, id),
+        if self.has_hex_ids() {
+            self.write_field(name, format_args!("{id:x}"))
+        } else {
+            self.write_field(name, id)
         }
     }
 
     fn write_lease_id(&mut self, name: &str, id: i64) {
-        match self.has_hex_ids() {
-            true => self.write_field(name, format_args!("{id:016x}")),
-            false => self.write_field(name, id),
+        if self.has_hex_ids() {
+            self.write_field(name, format_args!("{id:016x}"))
+        } else {
+            self.write_field(name, id)
         }
     }
 

@@ -206,9 +206,10 @@ fn parse_endpoint(text: &str) -> Result<Url, String> {
     if !url.scheme.is_empty() {
         return Ok(url);
     }
-    let (host, path) = match url.host.is_empty() {
-        true => url.path.split_at(url.path.find('/').unwrap_or(url.path.len())),
-        false => (url.host.as_str(), url.path.as_str()),
+    let (host, path) = if url.host.is_empty() {
+        url.path.split_at(url.path.find('/').unwrap_or(url.path.len()))
+    } else {
+        (url.host.as_str(), url.path.as_str())
     };
     Ok(Url { scheme: "http".to_string(), host: host.to_string(), path: path.to_string() })
 }

@@ -468,9 +468,10 @@ impl Store {
         if !create.prev_kv {
             events.iter_mut().for_each(|event| event.prev_kv = None);
         }
-        match events.is_empty() {
-            true => vec![created],
-            false => vec![created, WatchResponse { header, events, ..Default::default() }],
+        if events.is_empty() {
+            vec![created]
+        } else {
+            vec![created, WatchResponse { header, events, ..Default::default() }]
         }
     }
 

@@ -69,9 +69,10 @@ impl Node {
             max_inflight_msgs: limits::INFLIGHT_MSGS_MAX,
             check_quorum: true,
             pre_vote: flags.pre_vote(),
-            read_only_option: match flags.has_planted(MemberBug::ReadWithoutQuorum) {
-                true => ReadOnlyOption::LeaseBased,
-                false => ReadOnlyOption::Safe,
+            read_only_option: if flags.has_planted(MemberBug::ReadWithoutQuorum) {
+                ReadOnlyOption::LeaseBased
+            } else {
+                ReadOnlyOption::Safe
             },
             ..Config::default()
         };

@@ -15,9 +15,10 @@ impl Consensus {
         let cells = node.log().tail(primitives::LOG_CELLS_MAX).iter().map(|entry| StatusCell {
             index: entry.index,
             term: entry.term,
-            label: match is_conf_change(entry) {
-                true => change_label(&entry.data),
-                false => label(&entry.data),
+            label: if is_conf_change(entry) {
+                change_label(&entry.data)
+            } else {
+                label(&entry.data)
             },
         });
         MemberStatus {

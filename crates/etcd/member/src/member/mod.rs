@@ -572,9 +572,10 @@ impl MemberProcess {
     /// A learner is shown as one, whatever raft calls it.
     fn role(&self) -> primitives::Role {
         let own = self.state.membership().get(self.owner.member_id);
-        match own.is_some_and(|member| member.is_learner) {
-            true => primitives::Role::Learner,
-            false => self.consensus.raft_view().role(),
+        if own.is_some_and(|member| member.is_learner) {
+            primitives::Role::Learner
+        } else {
+            self.consensus.raft_view().role()
         }
     }
 

@@ -59,9 +59,10 @@ pub fn backup(files: &[DiskFile], ids: (u64, u64), with_v3: bool) -> Result<Back
     {
         copy.files.push(DiskFile { path, bytes });
     }
-    let db = match with_v3 {
-        true => files::without_members(dir.file(DB).unwrap_or(&Bytes::new()))?,
-        false => files::empty_db_at(state.commit)?,
+    let db = if with_v3 {
+        files::without_members(dir.file(DB).unwrap_or(&Bytes::new()))?
+    } else {
+        files::empty_db_at(state.commit)?
     };
     copy.files.push(DiskFile { path: DB.into(), bytes: db });
     let path = format!("{WAL_DIR}{}", wal::file_name(0, 0));

@@ -234,9 +234,10 @@ impl ServiceContext<'_> {
     pub(super) fn learner_error(&self) -> Status {
         let refusal = error::not_supported_for_learner();
         // The code changed in 3.6.
-        match self.flags.profile >= Profile::V3_6 {
-            true => refusal,
-            false => Status::new(Code::Unavailable, refusal.message),
+        if self.flags.profile >= Profile::V3_6 {
+            refusal
+        } else {
+            Status::new(Code::Unavailable, refusal.message)
         }
     }
 }

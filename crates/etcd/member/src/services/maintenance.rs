@@ -104,10 +104,10 @@ fn status(ctx: &ServiceContext<'_>) -> Body {
     let profile = ctx.flags.profile;
     // gogo's text format has a trailing space; Go protobuf's, used in 3.7, does not.
     let alarms = ctx.state.alarms().status_texts().into_iter();
-    errors.extend(alarms.map(|text| match profile >= Profile::V3_7 {
-        true => text.trim_end().to_string(),
-        false => text,
-    }));
+    errors.extend(
+        alarms
+            .map(|text| if profile >= Profile::V3_7 { text.trim_end().to_string() } else { text }),
+    );
     if profile == Profile::V3_3 {
         return Body::new(&status_v3_3(ctx, leader));
     }
@@ -125,10 +125,7 @@ fn status(ctx: &ServiceContext<'_>) -> Body {
         errors,
         is_learner: ctx.is_learner(),
         storage_version: if is_new { ctx.state.storage_version().into() } else { String::new() },
-        db_size_quota: match is_new {
-            true => ctx.flags.quota_bytes().unwrap_or(0) as i64,
-            false => 0,
-        },
+        db_size_quota: if is_new { ctx.flags.quota_bytes().unwrap_or(0) as i64 } else { 0 },
         downgrade_info: is_new.then(|| DowngradeInfo {
             enabled: downgrade.is_some(),
             target_version: downgrade.unwrap_or_default().to_string(),
@@ -156,10 +153,7 @@ fn hash_kv(ctx: &ServiceContext<'_>, request: HashKvRequest) -> Result<Body, Sta
         hash: hash.hash,
         compact_revision: hash.compact_revision,
         // Reported since 3.6.
-        hash_revision: match ctx.flags.profile >= Profile::V3_6 {
-            true => hash.hash_revision,
-            false => 0,
-        },
+        hash_revision: if ctx.flags.profile >= Profile::V3_6 { hash.hash_revision } else { 0 },
     };
     Ok(Body::new(&response))
 }
@@ -168,9 +162,10 @@ fn hash_kv(ctx: &ServiceContext<'_>, request: HashKvRequest) -> Result<Body, Sta
 pub(super) fn snapshot(ctx: &mut ServiceContext<'_>) -> Result<Vec<Bytes>, Status> {
     let file = ctx.state.db_file(|index| ctx.raft.term_and_conf_at(index));
     let file = file.map_err(|e| Status::new(Code::Internal, e))?;
-    let version = match ctx.flags.profile >= Profile::V3_6 {
-        true => ctx.state.written_storage_version().unwrap_or_default().to_string(),
-        false => String::new(),
+    let version = if ctx.flags.profile >= Profile::V3_6 {
+        ctx.state.written_storage_version().unwrap_or_default().to_string()
+    } else {
+        String::new()
     };
     ctx.out.log(LogMessage::DatabaseSent, &[&file.len()]);
     ctx.counters.backend_snapshot.observe(0);

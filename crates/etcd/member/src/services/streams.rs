@@ -192,9 +192,10 @@ impl Services {
         call: CallId,
         is_blocked: bool,
     ) {
-        match is_blocked {
-            true => self.watch.hub.block(call),
-            false => self.watch.hub.unblock(ctx.state.store(), call),
+        if is_blocked {
+            self.watch.hub.block(call)
+        } else {
+            self.watch.hub.unblock(ctx.state.store(), call)
         }
     }
 

@@ -60,9 +60,10 @@ fn responses_match_the_recordings() {
         let ours = mask_times(ours.trim_end());
         // The number of earlier store reads depends on the readiness checks made during recording.
         let is_store_stats = words.contains("/v2/stats/store");
-        let (ours, recorded) = match is_store_stats {
-            true => (strip_get_counts(&ours), strip_get_counts(&recorded)),
-            false => (ours, recorded),
+        let (ours, recorded) = if is_store_stats {
+            (strip_get_counts(&ours), strip_get_counts(&recorded))
+        } else {
+            (ours, recorded)
         };
         assert_eq!(ours, recorded, "curl {words}");
         count += 1;

@@ -177,9 +177,10 @@ impl<'t> Evaluator<'t> {
                 Cow::Owned(value) => value.as_object()?.get(name).cloned().map(Cow::Owned),
             })
             .collect();
-        match found.is_empty() && !self.template.allows_missing {
-            true => Err(format!("{name} is not found")),
-            false => Ok(found),
+        if found.is_empty() && !self.template.allows_missing {
+            Err(format!("{name} is not found"))
+        } else {
+            Ok(found)
         }
     }
 
@@ -300,13 +301,14 @@ fn compare(left: &Value, operator: &str, right: &Value) -> Result<bool, String> 
     let order = match (left, right) {
         (Value::Bool(left), Value::Bool(right)) => left.cmp(right),
         (Value::String(left), Value::String(right)) => left.cmp(right),
-        (Value::Number(a), Value::Number(b)) if a.is_f64() == b.is_f64() => match a.is_f64() {
-            true => a.as_f64().partial_cmp(&b.as_f64()).unwrap_or(Ordering::Less),
-            false => {
+        (Value::Number(a), Value::Number(b)) if a.is_f64() == b.is_f64() => {
+            if a.is_f64() {
+                a.as_f64().partial_cmp(&b.as_f64()).unwrap_or(Ordering::Less)
+            } else {
                 let whole = |n: &serde_json::Number| n.as_i128().unwrap_or_default();
                 whole(a).cmp(&whole(b))
             }
-        },
+        }
         (Value::Array(_) | Value::Object(_) | Value::Null, _)
         | (_, Value::Array(_) | Value::Object(_) | Value::Null) => {
             return Err("invalid type for comparison".into());

@@ -48,9 +48,10 @@ fn authorize_lease(node: &str, verb: &str, target: &Target) -> Result<String, St
     if target.namespace.as_deref() != Some("kube-node-lease") {
         return Err("can only access leases in the \"kube-node-lease\" system namespace".into());
     }
-    match verb == "create" || target.name.as_deref() == Some(node) {
-        true => Ok(String::new()),
-        false => Err("can only access node lease with the same name as the requesting node".into()),
+    if verb == "create" || target.name.as_deref() == Some(node) {
+        Ok(String::new())
+    } else {
+        Err("can only access node lease with the same name as the requesting node".into())
     }
 }
 
@@ -75,9 +76,10 @@ async fn authorize_read(
                 && pod["metadata"]["namespace"] == namespace.as_str()
                 && references_object(&pod["spec"], &target.plural, name)
         });
-    match is_used {
-        true => Ok(String::new()),
-        false => Err(format!("no relationship found between node '{node}' and this object")),
+    if is_used {
+        Ok(String::new())
+    } else {
+        Err(format!("no relationship found between node '{node}' and this object"))
     }
 }
 

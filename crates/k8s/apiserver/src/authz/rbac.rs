@@ -130,9 +130,10 @@ pub(super) async fn authorize(
             continue;
         }
         let own = binding.name();
-        let binding = match namespace.is_empty() {
-            true => format!("ClusterRoleBinding \"{own}\""),
-            false => format!("RoleBinding \"{own}/{namespace}\""),
+        let binding = if namespace.is_empty() {
+            format!("ClusterRoleBinding \"{own}\"")
+        } else {
+            format!("RoleBinding \"{own}/{namespace}\"")
         };
         return Ok(format!("RBAC: allowed by {binding} of {kind} {name} to {subject}"));
     }

@@ -108,10 +108,7 @@ where
     let cipher = AesGcm::<A, U12>::new_from_slice(key).ok()?;
     let nonce = as_array(nonce)?;
     let payload = Payload { msg, aad };
-    match seals {
-        true => cipher.encrypt(nonce, payload).ok(),
-        false => cipher.decrypt(nonce, payload).ok(),
-    }
+    if seals { cipher.encrypt(nonce, payload).ok() } else { cipher.decrypt(nonce, payload).ok() }
 }
 
 fn as_array<N: ArraySize>(bytes: &[u8]) -> Option<&Array<u8, N>> {

@@ -91,9 +91,10 @@ impl ObjectRef<'_> {
                 old != new || old.is_null()
             });
         }
-        match causes.is_empty() {
-            true => Ok(()),
-            false => Err(self.resource.name.invalid_error(self.name, &causes)),
+        if causes.is_empty() {
+            Ok(())
+        } else {
+            Err(self.resource.name.invalid_error(self.name, &causes))
         }
     }
 

@@ -42,9 +42,10 @@ pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
         }
         "APIService" => {
             let service = &spec["service"];
-            let name = match service.is_null() {
-                true => "Local".into(),
-                false => format!("{}/{}", service["namespace"].text(), service["name"].text()),
+            let name = if service.is_null() {
+                "Local".into()
+            } else {
+                format!("{}/{}", service["namespace"].text(), service["name"].text())
             };
             let conditions = status["conditions"].items();
             let condition = conditions.iter().find(|own| own["type"] == "Available");
@@ -127,9 +128,10 @@ fn node_cells(of: &RowSource<'_>) -> Vec<Value> {
 /// All of an event's row, which does not begin with its name.
 pub(super) fn event_cells(of: &RowSource<'_>) -> Vec<Value> {
     let (all, series) = (of.object, &of.object["series"]);
-    let first = match all["firstTimestamp"].is_null() {
-        true => of.time_since(&all["eventTime"]),
-        false => of.time_since(&all["firstTimestamp"]),
+    let first = if all["firstTimestamp"].is_null() {
+        of.time_since(&all["eventTime"])
+    } else {
+        of.time_since(&all["firstTimestamp"])
     };
     let last = if !series.is_null() {
         of.time_since(&series["lastObservedTime"])

@@ -49,16 +49,18 @@ pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
             let more = &spec["parameters"];
             let group = more["apiGroup"].as_str().map(|group| format!(".{group}"));
             let group = group.unwrap_or_default();
-            let parameters = match more.is_null() {
-                true => NONE.into(),
-                false => format!("{}{group}/{}", more["kind"].text(), more["name"].text()),
+            let parameters = if more.is_null() {
+                NONE.into()
+            } else {
+                format!("{}{group}/{}", more["kind"].text(), more["name"].text())
             };
             vec![spec["controller"].text().into(), parameters.into(), of.age()]
         }
         "NetworkPolicy" => {
-            let chosen = match spec["podSelector"].is_null() {
-                true => NONE.into(),
-                false => format_selector(&spec["podSelector"]),
+            let chosen = if spec["podSelector"].is_null() {
+                NONE.into()
+            } else {
+                format_selector(&spec["podSelector"])
             };
             vec![chosen.into(), of.age()]
         }
@@ -126,9 +128,12 @@ fn format_endpoints(object: &Value) -> String {
         }
         for port in ports {
             let port = port["port"].int();
-            all.extend(addresses.clone().map(|address| match address.contains(':') {
-                true => format!("[{address}]:{port}"),
-                false => format!("{address}:{port}"),
+            all.extend(addresses.clone().map(|address| {
+                if address.contains(':') {
+                    format!("[{address}]:{port}")
+                } else {
+                    format!("{address}:{port}")
+                }
             }));
         }
     }

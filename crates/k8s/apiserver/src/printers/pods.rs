@@ -141,9 +141,10 @@ fn init_status(state: &Value, at: usize, count: usize) -> String {
 fn container_reason(container: &Value) -> Option<String> {
     let state = &container["state"];
     let waits = state["waiting"]["reason"].text();
-    match waits.is_empty() {
-        false => Some(waits.into()),
-        true => state["terminated"].is_object().then(|| termination_reason(&state["terminated"])),
+    if waits.is_empty() {
+        state["terminated"].is_object().then(|| termination_reason(&state["terminated"]))
+    } else {
+        Some(waits.into())
     }
 }
 

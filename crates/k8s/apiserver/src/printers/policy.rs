@@ -39,9 +39,8 @@ pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
         "PriorityLevelConfiguration" => {
             let (limited, queuing) =
                 (&spec["limited"], &spec["limited"]["limitResponse"]["queuing"]);
-            let number = |of: &Value, field: &str| match of.is_null() {
-                true => NONE.into(),
-                false => Value::from(of[field].int()),
+            let number = |of: &Value, field: &str| {
+                if of.is_null() { NONE.into() } else { Value::from(of[field].int()) }
             };
             vec![
                 spec["type"].clone(),
@@ -58,9 +57,10 @@ pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
         "ValidatingAdmissionPolicy" | "MutatingAdmissionPolicy" => {
             let rules = if kind.starts_with('V') { "validations" } else { "mutations" };
             let of_kind = &spec["paramKind"];
-            let name = match of_kind.is_null() {
-                true => UNSET.into(),
-                false => format!("{}/{}", of_kind["apiVersion"].text(), of_kind["kind"].text()),
+            let name = if of_kind.is_null() {
+                UNSET.into()
+            } else {
+                format!("{}/{}", of_kind["apiVersion"].text(), of_kind["kind"].text())
             };
             vec![count_items(&spec[rules]).into(), name.into(), of.age()]
         }

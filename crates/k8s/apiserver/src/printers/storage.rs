@@ -18,9 +18,10 @@ pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
     let cells = match kind {
         "PersistentVolume" => {
             let claim = &spec["claimRef"];
-            let claim = match claim.is_null() {
-                true => String::new(),
-                false => format!("{}/{}", claim["namespace"].text(), claim["name"].text()),
+            let claim = if claim.is_null() {
+                String::new()
+            } else {
+                format!("{}/{}", claim["namespace"].text(), claim["name"].text())
             };
             vec![
                 text_or(&spec["capacity"]["storage"], "0").into(),
@@ -37,12 +38,11 @@ pub(super) fn cells(kind: &str, of: &RowSource<'_>) -> Option<Vec<Value>> {
         }
         "PersistentVolumeClaim" => {
             let volume = spec["volumeName"].text();
-            let (capacity, modes) = match volume.is_empty() {
-                true => ("", String::new()),
-                false => {
-                    let capacity = text_or(&status["capacity"]["storage"], "0");
-                    (capacity, format_access_modes(&status["accessModes"]))
-                }
+            let (capacity, modes) = if volume.is_empty() {
+                ("", String::new())
+            } else {
+                let capacity = text_or(&status["capacity"]["storage"], "0");
+                (capacity, format_access_modes(&status["accessModes"]))
             };
             vec![
                 phase.into(),

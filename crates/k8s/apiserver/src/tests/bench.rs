@@ -144,9 +144,12 @@ impl Bench {
 
     fn range(&self, request: &RangeRequest) -> RangeResponse {
         let keys = self.keys.borrow();
-        let is_meant = |key: &Bytes| match request.range_end.is_empty() {
-            true => *key == request.key,
-            false => *key >= request.key && *key < request.range_end,
+        let is_meant = |key: &Bytes| {
+            if request.range_end.is_empty() {
+                *key == request.key
+            } else {
+                *key >= request.key && *key < request.range_end
+            }
         };
         let found = keys.iter().filter(|(key, _)| is_meant(key));
         let kvs = found.map(|(_, kv)| kv.clone()).collect();

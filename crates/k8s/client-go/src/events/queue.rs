@@ -61,9 +61,10 @@ impl Queue {
     }
 
     fn correlate(&self, api: &Api, event: Value) -> Option<CorrelatedEvent> {
-        match event["apiVersion"] == "v1" {
-            true => self.correlator.borrow_mut().correlate(event, api.kernel.now_us()),
-            false => Some(CorrelatedEvent { event, patch: None }),
+        if event["apiVersion"] == "v1" {
+            self.correlator.borrow_mut().correlate(event, api.kernel.now_us())
+        } else {
+            Some(CorrelatedEvent { event, patch: None })
         }
     }
 }

@@ -99,9 +99,10 @@ impl Config {
             ));
         }
         if server.is_empty() {
-            errors.push(match cluster.is_null() {
-                true => "cluster has no server defined".into(),
-                false => format!("no server found for cluster \"{cluster_name}\""),
+            errors.push(if cluster.is_null() {
+                "cluster has no server defined".into()
+            } else {
+                format!("no server found for cluster \"{cluster_name}\"")
             });
         }
         match &errors[..] {

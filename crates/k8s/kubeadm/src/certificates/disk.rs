@@ -67,9 +67,10 @@ pub(crate) fn load_authority(context: &Context, folder: &str, file: &str) -> Out
     }
     let error_prefix = format!("failure loading {file} certificate authority");
     let authority = load_pair(context, folder, file).wrap_err(&error_prefix)?;
-    match authority.certificate.can_sign() {
-        true => Ok(authority),
-        false => Err(format!("{file} certificate is not a certificate authority").into()),
+    if authority.certificate.can_sign() {
+        Ok(authority)
+    } else {
+        Err(format!("{file} certificate is not a certificate authority").into())
     }
 }
 

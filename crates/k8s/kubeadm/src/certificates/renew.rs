@@ -128,12 +128,11 @@ pub(crate) async fn renew(context: &Context, config: &Config, one: Renewable) ->
     if !one.exists(context, config) {
         return Ok(context.print_line(format!("MISSING! {long_name}")).await?);
     }
-    let text = match one.renew(context, config)? {
-        true => format!("{long_name} renewed"),
-        false => {
-            generate::is_external_ca(context, config)?;
-            format!("Detected external {}, {long_name} can't be renewed", one.authority().file)
-        }
+    let text = if one.renew(context, config)? {
+        format!("{long_name} renewed")
+    } else {
+        generate::is_external_ca(context, config)?;
+        format!("Detected external {}, {long_name} can't be renewed", one.authority().file)
     };
     Ok(context.print_line(text).await?)
 }

@@ -160,9 +160,10 @@ pub(crate) fn check_mixed_flags(context: &Context) -> Outcome {
     let mixed: Vec<&str> = changed
         .filter(|name| !ALLOWED_WITH_CONFIG.contains(name) && !name.starts_with("skip-"))
         .collect();
-    match mixed.is_empty() {
-        true => Ok(()),
-        false => Err(format!("can not mix '--config' with arguments [{}]", mixed.join(" ")).into()),
+    if mixed.is_empty() {
+        Ok(())
+    } else {
+        Err(format!("can not mix '--config' with arguments [{}]", mixed.join(" ")).into())
     }
 }
 

@@ -212,10 +212,7 @@ pub(crate) fn omit_empty(value: &mut Value, kept: &[&str]) {
 pub(crate) fn format_taint(taint: &Value) -> String {
     let (key, value, effect) =
         (taint["key"].string(), taint["value"].string(), taint["effect"].string());
-    match value.is_empty() {
-        true => format!("{key}:{effect}"),
-        false => format!("{key}={value}:{effect}"),
-    }
+    if value.is_empty() { format!("{key}:{effect}") } else { format!("{key}={value}:{effect}") }
 }
 
 pub(crate) fn control_plane_taint() -> Value {

@@ -317,9 +317,10 @@ pub(crate) fn ca_cert_hash(authority: &pki::Certificate) -> String {
 
 pub(super) async fn show_join_command(init: &Init) -> Outcome {
     let (context, admin) = (&init.context, init.admin_kubeconfig());
-    let key = match context.flags.bool("skip-certificate-key-print") {
-        true => "<value withheld>".into(),
-        false => init.certificate_key.borrow().clone(),
+    let key = if context.flags.bool("skip-certificate-key-print") {
+        "<value withheld>".into()
+    } else {
+        init.certificate_key.borrow().clone()
     };
     for token in init.config.tokens() {
         let token =

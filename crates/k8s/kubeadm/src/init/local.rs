@@ -50,11 +50,12 @@ pub(super) async fn write_kubeconfig(init: &Init, file: &str) -> Outcome {
 /// Creates etcd's data directory with mode 0700.
 pub(crate) fn create_etcd_data_dir(context: &Context, config: &Config) -> Outcome {
     let data_dir = config.etcd_data_dir();
-    match context.exists(&data_dir) {
-        true => Ok(()),
-        false => context
+    if context.exists(&data_dir) {
+        Ok(())
+    } else {
+        context
             .make_dir(&data_dir, 0o700)
-            .wrap_err(&format!("failed to create etcd directory \"{data_dir}\"")),
+            .wrap_err(&format!("failed to create etcd directory \"{data_dir}\""))
     }
 }
 
@@ -73,9 +74,10 @@ pub(super) async fn write_etcd_manifest(init: &Init) -> Outcome {
     let text = format!("[etcd] Creating static Pod manifest for local etcd in \"{folder}\"");
     context.print_line(text).await?;
     manifests::write(context, &init.config, &folder, manifests::ETCD)?;
-    match init.is_dry_run() {
-        true => dry_run::print_file(context, &folder, &format!("{MANIFESTS_DIR}/etcd.yaml")).await,
-        false => Ok(()),
+    if init.is_dry_run() {
+        dry_run::print_file(context, &folder, &format!("{MANIFESTS_DIR}/etcd.yaml")).await
+    } else {
+        Ok(())
     }
 }
 

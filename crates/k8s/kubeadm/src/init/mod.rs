@@ -49,12 +49,11 @@ impl Init {
         let certificate_key = config.init["certificateKey"].text();
         let certificate_key = RefCell::new(certificate_key.into());
         let is_dry = context.flags.bool("dry-run") || config.init["dryRun"] == true;
-        let dry_run_dir = match is_dry {
-            true => {
-                let (variable, name) = ("KUBEADM_INIT_DRYRUN_DIR", "kubeadm-init-dryrun");
-                Some(dry_run::create_dir(&context, variable, name).await?)
-            }
-            false => None,
+        let dry_run_dir = if is_dry {
+            let (variable, name) = ("KUBEADM_INIT_DRYRUN_DIR", "kubeadm-init-dryrun");
+            Some(dry_run::create_dir(&context, variable, name).await?)
+        } else {
+            None
         };
         Ok(Init { context, config, is_external_ca, certificate_key, dry_run_dir })
     }

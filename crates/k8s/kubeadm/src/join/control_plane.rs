@@ -57,9 +57,10 @@ async fn check_cluster_ready(join: &Join, config: &Config) -> Outcome {
                    stable controlPlaneEndpoint address";
         return Err(why.into());
     }
-    match certificate_key(join).is_empty() {
-        true => shared::check_present(&join.context, config).await,
-        false => Ok(()),
+    if certificate_key(join).is_empty() {
+        shared::check_present(&join.context, config).await
+    } else {
+        Ok(())
     }
 }
 

@@ -154,12 +154,13 @@ async fn discover_by_token(context: &Context, join: &Value, is_dry: bool) -> Out
     let fetch_info = async || {
         let info = client.get_object("ConfigMap", "kube-public", "cluster-info").await;
         let info = info.wrap_err("failed to request the cluster-info ConfigMap")?;
-        match signature(&info).is_empty() {
-            true => Err(format!(
+        if signature(&info).is_empty() {
+            Err(format!(
                 "could not find a JWS signature in the cluster-info ConfigMap for token ID \"{id}\""
             )
-            .into()),
-            false => Ok(info),
+            .into())
+        } else {
+            Ok(info)
         }
     };
     let info = poll(context, limit_us, fetch_info).await?;

@@ -69,12 +69,11 @@ pub(crate) struct Join {
 impl Join {
     async fn new(context: Rc<Context>) -> Outcome<Join> {
         let join = config::load(&context).await?;
-        let dry_run_dir = match context.flags.bool("dry-run") || join["dryRun"] == true {
-            true => {
-                let (variable, name) = ("KUBEADM_JOIN_DRYRUN_DIR", "kubeadm-join-dryrun");
-                Some(dry_run::create_dir(&context, variable, name).await?)
-            }
-            false => None,
+        let dry_run_dir = if context.flags.bool("dry-run") || join["dryRun"] == true {
+            let (variable, name) = ("KUBEADM_JOIN_DRYRUN_DIR", "kubeadm-join-dryrun");
+            Some(dry_run::create_dir(&context, variable, name).await?)
+        } else {
+            None
         };
         let (kubeconfig, config) = (RefCell::default(), RefCell::default());
         Ok(Join { context, join, dry_run_dir, kubeconfig, config })

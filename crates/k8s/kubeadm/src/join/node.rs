@@ -28,9 +28,10 @@ pub(super) async fn preflight(join: &Join) -> Outcome {
     }
     checks.finish().await?;
     let config = join.config().await?;
-    match join.is_control_plane() {
-        true => control_plane::preflight(join, &config, &mut checks).await,
-        false => Ok(()),
+    if join.is_control_plane() {
+        control_plane::preflight(join, &config, &mut checks).await
+    } else {
+        Ok(())
     }
 }
 
@@ -102,9 +103,12 @@ async fn wait_for_tls_bootstrap(join: &Join) -> Outcome {
         .print_line("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap")
         .await?;
     let kubeconfig = format!("{KUBERNETES_DIR}/kubelet.conf");
-    let is_there = async || match context.exists(&kubeconfig) {
-        true => Ok(()),
-        false => Err("timed out waiting for the condition".into()),
+    let is_there = async || {
+        if context.exists(&kubeconfig) {
+            Ok(())
+        } else {
+            Err("timed out waiting for the condition".into())
+        }
     };
     let done = poll(context, config.timeout_us("tlsBootstrap"), is_there).await;
     done.wrap_err("failed while waiting for TLS bootstrap")

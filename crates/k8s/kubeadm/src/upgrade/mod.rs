@@ -88,9 +88,10 @@ fn reject_flags(context: &Context, flags: &[&str]) -> Outcome {
 }
 
 async fn load_client(context: &Context, default_path: &str) -> Outcome<Client> {
-    let file = match context.flags.changed("kubeconfig") {
-        true => context.flags.text("kubeconfig"),
-        false => default_path,
+    let file = if context.flags.changed("kubeconfig") {
+        context.flags.text("kubeconfig")
+    } else {
+        default_path
     };
     let is_dry = context.flags.bool("dry-run");
     if is_dry {
@@ -291,10 +292,7 @@ pub(crate) async fn upgrade_node(context: Rc<Context>) -> Outcome {
         upgrade_node_control_plane(context, &config, &client).await?;
     }
     update_kubelet_config(context, &config).await?;
-    match is_dry {
-        true => Ok(context.print_line(DRY_DONE).await?),
-        false => Ok(()),
-    }
+    if is_dry { Ok(context.print_line(DRY_DONE).await?) } else { Ok(()) }
 }
 
 async fn upgrade_node_control_plane(

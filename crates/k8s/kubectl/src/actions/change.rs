@@ -82,12 +82,11 @@ pub(super) async fn edit_and_patch(
             let should_print = done == "selector updated"
                 || text.starts_with("error: ")
                 || matches!(failure, Failure::Aggregate(_));
-            failures.push(match should_print {
-                true => failure,
-                false => {
-                    let (kinds, name) = (&target.resource.name, &target.name);
-                    Failure::Text(format!("error: {kinds}/{name} {text}"))
-                }
+            failures.push(if should_print {
+                failure
+            } else {
+                let (kinds, name) = (&target.resource.name, &target.name);
+                Failure::Text(format!("error: {kinds}/{name} {text}"))
             });
         }
         if changed == target.object {

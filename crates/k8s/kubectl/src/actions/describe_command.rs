@@ -20,9 +20,10 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let describer = Describer {
         api: client,
         now_s: i64::try_from(context.process.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX),
-        shows_events: match context.flags.changed("show-events") {
-            true => context.flags.bool("show-events"),
-            false => is_one,
+        shows_events: if context.flags.changed("show-events") {
+            context.flags.bool("show-events")
+        } else {
+            is_one
         },
         chunk_size: context.flags.int("chunk-size"),
     };
@@ -56,9 +57,10 @@ pub(super) async fn run(context: &Context) -> Outcome {
     }
     if is_nothing {
         context
-            .eprint(match context.flags.bool("all-namespaces") {
-                true => "No resources found\n".into(),
-                false => format!("No resources found in {namespace} namespace.\n"),
+            .eprint(if context.flags.bool("all-namespaces") {
+                "No resources found\n".into()
+            } else {
+                format!("No resources found in {namespace} namespace.\n")
             })
             .await?;
     }

@@ -85,10 +85,7 @@ async fn named_targets(context: &Context) -> Outcome<Vec<Target>> {
         target.object = client.fetch_object(target.get_request()).await?;
         targets.push(target);
     }
-    match targets.is_empty() {
-        true => Err(MISSING.into()),
-        false => Ok(targets),
-    }
+    if targets.is_empty() { Err(MISSING.into()) } else { Ok(targets) }
 }
 
 pub(super) async fn expose(context: &Context) -> Outcome {

@@ -270,9 +270,10 @@ async fn evict_or_delete(context: &Context, pod: &Value, dry_run: DryRun, evicts
         "deleteOptions": options,
     });
     loop {
-        let request = match evicts {
-            true => Request::with_body("POST", format!("{path}/eviction"), &eviction),
-            false => Request::with_body("DELETE", &path, &options),
+        let request = if evicts {
+            Request::with_body("POST", format!("{path}/eviction"), &eviction)
+        } else {
+            Request::with_body("DELETE", &path, &options)
         };
         let error_prefix = format!("error when evicting pods/\"{name}\" -n \"{namespace}\"");
         match context.client().await?.fetch_object(request).await {

@@ -74,17 +74,19 @@ pub(super) async fn list_revisions(
         _ => {
             let group = &target.resource.group[..];
             let full = if group.is_empty() { kind.into() } else { format!("{kind}.{group}") };
-            let (noun, handler_name) = match context.path.ends_with(" undo") {
-                true => ("rollbacker", "rollbacker"),
-                false => ("history", "history viewer"),
+            let (noun, handler_name) = if context.path.ends_with(" undo") {
+                ("rollbacker", "rollbacker")
+            } else {
+                ("history", "history viewer")
             };
             let is_workload =
                 ["Job", "Pod", "ReplicaSet", "ReplicationController", "CronJob"].contains(&kind);
-            Err(Failure::Text(match is_workload {
-                true => format!("no {handler_name} has been implemented for \"{full}\""),
-                false => format!(
+            Err(Failure::Text(if is_workload {
+                format!("no {handler_name} has been implemented for \"{full}\"")
+            } else {
+                format!(
                     "error retrieving {noun} for \"{full}\", no visitor method exists for {{{group} {kind}}}"
-                ),
+                )
             }))
         }
     }

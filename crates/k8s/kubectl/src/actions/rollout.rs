@@ -124,9 +124,12 @@ async fn roll_back(
         // The last revision is the current one.
         revisions.pop_last();
         let last = revisions.pop_last().map(|(_, one)| one);
-        last.ok_or_else(|| match is_deployment {
-            true => format!("no rollout history found for deployment \"{}\"", target.name),
-            false => "no last revision to roll back to".into(),
+        last.ok_or_else(|| {
+            if is_deployment {
+                format!("no rollout history found for deployment \"{}\"", target.name)
+            } else {
+                "no last revision to roll back to".into()
+            }
         })?
     } else {
         revisions.remove(&to).ok_or_else(missing)?
@@ -191,9 +194,10 @@ async fn apply_rollback_patch(
 }
 
 pub(super) async fn pause(context: &Context) -> Outcome {
-    patch_workloads(context, "paused", |object| match object["spec"]["paused"] == true {
-        true => Err("is already paused"),
-        false => {
+    patch_workloads(context, "paused", |object| {
+        if object["spec"]["paused"] == true {
+            Err("is already paused")
+        } else {
             *get_or_insert(object, &["spec", "paused"]) = json!(true);
             Ok(())
         }

@@ -75,26 +75,26 @@ pub(super) fn status_message(object: &Value, revision: i64) -> Result<(String, b
             let rolling = &spec["updateStrategy"]["rollingUpdate"];
             let left = wanted - rolling["partition"].int();
             if !rolling.is_null() {
-                return match updated < left && !rolling["partition"].is_null() {
-                    true => waits(format!(
+                return if updated < left && !rolling["partition"].is_null() {
+                    waits(format!(
                         "partitioned roll out to finish: {updated} out of {left} new pods have been updated"
-                    )),
-                    false => Ok((
+                    ))
+                } else {
+                    Ok((
                         format!(
                             "partitioned roll out complete: {updated} new pods have been updated...\n"
                         ),
                         true,
-                    )),
+                    ))
                 };
             }
             let pods = if now == new { count("currentReplicas") } else { updated };
-            let text = match now == new {
-                true => format!(
-                    "statefulset rolling update complete {pods} pods at revision {now}...\n"
-                ),
-                false => format!(
+            let text = if now == new {
+                format!("statefulset rolling update complete {pods} pods at revision {now}...\n")
+            } else {
+                format!(
                     "waiting for statefulset rolling update to complete {pods} pods at revision {new}...\n"
-                ),
+                )
             };
             Ok((text, now == new))
         }

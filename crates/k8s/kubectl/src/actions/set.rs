@@ -254,12 +254,11 @@ fn parse_env_changes(words: &[String]) -> Result<(Vec<Value>, Vec<String>), Stri
             (None, None) => return Err(format!("unknown environment variable: {word}")),
         }
     }
-    match gone.iter().any(|gone| new.iter().any(|new: &Json| new["name"] == gone[..])) {
-        true => {
-            Err("can not both modify and remove the same environment variable in the same command"
-                .into())
-        }
-        false => Ok((new, gone)),
+    if gone.iter().any(|gone| new.iter().any(|new: &Json| new["name"] == gone[..])) {
+        Err("can not both modify and remove the same environment variable in the same command"
+            .into())
+    } else {
+        Ok((new, gone))
     }
 }
 

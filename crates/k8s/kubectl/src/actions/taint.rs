@@ -104,9 +104,10 @@ fn parse_taint(spec: &str) -> Result<Value, String> {
         if faults.is_empty() {
             faults = names::validate_label_key(text("key"));
         }
-        match faults.is_empty() {
-            true => Ok(taint),
-            false => Err(format!("{}, {}", fault(), faults.join("; "))),
+        if faults.is_empty() {
+            Ok(taint)
+        } else {
+            Err(format!("{}, {}", fault(), faults.join("; ")))
         }
     };
     let (pair, effect) = match spec.split(':').collect::<Vec<_>>()[..] {
@@ -139,12 +140,13 @@ impl Changes {
                 }
             }
         }
-        match conflicts.is_empty() {
-            true => Ok(()),
-            false => Err(Failure::Text(format!(
+        if conflicts.is_empty() {
+            Ok(())
+        } else {
+            Err(Failure::Text(format!(
                 "can not both modify and remove the following taint(s) in the same command: {}",
                 conflicts.join(", ")
-            ))),
+            )))
         }
     }
 
@@ -170,9 +172,12 @@ impl Changes {
         let mut faults = Vec::new();
         for gone in &self.remove {
             let count = taints.len();
-            taints.retain(|one| match gone["effect"].is_null() {
-                true => one["key"] != gone["key"],
-                false => !is_same_taint(one, gone),
+            taints.retain(|one| {
+                if gone["effect"].is_null() {
+                    one["key"] != gone["key"]
+                } else {
+                    !is_same_taint(one, gone)
+                }
             });
             is_less = taints.len() != count;
             if !is_less {
@@ -182,9 +187,10 @@ impl Changes {
         }
         aggregate(faults.into_iter().map(Failure::Text).collect())?;
         if let Some(spec) = node["spec"].as_object_mut() {
-            match taints.is_empty() {
-                true => spec.remove("taints"),
-                false => spec.insert("taints".into(), Value::Array(taints)),
+            if taints.is_empty() {
+                spec.remove("taints")
+            } else {
+                spec.insert("taints".into(), Value::Array(taints))
             };
         }
         Ok(match (is_more, is_less) {

@@ -464,13 +464,12 @@ fn data_or_file(
     if name.is_empty() {
         return Ok(None);
     }
-    let path = match stanza.origin.is_empty() || name.starts_with('/') {
-        true => process.absolute_path(name),
+    let path = if stanza.origin.is_empty() || name.starts_with('/') {
+        process.absolute_path(name)
+    } else {
         // A relative path is resolved against the kubeconfig that contains it.
-        false => {
-            let origin = process.absolute_path(&stanza.origin);
-            posix::path::normalise(posix::path::parent(&origin), name)
-        }
+        let origin = process.absolute_path(&stanza.origin);
+        posix::path::normalise(posix::path::parent(&origin), name)
     };
     let bytes = process.files().read(&path);
     bytes.map(Some).map_err(|error| format!("open {name}: {}", crate::files::go_error(error)))

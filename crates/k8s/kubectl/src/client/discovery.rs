@@ -72,9 +72,10 @@ impl Discovery {
         let mut discovery = Discovery { groups: read_groups(&groups), ..Discovery::default() };
         let versions = discovery.versions();
         let requests = versions.iter().map(|(group, version)| -> posix::LocalFuture<'_, _> {
-            let path = match group.is_empty() {
-                true => format!("/api/{version}"),
-                false => format!("/apis/{group}/{version}"),
+            let path = if group.is_empty() {
+                format!("/api/{version}")
+            } else {
+                format!("/apis/{group}/{version}")
             };
             Box::pin(client.fetch_object(Request::get(client.add_timeout_param(&path))))
         });
@@ -189,10 +190,7 @@ pub(crate) async fn join_all<T>(mut waiting: Vec<posix::LocalFuture<'_, T>>) -> 
                 *slot = Some(value);
             }
         }
-        match ready.iter().all(Option::is_some) {
-            true => Poll::Ready(()),
-            false => Poll::Pending,
-        }
+        if ready.iter().all(Option::is_some) { Poll::Ready(()) } else { Poll::Pending }
     })
     .await;
     ready.into_iter().flatten().collect()

@@ -225,9 +225,10 @@ fn response_error(request: &Request, response: &Response) -> Failure {
         return Failure::Status(status);
     }
     let kind = proto::http::header(&response.headers, "Content-Type").unwrap_or_default();
-    let body_text = match kind.starts_with("text/") {
-        true => String::from_utf8_lossy(&response.body).trim().to_string(),
-        false => "unknown".into(),
+    let body_text = if kind.starts_with("text/") {
+        String::from_utf8_lossy(&response.body).trim().to_string()
+    } else {
+        "unknown".into()
     };
     let code = u16::try_from(response.status).unwrap_or(500);
     let (reason, message) = match code {
@@ -282,10 +283,7 @@ pub(crate) fn encode_query(pairs: &[(&str, &str)]) -> String {
     pairs.sort_by_key(|(name, _)| *name);
     let texts: Vec<String> =
         pairs.iter().map(|(name, value)| format!("{name}={}", query_escape(value))).collect();
-    match texts.is_empty() {
-        true => String::new(),
-        false => format!("?{}", texts.join("&")),
-    }
+    if texts.is_empty() { String::new() } else { format!("?{}", texts.join("&")) }
 }
 
 /// The `Accept` header that requests a server-side `Table`.

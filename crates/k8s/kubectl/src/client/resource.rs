@@ -65,35 +65,35 @@ impl Resource {
 
     /// `v1`, `apps/v1`.
     pub(crate) fn api_version(&self) -> String {
-        match self.group.is_empty() {
-            true => self.version.clone(),
-            false => format!("{}/{}", self.group, self.version),
+        if self.group.is_empty() {
+            self.version.clone()
+        } else {
+            format!("{}/{}", self.group, self.version)
         }
     }
 
     /// `pods`, `deployments.apps`.
     pub(crate) fn full_name(&self) -> String {
-        match self.group.is_empty() {
-            true => self.name.clone(),
-            false => format!("{}.{}", self.name, self.group),
+        if self.group.is_empty() {
+            self.name.clone()
+        } else {
+            format!("{}.{}", self.name, self.group)
         }
     }
 
     /// `pod`, `deployment.apps`: the prefix of an object's name in output.
     pub(crate) fn kind_name(&self) -> String {
         let kind = self.kind.to_lowercase();
-        match self.group.is_empty() {
-            true => kind,
-            false => format!("{kind}.{}", self.group),
-        }
+        if self.group.is_empty() { kind } else { format!("{kind}.{}", self.group) }
     }
 
     /// The collection path. An empty namespace means all namespaces.
     pub(crate) fn path(&self, namespace: &str) -> String {
         let root = if self.group.is_empty() { "/api" } else { "/apis" };
-        match self.is_namespaced && !namespace.is_empty() {
-            true => format!("{root}/{}/namespaces/{namespace}/{}", self.api_version(), self.name),
-            false => format!("{root}/{}/{}", self.api_version(), self.name),
+        if self.is_namespaced && !namespace.is_empty() {
+            format!("{root}/{}/namespaces/{namespace}/{}", self.api_version(), self.name)
+        } else {
+            format!("{root}/{}/{}", self.api_version(), self.name)
         }
     }
 

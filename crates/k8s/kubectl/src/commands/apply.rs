@@ -56,9 +56,10 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let shows_objects = !["", "name"].contains(&flags.text("output"));
     let mut applied = Vec::new();
     for target in targets {
-        let outcome = match is_remote {
-            true => apply_server_side(context, &writer, &target).await,
-            false => apply_client_side(context, &writer, target).await,
+        let outcome = if is_remote {
+            apply_server_side(context, &writer, &target).await
+        } else {
+            apply_client_side(context, &writer, target).await
         };
         let (object, operation) = match outcome {
             Ok(done) => done,

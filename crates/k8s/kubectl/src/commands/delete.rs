@@ -57,9 +57,10 @@ impl DeleteOptions {
             return format!("{kind}/{}\n", target.name);
         }
         let forced = if self.grace == 0 { "force " } else { "" };
-        let place = match target.resource.is_namespaced {
-            true => format!(" from {} namespace", target.namespace),
-            false => String::new(),
+        let place = if target.resource.is_namespaced {
+            format!(" from {} namespace", target.namespace)
+        } else {
+            String::new()
         };
         format!("{kind} \"{}\" {forced}deleted{place}{}\n", target.name, self.dry_run.suffix())
     }
@@ -82,9 +83,10 @@ impl DeleteOptions {
                 Ok(answer) => {
                     count += 1;
                     context.print(self.deleted_message(&target)).await?;
-                    let uid = match answer["kind"] == "Status" {
-                        true => answer["details"]["uid"].clone(),
-                        false => answer["metadata"]["uid"].clone(),
+                    let uid = if answer["kind"] == "Status" {
+                        answer["details"]["uid"].clone()
+                    } else {
+                        answer["metadata"]["uid"].clone()
                     };
                     deleted.push((target, uid));
                 }

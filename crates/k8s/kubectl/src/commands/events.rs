@@ -46,12 +46,11 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let now_s = i64::try_from(context.process.kernel.wall_us() / 1_000_000).unwrap_or(i64::MAX);
     let row = |event: &Value| format_row(event, is_everywhere, now_s);
     let mut columns = Columns::new(6, 3).remember_widths();
-    let head = match flags.bool("no-headers") {
-        true => String::new(),
-        false => {
-            let namespace = if is_everywhere { "NAMESPACE\t" } else { "" };
-            format!("{namespace}LAST SEEN\tTYPE\tREASON\tOBJECT\tMESSAGE\n")
-        }
+    let head = if flags.bool("no-headers") {
+        String::new()
+    } else {
+        let namespace = if is_everywhere { "NAMESPACE\t" } else { "" };
+        format!("{namespace}LAST SEEN\tTYPE\tREASON\tOBJECT\tMESSAGE\n")
     };
     let events = client.resource_by_name(context, "events").await?;
     if flags.bool("watch") {
@@ -126,10 +125,8 @@ fn format_row(event: &Value, has_namespace: bool, now_s: i64) -> String {
         (_, count) if count.as_i64() > Some(1) => many(&event["lastTimestamp"], count),
         _ => first.clone(),
     };
-    let namespace = match has_namespace {
-        true => text(&event["metadata"]["namespace"]) + "\t",
-        false => String::new(),
-    };
+    let namespace =
+        if has_namespace { text(&event["metadata"]["namespace"]) + "\t" } else { String::new() };
     let object = &event["involvedObject"];
     let (kind, name) = (text(&object["kind"]), text(&object["name"]));
     let (r#type, reason) = (text(&event["type"]), text(&event["reason"]));

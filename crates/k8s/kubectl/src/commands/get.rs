@@ -29,9 +29,10 @@ pub(super) async fn run(context: &Context) -> Outcome {
     context.namespace()?;
     let watches = flags.bool("watch") || flags.bool("watch-only");
     if watches && !flags.text("sort-by").is_empty() {
-        let text = match flags.bool("watch") {
-            true => "--watch requested, --sort-by will be ignored for watch events received",
-            false => "--watch-only requested, --sort-by will be ignored",
+        let text = if flags.bool("watch") {
+            "--watch requested, --sort-by will be ignored for watch events received"
+        } else {
+            "--watch-only requested, --sort-by will be ignored"
         };
         context.eprint(format!("warning: {text}\n")).await?;
     }
@@ -48,9 +49,10 @@ pub(super) async fn run(context: &Context) -> Outcome {
     if watches {
         return watch::run(context).await;
     }
-    match is_table_output(context) {
-        true => print_tables(context).await,
-        false => print_objects(context).await,
+    if is_table_output(context) {
+        print_tables(context).await
+    } else {
+        print_objects(context).await
     }
 }
 
@@ -110,10 +112,8 @@ async fn print_tables(context: &Context) -> Outcome {
         has_printed = true;
     }
     if !has_printed && failures.is_empty() && !context.flags.bool("ignore-not-found") {
-        let place = match is_all_namespaced {
-            true => format!(" in {namespace} namespace."),
-            false => String::new(),
-        };
+        let place =
+            if is_all_namespaced { format!(" in {namespace} namespace.") } else { String::new() };
         context.eprint(format!("No resources found{place}\n")).await?;
     }
     aggregate(failures)
@@ -203,14 +203,15 @@ async fn print_objects(context: &Context) -> Outcome {
     if !sort_by.is_empty() && items.len() > 1 {
         sort_by_path(sort_by, &mut items, |item| item)?;
     }
-    let object = match found.is_single && items.len() == 1 {
-        true => items.remove(0),
-        false => json!({
+    let object = if found.is_single && items.len() == 1 {
+        items.remove(0)
+    } else {
+        json!({
             "apiVersion": "v1",
             "kind": "List",
             "metadata": {"resourceVersion": ""},
             "items": items,
-        }),
+        })
     };
     printer.print(context, &object).await?;
     aggregate(found.failures)

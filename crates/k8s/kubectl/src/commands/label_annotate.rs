@@ -49,9 +49,10 @@ async fn run(context: &Context, marks: &MetadataKind) -> Outcome {
     check_args(context, &resources, &changes, marks, writer.dry_run)?;
     let is_local = flags.bool("local");
     let rules = ArgRules { allows_bare_kind: flags.bool("all"), ..ArgRules::default() };
-    let found = match is_local {
-        true => find_local(context).await?,
-        false => find_with_args(context, &resources, rules, true).await?,
+    let found = if is_local {
+        find_local(context).await?
+    } else {
+        find_with_args(context, &resources, rules, true).await?
     };
     if !found.is_single && !flags.text("resource-version").is_empty() {
         return Err("--resource-version may only be used with a single resource".into());
@@ -171,9 +172,10 @@ fn check_args(
                 .into(),
         );
     }
-    match changes.set.is_empty() && changes.remove.is_empty() && !flags.bool("list") {
-        true => Err(Failure::Text(format!("at least one {} update is required", marks.singular))),
-        false => Ok(()),
+    if changes.set.is_empty() && changes.remove.is_empty() && !flags.bool("list") {
+        Err(Failure::Text(format!("at least one {} update is required", marks.singular)))
+    } else {
+        Ok(())
     }
 }
 
@@ -220,9 +222,10 @@ async fn apply_changes(
     after.retain(|name, _| !changes.remove.contains(name));
     let removes = after.len() < count;
     if let Some(metadata) = object["metadata"].as_object_mut() {
-        match after.is_empty() {
-            true => metadata.remove(marks.field),
-            false => metadata.insert(marks.field.into(), Value::Object(after)),
+        if after.is_empty() {
+            metadata.remove(marks.field)
+        } else {
+            metadata.insert(marks.field.into(), Value::Object(after))
         };
     }
     let version = flags.text("resource-version");
@@ -265,16 +268,17 @@ fn check_overwrites(
     if errors.is_empty() {
         return Ok(());
     }
-    match is_labels {
-        true => aggregate(
+    if is_labels {
+        aggregate(
             errors
                 .into_iter()
                 .map(|text| Failure::Text(format!("{text}, and --overwrite is false")))
                 .collect(),
-        ),
-        false => Err(Failure::Text(format!(
+        )
+    } else {
+        Err(Failure::Text(format!(
             "--overwrite is false but found the following declared annotation(s): {}",
             errors.join("; ")
-        ))),
+        )))
     }
 }

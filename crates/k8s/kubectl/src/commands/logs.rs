@@ -29,9 +29,10 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let pods = find_pods(context).await?;
     let mut sources = Vec::new();
     for pod in &pods {
-        let names = match flags.bool("all-containers") {
-            true => pods::container_names(pod),
-            false => vec![pods::select_container(context, pod, container).await?],
+        let names = if flags.bool("all-containers") {
+            pods::container_names(pod)
+        } else {
+            vec![pods::select_container(context, pod, container).await?]
         };
         sources.extend(names.into_iter().map(|name| (pod, name)));
     }
@@ -100,9 +101,10 @@ fn check_flags(context: &Context, container: &str) -> Outcome {
     if flags.duration_ns("since") < 0 {
         return Err("--since must be greater than 0".into());
     }
-    match flags.int("tail") < -1 {
-        true => Err("--tail must be greater than or equal to -1".into()),
-        false => Ok(()),
+    if flags.int("tail") < -1 {
+        Err("--tail must be greater than or equal to -1".into())
+    } else {
+        Ok(())
     }
 }
 
@@ -136,9 +138,10 @@ async fn find_pods(context: &Context) -> Outcome<Vec<Target>> {
         });
     }
     let Some(target) = found.targets.pop() else { return Err("expected a resource".into()) };
-    match context.flags.bool("all-pods") {
-        true => pods::all_for_target(context, target).await,
-        false => Ok(vec![pods::first_for_target(context, target).await?]),
+    if context.flags.bool("all-pods") {
+        pods::all_for_target(context, target).await
+    } else {
+        Ok(vec![pods::first_for_target(context, target).await?])
     }
 }
 
@@ -190,9 +193,10 @@ fn has_prefix(context: &Context) -> bool {
 
 /// The line with its newline and, if requested, a pod and container prefix.
 fn prefix_line(context: &Context, pod: &Target, container: &str, line: &[u8]) -> Vec<u8> {
-    let prefix = match has_prefix(context) {
-        true => format!("[pod/{}/{container}] ", pod.name),
-        false => String::new(),
+    let prefix = if has_prefix(context) {
+        format!("[pod/{}/{container}] ", pod.name)
+    } else {
+        String::new()
     };
     [prefix.as_bytes(), line, b"\n"].concat()
 }

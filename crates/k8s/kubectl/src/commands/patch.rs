@@ -53,9 +53,10 @@ pub(super) async fn run(context: &Context) -> Outcome {
     let text = yaml_to_json(&text).map_err(|why| {
         format!("unable to parse {}: {why}", golang::quote::quote(given.as_bytes()))
     })?;
-    let found = match is_local {
-        true => find_local(context).await?,
-        false => find(context, ArgRules::default(), true).await?,
+    let found = if is_local {
+        find_local(context).await?
+    } else {
+        find(context, ArgRules::default(), true).await?
     };
     let mut failures = found.failures;
     for target in found.targets {

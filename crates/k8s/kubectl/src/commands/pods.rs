@@ -81,13 +81,14 @@ pub(super) async fn select_container(
     let all = [&own[..], &others.concat()].concat();
     let is_there = |name: &str| all.iter().any(|other| other.split(' ').next() == Some(name));
     if !name.is_empty() {
-        return match is_there(name) {
-            true => Ok(name.into()),
-            false => Err(Failure::Text(format!(
+        return if is_there(name) {
+            Ok(name.into())
+        } else {
+            Err(Failure::Text(format!(
                 "container {name} is not valid for pod {} out of: {}",
                 pod.name,
                 all.join(", ")
-            ))),
+            )))
         };
     }
     let annotation = "kubectl.kubernetes.io/default-container";

@@ -29,9 +29,10 @@ pub(super) async fn api_resources(context: &Context) -> Outcome {
         };
     }
     let client = context.client().await?;
-    let discovery = match flags.bool("cached") {
-        true => client.discovery(context).await?,
-        false => client.discover(context, 1).await?,
+    let discovery = if flags.bool("cached") {
+        client.discovery(context).await?
+    } else {
+        client.discover(context, 1).await?
     };
     let (verbs, categories) = (flags.slice("verbs"), flags.slice("categories"));
     let is_shown = |resource: &&Resource| {

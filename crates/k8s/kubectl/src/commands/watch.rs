@@ -56,13 +56,13 @@ pub(super) async fn run(context: &Context) -> Outcome {
     };
     let (namespace, _) = context.namespace()?;
     let scope = if flags.bool("all-namespaces") { "" } else { &namespace };
-    let mut output = match is_table_output(context) {
-        true => EventPrinter::Table(table::Printer::new(Options::from_flags(context))),
-        false => EventPrinter::Objects(Printer::for_get(context).await?),
+    let mut output = if is_table_output(context) {
+        EventPrinter::Table(table::Printer::new(Options::from_flags(context)))
+    } else {
+        EventPrinter::Objects(Printer::for_get(context).await?)
     };
-    let shape = |request: Request| match is_table_output(context) {
-        true => request.with_header(accept_table_header()),
-        false => request,
+    let shape = |request: Request| {
+        if is_table_output(context) { request.with_header(accept_table_header()) } else { request }
     };
     let client = context.client().await?;
     let mut version = "0".to_string();

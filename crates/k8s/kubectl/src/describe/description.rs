@@ -85,9 +85,12 @@ impl Description {
             if key.len() + value.len() + 2 <= ANNOTATION_MAX && !value.contains('\n') {
                 return format!("{key}: {value}");
             }
-            let lines = value.split('\n').map(|line| match line.len() > ANNOTATION_MAX - 2 {
-                true => format!("\n\t  {}...", truncate(line, ANNOTATION_MAX - 2)),
-                false => format!("\n\t  {line}"),
+            let lines = value.split('\n').map(|line| {
+                if line.len() > ANNOTATION_MAX - 2 {
+                    format!("\n\t  {}...", truncate(line, ANNOTATION_MAX - 2))
+                } else {
+                    format!("\n\t  {line}")
+                }
             });
             format!("{key}:{}", lines.collect::<String>())
         });

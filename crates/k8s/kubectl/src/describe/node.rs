@@ -171,9 +171,12 @@ fn write_pods(page: &mut Description, status: &Value, pods: &[Value], now_s: i64
     let huge = allocatable.keys().filter(|name| name.starts_with("hugepages-"));
     for name in ["cpu", "memory", "ephemeral-storage"].into_iter().chain(huge.map(String::as_str)) {
         let is_there = allocatable.get(name).is_some_and(|amount| !amount.is_zero());
-        let [request, limit] = [&requests, &limits].map(|amounts| match is_there {
-            true => format_usage(amounts, &allocatable, name),
-            false => format!("{} (0%)", amounts.get(name).cloned().unwrap_or_default()),
+        let [request, limit] = [&requests, &limits].map(|amounts| {
+            if is_there {
+                format_usage(amounts, &allocatable, name)
+            } else {
+                format!("{} (0%)", amounts.get(name).cloned().unwrap_or_default())
+            }
         });
         page.write_line(1, format!("{name}\t{request}\t{limit}"));
     }

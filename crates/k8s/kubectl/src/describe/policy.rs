@@ -70,9 +70,10 @@ fn format_metric(metric: &Value, current: &Value) -> String {
         format!("{now} / {}", format_quantity(&target[field]))
     };
     let is_average = !target["averageValue"].is_null();
-    let value = match is_average {
-        true => format!("(target average value):\t{}", amounts("averageValue")),
-        false => format!("(target value):\t{}", amounts("value")),
+    let value = if is_average {
+        format!("(target average value):\t{}", amounts("averageValue"))
+    } else {
+        format!("(target value):\t{}", amounts("value"))
     };
     match kind {
         "External" => format!("\"{name}\" {value}"),

@@ -12,9 +12,10 @@ pub(super) type AddEntryFn<'a> = dyn FnMut(Entry) -> Result<(), String> + 'a;
 /// Env files cannot be combined with other sources.
 pub(super) fn check_combination(args: &GeneratorArgs<'_>) -> Result<(), String> {
     let given = |flag: &str| !args.flags.slice(flag).is_empty();
-    match given("from-env-file") && (given("from-file") || given("from-literal")) {
-        true => Err("from-env-file cannot be combined with from-file or from-literal".into()),
-        false => Ok(()),
+    if given("from-env-file") && (given("from-file") || given("from-literal")) {
+        Err("from-env-file cannot be combined with from-file or from-literal".into())
+    } else {
+        Ok(())
     }
 }
 

@@ -45,9 +45,10 @@ impl Stanza {
             Value::Object(fields) => fields.is_empty(),
             _ => false,
         };
-        match is_empty {
-            true => self.fields.remove(name),
-            false => self.fields.insert(name.into(), value),
+        if is_empty {
+            self.fields.remove(name)
+        } else {
+            self.fields.insert(name.into(), value)
         };
     }
 }

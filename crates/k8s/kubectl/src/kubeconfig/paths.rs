@@ -84,9 +84,10 @@ impl Paths {
     /// Writes each difference between `old` and `new` to the file that its entry came from.
     pub(crate) fn save(&self, process: &Process, old: &Config, new: &Config) -> Result<(), String> {
         if old.current_context != new.current_context {
-            let target = match new.current_context.is_empty() {
-                false => self.default_file(process).to_string(),
-                true => self.current_context_file(process)?,
+            let target = if new.current_context.is_empty() {
+                self.current_context_file(process)?
+            } else {
+                self.default_file(process).to_string()
             };
             modify_file(process, &target, |config| {
                 config.current_context.clone_from(&new.current_context)
@@ -147,8 +148,9 @@ fn modify_file(
     files.make_dirs(folder, process.user).map_err(|error| failed("mkdir", error))?;
     let text = apimachinery::yaml::write(&config.to_value());
     files.write(&target, text.as_bytes(), process.user).map_err(|error| failed("open", error))?;
-    match is_new {
-        true => files.set_mode(&target, 0o600).map_err(|error| failed("chmod", error)),
-        false => Ok(()),
+    if is_new {
+        files.set_mode(&target, 0o600).map_err(|error| failed("chmod", error))
+    } else {
+        Ok(())
     }
 }

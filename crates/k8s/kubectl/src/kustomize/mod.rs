@@ -84,9 +84,10 @@ fn check_is_dir(process: &Process, given: &str, full: &str) -> Result<(), String
         let why = format!("lstat {full}: no such file or directory");
         return Err(format!("not a valid directory: evalsymlink failure on '{given}' : {why}"));
     }
-    match files.is_dir(full.as_bytes()) {
-        true => Ok(()),
-        false => Err(format!("'{given}': file is not directory")),
+    if files.is_dir(full.as_bytes()) {
+        Ok(())
+    } else {
+        Err(format!("'{given}': file is not directory"))
     }
 }
 

@@ -135,9 +135,10 @@ impl Printer {
                 format!("error executing template {}: {why}", golang::quote::quote(text.as_bytes()))
             })?,
             Format::JsonPath { template, text, as_json } => {
-                let filled = match as_json {
-                    true => template.execute_as_json(object),
-                    false => template.execute(object),
+                let filled = if as_json {
+                    template.execute_as_json(object)
+                } else {
+                    template.execute(object)
                 };
                 filled.map_err(|why| template_error(text, object, &why))?
             }

@@ -195,9 +195,10 @@ pub(crate) fn sort_by_path(path: &str, items: &mut [Value], part: fn(&Value) -> 
     }
     let amount = |value: &Value| quantity::parse(value.as_str()?).ok().flatten();
     let are_amounts = items.iter().filter_map(value).all(|value| amount(&value).is_some());
-    match are_amounts {
-        true => items.sort_by_key(|item| value(item).and_then(|it| amount(&it)).map(|it| it.nanos)),
-        false => items.sort_by(|a, b| compare_values(value(a).as_ref(), value(b).as_ref())),
+    if are_amounts {
+        items.sort_by_key(|item| value(item).and_then(|it| amount(&it)).map(|it| it.nanos))
+    } else {
+        items.sort_by(|a, b| compare_values(value(a).as_ref(), value(b).as_ref()))
     }
     Ok(())
 }

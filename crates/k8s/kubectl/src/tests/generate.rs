@@ -34,17 +34,16 @@ fn files() -> Files {
 
 /// Runs a generator command line. Returns its result and the parsed flags.
 fn run(mut line: &[String]) -> (Result<Vec<Value>, String>, FlagSet) {
-    let (generator, shared) = match line[0] == "run" {
-        true => (&RUN, groups::RUN),
-        false => {
-            line = &line[1..];
-            let words = line[..2].join(" ").replace("svc ", "service ");
-            let is_called = |one: &&Generator| {
-                one.name == words || one.name == line[0] || one.aliases.contains(&&line[0][..])
-            };
-            let generator = GENERATORS.iter().find(is_called).expect("is a generator");
-            (generator, groups::GENERATOR)
-        }
+    let (generator, shared) = if line[0] == "run" {
+        (&RUN, groups::RUN)
+    } else {
+        line = &line[1..];
+        let words = line[..2].join(" ").replace("svc ", "service ");
+        let is_called = |one: &&Generator| {
+            one.name == words || one.name == line[0] || one.aliases.contains(&&line[0][..])
+        };
+        let generator = GENERATORS.iter().find(is_called).expect("is a generator");
+        (generator, groups::GENERATOR)
     };
     line = &line[generator.name.split(' ').count()..];
     let (line, trailing) = match line.iter().position(|word| word == "--") {

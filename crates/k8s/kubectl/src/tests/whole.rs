@@ -43,9 +43,10 @@ fn every_command_and_flag_is_known_or_named_as_absent() {
             }
             match found.flags.find(name) {
                 Some(own) if own.spec.shorthand == letter.chars().next() => {
-                    match IGNORED.contains(&name) {
-                        true => flags_idle += 1,
-                        false => flags_known += 1,
+                    if IGNORED.contains(&name) {
+                        flags_idle += 1;
+                    } else {
+                        flags_known += 1;
                     }
                 }
                 _ => missing.push(format!("{path} --{flag}")),

@@ -27,9 +27,10 @@ impl ExecutableNotFound {
     /// runc's error message.
     pub(crate) fn text(&self) -> String {
         let word = &self.0;
-        match word.contains('/') {
-            true => format!("exec: \"{word}\": stat {word}: no such file or directory"),
-            false => format!("exec: \"{word}\": executable file not found in $PATH"),
+        if word.contains('/') {
+            format!("exec: \"{word}\": stat {word}: no such file or directory")
+        } else {
+            format!("exec: \"{word}\": executable file not found in $PATH")
         }
     }
 }
@@ -206,11 +207,12 @@ fn build_rootfs(kernel: &dyn Kernel, id: &str, config: &ContainerConfig) -> Cont
     // Create the mount points, so that they show up in directory listings.
     for mount in &mounts {
         let place = path::join(&folder, &mount.container_path[1..]);
-        let _ = match files.is_dir(&mount.host_path) {
-            true => files.make_dirs(&place, User::ROOT),
-            false => files
+        let _ = if files.is_dir(&mount.host_path) {
+            files.make_dirs(&place, User::ROOT)
+        } else {
+            files
                 .make_dirs(path::parent(&place), User::ROOT)
-                .and_then(|()| files.write(&place, b"", User::ROOT)),
+                .and_then(|()| files.write(&place, b"", User::ROOT))
         };
     }
     ContainerRoot { dir: folder.as_str().into(), mounts, host_name: config.host_name.clone() }

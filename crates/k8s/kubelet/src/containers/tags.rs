@@ -77,10 +77,8 @@ pub(super) fn exists(tag: &str, major: u32) -> bool {
     let first = words.next().unwrap_or_default();
     let version = first.strip_prefix('v').unwrap_or(first);
     let is_number = version.starts_with(|c: char| c.is_ascii_digit());
-    let is_known = match is_number {
-        true => is_version(version, major) || is_date(first),
-        false => is_variant(first),
-    };
+    let is_known =
+        if is_number { is_version(version, major) || is_date(first) } else { is_variant(first) };
     is_known && words.all(is_variant)
 }
 

@@ -48,9 +48,10 @@ impl Node {
                 Ok(()) => is_refused = false,
                 Err(status) => {
                     if !is_refused {
-                        let text = match is_known {
-                            true => "Error updating node status, will retry",
-                            false => "Unable to register node with API server",
+                        let text = if is_known {
+                            "Error updating node status, will retry"
+                        } else {
+                            "Unable to register node with API server"
                         };
                         let pairs = [("err", status.message.as_str()), ("node", &self.config.name)];
                         log(&self.process, 'E', "kubelet_node_status.go:107", text, &pairs).await;

@@ -69,9 +69,10 @@ impl PodWorker {
                 let text = format!("Failed to pull image \"{reference}\": {why}");
                 node.record_event(self, name, "Failed", &text);
                 node.record_event(self, name, "Failed", "Error: ErrImagePull");
-                let pause_us = match self.has_pull_failed(name) {
-                    true => (pause_us * 2).min(BACKOFF_MAX_US),
-                    false => BACKOFF_US,
+                let pause_us = if self.has_pull_failed(name) {
+                    (pause_us * 2).min(BACKOFF_MAX_US)
+                } else {
+                    BACKOFF_US
                 };
                 let look_us =
                     if pause_us == BACKOFF_US { FIRST_RESYNC_US } else { resync_delay_us(node) };

@@ -97,9 +97,10 @@ impl Candidates {
         let candidate = |offer: RawCandidate| {
             let mut text = kept.to_string();
             let rest = &offer.value[self.typed.len()..];
-            match offer.is_syntax {
-                true => text.push_str(rest),
-                false => push_quoted(&mut text, rest, word.quote),
+            if offer.is_syntax {
+                text.push_str(rest)
+            } else {
+                push_quoted(&mut text, rest, word.quote)
             }
             if offer.end == Suffix::Space {
                 text.push_str(match word.quote {

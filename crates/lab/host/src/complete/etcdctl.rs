@@ -36,16 +36,14 @@ pub(super) fn complete_word(
     lookup: &mut ClusterLookup<'_>,
 ) -> Option<Candidates> {
     let is_utl = simple.words.first().is_some_and(|name| is_etcdutl(name.as_deref()));
-    let api = match is_utl {
-        true => Api::V3,
-        false => api_version(state.profile, simple, state.names)?,
-    };
+    let api = if is_utl { Api::V3 } else { api_version(state.profile, simple, state.names)? };
     // Treat a word whose value is only known at run time as a positional argument.
     let words: Vec<String> =
         simple.words.iter().skip(1).map(|word| word.clone().unwrap_or("?".into())).collect();
-    let place = match is_utl {
-        true => outline::etcdutl_completion_context(state.profile, &words)?,
-        false => outline::completion_context(state.profile, api, &words)?,
+    let place = if is_utl {
+        outline::etcdutl_completion_context(state.profile, &words)?
+    } else {
+        outline::completion_context(state.profile, api, &words)?
     };
     if let Some(flag) = place.pending_flag {
         return complete_flag_value(typed, flag, api, state, lookup);

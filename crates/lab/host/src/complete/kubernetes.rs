@@ -79,9 +79,10 @@ fn complete_flag(typed: Prefix<'_>, place: &CompletionContext) -> Candidates {
     let mut offers = Candidates::new(typed);
     for (name, letter, takes_value) in &place.flags {
         let name = format!("--{name}");
-        match takes_value {
-            true => offers.add_labelled(&format!("{name}="), &name, "", Suffix::Open),
-            false => offers.add(&name, "", Suffix::Space),
+        if takes_value {
+            offers.add_labelled(&format!("{name}="), &name, "", Suffix::Open)
+        } else {
+            offers.add(&name, "", Suffix::Space)
         }
         if let Some(letter) = letter {
             offers.add(&format!("-{letter}"), "", Suffix::Space);

@@ -146,12 +146,13 @@ fn v2_directory_tip(case: &FinishedLine<'_>) -> Option<String> {
     let key = words.next()?;
     case.output.lines().find(|line| line.ends_with(": is a directory"))?;
     let new = ["prefix", "keys-only", "from-key"].iter().any(|flag| call.has_flag(flag));
-    Some(match new {
-        true => format!(
+    Some(if new {
+        format!(
             "etcdctl is using API v2, where {key} is a directory and these flags do not apply. Put \
              ETCDCTL_API=3 before etcdctl, or type etcdctl ls --recursive {key}"
-        ),
-        false => format!("{key} is a directory in the v2 store. Type: etcdctl ls {key}"),
+        )
+    } else {
+        format!("{key} is a directory in the v2 store. Type: etcdctl ls {key}")
     })
 }
 

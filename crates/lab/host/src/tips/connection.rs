@@ -128,14 +128,13 @@ fn refused_tip(case: &FinishedLine<'_>) -> Option<String> {
                 let peer = ports.iter().any(|own| *own + 1 == port);
                 let ports: Vec<String> = ports.iter().map(u16::to_string).collect();
                 let ports = ports.join(", ");
-                return Some(match peer {
-                    true => format!(
+                return Some(if peer {
+                    format!(
                         "{endpoint} is a peer address, for traffic between members. The client \
                          ports are {ports}."
-                    ),
-                    false => format!(
-                        "No member is listening on {endpoint}. The client ports are {ports}."
-                    ),
+                    )
+                } else {
+                    format!("No member is listening on {endpoint}. The client ports are {ports}.")
                 });
             }
         }

@@ -113,9 +113,10 @@ fn unquoted_value_tip(case: &FinishedLine<'_>) -> Option<String> {
     let plain = call.words.iter().all(|word| !word.starts_with('-') && !word.is_empty());
     let words = call.arguments();
     let [key, value @ ..] = &words[..] else { return None };
-    let example = match plain {
-        true => format!("put {key} \"{}\"", value.join(" ")),
-        false => "put KEY \"SEVERAL WORDS\"".into(),
+    let example = if plain {
+        format!("put {key} \"{}\"", value.join(" "))
+    } else {
+        "put KEY \"SEVERAL WORDS\"".into()
     };
     Some(format!(
         "The shell splits arguments at spaces, so put stores only the first word of the value. Use \

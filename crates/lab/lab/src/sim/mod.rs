@@ -131,14 +131,13 @@ fn simulate_swarm(options: SimOptions, mut swarm: SwarmConfig) -> SimReport {
         // 3.6 keeps tombstones that older ones drop, so states differ until the next compaction.
         swarm.flags.digest_every_entries = 0;
     }
-    let mut site: Box<dyn Hosting> = match options.machines {
-        false => Box::new(Processes::new(options.seed, &swarm)),
-        true => {
-            let has_tls = Rng::for_faults(options.seed, 6).roll_percent(30);
-            swarm.workload.machines = machines::build(&mut swarm.session, has_tls);
-            swarm.world.flags = Some(Box::new(swarm.flags.clone()));
-            Box::new(Machines::new(options, &swarm, swarm.workload.machines.clone()))
-        }
+    let mut site: Box<dyn Hosting> = if options.machines {
+        let has_tls = Rng::for_faults(options.seed, 6).roll_percent(30);
+        swarm.workload.machines = machines::build(&mut swarm.session, has_tls);
+        swarm.world.flags = Some(Box::new(swarm.flags.clone()));
+        Box::new(Machines::new(options, &swarm, swarm.workload.machines.clone()))
+    } else {
+        Box::new(Processes::new(options.seed, &swarm))
     };
     let lab = Lab::with_flags(swarm.session.clone(), swarm.world.clone(), swarm.flags.clone());
     let mut run = InProcess::new(lab.expect("simulated sessions have good options"));

@@ -118,9 +118,10 @@ impl Normaliser {
             normalised.push_str(&"- ".repeat(skipped));
             normalised.push_str(&self.mask_volatile(cell.text));
         }
-        match normalised.contains("RANDOM") {
-            true => self.node.replace_all(&normalised, "NODE").into_owned(),
-            false => normalised,
+        if normalised.contains("RANDOM") {
+            self.node.replace_all(&normalised, "NODE").into_owned()
+        } else {
+            normalised
         }
     }
 }

@@ -177,9 +177,8 @@ pub(crate) fn exec(
 
 /// Passes the console's output through, byte for byte.
 fn print_output(cluster: &mut InProcess) -> Result<()> {
-    cluster.lab_mut().take_raw_output().iter().try_for_each(|raw| match raw.stderr {
-        true => output::write_stderr(&raw.bytes),
-        false => output::write_stdout(&raw.bytes),
+    cluster.lab_mut().take_raw_output().iter().try_for_each(|raw| {
+        if raw.stderr { output::write_stderr(&raw.bytes) } else { output::write_stdout(&raw.bytes) }
     })
 }
 

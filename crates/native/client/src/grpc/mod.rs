@@ -57,13 +57,13 @@ pub(crate) async fn handshake(link: Link, settings: Settings) -> Result<Connecti
     let failed = |error: Option<h2::Error>| match (state.read_error(), error) {
         (_, Some(error)) if error.reason() == Some(h2::Reason::FRAME_SIZE_ERROR) => {
             let why = "http2: frame too large";
-            match state.first_bytes.get() == Some(b"HTTP/1.1") && settings.profile >= Profile::V3_7
-            {
-                true => format!(
+            if state.first_bytes.get() == Some(b"HTTP/1.1") && settings.profile >= Profile::V3_7 {
+                format!(
                     "http2: failed reading the frame payload: {why}, note that the frame header \
                      looked like an HTTP/1.1 header"
-                ),
-                false => why.to_string(),
+                )
+            } else {
+                why.to_string()
             }
         }
         (Some(why), _) => why.to_string(),

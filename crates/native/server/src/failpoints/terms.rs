@@ -61,9 +61,10 @@ fn parse_term(mut text: &str) -> Result<(Vec<Condition>, Action), String> {
     let mut conditions = Vec::new();
     while text.starts_with(|first: char| first.is_ascii_digit()) {
         let (number, rest) = text.split_at(text.find(['*', '%']).ok_or(BAD_PARSE)?);
-        let condition = match rest.starts_with('*') {
-            true => number.parse().ok().map(Condition::Count),
-            false => number.parse().ok().map(Condition::Percent),
+        let condition = if rest.starts_with('*') {
+            number.parse().ok().map(Condition::Count)
+        } else {
+            number.parse().ok().map(Condition::Percent)
         };
         conditions.push(condition.ok_or(BAD_PARSE)?);
         text = &rest[1..];

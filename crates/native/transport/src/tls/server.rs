@@ -106,9 +106,10 @@ impl ServerTls {
             Ok(Ok(stream)) => stream,
             Ok(Err(error)) => {
                 let text = self.identity.current_key().err().unwrap_or_else(|| go_error(&error));
-                return Err(rejected(match text.starts_with("x509:") {
-                    true => format!("tls: failed to verify certificate: {text}"),
-                    false => text,
+                return Err(rejected(if text.starts_with("x509:") {
+                    format!("tls: failed to verify certificate: {text}")
+                } else {
+                    text
                 }));
             }
             Err(_) => return Err(rejected("i/o timeout".into())),
@@ -167,9 +168,10 @@ async fn check_address(leaf: &Certificate, ip: IpAddr) -> Result<(), String> {
         return Ok(());
     }
     if leaf.dns_names.is_empty() {
-        return match leaf.ip_addresses.is_empty() {
-            true => Ok(()),
-            false => leaf.verify_host(&ip.to_string()).map_err(|error| error.to_string()),
+        return if leaf.ip_addresses.is_empty() {
+            Ok(())
+        } else {
+            leaf.verify_host(&ip.to_string()).map_err(|error| error.to_string())
         };
     }
     for name in &leaf.dns_names {

@@ -55,9 +55,10 @@ impl Verifier {
     fn check_names(&self, leaf: &CertificateDer<'_>) -> Result<(), Error> {
         let allows_all = self.allowed == TlsInfo::default();
         let is_allowed = |leaf| member::tls_policy::check_allowed(&self.allowed, &leaf).is_ok();
-        match allows_all || pki::Certificate::parse(leaf).is_ok_and(is_allowed) {
-            true => Ok(()),
-            false => Err(CertificateError::NotValidForName.into()),
+        if allows_all || pki::Certificate::parse(leaf).is_ok_and(is_allowed) {
+            Ok(())
+        } else {
+            Err(CertificateError::NotValidForName.into())
         }
     }
 
@@ -113,9 +114,10 @@ impl ServerCertVerifier for Verifier {
         leaf: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        match self.is_insecure {
-            true => Ok(HandshakeSignatureValid::assertion()),
-            false => verify_tls12_signature(message, leaf, signature, &self.algorithms),
+        if self.is_insecure {
+            Ok(HandshakeSignatureValid::assertion())
+        } else {
+            verify_tls12_signature(message, leaf, signature, &self.algorithms)
         }
     }
 
@@ -125,9 +127,10 @@ impl ServerCertVerifier for Verifier {
         leaf: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        match self.is_insecure {
-            true => Ok(HandshakeSignatureValid::assertion()),
-            false => verify_tls13_signature(message, leaf, signature, &self.algorithms),
+        if self.is_insecure {
+            Ok(HandshakeSignatureValid::assertion())
+        } else {
+            verify_tls13_signature(message, leaf, signature, &self.algorithms)
         }
     }
 

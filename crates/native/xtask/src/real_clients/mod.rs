@@ -76,9 +76,8 @@ pub fn test_kubernetes(workspace: &Workspace) -> Result<()> {
     run_step("a Deployment and two lost leaders", || {
         run(setup.script_command("kubernetes.sh", &[&programs])?.arg(setup.bin_path("etcd")))
     })?;
-    run_step("envtest", || match has_programs(&["go"]) {
-        true => examples::run_envtest(&setup, &programs),
-        false => Ok(()),
+    run_step("envtest", || {
+        if has_programs(&["go"]) { examples::run_envtest(&setup, &programs) } else { Ok(()) }
     })
 }
 

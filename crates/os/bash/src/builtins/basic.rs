@@ -40,9 +40,10 @@ pub(super) async fn cd(shell: &mut Shell, call: Invocation, io: &Io) -> RunResul
     }
     let (mut path, found) = search_cdpath(shell, &old, &target);
     if is_physical(shell, &call) {
-        path = match found {
-            true => resolve_links(shell, b"/", &path),
-            false => resolve_links(shell, &old, &decode_lossless(&target)),
+        path = if found {
+            resolve_links(shell, b"/", &path)
+        } else {
+            resolve_links(shell, &old, &decode_lossless(&target))
         };
     }
     if let Err(error) = change_dir(shell, path) {
@@ -96,9 +97,10 @@ pub(super) fn change_dir(shell: &mut Shell, path: ByteString) -> Result<(), &'st
 }
 
 pub(super) async fn pwd(shell: &mut Shell, call: Invocation, io: &Io) -> RunResult {
-    let cwd = match is_physical(shell, &call) {
-        true => resolve_links(shell, &shell.cwd, b"."),
-        false => shell.cwd.clone(),
+    let cwd = if is_physical(shell, &call) {
+        resolve_links(shell, &shell.cwd, b".")
+    } else {
+        shell.cwd.clone()
     };
     print_text(io, &format!("{}\n", encode_lossless(&cwd))).await?;
     Ok(0)

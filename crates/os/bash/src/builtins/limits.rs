@@ -26,9 +26,10 @@ pub(super) async fn umask(shell: &mut Shell, call: Invocation, io: &Io) -> RunRe
         let letters = [('r', 4), ('w', 2), ('x', 1)].into_iter();
         letters.filter(|(_, bit)| umask >> shift & bit == 0).map(|(letter, _)| letter).collect()
     };
-    let (command, mode) = match call.has_flag('S') {
-        true => ("umask -S ", format!("u={},g={},o={}", allowed(6), allowed(3), allowed(0))),
-        false => ("umask ", format!("{umask:04o}")),
+    let (command, mode) = if call.has_flag('S') {
+        ("umask -S ", format!("u={},g={},o={}", allowed(6), allowed(3), allowed(0)))
+    } else {
+        ("umask ", format!("{umask:04o}"))
     };
     let command = if call.has_flag('p') && call.words.is_empty() { command } else { "" };
     write_stdout(io, format!("{command}{mode}\n").as_bytes()).await?;

@@ -129,9 +129,10 @@ pub(super) async fn declare(shell: &mut Shell, call: Invocation, io: &Io) -> Run
                 && (!call.has_flag('a') || matches!(variable.value, Value::List(_)))
                 && (!call.has_flag('A') || matches!(variable.value, Value::Map(_)))
         };
-        return match marks || call.has_flag('p') {
-            true => shell.print_declarations(io, is_selected).await,
-            false => super::options::show_variables(shell, io).await,
+        return if marks || call.has_flag('p') {
+            shell.print_declarations(io, is_selected).await
+        } else {
+            super::options::show_variables(shell, io).await
         };
     }
     let mut status = 0;

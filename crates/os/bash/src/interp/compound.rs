@@ -156,9 +156,10 @@ impl Shell {
 
     /// Whether a text matches a pattern, by `shopt nocasematch`.
     pub(crate) fn matches_pattern(&self, pattern: &str, text: &str) -> bool {
-        match self.options.has(NOCASEMATCH) {
-            true => pattern::matches(&pattern.to_lowercase(), &text.to_lowercase()),
-            false => pattern::matches(pattern, text),
+        if self.options.has(NOCASEMATCH) {
+            pattern::matches(&pattern.to_lowercase(), &text.to_lowercase())
+        } else {
+            pattern::matches(pattern, text)
         }
     }
 

@@ -238,9 +238,10 @@ impl Shell {
         self.call_stack.push(name.into());
         let loops = std::mem::take(&mut self.loop_depth);
         self.enter_scope();
-        let mut run = match needs_task {
-            true => self.run_on_new_stack(body.clone(), io).await,
-            false => self.run_command(body, io).await,
+        let mut run = if needs_task {
+            self.run_on_new_stack(body.clone(), io).await
+        } else {
+            self.run_command(body, io).await
         };
         if let Err(Flow::Return(status)) = run {
             run = Ok(status);

@@ -107,9 +107,10 @@ impl Policy {
     pub(super) fn profile(&self, name: &str) -> Result<Profile, Error> {
         let found = self.profiles.iter().find(|(known, _)| known == name);
         let profile = found.map_or(&self.default, |(_, profile)| profile);
-        match profile.has_no_usages() {
-            true => Err(Error::coded(5_100, "Invalid policy: no key usage available")),
-            false => Ok(profile.clone()),
+        if profile.has_no_usages() {
+            Err(Error::coded(5_100, "Invalid policy: no key usage available"))
+        } else {
+            Ok(profile.clone())
         }
     }
 }

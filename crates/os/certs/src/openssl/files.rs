@@ -103,12 +103,13 @@ impl Invocation<'_> {
                 certificates.filter_map(|block| Certificate::parse(&block.bytes).ok()).collect()
             }
         };
-        match found.is_empty() {
-            true => Err(EarlyExit::Message(unable(format!(
+        if found.is_empty() {
+            Err(EarlyExit::Message(unable(format!(
                 "Could not read {description} from {}\n",
                 display_name(name)
-            )))),
-            false => Ok(found),
+            ))))
+        } else {
+            Ok(found)
         }
     }
 

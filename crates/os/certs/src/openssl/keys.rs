@@ -50,9 +50,10 @@ impl Invocation<'_> {
         if OTHER_CURVES.contains(&curve) {
             return Err(self.unsupported_error(&format!("the curve {curve}")));
         }
-        match P256.contains(&curve) {
-            true => Ok(PrivateKey::from_seed(&random_bytes(self.process, 32))),
-            false => Err(EarlyExit::Message("unable to generate key\n".into())),
+        if P256.contains(&curve) {
+            Ok(PrivateKey::from_seed(&random_bytes(self.process, 32)))
+        } else {
+            Err(EarlyExit::Message("unable to generate key\n".into()))
         }
     }
 
@@ -86,9 +87,10 @@ impl Invocation<'_> {
         }
         let key = self.generate_ec_key(curve)?;
         let parameters = if self.args.has("noout") { "" } else { EC_PARAMETERS };
-        match self.args.has("genkey") {
-            true => self.write_key(parameters.to_string() + &key.to_pem()).await?,
-            false => self.write_output(parameters.as_bytes()).await?,
+        if self.args.has("genkey") {
+            self.write_key(parameters.to_string() + &key.to_pem()).await?
+        } else {
+            self.write_output(parameters.as_bytes()).await?
         }
         Ok(0)
     }
@@ -146,13 +148,12 @@ impl Invocation<'_> {
             self.process.eprint("read EC key\n").await?;
         }
         let name = self.args.value("in").unwrap_or_default();
-        let (key, public) = match self.args.has("pubin") {
-            true => (None, self.load_public_key(name).await?),
-            false => {
-                let key = self.load_key(name, "private key").await?;
-                let public = key.public_key();
-                (Some(key), public)
-            }
+        let (key, public) = if self.args.has("pubin") {
+            (None, self.load_public_key(name).await?)
+        } else {
+            let key = self.load_key(name, "private key").await?;
+            let public = key.public_key();
+            (Some(key), public)
         };
         let is_rsa = matches!(public, PublicKey::Rsa(_));
         if self.command == "rsa" && !is_rsa {

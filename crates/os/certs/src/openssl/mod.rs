@@ -86,9 +86,10 @@ async fn run(process: &Process) -> Outcome {
     let command = command.text().into_owned();
     let Some(table) = options::table_for_command(&command) else {
         return Err(EarlyExit::Message(
-            match UNSUPPORTED_COMMANDS.split(' ').any(|absent| absent == command) {
-                true => format!("openssl: {command}: not in this lab\n"),
-                false => format!("Invalid command '{command}'; type \"help\" for a list.\n"),
+            if UNSUPPORTED_COMMANDS.split(' ').any(|absent| absent == command) {
+                format!("openssl: {command}: not in this lab\n")
+            } else {
+                format!("Invalid command '{command}'; type \"help\" for a list.\n")
             },
         ));
     };

@@ -114,12 +114,11 @@ impl Invocation<'_> {
             let Some(kind) = kind(field) else { continue };
             let default = defaults.get(format!("{field}_default").as_str()).copied();
             let default = default.unwrap_or_default();
-            let line = match is_quiet {
-                true => Some((Vec::new(), true)),
-                false => {
-                    self.process.eprint(format!("{question} [{default}]:")).await?;
-                    stdin.read_line().await
-                }
+            let line = if is_quiet {
+                Some((Vec::new(), true))
+            } else {
+                self.process.eprint(format!("{question} [{default}]:")).await?;
+                stdin.read_line().await
             };
             let Some((line, _)) = line else {
                 return Err(EarlyExit::Message("Error making certificate request\n".into()));

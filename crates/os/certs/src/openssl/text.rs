@@ -86,9 +86,10 @@ pub(super) fn format_name(name: &Name, style: &str) -> Option<String> {
                 (_, false) => between,
             };
             let is_odd = quotes && part.text.contains([',', '+', '"', '\\', '<', '>', ';']);
-            let value = match is_odd {
-                true => format!("\"{}\"", part.text.replace('\\', "\\\\").replace('"', "\\\"")),
-                false => part.text.clone(),
+            let value = if is_odd {
+                format!("\"{}\"", part.text.replace('\\', "\\\\").replace('"', "\\\""))
+            } else {
+                part.text.clone()
             };
             let escaped = value.bytes().map(|byte| match byte {
                 0x80.. => format!("\\{byte:02X}"),

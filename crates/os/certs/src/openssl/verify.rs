@@ -161,10 +161,8 @@ impl Invocation<'_> {
             host: given.value("verify_hostname"),
             address: given.value("verify_ip"),
         };
-        let files = match given.operands.is_empty() {
-            true => vec![String::new()],
-            false => given.operands.clone(),
-        };
+        let files =
+            if given.operands.is_empty() { vec![String::new()] } else { given.operands.clone() };
         let mut status = 0;
         for name in files {
             let loaded = match self.load_certificates(&name, "certificate file").await {

@@ -89,24 +89,21 @@ impl Log<'_> {
     ) -> Result<(), Exit> {
         let IncompatibleVersion { cluster, from, to, is_too_high } = version;
         if self.is_capnslog() {
-            let (limit, than, which) = match is_too_high {
-                true => (to, "higher", "maximum"),
-                false => (from, "lower", "minimal"),
-            };
+            let (limit, than, which) =
+                if is_too_high { (to, "higher", "maximum") } else { (from, "lower", "minimal") };
             let text = format!(
                 "the running cluster version({cluster}) is {than} than the {which} cluster \
                  version({limit}) supported"
             );
             return self.write_capnslog('W', "etcdserver", &text).await;
         }
-        let (lines, mismatch) = match is_too_high {
-            true => ([260, 229, 229], "too high"),
-            false => ([251, 220, 220], "too low"),
-        };
+        let (lines, mismatch) =
+            if is_too_high { ([260, 229, 229], "too high") } else { ([251, 220, 220], "too low") };
         // 3.5 names the wrong limit.
-        let limit = match *is_too_high && self.profile() >= Profile::V3_6 {
-            true => ("maximum-cluster-version-supported", json_string(to)),
-            false => ("minimum-cluster-version-supported", json_string(from)),
+        let limit = if *is_too_high && self.profile() >= Profile::V3_6 {
+            ("maximum-cluster-version-supported", json_string(to))
+        } else {
+            ("minimum-cluster-version-supported", json_string(from))
         };
         let fields = [
             ("remote-member-id", json_string(&format!("{peer:x}"))),
@@ -120,9 +117,10 @@ impl Log<'_> {
 
     /// A handshake error, with the prefix that newer Go versions add.
     fn format_handshake_error(&self, error: &str) -> String {
-        match self.profile() >= Profile::V3_6 && error.starts_with("x509:") {
-            true => format!("tls: failed to verify certificate: {error}"),
-            false => error.to_string(),
+        if self.profile() >= Profile::V3_6 && error.starts_with("x509:") {
+            format!("tls: failed to verify certificate: {error}")
+        } else {
+            error.to_string()
         }
     }
 
@@ -157,9 +155,10 @@ impl Log<'_> {
             format!("[{}]", texts.join(between))
         };
         if self.is_capnslog() {
-            let known = match is_known {
-                true => format!(", IPAddresses {}, DNSNames {}", list(ips), list(names)),
-                false => String::new(),
+            let known = if is_known {
+                format!(", IPAddresses {}, DNSNames {}", list(ips), list(names))
+            } else {
+                String::new()
             };
             let text = format!(
                 "rejected connection from {address:?} (error {}, ServerName \"\"{known})",
@@ -179,9 +178,10 @@ impl Log<'_> {
         }
         let line = self.source_line(if is_known { [160, 185, 185] } else { [169, 194, 194] });
         let place = format!("embed/config_logging.go:{line}");
-        let text = match self.profile() >= Profile::V3_6 {
-            true => format!("rejected connection on {endpoint} endpoint"),
-            false => "rejected connection".into(),
+        let text = if self.profile() >= Profile::V3_6 {
+            format!("rejected connection on {endpoint} endpoint")
+        } else {
+            "rejected connection".into()
         };
         self.write_zap("warn", false, &place, &text, &fields).await
     }
@@ -196,12 +196,13 @@ impl Log<'_> {
         let hex = |id: u64| json_string(&format!("{id:x}"));
         if self.is_capnslog() {
             let (theirs, ours) = (peer.cluster_id, cluster_id);
-            let text = match is_refused {
-                true => format!(
+            let text = if is_refused {
+                format!(
                     "request sent was ignored (cluster ID mismatch: peer[{:x}]={theirs:x}, local={ours:x})",
                     peer.id
-                ),
-                false => format!("request cluster ID mismatch (got {theirs:x} want {ours:x})"),
+                )
+            } else {
+                format!("request cluster ID mismatch (got {theirs:x} want {ours:x})")
             };
             return self.write_capnslog('E', "rafthttp", &text).await;
         }

@@ -24,9 +24,10 @@ fn parse_error(description: &str, value: &str) -> ValueError {
 
 /// A rejection that is fatal unless the value has the prefix `-`.
 fn rejection_error(may_fail: bool, message: &str, detail: &str) -> ValueError {
-    match may_fail {
-        true => Ignored(format!("{message}, ignoring: {detail}")),
-        false => Fatal(format!("{message}: {detail}")),
+    if may_fail {
+        Ignored(format!("{message}, ignoring: {detail}"))
+    } else {
+        Fatal(format!("{message}: {detail}"))
     }
 }
 
@@ -83,9 +84,8 @@ impl Parser<'_> {
     }
 
     fn parse(&mut self, key: &str, syntax: Syntax, value: &str) -> Result<(), ValueError> {
-        let checked = |is_valid: bool, description: &str| match is_valid {
-            true => Ok(value.to_string()),
-            false => Err(parse_error(description, value)),
+        let checked = |is_valid: bool, description: &str| {
+            if is_valid { Ok(value.to_string()) } else { Err(parse_error(description, value)) }
         };
         let parsed = match syntax {
             Syntax::Any => value.into(),
@@ -370,9 +370,10 @@ impl Parser<'_> {
 }
 
 fn check_absolute(key: &str, path: &str) -> Result<(), ValueError> {
-    match path.starts_with('/') {
-        true => Ok(()),
-        false => Err(Ignored(format!("{key}= path is not absolute, ignoring: {path}"))),
+    if path.starts_with('/') {
+        Ok(())
+    } else {
+        Err(Ignored(format!("{key}= path is not absolute, ignoring: {path}")))
     }
 }
 

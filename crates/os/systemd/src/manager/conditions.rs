@@ -13,9 +13,10 @@ impl Manager {
         let unmet = self.first_unmet_condition(unit, "Condition");
         unit.state.borrow_mut().unmet_condition.clone_from(&unmet);
         if let Some(condition) = unmet {
-            let why = match condition.contains("=|") {
-                true => "no trigger condition checks were met".into(),
-                false => format!("of an unmet condition check ({condition})"),
+            let why = if condition.contains("=|") {
+                "no trigger condition checks were met".into()
+            } else {
+                format!("of an unmet condition check ({condition})")
             };
             self.log(unit, INFO, &format!("{} was skipped because {why}.", unit.title()));
             return Some(JobResult::Done);

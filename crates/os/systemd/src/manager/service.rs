@@ -266,9 +266,10 @@ impl Manager {
         self.log_job_status(unit, INFO, "Reloading");
         unit.state.borrow_mut().children.retain(|child| child.command.key != "ExecReload");
         let has_succeeded = self.run_commands(unit, "ExecReload").await.is_ok();
-        match has_succeeded {
-            true => self.log_job_status(unit, INFO, "Reloaded"),
-            false => self.log_job_status(unit, ERR, "Reload failed for"),
+        if has_succeeded {
+            self.log_job_status(unit, INFO, "Reloaded")
+        } else {
+            self.log_job_status(unit, ERR, "Reload failed for")
         }
         has_succeeded
     }

@@ -139,9 +139,10 @@ impl Invocation {
     }
 
     async fn enable(&self, name: &str, config: &Config) -> Result<(), Exit> {
-        let name = &match names::is_template(name) {
-            true => names::with_instance(name, config.text_value("DefaultInstance")),
-            false => name.into(),
+        let name = &if names::is_template(name) {
+            names::with_instance(name, config.text_value("DefaultInstance"))
+        } else {
+            name.into()
         };
         let aliases = config
             .list_value("Alias")
@@ -167,9 +168,10 @@ impl Invocation {
         let is_instance = |it: &str| it.contains('@') && names::with_instance(it, "") == name;
         for directory in search::link_directories(files).chain([ETC.into()]) {
             for entry in search::list_dir(files, &directory) {
-                let is_own = match directory == ETC {
-                    true => entry != name && search::resolve_alias(files, &entry) == name,
-                    false => entry == name || is_instance(&entry),
+                let is_own = if directory == ETC {
+                    entry != name && search::resolve_alias(files, &entry) == name
+                } else {
+                    entry == name || is_instance(&entry)
                 };
                 if is_own {
                     self.remove_symlink(&format!("{directory}/{entry}")).await?;

@@ -80,12 +80,11 @@ impl Invocation {
         };
         let rows: Vec<_> = self.listed_units(patterns).iter().map(row).collect();
         let legend = if rows.is_empty() { "" } else { LEGEND };
-        let hint = match self.hides_inactive() {
-            true => {
-                " Pass --all to see loaded but inactive units, too.\n\
+        let hint = if self.hides_inactive() {
+            " Pass --all to see loaded but inactive units, too.\n\
                  To show all installed unit files use 'systemctl list-unit-files'."
-            }
-            false => "",
+        } else {
+            ""
         };
         let footer = format!("{legend}{} loaded units listed.{hint}\n", rows.len());
         self.print_table(&format!("{other}UNIT,LOAD,ACTIVE,SUB,DESCRIPTION"), rows, &footer).await
@@ -127,9 +126,10 @@ impl Invocation {
             );
         }
         let gap = if keyed.is_empty() { "" } else { "\n" };
-        let hint = match self.hides_inactive() {
-            true => "Pass --all to see loaded but inactive timers, too.\n",
-            false => "",
+        let hint = if self.hides_inactive() {
+            "Pass --all to see loaded but inactive timers, too.\n"
+        } else {
+            ""
         };
         let footer = format!("{gap}{} timers listed.\n{hint}", keyed.len());
         self.print_table(

@@ -263,9 +263,10 @@ impl Invocation {
         if !unit.active_state().is_up() {
             return self.fail(1, &format!("{} is not active, cannot reload.", unit.name)).await;
         }
-        let result = match self.manager.reload(unit).await {
-            true => JobResult::Done,
-            false => JobResult::Failed(UnitResult::Success),
+        let result = if self.manager.reload(unit).await {
+            JobResult::Done
+        } else {
+            JobResult::Failed(UnitResult::Success)
         };
         match job_error(&unit.name, result) {
             Some(text) => self.fail(1, &text).await,

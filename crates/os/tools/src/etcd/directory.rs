@@ -21,11 +21,13 @@ pub(super) async fn check_contents(
 ) -> Result<bool, Exit> {
     let (files, full) = (process.files(), process.absolute_path(dir));
     let error = match files.node(&full) {
-        Ok(node) if matches!(node.kind, Kind::Directory) => match files.access(&full, READ).is_ok()
-        {
-            true => None,
-            false => Some(format!("open {dir}: permission denied")),
-        },
+        Ok(node) if matches!(node.kind, Kind::Directory) => {
+            if files.access(&full, READ).is_ok() {
+                None
+            } else {
+                Some(format!("open {dir}: permission denied"))
+            }
+        }
         Ok(_) => Some(format!("readdirent {dir}: not a directory")),
         Err(posix::DENIED) => Some(format!("open {dir}: permission denied")),
         Err(_) => return Ok(true),
@@ -62,9 +64,10 @@ pub(super) fn create(process: &Process, dir: &[u8]) -> Result<Option<ByteString>
     }
     let member = path::join(dir, "member");
     if files.node(&member).is_ok() && files.access(&member, WRITE | EXECUTE).is_err() {
-        return Err(match process.kernel.profile() >= Profile::V3_6 {
-            true => failed("open", &format!("{shown}/member/.touch"), posix::DENIED),
-            false => DataDirError::Snapshots(format!("{shown}/member/snap")),
+        return Err(if process.kernel.profile() >= Profile::V3_6 {
+            failed("open", &format!("{shown}/member/.touch"), posix::DENIED)
+        } else {
+            DataDirError::Snapshots(format!("{shown}/member/snap"))
         });
     }
     match files.access(&path::join(&member, "snap/db"), READ | WRITE) {

@@ -48,9 +48,10 @@ impl System for ProcessSystem<'_> {
     }
 
     fn print(&self, stderr: bool, text: String) -> LocalFuture<'_, Result<(), Exit>> {
-        match stderr {
-            true => Box::pin(self.process.eprint(text)),
-            false => Box::pin(self.process.print(text)),
+        if stderr {
+            Box::pin(self.process.eprint(text))
+        } else {
+            Box::pin(self.process.print(text))
         }
     }
 

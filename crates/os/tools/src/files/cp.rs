@@ -142,11 +142,10 @@ impl Copier<'_> {
             Kind::Directory if path::is_within(&real(&to), &real(&from)) => {
                 Err(format!("cannot copy a directory, '{source}', into itself, '{target}'"))
             }
-            _ if !is_new && files.is_dir(&to) != is_directory => Err(match is_directory {
-                true => {
-                    format!("cannot overwrite non-directory '{target}' with directory '{source}'")
-                }
-                false => format!("cannot overwrite directory '{target}' with non-directory"),
+            _ if !is_new && files.is_dir(&to) != is_directory => Err(if is_directory {
+                format!("cannot overwrite non-directory '{target}' with directory '{source}'")
+            } else {
+                format!("cannot overwrite directory '{target}' with non-directory")
             }),
             Kind::Directory => {
                 let created = if is_new { files.make_dir(&to, process.user) } else { Ok(()) };

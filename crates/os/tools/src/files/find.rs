@@ -382,9 +382,10 @@ pub(super) async fn find(process: Process) -> ToolResult {
         Err(error) => return process.fail(1, error).await,
     };
     let settings = reader.settings;
-    let expr = match settings.has_action {
-        true => expr,
-        false => Expr::And(vec![expr, Expr::Test(Test::Print('\n'))]),
+    let expr = if settings.has_action {
+        expr
+    } else {
+        Expr::And(vec![expr, Expr::Test(Test::Print('\n'))])
     };
     if paths.is_empty() {
         paths.push(".".into());
@@ -490,9 +491,12 @@ impl Search<'_> {
 
     async fn evaluate_test(&mut self, test: &Test, shown: &str, node: &Node) -> Result<bool, Exit> {
         let process = self.process;
-        let matches = |pattern: &str, text: &str, fold: bool| match fold {
-            true => pattern::matches(&pattern.to_lowercase(), &text.to_lowercase()),
-            false => pattern::matches(pattern, text),
+        let matches = |pattern: &str, text: &str, fold: bool| {
+            if fold {
+                pattern::matches(&pattern.to_lowercase(), &text.to_lowercase())
+            } else {
+                pattern::matches(pattern, text)
+            }
         };
         let name = shown.trim_end_matches('/').rsplit('/').next().unwrap_or(shown);
         Ok(match test {

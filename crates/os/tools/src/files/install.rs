@@ -68,9 +68,10 @@ pub(super) async fn install(process: Process) -> ToolResult {
                 continue;
             }
         };
-        let created = match options.has('D') {
-            true => files.make_dirs(path::parent(&target.path), process.user),
-            false => Ok(()),
+        let created = if options.has('D') {
+            files.make_dirs(path::parent(&target.path), process.user)
+        } else {
+            Ok(())
         };
         // The old file is replaced, not overwritten.
         let _ = files.remove_file(&target.path);

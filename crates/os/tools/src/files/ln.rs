@@ -35,9 +35,10 @@ pub(super) async fn ln(process: Process) -> ToolResult {
     let mut status = 0;
     for target in targets {
         let name = path::file_name(target);
-        let (path, shown) = match into {
-            true => (path::join(&place, name), path::join(last, name)),
-            false => (place.clone(), last.clone()),
+        let (path, shown) = if into {
+            (path::join(&place, name), path::join(last, name))
+        } else {
+            (place.clone(), last.clone())
         };
         if options.has('f') {
             let _ = files.remove_file(&path);

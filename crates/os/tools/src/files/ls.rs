@@ -212,15 +212,17 @@ async fn print_entries(
     for (entry, cells) in entries.iter().zip(&table) {
         let mut row = String::new();
         for ((text, is_number), width) in cells.iter().zip(&widths) {
-            match is_number {
-                true => row.push_str(&format!("{text:>width$} ")),
-                false => row.push_str(&format!("{text:<width$} ")),
+            if is_number {
+                row.push_str(&format!("{text:>width$} "))
+            } else {
+                row.push_str(&format!("{text:<width$} "))
             }
         }
         let mut row = row.into_bytes();
-        match options.has('Q') {
-            true => row.extend(format!("\"{}\"", entry.name).into_bytes()),
-            false => row.extend_from_slice(&entry.name),
+        if options.has('Q') {
+            row.extend(format!("\"{}\"", entry.name).into_bytes())
+        } else {
+            row.extend_from_slice(&entry.name)
         }
         let marks = options.has('F') || options.has(TYPES);
         match entry.node.kind {
@@ -246,9 +248,10 @@ fn push_long_cells(
     now_us: u64,
     cells: &mut Vec<(String, bool)>,
 ) {
-    let (owner, group) = match options.has('n') {
-        true => (node.owner.id.to_string(), node.owner.group.to_string()),
-        false => (posix::user_name(files, node.owner), posix::group_name(files, node.owner.group)),
+    let (owner, group) = if options.has('n') {
+        (node.owner.id.to_string(), node.owner.group.to_string())
+    } else {
+        (posix::user_name(files, node.owner), posix::group_name(files, node.owner.group))
     };
     let links = if matches!(node.kind, Kind::Directory) { 2 } else { 1 };
     cells.push((format_mode(node), false));

@@ -40,9 +40,10 @@ pub(super) async fn mkdir(process: Process) -> ToolResult {
         if !files.exists(&path) {
             new.push(path.clone());
         }
-        let created = match options.has('p') {
-            true => files.make_dirs(&path, process.user),
-            false => files.make_dir(&path, process.user),
+        let created = if options.has('p') {
+            files.make_dirs(&path, process.user)
+        } else {
+            files.make_dir(&path, process.user)
         };
         if let Err(error) = created {
             process.fail(1, format!("cannot create directory ‘{name}’: {error}")).await?;

@@ -71,9 +71,10 @@ fn run(mut words: &[&str], own: Option<Ipv4Addr>, user: u32) -> Result<String, F
         return Err((255, "Usage: ip [ OPTIONS ] OBJECT { COMMAND | help }".into()));
     };
     if !["address", "route", "link"].iter().any(|name| is_abbreviation(object, name)) {
-        return Err(match OTHER_OBJECTS.iter().any(|name| is_abbreviation(object, name)) {
-            true => unsupported_error(object),
-            false => (1, format!("Object \"{object}\" is unknown, try \"ip help\".")),
+        return Err(if OTHER_OBJECTS.iter().any(|name| is_abbreviation(object, name)) {
+            unsupported_error(object)
+        } else {
+            (1, format!("Object \"{object}\" is unknown, try \"ip help\"."))
         });
     }
     let records = match words {

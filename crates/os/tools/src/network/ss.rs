@@ -162,9 +162,10 @@ fn format_table(rows: &[Row], first: usize, with_heading: bool) -> String {
         for at in first..COLUMNS.len() {
             let ((_, is_right, before), width) = (COLUMNS[at], widths[at]);
             text.push_str(if at > first { before } else { "" });
-            text.push_str(&match is_right {
-                true => format!("{:>width$}", line[at]),
-                false => format!("{:width$}", line[at]),
+            text.push_str(&if is_right {
+                format!("{:>width$}", line[at])
+            } else {
+                format!("{:width$}", line[at])
             });
         }
         text.push('\n');

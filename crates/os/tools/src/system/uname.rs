@@ -46,9 +46,12 @@ pub(super) async fn uname(process: Process) -> ToolResult {
         ('i', UNKNOWN),
         ('o', "GNU/Linux"),
     ];
-    let is_wanted = |(letter, text): &(char, &str)| match options.has('a') {
-        true => *text != UNKNOWN,
-        false => options.has(*letter) || options.flags().is_empty() && *letter == 's',
+    let is_wanted = |(letter, text): &(char, &str)| {
+        if options.has('a') {
+            *text != UNKNOWN
+        } else {
+            options.has(*letter) || options.flags().is_empty() && *letter == 's'
+        }
     };
     let wanted: Vec<&str> = fields.into_iter().filter(is_wanted).map(|(_, text)| text).collect();
     process.print(answer.map_or_else(|| wanted.join(" "), String::from) + "\n").await?;

@@ -114,9 +114,10 @@ fn format_heading(process: &Process, interval_us: u64, text: &str) -> String {
 /// Runs the command and returns its status and combined output.
 async fn capture_output(process: &Process, settings: &Settings, text: &str) -> (i32, Vec<u8>) {
     let (writer, reader) = pipe(1 << 16);
-    let mut child = match settings.is_direct {
-        true => process.child(settings.command.clone()),
-        false => process.child(["sh", "-c", text]),
+    let mut child = if settings.is_direct {
+        process.child(settings.command.clone())
+    } else {
+        process.child(["sh", "-c", text])
     };
     child.io.set(1, Fd::Writer(writer.clone()));
     child.io.set(2, Fd::Writer(writer));

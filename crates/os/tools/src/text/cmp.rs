@@ -54,9 +54,10 @@ pub(super) async fn cmp(process: Process) -> ToolResult {
             continue;
         }
         let line = a[..at].iter().filter(|byte| **byte == b'\n').count() + 1;
-        let bytes = match options.has('b') {
-            true => format!(" is {x:>3o} {} {y:>3o} {}", shown(*x), shown(*y)),
-            false => String::new(),
+        let bytes = if options.has('b') {
+            format!(" is {x:>3o} {} {y:>3o} {}", shown(*x), shown(*y))
+        } else {
+            String::new()
         };
         let text =
             format!("{} {} differ: byte {}, line {line}{bytes}\n", names[0], names[1], at + 1);

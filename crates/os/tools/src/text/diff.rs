@@ -117,13 +117,12 @@ async fn diff_directories(
                 process.print(format!("Only in {folder}: {name}\n")).await?;
                 status = 1;
             } else if first_is && second_is {
-                match options.has('r') {
-                    true => inner.push(pair),
-                    false => {
-                        process
-                            .print(format!("Common subdirectories: {} and {}\n", pair.0, pair.1))
-                            .await?;
-                    }
+                if options.has('r') {
+                    inner.push(pair)
+                } else {
+                    process
+                        .print(format!("Common subdirectories: {} and {}\n", pair.0, pair.1))
+                        .await?;
                 }
             } else if first_is != second_is && only_in.is_none() {
                 let kind = |is_folder| if is_folder { "directory" } else { "regular file" };
@@ -198,20 +197,18 @@ async fn diff_files(
     }
     let context = options.value('U').and_then(|text| text.parse().ok());
     let unified = options.has('u') || options.has('U');
-    let text = match unified {
-        true => {
-            let date = |name: &ByteString| {
-                let node = process.files().node(&process.absolute_path(name));
-                let wall_us = node.map_or(process.kernel.wall_us(), |node| node.modified_us());
-                format_date(wall_us, "%Y-%m-%d %H:%M:%S.%N +0000")
-            };
-            let mut labels = options.all_values('L');
-            let mut label =
-                |name| labels.next().unwrap_or_else(|| format!("{name}\t{}", date(name)));
-            let head = format!("--- {}\n+++ {}\n", label(first), label(second));
-            head + &format_unified(&a, &b, &changes, context.unwrap_or(CONTEXT))
-        }
-        false => format_normal(&a, &b, &changes),
+    let text = if unified {
+        let date = |name: &ByteString| {
+            let node = process.files().node(&process.absolute_path(name));
+            let wall_us = node.map_or(process.kernel.wall_us(), |node| node.modified_us());
+            format_date(wall_us, "%Y-%m-%d %H:%M:%S.%N +0000")
+        };
+        let mut labels = options.all_values('L');
+        let mut label = |name| labels.next().unwrap_or_else(|| format!("{name}\t{}", date(name)));
+        let head = format!("--- {}\n+++ {}\n", label(first), label(second));
+        head + &format_unified(&a, &b, &changes, context.unwrap_or(CONTEXT))
+    } else {
+        format_normal(&a, &b, &changes)
     };
     process.print(posix::decode_lossless(&(heading.to_string() + &text))).await?;
     Ok(1)

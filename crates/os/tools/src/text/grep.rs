@@ -86,9 +86,10 @@ fn option_error(tool: &str, refused: &OptionError) -> String {
         return coreutils_option_error(tool, refused);
     }
     let word = refused.option_text();
-    match word.starts_with("--") {
-        true => format!("grep: unrecognized option '{word}'\n{USAGE}"),
-        false => format!("grep: invalid option -- '{}'\n{USAGE}", word.trim_start_matches('-')),
+    if word.starts_with("--") {
+        format!("grep: unrecognized option '{word}'\n{USAGE}")
+    } else {
+        format!("grep: invalid option -- '{}'\n{USAGE}", word.trim_start_matches('-'))
     }
 }
 

@@ -185,10 +185,11 @@ pub(super) async fn jq(process: Process) -> ToolResult {
     let mut positional = Vec::new();
     if let Some(is_json) = arguments.positional {
         let words = std::mem::take(&mut options.operands);
-        positional.extend(words.iter().map(|word| match is_json {
-            true => word.text().into_owned(),
-            false => quote_json(&word.text()),
-        }));
+        positional.extend(
+            words.iter().map(|word| {
+                if is_json { word.text().into_owned() } else { quote_json(&word.text()) }
+            }),
+        );
     }
     let reads_inputs = program.contains("input");
     let mut request = jq::Request {

@@ -88,10 +88,7 @@ impl Order {
 
     fn compare(&self, a: &[u8], b: &[u8]) -> Ordering {
         let blank = |text: &[u8]| text.iter().take_while(|byte| b" \t\n".contains(byte)).count();
-        let (a, b) = match self.skips_blanks {
-            true => (&a[blank(a)..], &b[blank(b)..]),
-            false => (a, b),
-        };
+        let (a, b) = if self.skips_blanks { (&a[blank(a)..], &b[blank(b)..]) } else { (a, b) };
         let order = if self.numeric {
             numeric_key(a).cmp(&numeric_key(b))
         } else if self.general {
@@ -269,9 +266,12 @@ fn field_ranges(line: &[u8], separator: Option<u8>) -> Vec<(usize, usize)> {
 /// The part of a line that a key selects.
 fn extract_key<'a>(line: &'a [u8], key: &Key, separator: Option<u8>) -> &'a [u8] {
     let fields = field_ranges(line, separator);
-    let skip = |from: usize, skips: bool| match skips {
-        true => from + line[from..].iter().take_while(|byte| b" \t".contains(byte)).count(),
-        false => from,
+    let skip = |from: usize, skips: bool| {
+        if skips {
+            from + line[from..].iter().take_while(|byte| b" \t".contains(byte)).count()
+        } else {
+            from
+        }
     };
     let start = match fields.get(key.first.0 - 1) {
         Some((start, _)) => {

@@ -72,9 +72,10 @@ async fn parse_settings(process: &Process) -> Result<(Settings, Option<ByteStrin
         },
         max_lines,
         replace: replace.or(options.has('i').then(|| "{}".into())),
-        delimiter: match options.has('0') {
-            true => Some(0),
-            false => delimiter.and_then(|bytes| bytes.first().copied()),
+        delimiter: if options.has('0') {
+            Some(0)
+        } else {
+            delimiter.and_then(|bytes| bytes.first().copied())
         },
         eof_marker: options.value('E'),
         skip_empty: options.has('r'),

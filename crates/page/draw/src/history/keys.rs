@@ -45,17 +45,16 @@ pub(super) fn draw_row(
             None => axis.right(),
         };
         let mut items = vec![path_item("target", rectangle_path(left, top, right, top + height))];
-        items.extend(match version.is_tombstone() {
-            true => draw_tombstone(cell(left, right), language),
-            false => {
-                let is_current = next.is_none() && axis.report.later.is_none();
-                draw_version(
-                    version,
-                    cell(left, right),
-                    is_current,
-                    !axis.is_before_window(version.mod_revision),
-                )
-            }
+        items.extend(if version.is_tombstone() {
+            draw_tombstone(cell(left, right), language)
+        } else {
+            let is_current = next.is_none() && axis.report.later.is_none();
+            draw_version(
+                version,
+                cell(left, right),
+                is_current,
+                !axis.is_before_window(version.mod_revision),
+            )
         });
         let Version { mod_revision, version, .. } = *version;
         bars.push(VersionBar { mod_revision, version, left, right, items });

@@ -79,9 +79,10 @@ impl Diagram {
         let has_kubelet_tile =
             !is_wide && !machine.etcd.is_empty() && machine.unused_dirs.is_empty();
         self.draw_machine_frame(rect, machine, !has_kubelet_tile);
-        match is_wide {
-            true => self.draw_two_rows(inner, machine, tiles),
-            false => self.draw_three_rows(inner, machine, tiles),
+        if is_wide {
+            self.draw_two_rows(inner, machine, tiles)
+        } else {
+            self.draw_three_rows(inner, machine, tiles)
         }
     }
 

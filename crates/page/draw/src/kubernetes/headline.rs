@@ -74,11 +74,12 @@ fn check_etcd(context: &Context, _: &Model) -> Option<Headline> {
     let effect = texts("The API server cannot read or write; running pods keep running");
     let Some(member) = running.max_by_key(|member| etcd::reachable_voters(frame, member)) else {
         let instances = component_instances(context, Component::Etcd);
-        return match any_in_state(&instances, &RunState::Starting)
+        return if any_in_state(&instances, &RunState::Starting)
             || any_in_state(&instances, &RunState::Running)
         {
-            true => static_headline(context, Tone::Warn, [texts("etcd is starting"), effect]),
-            false => static_headline(context, Tone::Bad, [texts("etcd is down"), effect]),
+            static_headline(context, Tone::Warn, [texts("etcd is starting"), effect])
+        } else {
+            static_headline(context, Tone::Bad, [texts("etcd is down"), effect])
         };
     };
     if etcd::has_quorum(frame, member) {
@@ -139,9 +140,10 @@ fn check_api_server(context: &Context, _: &Model) -> Option<Headline> {
         });
     }
     let effect = texts("kubectl will fail; running pods keep running");
-    match any_in_state(&servers, &RunState::Starting) {
-        true => static_headline(context, Tone::Warn, [texts("The API server is starting"), effect]),
-        false => static_headline(context, Tone::Bad, [texts("The API server is down"), effect]),
+    if any_in_state(&servers, &RunState::Starting) {
+        static_headline(context, Tone::Warn, [texts("The API server is starting"), effect])
+    } else {
+        static_headline(context, Tone::Bad, [texts("The API server is down"), effect])
     }
 }
 

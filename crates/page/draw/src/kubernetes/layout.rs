@@ -197,12 +197,13 @@ impl Diagram {
             None => tile(bus),
         };
         self.draw_tile(kubectl, &model.kubectl, "");
-        match is_single {
-            true => self.draw_arrow(
+        if is_single {
+            self.draw_arrow(
                 &[(kubectl.right(), first.centre_y()), (first.x, first.centre_y())],
                 is_broken,
-            ),
-            false => self.draw_line(&[(kubectl.right(), bus), (last.centre_x(), bus)], is_broken),
+            )
+        } else {
+            self.draw_line(&[(kubectl.right(), bus), (last.centre_x(), bus)], is_broken)
         };
         let rows = model.workers.len().clamp(1, ((area.height + 8.0) / 48.0) as usize);
         let column = Rect::new(area.right() - workers_width, area.y, workers_width, area.height);
@@ -312,15 +313,12 @@ impl Diagram {
         let tiles_height = (height + 4.0) * tile_rows as f64 - 4.0;
         for machine in &model.machines {
             let rect = Rect::new(area.x, y, area.width, tiles_height + padding);
-            let tiles = match is_inline {
-                true => {
-                    self.draw_row_label(rect, machine);
-                    Rect::new(rect.x + 118.0, y + 3.0, rect.width - 122.0, height)
-                }
-                false => {
-                    self.draw_machine_frame(rect, machine, true);
-                    Rect::new(rect.x + 5.0, y + HEADER_HEIGHT, rect.width - 10.0, tiles_height)
-                }
+            let tiles = if is_inline {
+                self.draw_row_label(rect, machine);
+                Rect::new(rect.x + 118.0, y + 3.0, rect.width - 122.0, height)
+            } else {
+                self.draw_machine_frame(rect, machine, true);
+                Rect::new(rect.x + 5.0, y + HEADER_HEIGHT, rect.width - 10.0, tiles_height)
             };
             let dir = machine.data_dir.iter().filter(|_| machine.kubernetes.is_none());
             let mut own: Vec<&Tile> = machine.components().chain(dir).collect();

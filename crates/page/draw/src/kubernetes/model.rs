@@ -185,9 +185,12 @@ impl Model {
             }
             return self.workers.append(&mut nodes);
         }
-        let tile = |component| match is_lost {
-            true => context.lost_tile(component),
-            false => context.component_tile(component, find(component), report.api_server.as_ref()),
+        let tile = |component| {
+            if is_lost {
+                context.lost_tile(component)
+            } else {
+                context.component_tile(component, find(component), report.api_server.as_ref())
+            }
         };
         let mut machine = Machine {
             name: host.name.clone(),

@@ -296,9 +296,10 @@ impl Context<'_> {
             ),
             Some(path) if path.starts_with(CONTAINER_ROOTS) => tile(
                 Tone::Bad,
-                self.translate_all(match has_lost_data {
-                    true => texts(&["empty directory", "empty"]),
-                    false => texts(&["temporary directory", "temporary"]),
+                self.translate_all(if has_lost_data {
+                    texts(&["empty directory", "empty"])
+                } else {
+                    texts(&["temporary directory", "temporary"])
                 }),
                 texts(&["inside the container", "in the container", "container"]),
                 texts(
@@ -323,9 +324,10 @@ impl Context<'_> {
             let rest = path.strip_prefix(mount.as_str());
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
         };
-        let state = match mounts.is_empty() || mounts.iter().any(is_below) {
-            true => self.language.say("not in use"),
-            false => self.language.say("not mounted"),
+        let state = if mounts.is_empty() || mounts.iter().any(is_below) {
+            self.language.say("not in use")
+        } else {
+            self.language.say("not mounted")
         };
         let with_keys = keys.map(|keys| format!("{} \u{b7} {state}", self.format_key_count(keys)));
         Tile {

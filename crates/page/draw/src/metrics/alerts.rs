@@ -104,9 +104,10 @@ fn row(rule: AlertRule, metrics: &Metrics, language: &Language) -> Row {
         _ => language.say(rule_explanation(rule)),
     };
     let minutes = definition.for_s / 60;
-    let terms = match definition.is_critical {
-        true => language.fill("Critical after {0} min", &[&minutes]),
-        false => language.fill("Warning after {0} min", &[&minutes]),
+    let terms = if definition.is_critical {
+        language.fill("Critical after {0} min", &[&minutes])
+    } else {
+        language.fill("Warning after {0} min", &[&minutes])
     };
     Row {
         rule,

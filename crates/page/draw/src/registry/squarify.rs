@@ -30,15 +30,17 @@ pub(super) fn layout(weights: &[f64], mut free: Area) -> Vec<Area> {
         let mut along = 0.0;
         for weight in row {
             let long = weight * scale / deep;
-            areas.push(match width >= height {
-                true => (x, y + along, deep, long),
-                false => (x + along, y, long, deep),
+            areas.push(if width >= height {
+                (x, y + along, deep, long)
+            } else {
+                (x + along, y, long, deep)
             });
             along += long;
         }
-        free = match width >= height {
-            true => (x + deep, y, (width - deep).max(0.0), height),
-            false => (x, y + deep, width, (height - deep).max(0.0)),
+        free = if width >= height {
+            (x + deep, y, (width - deep).max(0.0), height)
+        } else {
+            (x, y + deep, width, (height - deep).max(0.0))
         };
         rest = next;
     }

@@ -85,11 +85,12 @@ pub fn aggregate_children(explorer: &Explorer) -> (TileCandidates, Totals) {
     let text = |child: Child| String::from_utf8_lossy(&keys.path(child)[zoom.len()..]);
     let mut children = keys.children(zoom);
     if is_root {
-        let resources = |child: Child| match child.is_directory
-            && has_subdirectories(&text(child).replace('/', ""))
-        {
-            true => keys.children(keys.path(child)),
-            false => vec![child],
+        let resources = |child: Child| {
+            if child.is_directory && has_subdirectories(&text(child).replace('/', "")) {
+                keys.children(keys.path(child))
+            } else {
+                vec![child]
+            }
         };
         children = children.into_iter().flat_map(resources).collect();
     }

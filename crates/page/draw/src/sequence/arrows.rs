@@ -36,15 +36,10 @@ pub(super) fn draw(grid: &Grid, messages: &[(&Message, u32)], labels: &mut Label
         let line = polyline_path(&[from, to], false);
         let mut items =
             vec![path_item("target", line.clone()), path_item(format!("shaft {tone}"), line)];
-        items.push(match message.is_lost && has_arrived {
-            true => path_item(
-                "lost",
-                cross_path(to, if message.kind.is_heartbeat() { 2.5 } else { 3.5 }),
-            ),
-            false => path_item(
-                format!("head {tone}"),
-                arrowhead_path(from, to, message.kind.is_heartbeat()),
-            ),
+        items.push(if message.is_lost && has_arrived {
+            path_item("lost", cross_path(to, if message.kind.is_heartbeat() { 2.5 } else { 3.5 }))
+        } else {
+            path_item(format!("head {tone}"), arrowhead_path(from, to, message.kind.is_heartbeat()))
         });
         labels.avoid_line(from, to, if message.kind.is_heartbeat() { 1 } else { 3 });
         if message.is_lost {

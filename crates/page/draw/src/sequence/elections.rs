@@ -110,9 +110,12 @@ pub fn histogram(
         let bin = runs[run].as_ref().map(|it| ((it.duration_us - start_us) / bin_us) as usize);
         bins[bin.unwrap_or(count)].push(run);
     }
-    let extent = |bin: usize| match bin == count {
-        true => (width - MARGIN - failed_width, failed_width),
-        false => (MARGIN + bin as f64 * bin_width + 1.0, bin_width - 2.0),
+    let extent = |bin: usize| {
+        if bin == count {
+            (width - MARGIN - failed_width, failed_width)
+        } else {
+            (MARGIN + bin as f64 * bin_width + 1.0, bin_width - 2.0)
+        }
     };
     let columns = |bin: usize, size: f64| (extent(bin).1 / size) as usize;
     let fits = |size: &f64| {
@@ -167,9 +170,10 @@ pub fn histogram(
         };
         let (x, label_width) = (x(time_us), Style::for_class("note").width(&label));
         items.push(path_item("percentile", line_path((x, y - 10.0), (x, base))));
-        items.push(match x + 5.0 + label_width <= width {
-            true => text_item("note east", x + 5.0, y, label),
-            false => text_item("note west", x - 5.0, y, label),
+        items.push(if x + 5.0 + label_width <= width {
+            text_item("note east", x + 5.0, y, label)
+        } else {
+            text_item("note west", x - 5.0, y, label)
         });
     }
     Histogram { items, dots, radius: size * 0.44 }

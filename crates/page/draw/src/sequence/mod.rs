@@ -111,9 +111,10 @@ pub fn layout(sequence: &Sequence, view: &View) -> Diagram {
     let last_call_us = last_call.map(|call| call.sent_us);
     // Clients get no lanes if none of their messages would be visible.
     let diagram = build_diagram(sequence, view, false);
-    match last_call_us >= Some(diagram.axis.start_us()) {
-        true => build_diagram(sequence, view, true),
-        false => diagram,
+    if last_call_us >= Some(diagram.axis.start_us()) {
+        build_diagram(sequence, view, true)
+    } else {
+        diagram
     }
 }
 
@@ -180,13 +181,17 @@ fn lane_rows(sequence: &Sequence, height: f64, language: &Language) -> Vec<(Stri
     let own_row = |at: &usize| (lanes[*at].name.clone(), vec![*at]);
     let is_ambiguous = |at: &usize| members.iter().any(|it| lanes[*it].name == lanes[*at].name);
     let is_crowded = height / (lanes.len() as f64) < PITCH_WITH_CLIENTS_MIN;
-    let client_row = |at: &usize| match is_ambiguous(at) {
-        true => (language.fill("client on {0}", &[&lanes[*at].name]), vec![*at]),
-        false => own_row(at),
+    let client_row = |at: &usize| {
+        if is_ambiguous(at) {
+            (language.fill("client on {0}", &[&lanes[*at].name]), vec![*at])
+        } else {
+            own_row(at)
+        }
     };
-    let mut rows: Vec<_> = match clients.len() > 1 && is_crowded {
-        true => vec![(language.say("clients").into(), clients.to_vec())],
-        false => clients.iter().map(client_row).collect(),
+    let mut rows: Vec<_> = if clients.len() > 1 && is_crowded {
+        vec![(language.say("clients").into(), clients.to_vec())]
+    } else {
+        clients.iter().map(client_row).collect()
     };
     rows.extend(members.iter().map(own_row));
     rows

@@ -163,10 +163,8 @@ pub fn headline(summary: &Summary, language: &Language) -> String {
 /// The labels and values of the facts about the file and its cluster.
 pub fn file_facts(summary: &Summary, language: &Language) -> Vec<(&'static str, String)> {
     let say = |text| language.fill(text, &[]);
-    let list = |items: Vec<String>| match items.is_empty() {
-        true => say(texts("none")),
-        false => items.join(", "),
-    };
+    let list =
+        |items: Vec<String>| if items.is_empty() { say(texts("none")) } else { items.join(", ") };
     let checksum = texts(match summary.checksum {
         Checksum::Valid => "SHA-256 verified",
         Checksum::Mismatch => "SHA-256 does not match",
@@ -178,9 +176,10 @@ pub fn file_facts(summary: &Summary, language: &Language) -> Vec<(&'static str, 
     });
     let alarms =
         summary.alarms.iter().map(|it| language.fill("{0} on {1}", &[&it.alarm, &it.member]));
-    let auth = texts(match summary.auth.enabled {
-        true => "enabled; users: {0}, roles: {1}",
-        false => "disabled; users: {0}, roles: {1}",
+    let auth = texts(if summary.auth.enabled {
+        "enabled; users: {0}, roles: {1}"
+    } else {
+        "disabled; users: {0}, roles: {1}"
     });
     let compacted = match summary.compacted_revision {
         0 => say(texts("never")),
@@ -230,9 +229,10 @@ pub fn etcd_release(summary: &Summary) -> Option<&str> {
 /// The figures of `etcdutl snapshot status`; none for a file that it rejects.
 pub fn status_fields(summary: &Summary, language: &Language) -> Vec<(&'static str, String)> {
     let Some(status) = summary.status else { return Vec::new() };
-    let total_keys = match status.total_key == summary.entries {
-        true => language.fill("{0} (since 3.6: {1})", &[&status.total_key, &summary.keys]),
-        false => language.fill("{0} (before 3.6: {1})", &[&status.total_key, &summary.entries]),
+    let total_keys = if status.total_key == summary.entries {
+        language.fill("{0} (since 3.6: {1})", &[&status.total_key, &summary.keys])
+    } else {
+        language.fill("{0} (before 3.6: {1})", &[&status.total_key, &summary.entries])
     };
     texts([
         ("Hash", format!("{:x}", status.hash)),

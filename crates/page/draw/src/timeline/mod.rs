@@ -292,9 +292,10 @@ fn bar_path(left: f64, right: f64, top: f64) -> String {
 fn draw_fork_curve((x0, y0): (f64, f64), (x1, y1): (f64, f64), leaves_downwards: bool) -> Item {
     let (middle, bend) = (format_coordinate((x0 + x1) / 2.0), format_coordinate(y1 - 10.0));
     let [x0, y0, x1, y1] = [x0, y0, x1, y1].map(format_coordinate);
-    let path = match leaves_downwards {
-        true => format!("M{x0} {y0}V{bend}Q{x0} {y1} {x1} {y1}"),
-        false => format!("M{x0} {y0}C{middle} {y0} {middle} {y1} {x1} {y1}"),
+    let path = if leaves_downwards {
+        format!("M{x0} {y0}V{bend}Q{x0} {y1} {x1} {y1}")
+    } else {
+        format!("M{x0} {y0}C{middle} {y0} {middle} {y1} {x1} {y1}")
     };
     path_item("fork", path)
 }

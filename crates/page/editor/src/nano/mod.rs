@@ -403,9 +403,10 @@ impl Nano {
             (Question::ReplaceWith, Key::Enter) => {
                 let (replacement, origin) = (self.field.chars.clone(), self.window.cursor);
                 let mut state = ReplaceState { replacement, origin, has_wrapped: false, count: 0 };
-                match self.next_to_replace(&mut state) {
-                    true => self.open_prompt(Question::ReplaceThis(state), ""),
-                    false => self.show_message(&format!("\"{}\" not found", self.needle)),
+                if self.next_to_replace(&mut state) {
+                    self.open_prompt(Question::ReplaceThis(state), "")
+                } else {
+                    self.show_message(&format!("\"{}\" not found", self.needle))
                 }
             }
             (question @ (Question::Search | Question::SearchToReplace), Key::Enter) => {

@@ -163,9 +163,10 @@ impl Vim {
     }
 
     fn check_capacity(&self, chars: usize) -> Outcome {
-        match self.window.buffer.has_room_for(chars) {
-            true => Ok(()),
-            false => Err("E1240: Resulting text too long".into()),
+        if self.window.buffer.has_room_for(chars) {
+            Ok(())
+        } else {
+            Err("E1240: Resulting text too long".into())
         }
     }
 
@@ -182,9 +183,10 @@ impl Vim {
         let cursor = self.window.cursor;
         // In Normal mode, vim's cursor is at the end of a tab.
         let is_at_tab = self.insert.is_none() && self.window.buffer.char_at(cursor) == Some('\t');
-        self.window.goal_column = match is_at_tab {
-            true => self.window.column_of(Pos::new(cursor.line, cursor.col + 1)) - 1,
-            false => self.window.column_of(cursor),
+        self.window.goal_column = if is_at_tab {
+            self.window.column_of(Pos::new(cursor.line, cursor.col + 1)) - 1
+        } else {
+            self.window.column_of(cursor)
         };
     }
 

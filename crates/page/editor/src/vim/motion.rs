@@ -184,9 +184,12 @@ impl Vim {
         // `cw` leaves the blanks after the word.
         let is_cw =
             !is_e && operator == Some(Operator::Change) && walker.class() != CharClass::Blank;
-        let moved = (0..count).try_for_each(|index| match is_e || is_cw {
-            true => walker.word_end(is_cw && index == 0, false),
-            false => walker.next_word(operator.is_some() && index + 1 == count),
+        let moved = (0..count).try_for_each(|index| {
+            if is_e || is_cw {
+                walker.word_end(is_cw && index == 0, false)
+            } else {
+                walker.next_word(operator.is_some() && index + 1 == count)
+            }
         });
         let (mut pos, mut reach) = (walker.pos, if is_e || is_cw { Inclusive } else { Exclusive });
         if pos > cursor && pos.col > 0 && walker.char().is_none() && self.selection.is_none() {

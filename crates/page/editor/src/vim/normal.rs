@@ -129,9 +129,10 @@ impl Vim {
                 self.add_to_number(if c == 'a' { 1 } else { -1 } * count as i64)?
             }
             Key::Ctrl('g') => self.report_file(),
-            Key::Ctrl('c') => self.show_message(match self.window.buffer.is_modified() {
-                true => "Type  :qa!  and press <Enter> to abandon all changes and exit Vim".into(),
-                false => "Type  :qa  and press <Enter> to exit Vim".into(),
+            Key::Ctrl('c') => self.show_message(if self.window.buffer.is_modified() {
+                "Type  :qa!  and press <Enter> to abandon all changes and exit Vim".into()
+            } else {
+                "Type  :qa  and press <Enter> to exit Vim".into()
             }),
             Key::Esc => {}
             _ => self.handle_shared_key(key, given, register)?,
@@ -234,11 +235,10 @@ impl Vim {
         if line == if is_down { last } else { 0 } {
             return Err(BEEP);
         }
-        window.top = match is_down {
-            true => {
-                (window.top + lines).min(window.top_line_for(last, window.height).max(window.top))
-            }
-            false => window.top.saturating_sub(lines),
+        window.top = if is_down {
+            (window.top + lines).min(window.top_line_for(last, window.height).max(window.top))
+        } else {
+            window.top.saturating_sub(lines)
         };
         let (first, end) = window.cursor_range();
         self.go_to_line(
@@ -375,9 +375,10 @@ impl Vim {
             more @ 2.. => format!("{more} more lines"),
             fewer => format!("{} fewer lines", -fewer),
         };
-        self.show_message(match is_redo {
-            true => format!("{change}; after #{}", self.window.buffer.change_number()),
-            false => format!("{change}; before #{number}"),
+        self.show_message(if is_redo {
+            format!("{change}; after #{}", self.window.buffer.change_number())
+        } else {
+            format!("{change}; before #{number}")
         });
         Ok(())
     }

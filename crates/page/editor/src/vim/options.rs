@@ -111,9 +111,10 @@ impl Vim {
             ["no", "inv"].into_iter().find(|prefix| word.starts_with(prefix)).unwrap_or("");
         let name = &word[prefix.len()..];
         let Some((long, value)) = self.find_option(name) else {
-            return Err(match UNSUPPORTED.split_whitespace().any(|missing| missing == name) {
-                true => unsupported_error(format!(":set {item}")),
-                false => format!("E518: Unknown option: {item}").into(),
+            return Err(if UNSUPPORTED.split_whitespace().any(|missing| missing == name) {
+                unsupported_error(format!(":set {item}"))
+            } else {
+                format!("E518: Unknown option: {item}").into()
             });
         };
         let mut shown = None;

@@ -146,9 +146,12 @@ impl Vim {
             let text = buffer.line(line);
             // A match at the end of a line counts as on its last character.
             let starts = regex.find_all(text).into_iter().map(|found| found.start);
-            let mut starts = starts.filter(|col| match is_backward {
-                true => distance > 0 || *col < from.col,
-                false => distance > 0 || (*col).min(text.len().saturating_sub(1)) > from.col,
+            let mut starts = starts.filter(|col| {
+                if is_backward {
+                    distance > 0 || *col < from.col
+                } else {
+                    distance > 0 || (*col).min(text.len().saturating_sub(1)) > from.col
+                }
             });
             let col = if is_backward { starts.next_back() } else { starts.next() }?;
             let has_wrapped =

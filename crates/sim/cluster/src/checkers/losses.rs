@@ -136,9 +136,12 @@ impl LossDetector {
 /// The keys that a request has changed.
 fn changed_keys(method: &str, request: Bytes, reply: &Bytes) -> Vec<String> {
     let key = |key: &[u8]| String::from_utf8_lossy(key).into_owned();
-    let deletion = |range: &DeleteRangeRequest| match range.range_end.is_empty() {
-        true => format!("the deletion of {}", key(&range.key)),
-        false => format!("the deletion from {}", key(&range.key)),
+    let deletion = |range: &DeleteRangeRequest| {
+        if range.range_end.is_empty() {
+            format!("the deletion of {}", key(&range.key))
+        } else {
+            format!("the deletion from {}", key(&range.key))
+        }
     };
     match method {
         method::kv::PUT => PutRequest::decode(request).iter().map(|put| key(&put.key)).collect(),

@@ -110,20 +110,23 @@ impl Verdict {
         let fast = report.keeps_up_with(rate);
         // etcd rounds down and adds one.
         let shown = report.per_second() + 1;
-        let throughput = match fast {
-            true => format!("PASS: Throughput is {shown} writes/s\n"),
-            false => format!("FAIL: Throughput too low: {shown} writes/s\n"),
+        let throughput = if fast {
+            format!("PASS: Throughput is {shown} writes/s\n")
+        } else {
+            format!("FAIL: Throughput too low: {shown} writes/s\n")
         };
         let (slowest_us, stddev_us) = (report.slowest_us(), report.stddev_us());
         let (prompt, steady) = (slowest_us <= SLOWEST_US_MAX, stddev_us <= STDDEV_US_MAX);
         let seconds = |us: u64| format!("{}.{:06}s", us / 1_000_000, us % 1_000_000);
-        let slowest = match prompt {
-            true => format!("PASS: Slowest request took {}\n", seconds(slowest_us)),
-            false => format!("Slowest request took too long: {}\n", seconds(slowest_us)),
+        let slowest = if prompt {
+            format!("PASS: Slowest request took {}\n", seconds(slowest_us))
+        } else {
+            format!("Slowest request took too long: {}\n", seconds(slowest_us))
         };
-        let stddev = match steady {
-            true => format!("PASS: Stddev is {}\n", seconds(stddev_us)),
-            false => format!("Stddev too high: {}\n", seconds(stddev_us)),
+        let stddev = if steady {
+            format!("PASS: Stddev is {}\n", seconds(stddev_us))
+        } else {
+            format!("Stddev too high: {}\n", seconds(stddev_us))
         };
         Verdict { text: throughput + &slowest + &stddev, passed: fast && prompt && steady }
     }

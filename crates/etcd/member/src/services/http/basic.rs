@@ -63,9 +63,10 @@ pub(super) fn handle_version(ctx: &ServiceContext<'_>, http_call: &HttpCall<'_>)
     }
     let (server, cluster) = (ctx.flags.version(), ctx.state.membership().cluster_version());
     let cluster = cluster.unwrap_or("not_decided");
-    let storage = match ctx.flags.profile >= Profile::V3_6 {
-        true => format!(",\"storage\":\"{}\"", ctx.state.storage_version()),
-        false => String::new(),
+    let storage = if ctx.flags.profile >= Profile::V3_6 {
+        format!(",\"storage\":\"{}\"", ctx.state.storage_version())
+    } else {
+        String::new()
     };
     let body = format!("{{\"etcdserver\":\"{server}\",\"etcdcluster\":\"{cluster}\"{storage}}}");
     HttpResponse::json(200, body)

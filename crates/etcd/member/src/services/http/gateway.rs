@@ -157,9 +157,10 @@ impl Services {
         let is_stream = method == method::lease::LEASE_KEEP_ALIVE;
         self.http.pending.insert(call, PendingCall::Gateway { output, is_stream });
         let to = Recipient::Http(call);
-        let answer = match is_stream {
-            true => Ok(Disposition::ForwardToLeader(method, request)),
-            false => self.dispatch(ctx, Caller { to, metadata: &metadata }, method, request),
+        let answer = if is_stream {
+            Ok(Disposition::ForwardToLeader(method, request))
+        } else {
+            self.dispatch(ctx, Caller { to, metadata: &metadata }, method, request)
         };
         self.handle_service_result(ctx, to, answer);
     }
@@ -174,12 +175,10 @@ impl Services {
     ) {
         self.http.pending.insert(call, PendingCall::GatewayStream { output, has_head: false });
         let is_snapshot = method == method::maintenance::SNAPSHOT;
-        let admitted = match ctx.clients.streams.is_http(call) {
-            true => admit_stream(ctx, is_snapshot, &metadata),
-            false => Err(Status::new(
-                Code::Unimplemented,
-                "a stream in a single response: not in this lab",
-            )),
+        let admitted = if ctx.clients.streams.is_http(call) {
+            admit_stream(ctx, is_snapshot, &metadata)
+        } else {
+            Err(Status::new(Code::Unimplemented, "a stream in a single response: not in this lab"))
         };
         if is_snapshot {
             let pieces =
@@ -310,14 +309,15 @@ fn result_line(output: &str, message: &[u8]) -> Bytes {
 /// The status that ends a stream, in the format of the release's grpc-gateway.
 fn stream_error(profile: Profile, status: &Status) -> HttpResponse {
     let HttpResponse { status: http, body, .. } = error_response(profile, status);
-    let error = match profile >= Profile::V3_6 {
-        true => body,
-        false => format!(
+    let error = if profile >= Profile::V3_6 {
+        body
+    } else {
+        format!(
             "{{\"grpc_code\":{},\"http_code\":{http},\"message\":{},\"http_status\":\"{}\"}}",
             status.code as i32,
             v2store::json_string(&status.message),
             status_text(http)
-        ),
+        )
     };
     HttpResponse::json(http, format!("{{\"error\":{error}}}\n")).chunked()
 }

@@ -39,9 +39,10 @@ pub(super) async fn get_contexts(context: &Context) -> Outcome {
     let config = load(context)?;
     let (mut names, mut missing) = (Vec::new(), Vec::new());
     for name in &context.args {
-        match config.contexts.contains_key(name) {
-            true => names.push(name),
-            false => missing.push(Failure::Text(format!("context {name} not found"))),
+        if config.contexts.contains_key(name) {
+            names.push(name)
+        } else {
+            missing.push(Failure::Text(format!("context {name} not found")))
         }
     }
     if context.args.is_empty() {

@@ -89,9 +89,10 @@ pub(super) async fn run(context: &Context) -> Outcome {
 /// The OpenAPI document of the resource's group version.
 async fn fetch_openapi(client: &Client, resource: &Resource) -> Outcome<Value> {
     let paths = client.fetch_object(Request::get("/openapi/v3")).await?;
-    let (root, group) = match resource.group.is_empty() {
-        true => ("api", String::new()),
-        false => ("apis", format!("{}/", resource.group)),
+    let (root, group) = if resource.group.is_empty() {
+        ("api", String::new())
+    } else {
+        ("apis", format!("{}/", resource.group))
     };
     let path = format!("{root}/{group}{}", resource.version);
     match paths["paths"][&path]["serverRelativeURL"].as_str() {

@@ -392,9 +392,10 @@ fn sprintf(format: &str, arguments: &[MaybeValue]) -> String {
         let plain = value.as_ref().map_or("<nil>".into(), go_text);
         let shown = if verb == 'q' { golang::quote::quote(plain.as_bytes()) } else { plain };
         let columns = width.trim_start_matches('-').parse().unwrap_or(0);
-        match width.starts_with('-') {
-            true => text.push_str(&format!("{shown:<columns$}")),
-            false => text.push_str(&format!("{shown:>columns$}")),
+        if width.starts_with('-') {
+            text.push_str(&format!("{shown:<columns$}"))
+        } else {
+            text.push_str(&format!("{shown:>columns$}"))
         }
     }
     text + rest

@@ -196,9 +196,10 @@ impl Parser {
                 _ => operands.push(self.parse_operand()?),
             }
         }
-        match operands.is_empty() {
-            true => Err(self.error("missing value for command")),
-            false => Ok(operands),
+        if operands.is_empty() {
+            Err(self.error("missing value for command"))
+        } else {
+            Ok(operands)
         }
     }
 
@@ -237,9 +238,6 @@ impl Parser {
             self.at += 1;
             fields.push(name);
         }
-        Ok(match fields.is_empty() {
-            true => first,
-            false => Operand::Fields(Box::new(first), fields),
-        })
+        Ok(if fields.is_empty() { first } else { Operand::Fields(Box::new(first), fields) })
     }
 }

@@ -43,9 +43,10 @@ pub(super) fn generate_plan(options: SimOptions, scene: &Scene) -> ControlPlane 
             planned.push(ScheduledLine::new(heal_us, cut, "lab heal".into()));
         } else {
             let machine = &all[rng.below(all.len() as u64) as usize];
-            let programs = match machine.has_etcd {
-                true => [&NODE_PROGRAMS[..], &CONTROL_PLANE_PROGRAMS[..]].concat(),
-                false => NODE_PROGRAMS.to_vec(),
+            let programs = if machine.has_etcd {
+                [&NODE_PROGRAMS[..], &CONTROL_PLANE_PROGRAMS[..]].concat()
+            } else {
+                NODE_PROGRAMS.to_vec()
             };
             let line = format!("kill -9 $(pidof {})", rng.pick(&programs));
             planned.push(ScheduledLine::new(time_us, &machine.name, line));

@@ -238,9 +238,10 @@ impl Transfer<'_> {
             }
         };
         let message = Bytes::from(request.encode_to_vec());
-        match streams {
-            true => self.stream_response(url, &address, metadata, message).await,
-            false => self.call(url, &address, metadata, message).await,
+        if streams {
+            self.stream_response(url, &address, metadata, message).await
+        } else {
+            self.call(url, &address, metadata, message).await
         }
     }
 

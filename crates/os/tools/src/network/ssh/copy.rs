@@ -125,9 +125,10 @@ impl Scp<'_> {
             return Err((1, format!("scp: Multiple files match pattern, but {text}")));
         }
         files::write_tree(&*process.kernel, &process.cwd, &to, &tree).map_err(|(name, error)| {
-            match tree.files.first().is_some_and(|first| first.bytes.is_none()) {
-                true => (1, format!("scp: mkdir {name}: {error}")),
-                false => (1, format!("scp: open local \"{name}\": {error}")),
+            if tree.files.first().is_some_and(|first| first.bytes.is_none()) {
+                (1, format!("scp: mkdir {name}: {error}"))
+            } else {
+                (1, format!("scp: open local \"{name}\": {error}"))
             }
         })
     }

@@ -139,10 +139,13 @@ pub fn serve_download(files: &dyn Files, home: &[u8], from: &str, recursive: boo
     if found.is_empty() {
         return vec![Err((1, format!("scp: {from}: {NOT_FOUND}")))];
     }
-    let tree = |name: &String| match files.is_dir(&full(name)) && !recursive {
-        true => Err(format!("scp: download {}/: not a regular file", name.trim_end_matches('/'))),
-        false => read_tree(files, name, &full(name))
-            .map_err(|why| format!("scp: remote open \"{name}\": {why}")),
+    let tree = |name: &String| {
+        if files.is_dir(&full(name)) && !recursive {
+            Err(format!("scp: download {}/: not a regular file", name.trim_end_matches('/')))
+        } else {
+            read_tree(files, name, &full(name))
+                .map_err(|why| format!("scp: remote open \"{name}\": {why}"))
+        }
     };
     found.iter().map(|name| tree(name).map_err(|text| (1, text))).collect()
 }

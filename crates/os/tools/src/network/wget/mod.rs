@@ -154,17 +154,19 @@ pub(super) async fn wget(process: Process) -> ToolResult {
 
 impl Wget<'_> {
     async fn log(&self, text: impl AsRef<str>) -> Result<(), Exit> {
-        match self.options.has('q') || self.is_off(NO_VERBOSE, "v") {
-            true => Ok(()),
-            false => self.process.eprint(text.as_ref()).await,
+        if self.options.has('q') || self.is_off(NO_VERBOSE, "v") {
+            Ok(())
+        } else {
+            self.process.eprint(text.as_ref()).await
         }
     }
 
     /// Prints the one line per URL of `--no-verbose`.
     async fn print_summary(&self, text: String) -> Result<(), Exit> {
-        match !self.options.has('q') && self.is_off(NO_VERBOSE, "v") {
-            true => self.process.eprint(text).await,
-            false => Ok(()),
+        if !self.options.has('q') && self.is_off(NO_VERBOSE, "v") {
+            self.process.eprint(text).await
+        } else {
+            Ok(())
         }
     }
 
@@ -312,9 +314,10 @@ impl Wget<'_> {
         if is_secure && self.tls_config.get().is_none() {
             let _ = self.tls_config.set(self.load_tls_config().await?);
         }
-        let address = match outside.is_some() {
-            true => Some(internet::PLACEHOLDER_ADDRESS.to_string()),
-            false => self.process.kernel.resolve(host),
+        let address = if outside.is_some() {
+            Some(internet::PLACEHOLDER_ADDRESS.to_string())
+        } else {
+            self.process.kernel.resolve(host)
         };
         let is_number = address.as_ref() == Some(host);
         let resolving = format!("Resolving {host} ({host})... ");
@@ -428,9 +431,10 @@ impl Wget<'_> {
             "{shown:<20} 100%[===================>] {:>7}  --.-KB/s    in 0s      \n",
             format_size(size)
         );
-        match self.options.has(PROGRESS) {
-            true => process.eprint(bar).await?,
-            false => self.log(bar).await?,
+        if self.options.has(PROGRESS) {
+            process.eprint(bar).await?
+        } else {
+            self.log(bar).await?
         }
         self.print_summary(summary(&shown)).await?;
         let time = self.format_now("%F %T");

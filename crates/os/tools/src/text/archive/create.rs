@@ -150,11 +150,13 @@ impl Archive<'_> {
             Kind::Link(target) => (Some(Vec::new()), Some(Link::Symbolic(target.to_vec()))),
             _ => (Some(files.read(path)?), None),
         };
-        let named =
-            |name: String| match self.options.has(NUMERIC_OWNER) || name.parse::<u32>().is_ok() {
-                true => String::new(),
-                false => name,
-            };
+        let named = |name: String| {
+            if self.options.has(NUMERIC_OWNER) || name.parse::<u32>().is_ok() {
+                String::new()
+            } else {
+                name
+            }
+        };
         Ok(Entry {
             name: Vec::new(),
             mode: node.mode,

@@ -173,9 +173,12 @@ fn format_long_entry(entry: &Entry, options: &ParsedArgs, width: &mut usize) -> 
         (None, None) => ('d', "", b""),
     };
     let mode: String = std::iter::once(kind).chain(signs).collect();
-    let shown = |name: &str, id: u32| match name.is_empty() || options.has(NUMERIC_OWNER) {
-        true => id.to_string(),
-        false => name.to_string(),
+    let shown = |name: &str, id: u32| {
+        if name.is_empty() || options.has(NUMERIC_OWNER) {
+            id.to_string()
+        } else {
+            name.to_string()
+        }
     };
     let owner = format!(
         "{}/{}",

@@ -64,9 +64,10 @@ enum Codec {
 
 impl Codec {
     fn new(unpacks: bool) -> Codec {
-        match unpacks {
-            true => Codec::Decompress(MultiGzDecoder::new(Vec::new()).into(), Vec::new()),
-            false => Codec::Compress(GzEncoder::new(Vec::new(), Compression::default())),
+        if unpacks {
+            Codec::Decompress(MultiGzDecoder::new(Vec::new()).into(), Vec::new())
+        } else {
+            Codec::Compress(GzEncoder::new(Vec::new(), Compression::default()))
         }
     }
 

@@ -140,15 +140,16 @@ pub(crate) async fn tar(process: Process) -> ToolResult {
                 .await;
         }
     };
-    let bytes = match gzip::is_compressed(&bytes) || options.has('z') {
-        false => bytes,
-        true => match gzip::decompress(&bytes) {
+    let bytes = if gzip::is_compressed(&bytes) || options.has('z') {
+        match gzip::decompress(&bytes) {
             Ok(bytes) => bytes,
             Err(why) => {
                 let text = format!("\ngzip: stdin: {why}\ntar: Child returned status 1\n");
                 return report_fatal_error(&process, &text).await;
             }
-        },
+        }
+    } else {
+        bytes
     };
     let entries = match ustar::read(&bytes) {
         Ok(entries) => entries,

@@ -118,9 +118,10 @@ fn write_in_place(
 ) -> Result<(), posix::FsError> {
     let files = process.files();
     if let Some(suffix) = suffix {
-        let kept = match suffix.contains('*') {
-            true => suffix.replace('*', &name.text()),
-            false => format!("{name}{suffix}"),
+        let kept = if suffix.contains('*') {
+            suffix.replace('*', &name.text())
+        } else {
+            format!("{name}{suffix}")
         };
         let old = files.read(&process.absolute_path(name))?;
         files.write(&process.absolute_path(kept), &old, process.user)?;

@@ -179,9 +179,10 @@ impl<'a> Sed<'a> {
 
     fn print_pattern_space(&mut self) {
         self.write_output(&posix::decode_lossless(&self.pattern));
-        match self.is_terminated {
-            true => self.out.push(self.terminator as u8),
-            false => self.needs_terminator = true,
+        if self.is_terminated {
+            self.out.push(self.terminator as u8)
+        } else {
+            self.needs_terminator = true;
         }
     }
 
@@ -464,9 +465,10 @@ impl<'a> Sed<'a> {
             return Ok(());
         }
         let (files, path) = (self.process.files(), self.process.absolute_path(name));
-        let mut bytes = match self.written.iter().any(|known| known == name) {
-            true => files.read(&path).unwrap_or_default(),
-            false => Vec::new(),
+        let mut bytes = if self.written.iter().any(|known| known == name) {
+            files.read(&path).unwrap_or_default()
+        } else {
+            Vec::new()
         };
         if bytes.is_empty() {
             self.written.push(name.to_string());

@@ -188,11 +188,10 @@ impl<'a> Translator<'a> {
                 }
                 term += &format!("[{index}]?");
             } else if self.eat(".") {
-                let key = match self.rest.starts_with('"') {
-                    true => self.translate_value()?,
-                    false => match self
-                        .take_while(|c| !c.is_whitespace() && !";}{:[],|.()=!?".contains(c))
-                    {
+                let key = if self.rest.starts_with('"') {
+                    self.translate_value()?
+                } else {
+                    match self.take_while(|c| !c.is_whitespace() && !";}{:[],|.()=!?".contains(c)) {
                         "" => continue,
                         "*" => String::new(),
                         key if key.contains('*') => return Err(format!("{key}: not in this lab")),
@@ -200,11 +199,12 @@ impl<'a> Translator<'a> {
                             format!("if type == \"array\" then {key} else \"{key}\" end")
                         }
                         key => quote_json(key),
-                    },
+                    }
                 };
-                term += &match key.starts_with("if ") {
-                    true => format!(" | .[{key}]?"),
-                    false => format!("[{key}]?"),
+                term += &if key.starts_with("if ") {
+                    format!(" | .[{key}]?")
+                } else {
+                    format!("[{key}]?")
                 };
             } else if !self.eat("?") {
                 return Ok(format!("({term})"));

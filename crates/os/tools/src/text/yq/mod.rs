@@ -59,11 +59,10 @@ pub(super) async fn yq(process: Process) -> ToolResult {
     };
     let words: Vec<ByteString> = process.arguments().iter().map(attach).collect();
     let options = process.parse_options_from(&words, &YQ).await?;
-    let (out, result) = match options.has('V') {
-        true => (VERSION.into(), Ok(())),
-        false => {
-            evaluate(&process, &options).await.unwrap_or_else(|error| (String::new(), Err(error)))
-        }
+    let (out, result) = if options.has('V') {
+        (VERSION.into(), Ok(()))
+    } else {
+        evaluate(&process, &options).await.unwrap_or_else(|error| (String::new(), Err(error)))
     };
     process.print(out).await?;
     let Err(error) = result else { return Ok(0) };
@@ -119,9 +118,10 @@ async fn evaluate(
     let results = run_program(process, &program, &documents)?;
     let out = format_results(options, is_json('o')?, &documents, &results)?;
     let is_true = |(_, value): &(usize, Value)| !matches!(value, Value::Null | Value::Bool(false));
-    let found = match options.has('e') && !results.iter().any(is_true) {
-        true => Err("no matches found".into()),
-        false => Ok(()),
+    let found = if options.has('e') && !results.iter().any(is_true) {
+        Err("no matches found".into())
+    } else {
+        Ok(())
     };
     let Some(file) = in_place else { return Ok((out, found)) };
     found?;
